@@ -35,6 +35,7 @@ export {
 } from './log.ts';
 export { Mailbox, type MailboxOptions } from './mailbox.ts';
 export { nearest, unknownOption } from './nearest.ts';
+export { type OptionNames, refuseUnknownOptions, warnUnknownOptions } from './options.ts';
 export { type Random, seededRandom } from './random.ts';
 export type { ReadOptions } from './readers.ts';
 export { isRecord, withoutUndefined } from './record.ts';
