@@ -1,0 +1,84 @@
+import { existsSync } from 'node:fs';
+import { mkdir, rename, rm } from 'node:fs/promises';
+import { join, relative } from 'node:path';
+import { env } from 'node:process';
+import { pathToFileURL } from 'node:url';
+
+import { build, type Plugin } from 'esbuild';
+
+import { entryPointsOf } from '../../tools/packaging/workspace.ts';
+import { HarnessError } from './errors.ts';
+import { MachineLock } from './machine-lock.ts';
+import { BUILD_DIR, REPOSITORY_DIR } from './paths.ts';
+import { PNPM, runCommand } from './run-command.ts';
+
+/** The released commits, oldest first. `pnpm test:releases` checks the working tree against each. */
+export const RELEASES: readonly string[] = ['00260a4', 'f3c18ef'];
+
+/** Set ML_RELEASES_DIR to share built releases between checkouts. */
+const { ML_RELEASES_DIR: CACHE_DIR = join(REPOSITORY_DIR, '.cache/releases') } = env;
+
+/**
+ * Extracts a commit from the git history, installs its locked dependencies and builds it. The result is cached.
+ *
+ * @returns the root of the built checkout. Do not write to it.
+ * @throws {HarnessError} when the clone lacks the commit, or the build fails.
+ */
+export async function builtRelease(commit: string): Promise<string> {
+  const checkout = join(CACHE_DIR, commit);
+  await using _lock = await MachineLock.take(`release ${commit}`);
+  if (existsSync(checkout)) return checkout;
+
+  const partial = `${checkout}.partial`;
+  const archive = join(partial, 'source.tar');
+  await rm(partial, { recursive: true, force: true });
+  await mkdir(partial, { recursive: true });
+  await runCommand(['git', 'archive', '--output', archive, commit], REPOSITORY_DIR).catch(
+    (cause) => {
+      throw new HarnessError(
+        `cannot read release ${commit} from git. In a shallow clone, run "git fetch --unshallow"`,
+        { cause },
+      );
+    },
+  );
+  await runCommand(['tar', '--extract', '--file', archive], partial);
+  await rm(archive);
+  await runCommand([...PNPM, 'install', '--frozen-lockfile', '--prefer-offline'], partial);
+  await runCommand(
+    [...PNPM, '--filter=./packages/*', '--filter=./apps/*', 'run', 'build'],
+    partial,
+  );
+  await rename(partial, checkout);
+  return checkout;
+}
+
+/**
+ * Compiles a test program so that its `@ml/*` imports load a release. Other packages resolve from `interop/`.
+ *
+ * @returns the path of a file that plain `node` runs.
+ * @throws when the program imports a subpath that the release lacks.
+ */
+export async function programOnRelease(commit: string, program: string): Promise<string> {
+  const entryPoints = entryPointsOf(await builtRelease(commit), 'default');
+  const outfile = join(BUILD_DIR, commit, `${relative(REPOSITORY_DIR, program)}.mjs`);
+  const release: Plugin = {
+    name: 'release',
+    setup: ({ onResolve }) =>
+      onResolve({ filter: /^@ml\// }, ({ path }) => {
+        const file = entryPoints.get(path);
+        if (file === undefined) throw new HarnessError(`release ${commit} has no ${path}`);
+        return { path: pathToFileURL(file).href, external: true };
+      }),
+  };
+  await build({
+    entryPoints: [program],
+    outfile,
+    bundle: true,
+    packages: 'external',
+    platform: 'node',
+    target: 'node20',
+    format: 'esm',
+    plugins: [release],
+  });
+  return outfile;
+}
