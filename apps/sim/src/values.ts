@@ -24,12 +24,11 @@ export const signedDuration: z.ZodType<number, string> = z
   .transform((text) => parseDuration(text) ?? 0)
   .meta({ description: 'A duration that may be negative: 1h, -90s.' });
 
-/** A share from 0 to 1, written as 0.01 or "1%". All of it is "100%". */
+/** A share from 0 to 1, written as 0.01 or "1%". The number 1 is 100%. */
 export const share: z.ZodType<number, number | string> = z
   .union(
     [
-      // 1 may be meant as 1% or as 100%.
-      z.number().min(0, SHARE_FORM).lt(1, SHARE_FORM),
+      z.number().min(0, SHARE_FORM).max(1, SHARE_FORM),
       z
         .string()
         .regex(/^(100|\d{1,2}(\.\d+)?)%$/)

@@ -1,3 +1,4 @@
+import { FILE_VERSIONS } from '../file-version.ts';
 import { seconds } from '../format.ts';
 import { adviceText } from '../studies/advise/advice-text.ts';
 import { choose, failures, type Limits, recommendedOf } from '../studies/advise/choose.ts';
@@ -81,6 +82,7 @@ function jsonText(found: {
   const recommended = advice === undefined ? undefined : recommendedOf(advice);
   const text = JSON.stringify(
     {
+      version: FILE_VERSIONS.report,
       commit: revision,
       complete: result.complete,
       conditions: given.conditions,

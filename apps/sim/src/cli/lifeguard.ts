@@ -41,7 +41,7 @@ export const lifeguardCommand: Command = {
       if (index % shard.of !== shard.index || found.has(cellKey(cell))) continue;
       const result = { cell, outcome: await runLifeguardCell(cell) };
       found.set(cellKey(cell), result);
-      if (results !== undefined) appendFileSync(results, formatResult(result));
+      if (results !== undefined) append(results, result);
     }
     const wanted = new Set(cells.map(cellKey));
     const counted = [...found.values()].filter(({ cell }) => wanted.has(cellKey(cell)));
@@ -80,4 +80,9 @@ function argumentsOf(argv: readonly string[]): LifeguardArguments {
 
 function resultsIn(file: string): readonly LifeguardResult[] {
   return existsSync(file) ? readResults(file, readFileSync(file, 'utf8')) : [];
+}
+
+function append(file: string, result: LifeguardResult): void {
+  const lacksNewline = existsSync(file) && /[^\n]$/.test(readFileSync(file, 'utf8'));
+  appendFileSync(file, (lacksNewline ? '\n' : '') + formatResult(result));
 }

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { decodeFile } from '@ml/config';
 import { errorMessage } from '@ml/runtime';
 import { SimUsageError } from '../errors.ts';
 import { drawPlan } from '../swarm/plan.ts';
@@ -55,7 +56,7 @@ export function canaryOf(flags: Flags): Canary | undefined {
 
 function textOf(file: string): string {
   try {
-    return readFileSync(file, 'utf8');
+    return decodeFile(readFileSync(file));
   } catch (error) {
     const reason = errorMessage(error);
     throw new SimUsageError(`cannot read ${JSON.stringify(file)}: ${reason}`, { cause: error });

@@ -24,8 +24,6 @@ import { GOSSIP_PORT, type SimNodeSpec, type SimWorld } from './world.ts';
 
 /** Time until a node that no seed has answered asks again. */
 const SEED_RETRY_MS = 1000;
-/** The port that instances register in the ring. Nobody listens there. */
-const INSTANCE_PORT = 4040;
 
 /** Options of a {@link SimProcess}. */
 export interface SimProcessOptions {
@@ -161,7 +159,10 @@ export class SimProcess {
     this.#ring = await joinRing({
       ...ownRingOf(config.ring),
       kv: this.#cluster.kv,
-      instance: instanceOf(config.ring, { name, address: { host: ip, port: INSTANCE_PORT } }),
+      instance: instanceOf(config.ring, {
+        name,
+        address: { host: ip, port: config.server.httpListenPort },
+      }),
       ...(config.ring.tokensFilePath !== '' && { tokensStore: tokens }),
       signal,
     });

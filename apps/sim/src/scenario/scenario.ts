@@ -5,6 +5,7 @@ import type * as z from 'zod';
 import { type Assertion, parseAssertion } from '../check/assertion.ts';
 import { type SimConfig, simSection } from '../cluster/config.ts';
 import { ScenarioError, type ScenarioFault, SimUsageError } from '../errors.ts';
+import { versionProblem } from '../file-version.ts';
 import { allowedKeys } from './allowed-keys.ts';
 import { unknownNames } from './check-names.ts';
 import { lateEntries } from './check-times.ts';
@@ -61,6 +62,12 @@ export function readScenario(
   }
   // A key without a value counts as absent: all entries below `timeline:` may be comments.
   const present = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== null));
+  const problem = versionProblem('scenario', present);
+  if (problem !== undefined) {
+    throw new ScenarioError(name, [
+      { ...places.of(['version']), path: 'version', message: problem },
+    ]);
+  }
   const parsed = scenarioSchema.safeParse(overridden(present, overrides));
   const faults = parsed.success
     ? []

@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { parseAssertion } from '../check/assertion.ts';
 import { type LinkText, linkKeys } from '../faults/link-text.ts';
 import { configBlock, type TimelineEntry, timelineEntry } from '../faults/timeline.ts';
+import { FILE_VERSIONS } from '../file-version.ts';
 import { byteAmount, duration } from '../values.ts';
 import { type GossipBlock, gossipBlock } from './gossip-block.ts';
 
@@ -173,6 +174,12 @@ export const scenarioSchema: z.ZodType<ScenarioText, unknown> = z.strictObject({
   workload: workload.optional(),
   timeline: z.array(timelineEntry).default([]),
   assert: z.array(assertion).default([]),
+  version: z
+    .int()
+    .min(1)
+    .max(FILE_VERSIONS.scenario)
+    .optional()
+    .meta({ description: 'Version of the file format. Default 1.' }),
 });
 
 /** The JSON Schema of scenario files, for editors. */

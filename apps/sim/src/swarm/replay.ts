@@ -1,8 +1,10 @@
-import { errorMessage } from '@ml/runtime';
+import { errorMessage, isRecord } from '@ml/runtime';
 import * as z from 'zod';
 import { SimUsageError } from '../errors.ts';
+import { FILE_VERSIONS, versionProblem } from '../file-version.ts';
 import { readScenario } from '../scenario/scenario.ts';
 import type { SwarmPlan } from './plan.ts';
+import { planV1 } from './plan-v1.ts';
 import { CANARIES, type Canary } from './run.ts';
 
 /** A plan that can be run again, as it is kept in a file. */
@@ -14,7 +16,8 @@ export interface ReplayRecord {
 const block = z.record(z.string(), z.unknown());
 
 /** The outline of a plan. What stands in its blocks is checked as a scenario. */
-const record: z.ZodType<ReplayRecord> = z.strictObject({
+const record = z.strictObject({
+  version: z.int().optional(),
   canary: z.enum(CANARIES).optional(),
   plan: z.strictObject({
     description: z.string(),
@@ -39,29 +42,41 @@ const record: z.ZodType<ReplayRecord> = z.strictObject({
   }),
 });
 
+const recordV1 = record.extend({ plan: planV1 });
+
 /** The file that {@link readReplay} reads. */
 export function formatReplay(replay: ReplayRecord): string {
-  return `${JSON.stringify(replay, undefined, 2)}\n`;
+  return `${JSON.stringify({ version: FILE_VERSIONS.plan, ...replay }, undefined, 2)}\n`;
 }
 
 /**
- * Reads a file that `ml-sim shrink` or `ml-sim swarm` wrote. `source` is its name in messages.
+ * Reads a file that `ml-sim shrink` or `ml-sim swarm` wrote, in any format version so far. `source` is its name in messages.
  * @throws {SimUsageError} when it is no such file @throws {ScenarioError} when its plan is no scenario
  */
 export function readReplay(source: string, text: string): ReplayRecord {
   let value: unknown;
   try {
-    value = JSON.parse(text);
+    value = JSON.parse(text.trim());
   } catch (error) {
     const reason = errorMessage(error);
     throw new SimUsageError(`${source} is not JSON: ${reason}`, { cause: error });
   }
-  const read = record.safeParse(value);
+  const problem = versionProblem('plan', value);
+  if (problem !== undefined) throw new SimUsageError(`${source}: ${problem}`);
+  const read = (isV1(value) ? recordV1 : record).safeParse(value);
   if (!read.success) {
     const [issue] = read.error.issues;
     const where = issue?.path.join('.') ?? '';
     throw new SimUsageError(`${source} is not a valid plan: ${where}: ${issue?.message ?? ''}`);
   }
   readScenario(source, JSON.stringify(read.data.plan));
-  return read.data;
+  const { version, ...replay } = read.data;
+  return replay;
+}
+
+/** Files of versions 1 and 2 were both written without a number, so their content decides. */
+function isV1(value: unknown): boolean {
+  if (!isRecord(value)) return false;
+  const { plan } = value;
+  return isRecord(plan) && ('knobs' in plan || 'faults' in plan);
 }

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { SimUsageError } from '../../errors.ts';
+import { FILE_VERSIONS, versionProblem } from '../../file-version.ts';
 import { DETECTORS } from './experiment.ts';
 import type { LifeguardResult } from './grid.ts';
 
@@ -7,6 +8,7 @@ const count = z.int().min(0);
 const times = z.array(z.number().min(0)).readonly();
 
 const result = z.strictObject({
+  version: z.int().optional(),
   cell: z.strictObject({
     detector: z.enum(DETECTORS),
     concurrent: count,
@@ -30,17 +32,22 @@ export function formatResult({ cell, outcome }: LifeguardResult): string {
     firstDetectionMs: whole(outcome.firstDetectionMs),
     fullDetectionMs: whole(outcome.fullDetectionMs),
   };
-  return `${JSON.stringify({ cell, outcome: rounded })}\n`;
+  return `${JSON.stringify({ version: FILE_VERSIONS.lifeguard, cell, outcome: rounded })}\n`;
 }
 
 /** Reads a results file. @throws {SimUsageError} that names the first wrong line */
 export function readResults(source: string, text: string): readonly LifeguardResult[] {
-  const lines = text.split('\n').filter((line) => line !== '');
-  return lines.map((line, index) => {
+  return text.split('\n').flatMap((line, index) => {
+    if (line.trim() === '') return [];
+    const where = `line ${index + 1} of ${source}`;
     try {
-      return result.parse(JSON.parse(line));
+      const content: unknown = JSON.parse(line.trim());
+      const problem = versionProblem('lifeguard', content);
+      if (problem !== undefined) throw new SimUsageError(`${where}: ${problem}`);
+      const { cell, outcome } = result.parse(content);
+      return [{ cell, outcome }];
     } catch (error) {
-      const where = `line ${index + 1} of ${source}`;
+      if (error instanceof SimUsageError) throw error;
       throw new SimUsageError(`${where} is not a result of ml-sim lifeguard`, { cause: error });
     }
   });

@@ -1,3 +1,4 @@
+import { FILE_VERSIONS } from '../../file-version.ts';
 import { seconds } from '../../format.ts';
 import { scatterSvg } from '../../report/chart.ts';
 import { escapeHtml } from '../../report/escape.ts';
@@ -46,6 +47,7 @@ export function sweepJson(report: SweepReport): string {
   const { rows, ...head } = report;
   const text = JSON.stringify(
     {
+      version: FILE_VERSIONS.report,
       ...head,
       complete: isComplete(report),
       rows: rows.map(({ runs, ...row }) => ({
