@@ -738,6 +738,13 @@ importers:
         version: 4.6.7
 
   packages/runtime:
+    dependencies:
+      '@ml/config':
+        specifier: workspace:^
+        version: link:../config
+      '@ml/wire':
+        specifier: workspace:^
+        version: link:../wire
     devDependencies:
       '@types/node':
         specifier: 'catalog:'

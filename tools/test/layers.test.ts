@@ -86,6 +86,8 @@ describe('imports point down', () => {
 
   test('no package imports a package of its own layer or above, and no app an app', () => {
     const wrong = all.filter(({ from, to }) => {
+      // Subpaths of an earlier release, which forward to optional peers.
+      if (from.startsWith('packages/runtime/src/legacy/')) return false;
       const own = from.split('/').slice(0, 2).join('/');
       if (to === own || to.startsWith(`${own}/`)) return false;
       return (

@@ -12,6 +12,7 @@ import {
   runChecks,
   type Section,
 } from './section.ts';
+import { HIDDEN_SECRET } from './value.ts';
 import { readYaml, type YamlValue } from './yaml.ts';
 
 /** Where a configuration comes from. */
@@ -108,7 +109,7 @@ function finish<S extends Section>(
   runChecks(section, config, (path, message) => {
     const leaf = leaves.get(path.join('.'));
     const name = leaf === undefined ? path.join('.') : nameOf(leaf);
-    const place = { flag: leaf?.option.flag, yamlPath: leaf?.yamlPath?.join('.') };
+    const place = { flag: leaf?.option.flag || undefined, yamlPath: leaf?.yamlPath?.join('.') };
     misfits.push({ source: 'check', ...place, message: `${name} ${message}` });
   });
   if (misfits.length > 0) throw new ConfigError(misfits);
@@ -186,9 +187,9 @@ function valueFault(
 ): ConfigFault {
   return {
     source,
-    flag: option.flag,
+    flag: option.flag || undefined,
     yamlPath: yamlPath?.join('.'),
-    message: `${name} is ${shown(value)}, ${wrong}`,
+    message: `${name} is ${option.value.secret === true ? HIDDEN_SECRET : shown(value)}, ${wrong}`,
   };
 }
 
@@ -203,6 +204,7 @@ function shown(value: unknown): string {
 
 /** `-memberlist.gossip-interval (memberlist.gossip_interval)`. */
 function nameOf({ option, yamlPath }: Leaf): string {
+  if (option.flag === '') return yamlPath?.join('.') ?? '';
   return `-${option.flag}${yamlPath === undefined ? '' : ` (${yamlPath.join('.')})`}`;
 }
 

@@ -8,6 +8,7 @@ import {
   leavesOf,
   type Section,
 } from './section.ts';
+import { HIDDEN_SECRET, type Value } from './value.ts';
 
 /** One option, as the reference page shows it. */
 export interface OptionDescription {
@@ -35,7 +36,7 @@ export function describeOptions(section: Section): readonly OptionDescription[] 
 /** The text of `-help`, or with `all` of `-help-all`: sorted by flag, in the layout of Go's flag package. */
 export function renderHelp(section: Section, options: { readonly all: boolean }): string {
   return leavesOf(section)
-    .filter(({ option }) => options.all || option.category === 'basic')
+    .filter(({ option }) => option.flag !== '' && (options.all || option.category === 'basic'))
     .sort((a, b) => (a.option.flag < b.option.flag ? -1 : 1))
     .map(helpRow)
     .join('');
@@ -54,7 +55,7 @@ const ZERO_DEFAULTS: ReadonlySet<unknown> = new Set(['', 0, false, '0s']);
 
 function helpDefault({ option }: Leaf): string {
   if (option.defaultText !== undefined) return ` (default ${option.defaultText})`;
-  const yaml = encodeValue(option.value, option.default);
+  const yaml = shownValue(option.value, option.default);
   if (ZERO_DEFAULTS.has(yaml) || (Array.isArray(yaml) && yaml.length === 0)) return '';
   if (Array.isArray(yaml)) return ` (default [${yaml.join(',')}])`;
   return ` (default ${option.value.type === 'string' ? JSON.stringify(yaml) : String(yaml)})`;
@@ -79,7 +80,7 @@ function referenceTable(title: string, leaves: readonly Leaf[]): string {
   const rows = leaves.map((leaf) => {
     const { flag, value, category, help } = leaf.option;
     const cells = [
-      code(`-${flag}`),
+      code(flag && `-${flag}`),
       code(leaf.yamlPath?.at(-1) ?? ''),
       value.type,
       code(shortDefault(leaf)),
@@ -117,7 +118,7 @@ export function renderYaml<S extends Section>(
     const isDefault =
       JSON.stringify(yaml) === JSON.stringify(encodeValue(option.value, option.default));
     if (yamlPath === undefined || (options.show === 'changed' && isDefault)) continue;
-    put(root, yamlPath, yaml);
+    put(root, yamlPath, shownValue(option.value, propertyAt(config, path)));
   }
   return Object.keys(root).length === 0 ? '' : stringify(root);
 }
@@ -131,5 +132,11 @@ function shortDefault({ option }: Leaf): string {
   const { defaultText, value } = option;
   if (defaultText !== undefined) return defaultText;
   const show = value.showShort ?? String;
-  return show(encodeValue(value, option.default));
+  return show(shownValue(value, option.default));
+}
+
+/** A value as YAML writes it, unless it is a secret. */
+export function shownValue(kind: Value<unknown>, value: unknown): unknown {
+  const yaml = encodeValue(kind, value);
+  return kind.secret === true && yaml !== '' ? HIDDEN_SECRET : yaml;
 }

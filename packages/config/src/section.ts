@@ -7,7 +7,7 @@ export type Category = 'basic' | 'advanced' | 'experimental';
 
 /** What is said about an option besides its kind of value. */
 export interface OptionSpec<T> {
-  /** The flag without its dash. */
+  /** The flag without its dash. Empty: only YAML sets the option. */
   readonly flag: string;
   /** The YAML key. Default: the name of the property in snake_case, without `Ms` or `Bytes` at the end. False: none. */
   readonly yaml?: string | false;
@@ -48,7 +48,7 @@ export interface Section {
 
 /** The values of a section, as `loadConfig` returns them. */
 export type ConfigOf<S> = {
-  readonly [K in keyof S]: S[K] extends Option<infer T>
+  readonly [K in keyof S]: NonNullable<S[K]> extends Option<infer T>
     ? T
     : S[K] extends Mount<infer M>
       ? ConfigOf<M>
@@ -60,7 +60,7 @@ export type ConfigOf<S> = {
  * `const gossipSection: SectionOf<GossipConfig> = section({ … })`.
  */
 export type SectionOf<C> = {
-  readonly [K in keyof C]-?: [C[K]] extends [Plain] ? Option<C[K]> : Mount<SectionOf<C[K]>>;
+  readonly [K in keyof C]: [C[K]] extends [Plain] ? Option<C[K]> : Mount<SectionOf<C[K]>>;
 };
 
 type Plain = string | number | boolean | undefined | readonly unknown[];
@@ -75,7 +75,7 @@ export type PartialConfig<C> = {
 /** Reports what is wrong with the value of a property. The message follows the name of the option: "is too large". */
 export type ReportFault<K extends string> = (key: K, message: string) => void;
 
-const CHECK: unique symbol = Symbol('check');
+const CHECK: unique symbol = Symbol.for('@ml/config/check');
 
 interface Checked {
   readonly [CHECK]?: (config: unknown, report: ReportFault<string>) => void;
@@ -136,7 +136,7 @@ export interface Leaf {
 export function leavesOf(root: Section): readonly Leaf[] {
   const leaves = [...leavesBelow(root, [], [])];
   for (const names of [
-    leaves.map(({ option }) => option.flag),
+    leaves.flatMap(({ option }) => option.flag || []),
     leaves.flatMap(({ yamlPath }) => yamlPath?.join('.') ?? []),
   ]) {
     const seen = new Set<string>();

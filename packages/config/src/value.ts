@@ -25,7 +25,12 @@ export interface Value<out T> {
   readonly list?: boolean;
   /** The flag alone means true. It never takes the next argument. */
   readonly flagOnly?: boolean;
+  /** Help, errors and rendered YAML hide the value. */
+  readonly secret?: boolean;
 }
+
+/** Shown in place of a secret. */
+export const HIDDEN_SECRET = '********';
 
 /** Limits of a number, both included. */
 export interface Range {
@@ -166,13 +171,13 @@ function readInteger(text: string): unknown {
   return text.startsWith('-') ? 0 - Number(text.slice(1)) : Number(text.replace(/^\+/, ''));
 }
 
-function bounded(schema: z.ZodNumber, range: Range): z.ZodNumber {
+export function bounded(schema: z.ZodNumber, range: Range): z.ZodNumber {
   const { min, max } = range;
   const low = min === undefined ? schema : schema.min(min);
   return max === undefined ? low : low.max(max);
 }
 
-function rangeText({ min, max }: Range, show: (limit: number) => string): string {
+export function rangeText({ min, max }: Range, show: (limit: number) => string): string {
   if (min !== undefined && max !== undefined) return ` from ${show(min)} to ${show(max)}`;
   if (min !== undefined) return `, at least ${show(min)}`;
   return max === undefined ? '' : `, at most ${show(max)}`;

@@ -1,4 +1,5 @@
 export { DnsLookupError, DnsOptionsError, DnsQueryError, DnsSpecError } from './errors.ts';
+export * from './legacy/index.ts';
 export {
   DEFAULT_KEEP_LAST_GOOD_MS,
   DnsProvider,

@@ -3,7 +3,7 @@ import type { Resolver, SrvRecord } from './resolver.ts';
 import { joinHostPort, type Spec } from './spec.ts';
 
 /** How many records, and how many addresses, a look-up can return. The others are dropped. D-24 */
-const MAX_RECORDS = 1000;
+export const MAX_RECORDS = 1000;
 
 /** How many SRV targets are looked up at the same time. */
 const MAX_PARALLEL_LOOKUPS = 8;

@@ -90,6 +90,11 @@ export class DnsProvider {
     return { addresses: unique(entries.values()), failures, notFound };
   }
 
+  /** The addresses of the last call of {@link resolve}, sorted. @deprecated Use its result. */
+  addresses(): readonly string[] {
+    return unique(this.#entries.values()).sort();
+  }
+
   /** The addresses of a host name, as {@link Resolver.lookupAddresses}. They are not kept. */
   lookupHost(
     host: string,

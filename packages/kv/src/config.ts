@@ -8,7 +8,7 @@ import {
   section,
   string,
   stringList,
-} from '@ml/config';
+} from '@ml/config/declare';
 import { type GossipConfig, gossipPresets } from '@ml/gossip';
 import {
   memberlistKvDefaults as defaults,

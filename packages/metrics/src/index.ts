@@ -7,7 +7,11 @@ export {
   type SeriesLabels,
 } from './memory.ts';
 export { noMetrics } from './none.ts';
-export { withMetricPrefix } from './prefix.ts';
+export {
+  withMetricPrefix,
+  /** @deprecated Use `withMetricPrefix`. */
+  withMetricPrefix as withPrefix,
+} from './prefix.ts';
 export type {
   Counter,
   Gauge,

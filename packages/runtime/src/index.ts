@@ -22,6 +22,7 @@ export {
 } from './errors.ts';
 export { EventReaders } from './event-readers.ts';
 export { Latest } from './latest.ts';
+export * from './legacy/index.ts';
 export { LimitedLog } from './limited-log.ts';
 export {
   type ConsoleLog,
@@ -34,11 +35,16 @@ export {
   silentLogger,
 } from './log.ts';
 export { Mailbox, type MailboxOptions } from './mailbox.ts';
-export { nearest, unknownOption } from './nearest.ts';
-export { type OptionNames, refuseUnknownOptions, warnUnknownOptions } from './options.ts';
+export {
+  nearest,
+  type OptionNames,
+  refuseUnknownOptions,
+  unknownOption,
+  warnUnknownOptions,
+} from './options.ts';
 export { type Random, seededRandom } from './random.ts';
 export type { ReadOptions } from './readers.ts';
 export { isRecord, withoutUndefined } from './record.ts';
-export type { Clock, RepeatOptions, Runtime, Timer, Timers } from './runtime.ts';
+export type { Clock, RepeatOptions, Runtime, Timer, TimerOptions, Timers } from './runtime.ts';
 export { sleep } from './sleep.ts';
 export { NotReadyInTimeError, type ReadyOptions, untilReady } from './until-ready.ts';

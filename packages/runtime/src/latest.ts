@@ -9,6 +9,11 @@ export class Latest<T> implements AsyncIterable<T> {
   #version = 0;
   #newest: IteratorYieldResult<T> | undefined;
 
+  /** The newest value. */
+  get current(): T | undefined {
+    return this.#newest?.value;
+  }
+
   /** Sets the value. Does nothing if closed. */
   set(value: T): void {
     if (this.#readers.closed) return;
@@ -20,6 +25,16 @@ export class Latest<T> implements AsyncIterable<T> {
   /** Ends the loops of all readers, after the newest value. */
   close(): void {
     this.#readers.close();
+  }
+
+  /** Ends the loops of all readers as {@link close} does, but they throw `error`. */
+  fail(error: unknown): void {
+    this.#readers.fail(error);
+  }
+
+  /** Whether it was closed or has failed. */
+  get closed(): boolean {
+    return this.#readers.closed;
   }
 
   /** A new reader. */

@@ -20,6 +20,7 @@ export class Mailbox<T> implements AsyncIterable<T> {
   readonly #readers = new Readers();
   /** How many were dropped since the last item that was added. */
   #droppedHere = 0;
+  #dropped = 0;
 
   constructor({ capacity, gap }: MailboxOptions<T>) {
     assert(Number.isInteger(capacity) && capacity >= 1, `the capacity cannot be ${capacity}`);
@@ -32,12 +33,18 @@ export class Mailbox<T> implements AsyncIterable<T> {
     return this.#items.length;
   }
 
+  /** Items dropped so far. */
+  get dropped(): number {
+    return this.#dropped;
+  }
+
   /** Adds an item. False if it was dropped because the mailbox is full, or if the mailbox is closed. */
   push(item: T): boolean {
     if (this.#readers.closed) return false;
     const needed = this.#droppedHere > 0 && this.#gap !== undefined ? 2 : 1;
     if (this.#items.length + needed > this.#capacity) {
       this.#droppedHere++;
+      this.#dropped++;
       return false;
     }
     const gap = this.#takeGap();
@@ -50,6 +57,16 @@ export class Mailbox<T> implements AsyncIterable<T> {
   /** Ends the loops of all readers, after the items that wait. */
   close(): void {
     this.#readers.close();
+  }
+
+  /** Ends the loops of all readers as {@link close} does, but they throw `error`. */
+  fail(error: unknown): void {
+    this.#readers.fail(error);
+  }
+
+  /** Whether it was closed or has failed. */
+  get closed(): boolean {
+    return this.#readers.closed;
   }
 
   /** A new reader. If it leaves its loop, the items that wait stay for the next one. */

@@ -1,5 +1,4 @@
 import { type Logger, loggerOf, silentLogger } from './log.ts';
-import { unknownOption } from './nearest.ts';
 
 /** One key for each option of `T`, so that the compiler keeps the list complete. The values do not matter. */
 export type OptionNames<T> = { readonly [Name in keyof Required<T>]: unknown };
@@ -43,4 +42,47 @@ function unknownNames(options: object | undefined, known: object): string[] {
 
 function describe(where: string, option: string, known: object): string {
   return `${where}: ${unknownOption({ [option]: true }, Object.keys(known))}`;
+}
+
+/** The candidates that are most like `word`, which may be a typing mistake. At most `limit`, the closest first. */
+export function nearest(word: string, candidates: readonly string[], limit = 3): readonly string[] {
+  const tolerance = Math.max(1, Math.floor(word.length / 3));
+  return candidates
+    .map((candidate) => ({ candidate, distance: distanceOf(word, candidate) }))
+    .filter(({ distance }) => distance <= tolerance)
+    .sort((a, b) => a.distance - b.distance || (a.candidate < b.candidate ? -1 : 1))
+    .slice(0, limit)
+    .map(({ candidate }) => candidate);
+}
+
+/**
+ * What is wrong with the names of some options: `unknown option "prot", did you mean "port"?`. Undefined if all of them are
+ * in `known`.
+ */
+export function unknownOption(options: object, known: readonly string[]): string | undefined {
+  const wrong = Object.keys(options).find((name) => !known.includes(name));
+  if (wrong === undefined) return undefined;
+  const [closest] = nearest(wrong, known);
+  const hint = closest === undefined ? `use ${known.join(', ')}` : `did you mean "${closest}"?`;
+  return `unknown option ${JSON.stringify(wrong)}, ${hint}`;
+}
+
+/** How many letters must be inserted, deleted, replaced or swapped with the next one to turn `a` into `b`. */
+function distanceOf(a: string, b: string): number {
+  let beforeLast: number[] = [];
+  let last = Array.from({ length: b.length + 1 }, (_, j) => j);
+  for (let i = 1; i <= a.length; i++) {
+    const row = [i];
+    for (let j = 1; j <= b.length; j++) {
+      const cost = a[i - 1] === b[j - 1] ? 0 : 1;
+      let best = Math.min((last[j] ?? 0) + 1, (row[j - 1] ?? 0) + 1, (last[j - 1] ?? 0) + cost);
+      if (i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1]) {
+        best = Math.min(best, (beforeLast[j - 2] ?? 0) + 1);
+      }
+      row.push(best);
+    }
+    beforeLast = last;
+    last = row;
+  }
+  return last[b.length] ?? 0;
 }

@@ -11,6 +11,7 @@ export interface ReadOptions {
 export class Readers {
   readonly #waiting = new Set<Deferred<void>>();
   #closed: boolean = false;
+  #failure: { readonly error: unknown } | undefined;
 
   /** Whether {@link close} was called. */
   get closed(): boolean {
@@ -21,6 +22,12 @@ export class Readers {
   close(): void {
     this.#closed = true;
     this.wake();
+  }
+
+  /** As {@link close}, but the loops throw `error`. */
+  fail(error: unknown): void {
+    if (!this.#closed) this.#failure = { error };
+    this.close();
   }
 
   /** To be called when there are new values. */
@@ -40,6 +47,10 @@ export class Readers {
         throwIfAborted(signal, 'reading');
         const value = take();
         if (value !== undefined) return value;
+        if (this.#failure !== undefined) {
+          over = true;
+          throw this.#failure.error;
+        }
         if (this.#closed) break;
         const changed = new Deferred<void>();
         using _link = onAbort(signal, () => changed.resolve());

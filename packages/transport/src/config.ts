@@ -7,7 +7,7 @@ import {
   section,
   string,
   stringList,
-} from '@ml/config';
+} from '@ml/config/declare';
 import { tcpTransportDefaults as defaults, type TcpTransportConfig } from './tcp/options.ts';
 
 const advanced = { category: 'advanced' } as const;

@@ -9,10 +9,10 @@ export {
   TlsConfigError,
   TlsHandshakeError,
 } from './errors.ts';
-export { type NetworkInterface, privateInterfaceNames, selectFirstAddress } from './interfaces.ts';
+export { type NetworkInterface, privateInterfaceNames } from './interfaces.ts';
 export { formatIp, type IpNetwork, networkContains, parseIp, parseNetwork } from './ip.ts';
+export * from './legacy/index.ts';
 export type {
-  TcpTransportConfig,
   TcpTransportOptions,
   TcpTransportSettings,
 } from './tcp/options.ts';

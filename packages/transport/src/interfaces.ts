@@ -28,7 +28,7 @@ const PRIVATE = blocks(
 const RESERVED = blocks('2001:db8::/32', '2001:10::/28');
 const SITE_LOCAL = blocks('10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', 'fc00::/7');
 const LOOPBACK = blocks('127.0.0.0/8', '::1/128');
-const LINK_LOCAL = blocks('169.254.0.0/16', 'fe80::/10');
+export const LINK_LOCAL: readonly IpNetwork[] = blocks('169.254.0.0/16', 'fe80::/10');
 
 /**
  * The private address of this machine, for members that listen on 0.0.0.0. If there are several, prefers the interface

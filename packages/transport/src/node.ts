@@ -1,3 +1,4 @@
+export * from './legacy/node.ts';
 export { nodeInterfaces } from './node-interfaces.ts';
 export {
   type ClusterTls,
@@ -6,4 +7,3 @@ export {
   listenFault,
   listenOptions,
 } from './node-listen.ts';
-export { createTcpTransport } from './tcp/node-tcp-transport.ts';

@@ -5,9 +5,14 @@ const TABLES: Uint32Array = makeTables();
 
 /** The CRC-32 checksum of `bytes` (IEEE 802.3, as in zlib), unsigned. Takes eight bytes at a time. */
 export function crc32(bytes: Uint8Array): number {
+  return continueCrc32(bytes, 0);
+}
+
+/** The checksum of earlier bytes, whose checksum is `previous`, followed by `bytes`. */
+export function continueCrc32(bytes: Uint8Array, previous: number): number {
   const t = TABLES;
   const { length } = bytes;
-  let crc = ~0;
+  let crc = ~previous;
   let at = 0;
   for (; at + 8 <= length; at += 8) {
     const low =

@@ -31,6 +31,14 @@ export interface VirtualRuntimeOptions {
   readonly startUnixMs?: number;
   /** Gets the log lines of all nodes, with the fields `node` and `virtualMs`. Default: no log. */
   readonly log?: Logger;
+  /** @deprecated Leave it out: the mistake that it detected can no longer be made. */
+  readonly checkPlain?: boolean;
+}
+
+/** Options of {@link VirtualRuntime.node}. */
+export interface VirtualNodeOptions {
+  /** How far the wall clock is ahead. Default 0. */
+  readonly clockSkewMs?: number;
 }
 
 /** Limits of a run. */
@@ -90,15 +98,27 @@ export class VirtualRuntime implements Runtime {
    * The runtime of one simulated process. It has its own random numbers, which depend on the seed and its name only.
    * Calling this again with the same name means a restart, with other random numbers.
    */
-  node(name: string, options: { readonly clockSkewMs?: number } = {}): VirtualNode {
+  node(name: string, options: VirtualNodeOptions = {}): VirtualNode {
     const life = (this.#lives.get(name) ?? 0) + 1;
     this.#lives.set(name, life);
     const state: NodeState = { skewMs: options.clockSkewMs ?? 0, mode: 'running', missed: [] };
     const random = this.random.fork(life === 1 ? `node ${name}` : `node ${name}, life ${life}`);
     const clock = this.#createClock(() => state.skewMs);
+    const timers = this.#createTimers(state, clock, random);
     return {
+      name,
+      get clockSkewMs() {
+        return state.skewMs;
+      },
+      get paused() {
+        return state.mode === 'paused';
+      },
+      get crashed() {
+        return state.mode === 'crashed';
+      },
+      post: (ms, run) => void timers.after(ms, run),
       clock,
-      timers: this.#createTimers(state, clock, random),
+      timers,
       random,
       log: this.#createLog({ node: name }),
       setSkewMs: (ms) => {
@@ -117,6 +137,11 @@ export class VirtualRuntime implements Runtime {
         state.missed.length = 0;
       },
     };
+  }
+
+  /** @deprecated Use `timers.after`. */
+  post(ms: number, run: () => void): void {
+    this.timers.after(ms, run);
   }
 
   /** Lets time pass. Events at the very end of it still happen. */
@@ -281,6 +306,12 @@ class VirtualTimer implements Timer, QueuedEvent {
 
 /** The runtime of one simulated process, and what can happen to it. */
 export interface VirtualNode extends Runtime {
+  readonly name: string;
+  readonly clockSkewMs: number;
+  readonly paused: boolean;
+  readonly crashed: boolean;
+  /** @deprecated Use `timers.after`. */
+  post(ms: number, run: () => void): void;
   /** Sets how far the wall clock is ahead, in milliseconds. The monotonic clock is always right. */
   setSkewMs(ms: number): void;
   /** Stops the timers, as SIGSTOP or a long garbage collection would. The clocks go on. */

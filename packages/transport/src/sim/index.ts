@@ -1,3 +1,4 @@
+export { SimNetwork } from '../legacy/sim.ts';
 export type { LatencySampler, LinkFaults } from './link.ts';
-export { SimNetwork, type SimNetworkOptions } from './sim-network.ts';
+export type { SimNetworkOptions } from './sim-network.ts';
 export type { Traffic } from './traffic.ts';

@@ -19,12 +19,12 @@ export interface SimNetworkOptions extends PathsOptions {
  * random numbers come from the runtime.
  */
 export class SimNetwork {
-  readonly #paths: Paths;
-  readonly #maxPacketBytes: number;
+  readonly maxPacketBytes: number;
+  protected readonly paths: Paths;
 
   constructor(options: SimNetworkOptions) {
-    this.#paths = new Paths(options);
-    this.#maxPacketBytes = options.maxPacketBytes ?? 10 * 1024 * 1024;
+    this.paths = new Paths(options);
+    this.maxPacketBytes = options.maxPacketBytes ?? 10 * 1024 * 1024;
   }
 
   /**
@@ -34,14 +34,14 @@ export class SimNetwork {
   transport(address: Address): Transport {
     const ip = canonicalIp(address.host);
     assert(ip !== undefined, `${JSON.stringify(address.host)} is not an IP address`);
-    const host = this.#paths.host(ip);
+    const host = this.paths.host(ip);
     host.up = true;
     const taken = host.listeners.has(address.port);
     assert(!taken, `${formatAddress(address)} already has a transport`);
-    const transport = new SimTransport(this.#paths, {
+    const transport = new SimTransport(this.paths, {
       host,
       address: { host: ip, port: address.port },
-      maxPacketBytes: this.#maxPacketBytes,
+      maxPacketBytes: this.maxPacketBytes,
     });
     host.listeners.set(address.port, transport);
     return transport;
@@ -49,19 +49,19 @@ export class SimNetwork {
 
   /** Gives a directed link faults and counters of its own; undefined removes both. */
   setLink(from: string, to: string, faults: LinkFaults | undefined): void {
-    this.#paths.setLink(from, to, faults);
+    this.paths.setLink(from, to, faults);
   }
 
   /** Hosts of different groups cannot reach each other. Hosts in no group reach everyone. Disposing ends it. */
   partition(...groups: readonly (readonly string[])[]): Disposable {
-    this.#paths.breakLater();
-    return this.#paths.partitions.split(groups);
+    this.paths.breakLater();
+    return this.paths.partitions.split(groups);
   }
 
   /** Nothing from the hosts `from` reaches the hosts `to`; the other direction still works. Disposing ends it. */
   block(from: readonly string[], to: readonly string[]): Disposable {
-    this.#paths.breakLater();
-    return this.#paths.partitions.block(from, to);
+    this.paths.breakLater();
+    return this.paths.partitions.block(from, to);
   }
 
   /**
@@ -69,13 +69,13 @@ export class SimNetwork {
    * machine to another IP. Disposing ends it.
    */
   cut(cut: Cut): Disposable {
-    this.#paths.breakLater();
-    return this.#paths.partitions.add(cut);
+    this.paths.breakLater();
+    return this.paths.partitions.add(cut);
   }
 
   /** What arrives at a host waits until the pause is disposed, as for a stopped process. At most 10,000 packets wait. */
   pause(host: string): Disposable {
-    const paused = this.#paths.host(host);
+    const paused = this.paths.host(host);
     paused.pauses++;
     let over = false;
     return {
@@ -83,24 +83,24 @@ export class SimNetwork {
         if (over) return;
         over = true;
         paused.pauses--;
-        for (const run of paused.takeHeld()) this.#paths.runtime.timers.after(0, run);
+        for (const run of paused.takeHeld()) this.paths.runtime.timers.after(0, run);
       },
     };
   }
 
   /** The host loses its power: nothing answers, and nobody is told. A new transport starts it again. */
   kill(host: string): void {
-    const killed = this.#paths.host(host);
+    const killed = this.paths.host(host);
     killed.up = false;
     for (const transport of [...killed.listeners.values()]) transport.kill();
     killed.listeners.clear();
     killed.takeHeld();
-    this.#paths.breakLater();
+    this.paths.breakLater();
   }
 
   /** Packets and stream bytes of one host. */
   hostTraffic(host: string): Traffic {
-    return (this.#paths.hostTraffic(host) ?? new TrafficCounter()).snapshot();
+    return (this.paths.hostTraffic(host) ?? new TrafficCounter()).snapshot();
   }
 
   /**
@@ -108,11 +108,11 @@ export class SimNetwork {
    * counted.
    */
   linkTraffic(from: string, to: string): Traffic | undefined {
-    return this.#paths.linkTraffic(from, to)?.snapshot();
+    return this.paths.linkTraffic(from, to)?.snapshot();
   }
 
   /** Packets and stream bytes of the whole network. */
   totalTraffic(): Traffic {
-    return this.#paths.total.snapshot();
+    return this.paths.total.snapshot();
   }
 }

@@ -1,9 +1,9 @@
 import { nodeRuntime } from '@ml/runtime/node';
 import { describe, test } from 'vitest';
+import { transportConformance } from '../../src/conformance.ts';
 import { createTcpTransport } from '../../src/node.ts';
 import type { TcpTransportConfig } from '../../src/tcp/options.ts';
 import type { Transport } from '../../src/transport.ts';
-import { transportConformance } from '../conformance.ts';
 import { loopback, withTls } from '../helpers/options.ts';
 import { freePort, rest } from '../helpers/real.ts';
 

@@ -1,7 +1,7 @@
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { describe, test } from 'vitest';
+import { transportConformance } from '../../src/conformance.ts';
 import { SimNetwork } from '../../src/sim/index.ts';
-import { transportConformance } from '../conformance.ts';
 
 describe.each([
   ['datagram', 'datagram'],

@@ -1,11 +1,16 @@
 import { Deferred, MlError } from '@ml/runtime';
 import { concatBytes } from '@ml/wire';
-import { DialError } from '../src/errors.ts';
-import { formatIp } from '../src/ip.ts';
-import type { Address, Packet, Stream, Transport, TransportHandler } from '../src/transport.ts';
+import { DialError } from './errors.ts';
+import { formatIp } from './ip.ts';
+import type { Address, Packet, Stream, Transport, TransportHandler } from './transport.ts';
+
+const FILL_BYTES = 64 * 2 ** 20;
+
+/** A transport failed a case. */
+export class ConformanceError extends TypeError {}
 
 /** What a case needs from the test that runs it. */
-interface ConformanceTools {
+export interface ConformanceTools {
   /** Waits for a promise. In virtual time, lets time pass. */
   settle<T>(promise: PromiseLike<T>): Promise<T>;
   /** Waits a little, to check that something does not happen. */
@@ -14,8 +19,8 @@ interface ConformanceTools {
   readonly refused: Address;
   /** An address that never answers. Undefined if there is none, as on loopback. */
   readonly silent?: Address | undefined;
-  /** More bytes than all buffers between two members hold, so that a write has to wait for the reader. */
-  readonly bytesToFillBuffers: number;
+  /** More bytes than all buffers between two members hold, so that a write has to wait for the reader. Default 64 MiB. */
+  readonly bytesToFillBuffers?: number;
   /** Two more transports. */
   pair(): Promise<readonly [Transport, Transport]>;
 }
@@ -126,7 +131,7 @@ export const transportConformance: readonly ConformanceCase[] = [
   },
   {
     name: 'a writer waits for a reader that does not read',
-    async run(a, b, { settle, rest, bytesToFillBuffers }) {
+    async run(a, b, { settle, rest, bytesToFillBuffers = FILL_BYTES }) {
       const [near, far] = await connected(a, b, settle);
       const bytes = new Uint8Array(bytesToFillBuffers);
       const state = { written: false };
@@ -152,7 +157,7 @@ export const transportConformance: readonly ConformanceCase[] = [
   },
   {
     name: 'closing a stream ends its pending read and its pending write',
-    async run(a, b, { settle, bytesToFillBuffers }) {
+    async run(a, b, { settle, bytesToFillBuffers = FILL_BYTES }) {
       const [near] = await connected(a, b, settle);
       const reading = outcome(readAll(near));
       const writing = outcome(near.write(new Uint8Array(bytesToFillBuffers)));
@@ -164,7 +169,7 @@ export const transportConformance: readonly ConformanceCase[] = [
   },
   {
     name: 'closing a stream with unread bytes breaks it at the other side',
-    async run(a, b, { settle, bytesToFillBuffers }) {
+    async run(a, b, { settle, bytesToFillBuffers = FILL_BYTES }) {
       const [near, far] = await connected(a, b, settle);
       const writing = outcome(near.write(new Uint8Array(bytesToFillBuffers)));
       await settle(far[Symbol.asyncDispose]());
@@ -441,5 +446,5 @@ function expectBytes(got: Uint8Array, wanted: Uint8Array): void {
 }
 
 function expect(condition: boolean, otherwise: string): void {
-  if (!condition) throw new TypeError(otherwise);
+  if (!condition) throw new ConformanceError(otherwise);
 }

@@ -1,0 +1,2 @@
+// Deprecated: use `@ml/wire`, an optional peer of this package.
+export * from '@ml/wire/legacy/hash';

@@ -1,0 +1,2 @@
+export * from './legacy/virtual.ts';
+export * from './virtual/virtual-runtime.ts';
