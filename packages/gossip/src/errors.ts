@@ -4,8 +4,8 @@ import { MlError } from '@ml/runtime';
 export class GossipConfigError extends MlError<'ML_GOSSIP_CONFIG'> {
   readonly faults: readonly string[];
 
-  constructor(faults: readonly string[]) {
-    super('ML_GOSSIP_CONFIG', `the gossip configuration is wrong: ${faults.join('; ')}`);
+  constructor(faults: readonly string[], options?: ErrorOptions) {
+    super('ML_GOSSIP_CONFIG', `the gossip configuration is wrong: ${faults.join('; ')}`, options);
     this.faults = faults;
   }
 }
@@ -25,8 +25,8 @@ export class JoinError extends MlError<'ML_GOSSIP_JOIN'> {
 
 /** The text is not a join address (`[name/]host[:port]`), or its host has no IP address. */
 export class JoinAddressError extends MlError<'ML_GOSSIP_JOIN_ADDRESS'> {
-  constructor(address: string, fault: string) {
-    super('ML_GOSSIP_JOIN_ADDRESS', `cannot join ${JSON.stringify(address)}: ${fault}`);
+  constructor(address: string, fault: string, options?: ErrorOptions) {
+    super('ML_GOSSIP_JOIN_ADDRESS', `cannot join ${JSON.stringify(address)}: ${fault}`, options);
   }
 }
 
@@ -39,8 +39,8 @@ export class ExchangeError extends MlError<'ML_GOSSIP_EXCHANGE'> {
 
 /** Another member refused an exchange. The text is from that member. */
 export class RemoteRefusalError extends MlError<'ML_GOSSIP_REMOTE_REFUSAL'> {
-  constructor(peer: string, text: string) {
-    super('ML_GOSSIP_REMOTE_REFUSAL', `${peer} refused: ${text}`);
+  constructor(peer: string, text: string, options?: ErrorOptions) {
+    super('ML_GOSSIP_REMOTE_REFUSAL', `${peer} refused: ${text}`, options);
   }
 }
 
@@ -48,32 +48,33 @@ export class RemoteRefusalError extends MlError<'ML_GOSSIP_REMOTE_REFUSAL'> {
  * This member did not merge the state of another one: the protocol versions do not fit, or the merge delegate refused.
  */
 export class MergeRefusedError extends MlError<'ML_GOSSIP_MERGE_REFUSED'> {
-  constructor(message: string) {
-    super('ML_GOSSIP_MERGE_REFUSED', message);
+  constructor(message: string, options?: ErrorOptions) {
+    super('ML_GOSSIP_MERGE_REFUSED', message, options);
   }
 }
 
 /** A ping was not answered in time. The member may be alive nevertheless. */
 export class NoResponseError extends MlError<'ML_GOSSIP_NO_RESPONSE'> {
-  constructor(name: string, timeoutMs: number) {
-    super('ML_GOSSIP_NO_RESPONSE', `${name} did not answer a ping within ${timeoutMs} ms`);
+  constructor(name: string, timeoutMs: number, options?: ErrorOptions) {
+    super('ML_GOSSIP_NO_RESPONSE', `${name} did not answer a ping within ${timeoutMs} ms`, options);
   }
 }
 
 /** The memberlist is closed. */
 export class MemberlistClosedError extends MlError<'ML_GOSSIP_CLOSED'> {
   /** @param what failed: "a ping". */
-  constructor(what: string) {
-    super('ML_GOSSIP_CLOSED', `${what} failed: the memberlist is closed`);
+  constructor(what: string, options?: ErrorOptions) {
+    super('ML_GOSSIP_CLOSED', `${what} failed: the memberlist is closed`, options);
   }
 }
 
 /** The metadata of this member is too long. The other members were not told. */
 export class MetaTooLongError extends MlError<'ML_GOSSIP_META_TOO_LONG'> {
-  constructor(bytes: number, maxBytes: number) {
+  constructor(bytes: number, maxBytes: number, options?: ErrorOptions) {
     super(
       'ML_GOSSIP_META_TOO_LONG',
       `the metadata of this member has ${bytes} bytes: use at most ${maxBytes}`,
+      options,
     );
   }
 }

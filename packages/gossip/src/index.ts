@@ -1,16 +1,8 @@
-export {
-  type GossipConfig,
-  type GossipLimits,
-  gossipPresets,
-  type LifeguardConfig,
-} from './config.ts';
+export type { LifeguardConfig } from './config.ts';
 export { type Broadcast, BroadcastQueue } from './core/broadcast-queue.ts';
 export { retransmitLimit } from './core/formulas.ts';
-export { MemberPool } from './core/identity.ts';
 export type {
   AliveDelegate,
-  Delegate,
-  Delegates,
   MergeDelegate,
   PingDelegate,
 } from './delegate.ts';
@@ -35,10 +27,26 @@ export type {
 } from './events.ts';
 export { type JoinAddress, parseJoinAddress } from './join-address.ts';
 export {
+  type ConflictDelegate,
+  checkGossipConfig,
+  createGossipMetrics,
   createMemberlist,
-  type Memberlist,
+  type Delegate,
+  type Delegates,
+  type GossipConfig,
+  type GossipGauges,
+  type GossipLimits,
+  type GossipMetrics,
+  gossipPresets,
+  type LegacyMemberEvent,
+  type LegacyMemberlist,
   type MemberlistOptions,
-  type ResolveHost,
-  type SpreadOptions,
+  MemberPool,
+  type RejectReason,
+} from './legacy/index.ts';
+export type {
+  Memberlist,
+  ResolveHost,
+  SpreadOptions,
 } from './memberlist.ts';
 export { uniqueName } from './unique-name.ts';

@@ -59,6 +59,8 @@ export interface SpreadOptions {
 export interface Memberlist extends AsyncDisposable {
   /** This member as the others see it. */
   readonly self: Member;
+  /** @deprecated Use {@link self}. */
+  readonly localNode: Member;
   /** How well this member hears the others: 0 is best, `awarenessMaxMultiplier − 1` is worst. Lifeguard §IV-A */
   readonly healthScore: number;
   /**
@@ -107,6 +109,8 @@ export interface Memberlist extends AsyncDisposable {
    * @throws {MetaTooLongError | TimeoutError}
    */
   updateMeta(options: SpreadOptions): Promise<void>;
+  /** @deprecated Use {@link updateMeta}. */
+  updateNode(options: SpreadOptions): Promise<void>;
   /** Sends a message of the application in one packet, which can get lost. */
   sendBestEffort(to: Member, bytes: Uint8Array): void;
   /** Sends a message of the application over a stream. @throws {DialError | TimeoutError} */
@@ -115,6 +119,12 @@ export interface Memberlist extends AsyncDisposable {
     bytes: Uint8Array,
     options?: { readonly signal?: AbortSignal },
   ): Promise<void>;
+  /** @deprecated Use `ping({ name, address })`. */
+  ping(
+    name: string,
+    address: Address,
+    options?: { readonly signal?: AbortSignal },
+  ): Promise<number>;
   /** Returns the round trip in milliseconds. @throws {NoResponseError} if there is no answer within `probeTimeoutMs` */
   ping(
     to: Pick<Member, 'name' | 'address'>,
@@ -189,6 +199,10 @@ class OpenMemberlist implements Memberlist {
 
   get self(): Member {
     return this.#core.self;
+  }
+
+  get localNode(): Member {
+    return this.self;
   }
 
   get healthScore(): number {
@@ -276,6 +290,10 @@ class OpenMemberlist implements Memberlist {
     await this.#driver.complete<void>(what, (now, done) => this.#core.update(now, done), options);
   }
 
+  updateNode(options: SpreadOptions): Promise<void> {
+    return this.updateMeta(options);
+  }
+
   sendBestEffort(to: Member, bytes: Uint8Array): void {
     this.#assertOpen('sending a message');
     this.#driver.turn((now) => this.#core.sendUserMessage(now, to, bytes));
@@ -291,9 +309,13 @@ class OpenMemberlist implements Memberlist {
   }
 
   async ping(
-    to: Pick<Member, 'name' | 'address'>,
-    options: { readonly signal?: AbortSignal } = {},
+    to: Pick<Member, 'name' | 'address'> | string,
+    options: Partial<Address> & { readonly signal?: AbortSignal } = {},
+    last?: { readonly signal?: AbortSignal },
   ): Promise<number> {
+    // In the deprecated form, the second argument is the address.
+    if (typeof to === 'string')
+      return await this.ping({ name: to, address: options as Address }, last);
     this.#assertOpen('a ping');
     const roundTripMs = await this.#driver.complete<number | undefined>(
       'a ping',

@@ -127,10 +127,17 @@ export class KvClosedError extends MlError<'ML_KV_CLOSED'> {
  * cause it.
  */
 export class StoreFullError extends MlError<'ML_KV_STORE_FULL'> {
-  constructor(key: string, limits: { readonly maxKeys: number; readonly maxBytes: number }) {
+  constructor(
+    key: string,
+    limits: number | { readonly maxKeys: number; readonly maxBytes: number },
+  ) {
+    const held =
+      typeof limits === 'number'
+        ? `${limits} keys`
+        : `${limits.maxKeys} keys or ${limits.maxBytes} bytes`;
     super(
       'ML_KV_STORE_FULL',
-      `key ${JSON.stringify(key)} was not stored: the store already holds ${limits.maxKeys} keys or ${limits.maxBytes} bytes; delete some keys, or raise maxKeys or maxBytes`,
+      `key ${JSON.stringify(key)} was not stored: the store already holds ${held}; delete some keys, or raise maxKeys or maxBytes`,
     );
   }
 }

@@ -3,7 +3,13 @@ export { type InMemoryKvOptions, InMemoryStore, inMemoryKv } from './client/in-m
 export type { SharedCounter } from './client/shared-counter.ts';
 export type { Codec, OnSkipped } from './codecs/codec.ts';
 export { type CounterShares, counterCodec } from './codecs/counter.ts';
-export { jsonLww, type LwwItem, LwwMap, type ValueSchema } from './codecs/json-lww.ts';
+export {
+  type JsonLwwOptions,
+  jsonLww,
+  type LwwItem,
+  LwwMap,
+  type ValueSchema,
+} from './codecs/json-lww.ts';
 export { type ProtobufCodecOptions, protobufCodec } from './codecs/protobuf.ts';
 export { stringCodec } from './codecs/string.ts';
 export {
@@ -25,17 +31,13 @@ export {
 export type { JoinFailure } from './gossip/joiner.ts';
 export type { Journal, JournalEntry, JournalQuery } from './gossip/journal.ts';
 export type { KvState } from './gossip/life.ts';
-export {
-  createMemberlistKv,
-  type MemberlistKv,
-  prepareMemberlistKv,
-} from './gossip/memberlist-kv.ts';
+export type { MemberlistKv } from './gossip/memberlist-kv.ts';
 export {
   type KvEvent,
-  type MemberlistKvOptions,
   type MemberlistKvSettings,
   memberlistKvDefaults,
 } from './gossip/options.ts';
-export type { KvEntryView, KvStatus } from './gossip/status.ts';
+export type { KvEntryView, KvKeyStatus, KvMessageView, KvStatus } from './gossip/status.ts';
+export * from './legacy/index.ts';
 export type { HistoryMessage } from './store/history.ts';
 export type { AnyMergeable, Mergeable, MergeOutcome } from './store/mergeable.ts';

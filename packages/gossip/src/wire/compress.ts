@@ -35,7 +35,7 @@ export function compressIfShorter(plain: Uint8Array): Uint8Array | undefined {
   return message.length < plain.length ? message : undefined;
 }
 
-function wrap(packed: Uint8Array): Uint8Array {
+export function wrap(packed: Uint8Array): Uint8Array {
   const writer = new MsgpackWriter(LEAST_OVERHEAD_BYTES + bytesBound(packed));
   writer.byte(MESSAGE_CODE.compress);
   writer.mapHeader(2);

@@ -1,3 +1,4 @@
+export * from '../legacy/wire.ts';
 export { checkMessage } from './check.ts';
 export { decodeMessage, encodeMessage } from './codec.ts';
 export {
@@ -33,7 +34,6 @@ export {
   decodePacket,
 } from './packet.ts';
 export { ValueScanner } from './scanner.ts';
-export { encodeStreamMessage } from './stream.ts';
 export {
   StreamDecoder,
   type StreamDecoderOptions,

@@ -28,6 +28,8 @@ export interface StoreClientOptions<T> {
   readonly metrics: KvMetrics;
   readonly availability: Availability;
   readonly watchPrefixBufferSize: number;
+  readonly casAttempts?: number;
+  readonly casNoChangeWaitMs?: number;
 }
 
 /**
@@ -72,11 +74,12 @@ export class StoreClient<T extends Mergeable<T>> implements KvClient<T> {
     checkKey(key);
     if (!this.#availability.running) await this.#availability.started(signal);
     const { metrics, runtime } = this.#options;
+    const { casAttempts = CAS_ATTEMPTS, casNoChangeWaitMs = NO_CHANGE_WAIT_MS } = this.#options;
     let last: CasResult = 'conflict';
     try {
-      for (let attempt = 0; attempt < CAS_ATTEMPTS; attempt += 1) {
+      for (let attempt = 0; attempt < casAttempts; attempt += 1) {
         if (last === 'unchanged') {
-          await sleep(runtime, NO_CHANGE_WAIT_MS, { signal });
+          await sleep(runtime, casNoChangeWaitMs, { signal });
           // The store may have been closed in the meantime.
           if (!this.#availability.running) await this.#availability.started(signal);
         }
@@ -86,8 +89,8 @@ export class StoreClient<T extends Mergeable<T>> implements KvClient<T> {
         if (last === 'stored') metrics.casSuccesses.inc();
         if (last === 'stored' || last === 'skipped') return;
       }
-      if (last === 'unchanged') throw new CasNoChangeError(key, CAS_ATTEMPTS);
-      throw new CasConflictError(key, CAS_ATTEMPTS);
+      if (last === 'unchanged') throw new CasNoChangeError(key, casAttempts);
+      throw new CasConflictError(key, casAttempts);
     } catch (error) {
       metrics.casFailures.inc();
       throw error;

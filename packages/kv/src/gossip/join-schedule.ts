@@ -17,6 +17,7 @@ export interface JoinScheduleOptions
   extends Pick<
     AllKvOptions,
     | 'runtime'
+    | 'rejoinJitter'
     | 'resolveHost'
     | 'abortIfFastJoinFails'
     | 'abortIfJoinFails'
@@ -121,7 +122,11 @@ export class JoinSchedule {
     }
     if (rejoinMissingIntervalMs > 0) {
       const join = (): void => void this.#rejoin(() => this.#joinMissing());
-      this.#timers.push(timers.every(rejoinMissingIntervalMs, join, { jitter: JITTER }));
+      this.#timers.push(
+        timers.every(rejoinMissingIntervalMs, join, {
+          jitter: this.#options.rejoinJitter ?? JITTER,
+        }),
+      );
     }
   }
 

@@ -174,6 +174,7 @@ export class MemberlistKv implements AsyncDisposable {
   /** Reads and writes the values of one codec. Calls wait until the store is started. @throws {CodecNotRegisteredError} */
   client<T extends Mergeable<T>>(codec: Codec<T>): KvClient<T> {
     return new StoreClient({
+      ...this.#options.cas,
       store: this.#store,
       codec,
       runtime: this.runtime,

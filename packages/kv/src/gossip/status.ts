@@ -6,7 +6,7 @@ import type { KvStore } from '../store/store.ts';
 import type { KvState } from './life.ts';
 
 /** One key, without its value. */
-interface KvKeyStatus {
+export interface KvKeyStatus {
   readonly key: string;
   /** How often the key was written on this member, from 1. */
   readonly version: number;

@@ -39,6 +39,7 @@ export type ReceiveResult =
   | { readonly type: 'mergeFailed'; readonly error: unknown };
 
 export interface KvStoreOptions extends BudgetLimits {
+  readonly maxQueuedMessages?: number;
   readonly runtime: Pick<Runtime, 'clock' | 'log' | 'random'>;
   readonly codecs: readonly Codec<AnyMergeable>[];
   readonly metrics: KvMetrics;
@@ -81,7 +82,10 @@ export class KvStore {
     this.#options = options;
     this.codecs = new CodecRegistry(options.codecs);
     this.watchers = new Watchers({ delayed: options.delayWatchers });
-    this.broadcasts = new Broadcasts({ ...options, maxQueued: MAX_QUEUED });
+    this.broadcasts = new Broadcasts({
+      ...options,
+      maxQueued: options.maxQueuedMessages ?? MAX_QUEUED,
+    });
     this.history = new History(options.historyBytes);
     this.#budgets = new Budgets({
       ...options,
@@ -324,7 +328,7 @@ export class KvStore {
     if (result.type === 'full') {
       metrics.messagesToBroadcastDropped.inc(result.dropped);
       log.warn(
-        { key, queue, limit: MAX_QUEUED },
+        { key, queue, limit: this.#options.maxQueuedMessages ?? MAX_QUEUED },
         'too many changes wait to be gossiped, peers get the dropped ones with the next full state',
       );
     }
