@@ -24,6 +24,8 @@ export interface GossipLimits {
   readonly maxPushPulls: number;
   /** Incoming streams at the same time. More are closed at once. Default 512. */
   readonly maxStreams: number;
+  /** Bytes of all incomplete incoming streams. @deprecated Use `maxBufferedBytes` of the transport. */
+  readonly maxBufferedBytes?: number;
   /** Size of one message or full state after decompression. Larger ones are ignored. Default 40 MiB. */
   readonly maxDecompressedBytes: number;
   /**

@@ -1,4 +1,4 @@
-export type { LifeguardConfig } from './config.ts';
+export type { GossipLimits, LifeguardConfig } from './config.ts';
 export { type Broadcast, BroadcastQueue } from './core/broadcast-queue.ts';
 export { retransmitLimit } from './core/formulas.ts';
 export type {
@@ -35,7 +35,6 @@ export {
   type Delegates,
   type GossipConfig,
   type GossipGauges,
-  type GossipLimits,
   type GossipMetrics,
   gossipPresets,
   type LegacyMemberEvent,

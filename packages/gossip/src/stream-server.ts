@@ -32,6 +32,7 @@ export class StreamServer {
   readonly #context: ExchangeContext;
   #streams = 0;
   #pushPulls = 0;
+  #bufferedBytes = 0;
 
   constructor(context: ExchangeContext) {
     this.#context = context;
@@ -130,9 +131,20 @@ export class StreamServer {
       skipLabelCheck: config.skipLabelCheck,
       limits: wireLimitsOf(config.limits),
     });
-    const push = (chunk: Uint8Array): StreamProgress =>
-      cpu.run(stream.remote.host, () => decoder.push(chunk));
-    return await this.#inTime(stream, () => readMessage(stream, decoder, push));
+    let bytes = 0;
+    const push = (chunk: Uint8Array): StreamProgress => {
+      bytes += chunk.length;
+      this.#bufferedBytes += chunk.length;
+      if (this.#bufferedBytes > (config.limits.maxBufferedBytes ?? Infinity)) {
+        throw new StreamRefusal('buffer_limit', 'incoming streams exceed limits.maxBufferedBytes');
+      }
+      return cpu.run(stream.remote.host, () => decoder.push(chunk));
+    };
+    try {
+      return await this.#inTime(stream, () => readMessage(stream, decoder, push));
+    } finally {
+      this.#bufferedBytes -= bytes;
+    }
   }
 
   /** Runs a turn of the core, and counts its time for the address of the other member. */

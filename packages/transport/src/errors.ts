@@ -49,7 +49,9 @@ export type DialFailure =
   | 'tls'
   | 'closed'
   | 'invalid'
-  | 'broken';
+  | 'broken'
+  // No longer produced; programs may still name it.
+  | 'limit';
 
 /** A stream could not be opened. To be expected while members come and go. */
 export class DialError extends MlError<'ML_TRANSPORT_DIAL'> {

@@ -5,8 +5,8 @@ import * as queues from '../core/broadcast-queue.ts';
 import type * as context from '../core/context.ts';
 import * as current from '../core/core.ts';
 import type { MergeRefusal } from '../core/push-pull.ts';
-import type { Member, MemberState } from '../events.ts';
-import { DEFAULT_WIRE_LIMITS } from '../wire/limits.ts';
+import { recordEvent } from '../event-record.ts';
+import type { Member, MemberEvent, MemberState } from '../events.ts';
 import type { Ping, PushPull } from '../wire/message.ts';
 import {
   type AnyConfig,
@@ -14,6 +14,7 @@ import {
   currentDelegate,
   type Delegates,
   type LegacyMemberEvent,
+  type MemberPool,
   oldEvent,
   tellConflict,
 } from './index.ts';
@@ -35,7 +36,7 @@ export { type IdentityParts, MemberPool } from './index.ts';
 const LOG_INTERVAL_MS = 10_000;
 
 /** @deprecated Use `DEFAULT_WIRE_LIMITS.maxMetaBytes` of `@ml/gossip/wire`. */
-export const MAX_META_BYTES: number = DEFAULT_WIRE_LIMITS.maxMetaBytes;
+export const MAX_META_BYTES = 512;
 
 /** @deprecated Use `Member`. */
 export type MemberView = Pick<Member, 'state' | 'incarnation'>;
@@ -87,6 +88,7 @@ export interface GossipCoreOptions
   extends Omit<current.GossipCoreOptions, 'config' | 'log' | 'delegates'> {
   readonly config: AnyConfig;
   readonly log: Logger;
+  readonly pool?: MemberPool;
   readonly delegates?: Delegates;
 }
 
@@ -94,11 +96,17 @@ export interface GossipCoreOptions
 export class GossipCore {
   readonly #options: GossipCoreOptions;
   readonly #effects: Effect[] = [];
+  readonly #limitedLog: LimitedLog;
   #core: current.GossipCore;
   #now = 0;
   #lastId = 0;
 
   constructor(options: GossipCoreOptions) {
+    const now = (): number => this.#now;
+    this.#limitedLog = new LimitedLog(
+      { clock: { now, unixMs: now }, log: options.log },
+      { intervalMs: LOG_INTERVAL_MS },
+    );
     this.#options = options;
     this.#core = this.#newCore();
   }
@@ -149,6 +157,7 @@ export class GossipCore {
 
   handleTimeout(now: number): void {
     this.#at(now).handleTimeout(now);
+    this.#collect();
   }
 
   nextTimeout(): number | undefined {
@@ -215,12 +224,11 @@ export class GossipCore {
   }
 
   #newCore(): current.GossipCore {
-    const { config, log, delegates: { delegate, ...others } = {} } = this.#options;
-    const now = (): number => this.#now;
+    const { config, delegates: { delegate, ...others } = {} } = this.#options;
     return new current.GossipCore({
       ...this.#options,
       config: currentConfig(config),
-      log: new LimitedLog({ clock: { now, unixMs: now }, log }, { intervalMs: LOG_INTERVAL_MS }),
+      log: this.#limitedLog,
       delegates: { ...others, ...(delegate && { delegate: currentDelegate(delegate) }) },
     });
   }
@@ -245,7 +253,7 @@ export class GossipCore {
   /** Translates the effects of the core, then adds `own`. */
   #collect(...own: readonly Effect[]): void {
     for (const effect of this.#core.takeEffects()) {
-      if (effect.type === 'event') this.#tell(oldEvent(effect.event));
+      if (effect.type === 'event') this.#tell(effect.event);
       else if (effect.type === 'pushPull')
         this.#effects.push(...effect.to.map((to) => ({ ...effect, to })));
       else this.#effects.push(effect);
@@ -253,9 +261,11 @@ export class GossipCore {
     this.#effects.push(...own);
   }
 
-  #tell(event: LegacyMemberEvent | undefined): void {
+  #tell(happened: MemberEvent): void {
+    const { name, delegates, log, metrics } = this.#options;
+    recordEvent(happened, { self: name, log, limitedLog: this.#limitedLog, metrics });
+    const event = oldEvent(happened);
     if (event === undefined) return;
-    const { delegates, log } = this.#options;
     this.#effects.push({ type: 'event', event });
     if (event.type === 'conflict') tellConflict(delegates?.conflict, event, log);
   }

@@ -9,10 +9,7 @@ import type { Member, MemberEvent } from '../events.ts';
 import * as current from '../memberlist.ts';
 import * as metrics from '../metrics.ts';
 
-export type { GossipGauges, GossipMetrics } from '../metrics.ts';
-
-/** @deprecated Read the `reason` label of the metric as a string. */
-export type RejectReason = metrics.RejectReason | 'buffer_limit';
+export type { GossipGauges, GossipMetrics, RejectReason } from '../metrics.ts';
 
 interface OldSettings {
   /** @deprecated Use `defaultPort`. */
@@ -23,20 +20,12 @@ interface OldSettings {
   readonly skipInboundLabelCheck: boolean;
 }
 
-/** Limits on what peers can make a member hold or do. */
-export interface GossipLimits extends settings.GossipLimits {
-  /** @deprecated Use `maxBufferedBytes` of the transport. */
-  readonly maxBufferedBytes?: number;
-}
-
 /** Settings of the gossip protocol. Start from one of {@link gossipPresets}. */
-export interface GossipConfig extends settings.GossipConfig, Partial<OldSettings> {
-  readonly limits: GossipLimits;
-}
+export interface GossipConfig extends settings.GossipConfig, Partial<OldSettings> {}
 
 /** Settings of either release. */
 export type AnyConfig = Partial<Omit<GossipConfig, 'limits'>> & {
-  readonly limits?: Partial<GossipLimits>;
+  readonly limits?: Partial<settings.GossipLimits>;
 };
 
 /** Class accessors are the only members that the compiler leaves out of a spread, as JavaScript does with these. */
@@ -150,7 +139,12 @@ export async function createMemberlist(options: AnyOptions): Promise<current.Mem
   const config = currentConfig(options.config);
   warnUnknownOptions('createMemberlist', options, OPTIONS, log);
   warnUnknownOptions('gossip settings', config, lan, log);
-  warnUnknownOptions('gossip limits', config.limits, lan.limits, log);
+  warnUnknownOptions(
+    'gossip limits',
+    config.limits,
+    { ...lan.limits, maxBufferedBytes: true },
+    log,
+  );
   warnUnknownOptions('Lifeguard settings', config.lifeguard, lan.lifeguard, log);
   const onEvent = (event: MemberEvent): void => {
     options.onEvent?.(event);

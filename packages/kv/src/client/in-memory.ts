@@ -11,12 +11,15 @@ const DEFAULT_WATCH_PREFIX_BUFFER_SIZE = 128;
 /** The encoded value of one key. Each write makes a new one. */
 interface Cell {
   readonly bytes: Uint8Array;
+  /** Grows with every write to the store. */
+  readonly index: number;
 }
 
 /** Encoded values in the memory of this process, for tests and programs without a cluster. Clients can share a store. */
 export class InMemoryStore {
   readonly #cells = new Map<string, Cell>();
   readonly #watchers = new Watchers({ delayed: false });
+  #writes = 0;
 
   get(key: string): Cell | undefined {
     return this.#cells.get(key);
@@ -27,7 +30,7 @@ export class InMemoryStore {
   }
 
   set(key: string, bytes: Uint8Array): void {
-    this.#cells.set(key, { bytes });
+    this.#cells.set(key, { bytes, index: ++this.#writes });
     this.#watchers.changed(key);
   }
 

@@ -59,16 +59,19 @@ export interface MemberlistKvConfig
   readonly clusterLabelVerificationDisabled: boolean;
 }
 
-const { advertiseAddress, label, labelVerificationDisabled, ...sameOptions } =
-  flags.memberlistKvSection;
+const OLD_NAMES: Readonly<Record<string, keyof MemberlistKvConfig>> = {
+  advertiseAddress: 'advertiseAddr',
+  label: 'clusterLabel',
+  labelVerificationDisabled: 'clusterLabelVerificationDisabled',
+};
 
 /** @deprecated Use `memberlistKvSection` of `@ml/kv/config`. */
-export const memberlistKvConfig: SectionOf<MemberlistKvConfig> = {
-  ...sameOptions,
-  advertiseAddr: advertiseAddress,
-  clusterLabel: label,
-  clusterLabelVerificationDisabled: labelVerificationDisabled,
-};
+export const memberlistKvConfig = Object.fromEntries(
+  Object.entries(flags.memberlistKvSection).map(([name, option]) => [
+    OLD_NAMES[name] ?? name,
+    option,
+  ]),
+) as SectionOf<MemberlistKvConfig>;
 
 /** @deprecated Use the option `maxKeys`, and the defaults of the others. */
 export interface MemberlistKvLimits {
