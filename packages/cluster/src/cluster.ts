@@ -85,9 +85,14 @@ export class Cluster implements AsyncDisposable {
   #progress: JoinProgress = { type: 'pending' };
   #startedAt = 0;
 
-  constructor(options: ClusterOptions) {
-    const settings = { ...clusterDefaults, ...withoutUndefined(options) };
-    const { runtime, resolver, transport, keepLastGoodMs, metrics = noMetrics } = settings;
+  constructor(options: ClusterOptions & { readonly signal?: AbortSignal }) {
+    const {
+      resolver,
+      keepLastGoodMs,
+      signal: _,
+      ...settings
+    } = { ...clusterDefaults, ...withoutUndefined(options) };
+    const { runtime, transport, metrics = noMetrics } = settings;
     const dns = new DnsProvider({
       resolver,
       runtime,

@@ -17,7 +17,7 @@ import {
   memberlistKvOptions,
   memberlistKvSection,
 } from '@ml/kv/config';
-import { errorMessage } from '@ml/runtime';
+import { errorMessage, splitOptions } from '@ml/runtime';
 import type { TcpTransportConfig, TcpTransportSettings } from '@ml/transport';
 import { tcpTransportSection } from '@ml/transport/config';
 import { type ClusterOptions, clusterDefaults } from './cluster.ts';
@@ -188,8 +188,13 @@ export const clusterSection: SectionOf<ClusterConfig> = section({
 /** The options of `createTcpTransport` that the configuration decides. */
 export function tcpTransportOptions(config: ClusterConfig): Partial<TcpTransportSettings> {
   const { memberlist, cluster, limits, compat } = config;
+  const [transport] = splitOptions(memberlist, {
+    ...tcpTransportSection,
+    advertiseAddress: true,
+    advertisePort: true,
+  });
   return {
-    ...memberlist,
+    ...transport,
     requireClientCertificate: cluster.tlsRequireClientCert,
     tlsAllowedNames: cluster.tlsAllowedNames,
     dropBadDigest: limits.dropBadDigest && !compat.strict,

@@ -10,7 +10,7 @@ import {
   memberlistKvDefaults,
 } from '@ml/kv';
 import type { Registerer } from '@ml/metrics';
-import { type LogOption, loggerOf, unknownOption } from '@ml/runtime';
+import { type LogOption, loggerOf, splitOptions, unknownOption } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import { type ListenOptions, listen, listenFault, listenOptions } from '@ml/transport/node';
 import type { Cluster } from './api.ts';
@@ -84,12 +84,17 @@ const OPTIONS: Readonly<Record<keyof JoinClusterOptions, true>> = {
  */
 export async function joinCluster(options: JoinClusterOptions = {}): Promise<Cluster> {
   check(options);
-  const { name, join = [], label, log, kv, gossip } = options;
+  const { name, join = [], label, log, kv, gossip, ...rest } = options;
+  const [listening, others] = splitOptions(rest, listenOptions);
   const runtime = nodeRuntime({ log: loggerOf(log) });
-  const transport = await listen({ ...options, runtime });
+  const transport = await listen({
+    ...listening,
+    ...(rest.metrics && { metrics: rest.metrics }),
+    runtime,
+  });
   try {
     return await openCluster({
-      ...options,
+      ...others,
       ...kv,
       name: name || hostname(),
       join: typeof join === 'string' ? [join] : join,

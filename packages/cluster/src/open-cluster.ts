@@ -112,8 +112,9 @@ class OpenCluster implements Cluster {
       onReturned: (member) => void this.#onReturned(member),
       onDropped: (member, count) => this.#messenger.dropped(member.name, count),
     });
+    const { detector: _, ...base } = options;
     this.#node = prepareCluster({
-      ...options,
+      ...base,
       transport: this.#transport,
       rejoinMissingIntervalMs: options.rejoinMissingIntervalMs ?? REJOIN_INTERVAL_MS,
       gossip: { ...detectors[detector], ...withoutUndefined(gossip) },

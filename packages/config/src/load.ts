@@ -1,4 +1,4 @@
-import { assert, isRecord } from '@ml/runtime';
+import { assert, isRecord, warnUnknownOptions } from '@ml/runtime';
 import { ConfigError, type ConfigFault } from './errors.ts';
 import { type Environment, expandEnv } from './expand-env.ts';
 import { type ParsedFlags, parseFlags } from './flags.ts';
@@ -35,6 +35,13 @@ export interface ConfigSources {
  * @throws {ConfigError} with everything that is wrong
  */
 export function loadConfig<S extends Section>(section: S, from: ConfigSources): ConfigOf<S> {
+  warnUnknownOptions('loadConfig', from, {
+    argv: true,
+    yaml: true,
+    env: true,
+    ignoreUnknownKeys: true,
+    allowPositional: true,
+  });
   const leaves = leavesOf(section);
   const { argv = [] } = from;
   const flags = 'texts' in argv ? argv : parseFlags(section, argv);

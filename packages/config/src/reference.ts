@@ -1,3 +1,4 @@
+import { warnUnknownOptions } from '@ml/runtime';
 import { stringify } from 'yaml';
 import { defaultsOf, propertyAt, put } from './load.ts';
 import {
@@ -35,6 +36,7 @@ export function describeOptions(section: Section): readonly OptionDescription[] 
 
 /** The text of `-help`, or with `all` of `-help-all`: sorted by flag, in the layout of Go's flag package. */
 export function renderHelp(section: Section, options: { readonly all: boolean }): string {
+  warnUnknownOptions('renderHelp', options, { all: true });
   return leavesOf(section)
     .filter(({ option }) => option.flag !== '' && (options.all || option.category === 'basic'))
     .sort((a, b) => (a.option.flag < b.option.flag ? -1 : 1))
@@ -112,6 +114,7 @@ export function renderYaml<S extends Section>(
     readonly show?: 'all' | 'changed';
   } = {},
 ): string {
+  warnUnknownOptions('renderYaml', options, { show: true });
   const root: Record<string, unknown> = {};
   for (const { option, path, yamlPath } of leavesOf(section)) {
     const yaml = encodeValue(option.value, propertyAt(config, path));

@@ -1,4 +1,4 @@
-import { assert, isRecord } from '@ml/runtime';
+import { assert, isRecord, warnUnknownOptions } from '@ml/runtime';
 import * as z from 'zod';
 import type { Value } from './value.ts';
 
@@ -99,6 +99,14 @@ export function section<const S extends Section>(
 
 /** Declares an option. A default that its kind of value refuses is a programming error. */
 export function option<T>(value: Value<T>, spec: OptionSpec<NoInfer<T>>): Option<T> {
+  warnUnknownOptions('option', spec, {
+    flag: true,
+    yaml: true,
+    default: true,
+    defaultText: true,
+    category: true,
+    help: true,
+  });
   const given = spec.default;
   const yaml = typeof given === 'string' ? value.readText(given) : encodeValue(value, given);
   const parsed = value.schema.safeParse(yaml);
@@ -120,6 +128,7 @@ export function option<T>(value: Value<T>, spec: OptionSpec<NoInfer<T>>): Option
 
 /** Puts a section into another one, as the YAML block `yaml` if that is given. */
 export function mount<S extends Section>(target: S, at: { readonly yaml?: string } = {}): Mount<S> {
+  warnUnknownOptions('mount', at, { yaml: true });
   return { kind: 'mount', section: target, yaml: at.yaml };
 }
 

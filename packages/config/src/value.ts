@@ -1,3 +1,4 @@
+import { warnUnknownOptions } from '@ml/runtime';
 import * as z from 'zod';
 import {
   DURATION_PATTERN,
@@ -115,6 +116,7 @@ export function stringList(
     readonly splitCommas?: boolean;
   } = {},
 ): Value<readonly string[]> {
+  warnUnknownOptions('stringList', options, { splitCommas: true });
   const split = (text: string): string[] => {
     if (options.splitCommas !== true) return [text];
     return text
@@ -172,6 +174,7 @@ function readInteger(text: string): unknown {
 }
 
 export function bounded(schema: z.ZodNumber, range: Range): z.ZodNumber {
+  warnUnknownOptions('range', range, { min: true, max: true });
   const { min, max } = range;
   const low = min === undefined ? schema : schema.min(min);
   return max === undefined ? low : low.max(max);

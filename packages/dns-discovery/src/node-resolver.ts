@@ -1,7 +1,14 @@
 import { promises as dns } from 'node:dns';
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
-import { errorCode, errorMessage, onAbort, type Random, untilAborted } from '@ml/runtime';
+import {
+  errorCode,
+  errorMessage,
+  onAbort,
+  type Random,
+  untilAborted,
+  warnUnknownOptions,
+} from '@ml/runtime';
 import { DnsQueryError } from './errors.ts';
 import {
   candidateNames,
@@ -31,6 +38,13 @@ export interface NodeResolverOptions {
 
 /** A {@link Resolver} that asks DNS as the resolver of the system does. D-8 D-12 D-13 D-29 */
 export function nodeResolver(options: NodeResolverOptions): Resolver {
+  warnUnknownOptions('nodeResolver', options, {
+    random: true,
+    servers: true,
+    resolvConfPath: true,
+    timeoutMs: true,
+    attempts: true,
+  });
   const conf = () => readConf(options);
   return {
     async lookupAddresses(host, { signal }) {

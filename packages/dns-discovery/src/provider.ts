@@ -1,5 +1,5 @@
 import type { Gauge, Registerer } from '@ml/metrics';
-import { LimitedLog, type Runtime } from '@ml/runtime';
+import { LimitedLog, type Runtime, warnUnknownOptions } from '@ml/runtime';
 import { DnsLookupError } from './errors.ts';
 import { type LookupResult, lookup } from './lookup.ts';
 import { type DnsMetrics, registerDnsMetrics } from './metrics.ts';
@@ -58,6 +58,12 @@ export class DnsProvider {
   #entries: ReadonlyMap<string, Entry> = new Map();
 
   constructor(options: DnsProviderOptions) {
+    warnUnknownOptions(
+      'DnsProvider',
+      options,
+      { resolver: true, runtime: true, metrics: true, signal: true, keepLastGoodMs: true },
+      options.runtime.log,
+    );
     this.#resolver = options.resolver;
     this.#runtime = options.runtime;
     this.#trouble = new LimitedLog(options.runtime, { intervalMs: LOG_INTERVAL_MS });
@@ -74,6 +80,7 @@ export class DnsProvider {
     specs: readonly string[],
     options: { readonly signal?: AbortSignal } = {},
   ): Promise<Resolution> {
+    warnUnknownOptions('resolve', options, { signal: true }, this.#runtime.log);
     const names = [...new Set(specs)];
     const outcomes = await Promise.all(names.map((spec) => this.#lookUp(spec, options)));
     options.signal?.throwIfAborted();

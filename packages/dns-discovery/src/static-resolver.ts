@@ -1,4 +1,4 @@
-import { Deferred, onAbort, type Random } from '@ml/runtime';
+import { Deferred, onAbort, type Random, warnUnknownOptions } from '@ml/runtime';
 import { DnsQueryError } from './errors.ts';
 import type { Resolver, SrvRecord } from './resolver.ts';
 import { orderSrv } from './srv-order.ts';
@@ -19,6 +19,7 @@ export class StaticResolver implements Resolver {
 
   /** @param options.random for the order of SRV records with the same priority. */
   constructor(options: { readonly random: Random }) {
+    warnUnknownOptions('StaticResolver', options, { random: true });
     this.#random = options.random;
   }
 

@@ -1,5 +1,12 @@
 import { noMetrics, type Registerer } from '@ml/metrics';
-import { assert, Closer, LimitedLog, type Runtime, throwIfAborted } from '@ml/runtime';
+import {
+  assert,
+  Closer,
+  LimitedLog,
+  type Runtime,
+  throwIfAborted,
+  warnUnknownOptions,
+} from '@ml/runtime';
 import { type Address, parseIp, type Transport } from '@ml/transport';
 import { checkGossipConfig, type GossipConfig } from './config.ts';
 import { GossipCore } from './core/core.ts';
@@ -226,6 +233,7 @@ class OpenMemberlist implements Memberlist {
   }
 
   members(options?: { readonly all?: boolean }): readonly Member[] {
+    warnUnknownOptions('members', options, { all: true }, this.#options.runtime.log);
     return this.#core.members(options);
   }
 
@@ -235,8 +243,10 @@ class OpenMemberlist implements Memberlist {
 
   async join(
     addresses: readonly string[],
-    { signal }: { readonly signal?: AbortSignal } = {},
+    options: { readonly signal?: AbortSignal } = {},
   ): Promise<number> {
+    warnUnknownOptions('join', options, { signal: true }, this.#options.runtime.log);
+    const { signal } = options;
     const failures: Error[] = [];
     const attempt = async <T>(work: () => Promise<T>): Promise<T | undefined> => {
       this.#assertOpen('a join');
@@ -269,6 +279,12 @@ class OpenMemberlist implements Memberlist {
   }
 
   async leave(options: SpreadOptions): Promise<void> {
+    warnUnknownOptions(
+      'leave',
+      options,
+      { timeoutMs: true, signal: true },
+      this.#options.runtime.log,
+    );
     const what = 'leaving the cluster';
     this.#assertOpen(what);
     await this.#driver.complete<void>(what, (now, done) => this.#core.leave(now, done), options);
@@ -285,6 +301,12 @@ class OpenMemberlist implements Memberlist {
   }
 
   async updateMeta(options: SpreadOptions): Promise<void> {
+    warnUnknownOptions(
+      'updateMeta',
+      options,
+      { timeoutMs: true, signal: true },
+      this.#options.runtime.log,
+    );
     const what = 'an update of the metadata';
     this.#assertOpen(what);
     await this.#driver.complete<void>(what, (now, done) => this.#core.update(now, done), options);
@@ -302,8 +324,10 @@ class OpenMemberlist implements Memberlist {
   async sendReliable(
     to: Member,
     bytes: Uint8Array,
-    { signal }: { readonly signal?: AbortSignal } = {},
+    options: { readonly signal?: AbortSignal } = {},
   ): Promise<void> {
+    warnUnknownOptions('sendReliable', options, { signal: true }, this.#options.runtime.log);
+    const { signal } = options;
     this.#assertOpen('sending a message');
     await this.#driver.exchanges.sendUser(to.address, bytes, signal);
   }
@@ -316,6 +340,7 @@ class OpenMemberlist implements Memberlist {
     // In the deprecated form, the second argument is the address.
     if (typeof to === 'string')
       return await this.ping({ name: to, address: options as Address }, last);
+    warnUnknownOptions<object>('ping', options, { signal: true }, this.#options.runtime.log);
     this.#assertOpen('a ping');
     const roundTripMs = await this.#driver.complete<number | undefined>(
       'a ping',
@@ -327,6 +352,7 @@ class OpenMemberlist implements Memberlist {
   }
 
   events(options: { readonly signal?: AbortSignal } = {}): AsyncIterableIterator<MemberEvent> {
+    warnUnknownOptions('events', options, { signal: true }, this.#options.runtime.log);
     return this.#driver.events(options.signal);
   }
 

@@ -2,7 +2,13 @@ import { hostname } from 'node:os';
 import { joinEntries, type Resolver } from '@ml/dns-discovery';
 import { createDnsProvider } from '@ml/dns-discovery/node';
 import type { Registerer } from '@ml/metrics';
-import { type LogOption, loggerOf, unknownOption, withoutUndefined } from '@ml/runtime';
+import {
+  type LogOption,
+  loggerOf,
+  splitOptions,
+  unknownOption,
+  withoutUndefined,
+} from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import type { Sender } from '@ml/transport';
 import { type ListenOptions, listen, listenFault, listenOptions } from '@ml/transport/node';
@@ -72,7 +78,8 @@ export async function joinMemberlist(options: JoinMemberlistOptions = {}): Promi
   const { name, join = [], label = '', log, resolver, metrics } = options;
   const runtime = nodeRuntime({ log: loggerOf(log) });
   const dns = createDnsProvider({ log: runtime.log, ...(resolver && { resolver }) });
-  const transport = await listen({ ...options, runtime });
+  const [listening] = splitOptions(options, { ...listenOptions, metrics: true });
+  const transport = await listen({ ...listening, runtime });
   try {
     const memberlist = await createMemberlist({
       name: uniqueName(name || hostname(), runtime.random),

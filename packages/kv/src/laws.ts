@@ -1,3 +1,4 @@
+import { warnUnknownOptions } from '@ml/runtime';
 import type { Mergeable } from './store/mergeable.ts';
 
 /** A rule that every mergeable type must follow. `check` throws a {@link LawBroken} if two values break it. */
@@ -30,6 +31,7 @@ export interface MergeLawsOptions<T> {
 export function mergeLaws<T extends Mergeable<T>>(
   options: MergeLawsOptions<T>,
 ): readonly MergeLaw<T>[] {
+  warnUnknownOptions('mergeLaws', options, { show: true, nowUnixMs: true, removable: true });
   const { show, nowUnixMs = 0, removable = true } = options;
   const merge = (a: T, b: T, localCas = false) => a.merge(b, { localCas, nowUnixMs });
   const same = (law: string, left: T, right: T): void => {

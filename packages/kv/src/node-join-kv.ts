@@ -4,7 +4,13 @@ import { createDnsProvider } from '@ml/dns-discovery/node';
 import { type GossipConfig, gossipPresets } from '@ml/gossip';
 import { joinFault } from '@ml/gossip/node';
 import type { Registerer } from '@ml/metrics';
-import { type LogOption, loggerOf, unknownOption, withoutUndefined } from '@ml/runtime';
+import {
+  type LogOption,
+  loggerOf,
+  splitOptions,
+  unknownOption,
+  withoutUndefined,
+} from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import { type ListenOptions, listen, listenFault, listenOptions } from '@ml/transport/node';
 import type { Codec } from './codecs/codec.ts';
@@ -68,7 +74,8 @@ export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv>
   const { name, join = [], label = '', codecs = [], log, resolver } = options;
   const runtime = nodeRuntime({ log: loggerOf(log) });
   const dns = createDnsProvider({ log: runtime.log, ...(resolver && { resolver }) });
-  const transport = await listen({ ...options, runtime });
+  const [listening] = splitOptions(options, { ...listenOptions, metrics: true });
+  const transport = await listen({ ...listening, runtime });
   try {
     return await createMemberlistKv({
       rejoinMissingIntervalMs: REJOIN_INTERVAL_MS,

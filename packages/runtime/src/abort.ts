@@ -1,5 +1,6 @@
 import { Deferred } from './deferred.ts';
 import { AbortedError, MlError, TimeoutError } from './errors.ts';
+import { warnUnknownOptions } from './options.ts';
 import type { Runtime } from './runtime.ts';
 
 /**
@@ -93,8 +94,10 @@ export interface TimeoutOptions {
 /** A signal that fires with a {@link TimeoutError} after a time limit. Dispose it when the work is done. */
 export function timeoutSignal(
   runtime: Pick<Runtime, 'timers'>,
-  { limitMs, what, signal }: TimeoutOptions,
+  options: TimeoutOptions,
 ): Disposable & { readonly signal: AbortSignal } {
+  warnUnknownOptions('timeoutSignal', options, { limitMs: true, what: true, signal: true });
+  const { limitMs, what, signal } = options;
   const controller = new AbortController();
   const link = onAbort(signal, (fired) => controller.abort(abortReason(fired, what)));
   const limited = limitMs > 0 && Number.isFinite(limitMs) && !controller.signal.aborted;

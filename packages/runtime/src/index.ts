@@ -39,6 +39,7 @@ export {
   nearest,
   type OptionNames,
   refuseUnknownOptions,
+  splitOptions,
   unknownOption,
   warnUnknownOptions,
 } from './options.ts';

@@ -1,3 +1,4 @@
+import { warnUnknownOptions } from './options.ts';
 import type { Runtime } from './runtime.ts';
 
 /** If there are more topics than this, the one that was logged longest ago is deleted. It can be logged again then. */
@@ -13,6 +14,7 @@ export class LimitedLog {
   readonly #topics = new Map<string, { readonly loggedAt: number; suppressed: number }>();
 
   constructor(runtime: Pick<Runtime, 'clock' | 'log'>, options: { readonly intervalMs: number }) {
+    warnUnknownOptions('LimitedLog', options, { intervalMs: true }, runtime.log);
     this.#runtime = runtime;
     this.#intervalMs = options.intervalMs;
   }

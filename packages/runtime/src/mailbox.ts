@@ -1,4 +1,5 @@
 import { assert } from './errors.ts';
+import { warnUnknownOptions } from './options.ts';
 import { Readers, type ReadOptions } from './readers.ts';
 
 /** Options of {@link Mailbox}. */
@@ -22,7 +23,9 @@ export class Mailbox<T> implements AsyncIterable<T> {
   #droppedHere = 0;
   #dropped = 0;
 
-  constructor({ capacity, gap }: MailboxOptions<T>) {
+  constructor(options: MailboxOptions<T>) {
+    warnUnknownOptions('Mailbox', options, { capacity: true, gap: true });
+    const { capacity, gap } = options;
     assert(Number.isInteger(capacity) && capacity >= 1, `the capacity cannot be ${capacity}`);
     this.#capacity = capacity;
     this.#gap = gap;

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { type Logger, silentLogger } from './log.ts';
+import { warnUnknownOptions } from './options.ts';
 import { seededRandom } from './random.ts';
 import { repeatTimer } from './repeating-timer.ts';
 import type { Clock, Runtime, Timer, Timers } from './runtime.ts';
@@ -17,6 +18,7 @@ export interface NodeRuntimeOptions {
 
 /** The runtime of a real process. Its timers keep the process alive. */
 export function nodeRuntime(options: NodeRuntimeOptions = {}): Runtime {
+  warnUnknownOptions('nodeRuntime', options, { log: true, seed: true }, options.log);
   const random = seededRandom(options.seed ?? randomBytes(8).readBigUInt64LE());
   const clock = nodeClock();
   const after: Timers['after'] = (ms, run) =>

@@ -36,6 +36,19 @@ export function refuseUnknownOptions<T extends object>(
   if (option !== undefined) throw new TypeError(describe(where, option, known));
 }
 
+/** The options that are in `names`, and the others: for a function that passes its options on to two others. */
+export function splitOptions<T extends object, Name extends keyof T>(
+  options: T,
+  names: Readonly<Record<Name, unknown>>,
+): [Pick<T, Name>, Omit<T, Name>] {
+  const part = (named: boolean): object =>
+    Object.fromEntries(
+      Object.entries(options).filter(([name]) => Object.hasOwn(names, name) === named),
+    );
+  // Object.entries loses the types of the keys.
+  return [part(true) as Pick<T, Name>, part(false) as Omit<T, Name>];
+}
+
 function unknownNames(options: object | undefined, known: object): string[] {
   return Object.keys(options ?? {}).filter((name) => !Object.hasOwn(known, name));
 }

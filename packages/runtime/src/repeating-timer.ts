@@ -1,4 +1,5 @@
 import { assert } from './errors.ts';
+import { warnUnknownOptions } from './options.ts';
 import type { Random } from './random.ts';
 import type { Clock, RepeatOptions, Timer, Timers } from './runtime.ts';
 
@@ -17,6 +18,7 @@ export function repeatTimer(
   run: () => void,
   options: RepeatOptions = {},
 ): Timer {
+  warnUnknownOptions('every', options, { jitter: true, plain: true });
   const jitter = options.jitter ?? 0;
   assert(Number.isFinite(ms) && ms > 0, `the period of a timer cannot be ${ms} ms`);
   assert(jitter >= 0 && jitter <= 1, `the jitter of a timer is ${jitter}, not from 0 to 1`);

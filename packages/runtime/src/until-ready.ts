@@ -1,5 +1,6 @@
 import { timeoutSignal } from './abort.ts';
 import { MlError } from './errors.ts';
+import { warnUnknownOptions } from './options.ts';
 import type { Runtime } from './runtime.ts';
 import { sleep } from './sleep.ts';
 
@@ -32,8 +33,10 @@ export class NotReadyInTimeError extends MlError<'ML_NOT_READY_IN_TIME'> {
 export async function untilReady(
   runtime: Pick<Runtime, 'timers'>,
   waitingFor: () => string | undefined | Promise<string | undefined>,
-  { timeoutMs: limitMs = DEFAULT_TIMEOUT_MS, signal }: ReadyOptions = {},
+  options: ReadyOptions = {},
 ): Promise<void> {
+  warnUnknownOptions('ready', options, { timeoutMs: true, signal: true });
+  const { timeoutMs: limitMs = DEFAULT_TIMEOUT_MS, signal } = options;
   using limit = timeoutSignal(runtime, { limitMs, what: 'getting ready', signal });
   for (;;) {
     const missing = await waitingFor();

@@ -1,5 +1,5 @@
 import type { Registerer } from '@ml/metrics';
-import { errorCode, type Runtime, unknownOption } from '@ml/runtime';
+import { errorCode, type Runtime, unknownOption, warnUnknownOptions } from '@ml/runtime';
 import { parseAddress } from './address.ts';
 import { parseIp } from './ip.ts';
 import { createTcpTransport } from './tcp/node-tcp-transport.ts';
@@ -103,6 +103,12 @@ export function listenFault(options: ListenOptions): string | undefined {
 export async function listen(
   options: ListenOptions & { readonly runtime: Runtime; readonly metrics?: Registerer },
 ): Promise<Transport> {
+  warnUnknownOptions(
+    'listen',
+    options,
+    { ...listenOptions, runtime: true, metrics: true },
+    options.runtime.log,
+  );
   const { runtime, metrics } = options;
   const ports = options.port === undefined ? DEFAULT_PORTS : [options.port];
   for (const port of ports) {

@@ -1,3 +1,4 @@
+import { warnUnknownOptions } from '@ml/runtime';
 import { WireError } from './errors.ts';
 
 /** Options of {@link snappyDecode}. */
@@ -75,6 +76,7 @@ function encodeLiterals(bytes: Uint8Array): Uint8Array {
  * @throws {WireError} `bad_snappy` when the block is damaged or cut off, or decodes to more than `maxBytes`
  */
 export function snappyDecode(bytes: Uint8Array, options: SnappyDecodeOptions): Uint8Array {
+  warnUnknownOptions('snappyDecode', options, { maxBytes: true, into: true });
   const end = bytes.length;
   let at = 0;
   let length = 0;

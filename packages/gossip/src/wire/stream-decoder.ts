@@ -1,3 +1,4 @@
+import { warnUnknownOptions } from '@ml/runtime';
 import { WireError, type WireReason } from '@ml/wire';
 import { checkMessage, memberFault, wireError } from './check.ts';
 import { readCompressed } from './compress.ts';
@@ -63,6 +64,12 @@ export class StreamDecoder {
   private progress: StreamProgress = MORE;
 
   constructor(options: StreamDecoderOptions) {
+    warnUnknownOptions('StreamDecoder', options, {
+      expectLabel: true,
+      label: true,
+      skipLabelCheck: true,
+      limits: true,
+    });
     this.options = options;
     this.limits = options.limits ?? DEFAULT_WIRE_LIMITS;
     if (!options.expectLabel) this.start = 0;

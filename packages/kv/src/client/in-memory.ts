@@ -1,4 +1,4 @@
-import { Mailbox, throwIfAborted } from '@ml/runtime';
+import { Mailbox, throwIfAborted, warnUnknownOptions } from '@ml/runtime';
 import type { Codec } from '../codecs/codec.ts';
 import { CasConflictError } from '../errors.ts';
 import { checkKey } from '../store/key.ts';
@@ -59,6 +59,7 @@ export interface InMemoryKvOptions {
  * is gone at once: a watch gets `undefined`. As the `inmemory` store in dskit. K-52
  */
 export function inMemoryKv<T>(codec: Codec<T>, options: InMemoryKvOptions = {}): KvClient<T> {
+  warnUnknownOptions('inMemoryKv', options, { store: true, watchPrefixBufferSize: true });
   const store = options.store ?? new InMemoryStore();
   const capacity = options.watchPrefixBufferSize ?? DEFAULT_WATCH_PREFIX_BUFFER_SIZE;
   const read = (key: string): T | undefined => {

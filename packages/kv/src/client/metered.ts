@@ -1,5 +1,5 @@
 import type { Histogram, Registerer } from '@ml/metrics';
-import type { Clock } from '@ml/runtime';
+import { type Clock, warnUnknownOptions } from '@ml/runtime';
 import { CasAbortedError } from '../errors.ts';
 import type { KvClient } from './client.ts';
 
@@ -24,6 +24,7 @@ export interface MeteredKvOptions {
  * {@link CasAbortedError} counts as 200. A watch is measured when it ends.
  */
 export function meteredKv<T>(client: KvClient<T>, options: MeteredKvOptions): KvClient<T> {
+  warnUnknownOptions('meteredKv', options, { metrics: true, clock: true, type: true, role: true });
   const { clock, type, role } = options;
   const durations: Durations = options.metrics.histogram({
     name: 'kv_request_duration_seconds',

@@ -1,5 +1,5 @@
 import { type Gauge, noMetrics, type Registerer } from '@ml/metrics';
-import { type Runtime, throwIfAborted, timeoutSignal } from '@ml/runtime';
+import { type Runtime, throwIfAborted, timeoutSignal, warnUnknownOptions } from '@ml/runtime';
 import { KvOptionsError } from '../errors.ts';
 import type { KvClient } from './client.ts';
 
@@ -40,6 +40,19 @@ const DEFAULT_MIRROR_TIMEOUT_MS = 2000;
 
 /** @throws {KvOptionsError} when the name of a store is empty or `multi`, or both names are the same */
 export function multiKv<T>(options: MultiKvOptions<T>): MultiKv<T> {
+  warnUnknownOptions(
+    'multiKv',
+    options,
+    {
+      primary: true,
+      secondary: true,
+      mirrorEnabled: true,
+      mirrorTimeoutMs: true,
+      runtime: true,
+      metrics: true,
+    },
+    options.runtime.log,
+  );
   const { primary, secondary } = options;
   for (const { name } of [primary, secondary]) {
     if (name === '') throw new KvOptionsError('a store of the multi client has an empty name');

@@ -1,4 +1,11 @@
-import { Mailbox, onAbort, type Runtime, sleep, throwIfAborted } from '@ml/runtime';
+import {
+  Mailbox,
+  onAbort,
+  type Runtime,
+  sleep,
+  throwIfAborted,
+  warnUnknownOptions,
+} from '@ml/runtime';
 import type { Codec } from '../codecs/codec.ts';
 import { CasConflictError, CasNoChangeError } from '../errors.ts';
 import type { KvMetrics } from '../metrics.ts';
@@ -69,8 +76,10 @@ export class StoreClient<T extends Mergeable<T>> implements KvClient<T> {
   async cas(
     key: string,
     update: (current: T | undefined) => T | undefined,
-    { signal }: { readonly signal?: AbortSignal } = {},
+    options: { readonly signal?: AbortSignal } = {},
   ): Promise<void> {
+    warnUnknownOptions('cas', options, { signal: true }, this.#options.runtime.log);
+    const { signal } = options;
     checkKey(key);
     if (!this.#availability.running) await this.#availability.started(signal);
     const { metrics, runtime } = this.#options;
@@ -99,8 +108,10 @@ export class StoreClient<T extends Mergeable<T>> implements KvClient<T> {
 
   async *watchKey(
     key: string,
-    { signal }: { readonly signal?: AbortSignal } = {},
+    options: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<T | undefined> {
+    warnUnknownOptions('watchKey', options, { signal: true }, this.#options.runtime.log);
+    const { signal } = options;
     await this.#availability.started(signal);
     // Changes that come before the last one is read count as one.
     const changes = new Mailbox<string>({ capacity: 1 });
@@ -112,8 +123,10 @@ export class StoreClient<T extends Mergeable<T>> implements KvClient<T> {
 
   async *watchPrefix(
     prefix: string,
-    { signal }: { readonly signal?: AbortSignal } = {},
+    options: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<{ readonly key: string; readonly value: T | undefined }> {
+    warnUnknownOptions('watchPrefix', options, { signal: true }, this.#options.runtime.log);
+    const { signal } = options;
     await this.#availability.started(signal);
     const { metrics, watchPrefixBufferSize: capacity } = this.#options;
     const dropped = metrics.watchPrefixDropped.labels({ prefix });

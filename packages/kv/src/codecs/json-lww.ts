@@ -1,4 +1,4 @@
-import { errorMessage, isRecord } from '@ml/runtime';
+import { errorMessage, isRecord, warnUnknownOptions } from '@ml/runtime';
 import { CodecError } from '../errors.ts';
 import type { Mergeable, MergeOutcome } from '../store/mergeable.ts';
 import type { Codec, OnSkipped } from './codec.ts';
@@ -142,6 +142,7 @@ export function jsonLww(
   schema: ValueSchema<unknown> = anyValue,
   options: JsonLwwOptions = {},
 ): Codec<LwwMap<unknown>> {
+  warnUnknownOptions('jsonLww', options, { maxValueBytes: true });
   const { maxValueBytes = DEFAULT_MAX_VALUE_BYTES } = options;
   return {
     id,

@@ -1,4 +1,4 @@
-import { errorMessage, MlError } from '@ml/runtime';
+import { errorMessage, MlError, warnUnknownOptions } from '@ml/runtime';
 import { snappyDecode, snappyEncode } from '@ml/wire';
 import { CodecError } from '../errors.ts';
 import type { Codec } from './codec.ts';
@@ -24,6 +24,12 @@ export interface ProtobufCodecOptions<T> {
 
 /** A codec that writes protobuf messages and compresses them with snappy. As `codec.NewProtoCodec` in dskit. K-3 */
 export function protobufCodec<T>(options: ProtobufCodecOptions<T>): Codec<T> {
+  warnUnknownOptions('protobufCodec', options, {
+    id: true,
+    encode: true,
+    decode: true,
+    maxValueBytes: true,
+  });
   const { id, maxValueBytes = DEFAULT_MAX_VALUE_BYTES } = options;
   return {
     id,

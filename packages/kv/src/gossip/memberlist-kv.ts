@@ -1,6 +1,13 @@
 import { createMemberlist, type Memberlist, uniqueName } from '@ml/gossip';
 import { noMetrics } from '@ml/metrics';
-import { LimitedLog, type Runtime, sleep, throwIfAborted, untilAborted } from '@ml/runtime';
+import {
+  LimitedLog,
+  type Runtime,
+  sleep,
+  throwIfAborted,
+  untilAborted,
+  warnUnknownOptions,
+} from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import type { KvClient } from '../client/client.ts';
 import { SharedCounter } from '../client/shared-counter.ts';
@@ -242,11 +249,13 @@ export class MemberlistKv implements AsyncDisposable {
    * @throws {ClusterJoinError} when the last attempt failed @throws {KvClosedError}
    */
   async joined(options: { readonly signal?: AbortSignal } = {}): Promise<number> {
+    warnUnknownOptions('joined', options, { signal: true }, this.runtime.log);
     return await untilAborted(this.#joins.joined, options.signal, 'waiting for the startup join');
   }
 
   /** Waits until the store is closed, and returns its last state. Rejects only with the signal's reason. */
   async ended(options: { readonly signal?: AbortSignal } = {}): Promise<KvState> {
+    warnUnknownOptions('ended', options, { signal: true }, this.runtime.log);
     return await this.#life.ended(options.signal);
   }
 

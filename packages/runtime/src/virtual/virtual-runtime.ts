@@ -1,6 +1,7 @@
 import { throwIfAborted } from '../abort.ts';
 import { assert, MlError } from '../errors.ts';
 import { type Logger, silentLogger, stampedLogger } from '../log.ts';
+import { warnUnknownOptions } from '../options.ts';
 import { type Random, seededRandom } from '../random.ts';
 import { repeatTimer } from '../repeating-timer.ts';
 import type { Clock, Runtime, Timer, Timers } from '../runtime.ts';
@@ -71,6 +72,12 @@ export class VirtualRuntime implements Runtime {
   #running: boolean = false;
 
   constructor(options: VirtualRuntimeOptions) {
+    warnUnknownOptions(
+      'VirtualRuntime',
+      options,
+      { seed: true, startUnixMs: true, log: true, checkPlain: true },
+      options.log,
+    );
     this.#startUnixMs = options.startUnixMs ?? DEFAULT_START_UNIX_MS;
     this.#log = options.log;
     this.random = seededRandom(options.seed);
@@ -99,6 +106,7 @@ export class VirtualRuntime implements Runtime {
    * Calling this again with the same name means a restart, with other random numbers.
    */
   node(name: string, options: VirtualNodeOptions = {}): VirtualNode {
+    warnUnknownOptions('node', options, { clockSkewMs: true }, this.log);
     const life = (this.#lives.get(name) ?? 0) + 1;
     this.#lives.set(name, life);
     const state: NodeState = { skewMs: options.clockSkewMs ?? 0, mode: 'running', missed: [] };
@@ -146,6 +154,7 @@ export class VirtualRuntime implements Runtime {
 
   /** Lets time pass. Events at the very end of it still happen. */
   async runFor(ms: number, options: RunOptions = {}): Promise<void> {
+    warnUnknownOptions('runFor', options, { signal: true }, this.log);
     assert(ms >= 0 && Number.isFinite(ms), `cannot run for ${ms} ms`);
     const endUs = this.#nowUs + Math.round(ms * 1000);
     await this.#run(endUs, () => false, options.signal);
@@ -161,6 +170,12 @@ export class VirtualRuntime implements Runtime {
     condition: () => boolean,
     options: RunOptions & { readonly limitMs: number; readonly checkEveryMs?: number },
   ): Promise<void> {
+    warnUnknownOptions(
+      'runUntil',
+      options,
+      { signal: true, limitMs: true, checkEveryMs: true },
+      this.log,
+    );
     const { limitMs, checkEveryMs = 0, signal } = options;
     assert(limitMs >= 0 && Number.isFinite(limitMs), `the limit cannot be ${limitMs} ms`);
     const endUs = this.#nowUs + Math.round(limitMs * 1000);

@@ -1,4 +1,4 @@
-import { assert } from '@ml/runtime';
+import { assert, warnUnknownOptions } from '@ml/runtime';
 import { formatAddress } from '../address.ts';
 import { canonicalIp } from '../ip.ts';
 import type { Address, Transport } from '../transport.ts';
@@ -7,6 +7,16 @@ import type { Cut } from './partitions.ts';
 import { Paths, type PathsOptions } from './paths.ts';
 import { SimTransport } from './sim-transport.ts';
 import { type Traffic, TrafficCounter } from './traffic.ts';
+
+const LINK_FAULTS = {
+  latencyMs: true,
+  loss: true,
+  duplicate: true,
+  reorder: true,
+  reorderMs: true,
+  corrupt: true,
+  bytesPerSecond: true,
+};
 
 /** Options of {@link SimNetwork}. */
 export interface SimNetworkOptions extends PathsOptions {
@@ -23,6 +33,22 @@ export class SimNetwork {
   protected readonly paths: Paths;
 
   constructor(options: SimNetworkOptions) {
+    warnUnknownOptions(
+      'SimNetwork',
+      options,
+      {
+        runtime: true,
+        link: true,
+        mode: true,
+        connectRoundTrips: true,
+        packetDialTimeoutMs: true,
+        streamTimeoutMs: true,
+        maxPacketBytes: true,
+      },
+      options.runtime.log,
+    );
+    if (typeof options.link === 'object')
+      warnUnknownOptions('SimNetwork: link', options.link, LINK_FAULTS, options.runtime.log);
     this.paths = new Paths(options);
     this.maxPacketBytes = options.maxPacketBytes ?? 10 * 1024 * 1024;
   }
@@ -49,6 +75,7 @@ export class SimNetwork {
 
   /** Gives a directed link faults and counters of its own; undefined removes both. */
   setLink(from: string, to: string, faults: LinkFaults | undefined): void {
+    warnUnknownOptions('setLink', faults, LINK_FAULTS, this.paths.runtime.log);
     this.paths.setLink(from, to, faults);
   }
 

@@ -1,3 +1,4 @@
+import { warnUnknownOptions } from '@ml/runtime';
 import { TlsConfigError } from '../errors.ts';
 import { nodeInterfaces } from '../node-interfaces.ts';
 import type { Transport } from '../transport.ts';
@@ -15,6 +16,12 @@ import { openTcpTransport } from './tcp-transport.ts';
  * @throws {AdvertiseError} if there is no address that other members could dial.
  */
 export async function createTcpTransport(options: TcpTransportOptions): Promise<Transport> {
+  warnUnknownOptions(
+    'createTcpTransport',
+    options,
+    { ...tcpTransportDefaults, runtime: true, metrics: true, interfaces: true },
+    options.runtime.log,
+  );
   const settings = { ...tcpTransportDefaults, ...options };
   const { requireClientCertificate, tlsAllowedNames, tlsEnabled } = settings;
   if (!tlsEnabled && (requireClientCertificate || tlsAllowedNames.length > 0)) {
