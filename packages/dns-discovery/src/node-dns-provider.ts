@@ -1,5 +1,5 @@
 import type { Registerer } from '@ml/metrics';
-import { type LogOption, loggerOf, unknownOption } from '@ml/runtime';
+import { type LogOption, loggerOf, splitOptions, unknownOption } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import { DnsOptionsError } from './errors.ts';
 import { type NodeResolverOptions, nodeResolver } from './node-resolver.ts';
@@ -40,11 +40,17 @@ const OPTIONS: Readonly<Record<keyof CreateDnsProviderOptions, true>> = {
 export function createDnsProvider(options: CreateDnsProviderOptions = {}): DnsProvider {
   const wrong = unknownOption(options, Object.keys(OPTIONS));
   if (wrong !== undefined) throw new DnsOptionsError(`createDnsProvider: ${wrong}`);
-  const { log, resolver, ...settings } = options;
+  const { log, resolver, ...rest } = options;
+  const [lookups, settings] = splitOptions(rest, {
+    servers: true,
+    resolvConfPath: true,
+    timeoutMs: true,
+    attempts: true,
+  });
   const runtime = nodeRuntime({ log: loggerOf(log) });
   return new DnsProvider({
     ...settings,
     runtime,
-    resolver: resolver ?? nodeResolver({ ...settings, random: runtime.random }),
+    resolver: resolver ?? nodeResolver({ ...lookups, random: runtime.random }),
   });
 }

@@ -241,7 +241,7 @@ export class GossipCore {
   /** The id of the `spread` effect to wait for; undefined if there is nobody to tell. */
   #spread(now: number, what: 'update' | 'leave'): number | undefined {
     const id = ++this.#lastId;
-    const call = { returned: false, done: false };
+    const call: { returned: boolean; done: boolean } = { returned: false, done: false };
     this.#at(now)[what](now, () => {
       call.done = true;
       if (call.returned) this.#collect({ type: 'spread', id });

@@ -1,0 +1,76 @@
+import { noMetrics } from '@ml/metrics';
+import { MlError, seededRandom, silentLogger } from '@ml/runtime';
+import { VirtualRuntime } from '@ml/runtime/virtual';
+import { SimNetwork } from '@ml/transport/sim';
+import { expect, test } from 'vitest';
+import { createGossipMetrics, createMemberlist, gossipPresets } from '../src/index.ts';
+import { GossipCore } from '../src/legacy/core.ts';
+import { decodePacket, WireError } from '../src/wire/index.ts';
+
+test('old option names take effect and select the old event types; a bare preset does not', async () => {
+  const runtime = new VirtualRuntime({ seed: 1 });
+  const network = new SimNetwork({ runtime });
+  const host = (name: string) => ({
+    name,
+    runtime,
+    transport: network.transport({ host: name, port: 9000 }),
+    resolveHost: async () => [],
+  });
+  const none = () => new Uint8Array(0);
+  let meta = 1;
+  const delegate = {
+    nodeMeta: () => Uint8Array.of(meta),
+    onMessage: none,
+    broadcasts: () => [],
+    localState: none,
+    mergeRemoteState: none,
+  };
+  await using old = await createMemberlist({
+    ...host('10.0.0.1'),
+    config: { ...gossipPresets.lan, bindPort: 9000 },
+    delegate,
+  });
+  await using recent = await createMemberlist({ ...host('10.0.0.2'), config: gossipPresets.lan });
+  const [oldEvents, recentEvents] = [old.events(), recent.events()];
+
+  await runtime.settle(old.join(['10.0.0.2']));
+  expect(await runtime.settle(old.ping('10.0.0.2', recent.localNode.address))).toBeTypeOf('number');
+  meta = 2;
+  await runtime.settle(old.updateNode({ timeoutMs: 10_000 }));
+  await runtime.settle(recent.leave({ timeoutMs: 10_000 }));
+  await Promise.all([old.close(), recent.close()]);
+
+  // The comparisons also check which overload the compiler chose.
+  const seen = [];
+  for await (const { type } of oldEvents) if (type !== 'conflict') seen.push(type);
+  for await (const { type } of recentEvents) if (type !== 'conflicted') seen.push(type);
+  expect(seen).toEqual(['join', 'update', 'leave', 'joined', 'updated', 'left']);
+});
+
+test('the old core reports results as effects', () => {
+  const address = { host: '10.0.0.1', port: 7946 };
+  const core = new GossipCore({
+    name: 'a',
+    address,
+    ip: Uint8Array.of(10, 0, 0, 1),
+    config: gossipPresets.lan,
+    maxPacketBytes: 1400,
+    random: seededRandom(1),
+    log: silentLogger,
+    metrics: createGossipMetrics(noMetrics, () => undefined),
+  });
+  core.start(0);
+  const id = core.ping(0, 'b', { ...address, port: 1 });
+  core.handleTimeout(600);
+  expect([core.pollEffect(), core.pollEffect(), core.pollEffect()]).toMatchObject([
+    { event: { type: 'join' } },
+    { type: 'packet' },
+    { type: 'pingDone', id, roundTripMs: undefined },
+  ]);
+});
+
+test('decoding errors match the old class and code', () => {
+  const [fault] = decodePacket(Uint8Array.of(99), { label: '', skipLabelCheck: false }).faults;
+  expect(fault).toBeInstanceOf(WireError);
+  expect(MlError.is(fault, 'ML_GOSSIP_WIRE')).toBe(true);
+});
