@@ -56,7 +56,7 @@ export function apiBreaks(released: Api, current: Api): readonly string[] {
       else kept.push({ path, old, now });
     }
   }
-  return [...new Set([...breaks, ...typeBreaks(program.getTypeChecker(), kept)])].sort();
+  return [...new Set([...breaks, ...typeBreaks(program.getTypeChecker(), kept)])];
 }
 
 /** Compares the values, then each exported type in the directions in which those values use it. */

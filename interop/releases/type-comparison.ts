@@ -69,6 +69,8 @@ export class TypeComparison {
     const [symbol, current] = [nameOf(old), nameOf(now)];
     if (symbol === undefined || current === undefined) return undefined;
     if (this.#exported.get(symbol) !== current) return undefined;
+    // What a mapped type such as `Partial` makes of its arguments shows only in the result.
+    if (old.aliasTypeArguments && objectFlagsOf(old) & ts.ObjectFlags.Mapped) return undefined;
     const flow = symbol.flags & ts.SymbolFlags.Class ? 'out' : at.flow;
     const [olds, nows] = [old, now].map(
       (type) => type.aliasTypeArguments ?? this.#argumentsOf(type),
