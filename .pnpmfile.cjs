@@ -1,16 +1,15 @@
-/**
- * npm shows which commit a package was built from (provenance) if the package says where its source is. That is the
- * `repository` of the package.json beside this file.
- */
-const { relative } = require('node:path');
-const { repository } = require('./package.json');
+const { name } = require('./package.json');
+const { publishedManifest } = require('./tools/packaging/published-manifest.cjs');
 
-function beforePacking(manifest, folder) {
+/** The root's `dependencies` serve only `npm install <git URL>`. In a checkout, it links the two programs instead. */
+function readPackage(manifest) {
+  if (manifest.name !== name) return manifest;
+  const programs = { '@ml/server': 'workspace:*', '@ml/sim': 'workspace:*' };
   return {
     ...manifest,
-    repository: repository && { ...repository, directory: relative(__dirname, folder) },
-    publishConfig: { ...manifest.publishConfig, provenance: true },
+    dependencies: {},
+    devDependencies: { ...manifest.devDependencies, ...programs },
   };
 }
 
-module.exports = { hooks: { beforePacking } };
+module.exports = { hooks: { readPackage, beforePacking: publishedManifest } };

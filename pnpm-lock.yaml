@@ -29,7 +29,7 @@ overrides:
   '@keyv/test-suite>sqlite3': '-'
   '@keyv/test-suite>@vitest/coverage-v8': '-'
 
-pnpmfileChecksum: sha256-2XDLYI+QBd8FdMefEU9JlCCoxkjLTYgi7KdpdUROPms=
+pnpmfileChecksum: sha256-7Y41fXWsve3FlDls4YQ45C9Q4pNUPkLPyBwq5TWjUKM=
 
 importers:
 
@@ -54,7 +54,7 @@ importers:
         specifier: workspace:*
         version: link:apps/sim
       '@types/node':
-        specifier: 'catalog:'
+        specifier: ^20.19.0
         version: 20.19.43
       knip:
         specifier: 6.56.0
@@ -62,6 +62,9 @@ importers:
       publint:
         specifier: 0.3.25
         version: 0.3.25
+      rolldown:
+        specifier: 1.2.19
+        version: 1.2.19
       tsx:
         specifier: 4.23.15
         version: 4.23.15
@@ -69,13 +72,13 @@ importers:
         specifier: 2.11.11
         version: 2.11.11
       typescript:
-        specifier: 'catalog:'
+        specifier: 7.0.2
         version: 7.0.2
       vitepress:
         specifier: 1.6.4
         version: 1.6.4(@algolia/client-search@5.67.0)(@types/node@20.19.43)(lightningcss@1.33.0)(postcss@8.5.33)(search-insights@2.17.3)(typescript@7.0.2)
       vitest:
-        specifier: 'catalog:'
+        specifier: 4.1.12
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
       vue:
         specifier: 3.5.47
@@ -2155,9 +2158,6 @@ packages:
 
   '@types/deep-eql@4.0.2':
     resolution: {integrity: sha512-c9h9dVVMigMPc4bwTvC5dxqtqJZwQPePsWjPlpSOnojbor6pGqdk541lfA7AqFQr5pB1BRdq0juY9db81BwyFw==}
-
-  '@types/estree@1.0.10':
-    resolution: {integrity: sha512-lTyOMnOcmRBzdCv6/4zUZCrEhV0xrqQiUZBZtVcbmLHBXKLnN8q89v/wKRF/Q0HbwVsqbIG3o5HDoFl9sduM+g==}
 
   '@types/estree@1.0.11':
     resolution: {integrity: sha512-YBdNe5JcjYR0sPhJW1QIeRCmI11YhYvaRuGCs9+WCeTTb+Yhb2BE2XMe5/wAqF10FK5g3+q1PDhQABfT7aX0gg==}
@@ -5316,8 +5316,6 @@ snapshots:
 
   '@types/deep-eql@4.0.2': {}
 
-  '@types/estree@1.0.10': {}
-
   '@types/estree@1.0.11': {}
 
   '@types/express-serve-static-core@5.1.5':
@@ -5997,7 +5995,7 @@ snapshots:
 
   estree-walker@3.0.3:
     dependencies:
-      '@types/estree': 1.0.10
+      '@types/estree': 1.0.11
 
   etag@1.8.1: {}
 

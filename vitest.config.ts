@@ -1,6 +1,8 @@
 import { defineConfig } from 'vitest/config';
 
 const conditions = ['@ml/source'];
+/** For tests that build or install. */
+const SLOW = { testTimeout: 900_000, hookTimeout: 900_000 };
 
 const project = (name: string, include: string[], more: object = {}) => ({
   extends: true as const,
@@ -28,6 +30,10 @@ export default defineConfig({
         testTimeout: 60_000,
         hookTimeout: 180_000,
       }),
+      // The working tree against each released commit.
+      project('releases', ['interop/releases/*.release.ts'], SLOW),
+      // Each way of installing and loading the packages, in empty projects.
+      project('install', ['interop/install/*.install.ts'], SLOW),
       {
         extends: true,
         test: {

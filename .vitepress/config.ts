@@ -26,7 +26,7 @@ const packages = [
 export default defineConfig({
   title: 'ml',
   description: 'Processes of a service that find each other and agree, without a server',
-  srcExclude: ['README.md', 'interop/**', 'packages/*/api/**'],
+  srcExclude: ['README.md', 'interop/**', 'bundle/**', 'packages/*/api/**'],
   rewrites: (page) => page.replace(/README\.md$/, 'index.md').replace('docs/index.md', 'index.md'),
   cleanUrls: true,
   head: [['link', { rel: 'icon', href: 'data:,' }]],

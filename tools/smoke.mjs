@@ -3,18 +3,23 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
-// biome-ignore lint/correctness/noUndeclaredDependencies: it is installed where this program runs.
 import { joinCluster } from '@ml/cluster';
 
 setTimeout(() => process.exit(1), 60_000).unref();
 
-// Programs in CommonJS can load every entry point, which is ESM.
+// Every entry point can be required, and is the same copy as when it is imported.
 const require = createRequire(import.meta.url);
 for (const name of readdirSync('node_modules/@ml')) {
   const { exports = {} } = JSON.parse(
     readFileSync(`node_modules/@ml/${name}/package.json`, 'utf8'),
   );
-  for (const subpath of Object.keys(exports)) require(`@ml/${name}${subpath.slice(1)}`);
+  for (const subpath of Object.keys(exports)) {
+    const specifier = `@ml/${name}${subpath.slice(1)}`;
+    const required = require(specifier);
+    for (const [key, value] of Object.entries(await import(specifier))) {
+      assert.equal(required[key], value, `two copies of ${key} of ${specifier}`);
+    }
+  }
 }
 
 const a = await joinCluster({ name: 'a', host: '127.0.0.1' });

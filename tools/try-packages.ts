@@ -1,5 +1,5 @@
 /**
- * Tries all packages as a user would: packs them and installs them with npm into an empty folder. Needs a build.
+ * Tries all packages as a user would: installs the tarballs in packs/ with npm into an empty folder.
  *
  *   tsx tools/try-packages.ts [package ...]
  *
@@ -65,15 +65,17 @@ function othersIn({ text }: Readme): readonly string[] {
   return lines.flatMap(([, names = '']) => names.split(' ')).filter((one) => !/^@ml\//.test(one));
 }
 
-/** Packs all packages and installs them in `folder`, with others that they work with. */
+/** Installs all tarballs in `folder`, with others that they work with. */
 async function install(folder: string, others: readonly string[]): Promise<void> {
-  // The scripts left out are those that npm runs before: they build.
-  await run('npm', ['run', 'pack', '--ignore-scripts'], { cwd: root });
   const packs = join(root, 'packs');
   const files = (await readdir(packs)).map((file) => join(packs, file));
   await writeFile(join(folder, 'package.json'), '{}');
   const quiet = ['--no-audit', '--no-fund', '--prefer-offline'];
-  await run('npm', ['install', ...quiet, ...files, ...new Set(others)], { cwd: folder });
+  // The scope is not ours on npm, so its look-ups go to a closed port.
+  const noScope = ['--@ml:registry=http://127.0.0.1:9/', '--fetch-retries=0'];
+  await run('npm', ['install', ...quiet, ...noScope, ...files, ...new Set(others)], {
+    cwd: folder,
+  });
 }
 
 /** @throws when the program fails, or does not end itself when it is told to stop */

@@ -1,0 +1,24 @@
+// Run by Jest, without any configuration.
+const { joinCluster } = require('@ml/cluster');
+const { tokensFile } = require('@ml/ring/node');
+const { readScenario, runScenario } = require('@ml/sim');
+const { greet } = require('./greet.cjs');
+
+jest.setTimeout(120_000);
+
+test.each(require('./specifiers.json'))('%s loads', (specifier) => {
+  expect(Object.keys(require(specifier))).not.toEqual([]);
+});
+
+test('members talk to each other', async () => {
+  expect(await greet(joinCluster)).toBe('Hello Ada');
+});
+
+test('errors from outside the sandbox are recognised', async () => {
+  expect(await tokensFile('no-such-file').load()).toBeUndefined();
+});
+
+test('a simulation runs', async () => {
+  const scenario = readScenario('two', '{ description: two nodes, nodes: 2, duration: 5s }');
+  expect((await runScenario(scenario)).nodes).toHaveLength(2);
+});

@@ -1,0 +1,82 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import { expect, test } from 'vitest';
+
+import { tarballOf } from '../../tools/packaging/tarballs.ts';
+import { entryPointsOf, packagesOf } from '../../tools/packaging/workspace.ts';
+import { REPOSITORY_DIR } from '../harness/paths.ts';
+import { PNPM, runCommand } from '../harness/run-command.ts';
+import { scratchFolder } from '../harness/scratch.ts';
+import { tarball, userProject } from './user-project.ts';
+
+const registry = (await runCommand(['npm', 'config', 'get', 'registry'], REPOSITORY_DIR)).trim();
+const cluster = tarball('packages/cluster');
+
+/** Yarn 4 does not read npm's configuration. */
+const YARNRC = {
+  npmRegistryServer: registry,
+  npmScopes: { ml: { npmRegistryServer: 'http://127.0.0.1:9/' } },
+  nodeLinker: 'node-modules',
+  globalFolder: '.yarn/global',
+  enableTelemetry: false,
+};
+
+test.each([
+  ['npm', 'package-lock.json', ['npm', 'install']],
+  ['pnpm', 'pnpm-lock.yaml', [...PNPM, 'add']],
+  [
+    'Yarn 1',
+    'yarn.lock',
+    ['npx', '--yes', 'yarn@1.22.22', 'add', '--cache-folder=.yarn', `--registry=${registry}`],
+  ],
+  ['Yarn 4', 'yarn.lock', ['npx', '--yes', '--package=@yarnpkg/cli-dist@4.9.2', 'yarn', 'add']],
+])('%s installs one tarball, without the server or the simulator', async (_, lockfile, add) => {
+  const { folder, run } = userProject();
+  writeFileSync(join(folder, '.yarnrc.yml'), JSON.stringify(YARNRC));
+  await run(...add, cluster);
+  expect(await run('node', 'main.mjs')).toBe('Hello Ada\n');
+  expect(readFileSync(join(folder, lockfile), 'utf8')).not.toMatch(/fastify|ml-sim|ml-server/);
+});
+
+test('ml-server installs globally from its tarball', async () => {
+  const { folder, run } = userProject();
+  // A global install ignores the project's .npmrc.
+  const noScope = ['--@ml:registry=http://127.0.0.1:9/', '--fetch-retries=0'];
+  await run('npm', 'install', '--global', `--prefix=${folder}`, ...noScope, tarball('apps/server'));
+  expect(await run('bin/ml-server', '-version')).toContain('revision');
+});
+
+test('esbuild bundles one copy, in both module formats', async () => {
+  const { folder, run } = userProject();
+  await run('npm', 'install', cluster);
+  for (const [format, file] of [
+    ['esm', 'main.mjs'],
+    ['cjs', 'main.cjs'],
+  ] as const) {
+    const outfile = join(scratchFolder(), file);
+    await build({
+      entryPoints: [join(folder, 'main.mjs')],
+      outfile,
+      format,
+      bundle: true,
+      platform: 'node',
+    });
+    expect(await run('node', outfile), format).toBe('Hello Ada\n');
+  }
+});
+
+test('Jest loads every subpath with its default setup', async () => {
+  const { folder, run } = userProject();
+  const tarballs = packagesOf(REPOSITORY_DIR).map(({ manifest }) => tarballOf(manifest));
+  const peers = packagesOf(REPOSITORY_DIR)
+    .flatMap(({ manifest }) => Object.entries(manifest.peerDependencies ?? {}))
+    .flatMap(([name, range]) =>
+      name.startsWith('@ml/') ? [] : [range === 'catalog:' ? name : `${name}@${range}`],
+    );
+  await run('npm', 'install', 'jest@30.2.0', ...tarballs, ...peers);
+  const specifiers = [...entryPointsOf(REPOSITORY_DIR, 'default').keys()];
+  writeFileSync(join(folder, 'specifiers.json'), JSON.stringify(specifiers));
+  const { numPassedTests } = JSON.parse(await run('node_modules/.bin/jest', '--json'));
+  expect(numPassedTests).toBeGreaterThan(specifiers.length);
+});

@@ -1,0 +1,43 @@
+import { cpSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { tarballOf } from '../../tools/packaging/tarballs.ts';
+import { readManifest } from '../../tools/packaging/workspace.ts';
+import { REPOSITORY_DIR } from '../harness/paths.ts';
+import { runCommand } from '../harness/run-command.ts';
+import { scratchFolder } from '../harness/scratch.ts';
+
+/** A user's project outside the checkout. */
+export interface UserProject {
+  readonly folder: string;
+  /** Returns the standard output of a command, or throws. */
+  run(...command: readonly string[]): Promise<string>;
+}
+
+/** The scope is not ours on npm, so its look-ups go to a closed port. */
+const NPMRC = `@ml:registry=http://127.0.0.1:9/
+fetch-retries=0
+`;
+
+const ENV = {
+  // pnpm's launchers set it, which would let the checkout's modules stand in for missing ones.
+  NODE_PATH: undefined,
+  npm_config_prefer_offline: 'true',
+  npm_config_audit: 'false',
+  // An install from git builds the same sources as the checkout has built.
+  TURBO_CACHE_DIR: join(REPOSITORY_DIR, '.turbo/cache'),
+};
+
+/** A project with the programs of `project/` and no dependencies, removed when the running test ends. */
+export function userProject(): UserProject {
+  const folder = scratchFolder();
+  cpSync(new URL('project', import.meta.url), folder, { recursive: true });
+  writeFileSync(join(folder, 'package.json'), '{ "private": true }');
+  writeFileSync(join(folder, '.npmrc'), NPMRC);
+  return { folder, run: (...command) => runCommand(command, folder, ENV) };
+}
+
+/** The packed tarball of a workspace folder such as `packages/cluster`. */
+export function tarball(folder: string): string {
+  return tarballOf(readManifest(join(REPOSITORY_DIR, folder)));
+}
