@@ -18,13 +18,14 @@ const PACKAGE_LAYERS = [
 
 /** The same for the ring's folders and the files beside them. `packages/ring/src` stands for files not named here. */
 const RING_LAYERS = [
-  ['packages/ring/src/model', 'packages/ring/src/errors.ts'],
+  ['packages/ring/src/model', 'packages/ring/src/options.ts'],
   ['packages/ring/src/lookup'],
   ['packages/ring/src/shard', 'packages/ring/src/request'],
   ['packages/ring/src'],
   ['packages/ring/src/lifecycle'],
   [
     'packages/ring/src/partition',
+    'packages/ring/src/legacy',
     'packages/ring/src/defaults.ts',
     'packages/ring/src/fixed-ring.ts',
     'packages/ring/src/join-ring.ts',

@@ -233,7 +233,8 @@ export class ClusterMember implements AsyncDisposable {
   }
 }
 
-function serviceState(state: KvState): ServiceStatus['state'] {
+/** The state of the store under dskit's name for it. */
+export function serviceState(state: KvState): ServiceStatus['state'] {
   switch (state.type) {
     case 'new':
       return 'New';
@@ -256,7 +257,7 @@ function serviceState(state: KvState): ServiceStatus['state'] {
  * Puts the namespace before the names of metrics: `ring_members` becomes `pyroscope_ring_members`. Names that start with
  * `memberlist_` or `ml_` stay. An empty namespace changes nothing. S-7
  */
-function withNamespace(metrics: Registerer, namespace: string): Registerer {
+export function withNamespace(metrics: Registerer, namespace: string): Registerer {
   if (namespace === '') return metrics;
   const inside = withMetricPrefix(metrics, `${namespace}_`);
   const of = (name: string): Registerer => (/^(memberlist|ml)_/.test(name) ? metrics : inside);

@@ -8,6 +8,7 @@ export {
 export type { SimEvent, SimObserver } from './cluster/events.ts';
 export type { NodeMode, NodeState, SimNode } from './cluster/member.ts';
 export { ScenarioError, SimUsageError } from './errors.ts';
+export * from './legacy/index.ts';
 export {
   type Progress,
   type RunResult,

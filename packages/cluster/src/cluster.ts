@@ -79,6 +79,8 @@ export class Cluster implements AsyncDisposable {
   readonly kv: MemberlistKv;
   /** Where other members reach this one. */
   readonly address: Address;
+  /** Resolves the join entries, and holds their last addresses. */
+  readonly dns: DnsProvider;
   readonly #entries: readonly string[];
   readonly #closed = new AbortController();
   #resolution: Resolution | undefined;
@@ -102,6 +104,7 @@ export class Cluster implements AsyncDisposable {
       keepLastGoodMs,
     });
     this.#entries = joinEntries(options.join ?? []);
+    this.dns = dns;
     this.address = transport.advertised;
     this.kv = prepareMemberlistKv({
       ...settings,

@@ -8,7 +8,7 @@ import {
   section,
   string,
   stringList,
-} from '@ml/config';
+} from '@ml/config/declare';
 import { type Address, formatAddress } from '@ml/transport';
 import { RING_DEFAULTS as defaults } from './defaults.ts';
 import type { JoinRingOptions, LifecyclerKind, RingMode } from './join-ring.ts';

@@ -1,4 +1,4 @@
-import { MlError } from '@ml/runtime';
+import { MlError, type Runtime } from '@ml/runtime';
 import { Reporting } from './lookup/operation.ts';
 import type { InstanceDesc } from './model/instance.ts';
 import type { Ring } from './ring.ts';
@@ -43,4 +43,20 @@ export function foreignRing(ring: Ring, ownId: string): ForeignRingError | undef
   if (!FOREIGN_KEYS.has(ring.key) || ring.instances.length === 0) return undefined;
   const other = ring.getAllHealthy(Reporting).instances.find(({ id }) => id !== ownId);
   return other && new ForeignRingError(ring.key, other);
+}
+
+/** Calls `leave` if the ring turns out to be another system's: a member that starts alone finds its instances later. */
+export async function leaveIfForeign(
+  ring: Ring,
+  ownId: string,
+  { log }: Runtime,
+  leave: (refusal: ForeignRingError) => Promise<void>,
+): Promise<void> {
+  for await (const _ of ring.changes()) {
+    const refusal = foreignRing(ring, ownId);
+    if (refusal === undefined) continue;
+    log.error({ ring: ring.name, err: refusal }, 'leaving the ring');
+    await leave(refusal);
+    return;
+  }
 }

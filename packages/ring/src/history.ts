@@ -1,3 +1,4 @@
+import { warnUnknownOptions } from '@ml/runtime';
 import { RingDesc } from './model/desc.ts';
 import { hasSameContent, type InstanceDesc, isHeartbeatFresh } from './model/instance.ts';
 
@@ -35,6 +36,11 @@ export class RingHistory {
   #sinceUnixMs: number;
 
   constructor(options: RingHistoryOptions) {
+    warnUnknownOptions('RingHistory', options, {
+      startUnixMs: true,
+      heartbeatTimeoutMs: true,
+      maxChanges: true,
+    });
     this.#options = { maxChanges: 5000, ...options };
     this.#sinceUnixMs = options.startUnixMs;
   }

@@ -5,14 +5,15 @@ export {
   ringOf,
 } from './fixed-ring.ts';
 export { ForeignRingError } from './foreign.ts';
-export {
-  type JoinedRing,
-  type JoinRingOptions,
-  joinRing,
-  type LifecyclerKind,
-  type RingMode,
-  type RingStore,
+export type {
+  JoinedRing,
+  JoinRingOptions,
+  LifecyclerKind,
+  RingMode,
+  RingStore,
 } from './join-ring.ts';
+// Also `createRing`, `joinRing` and the two strategies, which accept the arguments of every release.
+export * from './legacy/index.ts';
 export { JoinRingError } from './lifecycle/errors.ts';
 export {
   EmptyRingError,
@@ -25,21 +26,16 @@ export {
 } from './lookup/errors.ts';
 export { Operation, Read, Reporting, Write, WriteNoExtend } from './lookup/operation.ts';
 export type { ReplicationSet } from './lookup/replication-set.ts';
-export {
-  ignoreUnhealthyStrategy,
-  quorumStrategy,
-  type ReplicationStrategy,
-} from './lookup/replication-strategy.ts';
+export type { ReplicationStrategy } from './lookup/replication-strategy.ts';
 export { rangesInclude, type TokenRange } from './lookup/token-ranges.ts';
 export { createRingCodec, type RingCodecOptions, ringCodec } from './model/codec.ts';
-export type { InstanceDesc } from './model/instance.ts';
+export { InstanceDesc } from './model/instance.ts';
 export type { InstanceState } from './model/instance-state.ts';
 export { hashKey } from './model/key.ts';
 export type { InstanceCounts, ReadRing } from './read-ring.ts';
-export {
-  createRing,
-  type Ring,
-  type RingChange,
-  type RingConfig,
-  type RingOptions,
+export type {
+  Ring,
+  RingChange,
+  RingConfig,
+  RingOptions,
 } from './ring.ts';

@@ -3,14 +3,16 @@ import { meteredKv } from '@ml/kv/clients';
 import { noMetrics, type Registerer, withMetricPrefix } from '@ml/metrics';
 import {
   errorMessage,
+  type OptionNames,
   type ReadyOptions,
   type Runtime,
   throwIfAborted,
   untilReady,
+  warnUnknownOptions,
   withoutUndefined,
 } from '@ml/runtime';
 import { JOIN_DEFAULTS } from './defaults.ts';
-import { type ForeignRingError, foreignRing } from './foreign.ts';
+import { type ForeignRingError, foreignRing, leaveIfForeign } from './foreign.ts';
 import { createAutoForget } from './lifecycle/auto-forget.ts';
 import { createBasicLifecycler } from './lifecycle/basic.ts';
 import { type ClassicLifecyclerOptions, createClassicLifecycler } from './lifecycle/classic.ts';
@@ -88,6 +90,23 @@ export interface JoinRingOptions {
   readonly signal?: AbortSignal;
 }
 
+const OPTIONS: OptionNames<JoinRingOptions> = {
+  kv: true,
+  name: true,
+  key: true,
+  mode: true,
+  instance: true,
+  lifecycler: true,
+  config: true,
+  strategy: true,
+  joinForeign: true,
+  tokenGenerator: true,
+  tokensStore: true,
+  flush: true,
+  metrics: true,
+  signal: true,
+};
+
 /** A ring that this program follows and, as a member, belongs to. */
 export interface JoinedRing extends AsyncDisposable {
   readonly ring: Ring;
@@ -128,6 +147,7 @@ export interface JoinedRing extends AsyncDisposable {
  * @throws {JoinRingError} when the instance could not be registered
  */
 export async function joinRing(options: JoinRingOptions): Promise<JoinedRing> {
+  warnUnknownOptions('joinRing', options, OPTIONS, options.kv.runtime.log);
   const { kv, name, key = `collectors/${name}-ring`, metrics = noMetrics, signal } = options;
   const { runtime } = kv;
   const config = { ...JOIN_DEFAULTS, ...withoutUndefined(options.config ?? {}) };
@@ -153,7 +173,7 @@ export async function joinRing(options: JoinRingOptions): Promise<JoinedRing> {
     const refusal = options.joinForeign === true ? undefined : foreignRing(ring, identity.id);
     if (refusal !== undefined) throw refusal;
     const member = { ...partOf('lifecycler'), identity, tokenGenerator, tokensStore, flush };
-    const lifecycler = await register({ ...member, config, strategy }, kind);
+    const lifecycler = await register({ ...member, config }, kind, strategy);
     const joined = new FollowedRing(ring, lifecycler, { runtime, strategy });
     if (options.joinForeign !== true) void joined.leaveIfForeign(identity.id);
     return joined;
@@ -164,15 +184,12 @@ export async function joinRing(options: JoinRingOptions): Promise<JoinedRing> {
 }
 
 async function register(
-  instance: ClassicLifecyclerOptions & {
-    readonly config: RingConfig;
-    readonly strategy: ReplicationStrategy;
-  },
+  instance: ClassicLifecyclerOptions & { readonly config: RingConfig },
   kind: LifecyclerKind,
+  { canExpand }: ReplicationStrategy,
 ): Promise<Lifecycler> {
   if (kind === 'classic') return await createClassicLifecycler(instance);
   const { heartbeatTimeoutMs, replicationFactor } = instance.config;
-  const { canExpand } = instance.strategy;
   const autoForget =
     heartbeatTimeoutMs === 0
       ? undefined
@@ -211,15 +228,11 @@ class FollowedRing implements JoinedRing {
     return ownerOf(this.ring, key, this.#strategy);
   }
 
-  /** Leaves a ring that turns out to be another system's: a member that starts alone finds its instances later. */
   async leaveIfForeign(ownId: string): Promise<void> {
-    for await (const _ of this.ring.changes()) {
-      this.#refusal = foreignRing(this.ring, ownId);
-      if (this.#refusal === undefined) continue;
-      this.#runtime.log.error({ ring: this.ring.name, err: this.#refusal }, 'leaving the ring');
-      await this.leave();
-      return;
-    }
+    await leaveIfForeign(this.ring, ownId, this.#runtime, (refusal) => {
+      this.#refusal = refusal;
+      return this.leave();
+    });
   }
 
   async waitingFor(): Promise<string | undefined> {
@@ -239,6 +252,7 @@ class FollowedRing implements JoinedRing {
   }
 
   async ready(options?: ReadyOptions): Promise<void> {
+    warnUnknownOptions('ring.ready', options, { signal: true, timeoutMs: true });
     const waitingFor = (): Promise<string | undefined> => {
       throwIfAborted(this.#closed.signal, 'waiting for the ring to be ready');
       return this.waitingFor();

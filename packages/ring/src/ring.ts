@@ -1,6 +1,6 @@
 import type { Journal, KvClient } from '@ml/kv';
 import type { Registerer } from '@ml/metrics';
-import { Latest, type Runtime } from '@ml/runtime';
+import { Latest, type Runtime, warnUnknownOptions } from '@ml/runtime';
 import { KeyFollower } from './follow-key.ts';
 import { RingOptionsError } from './lookup/errors.ts';
 import { quorumStrategy, type ReplicationStrategy } from './lookup/replication-strategy.ts';
@@ -8,6 +8,7 @@ import { RingView, type ViewOptions } from './lookup/view.ts';
 import { registerRingMetrics } from './metrics.ts';
 import { RingDesc } from './model/desc.ts';
 import type { InstanceDesc } from './model/instance.ts';
+import { KEY_OPTIONS, warnUnknownSettings } from './options.ts';
 import { type ReadRing, ViewReader } from './read-ring.ts';
 import { journalChanges } from './ring-journal.ts';
 
@@ -49,6 +50,8 @@ export interface Ring extends ReadRing, AsyncDisposable {
   changes(options?: { readonly signal?: AbortSignal }): AsyncIterable<RingChange>;
   /** Stops following the key. */
   close(): Promise<void>;
+  /** @deprecated Use {@link desc} and the ring's own methods. */
+  readonly view: RingView;
 }
 
 /**
@@ -56,6 +59,13 @@ export interface Ring extends ReadRing, AsyncDisposable {
  * @throws {RingOptionsError} when an option has a value that makes no sense
  */
 export async function createRing(options: RingOptions): Promise<Ring> {
+  warnUnknownOptions(
+    'createRing',
+    options,
+    { ...KEY_OPTIONS, config: true, strategy: true, journal: true },
+    options.runtime.log,
+  );
+  warnUnknownSettings(`ring ${JSON.stringify(options.name)}`, options.config, options.runtime.log);
   checkConfig(options);
   const ring = new WatchedRing(options);
   await ring.start(options.signal);
@@ -110,11 +120,16 @@ class WatchedRing extends ViewReader implements Ring {
     });
   }
 
+  get view(): RingView {
+    return this.#current.view;
+  }
+
   get desc(): RingDesc {
     return this.#current.view.desc;
   }
 
   changes(options: { readonly signal?: AbortSignal } = {}): AsyncIterable<RingChange> {
+    warnUnknownOptions('ring.changes', options, { signal: true });
     return this.#changes.values(options);
   }
 

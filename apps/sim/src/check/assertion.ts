@@ -17,7 +17,7 @@ import {
 } from './quantities.ts';
 
 /** An assertion has a wrong form. The message says which forms there are. */
-class AssertionSyntaxError extends MlError<'ML_SIM_ASSERTION_SYNTAX'> {
+export class AssertionSyntaxError extends MlError<'ML_SIM_ASSERTION_SYNTAX'> {
   constructor(text: string, reason: string) {
     super('ML_SIM_ASSERTION_SYNTAX', `assertion ${JSON.stringify(text)}: ${reason}`);
   }

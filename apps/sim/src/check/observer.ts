@@ -1,3 +1,4 @@
+import { warnUnknownOptions } from '@ml/runtime';
 import type { SimCluster } from '../cluster/cluster.ts';
 import type { SimEvent } from '../cluster/events.ts';
 import type { SimNode } from '../cluster/member.ts';
@@ -70,11 +71,12 @@ export class Observer implements Disposable {
   #lastSentBytes = 0;
 
   constructor(cluster: SimCluster, options: ObserverOptions = {}) {
+    warnUnknownOptions('Observer', options, { everyMs: true, closeUp: true });
     const { everyMs = 1000, closeUp = false } = options;
     this.#cluster = cluster;
     this.#closeUp = closeUp;
     this.#everyMs = everyMs;
-    this.#subscription = cluster.observe((event) => this.#onEvent(event));
+    this.#subscription = cluster.subscribe((event) => this.#onEvent(event));
     const random = cluster.random.fork('observed keys');
     this.#lookupKeys = Array.from({ length: LOOKUP_KEYS }, () => random.int(2 ** 32));
   }

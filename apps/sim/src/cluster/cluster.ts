@@ -1,12 +1,21 @@
 import { type PartialConfig, resolveConfig } from '@ml/config';
 import { type Member, MemberPool } from '@ml/gossip';
-import type { Random } from '@ml/runtime';
+import { type Random, warnUnknownOptions } from '@ml/runtime';
 import { type RunOptions, VirtualRuntime } from '@ml/runtime/virtual';
 import { type LinkFaults, SimNetwork } from '@ml/transport/sim';
 import { SimUsageError } from '../errors.ts';
 import { overlaid, type SimConfig, simSection } from './config.ts';
 import { type DnsFault, SimDns } from './dns.ts';
 import type { SimEvent, SimObserver } from './events.ts';
+import {
+  areFirstOptions,
+  type FirstEvent,
+  type FirstOptions,
+  firstEventOf,
+  flattened,
+  type NodeConfig,
+  withNested,
+} from './first-release.ts';
 import { Links } from './links.ts';
 import { SimNode } from './member.ts';
 import type { SimClusterOptions, SimNodeOptions } from './options.ts';
@@ -87,8 +96,30 @@ export class SimCluster implements AsyncDisposable {
     };
   }
 
+  /** @deprecated Remove `checkPlain`, and move the keys of `memberlist.kv` and `memberlist.transport` up. */
+  static create(
+    options: SimClusterOptions & FirstOptions,
+  ): { observe(observer: (event: FirstEvent) => void): Disposable } & SimCluster;
   /** A cluster whose nodes are not started yet. @throws {ConfigError} when the configuration is wrong */
+  static create(options: SimClusterOptions): SimCluster;
   static create(options: SimClusterOptions): SimCluster {
+    warnUnknownOptions('SimCluster.create, network', options.network, {
+      link: true,
+      mode: true,
+      maxPacketBytes: true,
+    });
+    warnUnknownOptions('SimCluster.create', options, {
+      seed: true,
+      nodes: true,
+      mode: true,
+      config: true,
+      gossip: true,
+      network: true,
+      codecs: true,
+      seeds: true,
+      record: true,
+      checkPlain: true,
+    });
     const cluster = new SimCluster(options);
     const { nodes = 0 } = options;
     const list = typeof nodes === 'number' ? Array.from({ length: nodes }, () => ({})) : nodes;
@@ -120,6 +151,16 @@ export class SimCluster implements AsyncDisposable {
 
   /** Adds a node without starting it. @throws {ConfigError} @throws {SimUsageError} when its name is taken */
   add(options: SimNodeOptions = {}): SimNode {
+    warnUnknownOptions('cluster.add', options, {
+      name: true,
+      cluster: true,
+      zone: true,
+      ip: true,
+      config: true,
+      gossip: true,
+      listed: true,
+      mode: true,
+    });
     const number = this.#nodes.length;
     const name = options.name ?? `node-${number}`;
     if (this.#byName.has(name)) {
@@ -144,6 +185,7 @@ export class SimCluster implements AsyncDisposable {
 
   /** Starts all nodes that never ran: the first of each cluster now, the others at random moments. */
   start(options: StartAllOptions = {}): void {
+    warnUnknownOptions('cluster.start', options, { spreadMs: true, except: true });
     const { spreadMs = 1000, except } = options;
     const random = this.random.fork(`start at ${this.now}`);
     const begun = new Set<string>();
@@ -160,6 +202,7 @@ export class SimCluster implements AsyncDisposable {
 
   /** Starts a node at its address or a new one. If it runs, it is killed first. */
   restart(name: string, options: { readonly address?: 'same' | 'new' } = {}): void {
+    warnUnknownOptions('cluster.restart', options, { address: true });
     const node = this.node(name);
     if (!['new', 'down', 'failed'].includes(node.state)) node.kill();
     if (options.address === 'new') {
@@ -175,11 +218,11 @@ export class SimCluster implements AsyncDisposable {
   }
 
   /** Changes some options of a node from its next start on. @throws {ConfigError} */
-  configure(name: string, config: PartialConfig<SimConfig>): void {
+  configure(name: string, config: PartialConfig<NodeConfig>): void {
     const node = this.node(name);
     const changed = resolveConfig(
       simSection,
-      overlaid<PartialConfig<SimConfig>>(node.spec.config, config),
+      overlaid<PartialConfig<SimConfig>>(node.spec.config, flattened(config)),
     );
     node.configure({ config: this.#placed(name, node.spec, changed) });
   }
@@ -216,6 +259,13 @@ export class SimCluster implements AsyncDisposable {
 
   /** Calls `observer` with every event from now on. Disposing ends it. */
   observe(observer: SimObserver): Disposable {
+    if (!areFirstOptions(this.options)) return this.subscribe(observer);
+    // With these options, `create` declares the observer to take a FirstEvent.
+    return this.subscribe((event) => observer(firstEventOf(event) as SimEvent));
+  }
+
+  /** @internal As {@link observe}, always with the current event names. */
+  subscribe(observer: SimObserver): Disposable {
     this.#observers.add(observer);
     return { [Symbol.dispose]: () => this.#observers.delete(observer) };
   }
@@ -330,7 +380,7 @@ export class SimCluster implements AsyncDisposable {
         ? this.#baseConfig
         : resolveConfig(
             simSection,
-            overlaid<PartialConfig<SimConfig>>(this.#baseConfig, options.config),
+            overlaid<PartialConfig<SimConfig>>(this.#baseConfig, flattened(options.config)),
           );
     return {
       name,
@@ -345,7 +395,7 @@ export class SimCluster implements AsyncDisposable {
 
   /** The configuration that most nodes share. It is checked only once. */
   get #baseConfig(): SimConfig {
-    this.#checkedConfig ??= resolveConfig(simSection, this.options.config ?? {});
+    this.#checkedConfig ??= resolveConfig(simSection, flattened(this.options.config ?? {}));
     return this.#checkedConfig;
   }
 
@@ -354,16 +404,16 @@ export class SimCluster implements AsyncDisposable {
     name: string,
     place: Pick<SimNodeSpec, 'cluster' | 'zone'>,
     config: SimConfig,
-  ): SimConfig {
+  ): NodeConfig {
     const { memberlist, ring } = config;
     const joinMembers =
       memberlist.joinMembers.length > 0 ? memberlist.joinMembers : [this.dns.entry(place.cluster)];
     const instanceAvailabilityZone = ring.instanceAvailabilityZone || place.zone;
-    return {
+    return withNested({
       ...config,
       memberlist: { ...memberlist, nodeName: name, joinMembers },
       ring: { ...ring, instanceId: name, instanceAvailabilityZone },
-    };
+    });
   }
 }
 

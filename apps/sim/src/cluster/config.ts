@@ -1,5 +1,5 @@
 import { type ClusterConfig, clusterSection } from '@ml/cluster/config';
-import { int, mount, option, type SectionOf, section, string } from '@ml/config';
+import { int, mount, oneOf, option, type SectionOf, section, string } from '@ml/config';
 import { type RingFlags, ringSection } from '@ml/ring/config';
 import { isRecord } from '@ml/runtime';
 
@@ -9,8 +9,8 @@ export interface SimConfig extends ClusterConfig {
   readonly server: {
     readonly httpListenAddress: string;
     readonly httpListenPort: number;
-    readonly logFormat: string;
-    readonly logLevel: string;
+    readonly logFormat: 'logfmt' | 'json';
+    readonly logLevel: 'debug' | 'info' | 'warn' | 'error';
   };
   readonly metrics: { readonly namespace: string };
 }
@@ -24,8 +24,12 @@ const serverSection = section({
     default: 4040,
     help,
   }),
-  logFormat: option(string(), { flag: 'log.format', default: 'logfmt', help }),
-  logLevel: option(string(), { flag: 'log.level', default: 'info', help }),
+  logFormat: option(oneOf('logfmt', 'json'), { flag: 'log.format', default: 'logfmt', help }),
+  logLevel: option(oneOf('debug', 'info', 'warn', 'error'), {
+    flag: 'log.level',
+    default: 'info',
+    help,
+  }),
 });
 
 const metricsSection = section({

@@ -17,20 +17,25 @@ interface Placed {
 
 /** The faults of the links between hosts: normally those of their two zones, and changes on top. */
 export class Links {
-  readonly #normal: LinkFaults;
+  /** The faults of links that have none of their own. */
+  base: LinkFaults;
+  readonly #hosts = new Map<string, LinkFaults>();
   readonly #placedAt = new Map<string, Placed>();
   /** Faults from one zone to another, by "from to". */
   readonly #zones = new Map<string, LinkFaults>();
   readonly #changes = new Set<LinkChange>();
 
-  /** `normal`: the faults of links that have none of their own. */
-  constructor(normal: LinkFaults) {
-    this.#normal = normal;
+  constructor(base: LinkFaults) {
+    this.base = base;
   }
 
   /** A node is at this IP from now on, in the place of the one that had it before. */
-  place(ip: string, node: Placed): void {
-    this.#placedAt.set(ip, node);
+  place(ip: string, nodeOrZone: Placed | string): void {
+    const name = this.nodeAt(ip) ?? ip;
+    this.#placedAt.set(
+      ip,
+      typeof nodeOrZone === 'string' ? { name, zone: nodeOrZone } : nodeOrZone,
+    );
   }
 
   /** The name of the node that had an IP last. */
@@ -39,8 +44,20 @@ export class Links {
   }
 
   /** Sets the faults of links from one zone to another. The other direction keeps its own. */
-  setZones(from: string, to: string, faults: LinkFaults): void {
-    this.#zones.set(`${from} ${to}`, faults);
+  setZones(from: string, to: string, faults: LinkFaults | undefined): void {
+    if (faults === undefined) this.#zones.delete(`${from} ${to}`);
+    else this.#zones.set(`${from} ${to}`, faults);
+  }
+
+  /** @deprecated Use {@link between}. */
+  zones(from: string, to: string): LinkFaults | undefined {
+    return this.#zones.get(`${from} ${to}`);
+  }
+
+  /** @deprecated Use {@link change}. */
+  setHost(ip: string, faults: LinkFaults | undefined): void {
+    if (faults === undefined) this.#hosts.delete(ip);
+    else this.#hosts.set(ip, faults);
   }
 
   /** Changes links until the result is disposed. Where changes overlap, the last one wins. */
@@ -53,7 +70,7 @@ export class Links {
 
   /** The faults of the link from one host to another. */
   between(from: string, to: string): LinkFaults {
-    let faults = this.#normalBetween(from, to);
+    let faults = this.#hosts.get(from) ?? this.#hosts.get(to) ?? this.#normalBetween(from, to);
     for (const change of this.#changes) {
       if (this.#concerns(change, from, to)) faults = { ...faults, ...change.faults };
     }
@@ -61,8 +78,8 @@ export class Links {
   }
 
   #normalBetween(from: string, to: string): LinkFaults {
-    if (this.#zones.size === 0) return this.#normal;
-    return this.#zones.get(`${this.#zoneOf(from)} ${this.#zoneOf(to)}`) ?? this.#normal;
+    if (this.#zones.size === 0) return this.base;
+    return this.#zones.get(`${this.#zoneOf(from)} ${this.#zoneOf(to)}`) ?? this.base;
   }
 
   #zoneOf(ip: string): string | undefined {

@@ -1,3 +1,4 @@
+import { type PartialConfig, resolveConfig } from '@ml/config';
 import type { Memberlist } from '@ml/gossip';
 import type { MemberlistKv } from '@ml/kv';
 import type { Ring } from '@ml/ring';
@@ -5,8 +6,10 @@ import { memoryTokensStore, type TokensStore } from '@ml/ring/lifecycle';
 import { errorMessage } from '@ml/runtime';
 import type { VirtualNode } from '@ml/runtime/virtual';
 import { SimUsageError } from '../errors.ts';
+import { simSection } from './config.ts';
 import type { SimResolver } from './dns.ts';
 import type { SimEvent } from './events.ts';
+import { flattened, type NodeConfig, type RunningNode, withNested } from './first-release.ts';
 import { SimProcess } from './process.ts';
 import { type NodeTraffic, noTraffic } from './traced-transport.ts';
 import { GOSSIP_PORT, type SimNodeSpec, type SimWorld } from './world.ts';
@@ -107,14 +110,24 @@ export class SimNode {
     return this.#life?.alive === true ? this.#life.ring : undefined;
   }
 
+  /** @deprecated Use {@link kv}, {@link ring} and the event `ready`. */
+  get node(): RunningNode | undefined {
+    return this.#life?.alive === true ? this.#life.node : undefined;
+  }
+
   /** The runtime of its last process; undefined before the first start. */
   get runtime(): VirtualNode | undefined {
     return this.#life?.runtime;
   }
 
   /** Changes what the node has from its next start on. */
-  configure(change: Partial<Pick<SimNodeSpec, 'config' | 'gossip' | 'mode' | 'listed'>>): void {
-    this.#spec = { ...this.#spec, ...change };
+  configure(
+    change: Partial<Pick<SimNodeSpec, 'gossip' | 'mode' | 'listed'>> & {
+      readonly config?: PartialConfig<NodeConfig>;
+    },
+  ): void {
+    const config = change.config && withNested(resolveConfig(simSection, flattened(change.config)));
+    this.#spec = { ...this.#spec, ...change, config: config ?? this.#spec.config };
   }
 
   /** Starts a process now. It joins the cluster in the virtual time that follows. */

@@ -3,7 +3,7 @@ import { type Cluster, prepareCluster } from '@ml/cluster/core';
 import { createMemberlist, gossipPresets, type Memberlist } from '@ml/gossip';
 import type { KvEvent, MemberlistKv } from '@ml/kv';
 import { type JoinedRing, joinRing, type Ring, ringCodec } from '@ml/ring';
-import { instanceOf, ownRingOf } from '@ml/ring/config';
+import { instanceOf, observedRingsOf, ownRingOf } from '@ml/ring/config';
 import type { TokensStore } from '@ml/ring/lifecycle';
 import {
   Deferred,
@@ -18,6 +18,7 @@ import type { VirtualNode } from '@ml/runtime/virtual';
 import { Cpu, runtimeOn } from './cpu.ts';
 import type { SimResolver } from './dns.ts';
 import { type EventLogLevel, findingOf, repeatsFinding } from './events.ts';
+import { type RunningNode, runningNode } from './first-release.ts';
 import { Stall } from './stall.ts';
 import { type NodeTraffic, TracedTransport } from './traced-transport.ts';
 import { GOSSIP_PORT, type SimNodeSpec, type SimWorld } from './world.ts';
@@ -55,6 +56,8 @@ export class SimProcess {
   /** In mode `full`. */
   #cluster: Cluster | undefined;
   #ring: JoinedRing | undefined;
+  readonly #observed: Ring[] = [];
+  #node: RunningNode | undefined;
   /** In mode `membership`. */
   #memberlist: Memberlist | undefined;
 
@@ -91,6 +94,13 @@ export class SimProcess {
 
   get ring(): Ring | undefined {
     return this.#ring?.ring;
+  }
+
+  get node(): RunningNode | undefined {
+    const { ring } = this.#options.spec.config;
+    this.#node ??=
+      this.#cluster && this.#ring && runningNode(this.#cluster, this.#ring, this.#observed, ring);
+    return this.#node;
   }
 
   /** Resolves when it takes part in the cluster. */
@@ -156,6 +166,9 @@ export class SimProcess {
       pool: world.pool,
     });
     await this.#cluster.start({ signal });
+    for (const observed of observedRingsOf(config.ring)) {
+      this.#observed.push((await joinRing({ ...observed, kv: this.#cluster.kv, signal })).ring);
+    }
     this.#ring = await joinRing({
       ...ownRingOf(config.ring),
       kv: this.#cluster.kv,
@@ -222,6 +235,7 @@ export class SimProcess {
 
   async #close(): Promise<void> {
     await this.#ring?.close();
+    for (const ring of this.#observed) await ring.close();
     await this.#cluster?.close();
     await this.#memberlist?.close();
   }

@@ -10,6 +10,8 @@ export const TRACE_KINDS = {
   streamSent: 5,
   streamReceived: 6,
   event: 7,
+  /** @deprecated Log lines are recorded as events. */
+  log: 8,
 } as const;
 
 type TraceKind = (typeof TRACE_KINDS)[keyof typeof TRACE_KINDS];
@@ -34,7 +36,7 @@ export class Trace {
   #records = 0;
 
   /** `now` returns the virtual milliseconds. A trace that is not `on` records nothing. */
-  constructor(now: () => number, on: boolean) {
+  constructor(now: () => number, on = true) {
     this.#now = now;
     this.#on = on;
   }
@@ -58,10 +60,12 @@ export class Trace {
 
   /** Records an event at node number `node`; −1 stands for the cluster as a whole. */
   event(node: number, event: object): void {
-    if (!this.#on) return;
-    const bytes = this.#text.encode(jsonText(event));
-    this.#header(TRACE_KINDS.event, node, '', 0, bytes.length);
-    this.#append(bytes);
+    if (this.#on) this.line(TRACE_KINDS.event, node, jsonText(event));
+  }
+
+  /** Records a line of text at node number `node`. */
+  line(kind: TraceKind, node: number, text: string): void {
+    this.bytes(kind, node, { host: '', port: 0 }, this.#text.encode(text));
   }
 
   /** The hash over everything so far: 64 hexadecimal digits. */

@@ -2,9 +2,9 @@ import type { GossipConfig, MemberPool } from '@ml/gossip';
 import type { AnyMergeable, Codec } from '@ml/kv';
 import type { VirtualRuntime } from '@ml/runtime/virtual';
 import type { SimNetwork } from '@ml/transport/sim';
-import type { SimConfig } from './config.ts';
 import type { SimDns } from './dns.ts';
 import type { SimEvent } from './events.ts';
+import type { NodeConfig } from './first-release.ts';
 import type { Trace } from './trace.ts';
 
 /** The port at which every node gossips. */
@@ -24,7 +24,7 @@ export interface SimNodeSpec {
   /** Decides which links it has, and is its availability zone in the ring unless the configuration names another. */
   readonly zone: string;
   readonly mode: NodeMode;
-  readonly config: SimConfig;
+  readonly config: NodeConfig;
   /** Settings of the gossip protocol that differ from the configuration, for experiments. */
   readonly gossip: Partial<GossipConfig>;
   /** Whether others find it through DNS. */

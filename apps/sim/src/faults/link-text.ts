@@ -4,7 +4,7 @@ import * as z from 'zod';
 import { byteAmount, duration, share } from '../values.ts';
 
 /** How long a packet takes in one direction, in milliseconds. */
-type Latency =
+export type Latency =
   | { readonly type: 'fixed'; readonly ms: number }
   | { readonly type: 'uniform'; readonly minMs: number; readonly maxMs: number }
   /** `minMs` and an exponentially distributed part on top; `meanMs` is the mean of both together. */
@@ -95,7 +95,8 @@ export function linkFaults(text: LinkText): LinkFaults {
 
 const MAX_LATENCY_MS = 60_000;
 
-function latencyOf(given: Latency): number | LatencySampler {
+/** A latency as links take it. No sample exceeds a minute. */
+export function latencyOf(given: Latency): number | LatencySampler {
   switch (given.type) {
     case 'fixed':
       return given.ms;

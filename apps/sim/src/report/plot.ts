@@ -1,3 +1,4 @@
+import { warnUnknownOptions } from '@ml/runtime';
 import { escapeHtml } from './escape.ts';
 
 /** A line of a plot. */
@@ -20,6 +21,8 @@ export interface PlotOptions {
   readonly note?: string;
 }
 
+const OPTIONS = { title: true, xLabel: true, yLabel: true, series: true, marks: true, note: true };
+
 const WIDTH = 760;
 const HEIGHT = 220;
 const LEFT = 64;
@@ -35,6 +38,7 @@ const COLORS = ['#1f6fb2', '#c2571a', '#3a8a3a', '#8a3a8a'] as const;
 
 /** A plot as a part of an HTML page. Without points it is only a sentence. */
 export function plotHtml(options: PlotOptions): string {
+  warnUnknownOptions('plotHtml', options, OPTIONS);
   const { title, series, note } = options;
   const heading = `<h2>${escapeHtml(title)}</h2>`;
   if (series.every(({ points }) => points.length === 0)) {
@@ -52,6 +56,7 @@ export function plotHtml(options: PlotOptions): string {
 
 /** A plot as an SVG file. */
 export function plotSvg(options: PlotOptions): string {
+  warnUnknownOptions('plotSvg', options, OPTIONS);
   const { title, series } = options;
   const height = HEAD + HEIGHT;
   const names = series.map(({ name }, index) => {

@@ -1,3 +1,4 @@
+import { warnUnknownOptions } from '@ml/runtime';
 import type { Verdict } from '../check/assertion.ts';
 import type { Findings, KeptEvent, Sample, Totals } from '../check/findings.ts';
 import { Observer } from '../check/observer.ts';
@@ -31,10 +32,12 @@ export interface RunScenarioOptions {
   readonly onProgress?: (progress: Progress) => void;
   /** Called with the cluster before it starts, to observe it. */
   readonly onCluster?: (cluster: SimCluster) => void;
+  /** @deprecated No longer needed: remove it. */
+  readonly checkPlain?: boolean;
 }
 
 /** The results of one node. */
-interface NodeResult {
+export interface NodeResult {
   readonly name: string;
   readonly state: string;
   readonly zone: string;
@@ -73,6 +76,12 @@ export async function runScenario(
   scenario: Scenario,
   options: RunScenarioOptions = {},
 ): Promise<RunResult> {
+  warnUnknownOptions('runScenario', options, {
+    signal: true,
+    onProgress: true,
+    onCluster: true,
+    checkPlain: true,
+  });
   await using run = new ScenarioRun(scenario, options);
   return await run.toEnd();
 }

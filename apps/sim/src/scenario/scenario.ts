@@ -1,9 +1,10 @@
 import { ConfigError, loadConfig, syntaxFaults } from '@ml/config';
-import { isRecord } from '@ml/runtime';
+import { isRecord, warnUnknownOptions } from '@ml/runtime';
 import { type Document, isMap, isNode, LineCounter, type Node, parse, parseDocument } from 'yaml';
 import type * as z from 'zod';
 import { type Assertion, parseAssertion } from '../check/assertion.ts';
 import { type SimConfig, simSection } from '../cluster/config.ts';
+import { type NodeConfig, withNested } from '../cluster/first-release.ts';
 import { ScenarioError, type ScenarioFault, SimUsageError } from '../errors.ts';
 import { versionProblem } from '../file-version.ts';
 import { allowedKeys } from './allowed-keys.ts';
@@ -29,7 +30,7 @@ export interface Scenario {
   readonly name: string;
   readonly text: ScenarioText;
   /** The configuration that all nodes have in common. */
-  readonly config: SimConfig;
+  readonly config: NodeConfig;
   readonly assertions: readonly Assertion[];
 }
 
@@ -43,6 +44,7 @@ export function readScenario(
   yaml: string,
   overrides: ScenarioOverrides = {},
 ): Scenario {
+  warnUnknownOptions('readScenario', overrides, { seed: true, nodes: true, set: true });
   const lines = new LineCounter();
   const document = parseDocument(yaml, { lineCounter: lines, prettyErrors: false });
   const places = new Places(document, lines);
@@ -82,7 +84,7 @@ export function readScenario(
   return {
     name,
     text: parsed.data,
-    config: checkedConfig(name, parsed.data),
+    config: withNested(checkedConfig(name, parsed.data)),
     assertions: parsed.data.assert.map(parseAssertion),
   };
 }

@@ -1,4 +1,5 @@
 import { type AnyMergeable, type Codec, jsonLww, type KvClient, LwwMap } from '@ml/kv';
+import { warnUnknownOptions } from '@ml/runtime';
 import { Histogram } from '../check/histogram.ts';
 import type { SimCluster } from '../cluster/cluster.ts';
 import type { SimNode } from '../cluster/member.ts';
@@ -56,6 +57,13 @@ export class Workload implements Disposable {
 
   /** Watches from now on, and writes after {@link start}. The nodes must have {@link WORKLOAD_CODECS}. */
   constructor(cluster: SimCluster, options: WorkloadOptions) {
+    warnUnknownOptions('Workload', options, {
+      everyMs: true,
+      keys: true,
+      valueBytes: true,
+      writers: true,
+      burst: true,
+    });
     this.#cluster = cluster;
     this.#options = options;
     this.#subscription = cluster.observe((event) => {

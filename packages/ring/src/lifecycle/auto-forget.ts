@@ -1,4 +1,4 @@
-import type { Logger, Runtime } from '@ml/runtime';
+import { type Logger, type Runtime, warnUnknownOptions } from '@ml/runtime';
 import { RingOptionsError } from '../lookup/errors.ts';
 import type { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
@@ -65,6 +65,20 @@ export interface RecordedAutoForget extends AutoForget {
  * @throws {RingOptionsError} when the options make no sense
  */
 export function createAutoForget(options: AutoForgetOptions): RecordedAutoForget {
+  warnUnknownOptions(
+    'createAutoForget',
+    options,
+    {
+      instanceId: true,
+      heartbeatTimeoutMs: true,
+      timeouts: true,
+      replicationFactor: true,
+      maxShare: true,
+      dryRun: true,
+      runtime: true,
+    },
+    options.runtime.log,
+  );
   checkOptions(options);
   const events: AutoForgetEvent[] = [];
   const heartbeats = new SeenHeartbeats(options.heartbeatTimeoutMs);

@@ -1,12 +1,15 @@
-import { sleep } from '@ml/runtime';
+import { sleep, warnUnknownOptions } from '@ml/runtime';
+import type { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
 import type { KnownInstanceState } from '../model/instance-state.ts';
 import { Tokens } from '../model/tokens.ts';
+import { INSTANCE_OPTIONS, KEY_OPTIONS, warnUnknownSettings } from '../options.ts';
 import type { AutoForget } from './auto-forget.ts';
 import { JoinRingError, LifecyclerClosedError } from './errors.ts';
 import { type BasicMetrics, basicMetrics } from './metrics.ts';
 import { OwnEntry } from './own-entry.ts';
 import { fillTokens } from './own-tokens.ts';
+import type { TokenGenerator } from './token-generator.ts';
 import type {
   BasicLifecyclerConfig,
   InstanceOptions,
@@ -29,12 +32,31 @@ export interface BasicLifecyclerOptions extends InstanceOptions {
  * @throws {RingOptionsError | JoinRingError}
  */
 export async function createBasicLifecycler(options: BasicLifecyclerOptions): Promise<Lifecycler> {
+  warnUnknownOptions(
+    'createBasicLifecycler',
+    options,
+    { ...KEY_OPTIONS, ...INSTANCE_OPTIONS, state: true, autoForget: true },
+    options.runtime.log,
+  );
+  warnUnknownSettings(`ring ${JSON.stringify(options.name)}`, options.config, options.runtime.log);
   const instance = new BasicInstance(options);
   await instance.start();
   return instance;
 }
 
-class BasicInstance implements Lifecycler {
+/** Replaces how an instance chooses its first state and tokens, and how it announces that it leaves. */
+interface Steps {
+  register(
+    ring: RingDesc,
+    generator: TokenGenerator,
+    nowUnixMs: number,
+  ): { readonly state: KnownInstanceState; readonly tokens: Tokens };
+  announceLeaving(changeState: Lifecycler['changeState']): Promise<void>;
+}
+
+/** The basic lifecycler. It is in the ring once `start()` has resolved. */
+export class BasicInstance implements Lifecycler {
+  readonly #steps: Steps | undefined;
   readonly #options: BasicLifecyclerOptions;
   readonly #own: OwnEntry;
   readonly #metrics: BasicMetrics;
@@ -42,7 +64,8 @@ class BasicInstance implements Lifecycler {
   readonly #gone = new AbortController();
   #closing: Promise<void> | undefined;
 
-  constructor(options: BasicLifecyclerOptions) {
+  constructor(options: BasicLifecyclerOptions, steps?: Steps) {
+    this.#steps = steps;
     this.#options = options;
     this.#own = new OwnEntry({ ...options, undoesOthers: false });
     this.#metrics = basicMetrics(options, {
@@ -114,8 +137,10 @@ class BasicInstance implements Lifecycler {
     await this.#own.inTurn(() =>
       this.#own.writeWhenAllowed(
         'heartbeat',
-        (entry, ring) => {
+        (entry, ring, nowUnixMs) => {
           const known = ring.get(identity.id) ?? entry;
+          const chosen = this.#steps?.register(ring, generator, nowUnixMs);
+          if (chosen !== undefined) return { entry: known.with({ ...identity, ...chosen }) };
           const kept = known.tokens.isEmpty ? stored : known.tokens;
           const tokens = fillTokens(kept, config.numTokens, { ring, generator });
           return { entry: known.with({ ...identity, state, tokens }) };
@@ -154,7 +179,12 @@ class BasicInstance implements Lifecycler {
   }
 
   async #close(): Promise<void> {
-    await this.#own.leave({ announce: true, finalSleepMs: 0 });
+    if (this.#steps !== undefined) {
+      await this.#steps.announceLeaving((state) =>
+        this.#own.inTurn(() => this.#own.change((entry) => entry.with({ state }))),
+      );
+    }
+    await this.#own.leave({ announce: this.#steps === undefined, finalSleepMs: 0 });
     this.#metrics.tokensToOwn.set(0);
     this.#metrics.tokensOwned.set(0);
     this.#gone.abort();

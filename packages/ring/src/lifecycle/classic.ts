@@ -1,10 +1,11 @@
-import { sleep } from '@ml/runtime';
+import { sleep, warnUnknownOptions } from '@ml/runtime';
 import { UnknownInstanceError } from '../lookup/errors.ts';
 import type { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
 import type { InstanceState, KnownInstanceState } from '../model/instance-state.ts';
 import { nearestIds } from '../model/nearest.ts';
 import { Tokens } from '../model/tokens.ts';
+import { INSTANCE_OPTIONS, KEY_OPTIONS, warnUnknownSettings } from '../options.ts';
 import { JoinRingError, LifecyclerClosedError, StateTransitionError } from './errors.ts';
 import { classicMetrics } from './metrics.ts';
 import { type MakeChange, OwnEntry } from './own-entry.ts';
@@ -48,6 +49,13 @@ export interface ClassicLifecycler extends Lifecycler {
 export async function createClassicLifecycler(
   options: ClassicLifecyclerOptions,
 ): Promise<ClassicLifecycler> {
+  warnUnknownOptions(
+    'createClassicLifecycler',
+    options,
+    { ...KEY_OPTIONS, ...INSTANCE_OPTIONS },
+    options.runtime.log,
+  );
+  warnUnknownSettings(`ring ${JSON.stringify(options.name)}`, options.config, options.runtime.log);
   const instance = new ClassicInstance(options);
   await instance.start();
   return instance;

@@ -1,5 +1,5 @@
 import { KeyDeletedError } from '@ml/kv';
-import { sleep, type Timer } from '@ml/runtime';
+import { sleep, type Timer, warnUnknownOptions } from '@ml/runtime';
 import { RingOptionsError } from '../lookup/errors.ts';
 import { RingDesc } from '../model/desc.ts';
 import { hasSameContent, InstanceDesc } from '../model/instance.ts';
@@ -58,6 +58,12 @@ export class OwnEntry {
 
   /** @throws {RingOptionsError} when an instance cannot register like this */
   constructor(options: OwnEntryOptions) {
+    warnUnknownOptions(
+      'ring instance',
+      options.identity,
+      { id: true, addr: true, zone: true, versions: true },
+      options.runtime.log,
+    );
     const { identity, config, runtime } = options;
     checkOptions(options, config.numTokens);
     this.#options = options;

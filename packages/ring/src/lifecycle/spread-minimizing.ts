@@ -1,3 +1,4 @@
+import { warnUnknownOptions } from '@ml/runtime';
 import { compareUtf8 } from '@ml/wire';
 import { RingOptionsError } from '../lookup/errors.ts';
 import type { RingDesc } from '../model/desc.ts';
@@ -7,7 +8,7 @@ import { MAX_SPREAD_NUMBER, spreadTokens } from './spread-tokens.ts';
 import type { TokenGenerator } from './token-generator.ts';
 
 /** The most zones that there are tokens for. */
-const MAX_SPREAD_ZONES = 8;
+export const MAX_SPREAD_ZONES = 8;
 
 export interface SpreadMinimizingOptions {
   /**
@@ -31,6 +32,12 @@ export interface SpreadMinimizingOptions {
  * @throws {RingOptionsError} when the id or the zones cannot be used
  */
 export function spreadMinimizingTokenGenerator(options: SpreadMinimizingOptions): TokenGenerator {
+  warnUnknownOptions('spreadMinimizingTokenGenerator', options, {
+    instanceId: true,
+    zone: true,
+    zones: true,
+    joinInOrder: true,
+  });
   const { instanceId, joinInOrder = false } = options;
   const zoneId = zoneIdOf(options);
   const { prefix, number } = parseInstanceId(instanceId);

@@ -2,7 +2,7 @@ import { assert } from '@ml/runtime';
 import { TOKEN_SPACE } from '../model/tokens.ts';
 
 /** How many tokens each instance has. */
-const SPREAD_TOKENS = 512;
+export const SPREAD_TOKENS = 512;
 /**
  * The highest instance number. The tokens of an instance follow from those of all instances before it: for this many they
  * take a few seconds and 40 MiB.

@@ -95,15 +95,10 @@ function healthyOf(
     if (instance === undefined) continue;
     ((flags[position] ?? 0) & USABLE ? healthy : unhealthy).push(instance);
   }
-  const required = view.strategy.required(Math.max(replicationFactor, replicas.length));
-  if (healthy.length < required) {
-    throw new TooFewHealthyInstancesError({
-      required,
-      healthy: healthy.length,
-      unhealthy,
-      zoneAware: view.options.zoneAwarenessEnabled,
-    });
-  }
+  const zoneAware = view.options.zoneAwarenessEnabled;
+  const found = { healthy: healthy.length, unhealthy, replicationFactor, zoneAware };
+  const required = view.strategy.required(Math.max(replicationFactor, replicas.length), found);
+  if (healthy.length < required) throw new TooFewHealthyInstancesError({ ...found, required });
   return setOf(healthy, required);
 }
 

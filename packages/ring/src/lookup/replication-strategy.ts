@@ -1,3 +1,13 @@
+import type { InstanceDesc } from '../model/instance.ts';
+
+/** The replicas that a lookup found. */
+export interface Candidates {
+  readonly healthy: number;
+  readonly unhealthy: readonly InstanceDesc[];
+  readonly replicationFactor: number;
+  readonly zoneAware: boolean;
+}
+
 /** Decides how many replicas of a key must answer. */
 export interface ReplicationStrategy {
   /** Whether a look-up may ask for more replicas than the ring is configured for. */
@@ -5,8 +15,9 @@ export interface ReplicationStrategy {
   /**
    * How many replicas of a key must be healthy, and must then answer.
    * @param replicas the replication factor, or how many instances the look-up met if those are more.
+   * @param found absent when the ring asks in advance, for lookups whose replicas are all healthy.
    */
-  required(replicas: number): number;
+  required(replicas: number, found?: Candidates): number;
 }
 
 /** A majority must answer. As the default strategy of dskit. R-33 */

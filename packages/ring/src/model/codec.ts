@@ -1,13 +1,14 @@
 import { type Codec, CodecError } from '@ml/kv';
-import { MlError } from '@ml/runtime';
+import { MlError, warnUnknownOptions } from '@ml/runtime';
 import { ProtobufReader, ProtobufWriter, snappyDecode, snappyEncode } from '@ml/wire';
+import { isRingBlock } from '../options.ts';
 import { RingDesc } from './desc.ts';
 import { emptyFields, InstanceDesc, isReplaced } from './instance.ts';
 import { STATE_CODES } from './instance-state.ts';
 import { Tokens } from './tokens.ts';
 
 /** The largest ring that is decoded, in bytes: 64 MiB, which is about 25,000 instances with 512 tokens each. */
-const MAX_RING_BYTES = 64 * 1024 * 1024;
+export const MAX_RING_BYTES: number = 64 * 1024 * 1024;
 
 const CODEC_ID = 'ringDesc';
 
@@ -33,6 +34,7 @@ export const DEFAULT_MAX_INSTANCES = 10_000;
  */
 export function createRingCodec(options: RingCodecOptions = {}): Codec<RingDesc> {
   const { maxInstances = DEFAULT_MAX_INSTANCES } = options;
+  if (!isRingBlock(options)) warnUnknownOptions('createRingCodec', options, { maxInstances });
   return {
     id: CODEC_ID,
 

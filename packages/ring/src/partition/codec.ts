@@ -6,7 +6,7 @@ import { PartitionRingDesc } from './desc.ts';
 import { OwnerDesc, PartitionDesc } from './partition.ts';
 
 /** The largest partition ring that is decoded, in bytes: 16 MiB, some 6,000 partitions. */
-const MAX_PARTITION_RING_BYTES = 16 * 1024 * 1024;
+export const MAX_PARTITION_RING_BYTES: number = 16 * 1024 * 1024;
 
 const CODEC_ID = 'partitionRingDesc';
 
@@ -15,18 +15,26 @@ const CODEC_ID = 'partitionRingDesc';
  * Register it only if all members of the cluster know its id, `partitionRingDesc`. Pyroscope's do not. As
  * `ring.GetPartitionRingCodec` in dskit. R-70
  */
-export const partitionRingCodec: Codec<PartitionRingDesc> = {
-  id: CODEC_ID,
-  encode: (ring) => snappyEncode(encode(ring)),
-  decode: (bytes) => {
-    try {
-      return decode(snappyDecode(bytes, { maxBytes: MAX_PARTITION_RING_BYTES }));
-    } catch (error) {
-      if (!MlError.is(error)) throw error;
-      throw new CodecError(CODEC_ID, `not a partition ring: ${error.message}`, { cause: error });
-    }
-  },
-};
+export const partitionRingCodec: Codec<PartitionRingDesc> = partitionCodecWith(() => undefined);
+
+/** The tokens of a partition that names a token scheme instead; undefined refuses the ring. */
+type DeriveTokens = (partition: PartitionDesc) => Tokens | undefined;
+
+/** As {@link partitionRingCodec}, with known token schemes. */
+export function partitionCodecWith(derive: DeriveTokens): Codec<PartitionRingDesc> {
+  return {
+    id: CODEC_ID,
+    encode: (ring) => snappyEncode(encode(ring)),
+    decode: (bytes) => {
+      try {
+        return decode(snappyDecode(bytes, { maxBytes: MAX_PARTITION_RING_BYTES }), derive);
+      } catch (error) {
+        if (!MlError.is(error)) throw error;
+        throw new CodecError(CODEC_ID, `not a partition ring: ${error.message}`, { cause: error });
+      }
+    },
+  };
+}
 
 function encode(ring: PartitionRingDesc): Uint8Array {
   const writer = new ProtobufWriter();
@@ -62,14 +70,14 @@ function writeOwner(writer: ProtobufWriter, owner: OwnerDesc): void {
     .raw(owner.unknownFields);
 }
 
-function decode(bytes: Uint8Array): PartitionRingDesc {
+function decode(bytes: Uint8Array, derive: DeriveTokens): PartitionRingDesc {
   const reader = new ProtobufReader(bytes);
   const partitions: PartitionDesc[] = [];
   const owners: OwnerDesc[] = [];
   while (reader.next()) {
     if (reader.field === 1) {
       const { id, value } = readEntry(reader.bytes(), (key) => key.int32());
-      partitions.push(readPartition(id ?? 0, value));
+      partitions.push(readPartition(id ?? 0, value, derive));
     } else if (reader.field === 2) {
       const { id, value } = readEntry(reader.bytes(), (key) => key.text());
       owners.push(readOwner(id ?? '', value));
@@ -94,7 +102,7 @@ function readEntry<K>(
   return { id, value };
 }
 
-function readPartition(id: number, bytes: Uint8Array): PartitionDesc {
+function readPartition(id: number, bytes: Uint8Array, derive: DeriveTokens): PartitionDesc {
   const reader = new ProtobufReader(bytes);
   const unknown = new ProtobufWriter();
   const fields = { stateCode: 0, stateUnixS: 0, encodedId: 0, locked: false, lockedUnixS: 0 };
@@ -125,11 +133,19 @@ function readPartition(id: number, bytes: Uint8Array): PartitionDesc {
     }
   }
   const set = Tokens.normalised(reader.takeUint32s());
+  const partition = new PartitionDesc({
+    id,
+    ...fields,
+    tokens: set,
+    unknownFields: unknown.finish(),
+  });
   if (hasTokenScheme && set.isEmpty) {
+    const tokens = derive(partition);
+    if (tokens !== undefined) return partition.with({ tokens });
     // Without its tokens we would send its keys to other partitions. R-72
     throw new WireError('bad_protobuf', `partition ${id} has a token scheme instead of tokens`);
   }
-  return new PartitionDesc({ id, ...fields, tokens: set, unknownFields: unknown.finish() });
+  return partition;
 }
 
 function readOwner(id: string, bytes: Uint8Array): OwnerDesc {

@@ -1,3 +1,4 @@
+import { warnUnknownOptions } from '@ml/runtime';
 import { rangesOfOwner, type TokenRange } from '../lookup/token-ranges.ts';
 import { ownersFrom } from '../lookup/walk.ts';
 import { buildTokenIndex, type TokenIndex, withoutDuplicates } from '../model/token-index.ts';
@@ -72,7 +73,9 @@ export class PartitionRing {
    * A tenant's part of the ring: some of its active partitions with their owners. It is made anew by each call, so keep
    * it while the ring is the same. As `ShuffleShardWithLookback` in dskit.
    */
-  shuffleShard(identifier: string, options: PartitionShardOptions): PartitionRing {
+  shuffleShard(identifier: string, sizeOrOptions: number | PartitionShardOptions): PartitionRing {
+    const options = typeof sizeOrOptions === 'number' ? { size: sizeOrOptions } : sizeOrOptions;
+    warnUnknownOptions('shuffleShard', options, { size: true, lookbackMs: true, nowUnixMs: true });
     const { lookbackMs = 0, nowUnixMs = 0 } = options;
     const sinceUnixS =
       lookbackMs > 0 ? Math.floor((nowUnixMs - lookbackMs) / 1000) : Number.POSITIVE_INFINITY;
@@ -121,5 +124,20 @@ export class PartitionRing {
       () => false,
     );
     return this.#index;
+  }
+
+  /** @deprecated Use the constructor. */
+  static of(desc: PartitionRingDesc): PartitionRing {
+    return new PartitionRing(desc);
+  }
+
+  /** @deprecated Use {@link ownersOf}, whose ids end in `/<partition>`. */
+  multiPartitionOwnersOf(partitionId: number): readonly string[] {
+    return this.ownersOf(partitionId).map((id) => id.replace(/\/[^/]*$/, ''));
+  }
+
+  /** @deprecated Use {@link shuffleShard}. */
+  shuffleShardWithLookback(identifier: string, options: PartitionShardOptions): PartitionRing {
+    return this.shuffleShard(identifier, options);
   }
 }

@@ -1,3 +1,5 @@
+import { ProtobufReader, ProtobufWriter } from '@ml/wire';
+import { spreadTokens } from '../lifecycle/spread-tokens.ts';
 import { Tokens } from '../model/tokens.ts';
 
 /**
@@ -35,6 +37,8 @@ export interface PartitionFields {
   readonly locked?: boolean;
   readonly lockedUnixS?: number;
   readonly unknownFields?: Uint8Array;
+  /** @deprecated It is field 7 of {@link unknownFields}. */
+  readonly tokenScheme?: string;
 }
 
 /** One partition. Immutable. As `ring.PartitionDesc` in dskit. */
@@ -63,6 +67,12 @@ export class PartitionDesc implements PartitionFields {
     this.locked = fields.locked ?? false;
     this.lockedUnixS = fields.lockedUnixS ?? 0;
     this.unknownFields = fields.unknownFields ?? noBytes;
+    if (fields.tokenScheme !== undefined && fields.tokenScheme !== this.tokenScheme) {
+      this.unknownFields = new ProtobufWriter()
+        .raw(this.unknownFields)
+        .text(7, fields.tokenScheme, true)
+        .finish();
+    }
   }
 
   get state(): PartitionState {
@@ -72,6 +82,35 @@ export class PartitionDesc implements PartitionFields {
   /** A copy with some fields replaced. */
   with(change: Partial<PartitionFields>): PartitionDesc {
     return new PartitionDesc({ ...this, ...change });
+  }
+
+  /** @deprecated Use the constructor. */
+  static of(init: PartitionFields & { readonly state?: PartitionState }): PartitionDesc {
+    return new PartitionDesc({
+      stateCode: PARTITION_STATES.indexOf(init.state ?? 'Unknown'),
+      ...init,
+    });
+  }
+
+  /** @deprecated Use {@link state}. */
+  get isDeleted(): boolean {
+    return this.state === 'Deleted';
+  }
+
+  /** @deprecated It is field 7 of {@link unknownFields}. */
+  get tokenScheme(): string {
+    const reader = new ProtobufReader(this.unknownFields);
+    let scheme = '';
+    while (reader.next()) {
+      if (reader.field === 7) scheme = reader.text();
+      else reader.skip();
+    }
+    return scheme;
+  }
+
+  /** @deprecated Use `with()`. */
+  withState(state: PartitionState, stateUnixS: number): PartitionDesc {
+    return this.with({ stateCode: PARTITION_STATES.indexOf(state), stateUnixS });
   }
 }
 
@@ -112,4 +151,24 @@ export class OwnerDesc implements OwnerFields {
   with(change: Partial<OwnerFields>): OwnerDesc {
     return new OwnerDesc({ ...this, ...change });
   }
+
+  /** @deprecated Use the constructor. */
+  static of(init: OwnerFields & { readonly state?: OwnerState }): OwnerDesc {
+    return new OwnerDesc({ stateCode: OWNER_STATES.indexOf(init.state ?? 'Active'), ...init });
+  }
+
+  /** @deprecated Use {@link state}. */
+  get isDeleted(): boolean {
+    return this.state === 'Deleted';
+  }
+
+  /** @deprecated Use `with()`. */
+  tombstone(updatedUnixS: number): OwnerDesc {
+    return this.with({ stateCode: OWNER_STATES.indexOf('Deleted'), updatedUnixS });
+  }
+}
+
+/** The tokens that dskit gives a new partition. */
+export function partitionTokens(id: number): Tokens {
+  return Tokens.normalised(spreadTokens(0, id));
 }

@@ -1,4 +1,4 @@
-import { abortReason, Deferred, onAbort, throwIfAborted } from '@ml/runtime';
+import { abortReason, Deferred, onAbort, throwIfAborted, warnUnknownOptions } from '@ml/runtime';
 import { EmptyRingError } from '../lookup/errors.ts';
 import type { Operation } from '../lookup/operation.ts';
 import type { ReplicationSet } from '../lookup/replication-set.ts';
@@ -8,7 +8,11 @@ import { BatchFailedError, type ReplicaFailure } from './errors.ts';
 /** What a batch needs of a ring. Any ring has it. */
 export interface BatchRing {
   readonly instances: readonly InstanceDesc[];
-  get(key: number, operation: Operation): ReplicationSet;
+  get(
+    key: number,
+    operation: Operation,
+    options?: { readonly replicationFactor?: number },
+  ): ReplicationSet;
 }
 
 /**
@@ -47,6 +51,7 @@ export async function doBatch(
   send: SendKeys,
   options: BatchOptions = {},
 ): Promise<void> {
+  warnUnknownOptions('doBatch', options, { signal: true, isClientError: true, cleanup: true });
   let batch: Batch;
   try {
     throwIfAborted(options.signal, 'sending a batch');

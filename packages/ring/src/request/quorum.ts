@@ -5,6 +5,7 @@ import {
   type Runtime,
   type Timer,
   throwIfAborted,
+  warnUnknownOptions,
 } from '@ml/runtime';
 import { RingOptionsError } from '../lookup/errors.ts';
 import type { ReplicationSet } from '../lookup/replication-set.ts';
@@ -102,6 +103,16 @@ export async function doMultiUntilQuorum<R>(
 }
 
 function checkRequest<R>(set: ReplicationSet, options: QuorumOptions<R>): void {
+  warnUnknownOptions('doUntilQuorum', options, {
+    runtime: true,
+    signal: true,
+    minimizeRequests: true,
+    hedgingDelayMs: true,
+    isTerminalError: true,
+    zoneOrder: true,
+    cleanup: true,
+    keepSignals: true,
+  });
   const { hedgingDelayMs = 0 } = options;
   if (!(hedgingDelayMs >= 0)) {
     throw new RingOptionsError(`a hedging delay of ${hedgingDelayMs} ms; it must be 0 or more`);

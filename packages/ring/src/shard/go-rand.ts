@@ -50,6 +50,12 @@ export class GoRand {
     high[feed] = (high[feed] ?? 0) + (high[tap] ?? 0) + carry;
     return (((high[feed] ?? 0) << 1) | (sum >>> 31)) >>> 0;
   }
+
+  /** All 64 bits of the last draw. */
+  protected get lastWord(): bigint {
+    const half = (words: Int32Array): bigint => BigInt((words[this.#feed] ?? 0) >>> 0);
+    return (half(this.#high) << 32n) | half(this.#low);
+  }
 }
 
 /** `x` times 48271 modulo {@link SEED_MODULUS}, without numbers of more than 32 bits. As `seedrand` in Go. */
@@ -60,9 +66,14 @@ function nextSeed(x: number): number {
 
 /**
  * The random numbers that pick the members of an identifier's shard in a zone; the empty zone stands for rings without
- * zone awareness. The seed is the first half of the MD5 of both. As `ShuffleShardSeed` in dskit. R-23
+ * zone awareness. R-23
  */
 export function shuffleShardRand(identifier: string, zone: string): GoRand {
+  return new GoRand(shuffleShardSeed(identifier, zone));
+}
+
+/** The first half of the MD5 of both. As `ShuffleShardSeed` in dskit. R-23 */
+export function shuffleShardSeed(identifier: string, zone: string): bigint {
   const digest = md5(encodeUtf8(zone === '' ? identifier : `${identifier}\0${zone}`));
-  return new GoRand(new DataView(digest.buffer, digest.byteOffset).getBigInt64(0));
+  return new DataView(digest.buffer, digest.byteOffset).getBigInt64(0);
 }
