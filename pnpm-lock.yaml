@@ -730,6 +730,9 @@ importers:
       protobufjs:
         specifier: 'catalog:'
         version: 8.8.1
+      rolldown:
+        specifier: 1.2.19
+        version: 1.2.19
       typescript:
         specifier: 'catalog:'
         version: 7.0.2
