@@ -72,7 +72,7 @@ async function install(folder: string, others: readonly string[]): Promise<void>
   await writeFile(join(folder, 'package.json'), '{}');
   const quiet = ['--no-audit', '--no-fund', '--prefer-offline'];
   // The scope is not ours on npm, so its look-ups go to a closed port.
-  const noScope = ['--@ml:registry=http://127.0.0.1:9/', '--fetch-retries=0'];
+  const noScope = ['--@ml:registry=http://127.0.0.1:9/', '--fetch-retry-mintimeout=100'];
   await run('npm', ['install', ...quiet, ...noScope, ...files, ...new Set(others)], {
     cwd: folder,
   });

@@ -25,11 +25,6 @@ const YARNRC = {
 test.each([
   ['npm', 'package-lock.json', ['npm', 'install']],
   ['pnpm', 'pnpm-lock.yaml', [...PNPM, 'add']],
-  [
-    'Yarn 1',
-    'yarn.lock',
-    ['npx', '--yes', 'yarn@1.22.22', 'add', '--cache-folder=.yarn', `--registry=${registry}`],
-  ],
   ['Yarn 4', 'yarn.lock', ['npx', '--yes', '--package=@yarnpkg/cli-dist@4.9.2', 'yarn', 'add']],
 ])('%s installs one tarball, without the server or the simulator', async (_, lockfile, add) => {
   const { folder, run } = userProject();
@@ -42,7 +37,7 @@ test.each([
 test('ml-server installs globally from its tarball', async () => {
   const { folder, run } = userProject();
   // A global install ignores the project's .npmrc.
-  const noScope = ['--@ml:registry=http://127.0.0.1:9/', '--fetch-retries=0'];
+  const noScope = ['--@ml:registry=http://127.0.0.1:9/', '--fetch-retry-mintimeout=100'];
   await run('npm', 'install', '--global', `--prefix=${folder}`, ...noScope, tarball('apps/server'));
   expect(await run('bin/ml-server', '-version')).toContain('revision');
 });

@@ -16,7 +16,8 @@ export interface UserProject {
 
 /** The scope is not ours on npm, so its look-ups go to a closed port. */
 const NPMRC = `@ml:registry=http://127.0.0.1:9/
-fetch-retries=0
+fetch-retry-mintimeout=100
+fetch-retry-maxtimeout=1000
 `;
 
 const ENV = {

@@ -3,7 +3,7 @@ import { basename, join, relative } from 'node:path';
 
 import { build, type Plugin } from 'rolldown';
 
-import { type Package } from './workspace.ts';
+import type { Package } from './workspace.ts';
 
 /**
  * Jest runs modules in a realm of its own. Before Node 24 that realm lacks the disposal symbols, and errors that Node

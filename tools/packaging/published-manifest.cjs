@@ -4,10 +4,9 @@ const { repository } = require('../../package.json');
 
 /** Derives the package.json of a tarball from the one in the workspace. */
 function publishedManifest({ scripts, devDependencies, ...manifest }, folder) {
-  return {
+  const published = {
     ...manifest,
     ...(manifest.exports && entryPoints(manifest)),
-    ...(process.env.ML_LINK_TARBALLS && onTarballs(manifest, folder)),
     // npm shows provenance only for a package that says where its source is.
     repository: repository && {
       ...repository,
@@ -15,6 +14,7 @@ function publishedManifest({ scripts, devDependencies, ...manifest }, folder) {
     },
     publishConfig: { ...manifest.publishConfig, provenance: true },
   };
+  return process.env.ML_LINK_TARBALLS ? onTarballs(published) : published;
 }
 
 function entryPoints({ exports, files }) {
@@ -53,20 +53,19 @@ function conditions({ types, default: esm, ...custom }) {
 }
 
 /** Points `@ml/*` dependencies at the tarballs in `packs/`, so that nothing looks for them in a registry. */
-function onTarballs(manifest, folder) {
+function onTarballs(manifest) {
   const dependencies = { ...manifest.dependencies };
   const peerDependencies = { ...manifest.peerDependencies };
   const peerDependenciesMeta = { ...manifest.peerDependenciesMeta };
   for (const name of Object.keys(dependencies).filter(isOurs)) {
-    // Yarn 1 corrupts its cache when it extracts one path for two dependents at once, so the path is not normalised.
-    dependencies[name] =
-      `file:${folder}/../../packs/${name.replace('@ml/', 'ml-')}-${manifest.version}.tgz`;
+    const tarball = `${name.replace('@ml/', 'ml-')}-${manifest.version}.tgz`;
+    dependencies[name] = `file:${join(__dirname, '../../packs', tarball)}`;
     // Yarn 4 installs a copy for each dependent, unless that may take its parent's.
     peerDependenciesMeta[name] = { optional: true };
   }
   // npm looks up even optional peers. pnpm and Yarn still link them, through `peerDependenciesMeta`.
   for (const name of Object.keys(peerDependencies).filter(isOurs)) delete peerDependencies[name];
-  return { dependencies, peerDependencies, peerDependenciesMeta };
+  return { ...manifest, dependencies, peerDependencies, peerDependenciesMeta };
 }
 
 function isOurs(name) {
