@@ -1,7 +1,9 @@
 // Builds every program that the interop tests start, so that the tests need not wait for compilers.
 import { coreDnsBinary, type GoProgram, goBinary } from './harness/build.ts';
+import { builtRelease, RELEASES } from './harness/releases.ts';
 
 const programs: readonly GoProgram[] = ['peer', 'faultnet', 'netprobe', 'certs', 'ringdiff'];
 
+for (const commit of RELEASES) console.log(await builtRelease(commit));
 for (const program of programs) console.log(await goBinary(program));
 console.log(await coreDnsBinary());

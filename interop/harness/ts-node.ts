@@ -9,7 +9,7 @@ import { MetricsPage } from './metrics-text.ts';
 import type { Namespace } from './netns.ts';
 import { freePort } from './ports.ts';
 
-const READY_LIMIT_MS = 30_000;
+const READY_LIMIT_MS = 90_000;
 
 /** The status page as JSON, in the reference's names. */
 export interface MemberlistPage {
@@ -68,6 +68,8 @@ export interface TsNodeOptions {
   readonly flags?: Flags;
   /** Default true: return only when `GET /ready` answers 200. */
   readonly awaitReady?: boolean;
+  /** Arguments for Node.js that end with the server's main file. Default: the build of the working tree. */
+  readonly program?: readonly string[];
 }
 
 /** One of our own nodes as a user starts it. Disposal kills it; peers see a crash. */
@@ -107,7 +109,7 @@ export class TsNode implements AsyncDisposable {
     const process = await ManagedProcess.start({
       name: `node ${name}`,
       command: execPath,
-      args: [await serverMain(), ...flagArguments(flags)],
+      args: [...(options.program ?? [await serverMain()]), ...flagArguments(flags)],
       namespace,
     });
     const url = `http://${host}:${httpPort}`;

@@ -1,0 +1,94 @@
+import { describe, expect, test } from 'vitest';
+
+import { REPOSITORY_DIR } from '../harness/paths.ts';
+import { builtRelease, RELEASES } from '../harness/releases.ts';
+import { TsNode } from '../harness/ts-node.ts';
+import { mainOf, runProgram } from './programs.ts';
+
+function helpOf(checkout: string, command: string) {
+  const flag = command === 'ml-server' ? '-help-all' : '--help';
+  const { status, output } = runProgram(checkout, [...command.split(' '), flag]);
+  expect(status, `${command} ${flag}: ${output}`).toBe(0);
+  return output;
+}
+
+/** The flags that a help page defines, without those that its descriptions mention. */
+function flagsOf(help: string) {
+  const definitions = help.match(/^ {2}-.*?(?= {2}|$)|^(Usage: )?ml-sim .*/gm) ?? [];
+  return definitions.flatMap((line) => line.match(/(?<=[ []--?)[a-z][\w.-]*/g) ?? []);
+}
+
+function startServer(checkout: string) {
+  const preload = new URL('print-routes.mjs', import.meta.url).href;
+  return TsNode.start({
+    name: 'one',
+    program: ['--import', preload, mainOf(checkout, 'ml-server')],
+    flags: { 'ring.min-ready-duration': '0s' },
+  });
+}
+
+function routesOf({ process }: TsNode) {
+  return process
+    .lines('stdout')
+    .flatMap((line) => /^ROUTE (.*)/.exec(line)?.[1]?.replace(/:\w+/g, '*') ?? []);
+}
+
+async function answerOf({ http }: TsNode, path: string) {
+  const answer = await http.request(path, {
+    redirect: 'follow',
+    headers: { accept: 'application/json' },
+  });
+  const isJson = answer.headers.get('content-type')?.startsWith('application/json');
+  const body = await (isJson ? answer.json() : answer.body?.cancel());
+  return { status: answer.status, fields: Array.isArray(body) ? [] : Object.keys(body ?? {}) };
+}
+
+async function metricsOf({ http }: TsNode) {
+  return (await http.text('/metrics')).match(/(?<=^# TYPE ).*/gm) ?? [];
+}
+
+const lost = (old: readonly string[], now: readonly string[]) =>
+  old.filter((one) => !now.includes(one));
+
+describe.each(RELEASES)('release %s', (commit) => {
+  test('its commands and flags remain', async () => {
+    const release = await builtRelease(commit);
+    const server = helpOf(release, 'ml-server').matchAll(/^ {2}(ml-server(?: [a-z]+)*)/gm);
+    const sim = helpOf(release, 'ml-sim').matchAll(/^ {2}([a-z]+)/gm);
+    const commands = [
+      ...Array.from(server, ([, line = '']) => line),
+      ...Array.from(sim, ([, verb]) => `ml-sim ${verb}`),
+    ];
+    const flagsIn = (checkout: string) =>
+      commands.flatMap((command) =>
+        flagsOf(helpOf(checkout, command)).map((flag) => `${command}: ${flag}`),
+      );
+    const released = flagsIn(release);
+    expect(released).toEqual(
+      expect.arrayContaining(['ml-server: memberlist.join', 'ml-sim run: seed']),
+    );
+    expect(lost(released, flagsIn(REPOSITORY_DIR))).toEqual([]);
+  });
+
+  test('its routes, their top-level JSON fields and its metrics remain', async () => {
+    await using old = await startServer(await builtRelease(commit));
+    await using now = await startServer(REPOSITORY_DIR);
+    const routes = routesOf(old);
+    expect(routes).toContain('GET /ring');
+    expect.soft(lost(routes, routesOf(now))).toEqual([]);
+
+    for (const path of routes.flatMap((route) => /^GET ([^*]*)$/.exec(route)?.[1] ?? [])) {
+      const { status, fields } = await answerOf(old, path);
+      if (status !== 200) continue;
+      expect
+        .soft(await answerOf(now, path), path)
+        .toEqual({ status, fields: expect.arrayContaining(fields) });
+    }
+
+    const metrics = await metricsOf(old);
+    expect(metrics).not.toEqual([]);
+    await expect
+      .poll(async () => lost(metrics, await metricsOf(now)), { timeout: 20_000 })
+      .toEqual([]);
+  });
+});

@@ -1,0 +1,61 @@
+import { cpSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { expect, test } from 'vitest';
+
+import { packagesOf, readManifest } from '../../tools/packaging/workspace.ts';
+import { REPOSITORY_DIR } from '../harness/paths.ts';
+import { builtRelease, RELEASES } from '../harness/releases.ts';
+import { runCommand } from '../harness/run-command.ts';
+import { scratchFolder } from '../harness/scratch.ts';
+
+/** Node loads the linked builds, as it would load installed packages. */
+const VITEST_CONFIG = `export default {
+  test: { testTimeout: 60_000, maxWorkers: 1, server: { deps: { external: [/[/]dist[/]/] } } },
+};`;
+
+/** Copies the examples of a release, with its third-party dependencies and today's `@ml/*`. */
+function upgradedExamples(release: string) {
+  const project = scratchFolder();
+  // The tests of some examples compare them with the manual.
+  for (const path of ['examples', 'docs', 'README.md', 'tsconfig.base.json']) {
+    const filter = (file: string) => basename(file) !== 'node_modules';
+    cpSync(join(release, path), join(project, path), { recursive: true, filter });
+  }
+  const links = new Map<string, string>();
+  for (const entry of readdirSync(join(release, 'examples'), { withFileTypes: true })) {
+    if (!entry.isDirectory()) continue;
+    const example = join(release, 'examples', entry.name);
+    const { dependencies, devDependencies } = readManifest(example);
+    for (const name of Object.keys({ ...dependencies, ...devDependencies })) {
+      if (!name.startsWith('@ml/')) links.set(name, join(example, 'node_modules', name));
+    }
+  }
+  for (const { folder, manifest } of packagesOf(REPOSITORY_DIR)) links.set(manifest.name, folder);
+  for (const [name, target] of links) {
+    const link = join(project, 'node_modules', name);
+    mkdirSync(dirname(link), { recursive: true });
+    symlinkSync(target, link);
+  }
+  return project;
+}
+
+// Released tests cannot be fixed, and that of sharded-counter does not wait for its ring to converge.
+const RETRY = { retry: 2 };
+
+test.each(RELEASES)('the examples of %s type-check and pass their tests', RETRY, async (commit) => {
+  const project = upgradedExamples(await builtRelease(commit));
+  const tsconfig = {
+    extends: './tsconfig.base.json',
+    compilerOptions: { noEmit: true, isolatedDeclarations: false, customConditions: [] },
+    include: ['examples/*/src'],
+  };
+  writeFileSync(join(project, 'tsconfig.json'), JSON.stringify(tsconfig));
+  writeFileSync(join(project, 'vitest.config.mjs'), VITEST_CONFIG);
+  await runCommand([process.execPath, 'node_modules/typescript/bin/tsc'], project);
+  const report = await runCommand(
+    [process.execPath, 'node_modules/vitest/vitest.mjs', 'run'],
+    project,
+    { NO_COLOR: '1' },
+  );
+  expect(report).toMatch(/Tests +(\d+) passed \(\1\)/);
+});
