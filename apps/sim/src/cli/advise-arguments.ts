@@ -1,9 +1,9 @@
 import { availableParallelism } from 'node:os';
 import { defaultsOf } from '@ml/config';
-import { simSection } from '../cluster/config.ts';
 import { SimUsageError } from '../errors.ts';
 import type { Conditions } from '../studies/advise/conditions.ts';
 import { MAX_NODES } from '../studies/advise/plan.ts';
+import { simSection } from '../world/config.ts';
 import { Flags, type FlagTable } from './flags.ts';
 
 /** The arguments of `ml-sim advise`. */

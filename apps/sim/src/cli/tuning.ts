@@ -1,12 +1,12 @@
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { defaultsOf } from '@ml/config';
-import { simSection } from '../cluster/config.ts';
 import { SimUsageError } from '../errors.ts';
 import { utcDate } from '../node-wall-clock.ts';
 import type { Conditions } from '../studies/advise/conditions.ts';
 import { measureLadders } from '../studies/tuning/ladders.ts';
 import { tuningPage } from '../studies/tuning/report.ts';
+import { simSection } from '../world/config.ts';
 import type { Command } from './command.ts';
 import { Flags, type FlagTable } from './flags.ts';
 import { commit } from './node-commit.ts';

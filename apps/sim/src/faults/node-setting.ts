@@ -1,4 +1,4 @@
-import type { SimNode } from '../cluster/member.ts';
+import type { SimNode } from '../world/member.ts';
 
 /** A number that faults set on nodes, and that is otherwise 0. Where faults overlap, the last one wins. */
 export class NodeSetting {

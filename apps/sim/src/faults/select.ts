@@ -1,7 +1,7 @@
 import type { Random } from '@ml/runtime';
-import type { SimCluster } from '../cluster/cluster.ts';
-import type { SimNode } from '../cluster/member.ts';
 import { SimUsageError } from '../errors.ts';
+import type { SimCluster } from '../world/cluster.ts';
+import type { SimNode } from '../world/member.ts';
 
 /** The forms of a selector, for messages and help. */
 export const SELECTOR_FORMS =

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { DNS_FAULTS, type DnsFault } from '../cluster/dns.ts';
 import { duration, signedDuration } from '../values.ts';
+import { DNS_FAULTS, type DnsFault } from '../world/dns.ts';
 import { type LinkText, linkKeys } from './link-text.ts';
 import { SELECTOR_FORMS } from './select.ts';
 

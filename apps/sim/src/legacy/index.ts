@@ -1,6 +1,6 @@
 // What the package exported in the first release.
 
-import { TRACE_KINDS as KINDS } from '../cluster/trace.ts';
+import { TRACE_KINDS as KINDS } from '../world/trace.ts';
 
 export {
   /** @deprecated Write assertions under `assert` in a scenario. */
@@ -11,11 +11,11 @@ export {
   parseAssertion,
   /** @deprecated Write assertions under `assert` in a scenario. */
   type Verdict,
-} from '../check/assertion.ts';
+} from '../checks/assertion.ts';
 export type {
   /** @deprecated Use the fields of `RunResult`. */
   CloseUp,
-} from '../check/close-up.ts';
+} from '../checks/close-up.ts';
 export type {
   /** @deprecated Use the fields of `RunResult`. */
   Findings,
@@ -25,55 +25,23 @@ export type {
   Sample,
   /** @deprecated Use the fields of `RunResult`. */
   Totals,
-} from '../check/findings.ts';
+} from '../checks/findings.ts';
 export {
   /** @deprecated Use the fields of `RunResult`. */
   Histogram,
   /** @deprecated Use the fields of `RunResult`. */
   type HistogramSummary,
-} from '../check/histogram.ts';
+} from '../checks/histogram.ts';
 export {
   /** @deprecated Use `runScenario`, which does this for a scenario. */
   Observer,
   /** @deprecated Use `runScenario`, which does this for a scenario. */
   type ObserverOptions,
-} from '../check/observer.ts';
+} from '../checks/observer.ts';
 export {
   /** @deprecated See the reference of the scenario language. */
   ASSERTION_SUBJECTS,
-} from '../check/quantities.ts';
-export type {
-  /** @deprecated Use the members of `SimCluster`. */
-  SimView,
-} from '../cluster/cluster.ts';
-export {
-  /** @deprecated Use `cluster.setDnsFault()` and `cluster.dns`. */
-  DNS_FAULTS,
-  /** @deprecated Use `cluster.setDnsFault()` and `cluster.dns`. */
-  type DnsFault,
-  /** @deprecated Use `cluster.setDnsFault()` and `cluster.dns`. */
-  type DnsRecord,
-} from '../cluster/dns.ts';
-export type {
-  /** @deprecated Use `SimEvent`. */
-  EventLogLevel,
-} from '../cluster/events.ts';
-export {
-  /** @deprecated Use `cluster.links`. */
-  Links,
-} from '../cluster/links.ts';
-export type {
-  /** @deprecated Use `SimNode['spec']`. */
-  SimNodeSpec,
-} from '../cluster/member.ts';
-export {
-  /** @deprecated Use `cluster.trace`. */
-  Trace,
-} from '../cluster/trace.ts';
-export type {
-  /** @deprecated Use `SimNode['traffic']`. */
-  NodeTraffic,
-} from '../cluster/traced-transport.ts';
+} from '../checks/quantities.ts';
 export type {
   /** @deprecated Use `ScenarioError['faults']`. */
   ScenarioFault,
@@ -106,6 +74,38 @@ export {
   /** @deprecated Use `runScenario`, which does this for a scenario. */
   type WorkloadOptions,
 } from '../scenario/workload.ts';
+export type {
+  /** @deprecated Use the members of `SimCluster`. */
+  SimView,
+} from '../world/cluster.ts';
+export {
+  /** @deprecated Use `cluster.setDnsFault()` and `cluster.dns`. */
+  DNS_FAULTS,
+  /** @deprecated Use `cluster.setDnsFault()` and `cluster.dns`. */
+  type DnsFault,
+  /** @deprecated Use `cluster.setDnsFault()` and `cluster.dns`. */
+  type DnsRecord,
+} from '../world/dns.ts';
+export type {
+  /** @deprecated Use `SimEvent`. */
+  EventLogLevel,
+} from '../world/events.ts';
+export {
+  /** @deprecated Use `cluster.links`. */
+  Links,
+} from '../world/links.ts';
+export type {
+  /** @deprecated Use `SimNode['spec']`. */
+  SimNodeSpec,
+} from '../world/member.ts';
+export {
+  /** @deprecated Use `cluster.trace`. */
+  Trace,
+} from '../world/trace.ts';
+export type {
+  /** @deprecated Use `SimNode['traffic']`. */
+  NodeTraffic,
+} from '../world/traced-transport.ts';
 
 /** @deprecated Use `cluster.note()` to add to the trace. */
 export const TRACE_KINDS: Omit<typeof KINDS, 'log' | 'event'> & {

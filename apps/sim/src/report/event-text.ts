@@ -1,4 +1,4 @@
-import type { KeptEvent } from '../check/findings.ts';
+import type { KeptEvent } from '../checks/findings.ts';
 import { jsonText, seconds } from '../format.ts';
 
 /** An event in one line of text. */

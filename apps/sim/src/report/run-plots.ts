@@ -1,4 +1,4 @@
-import type { KeptEvent, Sample } from '../check/findings.ts';
+import type { KeptEvent, Sample } from '../checks/findings.ts';
 import type { RunResult } from '../scenario/run.ts';
 import type { PlotOptions, Series } from './plot.ts';
 

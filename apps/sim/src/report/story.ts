@@ -1,6 +1,6 @@
-import type { KeptEvent } from '../check/findings.ts';
-import type { SimEvent } from '../cluster/events.ts';
+import type { KeptEvent } from '../checks/findings.ts';
 import { jsonText, seconds } from '../format.ts';
+import type { SimEvent } from '../world/events.ts';
 
 /** Number of lines in a story. Of a longer one the middle is left out. */
 const MAX_LINES = 60;

@@ -1,4 +1,4 @@
-import type { HistogramSummary } from '../check/histogram.ts';
+import type { HistogramSummary } from '../checks/histogram.ts';
 import { seconds } from '../format.ts';
 import type { RunResult } from '../scenario/run.ts';
 

@@ -1,10 +1,10 @@
 import type { AnyMergeable, Codec } from '@ml/kv';
-import { SimCluster } from '../cluster/cluster.ts';
-import { overlaid } from '../cluster/config.ts';
-import type { SimNode } from '../cluster/member.ts';
 import type { AddedNode } from '../faults/actions.ts';
 import { Faults } from '../faults/faults.ts';
 import { linkFaults } from '../faults/link-text.ts';
+import { SimCluster } from '../world/cluster.ts';
+import { overlaid } from '../world/config.ts';
+import type { SimNode } from '../world/member.ts';
 import { type ConfigTree, configOf, memberlistBlock } from './config-tree.ts';
 import { gossipSettings } from './gossip-block.ts';
 import type { Scenario } from './scenario.ts';

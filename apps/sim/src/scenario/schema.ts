@@ -1,6 +1,6 @@
 import { errorMessage } from '@ml/runtime';
 import * as z from 'zod';
-import { parseAssertion } from '../check/assertion.ts';
+import { parseAssertion } from '../checks/assertion.ts';
 import { type LinkText, linkKeys } from '../faults/link-text.ts';
 import { configBlock, type TimelineEntry, timelineEntry } from '../faults/timeline.ts';
 import { FILE_VERSIONS } from '../file-version.ts';

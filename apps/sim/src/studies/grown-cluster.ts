@@ -1,7 +1,7 @@
 import type { GossipConfig } from '@ml/gossip';
 import { assert } from '@ml/runtime';
-import { SimCluster } from '../cluster/cluster.ts';
-import type { SimNode } from '../cluster/member.ts';
+import { SimCluster } from '../world/cluster.ts';
+import type { SimNode } from '../world/member.ts';
 
 /** Options of {@link grownCluster}. */
 export interface GrownClusterOptions {

@@ -1,6 +1,6 @@
-import type { SimCluster } from '../cluster/cluster.ts';
-import type { SimEvent } from '../cluster/events.ts';
 import type { Faults } from '../faults/faults.ts';
+import type { SimCluster } from '../world/cluster.ts';
+import type { SimEvent } from '../world/events.ts';
 
 /** A cluster of fewer other nodes may have nobody left to tell. */
 const MIN_OTHERS = 3;

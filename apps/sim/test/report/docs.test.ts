@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import type { KeptEvent } from '../../src/check/findings.ts';
+import type { KeptEvent } from '../../src/checks/findings.ts';
 import { story } from '../../src/report/story.ts';
 import { builtInNames, scenarioFile } from '../../src/scenario/node-files.ts';
 import { mlSim } from '../ml-sim.ts';

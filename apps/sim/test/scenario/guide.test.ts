@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { ASSERTION_SUBJECTS } from '../../src/check/quantities.ts';
+import { ASSERTION_SUBJECTS } from '../../src/checks/quantities.ts';
 import { timelineEntry } from '../../src/faults/timeline.ts';
 import { readScenario } from '../../src/index.ts';
 import { allowedKeys } from '../../src/scenario/allowed-keys.ts';

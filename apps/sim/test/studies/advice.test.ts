@@ -1,7 +1,6 @@
 import { loadConfig } from '@ml/config';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { simSection } from '../../src/cluster/config.ts';
 import { adviceText } from '../../src/studies/advise/advice-text.ts';
 import { choose, type Limits, shownRows } from '../../src/studies/advise/choose.ts';
 import { cpuShare, wireBytesS } from '../../src/studies/advise/cpu-model.ts';
@@ -15,6 +14,7 @@ import {
 } from '../../src/studies/advise/knobs.ts';
 import type { Measured } from '../../src/studies/advise/measure.ts';
 import { planFor } from '../../src/studies/advise/plan.ts';
+import { simSection } from '../../src/world/config.ts';
 
 const FAST = settingsWith({ gossip_interval: '100ms' });
 const CHEAP = settingsWith({ retransmit_factor: '2' });

@@ -1,5 +1,5 @@
 import { describeOptions } from '@ml/config';
-import { simSection } from '../../cluster/config.ts';
+import { simSection } from '../../world/config.ts';
 
 /** One of the four settings that decide how fast news spreads. */
 export interface Knob {

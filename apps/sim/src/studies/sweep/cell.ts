@@ -1,5 +1,5 @@
-import type { Verdict } from '../../check/assertion.ts';
-import type { HistogramSummary } from '../../check/histogram.ts';
+import type { Verdict } from '../../checks/assertion.ts';
+import type { HistogramSummary } from '../../checks/histogram.ts';
 import { type Progress, type RunResult, runScenario } from '../../scenario/run.ts';
 import { readScenario } from '../../scenario/scenario.ts';
 import { type HeartbeatFigures, HeartbeatWatch, type HeartbeatWindow } from './heartbeat-watch.ts';

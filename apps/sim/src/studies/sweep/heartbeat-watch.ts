@@ -1,9 +1,9 @@
 import { ringCodec } from '@ml/ring';
 import type { RingDesc } from '@ml/ring/model';
-import { Histogram, type HistogramSummary } from '../../check/histogram.ts';
-import type { SimCluster } from '../../cluster/cluster.ts';
-import type { SimNode } from '../../cluster/member.ts';
-import type { NodeTraffic } from '../../cluster/traced-transport.ts';
+import { Histogram, type HistogramSummary } from '../../checks/histogram.ts';
+import type { SimCluster } from '../../world/cluster.ts';
+import type { SimNode } from '../../world/member.ts';
+import type { NodeTraffic } from '../../world/traced-transport.ts';
 
 /** The part of a run in which heartbeats are measured, in virtual milliseconds. */
 export interface HeartbeatWindow {

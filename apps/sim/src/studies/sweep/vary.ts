@@ -1,11 +1,11 @@
 import { describeOptions } from '@ml/config';
 import { nearest } from '@ml/runtime';
-import { simSection } from '../../cluster/config.ts';
 import { ScenarioError, SimUsageError } from '../../errors.ts';
 import { allowedKeys } from '../../scenario/allowed-keys.ts';
 import { CONFIG_BLOCKS } from '../../scenario/config-tree.ts';
 import { readScenario, type ScenarioOverrides } from '../../scenario/scenario.ts';
 import { scenarioSchema } from '../../scenario/schema.ts';
+import { simSection } from '../../world/config.ts';
 
 /** The value of one `--vary` flag. */
 export interface Varied {

@@ -1,4 +1,4 @@
-import type { SeenNode, SeenRing, Snapshot } from '../../../src/swarm/checks/check.ts';
+import type { SeenNode, SeenRing, Snapshot } from '../../../src/checks/invariants/check.ts';
 
 /** A node of cluster `c` that sees everybody named, and itself, alive. */
 export function seenNode(name: string, more: Partial<SeenNode> = {}): SeenNode {

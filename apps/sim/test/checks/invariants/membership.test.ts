@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { incarnationsGrow } from '../../../src/swarm/checks/incarnations-grow.ts';
-import { labelsStayApart } from '../../../src/swarm/checks/labels-apart.ts';
-import { nobodyStaysDead } from '../../../src/swarm/checks/nobody-stays-dead.ts';
-import { queuesAreBounded } from '../../../src/swarm/checks/queues-bounded.ts';
-import { comesToRest } from '../../../src/swarm/checks/quiescence.ts';
-import { viewsConverge } from '../../../src/swarm/checks/views-converge.ts';
+import { incarnationsGrow } from '../../../src/checks/invariants/incarnations-grow.ts';
+import { labelsStayApart } from '../../../src/checks/invariants/labels-apart.ts';
+import { nobodyStaysDead } from '../../../src/checks/invariants/nobody-stays-dead.ts';
+import { queuesAreBounded } from '../../../src/checks/invariants/queues-bounded.ts';
+import { comesToRest } from '../../../src/checks/invariants/quiescence.ts';
+import { viewsConverge } from '../../../src/checks/invariants/views-converge.ts';
 import { seenNode, snapshot } from './checks.ts';
 
 const withState = (state: 'alive' | 'suspect' | 'dead', incarnation = 1) => ({

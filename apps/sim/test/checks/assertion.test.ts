@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { parseAssertion } from '../../src/check/assertion.ts';
-import type { Findings, Sample } from '../../src/check/findings.ts';
+import { parseAssertion } from '../../src/checks/assertion.ts';
+import type { Findings, Sample } from '../../src/checks/findings.ts';
 
 const SAMPLE: Sample = {
   atMs: 0,

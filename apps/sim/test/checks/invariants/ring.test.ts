@@ -1,9 +1,9 @@
 import type { AnyMergeable, MergeOutcome } from '@ml/kv';
 import { describe, expect, test } from 'vitest';
-import { lookupsAreDistinct } from '../../../src/swarm/checks/lookups-distinct.ts';
-import { mergeLawsHold } from '../../../src/swarm/checks/merge-laws.ts';
-import { nothingResurrects } from '../../../src/swarm/checks/nothing-resurrects.ts';
-import { acceptedWritesAreKept } from '../../../src/swarm/checks/writes-kept.ts';
+import { lookupsAreDistinct } from '../../../src/checks/invariants/lookups-distinct.ts';
+import { mergeLawsHold } from '../../../src/checks/invariants/merge-laws.ts';
+import { nothingResurrects } from '../../../src/checks/invariants/nothing-resurrects.ts';
+import { acceptedWritesAreKept } from '../../../src/checks/invariants/writes-kept.ts';
 import { seenRing, snapshot } from './checks.ts';
 
 const IDS = ['c-0', 'c-1'];

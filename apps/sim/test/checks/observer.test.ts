@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Observer } from '../../src/check/observer.ts';
+import { Observer } from '../../src/checks/observer.ts';
 import { SimCluster } from '../../src/index.ts';
 
 test.each(['full', 'membership'] as const)(

@@ -1,8 +1,8 @@
 import { Write } from '@ml/ring';
 import { MlError } from '@ml/runtime';
-import type { SimCluster } from '../cluster/cluster.ts';
-import type { SimNode } from '../cluster/member.ts';
-import type { SeenLookup, SeenNode, SeenRing, Snapshot } from './checks/check.ts';
+import type { SimCluster } from '../../world/cluster.ts';
+import type { SimNode } from '../../world/member.ts';
+import type { SeenLookup, SeenNode, SeenRing, Snapshot } from './check.ts';
 
 /** Options of {@link snapshotOf}. */
 export interface SnapshotOptions {
