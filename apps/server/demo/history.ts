@@ -1,4 +1,4 @@
-import type { InstanceView, JournalEntryView } from '../src/api/schema.ts';
+import type { InstanceView, JournalEntryView } from '../src/contract/schema.ts';
 
 const MINUTE_MS = 60_000;
 export const HEARTBEAT_TIMEOUT_MS = MINUTE_MS;

@@ -1,5 +1,5 @@
 import { type FastifyInstance, type FastifyReply, fastify } from 'fastify';
-import type { EventData, ForgetRequest } from '../src/api/schema.ts';
+import type { EventData, ForgetRequest } from '../src/contract/schema.ts';
 import { consoleRoutes } from '../src/http/routes/console.ts';
 import type { Scene } from './history.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';

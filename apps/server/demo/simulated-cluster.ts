@@ -11,8 +11,8 @@ import type {
   SeriesView,
   StoreEntry,
   StoreValue,
-} from '../src/api/schema.ts';
-import { compareNames } from '../src/plan/names.ts';
+} from '../src/contract/schema.ts';
+import { compareNames } from '../src/verdicts/plan/names.ts';
 import { HEARTBEAT_PERIOD_MS, HEARTBEAT_TIMEOUT_MS, History, type Scene } from './history.ts';
 
 const MINUTE_MS = 60_000;

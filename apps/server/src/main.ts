@@ -7,9 +7,9 @@ import { runDev } from './cli/dev.ts';
 import { runDoctor } from './cli/doctor.ts';
 import { runServer } from './cli/run.ts';
 import { runVerb } from './cli/verbs/run-verb.ts';
-import { serverSection } from './config.ts';
-import { errorText } from './logger.ts';
-import { buildInfo, versionText } from './version.ts';
+import { serverSection } from './config/server-config.ts';
+import { errorText } from './member/logger.ts';
+import { buildInfo, versionText } from './member/version.ts';
 
 /** Runs a command line. Resolves to the exit code: 0 for success, 1 for a failure, 2 for a wrong command line. S-4 */
 async function main(argv: readonly string[]): Promise<number> {

@@ -10,7 +10,7 @@ import { nodeRuntime } from '@ml/runtime/node';
 import { type Address, formatAddress, parseAddress } from '@ml/transport';
 import { createTcpTransport, nodeInterfaces } from '@ml/transport/node';
 import { collectDefaultMetrics, Registry } from 'prom-client';
-import { type ServerConfig, serverSection } from './config.ts';
+import { type ServerConfig, serverSection } from './config/server-config.ts';
 import { explainIsolation } from './doctor/explain-isolation.ts';
 import { nodeJoinDoctor } from './doctor/node-join-doctor.ts';
 import { readAdminToken } from './http/admin-token.ts';
@@ -19,9 +19,9 @@ import type { ChangePolicy } from './http/guard.ts';
 import { type ListenOptions, listen } from './http/listen.ts';
 import type { Playground } from './http/playground.ts';
 import { httpServer } from './http/server.ts';
-import { instanceAddress } from './instance-address.ts';
-import { ClusterMember, type ClusterMemberOptions } from './member.ts';
-import { buildInfo } from './version.ts';
+import { instanceAddress } from './member/instance-address.ts';
+import { ClusterMember, type ClusterMemberOptions } from './member/member.ts';
+import { buildInfo } from './member/version.ts';
 
 /** What a {@link Server} is made of. */
 export interface ServerOptions {

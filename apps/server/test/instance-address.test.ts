@@ -1,8 +1,8 @@
 import { type PartialConfig, resolveConfig } from '@ml/config';
 import { type NetworkInterface, parseIp } from '@ml/transport';
 import { describe, expect, test } from 'vitest';
-import { type ServerConfig, serverSection } from '../src/config.ts';
-import { instanceAddress } from '../src/instance-address.ts';
+import { type ServerConfig, serverSection } from '../src/config/server-config.ts';
+import { instanceAddress } from '../src/member/instance-address.ts';
 
 function face(name: string, ...ips: readonly string[]): NetworkInterface {
   const addresses = ips.map((ip) => ({ ip: parseIp(ip) ?? new Uint8Array(4), prefixBits: 24 }));

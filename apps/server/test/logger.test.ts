@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { LogFormat } from '../src/config.ts';
-import { nodeLogger } from '../src/logger.ts';
+import type { LogFormat } from '../src/config/server-config.ts';
+import { nodeLogger } from '../src/member/logger.ts';
 
 function written(format: LogFormat): readonly string[] {
   const lines: string[] = [];

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describeOptions, parseDuration } from '@ml/config';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import { serverSection } from '../src/config.ts';
+import { serverSection } from '../src/config/server-config.ts';
 
 const row = z.object({
   flag: z.string(),

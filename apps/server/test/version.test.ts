@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { buildInfo, versionText } from '../src/version.ts';
+import { buildInfo, versionText } from '../src/member/version.ts';
 
 test('the version is that of the package', () => {
   const manifest = readFileSync(new URL('../package.json', import.meta.url), 'utf8');

@@ -15,7 +15,7 @@ import {
 } from '@ml/config';
 import { joinEntries } from '@ml/dns-discovery';
 import { errorMessage, MlError } from '@ml/runtime';
-import type { ServerConfig } from '../config.ts';
+import type { ServerConfig } from '../config/server-config.ts';
 import { rootSection } from './root-section.ts';
 import { readVerb, unknownCommand, verbList } from './verbs/index.ts';
 import type { ParsedVerb } from './verbs/verb.ts';

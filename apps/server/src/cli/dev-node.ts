@@ -1,6 +1,6 @@
 import type { Logger } from '@ml/runtime';
 import type { Address } from '@ml/transport';
-import type { ServerConfig } from '../config.ts';
+import type { ServerConfig } from '../config/server-config.ts';
 import type { Playground } from '../http/playground.ts';
 import { openServer, type Server, type ServerOptions } from '../server.ts';
 

@@ -5,7 +5,7 @@ import type { Runtime } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import { type Address, BindError, type Transport } from '@ml/transport';
 import { createTcpTransport } from '@ml/transport/node';
-import type { ServerConfig } from '../config.ts';
+import type { ServerConfig } from '../config/server-config.ts';
 import { diagnosisText } from '../doctor/diagnosis.ts';
 import { DialBack } from '../doctor/dial-back.ts';
 import { nodeJoinDoctor } from '../doctor/node-join-doctor.ts';

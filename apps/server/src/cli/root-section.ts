@@ -1,5 +1,5 @@
 import { bool, mount, option, type SectionOf, section, string } from '@ml/config';
-import { type ServerConfig, serverSection } from '../config.ts';
+import { type ServerConfig, serverSection } from '../config/server-config.ts';
 
 /** Flags of the program itself. They are not part of the configuration, and not in YAML. */
 interface ProgramConfig {

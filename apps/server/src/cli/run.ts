@@ -1,9 +1,9 @@
 import { afterCrash, ownRingOf } from '@ml/ring/config';
 import type { Logger } from '@ml/runtime';
-import type { ServerConfig } from '../config.ts';
-import { type NodeLogger, nodeLogger } from '../logger.ts';
+import type { ServerConfig } from '../config/server-config.ts';
+import { type NodeLogger, nodeLogger } from '../member/logger.ts';
+import { buildInfo } from '../member/version.ts';
 import { openServer, type Server } from '../server.ts';
-import { buildInfo } from '../version.ts';
 import type { Command, ReadConfig } from './command.ts';
 import { type StopSignal, stopSignal } from './signals.ts';
 import { dumpState } from './state-dump.ts';

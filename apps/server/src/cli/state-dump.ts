@@ -1,7 +1,7 @@
 import { getHeapStatistics } from 'node:v8';
 import type { Logger } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
-import { readinessText } from '../member.ts';
+import { readinessText } from '../member/member.ts';
 import type { Server } from '../server.ts';
 
 /** How many members, and how many keys, are written at most. */

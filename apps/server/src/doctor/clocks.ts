@@ -1,7 +1,7 @@
 import { decodeKeyValuePair, splitPairs } from '@ml/kv/wire';
 import { createRingCodec } from '@ml/ring';
 import { MlError } from '@ml/runtime';
-import { isMemberOf } from '../member-name.ts';
+import { isMemberOf } from '../member/member-name.ts';
 import type { Problem } from './problems.ts';
 
 /** Heartbeats are this new, unless a clock is wrong. The heartbeat timeout of dskit. */

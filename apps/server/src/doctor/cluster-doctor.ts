@@ -1,4 +1,4 @@
-import type { ClusterView, MemberView } from '../api/schema.ts';
+import type { ClusterView, MemberView } from '../contract/schema.ts';
 import { span } from './clocks.ts';
 import type { Check, Diagnosis } from './diagnosis.ts';
 import type { Problem } from './problems.ts';

@@ -1,7 +1,7 @@
 import { joinEntries } from '@ml/dns-discovery';
 import type { MemberlistKv } from '@ml/kv';
 import { type Logger, type Runtime, sleep } from '@ml/runtime';
-import type { ServerConfig } from '../config.ts';
+import type { ServerConfig } from '../config/server-config.ts';
 import type { JoinDoctor } from './join-doctor.ts';
 
 /** Nodes of a cluster are often started together. So long the others may take until they listen. */

@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import { DnsProvider, type Resolver } from '@ml/dns-discovery';
 import type { Runtime } from '@ml/runtime';
 import type { Transport } from '@ml/transport';
-import type { ServerConfig } from '../config.ts';
+import type { ServerConfig } from '../config/server-config.ts';
 import type { DialBack } from './dial-back.ts';
 import { JoinDoctor } from './join-doctor.ts';
 import { nodeProbe } from './node-probe.ts';

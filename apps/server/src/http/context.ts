@@ -1,6 +1,6 @@
 import type { Clock, Logger } from '@ml/runtime';
-import type { ClusterMember } from '../member.ts';
-import type { BuildInfo } from '../version.ts';
+import type { ClusterMember } from '../member/member.ts';
+import type { BuildInfo } from '../member/version.ts';
 import type { NavLink } from './html/layout.ts';
 import type { Playground } from './playground.ts';
 

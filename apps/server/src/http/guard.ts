@@ -1,6 +1,6 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { answersProblems, sendProblem } from '../api/problem.ts';
+import { answersProblems, sendProblem } from '../contract/problem.ts';
 import { crossOriginReason, unknownHostReason } from './origin.ts';
 import { sendText } from './page.ts';
 

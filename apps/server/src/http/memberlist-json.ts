@@ -1,5 +1,5 @@
 import type { HistoryMessage, KvStatus } from '@ml/kv';
-import { rfc3339, UNSET_TIME } from './time.ts';
+import { rfc3339, UNSET_TIME } from '../contract/time.ts';
 
 /** The numbers of the states in memberlist. */
 const STATE_NUMBERS = { alive: 0, suspect: 1, dead: 2, left: 3 } as const;

@@ -1,7 +1,7 @@
 import { type FastifyInstance, fastify } from 'fastify';
-import { answersProblems, ProblemError, problemOf, sendProblem } from '../api/problem.ts';
-import { apiRoutes } from '../api/routes.ts';
-import { errorText } from '../logger.ts';
+import { answersProblems, ProblemError, problemOf, sendProblem } from '../contract/problem.ts';
+import { errorText } from '../member/logger.ts';
+import { apiRoutes } from './api/routes.ts';
 import type { HttpContext } from './context.ts';
 import { acceptForms, MAX_FORM_BYTES } from './form.ts';
 import { type ChangePolicy, guardChanges } from './guard.ts';

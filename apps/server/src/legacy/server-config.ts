@@ -5,7 +5,7 @@ import { type MemberlistKvConfig, memberlistKvConfig } from '@ml/kv';
 import { type RingBlockConfig, ringConfig } from '@ml/ring';
 import { ringSection } from '@ml/ring/config';
 import { type TcpTransportConfig, tcpTransportConfig } from '@ml/transport';
-import { type ServerConfig as Current, serverSection } from '../config.ts';
+import { type ServerConfig as Current, serverSection } from '../config/server-config.ts';
 
 /** @deprecated See {@link ServerConfig}. */
 export type HttpConfig = Pick<

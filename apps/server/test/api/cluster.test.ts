@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { ClusterView, InstanceView, JournalView } from '../../src/api/schema.ts';
-import { clusterSchema, instancesSchema, membersSchema } from '../../src/api/schema.ts';
+import type { ClusterView, InstanceView, JournalView } from '../../src/contract/schema.ts';
+import { clusterSchema, instancesSchema, membersSchema } from '../../src/contract/schema.ts';
 import { SimCluster, type SimMember } from '../support/cluster.ts';
 import { pagesOf } from '../support/pages.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { EventFeeds } from '../../src/api/event-feed.ts';
+import { EventFeeds } from '../../src/http/api/event-feed.ts';
 import { SimCluster } from '../support/cluster.ts';
 
 test('a reader that is too slow loses events, is told how many, and costs no more memory', async () => {

@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { describe, expect, test } from 'vitest';
-import type { JournalEntryView, SeriesView } from '../../src/api/schema.ts';
-import { journalSchema, seriesSchema, storeSchema } from '../../src/api/schema.ts';
+import type { JournalEntryView, SeriesView } from '../../src/contract/schema.ts';
+import { journalSchema, seriesSchema, storeSchema } from '../../src/contract/schema.ts';
 import type { SimCluster } from '../support/cluster.ts';
 import { host, withPages } from '../support/pages.ts';
 

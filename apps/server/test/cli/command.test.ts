@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { ConfigError } from '@ml/config';
 import { afterAll, describe, expect, test } from 'vitest';
 import { type Command, ConfigFileError, exitCodeOf, readCommand } from '../../src/cli/command.ts';
-import type { ServerConfig } from '../../src/config.ts';
+import type { ServerConfig } from '../../src/config/server-config.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'ml-server-'));
 afterAll(() => rmSync(dir, { recursive: true }));

@@ -2,7 +2,7 @@ import type { PartialConfig } from '@ml/config';
 import { describe, expect, test } from 'vitest';
 import { readCommand } from '../../src/cli/command.ts';
 import { ApiClient } from '../../src/cli/verbs/api-client.ts';
-import type { ServerConfig } from '../../src/config.ts';
+import type { ServerConfig } from '../../src/config/server-config.ts';
 import { SimCluster } from '../support/cluster.ts';
 import { pagesOf } from '../support/pages.ts';
 

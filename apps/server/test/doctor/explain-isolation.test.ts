@@ -3,7 +3,7 @@ import type { JoinFailure } from '@ml/kv';
 import { recordingLogger } from '@ml/runtime';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { expect, test } from 'vitest';
-import { serverSection } from '../../src/config.ts';
+import { serverSection } from '../../src/config/server-config.ts';
 import { explainIsolation } from '../../src/doctor/explain-isolation.ts';
 import { problems } from '../../src/doctor/problems.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { byteSize, clockTime, relative, rfc3339 } from '../../src/http/time.ts';
+import { byteSize, clockTime, relative, rfc3339 } from '../../src/contract/time.ts';
 
 test('times are RFC 3339 in UTC, without milliseconds if they are 0', () => {
   expect(rfc3339(1_704_067_200_000)).toBe('2024-01-01T00:00:00Z');

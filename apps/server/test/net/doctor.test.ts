@@ -1,7 +1,7 @@
 import { resolveConfig } from '@ml/config';
 import { type LogLine, recordingLogger } from '@ml/runtime';
 import { expect, test, vi } from 'vitest';
-import { serverSection } from '../../src/config.ts';
+import { serverSection } from '../../src/config/server-config.ts';
 import { openServer, type Server } from '../../src/server.ts';
 
 const signal = new AbortController().signal;

@@ -5,7 +5,7 @@ import { joinCluster } from '@ml/cluster';
 import { type PartialConfig, resolveConfig } from '@ml/config';
 import { silentLogger } from '@ml/runtime';
 import { describe, expect, test } from 'vitest';
-import { type ServerConfig, serverSection } from '../../src/config.ts';
+import { type ServerConfig, serverSection } from '../../src/config/server-config.ts';
 import { openServer, type Server } from '../../src/server.ts';
 
 const signal = new AbortController().signal;

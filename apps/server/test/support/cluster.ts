@@ -6,8 +6,8 @@ import { RingDesc } from '@ml/ring/model';
 import { type VirtualNode, VirtualRuntime } from '@ml/runtime/virtual';
 import type { Transport } from '@ml/transport';
 import { SimNetwork } from '@ml/transport/sim';
-import { type ServerConfig, serverSection } from '../../src/config.ts';
-import { ClusterMember } from '../../src/member.ts';
+import { type ServerConfig, serverSection } from '../../src/config/server-config.ts';
+import { ClusterMember } from '../../src/member/member.ts';
 
 export class SimMember {
   readonly member: ClusterMember;

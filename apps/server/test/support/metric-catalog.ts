@@ -4,8 +4,8 @@ import { StaticResolver } from '@ml/dns-discovery/testing';
 import { type CatalogEntry, catalog, noMetrics } from '@ml/metrics';
 import { nodeRuntime } from '@ml/runtime/node';
 import { createTcpTransport } from '@ml/transport/node';
-import { type ServerConfig, serverSection } from '../../src/config.ts';
-import { ClusterMember } from '../../src/member.ts';
+import { type ServerConfig, serverSection } from '../../src/config/server-config.ts';
+import { ClusterMember } from '../../src/member/member.ts';
 
 const certificates = new URL('../../../../packages/transport/test/fixtures/tls/', import.meta.url);
 const file = (name: string) => fileURLToPath(new URL(name, certificates));

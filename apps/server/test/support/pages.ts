@@ -1,7 +1,7 @@
 import { renderDefaultYaml, renderYaml } from '@ml/config';
 import { silentLogger } from '@ml/runtime';
 import type { FastifyInstance } from 'fastify';
-import { serverSection } from '../../src/config.ts';
+import { serverSection } from '../../src/config/server-config.ts';
 import type { HttpContext } from '../../src/http/context.ts';
 import { httpServer } from '../../src/http/server.ts';
 import { SimCluster, type SimMember } from './cluster.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SimulatedCluster } from '../../demo/simulated-cluster.ts';
-import { planRing } from '../../src/plan/ring-plan.ts';
-import { decodeTokens, holdersOf } from '../../src/plan/token-table.ts';
+import { planRing } from '../../src/verdicts/plan/ring-plan.ts';
+import { decodeTokens, holdersOf } from '../../src/verdicts/plan/token-table.ts';
 import { consequencesOf } from '../../web/model/forgetting.ts';
 
 const now = Date.UTC(2026, 11, 17, 6, 42);

@@ -2,10 +2,16 @@ import { Tokens } from '@ml/ring/model';
 import { seededRandom } from '@ml/runtime';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { nextName } from '../../src/plan/names.ts';
-import { coverageOf, type Holder, lostKeys, planRing, sharesOf } from '../../src/plan/ring-plan.ts';
-import { decodeTokens } from '../../src/plan/token-table.ts';
-import { outcomeOf } from '../../src/plan/what-if.ts';
+import { nextName } from '../../src/verdicts/plan/names.ts';
+import {
+  coverageOf,
+  type Holder,
+  lostKeys,
+  planRing,
+  sharesOf,
+} from '../../src/verdicts/plan/ring-plan.ts';
+import { decodeTokens } from '../../src/verdicts/plan/token-table.ts';
+import { outcomeOf } from '../../src/verdicts/plan/what-if.ts';
 import { hasVisibleMoves, tracksOf } from '../../web/model/tracks.ts';
 
 const everyone = (): boolean => true;

@@ -1,5 +1,5 @@
-import type { Problem } from '../../src/api/schema.ts';
-import { decodeTokens, type TokenTable } from '../../src/plan/token-table.ts';
+import type { Problem } from '../../src/contract/schema.ts';
+import { decodeTokens, type TokenTable } from '../../src/verdicts/plan/token-table.ts';
 
 /** The node refused a request or could not answer it. */
 export class ApiError extends Error {

@@ -1,5 +1,5 @@
 import { batch, computed, effect, type ReadonlySignal, signal } from '@preact/signals';
-import type { EventData, JournalView, Problem } from '../../src/api/schema.ts';
+import type { EventData, JournalView, Problem } from '../../src/contract/schema.ts';
 import { chosenRing } from '../address.ts';
 import { ApiError, read, urlOf } from './api.ts';
 import { readSnapshot, type Snapshot } from './snapshot.ts';

@@ -1,7 +1,7 @@
 import { computed, type ReadonlySignal } from '@preact/signals';
-import type { InstanceView } from '../../src/api/schema.ts';
-import { planRing, type RingPlan } from '../../src/plan/ring-plan.ts';
-import { holdersOf } from '../../src/plan/token-table.ts';
+import type { InstanceView } from '../../src/contract/schema.ts';
+import { planRing, type RingPlan } from '../../src/verdicts/plan/ring-plan.ts';
+import { holdersOf } from '../../src/verdicts/plan/token-table.ts';
 import { conditionWord, type Tone, toneOf } from '../model/condition.ts';
 import { percent } from '../model/format.ts';
 import { type Track, tracksOf } from '../model/tracks.ts';

@@ -1,6 +1,6 @@
-import type { ClusterView, InstanceView } from '../../src/api/schema.ts';
-import { compareNames } from '../../src/plan/names.ts';
-import type { TokenTable } from '../../src/plan/token-table.ts';
+import type { ClusterView, InstanceView } from '../../src/contract/schema.ts';
+import { compareNames } from '../../src/verdicts/plan/names.ts';
+import type { TokenTable } from '../../src/verdicts/plan/token-table.ts';
 import { read, readTokens } from './api.ts';
 
 /** A ring and its cluster at one moment, as the node saw it. */

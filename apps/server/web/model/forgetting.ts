@@ -1,5 +1,10 @@
-import type { ClusterView, InstanceView } from '../../src/api/schema.ts';
-import { coverageOf, planRing, type RingPlan, sharesOf } from '../../src/plan/ring-plan.ts';
+import type { ClusterView, InstanceView } from '../../src/contract/schema.ts';
+import {
+  coverageOf,
+  planRing,
+  type RingPlan,
+  sharesOf,
+} from '../../src/verdicts/plan/ring-plan.ts';
 import { conditionOf, type Tone } from './condition.ts';
 import { count, duration, keyShare, percent } from './format.ts';
 import { isCutOff } from './verdict.ts';

@@ -1,6 +1,6 @@
-import type { JournalEntryView, RingSummary } from '../../src/api/schema.ts';
-import { withoutSuffix } from '../../src/member-name.ts';
-import { compareNames, nextName } from '../../src/plan/names.ts';
+import type { JournalEntryView, RingSummary } from '../../src/contract/schema.ts';
+import { withoutSuffix } from '../../src/member/member-name.ts';
+import { compareNames, nextName } from '../../src/verdicts/plan/names.ts';
 import type { Tone } from './condition.ts';
 import { duration } from './format.ts';
 

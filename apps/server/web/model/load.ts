@@ -1,4 +1,4 @@
-import type { InstanceView } from '../../src/api/schema.ts';
+import type { InstanceView } from '../../src/contract/schema.ts';
 import { groupBy } from './group-by.ts';
 
 /** An instance with its load against an even share. */

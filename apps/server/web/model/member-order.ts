@@ -1,5 +1,5 @@
-import type { InstanceView, JournalEntryView } from '../../src/api/schema.ts';
-import { compareNames } from '../../src/plan/names.ts';
+import type { InstanceView, JournalEntryView } from '../../src/contract/schema.ts';
+import { compareNames } from '../../src/verdicts/plan/names.ts';
 import { conditionOf, toneOf } from './condition.ts';
 
 const COLUMNS = ['id', 'state', 'since', 'holds', 'heartbeat', 'gossip', 'addr'] as const;

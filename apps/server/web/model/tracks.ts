@@ -1,13 +1,13 @@
 export { TOKEN_SPACE } from '@ml/ring/model';
 
-import { compareNames } from '../../src/plan/names.ts';
+import { compareNames } from '../../src/verdicts/plan/names.ts';
 import {
   eachCommonRange,
   eachRange,
   type RingPlan,
   replicasOf,
   zonesOf,
-} from '../../src/plan/ring-plan.ts';
+} from '../../src/verdicts/plan/ring-plan.ts';
 
 /** A stretch of a circle that one instance holds. Places on a circle are shares from 0 to 1. */
 export interface Slice {

@@ -1,4 +1,4 @@
-import type { ClusterView, Issue } from '../../src/api/schema.ts';
+import type { ClusterView, Issue } from '../../src/contract/schema.ts';
 import type { Tone } from './condition.ts';
 import { count, keyShare, list } from './format.ts';
 

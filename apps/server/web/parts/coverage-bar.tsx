@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { Coverage } from '../../src/plan/ring-plan.ts';
+import type { Coverage } from '../../src/verdicts/plan/ring-plan.ts';
 import { keyShare } from '../model/format.ts';
 
 /** Shares below this are traces of rounding. */

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { Problem as ProblemDocument } from '../../src/api/schema.ts';
+import type { Problem as ProblemDocument } from '../../src/contract/schema.ts';
 import { address, goTo } from '../address.ts';
 
 /** Why the node cannot answer, and what to do. */

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { ClusterView } from '../../src/api/schema.ts';
+import type { ClusterView } from '../../src/contract/schema.ts';
 import { address, goTo } from '../address.ts';
 
 /** Chooses the ring that all views show. */

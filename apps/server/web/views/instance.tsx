@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import type { InstanceDetails, InstanceView } from '../../src/api/schema.ts';
-import { isMemberOf } from '../../src/member-name.ts';
+import type { InstanceDetails, InstanceView } from '../../src/contract/schema.ts';
+import { isMemberOf } from '../../src/member/member-name.ts';
 import { address, chosenRing, goTo, instanceLink, linkTo } from '../address.ts';
 import { read } from '../data/api.ts';
 import { heartbeatOf, live } from '../data/live.ts';

@@ -1,8 +1,8 @@
 import { computed } from '@preact/signals';
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import type { JournalEntryView } from '../../src/api/schema.ts';
-import { isMemberOf } from '../../src/member-name.ts';
+import type { JournalEntryView } from '../../src/contract/schema.ts';
+import { isMemberOf } from '../../src/member/member-name.ts';
 import { address, chosenRing, goTo, linkTo } from '../address.ts';
 import { live } from '../data/live.ts';
 import { drawnRing, tonesOf, wordsOf } from '../data/ring-plan.ts';

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { ClusterView, InstanceView, SeriesView } from '../../src/api/schema.ts';
+import type { ClusterView, InstanceView, SeriesView } from '../../src/contract/schema.ts';
 import { chosenRing } from '../address.ts';
 import { read } from '../data/api.ts';
 import { heartbeatOf, live } from '../data/live.ts';

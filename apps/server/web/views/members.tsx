@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import type { InstanceView } from '../../src/api/schema.ts';
-import { compareNames } from '../../src/plan/names.ts';
+import type { InstanceView } from '../../src/contract/schema.ts';
+import { compareNames } from '../../src/verdicts/plan/names.ts';
 import { address, goTo, instanceLink, linkTo } from '../address.ts';
 import { heartbeatOf, live } from '../data/live.ts';
 import { conditionWord, toneOf } from '../model/condition.ts';

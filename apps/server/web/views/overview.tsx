@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import type { ClusterView } from '../../src/api/schema.ts';
-import { zonesOf } from '../../src/plan/ring-plan.ts';
+import type { ClusterView } from '../../src/contract/schema.ts';
+import { zonesOf } from '../../src/verdicts/plan/ring-plan.ts';
 import { goTo, instanceLink, linkTo } from '../address.ts';
 import { live } from '../data/live.ts';
 import { liveRing, tonesOf, wordsOf } from '../data/ring-plan.ts';

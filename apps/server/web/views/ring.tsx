@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import type { OwnersView } from '../../src/api/schema.ts';
-import { lostKeys, zonesOf } from '../../src/plan/ring-plan.ts';
+import type { OwnersView } from '../../src/contract/schema.ts';
+import { lostKeys, zonesOf } from '../../src/verdicts/plan/ring-plan.ts';
 import { address, chosenRing, goTo, instanceLink, linkTo } from '../address.ts';
 import { ApiError, read } from '../data/api.ts';
 import { type DrawnRing, liveRing, tonesOf, wordsOf } from '../data/ring-plan.ts';

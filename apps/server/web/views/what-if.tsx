@@ -1,7 +1,12 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { type RingPlan, zonesOf } from '../../src/plan/ring-plan.ts';
-import { type Change, type Outcome, outcomeOf, type ShareChange } from '../../src/plan/what-if.ts';
+import { type RingPlan, zonesOf } from '../../src/verdicts/plan/ring-plan.ts';
+import {
+  type Change,
+  type Outcome,
+  outcomeOf,
+  type ShareChange,
+} from '../../src/verdicts/plan/what-if.ts';
 import { address, goTo, linkTo } from '../address.ts';
 import { liveRing, wordsOf } from '../data/ring-plan.ts';
 import { Ring } from '../drawings/ring.tsx';

@@ -1,5 +1,5 @@
-import type { Problem } from '../../api/schema.ts';
-import { errorText } from '../../logger.ts';
+import type { Problem } from '../../contract/schema.ts';
+import { errorText } from '../../member/logger.ts';
 
 /** The node refused a request, or did not answer. The message says what to do. */
 export class ApiError extends Error {}

@@ -1,4 +1,4 @@
-import type { ClusterView, InstanceView, MemberView } from '../../api/schema.ts';
+import type { ClusterView, InstanceView, MemberView } from '../../contract/schema.ts';
 import { examineCluster, type NodeView } from '../../doctor/cluster-doctor.ts';
 import { type Check, diagnosisText } from '../../doctor/diagnosis.ts';
 import { type ApiClient, ApiError } from './api-client.ts';

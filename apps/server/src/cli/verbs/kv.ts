@@ -1,5 +1,5 @@
-import type { StoreEntry, StoreValue } from '../../api/schema.ts';
-import { byteSize, relative } from '../../http/time.ts';
+import type { StoreEntry, StoreValue } from '../../contract/schema.ts';
+import { byteSize, relative } from '../../contract/time.ts';
 import { json, table } from './text.ts';
 import { exitCodes, type Verb } from './verb.ts';
 

@@ -1,5 +1,5 @@
-import type { MemberView } from '../../api/schema.ts';
-import { relative } from '../../http/time.ts';
+import type { MemberView } from '../../contract/schema.ts';
+import { relative } from '../../contract/time.ts';
 import { json, table } from './text.ts';
 import { exitCodes, type Verb } from './verb.ts';
 

@@ -1,8 +1,8 @@
 import { ConfigError } from '@ml/config';
-import type { ClusterView, InstanceView } from '../../api/schema.ts';
-import { planRing, type RingPlan, zonesOf } from '../../plan/ring-plan.ts';
-import { decodeTokens, holdersOf } from '../../plan/token-table.ts';
-import { type Change, outcomeOf } from '../../plan/what-if.ts';
+import type { ClusterView, InstanceView } from '../../contract/schema.ts';
+import { planRing, type RingPlan, zonesOf } from '../../verdicts/plan/ring-plan.ts';
+import { decodeTokens, holdersOf } from '../../verdicts/plan/token-table.ts';
+import { type Change, outcomeOf } from '../../verdicts/plan/what-if.ts';
 import { json, percent, table } from './text.ts';
 import { exitCodes, type Verb } from './verb.ts';
 

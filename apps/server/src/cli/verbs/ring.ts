@@ -1,5 +1,4 @@
 import { parseDuration } from '@ml/config';
-import { issueAdvice, issueCause, issueTitle } from '../../api/issue-words.ts';
 import type {
   ClusterView,
   ForgetRequest,
@@ -7,8 +6,9 @@ import type {
   InstanceView,
   Issue,
   OwnersView,
-} from '../../api/schema.ts';
-import { relative } from '../../http/time.ts';
+} from '../../contract/schema.ts';
+import { relative } from '../../contract/time.ts';
+import { issueAdvice, issueCause, issueTitle } from '../../verdicts/issue-words.ts';
 import { ApiError } from './api-client.ts';
 import { json, percent, table } from './text.ts';
 import { exitCodes, usageError, type Verb } from './verb.ts';

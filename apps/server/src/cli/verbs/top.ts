@@ -1,4 +1,4 @@
-import type { ClusterView, InstanceView } from '../../api/schema.ts';
+import type { ClusterView, InstanceView } from '../../contract/schema.ts';
 import { ringText } from './ring.ts';
 import { exitCodes, type Verb } from './verb.ts';
 

@@ -1,6 +1,6 @@
 import type { HistoryMessage, KvStatus } from '@ml/kv';
 import { formatAddress } from '@ml/transport';
-import { byteSize, clockTime, relative, rfc3339 } from '../time.ts';
+import { byteSize, clockTime, relative, rfc3339 } from '../../contract/time.ts';
 import { type Html, html } from './html.ts';
 import { stateCell } from './state.ts';
 import { table } from './table.ts';

@@ -1,7 +1,7 @@
 import type { InstanceDesc } from '@ml/ring';
 import { TOKEN_SPACE } from '@ml/ring/model';
 import type { InstanceStatus } from '@ml/ring/page';
-import { clockTime, relative, rfc3339 } from '../time.ts';
+import { clockTime, relative, rfc3339 } from '../../contract/time.ts';
 import { type DonutSlice, donut, sliceColor } from './donut.ts';
 import { type Html, html } from './html.ts';
 import { stateCell } from './state.ts';

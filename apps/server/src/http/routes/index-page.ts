@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import { readinessText } from '../../member.ts';
+import { readinessText } from '../../member/member.ts';
 import type { HttpContext } from '../context.ts';
 import { html } from '../html/html.ts';
 import { sendPage } from '../page.ts';

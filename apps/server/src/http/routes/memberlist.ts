@@ -2,14 +2,14 @@ import { inspect } from 'node:util';
 import { ringCodec } from '@ml/ring';
 import { MlError } from '@ml/runtime';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { isInUse } from '../../api/delete-key.ts';
+import { valueJson } from '../../contract/value-json.ts';
+import { isInUse } from '../api/delete-key.ts';
 import type { HttpContext } from '../context.ts';
 import { parameter } from '../form.ts';
 import { deleteKeyView, memberlistView } from '../html/memberlist-view.ts';
 import { memberlistJson } from '../memberlist-json.ts';
 import { wantsJson } from '../negotiate.ts';
 import { sendJson, sendPage, sendText } from '../page.ts';
-import { valueJson } from '../value-json.ts';
 
 /**
  * `/memberlist`: the members, keys and messages as a page or as JSON, and single values and messages, with the parameters

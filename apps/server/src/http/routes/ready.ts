@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import { readinessText } from '../../member.ts';
+import { readinessText } from '../../member/member.ts';
 import type { HttpContext } from '../context.ts';
 import { sendText } from '../page.ts';
 

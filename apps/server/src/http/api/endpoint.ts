@@ -1,0 +1,97 @@
+import { isRecord } from '@ml/runtime';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import type * as z from 'zod';
+import { ProblemError } from '../../contract/problem.ts';
+import type { ClusterWatch } from '../../watch/cluster-watch.ts';
+import type { HttpContext } from '../context.ts';
+import type { EventFeeds } from './event-feed.ts';
+
+/** What an endpoint answers that is not JSON. */
+interface OtherContent {
+  readonly contentType: string;
+  readonly description: string;
+}
+
+/** What describes an endpoint in the OpenAPI document. */
+export interface EndpointSpec<Q extends z.ZodObject, B extends z.ZodType> {
+  readonly method: 'GET' | 'POST' | 'DELETE';
+  /** Below `/api/v1`. A last part in braces stands for all that follows. */
+  readonly path: string;
+  readonly summary: string;
+  readonly query: Q;
+  readonly body?: B;
+  readonly answer: z.ZodType | OtherContent;
+  /** Whether a POST only reads, so that anybody who may read may send it. */
+  readonly readsOnly?: boolean;
+}
+
+/** What endpoints read from. */
+interface Sources {
+  readonly context: HttpContext;
+  readonly watch: ClusterWatch;
+  readonly feeds: EventFeeds;
+}
+
+/** A request that fits the description. */
+interface Call<Q extends z.ZodObject, B extends z.ZodType> extends Sources {
+  readonly query: z.output<Q>;
+  readonly body: z.output<B>;
+  /** The part of the path that the last part in braces stands for; otherwise empty. */
+  readonly rest: string;
+  readonly request: FastifyRequest;
+  readonly reply: FastifyReply;
+}
+
+/** One operation of the API. */
+export interface Endpoint extends EndpointSpec<z.ZodObject, z.ZodType> {
+  /** The answer, or undefined if it was sent already. @throws {ProblemError} */
+  handle(sources: Sources, request: FastifyRequest, reply: FastifyReply): unknown;
+}
+
+/** An endpoint whose function gets only requests that fit. */
+export function endpoint<Q extends z.ZodObject, B extends z.ZodType = z.ZodType>(
+  spec: EndpointSpec<Q, B> & { readonly run: (call: Call<Q, B>) => unknown },
+): Endpoint {
+  const { run, ...rest } = spec;
+  return {
+    ...rest,
+    handle: (sources, request, reply) =>
+      run({
+        ...sources,
+        query: parse(spec.query, givenOf(spec.query, request.query), 'The parameters'),
+        body: spec.body && parse(spec.body, request.body, 'The body'),
+        rest: restOf(request.params),
+        request,
+        reply,
+      } as Call<Q, B>),
+  };
+}
+
+/** The parameters without optional ones that are empty, as in `?limit=$LIMIT` if a shell has no such variable. */
+function givenOf({ shape }: z.ZodObject, query: unknown): unknown {
+  const isOptional = (name: string): boolean => shape[name]?.safeParse(undefined).success === true;
+  const parameters = isRecord(query) ? Object.entries(query) : [];
+  return Object.fromEntries(
+    parameters.filter(([name, value]) => value !== '' || !isOptional(name)),
+  );
+}
+
+function restOf(params: unknown): string {
+  const rest = typeof params === 'object' && params !== null && '*' in params && params['*'];
+  return typeof rest === 'string' ? rest : '';
+}
+
+/** @throws {ProblemError} when the value does not fit the schema */
+function parse<T extends z.ZodType>(schema: T, value: unknown, what: string): z.output<T> {
+  const result = schema.safeParse(value);
+  if (result.success) return result.data;
+  const faults = result.error.issues.map(({ path, message }) =>
+    path.length === 0 ? message : `${path.join('.')}: ${message}`,
+  );
+  throw new ProblemError({
+    status: 400,
+    title: `${what} cannot be used`,
+    detail: faults.slice(0, 5).join('; '),
+    next: 'See /api/v1/openapi.json for what this request takes.',
+  });
+}

@@ -1,0 +1,136 @@
+import * as z from 'zod';
+import { ProblemError } from '../../../contract/problem.ts';
+import * as schema from '../../../contract/schema.ts';
+import { clusterView } from '../../../verdicts/cluster-view.ts';
+import { instanceDetails, instanceViews } from '../../../verdicts/instance-view.ts';
+import { keyPlace } from '../../../verdicts/key-place.ts';
+import { memberViews } from '../../../verdicts/member-view.ts';
+import { ownersOf, ownersOfMany } from '../../../verdicts/owners-view.ts';
+import { sceneOf } from '../../../verdicts/scene.ts';
+import { tokensBytes } from '../../../verdicts/tokens-view.ts';
+import { type Endpoint, endpoint } from '../endpoint.ts';
+import { forget } from '../forget.ts';
+import { momentOf, nowOf, ringOf } from '../which-ring.ts';
+import { at, ring } from './queries.ts';
+
+const cluster = endpoint({
+  method: 'GET',
+  path: '/cluster',
+  summary: 'Which keys work, what may be restarted now, and what needs somebody',
+  query: z.object({ ring, at }),
+  answer: schema.clusterSchema,
+  run: ({ watch, query }) => {
+    const shown = ringOf(watch, query.ring);
+    return clusterView(sceneOf(watch, shown, momentOf(watch, shown, query.at)));
+  },
+});
+
+const members = endpoint({
+  method: 'GET',
+  path: '/members',
+  summary: 'What gossip says of each member of the cluster',
+  query: z.object({}),
+  answer: schema.membersSchema,
+  run: ({ watch }) => memberViews(watch),
+});
+
+const instances = endpoint({
+  method: 'GET',
+  path: '/instances',
+  summary: 'What the ring and gossip say of each instance',
+  query: z.object({ ring, at }),
+  answer: schema.instancesSchema,
+  run: ({ watch, query }) => {
+    const shown = ringOf(watch, query.ring);
+    return instanceViews(sceneOf(watch, shown, momentOf(watch, shown, query.at)));
+  },
+});
+
+const instance = endpoint({
+  method: 'GET',
+  path: '/instances/{id}',
+  summary: 'One instance, and when its heartbeats came',
+  query: z.object({ ring }),
+  answer: schema.instanceDetailsSchema,
+  run: ({ watch, query, rest }) => {
+    const shown = ringOf(watch, query.ring);
+    const details = instanceDetails(sceneOf(watch, shown, nowOf(watch, shown)), rest);
+    if (details !== undefined) return details;
+    throw new ProblemError({
+      status: 404,
+      title: 'Not in the ring',
+      detail: `The ring ${shown.name} has no instance ${JSON.stringify(rest)}.`,
+      next: `See /api/v1/journal?id=${encodeURIComponent(rest)} for what happened to it.`,
+    });
+  },
+});
+
+const tokens = endpoint({
+  method: 'GET',
+  path: '/tokens',
+  summary: 'All tokens and their owners',
+  query: z.object({ ring, at }),
+  answer: { contentType: 'application/octet-stream', description: schema.TOKENS_TEXT },
+  run: async ({ watch, query, request, reply }) => {
+    const shown = ringOf(watch, query.ring);
+    const moment = momentOf(watch, shown, query.at);
+    const etag = `"${moment.version}"`;
+    reply.header('etag', etag).header('cache-control', 'no-cache');
+    if (request.headers['if-none-match'] === etag) return await reply.code(304).send();
+    return await reply.type('application/octet-stream').send(tokensBytes(moment));
+  },
+});
+
+const owners = endpoint({
+  method: 'GET',
+  path: '/owners',
+  summary: 'Who holds a key, in which order, and why others do not',
+  query: z.object({
+    ring,
+    key: z.string(),
+    hash: schema.keyHashSchema.optional(),
+    tenant: z.string().optional().describe('Only for tenant-labels.'),
+  }),
+  answer: schema.ownersSchema,
+  run: ({ watch, query }) => {
+    const shown = ringOf(watch, query.ring);
+    return ownersOf(shown.name, nowOf(watch, shown), keyPlace(query.key, query));
+  },
+});
+
+const ownersOfManyKeys = endpoint({
+  method: 'POST',
+  path: '/owners',
+  summary: 'Who holds each of many keys',
+  query: z.object({}),
+  body: schema.ownersRequestSchema,
+  answer: schema.ownersOfManySchema,
+  readsOnly: true,
+  run: ({ watch, body }) => {
+    const shown = ringOf(watch, body.ring);
+    return ownersOfMany(shown.name, nowOf(watch, shown), body);
+  },
+});
+
+const forgetting = endpoint({
+  method: 'POST',
+  path: '/forget',
+  summary: 'Takes instances out of a ring for all members',
+  query: z.object({}),
+  body: schema.forgetRequestSchema,
+  answer: schema.forgottenSchema,
+  run: async ({ watch, context, body, request }) =>
+    await forget({ watch, log: context.log, client: request.ip }, body),
+});
+
+/** What there is to ask and change about a ring and its members. */
+export const ringEndpoints: readonly Endpoint[] = [
+  cluster,
+  members,
+  instances,
+  instance,
+  tokens,
+  owners,
+  ownersOfManyKeys,
+  forgetting,
+];

@@ -1,0 +1,44 @@
+import * as z from 'zod';
+import * as schema from '../../../contract/schema.ts';
+import { storeEntries, storeValue } from '../../../verdicts/store-view.ts';
+import { deleteKey, noSuchKey } from '../delete-key.ts';
+import { type Endpoint, endpoint } from '../endpoint.ts';
+
+const keys = endpoint({
+  method: 'GET',
+  path: '/store',
+  summary: 'The keys of the store',
+  query: z.object({}),
+  answer: schema.storeSchema,
+  run: ({ watch }) => storeEntries(watch.cluster.kv),
+});
+
+const value = endpoint({
+  method: 'GET',
+  path: '/store/{key}',
+  summary: 'The value of a key, decoded',
+  query: z.object({}),
+  answer: schema.storeValueSchema,
+  run: ({ watch, rest }) => {
+    const value = storeValue(watch.cluster.kv, rest);
+    if (value === undefined) throw noSuchKey(rest);
+    return value;
+  },
+});
+
+const deletion = endpoint({
+  method: 'DELETE',
+  path: '/store/{key}',
+  summary: 'Deletes a key for all members',
+  query: z.object({
+    confirm: z
+      .string()
+      .optional()
+      .describe('The key once more, if it was written in the last ten minutes.'),
+  }),
+  answer: schema.storeEntrySchema,
+  run: async ({ watch, query, rest }) => await deleteKey(watch, rest, query.confirm),
+});
+
+/** The keys of the store. */
+export const storeEndpoints: readonly Endpoint[] = [keys, value, deletion];

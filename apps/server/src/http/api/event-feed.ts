@@ -1,0 +1,155 @@
+import { Mailbox } from '@ml/runtime';
+import type { EventData, InstanceView } from '../../contract/schema.ts';
+import { clusterView } from '../../verdicts/cluster-view.ts';
+import { instanceViews } from '../../verdicts/instance-view.ts';
+import { journalViews } from '../../verdicts/journal-view.ts';
+import { type Scene, sceneOf } from '../../verdicts/scene.ts';
+import type { ClusterWatch } from '../../watch/cluster-watch.ts';
+import type { RingWatch } from '../../watch/ring-watch.ts';
+
+/** Events that wait for a slow reader. Further ones are dropped, and it is told how many. */
+const MAX_WAITING = 200;
+/** If more instances than this change at once, readers are told to read them all again. */
+const MAX_CHANGED = 50;
+
+/** What readers of a ring know already. */
+interface Known {
+  readonly version: string;
+  /** What matters of each instance, by id. */
+  readonly instances: ReadonlyMap<string, string>;
+  readonly cluster: string;
+  readonly journalAdded: number;
+}
+
+/** Tells readers what changes in one ring, as server-sent events. It works only while somebody reads. */
+class RingFeed {
+  readonly #watch: ClusterWatch;
+  readonly #ring: RingWatch;
+  readonly #readers = new Set<Mailbox<string>>();
+  #known: Known;
+
+  constructor(watch: ClusterWatch, ring: RingWatch) {
+    this.#watch = watch;
+    this.#ring = ring;
+    this.#known = this.#lookAt(this.#scene());
+  }
+
+  get readers(): number {
+    return this.#readers.size;
+  }
+
+  add(reader: Mailbox<string>): void {
+    this.#readers.add(reader);
+    reader.push(eventText('cluster', clusterView(this.#scene())));
+  }
+
+  delete(reader: Mailbox<string>): void {
+    this.#readers.delete(reader);
+  }
+
+  /** Sends what is new. Each event is written once for all readers. Ends the streams of a ring that is gone. */
+  send(): void {
+    if (!this.#watch.rings.includes(this.#ring)) {
+      for (const reader of this.#readers) reader.close();
+      return;
+    }
+    const scene = this.#scene();
+    const before = this.#known;
+    this.#known = this.#lookAt(scene);
+    const ids = this.#ring.heartbeats.recent;
+    const texts = [
+      eventText('heartbeat', { t: scene.moment.unixMs, ids }),
+      ...this.#instanceEvents(scene, before),
+    ];
+    const { journal } = this.#watch.cluster;
+    const added = this.#known.journalAdded - before.journalAdded;
+    for (const entry of journalViews(journal.entries()).slice(0, added).reverse()) {
+      texts.push(eventText('journal', entry));
+    }
+    if (this.#known.cluster !== before.cluster) {
+      texts.push(eventText('cluster', clusterView(scene)));
+    }
+    for (const reader of this.#readers) for (const text of texts) reader.push(text);
+  }
+
+  #instanceEvents(scene: Scene, before: Known): readonly string[] {
+    const { version, instances } = this.#known;
+    const changed = instanceViews(scene).filter(
+      ({ id }) => instances.get(id) !== before.instances.get(id),
+    );
+    if (version !== before.version || changed.length > MAX_CHANGED) {
+      return [eventText('topology', { version })];
+    }
+    return changed.map((view) => eventText('instance', view));
+  }
+
+  #scene(): Scene {
+    const { clock } = this.#watch.cluster.kv.runtime;
+    return sceneOf(this.#watch, this.#ring, this.#ring.now(clock.unixMs()));
+  }
+
+  #lookAt(scene: Scene): Known {
+    return {
+      version: scene.moment.version,
+      instances: new Map(instanceViews(scene).map((view) => [view.id, essenceOf(view)])),
+      cluster: JSON.stringify({ ...clusterView(scene), now: 0 }),
+      journalAdded: this.#watch.cluster.journal.added,
+    };
+  }
+}
+
+/** What is worth an event when it changes. */
+function essenceOf({ healthy, ring, gossip }: InstanceView): string {
+  return [healthy, ring.state, ring.healthy, ring.readOnly, gossip?.name, gossip?.state].join();
+}
+
+function eventText<K extends keyof EventData>(name: K, data: EventData[K]): string {
+  return `event: ${name}\ndata: ${JSON.stringify(data)}\n\n`;
+}
+
+/** The server-sent events of all rings. */
+export class EventFeeds {
+  readonly #watch: ClusterWatch;
+  readonly #feeds = new Map<string, RingFeed>();
+  #looking: Disposable | undefined;
+
+  constructor(watch: ClusterWatch) {
+    this.#watch = watch;
+  }
+
+  /** How many readers there are. */
+  get readers(): number {
+    return [...this.#feeds.values()].reduce((sum, { readers }) => sum + readers, 0);
+  }
+
+  /**
+   * The events of a ring from now on, as text, until the signal fires. The first one has the whole answer of
+   * `/cluster`.
+   */
+  async *read(ring: RingWatch, signal: AbortSignal): AsyncGenerator<string> {
+    const reader = new Mailbox<string>({
+      capacity: MAX_WAITING,
+      gap: (count) => eventText('missed', { count }),
+    });
+    const feed = this.#feeds.get(ring.key) ?? new RingFeed(this.#watch, ring);
+    this.#feeds.set(ring.key, feed);
+    this.#looking ??= this.#watch.onLook(() => {
+      for (const each of this.#feeds.values()) each.send();
+    });
+    feed.add(reader);
+    const end = (): void => {
+      reader.close();
+      feed.delete(reader);
+      if (feed.readers === 0 && this.#feeds.get(ring.key) === feed) this.#feeds.delete(ring.key);
+      if (this.#feeds.size > 0) return;
+      this.#looking?.[Symbol.dispose]();
+      this.#looking = undefined;
+    };
+    signal.addEventListener('abort', end, { once: true });
+    try {
+      yield* reader;
+    } finally {
+      end();
+    }
+  }
+}

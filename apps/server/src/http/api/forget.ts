@@ -1,0 +1,89 @@
+import type { Cluster } from '@ml/cluster/core';
+import { ringCodec } from '@ml/ring';
+import { nearestIds } from '@ml/ring/model';
+import type { Logger } from '@ml/runtime';
+import { ProblemError } from '../../contract/problem.ts';
+import type { ForgetRequest, Forgotten } from '../../contract/schema.ts';
+import type { ClusterWatch } from '../../watch/cluster-watch.ts';
+import { ringOf } from './which-ring.ts';
+
+/**
+ * Takes instances out of a ring, unless one of them has sent a heartbeat that the caller does not know.
+ * @throws {ProblemError}
+ */
+export async function forget(
+  {
+    watch,
+    log,
+    client,
+  }: { readonly watch: ClusterWatch; readonly log: Logger; readonly client: string },
+  { ring: name, ids, ifHeartbeat = Number.POSITIVE_INFINITY }: ForgetRequest,
+): Promise<Forgotten> {
+  const ring = ringOf(watch, name);
+  const { kv } = watch.cluster;
+  if (kv.state.type !== 'running') {
+    throw new ProblemError({
+      status: 503,
+      title: 'Nothing can be changed now',
+      detail: `The store of this node is ${kv.state.type}.`,
+      next: 'Ask another node.',
+    });
+  }
+  const wanted = new Set(ids);
+  let forgotten: readonly string[] = [];
+  await kv.client(ringCodec).cas(ring.key, (desc) => {
+    const found = desc?.instances.filter(({ id }) => wanted.has(id)) ?? [];
+    forgotten = found.map(({ id }) => id);
+    const awake = found.find(({ heartbeatUnixS }) => heartbeatUnixS * 1000 > ifHeartbeat);
+    if (awake !== undefined) {
+      throw new ProblemError({
+        status: 409,
+        title: 'It is alive',
+        detail: `${awake.id} has sent a heartbeat since, at ${new Date(awake.heartbeatUnixS * 1000).toISOString()}. Nothing was forgotten.`,
+        next: 'Look at it again. A live instance comes back with its next heartbeat.',
+      });
+    }
+    if (found.length === 0) {
+      // There can be thousands of ids, and each comparison takes time.
+      const [first = ''] = ids;
+      const meant = desc === undefined ? [] : nearestIds(desc, first);
+      throw new ProblemError({
+        status: 404,
+        title: 'Not in the ring',
+        detail: `The ring ${ring.name} has no instance ${ids.join(' and no ')}.`,
+        next:
+          meant.length > 0
+            ? `Did you mean ${meant.join(' or ')}?`
+            : 'Perhaps it has left, or somebody has forgotten it: the journal tells.',
+      });
+    }
+    return desc?.filter(({ id }) => !wanted.has(id));
+  });
+  watch.see(ring.key);
+  for (const id of forgotten) {
+    recordForgotten({ log, cluster: watch.cluster, client }, ring.name, id);
+  }
+  return { ring: ring.name, ids: forgotten };
+}
+
+/** Writes to the log and to the journal that `client` has removed an instance from a ring. */
+export function recordForgotten(
+  {
+    log,
+    cluster,
+    client,
+  }: { readonly log: Logger; readonly cluster: Cluster; readonly client: string },
+  ring: string,
+  id: string,
+): void {
+  log.info({ ring, instance: id, remote: client }, 'instance forgotten');
+  cluster.journal.add({
+    unixMs: cluster.kv.runtime.clock.unixMs(),
+    kind: 'instanceForgotten',
+    subject: id,
+    text: `instance ${id} of ring ${ring} was forgotten on the page of this node`,
+    by: client,
+    ring,
+    state: 'LEFT',
+  });
+}

@@ -1,0 +1,83 @@
+import * as z from 'zod';
+import { eventSchemas, problemSchema } from '../../contract/schema.ts';
+import type { Endpoint } from './endpoint.ts';
+
+/** The OpenAPI 3.1 document of the endpoints, made of their schemas. */
+export function openApi(endpoints: readonly Endpoint[], version: string): object {
+  const paths: Record<string, Record<string, object>> = {};
+  for (const endpoint of endpoints) {
+    const path = `/api/v1${endpoint.path}`;
+    paths[path] = { ...paths[path], [endpoint.method.toLowerCase()]: operation(endpoint) };
+  }
+  const { schemas } = z.toJSONSchema(z.globalRegistry, { uri: componentOf });
+  return {
+    openapi: '3.1.1',
+    info: {
+      title: 'ml-server',
+      version,
+      description:
+        'A cluster, its rings and its store as one member sees them. Times are Unix milliseconds, shares go from 0 to 1.',
+    },
+    paths,
+    components: { schemas: Object.fromEntries(Object.entries(schemas).map(withoutId)) },
+  };
+}
+
+function operation({ path, summary, query, body, answer }: Endpoint): object {
+  const parameters = Object.entries(query.shape).map(([name, schema]) => ({
+    in: 'query',
+    name,
+    required: !schema.safeParse(undefined).success,
+    schema: inline(schema),
+  }));
+  const rest = /\{(\w+)\}$/.exec(path)?.[1];
+  if (rest !== undefined) {
+    parameters.push({ in: 'path', name: rest, required: true, schema: { type: 'string' } });
+  }
+  return {
+    summary,
+    ...(parameters.length > 0 && { parameters }),
+    ...(body && {
+      requestBody: { required: true, content: { 'application/json': { schema: refTo(body) } } },
+    }),
+    responses: {
+      200: 'contentType' in answer ? otherContent(answer) : jsonContent(summary, answer),
+      default: {
+        description: 'What went wrong, and what to do.',
+        content: { 'application/problem+json': { schema: refTo(problemSchema) } },
+      },
+    },
+  };
+}
+
+function jsonContent(description: string, answer: z.ZodType): object {
+  return { description, content: { 'application/json': { schema: refTo(answer) } } };
+}
+
+function otherContent(answer: { readonly contentType: string; readonly description: string }) {
+  const { contentType, description } = answer;
+  if (contentType !== 'text/event-stream') return { description, content: { [contentType]: {} } };
+  const events = Object.entries(eventSchemas).map(([name, schema]) => [name, refTo(schema)]);
+  return {
+    description,
+    content: { [contentType]: { 'x-events': Object.fromEntries(events) } },
+  };
+}
+
+function componentOf(id: string): string {
+  return `#/components/schemas/${id}`;
+}
+
+/** Schemas of requests and answers have a name, under which the document lists them. */
+function refTo(schema: z.ZodType): object {
+  return { $ref: componentOf(schema.meta()?.id ?? '') };
+}
+
+function inline(schema: z.core.$ZodType): object {
+  const { $schema: _, ...rest } = z.toJSONSchema(schema);
+  return rest;
+}
+
+function withoutId([id, { $schema, $id, ...schema }]: [string, z.core.JSONSchema.BaseSchema]) {
+  return [id, schema] as const;
+}

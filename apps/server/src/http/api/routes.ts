@@ -1,0 +1,39 @@
+import type { FastifyInstance } from 'fastify';
+import type { HttpContext } from '../context.ts';
+import { sendJson } from '../page.ts';
+import { endpoints } from './endpoints/index.ts';
+import { EventFeeds } from './event-feed.ts';
+import { openApi } from './openapi.ts';
+
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    /** The route changes nothing, whatever its method. */
+    readonly readsOnly?: boolean;
+  }
+}
+
+/** Limit for the body of a request with many keys, in bytes. */
+const MAX_BODY_BYTES = 1024 * 1024;
+
+/** Everything below `/api/v1` but Pyroscope's own routes. S-44 */
+export function apiRoutes(app: FastifyInstance, context: HttpContext): void {
+  const { watch } = context.member;
+  const sources = { context, watch, feeds: new EventFeeds(watch) };
+  for (const { method, path, readsOnly = false, handle } of endpoints) {
+    app.route({
+      method,
+      url: `/api/v1${path.replace(/\{\w+\}$/, '*')}`,
+      bodyLimit: MAX_BODY_BYTES,
+      config: { readsOnly },
+      handler: async (request, reply) => {
+        const answer = await handle(sources, request, reply);
+        if (answer === undefined) return undefined;
+        // A text leaves in one write with its header. For small answers that is most of the cost.
+        reply.type('application/json').header('cache-control', 'no-store');
+        return JSON.stringify(answer);
+      },
+    });
+  }
+  const document = openApi(endpoints, context.build.version);
+  app.get('/api/v1/openapi.json', async (_request, reply) => await sendJson(reply, document));
+}

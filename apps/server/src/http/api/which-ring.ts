@@ -1,0 +1,47 @@
+import { ProblemError } from '../../contract/problem.ts';
+import type { ClusterWatch } from '../../watch/cluster-watch.ts';
+import type { RingMoment, RingWatch } from '../../watch/ring-watch.ts';
+
+/** The ring that a request asks about. @throws {ProblemError} */
+export function ringOf(watch: ClusterWatch, name: string | undefined): RingWatch {
+  const { state } = watch.cluster.kv;
+  if (state.type === 'new') {
+    throw new ProblemError({
+      status: 503,
+      title: 'This node has not started yet',
+      detail: 'It is not a member of the cluster so far.',
+      next: 'Try again in a second. /ready tells what the start waits for.',
+    });
+  }
+  const found = watch.ring(name);
+  if (found !== undefined) return found;
+  throw new ProblemError({
+    status: 404,
+    title: 'No such ring',
+    detail: `The store of this node has no ring ${JSON.stringify(name)}.`,
+    next: `Use one of these: ${watch.rings.map((ring) => ring.name).join(', ')}.`,
+  });
+}
+
+export function nowOf({ cluster }: ClusterWatch, ring: RingWatch): RingMoment {
+  return ring.now(cluster.kv.runtime.clock.unixMs());
+}
+
+/** A ring at the moment that a request asks about. @throws {ProblemError} when that is too long ago */
+export function momentOf(
+  watch: ClusterWatch,
+  ring: RingWatch,
+  atUnixMs: number | undefined,
+): RingMoment {
+  const now = nowOf(watch, ring);
+  if (atUnixMs === undefined || atUnixMs >= now.unixMs) return now;
+  const found = ring.at(atUnixMs);
+  if (found !== undefined) return found;
+  const since = new Date(ring.sinceUnixMs).toISOString();
+  throw new ProblemError({
+    status: 404,
+    title: 'Too long ago',
+    detail: `This node knows the ring ${ring.name} since ${since}, and nothing earlier.`,
+    next: `Ask for a moment from ${ring.sinceUnixMs} on, or ask a node that started before.`,
+  });
+}

@@ -1,0 +1,112 @@
+import type { Logger } from '@ml/runtime';
+import { pino } from 'pino';
+import { LOG_LEVELS, type LogFormat, type LogLevel } from '../config/server-config.ts';
+
+/** A logger whose level can change while it is used. The change counts for its children too. */
+export interface NodeLogger extends Logger {
+  setLevel(level: LogLevel): void;
+}
+
+/** The logger of the process. It writes to standard error, with times in UTC. S-6 */
+export function nodeLogger(options: {
+  readonly level: LogLevel;
+  readonly format: LogFormat;
+  /** Takes one line with its line break. Default: standard error. */
+  readonly write?: (line: string) => void;
+}): NodeLogger {
+  const write = options.write ?? standardError();
+  let lowest = LOG_LEVELS.indexOf(options.level);
+  const all = options.format === 'logfmt' ? logfmtLogger(write) : jsonLogger(write);
+  return {
+    ...filtered(all, (level) => LOG_LEVELS.indexOf(level) >= lowest),
+    setLevel: (level) => {
+      lowest = LOG_LEVELS.indexOf(level);
+    },
+  };
+}
+
+function standardError(): Write {
+  // Nobody reads the log any more when its terminal is closed. The process goes on.
+  process.stderr.on('error', () => {});
+  return (line) => process.stderr.write(line);
+}
+
+/** A logger that passes on only the lines of some levels. */
+function filtered(log: Logger, passes: (level: LogLevel) => boolean): Logger {
+  const at = (level: LogLevel) => (fields: object, message: string) => {
+    if (passes(level)) log[level](fields, message);
+  };
+  return {
+    debug: at('debug'),
+    info: at('info'),
+    warn: at('warn'),
+    error: at('error'),
+    child: (fields) => filtered(log.child(fields), passes),
+  };
+}
+
+/** Takes one line with its line break. */
+type Write = (line: string) => void;
+
+function jsonLogger(write: Write): Logger {
+  const settings = {
+    level: 'debug',
+    base: null,
+    timestamp: () => `,"ts":"${new Date().toISOString()}"`,
+    formatters: { level: (level: string) => ({ level }) },
+    serializers: { err: (error: unknown) => (error instanceof Error ? errorText(error) : error) },
+  };
+  return pino(settings, { write });
+}
+
+/** Longer values are cut, in characters. */
+const MAX_VALUE_LENGTH = 4096;
+
+/** A logger whose lines are `ts=… level=… msg=…` and then the fields, as in Go kit. S-6 */
+function logfmtLogger(write: Write, bound: readonly string[] = []): Logger {
+  const at = (level: LogLevel) => (fields: object, message: string) => {
+    const ts = new Date().toISOString();
+    const head = [`ts=${ts}`, `level=${level}`, `msg=${quote(message)}`];
+    write(`${[...head, ...bound, ...pairs(fields)].join(' ')}\n`);
+  };
+  return {
+    debug: at('debug'),
+    info: at('info'),
+    warn: at('warn'),
+    error: at('error'),
+    child: (fields) => logfmtLogger(write, [...bound, ...pairs(fields)]),
+  };
+}
+
+/** The message of an error, followed by the messages of its causes that it does not contain. */
+export function errorText(error: Error): string {
+  const texts = [error.message];
+  let cause = error.cause;
+  for (let depth = 0; cause instanceof Error && depth < 4; depth++) {
+    const { message } = cause;
+    if (!texts.some((text) => text.includes(message))) texts.push(message);
+    cause = cause.cause;
+  }
+  return texts.join(': ');
+}
+
+function pairs(fields: object): string[] {
+  return Object.entries(fields)
+    .filter(([, value]) => value !== undefined)
+    .map(([key, value]) => `${key.replace(/[\s="]/g, '_')}=${quote(valueText(value))}`);
+}
+
+function valueText(value: unknown): string {
+  if (typeof value === 'string') return value;
+  if (value instanceof Error) return errorText(value);
+  // JSON.stringify fails for a bigint, and returns undefined for a function or a symbol.
+  return typeof value === 'object' ? JSON.stringify(value) : String(value);
+}
+
+function quote(text: string): string {
+  const cut = text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text;
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: these characters must be quoted
+  return /^[^\s="\\\u0000-\u001f\u007f-\u009f\u2028\u2029]+$/u.test(cut)
+    ? cut
+    : JSON.stringify(cut);
+}

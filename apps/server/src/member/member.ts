@@ -1,0 +1,269 @@
+import { clusterOptions } from '@ml/cluster/config';
+import {
+  type Cluster,
+  type ClusterOptions,
+  type JoinReadiness,
+  prepareCluster,
+} from '@ml/cluster/core';
+import type { Resolver } from '@ml/dns-discovery';
+import type { KvState } from '@ml/kv';
+import { type Registerer, withMetricPrefix } from '@ml/metrics';
+import { createRingCodec, type JoinedRing, joinRing } from '@ml/ring';
+import { instanceOf, observedRingsOf, ownRingOf, type RingFlags } from '@ml/ring/config';
+import type { TokensStore } from '@ml/ring/lifecycle';
+import { partitionRingCodec } from '@ml/ring/partition';
+import { assertNever, Closer, onAbort, type Runtime } from '@ml/runtime';
+import type { Address, Transport } from '@ml/transport';
+import type { ServerConfig } from '../config/server-config.ts';
+import { ClusterWatch } from '../watch/cluster-watch.ts';
+import { RoundTrips } from './round-trips.ts';
+import { decodeSettings, encodeSettings } from './shared-settings.ts';
+
+/** What a {@link ClusterMember} is made of. */
+export interface ClusterMemberOptions {
+  readonly config: ServerConfig;
+  /** Names the member and its instance in the ring where the configuration gives no name. */
+  readonly hostname: string;
+  readonly runtime: Runtime;
+  /** Belongs to the member from now on, and is closed with it. */
+  readonly transport: Transport;
+  readonly resolver: Resolver;
+  readonly metrics: Registerer;
+  /** The version of the program, which other nodes compare with theirs. */
+  readonly version: string;
+  /** Settings of the gossip protocol that have no flag. */
+  readonly gossip?: ClusterOptions['gossip'];
+}
+
+/** How a {@link ClusterMember} is started. */
+export interface MemberStart {
+  /** Where the ring tells others to reach this process, unless the configuration names host or port. */
+  readonly address: Address;
+  /** Keeps the tokens over a restart. Default: not kept. */
+  readonly tokensStore?: TokensStore | undefined;
+  /** Gives up the start. */
+  readonly signal?: AbortSignal;
+}
+
+/** Whether a member may get work, and if not, what it waits for. S-30 */
+export type Readiness =
+  | JoinReadiness
+  | { readonly type: 'waiting'; readonly stage: 'ring'; readonly reason: string };
+
+/** A readiness in one line, as `/ready` answers it. */
+export function readinessText(readiness: Readiness): string {
+  return readiness.type === 'ready'
+    ? 'ready\n'
+    : `not ready, stage ${readiness.stage}: ${readiness.reason}\n`;
+}
+
+/** One part of a member and how far it is. */
+export interface ServiceStatus {
+  readonly name: 'memberlist_kv' | 'ring' | 'lifecycler';
+  readonly state: 'New' | 'Starting' | 'Running' | 'Stopping' | 'Terminated' | 'Failed';
+}
+
+/** How often a member looks whether it is ready, until it is. */
+const READINESS_CHECK_MS = 1000;
+
+/**
+ * This process as a member of its cluster and, unless it only observes, as an instance of its ring. Nothing is sent
+ * before {@link ClusterMember.start}, but the pages can already show how far it is.
+ */
+export class ClusterMember implements AsyncDisposable {
+  readonly cluster: Cluster;
+  /** What this process has seen of its cluster. */
+  readonly watch: ClusterWatch;
+  readonly #options: ClusterMemberOptions;
+  readonly #metrics: Registerer;
+  readonly #closer = new Closer('the member');
+  #ring: JoinedRing | undefined;
+  #leaving: Promise<void> | undefined;
+
+  constructor(options: ClusterMemberOptions) {
+    const { config, hostname, metrics, runtime, transport, resolver, version } = options;
+    const own = clusterOptions(config, hostname);
+    this.#options = options;
+    this.#metrics = withNamespace(metrics, config.metrics.namespace);
+    const rings = createRingCodec(config.ring);
+    const roundTrips = new RoundTrips(runtime.clock);
+    const settings = encodeSettings(config, version);
+    this.cluster = this.#closer.use(
+      prepareCluster({
+        ...own,
+        gossip: { ...own.gossip, ...options.gossip },
+        codecs: config.ring.partitionRings ? [rings, partitionRingCodec] : [rings],
+        runtime,
+        transport,
+        resolver,
+        ping: roundTrips,
+        meta: () => settings,
+        metrics: this.#metrics,
+      }),
+    );
+    this.watch = this.#closer.use(
+      new ClusterWatch({
+        cluster: this.cluster,
+        flags: config.ring,
+        roundTrips,
+        ownId: () => this.#ring?.lifecycler?.entry.id,
+      }),
+    );
+    metrics
+      .gauge({
+        name: 'ml_build_info',
+        help: '1, with the version of this node.',
+        labels: ['version'],
+      })
+      .labels({ version })
+      .set(1);
+    metrics.gauge({
+      name: 'ml_cluster_servers',
+      help: 'Members that run ml-server, this one included. Those of other programs do not count.',
+      signal: this.#closer.signal,
+      collect: (gauge) => {
+        const servers = this.cluster.members().filter(({ meta }) => decodeSettings(meta));
+        gauge.set(servers.length);
+      },
+    });
+  }
+
+  /** The options of the ring. */
+  get ringFlags(): RingFlags {
+    return this.#options.config.ring;
+  }
+
+  /**
+   * The ring that this member is about, once it has started. For an observer that is the first ring of `-ring.observe`,
+   * if there is one. S-40
+   */
+  get ring(): JoinedRing | undefined {
+    return this.#ring;
+  }
+
+  /**
+   * Starts to gossip and registers in the ring. Joining the cluster and the ring goes on after that, see
+   * {@link ClusterMember.readiness}. When it rejects, the member can only be left and closed.
+   * @throws {FastJoinError} @throws {JoinRingError}
+   */
+  async start({ address, tokensStore, signal }: MemberStart): Promise<void> {
+    const { hostname } = this.#options;
+    const waiting = signal && { signal };
+    await this.cluster.start(waiting);
+    this.watch.start();
+    const common = { kv: this.cluster.kv, metrics: this.#metrics, ...waiting };
+    for (const observed of observedRingsOf(this.ringFlags)) {
+      void this.#follow(this.#closer.use(await joinRing({ ...common, ...observed })));
+    }
+    this.#ring = this.#closer.use(
+      await joinRing({
+        ...common,
+        ...ownRingOf(this.ringFlags),
+        instance: instanceOf(this.ringFlags, { name: hostname, address }),
+        ...(tokensStore && { tokensStore }),
+      }),
+    );
+    void this.#follow(this.#ring);
+    this.#watchReadiness();
+  }
+
+  /** Never rejects. */
+  async readiness(): Promise<Readiness> {
+    if (this.#leaving !== undefined && this.cluster.kv.state.type === 'running') {
+      return { type: 'waiting', stage: 'stopping', reason: 'the node is leaving' };
+    }
+    const joined = this.cluster.readiness();
+    if (joined.type !== 'ready') return joined;
+    const reason =
+      this.#ring === undefined ? 'the ring is being read' : await this.#ring.waitingFor();
+    return reason === undefined ? joined : { type: 'waiting', stage: 'ring', reason };
+  }
+
+  /** The parts of the member, in the order in which they start. */
+  services(): readonly ServiceStatus[] {
+    const kv = serviceState(this.cluster.kv.state);
+    const ring = kv === 'Running' && this.#ring === undefined ? 'Starting' : kv;
+    const lifecycler = ring === 'Running' && this.#leaving !== undefined ? 'Stopping' : ring;
+    const services: readonly ServiceStatus[] = [
+      { name: 'memberlist_kv', state: kv },
+      { name: 'ring', state: ring },
+    ];
+    if (this.ringFlags.mode === 'observer') return services;
+    return [...services, { name: 'lifecycler', state: lifecycler }];
+  }
+
+  /** Leaves the ring, then the cluster. Never rejects; a second call waits for the first. */
+  leave(): Promise<void> {
+    this.#leaving ??= this.#leave();
+    return this.#leaving;
+  }
+
+  /** Leaves the ring and stops. To other members it looks like a crash, unless it has left the cluster before. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#closer.close();
+  }
+
+  /** Lets the watch see each version of a ring when it comes. Ends when the ring is closed. */
+  async #follow({ ring }: JoinedRing): Promise<void> {
+    for await (const _ of ring.changes()) this.watch.see(ring.key);
+  }
+
+  async #leave(): Promise<void> {
+    try {
+      await this.#ring?.leave();
+    } catch (err) {
+      this.#options.runtime.log.warn({ err }, 'the instance could not be taken out of its ring');
+    }
+    await this.cluster.leave();
+  }
+
+  /**
+   * Looks whether the member is ready until it is, even if nobody asks: the time for which the ring must be healthy
+   * begins with the first look. S-37
+   */
+  #watchReadiness(): void {
+    const { timers, log } = this.#options.runtime;
+    const look = async (): Promise<void> => {
+      if (this.#closer.signal.aborted || (await this.readiness()).type !== 'ready') return;
+      timer[Symbol.dispose]();
+      log.info({ node: this.cluster.kv.name }, 'ready');
+    };
+    const timer = timers.every(READINESS_CHECK_MS, () => void look());
+    onAbort(this.#closer.signal, () => timer[Symbol.dispose]());
+  }
+}
+
+/** The state of the store under dskit's name for it. */
+export function serviceState(state: KvState): ServiceStatus['state'] {
+  switch (state.type) {
+    case 'new':
+      return 'New';
+    case 'starting':
+      return 'Starting';
+    case 'running':
+      return 'Running';
+    case 'stopping':
+      return 'Stopping';
+    case 'terminated':
+      return 'Terminated';
+    case 'failed':
+      return 'Failed';
+    default:
+      return assertNever(state);
+  }
+}
+
+/**
+ * Puts the namespace before the names of metrics: `ring_members` becomes `pyroscope_ring_members`. Names that start with
+ * `memberlist_` or `ml_` stay. An empty namespace changes nothing. S-7
+ */
+export function withNamespace(metrics: Registerer, namespace: string): Registerer {
+  if (namespace === '') return metrics;
+  const inside = withMetricPrefix(metrics, `${namespace}_`);
+  const of = (name: string): Registerer => (/^(memberlist|ml)_/.test(name) ? metrics : inside);
+  return {
+    counter: (spec) => of(spec.name).counter(spec),
+    gauge: (spec) => of(spec.name).gauge(spec),
+    histogram: (spec) => of(spec.name).histogram(spec),
+  };
+}

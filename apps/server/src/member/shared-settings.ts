@@ -1,0 +1,75 @@
+import type { ServerConfig } from '../config/server-config.ts';
+
+/** What the nodes of a ring should have in common. New settings come last: nodes tell each other only the values. K-60 */
+const SHARED = [
+  'the version',
+  '-ring.replication-factor',
+  '-ring.zone-awareness-enabled',
+  '-ring.heartbeat-timeout',
+  '-memberlist.gossip-interval',
+  '-memberlist.pullpush-interval',
+  '-memberlist.retransmit-factor',
+  '-memberlist.left-ingesters-timeout',
+] as const;
+
+/** Values in the order of {@link SHARED}. */
+export type Settings = readonly string[];
+
+/** How the metadata of our members begins. That of other programs begins with 01 or c1. */
+const FIRST_BYTE = 0x5b;
+
+/** The settings of a node as metadata of its member. */
+export function encodeSettings({ ring, memberlist }: ServerConfig, version: string): Uint8Array {
+  const settings: Record<(typeof SHARED)[number], string> = {
+    'the version': version,
+    '-ring.replication-factor': `${ring.replicationFactor}`,
+    '-ring.zone-awareness-enabled': `${ring.zoneAwarenessEnabled}`,
+    '-ring.heartbeat-timeout': seconds(ring.heartbeatTimeoutMs),
+    '-memberlist.gossip-interval': seconds(memberlist.gossipIntervalMs),
+    '-memberlist.pullpush-interval': seconds(memberlist.pushPullIntervalMs),
+    '-memberlist.retransmit-factor': `${memberlist.retransmitFactor}`,
+    '-memberlist.left-ingesters-timeout': seconds(memberlist.leftIngestersTimeoutMs),
+  };
+  return new TextEncoder().encode(JSON.stringify(SHARED.map((name) => settings[name])));
+}
+
+/** Undefined: the member is of another program, or of a version that did not tell its settings. */
+export function decodeSettings(meta: Uint8Array): Settings | undefined {
+  if (meta[0] !== FIRST_BYTE) return undefined;
+  try {
+    const values: readonly unknown[] = JSON.parse(new TextDecoder().decode(meta));
+    return values.map(String);
+  } catch (_damaged) {
+    return undefined;
+  }
+}
+
+/** A setting that some nodes have otherwise than most. */
+interface Difference {
+  readonly ids: readonly string[];
+  /** `-ring.replication-factor is 2 at c instead of 3`. */
+  readonly text: string;
+}
+
+/** Where the settings of nodes differ. @param nodes by the ids of their instances. */
+export function differences(nodes: ReadonlyMap<string, Settings>): readonly Difference[] {
+  return SHARED.flatMap((name, at) => {
+    const byValue = new Map<string, string[]>();
+    for (const [id, { [at]: value }] of nodes) {
+      if (value === undefined) continue;
+      const ids = byValue.get(value);
+      if (ids === undefined) byValue.set(value, [id]);
+      else ids.push(id);
+    }
+    const [usual, ...others] = [...byValue].sort(([, a], [, b]) => b.length - a.length);
+    if (usual === undefined) return [];
+    return others.map(([value, ids]) => ({
+      ids,
+      text: `${name} is ${value} at ${ids.length > 3 ? `${ids.length} instances` : ids.join(', ')} instead of ${usual[0]}`,
+    }));
+  });
+}
+
+function seconds(ms: number): string {
+  return `${ms / 1000}s`;
+}

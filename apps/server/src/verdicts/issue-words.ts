@@ -1,0 +1,75 @@
+import type { Issue } from '../contract/schema.ts';
+
+/** What happened, without the time. The names of the instances come first where there is only one. */
+export function issueTitle({ kind, ids, zone }: Issue): {
+  readonly subject: string;
+  readonly predicate: string;
+} {
+  const [first = ''] = ids;
+  const isOne = ids.length === 1;
+  const where = zone === undefined || zone === '' ? '' : ` of ${zone}`;
+  const subject = isOne ? first : `${ids.length} instances${where}`;
+  switch (kind) {
+    case 'gone':
+      return { subject, predicate: isOne ? 'is gone' : 'are gone' };
+    case 'stuck':
+    case 'silent':
+      return { subject, predicate: isOne ? 'sends no heartbeat' : 'send no heartbeats' };
+    case 'suspected':
+      return { subject, predicate: isOne ? 'is suspected' : 'are suspected' };
+    case 'alone':
+      return { subject: '', predicate: 'Nobody answers at the addresses to join' };
+    case 'unreachable':
+      return { subject: '', predicate: 'Nothing arrives here from other members' };
+    case 'drift':
+      return { subject, predicate: isOne ? 'has other settings' : 'have other settings' };
+    default:
+      return kind satisfies never;
+  }
+}
+
+/** Why, in a sentence or two. The server tells it of one instance. */
+export function issueCause({ kind, ids, detail }: Issue): string {
+  if (ids.length < 2) return detail;
+  switch (kind) {
+    case 'gone':
+      return 'Gossip does not reach them.';
+    case 'stuck':
+      return 'Gossip still reaches them: their processes run.';
+    case 'silent':
+      return 'Gossip knows no members of their names.';
+    case 'suspected':
+      return 'They do not answer gossip. Those that live have a moment to say so.';
+    case 'alone':
+    case 'unreachable':
+    case 'drift':
+      return detail;
+    default:
+      return kind satisfies never;
+  }
+}
+
+/** What to do about it. */
+export function issueAdvice({ kind, ids }: Issue): string {
+  const isOne = ids.length === 1;
+  switch (kind) {
+    case 'gone':
+      return isOne
+        ? 'Restart it if it stopped: it keeps its tokens. Forget it only if it never returns.'
+        : 'Look first at what they share, such as a machine. Forget them only if none will return.';
+    case 'stuck':
+      return `Read ${isOne ? 'its log, then restart it' : 'their logs, then restart them'}. Forgetting would not help.`;
+    case 'silent':
+      return `Look whether ${isOne ? 'its process still runs' : 'their processes still run'}. Forget ${isOne ? 'it' : 'them'} only if not.`;
+    case 'suspected':
+      return 'Wait, and restart nothing else until this is decided.';
+    case 'alone':
+      return 'Check the addresses, and whether a firewall or another cluster label keeps them apart.';
+    case 'unreachable':
+      return 'Others must be able to dial what -memberlist.advertise-addr and -memberlist.advertise-port say.';
+    case 'drift':
+      return 'Give all nodes of a ring the same settings and the same version.';
+    default:
+      return kind satisfies never;
+  }
+}

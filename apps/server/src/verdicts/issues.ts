@@ -1,0 +1,137 @@
+import { formatAddress } from '@ml/transport';
+import type { Issue } from '../contract/schema.ts';
+import { decodeSettings, differences, type Settings } from '../member/shared-settings.ts';
+import type { Scene } from './scene.ts';
+
+/** Instances with the same trouble count as one issue if it began within this time. */
+const SAME_TIME_MS = 60_000;
+/** A member that refuted several suspicions in this time runs, but does not answer as it should. */
+const DOUBT_MS = 600_000;
+
+const ORDER = ['alone', 'unreachable', 'gone', 'silent', 'stuck', 'suspected', 'drift'] as const;
+
+/** What needs somebody, the worst first. */
+export function issuesOf(scene: Scene): readonly Issue[] {
+  const single = scene.moment.inspection.instances.flatMap((_, position) => {
+    const issue = instanceIssue(scene, position);
+    return issue === undefined ? [] : [issue];
+  });
+  single.sort((a, b) => a.since - b.since);
+  const groups: Issue[] = [];
+  for (const issue of single) {
+    const at = groups.findLastIndex(
+      ({ kind, zone, since }) =>
+        kind === issue.kind && zone === issue.zone && issue.since - since <= SAME_TIME_MS,
+    );
+    const group = groups[at];
+    if (group === undefined) {
+      groups.push(issue);
+      continue;
+    }
+    const { accuser, confirmedBy } = group;
+    const isSame = accuser === issue.accuser;
+    groups[at] = {
+      ...group,
+      ids: [...group.ids, ...issue.ids],
+      accuser: isSame ? accuser : undefined,
+      confirmedBy: isSame ? confirmedBy : [],
+    };
+  }
+  return [...aloneIssue(scene), ...unreachableIssue(scene), ...groups, ...driftIssue(scene)].sort(
+    (a, b) => ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind) || b.ids.length - a.ids.length,
+  );
+}
+
+function instanceIssue(scene: Scene, position: number): Issue | undefined {
+  const { inspection, unixMs } = scene.moment;
+  const instance = inspection.instances[position];
+  if (instance === undefined) return undefined;
+  const { id, zone, heartbeatUnixS } = instance;
+  const isFresh = inspection.isFresh(position, unixMs);
+  if (isFresh && !scene.mayBeDown(id)) return undefined;
+  const silentSince = heartbeatUnixS * 1000 + scene.ring.config.heartbeatTimeoutMs;
+  const member = scene.members.get(id);
+  const common = { ids: [id], zone, confirmedBy: member?.confirmedBy ?? [] };
+  if (member === undefined) {
+    const detail = 'It sends no heartbeat, and gossip knows no member of its name.';
+    return { ...common, kind: 'silent', since: silentSince, detail };
+  }
+  if (member.state === 'alive') {
+    const detail = 'It sends no heartbeat, but gossip still reaches it: its process runs.';
+    return { ...common, kind: 'stuck', since: silentSince, detail };
+  }
+  if (isFresh && member.state === 'suspect') {
+    const refuted = scene.watch.cluster.journal
+      .entries({ sinceUnixMs: unixMs - DOUBT_MS, untilUnixMs: unixMs })
+      .filter(({ kind, subject }) => kind === 'refuted' && subject === member.member.name).length;
+    const detail =
+      refuted < 2
+        ? 'It does not answer gossip. If it lives, it has a moment to say so.'
+        : `It does not answer gossip, but refuted ${refuted} suspicions in the last ten minutes. So it runs: look at its load, and whether others can reach it at ${formatAddress(member.member.address)}.`;
+    const since = member.sinceUnixMs ?? unixMs;
+    return { ...common, kind: 'suspected', since, accuser: member.accuser, detail };
+  }
+  return {
+    ...common,
+    kind: 'gone',
+    since: member.sinceUnixMs ?? silentSince,
+    accuser: member.accuser,
+    detail:
+      member.state === 'left'
+        ? 'Its member has left the cluster, but its entry is still in the ring.'
+        : `Gossip does not reach it: its member ${member.member.name} is ${member.state}.`,
+  };
+}
+
+/** Nodes of the ring that live have different settings. */
+function driftIssue({ moment, members, isDown, watch }: Scene): readonly Issue[] {
+  if (!moment.isNow) return [];
+  const settings = new Map<string, Settings>();
+  for (const { id } of moment.inspection.instances) {
+    const told = decodeSettings(members.get(id)?.member.meta ?? new Uint8Array());
+    if (told !== undefined && !isDown(id)) settings.set(id, told);
+  }
+  const found = differences(settings);
+  if (found.length === 0) return [];
+  const ids = [...new Set(found.flatMap((one) => one.ids))];
+  const since = ids.map((id) => members.get(id)?.sinceUnixMs ?? watch.startUnixMs);
+  const detail = `${found.map(({ text }) => text).join('; ')}.`;
+  return [{ kind: 'drift', ids, since: Math.max(...since), confirmedBy: [], detail }];
+}
+
+/** This node sees nobody else although it has addresses to join. */
+function aloneIssue({ watch, moment }: Scene): readonly Issue[] {
+  const tried = moment.isNow ? watch.cluster.kv.isolation : undefined;
+  if (tried === undefined) return [];
+  const readiness = watch.cluster.readiness();
+  const { name } = watch.cluster.kv;
+  const lastOther = watch.cluster.journal
+    .entries()
+    .find(({ kind, subject }) => ['died', 'left'].includes(kind) && subject !== name);
+  return [
+    {
+      kind: 'alone',
+      ids: [],
+      since: lastOther?.unixMs ?? watch.startUnixMs,
+      confirmedBy: [],
+      detail:
+        readiness.type === 'ready' ? `${name} sees no other member.` : sentence(readiness.reason),
+      tried,
+    },
+  ];
+}
+
+/** No other member can reach this node, so it takes them for dead, and they take it for dead. */
+function unreachableIssue({ watch, moment }: Scene): readonly Issue[] {
+  const { journal } = watch.cluster;
+  const readiness = watch.cluster.readiness();
+  if (!moment.isNow || readiness.type === 'ready' || readiness.stage !== 'reach') return [];
+  const first = journal.entries().findLast(({ kind }) => kind === 'unreachable');
+  const since = first?.unixMs ?? watch.startUnixMs;
+  const detail = sentence(readiness.reason);
+  return [{ kind: 'unreachable', ids: [], since, confirmedBy: [], detail }];
+}
+
+function sentence(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+}

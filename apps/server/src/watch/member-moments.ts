@@ -1,0 +1,126 @@
+import type { Cluster } from '@ml/cluster/core';
+import type { JournalEntry } from '@ml/kv';
+import { withoutSuffix } from '../member/member-name.ts';
+
+/** A member as the cluster lists it. */
+export type Member = ReturnType<Cluster['members']>[number];
+
+/** A member of the cluster at some moment, and what the journal tells of it. */
+export interface MemberMoment {
+  readonly member: Member;
+  readonly state: Member['state'];
+  /** When it came into this state. Undefined if that was before the journal begins. */
+  readonly sinceUnixMs: number | undefined;
+  /** Who suspected it, if that led to its state. */
+  readonly accuser: string | undefined;
+  readonly confirmedBy: readonly string[];
+}
+
+/** What the journal tells of a member. */
+interface Told {
+  state: Member['state'];
+  sinceUnixMs: number;
+  accuser: string | undefined;
+  confirmedBy: string[];
+}
+
+const NEW_STATES: Readonly<Record<string, Member['state']>> = {
+  joined: 'alive',
+  suspected: 'suspect',
+  refuted: 'alive',
+  died: 'dead',
+  left: 'left',
+};
+
+/** What a member was before the first thing that the journal tells of it. Before it joined, it was none. */
+const STATES_BEFORE: Readonly<Record<string, Member['state'] | undefined>> = {
+  joined: undefined,
+  confirmed: 'suspect',
+  refuted: 'suspect',
+};
+
+/**
+ * The members at a moment.
+ * @param members all that are known now, the dead included.
+ * @param entries of the journal, newest first.
+ * @param atUnixMs undefined: now.
+ */
+export function memberMoments(
+  members: readonly Member[],
+  entries: readonly JournalEntry[],
+  atUnixMs: number | undefined,
+): readonly MemberMoment[] {
+  const told = new Map<string, Told>();
+  const later = new Map<string, Member['state'] | undefined>();
+  for (const entry of entries.toReversed()) {
+    if (entry.ring !== undefined) continue;
+    if (atUnixMs === undefined || entry.unixMs <= atUnixMs) tell(told, entry);
+    else if (!later.has(entry.subject)) {
+      const { subject, kind } = entry;
+      later.set(subject, kind in STATES_BEFORE ? STATES_BEFORE[kind] : 'alive');
+    }
+  }
+  return members.flatMap((member) => {
+    const { name } = member;
+    const known = told.get(name);
+    const earlier = known?.state ?? (later.has(name) ? later.get(name) : member.state);
+    const state = atUnixMs === undefined ? member.state : earlier;
+    if (state === undefined) return [];
+    return [
+      {
+        member,
+        state,
+        sinceUnixMs: known?.state === state ? known.sinceUnixMs : undefined,
+        accuser: known?.accuser,
+        confirmedBy: known?.confirmedBy ?? [],
+      },
+    ];
+  });
+}
+
+function tell(told: Map<string, Told>, { kind, subject, by, unixMs }: JournalEntry): void {
+  const known = told.get(subject);
+  if (kind === 'confirmed' && by !== undefined) known?.confirmedBy.push(by);
+  const state = NEW_STATES[kind];
+  if (state === undefined) return;
+  const isTrouble = state === 'suspect' || state === 'dead';
+  told.set(subject, {
+    state,
+    sinceUnixMs: unixMs,
+    accuser: state === 'suspect' ? by : isTrouble ? (known?.accuser ?? by) : undefined,
+    confirmedBy: state === 'dead' ? (known?.confirmedBy ?? []) : [],
+  });
+}
+
+/** Finds the member of an instance: the one of its name, or of its name with a random suffix. */
+export class MembersByInstance {
+  readonly #members = new Map<string, MemberMoment>();
+
+  constructor(moments: readonly MemberMoment[]) {
+    const exact = new Set<string>();
+    for (const moment of moments) {
+      const { name } = moment.member;
+      const base = withoutSuffix(name);
+      if (base !== name && !exact.has(base)) this.#offer(base, moment);
+      exact.add(name);
+      this.#members.set(name, moment);
+    }
+  }
+
+  get(instanceId: string): MemberMoment | undefined {
+    return this.#members.get(instanceId);
+  }
+
+  /** After a restart there are several of one name: the one that lives counts, or the one that was seen last. */
+  #offer(id: string, moment: MemberMoment): void {
+    const known = this.#members.get(id);
+    if (known === undefined || isBetter(moment, known)) this.#members.set(id, moment);
+  }
+}
+
+const ORDER = ['alive', 'suspect', 'dead', 'left'] as const;
+
+function isBetter(a: MemberMoment, b: MemberMoment): boolean {
+  const difference = ORDER.indexOf(a.state) - ORDER.indexOf(b.state);
+  return difference === 0 ? (a.sinceUnixMs ?? 0) > (b.sinceUnixMs ?? 0) : difference < 0;
+}
