@@ -37,7 +37,7 @@ let pages: Promise<FastifyInstance> | undefined;
 /** The pages of a member that runs. All inputs go to the same one. */
 async function startPages(): Promise<FastifyInstance> {
   const cluster = new SimCluster();
-  const { member } = cluster.add('a', {
+  const { member, watch } = cluster.add('a', {
     config: { memberlist: { messageHistoryBufferBytes: 10_000 } },
   });
   await cluster.start();
@@ -45,6 +45,7 @@ async function startPages(): Promise<FastifyInstance> {
     clock: cluster.runtime.clock,
     log: silentLogger,
     member,
+    watch,
     metrics: async () => ({ contentType: 'text/plain', body: '' }),
     config: () => '',
     build: { version: '', revision: '', branch: '', nodeVersion: '' },

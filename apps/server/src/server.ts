@@ -22,6 +22,7 @@ import { httpServer } from './http/server.ts';
 import { instanceAddress } from './member/instance-address.ts';
 import { ClusterMember, type ClusterMemberOptions } from './member/member.ts';
 import { buildInfo } from './member/version.ts';
+import { ClusterWatch } from './watch/cluster-watch.ts';
 
 /** What a {@link Server} is made of. */
 export interface ServerOptions {
@@ -97,6 +98,7 @@ async function open(options: ServerOptions, closer: Closer): Promise<Server> {
     clock: runtime.clock,
     log,
     member,
+    watch: new ClusterWatch(member),
     metrics: async () => await exposition(registry),
     config: (view) => configText(shown, view),
     build,

@@ -1,6 +1,7 @@
 import type { Clock, Logger } from '@ml/runtime';
 import type { ClusterMember } from '../member/member.ts';
 import type { BuildInfo } from '../member/version.ts';
+import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import type { NavLink } from './html/layout.ts';
 import type { Playground } from './playground.ts';
 
@@ -13,6 +14,8 @@ export interface HttpContext {
   readonly log: Logger;
   /** May still be starting or already stopping: the pages show how far it is. */
   readonly member: ClusterMember;
+  /** What the member has seen of its cluster. */
+  readonly watch: ClusterWatch;
   /** All metrics as Prometheus scrapes them. */
   metrics(): Promise<{ readonly contentType: string; readonly body: string }>;
   /** The configuration as YAML, with secrets hidden. */

@@ -1,8 +1,8 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { answersProblems, sendProblem } from '../contract/problem.ts';
 import { crossOriginReason, unknownHostReason } from './origin.ts';
 import { sendText } from './page.ts';
+import { answersProblems, sendProblem } from './problem.ts';
 
 /** Who may send requests that change something. */
 export interface ChangePolicy {

@@ -1,5 +1,5 @@
 import { type FastifyInstance, fastify } from 'fastify';
-import { answersProblems, ProblemError, problemOf, sendProblem } from '../contract/problem.ts';
+import { ProblemError } from '../contract/problem.ts';
 import { errorText } from '../member/logger.ts';
 import { apiRoutes } from './api/routes.ts';
 import type { HttpContext } from './context.ts';
@@ -7,6 +7,7 @@ import { acceptForms, MAX_FORM_BYTES } from './form.ts';
 import { type ChangePolicy, guardChanges } from './guard.ts';
 import { compressAnswers } from './gzip.ts';
 import { sendText } from './page.ts';
+import { answersProblems, problemOf, sendProblem } from './problem.ts';
 import { buildInfoRoutes } from './routes/build-info.ts';
 import { configRoutes } from './routes/config.ts';
 import { consoleRoutes } from './routes/console.ts';

@@ -15,7 +15,6 @@ import { partitionRingCodec } from '@ml/ring/partition';
 import { assertNever, Closer, onAbort, type Runtime } from '@ml/runtime';
 import type { Address, Transport } from '@ml/transport';
 import type { ServerConfig } from '../config/server-config.ts';
-import { ClusterWatch } from '../watch/cluster-watch.ts';
 import { RoundTrips } from './round-trips.ts';
 import { decodeSettings, encodeSettings } from './shared-settings.ts';
 
@@ -63,6 +62,14 @@ export interface ServiceStatus {
   readonly state: 'New' | 'Starting' | 'Running' | 'Stopping' | 'Terminated' | 'Failed';
 }
 
+/** Follows a member, and is disposed with it. */
+export interface MemberObserver extends Disposable {
+  /** The member has begun to gossip. */
+  start(): void;
+  /** A ring that the member has joined has changed. */
+  see(key: string): void;
+}
+
 /** How often a member looks whether it is ready, until it is. */
 const READINESS_CHECK_MS = 1000;
 
@@ -72,8 +79,8 @@ const READINESS_CHECK_MS = 1000;
  */
 export class ClusterMember implements AsyncDisposable {
   readonly cluster: Cluster;
-  /** What this process has seen of its cluster. */
-  readonly watch: ClusterWatch;
+  readonly roundTrips: RoundTrips;
+  readonly #observers: MemberObserver[] = [];
   readonly #options: ClusterMemberOptions;
   readonly #metrics: Registerer;
   readonly #closer = new Closer('the member');
@@ -86,7 +93,7 @@ export class ClusterMember implements AsyncDisposable {
     this.#options = options;
     this.#metrics = withNamespace(metrics, config.metrics.namespace);
     const rings = createRingCodec(config.ring);
-    const roundTrips = new RoundTrips(runtime.clock);
+    this.roundTrips = new RoundTrips(runtime.clock);
     const settings = encodeSettings(config, version);
     this.cluster = this.#closer.use(
       prepareCluster({
@@ -96,17 +103,9 @@ export class ClusterMember implements AsyncDisposable {
         runtime,
         transport,
         resolver,
-        ping: roundTrips,
+        ping: this.roundTrips,
         meta: () => settings,
         metrics: this.#metrics,
-      }),
-    );
-    this.watch = this.#closer.use(
-      new ClusterWatch({
-        cluster: this.cluster,
-        flags: config.ring,
-        roundTrips,
-        ownId: () => this.#ring?.lifecycler?.entry.id,
       }),
     );
     metrics
@@ -141,6 +140,11 @@ export class ClusterMember implements AsyncDisposable {
     return this.#ring;
   }
 
+  /** Call it before {@link ClusterMember.start}. */
+  observe(observer: MemberObserver): void {
+    this.#observers.push(this.#closer.use(observer));
+  }
+
   /**
    * Starts to gossip and registers in the ring. Joining the cluster and the ring goes on after that, see
    * {@link ClusterMember.readiness}. When it rejects, the member can only be left and closed.
@@ -150,7 +154,7 @@ export class ClusterMember implements AsyncDisposable {
     const { hostname } = this.#options;
     const waiting = signal && { signal };
     await this.cluster.start(waiting);
-    this.watch.start();
+    for (const observer of this.#observers) observer.start();
     const common = { kv: this.cluster.kv, metrics: this.#metrics, ...waiting };
     for (const observed of observedRingsOf(this.ringFlags)) {
       void this.#follow(this.#closer.use(await joinRing({ ...common, ...observed })));
@@ -203,9 +207,11 @@ export class ClusterMember implements AsyncDisposable {
     await this.#closer.close();
   }
 
-  /** Lets the watch see each version of a ring when it comes. Ends when the ring is closed. */
+  /** Lets the observers see each version of a ring when it comes. Ends when the ring is closed. */
   async #follow({ ring }: JoinedRing): Promise<void> {
-    for await (const _ of ring.changes()) this.watch.see(ring.key);
+    for await (const _ of ring.changes()) {
+      for (const observer of this.#observers) observer.see(ring.key);
+    }
   }
 
   async #leave(): Promise<void> {

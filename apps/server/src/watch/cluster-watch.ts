@@ -1,7 +1,8 @@
 import type { Cluster } from '@ml/cluster/core';
 import type { JournalEntry } from '@ml/kv';
-import { observedRingsOf, ownRingOf, type RingFlags } from '@ml/ring/config';
+import { observedRingsOf, ownRingOf } from '@ml/ring/config';
 import type { Timer } from '@ml/runtime';
+import type { ClusterMember, MemberObserver } from '../member/member.ts';
 import type { RoundTrips } from '../member/round-trips.ts';
 import type { Member } from './member-moments.ts';
 import { RingWatch } from './ring-watch.ts';
@@ -17,18 +18,10 @@ const MAX_GONE = 1000;
 /** Instances whose silence gets an entry of its own in the journal; the others share one. */
 const MAX_SINGLE = 20;
 
-export interface ClusterWatchOptions {
-  readonly cluster: Cluster;
-  readonly flags: RingFlags;
-  readonly roundTrips: RoundTrips;
-  /** The instance of this node, if it has one. */
-  readonly ownId: () => string | undefined;
-}
-
 /** Remembers what the API tells beyond the present moment: how the rings were, and when their heartbeats came. */
-export class ClusterWatch implements Disposable {
+export class ClusterWatch implements MemberObserver {
   readonly startUnixMs: number;
-  readonly #options: ClusterWatchOptions;
+  readonly #member: ClusterMember;
   readonly #rings = new Map<string, RingWatch>();
   /** Instances without a recent heartbeat at the last look, by the key of their ring. */
   readonly #silent = new Map<string, ReadonlySet<string>>();
@@ -38,23 +31,24 @@ export class ClusterWatch implements Disposable {
   #timer: Timer | undefined;
   #nextSampleMs = 0;
 
-  constructor(options: ClusterWatchOptions) {
-    this.#options = options;
-    this.startUnixMs = options.cluster.kv.runtime.clock.unixMs();
+  constructor(member: ClusterMember) {
+    this.#member = member;
+    member.observe(this);
+    this.startUnixMs = member.cluster.kv.runtime.clock.unixMs();
     this.#findRings();
   }
 
   get cluster(): Cluster {
-    return this.#options.cluster;
+    return this.#member.cluster;
   }
 
   get roundTrips(): RoundTrips {
-    return this.#options.roundTrips;
+    return this.#member.roundTrips;
   }
 
   /** The instance of this node, if it has one. */
   get ownId(): string | undefined {
-    return this.#options.ownId();
+    return this.#member.ring?.lifecycler?.entry.id;
   }
 
   /** All members that this node remembers, the dead included. */
@@ -82,7 +76,7 @@ export class ClusterWatch implements Disposable {
   /** A ring by its name or key. Default: the ring of this node. */
   ring(name?: string): RingWatch | undefined {
     if (name === undefined) return this.rings[0];
-    const find = () => ringNamed(this.rings, this.#options.flags, name);
+    const find = () => ringNamed(this.rings, this.#member.ringFlags, name);
     const known = find();
     if (known !== undefined) return known;
     this.#findRings();
@@ -133,7 +127,8 @@ export class ClusterWatch implements Disposable {
   }
 
   #findRings(): void {
-    const { flags, ownId } = this.#options;
+    const flags = this.#member.ringFlags;
+    const ownId = (): string | undefined => this.ownId;
     const own = ownRingOf(flags);
     const joined = [own, ...observedRingsOf(flags)];
     const known = knownRings(this.cluster.kv, flags);

@@ -4,11 +4,11 @@ import { SimCluster } from '../support/cluster.ts';
 
 test('a reader that is too slow loses events, is told how many, and costs no more memory', async () => {
   await using cluster = new SimCluster();
-  const { member } = cluster.add('a');
+  const { watch } = cluster.add('a');
   await cluster.start();
-  const ring = member.watch.ring();
+  const ring = watch.ring();
   if (ring === undefined) return expect.unreachable();
-  const feeds = new EventFeeds(member.watch);
+  const feeds = new EventFeeds(watch);
   const gone = new AbortController();
   const events = feeds.read(ring, gone.signal);
   expect((await events.next()).value).toMatch(/^event: cluster\n/);

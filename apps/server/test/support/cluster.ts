@@ -8,9 +8,11 @@ import type { Transport } from '@ml/transport';
 import { SimNetwork } from '@ml/transport/sim';
 import { type ServerConfig, serverSection } from '../../src/config/server-config.ts';
 import { ClusterMember } from '../../src/member/member.ts';
+import { ClusterWatch } from '../../src/watch/cluster-watch.ts';
 
 export class SimMember {
   readonly member: ClusterMember;
+  readonly watch: ClusterWatch;
   readonly config: ServerConfig;
   readonly metrics: MemoryMetrics;
   readonly ip: string;
@@ -24,6 +26,7 @@ export class SimMember {
     runtime: VirtualNode,
   ) {
     this.member = member;
+    this.watch = new ClusterWatch(member);
     this.config = config;
     this.metrics = metrics;
     this.ip = ip;

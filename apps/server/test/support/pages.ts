@@ -10,11 +10,15 @@ import { SimCluster, type SimMember } from './cluster.ts';
 export const host: string = 'node.test:4040';
 
 /** The pages of a member in virtual time. */
-export function pagesOf({ member, config }: SimMember, cluster: SimCluster): FastifyInstance {
+export function pagesOf(
+  { member, watch, config }: SimMember,
+  cluster: SimCluster,
+): FastifyInstance {
   const context: HttpContext = {
     clock: cluster.runtime.clock,
     log: silentLogger,
     member,
+    watch,
     metrics: async () => ({ contentType: 'text/plain', body: '# metrics\n'.repeat(200) }),
     config: (view) =>
       view === 'defaults'

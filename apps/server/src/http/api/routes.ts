@@ -17,7 +17,7 @@ const MAX_BODY_BYTES = 1024 * 1024;
 
 /** Everything below `/api/v1` but Pyroscope's own routes. S-44 */
 export function apiRoutes(app: FastifyInstance, context: HttpContext): void {
-  const { watch } = context.member;
+  const { watch } = context;
   const sources = { context, watch, feeds: new EventFeeds(watch) };
   for (const { method, path, readsOnly = false, handle } of endpoints) {
     app.route({
