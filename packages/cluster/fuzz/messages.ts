@@ -1,7 +1,7 @@
 import { assert, type Random } from '@ml/runtime';
 import type { Transport } from '@ml/transport';
 import { concatBytes } from '@ml/wire';
-import { decodeMemberData, encodeMemberData } from '../src/member-data.ts';
+import { decodeMemberData, encodeMemberData } from '../src/members/member-data.ts';
 import { bytesFrame, FRAME, valueFrame } from '../src/messages/frames.ts';
 import { greetingFrame } from '../src/messages/greeting.ts';
 import { type Process, World } from '../test/support/world.ts';

@@ -1,7 +1,7 @@
 import type { MemberlistKv } from '@ml/kv';
 import type { ReadyOptions } from '@ml/runtime';
-import type { ClusterMap } from './cluster-map.ts';
-import type { Once, OnceOptions } from './once/types.ts';
+import type { ClusterMap } from './maps/cluster-map.ts';
+import type { Once, OnceOptions } from './jobs/types.ts';
 import type { StandardSchema } from './standard-schema.ts';
 
 /** A process of the cluster, as this one sees it at one moment. */

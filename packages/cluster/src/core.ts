@@ -1,3 +1,3 @@
-export { type Cluster, type ClusterOptions, prepareCluster, startCluster } from './cluster.ts';
+export { type Cluster, type ClusterOptions, prepareCluster, startCluster } from './base/cluster-node.ts';
 export { type OpenClusterOptions, openCluster } from './open-cluster.ts';
-export type { JoinReadiness, JoinStage } from './readiness.ts';
+export type { JoinReadiness, JoinStage } from './base/readiness.ts';

@@ -7,8 +7,8 @@ export type {
   MessageHandler,
   RequestOptions,
 } from './api.ts';
-export type { ClusterMap } from './cluster-map.ts';
-export type { Detector } from './detector.ts';
+export type { ClusterMap } from './maps/cluster-map.ts';
+export type { Detector } from './members/detector.ts';
 export {
   ClusterOptionsError,
   HandlerExistsError,
@@ -19,6 +19,6 @@ export {
   RemoteError,
 } from './errors.ts';
 export { type JoinClusterOptions, joinCluster } from './node-join-cluster.ts';
-export { FireError, NoMajorityError } from './once/errors.ts';
-export type { Once, OnceOptions } from './once/types.ts';
+export { FireError, NoMajorityError } from './jobs/errors.ts';
+export type { Once, OnceOptions } from './jobs/types.ts';
 export type { StandardSchema } from './standard-schema.ts';

@@ -14,7 +14,7 @@ import { type LogOption, loggerOf, splitOptions, unknownOption } from '@ml/runti
 import { nodeRuntime } from '@ml/runtime/node';
 import { type ListenOptions, listen, listenFault, listenOptions } from '@ml/transport/node';
 import type { Cluster } from './api.ts';
-import { type Detector, detectors } from './detector.ts';
+import { type Detector, detectors } from './members/detector.ts';
 import { ClusterOptionsError } from './errors.ts';
 import { openCluster } from './open-cluster.ts';
 

@@ -17,18 +17,18 @@ import type {
   MessageHandler,
   RequestOptions,
 } from './api.ts';
-import { type ClusterOptions, type Cluster as Node, prepareCluster } from './cluster.ts';
-import { type ClusterMap, mapCodec, SharedMap } from './cluster-map.ts';
-import { type Detector, detectors } from './detector.ts';
+import { type ClusterOptions, type Cluster as Node, prepareCluster } from './base/cluster-node.ts';
+import { type ClusterMap, mapCodec, SharedMap } from './maps/cluster-map.ts';
+import { type Detector, detectors } from './members/detector.ts';
 import { ClusterOptionsError } from './errors.ts';
-import { encodeMemberData } from './member-data.ts';
+import { encodeMemberData } from './members/member-data.ts';
 import { MessageTransport } from './messages/message-transport.ts';
 import { Messenger } from './messages/messenger.ts';
 import { messageMetrics } from './messages/metrics.ts';
-import type { Peer } from './messages/peer.ts';
-import { startOnce } from './once/once.ts';
-import type { Once, OnceOptions } from './once/types.ts';
-import { clusterMember, hasMessages, Roster } from './roster.ts';
+import type { Peer } from './members/peer.ts';
+import { startOnce } from './jobs/once.ts';
+import type { Once, OnceOptions } from './jobs/types.ts';
+import { clusterMember, hasMessages, Roster } from './members/roster.ts';
 import type { StandardSchema } from './standard-schema.ts';
 
 /** How many events can wait for one reader. */

@@ -1,7 +1,7 @@
 import { assert, Deferred } from '@ml/runtime';
 import Keyv from 'keyv';
 import { expect, test } from 'vitest';
-import { type ClusterStore, keyvStore } from '../src/keyv.ts';
+import { type ClusterStore, keyvStore } from '../src/adapters/keyv.ts';
 import { type Process, World } from './support/world.ts';
 
 interface CacheOf {

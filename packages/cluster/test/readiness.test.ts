@@ -1,6 +1,6 @@
 import { DnsLookupError } from '@ml/dns-discovery';
 import { expect, test } from 'vitest';
-import { type JoinFacts, joinReadiness } from '../src/readiness.ts';
+import { type JoinFacts, joinReadiness } from '../src/base/readiness.ts';
 
 const facts: JoinFacts = {
   entries: ['dns+a:1'],

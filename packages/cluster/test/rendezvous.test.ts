@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Owners } from '../src/rendezvous.ts';
+import { Owners } from '../src/members/rendezvous.ts';
 import { type Process, World } from './support/world.ts';
 
 const keys = Array.from({ length: 10_000 }, (_, at) => `customer-${at}`);

@@ -1,6 +1,6 @@
 import { Server } from 'socket.io';
 import { expect, test } from 'vitest';
-import { socketIoAdapter } from '../src/socket-io.ts';
+import { socketIoAdapter } from '../src/adapters/socket-io.ts';
 import { World } from './support/world.ts';
 
 test('a process that stands still does not delay the clients of another one', async () => {

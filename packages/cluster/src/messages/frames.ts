@@ -1,6 +1,6 @@
 import { concatBytes } from '@ml/wire';
 import { MessageDataError } from '../errors.ts';
-import { decodeValue, encodeValue } from './payload.ts';
+import { decodeValue, encodeValue } from '../payload.ts';
 
 /** A frame: its length without these four bytes, its type, and what it holds. */
 const HEAD_BYTES = 5;

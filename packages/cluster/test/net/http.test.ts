@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import express from 'express';
 import { expect, test, vi } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
-import { ownerRouter } from '../../src/node-http.ts';
+import { ownerRouter } from '../../src/adapters/http/node-router.ts';
 import { WebFleet, type WebMember } from '../support/web-fleet.ts';
 
 /** Answers with the id of the process that has handled a request, and with the request's body. */

@@ -1,7 +1,7 @@
 import keyvTestSuite, { keyvIteratorTests } from '@keyv/test-suite';
 import Keyv from 'keyv';
 import * as vitest from 'vitest';
-import { keyvStore } from '../../src/keyv.ts';
+import { keyvStore } from '../../src/adapters/keyv.ts';
 import { WebFleet } from '../support/web-fleet.ts';
 
 const { afterAll, beforeAll, describe } = vitest;

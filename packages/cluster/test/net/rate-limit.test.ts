@@ -1,7 +1,7 @@
 import express from 'express';
 import { rateLimit } from 'express-rate-limit';
 import { expect, test } from 'vitest';
-import { rateLimitStore } from '../../src/rate-limit.ts';
+import { rateLimitStore } from '../../src/adapters/rate-limit.ts';
 import { WebFleet } from '../support/web-fleet.ts';
 
 test('of 300 requests to three servers, exactly as many pass as the limit allows', async () => {

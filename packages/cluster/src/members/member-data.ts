@@ -1,6 +1,6 @@
 import { isRecord } from '@ml/runtime';
-import { ClusterOptionsError } from './errors.ts';
-import { decodeValue, encodeValue } from './messages/payload.ts';
+import { ClusterOptionsError } from '../errors.ts';
+import { decodeValue, encodeValue } from '../payload.ts';
 
 /**
  * How the metadata of our members begins. The first byte is not 01, which would be a zone of dskit, and MessagePack does

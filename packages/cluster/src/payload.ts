@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import { ValueScanner } from '@ml/gossip/wire';
 import { errorMessage } from '@ml/runtime';
 import { Decoder, Encoder } from '@msgpack/msgpack';
-import { MessageDataError } from '../errors.ts';
+import { MessageDataError } from './errors.ts';
 
 /** A key that receivers refuse: in JavaScript, setting it can change the prototype of an object. */
 const FORBIDDEN_KEY = '__proto__';

@@ -1,7 +1,7 @@
 import { type Codec, jsonLww, type KvClient, LwwMap } from '@ml/kv';
 import { assert, type Clock, errorMessage, isRecord } from '@ml/runtime';
-import { MapValueError } from './errors.ts';
-import type { StandardSchema } from './standard-schema.ts';
+import { MapValueError } from '../errors.ts';
+import type { StandardSchema } from '../standard-schema.ts';
 
 const CODEC_ID = 'clusterMap';
 const KEY_PREFIX = 'maps/';

@@ -4,8 +4,8 @@ import { type VirtualNode, VirtualRuntime } from '@ml/runtime/virtual';
 import type { Transport } from '@ml/transport';
 import { SimNetwork } from '@ml/transport/sim';
 import type { Cluster, ClusterMember, MessageHandler } from '../../src/api.ts';
-import { startOnce } from '../../src/once/once.ts';
-import type { Once, OnceOptions } from '../../src/once/types.ts';
+import { startOnce } from '../../src/jobs/once.ts';
+import type { Once, OnceOptions } from '../../src/jobs/types.ts';
 import { openCluster } from '../../src/open-cluster.ts';
 
 const PORT = 7946;

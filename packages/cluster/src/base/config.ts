@@ -20,7 +20,7 @@ import {
 import { errorMessage, splitOptions } from '@ml/runtime';
 import type { TcpTransportConfig, TcpTransportSettings } from '@ml/transport';
 import { tcpTransportSection } from '@ml/transport/config';
-import { type ClusterOptions, clusterDefaults } from './cluster.ts';
+import { type ClusterOptions, clusterDefaults } from './cluster-node.ts';
 
 /** The `memberlist` block: the options of the store, of gossip and of the transport, side by side as in dskit. */
 export interface MemberlistConfig extends MemberlistKvConfig, TcpTransportConfig {}

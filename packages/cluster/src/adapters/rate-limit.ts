@@ -1,8 +1,8 @@
 import type { ClientRateLimitInfo, Options, Store } from 'express-rate-limit';
 import type { LRUCache } from 'lru-cache';
-import type { Cluster } from './api.ts';
-import { ClusterOptionsError, HandlerExistsError } from './errors.ts';
-import { OwnedValues } from './owned/owned-values.ts';
+import type { Cluster } from '../api.ts';
+import { ClusterOptionsError, HandlerExistsError } from '../errors.ts';
+import { OwnedValues } from '../owned/owned-values.ts';
 
 const MAX_BYTES = 64 * 1024 * 1024;
 /** About how many bytes the counter of a client takes in addition to its key. */

@@ -1,5 +1,5 @@
 import type { Member } from '@ml/gossip';
-import type { ClusterMember } from './api.ts';
+import type { ClusterMember } from '../api.ts';
 import { decodeMemberData } from './member-data.ts';
 import { Owners } from './rendezvous.ts';
 

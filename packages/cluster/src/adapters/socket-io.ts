@@ -7,7 +7,7 @@ import {
   type ClusterResponse,
   MessageType,
 } from 'socket.io-adapter';
-import type { Cluster } from './api.ts';
+import type { Cluster } from '../api.ts';
 
 const TOPIC = '@ml/socket.io';
 const LOG_INTERVAL_MS = 60_000;

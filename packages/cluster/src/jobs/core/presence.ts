@@ -1,4 +1,4 @@
-import { Owners } from '../../rendezvous.ts';
+import { Owners } from '../../members/rendezvous.ts';
 
 /**
  * A member counts as gone when it has not been there for this long, in milliseconds. After a pause of this process, its

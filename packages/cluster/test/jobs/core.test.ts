@@ -1,10 +1,10 @@
 import { seededRandom } from '@ml/runtime';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { OnceEffect } from '../../src/once/core/context.ts';
-import { OnceCore, type OnceInput } from '../../src/once/core/core.ts';
-import { type OnceMessage, readMessage } from '../../src/once/core/messages.ts';
-import { NEVER } from '../../src/once/core/voters.ts';
+import type { OnceEffect } from '../../src/jobs/core/context.ts';
+import { OnceCore, type OnceInput } from '../../src/jobs/core/core.ts';
+import { type OnceMessage, readMessage } from '../../src/jobs/core/messages.ts';
+import { NEVER } from '../../src/jobs/core/voters.ts';
 
 const DUE = 1_000_000;
 const OPTIONS = { voters: 3, atMostOnce: false, noOverlap: false, random: seededRandom(1) };
