@@ -28,7 +28,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: '1.26'
+          go-version: "1.26"
           cache-dependency-path: interop/go/go.sum
       - name: Own the checkout, so that git accepts it
         run: chown -R "$(id -u)" .
