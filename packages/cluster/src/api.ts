@@ -1,56 +1,10 @@
 import type { MemberlistKv } from '@ml/kv';
 import type { ReadyOptions } from '@ml/runtime';
-import type { ClusterMap } from './maps/cluster-map.ts';
 import type { Once, OnceOptions } from './jobs/types.ts';
+import type { ClusterMap } from './maps/cluster-map.ts';
+import type { ClusterEvent, ClusterMember } from './members/members.ts';
+import type { MessageHandler, RequestOptions } from './messages/messages.ts';
 import type { StandardSchema } from './standard-schema.ts';
-
-/** A process of the cluster, as this one sees it at one moment. */
-export interface ClusterMember {
-  /** Unique for each process: a process that starts again is another member. */
-  readonly id: string;
-  /** A name that people recognise. Several members can have the same one. */
-  readonly name: string;
-  /** The IP at which the others reach it. */
-  readonly host: string;
-  /**
-   * What the member says about itself, the port of its HTTP server for example. Not checked: it comes from another
-   * process.
-   */
-  readonly meta: Readonly<Record<string, unknown>>;
-  /** `suspect`: it does not answer, but may still do so. */
-  readonly state: 'alive' | 'suspect';
-}
-
-/** What happened to another member. */
-export type ClusterEvent =
-  | { readonly type: 'join'; readonly member: ClusterMember }
-  /**
-   * The member is gone:
-   *
-   * - `left`: it has said that it leaves.
-   * - `ended`: it did not say so, but its process has ended.
-   * - `dead`: it did not answer for too long. Its process may still run, and come back with a `join`. If this member finds
-   *   out later that it has ended, a second `leave` says `ended`.
-   */
-  | {
-      readonly type: 'leave';
-      readonly member: ClusterMember;
-      readonly reason: 'left' | 'ended' | 'dead';
-    }
-  /** It has other `meta`. */
-  | { readonly type: 'update'; readonly member: ClusterMember }
-  /** The reader was too slow and missed `count` events at this place. Read {@link Cluster.members} again. */
-  | { readonly type: 'dropped'; readonly count: number };
-
-/** How long to wait for an answer. */
-export interface RequestOptions {
-  /** In milliseconds; 0: without limit. Default 5000. */
-  readonly timeoutMs?: number;
-  readonly signal?: AbortSignal;
-}
-
-/** Called with each message or request of one topic. What it returns is the answer of a request. */
-export type MessageHandler = (data: unknown, from: ClusterMember) => unknown;
 
 /**
  * This process as a member of a cluster.

@@ -1,3 +1,9 @@
-export { type Cluster, type ClusterOptions, prepareCluster, startCluster } from './base/cluster-node.ts';
-export { type OpenClusterOptions, openCluster } from './open-cluster.ts';
+export {
+  type ClusterNode,
+  type ClusterOptions,
+  prepareCluster,
+  startCluster,
+} from './base/cluster-node.ts';
 export type { JoinReadiness, JoinStage } from './base/readiness.ts';
+export type { Cluster } from './legacy/cluster.ts';
+export { type OpenClusterOptions, openCluster } from './open-cluster.ts';

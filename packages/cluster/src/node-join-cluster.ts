@@ -14,8 +14,8 @@ import { type LogOption, loggerOf, splitOptions, unknownOption } from '@ml/runti
 import { nodeRuntime } from '@ml/runtime/node';
 import { type ListenOptions, listen, listenFault, listenOptions } from '@ml/transport/node';
 import type { Cluster } from './api.ts';
-import { type Detector, detectors } from './members/detector.ts';
 import { ClusterOptionsError } from './errors.ts';
+import { type Detector, detectors } from './members/detector.ts';
 import { openCluster } from './open-cluster.ts';
 
 /** How a program joins a cluster. Everything has a default. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { MemberGoneError } from '../src/index.ts';
 import { rateLimitStore } from '../src/adapters/rate-limit.ts';
+import { MemberGoneError } from '../src/index.ts';
 import { changedWrites } from './support/changed-transport.ts';
 import { World } from './support/world.ts';
 

@@ -2,9 +2,9 @@ import { MlError } from '@ml/runtime';
 import type { Keyv, KeyvStoreAdapter } from 'keyv';
 import type { LRUCache } from 'lru-cache';
 import type { Cluster } from '../api.ts';
-import { encodeValue } from '../payload.ts';
 import { OwnedValues } from '../owned/owned-values.ts';
 import { SharedWork } from '../owned/shared-work.ts';
+import { encodeValue } from '../payload.ts';
 
 const TOPIC = '@ml/keyv';
 const DEFAULT_MAX_BYTES = 64 * 1024 * 1024;

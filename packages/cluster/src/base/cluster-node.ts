@@ -60,21 +60,24 @@ export const clusterDefaults: Required<
 > = { rejoinMissingIntervalMs: 60_000, keepLastGoodMs: DEFAULT_KEEP_LAST_GOOD_MS };
 
 /** A member that is not started: it has sent nothing yet, but already says how far it is. */
-export function prepareCluster(options: ClusterOptions): Cluster {
-  return new Cluster(options);
+export function prepareCluster(options: ClusterOptions): ClusterNode {
+  return new ClusterNode(options);
 }
 
-/** A started member. @throws as {@link Cluster.start} */
+/** A started member. @throws as {@link ClusterNode.start} */
 export async function startCluster(
   options: ClusterOptions & { readonly signal?: AbortSignal },
-): Promise<Cluster> {
-  const cluster = new Cluster(options);
+): Promise<ClusterNode> {
+  const cluster = new ClusterNode(options);
   await cluster.start(options);
   return cluster;
 }
 
-/** This process as a member of a cluster. Closing it without {@link Cluster.leave} looks like a crash to the others. */
-export class Cluster implements AsyncDisposable {
+/**
+ * Gossip, the store and readiness: the base of `joinCluster()`, `ml-server` and the simulator. Closing it without
+ * {@link ClusterNode.leave} looks like a crash to the others.
+ */
+export class ClusterNode implements AsyncDisposable {
   /** The key-value store that all members share. It is in memory only, and lives as long as one member does. */
   readonly kv: MemberlistKv;
   /** Where other members reach this one. */
@@ -120,7 +123,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Starts to gossip and contacts a few members. Joining goes on after that, see {@link Cluster.ready}. When it rejects,
+   * Starts to gossip and contacts a few members. Joining goes on after that, see {@link ClusterNode.ready}. When it rejects,
    * everything is closed.
    * @throws {FastJoinError} when nobody answers and `abortIfFastJoinFails` is set @throws {GossipConfigError}
    */

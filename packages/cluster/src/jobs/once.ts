@@ -7,8 +7,9 @@ import {
   type Timer,
   unknownOption,
 } from '@ml/runtime';
-import type { Cluster, ClusterMember } from '../api.ts';
 import { ClusterOptionsError } from '../errors.ts';
+import type { ClusterMember, Members } from '../members/members.ts';
+import type { Messages } from '../messages/messages.ts';
 import { MAX_AGE_MS } from './core/ballots.ts';
 import type { OnceEffect } from './core/context.ts';
 import { OnceCore, type OnceInput } from './core/core.ts';
@@ -17,9 +18,6 @@ import { type FireId, MAX_JOB_LENGTH, readMessage } from './core/messages.ts';
 import { CLOCK_DIFFERENCE_MS } from './core/voters.ts';
 import { FireError, NoMajorityError } from './errors.ts';
 import type { Once, OnceOptions } from './types.ts';
-
-/** What {@link startOnce} needs of a cluster. */
-type Members = Pick<Cluster, 'self' | 'members' | 'events' | 'handle' | 'send'>;
 
 /** The topic of all messages about jobs. */
 const TOPIC = '@ml/once';
@@ -48,7 +46,7 @@ const OPTIONS: Readonly<Record<keyof OnceOptions, true>> = {
  * already
  */
 export function startOnce(
-  cluster: Members,
+  cluster: Members & Messages,
   options: OnceOptions,
   surroundings: Surroundings,
 ): Once {
@@ -58,7 +56,7 @@ export function startOnce(
 
 /** Connects the core to the cluster, the clock and the schedulers. */
 class OnceDriver implements Once {
-  readonly #cluster: Members;
+  readonly #cluster: Members & Messages;
   readonly #runtime: Runtime;
   readonly #rerun: OnceOptions['rerun'];
   readonly #core: OnceCore;
@@ -71,7 +69,11 @@ class OnceDriver implements Once {
   #restarts = 0;
   #closed: boolean = false;
 
-  constructor(cluster: Members, options: OnceOptions, { runtime, signal }: Surroundings) {
+  constructor(
+    cluster: Members & Messages,
+    options: OnceOptions,
+    { runtime, signal }: Surroundings,
+  ) {
     const { rerun, voters = DEFAULT_VOTERS, atMostOnce = false, noOverlap = false } = options;
     this.#cluster = cluster;
     this.#runtime = runtime;

@@ -1,5 +1,5 @@
 import { type Codec, jsonLww, type KvClient, LwwMap } from '@ml/kv';
-import { assert, type Clock, errorMessage, isRecord } from '@ml/runtime';
+import { type Clock, errorMessage, isRecord } from '@ml/runtime';
 import { MapValueError } from '../errors.ts';
 import type { StandardSchema } from '../standard-schema.ts';
 
@@ -11,11 +11,9 @@ export function mapCodec<T>(): Codec<LwwMap<T>> {
   return jsonLww(CODEC_ID, { parse: trusted<T> });
 }
 
+/** A value of another type was written by another version of the program. See {@link ClusterMap.get}. */
 function trusted<T>(value: unknown): T {
-  // What has the wrong type was written by another version of the program. See ClusterMap.get.
-  const isTrusted = (_value: unknown): _value is T => true;
-  assert(isTrusted(value), 'always true');
-  return value;
+  return value as T;
 }
 
 /** A map that all members share. Values are JSON. */

@@ -1,6 +1,6 @@
 import type { Member } from '@ml/gossip';
-import type { ClusterMember } from '../api.ts';
 import { decodeMemberData } from './member-data.ts';
+import type { ClusterMember } from './members.ts';
 import { Owners } from './rendezvous.ts';
 
 /** Length of the random part at the end of the id of our members: a dash and eight digits. */

@@ -1,6 +1,6 @@
 import { parseAddress } from '@ml/transport';
-import { FRAME, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
 import type { Peer } from '../members/peer.ts';
+import { FRAME, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
 
 /** What the member that dials says first. */
 export interface Greeting {

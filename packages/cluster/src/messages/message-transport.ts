@@ -7,11 +7,11 @@ import {
   type Transport,
   type TransportHandler,
 } from '@ml/transport';
+import type { Peer } from '../members/peer.ts';
 import { bytesFrame, FRAME, type ReceivedFrame, valueFrame } from './frames.ts';
 import { greetingOf } from './greeting.ts';
 import { Incoming } from './incoming.ts';
 import { Outgoing } from './outgoing.ts';
-import type { Peer } from '../members/peer.ts';
 
 /** While more than this waits for a member, gossip packets take connections of their own. */
 const MAX_WAITING_BEFORE_PACKET = 64 * 1024;

@@ -7,9 +7,10 @@ import {
   type Runtime,
   timeoutSignal,
 } from '@ml/runtime';
-import type { ClusterMember, MessageHandler, RequestOptions } from '../api.ts';
 import { HandlerExistsError, MemberGoneError, QueueFullError, RemoteError } from '../errors.ts';
+import type { ClusterMember } from '../members/members.ts';
 import { FRAME, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
+import type { MessageHandler, RequestOptions } from './messages.ts';
 import type { MessageMetrics } from './metrics.ts';
 
 const DEFAULT_TIMEOUT_MS = 5000;

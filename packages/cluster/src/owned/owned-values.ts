@@ -1,7 +1,7 @@
 import { sleep } from '@ml/runtime';
 import { LRUCache } from 'lru-cache';
-import type { Cluster, ClusterMember } from '../api.ts';
-import { OwnerService } from './owner-service.ts';
+import type { ClusterMember } from '../members/members.ts';
+import { type OwnerHost, OwnerService } from './owner-service.ts';
 
 /** How many keys to look at before other work gets its turn. */
 const KEYS_PER_TURN = 500;
@@ -9,7 +9,7 @@ const KEYS_PER_TURN = 500;
 const MAX_DEAD = 1000;
 
 export interface OwnedValuesOptions<V extends object | string | number> {
-  readonly cluster: Cluster;
+  readonly cluster: OwnerHost;
   /** The same in all members. */
   readonly topic: string;
   /** When the values take more, those that were not used for the longest time are dropped. */
@@ -26,7 +26,7 @@ export interface OwnedValuesOptions<V extends object | string | number> {
 export class OwnedValues<V extends object | string | number> {
   /** Those that this member holds. */
   readonly own: LRUCache<string, V>;
-  readonly #cluster: Cluster;
+  readonly #cluster: OwnerHost;
   readonly #forgetTopic: string;
   readonly #service: OwnerService;
 

@@ -1,13 +1,20 @@
+import type { MemberlistKv } from '@ml/kv';
 import { MlError, sleep } from '@ml/runtime';
-import type { Cluster, ClusterMember, RequestOptions } from '../api.ts';
 import { RemoteError } from '../errors.ts';
+import type { ClusterMember, Members } from '../members/members.ts';
+import type { Messages, RequestOptions } from '../messages/messages.ts';
+
+/** What values with an owner need of a cluster. */
+export interface OwnerHost extends Members, Messages {
+  readonly kv: Pick<MemberlistKv, 'runtime' | 'state'>;
+}
 
 /** Time between attempts to reach the owner of a key while members come and go, and for how long to try. */
 const RETRY_INTERVAL_MS = 50;
 const RETRY_LIMIT_MS = 3000;
 
 export interface OwnerServiceOptions {
-  readonly cluster: Cluster;
+  readonly cluster: OwnerHost;
   /** The same in all members. */
   readonly topic: string;
   /** Does what a member asks for. Called only for keys that this member owns. Must not throw. */

@@ -1,7 +1,7 @@
 import { errorMessage, MlError } from '@ml/runtime';
-import type { Cluster, ClusterMember } from '../api.ts';
 import { RemoteError } from '../errors.ts';
-import { OwnerService } from './owner-service.ts';
+import type { ClusterMember } from '../members/members.ts';
+import { type OwnerHost, OwnerService } from './owner-service.ts';
 
 /** How long one piece of work can take. */
 const WORK_LIMIT_MS = 60_000;
@@ -13,7 +13,7 @@ type Outcome =
 
 /** Work that several members want done at the same time, and that one of them does for all. */
 export class SharedWork {
-  readonly #cluster: Cluster;
+  readonly #cluster: OwnerHost;
   readonly #runTopic: string;
   readonly #service: OwnerService;
   /** Work that is being done somewhere, by its key. Kept by the owner of the key. */
@@ -23,7 +23,7 @@ export class SharedWork {
   #lastNumber = 0;
 
   /** @throws {HandlerExistsError} when this member has such work */
-  constructor(cluster: Cluster, topic: string) {
+  constructor(cluster: OwnerHost, topic: string) {
     this.#cluster = cluster;
     this.#runTopic = `${topic}/run`;
     cluster.handle(this.#runTopic, (number) => this.#wanted.get(Number(number))?.());

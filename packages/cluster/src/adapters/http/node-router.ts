@@ -8,8 +8,9 @@ import {
 import { connect, type Socket } from 'node:net';
 import { type Duplex, pipeline, Transform } from 'node:stream';
 import { MlError, sleep } from '@ml/runtime';
-import type { Cluster, ClusterMember } from '../../api.ts';
+import type { Cluster } from '../../api.ts';
 import { ClusterOptionsError, MemberGoneError } from '../../errors.ts';
+import type { ClusterMember } from '../../members/members.ts';
 
 /** The header that marks forwarded requests. They are never forwarded again, so that there are no loops. */
 const MARK = 'x-ml-forwarded-by';

@@ -1,0 +1,178 @@
+import type { Member } from '@ml/gossip';
+import type { KvEvent } from '@ml/kv';
+import { EventReaders, LimitedLog, type Runtime } from '@ml/runtime';
+import { formatAddress } from '@ml/transport';
+import type { ClusterNode } from '../base/cluster-node.ts';
+import type { Detector } from './detector.ts';
+import { encodeMemberData } from './member-data.ts';
+import type { ClusterEvent, ClusterMember, Members } from './members.ts';
+import type { Peer } from './peer.ts';
+import { rejoin } from './rejoin.ts';
+import { clusterMember, hasMessages, Roster } from './roster.ts';
+
+/** How many events can wait for one reader. */
+const EVENT_CAPACITY = 1024;
+/** Between two log lines about one member that is not ours. */
+const FOREIGN_LOG_INTERVAL_MS = 600_000;
+
+export type LeaveReason = Extract<ClusterEvent, { type: 'leave' }>['reason'];
+
+/** The connections to other members, which follow the membership. */
+export interface Links {
+  connect(member: Peer): void;
+  suspect(id: string, isSuspect: boolean): void;
+  gone(id: string, reason: LeaveReason): void;
+}
+
+interface MembershipOptions {
+  readonly runtime: Runtime;
+  readonly detector: Detector;
+  readonly meta: Readonly<Record<string, unknown>>;
+  /** Fires when the cluster is closed. */
+  readonly signal: AbortSignal;
+  /** Functions, because both are built on top of the membership. */
+  readonly node: () => ClusterNode;
+  readonly links: () => Links;
+}
+
+/** Turns what gossip and the connections report into the members, owners and events that a program sees. */
+export class Membership implements Members {
+  readonly #options: MembershipOptions;
+  readonly #foreignLog: LimitedLog;
+  readonly #events = new EventReaders<ClusterEvent>({
+    capacity: EVENT_CAPACITY,
+    gap: (count) => ({ type: 'dropped', count }),
+  });
+  #meta: Uint8Array;
+  /** Undefined when something has changed since it was made. */
+  #cachedRoster: Roster | undefined;
+  /** Ids of members that are about to leave. They own no keys any more. */
+  readonly #parting = new Set<string>();
+
+  /** @throws {ClusterOptionsError} when `meta` cannot be sent */
+  constructor(options: MembershipOptions) {
+    this.#options = options;
+    this.#foreignLog = new LimitedLog(options.runtime, { intervalMs: FOREIGN_LOG_INTERVAL_MS });
+    this.#meta = encodeMemberData(options.meta);
+  }
+
+  /** The id of this member. */
+  get id(): string {
+    return this.#options.node().kv.name;
+  }
+
+  /** This member, as it introduces itself to others. */
+  get peer(): Peer {
+    return { name: this.id, address: this.#options.node().address, meta: this.#meta };
+  }
+
+  get self(): ClusterMember {
+    return this.#roster.get(this.id) ?? clusterMember(this.peer);
+  }
+
+  get members(): readonly ClusterMember[] {
+    return this.#roster.members;
+  }
+
+  events(options: { readonly signal?: AbortSignal } = {}): AsyncIterableIterator<ClusterEvent> {
+    return this.#events.read(options.signal);
+  }
+
+  owner(key: string): ClusterMember {
+    return this.#roster.owners.first(key) ?? this.self;
+  }
+
+  owners(key: string, count: number): readonly ClusterMember[] {
+    return this.#roster.owners.inOrder(key).slice(0, count);
+  }
+
+  /** The sender of a message, which can arrive before the gossip about it. */
+  sender(peer: Peer): ClusterMember {
+    return this.#roster.get(peer.name) ?? clusterMember(peer);
+  }
+
+  setMeta(meta: Readonly<Record<string, unknown>>): void {
+    this.#meta = encodeMemberData(meta);
+    // Only closing the cluster can end it early.
+    this.#options
+      .node()
+      .kv.memberlist?.updateMeta({ timeoutMs: 0 })
+      .catch(() => {});
+  }
+
+  /** The member is about to leave, and owns no keys from now on. */
+  part(id: string): void {
+    this.#parting.add(id);
+    this.#cachedRoster = undefined;
+  }
+
+  onEvent(event: KvEvent): void {
+    this.#cachedRoster = undefined;
+    if (!('member' in event) || event.member.name === this.id) return;
+    const { member } = event;
+    switch (event.type) {
+      case 'joined':
+        if (hasMessages(member)) this.#options.links().connect(member);
+        else this.#warnOfForeign(member);
+        this.#options.runtime.log.info(
+          { member: member.name, address: formatAddress(member.address) },
+          'member joined',
+        );
+        this.#events.publish({ type: 'join', member: clusterMember(member) });
+        return;
+      case 'updated':
+        this.#events.publish({ type: 'update', member: clusterMember(member) });
+        return;
+      case 'suspected':
+      case 'refuted':
+        this.#options.links().suspect(member.name, event.type === 'suspected');
+        return;
+      case 'left':
+        this.#options.runtime.log.info({ member: member.name }, 'member left');
+        this.#gone(member, 'left');
+        return;
+      case 'died':
+        this.#gone(member, event.by === this.id ? 'ended' : 'dead');
+        return;
+      default:
+    }
+  }
+
+  /** The process of a member has ended without leaving the cluster. Gossip may have noticed before. */
+  onEnded(member: Peer): void {
+    const { detector, node } = this.#options;
+    if (this.#roster.get(member.name) === undefined) this.#gone(member, 'ended');
+    else if (detector === 'fast') node().kv.memberlist?.declareDead(member.name);
+  }
+
+  /** A member that was declared dead has answered. */
+  onReturned(member: Peer): void {
+    const { node, signal } = this.#options;
+    const isMember = (): boolean => this.#roster.get(member.name) !== undefined;
+    void rejoin(member, { kv: node().kv, isMember, signal });
+  }
+
+  close(): void {
+    this.#events.close();
+  }
+
+  get #roster(): Roster {
+    this.#cachedRoster ??= new Roster(this.#options.node().members(), this.#parting);
+    return this.#cachedRoster;
+  }
+
+  #gone(member: Peer, reason: LeaveReason): void {
+    this.#options.links().gone(member.name, reason);
+    this.#parting.delete(member.name);
+    this.#events.publish({ type: 'leave', member: clusterMember(member), reason });
+  }
+
+  #warnOfForeign({ name, address }: Member): void {
+    if (this.#options.detector !== 'fast') return;
+    this.#foreignLog.error(
+      { member: name, address: formatAddress(address) },
+      'a member of other software is in this cluster, and will be declared dead although it lives: give joinCluster the option detector: "grafana", or another label if that member does not belong here',
+      name,
+    );
+  }
+}
