@@ -13,7 +13,7 @@ const run = promisify(execFile);
 /** Ends the script and all that it has started together. Its network is its own, so that no port is taken. */
 const APART = ['--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
 
-test('the commands of docs/operate.md lead from an empty folder to a cluster with TLS', async () => {
+test('the commands of docs/guides/operate.md lead from an empty folder to a cluster with TLS', async () => {
   await serverMain();
   const dir = await mkdtemp(join(tmpdir(), 'ml-operate-'));
   try {
@@ -22,7 +22,7 @@ test('the commands of docs/operate.md lead from an empty folder to a cluster wit
     await mkdir(bin, { recursive: true });
     await symlink(join(REPOSITORY_DIR, 'apps/server/bin/ml-server.js'), join(bin, 'ml-server'));
 
-    const text = await readFile(join(REPOSITORY_DIR, 'docs/operate.md'), 'utf8');
+    const text = await readFile(join(REPOSITORY_DIR, 'docs/guides/operate.md'), 'utf8');
     const blocks = [...text.matchAll(/^```sh\n(?!npm install)(.*?)^```$/gms)];
     const script = ['ip link set lo up', ...blocks.map(([, code]) => code)].join('\n');
     await writeFile(join(dir, 'script.sh'), script);

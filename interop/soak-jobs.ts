@@ -1,5 +1,5 @@
 // Runs jobs on real processes through crashes, pauses and cuts, beside the same jobs with a lock in Redis, and writes
-// docs/jobs.md. Needs Linux, root, Go and redis-server.
+// bench/results/jobs.md. Needs Linux, root, Go and redis-server.
 //   pnpm soak:jobs [--rounds 5]
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -29,7 +29,7 @@ const passed =
   halves.every(({ cut, after }) => cut.twice + cut.repeated === 0 && isGood(after));
 const report = reportOf();
 console.log(report);
-if (rounds >= 5) await writeFile(join(REPOSITORY_DIR, 'docs/jobs.md'), report);
+if (rounds >= 5) await writeFile(join(REPOSITORY_DIR, 'bench/results/jobs.md'), report);
 process.exit(passed ? 0 : 1);
 
 function reportOf(): string {

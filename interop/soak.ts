@@ -1,4 +1,4 @@
-// Runs 5 members of dskit and 5 of ours through faults for half an hour, and writes docs/soak.md. Needs Linux, root and Go.
+// Runs 5 members of dskit and 5 of ours through faults for half an hour, and writes bench/results/soak.md. Needs Linux, root and Go.
 //   pnpm soak [--minutes 30] [--seed 1]
 import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
@@ -30,7 +30,7 @@ const result = await runChaos({
 const failures = failuresOf(result);
 const report = reportOf(result);
 console.log(report);
-if (minutes >= 30) await writeFile(join(REPOSITORY_DIR, 'docs/soak.md'), report);
+if (minutes >= 30) await writeFile(join(REPOSITORY_DIR, 'bench/results/soak.md'), report);
 process.exit(failures.length === 0 ? 0 : 1);
 
 function failuresOf({ lost, wrongDeaths, agreedAfterMs, memory }: ChaosResult): readonly string[] {

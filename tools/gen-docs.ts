@@ -1,5 +1,5 @@
 /**
- * Writes docs/configuration.md and docs/metrics.md from the declarations in the code; with --check it writes nothing
+ * Writes docs/reference/configuration.md and docs/reference/metrics.md from the declarations in the code; with --check it writes nothing
  * and fails when a page is stale. Needs a Node that reads TypeScript (22.18 or newer):
  *
  *   node --conditions=@ml/source tools/gen-docs.ts [--check]
@@ -18,8 +18,8 @@ const NOTE = '<!-- Written by tools/gen-docs.ts from the code. Do not edit. -->'
 /** The pages by their path below the root of the repository. */
 export async function renderDocs(): Promise<ReadonlyMap<string, string>> {
   return new Map([
-    ['docs/configuration.md', configurationPage()],
-    ['docs/metrics.md', await metricsPage()],
+    ['docs/reference/configuration.md', configurationPage()],
+    ['docs/reference/metrics.md', await metricsPage()],
   ]);
 }
 

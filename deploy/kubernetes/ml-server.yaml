@@ -129,7 +129,7 @@ spec:
             matchLabels: { app.kubernetes.io/name: ml-server }
       ports:
         - port: gossip
-    # Who reaches the pages can forget instances: see docs/security.md.
+    # Who reaches the pages can forget instances: see docs/reference/security.md.
     - from:
         - podSelector: {}
         - namespaceSelector:

@@ -1,4 +1,4 @@
-# Alerts for ml-server. Each has its section in docs/runbooks.md: put the address of your copy into runbook_url.
+# Alerts for ml-server. Each has its section in docs/guides/runbooks.md: put the address of your copy into runbook_url.
 # They expect one scrape job for each cluster, named ml-server or ml-server-<cluster>. Metrics that start with pyroscope_
 # have the prefix of -metrics.namespace. interop/alerts.interop.ts tests the rules with promtool.
 groups:
@@ -11,7 +11,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} does not answer"
-          runbook_url: docs/runbooks.md#mlnodedown
+          runbook_url: docs/guides/runbooks.md#mlnodedown
 
       - alert: MlNodeIsolated
         expr: ml_cluster_isolated == 1
@@ -20,7 +20,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} sees no other member"
-          runbook_url: docs/runbooks.md#mlnodeisolated
+          runbook_url: docs/guides/runbooks.md#mlnodeisolated
 
       # Every node that answers Prometheus must be known to each of the others. A node alone has its own alert.
       - alert: MlClusterSplit
@@ -32,7 +32,7 @@ groups:
           severity: critical
         annotations:
           summary: "A node of {{ $labels.job }} sees only {{ $value }} members, but more of them run"
-          runbook_url: docs/runbooks.md#mlclustersplit
+          runbook_url: docs/guides/runbooks.md#mlclustersplit
 
       # Two clusters that have merged, or a node that Prometheus does not know. Members of other programs do not count.
       - alert: MlClusterTooLarge
@@ -43,7 +43,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.job }} has {{ $value }} members, more than Prometheus knows"
-          runbook_url: docs/runbooks.md#mlclustertoolarge
+          runbook_url: docs/guides/runbooks.md#mlclustertoolarge
 
       - alert: MlRingInstanceUnhealthy
         expr: max by (job, name) (pyroscope_ring_members{job=~"ml-server.*", state="Unhealthy"}) > 0
@@ -52,7 +52,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} instances of the ring {{ $labels.name }} send no heartbeats"
-          runbook_url: docs/runbooks.md#mlringinstanceunhealthy
+          runbook_url: docs/guides/runbooks.md#mlringinstanceunhealthy
 
       - alert: MlClockAhead
         expr: max by (job, name) (ml_ring_heartbeats_ahead) > 0
@@ -61,7 +61,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} instances of the ring {{ $labels.name }} have a clock more than an hour ahead"
-          runbook_url: docs/runbooks.md#mlclockahead
+          runbook_url: docs/guides/runbooks.md#mlclockahead
 
       - alert: MlCertificateExpires
         expr: ml_tcp_transport_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
@@ -70,7 +70,7 @@ groups:
           severity: warning
         annotations:
           summary: "The certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
-          runbook_url: docs/runbooks.md#mlcertificateexpires
+          runbook_url: docs/guides/runbooks.md#mlcertificateexpires
 
       - alert: MlCertificateNotReloaded
         expr: increase(ml_tcp_transport_tls_reload_errors_total[15m]) > 0
@@ -78,7 +78,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot use its changed TLS files"
-          runbook_url: docs/runbooks.md#mlcertificatenotreloaded
+          runbook_url: docs/guides/runbooks.md#mlcertificatenotreloaded
 
       - alert: MlDnsFails
         expr: increase(pyroscope_dns_failures_total{job=~"ml-server.*"}[5m]) > 0
@@ -87,7 +87,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot look up the names of -memberlist.join"
-          runbook_url: docs/runbooks.md#mldnsfails
+          runbook_url: docs/guides/runbooks.md#mldnsfails
 
       - alert: MlNameConflict
         expr: increase(ml_gossip_name_conflicts_total[10m]) > 0
@@ -96,7 +96,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} hears two members with one name"
-          runbook_url: docs/runbooks.md#mlnameconflict
+          runbook_url: docs/guides/runbooks.md#mlnameconflict
 
       - alert: MlStoreFull
         expr: increase(ml_kv_evicted_keys_total[10m]) > 0
@@ -104,7 +104,7 @@ groups:
           severity: critical
         annotations:
           summary: "The store of {{ $labels.instance }} is full and drops keys"
-          runbook_url: docs/runbooks.md#mlstorefull
+          runbook_url: docs/guides/runbooks.md#mlstorefull
 
       # A node that sees nobody misses all answers. It has its own alert.
       - alert: MlNodeSlow
@@ -114,4 +114,4 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} misses answers of other members"
-          runbook_url: docs/runbooks.md#mlnodeslow
+          runbook_url: docs/guides/runbooks.md#mlnodeslow

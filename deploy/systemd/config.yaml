@@ -1,4 +1,4 @@
-# /etc/ml-server/config.yaml. docs/configuration.md has all options.
+# /etc/ml-server/config.yaml. docs/reference/configuration.md has all options.
 memberlist:
   cluster_label: shop
   join_members: [10.0.0.1:7946, 10.0.0.2:7946]

@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
 
 const documented = new Set(
-  [...read('docs/metrics.md').matchAll(/^\| `(\w+)` \|/gm)].map(([, name = '']) => name),
+  [...read('docs/reference/metrics.md').matchAll(/^\| `(\w+)` \|/gm)].map(([, name = '']) => name),
 );
 
 test.for(['deploy/prometheus/alerts.yaml', 'deploy/grafana/ml-server.json'])(
@@ -30,9 +30,9 @@ interface Rules {
 test('each alert leads to its runbook, and each runbook has its alert', () => {
   const rules: Rules = parse(read('deploy/prometheus/alerts.yaml'));
   const alerts = rules.groups.flatMap((group) => group.rules);
-  const sections = [...read('docs/runbooks.md').matchAll(/^## (.+)$/gm)].map(([, name]) => name);
+  const sections = [...read('docs/guides/runbooks.md').matchAll(/^## (.+)$/gm)].map(([, name]) => name);
   expect(sections).toEqual(alerts.map(({ alert }) => alert));
   for (const { alert, annotations } of alerts) {
-    expect(annotations.runbook_url).toBe(`docs/runbooks.md#${alert.toLowerCase()}`);
+    expect(annotations.runbook_url).toBe(`docs/guides/runbooks.md#${alert.toLowerCase()}`);
   }
 });
