@@ -2,15 +2,17 @@ import type { MemberlistKv } from '@ml/kv';
 import type { ReadyOptions } from '@ml/runtime';
 import type { Once, OnceOptions } from './jobs/types.ts';
 import type { ClusterMap } from './maps/cluster-map.ts';
+import type { LeaveOptions } from './members/leave-options.ts';
 import type { ClusterEvent, ClusterMember } from './members/members.ts';
 import type { MessageHandler, RequestOptions } from './messages/messages.ts';
+import type { Topic, TopicSchema } from './messages/topic.ts';
 import type { StandardSchema } from './standard-schema.ts';
 
 /**
  * This process as a member of a cluster.
  *
- * Data of messages can be everything that JSON can hold, and also bytes and dates. In Node.js, bytes arrive as a
- * `Buffer`.
+ * A message can hold JSON values, bytes (which arrive as a `Buffer`) and dates, up to 16 MiB. `toJSON` is applied; an object
+ * that would arrive empty, such as a `Map`, is refused. The receiver gets a copy, even if it is this member.
  */
 export interface Cluster extends AsyncDisposable {
   /** This member, as the others see it. */
@@ -53,13 +55,23 @@ export interface Cluster extends AsyncDisposable {
     options?: RequestOptions,
   ): Promise<unknown>;
   /**
-   * Sends a message and never waits. Messages to one member arrive in order, each at most once. What is on the way is
-   * lost when the member dies or is declared dead. A message to this member goes to its own handler. False if the message
-   * was dropped, because the member is gone or 16 MiB wait for it already. @throws {MessageDataError}
+   * Sends a message and never waits. Messages to one member arrive in order, each at most once, also across reconnects and
+   * pauses. A message to this member goes to its own handler. False if it was dropped: 16 MiB are queued for the member, or
+   * it has left, crashed or been unreachable for a minute. A live receiver then gets a `dropped` event.
+   * @throws {MessageDataError}
    */
   send(to: ClusterMember, topic: string, data: unknown): boolean;
   /** Sends a message to all other members, as {@link send} does. @throws {MessageDataError} */
   broadcast(topic: string, data: unknown): void;
+  /**
+   * A topic whose data is validated and typed by a schema of zod, valibot or another Standard Schema library. `answer` does
+   * the same for the answers of requests.
+   */
+  topic<Input, Output = Input, AnswerInput = unknown, Answer = AnswerInput>(
+    name: string,
+    schema: TopicSchema<Input, Output>,
+    answer?: TopicSchema<AnswerInput, Answer>,
+  ): Topic<Input, Output, AnswerInput, Answer>;
 
   /**
    * The member that a key belongs to. All members give the same answer once they know the same members. When a member
@@ -102,10 +114,10 @@ export interface Cluster extends AsyncDisposable {
    */
   ready(options?: ReadyOptions): Promise<void>;
   /**
-   * Gives the keys of this member to other owners, answers what it was asked and sends what waits, for up to a second. Then
-   * tells the others that this member leaves. Finish your own work before. Never rejects; a second call waits for the first.
+   * Gives the keys of this member to other owners, and waits for its running handlers and queued messages. Then tells the
+   * others that it leaves. Never rejects; a second call waits for the first.
    */
-  leave(): Promise<void>;
+  leave(options?: LeaveOptions): Promise<void>;
   /** Stops at once. Without {@link leave} this looks like a crash to the others. */
   close(): Promise<void>;
 }

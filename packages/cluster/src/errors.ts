@@ -41,7 +41,7 @@ export class QueueFullError extends MlError<'ML_CLUSTER_QUEUE_FULL'> {
   }
 }
 
-/** The data of a message cannot be sent: it holds a function, for example, or it is too large. Nothing was sent. */
+/** The data of a message cannot be sent: it holds a function or a `Map`, is too large, or does not fit its topic's schema. */
 export class MessageDataError extends MlError<'ML_CLUSTER_MESSAGE_DATA'> {
   constructor(message: string, options?: ErrorOptions) {
     super('ML_CLUSTER_MESSAGE_DATA', message, options);

@@ -9,11 +9,13 @@ import { startOnce } from './jobs/once.ts';
 import type { Once, OnceOptions } from './jobs/types.ts';
 import { type ClusterMap, mapCodec, SharedMap } from './maps/cluster-map.ts';
 import { type Detector, detectors } from './members/detector.ts';
+import { type LeaveOptions, leaveLimitMs } from './members/leave-options.ts';
 import type { ClusterEvent, ClusterMember } from './members/members.ts';
 import { Membership } from './members/membership.ts';
 import { REJOIN_INTERVAL_MS } from './members/rejoin.ts';
 import { MessageService } from './messages/message-service.ts';
 import type { MessageHandler, RequestOptions } from './messages/messages.ts';
+import { type Topic, type TopicSchema, typedTopic } from './messages/topic.ts';
 import type { StandardSchema } from './standard-schema.ts';
 
 /** What {@link openCluster} needs. */
@@ -131,6 +133,15 @@ class OpenCluster implements Cluster {
     this.#messages.broadcast(topic, data);
   }
 
+  topic<Input, Output, AnswerInput, Answer>(
+    name: string,
+    schema: TopicSchema<Input, Output>,
+    answer?: TopicSchema<AnswerInput, Answer>,
+  ): Topic<Input, Output, AnswerInput, Answer> {
+    const owner = (key: string): ClusterMember => this.owner(key);
+    return typedTopic({ name, schema, answer, owner, messages: this.#messages });
+  }
+
   owner(key: string): ClusterMember {
     return this.#members.owner(key);
   }
@@ -169,8 +180,8 @@ class OpenCluster implements Cluster {
     await this.#node.ready(options);
   }
 
-  leave(): Promise<void> {
-    this.#leaving ??= this.#leave();
+  leave(options?: LeaveOptions): Promise<void> {
+    this.#leaving ??= this.#leave(leaveLimitMs(options, this.kv.runtime.log));
     return this.#leaving;
   }
 
@@ -182,8 +193,8 @@ class OpenCluster implements Cluster {
     await this.close();
   }
 
-  async #leave(): Promise<void> {
-    await this.#messages.finish();
+  async #leave(limitMs: number): Promise<void> {
+    await this.#messages.finish(limitMs, () => true);
     await this.#node.leave();
     this.#messages.close();
   }

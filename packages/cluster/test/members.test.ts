@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import type { Cluster, ClusterEvent } from '../src/api.ts';
 import { prepareCluster } from '../src/core.ts';
 import { changedTransport, changedWrites } from './support/changed-transport.ts';
+import { RejectingFirewall } from './support/rejecting-firewall.ts';
 import { World } from './support/world.ts';
 
 const namesOf = (cluster: Cluster): readonly string[] =>
@@ -14,8 +15,8 @@ function record(cluster: Cluster): readonly string[] {
   const seen: string[] = [];
   const textOf = (event: ClusterEvent): string => {
     if (event.type === 'dropped') return event.type;
-    const reason = event.type === 'leave' ? ` ${event.reason}` : '';
-    return `${event.type} ${event.member.name}${reason}`;
+    if (event.type !== 'leave') return `${event.type} ${event.member.name}`;
+    return `leave ${event.member.name} ${event.reason}${event.refused ? ' refused' : ''}`;
   };
   void (async () => {
     for await (const event of cluster.events()) seen.push(textOf(event));
@@ -63,14 +64,39 @@ test('two members can have one name, and still have their own ids', async () => 
   expect(a.cluster.self.id).not.toBe(b.cluster.self.id);
 });
 
-test('a killed process is known to have ended within 0.1 s, if its machine lives', async () => {
+test('a killed process is known to be dead within 0.1 s, if its machine lives', async () => {
   const world = new World();
   const [a, b, c] = await world.start(['a', 'b', 'c']);
   const events = [record(a.cluster), record(c.cluster)];
   b.kill();
   await world.runtime.runFor(100);
-  for (const seen of events) expect(seen.at(-1)).toBe('leave b ended');
+  for (const seen of events) expect(seen.at(-1)).toBe('leave b dead refused');
   expect(namesOf(a.cluster)).toEqual(['a', 'c']);
+});
+
+test('a closed port on loopback proves that the process has ended', async () => {
+  const world = new World();
+  const start = (name: string, host: string) =>
+    world.runtime.settle(world.startOne(name, { join: ['127.0.0.1:7946'] }, host));
+  const [a, b] = [await start('a', '127.0.0.1'), await start('b', '127.0.0.2')];
+  await world.runtime.runFor(3000);
+  const events = record(a.cluster);
+  b.kill();
+  await world.runtime.runFor(100);
+  expect(events).toEqual(['leave b ended']);
+});
+
+test('a firewall that rejects does not make a live member count as ended', async () => {
+  const world = new World();
+  const firewall = new RejectingFirewall(world.network);
+  const [a] = await world.start(['a'], { transport: firewall.transport('10.0.1.1') });
+  await world.start(['b'], { join: ['10.0.1.1:7946'], transport: firewall.transport('10.0.1.2') });
+  const events = record(a.cluster);
+  const rule = firewall.reject('10.0.1.1', '10.0.1.2');
+  await world.runtime.runFor(10_000);
+  rule[Symbol.dispose]();
+  await world.runtime.runFor(10_000);
+  expect(events).toEqual(['leave b dead refused', 'dropped', 'join b']);
 });
 
 test('a process that is started again at once replaces the old one at the same address', async () => {
@@ -80,10 +106,11 @@ test('a process that is started again at once replaces the old one at the same a
   b.kill();
   await world.runtime.settle(world.startOne('again', {}, b.host));
   await world.runtime.runFor(1000);
-  expect(new Set(events)).toEqual(new Set(['join again', 'leave b ended']));
+  expect(events).toContain('join again');
+  expect(events.findLast((event) => event.startsWith('leave'))).toBe('leave b ended');
 });
 
-test('at the pace of Grafana a killed process is suspected first, and known to have ended later', async () => {
+test('at the pace of Grafana a killed process is suspected first, and declared dead later', async () => {
   const world = new World();
   const [a, b] = await world.start(['a', 'b', 'c'], { detector: 'grafana' });
   const events = record(a.cluster);
@@ -91,7 +118,7 @@ test('at the pace of Grafana a killed process is suspected first, and known to h
   await world.runtime.runFor(10_000);
   expect(events).toEqual([]);
   await world.runtime.runFor(120_000);
-  expect(events).toEqual(['leave b dead', 'leave b ended']);
+  expect(events).toEqual(['leave b dead refused']);
 });
 
 test('a lost machine is known to be dead within 3 s', async () => {
@@ -129,7 +156,7 @@ test('a pause of 1.5 s kills nobody', async () => {
   for (const seen of events) expect(seen).toEqual([]);
 });
 
-test('a frozen member is dead, comes back when it wakes, and has ended when it is killed', async () => {
+test('a frozen member is dead, comes back when it wakes, and refuses connections when it is killed', async () => {
   const world = new World();
   const [a, b] = await world.start(['a', 'b', 'c']);
   const events = record(a.cluster);
@@ -144,7 +171,7 @@ test('a frozen member is dead, comes back when it wakes, and has ended when it i
   await world.runtime.runFor(20_000);
   b.kill();
   await world.runtime.runFor(60_000);
-  expect(events.slice(2)).toEqual(['leave b dead', 'leave b ended']);
+  expect(events.slice(2)).toEqual(['leave b dead', 'leave b dead refused']);
 });
 
 test.each([5, 20, 31, 45, 300])(

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { memoryMetrics } from '@ml/metrics';
-import { TimeoutError } from '@ml/runtime';
+import { sleep, TimeoutError } from '@ml/runtime';
 import type { Stream } from '@ml/transport';
 import { expect, test } from 'vitest';
 import {
@@ -181,14 +181,14 @@ test('a frozen member costs its queue at most, and does not delay the others', a
   );
 });
 
-test('messages that wait for a member when it is declared dead are counted as dropped', async () => {
+test('messages that wait for a member that stays dead are counted as dropped', async () => {
   const world = new World();
   const metrics = memoryMetrics();
   const [a] = await world.start(['a'], { metrics });
   const [b] = await world.start(['b']);
   b.freeze();
   for (let at = 0; at < 100; at += 1) a.cluster.broadcast('news', new Uint8Array(100_000));
-  await world.runtime.runFor(5000);
+  await world.runtime.runFor(65_000);
   expect(metrics.value('ml_cluster_messages_dropped_total')).toBeGreaterThan(90);
   expect(a.log.lines).toContainEqual(
     expect.objectContaining({ message: expect.stringContaining('it is gone') }),
@@ -232,7 +232,7 @@ test('a connection that a firewall has forgotten is opened again', async () => {
   await world.runtime.runFor(25_000);
   a.cluster.broadcast('news', 3);
   await world.runtime.runFor(100);
-  expect(seen).toEqual([1, 3]);
+  expect(seen).toEqual([1, 2, 3]);
 });
 
 test('a member that needs minutes for its backlog gets all of it', async () => {
@@ -259,4 +259,104 @@ test('a member that needs minutes for its backlog gets all of it', async () => {
   }
   await runtime.runFor(200_000);
   expect(seen).toEqual(sent);
+});
+
+class Money {
+  readonly #cents = 250;
+  toJSON() {
+    return { cents: this.#cents };
+  }
+}
+
+test.each(['a', 'b'])('a value reaches a handler in %s as a copy, or is refused', async (name) => {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b']);
+  const { cluster } = name === 'a' ? a : b;
+  const seen: unknown[] = [];
+  cluster.handle('echo', (data) => data);
+  cluster.handle('map', () => new Map([[1, 2]]));
+  cluster.handle('news', (data) => seen.push(data));
+  const request = (topic: string, data?: unknown) =>
+    world.runtime.settle(a.cluster.request(cluster.self, topic, data));
+  const sent = [new Money(), { gone: undefined }, undefined, Uint8Array.of(1).buffer, Number.NaN];
+  expect(await request('echo', sent)).toStrictEqual([
+    { cents: 250 },
+    {},
+    null,
+    Buffer.of(1),
+    Number.NaN,
+  ]);
+  expect(sent[0]).toBeInstanceOf(Money);
+  const circular: unknown[] = [];
+  circular.push(circular);
+  for (const bad of [
+    new Map([[1, 2]]),
+    new Set([1]),
+    new Error('x'),
+    /x/,
+    1n,
+    new Date('x'),
+    circular,
+  ]) {
+    await expect(request('echo', { bad })).rejects.toThrow(MessageDataError);
+    expect(() => a.cluster.send(cluster.self, 'news', bad)).toThrow(MessageDataError);
+  }
+  await expect(request('map')).rejects.toThrow(RemoteError);
+  const state = { visits: 1 };
+  a.cluster.send(cluster.self, 'news', state);
+  state.visits = 2;
+  await world.runtime.runFor(10);
+  expect(seen).toEqual([{ visits: 1 }]);
+});
+
+test('each request times out at its own limit', async () => {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b']);
+  b.cluster.handle('wait', () => new Promise(() => {}));
+  const begin = world.runtime.now;
+  const tookMs = [3000, 100, 1000].map((timeoutMs) =>
+    a.cluster
+      .request(b.cluster.self, 'wait', 1, { timeoutMs })
+      .catch(() => Math.round(world.runtime.now - begin)),
+  );
+  expect(await world.runtime.settle(Promise.all(tookMs))).toEqual([3000, 100, 1000]);
+});
+
+test('leave() waits for the handlers of requests and messages, although broadcasts keep coming', async () => {
+  const world = new World();
+  const { runtime } = world;
+  const [a, b] = await world.start(['a', 'b']);
+  let isSaved: boolean = false;
+  b.cluster.handle('report', () => sleep(runtime, 2000).then(() => 'the answer'));
+  b.cluster.handle('save', async () => {
+    await sleep(runtime, 3000);
+    isSaved = true;
+  });
+  b.cluster.handle('news', () => sleep(runtime, 100));
+  using _news = runtime.timers.every(20, () => a.cluster.broadcast('news', 1));
+  const answer = a.cluster.request(b.cluster.self, 'report', 0);
+  a.cluster.broadcast('save', 0);
+  await runtime.runFor(100);
+  const begin = runtime.now;
+  await runtime.settle(b.cluster.leave());
+  expect(isSaved).toBe(true);
+  expect(runtime.now - begin).toBeLessThan(4000);
+  expect(await answer).toBe('the answer');
+});
+
+test('leave() gives up on a handler at its time limit, and says so', async () => {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b']);
+  b.cluster.handle('wait', () => new Promise(() => {}));
+  a.cluster.broadcast('wait', 0);
+  await world.runtime.runFor(100);
+  const begin = world.runtime.now;
+  await world.runtime.settle(b.cluster.leave({ timeoutMs: 500 }));
+  expect(world.runtime.now - begin).toBeLessThan(1000);
+  expect(b.log.lines).toContainEqual(
+    expect.objectContaining({
+      level: 'warn',
+      fields: expect.objectContaining({ runningHandlers: 1 }),
+    }),
+  );
 });

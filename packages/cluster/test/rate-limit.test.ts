@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { rateLimitStore } from '../src/adapters/rate-limit.ts';
 import { MemberGoneError } from '../src/index.ts';
-import { changedWrites } from './support/changed-transport.ts';
 import { World } from './support/world.ts';
 
 test('hits are counted over all processes, and start again after the window', async () => {
@@ -119,25 +118,4 @@ test('processes without the store own no counters, until they have it', async ()
     const info = await world.runtime.settle(Promise.resolve(stores[0]?.get?.(client)));
     expect(info?.totalHits).toBe(moved.includes(client) ? undefined : 2);
   }
-});
-
-test('a process finds out that another one has got the store, although it has missed the message', async () => {
-  const world = new World();
-  const [{ cluster, host }, { cluster: other }] = await world.start(['web-1', 'web-2']);
-  const inner = world.network.transport({ host: '10.0.0.9', port: 7946 });
-  let isLossy: boolean = false;
-  const transport = changedWrites(inner, async (stream, bytes) => {
-    if (!isLossy || stream.remote.host !== host) await stream.write(bytes);
-  });
-  const [late] = await world.start(['late'], { transport });
-  const store = rateLimitStore(cluster);
-  rateLimitStore(other);
-  const clients = Array.from({ length: 30 }, (_, at) => `client-${at}`);
-  const hitAll = () => Promise.all(clients.map((client) => store.increment(client)));
-  await world.runtime.settle(hitAll());
-  isLossy = true;
-  rateLimitStore(late.cluster);
-  await world.runtime.runFor(10);
-  isLossy = false;
-  expect(await world.runtime.settle(hitAll())).toHaveLength(30);
 });

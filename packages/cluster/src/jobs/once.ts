@@ -198,7 +198,7 @@ class OnceDriver implements Once {
   async #watch(signal: AbortSignal): Promise<void> {
     for await (const event of this.#cluster.events()) {
       if (signal.aborted) return;
-      if (event.type === 'leave' && event.reason !== 'dead') {
+      if (event.type === 'leave' && (event.reason !== 'dead' || event.refused)) {
         this.#turn({ type: 'ended', id: event.member.id });
       }
       this.#updateMembers();

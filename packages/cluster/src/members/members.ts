@@ -21,20 +21,33 @@ export type ClusterEvent =
   /**
    * The member is gone:
    *
-   * - `left`: it has said that it leaves.
-   * - `ended`: it did not say so, but its process has ended.
-   * - `dead`: it did not answer for too long. Its process may still run, and come back with a `join`. If this member finds
-   *   out later that it has ended, a second `leave` says `ended`.
+   * - `left`: it has left gracefully.
+   * - `ended`: its process has certainly ended: another member answers at its address, or its loopback port is closed.
+   * - `dead`: it cannot be reached. Its process may still run, and come back with a `join`. If this member learns more
+   *   later, a second `leave` says so.
    */
   | {
       readonly type: 'leave';
       readonly member: ClusterMember;
       readonly reason: 'left' | 'ended' | 'dead';
+      /** With `dead`: its host refuses connections. Usually the process has crashed, but a firewall can do that too. */
+      readonly refused?: true;
     }
   /** It has other `meta`. */
   | { readonly type: 'update'; readonly member: ClusterMember }
-  /** The reader was too slow and missed `count` events at this place. Read `cluster.members` again. */
-  | { readonly type: 'dropped'; readonly count: number };
+  /**
+   * Something was lost, so resynchronise what depends on it.
+   *
+   * - With `from`: at least `count` messages of that member did not arrive; 0 if the number is unknown. Without `topic`,
+   *   they can be of any topic.
+   * - Without `from`: the reader was too slow and missed `count` events, which can include such reports.
+   */
+  | {
+      readonly type: 'dropped';
+      readonly count: number;
+      readonly from?: ClusterMember;
+      readonly topic?: string;
+    };
 
 /** What a feature needs to know of the members. The public `Cluster` documents each part. */
 export interface Members {

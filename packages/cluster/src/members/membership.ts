@@ -6,14 +6,14 @@ import type { ClusterNode } from '../base/cluster-node.ts';
 import type { Detector } from './detector.ts';
 import { encodeMemberData } from './member-data.ts';
 import type { ClusterEvent, ClusterMember, Members } from './members.ts';
-import type { Peer } from './peer.ts';
+import type { Fate, Peer } from './peer.ts';
 import { rejoin } from './rejoin.ts';
 import { clusterMember, hasMessages, Roster } from './roster.ts';
 
 /** How many events can wait for one reader. */
 const EVENT_CAPACITY = 1024;
-/** Between two log lines about one member that is not ours. */
-const FOREIGN_LOG_INTERVAL_MS = 600_000;
+/** Between two equal log lines about one member. */
+const LOG_INTERVAL_MS = 600_000;
 
 export type LeaveReason = Extract<ClusterEvent, { type: 'leave' }>['reason'];
 
@@ -22,6 +22,7 @@ export interface Links {
   connect(member: Peer): void;
   suspect(id: string, isSuspect: boolean): void;
   gone(id: string, reason: LeaveReason): void;
+  fate(id: string): Fate | undefined;
 }
 
 interface MembershipOptions {
@@ -38,7 +39,7 @@ interface MembershipOptions {
 /** Turns what gossip and the connections report into the members, owners and events that a program sees. */
 export class Membership implements Members {
   readonly #options: MembershipOptions;
-  readonly #foreignLog: LimitedLog;
+  readonly #log: LimitedLog;
   readonly #events = new EventReaders<ClusterEvent>({
     capacity: EVENT_CAPACITY,
     gap: (count) => ({ type: 'dropped', count }),
@@ -52,7 +53,7 @@ export class Membership implements Members {
   /** @throws {ClusterOptionsError} when `meta` cannot be sent */
   constructor(options: MembershipOptions) {
     this.#options = options;
-    this.#foreignLog = new LimitedLog(options.runtime, { intervalMs: FOREIGN_LOG_INTERVAL_MS });
+    this.#log = new LimitedLog(options.runtime, { intervalMs: LOG_INTERVAL_MS });
     this.#meta = encodeMemberData(options.meta);
   }
 
@@ -129,20 +130,30 @@ export class Membership implements Members {
         return;
       case 'left':
         this.#options.runtime.log.info({ member: member.name }, 'member left');
+        // Its announcement is queued behind its messages. If that has not arrived, they may not have either.
+        if (hasMessages(member) && !this.#parting.has(member.name)) {
+          this.#events.publish({ type: 'dropped', count: 0, from: clusterMember(member) });
+        }
         this.#gone(member, 'left');
         return;
       case 'died':
-        this.#gone(member, event.by === this.id ? 'ended' : 'dead');
+        this.#gone(member, this.#options.links().fate(member.name) ?? 'dead');
         return;
       default:
     }
   }
 
-  /** The process of a member has ended without leaving the cluster. Gossip may have noticed before. */
-  onEnded(member: Peer): void {
+  /** The process of a member has ended or refuses connections. Gossip may have noticed before. */
+  onFate(member: Peer, fate: Fate): void {
     const { detector, node } = this.#options;
-    if (this.#roster.get(member.name) === undefined) this.#gone(member, 'ended');
+    if (this.#roster.get(member.name) === undefined) this.#gone(member, fate);
     else if (detector === 'fast') node().kv.memberlist?.declareDead(member.name);
+  }
+
+  /** Messages of a member did not arrive. */
+  onLost(from: ClusterMember, count: number, topic: string | undefined): void {
+    this.#log.warn({ member: from.id, count, topic }, 'messages of a member may be lost', from.id);
+    this.#events.publish({ type: 'dropped', count, from, ...(topic !== undefined && { topic }) });
   }
 
   /** A member that was declared dead has answered. */
@@ -161,15 +172,22 @@ export class Membership implements Members {
     return this.#cachedRoster;
   }
 
-  #gone(member: Peer, reason: LeaveReason): void {
-    this.#options.links().gone(member.name, reason);
-    this.#parting.delete(member.name);
-    this.#events.publish({ type: 'leave', member: clusterMember(member), reason });
+  #gone(peer: Peer, how: LeaveReason | Fate): void {
+    const reason = how === 'refused' ? 'dead' : how;
+    this.#options.links().gone(peer.name, reason);
+    this.#parting.delete(peer.name);
+    const member = clusterMember(peer);
+    this.#events.publish({
+      type: 'leave',
+      member,
+      reason,
+      ...(how === 'refused' && { refused: true }),
+    });
   }
 
   #warnOfForeign({ name, address }: Member): void {
     if (this.#options.detector !== 'fast') return;
-    this.#foreignLog.error(
+    this.#log.error(
       { member: name, address: formatAddress(address) },
       'a member of other software is in this cluster, and will be declared dead although it lives: give joinCluster the option detector: "grafana", or another label if that member does not belong here',
       name,

@@ -4,14 +4,18 @@ import { decodeValue, encodeValue } from '../payload.ts';
 
 /** A frame: its length without these four bytes, its type, and what it holds. */
 const HEAD_BYTES = 5;
+const EMPTY_HEAD = new Uint8Array(HEAD_BYTES);
 /** The largest frame, without its length. */
 const MAX_FRAME_BYTES = 16 * 1024 * 1024;
+
+/** What a queued frame costs in memory beside its bytes. */
+const FRAME_COST = 128;
 
 /** What a connection for messages carries. The number is the type on the wire. */
 export const FRAME = {
   /** The first frame of the one who dials: a {@link Greeting}. */
   greeting: 1,
-  /** The answer to it, and to a check: the id of the one who was dialled. */
+  /** The answer to it and to a check, and the acknowledgement: the dialled member's id, and how many frames it has. */
   welcome: 2,
   /** A packet of the gossip protocol. */
   packet: 3,
@@ -25,18 +29,24 @@ export const FRAME = {
   failure: 7,
   /** Asks for a welcome, to find out whether the connection still works. */
   check: 8,
+  /** Session and number of the next frame. All frames but packets and checks count from here on. */
+  resume: 9,
+  /** How many messages were dropped at this place, and their topic. Empty if the frame only keeps a number. */
+  lost: 10,
+  /** In place of a greeting: the cluster's label, and the member to relay this connection to. */
+  relay: 11,
 } as const;
 
 export type FrameType = (typeof FRAME)[keyof typeof FRAME];
 
 /** A frame with a value. @throws {MessageDataError} when the value cannot be sent */
 export function valueFrame(type: FrameType, value: unknown): Uint8Array {
-  return finished(encodeValue(value, new Uint8Array(HEAD_BYTES)), type);
+  return finished(encodeValue(value, EMPTY_HEAD), type);
 }
 
 /** A frame with bytes. */
 export function bytesFrame(type: FrameType, bytes: Uint8Array): Uint8Array {
-  return finished(concatBytes([new Uint8Array(HEAD_BYTES), bytes]), type);
+  return finished(concatBytes([EMPTY_HEAD, bytes]), type);
 }
 
 function finished(frame: Uint8Array, type: FrameType): Uint8Array {
@@ -46,7 +56,8 @@ function finished(frame: Uint8Array, type: FrameType): Uint8Array {
       `the data takes ${length} bytes; the limit is ${MAX_FRAME_BYTES}: send it in parts`,
     );
   }
-  new DataView(frame.buffer).setUint32(0, length);
+  // Not by a DataView: reading `buffer` would move a small array off the heap, which is slow.
+  for (let at = 0; at < 4; at += 1) frame[at] = length >>> (24 - 8 * at);
   frame[HEAD_BYTES - 1] = type;
   return frame;
 }
@@ -54,6 +65,16 @@ function finished(frame: Uint8Array, type: FrameType): Uint8Array {
 /** The type of a whole frame. */
 export function typeOf(frame: Uint8Array): number | undefined {
   return frame[HEAD_BYTES - 1];
+}
+
+/** What a whole frame holds. */
+export function bodyOf(frame: Uint8Array): Uint8Array {
+  return frame.subarray(HEAD_BYTES);
+}
+
+/** The memory that a frame takes in a queue, in bytes. */
+export function weightOf(frame: Uint8Array): number {
+  return frame.length + FRAME_COST;
 }
 
 /** A frame that has arrived. */

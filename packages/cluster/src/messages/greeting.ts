@@ -2,6 +2,9 @@ import { parseAddress } from '@ml/transport';
 import type { Peer } from '../members/peer.ts';
 import { FRAME, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
 
+/** From this version on, frames are numbered and acknowledged. Release f3c18ef sends no version, and ignores it. */
+const VERSION = 2;
+
 /** What the member that dials says first. */
 export interface Greeting {
   /** Name of the cluster. Other clusters are turned away. */
@@ -13,12 +16,15 @@ export interface Greeting {
 
 export function greetingFrame({ label, to, from }: Greeting): Uint8Array {
   const { name, address, meta } = from;
-  return valueFrame(FRAME.greeting, [label, to, name, address.host, address.port, meta]);
+  return valueFrame(FRAME.greeting, [label, to, name, address.host, address.port, meta, VERSION]);
 }
 
 /** @throws {TypeError} when the frame is something else */
-export function greetingOf({ type, body }: ReceivedFrame): Greeting {
-  const [label, to, name, host, port, meta] = type === FRAME.greeting ? partsOf(body) : [];
+export function greetingOf({
+  type,
+  body,
+}: ReceivedFrame): Greeting & { readonly isNumbered: boolean } {
+  const [label, to, name, host, port, meta, version] = type === FRAME.greeting ? partsOf(body) : [];
   const address = parseAddress(`${String(host).includes(':') ? `[${host}]` : host}:${port}`);
   if (
     typeof label === 'string' &&
@@ -28,7 +34,7 @@ export function greetingOf({ type, body }: ReceivedFrame): Greeting {
     address !== undefined &&
     meta instanceof Uint8Array
   ) {
-    return { label, to, from: { name, address, meta } };
+    return { label, to, from: { name, address, meta }, isNumbered: version !== undefined };
   }
   throw new TypeError('the first frame is no greeting');
 }

@@ -20,8 +20,14 @@ export class Incoming implements Disposable {
       ms === undefined ? undefined : this.#runtime.timers.after(ms, () => this.#close());
   }
 
-  /** Reads frames until the connection is closed. Closes it when `onFrame` rejects. Never rejects. */
-  async read(onFrame: (frame: ReceivedFrame) => Promise<void> | undefined): Promise<void> {
+  /**
+   * Reads frames until the connection is closed. Closes it when `onFrame` fails. Never rejects.
+   * @param onPart called when a part of a frame has arrived
+   */
+  async read(
+    onFrame: (frame: ReceivedFrame) => Promise<void> | undefined,
+    onPart?: () => void,
+  ): Promise<void> {
     const reader = new FrameReader();
     let buffered = 0;
     try {
@@ -32,6 +38,7 @@ export class Incoming implements Disposable {
         }
         this.stream.hold?.(reader.buffered - buffered);
         buffered = reader.buffered;
+        if (buffered > 0) onPart?.();
       }
     } catch (err) {
       const fields = { remote: formatAddress(this.stream.remote), err };

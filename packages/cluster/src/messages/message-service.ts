@@ -1,18 +1,19 @@
 import type { Registerer } from '@ml/metrics';
-import { type Runtime, sleep, throwIfAborted } from '@ml/runtime';
+import { abortReason, type Runtime, sleep } from '@ml/runtime';
 import type { Transport } from '@ml/transport';
 import type { ClusterMember } from '../members/members.ts';
 import type { LeaveReason, Links, Membership } from '../members/membership.ts';
-import type { Peer } from '../members/peer.ts';
+import type { Fate, Peer } from '../members/peer.ts';
 import { MessageTransport } from './message-transport.ts';
 import type { MessageHandler, Messages, RequestOptions } from './messages.ts';
 import { Messenger } from './messenger.ts';
 import { messageMetrics } from './metrics.ts';
+import { describeRequest } from './pending-requests.ts';
 
 /** How long messages wait for a handler that is set after the start. */
 const HANDLER_LIMIT_MS = 2000;
-/** How long leaving waits until requests are answered and messages are sent, and how often it looks. */
-const FINISH_LIMIT_MS = 1000;
+/** How long a leaving member waits for the others to confirm that, and how often it looks whether its work is done. */
+const ANNOUNCE_LIMIT_MS = 1000;
 const FINISH_POLL_MS = 10;
 /** The topic by which a member says that it is about to leave. */
 const LEAVING_TOPIC = '@ml/leaving';
@@ -33,6 +34,7 @@ export class MessageService implements Messages, Links {
   readonly transport: MessageTransport;
   readonly #messenger: Messenger;
   readonly #options: MessageServiceOptions;
+  #isLeaving: boolean = false;
 
   constructor(options: MessageServiceOptions) {
     const { runtime, label, members, metrics, signal } = options;
@@ -43,13 +45,14 @@ export class MessageService implements Messages, Links {
       label,
       self: () => members.peer,
       onFrame: (from, frame) => this.#messenger.receive(members.sender(from), frame),
-      onEnded: (member) => members.onEnded(member),
+      onEnded: (member, fate) => members.onFate(member, fate),
       onReturned: (member) => members.onReturned(member),
       onDropped: (member, count) => this.#messenger.dropped(member.name, count),
     });
     this.#messenger = new Messenger({
       runtime,
-      send: (to, frame) => this.transport.send(to, frame),
+      send: (to, frame, topic) => this.transport.send(to, frame, topic),
+      onLost: (from, count, topic) => members.onLost(from, count, topic),
       metrics: messageMetrics(metrics, () => this.transport.waitingBytes, signal),
     });
     this.handle(LEAVING_TOPIC, (_data, { id }) => members.part(id));
@@ -66,16 +69,22 @@ export class MessageService implements Messages, Links {
     return this.#messenger.handle(topic, handler);
   }
 
-  async request(
+  request(
     to: ClusterMember,
     topic: string,
     data: unknown,
     options?: RequestOptions,
   ): Promise<unknown> {
-    throwIfAborted(options?.signal, `a request for ${JSON.stringify(topic)}`);
-    return to.id === this.#options.members.id
-      ? await this.#messenger.requestOwn(this.#options.members.self, topic, data, options)
-      : await this.#messenger.request(to.id, topic, data, options);
+    const { members } = this.#options;
+    // Not an async function: its extra promise is a measurable part of a request.
+    try {
+      if (options?.signal?.aborted) throw abortReason(options.signal, describeRequest(topic));
+      return to.id === members.id
+        ? this.#messenger.requestOwn(members.self, topic, data, options)
+        : this.#messenger.request(to.id, topic, data, options);
+    } catch (error) {
+      return Promise.reject(error);
+    }
   }
 
   send(to: ClusterMember, topic: string, data: unknown): boolean {
@@ -90,6 +99,11 @@ export class MessageService implements Messages, Links {
 
   connect(member: Peer): void {
     this.transport.connect(member);
+    if (this.#isLeaving) this.#messenger.send([member.name], LEAVING_TOPIC, undefined);
+  }
+
+  fate(id: string): Fate | undefined {
+    return this.transport.fate(id);
   }
 
   suspect(id: string, isSuspect: boolean): void {
@@ -102,23 +116,38 @@ export class MessageService implements Messages, Links {
     this.#messenger.gone(id);
   }
 
-  /** Gives up this member's keys, then waits for running handlers and queued messages. */
-  async finish(): Promise<void> {
-    const { runtime, members } = this.#options;
-    const endsAt = runtime.clock.now() + FINISH_LIMIT_MS;
+  /**
+   * Gives up this member's keys, then waits for running handlers, for `isIdle` and for queued messages, but at most
+   * `limitMs`. Never rejects.
+   */
+  async finish(limitMs: number, isIdle: () => boolean): Promise<void> {
+    const { runtime, members, signal } = this.#options;
+    const endsAt = runtime.clock.now() + limitMs;
+    const until = async (isDone: () => boolean): Promise<boolean> => {
+      while (!isDone() && !signal.aborted && runtime.clock.now() < endsAt) {
+        await sleep(runtime, FINISH_POLL_MS);
+      }
+      return isDone() || signal.aborted;
+    };
+    this.#isLeaving = true;
     members.part(members.id);
     // Messages of one member arrive in order: after its answer, no request about a key of ours comes from it.
-    const others = this.transport.peers.map((id) =>
-      this.#messenger.request(id, LEAVING_TOPIC, undefined, { timeoutMs: FINISH_LIMIT_MS }),
+    const limits = { timeoutMs: Math.min(limitMs, ANNOUNCE_LIMIT_MS) };
+    const announce = async (id: string): Promise<unknown> =>
+      await this.#messenger.request(id, LEAVING_TOPIC, undefined, limits);
+    await Promise.allSettled(this.transport.peers.map(announce));
+    this.#messenger.drain();
+    const isDone = await until(() => this.#messenger.running === 0 && isIdle());
+    const isSent = await until(this.transport.mark());
+    if (isDone && isSent) return;
+    const { running } = this.#messenger;
+    runtime.log.warn(
+      { limitMs, runningHandlers: running, isHandedOver: isIdle(), isSent },
+      'leaving before all work is done: give leave() a longer timeoutMs',
     );
-    await Promise.allSettled(others);
-    while (this.#messenger.running > 0 || this.transport.waitingBytes > 0) {
-      if (runtime.clock.now() >= endsAt) break;
-      await sleep(runtime, FINISH_POLL_MS);
-    }
   }
 
   close(): void {
-    this.#messenger.close();
+    this.#messenger.close(this.#options.members.id);
   }
 }

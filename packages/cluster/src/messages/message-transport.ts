@@ -7,27 +7,28 @@ import {
   type Transport,
   type TransportHandler,
 } from '@ml/transport';
-import type { Peer } from '../members/peer.ts';
-import { bytesFrame, FRAME, type ReceivedFrame, valueFrame } from './frames.ts';
+import type { Fate, Peer } from '../members/peer.ts';
+import { bytesFrame, FRAME, partsOf, type ReceivedFrame } from './frames.ts';
 import { greetingOf } from './greeting.ts';
 import { Incoming } from './incoming.ts';
-import { Outgoing } from './outgoing.ts';
+import { Outgoing, type SendOutcome } from './outgoing.ts';
+import { type Receipt, Receiver, welcomeFrame } from './receiver.ts';
+import { relay } from './relay.ts';
 
 /** While more than this waits for a member, gossip packets take connections of their own. */
 const MAX_WAITING_BEFORE_PACKET = 64 * 1024;
 /** Larger gossip packets take connections of their own. */
 const MAX_PACKET_BYTES = 1024 * 1024;
-/**
- * While frames arrive, their sender gets an answer at least this often. Its checks can wait behind a long backlog, and
- * without an answer it would open a new connection, and lose what is on the way.
- */
-const ANSWER_INTERVAL_MS = 20_000;
+/** A link is checked when nothing has come back for this long after a gossip packet. */
+const SILENCE_LIMIT_MS = 3000;
 /** Time for the greeting. */
 const GREETING_LIMIT_MS = 5000;
 /** How long a connection is kept to somebody who is not a member yet, or not any more. */
 const STRANGER_LIMIT_MS = 30_000;
 /** Dead members that are dialled to find out whether their process has ended. More are forgotten, the oldest first. */
 const MAX_GONE = 256;
+/** Senders whose numbering is remembered, also when they are no members. More are forgotten, the oldest first. */
+const MAX_RECEIPTS = 4096;
 const LOG_INTERVAL_MS = 60_000;
 
 export interface MessageTransportOptions {
@@ -40,8 +41,8 @@ export interface MessageTransportOptions {
   readonly self: () => Peer;
   /** Gets all frames but gossip packets. */
   readonly onFrame: (from: Peer, frame: ReceivedFrame) => void;
-  /** The process of a member has ended, although it did not leave. Comes again until {@link MessageTransport.forget}. */
-  readonly onEnded: (member: Peer) => void;
+  /** The process of a member has ended or refuses connections. Repeated until gossip declares it dead. */
+  readonly onEnded: (member: Peer, fate: Fate) => void;
   /** A member that gossip has declared dead can be reached again. */
   readonly onReturned: (member: Peer) => void;
   /** So many messages waited for a member that is gone, and are dropped. */
@@ -59,6 +60,15 @@ interface Connected {
   isSuspect: boolean;
   /** When its last frame arrived. */
   heardAt: number | undefined;
+  /** When the first gossip packet since then was sent to it. */
+  silentSince: number | undefined;
+}
+
+/** A live member that this one cannot reach directly. */
+export interface BrokenLink {
+  readonly member: string;
+  /** The member that relays messages to it. Undefined: none does, so they are queued. */
+  readonly via: string | undefined;
 }
 
 /**
@@ -75,6 +85,7 @@ export class MessageTransport implements Transport {
   readonly #connected = new Map<string, Connected>();
   readonly #byAddress = new Map<string, Connected>();
   readonly #incoming = new Set<Incoming>();
+  readonly #receipts = new Map<string, Receipt>();
   #gossip: TransportHandler | undefined;
 
   constructor(options: MessageTransportOptions) {
@@ -106,13 +117,24 @@ export class MessageTransport implements Transport {
 
   sendPacket(to: Address, bytes: Uint8Array): void {
     const connected = this.#byAddress.get(formatAddress(to));
-    const isFree =
-      connected?.outgoing.isOpen === true &&
-      connected.outgoing.waitingBytes <= MAX_WAITING_BEFORE_PACKET &&
-      bytes.length <= MAX_PACKET_BYTES;
-    const isSent = isFree && connected.outgoing.send(bytesFrame(FRAME.packet, bytes));
+    const connection = connected?.outgoing.connection;
+    if (
+      connected === undefined ||
+      connection === undefined ||
+      connection.backlogBytes > MAX_WAITING_BEFORE_PACKET ||
+      bytes.length > MAX_PACKET_BYTES
+    ) {
+      this.#options.inner.sendPacket(to, bytes);
+      return;
+    }
+    connection.sendUnnumbered(bytesFrame(FRAME.packet, bytes));
     // A suspect gets it twice: the lasting connection may hang, and a new one may take too long to refute in time.
-    if (!isSent || connected.isSuspect) this.#options.inner.sendPacket(to, bytes);
+    if (connected.isSuspect) this.#options.inner.sendPacket(to, bytes);
+    const now = this.#options.runtime.clock.now();
+    connected.silentSince ??= now;
+    if (now - connected.silentSince < SILENCE_LIMIT_MS) return;
+    connected.silentSince = undefined;
+    connection.check();
   }
 
   async dial(to: Address, options: DialOptions): Promise<Stream> {
@@ -129,30 +151,50 @@ export class MessageTransport implements Transport {
     return this.#byAddress.get(formatAddress(from))?.heardAt;
   }
 
-  /** The names of the members that take messages. */
+  /** The names of the members that take messages, including those that were declared dead a moment ago. */
   get peers(): readonly string[] {
-    const living = [...this.#connected.values()].filter(({ outgoing }) => !outgoing.isGone);
-    return living.map(({ peer }) => peer.name);
+    const names: string[] = [];
+    for (const [name, { outgoing }] of this.#connected)
+      if (outgoing.takesMessages) names.push(name);
+    return names;
   }
 
-  /** What waits for all members together, in bytes. */
+  /** The live members that this one cannot reach directly. */
+  get brokenLinks(): readonly BrokenLink[] {
+    return [...this.#connected.values()]
+      .filter(({ isMember, outgoing }) => isMember && outgoing.isBroken)
+      .map(({ peer, outgoing }) => ({ member: peer.name, via: outgoing.connection?.via }));
+  }
+
+  /** What is queued for all members together, in bytes. */
   get waitingBytes(): number {
     let bytes = 0;
-    for (const { outgoing } of this.#connected.values()) bytes += outgoing.waitingBytes;
+    for (const { outgoing } of this.#connected.values()) bytes += outgoing.queuedBytes;
     return bytes;
   }
 
-  /** Sends a frame to a member. `gone`: there is no such member. `full`: too much waits for it already. */
-  send(name: string, frame: Uint8Array): 'sent' | 'gone' | 'full' {
-    const connected = this.#connected.get(name);
-    if (connected === undefined || connected.outgoing.isGone) return 'gone';
-    return connected.outgoing.send(frame) ? 'sent' : 'full';
+  /** Returns a test of whether the live members have all that is queued for them now. */
+  mark(): () => boolean {
+    const marks = [...this.#connected.values()].map(({ outgoing }) => outgoing.mark());
+    return () => marks.every((isReached) => isReached());
+  }
+
+  /** Sends a frame to a member. `topic`: that of a message, for the report if it is dropped. */
+  send(name: string, frame: Uint8Array, topic?: string): SendOutcome {
+    return this.#connected.get(name)?.outgoing.send(frame, topic) ?? 'gone';
+  }
+
+  /** What the last attempt to connect says about a member's process. */
+  fate(name: string): Fate | undefined {
+    return this.#connected.get(name)?.outgoing.fate;
   }
 
   /** Gossip knows this member, and it takes messages. */
   connect(peer: Peer): void {
     const connected = this.#connect(peer);
     connected.isMember = true;
+    connected.isSuspect = false;
+    connected.outgoing.revive();
     connected.incoming?.closeAfter(undefined);
   }
 
@@ -168,7 +210,7 @@ export class MessageTransport implements Transport {
     if (connected === undefined) return;
     connected.outgoing.giveUp();
     connected.incoming?.[Symbol.dispose]();
-    const gone = [...this.#connected.values()].filter(({ outgoing }) => outgoing.isGone);
+    const gone = [...this.#connected.values()].filter(({ outgoing }) => outgoing.isDead);
     const [first] = gone;
     if (gone.length > MAX_GONE && first !== undefined) this.forget(first.peer.name);
   }
@@ -185,9 +227,16 @@ export class MessageTransport implements Transport {
   }
 
   #connect(peer: Peer): Connected {
+    const address = formatAddress(peer.address);
     const known = this.#connected.get(peer.name);
-    if (known?.outgoing.isGone === false) return known;
+    const hasMoved = known?.outgoing.isDead && formatAddress(known.peer.address) !== address;
+    if (known !== undefined && !hasMoved) {
+      this.#byAddress.set(formatAddress(known.peer.address), known);
+      return known;
+    }
     this.forget(peer.name);
+    // The member that had this address has probably ended, and dialling it proves that.
+    this.#byAddress.get(address)?.outgoing.redial();
     const { inner, runtime, label, self, onReturned, onDropped } = this.#options;
     const connected: Connected = {
       peer,
@@ -197,73 +246,111 @@ export class MessageTransport implements Transport {
         transport: inner,
         runtime,
         log: this.#log,
-        onEnded: () => this.#onEnded(connected),
+        relays: () => this.#reachable().map((each) => each.peer),
+        onFate: (fate) => this.#onFate(connected, fate),
         onReturned: () => onReturned(peer),
         onDropped: (count) => onDropped(peer, count),
       }),
       incoming: undefined,
-      // One that was declared dead comes back.
       isMember: known?.isMember === true,
       isSuspect: false,
       heardAt: undefined,
+      silentSince: undefined,
     };
     this.#connected.set(peer.name, connected);
-    this.#byAddress.set(formatAddress(peer.address), connected);
+    this.#byAddress.set(address, connected);
     return connected;
   }
 
-  #onEnded({ peer, isMember }: Connected): void {
-    if (isMember) this.#options.onEnded(peer);
+  /** The members that answer on a direct connection. */
+  #reachable(): readonly Connected[] {
+    return [...this.#connected.values()].filter((each) => each.isMember && each.outgoing.isDirect);
+  }
+
+  #onFate({ peer, isMember }: Connected, fate: Fate): void {
+    if (isMember) this.#options.onEnded(peer, fate);
     else this.forget(peer.name);
   }
 
   /** Receives what another member sends. Never rejects. */
   async #serve(stream: Stream): Promise<void> {
-    const incoming = new Incoming(stream, this.#options.runtime);
+    const { runtime } = this.#options;
+    const incoming = new Incoming(stream, runtime);
     this.#incoming.add(incoming);
     incoming.closeAfter(GREETING_LIMIT_MS);
-    let from: Connected | undefined;
-    let answeredAt = 0;
-    await incoming.read((frame) => {
-      const now = this.#options.runtime.clock.now();
-      if (from === undefined) {
-        answeredAt = now;
-        return this.#accept(incoming, frame).then((accepted) => {
-          from = accepted;
-        });
-      }
-      from.heardAt = now;
-      if (frame.type !== FRAME.check) this.#receive(from.peer, frame, stream.remote.host);
-      if (frame.type !== FRAME.check && now - answeredAt < ANSWER_INTERVAL_MS) return undefined;
-      answeredAt = now;
-      return this.#welcome(incoming);
-    });
+    let accepted: { readonly from: Connected; readonly receiver: Receiver } | undefined;
+    const accept = async (frame: ReceivedFrame): Promise<void> => {
+      if (frame.type === FRAME.relay) await this.#relay(incoming, frame);
+      else accepted = await this.#accept(incoming, frame);
+    };
+    await incoming.read(
+      (frame) => {
+        if (accepted === undefined) return accept(frame);
+        accepted.from.heardAt = runtime.clock.now();
+        accepted.from.silentSince = undefined;
+        accepted.receiver.take(frame);
+        return undefined;
+      },
+      () => accepted?.receiver.answerSoon(),
+    );
     this.#incoming.delete(incoming);
-    if (from?.incoming !== incoming) return;
-    from.incoming = undefined;
-    if (!from.isMember && this.#connected.get(from.peer.name) === from) this.forget(from.peer.name);
+    if (accepted === undefined) return;
+    const { from, receiver } = accepted;
+    receiver[Symbol.dispose]();
+    if (from.incoming === incoming) from.incoming = undefined;
+    const isStranger = !from.isMember && from.incoming === undefined;
+    if (isStranger && this.#connected.get(from.peer.name) === from) this.forget(from.peer.name);
   }
 
   /** Answers a greeting. @throws when it is meant for somebody else */
-  async #accept(incoming: Incoming, frame: ReceivedFrame): Promise<Connected> {
-    const { label, to, from } = greetingOf(frame);
-    const { self, label: ownLabel } = this.#options;
-    const { name } = self();
-    if (label === ownLabel) await this.#welcome(incoming);
-    if (label !== ownLabel || to !== name || from.name === name) {
-      throw new TypeError(`${from.name} looks for ${to} in cluster ${JSON.stringify(label)}`);
+  async #accept(incoming: Incoming, frame: ReceivedFrame) {
+    const { label, to, from: peer, isNumbered } = greetingOf(frame);
+    const { runtime, label: ownLabel, onReturned } = this.#options;
+    const { name: self } = this.#options.self();
+    const { stream } = incoming;
+    if (label === ownLabel) await stream.write(welcomeFrame(self));
+    if (label !== ownLabel || to !== self || peer.name === self) {
+      throw new TypeError(`${peer.name} looks for ${to} in cluster ${JSON.stringify(label)}`);
     }
-    if (this.#connected.get(from.name)?.outgoing.isGone === true) this.#options.onReturned(from);
-    const connected = this.#connect(from);
-    connected.incoming?.[Symbol.dispose]();
-    connected.incoming = incoming;
-    incoming.closeAfter(connected.isMember ? undefined : STRANGER_LIMIT_MS);
-    return connected;
+    if (this.#connected.get(peer.name)?.outgoing.isDead === true) onReturned(peer);
+    const from = this.#connect(peer);
+    from.outgoing.expect();
+    const receiver = new Receiver({
+      stream,
+      runtime,
+      self,
+      isNumbered,
+      receipt: this.#receiptOf(peer.name),
+      onChosen: () => {
+        if (from.incoming !== incoming) from.incoming?.[Symbol.dispose]();
+        from.incoming = incoming;
+        incoming.closeAfter(from.isMember ? undefined : STRANGER_LIMIT_MS);
+      },
+      onFrame: (each) => this.#receive(from.peer, each, stream.remote.host),
+    });
+    return { from, receiver };
   }
 
-  /** Says who is here. */
-  async #welcome(incoming: Incoming): Promise<void> {
-    await incoming.stream.write(valueFrame(FRAME.welcome, [this.#options.self().name]));
+  #receiptOf(name: string): Receipt {
+    const receipt = this.#receipts.get(name) ?? { session: undefined, count: 0 };
+    this.#receipts.delete(name);
+    this.#receipts.set(name, receipt);
+    const [oldest] = this.#receipts.keys();
+    if (this.#receipts.size > MAX_RECEIPTS && oldest !== undefined) this.#receipts.delete(oldest);
+    return receipt;
+  }
+
+  /** Relays a connection until it is closed. @throws unless it is for a member that this one reaches directly */
+  async #relay(incoming: Incoming, { body }: ReceivedFrame): Promise<void> {
+    const { inner, runtime, label: ownLabel, self } = this.#options;
+    const [label, name] = partsOf(body);
+    const target = this.#reachable().find(({ peer }) => peer.name === name);
+    if (label !== ownLabel || target === undefined) {
+      throw new TypeError(`cannot relay to ${JSON.stringify(name)}`);
+    }
+    incoming.closeAfter(undefined);
+    const to = target.peer.address;
+    await relay(incoming.stream, { to, self: self().name, transport: inner, runtime });
   }
 
   /** @param source the IP that the frame really came from: limits for each sender go by it */

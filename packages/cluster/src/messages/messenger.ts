@@ -1,59 +1,54 @@
-import {
-  abortReason,
-  Deferred,
-  errorMessage,
-  LimitedLog,
-  onAbort,
-  type Runtime,
-  timeoutSignal,
-} from '@ml/runtime';
+import { Deferred, errorMessage, LimitedLog, type Runtime } from '@ml/runtime';
 import { HandlerExistsError, MemberGoneError, QueueFullError, RemoteError } from '../errors.ts';
 import type { ClusterMember } from '../members/members.ts';
-import { FRAME, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
+import { bodyOf, FRAME, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
 import type { MessageHandler, RequestOptions } from './messages.ts';
 import type { MessageMetrics } from './metrics.ts';
+import type { SendOutcome } from './outgoing.ts';
+import { PendingRequests } from './pending-requests.ts';
 
-const DEFAULT_TIMEOUT_MS = 5000;
-/** Of longer error messages, only the beginning is sent. */
+/** Longer error messages are truncated. */
 const MAX_REASON_LENGTH = 10_000;
 /** Requests of others that are being answered. More are refused. */
-const MAX_RUNNING = 10_000;
+const MAX_REQUESTS = 10_000;
 /** Messages and requests that wait for a handler after the start. When more come, none waits any longer. */
 const MAX_AWAITING = 1000;
 const LOG_INTERVAL_MS = 60_000;
 
 export interface MessengerOptions {
   readonly runtime: Runtime;
-  /** Sends a frame to a member. `gone`: there is no such member. `full`: too much waits for it already. */
-  readonly send: (to: string, frame: Uint8Array) => 'sent' | 'gone' | 'full';
+  /** Sends a frame to another member. `topic`: that of a message. */
+  readonly send: (to: string, frame: Uint8Array, topic?: string) => SendOutcome;
+  /** Messages of a member did not arrive. */
+  readonly onLost: (from: ClusterMember, count: number, topic: string | undefined) => void;
   readonly metrics: MessageMetrics;
 }
 
-/** A request of this member that has no answer yet. */
-interface Pending {
-  readonly to: string;
-  readonly topic: string;
-  readonly answer: Deferred<unknown>;
-}
-
-/** Messages and requests by topic: calls the handlers of this program, and matches answers with requests. */
+/**
+ * Messages and requests by topic: calls the handlers of this program, and matches answers with requests. What this member
+ * sends to itself is encoded and decoded too, so that a handler sees the same value wherever it runs.
+ */
 export class Messenger {
   readonly #options: MessengerOptions;
   readonly #log: LimitedLog;
   readonly #handlers = new Map<string, MessageHandler>();
   /** Topics that others have used before this program has set their handlers. */
   readonly #awaited = new Map<string, Deferred<void>>();
-  readonly #pending = new Map<number, Pending>();
+  readonly #pending: PendingRequests;
   /** How many messages and requests have waited for a handler. */
   #awaiting = 0;
   #isSettled: boolean = false;
   #lastNumber = 0;
-  #running = 0;
+  #runningRequests = 0;
+  /** Handlers of this member's own requests, and of messages that came before {@link drain}. */
+  #runningOthers = 0;
+  #isDraining: boolean = false;
   #closed: boolean = false;
 
   constructor(options: MessengerOptions) {
     this.#options = options;
     this.#log = new LimitedLog(options.runtime, { intervalMs: LOG_INTERVAL_MS });
+    this.#pending = new PendingRequests(options.runtime);
   }
 
   handle(topic: string, handler: MessageHandler): Disposable {
@@ -67,9 +62,14 @@ export class Messenger {
     };
   }
 
-  /** How many requests of others are being answered. */
+  /** How many handlers a leaving member has to wait for. */
   get running(): number {
-    return this.#running;
+    return this.#runningRequests + this.#runningOthers;
+  }
+
+  /** Messages from now on do not count as {@link running}: broadcasts keep coming until this member has left. */
+  drain(): void {
+    this.#isDraining = true;
   }
 
   /** The program has had the time to set its handlers. Messages do not wait for one any more. */
@@ -80,55 +80,55 @@ export class Messenger {
 
   /** Sends one message to each of `members`. Returns to how many. */
   send(members: readonly string[], topic: string, data: unknown): number {
-    const frame = valueFrame(FRAME.message, parts([topic], data));
+    const frame = valueFrame(FRAME.message, data === undefined ? [topic] : [topic, data]);
     let sent = 0;
-    for (const to of members) if (this.#send(to, frame) === 'sent') sent += 1;
+    for (const to of members) if (this.#send(to, frame, topic) === 'sent') sent += 1;
     return sent;
   }
 
   /** A message of this member to itself. Its handler runs soon, but not within this call. */
   sendOwn(self: ClusterMember, topic: string, data: unknown): void {
-    void Promise.resolve().then(() => this.#take(self, topic, data));
+    const copy = copyOf(data);
+    void Promise.resolve().then(() => this.#take(self, topic, copy));
   }
 
-  async request(
-    to: string,
-    topic: string,
-    data: unknown,
-    options: RequestOptions = {},
-  ): Promise<unknown> {
+  /** @throws synchronously if the request cannot be sent */
+  request(to: string, topic: string, data: unknown, options?: RequestOptions): Promise<unknown> {
     if (this.#closed) throw new MemberGoneError(to, topic);
-    const number = (this.#lastNumber + 1) >>> 0;
-    const frame = valueFrame(FRAME.request, parts([number, topic], data));
-    this.#lastNumber = number;
-    const outcome = this.#send(to, frame);
+    const number = this.#nextNumber();
+    const parts = data === undefined ? [number, topic] : [number, topic, data];
+    const outcome = this.#send(to, valueFrame(FRAME.request, parts));
     if (outcome === 'gone') throw new MemberGoneError(to, topic);
     if (outcome === 'full') throw new QueueFullError(to);
-    const answer = new Deferred<unknown>();
-    this.#pending.set(number, { to, topic, answer });
-    try {
-      return await this.#inTime(answer, `a request for ${JSON.stringify(topic)}`, options);
-    } finally {
-      this.#pending.delete(number);
-    }
+    return this.#pending.add(number, to, topic, options);
   }
 
-  /** A request of this member to itself. */
+  /** A request of this member to itself. Its handler runs soon, but not within this call. */
   async requestOwn(
     self: ClusterMember,
     topic: string,
     data: unknown,
-    options: RequestOptions = {},
+    options?: RequestOptions,
   ): Promise<unknown> {
-    const answer = new Deferred<unknown>();
-    this.#call(topic, data, self).then(
-      (value) => answer.resolve(value),
-      (error: unknown) => answer.reject(new RemoteError(errorMessage(error), { cause: error })),
-    );
-    return await this.#inTime(answer, `a request for ${JSON.stringify(topic)}`, options);
+    const copy = copyOf(data);
+    const number = this.#nextNumber();
+    const take = () => this.#pending.take(number, self.id);
+    this.#runningOthers += 1;
+    void Promise.resolve()
+      .then(() => this.#call(topic, copy, self))
+      .then((answer) => copyOf(answer))
+      .then(
+        (answer) => take()?.resolve(answer),
+        (cause: unknown) => take()?.reject(new RemoteError(reasonOf(cause), { cause })),
+      )
+      .then(() => {
+        this.#runningOthers -= 1;
+        if (this.#closed) this.#pending.stopIfIdle();
+      });
+    return await this.#pending.add(number, self.id, topic, options);
   }
 
-  /** So many messages waited for a member that is gone. */
+  /** So many messages were queued for a member that is gone. */
   dropped(member: string, count: number): void {
     this.#options.metrics.dropped.inc(count);
     this.#log.warn(
@@ -139,23 +139,19 @@ export class Messenger {
   }
 
   /** A member is gone: it answers no requests any more. */
-  gone(name: string): void {
-    for (const { to, topic, answer } of this.#pending.values()) {
-      if (to === name) answer.reject(new MemberGoneError(to, topic));
-    }
+  gone(id: string): void {
+    this.#pending.abandon((to) => to === id);
   }
 
-  /** This member has left or is closed: it gets no answers any more. */
-  close(): void {
+  /** This member has left or is closed: only its own handlers can still answer. */
+  close(self: string): void {
     this.#closed = true;
-    for (const { to, topic, answer } of this.#pending.values()) {
-      answer.reject(new MemberGoneError(to, topic));
-    }
+    this.#pending.abandon((to) => to !== self);
   }
 
   /** A frame has arrived. */
   receive(from: ClusterMember, { type, body }: ReceivedFrame): void {
-    this.#options.metrics.received.inc();
+    if (type !== FRAME.lost) this.#options.metrics.received.inc();
     let values: readonly unknown[];
     try {
       values = partsOf(body);
@@ -166,26 +162,31 @@ export class Messenger {
     const [first, second, third] = values;
     switch (type) {
       case FRAME.message:
-        void this.#take(from, String(first), second);
+        if (typeof first === 'string') void this.#take(from, first, second);
         return;
       case FRAME.request:
-        void this.#answer(from, { number: Number(first), topic: String(second), data: third });
+        if (typeof first !== 'number' || typeof second !== 'string') return;
+        void this.#answer(from, first, second, third);
         return;
       case FRAME.answer:
-        this.#pendingOf(from, first)?.answer.resolve(second);
+        if (typeof first === 'number') this.#pending.take(first, from.id)?.resolve(second);
         return;
       case FRAME.failure:
-        this.#pendingOf(from, first)?.answer.reject(new RemoteError(String(second)));
+        if (typeof first !== 'number' || typeof second !== 'string') return;
+        this.#pending.take(first, from.id)?.reject(new RemoteError(second));
+        return;
+      case FRAME.lost:
+        if (typeof first !== 'number') return;
+        this.#options.onLost(from, first, typeof second === 'string' ? second : undefined);
         return;
       default:
       // A newer member says something that this one does not know.
     }
   }
 
-  /** Only the member that was asked can answer. */
-  #pendingOf(from: ClusterMember, number: unknown): Pending | undefined {
-    const pending = this.#pending.get(Number(number));
-    return pending?.to === from.id ? pending : undefined;
+  #nextNumber(): number {
+    this.#lastNumber = (this.#lastNumber + 1) % 2 ** 30;
+    return this.#lastNumber;
   }
 
   /** Handles a message. Never rejects. */
@@ -196,35 +197,38 @@ export class Messenger {
       this.#log.warn({ member: from.id, topic }, 'ignored a message without a handler', topic);
       return;
     }
+    const counted = this.#isDraining ? 0 : 1;
+    this.#runningOthers += counted;
     try {
-      await handler(data, from);
+      const result = handler(data, from);
+      if (isThenable(result)) await result;
     } catch (err) {
       this.#log.error({ member: from.id, topic, err }, 'the handler of a message failed', topic);
     }
+    this.#runningOthers -= counted;
   }
 
   /** Handles a request. Never rejects. */
-  async #answer(
-    from: ClusterMember,
-    { number, topic, data }: { number: number; topic: string; data: unknown },
-  ): Promise<void> {
+  async #answer(from: ClusterMember, number: number, topic: string, data: unknown): Promise<void> {
     let frame: Uint8Array;
-    this.#running += 1;
+    this.#runningRequests += 1;
     try {
-      if (this.#running > MAX_RUNNING)
+      if (this.#runningRequests > MAX_REQUESTS) {
         throw new RemoteError('the member answers too many requests already');
-      frame = valueFrame(FRAME.answer, parts([number], await this.#call(topic, data, from)));
+      }
+      const result = this.#call(topic, data, from);
+      const answer = isThenable(result) ? await result : result;
+      frame = valueFrame(FRAME.answer, answer === undefined ? [number] : [number, answer]);
     } catch (error) {
-      const reason = errorMessage(error).slice(0, MAX_REASON_LENGTH);
-      frame = valueFrame(FRAME.failure, [number, reason]);
+      frame = valueFrame(FRAME.failure, [number, reasonOf(error)]);
     }
-    this.#running -= 1;
+    this.#runningRequests -= 1;
     this.#send(from.id, frame);
   }
 
-  #send(to: string, frame: Uint8Array): 'sent' | 'gone' | 'full' {
+  #send(to: string, frame: Uint8Array, topic?: string): SendOutcome {
     const { send, metrics } = this.#options;
-    const outcome = send(to, frame);
+    const outcome = send(to, frame, topic);
     if (outcome === 'sent') metrics.sent.inc();
     if (outcome === 'full') {
       metrics.dropped.inc();
@@ -233,14 +237,16 @@ export class Messenger {
     return outcome;
   }
 
-  async #call(topic: string, data: unknown, from: ClusterMember): Promise<unknown> {
-    const handler = this.#handlers.get(topic) ?? (await this.#lateHandler(topic));
-    if (handler === undefined) {
+  /** What the handler returns, which may be a promise. */
+  #call(topic: string, data: unknown, from: ClusterMember): unknown {
+    const handler = this.#handlers.get(topic);
+    if (handler !== undefined) return handler(data, from);
+    return this.#lateHandler(topic).then((late) => {
+      if (late !== undefined) return late(data, from);
       throw new RemoteError(
         `the member has no handler for ${JSON.stringify(topic)}; call handle() in all processes`,
       );
-    }
-    return await handler(data, from);
+    });
   }
 
   /** Waits for the handler of a topic, but only until {@link settle}. */
@@ -254,16 +260,6 @@ export class Messenger {
     await awaited.promise;
     return this.#handlers.get(topic);
   }
-
-  async #inTime(
-    answer: Deferred<unknown>,
-    what: string,
-    { timeoutMs = DEFAULT_TIMEOUT_MS, signal }: RequestOptions,
-  ): Promise<unknown> {
-    using limit = timeoutSignal(this.#options.runtime, { limitMs: timeoutMs, what, signal });
-    using _limit = onAbort(limit.signal, (fired) => answer.reject(abortReason(fired, what)));
-    return await answer.promise;
-  }
 }
 
 /**
@@ -274,7 +270,15 @@ function isOptional(topic: string): boolean {
   return topic.startsWith('@ml/');
 }
 
-/** Undefined data is left out, so that it arrives as undefined. */
-function parts(head: readonly unknown[], data: unknown): readonly unknown[] {
-  return data === undefined ? head : [...head, data];
+/** The value as another member would get it. @throws {MessageDataError} */
+function copyOf(value: unknown): unknown {
+  return value === undefined ? value : partsOf(bodyOf(valueFrame(FRAME.message, [value])))[0];
+}
+
+function isThenable(value: unknown): value is PromiseLike<unknown> {
+  return typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then === 'function';
+}
+
+function reasonOf(error: unknown): string {
+  return errorMessage(error).slice(0, MAX_REASON_LENGTH);
 }

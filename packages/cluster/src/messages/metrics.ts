@@ -15,7 +15,7 @@ export function messageMetrics(
 ): MessageMetrics {
   metrics.gauge({
     name: 'ml_cluster_messages_waiting_bytes',
-    help: 'Bytes of messages that wait for members that read slowly.',
+    help: 'Bytes of messages that are queued for other members or not acknowledged yet.',
     collect: (gauge) => gauge.set(waitingBytes()),
     signal,
   });
@@ -30,7 +30,7 @@ export function messageMetrics(
     }),
     dropped: metrics.counter({
       name: 'ml_cluster_messages_dropped_total',
-      help: 'Messages, requests and answers that were not sent, because too much waited for their member or because it was gone.',
+      help: 'Messages, requests and answers that were not sent, because the queue for their member was full or the member was gone.',
     }),
   };
 }

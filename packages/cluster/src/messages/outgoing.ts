@@ -1,253 +1,267 @@
-import { type LimitedLog, onAbort, type Runtime, sleep, throwIfAborted } from '@ml/runtime';
-import {
-  type Address,
-  closeStream,
-  DialError,
-  formatAddress,
-  type Stream,
-  type Transport,
-} from '@ml/transport';
-import { concatBytes } from '@ml/wire';
-import { bytesFrame, FRAME, FrameReader, partsOf, typeOf } from './frames.ts';
-import { type Greeting, greetingFrame } from './greeting.ts';
+import { Deferred, type LimitedLog, type Timer } from '@ml/runtime';
+import { closeStream, DialError, formatAddress } from '@ml/transport';
+import type { Fate, Peer } from '../members/peer.ts';
+import { Connection } from './connection.ts';
+import { type Dialled, type DialOptions, dial, WrongMemberError } from './dial.ts';
+import { FRAME, typeOf } from './frames.ts';
+import { SendQueue } from './send-queue.ts';
 
-/** What can wait for one member. More is dropped. */
-const MAX_WAITING_BYTES = 16 * 1024 * 1024;
-/** What a frame costs in memory beside its bytes. */
-const FRAME_COST = 128;
-/** Frames are handed to the system in batches of about this size. */
-const BATCH_BYTES = 128 * 1024;
-/** Time to connect, and time for the answer to the greeting. */
-const CONNECT_LIMIT_MS = 2000;
 /**
- * How often an open connection is checked. When a check has no answer until the next one, it is dialled again: firewalls
- * forget connections, and then nothing arrives and nothing fails.
- */
-const CHECK_INTERVAL_MS = 30_000;
-/** The same, when nothing was sent since the last check. Large clusters have many such connections. */
-const IDLE_CHECK_INTERVAL_MS = 4 * CHECK_INTERVAL_MS;
-/**
- * Each wait between two attempts is longer than the one before, up to a limit. The first is short: a process that ends can
- * close its connections before its port, and only a closed port proves that it has ended.
+ * Backoff between attempts to connect. It starts short: a process that ends can close its connections before its port, and
+ * only the closed port shows that it is gone.
  */
 const MIN_RETRY_MS = 20;
 const RETRY_GROWTH = 1.2;
 const MAX_RETRY_MS = 1000;
+/** The limit while the member is reached through a relay. */
+const MAX_RELAYED_RETRY_MS = 5000;
 /** The limit for a member that gossip has declared dead. */
-const MAX_GONE_RETRY_MS = 30_000;
+const MAX_DEAD_RETRY_MS = 30_000;
+/** How long a direct attempt runs before relays are tried as well, and how many are tried at once. */
+const HEAD_START_MS = 500;
+const RELAYS_AT_ONCE = 2;
+/** How long messages are queued for a member that was declared dead. It may only be paused. */
+const HOLD_MS = 60_000;
 
-const CHECK = bytesFrame(FRAME.check, new Uint8Array(0));
+/** `gone`: there is no such member. `full`: its queue is. */
+export type SendOutcome = 'sent' | 'gone' | 'full';
 
-export interface OutgoingOptions {
-  readonly greeting: Greeting;
-  readonly to: Address;
-  readonly transport: Transport;
-  readonly runtime: Runtime;
+export interface OutgoingOptions extends Omit<DialOptions, 'signal'> {
   readonly log: LimitedLog;
-  /**
-   * The process of the member has ended: the connection worked before, and now nobody answers at its address, or somebody
-   * else does.
-   */
-  readonly onEnded: () => void;
+  /** The members that can be asked to relay. */
+  readonly relays: () => readonly Peer[];
+  /** {@link Outgoing.fate} is known. Repeated until the member is declared dead. */
+  readonly onFate: (fate: Fate) => void;
   /** The member answers, although gossip has declared it dead. */
   readonly onReturned: () => void;
-  /** So many messages waited for the member, and are dropped. */
+  /** So many frames were queued for the member, and are dropped. */
   readonly onDropped: (count: number) => void;
 }
 
-/** Another member has the address of the wanted one. */
-class WrongMemberError extends TypeError {}
-
 /**
- * The connection over which this member sends to another one. It is dialled at once, and again whenever it breaks. What
- * does not fit into its queue is dropped, so that a slow member delays nobody.
+ * The link over which this member sends to another one. It dials at once, and again whenever the connection breaks or is
+ * overdue; if the member cannot be reached directly, through a third. The queue outlives the connections.
  */
 export class Outgoing implements Disposable {
-  readonly #options: OutgoingOptions;
+  readonly #options: OutgoingOptions & DialOptions;
   readonly #closing = new AbortController();
-  #frames: Uint8Array[] = [];
-  #queuedBytes = 0;
-  /** The batch that is being written. 0: none. */
-  #writingBytes = 0;
-  #stream: Stream | undefined;
-  /** Whether something was sent since the last check. */
-  #isUsed: boolean = false;
-  #wasOpen: boolean = false;
-  #isGone: boolean = false;
+  readonly #queue = new SendQueue();
+  readonly #session: number;
+  #connection: Connection | undefined;
+  #relaying: Promise<void> | undefined;
+  #wake = new Deferred<void>();
+  #failures = 0;
+  /** Whether the member has ever answered at its address. Until then the address may simply be wrong. */
+  #wasDirect: boolean = false;
+  #fate: Fate | undefined;
+  #isDead: boolean = false;
+  #takesMessages: boolean = true;
+  #hold: Timer | undefined;
 
   constructor(options: OutgoingOptions) {
-    this.#options = options;
-    // Only closing ends it.
-    this.#keepConnected().catch(() => {});
+    this.#options = { ...options, signal: this.#closing.signal };
+    this.#session = options.runtime.random.int(2 ** 31);
+    void this.#keepConnected();
   }
 
-  /** Whether the other member has answered on this connection. */
-  get isOpen(): boolean {
-    return this.#stream !== undefined;
+  /** The open connection, if there is one. */
+  get connection(): Connection | undefined {
+    return this.#connection?.isOpen === true ? this.#connection : undefined;
   }
 
-  /** Whether {@link giveUp} was called. */
-  get isGone(): boolean {
-    return this.#isGone;
+  /** Whether the member answers on a direct connection. */
+  get isDirect(): boolean {
+    return this.#isHealthy && this.#connection?.via === undefined;
   }
 
-  /** What has not been handed to the system yet, in bytes. */
-  get waitingBytes(): number {
-    return this.#queuedBytes + this.#writingBytes;
+  /** Whether the member counts as alive, but the last attempt to reach it directly has failed. */
+  get isBroken(): boolean {
+    return !this.#isDead && !this.isDirect && this.#failures > 0;
   }
 
-  /** Sends a frame as soon as possible. False if too much waits already. */
-  send(frame: Uint8Array): boolean {
-    const cost = frame.length + FRAME_COST;
-    const { waitingBytes } = this;
-    // A frame of any size fits into an empty queue.
-    const isFull = waitingBytes > 0 && waitingBytes + cost > MAX_WAITING_BYTES;
-    if (this.#isGone || isFull) return false;
-    this.#frames.push(frame);
-    this.#queuedBytes += cost;
-    // Not at once, so that all that the program sends in one go travels together.
-    if (this.#frames.length === 1) void Promise.resolve().then(() => this.#write());
-    return true;
+  /** Whether gossip has declared the member dead. */
+  get isDead(): boolean {
+    return this.#isDead;
   }
 
-  /** The member is dead for gossip. What waits is lost. From now on, this only finds out whether its process has ended. */
+  /** False once the member refuses connections or has been dead for long. */
+  get takesMessages(): boolean {
+    return this.#takesMessages;
+  }
+
+  /** What the last attempt to connect says about the member's process. */
+  get fate(): Fate | undefined {
+    return this.#fate;
+  }
+
+  get queuedBytes(): number {
+    return this.#queue.bytes;
+  }
+
+  /** Queues a frame. `topic`: that of a message, for the report if it is dropped. */
+  send(frame: Uint8Array, topic?: string): SendOutcome {
+    if (!this.#takesMessages) return 'gone';
+    const isSilent = this.#isDead && this.connection === undefined;
+    if (isSilent && typeOf(frame) === FRAME.request) return 'gone';
+    if (!this.#queue.push(frame, topic)) return 'full';
+    this.#connection?.flush();
+    return 'sent';
+  }
+
+  /** Returns a test of whether all that is queued now has arrived, or is not worth waiting for. */
+  mark(): () => boolean {
+    const { total } = this.#queue;
+    return () => this.#isDead || this.#queue.acknowledged >= total;
+  }
+
+  /** Gossip has declared the member dead. Dialling goes on, to find out whether it returns or has ended. */
   giveUp(): void {
-    this.#isGone = true;
-    this.#drop();
-    if (this.#stream !== undefined) this.#close(this.#stream);
+    this.#isDead = true;
+    this.#connection?.[Symbol.dispose]();
+    this.#queue.withdrawRequests();
+    if (this.#fate === undefined) this.#holdMessages();
+    else this.#dropMessages();
+    this.#wake.resolve();
   }
 
-  /** Closes the connection. What waits is lost. */
+  /** Gossip knows the member as alive. */
+  revive(): void {
+    if (!this.#isDead) return;
+    this.expect();
+    this.#isDead = false;
+    this.#hold?.[Symbol.dispose]();
+  }
+
+  /** The member has given a sign of life: queues for it again, and dials without delay. */
+  expect(): void {
+    if (!this.#isDead) return;
+    this.#fate = undefined;
+    this.#holdMessages();
+    this.redial();
+  }
+
+  /** Ends the backoff. */
+  redial(): void {
+    this.#failures = 0;
+    this.#wake.resolve();
+  }
+
+  /** Closes the connection. What is queued is lost. */
   [Symbol.dispose](): void {
-    this.#isGone = true;
-    this.#drop();
     this.#closing.abort();
+    this.#connection?.[Symbol.dispose]();
+    this.#dropMessages();
+    this.#wake.resolve();
   }
 
-  #drop(): void {
-    const messages = this.#frames.filter((frame) => typeOf(frame) !== FRAME.packet);
-    if (messages.length > 0) this.#options.onDropped(messages.length);
-    this.#frames = [];
-    this.#queuedBytes = 0;
+  get #isHealthy(): boolean {
+    return this.#connection?.isHealthy === true;
   }
 
-  /** Connects again and again. Rejects when this connection is closed. */
+  #holdMessages(): void {
+    if (!this.#takesMessages) this.#queue.reopen();
+    this.#takesMessages = true;
+    this.#hold?.[Symbol.dispose]();
+    this.#hold = this.#options.runtime.timers.after(HOLD_MS, () => {
+      if (this.connection === undefined) this.#dropMessages();
+      else this.#holdMessages();
+    });
+  }
+
+  #dropMessages(): void {
+    this.#takesMessages = false;
+    this.#hold?.[Symbol.dispose]();
+    const count = this.#queue.clear();
+    if (count > 0) this.#options.onDropped(count);
+  }
+
+  /** Dials whenever there is no healthy direct connection, until this is disposed. Never rejects. */
   async #keepConnected(): Promise<void> {
-    const { runtime, onEnded } = this.#options;
-    const { signal } = this.#closing;
-    for (let failures = 0; ; failures += 1) {
-      try {
-        await this.#connect();
-        failures = 0;
-      } catch (error) {
-        throwIfAborted(signal, 'a connection for messages');
-        if (this.#wasOpen && provesEnd(error)) onEnded();
-        else if (!this.#isGone)
-          this.#warn('no connection for messages to a member', { err: error });
-        const maxMs = this.#isGone ? MAX_GONE_RETRY_MS : MAX_RETRY_MS;
-        const waitMs = Math.min(maxMs, MIN_RETRY_MS * RETRY_GROWTH ** failures);
-        await sleep(runtime, waitMs * (0.5 + runtime.random.float() / 2), { signal });
+    const { runtime, signal } = this.#options;
+    while (!signal.aborted) {
+      this.#wake = new Deferred<void>();
+      if (!this.isDirect) await this.#dialDirectly();
+      const wake = this.#wake;
+      using _retry = this.isDirect
+        ? undefined
+        : runtime.timers.after(this.#backoffMs(), () => wake.resolve());
+      await wake.promise;
+    }
+  }
+
+  #backoffMs(): number {
+    const aliveMs = this.#isHealthy ? MAX_RELAYED_RETRY_MS : MAX_RETRY_MS;
+    const maxMs = this.#isDead ? MAX_DEAD_RETRY_MS : aliveMs;
+    const waitMs = Math.min(maxMs, MIN_RETRY_MS * RETRY_GROWTH ** this.#failures);
+    return waitMs * (0.5 + this.#options.runtime.random.float() / 2);
+  }
+
+  async #dialDirectly(): Promise<void> {
+    const { runtime, signal, to, onFate } = this.#options;
+    try {
+      using _headStart = runtime.timers.after(HEAD_START_MS, () => void this.#relay());
+      this.#adopt(await dial(this.#options));
+    } catch (err) {
+      this.#failures += 1;
+      const fate = this.#wasDirect ? fateOf(err, to.host) : undefined;
+      if (fate !== 'ended') await this.#relay();
+      if (signal.aborted || this.isDirect) return;
+      if (this.#isHealthy) {
+        const via = this.#connection?.via;
+        this.#warn('no direct connection to a member: another one relays messages', { via, err });
+      } else if (fate !== undefined) {
+        const isNews = fate !== this.#fate;
+        this.#fate = fate;
+        if (isNews || !this.#isDead) onFate(fate);
+      } else if (!this.#isDead) {
+        this.#fate = undefined;
+        this.#warn('no connection for messages to a member', { err });
       }
     }
   }
 
-  /** Resolves when a connection that worked is closed. @throws when it does not come to work */
-  async #connect(): Promise<void> {
-    const { transport, to, runtime } = this.#options;
-    const { signal } = this.#closing;
-    const timeoutMs = CONNECT_LIMIT_MS;
-    const stream = await transport.dial(to, { type: 'messages', timeoutMs, signal });
-    using _closing = onAbort(signal, () => this.#close(stream));
-    const chunks = stream.source[Symbol.asyncIterator]();
-    try {
-      using _limit = runtime.timers.after(timeoutMs, () => this.#close(stream));
-      await this.#greet(stream, chunks);
-    } catch (error) {
-      this.#close(stream);
-      throw error;
-    }
-    if (this.#wasOpen)
-      this.#warn('connected again to a member: messages that were on the way can be lost');
-    this.#wasOpen = true;
-    this.#stream = stream;
-    if (this.#isGone) this.#options.onReturned();
-    this.#write();
-    await this.#untilClosed(stream, chunks);
-    this.#stream = undefined;
-    this.#writingBytes = 0;
-    this.#close(stream);
-  }
-
-  /** Checks the connection from time to time. Resolves when it is closed, by whomever. */
-  async #untilClosed(stream: Stream, chunks: AsyncIterator<Uint8Array>): Promise<void> {
-    const { clock, timers } = this.#options.runtime;
-    let isAnswered = true;
-    let checkedAt = clock.now();
-    using _checks = timers.every(CHECK_INTERVAL_MS, () => {
-      const isIdle = isAnswered && !this.#isUsed;
-      if (isIdle && clock.now() - checkedAt < IDLE_CHECK_INTERVAL_MS) return;
-      if (!isAnswered) this.#close(stream);
-      isAnswered = false;
-      checkedAt = clock.now();
-      this.#isUsed = false;
-      // Not through the queue, which can be long. If it fails, the loop below ends.
-      stream.write(CHECK).catch(() => {});
+  /** Tries to reach the member through others, unless a connection works. Never rejects. */
+  async #relay(): Promise<void> {
+    const { runtime, relays, signal } = this.#options;
+    if (this.#isHealthy || this.#isDead || signal.aborted) return;
+    const attempt = async (relay: Peer): Promise<void> =>
+      this.#adopt(await dial(this.#options, relay));
+    this.#relaying ??= Promise.allSettled(
+      runtime.random.shuffle(relays()).slice(0, RELAYS_AT_ONCE).map(attempt),
+    ).then(() => {
+      this.#relaying = undefined;
     });
-    try {
-      // The other side sends nothing but answers to checks.
-      while ((await chunks.next()).done !== true) isAnswered = true;
-    } catch (_broken) {
-      // Broken is closed, too.
+    await this.#relaying;
+  }
+
+  /** Moves to a new connection if it is better than the current one. */
+  #adopt(dialled: Dialled): void {
+    const { runtime, signal, onReturned } = this.#options;
+    // Without acknowledgements, the way back from a relay would lose messages.
+    const isBetter =
+      dialled.via === undefined ? !this.isDirect : !this.#isHealthy && dialled.acknowledges;
+    if (!isBetter || signal.aborted) {
+      void closeStream(dialled.stream, runtime.log);
+      return;
     }
-  }
-
-  /** Says who we are, and checks who answers. */
-  async #greet(stream: Stream, chunks: AsyncIterator<Uint8Array>): Promise<void> {
-    const { greeting } = this.#options;
-    const reader = new FrameReader();
-    await stream.write(greetingFrame(greeting));
-    for (;;) {
-      const chunk = await chunks.next();
-      if (chunk.done === true) throw new TypeError('the connection was closed without an answer');
-      const [answer] = reader.push(chunk.value);
-      if (answer === undefined) continue;
-      const [name] = answer.type === FRAME.welcome ? partsOf(answer.body) : [];
-      if (name === greeting.to) return;
-      throw new WrongMemberError(`${JSON.stringify(name)} answered in place of ${greeting.to}`);
+    if (this.#wasDirect && !dialled.acknowledges) {
+      this.#warn('connected again to a member: messages that were on the way can be lost');
     }
-  }
-
-  /** Writes what waits, one batch after the other. */
-  #write(): void {
-    const stream = this.#stream;
-    if (stream === undefined || this.#writingBytes > 0 || this.#frames.length === 0) return;
-    this.#isUsed = true;
-    stream.write(concatBytes(this.#takeBatch())).then(
-      () => {
-        if (this.#stream !== stream) return;
-        this.#writingBytes = 0;
-        this.#write();
-      },
-      // Whoever reads the stream notices, too.
-      () => {},
-    );
-  }
-
-  #takeBatch(): readonly Uint8Array[] {
-    let count = 0;
-    let bytes = 0;
-    for (const frame of this.#frames) {
-      if (count > 0 && bytes + frame.length > BATCH_BYTES) break;
-      count += 1;
-      bytes += frame.length;
+    if (dialled.via === undefined) {
+      this.#wasDirect = true;
+      this.#failures = 0;
     }
-    this.#writingBytes = bytes + count * FRAME_COST;
-    this.#queuedBytes -= this.#writingBytes;
-    return this.#frames.splice(0, count);
-  }
-
-  #close(stream: Stream): void {
-    void closeStream(stream, this.#options.runtime.log);
+    this.#fate = undefined;
+    if (this.#isDead) this.#holdMessages();
+    this.#connection?.[Symbol.dispose]();
+    this.#connection = new Connection({
+      dialled,
+      queue: this.#queue,
+      session: this.#session,
+      runtime,
+      onTrouble: () => this.#wake.resolve(),
+    });
+    if (this.#isDead) onReturned();
   }
 
   #warn(message: string, more: object = {}): void {
@@ -256,8 +270,9 @@ export class Outgoing implements Disposable {
   }
 }
 
-/** Whether nobody listens where the member was, or another member does. */
-function provesEnd(error: unknown): boolean {
-  if (error instanceof WrongMemberError) return true;
-  return error instanceof DialError && error.reason === 'refused';
+/** A firewall that rejects looks like a closed port, so a refusal is proof only on loopback. */
+function fateOf(error: unknown, host: string): Fate | undefined {
+  if (error instanceof WrongMemberError) return 'ended';
+  if (!(error instanceof DialError && error.reason === 'refused')) return undefined;
+  return host === '::1' || host.startsWith('127.') ? 'ended' : 'refused';
 }

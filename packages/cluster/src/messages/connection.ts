@@ -1,0 +1,193 @@
+import type { Runtime, Timer } from '@ml/runtime';
+import { closeStream } from '@ml/transport';
+import { concatBytes } from '@ml/wire';
+import type { Dialled } from './dial.ts';
+import { bytesFrame, FRAME, valueFrame, weightOf } from './frames.ts';
+import type { SendQueue } from './send-queue.ts';
+
+/** A connection is overdue when it has owed an acknowledgement for this long. */
+const OVERDUE_MS = 1000;
+/**
+ * How often a connection is checked. When a check has no answer until the next one, it is closed: firewalls forget
+ * connections, and then nothing arrives and nothing fails.
+ */
+const CHECK_INTERVAL_MS = 30_000;
+/** The same, when nothing was sent since the last check. Large clusters have many such connections. */
+const IDLE_CHECK_INTERVAL_MS = 4 * CHECK_INTERVAL_MS;
+
+const CHECK = bytesFrame(FRAME.check, new Uint8Array(0));
+
+export interface ConnectionOptions {
+  readonly dialled: Dialled;
+  readonly queue: SendQueue;
+  /** Identifies the numbering of `queue`. */
+  readonly session: number;
+  readonly runtime: Runtime;
+  /** It has become overdue, or the other side has closed it. */
+  readonly onTrouble: () => void;
+}
+
+/** One connection to a member: writes the queue and gossip packets, and reads acknowledgements. */
+export class Connection implements Disposable {
+  /** The member that relays it, if one does. */
+  readonly via: string | undefined;
+  readonly #options: ConnectionOptions;
+  readonly #checks: Timer;
+  /** Frames that have no number and are never resent. They overtake the queue. */
+  #unnumbered: Uint8Array[] = [];
+  #unnumberedBytes = 0;
+  /** The batch that is being written. 0: none. */
+  #writingBytes = 0;
+  #isScheduled: boolean = false;
+  #isOpen: boolean = true;
+  #isOverdue: boolean = false;
+  /** Since when an answer is owed. */
+  #owedSince: number | undefined;
+  #overdueTimer: Timer | undefined;
+  #checkedAt: number;
+  #isCheckAnswered: boolean = true;
+  /** Whether something was sent since the last check. */
+  #isUsed: boolean = false;
+
+  constructor(options: ConnectionOptions) {
+    const { dialled, queue, session, runtime } = options;
+    this.#options = options;
+    this.via = dialled.via;
+    this.#checkedAt = runtime.clock.now();
+    this.#checks = runtime.timers.every(CHECK_INTERVAL_MS, () => this.#checkRegularly());
+    queue.rewind();
+    if (dialled.acknowledges) {
+      this.sendUnnumbered(valueFrame(FRAME.resume, [session, queue.acknowledged]));
+    }
+    this.flush();
+    void this.#read();
+  }
+
+  get isOpen(): boolean {
+    return this.#isOpen;
+  }
+
+  /** Open and not overdue. */
+  get isHealthy(): boolean {
+    return this.#isOpen && !this.#isOverdue;
+  }
+
+  /** What a frame that is queued now has to wait for. */
+  get backlogBytes(): number {
+    return this.#options.queue.unsentBytes + this.#unnumberedBytes + this.#writingBytes;
+  }
+
+  sendUnnumbered(frame: Uint8Array): void {
+    this.#unnumbered.push(frame);
+    this.#unnumberedBytes += weightOf(frame);
+    this.flush();
+  }
+
+  /** Writes what is queued. Not at once, so that all that the program sends in one go travels together. */
+  flush(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    void Promise.resolve().then(() => {
+      this.#isScheduled = false;
+      this.#write();
+    });
+  }
+
+  /** Asks for an answer, so that a broken link becomes overdue although no message is sent. */
+  check(): void {
+    // If it fails, reading fails too.
+    this.#options.dialled.stream.write(CHECK).catch(() => {});
+    this.#expectAnswer();
+  }
+
+  [Symbol.dispose](): void {
+    if (!this.#isOpen) return;
+    const { dialled, queue, runtime } = this.#options;
+    this.#isOpen = false;
+    this.#checks[Symbol.dispose]();
+    this.#overdueTimer?.[Symbol.dispose]();
+    // Such a member would not recognise duplicates.
+    if (!dialled.acknowledges) queue.acknowledge();
+    void closeStream(dialled.stream, runtime.log);
+  }
+
+  #write(): void {
+    const { dialled, queue } = this.#options;
+    if (!this.#isOpen || this.#writingBytes > 0 || this.backlogBytes === 0) return;
+    const batch = this.#unnumbered;
+    this.#unnumbered = [];
+    this.#unnumberedBytes = 0;
+    queue.take(batch);
+    const bytes = concatBytes(batch);
+    this.#writingBytes = bytes.length;
+    this.#isUsed = true;
+    dialled.stream.write(bytes).then(
+      () => {
+        this.#writingBytes = 0;
+        if (this.#isOpen && !dialled.acknowledges) queue.acknowledge();
+        this.#write();
+      },
+      // Reading fails too.
+      () => {},
+    );
+    if (queue.hasInFlight) this.#expectAnswer();
+  }
+
+  /** Never rejects. */
+  async #read(): Promise<void> {
+    const { dialled, queue } = this.#options;
+    try {
+      for (;;) {
+        const welcome = await dialled.welcomes.next();
+        if (welcome.done === true || !this.#isOpen) break;
+        const [, count] = welcome.value;
+        if (Number.isSafeInteger(count)) queue.acknowledge(Number(count));
+        this.#isCheckAnswered = true;
+        this.#isOverdue = false;
+        this.#owedSince = undefined;
+        if (queue.hasInFlight) this.#expectAnswer();
+        this.#write();
+      }
+    } catch (_broken) {
+      // Broken is closed, too.
+    }
+    this.#fail();
+  }
+
+  #expectAnswer(): void {
+    const { dialled, runtime } = this.#options;
+    if (!dialled.acknowledges || this.#owedSince !== undefined) return;
+    this.#owedSince = runtime.clock.now();
+    if (this.#overdueTimer === undefined) this.#watch();
+  }
+
+  #watch(): void {
+    const { runtime, onTrouble } = this.#options;
+    this.#overdueTimer = undefined;
+    if (this.#owedSince === undefined) return;
+    const leftMs = Math.ceil(this.#owedSince + OVERDUE_MS - runtime.clock.now());
+    if (leftMs > 0) {
+      this.#overdueTimer = runtime.timers.after(leftMs, () => this.#watch());
+      return;
+    }
+    this.#isOverdue = true;
+    onTrouble();
+  }
+
+  #checkRegularly(): void {
+    const now = this.#options.runtime.clock.now();
+    if (!this.#isCheckAnswered) this.#fail();
+    else if (this.#isUsed || now - this.#checkedAt >= IDLE_CHECK_INTERVAL_MS) {
+      this.#isCheckAnswered = false;
+      this.#isUsed = false;
+      this.#checkedAt = now;
+      this.check();
+    }
+  }
+
+  #fail(): void {
+    if (!this.#isOpen) return;
+    this[Symbol.dispose]();
+    this.#options.onTrouble();
+  }
+}

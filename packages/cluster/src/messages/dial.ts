@@ -1,0 +1,69 @@
+import { onAbort, type Runtime } from '@ml/runtime';
+import { type Address, closeStream, type Stream, type Transport } from '@ml/transport';
+import type { Peer } from '../members/peer.ts';
+import { FRAME, FrameReader, partsOf, valueFrame } from './frames.ts';
+import { type Greeting, greetingFrame } from './greeting.ts';
+
+/** Time to connect, and time for the answer to the greeting. */
+export const CONNECT_LIMIT_MS = 2000;
+
+export interface DialOptions {
+  readonly greeting: Greeting;
+  readonly to: Address;
+  readonly transport: Transport;
+  readonly runtime: Runtime;
+  readonly signal: AbortSignal;
+}
+
+/** A connection on which the wanted member has answered. */
+export interface Dialled {
+  readonly stream: Stream;
+  readonly welcomes: AsyncIterator<readonly unknown[]>;
+  /** Whether the member acknowledges frames. Release f3c18ef does not. */
+  readonly acknowledges: boolean;
+  /** The member that relays the connection, if one does. */
+  readonly via: string | undefined;
+}
+
+/** Another member has the address of the wanted one. */
+export class WrongMemberError extends TypeError {}
+
+/** Connects to a member, directly or through `relay`. @throws when the member does not answer */
+export async function dial(options: DialOptions, relay?: Peer): Promise<Dialled> {
+  const { greeting, transport, runtime, signal } = options;
+  const timeoutMs = CONNECT_LIMIT_MS;
+  const address = relay?.address ?? options.to;
+  const stream = await transport.dial(address, { type: 'messages', timeoutMs, signal });
+  const close = (): void => void closeStream(stream, runtime.log);
+  using _closing = onAbort(signal, close);
+  using _limit = runtime.timers.after(timeoutMs, close);
+  const welcomes = welcomesOf(stream);
+  const exchange = async (frame: Uint8Array, wanted: string): Promise<readonly unknown[]> => {
+    await stream.write(frame);
+    const answer = await welcomes.next();
+    if (answer.done === true) throw new TypeError('the connection was closed without an answer');
+    const [name] = answer.value;
+    if (name === wanted) return answer.value;
+    throw new WrongMemberError(`${JSON.stringify(name)} answered in place of ${wanted}`);
+  };
+  try {
+    if (relay !== undefined) {
+      await exchange(valueFrame(FRAME.relay, [greeting.label, greeting.to]), relay.name);
+    }
+    const [, count] = await exchange(greetingFrame(greeting), greeting.to);
+    return { stream, welcomes, acknowledges: count !== undefined, via: relay?.name };
+  } catch (error) {
+    close();
+    throw error;
+  }
+}
+
+/** The dialled side sends nothing else. */
+async function* welcomesOf(stream: Stream): AsyncGenerator<readonly unknown[], void> {
+  const reader = new FrameReader();
+  for await (const chunk of stream.source) {
+    for (const { type, body } of reader.push(chunk)) {
+      if (type === FRAME.welcome) yield partsOf(body);
+    }
+  }
+}

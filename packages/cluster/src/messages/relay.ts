@@ -1,0 +1,35 @@
+import type { Runtime } from '@ml/runtime';
+import { type Address, closeStream, type Stream, type Transport } from '@ml/transport';
+import { CONNECT_LIMIT_MS } from './dial.ts';
+import { welcomeFrame } from './receiver.ts';
+
+interface RelayOptions {
+  readonly to: Address;
+  /** The id of this member. */
+  readonly self: string;
+  readonly transport: Transport;
+  readonly runtime: Runtime;
+}
+
+/**
+ * Connects `from` to a member that its sender cannot reach, and copies bytes both ways until one side closes. Greeting,
+ * numbering and acknowledgements stay between the two ends, so a relay that dies loses nothing.
+ * @throws when the member cannot be reached
+ */
+export async function relay(from: Stream, options: RelayOptions): Promise<void> {
+  const { to, self, transport, runtime } = options;
+  const onward = await transport.dial(to, { type: 'messages', timeoutMs: CONNECT_LIMIT_MS });
+  const close = (): void => {
+    void closeStream(from, runtime.log);
+    void closeStream(onward, runtime.log);
+  };
+  const welcomed = from.write(welcomeFrame(self));
+  await Promise.allSettled([
+    welcomed.then(() => copy(from, onward)).finally(close),
+    copy(onward, from).finally(close),
+  ]);
+}
+
+async function copy(from: Stream, to: Stream): Promise<void> {
+  for await (const chunk of from.source) await to.write(chunk);
+}
