@@ -2,7 +2,7 @@ import { type DnsLookupError, type DnsProvider, isDynamic, joinEntries } from '@
 import { JoinError, retransmitLimit } from '@ml/gossip';
 import { errorMessage, type Runtime, throwIfAborted } from '@ml/runtime';
 import { ClusterJoinError, FastJoinError } from '../errors.ts';
-import { Backoff } from './backoff.ts';
+import { Backoff } from '../backoff.ts';
 
 /** Waits between two look-ups of the join entries. K-35 */
 const DISCOVERY_BACKOFF = { minMs: 100, maxMs: 5000, maxRetries: 10 };
