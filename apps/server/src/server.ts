@@ -91,6 +91,7 @@ async function open(options: ServerOptions, closer: Closer): Promise<Server> {
       metrics,
       version,
       gossip,
+      canKeepConnections: true,
       ...network,
     }),
   );

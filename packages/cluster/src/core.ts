@@ -6,4 +6,5 @@ export {
 } from './base/cluster-node.ts';
 export type { JoinReadiness, JoinStage } from './base/readiness.ts';
 export type { Cluster } from './legacy/cluster.ts';
+export { prepareConnectedCluster } from './messages/gossip-connections.ts';
 export { type OpenClusterOptions, openCluster } from './open-cluster.ts';

@@ -50,7 +50,7 @@ export interface Section {
 export type ConfigOf<S> = {
   readonly [K in keyof S]: NonNullable<S[K]> extends Option<infer T>
     ? T
-    : S[K] extends Mount<infer M>
+    : NonNullable<S[K]> extends Mount<infer M>
       ? ConfigOf<M>
       : never;
 };
@@ -60,7 +60,9 @@ export type ConfigOf<S> = {
  * `const gossipSection: SectionOf<GossipConfig> = section({ … })`.
  */
 export type SectionOf<C> = {
-  readonly [K in keyof C]: [C[K]] extends [Plain] ? Option<C[K]> : Mount<SectionOf<C[K]>>;
+  readonly [K in keyof C]: [C[K]] extends [Plain]
+    ? Option<C[K]>
+    : Mount<SectionOf<NonNullable<C[K]>>>;
 };
 
 type Plain = string | number | boolean | undefined | readonly unknown[];
@@ -69,7 +71,7 @@ type Plain = string | number | boolean | undefined | readonly unknown[];
 export type PartialConfig<C> = {
   readonly [K in keyof C]?: [C[K]] extends [Plain]
     ? C[K] | undefined
-    : PartialConfig<C[K]> | undefined;
+    : PartialConfig<NonNullable<C[K]>> | undefined;
 };
 
 /** Reports what is wrong with the value of a property. The message follows the name of the option: "is too large". */

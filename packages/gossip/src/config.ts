@@ -1,6 +1,8 @@
 import { parseNetwork } from '@ml/transport';
 import { GossipConfigError } from './errors.ts';
+import type { CompressionAlgorithm } from './wire/compress.ts';
 import { DEFAULT_WIRE_LIMITS, type WireLimits } from './wire/limits.ts';
+import { MAX_ZONE_BYTES, type ZoneRouting } from './wire/zone-meta.ts';
 
 /** The parts of Lifeguard (arXiv 1707.00788). All are on by default, and can be switched off for experiments. */
 export interface LifeguardConfig {
@@ -29,7 +31,7 @@ export interface GossipLimits {
   /** Size of one message or full state after decompression. Larger ones are ignored. Default 40 MiB. */
   readonly maxDecompressedBytes: number;
   /**
-   * Processor time for the messages of one IP, in percent of one processor. From an IP that has used more, only probes and
+   * CPU time for the messages of one IP, in percent of one core. From an IP that has used more, only probes and
    * news about members are taken for a while. Default 50. G-57
    */
   readonly cpuPercentPerAddress: number;
@@ -123,6 +125,17 @@ export interface GossipConfig {
    */
   readonly compression: boolean;
   /**
+   * What this member compresses with; it decodes both. Use `snappy` only if all members decode it. Default `lzw`. As
+   * -memberlist.compression-algorithm in dskit. G-61
+   */
+  readonly compressionAlgorithm?: CompressionAlgorithm;
+  /**
+   * Keeps gossip and push/pulls within this member's zone, except between bridges. Every zone needs an alive bridge, or
+   * all members gossip across zones. The zone is put in front of the member's metadata, see `decodeZoneMeta`. Default:
+   * off. As -memberlist.zone-aware-routing.* in dskit. G-60
+   */
+  readonly zoneRouting?: ZoneRouting | undefined;
+  /**
    * Name of the cluster, at most 255 bytes. Messages with another label are ignored. Empty: no label.
    * As -memberlist.cluster-label in dskit.
    */
@@ -134,7 +147,7 @@ export interface GossipConfig {
   /** Start probes and gossip at a random time, so that members do not send at the same moment. Default true. G-32 */
   readonly stagger: boolean;
   /**
-   * When this process has stood still, how long it declares nobody dead: first it reads what the others said meanwhile. In
+   * After a pause of this process, how long it declares nobody dead: first it reads what the others said meanwhile. In
    * milliseconds; 0: not at all, as in memberlist. Default 0.
    */
   readonly pauseGraceMs: number;
@@ -165,6 +178,8 @@ const lan: GossipConfig = {
   gossipToTheDeadMs: 30_000,
   deadNodeReclaimMs: 0,
   compression: true,
+  compressionAlgorithm: 'lzw',
+  zoneRouting: undefined,
   label: '',
   skipLabelCheck: false,
   cidrsAllowed: [],
@@ -302,7 +317,26 @@ export function checkGossipConfig(config: GossipConfig): void {
       faults.push(`cidrsAllowed has ${JSON.stringify(text)}: write a network such as 10.0.0.0/8`);
     }
   }
+  const { compressionAlgorithm = 'lzw', zoneRouting } = config;
+  if (!['lzw', 'snappy'].includes(compressionAlgorithm)) {
+    faults.push(
+      `compressionAlgorithm is ${JSON.stringify(compressionAlgorithm)}: use lzw or snappy`,
+    );
+  }
+  if (zoneRouting !== undefined) faults.push(...zoneFaults(zoneRouting));
   if (faults.length > 0) throw new GossipConfigError(faults);
+}
+
+function zoneFaults({ zone, role }: ZoneRouting): readonly string[] {
+  const faults: string[] = [];
+  const bytes = new TextEncoder().encode(zone).length;
+  if (bytes < 1 || bytes > MAX_ZONE_BYTES) {
+    faults.push(`zoneRouting.zone has ${bytes} bytes: use 1 to ${MAX_ZONE_BYTES}`);
+  }
+  if (!['member', 'bridge'].includes(role)) {
+    faults.push(`zoneRouting.role is ${JSON.stringify(role)}: use member or bridge`);
+  }
+  return faults;
 }
 
 function isWhole(value: number, min: number, max: number = Number.POSITIVE_INFINITY): boolean {

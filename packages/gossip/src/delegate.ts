@@ -7,7 +7,7 @@ import type { Member } from './events.ts';
  * counted. G-46
  */
 export interface Delegate {
-  /** The metadata of this member, at most `maxBytes` long. `maxBytes` is 512. */
+  /** The metadata of this member, at most `maxBytes` long. That is 512, less the zone if `zoneRouting` is set. */
   localMeta(maxBytes: number): Uint8Array;
   /**
    * A message of the application has arrived. The bytes do not change later, but may be part of a larger packet: copy

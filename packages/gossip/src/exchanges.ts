@@ -151,7 +151,10 @@ export class Exchanges {
   async #send(stream: Stream, message: StreamMessage): Promise<void> {
     const { config, metrics } = this.#context;
     const header = labelHeader(config.label);
-    const bytes = encodeStreamMessage(message, { compress: config.compression });
+    const bytes = encodeStreamMessage(message, {
+      compress: config.compression,
+      algorithm: config.compressionAlgorithm,
+    });
     if (header.length > 0) await stream.write(header);
     await stream.write(bytes);
     metrics.streamBytesSent.inc(bytes.length);

@@ -49,3 +49,5 @@ export type {
   SpreadOptions,
 } from './memberlist.ts';
 export { uniqueName } from './unique-name.ts';
+export type { CompressionAlgorithm } from './wire/compress.ts';
+export { decodeZoneMeta, type ZoneRouting } from './wire/zone-meta.ts';

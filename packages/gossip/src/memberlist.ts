@@ -22,7 +22,7 @@ import {
 } from './errors.ts';
 import type { Member, MemberEvent } from './events.ts';
 import { parseJoinAddress } from './join-address.ts';
-import { createGossipMetrics, type GossipGauges } from './metrics.ts';
+import { createGossipMetrics, type GossipGauges, zoneRoutingMetrics } from './metrics.ts';
 import { DEFAULT_WIRE_LIMITS } from './wire/index.ts';
 
 /** Time between two log lines of one kind that other members can provoke. G-52 */
@@ -163,7 +163,11 @@ export async function createMemberlist(options: MemberlistOptions): Promise<Memb
   checkIdentity(name, transport);
   const closer = new Closer('a memberlist');
   let gauges: GossipGauges | undefined;
-  const metrics = createGossipMetrics(options.metrics ?? noMetrics, () => gauges, closer.signal);
+  const registerer = options.metrics ?? noMetrics;
+  const metrics = {
+    ...createGossipMetrics(registerer, () => gauges, closer.signal),
+    ...(config.zoneRouting && { zoneRouting: zoneRoutingMetrics(registerer) }),
+  };
   const { clock, timers, random } = options.runtime;
   const log = options.runtime.log.child({ component: 'memberlist' });
   const runtime = { clock, timers, random, log };

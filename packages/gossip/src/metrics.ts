@@ -55,6 +55,8 @@ export interface GossipMetrics {
   readonly conflicts: Counter;
   readonly droppedEvents: Counter;
   readonly delegateFailures: Counter<'call'>;
+  /** Only with zone-aware routing. */
+  readonly zoneRouting?: { readonly selections: Counter; readonly skipped: Counter };
   rejected(reason: string): void;
 }
 
@@ -142,6 +144,20 @@ export function createGossipMetrics(
       labels: ['call'],
     }),
     rejected: (reason) => rejected.labels({ reason }).inc(),
+  };
+}
+
+/** Registers the counters of zone-aware routing, under dskit's names. G-60 */
+export function zoneRoutingMetrics(metrics: Registerer): NonNullable<GossipMetrics['zoneRouting']> {
+  return {
+    selections: metrics.counter({
+      name: 'memberlist_client_zone_aware_routing_select_nodes_total',
+      help: 'Choices of targets for a gossip round or a push/pull. Only with zone-aware routing.',
+    }),
+    skipped: metrics.counter({
+      name: 'memberlist_client_zone_aware_routing_select_nodes_skipped_total',
+      help: 'Choices of targets that ignored zones, because a zone had no alive bridge.',
+    }),
   };
 }
 

@@ -155,7 +155,7 @@ export class StreamServer {
 
   async #write(stream: Stream, message: StreamMessage): Promise<void> {
     const { config, metrics, cpu } = this.#context;
-    const options = { compress: config.compression };
+    const options = { compress: config.compression, algorithm: config.compressionAlgorithm };
     const bytes = cpu.run(stream.remote.host, () => encodeStreamMessage(message, options));
     await this.#inTime(stream, async () => {
       await stream.write(bytes);

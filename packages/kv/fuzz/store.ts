@@ -4,6 +4,7 @@ import { sameBytes } from '@ml/wire';
 import { joinPairs, splitPairs } from '../src/codecs/full-state.ts';
 import { decodeKeyValuePair, encodeKeyValuePair } from '../src/codecs/key-value-pair.ts';
 import { KvDelegate } from '../src/gossip/delegate.ts';
+import { memberlistKvDefaults } from '../src/gossip/options.ts';
 import { jsonLww, LwwMap } from '../src/index.ts';
 import { kvMetrics } from '../src/metrics.ts';
 import { usageStatsCodec, versionsCodec } from '../src/pyroscope.ts';
@@ -72,6 +73,9 @@ export function fuzzStore(_input: Uint8Array, random: Random): void {
   const timer = { deadline: 0, [Symbol.dispose]: () => {} };
   const timers = { after: () => timer, every: () => timer };
   const delegate = new KvDelegate({
+    ...memberlistKvDefaults,
+    handOverUnknownCodecs: true,
+    isStarting: () => false,
     store,
     runtime: { ...runtime, timers },
     metrics,
@@ -103,9 +107,9 @@ export function fuzzStore(_input: Uint8Array, random: Random): void {
     }
     assert(store.size <= MAX_KEYS, 'the number of keys is limited');
   }
-  const state = delegate.localState();
+  const state = delegate.localState(false);
   delegate.mergeRemoteState(state, false, from);
-  assert(sameBytes(delegate.localState(), state), 'a store learns nothing from its own state');
+  assert(sameBytes(delegate.localState(false), state), 'a store learns nothing from its own state');
 }
 
 function randomPair(random: Random, key: string, now: number): Uint8Array {

@@ -3,20 +3,30 @@ import {
   bytes,
   durationMs,
   int,
+  mount,
   option,
   type SectionOf,
   section,
   string,
   stringList,
 } from '@ml/config/declare';
-import { type GossipConfig, gossipPresets } from '@ml/gossip';
+import { type CompressionAlgorithm, type GossipConfig, gossipPresets } from '@ml/gossip';
 import {
   memberlistKvDefaults as defaults,
   type MemberlistKvOptions,
   type MemberlistKvSettings,
 } from './gossip/options.ts';
+import {
+  type PropagationDelayTrackerConfig,
+  propagationDelayTrackerSection,
+  propagationTrackerOf,
+  type ZoneAwareRoutingConfig,
+  zoneAwareRoutingSection,
+  zoneRoutingOf,
+} from './nested-config.ts';
 
 export { memberlistKvDefaults } from './gossip/options.ts';
+export type { PropagationDelayTrackerConfig, ZoneAwareRoutingConfig } from './nested-config.ts';
 
 /**
  * What flags and YAML say about a gossiped store: the options of dskit's memberlist client. Programs that have neither
@@ -53,10 +63,22 @@ export interface MemberlistKvConfig {
   readonly broadcastTimeoutForLocalUpdatesOnShutdownMs: number;
   readonly messageHistoryBufferBytes: number;
   readonly watchPrefixBufferSize: number;
+  readonly receivedMessagesQueueSize?: number;
+  readonly processedMessagesQueueSize?: number;
+  /** Empty: `lzw`. */
+  readonly compressionAlgorithm?: CompressionAlgorithm | '';
+  readonly abortIfFastJoinFailsMinNodes?: number;
+  readonly rejoinSeedNodes?: readonly string[];
+  readonly casRetryMinBackoffMs?: number;
+  readonly casRetryMaxBackoffMs?: number;
+  readonly zoneAwareRouting?: ZoneAwareRoutingConfig;
+  readonly propagationDelayTracker?: PropagationDelayTrackerConfig;
 }
 
 const DAY_MS = 86_400_000;
 const advanced = { category: 'advanced' } as const;
+const experimental = { category: 'experimental' } as const;
+const MAX_QUEUE_SIZE = 10_000_000;
 const gossip = gossipPresets.dskit;
 
 /** The options of {@link MemberlistKvConfig} with their flags, YAML keys, defaults and help. */
@@ -158,7 +180,7 @@ export const memberlistKvSection: SectionOf<MemberlistKvConfig> = section({
     flag: 'memberlist.join',
     yaml: 'join_members',
     default: defaults.join,
-    help: 'Member to join: host:port, or a DNS name with dns+, dnssrv+ or dnssrvnoa+ in front. May be given several times.',
+    help: 'Member to join: host:port, or a DNS name with dns+, dnssrv+ or dnssrvnoa+ in front. Takes a comma-separated list, and may be given several times.',
   }),
   minJoinBackoffMs: option(durationMs({ min: 0, max: DAY_MS }), {
     flag: 'memberlist.min-join-backoff',
@@ -183,7 +205,7 @@ export const memberlistKvSection: SectionOf<MemberlistKvConfig> = section({
     yaml: 'abort_if_cluster_fast_join_fails',
     default: defaults.abortIfFastJoinFails,
     ...advanced,
-    help: 'Fail to start if no member answers at startup.',
+    help: 'Fail to start if too few members answer at startup, see -memberlist.abort-if-fast-join-fails-min-nodes.',
   }),
   abortIfJoinFails: option(bool(), {
     flag: 'memberlist.abort-if-join-fails',
@@ -234,6 +256,56 @@ export const memberlistKvSection: SectionOf<MemberlistKvConfig> = section({
     ...advanced,
     help: 'Number of changes that a watch of several keys keeps until they are read. Further changes are dropped and counted.',
   }),
+  receivedMessagesQueueSize: option(int({ min: 1, max: MAX_QUEUE_SIZE }), {
+    flag: 'memberlist.received-messages-queue-size',
+    default: defaults.receivedQueueSize,
+    ...advanced,
+    help: 'Number of received changes that may wait for a later turn of the event loop. More are merged at once. If merging cannot keep up, changes beyond the larger of the two queue sizes are dropped.',
+  }),
+  processedMessagesQueueSize: option(int({ min: 1, max: MAX_QUEUE_SIZE }), {
+    flag: 'memberlist.processed-messages-queue-size',
+    default: defaults.perKeyQueueSize,
+    ...advanced,
+    help: 'Number of received changes that may wait for one key. If merging cannot keep up, more are dropped until the next full state exchange.',
+  }),
+  compressionAlgorithm: option(
+    (library) => ({ ...library.oneOf('lzw', 'snappy', ''), expects: 'lzw or snappy' }),
+    {
+      flag: 'memberlist.compression-algorithm',
+      default: 'lzw',
+      ...advanced,
+      help: 'Compression of outgoing messages: lzw or snappy. Both are always decoded. Use snappy only if every member decodes it: older ones look alive but exchange no data.',
+    },
+  ),
+  abortIfFastJoinFailsMinNodes: option(int({ min: 0 }), {
+    flag: 'memberlist.abort-if-fast-join-fails-min-nodes',
+    yaml: 'abort_if_cluster_fast_join_fails_min_nodes',
+    default: defaults.fastJoinMinNodes,
+    ...advanced,
+    help: 'Number of addresses that must answer at startup. Fewer are a warning, or an error with -memberlist.abort-if-fast-join-fails.',
+  }),
+  rejoinSeedNodes: option(stringList(), {
+    flag: 'memberlist.rejoin-seed-nodes',
+    default: defaults.rejoinSeeds,
+    ...experimental,
+    help: 'Members to contact in periodic rejoins, in the format of -memberlist.join. Empty: those of -memberlist.join.',
+  }),
+  casRetryMinBackoffMs: option(durationMs({ min: 0, max: DAY_MS }), {
+    flag: 'memberlist.cas-retry-min-backoff',
+    default: defaults.casMinBackoffMs,
+    ...experimental,
+    help: 'First wait before a compare-and-swap is retried after a conflict. 0 retries at once.',
+  }),
+  casRetryMaxBackoffMs: option(durationMs({ min: 0, max: DAY_MS }), {
+    flag: 'memberlist.cas-retry-max-backoff',
+    default: defaults.casMaxBackoffMs,
+    ...experimental,
+    help: 'Longest wait before a compare-and-swap is retried. Used only with -memberlist.cas-retry-min-backoff.',
+  }),
+  zoneAwareRouting: mount(zoneAwareRoutingSection, { yaml: 'zone_aware_routing' }),
+  propagationDelayTracker: mount(propagationDelayTrackerSection, {
+    yaml: 'propagation_delay_tracker',
+  }),
 });
 
 /**
@@ -266,6 +338,13 @@ export function memberlistKvOptions(
     flushTimeoutMs: config.broadcastTimeoutForLocalUpdatesOnShutdownMs,
     leaveTimeoutMs: config.leaveTimeoutMs,
     historyBytes: config.messageHistoryBufferBytes,
+    receivedQueueSize: config.receivedMessagesQueueSize ?? defaults.receivedQueueSize,
+    perKeyQueueSize: config.processedMessagesQueueSize ?? defaults.perKeyQueueSize,
+    fastJoinMinNodes: config.abortIfFastJoinFailsMinNodes ?? defaults.fastJoinMinNodes,
+    rejoinSeeds: config.rejoinSeedNodes ?? defaults.rejoinSeeds,
+    casMinBackoffMs: config.casRetryMinBackoffMs ?? defaults.casMinBackoffMs,
+    casMaxBackoffMs: config.casRetryMaxBackoffMs ?? defaults.casMaxBackoffMs,
+    propagationTracker: propagationTrackerOf(config.propagationDelayTracker),
   };
 }
 
@@ -282,6 +361,8 @@ export function gossipConfigOf(config: MemberlistKvConfig): GossipConfig {
     gossipToTheDeadMs: Math.ceil(config.gossipToDeadNodesTimeMs),
     deadNodeReclaimMs: Math.ceil(config.deadNodeReclaimTimeMs),
     compression: config.compressionEnabled,
+    compressionAlgorithm: config.compressionAlgorithm || 'lzw',
+    zoneRouting: zoneRoutingOf(config.zoneAwareRouting),
     label: config.label,
     skipLabelCheck: config.labelVerificationDisabled,
   };

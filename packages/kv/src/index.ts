@@ -37,6 +37,7 @@ export {
   type MemberlistKvSettings,
   memberlistKvDefaults,
 } from './gossip/options.ts';
+export type { PropagationTrackerSettings } from './gossip/propagation-tracker.ts';
 export type { KvEntryView, KvKeyStatus, KvMessageView, KvStatus } from './gossip/status.ts';
 export * from './legacy/index.ts';
 export type { HistoryMessage } from './store/history.ts';

@@ -21,7 +21,7 @@ const { flags } = z
   .parse(JSON.parse(readFileSync(new URL('./vectors/flags.json', import.meta.url), 'utf8')));
 
 describe('the options of a gossiped store', () => {
-  test('have the same flags, YAML keys, types, defaults and categories as in dskit, in the same order', () => {
+  test('have the same flags, YAML keys, types, defaults and categories as in dskit', () => {
     const ours = describeOptions(memberlistKvSection).map((option) => ({
       flag: option.flag,
       yaml: `memberlist.${option.yamlPath}`,

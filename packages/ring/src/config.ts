@@ -212,9 +212,9 @@ export const ringSection: SectionOf<RingFlags> = section({
   }),
   partitionRings: option(bool(), {
     flag: 'ring.partition-rings',
-    default: false,
+    default: true,
     ...advanced,
-    help: 'Pass on and show the partition rings of Mimir, Loki and Tempo. Only for clusters whose members all know them: those of Pyroscope do not.',
+    help: 'Merge, relay and show the partition rings of Mimir, Loki and Tempo. This has no effect in a cluster where nobody writes one.',
   }),
 });
 

@@ -1,4 +1,5 @@
 import type { AnyMergeable } from '@ml/kv';
+import { Beacons, ElectedReplica } from '@ml/kv/grafana';
 import { UsageStatsSeed, Versions } from '@ml/kv/pyroscope';
 import type { InstanceDesc } from '@ml/ring';
 import { RingDesc } from '@ml/ring/model';
@@ -36,7 +37,31 @@ export function decodedJson(value: AnyMergeable): unknown {
   }
   if (value instanceof UsageStatsSeed) return value.document;
   if (value instanceof PartitionRingDesc) return partitionRingStatus(value);
+  if (value instanceof Beacons) return beaconsJson(value);
+  if (value instanceof ElectedReplica) return electionJson(value);
   return undefined;
+}
+
+function beaconsJson({ byId }: Beacons): object {
+  const beacons = [...byId].map(([id, { publishedUnixMs, deletedUnixMs, publishedBy }]) => [
+    id,
+    withoutZeros({
+      published_at: publishedUnixMs,
+      deleted_at: deletedUnixMs,
+      published_by: publishedBy,
+    }),
+  ]);
+  return { beacons: Object.fromEntries(beacons) };
+}
+
+function electionJson(election: ElectedReplica): object {
+  return withoutZeros({
+    replica: election.replica,
+    received_at: election.receivedUnixMs,
+    deleted_at: election.deletedUnixMs,
+    elected_at: election.electedUnixMs,
+    elected_changes: election.electedChanges,
+  });
 }
 
 function instanceJson(instance: InstanceDesc): object {

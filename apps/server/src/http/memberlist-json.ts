@@ -1,3 +1,4 @@
+import { decodeZoneMeta } from '@ml/gossip';
 import type { HistoryMessage, KvStatus } from '@ml/kv';
 import { rfc3339, UNSET_TIME } from '../contract/time.ts';
 
@@ -6,6 +7,8 @@ const STATE_NUMBERS = { alive: 0, suspect: 1, dead: 2, left: 3 } as const;
 
 /** The JSON of `/memberlist`, with the fields of the same page in dskit. S-10 */
 export function memberlistJson(status: KvStatus): object {
+  const self = status.members.find(({ name }) => name === status.name);
+  const { zone, role } = decodeZoneMeta(self?.meta ?? new Uint8Array(0));
   return {
     Now: rfc3339(status.nowUnixMs),
     Memberlist: {},
@@ -33,6 +36,9 @@ export function memberlistJson(status: KvStatus): object {
         },
       ]),
     ),
+    StoreSizes: Object.fromEntries(status.store.map(({ key, sizeBytes }) => [key, sizeBytes])),
+    TotalStoreSize: status.store.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
+    ZoneAwareRouting: { Enabled: zone !== '', Zone: zone, Role: role },
     MessageHistoryBufferBytes: status.messageHistoryBufferBytes,
     SentMessages: messagesJson(status.sentMessages),
     ReceivedMessages: messagesJson(status.receivedMessages),

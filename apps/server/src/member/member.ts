@@ -4,9 +4,11 @@ import {
   type ClusterOptions,
   type JoinReadiness,
   prepareCluster,
+  prepareConnectedCluster,
 } from '@ml/cluster/core';
 import type { Resolver } from '@ml/dns-discovery';
 import type { KvState } from '@ml/kv';
+import { electedReplicaCodec } from '@ml/kv/grafana';
 import { type Registerer, withMetricPrefix } from '@ml/metrics';
 import { createRingCodec, type JoinedRing, joinRing } from '@ml/ring';
 import { instanceOf, observedRingsOf, ownRingOf, type RingFlags } from '@ml/ring/config';
@@ -16,7 +18,7 @@ import { assertNever, Closer, onAbort, type Runtime } from '@ml/runtime';
 import type { Address, Transport } from '@ml/transport';
 import type { ServerConfig } from '../config/server-config.ts';
 import { RoundTrips } from './round-trips.ts';
-import { decodeSettings, encodeSettings } from './shared-settings.ts';
+import { decodeSettings, encodeSettings, keepsConnections } from './shared-settings.ts';
 
 /** What a {@link ClusterMember} is made of. */
 export interface ClusterMemberOptions {
@@ -32,6 +34,8 @@ export interface ClusterMemberOptions {
   readonly version: string;
   /** Settings of the gossip protocol that have no flag. */
   readonly gossip?: ClusterOptions['gossip'];
+  /** Whether the transport can keep connections open for -cluster.persistent-connections. Default false. S-50 */
+  readonly canKeepConnections?: boolean;
 }
 
 /** How a {@link ClusterMember} is started. */
@@ -94,12 +98,22 @@ export class ClusterMember implements AsyncDisposable {
     this.#metrics = withNamespace(metrics, config.metrics.namespace);
     const rings = createRingCodec(config.ring);
     this.roundTrips = new RoundTrips(runtime.clock);
-    const settings = encodeSettings(config, version);
+    const isConnected =
+      options.canKeepConnections === true &&
+      config.cluster.persistentConnections === true &&
+      !config.compat.strict;
+    const prepare = (all: ClusterOptions) =>
+      isConnected ? prepareConnectedCluster(all, keepsConnections) : prepareCluster(all);
+    const settings = encodeSettings(config, version, isConnected);
     this.cluster = this.#closer.use(
-      prepareCluster({
+      prepare({
         ...own,
         gossip: { ...own.gossip, ...options.gossip },
-        codecs: config.ring.partitionRings ? [rings, partitionRingCodec] : [rings],
+        codecs: [
+          rings,
+          electedReplicaCodec,
+          ...(config.ring.partitionRings ? [partitionRingCodec] : []),
+        ],
         runtime,
         transport,
         resolver,

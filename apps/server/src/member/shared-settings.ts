@@ -1,3 +1,4 @@
+import { decodeZoneMeta, type Member } from '@ml/gossip';
 import type { ServerConfig } from '../config/server-config.ts';
 
 /** What the nodes of a ring should have in common. New settings come last: nodes tell each other only the values. K-60 */
@@ -15,11 +16,17 @@ const SHARED = [
 /** Values in the order of {@link SHARED}. */
 export type Settings = readonly string[];
 
-/** How the metadata of our members begins. That of other programs begins with 01 or c1. */
+/** How the metadata of our members begins, after the zone if there is one. That of `joinCluster` begins with c1. */
 const FIRST_BYTE = 0x5b;
+/** Follows the settings of a node that keeps persistent connections. The number is the version of their frames. S-50 */
+const CONNECTIONS = 'connections/1';
 
 /** The settings of a node as metadata of its member. */
-export function encodeSettings({ ring, memberlist }: ServerConfig, version: string): Uint8Array {
+export function encodeSettings(
+  { ring, memberlist }: ServerConfig,
+  version: string,
+  isConnected = false,
+): Uint8Array {
   const settings: Record<(typeof SHARED)[number], string> = {
     'the version': version,
     '-ring.replication-factor': `${ring.replicationFactor}`,
@@ -30,14 +37,25 @@ export function encodeSettings({ ring, memberlist }: ServerConfig, version: stri
     '-memberlist.retransmit-factor': `${memberlist.retransmitFactor}`,
     '-memberlist.left-ingesters-timeout': seconds(memberlist.leftIngestersTimeoutMs),
   };
-  return new TextEncoder().encode(JSON.stringify(SHARED.map((name) => settings[name])));
+  const values = SHARED.map((name) => settings[name]);
+  return new TextEncoder().encode(JSON.stringify(isConnected ? [...values, CONNECTIONS] : values));
 }
 
 /** Undefined: the member is of another program, or of a version that did not tell its settings. */
 export function decodeSettings(meta: Uint8Array): Settings | undefined {
-  if (meta[0] !== FIRST_BYTE) return undefined;
+  return decodeValues(meta)?.filter((value) => value !== CONNECTIONS);
+}
+
+/** Whether the member is an ml-server that accepts persistent connections. */
+export function keepsConnections({ meta }: Pick<Member, 'meta'>): boolean {
+  return decodeValues(meta)?.includes(CONNECTIONS) === true;
+}
+
+function decodeValues(meta: Uint8Array): readonly string[] | undefined {
+  const { rest } = decodeZoneMeta(meta);
+  if (rest[0] !== FIRST_BYTE) return undefined;
   try {
-    const values: readonly unknown[] = JSON.parse(new TextDecoder().decode(meta));
+    const values: readonly unknown[] = JSON.parse(new TextDecoder().decode(rest));
     return values.map(String);
   } catch (_damaged) {
     return undefined;

@@ -180,11 +180,10 @@ describe('/ring', () => {
 describe('/partition-ring', () => {
   const key = 'collectors/ingester-partitions';
 
-  test('shows the partition ring that another member wrote, if it is to be passed on', async () => {
+  test('shows the partition ring that another member wrote', async () => {
     await using cluster = new SimCluster();
-    const config = { ring: { partitionRings: true } };
-    const first = cluster.add('a', { config });
-    cluster.add('b', { config });
+    const first = cluster.add('a');
+    cluster.add('b');
     const [, writer] = await cluster.start();
     const ring = PartitionRingDesc.of(
       [new PartitionDesc({ id: 1, stateCode: 2, stateUnixS: 1_753_280_196 })],
@@ -225,6 +224,9 @@ describe('/memberlist', () => {
         'Memberlist',
         'SortedMembers',
         'Store',
+        'StoreSizes',
+        'TotalStoreSize',
+        'ZoneAwareRouting',
         'MessageHistoryBufferBytes',
         'SentMessages',
         'ReceivedMessages',

@@ -46,6 +46,11 @@ describe('a metric of our own', () => {
     const known = new Set(facts.metrics.map(({ name }) => name));
     const own = [...ours.keys()].filter((name) => !known.has(name) && !name.startsWith('ml_'));
     expect(own).toEqual([
+      'memberlist_client_zone_aware_routing_select_nodes_skipped_total',
+      'memberlist_client_zone_aware_routing_select_nodes_total',
+      'memberlist_propagation_tracker_beacons_published_total',
+      'memberlist_propagation_tracker_beacons_received_total',
+      'memberlist_propagation_tracker_delay_seconds',
       'memberlist_tcp_transport_received_bytes_total',
       'memberlist_tcp_transport_sent_bytes_total',
       'pyroscope_ring_zone_members',

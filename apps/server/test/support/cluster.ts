@@ -70,6 +70,7 @@ export class SimCluster implements AsyncDisposable {
       clockSkewMs?: number;
       /** The IP that it tells others; its own unless given. */
       advertised?: string;
+      canKeepConnections?: boolean;
     } = {},
   ): SimMember {
     const ip = `10.0.0.${this.members.length + 1}`;
@@ -95,6 +96,7 @@ export class SimCluster implements AsyncDisposable {
       resolver: this.zone,
       metrics,
       version: '1.2.3',
+      canKeepConnections: options.canKeepConnections ?? false,
     });
     const made = new SimMember(member, config, metrics, ip, runtime);
     this.members.push(made);

@@ -1,4 +1,5 @@
 import { fileURLToPath } from 'node:url';
+import { tcpTransportOptions } from '@ml/cluster/config';
 import { type PartialConfig, resolveConfig } from '@ml/config';
 import { StaticResolver } from '@ml/dns-discovery/testing';
 import { type CatalogEntry, catalog, noMetrics } from '@ml/metrics';
@@ -20,7 +21,7 @@ export async function metricCatalog(): Promise<readonly CatalogEntry[]> {
   ]) {
     const runtime = nodeRuntime();
     const transport = await createTcpTransport({
-      ...config.memberlist,
+      ...tcpTransportOptions(config),
       runtime,
       metrics,
     });
@@ -45,6 +46,8 @@ function configOf(given: PartialConfig<ServerConfig>): ServerConfig {
     memberlist: {
       bindAddresses: ['127.0.0.1'],
       bindPort: 0,
+      zoneAwareRouting: { enabled: true, zone: 'a' },
+      propagationDelayTracker: { enabled: true },
       tlsEnabled: true,
       tlsCertPath: file('member.pem'),
       tlsKeyPath: file('member-key.pem'),

@@ -74,6 +74,8 @@ const SERVER_KEYS: readonly (readonly [key: string, setting: keyof GossipConfig]
   ['gossip_to_dead_nodes_time', 'gossipToTheDeadMs'],
   ['dead_node_reclaim_time', 'deadNodeReclaimMs'],
   ['compression_enabled', 'compression'],
+  ['compression_algorithm', 'compressionAlgorithm'],
+  ['zone_aware_routing', 'zoneRouting'],
   ['cluster_label', 'label'],
   ['cluster_label_verification_disabled', 'skipLabelCheck'],
 ];

@@ -43,6 +43,7 @@ export interface ClusterConfig {
   readonly memberlist: MemberlistConfig;
   readonly cluster: {
     readonly rejoinIntervalMs: number;
+    readonly persistentConnections?: boolean;
     readonly tlsRequireClientCert: boolean;
     readonly tlsAllowedNames: readonly string[];
   };
@@ -56,11 +57,13 @@ const gossipLimits = gossipPresets.dskit.limits;
 const memberlistSection: SectionOf<MemberlistConfig> = section(
   { ...memberlistKvSection, ...tcpTransportSection },
   (config: MemberlistConfig, report) => {
-    for (const entry of joinEntries(config.joinMembers).filter(isDynamic)) {
-      try {
-        parseSpec(entry);
-      } catch (error) {
-        report('joinMembers', `has a bad entry: ${errorMessage(error)}`);
+    for (const key of ['joinMembers', 'rejoinSeedNodes'] as const) {
+      for (const entry of joinEntries(config[key] ?? []).filter(isDynamic)) {
+        try {
+          parseSpec(entry);
+        } catch (error) {
+          report(key, `has a bad entry: ${errorMessage(error)}`);
+        }
       }
     }
     refuseDnsPrefix(config.bindAddresses, '-memberlist.bind-addr', (message) =>
@@ -81,7 +84,13 @@ export const clusterSection: SectionOf<ClusterConfig> = section({
         flag: 'cluster.rejoin-interval',
         default: clusterDefaults.rejoinMissingIntervalMs,
         category: 'advanced',
-        help: 'Time between attempts to join the addresses from -memberlist.join that are not members now. This brings a node back that was cut off for long. 0 turns it off.',
+        help: 'Time between attempts to join the addresses from -memberlist.rejoin-seed-nodes, or else -memberlist.join, that are not members now. This heals a long partition. 0 turns it off.',
+      }),
+      persistentConnections: option(bool(), {
+        flag: 'cluster.persistent-connections',
+        default: true,
+        category: 'advanced',
+        help: 'Keep a connection open to each other ml-server for gossip packets, which saves CPU time. Members that run other software get one connection per packet, as in dskit.',
       }),
       tlsRequireClientCert: option(bool(), {
         flag: 'cluster.tls-require-client-cert',
@@ -167,7 +176,7 @@ export const clusterSection: SectionOf<ClusterConfig> = section({
         flag: 'limits.cpu-per-address',
         default: gossipLimits.cpuPercentPerAddress,
         category: 'advanced',
-        help: 'Processor time for the messages of one IP address, in percent of one processor. From an address that has used more, only probes and news about members are taken for a while.',
+        help: 'CPU time for the messages of one IP address, in percent of one core. From an address that has used more, only probes and news about members are taken for a while.',
       }),
     }),
     { yaml: 'limits' },
@@ -178,7 +187,7 @@ export const clusterSection: SectionOf<ClusterConfig> = section({
         flag: 'compat.strict',
         default: false,
         category: 'advanced',
-        help: 'Behave as Pyroscope does: no -cluster.rejoin-interval, no -dns.keep-last-good, and packets with a wrong digest are delivered.',
+        help: 'Behave as Pyroscope does: no -cluster.rejoin-interval, no -dns.keep-last-good, no -cluster.persistent-connections, values of unknown codecs are dropped, and packets with a wrong digest are delivered.',
       }),
     }),
     { yaml: 'compat' },
@@ -220,6 +229,7 @@ export function clusterOptions(
         cpuPercentPerAddress: limits.cpuPerAddress,
       },
     },
+    handOverUnknownCodecs: !compat.strict,
     maxKeys: limits.maxKeys,
     maxBytes: limits.maxBytes,
     maxSenderPercent: limits.maxSenderPercent,

@@ -1,3 +1,4 @@
+import { decodeZoneMeta } from '@ml/gossip';
 import { isRecord } from '@ml/runtime';
 import { ClusterOptionsError } from '../errors.ts';
 import { decodeValue, encodeValue } from '../payload.ts';
@@ -7,9 +8,6 @@ import { decodeValue, encodeValue } from '../payload.ts';
  * not use it. The second one is the version of the protocol for messages. K-60
  */
 const PREFIX = Uint8Array.of(0xc1, 1);
-/** How the metadata of members with a zone begins in dskit. Ours can follow behind the zone. */
-const ZONE_VERSION = 1;
-const ZONE_HEAD_BYTES = 3;
 /** The largest metadata in the gossip protocol. */
 const MAX_BYTES = 512;
 
@@ -40,11 +38,11 @@ export function encodeMemberData(meta: Readonly<Record<string, unknown>>): Uint8
 
 /** Reads the metadata of any member. Never throws: it comes from another process. */
 export function decodeMemberData(bytes: Uint8Array): MemberData {
-  const at = bytes[0] === ZONE_VERSION ? ZONE_HEAD_BYTES + (bytes[2] ?? 0) : 0;
-  if (bytes[at] !== PREFIX[0] || bytes[at + 1] !== PREFIX[1]) return NONE;
+  const { rest } = decodeZoneMeta(bytes);
+  if (rest[0] !== PREFIX[0] || rest[1] !== PREFIX[1]) return NONE;
   let meta: unknown;
   try {
-    meta = decodeValue(bytes.subarray(at + PREFIX.length));
+    meta = decodeValue(rest.subarray(PREFIX.length));
   } catch (_damaged) {
     return { ...NONE, hasMessages: true };
   }

@@ -4,6 +4,7 @@ import type { MemberEntry } from './member-table.ts';
 import type { Membership } from './membership.ts';
 import type { Outbox } from './outbox.ts';
 import type { TimerRow } from './timer-table.ts';
+import { ZoneRouter } from './zone-router.ts';
 
 /** A leaving member gossips this many times as often as usual. G-55 */
 const LEAVING_SPEED = 4;
@@ -28,6 +29,7 @@ export class Gossiper {
   readonly #context: CoreContext;
   readonly #membership: Membership;
   readonly #outbox: Outbox;
+  readonly #router: ZoneRouter;
   #intervalMs: number;
   #application: ApplicationQueue = 'unknown';
   /** The first tick after the last round. */
@@ -43,6 +45,7 @@ export class Gossiper {
     this.#context = context;
     this.#membership = membership;
     this.#outbox = outbox;
+    this.#router = new ZoneRouter(context);
     this.#intervalMs = context.config.gossipIntervalMs;
   }
 
@@ -128,20 +131,25 @@ export class Gossiper {
   /**
    * Random members. If there is news of the application, the first one is the neighbour: the next member in an order on
    * which all agree. Each member is the neighbour of another, so the news reaches everybody at once. With random members
-   * only, about one in twenty would have to wait for the next round. G-59
+   * only, about one in twenty would have to wait for the next round. A bridge serves another zone before that. G-59 G-60
    */
   #targets(now: number, hasNews: boolean): readonly MemberEntry[] {
     const { config, members } = this.#context;
     const { ownEntry } = this.#membership;
-    const neighbours: MemberEntry[] = [];
-    if (hasNews && ownEntry !== undefined) {
-      const next = members.after(ownEntry);
-      if (next !== ownEntry) neighbours.push(next);
-    }
-    const others = members.sample(config.gossipNodes - neighbours.length, (entry) => {
-      if (entry === ownEntry || neighbours.includes(entry) || entry.state === 'left') return false;
+    const { allows, isNear, preferred } = this.#router.route();
+    const listens = (entry: MemberEntry): boolean => {
+      if (entry === ownEntry || entry.state === 'left') return false;
       return entry.state !== 'dead' || now - entry.changedAt <= config.gossipToTheDeadMs;
-    });
-    return [...neighbours, ...others];
+    };
+    const first = preferred !== undefined && listens(preferred) ? [preferred] : [];
+    if (hasNews && ownEntry !== undefined && first.length < config.gossipNodes) {
+      const next = members.after(ownEntry, isNear);
+      if (next !== ownEntry) first.push(next);
+    }
+    const others = members.sample(
+      config.gossipNodes - first.length,
+      (entry) => listens(entry) && allows(entry) && !first.includes(entry),
+    );
+    return [...first, ...others];
   }
 }

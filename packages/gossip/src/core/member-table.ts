@@ -74,13 +74,13 @@ export class MemberTable {
 
   /**
    * The next member that is not gone, in an order on which all members agree: by a hash of their names. After the last
-   * comes the first. If there is no other, it is `entry` itself.
+   * comes the first. If there is no other, it is `entry` itself. Only members that `counts` accepts are considered.
    */
-  after(entry: MemberEntry): MemberEntry {
+  after(entry: MemberEntry, counts?: (other: MemberEntry) => boolean): MemberEntry {
     let next: MemberEntry | undefined;
     let first: MemberEntry | undefined;
     for (const other of this.#order) {
-      if (isGone(other.state)) continue;
+      if (isGone(other.state) || counts?.(other) === false) continue;
       if (first === undefined || isAfter(first, other)) first = other;
       if (isAfter(other, entry) && (next === undefined || isAfter(next, other))) next = other;
     }

@@ -6,7 +6,7 @@ import {
   parseIp,
   parseNetwork,
 } from '@ml/transport';
-import { sameBytes } from '@ml/wire';
+import { concatBytes, sameBytes } from '@ml/wire';
 import { MetaTooLongError } from '../errors.ts';
 import type { Accusation, Member, MemberEvent, SuspicionReason } from '../events.ts';
 import {
@@ -16,6 +16,7 @@ import {
   encodeMessage,
   type Suspect,
 } from '../wire/index.ts';
+import { encodeZoneMeta } from '../wire/zone-meta.ts';
 import type { CoreContext } from './context.ts';
 import { identityOf, isAt, isSame, memberOf } from './identity.ts';
 import { type MemberEntry, setState } from './member-table.ts';
@@ -61,9 +62,12 @@ export class Membership {
       done?.();
       return;
     }
-    const { self, delegates, members } = this.#context;
+    const { self, config, delegates, members } = this.#context;
     const { maxMetaBytes } = DEFAULT_WIRE_LIMITS;
-    const meta = delegates.delegate?.localMeta(maxMetaBytes) ?? new Uint8Array(0);
+    const none = new Uint8Array(0);
+    const zone = config.zoneRouting === undefined ? none : encodeZoneMeta(config.zoneRouting);
+    const own = delegates.delegate?.localMeta(maxMetaBytes - zone.length) ?? none;
+    const meta = concatBytes([zone, own]);
     if (meta.length > maxMetaBytes) throw new MetaTooLongError(meta.length, maxMetaBytes);
     const message: Alive = {
       type: 'alive',

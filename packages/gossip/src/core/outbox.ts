@@ -47,9 +47,9 @@ export class Outbox {
   }
 
   send(to: Address, parts: CompoundParts, { checksum }: { readonly checksum: boolean }): void {
-    const { label, compression } = this.#context.config;
+    const { label, compression, compressionAlgorithm: algorithm } = this.#context.config;
     if (this.#last?.checksum !== checksum || !isSame(this.#last.parts, parts)) {
-      const options = { label, compress: compression, crc: checksum };
+      const options = { label, compress: compression, algorithm, crc: checksum };
       const packets = buildPackets(parts.messages, options, parts.payloads);
       this.#last = { parts, checksum, packets };
     }

@@ -7,6 +7,10 @@ import { identityOf, memberOf } from './identity.ts';
 import type { MemberEntry } from './member-table.ts';
 import type { Membership } from './membership.ts';
 import { MAX_INCARNATION } from './precedence.ts';
+import { ZoneRouter } from './zone-router.ts';
+
+/** A bridge exchanges states with a bridge of another zone and with one more member. G-60 */
+const BRIDGE_PEERS = 2;
 
 /** Why the state of another member was not merged. */
 export interface MergeRefusal {
@@ -18,10 +22,12 @@ export interface MergeRefusal {
 export class PushPuller {
   readonly #context: CoreContext;
   readonly #membership: Membership;
+  readonly #router: ZoneRouter;
 
   constructor(context: CoreContext, membership: Membership) {
     this.#context = context;
     this.#membership = membership;
+    this.#router = new ZoneRouter(context);
   }
 
   start(now: number): void {
@@ -113,10 +119,18 @@ export class PushPuller {
   #onTick(now: number): void {
     const { config, members } = this.#context;
     const { ownEntry } = this.#membership;
-    const peers = members.sample(
+    const { allows, preferred } = this.#router.route();
+    const count = Math.max(
       config.pushPullNodes,
-      (entry) => entry !== ownEntry && entry.state === 'alive',
+      config.zoneRouting?.role === 'bridge' ? BRIDGE_PEERS : 1,
     );
+    const first = preferred?.state === 'alive' ? [preferred] : [];
+    const others = members.sample(
+      count - first.length,
+      (entry) =>
+        entry !== ownEntry && entry !== preferred && entry.state === 'alive' && allows(entry),
+    );
+    const peers = [...first, ...others];
     this.#context.emit({ type: 'pushPull', to: peers.map(({ identity }) => identity.address) });
     this.#schedule(now);
   }

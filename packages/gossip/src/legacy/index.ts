@@ -138,7 +138,7 @@ export async function createMemberlist(options: AnyOptions): Promise<current.Mem
   const { lan } = settings.gossipPresets;
   const config = currentConfig(options.config);
   warnUnknownOptions('createMemberlist', options, OPTIONS, log);
-  warnUnknownOptions('gossip settings', config, lan, log);
+  warnUnknownOptions<object>('gossip settings', config, lan, log);
   warnUnknownOptions(
     'gossip limits',
     config.limits,

@@ -1,7 +1,7 @@
 import { MlError, warnUnknownOptions } from '@ml/runtime';
 import * as wire from '@ml/wire';
 import { memberFault, wireError } from '../wire/check.ts';
-import { wrap } from '../wire/compress.ts';
+import { type CompressionAlgorithm, wrap } from '../wire/compress.ts';
 import { DEFAULT_WIRE_LIMITS, type WireLimits } from '../wire/limits.ts';
 import type { PushPullRecord, StreamMessage } from '../wire/message.ts';
 import * as stream from '../wire/stream.ts';
@@ -46,6 +46,8 @@ export function checkRecord(
 export interface EncodeStreamOptions {
   /** Compress, if that makes the message shorter. */
   readonly compress: boolean;
+  /** Default `lzw`. */
+  readonly algorithm?: CompressionAlgorithm | undefined;
   /** With `compress`: even if it does not. @deprecated Leave it out: peers accept both forms. */
   readonly alwaysCompress?: boolean;
 }
@@ -55,8 +57,14 @@ export function encodeStreamMessage(
   message: StreamMessage,
   options: EncodeStreamOptions,
 ): Uint8Array {
-  warnUnknownOptions('encodeStreamMessage', options, { compress: true, alwaysCompress: true });
+  warnUnknownOptions('encodeStreamMessage', options, {
+    compress: true,
+    algorithm: true,
+    alwaysCompress: true,
+  });
   if (!options.compress || !options.alwaysCompress)
     return stream.encodeStreamMessage(message, options);
-  return wrap(wire.lzwEncode(stream.encodeStreamMessage(message, { compress: false })));
+  const plain = stream.encodeStreamMessage(message, { compress: false });
+  const { algorithm } = options;
+  return wrap(algorithm === 'snappy' ? wire.snappyEncode(plain) : wire.lzwEncode(plain), algorithm);
 }

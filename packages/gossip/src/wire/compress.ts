@@ -1,10 +1,12 @@
-import { lzwDecode, lzwEncode, snappyDecode, WireError } from '@ml/wire';
+import { lzwDecode, lzwEncode, snappyDecode, snappyEncode, WireError } from '@ml/wire';
 import { MESSAGE_CODE } from './message.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
 import { bytesBound, keyBytes, MsgpackWriter } from './msgpack-writer.ts';
 
-/** Compression algorithms and their numbers in the protocol. Both are understood, only LZW is sent. */
+/** Compression algorithms and their numbers in the protocol. */
 const ALGORITHM = { lzw: 0, snappy: 1 } as const;
+/** Current versions of memberlist refuse compressed messages that expand to more, but accept plain ones. G-62 */
+const MAX_COMPRESSIBLE_BYTES = 21 * 1024 * 1024;
 const MAX_UINT8 = 255;
 
 const ALGO: Uint8Array = keyBytes('Algo');
@@ -14,7 +16,7 @@ const KEYS: readonly Uint8Array[] = [ALGO.subarray(1), BUF.subarray(1)];
 /** Fewest bytes that a compress message needs in addition to the compressed data. */
 const LEAST_OVERHEAD_BYTES = 13;
 
-// Compression is slow, and useless for data that is random or already compressed. Two quick checks find such data.
+// LZW is slow, and useless for data that is random or already compressed. Two quick checks find such data.
 /** Messages of at least this size are checked for random bytes. */
 const HISTOGRAM_FROM_BYTES = 512;
 const HISTOGRAM_SAMPLES = 256;
@@ -25,22 +27,28 @@ const WINDOWS_FROM_BYTES = 16_384;
 const WINDOW_BYTES = 4096;
 const WINDOWS = 3;
 
-/** Returns `plain` as a compress message if that is shorter, else undefined. Long data is judged by samples first. */
-export function compressIfShorter(plain: Uint8Array): Uint8Array | undefined {
+/** How a member compresses what it sends. Every member decodes `lzw`; only recent versions of dskit decode `snappy`. G-61 */
+export type CompressionAlgorithm = 'lzw' | 'snappy';
+
+/** Returns `plain` as a compress message if that is shorter, else undefined. */
+export function compressIfShorter(
+  plain: Uint8Array,
+  algorithm: CompressionAlgorithm = 'lzw',
+): Uint8Array | undefined {
   const room = plain.length - LEAST_OVERHEAD_BYTES - 1;
-  if (room < 3 || looksRandom(plain) || !windowsShrink(plain)) return undefined;
-  const packed = lzwEncode(plain, room);
+  if (room < 3 || plain.length > MAX_COMPRESSIBLE_BYTES) return undefined;
+  const packed = algorithm === 'snappy' ? snappyEncode(plain) : lzwIfPromising(plain, room);
   if (packed === undefined) return undefined;
-  const message = wrap(packed);
+  const message = wrap(packed, algorithm);
   return message.length < plain.length ? message : undefined;
 }
 
-export function wrap(packed: Uint8Array): Uint8Array {
+export function wrap(packed: Uint8Array, algorithm: CompressionAlgorithm = 'lzw'): Uint8Array {
   const writer = new MsgpackWriter(LEAST_OVERHEAD_BYTES + bytesBound(packed));
   writer.byte(MESSAGE_CODE.compress);
   writer.mapHeader(2);
   writer.key(ALGO);
-  writer.uint(ALGORITHM.lzw);
+  writer.uint(ALGORITHM[algorithm]);
   writer.key(BUF);
   writer.raw(packed);
   return writer.finish();
@@ -70,6 +78,11 @@ export function readCompressed(reader: MsgpackReader, maxBytes: number): Uint8Ar
   if (algorithm === ALGORITHM.lzw) return lzwDecode(bytes, maxBytes);
   if (algorithm === ALGORITHM.snappy) return snappyDecode(bytes, { maxBytes });
   throw new WireError('bad_algorithm', `compress: unknown algorithm ${algorithm}`);
+}
+
+/** Undefined if the result would be longer than `room`. Long data is judged by samples first. */
+function lzwIfPromising(plain: Uint8Array, room: number): Uint8Array | undefined {
+  return looksRandom(plain) || !windowsShrink(plain) ? undefined : lzwEncode(plain, room);
 }
 
 function looksRandom(bytes: Uint8Array): boolean {

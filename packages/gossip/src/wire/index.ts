@@ -7,6 +7,7 @@ export {
   type CompoundParts,
   USER_PART_OVERHEAD,
 } from './compound.ts';
+export type { CompressionAlgorithm } from './compress.ts';
 export { type LabelCheck, labelHeader, labelOverhead } from './label.ts';
 export { DEFAULT_WIRE_LIMITS, type WireLimits } from './limits.ts';
 export {

@@ -10,7 +10,7 @@ import {
   userPart,
   writeCompound,
 } from './compound.ts';
-import { compressIfShorter, readCompressed } from './compress.ts';
+import { type CompressionAlgorithm, compressIfShorter, readCompressed } from './compress.ts';
 import { type LabelCheck, labelHeader, readLabel } from './label.ts';
 import { DEFAULT_WIRE_LIMITS, type WireLimits } from './limits.ts';
 import { MESSAGE_CODE, type PacketMessage } from './message.ts';
@@ -47,6 +47,8 @@ export interface BuildPacketsOptions {
   readonly label: string;
   /** Compress packets that become shorter by it. */
   readonly compress: boolean;
+  /** Default `lzw`. */
+  readonly algorithm?: CompressionAlgorithm | undefined;
   /** Add a checksum. Only for members that understand protocol version 5. */
   readonly crc: boolean;
 }
@@ -90,14 +92,14 @@ function wrapCompound(parts: CompoundParts, options: BuildPacketsOptions): Uint8
   const brief = options.compress && size <= SCRATCH_BYTES;
   const plain = brief ? scratch.subarray(0, size) : new Uint8Array(size);
   writeCompound(parts, plain, 0);
-  const body = options.compress ? compressIfShorter(plain) : undefined;
+  const body = options.compress ? compressIfShorter(plain, options.algorithm) : undefined;
   return withHeaders(body ?? (brief ? plain.slice() : plain), options);
 }
 
 /** Compresses a message if that makes it shorter, and adds the headers. */
 function wrap(message: Uint8Array, options: BuildPacketsOptions): Uint8Array {
   return withHeaders(
-    (options.compress ? compressIfShorter(message) : undefined) ?? message,
+    (options.compress ? compressIfShorter(message, options.algorithm) : undefined) ?? message,
     options,
   );
 }

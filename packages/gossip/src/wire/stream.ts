@@ -1,7 +1,7 @@
 import { assertNever } from '@ml/runtime';
 import { WireError } from '@ml/wire';
 import { encodeMessage } from './codec.ts';
-import { compressIfShorter } from './compress.ts';
+import { type CompressionAlgorithm, compressIfShorter } from './compress.ts';
 import type { WireLimits } from './limits.ts';
 import { MESSAGE_CODE, type RemoteError, type StreamMessage, type User } from './message.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
@@ -25,10 +25,13 @@ const USER_KEYS: readonly Uint8Array[] = [USER_MSG_LEN.subarray(1)];
  */
 export function encodeStreamMessage(
   message: StreamMessage,
-  { compress }: { readonly compress: boolean },
+  {
+    compress,
+    algorithm,
+  }: { readonly compress: boolean; readonly algorithm?: CompressionAlgorithm | undefined },
 ): Uint8Array {
   const plain = encodePlain(message);
-  return (compress ? compressIfShorter(plain) : undefined) ?? plain;
+  return (compress ? compressIfShorter(plain, algorithm) : undefined) ?? plain;
 }
 
 function encodePlain(message: StreamMessage): Uint8Array {

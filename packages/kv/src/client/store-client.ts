@@ -6,6 +6,7 @@ import {
   throwIfAborted,
   warnUnknownOptions,
 } from '@ml/runtime';
+import { Backoff } from '../backoff.ts';
 import type { Codec } from '../codecs/codec.ts';
 import { CasConflictError, CasNoChangeError } from '../errors.ts';
 import type { KvMetrics } from '../metrics.ts';
@@ -35,6 +36,8 @@ export interface StoreClientOptions<T> {
   readonly metrics: KvMetrics;
   readonly availability: Availability;
   readonly watchPrefixBufferSize: number;
+  /** Waits after a conflict; `minMs` 0: none. */
+  readonly backoff?: { readonly minMs: number; readonly maxMs: number };
   readonly casAttempts?: number;
   readonly casNoChangeWaitMs?: number;
 }
@@ -84,11 +87,14 @@ export class StoreClient<T extends Mergeable<T>> implements KvClient<T> {
     if (!this.#availability.running) await this.#availability.started(signal);
     const { metrics, runtime } = this.#options;
     const { casAttempts = CAS_ATTEMPTS, casNoChangeWaitMs = NO_CHANGE_WAIT_MS } = this.#options;
-    let last: CasResult = 'conflict';
+    let last: CasResult | undefined;
+    let backoff: Backoff | undefined;
     try {
       for (let attempt = 0; attempt < casAttempts; attempt += 1) {
-        if (last === 'unchanged') {
-          await sleep(runtime, casNoChangeWaitMs, { signal });
+        if (last === 'conflict') backoff ??= this.#backoff();
+        const waitMs = last === 'unchanged' ? casNoChangeWaitMs : backoff?.nextDelayMs();
+        if (waitMs !== undefined) {
+          await sleep(runtime, waitMs, { signal });
           // The store may have been closed in the meantime.
           if (!this.#availability.running) await this.#availability.started(signal);
         }
@@ -142,5 +148,12 @@ export class StoreClient<T extends Mergeable<T>> implements KvClient<T> {
       if (this.#store.get(key)?.codecId !== this.#codec.id) continue;
       yield { key, value: this.#store.read(key, this.#codec) };
     }
+  }
+
+  /** Undefined if conflicts are retried at once. K-32 */
+  #backoff(): Backoff | undefined {
+    const { backoff: { minMs = 0, maxMs = 0 } = {}, runtime } = this.#options;
+    if (minMs <= 0) return undefined;
+    return new Backoff({ minMs, maxMs: Math.max(minMs, maxMs), maxRetries: 0 }, runtime.random);
   }
 }

@@ -6,10 +6,13 @@ import { splitPairs } from '../codecs/full-state.ts';
 import { decodeKeyValuePair, type KeyValuePair } from '../codecs/key-value-pair.ts';
 import type { RejectReason, Via } from '../metrics.ts';
 import { MAX_KEY_BYTES } from '../store/key.ts';
+import { OpaquePairs } from '../store/opaque-pairs.ts';
 import type { KvStore, ReceivedPair } from '../store/store.ts';
 import { MergeQueue, type MergeQueueOptions } from './merge-queue.ts';
 
 const MINUTE_MS = 60_000;
+/** Unknown codecs that are named in the log. */
+const MAX_LOGGED_CODECS = 100;
 
 interface Message extends ReceivedPair {
   readonly from: Sender;
@@ -18,7 +21,13 @@ interface Message extends ReceivedPair {
 export interface KvDelegateOptions extends MergeQueueOptions {
   readonly store: KvStore;
   readonly meta?: (() => Uint8Array) | undefined;
+  readonly handOverUnknownCodecs: boolean;
+  readonly tombstoneTimeoutMs: number;
+  readonly isStarting: () => boolean;
 }
+
+/** What a pair came in: a gossip message, a scheduled push/pull, or the push/pull of a join. */
+type Carrier = 'gossip' | 'state' | 'join';
 
 /**
  * Connects a store with the gossip protocol, which calls the public methods. Checks what others send, and has a
@@ -28,7 +37,8 @@ export class KvDelegate implements Delegate, Disposable {
   readonly #options: KvDelegateOptions;
   readonly #log: LimitedLog;
   /** A member of a newer version can send values of an unknown codec for days. K-24 */
-  readonly #unknownCodecLog: LimitedLog;
+  readonly #loggedCodecs = new Set<string>();
+  readonly #opaque: OpaquePairs | undefined;
   readonly #queue: MergeQueue;
   #closed: boolean = false;
 
@@ -36,7 +46,9 @@ export class KvDelegate implements Delegate, Disposable {
     this.#options = options;
     this.#log = new LimitedLog(options.runtime, { intervalMs: MINUTE_MS });
     this.#queue = new MergeQueue(options);
-    this.#unknownCodecLog = new LimitedLog(options.runtime, { intervalMs: 60 * MINUTE_MS });
+    if (options.handOverUnknownCodecs) {
+      this.#opaque = new OpaquePairs(options.runtime.clock, options.tombstoneTimeoutMs);
+    }
   }
 
   /** Whether parts of a full state are still to be merged. */
@@ -60,8 +72,8 @@ export class KvDelegate implements Delegate, Disposable {
       metrics.receivedBroadcastsInvalid.inc();
       return;
     }
-    const { ip } = message;
-    this.#queue.add({ bytes, ip, isOfState: false, run: () => this.#merge(message) });
+    const { ip, pair } = message;
+    this.#queue.add({ bytes, ip, key: pair.key, run: () => this.#merge(message) });
   }
 
   broadcasts(overheadBytes: number, maxBytes: number): readonly Uint8Array[] {
@@ -70,26 +82,27 @@ export class KvDelegate implements Delegate, Disposable {
   }
 
   /** The full state for a push/pull. */
-  localState(): Uint8Array {
+  localState(isJoin: boolean): Uint8Array {
     if (this.#closed) return new Uint8Array(0);
     this.#queue.mergeNow();
-    return this.#options.store.fullState();
+    return this.#options.store.fullState(isJoin ? this.#opaque?.pairs() : []);
   }
 
   /** Merges a peer's full state. Of a damaged one, the pairs before the damage are merged. K-10 */
-  mergeRemoteState(state: Uint8Array, _isJoin: boolean, from: Sender): void {
+  mergeRemoteState(state: Uint8Array, isJoin: boolean, from: Sender): void {
     if (this.#closed) return;
     const { metrics } = this.#options;
     metrics.statePushes.inc();
     metrics.statePushesBytes.inc(state.length);
     const { pairs, problem } = splitPairs(state);
     const ip = ipOf(from);
+    const carrier = isJoin ? 'join' : 'state';
     const mergePair = (bytes: Uint8Array): void => {
-      const message = this.#read(bytes, 'push_pull', from);
+      const message = this.#read(bytes, carrier, from);
       if (message !== undefined) this.#merge(message);
     };
     this.#queue.addState(
-      pairs.map((bytes) => ({ bytes, ip, isOfState: true, run: () => mergePair(bytes) })),
+      pairs.map((bytes) => ({ bytes, ip, key: undefined, run: () => mergePair(bytes) })),
       state,
     );
     if (problem !== undefined) {
@@ -128,7 +141,8 @@ export class KvDelegate implements Delegate, Disposable {
   }
 
   /** Reads a pair, and checks it as far as that is possible without its value. */
-  #read(bytes: Uint8Array, via: Via, from: Sender): Message | undefined {
+  #read(bytes: Uint8Array, carrier: Carrier, from: Sender): Message | undefined {
+    const via: Via = carrier === 'gossip' ? 'gossip' : 'push_pull';
     let pair: KeyValuePair;
     try {
       pair = decodeKeyValuePair(bytes);
@@ -138,9 +152,20 @@ export class KvDelegate implements Delegate, Disposable {
     }
     const reason = this.#faultOf(pair);
     if (reason === undefined) return { pair, bytes, via, from, ip: ipOf(from) };
+    if (reason === 'unknown_codec') this.#keepOpaque(pair, bytes, carrier);
     const fields = { key: pair.key.slice(0, 200), codec: pair.codec.slice(0, 200) };
     this.#refuse(reason, { via, from }, { ...fields, bytes: bytes.length });
     return undefined;
+  }
+
+  #keepOpaque(pair: KeyValuePair, bytes: Uint8Array, carrier: Carrier): void {
+    const { store, isStarting } = this.#options;
+    if (this.#opaque === undefined || pair.codec === '' || store.get(pair.key) !== undefined)
+      return;
+    // A join can carry the copies of another member. Two members that rejoin each other must not keep those alive.
+    if (carrier === 'join' && !isStarting()) return;
+    const isWhole = carrier === 'state' || (carrier === 'join' && !this.#opaque.has(pair.key));
+    this.#opaque.add(pair, bytes, isWhole);
   }
 
   #faultOf({ key, codec }: KeyValuePair): RejectReason | undefined {
@@ -159,8 +184,15 @@ export class KvDelegate implements Delegate, Disposable {
     const fields = { reason, via, from: peer, ...details };
     const message =
       reason === 'bad_items' ? 'items of a value of a peer refused' : 'value of a peer refused';
-    if (reason === 'unknown_codec') this.#unknownCodecLog.warn(fields, message, details.codec);
+    if (reason === 'unknown_codec') this.#logUnknown(details.codec ?? '', fields, message);
     else this.#log.warn(fields, message, `${reason} from ${peer}`);
+  }
+
+  #logUnknown(codec: string, fields: object, refusal: string): void {
+    if (this.#loggedCodecs.has(codec) || this.#loggedCodecs.size >= MAX_LOGGED_CODECS) return;
+    this.#loggedCodecs.add(codec);
+    const handedOver = 'values of an unknown codec are not merged, only handed to joining members';
+    this.#options.runtime.log.warn(fields, this.#opaque === undefined ? refusal : handedOver);
   }
 }
 

@@ -1,3 +1,4 @@
+import { joinEntries } from '@ml/dns-discovery';
 import { type Member, parseJoinAddress } from '@ml/gossip';
 import { Deferred, onAbort, throwIfAborted } from '@ml/runtime';
 import { type Address, formatAddress } from '@ml/transport';
@@ -5,6 +6,7 @@ import { FastJoinError } from '../errors.ts';
 import type { Joiner } from './joiner.ts';
 import type { Life } from './life.ts';
 import type { AllKvOptions, KvEvent } from './options.ts';
+import { everyFromRandomStart } from './random-start.ts';
 
 /** The time between two joins of missing members differs by this part, so that members do not all join at once. */
 const JITTER = 0.1;
@@ -22,6 +24,7 @@ export interface JoinScheduleOptions
     | 'abortIfFastJoinFails'
     | 'abortIfJoinFails'
     | 'rejoinIntervalMs'
+    | 'rejoinSeeds'
     | 'rejoinMissingIntervalMs'
   > {
   readonly joiner: Joiner;
@@ -65,15 +68,21 @@ export class JoinSchedule {
     return this.#joined.promise;
   }
 
-  /** @throws {FastJoinError} when nobody answers and `abortIfFastJoinFails` is set */
+  /** @throws {FastJoinError} when too few answer and `abortIfFastJoinFails` is set */
   async atStart(): Promise<void> {
-    const { joiner, runtime, signal, abortIfFastJoinFails } = this.#options;
+    const { joiner, runtime, signal, members, abortIfFastJoinFails } = this.#options;
     try {
       const reached = await joiner.fastJoin({ signal });
       runtime.log.debug({ reached }, 'reached members at startup');
     } catch (error) {
       if (abortIfFastJoinFails || !(error instanceof FastJoinError)) throw error;
-      runtime.log.warn({ err: error }, 'no member reached at startup, starting alone');
+      const isAlone = members().length <= 1;
+      runtime.log.warn(
+        { err: error },
+        isAlone
+          ? 'no member reached at startup, starting alone'
+          : 'too few members reached at startup',
+      );
     }
   }
 
@@ -82,6 +91,7 @@ export class JoinSchedule {
     const { joiner, runtime, signal, members, abortIfJoinFails, onFailure } = this.#options;
     if (!joiner.configured) {
       this.#joined.resolve(0);
+      this.#startRejoining();
       return;
     }
     try {
@@ -100,7 +110,7 @@ export class JoinSchedule {
         return;
       }
     }
-    if (!signal.aborted) this.#startRejoining();
+    this.#startRejoining();
   }
 
   #warnIfAlone(): void {
@@ -114,11 +124,16 @@ export class JoinSchedule {
   }
 
   #startRejoining(): void {
-    const { runtime, rejoinIntervalMs, rejoinMissingIntervalMs } = this.#options;
-    const { timers } = runtime;
+    const { joiner, runtime, signal, rejoinSeeds, rejoinIntervalMs, rejoinMissingIntervalMs } =
+      this.#options;
+    const { timers, random } = runtime;
+    if (joinEntries(rejoinSeeds).length > 0) joiner.setEntries(rejoinSeeds); // K-64
+    if (signal.aborted || !joiner.configured) return;
     if (rejoinIntervalMs > 0) {
       const join = (): void => void this.#rejoin(() => this.#joinAll());
-      this.#timers.push(timers.every(rejoinIntervalMs, join));
+      this.#timers.push(
+        everyFromRandomStart({ timers, random: random.fork('rejoin') }, rejoinIntervalMs, join),
+      );
     }
     if (rejoinMissingIntervalMs > 0) {
       const join = (): void => void this.#rejoin(() => this.#joinMissing());

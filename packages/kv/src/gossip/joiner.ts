@@ -1,8 +1,8 @@
 import { type DnsLookupError, type DnsProvider, isDynamic, joinEntries } from '@ml/dns-discovery';
 import { JoinError, retransmitLimit } from '@ml/gossip';
 import { errorMessage, type Runtime, throwIfAborted } from '@ml/runtime';
-import { ClusterJoinError, FastJoinError } from '../errors.ts';
 import { Backoff } from '../backoff.ts';
+import { ClusterJoinError, FastJoinError } from '../errors.ts';
 
 /** Waits between two look-ups of the join entries. K-35 */
 const DISCOVERY_BACKOFF = { minMs: 100, maxMs: 5000, maxRetries: 10 };
@@ -34,6 +34,8 @@ export interface JoinerOptions {
   readonly minJoinBackoffMs: number;
   readonly maxJoinBackoffMs: number;
   readonly maxJoinRetries: number;
+  /** How many addresses must answer the fast join. Default 1. */
+  readonly fastJoinMinNodes?: number;
   /** Whether a starting member need not contact any more, because others have contacted it, for example. Default: never. */
   readonly isEnough?: () => boolean;
 }
@@ -53,14 +55,19 @@ interface WaitOptions {
 /** Finds members through the join entries, and exchanges full states with them. */
 export class Joiner {
   readonly #options: JoinerOptions;
-  readonly #plain: readonly string[];
-  readonly #dynamic: readonly string[];
+  #plain: readonly string[] = [];
+  #dynamic: readonly string[] = [];
   /** By address, the latest last. */
   readonly #failures = new Map<string, string>();
 
   constructor(options: JoinerOptions) {
-    const entries = joinEntries(options.entries);
     this.#options = options;
+    this.setEntries(options.entries);
+  }
+
+  /** Replaces the join entries. */
+  setEntries(given: readonly string[]): void {
+    const entries = joinEntries(given);
     this.#plain = entries.filter((entry) => !isDynamic(entry));
     this.#dynamic = entries.filter(isDynamic);
   }
@@ -92,22 +99,28 @@ export class Joiner {
    * Contacts a few members, so that this one starts with their data: in random order, one after the other, until as many
    * have answered as a change is sent to, or {@link JoinerOptions.isEnough} says so. Returns how many answered; this member
    * itself can be one of them. K-37
-   * @throws {FastJoinError} when nobody answered
+   * @throws {FastJoinError} when fewer than `fastJoinMinNodes` answered K-63
    */
   async fastJoin(wait: WaitOptions = {}): Promise<number> {
-    const { runtime, retransmitFactor, isEnough } = this.#options;
+    const { runtime, retransmitFactor, isEnough, fastJoinMinNodes: needed = 1 } = this.#options;
     const { addresses, failures } = await this.discover(wait);
-    if (addresses.length === 0) throw new FastJoinError(nothingFound(failures), causes(failures));
-    const wanted = retransmitLimit(retransmitFactor, addresses.length);
+    if (addresses.length === 0 && needed > 0) {
+      throw new FastJoinError(nothingFound(failures), causes(failures));
+    }
+    const wanted = Math.max(needed, retransmitLimit(retransmitFactor, addresses.length));
     const errors: unknown[] = [];
     let reached = 0;
-    const isOver = (): boolean => reached >= wanted || isEnough?.() === true;
+    const isOver = (): boolean => reached >= wanted || (needed <= 1 && isEnough?.() === true);
     for (const address of runtime.random.shuffle(addresses)) {
       if (isOver()) break;
       reached += await this.#joinOne(address, errors, wait);
     }
-    if (reached > 0 || isOver()) return reached;
-    throw new FastJoinError(nobodyAnswered(addresses.length, errors), causes(errors));
+    if (reached >= needed || isOver()) return reached;
+    const tooFew = `only ${reached} of the required ${needed} members answered`;
+    throw new FastJoinError(
+      reached > 0 ? tooFew : nobodyAnswered(addresses.length, errors),
+      causes(errors),
+    );
   }
 
   /** Contacts all members that are found. Returns how many answered. @throws {ClusterJoinError} when nobody did */

@@ -12,6 +12,7 @@ import { formatAddress } from '@ml/transport';
 import type { KvClient } from '../client/client.ts';
 import { SharedCounter } from '../client/shared-counter.ts';
 import { StoreClient } from '../client/store-client.ts';
+import { beaconsCodec } from '../codecs/beacons.ts';
 import type { Codec } from '../codecs/codec.ts';
 import { counterCodec } from '../codecs/counter.ts';
 import { KvOptionsError } from '../errors.ts';
@@ -29,6 +30,7 @@ import {
   type MemberlistKvOptions,
   withDefaults,
 } from './options.ts';
+import { areAbandoned, PropagationTracker } from './propagation-tracker.ts';
 import {
   entryView,
   type KvEntryView,
@@ -109,12 +111,15 @@ export class MemberlistKv implements AsyncDisposable {
     });
     this.#store = new KvStore({
       ...options,
+      codecs: [beaconsCodec, ...options.codecs],
       metrics: this.#metrics,
       log: new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS }),
       delayWatchers: options.notifyIntervalMs > 0,
       retransmitFactor,
       maxMessageBytes: maxMessageBytes(options.transport, label),
       members: () => this.#memberlist?.memberCount ?? 1,
+      isWithheld: (value) =>
+        options.propagationTracker === false && areAbandoned(value, runtime.clock.unixMs()),
       onDeleted: (key, isOwn) => {
         const by = isOwn ? this.name : undefined;
         this.journal.add(deletionEntry(key, by, runtime.clock.unixMs()));
@@ -122,10 +127,10 @@ export class MemberlistKv implements AsyncDisposable {
       onQueued: () => this.#memberlist?.wakeGossip(),
     });
     this.#delegate = new KvDelegate({
+      ...options,
       store: this.#store,
-      runtime,
       metrics: this.#metrics,
-      meta: options.meta,
+      isStarting: () => this.#life.state.type === 'starting',
       onWork: (ip, ms) => this.#memberlist?.countWork(ip, ms),
     });
     this.#joiner = new Joiner({
@@ -180,6 +185,7 @@ export class MemberlistKv implements AsyncDisposable {
 
   /** Reads and writes the values of one codec. Calls wait until the store is started. @throws {CodecNotRegisteredError} */
   client<T extends Mergeable<T>>(codec: Codec<T>): KvClient<T> {
+    const { watchPrefixBufferSize, casMinBackoffMs, casMaxBackoffMs } = this.#options;
     return new StoreClient({
       ...this.#options.cas,
       store: this.#store,
@@ -187,7 +193,8 @@ export class MemberlistKv implements AsyncDisposable {
       runtime: this.runtime,
       metrics: this.#metrics,
       availability: this.#life,
-      watchPrefixBufferSize: this.#options.watchPrefixBufferSize,
+      watchPrefixBufferSize,
+      backoff: { minMs: casMinBackoffMs, maxMs: casMaxBackoffMs },
     });
   }
 
@@ -312,6 +319,24 @@ export class MemberlistKv implements AsyncDisposable {
     this.#life.enter('running');
     this.#startTimers();
     void this.#joins.inBackground();
+    void this.#trackPropagation();
+  }
+
+  /** Never rejects. */
+  async #trackPropagation(): Promise<void> {
+    const { propagationTracker: settings, runtime, metrics = noMetrics } = this.#options;
+    if (settings === false) return;
+    const client = this.client(beaconsCodec);
+    const tracker = new PropagationTracker({
+      ...settings,
+      name: this.name,
+      client,
+      runtime,
+      metrics,
+    });
+    // Beacons that a join brings would count as slow.
+    await Promise.allSettled([this.#joins.joined]);
+    await tracker.run(this.#stopping.signal);
   }
 
   #startTimers(): void {

@@ -2,9 +2,7 @@ import { LimitedLog, type Runtime } from '@ml/runtime';
 import { sameBytes } from '@ml/wire';
 import type { KvMetrics } from '../metrics.ts';
 
-/** Messages that wait to be merged. When there are more, they are merged at once as far as the time allows. */
-const MAX_WAITING = 1024;
-/** The same for the memory that waiting messages hold. */
+/** Memory that waiting messages may hold. */
 const MAX_WAITING_BYTES = 16 * 1024 * 1024;
 /** Messages that are merged before other work of the process gets its turn. */
 const MESSAGES_PER_TURN = 256;
@@ -19,14 +17,18 @@ export interface Merge {
   readonly bytes: Uint8Array;
   /** The IP that sent it. */
   readonly ip: string;
-  /** Whether it is a part of a full state. */
-  readonly isOfState: boolean;
+  /** The key of a gossip message; undefined for a part of a full state. */
+  readonly key: string | undefined;
   run(): void;
 }
 
 export interface MergeQueueOptions {
   readonly runtime: Runtime;
   readonly metrics: KvMetrics;
+  /** When this many messages wait, they are merged at once as far as the time of a turn allows. */
+  readonly receivedQueueSize: number;
+  /** When this many still wait for one key, or the larger of both sizes in all, new ones are dropped. */
+  readonly perKeyQueueSize: number;
   /** Called when merging what an IP has sent took a millisecond or more, later than in the call that brought it. */
   readonly onWork: (ip: string, ms: number) => void;
 }
@@ -40,6 +42,8 @@ export class MergeQueue implements Disposable {
   readonly #log: LimitedLog;
   #waiting: Merge[] = [];
   #waitingBytes = 0;
+  /** Number of waiting gossip messages by key. */
+  readonly #perKey = new Map<string | undefined, number>();
   /** Whether the time for merging a full queue in this turn is used up. */
   #isLate: boolean = false;
   #nextTurn: Disposable | undefined;
@@ -51,25 +55,27 @@ export class MergeQueue implements Disposable {
 
   /** Whether parts of a full state are still to be merged. */
   get isMergingState(): boolean {
-    return this.#waiting.some(({ isOfState }) => isOfState);
+    return this.#waiting.some(({ key }) => key === undefined);
   }
 
   /** Merges one message in a later turn, unless it repeats a waiting one. */
   add(merge: Merge): void {
-    const { bytes } = merge;
+    const { bytes, key } = merge;
     const newest = this.#waiting.slice(-COMPARED);
     if (newest.some((waiting) => sameBytes(waiting.bytes, bytes))) return;
-    if (this.#isFull && !this.#isLate) {
+    const isLong = this.#waiting.length >= this.#options.receivedQueueSize;
+    if (!this.#isLate && (isLong || this.#isFullFor(key))) {
       this.mergeNow();
       this.#isLate = this.#waiting.length > 0;
     }
-    if (this.#isFull) {
+    if (this.#isFullFor(key)) {
       this.#drop(1);
       return;
     }
     // A message keeps its whole packet in memory, which can hold many messages.
     if (newest.at(-1)?.bytes.buffer !== bytes.buffer) this.#waitingBytes += bytes.buffer.byteLength;
     this.#waiting.push(merge);
+    this.#count(key, 1);
     this.#mergeLater();
   }
 
@@ -92,7 +98,7 @@ export class MergeQueue implements Disposable {
   /** Merges the oldest waiting messages: up to `count`, as far as the time of one turn allows. */
   mergeNow(count: number = this.#waiting.length): void {
     const done = this.#runInTime(this.#waiting.slice(0, count), this.#options.onWork);
-    this.#waiting.splice(0, done);
+    for (const { key } of this.#waiting.splice(0, done)) this.#count(key, -1);
     if (this.#waiting.length === 0) this.#waitingBytes = 0;
   }
 
@@ -103,7 +109,20 @@ export class MergeQueue implements Disposable {
   }
 
   get #isFull(): boolean {
-    return this.#waiting.length >= MAX_WAITING || this.#waitingBytes > MAX_WAITING_BYTES;
+    const { receivedQueueSize, perKeyQueueSize } = this.#options;
+    const limit = Math.max(receivedQueueSize, perKeyQueueSize);
+    return this.#waiting.length >= limit || this.#waitingBytes > MAX_WAITING_BYTES;
+  }
+
+  #isFullFor(key: string | undefined): boolean {
+    return this.#isFull || (this.#perKey.get(key) ?? 0) >= this.#options.perKeyQueueSize;
+  }
+
+  #count(key: string | undefined, change: number): void {
+    if (key === undefined) return;
+    const count = (this.#perKey.get(key) ?? 0) + change;
+    if (count > 0) this.#perKey.set(key, count);
+    else this.#perKey.delete(key);
   }
 
   #drop(count: number): void {

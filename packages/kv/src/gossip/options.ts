@@ -10,7 +10,9 @@ import type { Registerer } from '@ml/metrics';
 import { type Runtime, withoutUndefined } from '@ml/runtime';
 import type { Transport } from '@ml/transport';
 import type { Codec } from '../codecs/codec.ts';
+import { KvOptionsError } from '../errors.ts';
 import type { AnyMergeable } from '../store/mergeable.ts';
+import type { PropagationTrackerSettings } from './propagation-tracker.ts';
 
 /** How a gossiped store behaves. Everything has a default. Times are in milliseconds. */
 export interface MemberlistKvSettings {
@@ -32,10 +34,17 @@ export interface MemberlistKvSettings {
   readonly maxJoinRetries: number;
   /** Fail the start when no member answers. Default false. As -memberlist.abort-if-fast-join-fails in dskit. */
   readonly abortIfFastJoinFails: boolean;
+  /**
+   * How many addresses must answer at the start; 0: none has to. Default 1. As
+   * -memberlist.abort-if-fast-join-fails-min-nodes in dskit. K-63
+   */
+  readonly fastJoinMinNodes?: number;
   /** Stop the store when the last attempt to join fails. Default false. As -memberlist.abort-if-join-fails in dskit. */
   readonly abortIfJoinFails: boolean;
   /** Time between two joins of everybody in `join`; 0: never. Default 0. As -memberlist.rejoin-interval in dskit. */
   readonly rejoinIntervalMs: number;
+  /** Replaces `join` for both kinds of rejoin. Default: none, `join` is used. As -memberlist.rejoin-seed-nodes in dskit. K-64 */
+  readonly rejoinSeeds?: readonly string[];
   /**
    * Time between two joins of those in `join` that are not members now, so that a member that was cut off finds its
    * cluster again; 0: never. Default 0. dskit has nothing like it. K-38
@@ -73,18 +82,41 @@ export interface MemberlistKvSettings {
   readonly maxBytes: number;
   /** How much of the store one IP address may fill before its keys can be evicted, in percent. Default 1. */
   readonly maxSenderPercent: number;
+  /**
+   * Received messages that may wait for a later turn of the event loop; more are merged at once. Default 1024. As
+   * -memberlist.received-messages-queue-size in dskit. K-16
+   */
+  readonly receivedQueueSize?: number;
+  /**
+   * Received messages that may wait for one key; more are dropped if merging cannot keep up. Default 1024. As
+   * -memberlist.processed-messages-queue-size in dskit. K-16
+   */
+  readonly perKeyQueueSize?: number;
+  /** First wait after a CAS conflict; 0: none. Default 0. As -memberlist.cas-retry-min-backoff in dskit. K-32 */
+  readonly casMinBackoffMs?: number;
+  /** Longest wait after a CAS conflict. Default 10 s. As -memberlist.cas-retry-max-backoff in dskit. */
+  readonly casMaxBackoffMs?: number;
+  /** Publishes beacons and measures how long gossip takes. Default false. Others' beacons are relayed either way. K-61 */
+  readonly propagationTracker?: PropagationTrackerSettings | false;
+  /**
+   * Hands recent values of unknown codecs, unmerged, to members that join through this one. Default false, as in dskit.
+   * K-24
+   */
+  readonly handOverUnknownCodecs?: boolean;
 }
 
 /** The defaults of {@link MemberlistKvSettings}, as in dskit. */
-export const memberlistKvDefaults: MemberlistKvSettings = {
+export const memberlistKvDefaults: Required<MemberlistKvSettings> = {
   randomizeName: true,
   join: [],
   minJoinBackoffMs: 1000,
   maxJoinBackoffMs: 60_000,
   maxJoinRetries: 10,
   abortIfFastJoinFails: false,
+  fastJoinMinNodes: 1,
   abortIfJoinFails: false,
   rejoinIntervalMs: 0,
+  rejoinSeeds: [],
   rejoinMissingIntervalMs: 0,
   tombstoneTimeoutMs: 300_000,
   deletedKeyTimeoutMs: 30_000,
@@ -96,6 +128,12 @@ export const memberlistKvDefaults: MemberlistKvSettings = {
   maxKeys: 10_000,
   maxBytes: 16 * 1024 * 1024,
   maxSenderPercent: 1,
+  receivedQueueSize: 1024,
+  perKeyQueueSize: 1024,
+  casMinBackoffMs: 0,
+  casMaxBackoffMs: 10_000,
+  propagationTracker: false,
+  handOverUnknownCodecs: false,
 };
 
 /** What happened to the members of a store: the events of gossip, and this one. */
@@ -159,9 +197,23 @@ interface Tuning {
 /** The options with all settings. */
 export type AllKvOptions = MemberlistKvOptions &
   Tuning &
-  MemberlistKvSettings & { readonly gossip: GossipConfig };
+  Required<MemberlistKvSettings> & { readonly gossip: GossipConfig };
 
+/** @throws {KvOptionsError} */
 export function withDefaults(options: MemberlistKvOptions): AllKvOptions {
   const gossip = { ...gossipPresets.dskit, ...withoutUndefined(options.gossip ?? {}) };
-  return { ...memberlistKvDefaults, ...withoutUndefined(options), gossip };
+  const all = { ...memberlistKvDefaults, ...withoutUndefined(options), gossip };
+  const { receivedQueueSize, perKeyQueueSize, propagationTracker: tracker } = all;
+  const positive = {
+    receivedQueueSize,
+    perKeyQueueSize,
+    ...(tracker && {
+      'propagationTracker.beaconIntervalMs': tracker.beaconIntervalMs,
+      'propagationTracker.beaconLifetimeMs': tracker.beaconLifetimeMs,
+    }),
+  };
+  for (const [name, value] of Object.entries(positive)) {
+    if (!(value > 0)) throw new KvOptionsError(`${name} is ${value}: use a number above 0`);
+  }
+  return all;
 }

@@ -183,7 +183,7 @@ function currentOptions(where: string, options: AnyOptions): settings.Memberlist
   const { config, clusterRejoin, limits = {}, name = '', ...rest } = withoutUndefined(options);
   const { log } = options.runtime;
   warnUnknownOptions(where, options, OPTIONS, log);
-  warnUnknownOptions(`${where}: config`, config, memberlistKvConfig, log);
+  warnUnknownOptions<object>(`${where}: config`, config, memberlistKvConfig, log);
   warnUnknownOptions(`${where}: limits`, limits, LIMITS, log);
   warnUnknownOptions(
     `${where}: clusterRejoin`,

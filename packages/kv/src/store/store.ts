@@ -53,6 +53,8 @@ export interface KvStoreOptions extends BudgetLimits {
   readonly maxMessageBytes: number;
   /** Members that are alive or suspect, this one included. */
   readonly members: () => number;
+  /** Whether a value is left out of full states. Default: none is. */
+  readonly isWithheld?: (value: AnyMergeable) => boolean;
   /** Called when a key was deleted: by a program on this member, or by another member. */
   readonly onDeleted: (key: string, isOwn: boolean) => void;
   /** Called when there is a new message to gossip. */
@@ -238,11 +240,12 @@ export class KvStore {
     this.#leaving = true;
   }
 
-  /** All entries, to be exchanged in a push/pull. K-9 */
-  fullState(): Uint8Array {
-    const { metrics } = this.#options;
+  /** All entries and then the encoded pairs in `more`, to be exchanged in a push/pull. K-9 */
+  fullState(more: readonly Uint8Array[] = []): Uint8Array {
+    const { metrics, isWithheld } = this.#options;
     const pairs: Uint8Array[] = [];
     for (const [key, entry] of this.#entries) {
+      if (isWithheld?.(entry.value) === true) continue;
       const bytes = this.encode(key, entry);
       if (bytes === undefined) continue;
       pairs.push(bytes);
@@ -250,7 +253,7 @@ export class KvStore {
       this.#rememberSent(bytes, entry, []);
     }
     this.#budgets.measured();
-    const state = joinPairs(pairs);
+    const state = joinPairs([...pairs, ...more]);
     metrics.statePulls.inc();
     metrics.statePullsBytes.inc(state.length);
     return state;

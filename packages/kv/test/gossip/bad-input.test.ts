@@ -118,7 +118,7 @@ describe('a message of a peer', () => {
     expect(rejected(node, 'gossip', 'too_many_keys')).toBe(1);
   });
 
-  test('with an unknown codec is always counted, but logged only once an hour for each codec', async () => {
+  test('with an unknown codec is always counted, but logged only once for each codec', async () => {
     const { c, node, peer } = await setUp();
     const logged = () => c.log.lines.filter(({ message }) => message === 'value of a peer refused');
     for (const codec of ['x', 'x', 'y', 'x']) await peer.pair(node, { key: 'k', codec });
@@ -129,7 +129,7 @@ describe('a message of a peer', () => {
     ]);
     await c.runtime.runFor(3_600_000);
     await peer.pair(node, { key: 'k', codec: 'x' });
-    expect(logged().at(-1)?.fields).toMatchObject({ codec: 'x', suppressed: 2 });
+    expect(logged()).toHaveLength(2);
     expect(rejected(node, 'gossip', 'unknown_codec')).toBe(5);
   });
 

@@ -1,5 +1,7 @@
+import type { PartialConfig } from '@ml/config';
 import { afterEach, expect, test } from 'vitest';
 import { joinPairs } from '../../src/codecs/full-state.ts';
+import type { MemberlistKvConfig } from '../../src/config.ts';
 import type { AnyMergeable, Codec } from '../../src/index.ts';
 import { utf8 } from '../support/bytes.ts';
 import { mapCodec, TestCluster, type TestNode } from '../support/cluster.ts';
@@ -11,6 +13,7 @@ afterEach(() => cluster.close());
 /** A node on which decoding one value takes 10 ms, and how many values it decodes in each turn of the event loop. */
 async function slowNode(
   joinMembers: readonly string[] = [],
+  queues: PartialConfig<MemberlistKvConfig> = {},
 ): Promise<{ node: TestNode; turns: readonly number[] }> {
   const { timers, random, log, clock } = cluster.runtime.node('slow');
   const turns = [0];
@@ -34,7 +37,11 @@ async function slowNode(
     log,
     clock: { now: () => clock.now() + workedMs, unixMs: () => clock.unixMs() },
   };
-  const node = await cluster.start({ codecs: [slow], config: { joinMembers }, more: { runtime } });
+  const node = await cluster.start({
+    codecs: [slow],
+    config: { joinMembers, ...queues },
+    more: { runtime },
+  });
   return { node, turns };
 }
 
@@ -106,3 +113,25 @@ test('a node has started when it has merged all that it got from the first membe
   const { node } = await slowNode([`${first.ip}:7946`]);
   expect(node.kv.status().store).toHaveLength(100);
 });
+
+test.each([
+  { received: 1024, processed: 1024, keys: 1, dropped: 0 },
+  { received: 1024, processed: 10, keys: 1, dropped: 28 },
+  { received: 1024, processed: 10, keys: 40, dropped: 0 },
+  { received: 20, processed: 10, keys: 40, dropped: 18 },
+  { received: 20, processed: 1024, keys: 1, dropped: 0 },
+])(
+  'queue sizes $received and $processed drop $dropped of 40 slow changes to $keys keys',
+  async ({ received, processed, keys, dropped }) => {
+    cluster = new TestCluster();
+    const queues = { receivedMessagesQueueSize: received, processedMessagesQueueSize: processed };
+    const { node } = await slowNode([], queues);
+    const changes = Array.from({ length: 40 }, (_, i) => {
+      const value = utf8(`{"item ${i}":{"t":1,"v":1}}`);
+      return Uint8Array.of(8, ...pairBytes({ key: `key ${i % keys}`, codec: 'map', value }));
+    });
+    (await RawPeer.create(cluster)).send(node, compound(changes));
+    await cluster.runtime.runFor(1000);
+    expect(node.metrics.value('memberlist_client_received_broadcasts_dropped_total')).toBe(dropped);
+  },
+);

@@ -8,8 +8,7 @@ import { wantsJson } from '../negotiate.ts';
 import { sendJson, sendPage, sendText } from '../page.ts';
 
 /**
- * `/partition-ring` for the first partition ring of the store, `/partition-ring/<key>` for any. The store holds them only
- * with -ring.partition-rings. R-74
+ * `/partition-ring` for the first partition ring of the store, `/partition-ring/<key>` for any. R-74
  */
 export function partitionRingRoutes(app: FastifyInstance, context: HttpContext): void {
   const { kv } = context.member.cluster;

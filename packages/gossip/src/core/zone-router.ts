@@ -1,0 +1,73 @@
+import { decodeZoneMeta, type ZoneRouting } from '../wire/zone-meta.ts';
+import type { CoreContext } from './context.ts';
+import type { Identity } from './identity.ts';
+import type { MemberEntry } from './member-table.ts';
+
+/** The members among which one gossip round or one push/pull chooses. */
+export interface Route {
+  /** Whether a member may be chosen, whatever its state. */
+  allows(entry: MemberEntry): boolean;
+  /** Whether a member has the same view of the zones, so that both agree on their neighbours. G-59 */
+  isNear(entry: MemberEntry): boolean;
+  /** The bridge of another zone that comes first, unless its state rules it out. */
+  readonly preferred: MemberEntry | undefined;
+}
+
+const EVERYBODY: Route = { allows: () => true, isNear: () => true, preferred: undefined };
+const NO_BYTES = new Uint8Array(0);
+
+/** Keeps gossip and push/pulls within a zone, except between bridges. Probes and joins are not routed. G-60 */
+export class ZoneRouter {
+  readonly #context: CoreContext;
+  readonly #places = new WeakMap<Identity, ZoneRouting>();
+
+  constructor(context: CoreContext) {
+    this.#context = context;
+  }
+
+  /** The route for one choice of targets. It allows everybody if routing is off, or if it would cut a zone off. */
+  route(): Route {
+    const { config, members, metrics, log, random } = this.#context;
+    const own = config.zoneRouting;
+    if (own === undefined) return EVERYBODY;
+    metrics.zoneRouting?.selections.inc();
+    const cutOff = this.#zoneWithoutBridge();
+    if (cutOff !== undefined) {
+      metrics.zoneRouting?.skipped.inc();
+      log.warn({ zone: cutOff }, 'zone-aware routing is suspended: a zone has no alive bridge');
+      return EVERYBODY;
+    }
+    const isNear = (entry: MemberEntry): boolean => this.#placeOf(entry).zone === own.zone;
+    const isRemoteBridge = (entry: MemberEntry): boolean => {
+      const { zone, role } = this.#placeOf(entry);
+      return own.role === 'bridge' && role === 'bridge' && zone !== '' && zone !== own.zone;
+    };
+    const bridges = members.all().filter(isRemoteBridge);
+    return {
+      allows: (entry) => isNear(entry) || this.#placeOf(entry).zone === '' || isRemoteBridge(entry),
+      isNear,
+      preferred: bridges.length === 0 ? undefined : bridges[random.int(bridges.length)],
+    };
+  }
+
+  /** A zone that has a member in any state, but no alive bridge. */
+  #zoneWithoutBridge(): string | undefined {
+    const inhabited = new Set<string>();
+    const bridged = new Set(['']);
+    for (const entry of this.#context.members.all()) {
+      const { zone, role } = this.#placeOf(entry);
+      if (role === 'member') inhabited.add(zone);
+      else if (entry.state === 'alive') bridged.add(zone);
+    }
+    return [...inhabited].find((zone) => !bridged.has(zone));
+  }
+
+  #placeOf({ identity }: MemberEntry): ZoneRouting {
+    let place = this.#places.get(identity);
+    if (place === undefined) {
+      place = decodeZoneMeta(identity.meta ?? NO_BYTES);
+      this.#places.set(identity, place);
+    }
+    return place;
+  }
+}
