@@ -210,6 +210,9 @@ importers:
       d3-shape:
         specifier: 3.2.1
         version: 3.2.1
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
       yaml:
         specifier: 2.9.1
         version: 2.9.1
@@ -223,9 +226,18 @@ importers:
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
+      express:
+        specifier: 5.3.0
+        version: 5.3.0
+      express-rate-limit:
+        specifier: 8.7.6
+        version: 8.7.6(express@5.3.0)
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      node-cron:
+        specifier: 4.6.0
+        version: 4.6.0
       typescript:
         specifier: 'catalog:'
         version: 7.0.2

@@ -32,3 +32,10 @@ function faultText(name: string, { line, column, path, message }: ScenarioFault)
   const place = line === undefined ? name : `${name}:${line}:${column ?? 1}`;
   return path === '' ? `${place}: ${message}` : `${place}: ${path}: ${message}`;
 }
+
+/** A simulated program crashed, exited by itself or did not do in time what was awaited. */
+export class ProgramError extends MlError<'ML_SIM_PROGRAM'> {
+  constructor(message: string, options?: ErrorOptions) {
+    super('ML_SIM_PROGRAM', message, options);
+  }
+}

@@ -1,0 +1,202 @@
+import { assertNever, type Random } from '@ml/runtime';
+import { SimUsageError } from '../../errors.ts';
+import { seconds } from '../../format.ts';
+import type { DnsFault } from '../../world/program/name-service.ts';
+import type { LinkOptions, Simulation } from '../../world/program/simulation.ts';
+
+/** The verbs that a random production life is made of. */
+export const VERBS = [
+  'deploy',
+  'blueGreen',
+  'scale',
+  'replaceMachine',
+  'crashLoop',
+  'blockEventLoop',
+  'partition',
+  'breakLink',
+  'stepClock',
+  'breakDns',
+] as const;
+
+/** One of the verbs of a random production life. */
+export type Verb = (typeof VERBS)[number];
+
+type Mode = NonNullable<LinkOptions['mode']>;
+
+/**
+ * A step names replicas by their position among the running ones, modulo their number, so that it stays valid when the steps
+ * before it are left out.
+ */
+type Action =
+  | { readonly verb: 'deploy'; readonly surge: number }
+  | { readonly verb: 'blueGreen' }
+  | { readonly verb: 'scale'; readonly to: number }
+  | { readonly verb: 'replaceMachine' | 'crashLoop'; readonly at: number }
+  | { readonly verb: 'blockEventLoop'; readonly at: number; readonly forMs: number }
+  | {
+      readonly verb: 'partition' | 'breakLink';
+      readonly at: number;
+      readonly size: number;
+      readonly mode: Mode;
+      readonly forMs: number;
+    }
+  | {
+      readonly verb: 'stepClock';
+      readonly at: number;
+      readonly byMs: number;
+      readonly forMs: number;
+    }
+  | { readonly verb: 'breakDns'; readonly fault: DnsFault; readonly forMs: number };
+
+/** An action, and the time until the next one begins. A fault that lasts longer overlaps with it. */
+export type Step = Action & { readonly thenMs: number };
+
+/** From a hiccup to an outage that outlasts most timeouts. */
+const FAULT_MS = [2000, 5000, 15_000, 15_000, 45_000, 45_000, 400_000];
+const PAUSE_MS = [1000, 5000, 15_000];
+const CLOCK_STEP_MS = [-3_600_000, -90_000, -2000, 2000, 90_000, 3_600_000];
+const MODES: readonly Mode[] = ['drop', 'reject', 'one-way'];
+
+/** The verbs that make sense for a program: new machines never find fixed addresses again, and DNS may not be in use. */
+export function verbsFor({ discovery }: Simulation): readonly Verb[] {
+  return VERBS.filter((verb) => {
+    if (verb === 'breakDns') return discovery.dns;
+    return !discovery.fixed || (verb !== 'blueGreen' && verb !== 'replaceMachine');
+  });
+}
+
+/** A little of everything, in an order that is easy to read in a report. */
+export function defaultLife(sim: Simulation): readonly Step[] {
+  const replicas = sim.replicas.length;
+  const thenMs = 30_000;
+  const steps: readonly Step[] = [
+    { verb: 'deploy', surge: 1, thenMs },
+    { verb: 'scale', to: replicas + 2, thenMs },
+    { verb: 'scale', to: replicas, thenMs },
+    { verb: 'crashLoop', at: 0, thenMs },
+    { verb: 'blockEventLoop', at: 1, forMs: 10_000, thenMs },
+    { verb: 'partition', at: 0, size: 1, mode: 'drop', forMs: 30_000, thenMs: 60_000 },
+    { verb: 'breakDns', fault: 'down', forMs: 15_000, thenMs },
+    { verb: 'replaceMachine', at: 0, thenMs },
+    { verb: 'blueGreen', thenMs },
+  ];
+  const verbs = verbsFor(sim);
+  return steps.filter(({ verb }) => verbs.includes(verb));
+}
+
+/** Random steps. Each life uses a random subset of the verbs, which finds more than always using all (swarm testing). */
+export function randomLife(
+  random: Random,
+  wanted: { readonly verbs: readonly Verb[]; readonly steps: number; readonly replicas: number },
+): readonly Step[] {
+  const verbs = random.shuffle(wanted.verbs).slice(0, 1 + random.int(wanted.verbs.length));
+  return Array.from({ length: wanted.steps }, () => {
+    const action = randomAction(random, pick(random, verbs), wanted.replicas);
+    const outlasts = 'forMs' in action && random.int(3) > 0 ? action.forMs : 0;
+    return { ...action, thenMs: outlasts + pick(random, PAUSE_MS) };
+  });
+}
+
+/** Takes the steps, heals what is still broken, and lets the cluster recover for `settleMs`. */
+export async function live(
+  sim: Simulation,
+  steps: readonly Step[],
+  settleMs: number,
+): Promise<void> {
+  const lasting: Promise<void>[] = [];
+  for (const step of steps) {
+    if (sim.replicas.length === 0)
+      throw new SimUsageError('a production life needs a running replica');
+    const taken = take(sim, step);
+    if ('forMs' in step) lasting.push(taken);
+    else await taken;
+    // Whoever awaits the list below hears of a failure.
+    taken.catch(() => {});
+    await sim.advance(step.thenMs);
+  }
+  await Promise.all(lasting);
+  await sim.advance(settleMs);
+}
+
+/** What was done in a run, a line for each step. */
+export function stepLines(sim: Simulation): readonly string[] {
+  return sim.record().faults.map(({ label, startMs, endMs = sim.now }) => {
+    const lasted = endMs > startMs ? `, for ${seconds(endMs - startMs)}` : '';
+    return `at ${seconds(startMs)}: ${label}${lasted}`;
+  });
+}
+
+function randomAction(random: Random, verb: Verb, replicas: number): Action {
+  const at = random.int(1000);
+  const forMs = pick(random, FAULT_MS);
+  switch (verb) {
+    case 'deploy':
+      return { verb, surge: pick(random, [0, 1, 1, 2]) };
+    case 'blueGreen':
+      return { verb };
+    case 'scale':
+      return { verb, to: 1 + random.int(Math.min(2 * replicas, replicas + 5, 200)) };
+    case 'replaceMachine':
+    case 'crashLoop':
+      return { verb, at };
+    case 'blockEventLoop':
+      return { verb, at, forMs };
+    case 'partition':
+    case 'breakLink':
+      return { verb, at, forMs, size: 1 + random.int(replicas), mode: pick(random, MODES) };
+    case 'stepClock':
+      return { verb, at, forMs, byMs: pick(random, CLOCK_STEP_MS) };
+    case 'breakDns':
+      return { verb, forMs, fault: pick(random, ['stale', 'partial', 'down']) };
+    default:
+      return assertNever(verb);
+  }
+}
+
+async function take(sim: Simulation, step: Step): Promise<void> {
+  const names = sim.replicas.map(({ name }) => name);
+  const from = 'at' in step ? step.at % names.length : 0;
+  const [first = '', ...others] = [...names.slice(from), ...names.slice(0, from)];
+  switch (step.verb) {
+    case 'deploy':
+      return await sim.deploy(sim.discovery.fixed ? {} : { surge: step.surge });
+    case 'blueGreen':
+      return await sim.blueGreen();
+    case 'scale':
+      return await sim.scale(step.to === sim.size ? step.to + 1 : step.to);
+    case 'replaceMachine':
+      return await sim.replaceMachine(first);
+    case 'crashLoop':
+      return await sim.crashLoop(first);
+    case 'blockEventLoop':
+      return await sim.blockEventLoop(first, step.forMs);
+    case 'partition':
+    case 'breakLink': {
+      if (others.length === 0) return;
+      const { mode } = step;
+      const count = (step.size - 1) % others.length;
+      const fault =
+        step.verb === 'partition'
+          ? sim.partition([first, ...others.slice(0, count)], { mode })
+          : sim.breakLink(first, others.slice(count, count + 1), { mode });
+      await sim.advance(step.forMs);
+      return fault.heal();
+    }
+    case 'stepClock':
+      sim.stepClock(first, step.byMs);
+      await sim.advance(step.forMs);
+      if (sim.replica(first).state !== 'down') sim.stepClock(first, -step.byMs);
+      return;
+    case 'breakDns': {
+      const fault = sim.breakDns(step.fault);
+      await sim.advance(step.forMs);
+      return fault.heal();
+    }
+    default:
+      return assertNever(step);
+  }
+}
+
+function pick<const T>(random: Random, items: readonly T[]): T {
+  return items[random.int(items.length)] as T; // the index is in range
+}

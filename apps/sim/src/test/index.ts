@@ -1,0 +1,22 @@
+export { ProgramError, SimUsageError } from '../errors.ts';
+export type { Property, SearchOptions, Trial } from '../swarm/program/explore.ts';
+export type { Verb } from '../swarm/program/life.ts';
+export type {
+  BlueGreenOptions,
+  DeployOptions,
+  ReleaseOptions,
+  ReplicaRef,
+  StopOptions,
+} from '../world/program/fleet.ts';
+export type { DnsFault } from '../world/program/name-service.ts';
+export type { Duration, Env, SimulateOptions } from '../world/program/options.ts';
+export type { Fault, Life, LogLine, ProgramRecord } from '../world/program/record.ts';
+export type { Replica } from '../world/program/replica.ts';
+export type { FetchOptions } from '../world/program/requests.ts';
+export {
+  type LastingFault,
+  type LinkOptions,
+  type Simulation,
+  simulate,
+} from '../world/program/simulation.ts';
+export { PropertyError, search } from './node-search.ts';

@@ -1,0 +1,75 @@
+import { realm } from '../node-realm.ts';
+import type { SimProcess } from '../process.ts';
+import type { Exports } from './host.ts';
+
+// Taken now, because a test may install fake timers later.
+const { Date: RealDate, Intl: RealIntl, AbortSignal: RealAbortSignal } = realm;
+const MAX_FORMATS = 256;
+/** Creating a format takes longer than anything else that a cron library does, and they never change. */
+const formats = new Map<string, Intl.DateTimeFormat>();
+
+/** The globals that tell the time, on the clocks of a process. */
+export function clocks(
+  owner: SimProcess,
+): Record<'Date' | 'Intl' | 'performance' | 'AbortSignal', unknown> {
+  return {
+    Date: dateClass(owner),
+    Intl: overriding(RealIntl, { DateTimeFormat: formatClass(owner) }),
+    performance: {
+      timeOrigin: owner.unixMs(),
+      now: () => owner.scheduler.now - owner.startedAt,
+      mark() {},
+      measure() {},
+      clearMarks() {},
+      clearMeasures() {},
+      eventLoopUtilization: () => ({ idle: 0, active: 0, utilization: 0 }),
+    },
+    AbortSignal: new Proxy(RealAbortSignal, {
+      get: (real, key) =>
+        key === 'timeout' ? (ms: number) => timeoutSignal(owner, ms) : Reflect.get(real, key),
+    }),
+  };
+}
+
+/** A copy of a namespace such as `Math`, with some members of its own. */
+export function overriding(real: object, own: Exports): Exports {
+  const members = Object.getOwnPropertyNames(real).map((key) => [key, Reflect.get(real, key)]);
+  return { ...Object.fromEntries(members), ...own };
+}
+
+function dateClass({ unixMs }: SimProcess): unknown {
+  function SimDate(...args: unknown[]): unknown {
+    if (new.target === undefined) return new RealDate(unixMs()).toString();
+    const target = new.target === SimDate ? RealDate : new.target;
+    return Reflect.construct(RealDate, args.length > 0 ? args : [unixMs()], target);
+  }
+  const { prototype, parse, UTC } = RealDate;
+  return Object.assign(SimDate, { prototype, parse, UTC, now: unixMs });
+}
+
+/** Without an argument, a real format would read the real clock. */
+function formatClass({ unixMs, env }: SimProcess): unknown {
+  function DateTimeFormat(locales?: string, options?: Intl.DateTimeFormatOptions): unknown {
+    const key = JSON.stringify([env['TZ'], locales, options]);
+    const real = formats.get(key) ?? new RealIntl.DateTimeFormat(locales, options);
+    if (formats.size >= MAX_FORMATS) formats.clear();
+    formats.set(key, real);
+    return {
+      __proto__: DateTimeFormat.prototype,
+      format: (date: Date | number = unixMs()) => real.format(date),
+      formatToParts: (date: Date | number = unixMs()) => real.formatToParts(date),
+      formatRange: (from: Date, to: Date) => real.formatRange(from, to),
+      formatRangeToParts: (from: Date, to: Date) => real.formatRangeToParts(from, to),
+      resolvedOptions: () => real.resolvedOptions(),
+    };
+  }
+  const { supportedLocalesOf } = RealIntl.DateTimeFormat;
+  return Object.assign(DateTimeFormat, { supportedLocalesOf });
+}
+
+function timeoutSignal(owner: SimProcess, ms: number): AbortSignal {
+  const controller = new realm.AbortController();
+  const message = 'The operation was aborted due to timeout';
+  owner.timer(ms, () => controller.abort(new realm.DOMException(message, 'TimeoutError')));
+  return controller.signal;
+}

@@ -1,0 +1,239 @@
+import { isIP } from 'node:net';
+import { Duplex } from 'node:stream';
+import { isRecord, type Timer } from '@ml/runtime';
+import type { Endpoint } from '../connection.ts';
+import { isLoopback, isWildcard } from '../network.ts';
+import { systemError } from '../node-realm.ts';
+import { KeepAlive } from '../process.ts';
+import { lookupError } from './dns.ts';
+import { callbackOf, type Host } from './host.ts';
+import { refusal, replaceHint } from './refusal.ts';
+
+/** The options of `net.connect` that have an effect here. */
+export interface ConnectOptions {
+  readonly host?: string;
+  readonly port?: number | string;
+  readonly path?: string | null;
+  readonly allowHalfOpen?: boolean;
+  readonly timeout?: number;
+  readonly signal?: AbortSignal;
+}
+
+/** The default differs between versions of Node, and a run must not. */
+const HIGH_WATER_BYTES = 64 * 1024;
+
+/** The options in any of the argument lists that `connect` and `listen` take. */
+export function addressOptions([first, second]: readonly unknown[]): ConnectOptions {
+  if (isRecord(first)) return first;
+  if (typeof first === 'string' && Number.isNaN(Number(first))) return { path: first };
+  const port = typeof first === 'function' ? 0 : Number(first ?? 0);
+  return { port, ...(typeof second === 'string' && { host: second }) };
+}
+
+/** `net.Socket` on the simulated network. */
+export class SimSocket extends Duplex {
+  connecting: boolean = false;
+  bytesRead = 0;
+  bytesWritten = 0;
+  timeout: number | undefined;
+  /** Takes the next segment in place of the reader: the TLS handshake. */
+  onHandshake: ((bytes: Buffer) => void) | undefined;
+  readonly #host: Host;
+  readonly #alive: KeepAlive;
+  #endpoint: Endpoint | undefined;
+  #idleTimer: Timer | undefined;
+
+  constructor(host: Host, { allowHalfOpen = false, signal }: ConnectOptions = {}) {
+    super({ allowHalfOpen, highWaterMark: HIGH_WATER_BYTES, ...(signal && { signal }) });
+    this.#host = host;
+    this.#alive = new KeepAlive(host.owner);
+  }
+
+  get remoteAddress(): string | undefined {
+    return this.#endpoint?.remote.address;
+  }
+
+  get remotePort(): number | undefined {
+    return this.#endpoint?.remote.port;
+  }
+
+  get remoteFamily(): string {
+    return 'IPv4';
+  }
+
+  get localAddress(): string | undefined {
+    return this.#endpoint?.local.address;
+  }
+
+  get localPort(): number | undefined {
+    return this.#endpoint?.local.port;
+  }
+
+  get pending(): boolean {
+    return this.#endpoint === undefined;
+  }
+
+  get readyState(): string {
+    if (this.connecting) return 'opening';
+    if (this.readable) return this.writable ? 'open' : 'readOnly';
+    return this.writable ? 'writeOnly' : 'closed';
+  }
+
+  address(): object {
+    return this.#endpoint === undefined ? {} : { ...this.#endpoint.local, family: 'IPv4' };
+  }
+
+  connect(...args: unknown[]): this {
+    const { host = 'localhost', port, path, timeout } = addressOptions(args);
+    if (path) throw refusal(this.#host, 'node:net', `a connection to the socket ${path}`);
+    const { owner, names } = this.#host;
+    const callback = callbackOf(args);
+    if (callback !== undefined) this.once('connect', callback);
+    if (timeout !== undefined) this.setTimeout(timeout);
+    this.connecting = true;
+    this.#alive.setActive(true);
+    if (isIP(host) !== 0) {
+      this.#dial(isWildcard(host) ? '127.0.0.1' : host, Number(port));
+      return this;
+    }
+    const { afterMs, machines } = names.resolve(owner, host);
+    const caller = this.#host.caller();
+    owner.complete(afterMs, () => {
+      if (typeof machines === 'string') this.destroy(lookupError(machines, host, caller));
+      else this.#dial(machines[0]?.address ?? '', Number(port), caller);
+    });
+    return this;
+  }
+
+  /** Becomes the socket of a connection. */
+  open(endpoint: Endpoint): void {
+    this.#endpoint = endpoint;
+    this.connecting = false;
+    this.#alive.setActive(true);
+    endpoint.attach({
+      onData: (bytes) => {
+        const { onHandshake } = this;
+        this.onHandshake = undefined;
+        this.bytesRead += bytes.length;
+        this.#touch();
+        onHandshake?.(bytes);
+        return onHandshake !== undefined || this.push(bytes);
+      },
+      onEnd: () => {
+        this.push(null);
+        this.read(0);
+      },
+      onError: (code) => this.destroy(systemError(code, `read ${code}`, { syscall: 'read' })),
+    });
+  }
+
+  /** Sends a part of the TLS handshake, ahead of what the program writes. */
+  sendHandshake(bytes: Buffer): void {
+    this.#endpoint?.write(bytes, () => {});
+  }
+
+  setTimeout(ms: number, callback?: () => void): this {
+    this.timeout = ms;
+    if (callback !== undefined && ms > 0) this.once('timeout', callback);
+    else if (callback !== undefined) this.off('timeout', callback);
+    this.#touch();
+    return this;
+  }
+
+  setNoDelay(): this {
+    return this;
+  }
+
+  setKeepAlive(): this {
+    return this;
+  }
+
+  ref(): this {
+    this.#alive.setWanted(true);
+    return this;
+  }
+
+  unref(): this {
+    this.#alive.setWanted(false);
+    return this;
+  }
+
+  destroySoon(): void {
+    if (this.writable) this.end();
+    if (this.writableFinished) this.destroy();
+    else this.once('finish', () => this.destroy());
+  }
+
+  resetAndDestroy(): this {
+    this.#endpoint?.close(true);
+    return this.destroy();
+  }
+
+  override _read(): void {
+    this.#endpoint?.resume();
+  }
+
+  override _write(chunk: Buffer, encoding: BufferEncoding, done: () => void): void {
+    if (this.#endpoint === undefined) {
+      this.once('connect', () => this._write(chunk, encoding, done));
+      return;
+    }
+    this.bytesWritten += chunk.length;
+    this.#touch();
+    // A copy, because the writer may reuse its buffer.
+    this.#endpoint.write(Buffer.from(chunk), done);
+  }
+
+  override _final(done: () => void): void {
+    if (this.#endpoint === undefined) {
+      this.once('connect', () => this._final(done));
+      return;
+    }
+    this.#endpoint.end();
+    done();
+  }
+
+  override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    this.connecting = false;
+    this.#endpoint?.close();
+    this.#alive.setActive(false);
+    this.#touch();
+    done(error);
+  }
+
+  #dial(address: string, port: number, caller?: string): void {
+    this.#host.network.dial(this.#host.owner, {
+      to: { address, port },
+      wanted: () => !this.destroyed,
+      done: (outcome) => {
+        if (typeof outcome === 'string') {
+          const hint =
+            caller !== undefined && isLoopback(address)
+              ? `: no real server is reachable in a simulation; ${replaceHint(caller)}`
+              : '';
+          const fields = { syscall: 'connect', address, port };
+          this.destroy(
+            systemError(outcome, `connect ${outcome} ${address}:${port}${hint}`, fields),
+          );
+        } else if (this.destroyed) {
+          outcome.close();
+        } else {
+          this.open(outcome);
+          this.emit('connect');
+          this.emit('ready');
+        }
+      },
+    });
+  }
+
+  /** Restarts the idle timeout. */
+  #touch(): void {
+    this.#idleTimer?.[Symbol.dispose]();
+    this.#idleTimer = undefined;
+    if (!this.timeout || this.destroyed) return;
+    const timer = this.#host.owner.timer(this.timeout, () => {
+      if (timer === this.#idleTimer) this.emit('timeout');
+    });
+    this.#idleTimer = timer;
+  }
+}

@@ -1,0 +1,158 @@
+import type { Random } from '@ml/runtime';
+import { Endpoint, type Passage, type Path, type SocketAddress } from './connection.ts';
+import type { Scheduler } from './node-scheduler.ts';
+import type { Machine, SimProcess } from './process.ts';
+
+/** A network fault: what happens to the connections that one replica opens to another. */
+export type Rule = (dialer: string, target: string) => Passage;
+
+/** A port at which a process accepts connections. */
+export interface Listener extends SocketAddress {
+  readonly owner: SimProcess;
+  readonly speaksHttp: boolean;
+  /** Called inside the process. */
+  accept(endpoint: Endpoint): void;
+}
+
+/** What a dial calls inside its process. */
+export interface Dial {
+  readonly to: SocketAddress;
+  /** Whether the caller still waits. */
+  wanted(): boolean;
+  done(outcome: Endpoint | 'ECONNREFUSED' | 'ETIMEDOUT'): void;
+}
+
+const LATENCY_MS = { least: 0.2, spread: 0.8 };
+/** As on Linux: a SYN is sent again after 1 s, then after twice as long each time, 127 s in all. */
+const SYN_RETRIES = 6;
+const EPHEMERAL = { first: 32_768, count: 28_232 };
+
+/** Whether an IP means "this machine". */
+export function isLoopback(address: string): boolean {
+  return address.startsWith('127.') || address === '::1';
+}
+
+/** Whether an IP means "all addresses". */
+export function isWildcard(address: string): boolean {
+  return address === '::' || address === '0.0.0.0';
+}
+
+/** TCP between the machines of a simulation. */
+export class Network {
+  readonly #scheduler: Scheduler;
+  readonly #random: Random;
+  readonly #machines = new Map<string, Machine>();
+  /** By the address of the machine and the port. */
+  readonly #listeners = new Map<string, Listener>();
+  readonly #rules = new Set<Rule>();
+  #machineCount = 0;
+  #portCount = 0;
+  /** How often a latency was drawn: a fingerprint of all traffic so far. */
+  #flights = 0;
+
+  constructor(scheduler: Scheduler) {
+    this.#scheduler = scheduler;
+    this.#random = scheduler.random.fork('network');
+  }
+
+  get flights(): number {
+    return this.#flights;
+  }
+
+  /** A machine at an address that no other has had: 10.0.0.1 and up. */
+  addMachine(name: string): Machine {
+    const n = ++this.#machineCount;
+    const machine = { name, address: `10.${n >> 16}.${(n >> 8) & 0xff}.${n & 0xff}` };
+    this.#machines.set(machine.address, machine);
+    return machine;
+  }
+
+  /** Nothing answers at its address from now on. */
+  removeMachine({ address }: Machine): void {
+    this.#machines.delete(address);
+  }
+
+  machineNamed(name: string): Machine | undefined {
+    return [...this.#machines.values()].find((machine) => machine.name === name);
+  }
+
+  /** Applies a fault until the result is called. */
+  addRule(rule: Rule): () => void {
+    this.#rules.add(rule);
+    return () => this.#rules.delete(rule);
+  }
+
+  freePort(): number {
+    return EPHEMERAL.first + (this.#portCount++ % EPHEMERAL.count);
+  }
+
+  /** Listens until the result is called or the process ends. */
+  listen(listener: Listener): (() => void) | 'EADDRINUSE' | 'EADDRNOTAVAIL' {
+    const { owner, address, port } = listener;
+    const own = owner.machine.address;
+    if (!isWildcard(address) && !isLoopback(address) && address !== own) return 'EADDRNOTAVAIL';
+    const key = `${own}:${port}`;
+    if (this.#listeners.has(key)) return 'EADDRINUSE';
+    this.#listeners.set(key, listener);
+    const unwatch = owner.onEnd(() => this.#listeners.delete(key));
+    return () => {
+      unwatch();
+      if (this.#listeners.get(key) === listener) this.#listeners.delete(key);
+    };
+  }
+
+  /** The HTTP servers of a process, oldest first. */
+  httpListeners(owner: SimProcess): readonly Listener[] {
+    return [...this.#listeners.values()].filter((each) => each.owner === owner && each.speaksHttp);
+  }
+
+  dial(owner: SimProcess, dial: Dial, attempt = 0): void {
+    this.#scheduler.after(this.#latencyMs(), () => {
+      if (owner.ending !== undefined || !dial.wanted()) return;
+      const { address, port } = dial.to;
+      const machine = isLoopback(address) ? owner.machine : this.#machines.get(address);
+      const bound = machine && this.#listeners.get(`${machine.address}:${port}`);
+      const listener = bound && hears(bound, address) ? bound : undefined;
+      const target = listener?.owner.name ?? machine?.name;
+      const passage = target === undefined ? 'drop' : this.#passage(owner.name, target);
+      const waitMs = 1000 * 2 ** attempt;
+      if (passage === 'open' && listener !== undefined) this.connect(owner, listener, dial);
+      else if (passage !== 'drop')
+        owner.complete(this.#latencyMs(), () => dial.done('ECONNREFUSED'));
+      else if (attempt === SYN_RETRIES) owner.timer(waitMs, () => dial.done('ETIMEDOUT'));
+      else this.#scheduler.after(waitMs, () => this.dial(owner, dial, attempt + 1));
+    });
+  }
+
+  /** Opens a connection to a listener, wherever it is bound. */
+  connect(owner: SimProcess, listener: Listener, dial: Pick<Dial, 'to' | 'done'>): void {
+    const path: Path = {
+      passage: () => this.#passage(owner.name, listener.owner.name),
+      latencyMs: () => this.#latencyMs(),
+    };
+    const source = isLoopback(dial.to.address) ? dial.to.address : owner.machine.address;
+    const near = new Endpoint(owner, { address: source, port: this.freePort() }, path);
+    const far = new Endpoint(listener.owner, dial.to, path);
+    near.pair(far);
+    listener.owner.complete(0, () => listener.accept(far));
+    owner.complete(this.#latencyMs(), () => dial.done(near));
+  }
+
+  #passage(dialer: string, target: string): Passage {
+    if (this.#rules.size === 0 || dialer === target) return 'open';
+    for (const rule of this.#rules) {
+      const passage = rule(dialer, target);
+      if (passage !== 'open') return passage;
+    }
+    return 'open';
+  }
+
+  #latencyMs(): number {
+    this.#flights++;
+    return LATENCY_MS.least + LATENCY_MS.spread * this.#random.float();
+  }
+}
+
+function hears(listener: Listener, address: string): boolean {
+  return isWildcard(listener.address) || isLoopback(listener.address) === isLoopback(address);
+}

@@ -1,0 +1,150 @@
+import { Deferred, type Random, type Timer } from '@ml/runtime';
+import { VirtualRuntime } from '@ml/runtime/virtual';
+import { realm } from './node-realm.ts';
+
+/** Whoever answers for the code that runs during an event. */
+export interface Owner {
+  uncaught(error: unknown, origin: 'uncaughtException' | 'unhandledRejection'): void;
+}
+
+/** Thrown to unwind the stack of a process that has ended: `process.exit()` must not return. */
+export const ENDED: Error = new realm.Error('the simulated process has ended');
+
+const YEAR_MS = 365 * 86_400_000;
+
+/**
+ * The owner of the latest event. All promise callbacks of an event run before the next one, so an uncaught error is its
+ * owner's. Undefined while the test's own code runs.
+ */
+let current: Owner | undefined;
+let running = 0;
+let release: (() => void) | undefined;
+
+/** Virtual time that passes while somebody waits in {@link Scheduler.drive}. */
+export class Scheduler {
+  readonly random: Random;
+  readonly #runtime: VirtualRuntime;
+  readonly #timeZone: string;
+  readonly #waiting = new Set<Deferred<never>>();
+  readonly #realWork = new Set<Promise<unknown>>();
+  #failure: { readonly error: unknown } | undefined;
+  #pumping: boolean = false;
+
+  constructor(seed: number, timeZone: string) {
+    this.#runtime = new VirtualRuntime({ seed });
+    this.#timeZone = timeZone;
+    this.random = this.#runtime.random;
+  }
+
+  /** Virtual milliseconds since the start. */
+  get now(): number {
+    return this.#runtime.now;
+  }
+
+  /** Sets a timer that belongs to no process. */
+  after(ms: number, run: () => void): Timer {
+    return this.#runtime.timers.after(ms, () => {
+      current = undefined;
+      run();
+    });
+  }
+
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.after(ms, resolve));
+  }
+
+  /** Gives the rest of the present event to `owner`. */
+  enter(owner: Owner): void {
+    current = owner;
+  }
+
+  isInside(owner: Owner): boolean {
+    return current === owner;
+  }
+
+  /** Stops time until real asynchronous work has settled, so that its duration cannot change the run. */
+  holdFor(work: Promise<unknown>): void {
+    const settled: Promise<unknown> = work.then(
+      () => this.#realWork.delete(settled),
+      () => this.#realWork.delete(settled),
+    );
+    this.#realWork.add(settled);
+  }
+
+  /** Ends the simulation: everybody who waits, now or later, gets this error. */
+  fail(error: unknown): void {
+    this.#failure ??= { error };
+  }
+
+  /** Lets time pass until `work` has settled. Several calls can wait side by side. */
+  drive<T>(work: () => T | Promise<T>): Promise<T> {
+    if (this.#failure !== undefined) return Promise.reject(this.#failure.error);
+    const failed = new Deferred<never>();
+    this.#waiting.add(failed);
+    const outcome = (async () => await work())();
+    const result = new Promise<T>((resolve, reject) => {
+      // In an event of its own, so that no process answers for what the caller does next.
+      const finish = (): void =>
+        void this.after(0, () => {
+          if (this.#failure !== undefined) return;
+          this.#waiting.delete(failed);
+          outcome.then(resolve, reject);
+        });
+      outcome.then(finish, finish);
+      failed.promise.catch((error: unknown) => {
+        // A caller that awaits one of several results hears of the failure there.
+        result.catch(() => {});
+        reject(error);
+      });
+    });
+    if (!this.#pumping) void this.#pump();
+    return result;
+  }
+
+  async #pump(): Promise<void> {
+    this.#pumping = true;
+    const pauses = (): boolean =>
+      this.#waiting.size === 0 || this.#realWork.size > 0 || this.#failure !== undefined;
+    takeOver(this.#timeZone);
+    try {
+      while (this.#waiting.size > 0 && this.#failure === undefined) {
+        await Promise.all(this.#realWork);
+        await this.#runtime.runUntil(pauses, { limitMs: YEAR_MS });
+        current = undefined;
+      }
+    } catch (error) {
+      this.fail(error);
+    }
+    current = undefined;
+    if (--running === 0) release?.();
+    this.#pumping = false;
+    for (const waiting of this.#waiting) waiting.reject(this.#failure?.error);
+    this.#waiting.clear();
+  }
+}
+
+/**
+ * Sets the time zone, and routes uncaught errors to their simulated process before a test runner sees them. Both belong to
+ * the real process, so they are put back when no simulation runs.
+ */
+function takeOver(timeZone: string): void {
+  const real = realm.process;
+  if (running++ === 0) {
+    const { emit } = real;
+    const { TZ } = real.env;
+    const routed = (event: string, ...args: unknown[]): boolean => {
+      const isError = event === 'uncaughtException' || event === 'unhandledRejection';
+      if (isError && args[0] === ENDED) return true;
+      if (!isError || current === undefined) return Reflect.apply(emit, real, [event, ...args]);
+      current.uncaught(args[0], event);
+      return true;
+    };
+    Object.assign(real, { emit: routed });
+    release = () => {
+      Object.assign(real, { emit });
+      if (TZ === undefined) Reflect.deleteProperty(real.env, 'TZ');
+      else Object.assign(real.env, { TZ });
+    };
+  }
+  Object.assign(real.env, { TZ: timeZone });
+}

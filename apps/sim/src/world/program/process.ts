@@ -1,0 +1,232 @@
+import { EventEmitter } from 'node:events';
+import { constants } from 'node:os';
+import type { Random, Timer } from '@ml/runtime';
+import { ENDED, type Owner, type Scheduler } from './node-scheduler.ts';
+
+/** A machine: a host name and an address. */
+export interface Machine {
+  readonly name: string;
+  readonly address: string;
+}
+
+/** How a process ended. */
+export type Ending =
+  | { readonly type: 'exit'; readonly code: number }
+  | { readonly type: 'signal'; readonly signal: string }
+  | { readonly type: 'uncaught'; readonly error: unknown }
+  | { readonly type: 'lost' };
+
+/** What a {@link SimProcess} starts with. */
+export interface ProcessOptions {
+  readonly scheduler: Scheduler;
+  /** The replica that it runs as. Network faults go by this name. */
+  readonly name: string;
+  readonly pid: number;
+  readonly machine: Machine;
+  readonly env: Readonly<Record<string, string>>;
+  /** Its wall clock. */
+  readonly unixMs: () => number;
+  readonly print: (stream: 'stdout' | 'stderr', text: string) => void;
+}
+
+/** The event loop of one simulated process: what runs in it and when, what keeps it alive, and how it ends. */
+export class SimProcess implements Owner {
+  readonly scheduler: Scheduler;
+  readonly name: string;
+  readonly pid: number;
+  readonly env: Record<string, string>;
+  readonly random: Random;
+  readonly startedAt: number;
+  readonly unixMs: () => number;
+  /** The program's `process`, before the other properties are added. */
+  readonly events: EventEmitter & { exitCode?: number } = new EventEmitter();
+  machine: Machine;
+  ending: Ending | undefined;
+  readonly #print: ProcessOptions['print'];
+  readonly #onEnd = new Set<(ending: Ending) => void>();
+  /** What became due while the event loop was blocked. Node runs timers before I/O. */
+  readonly #held = { timers: [] as (() => void)[], io: [] as (() => void)[] };
+  #blocks = 0;
+  #refs = 0;
+  #exiting: boolean = false;
+
+  constructor(options: ProcessOptions) {
+    this.scheduler = options.scheduler;
+    this.name = options.name;
+    this.pid = options.pid;
+    this.machine = options.machine;
+    this.env = { ...options.env };
+    this.unixMs = options.unixMs;
+    this.#print = options.print;
+    this.random = options.scheduler.random.fork(`process ${options.pid}`);
+    this.startedAt = options.scheduler.now;
+  }
+
+  get blocked(): boolean {
+    return this.#blocks > 0;
+  }
+
+  print(stream: 'stdout' | 'stderr', text: string): void {
+    if (this.ending === undefined) this.#print(stream, text);
+  }
+
+  /** Runs code of the program, now or when its event loop is free. An event may enter one process only. */
+  run(code: () => void, phase: 'timers' | 'io' = 'io'): void {
+    if (this.ending !== undefined) return;
+    if (this.#blocks > 0) {
+      this.#held[phase].push(code);
+      return;
+    }
+    this.scheduler.enter(this);
+    this.guard(code);
+  }
+
+  /** Runs code of the program within the present event. What it throws is an uncaught exception. */
+  guard(code: () => void): void {
+    if (this.ending !== undefined) return;
+    try {
+      code();
+    } catch (error) {
+      this.uncaught(error, 'uncaughtException');
+    }
+  }
+
+  /** A timer, which by itself does not keep the process alive. */
+  timer(ms: number, code: () => void): Timer {
+    return this.scheduler.after(ms, () => this.run(code, 'timers'));
+  }
+
+  /** Completes an I/O operation after `ms`. The process stays alive until then. */
+  complete(ms: number, code: () => void): void {
+    this.ref();
+    this.scheduler.after(ms, () =>
+      this.run(() => {
+        this.unref();
+        code();
+      }),
+    );
+  }
+
+  /** The outcome of work outside this process, as an I/O operation that completes 1 ms after it. */
+  receive<T>(work: PromiseLike<T>): Promise<T> {
+    this.ref();
+    return new Promise((resolve, reject) => {
+      const arrive = (settle: () => void): void => {
+        this.complete(1, settle);
+        this.unref();
+      };
+      work.then(
+        (value) => arrive(() => resolve(value)),
+        (error: unknown) => arrive(() => reject(error)),
+      );
+    });
+  }
+
+  /** The outcome of a computation in Node's thread pool. It takes 1 ms, however long it really takes. */
+  compute<T>(work: Promise<T>): Promise<T> {
+    this.scheduler.holdFor(work);
+    return new Promise((resolve) => this.complete(1, () => resolve(work)));
+  }
+
+  ref(): void {
+    this.#refs++;
+  }
+
+  /** When nothing keeps the process alive any more, it exits. */
+  unref(): void {
+    if (--this.#refs > 0) return;
+    this.timer(0, () => {
+      if (this.#refs > 0) return;
+      this.events.emit('beforeExit', this.events.exitCode ?? 0);
+      if (this.#refs === 0) this.exit(this.events.exitCode ?? 0);
+    });
+  }
+
+  /** Blocks the event loop until the result is called. The kernel still accepts connections and bytes. */
+  block(): () => void {
+    this.#blocks++;
+    return () => {
+      if (--this.#blocks > 0) return;
+      for (const phase of ['timers', 'io'] as const) {
+        for (const code of this.#held[phase].splice(0)) {
+          this.scheduler.after(0, () => this.run(code, phase));
+        }
+      }
+    };
+  }
+
+  signal(signal: string): void {
+    if (signal === 'SIGKILL' || this.events.listenerCount(signal) === 0) {
+      this.end({ type: 'signal', signal });
+    } else {
+      this.complete(0, () =>
+        this.events.emit(signal, signal, Reflect.get(constants.signals, signal)),
+      );
+    }
+  }
+
+  exit(code: number): never {
+    if (!this.#exiting) {
+      this.#exiting = true;
+      this.guard(() => this.events.emit('exit', code));
+    }
+    this.end({ type: 'exit', code });
+    throw ENDED;
+  }
+
+  uncaught(error: unknown, origin: 'uncaughtException' | 'unhandledRejection'): void {
+    if (error === ENDED || this.ending !== undefined) return;
+    try {
+      if (origin === 'unhandledRejection' && this.events.emit(origin, error)) return;
+      if (!this.events.emit('uncaughtException', error, origin)) throw error;
+    } catch (fatal) {
+      if (fatal !== ENDED) this.end({ type: 'uncaught', error: fatal });
+    }
+  }
+
+  /** Calls `listener` when the process ends, unless the result is called before. */
+  onEnd(listener: (ending: Ending) => void): () => void {
+    this.#onEnd.add(listener);
+    return () => this.#onEnd.delete(listener);
+  }
+
+  end(ending: Ending): void {
+    if (this.ending !== undefined) return;
+    this.ending = ending;
+    this.#held.timers.length = 0;
+    this.#held.io.length = 0;
+    for (const listener of [...this.#onEnd]) listener(ending);
+    this.#onEnd.clear();
+  }
+}
+
+/** Whether a timer, socket or server keeps its process alive: while it is active, unless the program has unref'd it. */
+export class KeepAlive {
+  readonly #owner: SimProcess;
+  #active: boolean = false;
+  #wanted: boolean = true;
+
+  constructor(owner: SimProcess) {
+    this.#owner = owner;
+  }
+
+  get wanted(): boolean {
+    return this.#wanted;
+  }
+
+  setWanted(wanted: boolean): void {
+    this.#set(this.#active, wanted);
+  }
+
+  setActive(active: boolean): void {
+    this.#set(active, this.#wanted);
+  }
+
+  #set(active: boolean, wanted: boolean): void {
+    const before = this.#active && this.#wanted;
+    this.#active = active;
+    this.#wanted = wanted;
+    if (active && wanted && !before) this.#owner.ref();
+    else if (before && !(active && wanted)) this.#owner.unref();
+  }
+}
