@@ -28,17 +28,20 @@ const DEFAULT_PERIOD_MS = 15_000;
 
 /** The flags of `ml-sim advise`. */
 export const adviseFlags: FlagTable = {
-  nodes: { value: 'N', help: 'Nodes of the cluster. Always needed.' },
+  nodes: { value: 'N', help: 'Nodes of the cluster. Required.' },
   zones: { value: 'N', help: 'Zones that they are in. Default 1.' },
   rtt: { value: '1ms', help: 'Round trip between two nodes. Default 1ms.' },
   'zone-rtt': { value: '2ms', help: 'Round trip between two zones. Default: as --rtt.' },
-  loss: { value: '0.1%', help: 'Packets that are lost. Default 0%.' },
+  loss: { value: '0.1%', help: 'Packet loss. Default 0%.' },
   bandwidth: { value: '50kB/s', help: 'What a node may send. Default: no limit.' },
   'heartbeat-period': { value: '15s', help: 'Time between heartbeats. Default 15s.' },
   tokens: { value: 'N', help: 'Tokens of each instance. Default 128.' },
   grafana: { help: 'The nodes are Pyroscope, Mimir or Loki, and not ml-server.' },
-  seeds: { value: 'N', help: 'Runs for each setting. Default: depends on the number of nodes.' },
-  workers: { value: 'N', help: 'Runs at the same time. Default: one for each processor.' },
+  seeds: {
+    value: 'N',
+    help: 'Runs for each setting. Default: 1 to 5, and at least 3 for the best.',
+  },
+  workers: { value: 'N', help: 'Parallel runs. Default: one for each CPU core.' },
   json: { value: 'FILE', help: 'Write everything that was measured.' },
 };
 

@@ -5,6 +5,7 @@ import { choose, failures, type Limits, recommendedOf } from '../studies/advise/
 import { areDefault, flagsOf, yamlOf } from '../studies/advise/knobs.ts';
 import { measureSettings, type SeriesResult } from '../studies/advise/measure-settings.ts';
 import { type Plan, planFor } from '../studies/advise/plan.ts';
+import { search } from '../studies/advise/search.ts';
 import { type AdviseArguments, adviseArguments, adviseFlags } from './advise-arguments.ts';
 import type { Command } from './command.ts';
 import { commit } from './node-commit.ts';
@@ -16,8 +17,8 @@ export const adviseCommand: Command = {
   args: '',
   summary: 'Recommend gossip settings for a cluster like yours',
   details: [
-    'Measures it with different values of -memberlist.gossip-interval, gossip-nodes, pullpush-interval and retransmit-factor. With 50 nodes this takes 3 minutes.',
-    'Exit codes: 0 there is a recommendation, 1 no setting keeps the limits or it was interrupted, 2 wrong command line.',
+    'Measures it with different values of -memberlist.gossip-interval, gossip-nodes, pullpush-interval and retransmit-factor. Every setting is screened, then the best are measured with more seeds and compared with the defaults. With 50 nodes this takes several minutes.',
+    'Exit codes: 0 there is a recommendation, 1 no setting keeps the limits or it was interrupted, 2 invalid command line.',
   ],
   flags: adviseFlags,
   run: async (argv, context) => {
@@ -25,18 +26,20 @@ export const adviseCommand: Command = {
     const plan = planFor(given.conditions.nodes, given.seeds);
     const revision = commit(context.env);
     context.stdout(headText(given, plan, revision));
-    const result = await measureSettings(
-      { conditions: given.conditions, ...plan },
-      {
-        workers: given.workers,
-        signal: context.signal,
-        progress: context.showsProgress ? context.stderr : undefined,
-      },
-    );
     const limits: Limits = {
       bytesS: given.budgetS,
       heartbeatPeriodMs: given.conditions.heartbeatPeriodMs,
     };
+    const result = await search(plan, limits, (settings, seeds) =>
+      measureSettings(
+        { conditions: given.conditions, settings, seeds, periods: plan.periods },
+        {
+          workers: given.workers,
+          signal: context.signal,
+          progress: context.showsProgress ? context.stderr : undefined,
+        },
+      ),
+    );
     if (given.json !== undefined) {
       writeOutput('json', given.json, jsonText({ given, result, limits, revision }));
     }
@@ -51,11 +54,15 @@ function headText({ conditions, budgetS }: AdviseArguments, plan: Plan, revision
   const { nodes, zones, rttMs, zoneRttMs, loss, heartbeatPeriodMs, tokens, grafana } = conditions;
   const between = zones > 1 ? ` in ${zones} zones, ${seconds1(zoneRttMs)} between them` : '';
   const budget = budgetS === undefined ? 'none' : `${budgetS / 1000} kB/s per node`;
+  const finalists =
+    plan.finalSeeds > plan.seeds
+      ? `, then ${plan.finalSeeds} seeds for the best and the defaults`
+      : '';
   const lines = [
     `commit ${revision}`,
-    `cluster: ${nodes} nodes of ${grafana ? 'Pyroscope, Mimir or Loki' : 'ml-server'}${between}, round trip ${seconds1(rttMs)}, loss ${Number((loss * 100).toFixed(4))} %, a heartbeat each ${seconds(heartbeatPeriodMs)}, ${tokens} tokens`,
+    `cluster: ${nodes} nodes of ${grafana ? 'Pyroscope, Mimir or Loki' : 'ml-server'}${between}, round trip ${seconds1(rttMs)}, loss ${Number((loss * 100).toFixed(4))} %, a heartbeat every ${seconds(heartbeatPeriodMs)}, ${tokens} tokens`,
     `budget: ${budget}`,
-    `runs: ${plan.settings.length} settings, ${plan.seeds} seed${plan.seeds === 1 ? '' : 's'} each, ${plan.periods} heartbeat periods measured`,
+    `runs: ${plan.settings.length} settings, ${plan.seeds} seed${plan.seeds === 1 ? '' : 's'} each${finalists}, ${plan.periods} heartbeat periods measured`,
     ...(plan.reduced === '' ? [] : [`reduced: ${plan.reduced}`]),
     '',
   ];
@@ -68,6 +75,8 @@ function seconds1(ms: number): string {
 }
 
 function partialText({ rows }: SeriesResult, plan: Plan): string {
+  if (rows.length === plan.settings.length)
+    return 'PARTIAL: interrupted before the best settings were confirmed\n';
   return `PARTIAL: interrupted after ${rows.length} of ${plan.settings.length} settings\n`;
 }
 

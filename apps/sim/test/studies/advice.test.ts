@@ -14,6 +14,7 @@ import {
 } from '../../src/studies/advise/knobs.ts';
 import type { Measured } from '../../src/studies/advise/measure.ts';
 import { planFor } from '../../src/studies/advise/plan.ts';
+import { search } from '../../src/studies/advise/search.ts';
 import { simSection } from '../../src/world/config.ts';
 
 const FAST = settingsWith({ gossip_interval: '100ms' });
@@ -111,6 +112,52 @@ describe('the advice', () => {
     const beaten = row(CHEAP);
     const defaults = row(DEFAULT_SETTINGS);
     expect(shownRows([defaults, beaten, better])).toEqual([defaults, better]);
+  });
+});
+
+describe('noise', () => {
+  const seeded = (settings: Settings, p99BySeed: readonly number[]): Measured =>
+    row(settings, {
+      p99BySeed,
+      seeds: p99BySeed.length,
+      p99Ms: p99BySeed.reduce((a, b) => a + b) / p99BySeed.length,
+    });
+  const defaults = seeded(DEFAULT_SETTINGS, [500, 400, 600]);
+
+  test('a gain that only some seeds show is no reason for a change', () => {
+    const rows = [defaults, seeded(FAST, [100, 450, 500])];
+    expect(choose(rows, LIMITS)).toMatchObject({ type: 'keep' });
+    expect(adviceText(rows, LIMITS)).toMatch(
+      /^keep the defaults: .*\n.* over 3 seeds .* within noise$/m,
+    );
+  });
+
+  test('a gain in every seed is one', () => {
+    // The logarithms of 0.5, 0.55 and 0.45 have the mean −0.6965 and the standard error 0.0580; t is 4.303.
+    expect(adviceText([defaults, seeded(FAST, [250, 220, 270])], LIMITS)).toContain(
+      '−50 % over 3 seeds (95 % confidence interval −61 % to −36 %), which is more than noise',
+    );
+  });
+
+  test('a setting that was lucky in the screening gives way to the next', async () => {
+    const p99s = new Map([
+      [DEFAULT_SETTINGS, [500, 500, 500]],
+      [CHEAP, [100, 900, 900]],
+      [FAST, [250, 260, 240]],
+    ]);
+    const plan = { settings: [...p99s.keys()], seeds: 1, finalSeeds: 3, periods: 1, reduced: '' };
+    const { rows } = await search(plan, LIMITS, async (settings, seeds) => ({
+      rows: settings.map((each) => seeded(each, p99s.get(each)?.slice(0, seeds) ?? [])),
+      complete: true,
+    }));
+    expect(choose(rows, LIMITS)).toMatchObject({
+      type: 'change',
+      to: { settings: FAST, seeds: 3 },
+    });
+  });
+
+  test.each([2, 50, 500])('the advice for %d nodes rests on at least three seeds', (nodes) => {
+    expect(planFor(nodes).finalSeeds).toBeGreaterThanOrEqual(3);
   });
 });
 

@@ -10,6 +10,7 @@ import {
   shownRows,
   WORTH_A_CHANGE,
 } from './choose.ts';
+import { changeText, compared, isNoise } from './compare.ts';
 import { CPU_MODEL } from './cpu-model.ts';
 import { areDefault, flagsOf, KNOBS, nameOf, yamlOf } from './knobs.ts';
 import { type Measured, missedText } from './measure.ts';
@@ -42,6 +43,7 @@ function tableOf(rows: readonly Measured[], limits: Limits, advice: Advice | und
     'oldest heartbeat',
     'bytes/node',
     'CPU/node',
+    'seeds',
     'notes',
   ];
   const body = shown
@@ -54,6 +56,7 @@ function tableOf(rows: readonly Measured[], limits: Limits, advice: Advice | und
       seconds(row.oldestMs),
       kilobytes(row.bytesS),
       `${(row.cpu * 100).toFixed(2)} %`,
+      String(row.seeds),
       notesOf(row, limits).join(', '),
     ]);
   return textTable([head, ...body]);
@@ -72,7 +75,10 @@ function adviceLines(advice: Advice, limits: Limits): readonly string[] {
   switch (advice.type) {
     case 'keep':
       return [
-        `the defaults are right: nothing${within} has a p99 that is better by more than ${WORTH_A_CHANGE * 100} %${bestText(advice)}`,
+        advice.best.p99Ms < advice.defaults.p99Ms * (1 - WORTH_A_CHANGE)
+          ? `keep the defaults: the best setting${within} is not reliably better${bestText(advice)}; more --seeds may tell`
+          : `the defaults are right: nothing${within} has a p99 that is better by more than ${WORTH_A_CHANGE * 100} %${bestText(advice)}`,
+        ...(advice.best === advice.defaults ? [] : [noiseText(advice.best, advice.defaults)]),
         ...pasteLines(advice.defaults),
       ];
     case 'change': {
@@ -84,6 +90,7 @@ function adviceLines(advice: Advice, limits: Limits): readonly string[] {
         ...broken.map((text) => `the defaults fail on ${text}`),
         `take this: p99 ${instead(({ p99Ms }) => seconds(p99Ms))}, ${instead(({ bytesS }) => kilobytes(bytesS))} per node, ${instead(({ cpu }) => `${(cpu * 100).toFixed(2)} %`)} of a core`,
         `the oldest heartbeat was ${instead(({ oldestMs }) => seconds(oldestMs))}; gossip missed ${instead(missedText)} of all deliveries`,
+        noiseText(to, defaults),
         ...pasteLines(to),
       ];
     }
@@ -96,6 +103,16 @@ function adviceLines(advice: Advice, limits: Limits): readonly string[] {
         'a longer heartbeat period or fewer tokens cost less than any of these settings',
       ];
   }
+}
+
+function noiseText(row: Measured, defaults: Measured): string {
+  const comparison = compared(row, defaults);
+  const { ratio, interval, seeds } = comparison;
+  const change = `p99 against the defaults: ${changeText(ratio)}`;
+  if (interval === undefined)
+    return `${change} in one seed, which may be noise: give --seeds 3 or more`;
+  const range = `95 % confidence interval ${interval.map(changeText).join(' to ')}`;
+  return `${change} over ${seeds} seeds (${range}), which is ${isNoise(comparison) ? 'within' : 'more than'} noise`;
 }
 
 function bestText({ defaults, best }: Extract<Advice, { type: 'keep' }>): string {

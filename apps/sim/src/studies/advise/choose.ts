@@ -1,5 +1,6 @@
 import { seconds } from '../../format.ts';
 import { LATE_MS } from '../sweep/heartbeat-watch.ts';
+import { compared, isNoise } from './compare.ts';
 import { areDefault } from './knobs.ts';
 import type { Measured } from './measure.ts';
 import { paretoFront } from './pareto.ts';
@@ -13,7 +14,7 @@ export interface Limits {
 
 /** What to recommend. */
 export type Advice =
-  /** The defaults keep the limits, and no other setting that does is much better. */
+  /** The defaults keep the limits, and no other setting that does is much better, or better beyond the noise. */
   | { readonly type: 'keep'; readonly defaults: Measured; readonly best: Measured }
   | { readonly type: 'change'; readonly to: Measured; readonly defaults: Measured }
   /** No setting keeps the limits. `least` comes closest, and `failing` lists the limits that it breaks. */
@@ -35,7 +36,7 @@ function objectives({ p99Ms, oldestMs, bytesS, cpu }: Measured): readonly number
   return [p99Ms, Math.round(oldestMs / 1000), bytesS, cpu];
 }
 
-/** The limits that a row breaks, each with a text. */
+/** The limits that a row breaks, each as a sentence. */
 export function failures(row: Measured, limits: Limits): readonly string[] {
   const found: string[] = [];
   if (limits.bytesS !== undefined && row.bytesS > limits.bytesS) {
@@ -51,7 +52,7 @@ export function failures(row: Measured, limits: Limits): readonly string[] {
     );
   }
   if (row.falseDeaths > 0) {
-    found.push(`false deaths: ${row.falseDeaths} healthy members were taken for dead`);
+    found.push(`false deaths: ${row.falseDeaths} healthy members were declared dead`);
   }
   return found;
 }
@@ -75,8 +76,15 @@ export function choose(rows: readonly Measured[], limits: Limits): Advice | unde
     .filter(({ p99Ms }) => p99Ms <= bestP99 * (1 + SAME_P99))
     .reduce((a, b) => (costOf(b) < costOf(a) ? b : a));
   const gain = 1 - best.p99Ms / Math.max(defaults.p99Ms, Number.MIN_VALUE);
-  if (good.includes(defaults) && gain <= WORTH_A_CHANGE) return { type: 'keep', defaults, best };
+  const isWorthIt = gain > WORTH_A_CHANGE && !isNoise(compared(best, defaults));
+  if (good.includes(defaults) && !isWorthIt) return { type: 'keep', defaults, best };
   return { type: 'change', to: best, defaults };
+}
+
+/** The rows that an advice rests on. */
+export function contenders(advice: Advice): readonly Measured[] {
+  if (advice.type === 'none') return [advice.least];
+  return [advice.defaults, advice.type === 'keep' ? advice.best : advice.to];
 }
 
 /** The row of the recommended setting. */
@@ -85,7 +93,7 @@ export function recommendedOf(advice: Advice): Measured {
   return advice.type === 'change' ? advice.to : advice.least;
 }
 
-/** Compares bytes first. The processor time only decides between equal ones. */
+/** Compares bytes first. CPU time only decides between equal ones. */
 function costOf({ bytesS, cpu }: Measured): number {
   return Math.round(bytesS) + cpu;
 }

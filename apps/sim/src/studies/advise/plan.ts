@@ -3,10 +3,13 @@ import { DEFAULT_SETTINGS, KNOBS, nameOf, type Settings, settingsWith } from './
 /** What to measure for a recommendation. */
 export interface Plan {
   readonly settings: readonly Settings[];
+  /** Seeds with which every setting is screened. */
   readonly seeds: number;
+  /** Seeds with which the defaults and the best settings are measured. */
+  readonly finalSeeds: number;
   /** Number of heartbeat periods to measure in each run. */
   readonly periods: number;
-  /** A text that says what is left out because the cluster is large; empty for a small one. */
+  /** What is left out because the cluster is large; empty for a small one. */
   readonly reduced: string;
 }
 
@@ -22,6 +25,8 @@ export const MAX_NODES = 500;
 const HEARTBEATS_WANTED = 100;
 const PERIODS = 3;
 const MAX_SEEDS = 5;
+/** With fewer seeds, hardly any gain stands out of the noise. */
+const MIN_FINAL_SEEDS = 3;
 
 /** Promising combinations. */
 const CORNERS: readonly Settings[] = [
@@ -38,28 +43,28 @@ const WIDE_CORNERS: readonly Settings[] = [
   settingsWith({ gossip_interval: '100ms', pull_push_interval: '10s' }),
 ];
 
-/**
- * The plan for a number of nodes. Up to 50 nodes it takes about two minutes of one core. `seeds` replaces the usual
- * number.
- */
+/** The plan for a number of nodes. With `seeds`, every setting is measured with that many. */
 export function planFor(nodes: number, seeds?: number): Plan {
   const usual = Math.ceil(HEARTBEATS_WANTED / (nodes * PERIODS));
-  const own = seeds ?? Math.max(1, Math.min(MAX_SEEDS, usual));
+  const own = {
+    seeds: seeds ?? Math.max(1, Math.min(MAX_SEEDS, usual)),
+    finalSeeds: seeds ?? (nodes <= MIDDLE_NODES ? MAX_SEEDS : MIN_FINAL_SEEDS),
+  };
   if (nodes <= WIDE_NODES) {
     const settings = [...star(), ...CORNERS, ...WIDE_CORNERS];
-    return { settings, seeds: own, periods: PERIODS, reduced: '' };
+    return { settings, ...own, periods: PERIODS, reduced: '' };
   }
   if (nodes <= MIDDLE_NODES) {
     const settings = [...star(), ...CORNERS];
     const reduced = `more than ${WIDE_NODES} nodes: ${settings.length} settings are tried, not ${settings.length + WIDE_CORNERS.length}`;
-    return { settings, seeds: own, periods: PERIODS, reduced };
+    return { settings, ...own, periods: PERIODS, reduced };
   }
   const narrow = nodes > NARROW_NODES;
   const settings = narrow ? [DEFAULT_SETTINGS, ...moves('sooner')] : star();
   const reduced = narrow
     ? `more than ${NARROW_NODES} nodes: each knob is moved alone and one way, and two heartbeat periods are measured`
     : `more than ${MIDDLE_NODES} nodes: each knob is moved alone, and two heartbeat periods are measured`;
-  return { settings, seeds: own, periods: 2, reduced };
+  return { settings, ...own, periods: 2, reduced };
 }
 
 /** The defaults, and each knob changed alone in both directions. */
