@@ -1,63 +1,59 @@
 import { join } from 'node:path';
 import { SimUsageError } from '../errors.ts';
-import { type ScenarioRun, scenarioIndex, scenarioPage } from '../report/scenario-page.ts';
-import { builtInNames, scenarioFile } from '../scenario/node-files.ts';
-import { runScenario } from '../scenario/run.ts';
-import { readScenario } from '../scenario/scenario.ts';
-import { type Command, type CommandContext, INTERRUPTED } from './command.ts';
+import { scenarioIndex } from '../report/scenario-page.ts';
+import { builtInNames } from '../scenario/node-files.ts';
+import { type Page, pagesOf } from '../studies/scenario-pages.ts';
+import { type Command, INTERRUPTED } from './command.ts';
 import { Flags, type FlagTable } from './flags.ts';
 import { makeFolder, writeOutput } from './output.ts';
 
 const flagTable: FlagTable = {
   out: { value: 'DIR', help: 'The folder to write to.' },
+  'max-nodes': {
+    value: 'N',
+    help: 'Larger scenarios get a page without a run. Default: no limit.',
+  },
+  workers: { value: 'N', help: 'Parallel runs. Default 1.' },
 };
 
-/** `ml-sim docs`: writes docs/scenarios. */
+/** `ml-sim docs`: writes the site's pages about the built-in scenarios. */
 export const docsCommand: Command = {
   name: 'docs',
   args: '[scenario…]',
-  summary: 'Run all built-in scenarios, and write docs/scenarios',
-  details: ['With names it runs only these, and leaves the list of all as it is.'],
+  summary: 'Run the built-in scenarios, and write a page for each',
+  details: ['With names it runs only these, and does not write the index.'],
   flags: flagTable,
-  run: async (argv, context) => {
-    const { out, names } = docsArguments(argv);
-    const runs: ScenarioRun[] = [];
+  run: async (argv, { signal, stdout, stderr }) => {
+    const flags = new Flags('docs', argv, flagTable);
+    const out = flags.text('out');
+    if (out === undefined) throw new SimUsageError('docs takes --out, the folder to write to');
+    const maxNodes = flags.number('max-nodes', { least: 0 }) ?? Number.POSITIVE_INFINITY;
+    const workers = flags.number('workers', { least: 1, most: 256 }) ?? 1;
+    const jobs = namesOf(flags.positionals).map((name) => ({ name, maxNodes }));
+    const pages: Page[] = [];
     makeFolder('out', out);
-    for (const name of names.length > 0 ? names : builtInNames()) {
-      const run = await runOf(name, context);
-      if (run.result.interrupted) {
-        context.stderr('interrupted: the page that lists all was not written\n');
-        return INTERRUPTED;
-      }
-      for (const [path, text] of scenarioPage(run)) writeOutput('out', join(out, path), text);
-      context.stdout(`${run.result.passed ? 'ok    ' : 'FAILED'} ${name}\n`);
-      runs.push(run);
+    for await (const page of pagesOf(jobs, { workers, signal })) {
+      if (page.outcome === 'interrupted') break;
+      for (const [path, text] of page.files) writeOutput('out', join(out, path), text);
+      stdout(`${page.outcome.padEnd(7)} ${page.name}\n`);
+      pages.push(page);
     }
-    if (names.length === 0) writeOutput('out', join(out, 'README.md'), scenarioIndex(runs));
-    return runs.every(({ result }) => result.passed) ? 0 : 1;
+    if (pages.length < jobs.length) {
+      stderr('interrupted: the index was not written\n');
+      return INTERRUPTED;
+    }
+    const rows = pages.toSorted((a, b) => (a.name < b.name ? -1 : 1)).map(({ row }) => row);
+    if (flags.positionals.length === 0)
+      writeOutput('out', join(out, 'README.md'), scenarioIndex(rows));
+    return pages.some(({ outcome }) => outcome === 'FAILED') ? 1 : 0;
   },
 };
 
-function docsArguments(argv: readonly string[]): {
-  readonly out: string;
-  readonly names: readonly string[];
-} {
-  const flags = new Flags('docs', argv, flagTable);
-  const out = flags.text('out');
-  if (out === undefined) throw new SimUsageError('docs takes --out, the folder to write to');
+function namesOf(given: readonly string[]): readonly string[] {
   const known = builtInNames();
-  const unknown = flags.positionals.find((name) => !known.includes(name));
-  if (unknown !== undefined) {
-    throw new SimUsageError(
-      `there is no built-in scenario ${JSON.stringify(unknown)}: write one of ${known.join(', ')}`,
-    );
-  }
-  return { out, names: flags.positionals };
-}
-
-async function runOf(name: string, { signal }: CommandContext): Promise<ScenarioRun> {
-  const file = scenarioFile(name);
-  const scenario = { ...readScenario(file.source, file.yaml), name };
-  const { pain = 'not said' } = scenario.text;
-  return { file, pain, result: await runScenario(scenario, { signal }) };
+  const unknown = given.find((name) => !known.includes(name));
+  if (unknown === undefined) return given.length > 0 ? given : known;
+  throw new SimUsageError(
+    `there is no built-in scenario ${JSON.stringify(unknown)}: write one of ${known.join(', ')}`,
+  );
 }

@@ -1,102 +1,97 @@
 import { seconds } from '../format.ts';
 import type { ScenarioFile } from '../scenario/node-files.ts';
 import type { RunResult } from '../scenario/run.ts';
+import type { ScenarioText } from '../scenario/schema.ts';
 import { type PlotOptions, plotSvg } from './plot.ts';
 import { heartbeatPlot, membersPlot, propagationPlot, suspicionsPlot } from './run-plots.ts';
 import { story } from './story.ts';
 import { markdownTable } from './table.ts';
 
-const WRITTEN = '<!-- Written by `ml-sim docs --out docs/scenarios`. Do not edit. -->';
+const WRITTEN = '<!-- Written by `ml-sim docs`. Do not edit. -->';
 
 /** A scenario and the result of its run. */
 export interface ScenarioRun {
   readonly file: ScenarioFile;
-  readonly pain: string;
-  readonly result: RunResult;
+  readonly text: ScenarioText;
+  /** Undefined if it was not run. */
+  readonly result: RunResult | undefined;
 }
 
-/** The page of a scenario and its pictures, by file name. */
-export function scenarioPage({ file, pain, result }: ScenarioRun): ReadonlyMap<string, string> {
-  const { name, yaml } = file;
+/** The page of a scenario and its charts, by file name. */
+export function scenarioPage({
+  file: { name, yaml },
+  text,
+  result,
+}: ScenarioRun): ReadonlyMap<string, string> {
+  const charts = result === undefined ? [] : chartsOf(name, result);
+  const parts = [
+    `${WRITTEN}\n# ${name}`,
+    text.description,
+    ...(text.pain === undefined ? [] : [`The problem: ${text.pain}`]),
+    ...(result === undefined
+      ? ['This scenario is too large to run with each build of the site.']
+      : resultParts(result, charts)),
+    '## The scenario',
+    fenced('yaml', [yaml.trimEnd()]),
+    '## Run it',
+    fenced('sh', [`ml-sim run ${name} --html ${name}.html`]),
+  ];
+  return new Map([
+    [`${name}.md`, `${parts.join('\n\n')}\n`],
+    ...charts.map(([path, options]) => [path, plotSvg(options)] as const),
+  ]);
+}
+
+/** The row of a scenario in {@link scenarioIndex}. */
+export function indexRow({ file: { name }, text, result }: ScenarioRun): readonly string[] {
+  const verdict = result === undefined ? 'not run' : verdictOf(result);
+  return [`[${name}](${name}.md)`, text.pain ?? '', verdict, seconds(text.duration)];
+}
+
+/** The page that lists all scenarios. */
+export function scenarioIndex(rows: readonly (readonly string[])[]): string {
+  return `${WRITTEN}
+# Scenarios
+
+Each scenario reproduces a failure of production clusters with the code of \`ml-server\`, in virtual time.
+\`ml-sim run <name>\` runs one. You can also [write your own](../guides/write-a-scenario.md).
+
+${markdownTable([['scenario', 'problem', 'result', 'virtual time'], ...rows], 'left')}
+`;
+}
+
+type Chart = readonly [path: string, plot: PlotOptions];
+
+function chartsOf(name: string, result: RunResult): readonly Chart[] {
   const [second, plot] = secondPlot(result);
-  const pictures: readonly (readonly [string, PlotOptions])[] = [
+  return [
     [`${name}.svg`, membersPlot(result)],
     [`${name}-${second}.svg`, plot],
   ];
+}
+
+function resultParts(result: RunResult, charts: readonly Chart[]): readonly string[] {
+  const { findings, nodes, seed, droppedEvents } = result;
   const verdicts = result.verdicts.map(({ held, text, found }) => [
     `\`${text}\``,
     found,
     held ? 'holds' : '**does not hold**',
   ]);
-  const { findings, nodes } = result;
-  const lines = [
-    WRITTEN,
-    `# ${name}`,
-    '',
-    result.description,
-    '',
-    `What it is about: ${pain}`,
-    '',
-    `${verdictOf(result)}: ${seconds(findings.endMs)} of virtual time, ${nodes.length} nodes, seed ${result.seed}.`,
-    '',
+  const dropped = droppedEvents > 0 ? [`           and ${droppedEvents} later events`] : [];
+  return [
+    `${verdictOf(result)}: ${seconds(findings.endMs)} of virtual time, ${nodes.length} nodes, seed ${seed}.`,
     markdownTable([['assertion', 'found', 'verdict'], ...verdicts], 'left'),
-    '',
-    ...pictures.map(([path, { title }]) => `![${title}](${path})`),
-    '',
+    ...charts.map(([path, { title }]) => `![${title}](${path})`),
     '## What happened',
-    '',
-    '```text',
-    ...story(result.events),
-    ...(result.droppedEvents > 0 ? [`           and ${result.droppedEvents} later events`] : []),
-    '```',
-    '',
-    '## The scenario',
-    '',
-    '```yaml',
-    yaml.trimEnd(),
-    '```',
-    '',
-    '## Run it',
-    '',
-    '```sh',
-    `ml-sim run ${name} --html ${name}.html`,
-    '```',
-    '',
-    'With the same version of the program, the last line is always the same:',
-    '',
-    '```text',
-    `trace sha256 ${result.traceSha256}`,
-    '```',
-    '',
+    fenced('text', [...story(result.events), ...dropped, `trace sha256 ${result.traceSha256}`]),
   ];
-  return new Map([
-    [`${name}.md`, lines.join('\n')],
-    ...pictures.map(([path, options]) => [path, plotSvg(options)] as const),
-  ]);
 }
 
-/** The page that lists all scenarios. */
-export function scenarioIndex(runs: readonly ScenarioRun[]): string {
-  const rows = runs.map(({ file: { name }, pain, result }) => [
-    `[${name}](${name}.md)`,
-    pain,
-    verdictOf(result),
-    seconds(result.findings.endMs),
-  ]);
-  const lines = [
-    WRITTEN,
-    '# Scenarios',
-    '',
-    'Each scenario is about something that goes wrong in clusters. It runs the code of `ml-server` in virtual time.',
-    '`ml-sim run <name>` repeats one. [Write a scenario](../write-a-scenario.md) of your own to ask what you want to know.',
-    '',
-    markdownTable([['scenario', 'what it is about', 'result', 'virtual time'], ...rows], 'left'),
-    '',
-  ];
-  return lines.join('\n');
+function fenced(language: string, lines: readonly string[]): string {
+  return [`\`\`\`${language}`, ...lines, '```'].join('\n');
 }
 
-/** The second picture: suspicions if there were any, else writes, else heartbeats. */
+/** The second chart: suspicions if there were any, else writes, else heartbeats. */
 function secondPlot(result: RunResult): readonly [name: string, plot: PlotOptions] {
   const { totals } = result.findings;
   if (totals.suspicions + totals.deaths > 0) return ['suspicions', suspicionsPlot(result)];

@@ -8,41 +8,32 @@ import { story } from '../../src/report/story.ts';
 import { builtInNames, scenarioFile } from '../../src/scenario/node-files.ts';
 import { mlSim } from '../ml-sim.ts';
 
-const PAGES = new URL('../../../../docs/scenarios/', import.meta.url);
-
-function page(file: string): string {
-  return readFileSync(new URL(file, PAGES), 'utf8');
+async function written(...argv: readonly string[]): Promise<ReadonlyMap<string, string>> {
+  const out = mkdtempSync(join(tmpdir(), 'ml-sim-docs-'));
+  try {
+    expect(await mlSim(['docs', '--out', out, ...argv])).toMatchObject({ code: 0, err: '' });
+    return new Map(readdirSync(out).map((file) => [file, readFileSync(join(out, file), 'utf8')]));
+  } finally {
+    rmSync(out, { recursive: true });
+  }
 }
 
-describe('the pages of docs/scenarios', () => {
-  test('have one page for each scenario, with its present text', () => {
-    const names = builtInNames();
-    for (const name of names) {
-      expect(page(`${name}.md`), name).toContain(scenarioFile(name).yaml.trimEnd());
-      expect(page('README.md')).toContain(`| [${name}](${name}.md) |`);
+describe('the pages about the scenarios', () => {
+  test('show the text of each scenario, and an index links to them', async () => {
+    const files = await written('--max-nodes', '0');
+    for (const name of builtInNames()) {
+      expect(files.get(`${name}.md`), name).toContain(scenarioFile(name).yaml.trimEnd());
+      expect(files.get('README.md')).toContain(`| [${name}](${name}.md) |`);
     }
-    const pages = readdirSync(PAGES).filter((file) => file.endsWith('.md'));
-    expect(new Set(pages)).toEqual(new Set([...names.map((name) => `${name}.md`), 'README.md']));
   });
 
-  test('have the pictures that the pages show, and no others', () => {
-    const shown = builtInNames().flatMap((name) =>
-      [...page(`${name}.md`).matchAll(/^!\[.*\]\((.*)\)$/gm)].map(([, path]) => path),
-    );
-    const files = readdirSync(PAGES).filter((file) => file.endsWith('.svg'));
-    expect(new Set(files)).toEqual(new Set(shown));
-  });
-
-  test('are what a run of the present code writes', async () => {
-    const out = mkdtempSync(join(tmpdir(), 'ml-sim-docs-'));
-    try {
-      expect(await mlSim(['docs', '--out', out, 'crash'])).toMatchObject({ code: 0, err: '' });
-      const files = readdirSync(out);
-      expect(files.length).toBe(3);
-      for (const file of files) expect(readFileSync(join(out, file), 'utf8')).toBe(page(file));
-    } finally {
-      rmSync(out, { recursive: true });
-    }
+  test('show the verdicts and the charts of a run', async () => {
+    const files = await written('crash');
+    const page = files.get('crash.md') ?? '';
+    expect(page).toContain('| `false deaths == 0` | 0 | holds |');
+    const charts = [...page.matchAll(/^!\[.*\]\((.*)\)$/gm)].map(([, path]) => path);
+    expect(new Set(files.keys())).toEqual(new Set(['crash.md', ...charts]));
+    expect(charts).toHaveLength(2);
   });
 
   test('are not written without a folder or for an unknown scenario', async () => {
