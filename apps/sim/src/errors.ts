@@ -28,7 +28,8 @@ export class ScenarioError extends MlError<'ML_SIM_SCENARIO'> {
   }
 }
 
-function faultText(name: string, { line, column, path, message }: ScenarioFault): string {
+/** A fault as `file:line:column: path: message`. */
+export function faultText(name: string, { line, column, path, message }: ScenarioFault): string {
   const place = line === undefined ? name : `${name}:${line}:${column ?? 1}`;
   return path === '' ? `${place}: ${message}` : `${place}: ${path}: ${message}`;
 }

@@ -1,33 +1,30 @@
 import { parseDuration } from '@ml/config';
 import { MlError } from '@ml/runtime';
 import { seconds } from '../format.ts';
-import type { Findings, Sample } from './findings.ts';
+import type { Findings } from './findings.ts';
 import {
   ASSERTION_SUBJECTS,
   CONDITIONS,
-  type Condition,
   distributionQuantity,
   END,
   SAMPLED,
   type SampledQuantity,
+  type Source,
   THROUGHOUT,
   type Timing,
   TOTALS,
+  type TotalQuantity,
   type Unit,
 } from './quantities.ts';
+import { type SampleRule, type Verdict, type Watch, watchSamples } from './watch.ts';
+
+export type { Verdict } from './watch.ts';
 
 /** An assertion has a wrong form. The message says which forms there are. */
 export class AssertionSyntaxError extends MlError<'ML_SIM_ASSERTION_SYNTAX'> {
   constructor(text: string, reason: string) {
     super('ML_SIM_ASSERTION_SYNTAX', `assertion ${JSON.stringify(text)}: ${reason}`);
   }
-}
-
-/** Whether an assertion held, and what was found. */
-export interface Verdict {
-  readonly text: string;
-  readonly held: boolean;
-  readonly found: string;
 }
 
 /** A parsed assertion. */
@@ -42,8 +39,14 @@ export interface Assertion {
   check(findings: Findings): Verdict;
 }
 
-/** What is found when no sample was taken at the time that an assertion names. */
-const TOO_LATE = 'the run ended before';
+/** An assertion as {@link compileAssertion} gives it. */
+export interface CompiledAssertion extends Assertion {
+  readonly source: Source;
+  /** Undefined for figures of the whole run. */
+  readonly timing: Timing | undefined;
+  /** Begins to evaluate it, sample by sample. */
+  watch(): Watch;
+}
 
 type Operator = '<' | '<=' | '==' | '!=' | '>=' | '>';
 
@@ -56,11 +59,21 @@ const TIMINGS =
  * @throws {AssertionSyntaxError}
  */
 export function parseAssertion(text: string): Assertion {
+  return compileAssertion(text);
+}
+
+/** As {@link parseAssertion}, with what the simulator itself needs to know of an assertion. */
+export function compileAssertion(text: string): CompiledAssertion {
   const words = text.trim().split(/\s+/).join(' ');
-  for (const [name, condition] of longestFirst(CONDITIONS)) {
+  for (const [name, { source, holds }] of CONDITIONS) {
     if (words !== name && !words.startsWith(`${name} `)) continue;
     const timing = timingOf(text, words.slice(name.length).trim(), END);
-    return assertionOf(text, timing, (findings) => checkCondition(condition, timing, findings));
+    return ruleAssertion({
+      text,
+      timing,
+      source,
+      read: (sample) => ({ good: holds(sample), shown: undefined, rank: 0 }),
+    });
   }
   const match = /^(.*?)\s*(<=|>=|==|!=|<|>)\s*(\S+)\s*(.*)$/.exec(words);
   if (match === null) throw unknownSubject(text, words);
@@ -75,11 +88,13 @@ export function parseAssertion(text: string): Assertion {
     );
   const summed = TOTALS.get(subject) ?? distributionQuantity(subject);
   if (summed === undefined) throw unknownSubject(text, subject);
-  const wanted = wantedValue(compare, summed.unit);
-  return assertionOf(text, undefined, (findings) => {
-    const found = summed.value(findings);
-    return { held: compares(found, compare.operator, wanted), found: show(found, summed.unit) };
-  });
+  return totalAssertion(summed, compare);
+}
+
+/** Watches any assertion. One that a program has made itself is checked at the end, on the samples that were kept. */
+export function watchOf(assertion: Assertion | CompiledAssertion): Watch {
+  if ('watch' in assertion) return assertion.watch();
+  return { see: () => false, verdict: (findings) => assertion.check(findings) };
 }
 
 interface Comparison {
@@ -88,84 +103,90 @@ interface Comparison {
   readonly text: string;
 }
 
-function sampledAssertion(quantity: SampledQuantity, compare: Comparison, rest: string): Assertion {
+function totalAssertion(quantity: TotalQuantity, compare: Comparison): CompiledAssertion {
   const { text, operator } = compare;
-  const wanted = wantedValue(compare, quantity.unit);
-  const timing = timingOf(text, rest.replace(/^on all nodes\s*/, ''), quantity.timing);
-  const worst = (sample: Sample): number => hardest(quantity.values(sample), operator, wanted);
-  const assertion = assertionOf(text, timing, (findings) => {
-    const samples = samplesOf(timing, findings);
-    const good = (sample: Sample): boolean => compares(worst(sample), operator, wanted);
-    if (timing.type === 'within') {
-      const first = samples.find(good);
-      const last = samples.at(-1);
-      return first === undefined
-        ? {
-            held: false,
-            found: last === undefined ? TOO_LATE : show(worst(last), quantity.unit),
-          }
-        : { held: true, found: `${show(worst(first), quantity.unit)} at ${seconds(first.atMs)}` };
-    }
-    const bad = samples.find((sample) => !good(sample));
-    const shown = bad ?? mostExtreme(samples, worst, operator);
-    if (shown === undefined) return { held: false, found: TOO_LATE };
+  const { source, unit } = quantity;
+  const wanted = wantedValue(compare, unit);
+  return assertionOf({ text, source, timing: undefined }, () => {
+    let hasRun = false;
     return {
-      held: bad === undefined,
-      found: `${show(worst(shown), quantity.unit)} at ${seconds(shown.atMs)}`,
+      see: ({ live }) => {
+        hasRun ||= live > 0;
+        return false;
+      },
+      verdict: (findings) => {
+        if (source === 'writes' && findings.writes === 0) {
+          return { text, held: false, found: 'nothing was written' };
+        }
+        const value = quantity.value(findings);
+        if (source === 'nodes' && !hasRun && value === 0) {
+          return { text, held: false, found: 'no node was ever up' };
+        }
+        const found = [show(value, unit), quantity.remark?.(findings)].filter(Boolean).join('; ');
+        return { text, held: compares(value, operator, wanted), found };
+      },
     };
   });
-  return { ...assertion, closeUp: quantity.closeUp };
 }
 
-function checkCondition(
-  { holds }: Condition,
-  timing: Timing,
-  findings: Findings,
-): Pick<Verdict, 'held' | 'found'> {
-  const samples = samplesOf(timing, findings);
-  if (samples.length === 0) return { held: false, found: TOO_LATE };
-  if (timing.type === 'within') {
-    const first = samples.find(holds);
-    return first === undefined
-      ? { held: false, found: 'never in that time' }
-      : { held: true, found: `at ${seconds(first.atMs)}` };
-  }
-  const bad = samples.find((sample) => !holds(sample));
-  return bad === undefined
-    ? { held: true, found: 'yes' }
-    : { held: false, found: `not at ${seconds(bad.atMs)}` };
+function sampledAssertion(
+  quantity: SampledQuantity,
+  compare: Comparison,
+  rest: string,
+): CompiledAssertion {
+  const { text, operator } = compare;
+  const { source, unit, closeUp } = quantity;
+  const wanted = wantedValue(compare, unit);
+  const sign = operator === '>' || operator === '>=' ? -1 : 1;
+  const assertion = ruleAssertion({
+    text,
+    source,
+    timing: timingOf(text, rest.replace(/^on all nodes\s*/, ''), quantity.timing),
+    read: (sample) => {
+      const values = quantity.values(sample);
+      const [least = Number.NaN, most = least] = values;
+      const failing = values.find((value) => !compares(value, operator, wanted));
+      // Samples have only the smallest and the largest value, and some node may be at any value between them.
+      if (failing === undefined && operator === '!=' && least < wanted && wanted < most) {
+        return { good: false, shown: `${least} to ${most}`, rank: 0 };
+      }
+      const value = failing ?? (sign > 0 ? most : least);
+      return { good: failing === undefined, shown: show(value, unit), rank: sign * value };
+    },
+  });
+  return { ...assertion, closeUp };
+}
+
+function ruleAssertion(rule: SampleRule): CompiledAssertion {
+  return assertionOf(rule, () => watchSamples(rule));
 }
 
 function assertionOf(
-  text: string,
-  timing: Timing | undefined,
-  check: (findings: Findings) => Pick<Verdict, 'held' | 'found'>,
-): Assertion {
+  { text, source, timing }: Pick<CompiledAssertion, 'text' | 'source' | 'timing'>,
+  watch: () => Watch,
+): CompiledAssertion {
   const within = timing?.type === 'within' ? timing : undefined;
-  const fixed =
-    within !== undefined && within.afterMs !== 'heal' ? within.afterMs + within.forMs : undefined;
   return {
     text,
-    sampleAtMs: timing?.type === 'at' ? timing.atMs : fixed,
+    source,
+    timing,
+    sampleAtMs: timing && lastMomentOf(timing),
     afterHealMs: within?.afterMs === 'heal' ? within.forMs : undefined,
     closeUp: false,
-    check: (findings) => ({ text, ...check(findings) }),
+    watch,
+    check: (findings) => {
+      const watching = watch();
+      for (const sample of findings.samples) watching.see(sample, findings.healedAtMs);
+      return watching.verdict(findings);
+    },
   };
 }
 
-function samplesOf(timing: Timing, { samples, healedAtMs }: Findings): readonly Sample[] {
-  switch (timing.type) {
-    case 'end':
-      return samples.slice(-1);
-    case 'at':
-      return samples.filter(({ atMs }) => atMs >= timing.atMs).slice(0, 1);
-    case 'throughout':
-      return samples.filter(({ atMs }) => atMs >= timing.fromMs && atMs <= timing.untilMs);
-    default: {
-      const from = timing.afterMs === 'heal' ? healedAtMs : timing.afterMs;
-      return samples.filter(({ atMs }) => atMs >= from && atMs <= from + timing.forMs);
-    }
-  }
+/** The last fixed time that an assertion is about. */
+function lastMomentOf(timing: Timing): number | undefined {
+  if (timing.type === 'at') return timing.atMs;
+  if (timing.type !== 'within' || timing.afterMs === 'heal') return undefined;
+  return timing.afterMs + timing.forMs;
 }
 
 function timingOf(text: string, words: string, otherwise: Timing): Timing {
@@ -238,6 +259,7 @@ function operatorOf(text: string): Operator {
 }
 
 function compares(found: number, operator: Operator, wanted: number): boolean {
+  if (Number.isNaN(found)) return false;
   switch (operator) {
     case '<':
       return found < wanted;
@@ -254,29 +276,8 @@ function compares(found: number, operator: Operator, wanted: number): boolean {
   }
 }
 
-/** The first value that fails the comparison. If none does, the first value. */
-function hardest(values: readonly number[], operator: Operator, wanted: number): number {
-  const failing = values.find((value) => !compares(value, operator, wanted));
-  return failing ?? values[0] ?? 0;
-}
-
-function mostExtreme(
-  samples: readonly Sample[],
-  value: (sample: Sample) => number,
-  operator: Operator,
-): Sample | undefined {
-  const sign = operator === '>' || operator === '>=' ? -1 : 1;
-  return samples.reduce<Sample | undefined>((best, sample) => {
-    return best === undefined || sign * value(sample) > sign * value(best) ? sample : best;
-  }, undefined);
-}
-
 function show(value: number, unit: Unit): string {
   if (Number.isNaN(value)) return 'nothing was measured';
   if (unit === 'duration') return seconds(value);
   return unit === 'bytes' ? `${(value / 1000).toFixed(2)}kB/s` : String(value);
-}
-
-function longestFirst<T>(table: ReadonlyMap<string, T>): readonly (readonly [string, T])[] {
-  return [...table].sort((a, b) => b[0].length - a[0].length);
 }

@@ -18,6 +18,8 @@ export interface Sample {
   readonly isolated: number;
   /** Members that are suspect now, summed over all nodes. */
   readonly suspicions: number;
+  /** Number of live nodes that have a ring. */
+  readonly rings?: number;
   /** The age of the oldest heartbeat that a live node has in the ring of another; 0 without rings. */
   readonly oldestHeartbeatMs: number;
   /** The smallest and the largest number of instances in the ring of a live node; 0 without rings. */
@@ -45,7 +47,7 @@ export interface Totals {
   deaths: number;
   /** Deaths of members that were up and reachable for all others since before the suspicion. */
   falseDeaths: number;
-  /** Deaths of members that were paused or cut off from some others meanwhile. */
+  /** Deaths of members that were paused or partitioned from some others meanwhile. */
   unreachableDeaths: number;
   left: number;
   rejoins: number;
@@ -61,6 +63,9 @@ export interface KeptEvent {
   readonly wrong: boolean;
 }
 
+/** The durations that a run measures. */
+export type Distribution = 'propagation' | 'fullPropagation' | 'detection' | 'timeToReady';
+
 /** The results of a run that assertions check. */
 export interface Findings {
   readonly samples: readonly Sample[];
@@ -70,6 +75,11 @@ export interface Findings {
   readonly detection: HistogramSummary;
   /** From the start of a node until it was ready. */
   readonly timeToReady: HistogramSummary;
+  /**
+   * Each distribution again, with the measurements that never finished (a crash that a node never detected, a write that
+   * never arrived), each counted with the time that it had lasted: a lower bound.
+   */
+  readonly withUnfinished?: Readonly<Partial<Record<Distribution, HistogramSummary>>>;
   readonly writes: number;
   readonly casFailures: number;
   /** Writes that were accepted, and then overwritten by a write that did not know them. */
@@ -77,5 +87,7 @@ export interface Findings {
   readonly unseenWrites: number;
   /** When the last fault began or ended, in virtual milliseconds; 0 when there was none. */
   readonly healedAtMs: number;
+  /** Why the faults were not over when the run ended; absent if they were. */
+  readonly unhealed?: string;
   readonly endMs: number;
 }

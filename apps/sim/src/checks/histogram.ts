@@ -18,16 +18,31 @@ export class Histogram {
   #sum = 0;
   #max = 0;
 
+  /** A new histogram with the values of all of these. */
+  static of(...parts: readonly Histogram[]): Histogram {
+    const all = new Histogram();
+    for (const part of parts) {
+      for (const [bucket, count] of part.#counts) {
+        all.#counts.set(bucket, (all.#counts.get(bucket) ?? 0) + count);
+      }
+      all.#count += part.#count;
+      all.#sum += part.#sum;
+      all.#max = Math.max(all.#max, part.#max);
+    }
+    return all;
+  }
+
   get count(): number {
     return this.#count;
   }
 
-  /** Adds a value of 0 or more. */
-  add(value: number): void {
+  /** Adds a value of 0 or more, `times` times. */
+  add(value: number, times = 1): void {
+    if (times === 0) return;
     const bucket = value <= 0 ? Number.NEGATIVE_INFINITY : Math.ceil(Math.log2(value) * STEPS);
-    this.#counts.set(bucket, (this.#counts.get(bucket) ?? 0) + 1);
-    this.#count += 1;
-    this.#sum += value;
+    this.#counts.set(bucket, (this.#counts.get(bucket) ?? 0) + times);
+    this.#count += times;
+    this.#sum += value * times;
     this.#max = Math.max(this.#max, value);
   }
 

@@ -7,11 +7,11 @@ import { closeUpOf } from './close-up.ts';
 import type { KeptEvent, Sample, Totals } from './findings.ts';
 import { Histogram } from './histogram.ts';
 import { least, lookUp, most, ringFigures } from './ring-figures.ts';
+import { SampleLog } from './sample-log.ts';
+import { UndetectedCrashes } from './undetected.ts';
 
 /** Events that are kept for reports. Further ones are only counted. */
 const MAX_KEPT_EVENTS = 2000;
-/** When there are more samples, every second one is dropped, and samples are taken half as often. */
-const MAX_SAMPLES = 4000;
 /** Number of keys whose owners are compared between rings. */
 const LOOKUP_KEYS = 16;
 
@@ -23,7 +23,7 @@ export interface ObserverOptions {
   readonly closeUp?: boolean;
 }
 
-/** What a member was really like while it was suspected: `unreachable` is paused or cut off from some nodes. */
+/** What a member was really like while it was suspected: `unreachable` is paused or partitioned from some nodes. */
 type Truth = 'down' | 'unreachable' | 'reachable';
 
 type Finding = Extract<SimEvent, { member: string }>;
@@ -55,7 +55,12 @@ export class Observer implements Disposable {
   readonly #closeUp: boolean;
   readonly #ready = new Set<SimNode>();
   readonly #subscription: Disposable;
-  readonly #samples: Sample[] = [];
+  readonly #log: SampleLog;
+  readonly #undetected = new UndetectedCrashes();
+  /** When each node that is not ready yet was started. */
+  readonly #startedAtMs = new Map<SimNode, number>();
+  /** How long the processes ran that ended before they were ready. */
+  readonly #neverReady = new Histogram();
   readonly #kept: KeptEvent[] = [];
   readonly #killedAtMs = new Map<SimNode, number>();
   /** The truth about a member when a suspicion of it last ran out. Nodes that are told of the death share it. */
@@ -63,7 +68,6 @@ export class Observer implements Disposable {
   /** The members that each node suspects now. */
   readonly #suspects = new Map<string, Set<string>>();
   readonly #lookupKeys: readonly number[];
-  #everyMs: number;
   #dropped = 0;
   /** Grows with everything that can change what nodes see of each other. */
   #changes = 0;
@@ -75,7 +79,7 @@ export class Observer implements Disposable {
     const { everyMs = 1000, closeUp = false } = options;
     this.#cluster = cluster;
     this.#closeUp = closeUp;
-    this.#everyMs = everyMs;
+    this.#log = new SampleLog(everyMs);
     this.#subscription = cluster.subscribe((event) => this.#onEvent(event));
     const random = cluster.random.fork('observed keys');
     this.#lookupKeys = Array.from({ length: LOOKUP_KEYS }, () => random.int(2 ** 32));
@@ -83,7 +87,7 @@ export class Observer implements Disposable {
 
   /** Oldest first. */
   get samples(): readonly Sample[] {
-    return this.#samples;
+    return this.#log.samples;
   }
 
   /** The first events of the run, oldest first. */
@@ -96,9 +100,17 @@ export class Observer implements Disposable {
     return this.#dropped;
   }
 
-  /** Virtual milliseconds between two samples now. */
+  /** Virtual milliseconds between two of the {@link samples}. It grows in a long run. */
   get everyMs(): number {
-    return this.#everyMs;
+    return this.#log.everyMs;
+  }
+
+  /** @internal The measurements that have not finished, each with the time that it has lasted. */
+  unfinished(): { readonly detection: Histogram; readonly timeToReady: Histogram } {
+    const { now } = this.#cluster;
+    const timeToReady = Histogram.of(this.#neverReady);
+    for (const atMs of this.#startedAtMs.values()) timeToReady.add(now - atMs);
+    return { detection: this.#undetected.durations(now), timeToReady };
   }
 
   /** Takes a sample now. */
@@ -121,19 +133,12 @@ export class Observer implements Disposable {
       bytesPerNodeS: this.#bytesPerNodeS(live.length),
       ...(this.#closeUp && { closeUp: closeUpOf(live, cluster.nodes) }),
     };
-    this.#samples.push(sample);
-    if (this.#samples.length > MAX_SAMPLES) this.#thin();
+    this.#log.add(sample);
     return sample;
   }
 
   [Symbol.dispose](): void {
     this.#subscription[Symbol.dispose]();
-  }
-
-  #thin(): void {
-    const kept = this.#samples.filter((_, index) => index % 2 === 0);
-    this.#samples.splice(0, this.#samples.length, ...kept);
-    this.#everyMs *= 2;
   }
 
   #onEvent(event: SimEvent): void {
@@ -185,7 +190,8 @@ export class Observer implements Disposable {
     return wrong;
   }
 
-  #endSuspicion({ node, member }: Finding): void {
+  #endSuspicion({ type, node, member }: Finding): void {
+    if (type !== 'refuted') this.#undetected.detected(this.#cluster.node(node), member);
     this.#suspects.get(node)?.delete(member);
   }
 
@@ -215,27 +221,39 @@ export class Observer implements Disposable {
         this.#suspects.delete(name);
         this.#truths.delete(node);
         this.#ready.delete(node);
+        this.#startedAtMs.set(node, atMs);
+        this.#undetected.restarted(node, atMs);
         break;
       case 'started':
         this.#killedAtMs.delete(node);
         break;
       case 'ready':
         this.#ready.add(node);
+        this.#startedAtMs.delete(node);
         this.timeToReady.add(atMs - node.startedAtMs);
         break;
       case 'stopped':
-        this.#suspects.delete(name);
+        this.#ended(node, atMs);
         break;
       case 'killed':
-        this.#suspects.delete(name);
+        this.#ended(node, atMs);
         this.#killedAtMs.set(node, atMs);
+        this.#undetected.crashed(node, this.#cluster.nodes, atMs);
         break;
       case 'failed':
-        this.#suspects.delete(name);
+        this.#ended(node, atMs);
         this.totals.startFailures += 1;
         break;
       default:
     }
+  }
+
+  #ended(node: SimNode, atMs: number): void {
+    this.#suspects.delete(node.name);
+    this.#undetected.ended(node, atMs);
+    const startedAtMs = this.#startedAtMs.get(node);
+    if (startedAtMs !== undefined) this.#neverReady.add(atMs - startedAtMs);
+    this.#startedAtMs.delete(node);
   }
 
   #nodeOf(member: string): SimNode | undefined {
@@ -255,7 +273,7 @@ export class Observer implements Disposable {
     const sent = sum(
       this.#cluster.nodes.map(({ traffic }) => traffic.sentPacketBytes + traffic.sentStreamBytes),
     );
-    const last = this.#samples.at(-1)?.atMs ?? 0;
+    const last = this.samples.at(-1)?.atMs ?? 0;
     const seconds = (this.#cluster.now - last) / 1000;
     const bytes = sent - this.#lastSentBytes;
     this.#lastSentBytes = sent;

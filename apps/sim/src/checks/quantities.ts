@@ -1,8 +1,11 @@
-import type { Findings, Sample } from './findings.ts';
-import type { HistogramSummary } from './histogram.ts';
+import { seconds } from '../format.ts';
+import type { Distribution, Findings, Sample } from './findings.ts';
 
 /** The unit of a quantity. */
 export type Unit = 'count' | 'duration' | 'bytes';
+
+/** Where a value comes from: the cluster as seen from outside, the views of live nodes, their rings, or the workload. */
+export type Source = 'cluster' | 'nodes' | 'rings' | 'writes';
 
 /** When an assertion about samples must hold. */
 export type Timing =
@@ -14,6 +17,7 @@ export type Timing =
 /** A quantity of samples. All of its values must pass the comparison. */
 export interface SampledQuantity {
   readonly unit: Unit;
+  readonly source: Source;
   readonly values: (sample: Sample) => readonly number[];
   /** When it must hold if the assertion names no time. */
   readonly timing: Timing;
@@ -24,11 +28,16 @@ export interface SampledQuantity {
 /** A quantity of the whole run. */
 export interface TotalQuantity {
   readonly unit: Unit;
+  readonly source: Source;
+  /** NaN when nothing was measured. */
   readonly value: (findings: Findings) => number;
+  /** What a reader must know beside the value. */
+  readonly remark?: (findings: Findings) => string | undefined;
 }
 
 /** A property that each sample has or has not. */
 export interface Condition {
+  readonly source: Source;
   readonly holds: (sample: Sample) => boolean;
 }
 
@@ -44,56 +53,60 @@ export const THROUGHOUT: Timing = {
 
 /** Conditions, by the words that assertions use. */
 export const CONDITIONS: ReadonlyMap<string, Condition> = new Map<string, Condition>([
-  ['all views equal', { holds: (sample) => sample.viewsEqual }],
-  ['lookups agree', { holds: (sample) => sample.lookupsAgree }],
-  ['lookups succeed', { holds: (sample) => sample.lookupsSucceed }],
+  ['all views equal', { source: 'nodes', holds: (sample) => sample.viewsEqual }],
+  ['lookups agree', { source: 'rings', holds: (sample) => sample.lookupsAgree }],
+  ['lookups succeed', { source: 'rings', holds: (sample) => sample.lookupsSucceed }],
 ]);
 
 /** Quantities of samples, by the words that assertions use. */
 export const SAMPLED: ReadonlyMap<string, SampledQuantity> = new Map(
   Object.entries({
-    members: sampled('count', (s) => [s.membersMin, s.membersMax], END),
-    instances: sampled('count', (s) => [s.instancesMin, s.instancesMax], END),
-    'live nodes': sampled('count', (s) => [s.live], END),
-    'ready nodes': sampled('count', (s) => [s.ready], END),
-    'isolated nodes': sampled('count', (s) => [s.isolated], END),
-    'open suspicions': sampled('count', (s) => [s.suspicions], END),
-    'queued messages': sampled('count', (s) => [s.queued], THROUGHOUT),
-    'oldest heartbeat age': sampled('duration', (s) => [s.oldestHeartbeatMs], THROUGHOUT),
-    'unhealthy instances': closeUp((s) => s.unhealthy, END),
-    strangers: closeUp((s) => s.strangers, THROUGHOUT),
-    'remembered members': closeUp((s) => s.remembered, THROUGHOUT),
-    'queued changes': closeUp((s) => s.queuedChanges, THROUGHOUT),
+    members: sampled('nodes', (s) => [s.membersMin, s.membersMax], END),
+    instances: sampled('rings', (s) => [s.instancesMin, s.instancesMax], END),
+    'live nodes': sampled('cluster', (s) => [s.live], END),
+    'ready nodes': sampled('cluster', (s) => [s.ready], END),
+    'isolated nodes': sampled('nodes', (s) => [s.isolated], END),
+    'open suspicions': sampled('nodes', (s) => [s.suspicions], END),
+    'queued messages': sampled('nodes', (s) => [s.queued], THROUGHOUT),
+    'oldest heartbeat age': sampled('rings', (s) => [s.oldestHeartbeatMs], THROUGHOUT, 'duration'),
+    'unhealthy instances': closeUp('rings', (s) => s.unhealthy, END),
+    strangers: closeUp('nodes', (s) => s.strangers, THROUGHOUT),
+    'remembered members': closeUp('nodes', (s) => s.remembered, THROUGHOUT),
+    'queued changes': closeUp('rings', (s) => s.queuedChanges, THROUGHOUT),
   }),
 );
 
 /** Quantities of the whole run, by the words that assertions use. */
 export const TOTALS: ReadonlyMap<string, TotalQuantity> = new Map(
   Object.entries({
-    suspicions: total('count', ({ totals }) => totals.suspicions),
-    'false suspicions': total('count', ({ totals }) => totals.falseSuspicions),
-    refutations: total('count', ({ totals }) => totals.refutations),
-    deaths: total('count', ({ totals }) => totals.deaths),
-    'false deaths': total('count', ({ totals }) => totals.falseDeaths),
-    'unreachable deaths': total('count', ({ totals }) => totals.unreachableDeaths),
-    rejoins: total('count', ({ totals }) => totals.rejoins),
-    'start failures': total('count', ({ totals }) => totals.startFailures),
-    'errors logged': total('count', ({ totals }) => totals.errorsLogged),
-    writes: total('count', ({ writes }) => writes),
-    'cas failures': total('count', ({ casFailures }) => casFailures),
-    'lost writes': total('count', ({ lostWrites }) => lostWrites),
-    'unseen writes': total('count', ({ unseenWrites }) => unseenWrites),
-    'bytes per node': total('bytes', ({ samples, endMs }) => bytesPerNodeS(samples, endMs)),
+    suspicions: total('nodes', ({ totals }) => totals.suspicions),
+    'false suspicions': total('nodes', ({ totals }) => totals.falseSuspicions),
+    refutations: total('nodes', ({ totals }) => totals.refutations),
+    deaths: total('nodes', ({ totals }) => totals.deaths),
+    'false deaths': total('nodes', ({ totals }) => totals.falseDeaths),
+    'unreachable deaths': total('nodes', ({ totals }) => totals.unreachableDeaths),
+    rejoins: total('nodes', ({ totals }) => totals.rejoins),
+    'start failures': total('nodes', ({ totals }) => totals.startFailures),
+    'errors logged': total('nodes', ({ totals }) => totals.errorsLogged),
+    writes: total('cluster', ({ writes }) => writes),
+    'cas failures': total('writes', ({ casFailures }) => casFailures),
+    'lost writes': total('writes', ({ lostWrites }) => lostWrites),
+    'unseen writes': total('writes', ({ unseenWrites }) => unseenWrites),
+    'bytes per node': total(
+      'nodes',
+      ({ samples, endMs }) => bytesPerNodeS(samples, endMs),
+      'bytes',
+    ),
   }),
 );
 
 const STATISTICS = ['p50', 'p90', 'p99', 'max', 'mean'] as const;
-const DISTRIBUTIONS = {
-  propagation: (findings: Findings) => findings.propagation,
-  'full propagation': (findings: Findings) => findings.fullPropagation,
-  detection: (findings: Findings) => findings.detection,
-  'time to ready': (findings: Findings) => findings.timeToReady,
-} as const;
+const DISTRIBUTIONS: Readonly<Record<string, readonly [Distribution, Source]>> = {
+  propagation: ['propagation', 'writes'],
+  'full propagation': ['fullPropagation', 'writes'],
+  detection: ['detection', 'nodes'],
+  'time to ready': ['timeToReady', 'nodes'],
+};
 
 /** Everything that an assertion can begin with, for messages and help. */
 export const ASSERTION_SUBJECTS: readonly string[] = [
@@ -105,16 +118,32 @@ export const ASSERTION_SUBJECTS: readonly string[] = [
 
 /** The quantity that a text such as `propagation p99` names; undefined when it names none. */
 export function distributionQuantity(subject: string): TotalQuantity | undefined {
-  for (const [name, summaryOf] of Object.entries(DISTRIBUTIONS)) {
+  for (const [name, [key, source]] of Object.entries(DISTRIBUTIONS)) {
     const statistic = STATISTICS.find((each) => subject === `${name} ${each}`);
-    if (statistic !== undefined) return total('duration', (f) => pick(summaryOf(f), statistic));
+    if (statistic !== undefined) return { source, ...statisticOf(key, statistic) };
   }
   return undefined;
 }
 
-/** A statistic. If nothing was measured it is NaN, which passes no comparison. */
-function pick(summary: HistogramSummary, statistic: (typeof STATISTICS)[number]): number {
-  return summary.count === 0 ? Number.NaN : summary[statistic];
+/** Unfinished measurements are lower bounds, so they can raise a statistic but never lower it. */
+function statisticOf(
+  key: Distribution,
+  statistic: (typeof STATISTICS)[number],
+): Omit<TotalQuantity, 'source'> {
+  const bound = (findings: Findings) => findings.withUnfinished?.[key] ?? findings[key];
+  return {
+    unit: 'duration',
+    value: (findings) =>
+      findings[key].count === 0
+        ? Number.NaN
+        : Math.max(findings[key][statistic], bound(findings)[statistic]),
+    remark: (findings) => {
+      const { count, max, [statistic]: value } = bound(findings);
+      if (value <= findings[key][statistic]) return undefined;
+      const longest = findings[key].count === 0 ? `, after up to ${seconds(max)}` : '';
+      return `${count - findings[key].count} of ${count} never finished${longest}`;
+    },
+  };
 }
 
 function bytesPerNodeS(samples: readonly Sample[], endMs: number): number {
@@ -128,24 +157,30 @@ function bytesPerNodeS(samples: readonly Sample[], endMs: number): number {
 }
 
 function sampled(
-  unit: Unit,
+  source: Source,
   values: (sample: Sample) => readonly number[],
   timing: Timing,
+  unit: Unit = 'count',
 ): SampledQuantity {
-  return { unit, values, timing, closeUp: false };
+  return { unit, source, values, timing, closeUp: false };
 }
 
 /** A count from {@link Sample.closeUp}. In a sample without it, it is NaN, which passes no comparison. */
 function closeUp(
+  source: Source,
   value: (figures: NonNullable<Sample['closeUp']>) => number,
   timing: Timing,
 ): SampledQuantity {
   const values = ({ closeUp: figures }: Sample): readonly number[] => [
     figures === undefined ? Number.NaN : value(figures),
   ];
-  return { unit: 'count', values, timing, closeUp: true };
+  return { unit: 'count', source, values, timing, closeUp: true };
 }
 
-function total(unit: Unit, value: (findings: Findings) => number): TotalQuantity {
-  return { unit, value };
+function total(
+  source: Source,
+  value: (findings: Findings) => number,
+  unit: Unit = 'count',
+): TotalQuantity {
+  return { unit, source, value };
 }

@@ -1,4 +1,5 @@
 import { adviseCommand } from './advise.ts';
+import { checkCommand } from './check.ts';
 import type { Command } from './command.ts';
 import { docsCommand } from './docs.ts';
 import { lifeguardCommand } from './lifeguard.ts';
@@ -16,6 +17,7 @@ import { tuningCommand } from './tuning.ts';
 export const COMMANDS: readonly Command[] = [
   listCommand,
   runCommand,
+  checkCommand,
   sweepCommand,
   adviseCommand,
   schemaCommand,

@@ -6,7 +6,7 @@ import { progressLine } from '../report/progress.ts';
 import { summaryText } from '../report/summary.ts';
 import { scenarioFile } from '../scenario/node-files.ts';
 import { type Progress, runScenario, timelineLines } from '../scenario/run.ts';
-import { readScenario, type Scenario, type ScenarioOverrides } from '../scenario/scenario.ts';
+import { inspectScenario, type Scenario, type ScenarioOverrides } from '../scenario/scenario.ts';
 import { type Command, type CommandContext, INTERRUPTED } from './command.ts';
 import { Flags, type FlagTable } from './flags.ts';
 import { commit } from './node-commit.ts';
@@ -16,16 +16,16 @@ import { writeOutput } from './output.ts';
 const PROGRESS_EVERY_MS = 200;
 
 const flagTable: FlagTable = {
-  seed: { value: 'N', help: 'Other random numbers, so another course of events. Default 1.' },
+  seed: { value: 'N', help: 'The random seed. Default: that of the scenario, or 1.' },
   nodes: { value: 'N', help: 'The number of nodes, or that of the first group.' },
   set: {
     value: 'path=value',
     repeatable: true,
     help: 'Change an option of ml-server, as in memberlist.gossip_interval=500ms, or a key of the scenario, as in network.loss=1%. May be given several times.',
   },
-  html: { value: 'FILE', help: 'Write a report with charts.' },
+  html: { value: 'FILE', help: 'Write a report with a timeline, the log and charts.' },
   json: { value: 'FILE', help: 'Write everything that was measured.' },
-  progress: { help: 'Show progress even if standard error is no terminal.' },
+  progress: { help: 'Show progress even if standard error is not a terminal.' },
 };
 
 /** `ml-sim run`: runs one scenario. */
@@ -34,13 +34,19 @@ export const runCommand: Command = {
   args: '<scenario>',
   summary: 'Run a scenario: a built-in one, or a YAML file of yours',
   details: [
-    'Exit codes: 0 every assertion held, 1 one did not, 2 wrong command line or file, 130 ended by Ctrl-C. Then the reports are about the part that was run.',
+    'Exit codes: 0 no assertion failed, 1 one did, 2 invalid command line or file, 130 interrupted by Ctrl-C (the reports then cover the part that ran).',
   ],
   flags: flagTable,
   run: async (argv, context) => {
     const given = runArguments(argv);
     const file = scenarioFile(given.scenario);
-    const scenario = { ...readScenario(file.source, file.yaml, given.overrides), name: file.name };
+    const {
+      scenario: read,
+      hopeless,
+      warnings,
+    } = inspectScenario(file.source, file.yaml, given.overrides);
+    const scenario = { ...read, name: file.name };
+    for (const line of [...hopeless, ...warnings]) context.stderr(`warning: ${line}\n`);
     context.stdout(headText(scenario, given, commit(context.env)));
     const started = wallMs();
     const showsProgress = context.showsProgress || given.progress;

@@ -4,8 +4,6 @@ import { forgetInstance } from '@ml/ring/lifecycle';
 import { MlError, type Random } from '@ml/runtime';
 import type { SimCluster } from '../world/cluster.ts';
 import type { SimNode } from '../world/member.ts';
-import { linkFaults } from './link-text.ts';
-import { NodeSetting } from './node-setting.ts';
 import { selectNodes } from './select.ts';
 import type { Action, Selector } from './timeline.ts';
 
@@ -33,6 +31,8 @@ export interface FaultContext {
 export interface Progress {
   readonly later: (work: Promise<void>) => void;
   readonly changed: () => void;
+  /** The action is done to these nodes. */
+  readonly hit: (nodes: readonly SimNode[]) => void;
   /** There is no node that the action can be done to, for this reason. */
   readonly impossible: (reason: string) => void;
 }
@@ -40,13 +40,11 @@ export interface Progress {
 /** Ends what an action has begun; undefined when there is nothing to end. */
 type Undo = (() => void) | undefined;
 
-/** Begins actions on a cluster. */
+/** Begins the actions that start, stop, pause or reconfigure nodes. */
 export class Actions {
   readonly #context: FaultContext;
   readonly #random: Random;
   readonly #progress: Progress;
-  readonly #turnMs = new NodeSetting((node, ms) => node.setTurnMs(ms));
-  readonly #clockSkewMs = new NodeSetting((node, ms) => node.setClockSkewMs(ms));
 
   constructor(context: FaultContext, random: Random, progress: Progress) {
     this.#context = context;
@@ -56,7 +54,7 @@ export class Actions {
 
   /** Begins an action. `index` is its number in the timeline. */
   begin(index: number, action: Action): Undo {
-    return this.#onNodes(action) ?? this.#onNetwork(action) ?? this.#onCluster(index, action);
+    return this.#onNodes(action) ?? this.#onCluster(index, action);
   }
 
   #onNodes(action: Action): Undo {
@@ -66,34 +64,8 @@ export class Actions {
     if (start !== undefined) return this.#each(start, isDown, started);
     if (pause !== undefined) return this.#each(pause, isUp, paused);
     if (resume !== undefined) return this.#each(resume, isPaused, resumed);
-    const { restart, slow_cpu: slow, clock_skew: skew } = action;
-    if (restart !== undefined) {
-      return this.#each(restart.nodes, isRunning, (node) => this.#restart(node, restart));
-    }
-    if (slow !== undefined) {
-      return this.#each(slow.nodes, isAny, (node) => this.#turnMs.change(node, slow.turn));
-    }
-    if (skew === undefined) return undefined;
-    return this.#each(skew.nodes, isAny, (node) => this.#clockSkewMs.change(node, skew.by));
-  }
-
-  #onNetwork(action: Action): Undo {
-    const { cluster } = this.#context;
-    const { partition, block, link, dns } = action;
-    if (partition !== undefined) return undoing(cluster.partition(...this.#groups(partition)));
-    if (block !== undefined) {
-      const [from, to] = [block.from, block.to].map((nodes) => names(this.#select(nodes, isAny)));
-      return undoing(cluster.block(from ?? [], to ?? []));
-    }
-    if (link !== undefined) {
-      const { nodes: texts, zones, ...faults } = link;
-      const nodes = texts && names(this.#select(texts, isAny));
-      return undoing(cluster.links.change({ nodes, zones, faults: linkFaults(faults) }));
-    }
-    if (dns === undefined) return undefined;
-    const nodes = dns.nodes && names(this.#select(dns.nodes, isAny));
-    cluster.setDnsFault(dns.fault, nodes);
-    return () => cluster.setDnsFault(undefined, nodes);
+    const { restart } = action;
+    return restart && this.#each(restart.nodes, isRunning, (node) => this.#restart(node, restart));
   }
 
   /** Actions that nothing ends. */
@@ -104,27 +76,46 @@ export class Actions {
       const old = cluster.node(reuse.of);
       if (isRunning(old)) old.kill();
       const { name, config: own } = reuse;
-      add({ name, cluster: reuse.cluster ?? old.spec.cluster, ip: old.ip, config: own }).start();
+      const node = add({
+        name,
+        cluster: reuse.cluster ?? old.spec.cluster,
+        ip: old.ip,
+        config: own,
+      });
+      this.#progress.hit([old, node]);
+      node.start();
     } else if (update !== undefined) {
       this.#progress.later(this.#rollingUpdate(update));
     } else if (scale !== undefined) {
-      const random = this.#random.fork(`scale ${index}`);
-      const { live } = cluster;
-      if (live.length < scale.remove) this.#progress.impossible(`only ${live.length} nodes are up`);
-      for (const node of random.shuffle(live).slice(0, scale.remove)) this.#stop(node);
-      const { zone, cluster: name } = scale;
-      for (let n = 0; n < scale.add; n++) add({ zone, cluster: name }).start();
+      this.#scale(scale, this.#random.fork(`scale ${index}`));
     } else if (config !== undefined) {
-      for (const node of this.#select(config.nodes, isAny)) {
+      for (const node of this.#eligible(config.nodes, isAny)) {
         configure(node, config.set);
         if (isRunning(node)) cluster.restart(node.name);
       }
     } else if (forget !== undefined) {
-      for (const node of this.#select(forget.instances, isAny)) {
+      for (const node of this.#eligible(forget.instances, isAny)) {
         this.#progress.later(this.#forget(node, forget.by));
       }
     }
     return undefined;
+  }
+
+  #scale({ add, remove, zone, cluster }: NonNullable<Action['scale']>, random: Random): void {
+    const live = this.#context.cluster.live.filter(
+      ({ spec }) =>
+        add > 0 ||
+        (spec.zone === (zone ?? spec.zone) && spec.cluster === (cluster ?? spec.cluster)),
+    );
+    if (live.length < remove) this.#progress.impossible(`only ${live.length} nodes are up`);
+    const removed = random.shuffle(live).slice(0, remove);
+    for (const node of removed) this.#stop(node);
+    for (let n = 0; n < add; n++) {
+      const node = this.#context.add({ zone, cluster });
+      this.#progress.hit([node]);
+      node.start();
+    }
+    this.#progress.hit(removed);
   }
 
   /** Begins something on each of the nodes that is `eligible`. */
@@ -141,12 +132,18 @@ export class Actions {
 
   /** The selected nodes that are `eligible`. There must be one. */
   #eligible(texts: Selector, eligible: (node: SimNode) => boolean): readonly SimNode[] {
-    const selected = this.#select(texts, eligible);
+    const selected = selectNodes(texts, {
+      cluster: this.#context.cluster,
+      random: this.#random,
+      eligible,
+      short: this.#progress.impossible,
+    });
     const nodes = selected.filter(eligible);
     if (nodes.length === 0) {
       const states = selected.map(({ name, state }) => `${name} is ${state}`);
       this.#progress.impossible(states.join(', ') || 'no node is in the right state');
     }
+    this.#progress.hit(nodes);
     return nodes;
   }
 
@@ -165,30 +162,6 @@ export class Actions {
     };
   }
 
-  /** The names of the nodes in each group of a partition. `rest` stands for all nodes that no other group names. */
-  #groups(groups: readonly Selector[]): readonly (readonly string[])[] {
-    const taken = new Set<SimNode>();
-    const chosen = groups.map((texts) => {
-      if (texts.includes('rest')) return undefined;
-      const nodes = this.#select(texts, (node) => !taken.has(node));
-      for (const node of nodes) taken.add(node);
-      return names(nodes);
-    });
-    return chosen.map((group, index) => {
-      return group ?? names(this.#select(groups[index] ?? [], isAny, taken));
-    });
-  }
-
-  #select(
-    texts: Selector,
-    eligible: (node: SimNode) => boolean,
-    taken?: ReadonlySet<SimNode>,
-  ): readonly SimNode[] {
-    const { cluster } = this.#context;
-    const selection = { cluster, random: this.#random, eligible };
-    return selectNodes(texts, taken === undefined ? selection : { ...selection, taken });
-  }
-
   /** Takes an instance out of the ring on the page of another node, as an operator does. */
   async #forget(instance: SimNode, by: string | undefined): Promise<void> {
     const { cluster } = this.#context;
@@ -198,7 +171,7 @@ export class Actions {
     const page = by === undefined ? others[0] : cluster.node(by);
     if (page?.ring === undefined || page.kv === undefined) {
       const reason = page === undefined ? 'no other node is up' : `${page.name} is not up`;
-      cluster.note(`nobody can forget ${instance.name}: ${reason}`);
+      this.#progress.impossible(`nobody can forget ${instance.name}: ${reason}`);
       return;
     }
     try {
@@ -224,14 +197,6 @@ export class Actions {
       });
     }
   }
-}
-
-function names(nodes: readonly SimNode[]): readonly string[] {
-  return nodes.map(({ name }) => name);
-}
-
-function undoing(change: Disposable): () => void {
-  return () => change[Symbol.dispose]();
 }
 
 function killed(node: SimNode): Undo {

@@ -1,38 +1,76 @@
-import { assert, type Random } from '@ml/runtime';
+import { assert } from '@ml/runtime';
 import { SimUsageError } from '../errors.ts';
 import { seconds } from '../format.ts';
+import type { SimNode } from '../world/member.ts';
 import { Actions, type FaultContext, isDown } from './actions.ts';
-import { described, type TimelineEntry } from './timeline.ts';
+import { type Condition, Conditions } from './conditions.ts';
+import { described } from './describe.ts';
+import type { TimelineEntry } from './timeline.ts';
+
+/** One occurrence of an entry of the timeline. Times in virtual milliseconds. */
+export interface FaultRecord {
+  readonly label: string;
+  readonly fromMs: number;
+  /** Equal to `fromMs` for an instant. Absent if it was still in force when the run ended. */
+  readonly toMs?: number;
+  /** The nodes that it singled out; empty if it was about the whole cluster. */
+  readonly nodes: readonly string[];
+}
+
+interface Occurrence {
+  readonly entry: TimelineEntry;
+  readonly index: number;
+  readonly fromMs: number;
+  toMs: number | undefined;
+  nodes: readonly SimNode[];
+  condition: Condition | undefined;
+  /** Why it has affected no node so far. */
+  missed: string | undefined;
+  /** Number of things that must end before it is over: its `for`, a condition, work that takes time. */
+  open: number;
+}
 
 /**
- * Carries out a timeline: begins each entry at its time, and ends those that have an end. It is the one place where
- * faults are done to a cluster, for scenarios and for the swarm.
+ * Carries out a timeline: begins each entry at its time, and ends those that have an end. It is the one place that
+ * injects faults into a cluster, for scenarios and for the swarm.
  */
 export class Faults {
   readonly #context: FaultContext;
-  readonly #random: Random;
   readonly #actions: Actions;
+  readonly #conditions: Conditions;
   /** Entries that are still to begin. */
   readonly #timers: Disposable[] = [];
   /** Ends of the faults that are in force. */
   readonly #ends = new Set<() => void>();
-  /** Work that takes virtual time: nodes that leave, rolling updates. */
+  /** Work that takes virtual time: nodes that shut down, rolling updates. */
   readonly #pending = new Set<Promise<void>>();
+  readonly #history: Occurrence[] = [];
+  readonly #open = new Set<Occurrence>();
+  /** The entry that begins or ends now. */
+  #current: Occurrence | undefined;
+  #knownNodes = 0;
   #lastChangeMs = 0;
   #failure: unknown;
   #impossible: SimUsageError | undefined;
-  /** The entry that begins now. */
-  #beginning = '';
 
   constructor(context: FaultContext) {
+    const { cluster } = context;
+    const random = cluster.random.fork('faults');
+    const impossible = (reason: string): void => this.#refuse(this.#current, reason);
     this.#context = context;
-    this.#random = context.cluster.random.fork('faults');
-    this.#actions = new Actions(context, this.#random, {
+    this.#conditions = new Conditions({ cluster, random, short: impossible });
+    this.#actions = new Actions(context, random, {
       later: (work) => this.#later(work),
       changed: () => this.#changed(),
-      impossible: (reason) => {
-        this.#impossible ??= new SimUsageError(`${this.#beginning} cannot happen: ${reason}`);
+      hit: (nodes) => {
+        if (this.#current !== undefined) this.#current.nodes = [...this.#current.nodes, ...nodes];
       },
+      impossible,
+    });
+    cluster.subscribe((event) => {
+      if (event.type !== 'node') return;
+      if (event.what === 'starting') this.#coverNewNodes();
+      else this.#endPauses();
     });
   }
 
@@ -54,9 +92,34 @@ export class Faults {
     return this.#impossible;
   }
 
-  /** Number of faults that are in force, or whose work goes on. */
+  /** Number of faults that have an end still to come, or whose work goes on. */
   get inForce(): number {
     return this.#ends.size + this.#pending.size;
+  }
+
+  /**
+   * Why there has been no heal; undefined if there has. A slow link, CPU or clock without an end counts as the normal
+   * state once another fault has followed it.
+   */
+  get unhealed(): string | undefined {
+    const isFault = ({ entry }: Occurrence): boolean => entry.note === undefined;
+    if (!this.#history.some(isFault)) return 'the timeline has no fault';
+    const open = [...this.#open].filter(isFault).find(({ entry, fromMs }) => {
+      const isBackground =
+        entry.for === undefined && (entry.link ?? entry.slow_cpu ?? entry.clock_skew) !== undefined;
+      return !isBackground || fromMs >= this.#lastChangeMs;
+    });
+    return open && `"${described(open.entry)}" lasted until the end of the run`;
+  }
+
+  /** What has happened so far. */
+  get records(): readonly FaultRecord[] {
+    return this.#history.map(({ entry, fromMs, toMs, nodes, condition }) => ({
+      label: described(entry),
+      fromMs,
+      ...(toMs !== undefined && { toMs }),
+      nodes: (condition?.nodes() ?? nodes).map(({ name }) => name),
+    }));
   }
 
   /** Begins the entries at their times, which count from now. */
@@ -71,6 +134,11 @@ export class Faults {
     }
   }
 
+  /** The run is over: a fault that is still in force and has affected no node is {@link impossible}. */
+  finish(): void {
+    for (const each of this.#open) if (each.missed !== undefined) this.#refuse(each, each.missed);
+  }
+
   /** Ends all faults now, those that are still to begin too. Starts every node that is down, unless `stays` says no. */
   heal(stays: (name: string) => boolean): void {
     for (const timer of this.#timers) timer[Symbol.dispose]();
@@ -82,26 +150,88 @@ export class Faults {
 
   #begin(index: number, entry: TimelineEntry): void {
     const { cluster } = this.#context;
-    this.#beginning = `timeline.${index} (${seconds(cluster.now)} ${described(entry)})`;
+    const occurrence: Occurrence = {
+      entry,
+      index,
+      fromMs: cluster.now,
+      toMs: undefined,
+      nodes: [],
+      condition: undefined,
+      missed: undefined,
+      open: 1,
+    };
+    this.#current = occurrence;
+    this.#history.push(occurrence);
+    this.#open.add(occurrence);
     cluster.note(described(entry));
-    // A note is no fault, so that nothing has to heal after it.
-    if (entry.note !== undefined) return;
-    const undo = this.#actions.begin(index, entry);
+    if (entry.note !== undefined) {
+      // A note is no fault, so nothing has to heal after it.
+      cluster.runtime.timers.after(entry.for ?? 0, () => this.#close(occurrence));
+      return;
+    }
+    const condition = this.#conditions.begin(entry);
+    occurrence.condition = condition;
+    occurrence.missed = condition?.misses(this.#running());
+    const undo = condition?.end ?? this.#actions.begin(index, entry);
     this.#changed();
     const lasting = entry.for ?? (entry.restart === undefined ? undefined : 0);
-    if (lasting === undefined || undo === undefined) return;
-    let over = false;
+    if (lasting !== undefined && undo !== undefined) this.#endAfter(lasting, occurrence, undo);
+    else if (condition === undefined && entry.pause === undefined) this.#close(occurrence);
+  }
+
+  #endAfter(ms: number, occurrence: Occurrence, undo: () => void): void {
+    const { cluster } = this.#context;
     const end = (): void => {
-      if (over) return;
-      over = true;
-      this.#ends.delete(end);
-      if (lasting > 0) cluster.note(`end of ${described(entry)}`);
+      if (!this.#ends.delete(end)) return;
+      this.#current = occurrence;
+      if (ms > 0) cluster.note(`end of ${described(occurrence.entry)}`);
+      if (occurrence.missed !== undefined) this.#refuse(occurrence, occurrence.missed);
+      occurrence.nodes = occurrence.condition?.nodes() ?? occurrence.nodes;
+      occurrence.condition = undefined;
       undo();
       this.#changed();
+      this.#close(occurrence);
     };
     this.#ends.add(end);
-    if (lasting === 0) end();
-    else cluster.runtime.timers.after(lasting, () => this.#guarded(end));
+    if (ms === 0) end();
+    else cluster.runtime.timers.after(ms, () => this.#guarded(end));
+  }
+
+  #close(occurrence: Occurrence): void {
+    occurrence.open -= 1;
+    if (occurrence.open > 0) return;
+    occurrence.toMs = this.#context.cluster.now;
+    this.#open.delete(occurrence);
+  }
+
+  /** A pause without `for` lasts until all its nodes are resumed or killed. */
+  #endPauses(): void {
+    for (const each of this.#open) {
+      if (each.entry.pause === undefined || each.entry.for !== undefined) continue;
+      if (!each.nodes.some(({ state }) => state === 'paused')) this.#close(each);
+    }
+  }
+
+  /** Runs before a process starts, so a new node is behind a partition from its first packet on. */
+  #coverNewNodes(): void {
+    const { length } = this.#context.cluster.nodes;
+    for (const each of this.#open) {
+      if (length > this.#knownNodes) each.condition?.extend();
+      if (each.missed !== undefined) each.missed = each.condition?.misses(this.#running());
+    }
+    this.#knownNodes = length;
+  }
+
+  #running(): readonly SimNode[] {
+    return this.#context.cluster.nodes.filter((node) => !isDown(node));
+  }
+
+  #refuse(occurrence: Occurrence | undefined, reason: string): void {
+    assert(occurrence !== undefined, 'an entry has begun');
+    const { index, fromMs, entry } = occurrence;
+    this.#impossible ??= new SimUsageError(
+      `timeline.${index} (${seconds(fromMs)} ${described(entry)}) cannot happen: ${reason}`,
+    );
   }
 
   #changed(): void {
@@ -117,6 +247,9 @@ export class Faults {
   }
 
   #later(work: Promise<void>): void {
+    const occurrence = this.#current;
+    assert(occurrence !== undefined, 'an entry has begun');
+    occurrence.open += 1;
     const watched = work.catch((error: unknown) => {
       this.#failure ??= error;
     });
@@ -124,6 +257,7 @@ export class Faults {
     void watched.then(() => {
       assert(this.#pending.delete(watched), 'work ends once');
       this.#changed();
+      this.#close(occurrence);
     });
   }
 }

@@ -1,24 +1,26 @@
 import type { SimNode } from '../world/member.ts';
 
-/** A number that faults set on nodes, and that is otherwise 0. Where faults overlap, the last one wins. */
-export class NodeSetting {
-  readonly #apply: (node: SimNode, value: number) => void;
-  readonly #faults = new Map<SimNode, Set<{ readonly value: number }>>();
+/** A value that faults set on nodes. Where faults overlap, the last one wins, and its end brings back the one before. */
+export class NodeSetting<T> {
+  readonly #apply: (node: SimNode, value: T | undefined) => void;
+  readonly #faults = new Map<SimNode, Set<{ readonly value: T }>>();
 
-  constructor(apply: (node: SimNode, value: number) => void) {
+  /** `apply` gets undefined when the last fault ends. */
+  constructor(apply: (node: SimNode, value: T | undefined) => void) {
     this.#apply = apply;
   }
 
-  /** Sets the number until the result is called. */
-  change(node: SimNode, value: number): () => void {
+  /** Sets the value until the result is called. */
+  change(node: SimNode, value: T): () => void {
     const faults = this.#faults.get(node) ?? new Set();
     this.#faults.set(node, faults);
     const own = { value };
     faults.add(own);
     this.#apply(node, value);
     return () => {
+      const wasInEffect = [...faults].at(-1) === own;
       faults.delete(own);
-      this.#apply(node, [...faults].at(-1)?.value ?? 0);
+      if (wasInEffect) this.#apply(node, [...faults].at(-1)?.value);
     };
   }
 }

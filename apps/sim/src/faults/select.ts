@@ -7,12 +7,15 @@ import type { SimNode } from '../world/member.ts';
 export const SELECTOR_FORMS =
   'a node name, a pattern with *, "all", "rest", "random N", "N%", "zone NAME" or "cluster NAME"';
 
-/** A parsed selector. A text that has none of the other forms is a name or a pattern. */
+/** A parsed selector. A string that has none of the other forms is a name or a pattern. */
 export type Selector =
   | { readonly type: 'all' | 'rest' }
   | { readonly type: 'zone' | 'cluster' | 'name'; readonly name: string }
   | { readonly type: 'random'; readonly count: number }
   | { readonly type: 'share'; readonly percent: number };
+
+/** What selectors know of a node. */
+export type Place = Pick<SimNode['spec'], 'name' | 'zone' | 'cluster'>;
 
 /** The nodes to select from. */
 export interface Selection {
@@ -21,11 +24,11 @@ export interface Selection {
   readonly random: Random;
   /** Whether a node can be selected by anything but its name. */
   readonly eligible: (node: SimNode) => boolean;
-  /** Nodes that `rest` leaves out. */
-  readonly taken?: ReadonlySet<SimNode>;
+  /** Is told when `random N` or `N%` cannot have its nodes. */
+  readonly short: (reason: string) => void;
 }
 
-/** Parses a selector. Every text is one. */
+/** Parses a selector. Every string is one. */
 export function parseSelector(given: string): Selector {
   const text = given.trim();
   if (text === 'all' || text === 'rest') return { type: text };
@@ -43,15 +46,56 @@ export function parseSelector(given: string): Selector {
  * other forms only eligible ones. @throws {SimUsageError} when a name or pattern finds nothing
  */
 export function selectNodes(texts: readonly string[], selection: Selection): readonly SimNode[] {
-  const found = new Set(texts.flatMap((text) => selectOne(parseSelector(text), selection)));
+  const found = new Set(texts.flatMap((text) => selectOne(text, selection)));
   return selection.cluster.nodes.filter((node) => found.has(node));
 }
 
-/** The names that a name or a pattern with `*` matches. */
-export function namesMatching(name: string, names: readonly string[]): readonly string[] {
-  const parts = name.split('*').map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
-  const pattern = new RegExp(`^${parts.join('.*')}$`);
-  return names.filter((each) => pattern.test(each));
+/** Whether a selector stands for a node. Those that draw lots stand for none. */
+export function matcherOf(selector: Selector): (node: Place) => boolean {
+  switch (selector.type) {
+    case 'all':
+    case 'rest':
+      return () => true;
+    case 'zone':
+    case 'cluster':
+      return (node) => node[selector.type] === selector.name;
+    case 'name': {
+      const parts = selector.name.split('*');
+      return ({ name }) => matchesPattern(name, parts);
+    }
+    default:
+      return () => false;
+  }
+}
+
+/** How many nodes `random N` or `N%` draws from a pool; undefined for the other selectors. */
+export function drawCount(selector: Selector, pool: number): number | undefined {
+  if (selector.type === 'random') return selector.count;
+  return selector.type === 'share' ? Math.round((pool * selector.percent) / 100) : undefined;
+}
+
+/** Why a selector cannot draw from a pool of this size; undefined if it can. */
+export function drawProblem(text: string, pool: number): string | undefined {
+  const count = drawCount(parseSelector(text), pool);
+  if (count === 0) return `${text} of ${pool} nodes is no node`;
+  if (count === undefined || count <= pool) return undefined;
+  return `${text} needs ${count} nodes, but there are only ${pool}`;
+}
+
+/** Draws the nodes of `random N` or `N%`. A share is of all eligible nodes, but `taken` ones are not drawn. */
+export function drawNodes(
+  text: string,
+  { cluster, random, eligible, short }: Selection,
+  taken: (node: SimNode) => boolean = () => false,
+): readonly SimNode[] | undefined {
+  const selector = parseSelector(text);
+  const pool = cluster.nodes.filter(eligible);
+  const count = drawCount(selector, pool.length);
+  if (count === undefined) return undefined;
+  const free = pool.filter((node) => !taken(node));
+  const problem = drawProblem(text, (selector.type === 'share' ? pool : free).length);
+  if (problem !== undefined) short(problem);
+  return random.shuffle(free).slice(0, count);
 }
 
 /** The message for a name or pattern that matches nothing. */
@@ -63,32 +107,33 @@ export function noSuchNode(name: string, names: readonly string[]): string {
 
 const MAX_LISTED = 5;
 
-function selectOne(selector: Selector, selection: Selection): readonly SimNode[] {
-  const { cluster, random, eligible, taken } = selection;
-  const pool = cluster.nodes.filter(eligible);
-  switch (selector.type) {
-    case 'all':
-      return pool;
-    case 'rest':
-      return pool.filter((node) => taken?.has(node) !== true);
-    case 'zone':
-      return pool.filter(({ spec }) => spec.zone === selector.name);
-    case 'cluster':
-      return pool.filter(({ spec }) => spec.cluster === selector.name);
-    case 'random':
-      return random.shuffle(pool).slice(0, selector.count);
-    case 'share': {
-      const count = Math.round((pool.length * selector.percent) / 100);
-      return random.shuffle(pool).slice(0, count);
-    }
-    default:
-      return named(selector.name, cluster);
-  }
+function selectOne(text: string, selection: Selection): readonly SimNode[] {
+  const drawn = drawNodes(text, selection);
+  if (drawn !== undefined) return drawn;
+  const { nodes } = selection.cluster;
+  const selector = parseSelector(text);
+  const matches = matcherOf(selector);
+  const found = nodes.filter(({ spec }) => matches(spec));
+  if (selector.type !== 'name') return found.filter(selection.eligible);
+  if (found.length > 0) return found;
+  throw new SimUsageError(
+    noSuchNode(
+      selector.name,
+      nodes.map(({ name }) => name),
+    ),
+  );
 }
 
-function named(name: string, { nodes }: SimCluster): readonly SimNode[] {
-  const names = nodes.map((node) => node.name);
-  const found = new Set(namesMatching(name, names));
-  if (found.size === 0) throw new SimUsageError(noSuchNode(name, names));
-  return nodes.filter((node) => found.has(node.name));
+/** `parts`: a pattern, split at each `*`. A regular expression would backtrack for ages on many stars. */
+function matchesPattern(name: string, [first = '', ...parts]: readonly string[]): boolean {
+  const last = parts.pop();
+  if (last === undefined) return name === first;
+  if (!name.startsWith(first)) return false;
+  let at = first.length;
+  for (const part of parts) {
+    const found = name.indexOf(part, at);
+    if (found < 0) return false;
+    at = found + part.length;
+  }
+  return name.slice(at).endsWith(last);
 }

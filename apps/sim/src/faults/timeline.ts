@@ -6,7 +6,7 @@ import { SELECTOR_FORMS } from './select.ts';
 
 type Block = Readonly<Record<string, unknown>>;
 
-/** Texts that each stand for some nodes, see {@link SELECTOR_FORMS}. */
+/** Strings that each stand for some nodes, see {@link SELECTOR_FORMS}. */
 export type Selector = readonly string[];
 
 /** What an entry of the timeline does; exactly one property is set. Durations in milliseconds. */
@@ -99,10 +99,10 @@ const count = z.int().min(0).max(100_000);
 const actionKeys = {
   kill: selector
     .optional()
-    .meta({ description: 'End processes as kill -9 does. With "for" they are started again.' }),
+    .meta({ description: 'Crash nodes, as SIGKILL does. With "for" they restart.' }),
   stop: selector
     .optional()
-    .meta({ description: 'Let nodes leave in good order. With "for" they are started again.' }),
+    .meta({ description: 'Shut nodes down gracefully. With "for" they restart.' }),
   start: selector.optional().meta({ description: 'Start nodes that are down.' }),
   restart: z
     .strictObject({
@@ -117,19 +117,19 @@ const actionKeys = {
     }),
   pause: selector
     .optional()
-    .meta({ description: 'Stop processes as SIGSTOP or a long garbage collection does.' }),
+    .meta({ description: 'Pause processes, as SIGSTOP or a long garbage collection does.' }),
   resume: selector.optional(),
   slow_cpu: z
     .strictObject({ nodes: selector, turn: duration })
     .optional()
-    .meta({ description: 'Make each packet, stream and timer take processor time.' }),
+    .meta({ description: 'Make each packet, stream and timer take CPU time.' }),
   clock_skew: z
     .strictObject({ nodes: selector, by: signedDuration })
     .optional()
-    .meta({ description: 'Set wall clocks forward or back, in one jump.' }),
+    .meta({ description: 'Step wall clocks forward or back.' }),
   partition: z.array(selector).min(2).optional().meta({
     description:
-      'Groups of nodes that cannot reach each other; "rest" stands for all others. Nodes that are added later reach everyone.',
+      'Groups of nodes that cannot reach each other; "rest" stands for all others. Selectors also cover nodes that are added later.',
   }),
   block: z
     .strictObject({ from: selector, to: selector })
@@ -179,7 +179,10 @@ const actionKeys = {
       cluster: z.string().optional(),
     })
     .optional()
-    .meta({ description: 'Add new nodes, or let random ones leave.' }),
+    .meta({
+      description:
+        'Add nodes to a zone or cluster. Without "add", shut down random nodes of that zone or cluster.',
+    }),
   config: z
     .strictObject({ nodes: selector, set: configBlock })
     .optional()
@@ -198,7 +201,7 @@ const ACTIONS: readonly string[] = Object.keys(actionKeys);
 export const timelineEntry: z.ZodType<TimelineEntry, unknown> = z
   .strictObject({
     at: duration.meta({ description: 'When, from the start of the scenario.' }),
-    for: duration.optional().meta({ description: 'How long. Default: for good.' }),
+    for: duration.optional().meta({ description: 'How long. Default: until the run ends.' }),
     every: duration.optional().meta({
       description: 'Repeat it after this time, for a link that flaps for example.',
     }),
@@ -221,13 +224,3 @@ export const timelineEntry: z.ZodType<TimelineEntry, unknown> = z
       context.addIssue({ code: 'custom', message: '"for" must be shorter than "every"' });
     }
   });
-
-/** What an entry does, in one line of text. */
-export function described(action: Action & Partial<TimelineEntry>): string {
-  const { at, for: lasting, every, times, ...rest } = action;
-  const [[what, details] = ['nothing', undefined]] = Object.entries(rest).filter(
-    ([, value]) => value !== undefined,
-  );
-  if (typeof details === 'string') return `${what}: ${details}`;
-  return `${what} ${JSON.stringify(details)}`;
-}

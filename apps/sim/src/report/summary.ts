@@ -16,19 +16,24 @@ export function summaryText(result: RunResult): string {
     `members seen at the end ${last?.membersMin ?? 0} to ${last?.membersMax ?? 0}, views ${last?.viewsEqual === true ? 'equal' : 'not equal'}`,
     ...verdicts.map(({ held, text, found }) => `${held ? 'ok    ' : 'FAILED'} ${text}  (${found})`),
     ...(result.interrupted
-      ? [
-          `interrupted at ${seconds(findings.endMs)}: what stands here is about that part of the run`,
-        ]
+      ? [`interrupted at ${seconds(findings.endMs)}: these results cover only that part of the run`]
       : []),
-    `${conclusion(result)}: ${verdicts.filter(({ held }) => held).length} of ${verdicts.length} assertions held`,
+    verdicts.length === 0
+      ? 'nothing was checked: the scenario has no assertions'
+      : `${conclusion(result)}: ${verdicts.filter(({ held }) => held).length} of ${verdicts.length} assertions held`,
     `trace sha256 ${result.traceSha256}`,
   ];
   return `${lines.join('\n')}\n`;
 }
 
-/** `passed`, `failed`, or `partial` when the run was interrupted. */
-export function conclusion({ interrupted, passed }: RunResult): string {
+/** How a run ended: `partial` if it was interrupted, `unchecked` if it had no assertions. */
+export function conclusion({
+  interrupted,
+  passed,
+  verdicts,
+}: RunResult): 'passed' | 'failed' | 'partial' | 'unchecked' {
   if (interrupted) return 'partial';
+  if (verdicts.length === 0) return 'unchecked';
   return passed ? 'passed' : 'failed';
 }
 

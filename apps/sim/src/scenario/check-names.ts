@@ -1,27 +1,27 @@
-import { namesMatching, noSuchNode, parseSelector, SELECTOR_FORMS } from '../faults/select.ts';
+import {
+  drawProblem,
+  matcherOf,
+  noSuchNode,
+  type Place,
+  parseSelector,
+  SELECTOR_FORMS,
+} from '../faults/select.ts';
+import { sidesOf } from '../faults/sides.ts';
 import type { TimelineEntry } from '../faults/timeline.ts';
+import type { Problem } from './problem.ts';
 import type { ScenarioText } from './schema.ts';
 
-/** A text that should name nodes, at its place in the scenario. */
+/** A string that should name nodes, at its place in the scenario. */
 interface NamedAt {
   readonly path: readonly PropertyKey[];
   readonly text: string;
 }
 
-/** All names that a scenario has at any time: those it begins with, and those that its timeline adds. */
-interface KnownNames {
-  readonly nodes: readonly string[];
-  readonly zones: readonly string[];
-  readonly clusters: readonly string[];
-}
-
 const DEFAULT_CLUSTER = 'main';
 
 /** Every place where a scenario names a node, a zone or a cluster that it never has, with a message. */
-export function unknownNames(
-  scenario: ScenarioText,
-): readonly { readonly path: readonly PropertyKey[]; readonly message: string }[] {
-  const known = knownNames(scenario);
+export function unknownNames(scenario: ScenarioText): readonly Problem[] {
+  const known = knownNodes(scenario);
   const links = scenario.network.zones.flatMap((link, index) =>
     (['from', 'to'] as const).map((end): NamedAt => {
       return { path: ['network', 'zones', index, end], text: `zone ${link[end]}` };
@@ -32,9 +32,38 @@ export function unknownNames(
       return { path: ['timeline', index, ...path], text };
     }),
   );
-  return [...links, ...timeline].flatMap(({ path, text }) => {
+  const unknown = [...links, ...timeline].flatMap(({ path, text }) => {
     const message = problemOf(text, known);
     return message === undefined ? [] : [{ path, message }];
+  });
+  return [...duplicateName(known), ...unknown];
+}
+
+function duplicateName(known: readonly Place[]): readonly Problem[] {
+  const names = new Set<string>();
+  for (const { name } of known) {
+    if (names.has(name))
+      return [
+        { path: ['nodes'], message: `two nodes are called ${JSON.stringify(name)}: rename one` },
+      ];
+    names.add(name);
+  }
+  return [];
+}
+
+/** Every partition with a side that no node can ever be on. */
+export function emptySides(scenario: ScenarioText): readonly Problem[] {
+  const known = knownNodes(scenario);
+  return scenario.timeline.flatMap(({ partition = [] }, index) => {
+    const draws = partition
+      .flat()
+      .some((text) => ['random', 'share'].includes(parseSelector(text).type));
+    if (draws || partition.length === 0) return [];
+    const taken = new Set(known.map(sidesOf(partition, () => undefined)));
+    return partition.flatMap((texts, side) => {
+      const message = `no node is left for ${JSON.stringify(texts.join(', '))}: each side of a partition needs one`;
+      return taken.has(side) ? [] : [{ path: ['timeline', index, 'partition', side], message }];
+    });
   });
 }
 
@@ -58,6 +87,11 @@ function selectorsOf(entry: TimelineEntry): readonly NamedAt[] {
   list(['forget', 'instances'], entry.forget?.instances);
   one(['forget', 'by'], entry.forget?.by);
   one(['ip_reuse', 'of'], entry.ip_reuse?.of);
+  const { scale } = entry;
+  if (scale?.add === 0) {
+    one(['scale', 'zone'], scale.zone && `zone ${scale.zone}`);
+    one(['scale', 'cluster'], scale.cluster && `cluster ${scale.cluster}`);
+  }
   for (const [at, zone] of (entry.link?.zones ?? []).entries()) {
     one(['link', 'zones', at], `zone ${zone}`);
   }
@@ -65,24 +99,17 @@ function selectorsOf(entry: TimelineEntry): readonly NamedAt[] {
 }
 
 /** Why a selector can never find a node; undefined when it can. */
-function problemOf(text: string, known: KnownNames): string | undefined {
+function problemOf(text: string, known: readonly Place[]): string | undefined {
   const selector = parseSelector(text);
-  switch (selector.type) {
-    case 'name':
-      return namesMatching(selector.name, known.nodes).length > 0
-        ? undefined
-        : noSuchNode(selector.name, known.nodes);
-    case 'zone':
-      return missing('zone', selector.name, known.zones);
-    case 'cluster':
-      return missing('cluster', selector.name, known.clusters);
-    default:
-      return undefined;
-  }
+  if (!('name' in selector)) return drawProblem(text, known.length);
+  if (known.some(matcherOf(selector))) return undefined;
+  const names = [...new Set(known.map((node) => node[selector.type]))].filter(Boolean);
+  return selector.type === 'name'
+    ? noSuchNode(selector.name, names)
+    : missing(selector.type, selector.name, names);
 }
 
-function missing(what: string, name: string, known: readonly string[]): string | undefined {
-  if (known.includes(name)) return undefined;
+function missing(what: string, name: string, known: readonly string[]): string {
   const advice =
     known.length === 0
       ? `there are no ${what}s; write ${SELECTOR_FORMS}`
@@ -90,25 +117,27 @@ function missing(what: string, name: string, known: readonly string[]): string |
   return `no node is in ${what} ${JSON.stringify(name)}: ${advice}`;
 }
 
-function knownNames({ nodes: groups, timeline }: ScenarioText): KnownNames {
-  const nodes: string[] = [];
-  const zones = new Set<string>();
-  const clusters = new Set<string>();
-  for (const { count, name, zone, cluster } of groups) {
-    for (let n = 0; n < count; n++) nodes.push(nameOf(name, count, n, nodes.length));
-    if (zone !== undefined) zones.add(zone);
-    clusters.add(cluster ?? DEFAULT_CLUSTER);
+/** All nodes that a scenario has at any time: those it begins with, and those that its timeline adds. */
+function knownNodes({ nodes: groups, timeline }: ScenarioText): readonly Place[] {
+  const nodes: Place[] = [];
+  for (const { count, name, zone = '', cluster = DEFAULT_CLUSTER } of groups) {
+    for (let n = 0; n < count; n++)
+      nodes.push({ name: nameOf(name, count, n, nodes.length), zone, cluster });
   }
-  for (const { scale, ip_reuse: reuse, times = 1 } of timeline) {
+  const steps = timeline
+    .filter(({ scale, ip_reuse: reuse }) => (scale ?? reuse) !== undefined)
+    .flatMap(({ at, every = 0, times = 1, ...action }) =>
+      Array.from({ length: times }, (_, turn) => ({ ...action, atMs: at + turn * every })),
+    );
+  for (const { scale, ip_reuse: reuse } of steps.toSorted((a, b) => a.atMs - b.atMs)) {
+    const { add = 0, zone = '', cluster = DEFAULT_CLUSTER } = scale ?? {};
     // A node without a name is called by its number, and every node that is added takes one.
-    for (let n = 0; n < (scale?.add ?? 0) * times; n++) nodes.push(`node-${nodes.length}`);
-    if (reuse !== undefined) nodes.push(reuse.name);
-    if (scale?.zone !== undefined) zones.add(scale.zone);
-    for (const cluster of [scale?.cluster, reuse?.cluster]) {
-      if (cluster !== undefined) clusters.add(cluster);
-    }
+    for (let n = 0; n < add; n++) nodes.push({ name: `node-${nodes.length}`, zone, cluster });
+    if (reuse === undefined) continue;
+    const old = nodes.find(({ name }) => name === reuse.of);
+    nodes.push({ name: reuse.name, zone, cluster: reuse.cluster ?? old?.cluster ?? cluster });
   }
-  return { nodes, zones: [...zones], clusters: [...clusters] };
+  return nodes;
 }
 
 /** The name of a group's n-th node, which has this number in the cluster. */

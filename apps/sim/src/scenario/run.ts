@@ -1,13 +1,15 @@
 import { warnUnknownOptions } from '@ml/runtime';
 import type { Verdict } from '../checks/assertion.ts';
 import type { Findings, KeptEvent, Sample, Totals } from '../checks/findings.ts';
+import { Histogram } from '../checks/histogram.ts';
 import { Observer } from '../checks/observer.ts';
-import type { Faults } from '../faults/faults.ts';
-import { described } from '../faults/timeline.ts';
+import { described } from '../faults/describe.ts';
+import type { FaultRecord, Faults } from '../faults/faults.ts';
 import { seconds } from '../format.ts';
 import type { SimCluster } from '../world/cluster.ts';
 import type { SimNode } from '../world/member.ts';
 import type { NodeTraffic } from '../world/traced-transport.ts';
+import { Checker } from './checker.ts';
 import { ScenarioCluster } from './cluster.ts';
 import type { Scenario } from './scenario.ts';
 import { WORKLOAD_CODECS, Workload } from './workload.ts';
@@ -52,7 +54,7 @@ export interface RunResult {
   readonly scenario: string;
   readonly description: string;
   readonly seed: number;
-  /** Whether the run reached its end and every assertion held. */
+  /** Whether the run reached its end and no assertion failed. With no {@link verdicts}, nothing was checked. */
   readonly passed: boolean;
   readonly interrupted: boolean;
   readonly verdicts: readonly Verdict[];
@@ -60,6 +62,8 @@ export interface RunResult {
   readonly samples: readonly Sample[];
   readonly propagationCdf: readonly { readonly value: number; readonly share: number }[];
   readonly fullPropagationCdf: readonly { readonly value: number; readonly share: number }[];
+  /** The entries of the timeline as they happened. */
+  readonly faults?: readonly FaultRecord[];
   readonly events: readonly KeptEvent[];
   readonly droppedEvents: number;
   readonly nodes: readonly NodeResult[];
@@ -93,6 +97,7 @@ class ScenarioRun implements AsyncDisposable {
   readonly #cluster: SimCluster;
   readonly #faults: Faults;
   readonly #observer: Observer;
+  readonly #checker: Checker;
   readonly #workload: Workload | undefined;
 
   constructor(scenario: Scenario, options: RunScenarioOptions) {
@@ -108,6 +113,7 @@ class ScenarioRun implements AsyncDisposable {
       everyMs: text.sample,
       closeUp: scenario.assertions.some(({ closeUp }) => closeUp),
     });
+    this.#checker = new Checker(scenario.assertions, text);
     this.#workload = text.workload && this.#newWorkload(text.workload);
     options.onCluster?.(this.#cluster);
   }
@@ -119,7 +125,8 @@ class ScenarioRun implements AsyncDisposable {
     const { signal } = this.#options;
     let interrupted = false;
     while (cluster.now < text.duration && !interrupted) {
-      const leftMs = this.#nextSampleMs(cluster.now) - cluster.now;
+      const leftMs =
+        this.#checker.nextSampleMs(cluster.now, this.#faults.lastChangeMs) - cluster.now;
       try {
         await cluster.runFor(
           Math.min(leftMs, PROGRESS_EVERY_MS),
@@ -129,9 +136,12 @@ class ScenarioRun implements AsyncDisposable {
         if (signal?.aborted !== true) throw error;
         interrupted = true;
       }
+      if (cluster.now >= text.duration) this.#faults.finish();
       const failure = this.#faults.failure ?? this.#faults.impossible;
       if (failure !== undefined) throw failure;
-      if (interrupted || leftMs <= PROGRESS_EVERY_MS) this.#observer.sample();
+      if (interrupted || leftMs <= PROGRESS_EVERY_MS) {
+        this.#checker.see(this.#observer.sample(), this.#faults.lastChangeMs);
+      }
       this.#tellProgress();
     }
     return this.#result(interrupted);
@@ -154,22 +164,6 @@ class ScenarioRun implements AsyncDisposable {
     });
   }
 
-  /** When to take the next sample: a regular one, or one that an assertion needs before. */
-  #nextSampleMs(now: number): number {
-    const { text, assertions } = this.#scenario;
-    const wanted = assertions.flatMap(({ sampleAtMs, afterHealMs }) => [
-      sampleAtMs ?? Number.POSITIVE_INFINITY,
-      afterHealMs === undefined
-        ? Number.POSITIVE_INFINITY
-        : this.#faults.lastChangeMs + afterHealMs,
-    ]);
-    const { everyMs } = this.#observer;
-    const regular = (Math.floor(now / everyMs) + 1) * everyMs;
-    return [...wanted, regular]
-      .filter((at) => at > now)
-      .reduce((a, b) => Math.min(a, b), text.duration);
-  }
-
   #newWorkload(given: NonNullable<Scenario['text']['workload']>): Workload {
     const { runtime } = this.#cluster;
     const workload = new Workload(this.#cluster, {
@@ -185,11 +179,11 @@ class ScenarioRun implements AsyncDisposable {
   }
 
   #result(interrupted: boolean): RunResult {
-    const { name, text, assertions } = this.#scenario;
+    const { name, text } = this.#scenario;
     const cluster = this.#cluster;
     const observer = this.#observer;
     const findings = this.#findings();
-    const verdicts = assertions.map((assertion) => assertion.check(findings));
+    const verdicts = this.#checker.verdicts(findings);
     const { samples, ...rest } = findings;
     return {
       scenario: name,
@@ -199,9 +193,10 @@ class ScenarioRun implements AsyncDisposable {
       interrupted,
       verdicts,
       findings: rest,
-      samples,
+      samples: this.#checker.withViolations(samples),
       propagationCdf: this.#workload?.propagation.cumulative() ?? [],
       fullPropagationCdf: this.#workload?.fullPropagation.cumulative() ?? [],
+      faults: this.#faults.records,
       events: observer.events,
       droppedEvents: observer.droppedEvents,
       nodes: cluster.nodes.map(nodeResult),
@@ -214,6 +209,11 @@ class ScenarioRun implements AsyncDisposable {
   #findings(): Findings {
     const { samples, totals, detection, timeToReady } = this.#observer;
     const workload = this.#workload;
+    const { unhealed } = this.#faults;
+    const open = this.#observer.unfinished();
+    const unseen = workload?.unfinished();
+    const both = (...parts: readonly (Histogram | undefined)[]) =>
+      Histogram.of(...parts.filter((part) => part !== undefined)).summary();
     return {
       samples,
       totals: { ...totals } satisfies Totals,
@@ -221,11 +221,18 @@ class ScenarioRun implements AsyncDisposable {
       fullPropagation: workload?.fullPropagation.summary() ?? NOTHING,
       detection: detection.summary(),
       timeToReady: timeToReady.summary(),
+      withUnfinished: {
+        propagation: both(workload?.propagation, unseen?.propagation),
+        fullPropagation: both(workload?.fullPropagation, unseen?.fullPropagation),
+        detection: both(detection, open.detection),
+        timeToReady: both(timeToReady, open.timeToReady),
+      },
       writes: workload?.writes ?? 0,
       casFailures: workload?.failures ?? 0,
       lostWrites: workload?.lost ?? 0,
       unseenWrites: workload?.unseen ?? 0,
       healedAtMs: this.#faults.lastChangeMs,
+      ...(unhealed !== undefined && { unhealed }),
       endMs: this.#cluster.now,
     };
   }

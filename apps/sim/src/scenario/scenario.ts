@@ -1,16 +1,20 @@
 import { ConfigError, loadConfig, syntaxFaults } from '@ml/config';
-import { isRecord, warnUnknownOptions } from '@ml/runtime';
+import { errorMessage, isRecord, warnUnknownOptions } from '@ml/runtime';
 import { type Document, isMap, isNode, LineCounter, type Node, parse, parseDocument } from 'yaml';
 import type * as z from 'zod';
 import { type Assertion, parseAssertion } from '../checks/assertion.ts';
-import { ScenarioError, type ScenarioFault, SimUsageError } from '../errors.ts';
+import { faultText, ScenarioError, type ScenarioFault, SimUsageError } from '../errors.ts';
 import { versionProblem } from '../file-version.ts';
 import { type SimConfig, simSection } from '../world/config.ts';
 import { type NodeConfig, withNested } from '../world/first-release.ts';
 import { allowedKeys } from './allowed-keys.ts';
-import { unknownNames } from './check-names.ts';
+import { idleEntries } from './check-effects.ts';
+import { emptySides, unknownNames } from './check-names.ts';
 import { lateEntries } from './check-times.ts';
 import { CONFIG_BLOCKS, type ConfigTree, configOf, withValue } from './config-tree.ts';
+import { hopelessAssertions, warnings } from './doubts.ts';
+import { beyondLimits, LIMITS } from './limits.ts';
+import type { Problem } from './problem.ts';
 import { type ScenarioText, scenarioSchema } from './schema.ts';
 
 /** Changes to a scenario from the command line. */
@@ -19,7 +23,7 @@ export interface ScenarioOverrides {
   /** The number of nodes. If the scenario has groups, that of the first group. */
   readonly nodes?: number | undefined;
   /**
-   * Texts `path=value`, for options of ml-server (`memberlist.gossip_interval=500ms`) and keys of the scenario
+   * Strings `path=value`, for options of ml-server (`memberlist.gossip_interval=500ms`) and keys of the scenario
    * (`network.loss=1%`).
    */
   readonly set?: readonly string[] | undefined;
@@ -34,6 +38,14 @@ export interface Scenario {
   readonly assertions: readonly Assertion[];
 }
 
+/** A valid scenario, and a line for each thing in it that deserves a second look. */
+export interface Inspection {
+  readonly scenario: Scenario;
+  /** Assertions that will fail whatever the cluster does. */
+  readonly hopeless: readonly string[];
+  readonly warnings: readonly string[];
+}
+
 /**
  * Reads and checks a scenario file. `name` is its name in messages.
  * @throws {ScenarioError} that lists everything that is wrong, with its place in the file
@@ -45,6 +57,41 @@ export function readScenario(
   overrides: ScenarioOverrides = {},
 ): Scenario {
   warnUnknownOptions('readScenario', overrides, { seed: true, nodes: true, set: true });
+  return inspectScenario(name, yaml, overrides).scenario;
+}
+
+/** As {@link readScenario}, with what is doubtful though valid. */
+export function inspectScenario(
+  name: string,
+  yaml: string,
+  overrides: ScenarioOverrides,
+): Inspection {
+  const { scenario, placed } = read({ name, yaml, overrides }, (text) => {
+    const unknown = unknownNames(text);
+    return [...(unknown.length > 0 ? unknown : emptySides(text)), ...idleEntries(text)];
+  });
+  const line = (problem: Problem): string => faultText(name, placed(problem));
+  const { text } = scenario;
+  return {
+    scenario,
+    hopeless: hopelessAssertions(text).map(line),
+    warnings: warnings(text).map(line),
+  };
+}
+
+/** Reads a plan of the swarm as a scenario. Its faults are random, so some of them may change nothing. */
+export function readPlanScenario(name: string, plan: object): Scenario {
+  return read({ name, yaml: JSON.stringify(plan), overrides: {} }, unknownNames).scenario;
+}
+
+function read(
+  { name, yaml, overrides }: { name: string; yaml: string; overrides: ScenarioOverrides },
+  problemsOf: (text: ScenarioText) => readonly Problem[],
+): { readonly scenario: Scenario; readonly placed: (problem: Problem) => ScenarioFault } {
+  if (yaml.length > LIMITS.fileBytes) {
+    const message = `the file is too large: the limit is ${LIMITS.fileBytes / 1e6} MB`;
+    throw new ScenarioError(name, [{ path: '', message }]);
+  }
   const lines = new LineCounter();
   const document = parseDocument(yaml, { lineCounter: lines, prettyErrors: false });
   const places = new Places(document, lines);
@@ -56,7 +103,7 @@ export function readScenario(
     }));
     throw new ScenarioError(name, faults);
   }
-  const given: unknown = document.toJS();
+  const given = contentOf(name, document);
   if (!isRecord(given)) {
     const message =
       'a scenario is a block of keys and values, with description, nodes and duration';
@@ -75,18 +122,35 @@ export function readScenario(
     ? []
     : parsed.error.issues.flatMap(inEntries).map((issue) => faultOf(issue, places));
   faults.push(...configFaults(yaml, document, lines));
+  const placed = ({ path, message }: Problem): ScenarioFault => ({
+    ...places.of(path),
+    path: path.map(String).join('.'),
+    message,
+  });
   if (parsed.success) {
-    for (const { path, message } of [...unknownNames(parsed.data), ...lateEntries(parsed.data)]) {
-      faults.push({ ...places.of(path), path: path.map(String).join('.'), message });
-    }
+    // The other checks go through every node, so they wait until the size is known to be fine.
+    const oversized = beyondLimits(parsed.data);
+    const problems =
+      oversized.length > 0 ? oversized : [...problemsOf(parsed.data), ...lateEntries(parsed.data)];
+    faults.push(...problems.map(placed));
   }
   if (!parsed.success || faults.length > 0) throw new ScenarioError(name, faults);
-  return {
+  const scenario = {
     name,
     text: parsed.data,
     config: withNested(checkedConfig(name, parsed.data)),
     assertions: parsed.data.assert.map(parseAssertion),
   };
+  return { scenario, placed };
+}
+
+function contentOf(name: string, document: Document): unknown {
+  try {
+    return document.toJS();
+  } catch (error) {
+    // An alias without an anchor, or aliases that expand too far.
+    throw new ScenarioError(name, [{ path: '', message: errorMessage(error) }], { cause: error });
+  }
 }
 
 /** Checks every configuration of the scenario as a whole, with what the command line sets. */
@@ -203,9 +267,9 @@ function faultOf(issue: z.core.$ZodIssue, places: Places): ScenarioFault {
 }
 
 const TYPES: Readonly<Record<string, string>> = {
-  string: 'a text',
+  string: 'a string',
   number: 'a number',
-  int: 'a whole number',
+  int: 'an integer',
   boolean: 'true or false',
 };
 

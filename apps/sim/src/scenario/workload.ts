@@ -49,6 +49,8 @@ export class Workload implements Disposable {
   readonly #subscription: Disposable;
   readonly #watching = new AbortController();
   readonly #open: OpenWrite[] = [];
+  /** The deliveries that are no longer waited for, and the writes that missed a node, each with the time waited. */
+  readonly #abandoned = { propagation: new Histogram(), fullPropagation: new Histogram() };
   #timer: Disposable | undefined;
   #writes = 0;
   #failures = 0;
@@ -93,6 +95,19 @@ export class Workload implements Disposable {
     return this.#givenUp + this.#open.length;
   }
 
+  /** @internal The measurements that have not finished, each with the time that it has lasted. */
+  unfinished(): { readonly propagation: Histogram; readonly fullPropagation: Histogram } {
+    const all = {
+      propagation: Histogram.of(this.#abandoned.propagation),
+      fullPropagation: Histogram.of(this.#abandoned.fullPropagation),
+    };
+    for (const { atMs, missing } of this.#open) {
+      all.propagation.add(this.#cluster.now - atMs, missing.size);
+      all.fullPropagation.add(this.#cluster.now - atMs);
+    }
+    return all;
+  }
+
   /** Begins to write. */
   start(): void {
     const random = this.#cluster.random.fork('workload');
@@ -133,9 +148,11 @@ export class Workload implements Disposable {
       missing: new Set(this.#cluster.live.filter((node) => this.#concerns(node, writer))),
     };
     if (write.missing.size > 0) this.#open.push(write);
-    if (this.#open.length > MAX_OPEN_WRITES) {
-      this.#open.shift();
+    const oldest = this.#open.length > MAX_OPEN_WRITES ? this.#open.shift() : undefined;
+    if (oldest !== undefined) {
       this.#givenUp += 1;
+      this.#abandoned.propagation.add(runtime.now - oldest.atMs, oldest.missing.size);
+      this.#abandoned.fullPropagation.add(runtime.now - oldest.atMs);
     }
     const filler = 'x'.repeat(this.#options.valueBytes ?? 0);
     const nowUnixMs = writer.runtime?.clock.unixMs() ?? runtime.clock.unixMs();
@@ -201,7 +218,12 @@ export class Workload implements Disposable {
   /** A node whose process ends need not see the open writes any more. */
   #forget(node: SimNode): void {
     for (const write of [...this.#open]) {
-      if (write.missing.delete(node) && write.missing.size === 0) this.#drop(write);
+      if (!write.missing.delete(node)) continue;
+      const waitedMs = this.#cluster.now - write.atMs;
+      this.#abandoned.propagation.add(waitedMs);
+      if (write.missing.size > 0) continue;
+      this.#abandoned.fullPropagation.add(waitedMs);
+      this.#drop(write);
     }
   }
 

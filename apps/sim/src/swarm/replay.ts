@@ -2,7 +2,7 @@ import { errorMessage, isRecord } from '@ml/runtime';
 import * as z from 'zod';
 import { SimUsageError } from '../errors.ts';
 import { FILE_VERSIONS, versionProblem } from '../file-version.ts';
-import { readScenario } from '../scenario/scenario.ts';
+import { readPlanScenario } from '../scenario/scenario.ts';
 import type { SwarmPlan } from './plan.ts';
 import { planV1 } from './plan-v1.ts';
 import { CANARIES, type Canary } from './run.ts';
@@ -69,7 +69,7 @@ export function readReplay(source: string, text: string): ReplayRecord {
     const where = issue?.path.join('.') ?? '';
     throw new SimUsageError(`${source} is not a valid plan: ${where}: ${issue?.message ?? ''}`);
   }
-  readScenario(source, JSON.stringify(read.data.plan));
+  readPlanScenario(source, read.data.plan);
   const { version, ...replay } = read.data;
   return replay;
 }

@@ -17,7 +17,7 @@ import { snapshotOf } from '../checks/invariants/snapshot.ts';
 import { viewsConverge } from '../checks/invariants/views-converge.ts';
 import { acceptedWritesAreKept } from '../checks/invariants/writes-kept.ts';
 import { ScenarioCluster } from '../scenario/cluster.ts';
-import { readScenario, type Scenario } from '../scenario/scenario.ts';
+import { readPlanScenario, type Scenario } from '../scenario/scenario.ts';
 import type { SimCluster } from '../world/cluster.ts';
 import type { SimNode } from '../world/member.ts';
 import { Departures } from './departures.ts';
@@ -67,7 +67,7 @@ const SLOW_EVERY_SAMPLES = 10;
 
 /** Runs a plan: starts the nodes, lets the faults happen, ends them all, and waits until every check holds. */
 export async function runPlan(plan: SwarmPlan, options: SwarmOptions = {}): Promise<SwarmOutcome> {
-  const scenario = readScenario(plan.description, JSON.stringify(plan));
+  const scenario = readPlanScenario(plan.description, plan);
   const { canary } = options;
   const codecs = [ledgerCodec, ...(canary === 'droppedTombstones' ? [forgetfulRingCodec] : [])];
   await using nodes = new ScenarioCluster(scenario, { codecs });

@@ -51,9 +51,9 @@ describe('a run', () => {
 });
 
 test.each([
-  ['start: node-1', 'start ["node-1"]', 'node-1 is up'],
-  ['kill: node-2', 'kill ["node-2"]', 'node-2 is down'],
-  ['resume: all', 'resume ["all"]', 'no node is in the right state'],
+  ['start: node-1', 'start node-1', 'node-1 is up'],
+  ['kill: node-2', 'kill node-2', 'node-2 is down'],
+  ['resume: all', 'resume all', 'no node is in the right state'],
   ['rolling_update: {nodes: node-2}', 'rolling_update', 'node-2 is down'],
   ['scale: {remove: 3}', 'scale', 'only 2 nodes are up'],
 ])('a run is refused when its timeline cannot happen: %s', async (entry, named, reason) => {

@@ -52,8 +52,8 @@ describe('a scenario file', () => {
       'timeline: [{at: 1s, restart: node-2}]',
       'restart: write a block with some of these keys: nodes',
     ],
-    ['description: 5', 'description: write a text'],
-    ['seed: 1.5', 'seed: write a whole number'],
+    ['description: 5', 'description: write a string'],
+    ['seed: 1.5', 'seed: write an integer'],
   ])('with a value of a wrong type is told which one to write: %j', (line, message) => {
     const rest = MINIMAL.replace(
       line.startsWith('description') ? 'description: nothing\n' : '',

@@ -101,7 +101,8 @@ function outcomeOf(result: RunResult, heartbeats: HeartbeatFigures | undefined):
 }
 
 function convergedMs({ findings, samples }: RunResult): number | undefined {
-  const { healedAtMs } = findings;
+  const { healedAtMs, unhealed } = findings;
+  if (healedAtMs > 0 && unhealed !== undefined) return undefined;
   const first = samples.find(
     ({ atMs, viewsEqual, live }) => atMs >= healedAtMs && viewsEqual && live > 0,
   );

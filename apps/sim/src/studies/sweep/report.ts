@@ -37,7 +37,9 @@ export function sweepText(report: SweepReport): string {
     '',
     ...rows.flatMap(failureLines),
     ...(isComplete(report) ? [] : [`PARTIAL: interrupted after ${rows.length} of ${wanted} rows`]),
-    `${held === runs && isComplete(report) ? 'passed' : 'failed'}: every assertion held in ${held} of ${runs} runs`,
+    checksNothing(report)
+      ? 'nothing was checked: the scenario has no assertions'
+      : `${held === runs && isComplete(report) ? 'passed' : 'failed'}: every assertion held in ${held} of ${runs} runs`,
   ];
   return `${lines.join('\n')}\n`;
 }
@@ -101,7 +103,12 @@ export function sweepHtml(report: SweepReport): string {
   ].join('\n');
 }
 
-function cellsOf({ varied, rows, seeds }: SweepReport): readonly (readonly string[])[] {
+function checksNothing({ rows }: SweepReport): boolean {
+  return rows[0]?.runs[0]?.outcome.verdicts.length === 0;
+}
+
+function cellsOf(report: SweepReport): readonly (readonly string[])[] {
+  const { varied, rows, seeds } = report;
   const head = [
     ...varied.map(({ path }) => path),
     'held',
@@ -115,7 +122,7 @@ function cellsOf({ varied, rows, seeds }: SweepReport): readonly (readonly strin
   ];
   const body = rows.map((row) => [
     ...row.settings.map((text) => text.slice(text.indexOf('=') + 1)),
-    `${row.held}/${seeds.length}`,
+    checksNothing(report) ? '–' : `${row.held}/${seeds.length}`,
     time(row.p50Ms),
     time(row.p99Ms),
     row.oldestHeartbeatMs === 0 ? '–' : seconds(row.oldestHeartbeatMs),

@@ -1,0 +1,169 @@
+import { seconds } from '../format.ts';
+import type { Findings, Sample } from './findings.ts';
+import type { Source, Timing } from './quantities.ts';
+
+/** Whether an assertion held, and what was found. */
+export interface Verdict {
+  readonly text: string;
+  readonly held: boolean;
+  readonly found: string;
+  /** The virtual time of the sample that decided it, in milliseconds. Absent for figures of the whole run. */
+  readonly atMs?: number;
+}
+
+/** Evaluates one assertion during one run, in constant memory. */
+export interface Watch {
+  /**
+   * Takes the next sample. `healedAtMs`: when a fault last began or ended. Returns true if this sample is the first to
+   * violate the assertion.
+   */
+  see(sample: Sample, healedAtMs: number): boolean;
+  verdict(findings: Findings): Verdict;
+}
+
+/** What an assertion makes of one sample. */
+export interface Reading {
+  readonly good: boolean;
+  /** The value for people; undefined for a condition, which has none. */
+  readonly shown: string | undefined;
+  /** Of all good readings, the verdict shows the one with the highest rank. */
+  readonly rank: number;
+}
+
+/** An assertion about samples. */
+export interface SampleRule {
+  readonly text: string;
+  readonly timing: Timing;
+  readonly source: Source;
+  readonly read: (sample: Sample) => Reading;
+}
+
+interface Seen extends Reading {
+  readonly atMs: number;
+  /** Why the sample says nothing about the assertion; undefined if it does. */
+  readonly blind: string | undefined;
+}
+
+type Outcome = Omit<Verdict, 'text'>;
+
+const TOO_LATE: Outcome = { held: false, found: 'the run ended before' };
+
+/** Watches an assertion about samples. */
+export function watchSamples(rule: SampleRule): Watch {
+  const { timing } = rule;
+  switch (timing.type) {
+    case 'end':
+      return watchOne(rule, () => true);
+    case 'at':
+      return watchOne(rule, ({ atMs }, first) => first && atMs >= timing.atMs);
+    case 'throughout':
+      return watchPeriod(rule, timing);
+    default:
+      return watchWindow(rule, timing);
+  }
+}
+
+/** The last sample that `takes` accepts decides. */
+function watchOne(rule: SampleRule, takes: (sample: Sample, first: boolean) => boolean): Watch {
+  let taken: Sample | undefined;
+  return {
+    see: (sample) => {
+      if (takes(sample, taken === undefined)) taken = sample;
+      return false;
+    },
+    verdict: () => ({
+      text: rule.text,
+      ...(taken === undefined ? TOO_LATE : outcomeOf(seen(rule, taken))),
+    }),
+  };
+}
+
+/** Every sample of the period must be good. A cluster may be down for a part of it, but not at its end. */
+function watchPeriod(
+  rule: SampleRule,
+  { fromMs, untilMs }: Extract<Timing, { type: 'throughout' }>,
+): Watch {
+  let hasRun = false;
+  let bad: Seen | undefined;
+  let extreme: Seen | undefined;
+  /** The first of the blind samples at the end. */
+  let blind: Seen | undefined;
+  return {
+    see: (sample) => {
+      hasRun ||= sample.live > 0;
+      if (bad !== undefined || sample.atMs < fromMs || sample.atMs > untilMs) return false;
+      const now = seen(rule, sample);
+      blind = now.blind === undefined ? undefined : (blind ?? now);
+      // A condition describes a working cluster, so an outage violates it.
+      const outage = now.blind !== undefined && now.shown === undefined && hasRun;
+      if (!now.good || outage) bad = now;
+      else if (now.blind === undefined && now.rank > (extreme?.rank ?? Number.NEGATIVE_INFINITY)) {
+        extreme = now;
+      }
+      return bad !== undefined;
+    },
+    verdict: () => {
+      const decisive = bad ?? blind ?? extreme;
+      return { text: rule.text, ...(decisive === undefined ? TOO_LATE : outcomeOf(decisive)) };
+    },
+  };
+}
+
+/**
+ * One sample of the window must be good. After a heal, a value that is good at first and bad from then on does not count:
+ * the fault had not taken effect yet.
+ */
+function watchWindow(
+  rule: SampleRule,
+  { afterMs, forMs }: Extract<Timing, { type: 'within' }>,
+): Watch {
+  let window: { fromMs: number; good?: Seen; bad?: Seen; last?: Seen } | undefined;
+  const outcome = ({ unhealed }: Findings): Outcome => {
+    if (afterMs === 'heal' && unhealed !== undefined) {
+      return { held: false, found: `there was no heal: ${unhealed}` };
+    }
+    const { good, last } = window ?? {};
+    if (good !== undefined) {
+      return {
+        held: true,
+        found: `${good.shown ?? ''} at ${seconds(good.atMs)}`.trim(),
+        atMs: good.atMs,
+      };
+    }
+    if (last === undefined) return TOO_LATE;
+    if (last.blind !== undefined) return outcomeOf(last);
+    return { held: false, found: last.shown ?? 'never in that time', atMs: last.atMs };
+  };
+  return {
+    see: (sample, healedAtMs) => {
+      const fromMs = afterMs === 'heal' ? healedAtMs : afterMs;
+      if (window?.fromMs !== fromMs) window = { fromMs };
+      if (sample.atMs < fromMs || sample.atMs > fromMs + forMs) return false;
+      const now = seen(rule, sample);
+      if (now.good && now.blind === undefined) window.good ??= now;
+      else if (window.bad === undefined) {
+        window = afterMs === 'heal' ? { fromMs, bad: now } : { ...window, bad: now };
+      }
+      window.last = now;
+      return false;
+    },
+    verdict: (findings) => ({ text: rule.text, ...outcome(findings) }),
+  };
+}
+
+function seen({ read, source }: SampleRule, sample: Sample): Seen {
+  return { ...read(sample), atMs: sample.atMs, blind: blindness(source, sample) };
+}
+
+function blindness(source: Source, { live, rings }: Sample): string | undefined {
+  if (source === 'cluster') return undefined;
+  if (live === 0) return 'no node was up';
+  return source === 'rings' && rings === 0 ? 'no node had a ring' : undefined;
+}
+
+function outcomeOf({ good, shown, blind, atMs }: Seen): Outcome {
+  const at = `at ${seconds(atMs)}`;
+  if (blind !== undefined) return { held: false, found: `${blind} ${at}`, atMs };
+  if (shown !== undefined) return { held: good, found: `${shown} ${at}`, atMs };
+  return { held: good, found: good ? 'yes' : `not ${at}`, atMs };
+}

@@ -1,0 +1,69 @@
+import { verbOf } from '../faults/describe.ts';
+import { type LinkText, linkKeys } from '../faults/link-text.ts';
+import type { TimelineEntry } from '../faults/timeline.ts';
+import type { Problem } from './problem.ts';
+import type { ScenarioText } from './schema.ts';
+
+/** What to write in place of `for`, for the entries that it cannot end. */
+const NO_END: Readonly<Record<string, string>> = {
+  start: 'add an entry with stop or kill',
+  resume: 'add an entry with pause',
+  ip_reuse: 'add an entry that stops the new node',
+  rolling_update: 'its "pause" sets how long it takes',
+  scale: 'add an entry that scales back',
+  config: 'add an entry that sets the old values',
+  forget: 'an instance returns with its next heartbeat',
+};
+
+/** With `for: 0s` these restart a node at once, or mark a moment. */
+const INSTANT: readonly string[] = ['kill', 'stop', 'restart', 'note'];
+
+/** Every entry of the timeline that would change nothing, or of which a part would be ignored. */
+export function idleEntries(scenario: ScenarioText): readonly Problem[] {
+  return scenario.timeline.flatMap((entry, index) => {
+    const [verb] = verbOf(entry);
+    const problems = [
+      ['for', lastingProblem(verb, entry.for)],
+      [verb, effectProblem(entry, scenario)],
+    ] as const;
+    return problems.flatMap(([key, message]) =>
+      message === undefined ? [] : [{ path: ['timeline', index, key], message }],
+    );
+  });
+}
+
+function lastingProblem(verb: string, ms: number | undefined): string | undefined {
+  if (ms === undefined) return undefined;
+  if (verb in NO_END) return `"for" cannot end ${verb}: ${NO_END[verb]}`;
+  if (ms > 0 || INSTANT.includes(verb)) return undefined;
+  return `${verb} for 0s changes nothing: write a longer time, or leave out "for" to keep it to the end`;
+}
+
+function effectProblem(entry: TimelineEntry, scenario: ScenarioText): string | undefined {
+  const { link, scale, slow_cpu: slow, clock_skew: skew, dns, forget } = entry;
+  // A zero is a change if it undoes another entry.
+  const alone = (key: keyof TimelineEntry): boolean =>
+    !scenario.timeline.some(
+      (other) => other !== entry && other[key] !== undefined && other.at <= entry.at,
+    );
+  if (link !== undefined) {
+    if (link.nodes !== undefined && link.zones !== undefined)
+      return 'write nodes or zones, not both';
+    const { network } = scenario;
+    const clears = !alone('link') || [network, ...network.zones].some(impairs);
+    const says = Object.keys(link).some((key) => key in linkKeys);
+    if (impairs(link) || (says && clears)) return undefined;
+    return `this changes no link: set one of ${Object.keys(linkKeys).join(', ')}`;
+  }
+  if (scale?.add === 0 && scale.remove === 0)
+    return 'this changes nothing: write add or remove with a number of nodes';
+  if (slow?.turn === 0 && alone('slow_cpu')) return 'this slows nothing down: write a turn above 0';
+  if (skew?.by === 0 && alone('clock_skew'))
+    return 'this moves no clock: write another time than 0';
+  if (scenario.mode === 'full' || (dns ?? forget) === undefined) return undefined;
+  return `nodes in mode membership ${dns === undefined ? 'have no ring' : 'do not use DNS'}: write mode: full`;
+}
+
+function impairs({ latency, loss, duplicate, reorder, corrupt, bandwidth }: LinkText): boolean {
+  return (latency ?? bandwidth) !== undefined || [loss, duplicate, reorder, corrupt].some(Boolean);
+}

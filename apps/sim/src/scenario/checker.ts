@@ -1,0 +1,71 @@
+import { type Assertion, watchOf } from '../checks/assertion.ts';
+import type { Findings, Sample } from '../checks/findings.ts';
+import type { Verdict, Watch } from '../checks/watch.ts';
+
+/** The times of a timeline's entry. */
+interface Timed {
+  readonly at: number;
+  readonly every?: number | undefined;
+  readonly times?: number | undefined;
+}
+
+/** What decides when samples are taken. */
+interface Schedule {
+  readonly duration: number;
+  readonly sample: number;
+  readonly timeline: readonly Timed[];
+}
+
+/** Evaluates the assertions of a run on every sample, and says when the next one is due. */
+export class Checker {
+  readonly #assertions: readonly Assertion[];
+  readonly #schedule: Schedule;
+  readonly #watches: readonly Watch[];
+  /** The times at which a sample is needed besides the regular ones, the latest first. */
+  readonly #extraMs: number[];
+  readonly #violations: Sample[] = [];
+
+  constructor(assertions: readonly Assertion[], schedule: Schedule) {
+    this.#assertions = assertions;
+    this.#schedule = schedule;
+    this.#watches = assertions.map(watchOf);
+    // A fault that is shorter than the sampling interval would go unseen without a sample at its start.
+    const faultsMs = schedule.timeline.flatMap(({ at, every = 0, times = 1 }) =>
+      Array.from({ length: times }, (_, turn) => at + turn * every),
+    );
+    const assertedMs = assertions.flatMap(({ sampleAtMs }) => sampleAtMs ?? []);
+    this.#extraMs = [...faultsMs, ...assertedMs].sort((a, b) => b - a);
+  }
+
+  /** When to take the next sample. `healedAtMs`: when a fault last began or ended. */
+  nextSampleMs(nowMs: number, healedAtMs: number): number {
+    const { sample, duration } = this.#schedule;
+    while ((this.#extraMs.at(-1) ?? duration + 1) <= nowMs) this.#extraMs.pop();
+    const regularMs = (Math.floor(nowMs / sample) + 1) * sample;
+    return [
+      regularMs > nowMs ? regularMs : regularMs + sample,
+      ...this.#extraMs.slice(-1),
+      ...this.#assertions.flatMap(({ afterHealMs }) =>
+        afterHealMs === undefined ? [] : [healedAtMs + afterHealMs],
+      ),
+    ]
+      .filter((atMs) => atMs > nowMs)
+      .reduce((a, b) => Math.min(a, b), duration);
+  }
+
+  see(sample: Sample, healedAtMs: number): void {
+    const violated = this.#watches.filter((watch) => watch.see(sample, healedAtMs));
+    if (violated.length > 0) this.#violations.push(sample);
+  }
+
+  verdicts(findings: Findings): readonly Verdict[] {
+    return this.#watches.map((watch) => watch.verdict(findings));
+  }
+
+  /** The kept samples of a run, and those that violated an assertion, which a long run may have dropped. */
+  withViolations(kept: readonly Sample[]): readonly Sample[] {
+    const times = new Set(kept.map(({ atMs }) => atMs));
+    const dropped = this.#violations.filter(({ atMs }) => !times.has(atMs));
+    return [...kept, ...dropped].sort((a, b) => a.atMs - b.atMs);
+  }
+}

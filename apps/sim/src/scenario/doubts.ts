@@ -1,0 +1,65 @@
+import { type CompiledAssertion, compileAssertion } from '../checks/assertion.ts';
+import { described } from '../faults/describe.ts';
+import { seconds } from '../format.ts';
+import type { Problem } from './problem.ts';
+import type { ScenarioText } from './schema.ts';
+
+/** The assertions that fail whatever the cluster does, because they have nothing to measure. */
+export function hopelessAssertions(scenario: ScenarioText): readonly Problem[] {
+  return scenario.assert.flatMap((text, index) => {
+    const assertion = compileAssertion(text);
+    const reason = lackOfData(assertion, scenario) ?? lackOfTime(assertion, scenario);
+    return reason === undefined
+      ? []
+      : [{ path: ['assert', index], message: `"${text}" cannot hold: ${reason}` }];
+  });
+}
+
+/** What runs, but probably not as its author meant it. */
+export function warnings(scenario: ScenarioText): readonly Problem[] {
+  const idle = scenario.workload && whyNoWrites(scenario);
+  return [
+    ...(scenario.assert.length === 0
+      ? [{ path: ['assert'], message: 'there are no assertions, so a run checks nothing' }]
+      : []),
+    ...(idle === undefined ? [] : [{ path: ['workload'], message: `nothing is written: ${idle}` }]),
+  ];
+}
+
+function lackOfData({ source }: CompiledAssertion, scenario: ScenarioText): string | undefined {
+  if (source === 'writes') return whyNoWrites(scenario);
+  return source === 'rings' && scenario.mode === 'membership'
+    ? 'nodes in mode membership have no ring'
+    : undefined;
+}
+
+function whyNoWrites({ workload, mode, duration }: ScenarioText): string | undefined {
+  if (workload === undefined) return 'the scenario has no workload';
+  if (mode === 'membership') return 'nodes in mode membership have no store';
+  const { from, every, until = duration } = workload;
+  return from + every > Math.min(until, duration)
+    ? 'the workload ends before its first write'
+    : undefined;
+}
+
+function lackOfTime({ timing }: CompiledAssertion, scenario: ScenarioText): string | undefined {
+  if (timing === undefined || timing.type === 'end') return undefined;
+  const fromMs =
+    timing.type === 'at' ? timing.atMs : timing.type === 'within' ? timing.afterMs : timing.fromMs;
+  if (fromMs === 'heal') return whyNoHeal(scenario);
+  return fromMs > scenario.duration
+    ? `the run ends after ${seconds(scenario.duration)}`
+    : undefined;
+}
+
+function whyNoHeal({ timeline, duration }: ScenarioText): string | undefined {
+  const faults = timeline.filter(({ note }) => note === undefined);
+  if (faults.length === 0) return 'the timeline has no fault';
+  const endless = faults.find(
+    ({ at, every = 0, times = 1, for: lasting, partition, block, dns }) =>
+      lasting === undefined
+        ? (partition ?? block ?? dns) !== undefined
+        : at + (times - 1) * every + lasting > duration,
+  );
+  return endless && `"${described(endless)}" does not end within the run`;
+}
