@@ -20,11 +20,11 @@ const flagTable: FlagTable = {
   workers: { value: 'N', help: 'Runs at the same time. Default: one for each processor.' },
 };
 
-/** `ml-sim tuning`: writes docs/tuning.md. */
+/** `ml-sim tuning`: writes docs/guides/tuning.md. */
 export const tuningCommand: Command = {
   name: 'tuning',
   args: '',
-  summary: 'Measure the four gossip settings, and write docs/tuning.md',
+  summary: 'Measure the four gossip settings, and write docs/guides/tuning.md',
   flags: flagTable,
   run: async (argv, context) => {
     const { out, conditions, seeds, workers, command } = tuningArguments(argv);
@@ -89,6 +89,6 @@ function tuningArguments(argv: readonly string[]): {
     },
     seeds,
     workers: flags.number('workers', { least: 1, most: 256 }) ?? availableParallelism(),
-    command: ['ml-sim tuning --out docs/tuning.md', ...more].join(' '),
+    command: ['ml-sim tuning --out docs/guides/tuning.md', ...more].join(' '),
   };
 }

@@ -6,7 +6,7 @@ import { readScenario } from '../../src/index.ts';
 import { allowedKeys } from '../../src/scenario/allowed-keys.ts';
 
 const guide = readFileSync(
-  new URL('../../../../docs/write-a-scenario.md', import.meta.url),
+  new URL('../../../../docs/guides/write-a-scenario.md', import.meta.url),
   'utf8',
 );
 const [, example = ''] = /^```yaml\n(.*?)^```$/ms.exec(guide) ?? [];
@@ -18,7 +18,7 @@ function firstColumn(section: string): readonly string[] {
   return cells.flatMap((cell) => [...cell.matchAll(/`([^`]+)`/g)].map(([, code = '']) => code));
 }
 
-describe('docs/write-a-scenario.md', () => {
+describe('docs/guides/write-a-scenario.md', () => {
   test('has examples that can be read', () => {
     const timeline = firstColumn(happenings).map((entry) => `  - at: 1m\n    ${entry}\n`);
     const given = example.replace(/^timeline:\n/m, (line) => line + timeline.join(''));

@@ -59,7 +59,7 @@ matters.`,
   },
 };
 
-/** docs/tuning.md and its pictures. */
+/** docs/guides/tuning.md and its pictures. */
 export function tuningPage(found: Ladders, provenance: Provenance): TuningPage {
   const images = new Map([
     ...found.ladders.map((ladder) => pictureOf(ladder, nameOf(ladder.knob.yamlPath))),
