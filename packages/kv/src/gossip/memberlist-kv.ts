@@ -229,6 +229,14 @@ export class MemberlistKv implements AsyncDisposable {
     return this.#store.keys('').filter((key) => this.#store.get(key)?.codecId === id);
   }
 
+  /**
+   * Frees the memory of a key on this member only. Unlike a delete it does not spread, and watchers are not told: the key
+   * returns if another member still holds it.
+   */
+  forget(key: string): void {
+    this.#store.forget(key);
+  }
+
   /** One message of the history. */
   message(id: number): KvMessageView | undefined {
     return messageView(this.#store, id);

@@ -44,6 +44,8 @@ export type WriteResult =
   | { readonly type: 'full' };
 
 export interface EntriesOptions {
+  /** The monotonic clock. It times deleted keys, so that a step of the wall clock neither blocks nor frees one. */
+  readonly now: () => number;
   /** How long tombstones in values live; 0: for ever. */
   readonly tombstoneTimeoutMs: number;
   /** How long a deleted key is remembered at least; 0: for ever. */
@@ -56,8 +58,8 @@ interface Row {
   entry: Entry;
   /** When the entry last changed, by the clock of this member. */
   changedUnixMs: number;
-  /** When this member accepted the deletion, by its own clock. */
-  deletedUnixMs: number | undefined;
+  /** When the key was deleted, by the monotonic clock. */
+  deletedAt: number | undefined;
   /** The value without tombstones; made when it is first read. */
   visible: AnyMergeable | undefined;
 }
@@ -127,13 +129,13 @@ export class Entries {
   }
 
   /**
-   * From when on a program may write a key that was deleted; `undefined` if the key is not deleted. Until then, some member
-   * may still hold the mark of deletion, and would delete what is written now. K-13
+   * From when on a program may write a key that was deleted, by the monotonic clock; `undefined` if the key is not deleted.
+   * Until then, some member may still hold the mark of deletion, and would delete what is written now. K-13
    */
   writableFrom(key: string): number | undefined {
     const row = this.#rows.get(key);
     if (row !== undefined && !row.entry.deleted) return undefined;
-    const since = row === undefined ? this.#purged.get(key) : deletedSince(row);
+    const since = row === undefined ? this.#purged.get(key) : row.deletedAt;
     if (since === undefined) return undefined;
     const { deletedKeyTimeoutMs } = this.#options;
     if (deletedKeyTimeoutMs === 0) return Number.POSITIVE_INFINITY;
@@ -161,18 +163,17 @@ export class Entries {
   }
 
   /** Removes keys that were deleted longer ago than the timeout, and returns them. */
-  purge(nowUnixMs: number): readonly string[] {
+  purge(): readonly string[] {
+    const now = this.#options.now();
     const { deletedKeyTimeoutMs } = this.#options;
     if (deletedKeyTimeoutMs === 0) return [];
     for (const [key, since] of this.#purged) {
-      if (nowUnixMs - since > TIMEOUTS_UNTIL_WRITABLE * deletedKeyTimeoutMs) {
-        this.#purged.delete(key);
-      }
+      if (now - since > TIMEOUTS_UNTIL_WRITABLE * deletedKeyTimeoutMs) this.#purged.delete(key);
     }
     const purged: string[] = [];
     for (const [key, row] of this.#rows) {
-      const since = deletedSince(row);
-      if (since === undefined || nowUnixMs - since <= deletedKeyTimeoutMs) continue;
+      const since = row.deletedAt;
+      if (since === undefined || now - since <= deletedKeyTimeoutMs) continue;
       this.#rows.delete(key);
       this.#purged.set(key, since);
       purged.push(key);
@@ -197,7 +198,7 @@ export class Entries {
     this.#rows.set(key, {
       entry,
       changedUnixMs: nowUnixMs,
-      deletedUnixMs: undefined,
+      deletedAt: undefined,
       visible: undefined,
     });
     return { type: 'changed', change: { key, value, items, entry } };
@@ -226,7 +227,11 @@ export class Entries {
       row.entry = { ...old, value };
       return UNCHANGED;
     }
-    if (newlyDeleted) row.deletedUnixMs = nowUnixMs;
+    if (newlyDeleted) {
+      // A deletion by a clock ahead of ours counts from now, so that no peer can keep a key for ever. // K-14
+      const ageMs = Math.max(0, nowUnixMs - (deletion.updateUnixMs ?? nowUnixMs));
+      row.deletedAt = this.#options.now() - ageMs;
+    }
     row.changedUnixMs = nowUnixMs;
     row.entry = { value, version: old.version + 1, codecId, ...deletion };
     // A deletion that changes no item is sent with the whole value. // K-2
@@ -250,16 +255,6 @@ export class Entries {
     onTombstones?.(key, rest.total, rest.removed);
     return rest.value;
   }
-}
-
-/**
- * When a key was deleted. A deletion by a clock ahead of ours counts from when we accepted it, so that no peer can keep a
- * key for ever. K-14
- */
-function deletedSince({ entry, deletedUnixMs }: Row): number | undefined {
-  const { deleted, updateUnixMs } = entry;
-  if (!deleted || updateUnixMs === undefined) return undefined;
-  return Math.min(updateUnixMs, deletedUnixMs ?? updateUnixMs);
 }
 
 function isEmpty(value: AnyMergeable | undefined): boolean {

@@ -97,6 +97,7 @@ export class KvStore {
     });
     this.#entries = new Entries({
       ...options,
+      now: () => options.runtime.clock.now(),
       onTombstones: (key, left, removed) => this.#countTombstones(key, left, removed),
     });
   }
@@ -228,11 +229,18 @@ export class KvStore {
   /** Forgets keys that were deleted long enough ago. */
   purge(): void {
     const { runtime, metrics } = this.#options;
-    for (const key of this.#entries.purge(this.#now())) {
+    for (const key of this.#entries.purge()) {
       this.#budgets.remove(key);
       metrics.tombstones.remove({ key });
       runtime.log.debug({ key }, 'deleted key purged');
     }
+  }
+
+  /** Removes a key here, without telling watchers or other members. */
+  forget(key: string): void {
+    this.#entries.remove(key);
+    this.#budgets.remove(key);
+    this.#options.metrics.tombstones.remove({ key });
   }
 
   /** From now on the changes of {@link cas} are not gossiped: this member leaves. K-33 */
@@ -295,7 +303,8 @@ export class KvStore {
   #refuseDeleted(key: string): void {
     const from = this.#entries.writableFrom(key);
     if (from === undefined) return;
-    if (from > this.#now()) throw new KeyDeletedError(key, from);
+    const leftMs = from - this.#options.runtime.clock.now();
+    if (leftMs > 0) throw new KeyDeletedError(key, this.#now() + Math.round(leftMs));
     // The clock of the member that deleted the key is late: the next purge would remove what is written now.
     this.purge();
   }

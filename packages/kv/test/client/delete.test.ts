@@ -77,6 +77,24 @@ describe('a deleted key', () => {
     for (const { client } of nodes) expect((await client.get('k'))?.entries()).toEqual([['c', 3]]);
   });
 
+  test.each([-3_600_000, 3_600_000])(
+    'refuses writes for the same time when the clock steps by %i ms',
+    async (stepMs) => {
+      const c = fresh();
+      const node = await c.start({ config });
+      await put(c, node, 'k', 'a', 1);
+      await node.client.delete('k');
+      await c.runtime.runFor(5000);
+      node.virtual.setSkewMs(stepMs);
+      const writableUnixMs = node.virtual.clock.unixMs() + 70_000;
+      await expect(put(c, node, 'k', 'b', 2)).rejects.toMatchObject({ writableUnixMs });
+      await c.runtime.runFor(70_000);
+      await put(c, node, 'k', 'c', 3);
+      await c.runtime.runFor(120_000);
+      expect((await node.client.get('k'))?.entries()).toEqual([['c', 3]]);
+    },
+  );
+
   test('does not refuse an update that writes nothing', async () => {
     const c = fresh();
     const node = await c.start({ config });

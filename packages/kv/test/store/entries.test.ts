@@ -21,12 +21,18 @@ function map(items: Readonly<Record<string, number | { readonly left: number }>>
 
 function makeStore(tombstoneTimeoutMs = TIMEOUT_MS) {
   const counted: (readonly [string, number, number])[] = [];
+  const clock = { now: 0 };
   const store = new Entries({
+    now: () => clock.now,
     tombstoneTimeoutMs,
     deletedKeyTimeoutMs: 30_000,
     onTombstones: (...line) => counted.push(line),
   });
-  return { store, counted };
+  const purgeAfter = (ms: number) => {
+    clock.now = ms;
+    return store.purge();
+  };
+  return { store, counted, purgeAfter };
 }
 
 interface Write {
@@ -294,34 +300,34 @@ describe('a deletion', () => {
   });
 
   test('is purged once it is older than the timeout, not before', () => {
-    const { store } = makeStore();
+    const { store, purgeAfter } = makeStore();
     write(store, { value: map({ a: NOW }) });
     remove(store, NOW);
-    expect(store.purge(NOW + 30_000)).toEqual([]);
-    expect(store.purge(NOW + 30_001)).toEqual([KEY]);
+    expect(purgeAfter(30_000)).toEqual([]);
+    expect(purgeAfter(30_001)).toEqual([KEY]);
     expect(store.get(KEY)).toBeUndefined();
   });
 
   test('with a time in the far future is purged by the time when it was accepted', () => {
-    const { store } = makeStore();
+    const { store, purgeAfter } = makeStore();
     write(store, { value: map({ a: NOW }) });
     write(store, { value: map({ a: NOW }), deleted: true, updateUnixMs: NOW + 1e12 });
-    expect(store.purge(NOW + 30_001)).toEqual([KEY]);
+    expect(purgeAfter(30_001)).toEqual([KEY]);
   });
 
   test('that was purged is undone by an old value of a peer, but not by its deletion', () => {
-    const { store } = makeStore();
+    const { store, purgeAfter } = makeStore();
     write(store, { value: map({ a: NOW }) });
     remove(store, NOW);
-    store.purge(NOW + 30_001);
+    purgeAfter(30_001);
     const deleted = { value: map({ a: NOW }), deleted: true, updateUnixMs: NOW };
     expect(write(store, deleted).type).toBe('unchanged');
     expect(changed(write(store, { value: map({ a: NOW }) })).entry.version).toBe(1);
   });
 
   test('leads to a purge only of deleted keys', () => {
-    const { store } = makeStore();
+    const { store, purgeAfter } = makeStore();
     write(store, { value: map({ a: 1 }) });
-    expect(store.purge(NOW * 2)).toEqual([]);
+    expect(purgeAfter(NOW)).toEqual([]);
   });
 });

@@ -38,6 +38,7 @@ export interface TestNode {
   readonly kv: MemberlistKv;
   readonly client: KvClient<LwwMap<unknown>>;
   readonly metrics: MemoryMetrics;
+  readonly virtual: ReturnType<VirtualRuntime['node']>;
 }
 
 /** Stores on a simulated network in virtual time. The host name `seeds` resolves to the addresses of {@link setSeeds}. */
@@ -80,7 +81,7 @@ export class TestCluster {
       ...options.more,
       gossip: { ...settings.gossip, ...options.more?.gossip },
     });
-    const node = { name, ip, kv, client: kv.client(mapCodec), metrics };
+    const node = { name, ip, kv, client: kv.client(mapCodec), metrics, virtual: runtime };
     this.nodes.push(node);
     return node;
   }
