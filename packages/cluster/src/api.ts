@@ -90,8 +90,8 @@ export interface Cluster extends AsyncDisposable {
   ask(key: string, topic: string, data: unknown, options?: RequestOptions): Promise<unknown>;
 
   /**
-   * A map that all members share. Of two writes of one entry the later one wins, by the clocks of the writers; in a
-   * partition both sides write. It lives as long as one member does.
+   * A map of which every member has a copy. The last write of a key wins, and both sides of a partition accept writes. It
+   * lives as long as one member does.
    */
   map(name: string): ClusterMap<unknown>;
   /** The same, but values are checked before they are written, by a schema of zod, valibot or another library. */
@@ -114,8 +114,8 @@ export interface Cluster extends AsyncDisposable {
    */
   ready(options?: ReadyOptions): Promise<void>;
   /**
-   * Gives the keys of this member to other owners, and waits for its running handlers and queued messages. Then tells the
-   * others that it leaves. Never rejects; a second call waits for the first.
+   * Gives the keys of this member to other owners, and waits for its running handlers and queued messages, and until a
+   * member that stays has all map items. Then tells the others that it leaves. Never rejects; a second call waits for the first.
    */
   leave(options?: LeaveOptions): Promise<void>;
   /** Stops at once. Without {@link leave} this looks like a crash to the others. */

@@ -48,9 +48,16 @@ export class MessageDataError extends MlError<'ML_CLUSTER_MESSAGE_DATA'> {
   }
 }
 
-/** A value of a map does not fit the map's schema. Nothing was written. */
+/** A value does not fit its map's schema, or cannot be stored as JSON. Nothing was written. */
 export class MapValueError extends MlError<'ML_CLUSTER_MAP_VALUE'> {
   constructor(message: string) {
     super('ML_CLUSTER_MAP_VALUE', message);
+  }
+}
+
+/** A write would exceed a limit of the option `maps`; the message names it. Nothing was written, and nothing stored is lost. */
+export class MapLimitError extends MlError<'ML_CLUSTER_MAP_LIMIT'> {
+  constructor(message: string) {
+    super('ML_CLUSTER_MAP_LIMIT', message);
   }
 }

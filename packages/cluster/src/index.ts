@@ -4,6 +4,7 @@ export type { Cluster } from './api.ts';
 export {
   ClusterOptionsError,
   HandlerExistsError,
+  MapLimitError,
   MapValueError,
   MemberGoneError,
   MessageDataError,
@@ -12,7 +13,8 @@ export {
 } from './errors.ts';
 export { FireError, NoMajorityError } from './jobs/errors.ts';
 export type { Once, OnceOptions } from './jobs/types.ts';
-export type { ClusterMap } from './maps/cluster-map.ts';
+export type { ClusterMap, MapChange, MapSetOptions, MapWriteOptions } from './maps/cluster-map.ts';
+export type { MapSettings } from './maps/settings.ts';
 export type { Detector } from './members/detector.ts';
 export type { LeaveOptions } from './members/leave-options.ts';
 export type { ClusterEvent, ClusterMember } from './members/members.ts';

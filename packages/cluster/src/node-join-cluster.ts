@@ -15,6 +15,7 @@ import { nodeRuntime } from '@ml/runtime/node';
 import { type ListenOptions, listen, listenFault, listenOptions } from '@ml/transport/node';
 import type { Cluster } from './api.ts';
 import { ClusterOptionsError } from './errors.ts';
+import type { MapSettings } from './maps/settings.ts';
 import { type Detector, detectors } from './members/detector.ts';
 import { openCluster } from './open-cluster.ts';
 
@@ -47,6 +48,8 @@ export interface JoinClusterOptions extends ListenOptions {
 
   /** Codecs of more values that this member stores and passes on: `ringCodec` for rings. */
   readonly codecs?: readonly Codec<AnyMergeable>[];
+  /** Limits of maps that differ from their defaults. */
+  readonly maps?: Partial<MapSettings>;
   /** Settings of the key-value store that differ from their defaults. */
   readonly kv?: Partial<Omit<MemberlistKvSettings, 'join' | 'randomizeName'>>;
   /** Settings of the gossip protocol that differ from those of `detector`. Members of one cluster expect the same. */
@@ -68,6 +71,7 @@ const OPTIONS: Readonly<Record<keyof JoinClusterOptions, true>> = {
   log: true,
   signal: true,
   codecs: true,
+  maps: true,
   kv: true,
   gossip: true,
   resolver: true,

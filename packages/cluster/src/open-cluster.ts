@@ -7,7 +7,11 @@ import { type ClusterNode, type ClusterOptions, prepareCluster } from './base/cl
 import { ClusterOptionsError } from './errors.ts';
 import { startOnce } from './jobs/once.ts';
 import type { Once, OnceOptions } from './jobs/types.ts';
-import { type ClusterMap, mapCodec, SharedMap } from './maps/cluster-map.ts';
+import type { ClusterMap } from './maps/cluster-map.ts';
+import { MapHandle } from './maps/map-handle.ts';
+import { Replica } from './maps/replica.ts';
+import { mirrorCodec } from './maps/replication/kv-mirror.ts';
+import { type MapSettings, mapSettings } from './maps/settings.ts';
 import { type Detector, detectors } from './members/detector.ts';
 import { type LeaveOptions, leaveLimitMs } from './members/leave-options.ts';
 import type { ClusterEvent, ClusterMember } from './members/members.ts';
@@ -25,6 +29,8 @@ export interface OpenClusterOptions
   readonly meta?: Readonly<Record<string, unknown>>;
   /** Default `fast`. */
   readonly detector?: Detector;
+  /** Limits of maps that differ from their defaults. */
+  readonly maps?: Partial<MapSettings>;
   /** Gives up the start. */
   readonly signal?: AbortSignal;
 }
@@ -44,13 +50,14 @@ class OpenCluster implements Cluster {
   readonly #node: ClusterNode;
   readonly #members: Membership;
   readonly #messages: MessageService;
+  readonly #maps: Replica;
   /** Fires when the cluster is closed. */
   readonly #closed = new AbortController();
   #once: Once | undefined;
   #leaving: Promise<void> | undefined;
 
   constructor(options: OpenClusterOptions) {
-    const { detector = 'fast', meta = {}, gossip = {}, ...base } = options;
+    const { detector = 'fast', meta = {}, gossip = {}, maps, ...base } = options;
     const { runtime, transport, metrics = noMetrics } = base;
     const { signal } = this.#closed;
     this.#members = new Membership({
@@ -74,11 +81,19 @@ class OpenCluster implements Cluster {
       transport: this.#messages.transport,
       rejoinMissingIntervalMs: options.rejoinMissingIntervalMs ?? REJOIN_INTERVAL_MS,
       gossip: { ...detectors[detector], ...withoutUndefined(gossip) },
-      codecs: [mapCodec(), ...(options.codecs ?? [])],
+      codecs: [mirrorCodec, ...(options.codecs ?? [])],
       randomizeName: true,
       startAfterFirstAnswer: true,
       meta: () => this.#members.peer.meta,
       onEvent: (event) => this.#members.onEvent(event),
+    });
+    this.#maps = new Replica({
+      kv: this.kv,
+      members: this.#members,
+      messages: this.#messages,
+      settings: mapSettings(maps),
+      metrics,
+      signal,
     });
     void this.kv.ended().then(() => {
       this.#closed.abort();
@@ -90,6 +105,7 @@ class OpenCluster implements Cluster {
   async start(options: { readonly signal?: AbortSignal }): Promise<void> {
     await this.#node.start(options);
     this.#messages.start();
+    this.#maps.start();
   }
 
   get kv(): MemberlistKv {
@@ -159,8 +175,7 @@ class OpenCluster implements Cluster {
   }
 
   map<T>(name: string, schema?: StandardSchema<T>): ClusterMap<T> {
-    const client = this.kv.client(mapCodec<T>());
-    return new SharedMap({ name, schema, client, clock: this.kv.runtime.clock });
+    return new MapHandle(this.#maps, name, schema);
   }
 
   once(options: OnceOptions = {}): Once {
@@ -181,7 +196,7 @@ class OpenCluster implements Cluster {
   }
 
   leave(options?: LeaveOptions): Promise<void> {
-    this.#leaving ??= this.#leave(leaveLimitMs(options, this.kv.runtime.log));
+    this.#leaving ??= this.#leave(options);
     return this.#leaving;
   }
 
@@ -193,8 +208,13 @@ class OpenCluster implements Cluster {
     await this.close();
   }
 
-  async #leave(limitMs: number): Promise<void> {
-    await this.#messages.finish(limitMs, () => true);
+  async #leave(options: LeaveOptions | undefined): Promise<void> {
+    const limitMs = leaveLimitMs(options, this.kv.runtime.log);
+    await Promise.all([
+      this.#messages.finish(limitMs, () => true),
+      this.#maps.handOver(options?.timeoutMs === undefined ? undefined : limitMs),
+    ]);
+    await this.#maps.finish();
     await this.#node.leave();
     this.#messages.close();
   }

@@ -1,0 +1,56 @@
+/** One version of one key of one map: a value, or the tombstone of a delete. */
+export interface Item {
+  readonly map: string;
+  readonly key: string;
+  /** Orders the versions of the key. Unix milliseconds of the `WriteClock`. */
+  readonly stamp: number;
+  /** The value; `undefined` in a tombstone. */
+  readonly json: string | undefined;
+  /** The TTL that the value was written with; 0 if it has none, and in a tombstone. */
+  readonly ttlMs: number;
+  /** When the value expires or the tombstone is purged, by this member's monotonic clock. Infinity: never. */
+  readonly endsAt: number;
+}
+
+/** Hashes are below this, so that the sum of two is still exact. */
+export const HASH_RANGE: number = 2 ** 52;
+
+/**
+ * Last write wins. Ties are broken as in `LwwMap`, so that members of f3c18ef agree: the tombstone wins, then the larger
+ * JSON text. The TTL comes last, because their copy of an item has none.
+ */
+export function supersedes(theirs: Item, ours: Item): boolean {
+  if (theirs.stamp !== ours.stamp) return theirs.stamp > ours.stamp;
+  if (theirs.json === ours.json) return theirs.ttlMs > ours.ttlMs;
+  if (ours.json === undefined) return false;
+  return theirs.json === undefined || theirs.json > ours.json;
+}
+
+/** The same for all versions of a key, on all members. Part of the wire format. */
+export function hashOfKey({ map, key }: Pick<Item, 'map' | 'key'>): number {
+  return hashOf(key, hashOf(map, 0));
+}
+
+/** Covers all that {@link supersedes} compares. Part of the wire format. */
+export function hashOfVersion({ stamp, ttlMs, json = '' }: Item, keyHash: number): number {
+  return hashOf(json, hashOf(`${stamp} ${ttlMs}`, keyHash));
+}
+
+/** Two multiply-and-rotate lanes over the UTF-16 code units, each finished with MurmurHash3's mixer. Not cryptographic. */
+function hashOf(text: string, seed: number): number {
+  let low = seed ^ text.length;
+  let high = (seed / 2 ** 32) ^ 0x9e3779b9;
+  for (let at = 0; at < text.length; at += 1) {
+    const unit = text.charCodeAt(at);
+    low = Math.imul(((low << 5) | (low >>> 27)) ^ unit, 0xcc9e2d51);
+    high = Math.imul(((high << 13) | (high >>> 19)) ^ unit, 0x1b873593);
+  }
+  low = mix(low ^ mix(high));
+  return (mix(high ^ low) >>> 12) * 2 ** 32 + (low >>> 0);
+}
+
+function mix(word: number): number {
+  const first = Math.imul(word ^ (word >>> 16), 0x85ebca6b);
+  const second = Math.imul(first ^ (first >>> 13), 0xc2b2ae35);
+  return second ^ (second >>> 16);
+}

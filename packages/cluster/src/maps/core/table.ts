@@ -1,0 +1,209 @@
+import { utf8Length } from '@ml/wire';
+import { type Hashed, HashTree, LEAVES } from './hash-tree.ts';
+import { Heap } from './heap.ts';
+import { hashOfKey, hashOfVersion, type Item, supersedes } from './item.ts';
+
+/** What a tombstone counts beside its key: about its size on the heap. */
+const TOMBSTONE_BYTES = 256;
+
+/** The current version of a key. The object stays the same while the key is in the table; its fields change. */
+export interface Entry extends Item, Hashed {
+  /** Key and value in UTF-8. */
+  readonly bytes: number;
+}
+
+/** The size of one map, without tombstones. */
+export interface MapSize {
+  readonly name: string;
+  readonly items: number;
+  /** Keys and JSON values in UTF-8. */
+  readonly bytes: number;
+}
+
+export interface TableOptions {
+  readonly tombstoneTtlMs: number;
+  readonly maxTombstoneBytes: number;
+  /** Called after each change of a key, except when its tombstone is purged. */
+  readonly onChange: (entry: Entry, hadValue: boolean) => void;
+  /** Called when a tombstone was dropped before its time, to stay within `maxTombstoneBytes`. */
+  readonly onDropped: () => void;
+}
+
+type Row = { -readonly [Field in keyof Entry]: Entry[Field] } & {
+  deadlineSlot: number;
+  tombstoneSlot: number;
+};
+
+interface Shelf {
+  readonly name: string;
+  readonly rows: Map<string, Row>;
+  items: number;
+  bytes: number;
+}
+
+/** This member's copy of all maps. Merging is idempotent, commutative and associative. */
+export class Table {
+  readonly tree: HashTree<Entry> = new HashTree();
+  readonly #options: TableOptions;
+  readonly #shelves = new Map<string, Shelf>();
+  readonly #deadlines = new Heap<Row>({
+    isBefore: (one, other) => one.endsAt < other.endsAt,
+    slotOf: (row) => row.deadlineSlot,
+    setSlot: (row, slot) => {
+      row.deadlineSlot = slot;
+    },
+  });
+  /** In an order that all members share: if they dropped different ones, they would exchange them forever. */
+  readonly #tombstones = new Heap<Row>({
+    isBefore: (one, other) => (one.stamp - other.stamp || one.hash - other.hash) < 0,
+    slotOf: (row) => row.tombstoneSlot,
+    setSlot: (row, slot) => {
+      row.tombstoneSlot = slot;
+    },
+  });
+  #tombstoneBytes = 0;
+
+  constructor(options: TableOptions) {
+    this.#options = options;
+  }
+
+  /** Whether it holds neither values nor tombstones. */
+  get isEmpty(): boolean {
+    return this.#shelves.size === 0;
+  }
+
+  get tombstones(): number {
+    return this.#tombstones.size;
+  }
+
+  /** Can be a tombstone, or a value that has expired since the last {@link sweep}. */
+  get(map: string, key: string): Entry | undefined {
+    return this.#shelves.get(map)?.rows.get(key);
+  }
+
+  /** As {@link get}, for a whole map. */
+  entriesOf(map: string): Iterable<Entry> {
+    return this.#shelves.get(map)?.rows.values() ?? [];
+  }
+
+  sizeOf(name: string): MapSize {
+    const { items = 0, bytes = 0 } = this.#shelves.get(name) ?? {};
+    return { name, items, bytes };
+  }
+
+  /** Includes maps that hold only tombstones. */
+  sizes(): MapSize[] {
+    return Array.from(this.#shelves.keys(), (name) => this.sizeOf(name));
+  }
+
+  /** Stores an item if it supersedes the present version. Returns the entry if so. */
+  merge(item: Item): Entry | undefined {
+    const shelf = this.#shelves.get(item.map) ?? this.#addShelf(item.map);
+    const known = shelf.rows.get(item.key);
+    if (known !== undefined && !supersedes(item, known)) return undefined;
+    const hadValue = known?.json !== undefined;
+    if (known !== undefined) this.#unlink(known, shelf);
+    const row = known ?? addRow(shelf, item.key);
+    const keyHash = hashOfKey(item);
+    row.stamp = item.stamp;
+    row.json = item.json;
+    row.ttlMs = item.ttlMs;
+    row.endsAt = item.endsAt;
+    row.bytes = bytesOf(item);
+    row.leaf = keyHash & (LEAVES - 1);
+    row.hash = hashOfVersion(item, keyHash);
+    this.#link(row, shelf);
+    this.#options.onChange(row, hadValue);
+    this.#limitTombstones();
+    return row;
+  }
+
+  /**
+   * Purges old tombstones, and turns expired values into tombstones, which keep an older value of the key from returning.
+   * False if more than `limit` entries were due.
+   */
+  sweep(now: number, limit: number = Number.POSITIVE_INFINITY): boolean {
+    for (let done = 0; ; done += 1) {
+      const due = this.#deadlines.first;
+      if (due === undefined || due.endsAt > now) return true;
+      if (done >= limit) return false;
+      if (due.json === undefined) this.#remove(due);
+      else this.merge(this.tombstone(due, due.stamp, due.endsAt));
+    }
+  }
+
+  /** The tombstone of a key that was deleted at `deletedAt`, by the monotonic clock. */
+  tombstone({ map, key }: Pick<Item, 'map' | 'key'>, stamp: number, deletedAt: number): Item {
+    const endsAt = deletedAt + this.#options.tombstoneTtlMs;
+    return { map, key, stamp, json: undefined, ttlMs: 0, endsAt };
+  }
+
+  #addShelf(name: string): Shelf {
+    const shelf: Shelf = { name, rows: new Map(), items: 0, bytes: 0 };
+    this.#shelves.set(name, shelf);
+    return shelf;
+  }
+
+  #limitTombstones(): void {
+    while (this.#tombstoneBytes > this.#options.maxTombstoneBytes) {
+      const oldest = this.#tombstones.first;
+      if (oldest === undefined) return;
+      this.#remove(oldest);
+      this.#options.onDropped();
+    }
+  }
+
+  #remove(row: Row): void {
+    const shelf = this.#shelves.get(row.map);
+    if (shelf === undefined) return;
+    this.#unlink(row, shelf);
+    shelf.rows.delete(row.key);
+    if (shelf.rows.size === 0) this.#shelves.delete(shelf.name);
+  }
+
+  #link(row: Row, shelf: Shelf): void {
+    this.tree.add(row);
+    if (Number.isFinite(row.endsAt)) this.#deadlines.add(row);
+    if (row.json === undefined) this.#tombstones.add(row);
+    this.#count(row, shelf, 1);
+  }
+
+  #unlink(row: Row, shelf: Shelf): void {
+    this.tree.remove(row);
+    if (Number.isFinite(row.endsAt)) this.#deadlines.remove(row);
+    if (row.json === undefined) this.#tombstones.remove(row);
+    this.#count(row, shelf, -1);
+  }
+
+  #count(row: Row, shelf: Shelf, sign: 1 | -1): void {
+    if (row.json === undefined) {
+      this.#tombstoneBytes += sign * (row.bytes + TOMBSTONE_BYTES);
+      return;
+    }
+    shelf.items += sign;
+    shelf.bytes += sign * row.bytes;
+  }
+}
+
+/** The size of key and value in UTF-8. */
+export function bytesOf({ key, json = '' }: Pick<Item, 'key' | 'json'>): number {
+  return utf8Length(key) + utf8Length(json);
+}
+
+function addRow(shelf: Shelf, key: string): Row {
+  const row: Row = {
+    map: shelf.name,
+    key,
+    stamp: 0,
+    json: undefined,
+    ttlMs: 0,
+    endsAt: 0,
+    bytes: 0,
+    leaf: 0,
+    hash: 0,
+    deadlineSlot: 0,
+    tombstoneSlot: 0,
+  };
+  shelf.rows.set(key, row);
+  return row;
+}

@@ -1,0 +1,151 @@
+import { throwIfAborted, unknownOption, warnUnknownOptions } from '@ml/runtime';
+import { ClusterOptionsError, MapValueError } from '../errors.ts';
+import type { StandardSchema } from '../standard-schema.ts';
+import type { ClusterMap, MapChange, MapSetOptions, MapWriteOptions } from './cluster-map.ts';
+import type { Replica } from './replica.ts';
+import { MAX_TTL_MS } from './settings.ts';
+import { toJson } from './values.ts';
+
+const WRITE_OPTIONS: readonly (keyof MapWriteOptions)[] = [
+  'waitForReplicas',
+  'timeoutMs',
+  'signal',
+];
+const SET_OPTIONS: readonly (keyof MapSetOptions)[] = ['ttlMs', ...WRITE_OPTIONS];
+const CHANGES_CAPACITY = 10_000;
+
+/** One map as a program sees it: checks arguments, and converts between values and the replica's JSON. */
+export class MapHandle<T> implements ClusterMap<T> {
+  readonly #replica: Replica;
+  readonly #name: string;
+  readonly #schema: StandardSchema<T> | undefined;
+
+  constructor(replica: Replica, name: string, schema: StandardSchema<T> | undefined) {
+    this.#replica = replica;
+    this.#name = String(name);
+    this.#schema = schema;
+  }
+
+  async get(key: string): Promise<T | undefined> {
+    const loading = this.#replica.loading();
+    if (loading !== undefined) await loading;
+    const json = isKey(key) ? this.#replica.get(this.#name, String(key)) : undefined;
+    return json === undefined ? undefined : JSON.parse(json);
+  }
+
+  async has(key: string): Promise<boolean> {
+    const loading = this.#replica.loading();
+    if (loading !== undefined) await loading;
+    return isKey(key) && this.#replica.get(this.#name, String(key)) !== undefined;
+  }
+
+  async size(): Promise<number> {
+    const loading = this.#replica.loading();
+    if (loading !== undefined) await loading;
+    return this.#replica.size(this.#name);
+  }
+
+  async set(key: string, value: T, options?: MapSetOptions): Promise<void> {
+    if (!isKey(key)) throw new MapValueError(`the key is ${typeof key}; use a string`);
+    if (options !== undefined) checkWrite('set', options, SET_OPTIONS);
+    const ttlMs = options?.ttlMs === undefined ? 0 : checkedTtl('set', options.ttlMs);
+    const target = { map: this.#name, key: String(key), schema: this.#schema };
+    const json = toJson(value, target);
+    this.#replica.set(target, typeof json === 'string' ? json : await json, ttlMs);
+    if (options?.waitForReplicas) await this.#replica.replicated(options);
+  }
+
+  async touch(key: string, ttlMs: number): Promise<boolean> {
+    const checked = checkedTtl('touch', ttlMs);
+    const loading = this.#replica.loading();
+    if (loading !== undefined) await loading;
+    return isKey(key) && this.#replica.touch(this.#name, String(key), checked);
+  }
+
+  async delete(key: string, options?: MapWriteOptions): Promise<void> {
+    if (options !== undefined) checkWrite('delete', options, WRITE_OPTIONS);
+    if (!isKey(key)) return;
+    this.#replica.delete({ map: this.#name, key: String(key) });
+    if (options?.waitForReplicas) await this.#replica.replicated(options);
+  }
+
+  async entries(): Promise<ReadonlyMap<string, T>> {
+    const loading = this.#replica.loading();
+    if (loading !== undefined) await loading;
+    return this.#copy();
+  }
+
+  async *watch(
+    options: { readonly signal?: AbortSignal } = {},
+  ): AsyncGenerator<ReadonlyMap<string, T>> {
+    warnUnknownOptions('watch', options, { signal: true });
+    await this.#replica.loading({ ...options, timeoutMs: 0 });
+    const changes = this.#replica.feed.read(this.#name, { ...options, capacity: 1 });
+    try {
+      do yield this.#copy();
+      while ((await changes.next()).done !== true);
+    } finally {
+      await changes.return?.();
+    }
+  }
+
+  changes(options: { readonly signal?: AbortSignal } = {}): AsyncIterableIterator<MapChange<T>> {
+    checkNames('changes', options, ['signal']);
+    const changes = this.#replica.feed.read(this.#name, { ...options, capacity: CHANGES_CAPACITY });
+    return {
+      next: async () => {
+        const { done, value: change } = await changes.next();
+        if (done === true) return { done, value: undefined };
+        if (change.type !== 'set') return { value: change };
+        return { value: { type: 'set', key: change.key, value: JSON.parse(change.value) } };
+      },
+      return: async () => {
+        await changes.return?.();
+        return { done: true, value: undefined };
+      },
+      [Symbol.asyncIterator]() {
+        return this;
+      },
+    };
+  }
+
+  #copy(): ReadonlyMap<string, T> {
+    const copy = new Map<string, T>();
+    for (const [key, json] of this.#replica.entries(this.#name)) copy.set(key, JSON.parse(json));
+    return copy;
+  }
+}
+
+/** JavaScript callers pass numeric ids, which count as their strings, and `undefined` for a missing cookie. */
+function isKey(key: unknown): boolean {
+  return typeof key === 'string' || typeof key === 'number' || typeof key === 'bigint';
+}
+
+function checkWrite(method: string, options: MapWriteOptions, known: readonly string[]): void {
+  checkNames(method, options, known);
+  const { waitForReplicas = false, timeoutMs, signal } = options;
+  if (typeof waitForReplicas !== 'boolean') {
+    throw new ClusterOptionsError(`map.${method}: waitForReplicas must be true or false`);
+  }
+  if (timeoutMs !== undefined && !(waitForReplicas && timeoutMs >= 0)) {
+    throw new ClusterOptionsError(
+      `map.${method}: timeoutMs needs waitForReplicas, and a number that is not negative`,
+    );
+  }
+  throwIfAborted(signal, 'a write to a map');
+}
+
+function checkNames(method: string, options: unknown, known: readonly string[]): void {
+  const wrong =
+    typeof options === 'object' && options !== null
+      ? unknownOption(options, known)
+      : `the options are ${String(options)}; pass an object with ${known.join(', ')}`;
+  if (wrong !== undefined) throw new ClusterOptionsError(`map.${method}: ${wrong}`);
+}
+
+function checkedTtl(method: string, ttlMs: number): number {
+  if (typeof ttlMs === 'number' && ttlMs > 0 && ttlMs <= MAX_TTL_MS) return Math.ceil(ttlMs);
+  throw new ClusterOptionsError(
+    `map.${method}: ttlMs is ${String(ttlMs)}; use a number above 0 and up to ${MAX_TTL_MS}`,
+  );
+}

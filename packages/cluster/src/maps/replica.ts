@@ -1,0 +1,297 @@
+import { KvClosedError, type MemberlistKv } from '@ml/kv';
+import type { Registerer } from '@ml/metrics';
+import {
+  LimitedLog,
+  NotReadyInTimeError,
+  onAbort,
+  type ReadyOptions,
+  type Runtime,
+  TimeoutError,
+  timeoutSignal,
+  untilAborted,
+} from '@ml/runtime';
+import { MapLimitError } from '../errors.ts';
+import type { Members } from '../members/members.ts';
+import type { Messages } from '../messages/messages.ts';
+import { ChangeFeed } from './change-feed.ts';
+import type { MapWriteOptions } from './cluster-map.ts';
+import type { Item } from './core/item.ts';
+import { bytesOf, type Entry, Table } from './core/table.ts';
+import { WriteClock } from './core/write-clock.ts';
+import { type MapMetrics, type MapsStatus, mapMetrics } from './metrics.ts';
+import { MAX_MIRROR_BYTES } from './replication/kv-mirror.ts';
+import { Replicator } from './replication/replicator.ts';
+import type { MapSettings } from './settings.ts';
+import { quoted } from './values.ts';
+
+/** Longer than the failure detector needs for a lost machine. */
+const REPLICATION_TIMEOUT_MS = 10_000;
+/** Leaving has to fit Kubernetes' default grace period of 30 s. */
+const HANDOVER_LIMIT_MS = 20_000;
+/** How long leaving waits for the slowest member to acknowledge the last writes. */
+const FINISH_LIMIT_MS = 1000;
+const SWEEP_INTERVAL_MS = 1000;
+/** Entries that expire in one turn of the event loop. */
+const SWEEP_LIMIT = 2000;
+/** In UTF-16 code units. With every one escaped, the largest item still fits a message. */
+const MAX_KEY_LENGTH = 65_536;
+const LOG_INTERVAL_MS = 60_000;
+
+type Place = Pick<Item, 'map' | 'key'>;
+
+export interface ReplicaOptions {
+  readonly kv: MemberlistKv;
+  readonly members: Members;
+  readonly messages: Messages;
+  readonly metrics: Registerer;
+  readonly settings: MapSettings;
+  /** Fires when the cluster is closed. */
+  readonly signal: AbortSignal;
+}
+
+/** This member's replica of all maps: stamps writes, enforces the limits and expires items. Values are JSON text. */
+export class Replica {
+  readonly feed: ChangeFeed = new ChangeFeed();
+  readonly #options: ReplicaOptions;
+  readonly #runtime: Runtime;
+  readonly #log: LimitedLog;
+  readonly #metrics: MapMetrics;
+  readonly #clock: WriteClock;
+  readonly #table: Table;
+  readonly #replicator: Replicator;
+  /** The last write of each key since the start, until the member has caught up, with the clock's offset at the time. */
+  readonly #earlyWrites = new Map<Entry, { readonly item: Item; readonly offsetMs: number }>();
+  #sweeper: Disposable | undefined;
+  #hasLeft: boolean = false;
+
+  constructor(options: ReplicaOptions) {
+    const { kv, settings, signal } = options;
+    this.#options = options;
+    this.#runtime = kv.runtime;
+    this.#log = new LimitedLog(kv.runtime, { intervalMs: LOG_INTERVAL_MS });
+    this.#metrics = mapMetrics({ ...options, status: () => this.status() });
+    this.#clock = new WriteClock(kv.runtime.clock);
+    this.#table = new Table({
+      ...settings,
+      onChange: (entry, hadValue) => {
+        if (hadValue || entry.json !== undefined) this.feed.publish(entry);
+        this.#replicator.mirror.changed(entry);
+      },
+      onDropped: () => this.#onTombstoneDropped(),
+    });
+    this.#replicator = new Replicator({
+      ...options,
+      table: this.#table,
+      clock: this.#clock,
+      tombstoneTtlMs: settings.tombstoneTtlMs,
+      onLoaded: () => this.#restampEarlyWrites(),
+    });
+    onAbort(signal, () => {
+      this.#sweeper?.[Symbol.dispose]();
+      this.#replicator.close();
+      this.feed.close();
+    });
+  }
+
+  /** Call it when gossip has started. */
+  start(): void {
+    if (this.#options.signal.aborted) return;
+    this.#replicator.start();
+    this.#sweep();
+  }
+
+  status(): MapsStatus {
+    const maps = this.#table.sizes().filter(({ items }) => items > 0);
+    return {
+      isLoaded: this.#replicator.isLoaded,
+      maps: maps.sort((one, other) => other.bytes - one.bytes),
+      tombstones: this.#table.tombstones,
+    };
+  }
+
+  /** Returns when a member that stays has all that this one holds, or the time is up. Never rejects. */
+  async handOver(limitMs: number = HANDOVER_LIMIT_MS): Promise<void> {
+    await this.#replicator.handOver(limitMs);
+  }
+
+  /** Sends the writes that came during the handover. Never rejects. */
+  async finish(): Promise<void> {
+    using limit = timeoutSignal(this.#runtime, { limitMs: FINISH_LIMIT_MS, what: 'leaving' });
+    if (!this.#table.isEmpty)
+      await this.#replicator.flush(limit.signal).catch((_othersPullTheRest) => {});
+    this.#hasLeft = true;
+  }
+
+  /**
+   * What a read has to wait for; `undefined` if it can go ahead.
+   * @throws {KvClosedError} @throws {NotReadyInTimeError}
+   */
+  loading(options?: ReadyOptions): Promise<void> | undefined {
+    this.#checkOpen();
+    const loading = this.#replicator.loading(this.#runtime.clock.now());
+    return loading && this.#waitFor(loading, options);
+  }
+
+  get(map: string, key: string): string | undefined {
+    return this.#live(map, key)?.json;
+  }
+
+  size(map: string): number {
+    this.#table.sweep(this.#runtime.clock.now());
+    return this.#table.sizeOf(map).items;
+  }
+
+  *entries(map: string): Generator<readonly [key: string, json: string]> {
+    const now = this.#runtime.clock.now();
+    for (const { key, json, endsAt } of this.#table.entriesOf(map)) {
+      if (json !== undefined && endsAt > now) yield [key, json];
+    }
+  }
+
+  /** `ttlMs` 0: no TTL. @throws {MapLimitError} @throws {KvClosedError} */
+  set(place: Place, json: string, ttlMs: number): void {
+    const { map, key } = place;
+    this.#checkOpen();
+    this.#checkLimits(place, json);
+    const endsAt = ttlMs > 0 ? this.#runtime.clock.now() + ttlMs : Number.POSITIVE_INFINITY;
+    this.#write({ map, key, stamp: this.#nextStamp(place), json, ttlMs, endsAt });
+  }
+
+  /** @throws {KvClosedError} */
+  delete(place: Place): void {
+    this.#checkOpen();
+    if (!hasValidNames(place) && this.#table.get(place.map, place.key) === undefined) return;
+    this.#write(this.#table.tombstone(place, this.#nextStamp(place), this.#runtime.clock.now()));
+  }
+
+  /** The new version has the lowest stamp that replaces the present one, so that any later write beats it. */
+  touch(map: string, key: string, leftMs: number): boolean {
+    const entry = this.#live(map, key);
+    if (entry === undefined) return false;
+    const endsAt = this.#runtime.clock.now() + leftMs;
+    // Counted from the original write, so that of two concurrent touches the one that ends later wins.
+    const totalMs = entry.ttlMs > 0 ? entry.ttlMs + endsAt - entry.endsAt : leftMs;
+    const ttlMs = Math.max(1, Math.round(totalMs));
+    this.#write({ map, key, stamp: entry.stamp + 1, json: entry.json, ttlMs, endsAt });
+    return true;
+  }
+
+  /** Resolves when every other member has all writes so far, or is gone. @throws {TimeoutError} @throws {KvClosedError} */
+  async replicated(options: MapWriteOptions): Promise<void> {
+    const { timeoutMs: limitMs = REPLICATION_TIMEOUT_MS, signal } = options;
+    const what = 'waiting for the other members to acknowledge a write';
+    using limit = timeoutSignal(this.#runtime, { limitMs, what, signal });
+    // Until it has caught up, a member does not know whom to wait for.
+    const loading = this.#replicator.loading(this.#runtime.clock.now());
+    if (loading !== undefined) await untilAborted(loading, limit.signal, what);
+    await this.#replicator.flush(limit.signal);
+    // To a member that is on its way out, the others look gone.
+    if (this.#options.kv.state.type !== 'running') throw new KvClosedError();
+  }
+
+  #live(map: string, key: string): Entry | undefined {
+    const entry = this.#table.get(map, key);
+    if (entry?.json === undefined) return undefined;
+    return entry.ttlMs === 0 || entry.endsAt > this.#runtime.clock.now() ? entry : undefined;
+  }
+
+  #nextStamp({ map, key }: Place): number {
+    return Math.max(Math.floor(this.#clock.read()), (this.#table.get(map, key)?.stamp ?? 0) + 1);
+  }
+
+  #write(item: Item): void {
+    const entry = this.#table.merge(item);
+    if (entry === undefined) return;
+    this.#replicator.push(entry);
+    if (!this.#replicator.isLoaded) {
+      this.#earlyWrites.set(entry, { item, offsetMs: this.#clock.offsetMs });
+    }
+    if (this.#hasLeft) {
+      this.#log.warn({ map: item.map }, 'a write after leave() may not reach the other members');
+    }
+  }
+
+  /** If this machine's clock is behind, its first writes were stamped too early, and would lose to older ones. */
+  #restampEarlyWrites(): void {
+    for (const { item, offsetMs } of this.#earlyWrites.values()) {
+      this.#write({ ...item, stamp: item.stamp + Math.floor(this.#clock.offsetMs - offsetMs) });
+    }
+    this.#earlyWrites.clear();
+  }
+
+  #sweep(): void {
+    const { clock, timers } = this.#runtime;
+    const isDone = this.#table.sweep(clock.now(), SWEEP_LIMIT);
+    this.#sweeper = timers.after(isDone ? SWEEP_INTERVAL_MS : 0, () => this.#sweep());
+  }
+
+  async #waitFor(loading: Promise<void>, options: ReadyOptions = {}): Promise<void> {
+    const { timeoutMs: limitMs = this.#options.settings.loadTimeoutMs, signal } = options;
+    const what = 'catching up on the maps';
+    using limit = timeoutSignal(this.#runtime, { limitMs, what, signal });
+    try {
+      await untilAborted(loading, limit.signal, what);
+    } catch (cause) {
+      if (signal?.aborted === true || !(cause instanceof TimeoutError)) throw cause;
+      const reason = `this member has not caught up on the maps within ${limitMs} ms; read again, or raise maps.loadTimeoutMs`;
+      throw new NotReadyInTimeError(reason, { cause });
+    }
+    this.#checkOpen();
+  }
+
+  #checkOpen(): void {
+    const { state } = this.#options.kv;
+    if (state.type === 'terminated') throw new KvClosedError();
+    if (state.type === 'failed') throw new KvClosedError({ cause: state.error });
+  }
+
+  /** A write that does not grow its map is accepted even when the map is over a limit. */
+  #checkLimits(place: Place, json: string): void {
+    const { map, key } = place;
+    const { maxItemBytes, maxMapBytes, maxMapItems } = this.#options.settings;
+    if (!hasValidNames(place)) {
+      const reason = `a key or a map's name has at most ${MAX_KEY_LENGTH} characters`;
+      throw this.#refusal(place, 'key', reason);
+    }
+    const bytes = bytesOf({ key, json });
+    if (bytes > maxItemBytes) {
+      const reason = `the item takes ${bytes} bytes, and maps.maxItemBytes is ${maxItemBytes}; split it or raise the limit`;
+      throw this.#refusal(place, 'maxItemBytes', reason);
+    }
+    // Each write makes at most one item, so this frees expired ones faster than they come.
+    this.#table.sweep(this.#runtime.clock.now(), 2);
+    const old = this.#table.get(map, key);
+    const size = this.#table.sizeOf(map);
+    const growth = old?.json === undefined ? bytes : bytes - old.bytes;
+    if (old?.json === undefined && size.items >= maxMapItems) {
+      const reason = `it has ${size.items} items, and maps.maxMapItems is ${maxMapItems}; delete items or raise the limit`;
+      throw this.#refusal(place, 'maxMapItems', reason);
+    }
+    if (growth > 0 && size.bytes + growth > maxMapBytes) {
+      const reason = `it would take ${size.bytes + growth} bytes, and maps.maxMapBytes is ${maxMapBytes}; delete items or raise the limit`;
+      throw this.#refusal(place, 'maxMapBytes', reason);
+    }
+    if (growth > 0 && !this.#replicator.mirror.hasRoomFor(map, growth)) {
+      const reason = `members of release f3c18ef hold ${MAX_MIRROR_BYTES} bytes of maps at most; finish the upgrade`;
+      throw this.#refusal(place, 'upgrade', reason);
+    }
+  }
+
+  #refusal({ map, key }: Place, limit: string, reason: string): MapLimitError {
+    this.#metrics.refused.labels({ limit }).inc();
+    return new MapLimitError(`${quoted(key)} was not written to the map ${quoted(map)}: ${reason}`);
+  }
+
+  #onTombstoneDropped(): void {
+    const { maxTombstoneBytes } = this.#options.settings;
+    this.#metrics.droppedTombstones.inc();
+    this.#log.warn(
+      { maxTombstoneBytes },
+      'forgetting the oldest map deletes early, so a partition can undo them: raise maps.maxTombstoneBytes',
+    );
+  }
+}
+
+function hasValidNames({ map, key }: Place): boolean {
+  return map.length <= MAX_KEY_LENGTH && key.length <= MAX_KEY_LENGTH;
+}

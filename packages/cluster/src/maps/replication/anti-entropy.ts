@@ -1,0 +1,117 @@
+import type { Runtime } from '@ml/runtime';
+import { Batch, decodeBatch, type EncodedBatch } from '../core/batch.ts';
+import { FAN_OUT } from '../core/hash-tree.ts';
+import type { Table } from '../core/table.ts';
+import type { Peer, Peers } from './peers.ts';
+import { countsOf, listOf, TOPIC } from './protocol.ts';
+
+/** Leaves that one request asks for. */
+const MAX_LEAVES = 64;
+/** Hashes that a request lists for one leaf. Those left out only cause needless items in the answer. */
+const MAX_HASHES = 4096;
+
+/** A leaf that differs. `from`: its items with a lower hash have arrived already. */
+interface Gap {
+  readonly leaf: number;
+  readonly theirHash: number;
+  from: number;
+}
+
+/** How many of the leaves are complete now, and the hash with which the next one continues. */
+type Progress = readonly [complete: number, from: number];
+
+/** Finds what a peer has and this member lacks by comparing hash trees, and pulls it in bounded batches. */
+export class AntiEntropy {
+  readonly #runtime: Runtime;
+  readonly #table: Table;
+  readonly #peers: Peers;
+  /** One pull runs at a time, so that the same items do not come from several peers. */
+  #lastPull: Promise<unknown> = Promise.resolve();
+
+  constructor(runtime: Runtime, table: Table, peers: Peers) {
+    this.#runtime = runtime;
+    this.#table = table;
+    this.#peers = peers;
+    const { tree } = table;
+    peers.handle(TOPIC.root, () => tree.root);
+    peers.handle(TOPIC.branches, () => tree.branches());
+    peers.handle(TOPIC.leaves, (body) => countsOf(body, FAN_OUT).map((at) => tree.leavesOf(at)));
+    peers.handle(TOPIC.items, (body) => this.#itemsFor(body));
+  }
+
+  /** True if this member now has all that the peer had. False if the peer is loading or did not answer. Never rejects. */
+  async sync(peer: Peer): Promise<boolean> {
+    try {
+      const root = await this.#peers.request(peer, TOPIC.root);
+      if (peer.phase === 'loading') return false;
+      if (root !== 0 && root !== this.#table.tree.root) await this.pull(peer);
+      return true;
+    } catch (err) {
+      this.#runtime.log.debug({ member: peer.member.id, err }, 'comparing maps failed');
+      return false;
+    }
+  }
+
+  /** Resolves when this member has all that the peer had at the call. @throws as `Peers.request` */
+  async pull(peer: Peer): Promise<void> {
+    const pull = this.#lastPull.then(async () => this.#fill(peer, await this.#gaps(peer)));
+    this.#lastPull = pull.catch((_rethrown) => {});
+    await pull;
+  }
+
+  async #gaps(peer: Peer): Promise<Gap[]> {
+    const theirs = countsOf(await this.#peers.request(peer, TOPIC.branches), FAN_OUT);
+    const ours = this.#table.tree.branches();
+    const branches = theirs.flatMap((hash, at) => (hash === 0 || hash === ours[at] ? [] : [at]));
+    if (branches.length === 0) return [];
+    const leaves = listOf(await this.#peers.request(peer, TOPIC.leaves, branches));
+    return branches.flatMap((branch, at) =>
+      countsOf(leaves[at], FAN_OUT)
+        .map((theirHash, offset) => ({ leaf: branch * FAN_OUT + offset, theirHash, from: 0 }))
+        .filter((gap) => this.#isOpen(gap)),
+    );
+  }
+
+  async #fill(peer: Peer, gaps: Gap[]): Promise<void> {
+    const { tree } = this.#table;
+    while (gaps.length > 0) {
+      // Writes that were in flight during the comparison have closed some gaps.
+      const asked = gaps.splice(0, MAX_LEAVES).filter((gap) => this.#isOpen(gap));
+      if (asked.length === 0) continue;
+      const wanted = asked.map(({ leaf, from }) => {
+        const held = tree.contentsOf(leaf).slice(0, MAX_HASHES);
+        return [leaf, from, ...held.map(({ hash }) => hash)];
+      });
+      const [batch, progress] = listOf(await this.#peers.request(peer, TOPIC.items, wanted));
+      for (const item of decodeBatch(batch, this.#runtime.clock.now())) this.#table.merge(item);
+      const [complete = 0, from = 0] = countsOf(progress);
+      const [next, ...later] = asked.slice(complete);
+      if (next === undefined) continue;
+      if (complete === 0 && from <= next.from) throw new TypeError('the answer made no progress');
+      next.from = from;
+      gaps.unshift(next, ...later);
+    }
+  }
+
+  #isOpen({ leaf, theirHash }: Gap): boolean {
+    return theirHash !== 0 && theirHash !== this.#table.tree.hashOfLeaf(leaf);
+  }
+
+  #itemsFor(body: unknown): readonly [EncodedBatch, Progress] {
+    const now = this.#runtime.clock.now();
+    const batch = new Batch();
+    const wanted = listOf(body, MAX_LEAVES);
+    for (const [complete, want] of wanted.entries()) {
+      const [leaf = 0, from = 0, ...hashes] = countsOf(want, 2 + MAX_HASHES);
+      const held = new Set(hashes);
+      const missing = this.#table.tree
+        .contentsOf(leaf)
+        .filter(({ hash }) => hash >= from && !held.has(hash))
+        .sort((one, other) => one.hash - other.hash);
+      for (const entry of missing) {
+        if (!batch.add(entry)) return [batch.encode(now), [complete, entry.hash]];
+      }
+    }
+    return [batch.encode(now), [wanted.length, 0]];
+  }
+}

@@ -1,0 +1,46 @@
+import { Deferred, onAbort, type Runtime } from '@ml/runtime';
+import type { Peer, Peers } from './peers.ts';
+
+const RETRY_MS = 100;
+
+export interface HandoverOptions {
+  readonly runtime: Runtime;
+  readonly peers: Peers;
+  readonly signal: AbortSignal;
+  /** Resolves when the peer has all that this member holds. */
+  readonly handTo: (peer: Peer) => Promise<void>;
+}
+
+/** `alone`: every other member is gone or leaving too. `aborted`: the signal fired first. */
+export type HandoverResult = 'done' | 'alone' | 'aborted';
+
+/** Offers this member's copy to all peers that stay, until the first one has it. Never rejects. */
+export async function handOver(options: HandoverOptions): Promise<HandoverResult> {
+  const { runtime, peers, signal, handTo } = options;
+  const result = new Deferred<HandoverResult>();
+  const offered = new Set<Peer>();
+  const stays = ({ phase }: Peer): boolean => phase !== 'leaving';
+
+  async function offer(peer: Peer): Promise<void> {
+    offered.add(peer);
+    try {
+      await handTo(peer);
+      if (stays(peer)) result.resolve('done');
+      else if (!peers.all.some(stays)) result.resolve('alone');
+    } catch (err) {
+      runtime.log.debug({ member: peer.member.id, err }, 'handing over the maps failed');
+    }
+    offered.delete(peer);
+  }
+
+  function offerToAll(): void {
+    const staying = peers.all.filter(stays);
+    if (staying.length === 0) result.resolve('alone');
+    for (const peer of staying) if (!offered.has(peer)) void offer(peer);
+  }
+
+  using _retries = runtime.timers.every(RETRY_MS, offerToAll);
+  using _abort = onAbort(signal, () => result.resolve('aborted'));
+  offerToAll();
+  return await result.promise;
+}

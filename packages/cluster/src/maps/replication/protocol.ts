@@ -1,0 +1,60 @@
+import { isCount } from '../core/batch.ts';
+
+/** The requests by which members replicate maps. Each request and each answer is an {@link Envelope}. */
+export const TOPIC = {
+  /** Answer: the root of the hash tree. */
+  root: '@ml/maps/root',
+  /** Answer: the hashes of all branches. */
+  branches: '@ml/maps/branches',
+  /** Body: some branches. Answer: the hashes of the leaves of each. */
+  leaves: '@ml/maps/leaves',
+  /** Body: some leaves, each with the hashes that the asker has. Answer: a batch of the other items. */
+  items: '@ml/maps/items',
+  /** Body: a batch of the sender's writes. Answered when they are merged. */
+  push: '@ml/maps/push',
+  /** The sender is leaving. Answered when all that it holds has been pulled. */
+  handover: '@ml/maps/handover',
+} as const;
+
+export type Topic = (typeof TOPIC)[keyof typeof TOPIC];
+
+const PHASES = ['loading', 'waiting', 'loaded', 'leaving'] as const;
+
+/**
+ * How far a member has come with its copy.
+ *
+ * - `loading`: it is still looking for members, or copying from one.
+ * - `waiting`: it has tried all its join addresses, and knows no member that is loaded.
+ * - `loaded`: it has caught up.
+ * - `leaving`: it still answers, but cannot take over another member's copy.
+ */
+export type Phase = (typeof PHASES)[number];
+
+/** Later versions may append fields. */
+export type Envelope = readonly [phase: Phase, writeClock: number, body: unknown];
+
+/** The latest time that a `Date` holds. A later write clock could run out of safe integers. */
+const MAX_UNIX_MS = 8.64e15;
+
+/** @throws {TypeError} when the data is something else */
+export function envelopeOf(data: unknown): Envelope {
+  const [name, clock, body] = listOf(data);
+  const phase = PHASES.find((known) => known === name);
+  if (phase !== undefined && typeof clock === 'number' && clock <= MAX_UNIX_MS) {
+    return [phase, clock, body];
+  }
+  throw new TypeError('not a message about maps');
+}
+
+/** @throws {TypeError} when the data is no array, or longer than `maxLength` */
+export function listOf(data: unknown, maxLength: number = Number.POSITIVE_INFINITY): unknown[] {
+  if (Array.isArray(data) && data.length <= maxLength) return data;
+  throw new TypeError('a message about maps lacks a list, or has one that is too long');
+}
+
+/** As {@link listOf}, for hashes and positions. */
+export function countsOf(data: unknown, maxLength?: number): number[] {
+  const list = listOf(data, maxLength);
+  if (list.every(isCount)) return list;
+  throw new TypeError('a message about maps has a hash or a position that is no integer');
+}
