@@ -1,5 +1,6 @@
 // What try-packages.ts runs on each runtime: all that a program does with a cluster, once.
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -22,8 +23,21 @@ for (const name of readdirSync('node_modules/@ml')) {
   }
 }
 
-const a = await joinCluster({ name: 'a', host: '127.0.0.1' });
-const b = await joinCluster({ name: 'b', host: '127.0.0.1', join: a.address });
+// b listens on all addresses, so it has to find its own. Its first secret is one that a only accepts.
+const [old, next, wrong] = [1, 2, 3].map(() => randomBytes(32).toString('hex'));
+const a = await joinCluster({ name: 'a', host: '127.0.0.1', secret: [old, next], log: false });
+const b = await joinCluster({ name: 'b', join: a.address, secret: [next, old], log: false });
+for (const secret of [undefined, wrong, [wrong, old]]) {
+  const outsider = await joinCluster({
+    host: '127.0.0.1',
+    port: 0,
+    join: a.address,
+    secret,
+    log: false,
+  });
+  assert.equal(outsider.members.length, 1);
+  await outsider.close();
+}
 const members = [a, b];
 while (members.some((member) => member.members.length < 2)) await sleep(10);
 

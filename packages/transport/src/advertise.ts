@@ -1,7 +1,16 @@
 import { assert } from '@ml/runtime';
 import { AdvertiseError } from './errors.ts';
-import { type NetworkInterface, selectFirstAddress, selectPrivateAddress } from './interfaces.ts';
-import { formatIp, parseIp, toIpv4, toIpv6 } from './ip.ts';
+import {
+  isIpv6,
+  isLoopback,
+  isUnicast,
+  type NetworkInterface,
+  selectFirstAddress,
+  selectPrivateAddress,
+  selectPublicAddress,
+  withoutContainerBridges,
+} from './interfaces.ts';
+import { formatIp, networkContains, parseIp, toIpv4, toIpv6 } from './ip.ts';
 import type { Address } from './transport.ts';
 
 /** What {@link chooseAdvertised} needs to know. */
@@ -14,6 +23,15 @@ export interface AdvertiseInput {
   /** The port that we listen on. */
   readonly boundPort: number;
   readonly interfaces: readonly NetworkInterface[];
+  /** The members that this one will join. Default: none. */
+  readonly seeds?: readonly Seed[];
+}
+
+/** The IP of a member to join. */
+export interface Seed {
+  readonly ip: Uint8Array;
+  /** The source address of the route to it. Undefined if there is no route, or the runtime does not tell. */
+  readonly source: Uint8Array | undefined;
 }
 
 /** The address that other members dial. */
@@ -24,11 +42,10 @@ export interface Advertised {
 }
 
 /**
- * Chooses the address that other members dial, by the rules of dskit. A configured one wins, and has a port of its own.
- * Listening on 0.0.0.0 means a private address of this machine, and on `::` its first usable one. Otherwise it is the
- * address that we listen on. T-11
+ * Chooses the address that other members dial. A configured one wins, and has a port of its own. A specific bind address
+ * comes next. A member that listens on all addresses detects one. T-11 T-15
  *
- * @throws {AdvertiseError} if the configured address is no IP, or if this machine has no suitable one.
+ * @throws {AdvertiseError} if the configured address cannot be dialled, or if this machine has no suitable one.
  */
 export function chooseAdvertised(input: AdvertiseInput): Advertised {
   const ip = chooseIp(input);
@@ -38,27 +55,92 @@ export function chooseAdvertised(input: AdvertiseInput): Advertised {
   return { address: { host, port }, ip };
 }
 
-/** IPv4 has 4 bytes if it comes from the bind address, and 16 otherwise. Peers compare the bytes, so do as dskit. */
-function chooseIp({ advertiseAddress, bindAddress, interfaces }: AdvertiseInput): Uint8Array {
-  if (advertiseAddress !== '') {
-    const ip = parseIp(advertiseAddress);
-    if (ip !== undefined) return toIpv6(ip) ?? ip;
-    throw new AdvertiseError(
-      `advertise address ${JSON.stringify(advertiseAddress)} is not an IP address; set -memberlist.advertise-addr to the IP that other members can dial`,
-    );
-  }
-  if (bindAddress === '' || bindAddress === '0.0.0.0') {
-    const ip = selectPrivateAddress(interfaces);
-    if (ip !== undefined) return toIpv6(ip) ?? ip;
-    throw new AdvertiseError(
-      'this machine has no private IP address to tell other members; set -memberlist.advertise-addr to the IP that they can dial',
-    );
-  }
-  if (bindAddress === '::') {
-    const ip = selectFirstAddress(interfaces, { names: [], enableIpv6: true });
-    return toIpv6(ip) ?? ip;
-  }
+/** Whether a bind address stands for all addresses of the machine. */
+export function isWildcard(bindAddress: string): boolean {
   const ip = parseIp(bindAddress);
-  assert(ip !== undefined, 'an address that we listen on is an IP');
-  return toIpv4(ip) ?? ip;
+  return bindAddress === '' || (ip && (toIpv4(ip) ?? ip))?.every((byte) => byte === 0) === true;
+}
+
+/** IPv4 has 4 bytes if it comes from the bind address, and 16 otherwise. Peers compare the bytes, so do as dskit. */
+function chooseIp(input: AdvertiseInput): Uint8Array {
+  if (input.advertiseAddress === '' && !isWildcard(input.bindAddress)) {
+    const bound = parseIp(input.bindAddress);
+    assert(bound !== undefined, 'an address that we listen on is an IP');
+    return toIpv4(bound) ?? bound;
+  }
+  const ip = input.advertiseAddress === '' ? detectIp(input) : configuredIp(input);
+  return toIpv6(ip) ?? ip;
+}
+
+function configuredIp({ advertiseAddress, advertisePort }: AdvertiseInput): Uint8Array {
+  const ip = parseIp(advertiseAddress);
+  if (ip !== undefined && isUnicast(ip) && advertisePort > 0) return ip;
+  const fault =
+    ip === undefined ? 'is not an IP address' : `with port ${advertisePort} cannot be dialled`;
+  throw new AdvertiseError(
+    `advertise address ${JSON.stringify(advertiseAddress)} ${fault}; set -memberlist.advertise-addr to an address at which other members reach this one, or leave it out`,
+  );
+}
+
+function detectIp({ interfaces, bindAddress, seeds = [] }: AdvertiseInput): Uint8Array {
+  const prefersIpv6 = bindAddress.includes(':');
+  const external = withoutContainerBridges(interfaces);
+  const usual = interfaceIp(external, prefersIpv6);
+  const own = ownAddresses(external);
+  const best = (ips: readonly (Uint8Array | undefined)[]): Uint8Array | undefined => {
+    const found = own.filter((ip) => ips.some((other) => isSame(ip, other)));
+    return (
+      found.find((ip) => isSame(ip, usual)) ??
+      found.find((ip) => isIpv6(ip) === prefersIpv6) ??
+      found[0]
+    );
+  };
+  const ip =
+    best(seeds.map((seed) => seed.ip)) ??
+    best(seeds.map((seed) => seed.source ?? onLinkAddress(external, seed.ip))) ??
+    usual ??
+    // Only this machine and its containers reach these two.
+    interfaceIp(interfaces, prefersIpv6) ??
+    (seeds.every((seed) => isLoopback(seed.ip)) ? seeds[0]?.ip : undefined);
+  if (ip !== undefined) return ip;
+  throw new AdvertiseError(
+    'this machine has no IP address that other members could dial; set -memberlist.advertise-addr, or set -memberlist.bind-addr to 127.0.0.1 for a cluster on this machine alone',
+  );
+}
+
+/** dskit's choice, and else a public address. */
+function interfaceIp(
+  interfaces: readonly NetworkInterface[],
+  prefersIpv6: boolean,
+): Uint8Array | undefined {
+  if (!prefersIpv6) return selectPrivateAddress(interfaces) ?? selectPublicAddress(interfaces);
+  const usable = interfaces.map((one) => ({
+    ...one,
+    addresses: one.addresses.filter(({ ip }) => isUnicast(ip) && !isLoopback(ip)),
+  }));
+  if (usable.every(({ addresses }) => addresses.length === 0)) return undefined;
+  return selectFirstAddress(usable, { names: [], enableIpv6: true });
+}
+
+/** Without an interface's additional /32 addresses: those are virtual IPs, which move between machines. */
+function ownAddresses(interfaces: readonly NetworkInterface[]): readonly Uint8Array[] {
+  return interfaces.flatMap(({ addresses }) =>
+    addresses
+      .filter(({ ip, prefixBits }, at) => at === 0 || isIpv6(ip) || prefixBits < 32)
+      .map(({ ip }) => ip)
+      .filter((ip) => isUnicast(ip) && !isLoopback(ip)),
+  );
+}
+
+/** Our address in the subnet of a peer. */
+function onLinkAddress(
+  interfaces: readonly NetworkInterface[],
+  peer: Uint8Array,
+): Uint8Array | undefined {
+  const networks = interfaces.flatMap(({ addresses }) => addresses);
+  return networks.find((network) => networkContains(network, peer))?.ip;
+}
+
+function isSame(ip: Uint8Array, other: Uint8Array | undefined): boolean {
+  return other !== undefined && formatIp(ip) === formatIp(other);
 }

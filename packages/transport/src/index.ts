@@ -9,7 +9,12 @@ export {
   TlsConfigError,
   TlsHandshakeError,
 } from './errors.ts';
-export { type NetworkInterface, privateInterfaceNames } from './interfaces.ts';
+export {
+  isLoopback,
+  type NetworkInterface,
+  privateInterfaceNames,
+  withoutContainerBridges,
+} from './interfaces.ts';
 export { formatIp, type IpNetwork, networkContains, parseIp, parseNetwork } from './ip.ts';
 export * from './legacy/index.ts';
 export type {

@@ -28,8 +28,50 @@ const PRIVATE = blocks(
 /** Parts of {@link PRIVATE} that are reserved for documentation and for identifiers. */
 const RESERVED = blocks('2001:db8::/32', '2001:10::/28');
 const SITE_LOCAL = blocks('10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', 'fc00::/7');
+const GLOBAL_IPV6 = blocks('2000::/3');
 const LOOPBACK = blocks('127.0.0.0/8', '::1/128');
+/** Unspecified, multicast, broadcast, and IPv6 link-local, which needs a zone. */
+const UNDIALABLE = blocks(
+  '0.0.0.0/32',
+  '224.0.0.0/4',
+  '255.255.255.255/32',
+  '::/128',
+  'ff00::/8',
+  'fe80::/10',
+);
 export const LINK_LOCAL: readonly IpNetwork[] = blocks('169.254.0.0/16', 'fe80::/10');
+
+/** The names that container runtimes and hypervisors give to networks that end at this machine. */
+const CONTAINER_BRIDGE =
+  /^(docker\d+|docker_gwbridge|br-[\da-f]{12}|podman\d+|cni\d+|cni-podman\d+|cbr\d+|nerdctl\d+|nomad|(lxc|lxd|incus|vir)br\d+|v(box|m)net\d+|kube-bridge|kube-ipvs\d+)$/;
+
+/** The interfaces that can lead to other machines. Every Docker host has 172.17.0.1 on `docker0`, for example. T-15 */
+export function withoutContainerBridges(
+  interfaces: readonly NetworkInterface[],
+): readonly NetworkInterface[] {
+  return interfaces.filter(
+    ({ name, defaultRoute }) => defaultRoute || !CONTAINER_BRIDGE.test(name),
+  );
+}
+
+/** Whether the IP is in 127.0.0.0/8 or is ::1. */
+export function isLoopback(ip: Uint8Array): boolean {
+  return contains(LOOPBACK, ip);
+}
+
+/** Whether the IP can stand for one machine in a TCP connection. */
+export function isUnicast(ip: Uint8Array): boolean {
+  return !contains(UNDIALABLE, ip);
+}
+
+/** A public address of this machine, preferred as in {@link selectPrivateAddress}. Undefined if there is none. */
+export function selectPublicAddress(
+  interfaces: readonly NetworkInterface[],
+): Uint8Array | undefined {
+  return selectAddress(interfaces, (ip) =>
+    isIpv6(ip) ? contains(GLOBAL_IPV6, ip) : !isLoopback(ip) && !contains(LINK_LOCAL, ip),
+  );
+}
 
 /**
  * The private address of this machine, for members that listen on 0.0.0.0. If there are several, prefers the interface
@@ -38,10 +80,15 @@ export const LINK_LOCAL: readonly IpNetwork[] = blocks('169.254.0.0/16', 'fe80::
 export function selectPrivateAddress(
   interfaces: readonly NetworkInterface[],
 ): Uint8Array | undefined {
+  return selectAddress(interfaces, (ip) => contains(PRIVATE, ip) && !contains(RESERVED, ip));
+}
+
+function selectAddress(
+  interfaces: readonly NetworkInterface[],
+  isWanted: (ip: Uint8Array) => boolean,
+): Uint8Array | undefined {
   const candidates = interfaces.flatMap(({ addresses, defaultRoute }) =>
-    addresses
-      .filter(({ ip }) => contains(PRIVATE, ip) && !contains(RESERVED, ip))
-      .map((address) => ({ ...address, defaultRoute })),
+    addresses.filter(({ ip }) => isWanted(ip)).map((address) => ({ ...address, defaultRoute })),
   );
   candidates.sort(
     (a, b) =>
@@ -89,7 +136,7 @@ export function privateInterfaceNames(interfaces: readonly NetworkInterface[]): 
   return names.length > 0 ? names : ['eth0', 'en0'];
 }
 
-function isIpv6(ip: Uint8Array): boolean {
+export function isIpv6(ip: Uint8Array): boolean {
   return toIpv4(ip) === undefined;
 }
 

@@ -1,9 +1,9 @@
-import type { Registerer } from '@ml/metrics';
-import { errorCode, type Runtime, unknownOption, warnUnknownOptions } from '@ml/runtime';
+import { errorCode, unknownOption, warnUnknownOptions } from '@ml/runtime';
 import { parseAddress } from './address.ts';
 import { parseIp } from './ip.ts';
 import { createTcpTransport } from './tcp/node-tcp-transport.ts';
-import type { TcpTransportSettings } from './tcp/options.ts';
+import type { TcpTransportOptions } from './tcp/options.ts';
+import { secretFault } from './tcp/secret.ts';
 import type { Address, Transport } from './transport.ts';
 
 /** Where a program listens for other members, and where they find it. Everything has a default. */
@@ -16,11 +16,19 @@ export interface ListenOptions {
   /** IP to listen on. Default: all addresses of this machine. */
   readonly host?: string;
   /**
-   * Where other members reach this one, `10.0.0.1` or `10.0.0.1:7946`. Default: found from `host` and the network
-   * interfaces. Set it when the address is translated on the way.
+   * Where other members reach this one, `10.0.0.1` or `10.0.0.1:7946`. Default: found from `host`, `join` and the
+   * network interfaces. Set it behind NAT.
    */
   readonly advertise?: string;
-  /** TLS for everything between members. All members need it, or none. Default: none. */
+  /**
+   * Authenticates and encrypts all connections with mutual TLS. All members need the same one: at least 32 random
+   * characters, as from `openssl rand -hex 32`. Default: none, and anybody who reaches the port can read and write.
+   *
+   * A list, or a string with commas, rotates it: a member presents the first entry and accepts all. Deploy `[old, next]`, then
+   * `[next, old]`, then `next`. To secure a running open cluster, write `'plaintext'` for `old`.
+   */
+  readonly secret?: string | readonly string[] | undefined;
+  /** TLS with certificates of your own CA, in place of `secret`. All members need it, or none. Default: none. */
   readonly tls?: ClusterTls;
 }
 
@@ -48,6 +56,7 @@ export const listenOptions: Readonly<Record<keyof ListenOptions, true>> = {
   port: true,
   host: true,
   advertise: true,
+  secret: true,
   tls: true,
 };
 
@@ -77,7 +86,8 @@ const OPTION_OF_FLAG: ReadonlyMap<string, string> = new Map([
 
 /** What is wrong with these options: `port is the number 70000; use a number from 0 to 65535`. Undefined if nothing is. */
 export function listenFault(options: ListenOptions): string | undefined {
-  const { port = 0, host, advertise, tls } = options;
+  const { port = 0, host, advertise, secret, tls } = options;
+  if (secret !== undefined && tls) return 'secret and tls exclude each other; use one of them';
   const unknown = unknownOption(tls ?? {}, Object.keys(TLS_OPTIONS));
   if (unknown !== undefined) return `tls has the ${unknown}`;
   if (tls && !(tls.certPath && tls.keyPath && tls.caPath)) {
@@ -92,7 +102,7 @@ export function listenFault(options: ListenOptions): string | undefined {
   if (advertise !== undefined && addressOf(advertise, options.port ?? 7946) === undefined) {
     return `advertise is ${JSON.stringify(advertise)}; use an IP, or an IP with a port; it needs one if port is 0`;
   }
-  return undefined;
+  return secret === undefined ? undefined : secretFault(secret);
 }
 
 /**
@@ -101,19 +111,25 @@ export function listenFault(options: ListenOptions): string | undefined {
  * @throws {TlsConfigError}
  */
 export async function listen(
-  options: ListenOptions & { readonly runtime: Runtime; readonly metrics?: Registerer },
+  options: ListenOptions & Pick<TcpTransportOptions, 'runtime' | 'metrics' | 'seeds'>,
 ): Promise<Transport> {
   warnUnknownOptions(
     'listen',
     options,
-    { ...listenOptions, runtime: true, metrics: true },
+    { ...listenOptions, runtime: true, metrics: true, seeds: true },
     options.runtime.log,
   );
   const { runtime, metrics } = options;
+  // One look-up serves all ports that are tried.
+  let found: Promise<readonly string[]> | undefined;
+  const seeds = async (): Promise<readonly string[]> => {
+    found ??= options.seeds?.();
+    return (await found) ?? [];
+  };
   const ports = options.port === undefined ? DEFAULT_PORTS : [options.port];
   for (const port of ports) {
     try {
-      return await createTcpTransport({ ...settingsOf(options, port), runtime, metrics });
+      return await createTcpTransport({ ...settingsOf(options, port), runtime, metrics, seeds });
     } catch (error) {
       if (!(error instanceof Error)) throw error;
       if (errorCode(error.cause) === 'EADDRINUSE' && port !== ports.at(-1)) continue;
@@ -127,11 +143,12 @@ export async function listen(
   throw new TypeError('there is at least one port');
 }
 
-function settingsOf(options: ListenOptions, port: number): Partial<TcpTransportSettings> {
-  const { host, advertise, tls } = options;
+function settingsOf(options: ListenOptions, port: number): Partial<TcpTransportOptions> {
+  const { host, advertise, secret, tls } = options;
   const advertised = advertise === undefined ? undefined : addressOf(advertise, port);
   return {
     bindPort: port,
+    secret,
     ...(host !== undefined && { bindAddresses: [host] }),
     ...(advertised && { advertiseAddress: advertised.host, advertisePort: advertised.port }),
     ...(tls && {

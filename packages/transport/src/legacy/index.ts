@@ -96,7 +96,7 @@ export function selectFirstAddress(
 
 /** @deprecated See {@link chooseAdvertised}. */
 export interface AdvertiseInput
-  extends Omit<advertise.AdvertiseInput, 'advertiseAddress' | 'bindAddress'> {
+  extends Omit<advertise.AdvertiseInput, 'advertiseAddress' | 'bindAddress' | 'seeds'> {
   readonly advertiseAddr: string;
   readonly bindAddr: string;
 }

@@ -20,7 +20,7 @@ export function guessProtocol(bytes: Uint8Array): ForeignProtocol {
 /** What the operator should do about it. */
 export const FOREIGN_HINTS: Readonly<Record<ForeignProtocol, string>> = {
   http: 'an HTTP request on the gossip port: point the scrape configuration or health check to the HTTP port, which has metrics and status pages',
-  tls: 'a TLS handshake on a gossip port without TLS: use TLS on all members or on none',
+  tls: 'a TLS handshake on a gossip port without TLS: use TLS on all members or on none. A secret turns TLS on too: give this member the secret',
   proxy:
     'a PROXY protocol header on the gossip port: turn it off in the load balancer, or let members connect to each other directly',
   ssh: 'an SSH client on the gossip port',

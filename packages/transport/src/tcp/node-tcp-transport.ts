@@ -1,41 +1,102 @@
 import { warnUnknownOptions } from '@ml/runtime';
+import { formatAddress } from '../address.ts';
+import { isWildcard } from '../advertise.ts';
 import { TlsConfigError } from '../errors.ts';
+import { isLoopback } from '../interfaces.ts';
+import { parseIp } from '../ip.ts';
 import { nodeInterfaces } from '../node-interfaces.ts';
-import type { Transport } from '../transport.ts';
+import { routeSeeds } from '../node-routes.ts';
+import type { Address, Transport } from '../transport.ts';
+import { secretTls } from './node-secret-tls.ts';
+import type { Security } from './node-security.ts';
 import { nodeSockets } from './node-sockets.ts';
 import { NodeTls } from './node-tls.ts';
-import { type TcpTransportOptions, tcpTransportDefaults } from './options.ts';
+import {
+  type TcpTransportOptions,
+  type TcpTransportSettings,
+  tcpTransportDefaults,
+} from './options.ts';
+import { secretEntries, secretFault } from './secret.ts';
 import { openTcpTransport } from './tcp-transport.ts';
+
+type Settings = TcpTransportOptions & TcpTransportSettings;
 
 /**
  * Opens dskit's TCP-only transport. Resolves when it listens on all its addresses. Packets and streams arrive after
  * {@link Transport.listen}.
  *
- * @throws {TlsConfigError} if the TLS settings or files cannot be used.
- * @throws {BindError} if an address is no IP or cannot be listened on.
+ * @throws {TlsConfigError} if the secret, the TLS settings or the TLS files cannot be used.
+ * @throws {BindError} if an address is not an IP or cannot be bound.
  * @throws {AdvertiseError} if there is no address that other members could dial.
  */
 export async function createTcpTransport(options: TcpTransportOptions): Promise<Transport> {
-  warnUnknownOptions(
-    'createTcpTransport',
-    options,
-    { ...tcpTransportDefaults, runtime: true, metrics: true, interfaces: true },
-    options.runtime.log,
-  );
+  const wiring = { runtime: true, metrics: true, interfaces: true, secret: true, seeds: true };
+  const known = { ...tcpTransportDefaults, ...wiring };
+  warnUnknownOptions('createTcpTransport', options, known, options.runtime.log);
   const settings = { ...tcpTransportDefaults, ...options };
-  const { requireClientCertificate, tlsAllowedNames, tlsEnabled } = settings;
+  const isDetected =
+    settings.advertiseAddress === '' && isWildcard(settings.bindAddresses[0] ?? '');
+  const seeds = isDetected ? await routeSeeds((await options.seeds?.()) ?? []) : [];
+  const security = await securityOf(settings);
+  const transport = await openTcpTransport({
+    ...options,
+    sockets: nodeSockets(security),
+    interfaces: options.interfaces ?? nodeInterfaces(),
+    seeds,
+  });
+  warnOfIgnoredPort(settings, transport.advertised);
+  warnIfOpen(settings, security, transport.advertised);
+  return transport;
+}
+
+async function securityOf(settings: Settings): Promise<Security | undefined> {
+  const { secret, tlsEnabled, requireClientCertificate, tlsAllowedNames } = settings;
   if (!tlsEnabled && (requireClientCertificate || tlsAllowedNames.length > 0)) {
     throw new TlsConfigError(
       'client certificates are required but TLS is off; set -memberlist.tls-enabled',
     );
   }
-  if (!tlsEnabled && settings.tlsCertPath !== '') {
-    options.runtime.log.warn(
-      { certificate: settings.tlsCertPath },
-      'TLS is off although there is a certificate: everybody on the way can read the messages; set -memberlist.tls-enabled',
+  if (secret === undefined) return tlsEnabled ? new NodeTls(settings) : undefined;
+  const fault =
+    tlsEnabled || settings.tlsCertPath !== ''
+      ? 'a secret and the -memberlist.tls-* settings exclude each other; use one of them'
+      : secretFault(secret);
+  if (fault !== undefined) throw new TlsConfigError(fault);
+  return await secretTls(secretEntries(secret));
+}
+
+/** T-11 */
+function warnOfIgnoredPort(settings: Settings, advertised: Address): void {
+  const { advertiseAddress, advertisePort, runtime } = settings;
+  const isDefault = advertisePort === tcpTransportDefaults.advertisePort;
+  if (advertiseAddress !== '' || isDefault || advertisePort === advertised.port) return;
+  runtime.log.warn(
+    { ignored: advertisePort, advertised: formatAddress(advertised) },
+    '-memberlist.advertise-port has no effect without -memberlist.advertise-addr; set both',
+  );
+}
+
+function warnIfOpen(settings: Settings, security: Security | undefined, advertised: Address): void {
+  const { bindAddresses, tlsCertPath, runtime } = settings;
+  const fields = { address: formatAddress(advertised) };
+  const isLocal = (host: string): boolean => isLoopback(parseIp(host) ?? new Uint8Array());
+  if (security?.acceptsPlaintext === true) {
+    runtime.log.warn(
+      fields,
+      'the cluster is still open: remove "plaintext" from the secrets once all members list the secret first',
+    );
+  } else if (security === undefined && tlsCertPath !== '') {
+    runtime.log.warn(
+      { certificate: tlsCertPath },
+      'TLS is off although there is a certificate, so traffic is not encrypted; set -memberlist.tls-enabled',
+    );
+  } else if (
+    security === undefined &&
+    !(bindAddresses.length > 0 && bindAddresses.every(isLocal))
+  ) {
+    runtime.log.warn(
+      fields,
+      'anybody who reaches the gossip port can read and write: give all members a secret (the option secret, or ML_CLUSTER_SECRET for ml-server) or use TLS',
     );
   }
-  const tls = tlsEnabled ? new NodeTls(settings) : undefined;
-  const interfaces = options.interfaces ?? nodeInterfaces();
-  return await openTcpTransport({ ...options, sockets: nodeSockets(tls), interfaces });
 }

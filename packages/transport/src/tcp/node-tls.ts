@@ -4,15 +4,18 @@ import { isIP } from 'node:net';
 import * as nodeTls from 'node:tls';
 import { type Counter, noMetrics, type Registerer } from '@ml/metrics';
 import { errorMessage, type Runtime, type Timer } from '@ml/runtime';
+import { formatAddress } from '../address.ts';
 import { TlsConfigError, TlsHandshakeError } from '../errors.ts';
 import type { Address } from '../transport.ts';
+import type { Security } from './node-security.ts';
+import { certificatesOf, isVouchedFor } from './node-trust.ts';
 import { readTlsPolicy, type TlsConfig, type TlsPolicy } from './tls.ts';
+import { explainTlsFailure } from './tls-failure.ts';
 
 /** Before we connect, the files are read again if they were last read longer ago than this. */
 const MAX_AGE_MS = 1000;
 /** How often the files are read again for listeners. */
 const RELOAD_INTERVAL_MS = 10_000;
-const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** Where systems have their certificate authorities, in the order in which Go looks for them. */
 const SYSTEM_BUNDLES = [
   '/etc/ssl/certs/ca-certificates.crt',
@@ -41,9 +44,10 @@ interface Certificates {
 
 /**
  * The certificate, its key and the trusted authorities, for listening and for connecting. Changed files are used without
- * a restart. While they cannot be used, the old contents stay. T-42
+ * a restart, and connections that the new CAs do not vouch for are closed. Unusable files are ignored. T-42
  */
-export class NodeTls implements Disposable {
+export class NodeTls implements Security {
+  readonly acceptsPlaintext: boolean = false;
   readonly #options: NodeTlsOptions;
   readonly #policy: TlsPolicy;
   readonly #servers = new Set<nodeTls.Server>();
@@ -54,6 +58,10 @@ export class NodeTls implements Disposable {
   #context: nodeTls.SecureContext;
   #readAt: number;
   #failing = false;
+  /** Open connections whose peer was verified. */
+  readonly #verified = new Map<nodeTls.TLSSocket, Address>();
+  /** The CAs in use. Undefined until the file has changed. */
+  #changedAuthorities: readonly X509Certificate[] | undefined;
 
   /** @throws {TlsConfigError} if the settings or the files cannot be used. */
   constructor(options: NodeTlsOptions) {
@@ -82,19 +90,16 @@ export class NodeTls implements Disposable {
     this.#timer = runtime.timers.every(RELOAD_INTERVAL_MS, () => this.#reload());
   }
 
-  /** A server that does not listen. It takes sockets through its event `connection`. */
   createServer(): nodeTls.Server {
     const server = nodeTls.createServer({
       ...this.#contextOptions(this.#certificates),
       requestCert: this.#asksClients,
       rejectUnauthorized: this.#asksClients,
-      handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
     });
     this.#servers.add(server);
     return server;
   }
 
-  /** Options to connect to a member. */
   connectOptions(to: Address): nodeTls.ConnectionOptions {
     const { runtime, tlsServerName, tlsInsecureSkipVerify } = this.#options;
     if (runtime.clock.now() - this.#readAt >= MAX_AGE_MS) this.#reload();
@@ -108,15 +113,34 @@ export class NodeTls implements Disposable {
       // TLS does not allow an IP here. The certificate must contain it all the same.
       servername: isIP(name) === 0 ? name : '',
       checkServerIdentity: (_, cert) =>
-        checkIdentity(name, cert) ?? this.refusalOf(new X509Certificate(cert.raw)),
+        checkIdentity(name, cert) ?? this.#checkAllowedNames(new X509Certificate(cert.raw)),
     };
   }
 
-  /**
-   * Why the certificate of another member is refused: it contains none of `tlsAllowedNames`. Undefined if it is
-   * accepted. T-48
-   */
-  refusalOf(cert: X509Certificate | undefined): Error | undefined {
+  refusalOf(socket: nodeTls.TLSSocket): Error | undefined {
+    return this.#checkAllowedNames(socket.getPeerX509Certificate());
+  }
+
+  supervise(socket: nodeTls.TLSSocket, remote: Address, role: 'client' | 'server'): void {
+    if (role === 'server' ? !this.#asksClients : this.#options.tlsInsecureSkipVerify) return;
+    this.#verified.set(socket, remote);
+    socket.once('close', () => this.#verified.delete(socket));
+    // The handshake may have begun before the CAs changed.
+    this.#endIfUntrusted(socket, remote);
+  }
+
+  explain(cause: Error, refusal?: unknown): TlsHandshakeError {
+    return explainTlsFailure(cause, refusal);
+  }
+
+  [Symbol.dispose](): void {
+    this.#timer[Symbol.dispose]();
+    this.#end.abort();
+    this.#servers.clear();
+  }
+
+  /** An error if the certificate contains none of `tlsAllowedNames`. T-48 */
+  #checkAllowedNames(cert: X509Certificate | undefined): Error | undefined {
     const { tlsAllowedNames } = this.#options;
     if (tlsAllowedNames.length === 0) return undefined;
     const contains = (name: string): boolean =>
@@ -128,10 +152,14 @@ export class NodeTls implements Disposable {
     );
   }
 
-  [Symbol.dispose](): void {
-    this.#timer[Symbol.dispose]();
-    this.#end.abort();
-    this.#servers.clear();
+  #endIfUntrusted(socket: nodeTls.TLSSocket, remote: Address): void {
+    const authorities = this.#changedAuthorities;
+    if (authorities === undefined || socket.destroyed || isVouchedFor(socket, authorities)) return;
+    this.#options.runtime.log.warn(
+      { remote: formatAddress(remote) },
+      'closed a connection: the CA that issued the certificate of the peer is no longer trusted',
+    );
+    socket.destroy();
   }
 
   /** Whether members that connect to us must show a certificate. */
@@ -148,10 +176,13 @@ export class NodeTls implements Disposable {
       const { cert, key, ca } = this.#certificates;
       this.#failing = false;
       if (read.cert === cert && read.key === key && read.ca === ca) return;
+      const authorities = read.ca === ca ? this.#changedAuthorities : certificatesOf(read.ca ?? '');
       this.#context = this.#createContext(read);
+      this.#changedAuthorities = authorities;
       this.#certificates = read;
       for (const server of this.#servers) server.setSecureContext(this.#contextOptions(read));
       runtime.log.info({ cert: tlsCertPath }, 'tls files changed and are in use');
+      for (const [socket, remote] of this.#verified) this.#endIfUntrusted(socket, remote);
     } catch (err) {
       this.#reloadErrors.inc();
       if (!this.#failing) {
@@ -231,7 +262,8 @@ function checkIdentity(name: string, cert: nodeTls.PeerCertificate): Error | und
       `the certificate of the peer is for ${names} and for no IP, but ${name} was dialled; set the TLS server name to one that the certificates contain`,
     );
   }
-  return nodeTls.checkServerIdentity(name, cert);
+  // Node.js falls back to the common name if no alternative name is a DNS name.
+  return nodeTls.checkServerIdentity(name, { ...cert, subject: { ...cert.subject, CN: '' } });
 }
 
 function expiryUnixS(pem: string): number {

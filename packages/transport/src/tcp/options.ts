@@ -83,6 +83,13 @@ export interface TcpTransportOptions extends Partial<TcpTransportSettings> {
   readonly metrics?: Registerer | undefined;
   /** Network interfaces to find the advertised address in. Default: those of this machine. */
   readonly interfaces?: readonly NetworkInterface[];
+  /** Secures all connections with mutual TLS, in place of the `tls` settings. As `secret` of `listen`. T-50 */
+  readonly secret?: string | readonly string[] | undefined;
+  /**
+   * Looks up the IPs of the members that this one will join, which help to choose the advertised address. Called only if
+   * that is neither configured nor implied by the bind address. Default: none.
+   */
+  readonly seeds?: (() => Promise<readonly string[]>) | undefined;
 }
 
 const MIB = 1024 * 1024;

@@ -1,7 +1,7 @@
 import { noMetrics, type Registerer } from '@ml/metrics';
 import { abortReason, assert, Deferred, onAbort, type Runtime, throwIfAborted } from '@ml/runtime';
 import { formatAddress, isDialable } from '../address.ts';
-import { type Advertised, chooseAdvertised } from '../advertise.ts';
+import { type Advertised, chooseAdvertised, type Seed } from '../advertise.ts';
 import { BindError, DialError } from '../errors.ts';
 import type { NetworkInterface } from '../interfaces.ts';
 import { parseIp } from '../ip.ts';
@@ -27,9 +27,10 @@ const PREFIXES = {
 } as const;
 
 /** What {@link openTcpTransport} needs. */
-export interface OpenTcpTransportOptions extends TcpTransportOptions {
+export interface OpenTcpTransportOptions extends Omit<TcpTransportOptions, 'seeds'> {
   readonly sockets: TcpSockets;
   readonly interfaces: readonly NetworkInterface[];
+  readonly seeds?: readonly Seed[];
 }
 
 /**
@@ -59,6 +60,7 @@ export async function openTcpTransport(options: OpenTcpTransportOptions): Promis
       bindAddress: addresses[0] ?? '',
       boundPort: listeners[0]?.port ?? settings.bindPort,
       interfaces,
+      seeds: options.seeds ?? [],
     });
     return new TcpTransport({
       runtime,

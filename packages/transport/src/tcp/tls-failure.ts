@@ -1,20 +1,54 @@
 import { errorCode } from '@ml/runtime';
 import { TlsHandshakeError } from '../errors.ts';
 
-const UNTRUSTED =
-  'the certificate of the peer was issued by no authority that is trusted here; set the CA path to the file of the authority that issued the certificates of all members';
-const NOT_TLS = 'the peer does not speak TLS; use TLS on all members or on none';
-const CUT =
-  'the peer cut the TLS handshake: it has no TLS, or it refused our certificate and its log says why; use TLS on all members or on none';
+/** What to tell the operator about the ways in which a handshake fails. */
+interface Advice {
+  readonly untrusted: string;
+  readonly anonymous: string;
+  readonly plaintext: string;
+  readonly cut: string;
+  readonly refused: string;
+}
 
-/** What went wrong and what to do about it, by the error codes of OpenSSL and Node.js. */
-const REASONS: ReadonlyMap<string, string> = new Map([
-  ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', UNTRUSTED],
-  ['UNABLE_TO_GET_ISSUER_CERT', UNTRUSTED],
-  ['UNABLE_TO_GET_ISSUER_CERT_LOCALLY', UNTRUSTED],
-  ['SELF_SIGNED_CERT_IN_CHAIN', UNTRUSTED],
-  ['DEPTH_ZERO_SELF_SIGNED_CERT', UNTRUSTED],
-  ['CERT_SIGNATURE_FAILURE', UNTRUSTED],
+const CERTIFICATE_ADVICE: Advice = {
+  untrusted:
+    'the certificate of the peer was issued by no authority that is trusted here; set the CA path to the file of the CA that issued the certificates of all members',
+  anonymous: 'the peer shows no certificate; give it a certificate and its key',
+  plaintext: 'the peer does not speak TLS; use TLS on all members or on none',
+  cut: 'the peer cut the TLS handshake: it has no TLS, or it refused our certificate and its log says why; use TLS on all members or on none',
+  refused: 'the peer does not accept our certificate; its log says why',
+};
+
+const SAME_SECRET = 'give all members the same secret, or a list of both while you rotate it';
+
+/** For certificates that are derived from a secret, and that the operator never sees. */
+export const SECRET_ADVICE: Advice = {
+  untrusted: `the peer has another secret; ${SAME_SECRET}`,
+  anonymous: `the peer has no secret; ${SAME_SECRET}`,
+  plaintext:
+    'the peer has no secret; give it the secret, or list "plaintext" as a secret while you move an open cluster to one',
+  cut: `the peer cut the TLS handshake: it has another secret or none; ${SAME_SECRET}`,
+  refused: `the peer does not accept our secret; ${SAME_SECRET}`,
+};
+
+const NOT_TLS = 'ERR_SSL_WRONG_VERSION_NUMBER';
+
+/** By the error codes of OpenSSL and Node.js. */
+const KINDS: ReadonlyMap<string, keyof Advice> = new Map([
+  ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'untrusted'],
+  ['UNABLE_TO_GET_ISSUER_CERT', 'untrusted'],
+  ['UNABLE_TO_GET_ISSUER_CERT_LOCALLY', 'untrusted'],
+  ['SELF_SIGNED_CERT_IN_CHAIN', 'untrusted'],
+  ['DEPTH_ZERO_SELF_SIGNED_CERT', 'untrusted'],
+  ['CERT_SIGNATURE_FAILURE', 'untrusted'],
+  ['ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE', 'anonymous'],
+  [NOT_TLS, 'plaintext'],
+  ['ECONNRESET', 'cut'],
+  ['EPIPE', 'cut'],
+]);
+
+/** Faults that only issued certificates can have. */
+const CERTIFICATE_FAULTS: ReadonlyMap<string, string> = new Map([
   ['CERT_HAS_EXPIRED', 'the certificate of the peer has expired; renew it'],
   [
     'CERT_NOT_YET_VALID',
@@ -24,14 +58,6 @@ const REASONS: ReadonlyMap<string, string> = new Map([
     'ERR_TLS_CERT_ALTNAME_INVALID',
     'the certificate of the peer is for another name or IP; set the TLS server name to one that the certificates of all members contain',
   ],
-  [
-    'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE',
-    'the peer shows no certificate; give it a certificate and its key',
-  ],
-  ['ERR_SSL_WRONG_VERSION_NUMBER', NOT_TLS],
-  ['ERR_SSL_HTTP_REQUEST', NOT_TLS],
-  ['ECONNRESET', CUT],
-  ['EPIPE', CUT],
 ]);
 
 /** What OpenSSL says if the peer refuses our certificate. */
@@ -42,17 +68,29 @@ const REFUSALS =
  * The error of a failed handshake, with a message that says what to do about it. `refusal` is why we refused the
  * certificate of a client: a code, in spite of its type in Node.js. T-47
  */
-export function explainTlsFailure(cause: Error, refusal?: unknown): TlsHandshakeError {
+export function explainTlsFailure(
+  cause: Error,
+  refusal?: unknown,
+  advice: Advice = CERTIFICATE_ADVICE,
+): TlsHandshakeError {
   if (cause instanceof TlsHandshakeError) return cause;
+  const reasonOf = (code = ''): string | undefined => {
+    const kind = KINDS.get(code);
+    return kind === undefined ? CERTIFICATE_FAULTS.get(code) : advice[kind];
+  };
   if (typeof refusal === 'string') {
-    return new TlsHandshakeError(`${REASONS.get(refusal) ?? UNTRUSTED} (${refusal})`, { cause });
+    const reason = reasonOf(refusal) ?? advice.untrusted;
+    return new TlsHandshakeError(`${reason} (${refusal})`, { cause });
   }
   const detail = opensslReason(cause) ?? cause.message.trim();
-  const reason = REFUSALS.test(detail)
-    ? 'the peer does not accept our certificate; its log says why'
-    : REASONS.get(errorCode(cause) ?? '');
+  const reason = REFUSALS.test(detail) ? advice.refused : reasonOf(errorCode(cause));
   const message = reason === undefined ? detail : `${reason} (${detail})`;
   return new TlsHandshakeError(message, { cause });
+}
+
+/** The failure of a connection that does not start with a TLS handshake. */
+export function plaintextError(): Error {
+  return Object.assign(new TypeError('it connected in plaintext'), { code: NOT_TLS });
 }
 
 /** A short text that errors of OpenSSL have. Their message has memory addresses and source lines. */

@@ -57,6 +57,11 @@ describe('a TLS client', () => {
     expect(await between(['named'], ['member', expected])).toBe('connected');
   });
 
+  test('never takes the common name for the configured name', async () => {
+    const client = { tlsServerName: 'member.test', tlsCaPath: tlsFixture('uri-only.pem') };
+    expect(await between(['uri-only'], ['member', client])).toMatch(/^tls: .*another name/);
+  });
+
   test('refuses a certificate with another name than the configured one', async () => {
     const other = { tlsServerName: 'other.test' };
     expect(await between(['member'], ['member', other])).toMatch(
@@ -147,6 +152,7 @@ describe('a TLS server', () => {
     guest.transport.sendPacket(member.transport.advertised, Uint8Array.of(1));
     await until(() => member.log.lines.length === 1);
     expect(member.log.lines[0]?.fields).toMatchObject({
+      remote: expect.stringMatching(/^127\.0\.0\.1:\d{4,}$/),
       err: expect.stringMatching(/has expired; renew it/),
     });
   });
@@ -269,6 +275,35 @@ describe('TLS files', () => {
   });
 });
 
+test('a replaced CA ends the connections that it does not vouch for, in both directions', async () => {
+  const tlsCaPath = join(mkdtempSync(join(tmpdir(), 'ml-tls-')), 'ca.pem');
+  copyFileSync(tlsFixture('two-ca.pem'), tlsCaPath);
+  const log = recordingLogger();
+  const runtime = new VirtualRuntime({ seed: 1, log });
+  await using member = await loopbackMember({
+    ...withTls('member', { tlsCaPath }),
+    requireClientCertificate: true,
+    runtime,
+  });
+  await using friend = await loopbackMember(withTls('renewed'));
+  await using evicted = await loopbackMember(withTls('stranger'));
+  for (const peer of [friend, evicted]) {
+    await peer.transport.dial(member.transport.advertised, { timeoutMs: 0 });
+    await member.transport.dial(peer.transport.advertised, { timeoutMs: 0 });
+  }
+  const open = (): number => member.count('ml_tcp_transport_open_streams');
+  await until(() => open() === 4);
+
+  copyFileSync(tlsFixture('ca.pem'), tlsCaPath);
+  await runtime.runFor(10_000);
+  await until(() => open() === 2);
+  const closed = log.lines.filter(({ message }) => message.includes('no longer trusted'));
+  expect(closed.map(({ fields: { remote } }) => remote)).toContain(
+    `127.0.0.1:${evicted.transport.advertised.port}`,
+  );
+  expect(closed).toHaveLength(2);
+});
+
 /** A copy of a certificate and its key, which can be replaced by others. */
 function changingFiles(first: string): {
   readonly install: (name: string) => void;
@@ -291,7 +326,7 @@ function serialOf(member: LoopbackMember): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connectTls({ host, port, rejectUnauthorized: false }, () => {
       resolve(socket.getPeerCertificate().serialNumber);
-      socket.destroy();
+      socket.end();
     });
     socket.once('error', reject);
   });

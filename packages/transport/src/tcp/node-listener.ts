@@ -1,0 +1,187 @@
+import { createServer, type Server, type Socket } from 'node:net';
+import type { TLSSocket, Server as TlsServer } from 'node:tls';
+import { errorCode } from '@ml/runtime';
+import { formatAddress } from '../address.ts';
+import { BindError } from '../errors.ts';
+import { canonicalIp } from '../ip.ts';
+import type { Address } from '../transport.ts';
+import type { Security } from './node-security.ts';
+import { NodeTcpSocket } from './node-socket.ts';
+import type { ListenerEvents, TcpListener } from './sockets.ts';
+import { plaintextError } from './tls-failure.ts';
+
+const BACKLOG = 1024;
+/** The first byte of a TLS connection. Those of our own protocol are 1 to 3. */
+const TLS_HANDSHAKE_RECORD = 0x16;
+/** From accepting a connection to the end of its handshake. */
+const HANDSHAKE_LIMIT_MS = 10_000;
+
+/** Listens on one address. @throws {BindError} */
+export async function listen(
+  at: Address,
+  events: ListenerEvents,
+  security: Security | undefined,
+): Promise<TcpListener> {
+  const handshakes = security && new Handshakes(security, events);
+  const server = createServer({ allowHalfOpen: true, noDelay: true, pauseOnConnect: false });
+  server.on('connection', (raw) => {
+    const remote = remoteOf(raw);
+    if (!events.onAccept(remote)) {
+      raw.destroy();
+      return;
+    }
+    raw.once('close', () => events.onRelease(remote));
+    if (handshakes === undefined) events.onSocket(new NodeTcpSocket(raw, remote));
+    else handshakes.begin(raw, remote);
+  });
+  await bind(server, at);
+  server.on('error', (error) => events.onFailure(error, undefined));
+  return {
+    port: portOf(server) ?? at.port,
+    close: () =>
+      new Promise((resolve) => {
+        server.close(() => resolve());
+        handshakes?.abort();
+      }),
+  };
+}
+
+/** Takes accepted connections through the TLS handshake. */
+class Handshakes {
+  readonly #security: Security;
+  readonly #events: ListenerEvents;
+  readonly #server: TlsServer;
+  /** Unfinished handshakes, each with its deadline. */
+  readonly #pending = new Map<Socket, NodeJS.Timeout>();
+  /** A socket forgets its peer when it is destroyed, which is before a refusal is reported. */
+  readonly #remotes = new WeakMap<Socket, Address>();
+  #isAborted: boolean = false;
+
+  constructor(security: Security, events: ListenerEvents) {
+    this.#security = security;
+    this.#events = events;
+    this.#server = security.createServer();
+    this.#server.on('secureConnection', (socket) => this.#secured(socket));
+    this.#server.on('tlsClientError', (error, socket) =>
+      this.#refuse(socket, security.explain(error, socket.authorizationError)),
+    );
+  }
+
+  begin(raw: Socket, remote: Address): void {
+    this.#remotes.set(raw, remote);
+    this.#pending.set(
+      raw,
+      setTimeout(() => raw.destroy(), HANDSHAKE_LIMIT_MS),
+    );
+    raw.once('close', () => this.#settle(raw));
+    // A TCP health check closes or resets without a byte, which is no failure. T-26
+    const hangUp = (): void => void raw.destroy();
+    raw.on('error', hangUp).once('end', hangUp);
+    raw.once('data', (first: Buffer) => {
+      raw.off('end', hangUp).pause().unshift(first);
+      if (first[0] === TLS_HANDSHAKE_RECORD) {
+        // A client that refuses our certificate just hangs up. That must fail the handshake, not stall it.
+        raw.allowHalfOpen = false;
+        this.#server.emit('connection', raw);
+      } else if (this.#security.acceptsPlaintext) {
+        this.#settle(raw);
+        this.#events.onSocket(new NodeTcpSocket(raw, remote));
+      } else {
+        this.#events.onFailure(this.#security.explain(plaintextError()), remote);
+        raw.destroy();
+      }
+    });
+  }
+
+  abort(): void {
+    this.#isAborted = true;
+    for (const raw of this.#pending.keys()) raw.destroy();
+  }
+
+  #secured(socket: TLSSocket): void {
+    this.#settle(rawOf(socket));
+    socket.allowHalfOpen = true;
+    const refusal = this.#security.refusalOf(socket);
+    if (refusal !== undefined) {
+      this.#refuse(socket, refusal);
+      return;
+    }
+    const remote = this.#remoteOf(socket);
+    this.#events.onSocket(new NodeTcpSocket(socket, remote));
+    this.#security.supervise(socket, remote, 'server');
+  }
+
+  #refuse(socket: TLSSocket, error: Error): void {
+    if (!this.#isAborted) this.#events.onFailure(error, this.#remoteOf(socket));
+    socket.destroy();
+  }
+
+  #settle(raw: Socket): void {
+    clearTimeout(this.#pending.get(raw));
+    this.#pending.delete(raw);
+  }
+
+  #remoteOf(socket: TLSSocket): Address {
+    return this.#remotes.get(rawOf(socket)) ?? remoteOf(socket);
+  }
+}
+
+/** The TCP socket below a TLS socket. */
+function rawOf(socket: TLSSocket): Socket {
+  // No public property has it. Node.js, Bun and Deno all set this one.
+  return (socket as TLSSocket & { readonly _parent: Socket })._parent;
+}
+
+/** On 0.0.0.0, accepts IPv6 connections too if this machine has IPv6, as Go does. T-14 */
+async function bind(server: Server, at: Address): Promise<void> {
+  if (at.host !== '0.0.0.0') {
+    await bindTo(server, at, at);
+    return;
+  }
+  try {
+    await bindTo(server, { host: '::', port: at.port }, at);
+  } catch (error) {
+    if (!(error instanceof BindError) || errorCode(error.cause) === 'EADDRINUSE') throw error;
+    await bindTo(server, at, at); // this machine has no IPv6
+  }
+}
+
+function bindTo(server: Server, at: Address, wanted: Address): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const onError = (cause: Error): void => {
+      reject(new BindError(bindText(wanted, errorCode(cause), cause.message), { cause }));
+    };
+    server.once('error', onError);
+    const options = { host: at.host, port: at.port, backlog: BACKLOG, ipv6Only: false };
+    // Without `exclusive` the workers of node:cluster and PM2 would share one port, and connections would reach any of
+    // them.
+    server.listen({ ...options, exclusive: true }, () => {
+      server.off('error', onError);
+      resolve();
+    });
+  });
+}
+
+function bindText(at: Address, code: string | undefined, text: string): string {
+  const what = `cannot listen on ${formatAddress(at)}`;
+  switch (code) {
+    case 'EADDRINUSE':
+      return `${what}: another process has the port; stop it or set another -memberlist.bind-port`;
+    case 'EADDRNOTAVAIL':
+      return `${what}: this machine does not have that address; set -memberlist.bind-addr to one that it has`;
+    case 'EACCES':
+      return `${what}: not permitted; choose a -memberlist.bind-port from 1024 up`;
+    default:
+      return `${what}: ${text}`;
+  }
+}
+
+function remoteOf(socket: Socket): Address {
+  const host = socket.remoteAddress ?? '';
+  return { host: canonicalIp(host) ?? host, port: socket.remotePort ?? 0 };
+}
+
+function portOf(server: Server): number | undefined {
+  const address = server.address();
+  return typeof address === 'object' && address !== null ? address.port : undefined;
+}

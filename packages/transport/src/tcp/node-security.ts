@@ -1,0 +1,19 @@
+import type { ConnectionOptions, Server, TLSSocket } from 'node:tls';
+import type { TlsHandshakeError } from '../errors.ts';
+import type { Address } from '../transport.ts';
+
+/** How connections are secured: by certificate files, or by a shared secret. */
+export interface Security extends Disposable {
+  /** Whether peers may connect without TLS. */
+  readonly acceptsPlaintext: boolean;
+  /** A server that does not listen. It takes sockets through its `connection` event. */
+  createServer(): Server;
+  /** How to dial a member. Undefined: without TLS. */
+  connectOptions(to: Address): ConnectionOptions | undefined;
+  /** Why a client is refused although its handshake succeeded. Undefined if it is accepted. */
+  refusalOf(socket: TLSSocket): Error | undefined;
+  /** Takes an established connection, to end it if its peer loses our trust. */
+  supervise(socket: TLSSocket, remote: Address, role: 'client' | 'server'): void;
+  /** Turns a handshake failure into advice. `refusal` is the socket's `authorizationError`. */
+  explain(cause: Error, refusal?: unknown): TlsHandshakeError;
+}

@@ -1,0 +1,100 @@
+import type { Socket } from 'node:net';
+import { errorCode } from '@ml/runtime';
+import { type DialFailure, StreamError } from '../errors.ts';
+import type { Address } from '../transport.ts';
+import type { Security } from './node-security.ts';
+import type { SocketEvents, SocketFailure, TcpSocket } from './sockets.ts';
+
+/** A socket of node:net or node:tls. */
+export class NodeTcpSocket implements TcpSocket {
+  readonly remote: Address;
+  readonly #socket: Socket;
+  readonly #tls: boolean;
+  #events: SocketEvents | undefined;
+  #connected: boolean = false;
+  #open: boolean = false;
+  #failure: SocketFailure | undefined;
+
+  /** @param dialled is left out for an accepted socket, which can be used at once. */
+  constructor(socket: Socket, remote: Address, dialled?: { readonly security?: Security }) {
+    const security = dialled?.security;
+    const opened = dialled && (security === undefined ? 'connect' : 'secureConnect');
+    this.#socket = socket;
+    this.remote = remote;
+    this.#tls = opened === 'secureConnect';
+    this.#open = opened === undefined;
+    socket.pause();
+    if (this.#tls) {
+      socket.once('connect', () => {
+        this.#connected = true;
+      });
+    }
+    if (opened !== undefined) {
+      socket.once(opened, () => {
+        this.#open = true;
+        this.#events?.onOpen?.();
+      });
+    }
+    socket.on('data', (chunk: Buffer) => {
+      // Not the Buffer itself, whose slice() does not copy, unlike that of a Uint8Array.
+      const { buffer, byteOffset, byteLength } = chunk;
+      this.#events?.onData?.(new Uint8Array(buffer, byteOffset, byteLength));
+    });
+    socket.once('end', () => this.#events?.onEnd?.());
+    socket.on('error', (error) => {
+      const reason = this.#reasonOf(error);
+      this.#failure ??= { reason, error: (reason === 'tls' && security?.explain(error)) || error };
+    });
+    socket.once('close', () => this.#events?.onClose(this.#failure));
+  }
+
+  attach(events: SocketEvents): void {
+    this.#events = events;
+  }
+
+  resume(): void {
+    this.#socket.resume();
+  }
+
+  pause(): void {
+    this.#socket.pause();
+  }
+
+  write(bytes: Uint8Array, done: (error: Error | undefined) => void): void {
+    this.#socket.write(bytes, (error) => done(error ?? this.#lost()));
+  }
+
+  end(done: () => void): void {
+    this.#socket.once('finish', done);
+    this.#socket.end();
+  }
+
+  destroy(): void {
+    this.#socket.destroy();
+  }
+
+  /** Node.js reports no error for a write that was lost because the socket was destroyed. */
+  #lost(): Error | undefined {
+    if (!this.#socket.destroyed) return undefined;
+    return this.#failure?.error ?? new StreamError('the socket was closed');
+  }
+
+  #reasonOf(error: Error): DialFailure {
+    if (this.#open) return 'broken';
+    if (this.#tls && this.#connected) return 'tls';
+    switch (errorCode(error)) {
+      case 'ECONNREFUSED':
+        return 'refused';
+      case 'ETIMEDOUT':
+        return 'timeout';
+      case 'EHOSTUNREACH':
+      case 'ENETUNREACH':
+      case 'EHOSTDOWN':
+      case 'EADDRNOTAVAIL':
+      case 'EINVAL':
+        return 'unreachable';
+      default:
+        return 'broken';
+    }
+  }
+}
