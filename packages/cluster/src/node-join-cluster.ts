@@ -1,8 +1,7 @@
 import { hostname } from 'node:os';
 import type { Resolver } from '@ml/dns-discovery';
-import { nodeResolver } from '@ml/dns-discovery/node';
 import { type GossipConfig, gossipPresets } from '@ml/gossip';
-import { joinFault } from '@ml/gossip/node';
+import { joinFault, listenToJoin } from '@ml/gossip/node';
 import {
   type AnyMergeable,
   type Codec,
@@ -12,7 +11,7 @@ import {
 import type { Registerer } from '@ml/metrics';
 import { type LogOption, loggerOf, splitOptions, unknownOption } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
-import { type ListenOptions, listen, listenFault, listenOptions } from '@ml/transport/node';
+import { type ListenOptions, listenFault, listenOptions } from '@ml/transport/node';
 import type { Cluster } from './api.ts';
 import { ClusterOptionsError } from './errors.ts';
 import type { MapSettings } from './maps/settings.ts';
@@ -88,27 +87,21 @@ const OPTIONS: Readonly<Record<keyof JoinClusterOptions, true>> = {
  */
 export async function joinCluster(options: JoinClusterOptions = {}): Promise<Cluster> {
   check(options);
-  const { name, join = [], label, log, kv, gossip, ...rest } = options;
-  const [listening, others] = splitOptions(rest, listenOptions);
+  const { name, join: _join, label, log, kv, gossip, ...rest } = options;
+  const [_listening, others] = splitOptions(rest, listenOptions);
   const runtime = nodeRuntime({ log: loggerOf(log) });
-  const transport = await listen({
-    ...listening,
-    ...(rest.metrics && { metrics: rest.metrics }),
-    runtime,
-  });
+  const network = await listenToJoin(options, runtime);
   try {
     return await openCluster({
       ...others,
       ...kv,
       name: name || hostname(),
-      join: typeof join === 'string' ? [join] : join,
       runtime,
-      transport,
-      resolver: options.resolver ?? nodeResolver({ random: runtime.random.fork('dns') }),
+      ...network,
       gossip: { ...gossip, ...(label !== undefined && { label }) },
     });
   } catch (error) {
-    await transport[Symbol.asyncDispose]();
+    await network.transport[Symbol.asyncDispose]();
     throw error;
   }
 }

@@ -1,23 +1,18 @@
 import { hostname } from 'node:os';
-import { joinEntries, type Resolver } from '@ml/dns-discovery';
+import type { Resolver } from '@ml/dns-discovery';
 import { createDnsProvider } from '@ml/dns-discovery/node';
 import type { Registerer } from '@ml/metrics';
-import {
-  type LogOption,
-  loggerOf,
-  splitOptions,
-  unknownOption,
-  withoutUndefined,
-} from '@ml/runtime';
+import { type LogOption, loggerOf, unknownOption, withoutUndefined } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import type { Sender } from '@ml/transport';
-import { type ListenOptions, listen, listenFault, listenOptions } from '@ml/transport/node';
+import { type ListenOptions, listenFault, listenOptions } from '@ml/transport/node';
 import { type GossipConfig, gossipPresets } from './config.ts';
 import type { Delegate } from './delegate.ts';
 import { GossipConfigError } from './errors.ts';
 import { joinFault } from './join-fault.ts';
-import { joinWhileAlone } from './join-while-alone.ts';
-import { createMemberlist, type Memberlist } from './memberlist.ts';
+import { keepJoined } from './keep-joined.ts';
+import { createMemberlist, type Memberlist, type ResolveHost } from './memberlist.ts';
+import { listenToJoin } from './node-listen-to-join.ts';
 import { uniqueName } from './unique-name.ts';
 
 /** How a program becomes a member. Everything has a default. */
@@ -67,7 +62,7 @@ const NOTHING = new Uint8Array(0);
 
 /**
  * Makes this process a member of a cluster. Resolves when it has tried to join the others. If nobody answers it starts
- * alone, and tries again as long as it is alone. The process stays alive until the memberlist is closed.
+ * alone. It keeps joining the addresses in `join` that are not members. The process stays alive until the memberlist is closed.
  *
  * @throws {GossipConfigError} when an option is unknown or wrong @throws {BindError} when the port is in use
  * @throws {AdvertiseError} when there is no address that others could dial @throws {TlsConfigError}
@@ -75,11 +70,11 @@ const NOTHING = new Uint8Array(0);
  */
 export async function joinMemberlist(options: JoinMemberlistOptions = {}): Promise<Memberlist> {
   check(options);
-  const { name, join = [], label = '', log, resolver, metrics } = options;
+  const { name, label = '', log, metrics } = options;
   const runtime = nodeRuntime({ log: loggerOf(log) });
-  const dns = createDnsProvider({ log: runtime.log, ...(resolver && { resolver }) });
-  const [listening] = splitOptions(options, { ...listenOptions, metrics: true });
-  const transport = await listen({ ...listening, runtime });
+  const { transport, resolver, join } = await listenToJoin(options, runtime);
+  const dns = createDnsProvider({ log: runtime.log, resolver });
+  const resolveHost: ResolveHost = (host, wait) => dns.lookupHost(host, wait);
   try {
     const memberlist = await createMemberlist({
       name: uniqueName(name || hostname(), runtime.random),
@@ -87,13 +82,12 @@ export async function joinMemberlist(options: JoinMemberlistOptions = {}): Promi
       runtime,
       transport,
       delegate: delegateOf(options),
-      resolveHost: (host, wait) => dns.lookupHost(host, wait),
+      resolveHost,
       ...(metrics && { metrics }),
     });
-    const entries = joinEntries(typeof join === 'string' ? [join] : join);
-    if (entries.length > 0) {
-      const addresses = async () => (await dns.resolve(entries)).addresses;
-      await joinWhileAlone(memberlist, { runtime, addresses });
+    if (join.length > 0) {
+      const addresses = async () => (await dns.resolve(join)).addresses;
+      await keepJoined(memberlist, { runtime, addresses, resolveHost });
     }
     return memberlist;
   } catch (error) {

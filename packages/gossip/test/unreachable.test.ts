@@ -1,4 +1,4 @@
-import type { Transport } from '@ml/transport';
+import type { Address, Transport } from '@ml/transport';
 import { expect, test, vi } from 'vitest';
 import { gossipPresets, type MemberEvent } from '../src/index.ts';
 import { Cluster, type ClusterNode, seen } from './cluster.ts';
@@ -49,6 +49,35 @@ test('a member that nobody can reach reports that within 30 s, with its address 
       accusation: expect.objectContaining({ by: expect.stringMatching(/^10\.0\.0\.\d:7946$/) }),
     }),
   );
+});
+
+test('its own packets do not make a member reachable that shares its address with another', async () => {
+  await using cluster = new Cluster({ config: { ...gossipPresets.dskit, compression: false } });
+  // Each has the address on a bridge of its own machine: what it sends there comes back.
+  const shared = { host: '172.17.0.1', port: 7946 };
+  const behindBridge = async (host: string): Promise<ClusterNode> => {
+    const inner = cluster.network.transport({ host, port: 7000 });
+    const route = (to: Address): Address => (to.host === shared.host ? inner.advertised : to);
+    const transport: Transport = {
+      advertised: shared,
+      advertisedIp: Uint8Array.of(172, 17, 0, 1),
+      maxPacketBytes: inner.maxPacketBytes,
+      listen: (handler) =>
+        inner.listen({
+          onPacket: (packet) => handler.onPacket({ ...packet, from: shared }),
+          onStream: (stream) => handler.onStream(stream),
+        }),
+      sendPacket: (to, bytes) => inner.sendPacket(route(to), bytes),
+      dial: (to, options) => inner.dial(route(to), options),
+      [Symbol.asyncDispose]: () => inner[Symbol.asyncDispose](),
+    };
+    return await cluster.add(host, { host, options: { transport } });
+  };
+  await behindBridge('10.7.0.1');
+  const { memberlist } = await behindBridge('10.7.0.2');
+  await cluster.settled(memberlist.join(['10.7.0.1:7000']));
+  await cluster.runFor(30_000);
+  expect(memberlist.isReachable).toBe(false);
 });
 
 test('a member does not take silence for a wrong address when the others were stopped or cut off', async () => {

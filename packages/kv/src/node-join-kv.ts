@@ -2,17 +2,11 @@ import { hostname } from 'node:os';
 import type { Resolver } from '@ml/dns-discovery';
 import { createDnsProvider } from '@ml/dns-discovery/node';
 import { type GossipConfig, gossipPresets } from '@ml/gossip';
-import { joinFault } from '@ml/gossip/node';
+import { joinFault, listenToJoin } from '@ml/gossip/node';
 import type { Registerer } from '@ml/metrics';
-import {
-  type LogOption,
-  loggerOf,
-  splitOptions,
-  unknownOption,
-  withoutUndefined,
-} from '@ml/runtime';
+import { type LogOption, loggerOf, unknownOption, withoutUndefined } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
-import { type ListenOptions, listen, listenFault, listenOptions } from '@ml/transport/node';
+import { type ListenOptions, listenFault, listenOptions } from '@ml/transport/node';
 import type { Codec } from './codecs/codec.ts';
 import { counterCodec } from './codecs/counter.ts';
 import { KvOptionsError } from './errors.ts';
@@ -71,17 +65,16 @@ const REJOIN_INTERVAL_MS = 10_000;
  */
 export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv> {
   check(options);
-  const { name, join = [], label = '', codecs = [], log, resolver } = options;
+  const { name, label = '', codecs = [], log } = options;
   const runtime = nodeRuntime({ log: loggerOf(log) });
-  const dns = createDnsProvider({ log: runtime.log, ...(resolver && { resolver }) });
-  const [listening] = splitOptions(options, { ...listenOptions, metrics: true });
-  const transport = await listen({ ...listening, runtime });
+  const { transport, resolver, join } = await listenToJoin(options, runtime);
+  const dns = createDnsProvider({ log: runtime.log, resolver });
   try {
     return await createMemberlistKv({
       rejoinMissingIntervalMs: REJOIN_INTERVAL_MS,
       ...withoutUndefined(options),
       name: name || hostname(),
-      join: typeof join === 'string' ? [join] : join,
+      join,
       codecs: [counterCodec, ...codecs],
       gossip: { ...options.gossip, label },
       runtime,

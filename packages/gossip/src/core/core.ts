@@ -111,7 +111,7 @@ export class GossipCore {
           'ignored a bad packet or a part of it',
         );
       }
-      if (messages.length > 0) this.#reachability.heard();
+      if (messages.length > 0) this.#reachability.heard(from);
       for (const message of messages) {
         if (smallLimits !== undefined && message.type === 'user') metrics.rejected('cpu_limit');
         else this.#handleMessage(now, message, { from, receivedAt });

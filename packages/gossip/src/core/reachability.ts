@@ -25,8 +25,10 @@ export class Reachability {
     return this.#isReachable;
   }
 
-  /** A packet of another member has arrived. */
-  heard(): void {
+  /** A packet has arrived. Our own come back if another member advertises the same address, and prove nothing. */
+  heard(from: Address): void {
+    const { address } = this.#context.self;
+    if (from.host === address.host && from.port === address.port) return;
     this.#silence = undefined;
     this.#isReachable = true;
   }

@@ -1,11 +1,14 @@
 import { type DnsLookupError, type DnsProvider, isDynamic, joinEntries } from '@ml/dns-discovery';
-import { JoinError, retransmitLimit } from '@ml/gossip';
-import { errorMessage, type Runtime, throwIfAborted } from '@ml/runtime';
+import { JoinError, parseJoinAddress, type ResolveHost, retransmitLimit } from '@ml/gossip';
+import { errorMessage, type Runtime, throwIfAborted, timeoutSignal } from '@ml/runtime';
+import { parseIp } from '@ml/transport';
 import { Backoff } from '../backoff.ts';
 import { ClusterJoinError, FastJoinError } from '../errors.ts';
 
 /** Waits between two look-ups of the join entries. K-35 */
 const DISCOVERY_BACKOFF = { minMs: 100, maxMs: 5000, maxRetries: 10 };
+/** How long a starting member waits for DNS. Longer than one lost query, which the resolver repeats after 5 s. */
+const START_DNS_LIMIT_MS = 8000;
 /** After this many addresses the join entries are looked up again. K-37 */
 const ADDRESSES_PER_DISCOVERY = 100;
 
@@ -26,6 +29,8 @@ export interface JoinerOptions {
     options: { readonly signal?: AbortSignal },
   ) => Promise<number>;
   readonly dns: Pick<DnsProvider, 'resolve'>;
+  /** Looks up plain host names. Without it, silent DNS can delay {@link Joiner.fastJoin} by each of them. */
+  readonly resolveHost?: ResolveHost;
   readonly runtime: Runtime;
   /** Addresses, host names, or names with a discovery prefix. One entry can hold several with commas or spaces. K-36 */
   readonly entries: readonly string[];
@@ -36,6 +41,8 @@ export interface JoinerOptions {
   readonly maxJoinRetries: number;
   /** How many addresses must answer the fast join. Default 1. */
   readonly fastJoinMinNodes?: number;
+  /** A member that must not start alone waits for DNS as long as dskit does. */
+  readonly abortIfFastJoinFails?: boolean;
   /** Whether a starting member need not contact any more, because others have contacted it, for example. Default: never. */
   readonly isEnough?: () => boolean;
 }
@@ -83,12 +90,16 @@ export class Joiner {
   }
 
   /** Looks up the join entries. While a look-up fails, it is tried again, up to ten times. K-35 */
-  async discover(wait: WaitOptions = {}): Promise<Discovery> {
+  async discover(
+    wait: WaitOptions = {},
+    onAttempt?: (found: Discovery) => void,
+  ): Promise<Discovery> {
     const { dns, runtime } = this.#options;
     const backoff = new Backoff(DISCOVERY_BACKOFF, runtime.random);
     for (;;) {
       const { addresses, failures } = await dns.resolve(this.#dynamic, wait);
       const all = [...new Set([...this.#plain, ...addresses])];
+      onAttempt?.({ addresses: all, failures });
       if (failures.length === 0) return { addresses: all, failures };
       await backoff.wait(runtime, wait);
       if (!backoff.ongoing) return { addresses: all, failures };
@@ -103,7 +114,9 @@ export class Joiner {
    */
   async fastJoin(wait: WaitOptions = {}): Promise<number> {
     const { runtime, retransmitFactor, isEnough, fastJoinMinNodes: needed = 1 } = this.#options;
-    const { addresses, failures } = await this.discover(wait);
+    const { addresses, failures } = this.#options.abortIfFastJoinFails
+      ? await this.discover(wait)
+      : await this.#discoverInTime(wait);
     if (addresses.length === 0 && needed > 0) {
       throw new FastJoinError(nothingFound(failures), causes(failures));
     }
@@ -166,6 +179,46 @@ export class Joiner {
     let reached = 0;
     for (const address of addresses) reached += await this.#joinOne(address, [], wait);
     return reached;
+  }
+
+  /** As {@link discover}, without the names that DNS does not answer in time. The background join finds them later. */
+  async #discoverInTime(
+    wait: WaitOptions,
+  ): Promise<{ readonly addresses: readonly string[]; readonly failures: readonly Error[] }> {
+    const { runtime } = this.#options;
+    const what = 'the DNS look-up at startup';
+    using limit = timeoutSignal(runtime, {
+      limitMs: START_DNS_LIMIT_MS,
+      what,
+      signal: wait.signal,
+    });
+    const { signal } = limit;
+    const seen: { latest: Discovery } = { latest: { addresses: this.#plain, failures: [] } };
+    try {
+      await this.discover({ signal }, (discovery) => {
+        seen.latest = discovery;
+      });
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    }
+    const { addresses, failures } = seen.latest;
+    const isSilent = await Promise.all(addresses.map((one) => this.#isSilent(one, signal)));
+    throwIfAborted(wait.signal, 'joining the cluster');
+    return {
+      addresses: addresses.filter((_, at) => !isSilent[at]),
+      failures: failures.length === 0 && signal.aborted ? [signal.reason] : failures,
+    };
+  }
+
+  /** Whether the address has a host name whose look-up has not ended when the signal fires. */
+  async #isSilent(address: string, signal: AbortSignal): Promise<boolean> {
+    try {
+      const { host } = parseJoinAddress(address, 0);
+      if (parseIp(host) === undefined) await this.#options.resolveHost?.(host, { signal });
+      return false;
+    } catch (_reportedByTheJoin) {
+      return signal.aborted;
+    }
   }
 
   async #joinOne(address: string, errors: unknown[], wait: WaitOptions): Promise<number> {

@@ -27,6 +27,7 @@ function setUp({ entries, up = [], isKnownAfter = Number.POSITIVE_INFINITY }: Se
       return reached;
     },
     dns: new DnsProvider({ resolver, runtime }),
+    resolveHost: (host, wait) => resolver.lookupAddresses(host, wait),
     runtime,
     entries,
     retransmitFactor: 4,
@@ -192,4 +193,12 @@ test('an address that is listed twice is contacted once at the start', async () 
   resolver.setAddresses('seeds', ['10.0.0.1']);
   expect(await settle(joiner.fastJoin())).toBe(1);
   expect(dialled).toEqual(['10.0.0.1:1']);
+});
+
+test('silent DNS delays the fast join by 8 seconds, however many names there are', async () => {
+  const entries = ['dns+seeds:1', 'web-1:1', 'web-2:1', '10.0.0.9:1'];
+  const { joiner, resolver, settle, runtime, dialled } = setUp({ entries, up: ['10.0.0.9:1'] });
+  for (const name of ['seeds', 'web-1', 'web-2']) resolver.fail(name, 'hang');
+  expect(await settle(joiner.fastJoin())).toBe(1);
+  expect([dialled, runtime.now]).toEqual([['10.0.0.9:1'], 8000]);
 });

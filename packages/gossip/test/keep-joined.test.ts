@@ -1,0 +1,57 @@
+import { recordingLogger } from '@ml/runtime';
+import { expect, test } from 'vitest';
+import { keepJoined } from '../src/keep-joined.ts';
+import { Cluster } from './cluster.ts';
+
+const resolveHost = async (host: string) => [host];
+
+test('it does not matter who starts first: a member that is alone tries again', async () => {
+  await using cluster = new Cluster();
+  const first = await cluster.add('first');
+  const { memberlist, runtime } = first;
+  const addresses = async () => ['10.0.0.2:7946'];
+  await cluster.settled(keepJoined(memberlist, { runtime, addresses, resolveHost }));
+  expect(memberlist.memberCount).toBe(1);
+  const second = await cluster.add('second');
+  await cluster.runFor(6000);
+  expect(second.memberlist.memberCount).toBe(2);
+});
+
+test('a member that stays alone says so once a minute', async () => {
+  await using cluster = new Cluster();
+  const { memberlist, runtime } = await cluster.add('alone');
+  const log = recordingLogger();
+  const addresses = async () => ['10.0.0.2:7946'];
+  await cluster.settled(
+    keepJoined(memberlist, { runtime: { ...runtime, log }, addresses, resolveHost }),
+  );
+  await cluster.runFor(599_000);
+  expect(log.lines.filter(({ level }) => level === 'warn').map(({ message }) => message)).toEqual(
+    Array.from({ length: 10 }, () => 'no member answered the join: trying again'),
+  );
+});
+
+test('members that still have each other find a seed that has restarted', async () => {
+  await using cluster = new Cluster();
+  const seed = await cluster.add('seed');
+  const addresses = async () => [`${seed.host}:7946`];
+  for (const name of ['a', 'b']) {
+    const { memberlist, runtime } = await cluster.add(name);
+    await cluster.settled(keepJoined(memberlist, { runtime, addresses, resolveHost }));
+  }
+  await cluster.settled(seed.memberlist.leave({ timeoutMs: 5000 }));
+  await cluster.settled(seed.memberlist.close());
+  await cluster.runFor(120_000);
+  const restarted = await cluster.add('seed-again', { host: seed.host });
+  await cluster.runFor(15_000);
+  expect(restarted.memberlist.memberCount).toBe(3);
+});
+
+test('silent DNS holds the start for 10 seconds', async () => {
+  await using cluster = new Cluster();
+  const { memberlist, runtime } = await cluster.add('alone');
+  const addresses = () => new Promise<string[]>(() => {});
+  const startedAt = cluster.now;
+  await cluster.settled(keepJoined(memberlist, { runtime, addresses, resolveHost }));
+  expect(cluster.now - startedAt).toBeLessThan(11_000);
+});
