@@ -1,5 +1,4 @@
 import { hostname } from 'node:os';
-import { tcpTransportOptions } from '@ml/cluster/config';
 import { changedFlags, renderDefaultYaml, renderYaml } from '@ml/config';
 import type { Resolver } from '@ml/dns-discovery';
 import { nodeResolver } from '@ml/dns-discovery/node';
@@ -21,6 +20,7 @@ import type { Playground } from './http/playground.ts';
 import { httpServer } from './http/server.ts';
 import { instanceAddress } from './member/instance-address.ts';
 import { ClusterMember, type ClusterMemberOptions } from './member/member.ts';
+import { transportOptions } from './member/node-network.ts';
 import { buildInfo } from './member/version.ts';
 import { ClusterWatch } from './watch/cluster-watch.ts';
 
@@ -77,10 +77,9 @@ async function open(options: ServerOptions, closer: Closer): Promise<Server> {
   const registry = new Registry();
   collectDefaultMetrics({ register: registry });
   const metrics = promRegisterer(registry);
-  const network = {
-    transport: await createTcpTransport({ ...tcpTransportOptions(config), runtime, metrics }),
-    resolver: options.resolver ?? nodeResolver({ random: runtime.random.fork('dns') }),
-  };
+  const resolver = options.resolver ?? nodeResolver({ random: runtime.random.fork('dns') });
+  const listening = await transportOptions(config, { runtime, resolver });
+  const network = { transport: await createTcpTransport({ ...listening, metrics }), resolver };
   const build = buildInfo(process.env);
   const { version } = build;
   const member = closer.use(

@@ -14,16 +14,27 @@ const lo = face('lo', '127.0.0.1');
 function choose(
   interfaces: readonly NetworkInterface[],
   given: PartialConfig<ServerConfig> = {},
+  gossipHost = '127.0.0.1',
 ): string {
   const config = resolveConfig(serverSection, given);
-  const gossipAddress = { host: '192.0.2.1', port: 7946 };
+  const gossipAddress = { host: gossipHost, port: 7946 };
   const { host, port } = instanceAddress({ config, interfaces, httpPort: 4040, gossipAddress });
   return `${host} ${port}`;
 }
 
 describe('the address of an instance is', () => {
-  test('a private address of its interfaces', () => {
-    expect(choose([lo, face('eth0', '10.1.2.3')])).toBe('10.1.2.3 4040');
+  const faces = [lo, face('docker0', '172.17.0.1'), face('eth0', '10.1.2.3', 'fd00::3')];
+
+  test('the IP that gossip advertises', () => {
+    expect(choose(faces, {}, '203.0.113.1')).toBe('203.0.113.1 4040');
+  });
+
+  test('an IPv6 address if that is enabled', () => {
+    expect(choose(faces, { ring: { instanceEnableIpv6: true } }, '10.1.2.3')).toBe('fd00::3 4040');
+  });
+
+  test('a private address, but no container bridge, if gossip is on loopback', () => {
+    expect(choose(faces)).toBe('10.1.2.3 4040');
   });
 
   test('the address of the pages, if they have only one', () => {
@@ -46,7 +57,7 @@ describe('the address of an instance is', () => {
   });
 
   test('the gossip host when no interface has a usable address', () => {
-    expect(choose([lo])).toBe('192.0.2.1 4040');
+    expect(choose([lo])).toBe('127.0.0.1 4040');
   });
 
   test('an error when the configured interface has no address', () => {

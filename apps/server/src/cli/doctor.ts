@@ -1,21 +1,23 @@
 import { stdout } from 'node:process';
-import { tcpTransportOptions } from '@ml/cluster/config';
 import { nodeResolver } from '@ml/dns-discovery/node';
-import type { Runtime } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
-import { type Address, BindError, type Transport } from '@ml/transport';
+import { type Address, BindError, type TcpTransportOptions, type Transport } from '@ml/transport';
 import { createTcpTransport } from '@ml/transport/node';
 import type { ServerConfig } from '../config/server-config.ts';
 import { diagnosisText } from '../doctor/diagnosis.ts';
 import { DialBack } from '../doctor/dial-back.ts';
 import { nodeJoinDoctor } from '../doctor/node-join-doctor.ts';
+import { transportOptions } from '../member/node-network.ts';
 import type { DoctorCall } from './command.ts';
 import { json as jsonText } from './verbs/text.ts';
 
 /** Says why a node cannot join. Resolves to the exit code: 0 if it can, 1 if it cannot. */
 export async function runDoctor({ entries, config, json }: DoctorCall): Promise<number> {
   const runtime = nodeRuntime();
-  const { transport, isOwnPort } = await listen(config, runtime);
+  const resolver = nodeResolver({ random: runtime.random });
+  const joining = { ...config, memberlist: { ...config.memberlist, joinMembers: entries } };
+  const options = await transportOptions(joining, { runtime, resolver });
+  const { transport, isOwnPort } = await listen(options);
   await using _transport = transport;
   const doctor = nodeJoinDoctor({
     config,
@@ -24,7 +26,7 @@ export async function runDoctor({ entries, config, json }: DoctorCall): Promise<
       dial: (to, limits) => transport.dial(to, limits),
       advertised: addressOf(config, transport),
     },
-    resolver: nodeResolver({ random: runtime.random }),
+    resolver,
     dialBack: isOwnPort ? await DialBack.open(transport, runtime) : undefined,
   });
   const diagnosis = await doctor.examine(entries);
@@ -40,10 +42,8 @@ function addressOf({ memberlist }: ServerConfig, { advertised }: Transport): Add
 
 /** Listens where the node would, or at any free port if the node runs. */
 async function listen(
-  config: ServerConfig,
-  runtime: Runtime,
+  options: TcpTransportOptions,
 ): Promise<{ readonly transport: Transport; readonly isOwnPort: boolean }> {
-  const options = { ...tcpTransportOptions(config), runtime };
   try {
     return { transport: await createTcpTransport(options), isOwnPort: true };
   } catch (error) {

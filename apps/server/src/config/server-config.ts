@@ -87,6 +87,7 @@ export interface ServerConfig extends ClusterConfig {
   readonly server: HttpConfig;
   readonly ring: RingFlags;
   readonly metrics: { readonly namespace: string };
+  readonly secret: { readonly file: string };
 }
 
 const metricsSection = section({
@@ -95,6 +96,14 @@ const metricsSection = section({
     default: 'pyroscope',
     category: 'advanced',
     help: 'Prefix for the names of the metrics about rings, DNS and requests to the store. Metrics that start with memberlist_ or ml_ have no prefix.',
+  }),
+});
+
+const secretSection = section({
+  file: option(string(), {
+    flag: 'secret.file',
+    default: '',
+    help: 'File with the secret that authenticates and encrypts gossip; several lines rotate it. Empty: the environment variable ML_CLUSTER_SECRET, if it is set. Grafana products do not support it: use TLS with them.',
   }),
 });
 
@@ -124,5 +133,6 @@ export const serverSection: SectionOf<ServerConfig> = section({
   memberlist,
   ring: mount(checkedRingSection, { yaml: 'ring' }),
   metrics: mount(metricsSection, { yaml: 'metrics' }),
+  secret: mount(secretSection, { yaml: 'secret' }),
   ...ourAdditions,
 });

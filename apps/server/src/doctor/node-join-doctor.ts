@@ -3,6 +3,7 @@ import { DnsProvider, type Resolver } from '@ml/dns-discovery';
 import type { Runtime } from '@ml/runtime';
 import type { Transport } from '@ml/transport';
 import type { ServerConfig } from '../config/server-config.ts';
+import { hasSecret } from '../member/node-network.ts';
 import type { DialBack } from './dial-back.ts';
 import { JoinDoctor } from './join-doctor.ts';
 import { nodeProbe } from './node-probe.ts';
@@ -26,7 +27,7 @@ export function nodeJoinDoctor(options: {
     probe: nodeProbe,
     name: randomizeNodeName ? undefined : nodeName || hostname(),
     label: config.memberlist.label,
-    tls: config.memberlist.tlsEnabled,
+    tls: config.memberlist.tlsEnabled || hasSecret(config),
     defaultPort: DEFAULT_PORT,
   });
 }

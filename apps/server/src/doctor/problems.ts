@@ -39,12 +39,12 @@ export const problems = {
   tlsThere: problem(
     'tls-there',
     (at) => `${at} wants TLS, and this node has none`,
-    'Set -memberlist.tls-enabled with a certificate here, or turn TLS off on all members.',
+    'Set -memberlist.tls-enabled with a certificate here, or -secret.file if the cluster has a secret.',
   ),
   tlsHere: problem(
     'tls-here',
     (at) => `this node uses TLS, and ${at} does not`,
-    'Set -memberlist.tls-enabled on all members or on none.',
+    'Set -memberlist.tls-enabled, or the secret, on all members or on none.',
   ),
   plainGossip: problem(
     'plain-gossip',
@@ -65,7 +65,7 @@ export const problems = {
     'other-label',
     (at) =>
       `${at} hangs up without an answer: it has another cluster label, or refuses our certificate`,
-    'Compare -memberlist.cluster-label and -memberlist.tls-ca-path of both. The log of that member says which it is.',
+    'Compare -memberlist.cluster-label and the secret or -memberlist.tls-ca-path of both. The log of that member says which it is.',
   ),
   mute: problem(
     'mute',

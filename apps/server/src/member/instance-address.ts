@@ -2,10 +2,12 @@ import {
   type Address,
   AdvertiseError,
   formatIp,
+  isLoopback,
   type NetworkInterface,
   parseIp,
   privateInterfaceNames,
   selectFirstAddress,
+  withoutContainerBridges,
 } from '@ml/transport';
 import type { ServerConfig } from '../config/server-config.ts';
 
@@ -20,25 +22,31 @@ export interface InstanceAddressInput {
 }
 
 /**
- * Where the ring tells others to reach this process, if `-ring.instance-addr` does not say it. If the pages are served at
- * one address only, it is that one. Otherwise it is the first usable address of `-ring.instance-interface-names` (default:
- * the interfaces with private addresses), and without one the host that gossip uses. S-31
+ * The address that the ring announces unless `-ring.instance-addr` is set: the pages' listen address if it is a specific one,
+ * else an address of `-ring.instance-interface-names`, else the IP that gossip advertises. S-31
  * @throws {AdvertiseError} when interfaces are named but have no usable address
  */
 export function instanceAddress(input: InstanceAddressInput): Address {
-  const { config, interfaces, httpPort: port } = input;
-  const served = parseIp(config.server.httpListenAddress);
-  if (served?.some((byte) => byte !== 0) === true) {
-    return { host: config.server.httpListenAddress, port };
-  }
-  const { instanceInterfaceNames, instanceEnableIpv6: enableIpv6 } = config.ring;
-  const names =
-    instanceInterfaceNames.length > 0 ? instanceInterfaceNames : privateInterfaceNames(interfaces);
+  const { httpListenAddress } = input.config.server;
+  const isSpecific = parseIp(httpListenAddress)?.some((byte) => byte !== 0) === true;
+  const host = isSpecific ? httpListenAddress : interfaceHost(input);
+  return { host: host ?? input.gossipAddress.host, port: input.httpPort };
+}
+
+/** Undefined where the ring follows gossip. */
+function interfaceHost(input: InstanceAddressInput): string | undefined {
+  const { instanceInterfaceNames: names, instanceEnableIpv6: enableIpv6 } = input.config.ring;
+  if (names.length > 0)
+    return formatIp(selectFirstAddress(input.interfaces, { names, enableIpv6 }));
+  const gossipIp = parseIp(input.gossipAddress.host);
+  if (!enableIpv6 && gossipIp !== undefined && !isLoopback(gossipIp)) return undefined;
+  const external = withoutContainerBridges(input.interfaces);
   try {
-    const ip = selectFirstAddress(interfaces, { names, enableIpv6 });
-    return { host: formatIp(ip) ?? input.gossipAddress.host, port };
+    return formatIp(
+      selectFirstAddress(external, { names: privateInterfaceNames(external), enableIpv6 }),
+    );
   } catch (error) {
-    if (!(error instanceof AdvertiseError) || instanceInterfaceNames.length > 0) throw error;
-    return { host: input.gossipAddress.host, port };
+    if (error instanceof AdvertiseError) return undefined;
+    throw error;
   }
 }
