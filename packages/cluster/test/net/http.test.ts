@@ -47,14 +47,6 @@ test('requests with one key reach one process, through whichever they come', asy
   }
 });
 
-test('a request that was forwarded is handled where it arrives', async () => {
-  await using fleet = await WebFleet.start(2, serve);
-  for (const { url, cluster } of fleet.members) {
-    const { json } = await ask(`${url}/rooms/1`, { headers: { 'x-ml-forwarded-by': 'any' } });
-    expect(json).toMatchObject({ by: cluster.self.id });
-  }
-});
-
 test('a client whose upload the owner refuses gets to know why, and can go on', async () => {
   await using fleet = await WebFleet.start(2, ({ cluster, server }) => {
     const router = ownerRouter(cluster, { key: () => 'uploads' });
@@ -66,7 +58,7 @@ test('a client whose upload the owner refuses gets to know why, and can go on', 
   });
   const other = fleet.members.find(({ cluster }) => !cluster.isMine('uploads'));
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
-  for (let at = 0; at < 10; at += 1) {
+  for (let at = 0; at < 50; at += 1) {
     const upload = openRequest(`${other?.url}`, { method: 'POST', agent });
     upload.end(Buffer.alloc(1_000_000));
     const [answer]: IncomingMessage[] = await once(upload, 'response');

@@ -1,26 +1,20 @@
-import {
-  Agent,
-  type ClientRequest,
-  type IncomingMessage,
-  request as openRequest,
-  type ServerResponse,
-} from 'node:http';
-import { connect, type Socket } from 'node:net';
-import { type Duplex, pipeline, Transform } from 'node:stream';
-import { MlError, sleep } from '@ml/runtime';
+import type { ClientRequest, IncomingMessage, ServerResponse } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { LimitedLog, MlError, warnUnknownOptions } from '@ml/runtime';
 import type { Cluster } from '../../api.ts';
-import { ClusterOptionsError, MemberGoneError } from '../../errors.ts';
+import { ClusterOptionsError } from '../../errors.ts';
 import type { ClusterMember } from '../../members/members.ts';
+import { forwardedFields, framing, hasBody, hopsOf } from './node-fields.ts';
+import { exchange, passResponse, refuse } from './node-forward.ts';
+import { Marks } from './node-marks.ts';
+import { refuseUpgrade, tunnel, type UpgradeClient } from './node-tunnel.ts';
+import { type Target, Upstreams } from './node-upstreams.ts';
 
-/** The header that marks forwarded requests. They are never forwarded again, so that there are no loops. */
-const MARK = 'x-ml-forwarded-by';
-/** Time between attempts to connect to the owner, and for how long to try. A dead one is known before. */
-const RETRY_INTERVAL_MS = 50;
-const RETRY_LIMIT_MS = 3000;
-/** Unused connections are closed before the other server does it, after 5 s. */
-const IDLE_LIMIT_MS = 4000;
-/** Headers about one connection, not about the request. */
-const OWN_HEADERS = new Set(['connection', 'keep-alive', 'proxy-connection', 'upgrade', 'expect']);
+/** RFC 9110, 9.2.2. Only these are retried. */
+const IDEMPOTENT = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE', 'PUT', 'DELETE']);
+/** A request whose mark cannot be verified is routed again. This ends the loop that members with different views could form. */
+const MAX_HOPS = 4;
+const LOG_INTERVAL_MS = 60_000;
 
 /** Options of {@link ownerRouter}. */
 export interface OwnerRouterOptions {
@@ -49,9 +43,9 @@ export interface OwnerRouter {
 }
 
 /**
- * Brings all requests with one key to one process, the owner of the key, whichever process they reach first. When the owner
- * dies, what it kept in its memory is lost, and so are the requests that it was answering: they get the status 502, and
- * WebSockets are closed. Requests that come after that go to the next owner.
+ * A reverse proxy that brings all requests with one key to the key's owner, whichever process they reach first. When the
+ * owner dies, its memory is lost, its running requests get a 502 and its WebSockets close. Later requests go to the next
+ * owner.
  *
  * ```js
  * const cluster = await joinCluster({ meta: { http: 3000 } });
@@ -60,112 +54,153 @@ export interface OwnerRouter {
  * server.on('upgrade', router.upgrade((request, socket, head) => sockets.handleUpgrade(request, socket, head, onSocket)));
  * ```
  *
- * Between members, requests take plain HTTP. They say in `x-forwarded-for` who has sent them. A request is forwarded once
- * at most: for a moment after a process came or went, it can be handled by one that has just lost the key.
+ * Between members, requests use plain HTTP, even with a `secret`, and name their client in `X-Forwarded-For`. The member
+ * that gets a forwarded request handles it, so just after a membership change that can be the previous owner.
  */
 export function ownerRouter(cluster: Cluster, options: OwnerRouterOptions): OwnerRouter {
+  warnUnknownOptions('ownerRouter', options, { key: true, port: true }, cluster.kv.runtime.log);
   const router = new Router(cluster, options);
   return {
-    middleware: (request, response, next) => void router.route(request, response, next),
+    middleware: (request, response, next) =>
+      void router.route(request, response).then((isMine) => isMine && next(), next),
     upgrade: (handler) => (request, socket, head) =>
-      void router.routeUpgrade(request, { socket, head }, handler),
+      void router
+        .routeUpgrade(request, { socket, head })
+        .then((isMine) => isMine && handler(request, socket, head)),
   };
 }
 
-/** Where to reach a member's server. */
-interface Target {
-  readonly id: string;
-  readonly host: string;
-  readonly port: number;
-}
-
+/** Decides where a request goes, and what its client gets when that fails. */
 class Router {
   readonly #cluster: Cluster;
   readonly #key: OwnerRouterOptions['key'];
   readonly #port: (member: ClusterMember) => number | undefined;
-  readonly #agent = new Agent({ keepAlive: true, timeout: IDLE_LIMIT_MS });
-  /** Requests and connections that were forwarded to a member and are still open, by its id. */
-  readonly #underWay = new Map<string, Set<ClientRequest | Socket>>();
+  readonly #marks: Marks;
+  readonly #upstreams: Upstreams;
+  readonly #log: LimitedLog;
 
   constructor(cluster: Cluster, { key, port = portInMeta }: OwnerRouterOptions) {
+    const { runtime } = cluster.kv;
     this.#cluster = cluster;
     this.#key = key;
     this.#port = port;
+    this.#marks = new Marks(cluster);
+    this.#upstreams = new Upstreams(runtime);
+    this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
     void this.#watch();
   }
 
-  /** Never rejects. */
-  async route(
+  /** True if this process is to handle the request. Rejects only for a mistake of the program. */
+  async route(request: IncomingMessage, response: ServerResponse): Promise<boolean> {
+    const key = await this.#foreignKey(request);
+    if (key === undefined) return true;
+    if (request.readableDidRead) {
+      throw new ClusterOptionsError(
+        'ownerRouter: put its middleware before those that read bodies',
+      );
+    }
+    if (hopsOf(request) >= MAX_HOPS) {
+      refuse(response, 508, 'The members disagree about the owner');
+      return false;
+    }
+    try {
+      return await this.#forward(key, request, response, true);
+    } catch (err) {
+      if (response.destroyed) return false;
+      this.#log.warn({ err }, 'a request could not be forwarded to its owner');
+      refuse(
+        response,
+        502,
+        MlError.is(err, 'ML_CLUSTER_MEMBER_GONE')
+          ? 'The owner is gone'
+          : 'The owner did not answer',
+      );
+      return false;
+    }
+  }
+
+  /** True if this process is to handle the upgrade. Never rejects. */
+  async routeUpgrade(request: IncomingMessage, client: UpgradeClient): Promise<boolean> {
+    const { socket } = client;
+    // Without a listener, a client that resets its connection would end the process.
+    socket.on('error', () => {});
+    try {
+      const key = await this.#foreignKey(request);
+      if (key === undefined) return true;
+      if (hasBody(request)) refuseUpgrade(socket, 501);
+      else if (hopsOf(request) >= MAX_HOPS) refuseUpgrade(socket, 508);
+      else return await this.#forwardUpgrade(key, request, client);
+    } catch (err) {
+      if (socket.destroyed) return false;
+      this.#log.warn({ err }, 'an upgrade could not be forwarded to its owner');
+      refuseUpgrade(socket, 502);
+    }
+    return false;
+  }
+
+  /** The key of a request that another process has to handle. */
+  async #foreignKey(request: IncomingMessage): Promise<string | undefined> {
+    const key = (await this.#marks.verify(request)) ? undefined : this.#key(request);
+    return key === undefined || this.#ownerOf(key) === undefined ? undefined : key;
+  }
+
+  /** True if the key has become this process's meanwhile. */
+  async #forward(
+    key: string,
     request: IncomingMessage,
     response: ServerResponse,
-    next: (error?: unknown) => void,
-  ): Promise<void> {
-    let upstream: ClientRequest | undefined;
+    reuse: boolean,
+  ): Promise<boolean> {
+    const headers = {
+      ...forwardedFields(request),
+      ...(await this.#marks.own()),
+      ...framing(request, true),
+    };
+    const dialled = await this.#upstreams.dial({
+      request,
+      headers,
+      reuse,
+      owner: () => this.#ownerOf(key),
+    });
+    if (dialled === undefined) return true;
+    const upstream = dialled.request;
+    if (!endWith(response, upstream)) return false;
     try {
-      upstream = await this.#reach(request, (owner) => this.#openRequest(request, owner));
+      passResponse(await exchange(request, response, upstream), response);
+      return false;
     } catch (error) {
-      if (MlError.is(error, 'ML_CLUSTER_MEMBER_GONE')) refuse(response);
-      else next(error);
-      return;
-    }
-    if (upstream === undefined) next();
-    else if (request.readableDidRead) {
       upstream.destroy();
-      next(
-        new ClusterOptionsError('ownerRouter: put its middleware before those that read bodies'),
-      );
-    } else forward(request, response, upstream);
+      // The owner may have closed an idle connection just as it was reused.
+      const isStale = upstream.reusedSocket && isReset(error) && !response.destroyed;
+      if (!isStale || hasBody(request) || !IDEMPOTENT.has(upstream.method)) throw error;
+      return await this.#forward(key, request, response, false);
+    }
   }
 
-  /** Never rejects. */
-  async routeUpgrade(
+  /** True if the key has become this process's meanwhile. */
+  async #forwardUpgrade(
+    key: string,
     request: IncomingMessage,
-    client: { readonly socket: Duplex; readonly head: Buffer },
-    handler: UpgradeHandler,
-  ): Promise<void> {
-    const { socket, head } = client;
-    const ignore = (): void => {};
-    // Without a listener, a client that goes away while we connect would end the process.
-    socket.on('error', ignore);
-    let upstream: Socket | undefined;
-    try {
-      upstream = await this.#reach(request, ({ host, port }) => connect({ host, port }));
-    } catch (err) {
-      this.#cluster.kv.runtime.log.warn({ err }, 'a connection could not be forwarded');
-      socket.end('HTTP/1.1 502 Bad Gateway\r\nConnection: close\r\n\r\n');
-      return;
-    }
-    if (upstream === undefined) {
-      socket.off('error', ignore);
-      handler(request, socket, head);
-      return;
-    }
-    upstream.write(headOf(request, this.#cluster.self.id), 'latin1');
-    upstream.write(head);
-    pipeline(socket, upstream, ignore);
-    pipeline(upstream, socket, ignore);
-  }
-
-  /**
-   * Connects to the owner of a request's key. Undefined if that is this process. Tries again while the owner refuses: if it
-   * is dead, the key soon has another one. @throws {MemberGoneError} when nobody could be reached for 3 s
-   */
-  async #reach<T extends ClientRequest | Socket>(
-    request: IncomingMessage,
-    dial: (owner: Target) => T,
-  ): Promise<T | undefined> {
-    const key = MARK in request.headers ? undefined : this.#key(request);
-    const { runtime } = this.#cluster.kv;
-    const giveUpAt = runtime.clock.now() + RETRY_LIMIT_MS;
-    for (;;) {
-      const owner = key === undefined ? undefined : this.#ownerOf(key);
-      if (owner === undefined) return undefined;
-      const stream = dial(owner);
-      this.#track(owner.id, stream);
-      if (await isConnected(stream)) return stream;
-      if (runtime.clock.now() >= giveUpAt) throw new MemberGoneError(owner.id, 'http');
-      await sleep(runtime, RETRY_INTERVAL_MS);
-    }
+    client: UpgradeClient,
+  ): Promise<boolean> {
+    const { upgrade = '' } = request.headers;
+    const headers = {
+      ...forwardedFields(request),
+      ...(await this.#marks.own()),
+      connection: 'upgrade',
+      upgrade,
+    };
+    const dialled = await this.#upstreams.dial({
+      request,
+      headers,
+      reuse: false,
+      owner: () => this.#ownerOf(key),
+    });
+    if (dialled === undefined) return true;
+    if (!endWith(client.socket, dialled.request)) return false;
+    const upgraded = await tunnel(client, dialled.request);
+    if (upgraded !== undefined) this.#upstreams.track(dialled.owner.id, upgraded);
+    return false;
   }
 
   /** The first owner that has a server. Undefined if that is this process, or if nobody has one. */
@@ -180,116 +215,29 @@ class Router {
     return undefined;
   }
 
-  #openRequest(request: IncomingMessage, { host, port }: Target): ClientRequest {
-    const headers = {
-      ...endToEnd(request.headersDistinct),
-      'x-forwarded-for': forwardedFor(request),
-      [MARK]: this.#cluster.self.id,
-    };
-    const { method } = request;
-    return openRequest({ host, port, path: urlOf(request), method, headers, agent: this.#agent });
-  }
-
-  #track(id: string, stream: ClientRequest | Socket): void {
-    const streams = this.#underWay.get(id) ?? new Set();
-    this.#underWay.set(id, streams.add(stream));
-    stream.once('close', () => {
-      streams.delete(stream);
-      if (streams.size === 0 && this.#underWay.get(id) === streams) this.#underWay.delete(id);
-    });
-  }
-
   /** Ends the requests to members that are dead. Members that leave still finish their work. */
   async #watch(): Promise<void> {
     for await (const event of this.#cluster.events()) {
-      if (event.type !== 'leave' || event.reason === 'left') continue;
-      const { id } = event.member;
-      for (const stream of this.#underWay.get(id) ?? []) {
-        stream.destroy(new MemberGoneError(id, 'http'));
-      }
+      if (event.type !== 'leave') continue;
+      this.#marks.forget(event.member.id);
+      if (event.reason !== 'left') this.#upstreams.died(event.member.id);
     }
   }
 }
 
-/** Sends a request on, and its answer back. */
-function forward(
-  request: IncomingMessage,
-  response: ServerResponse,
-  upstream: ClientRequest,
-): void {
-  upstream.once('response', (answer) => {
-    const { 'transfer-encoding': _own, ...headers } = endToEnd(answer.headersDistinct);
-    response.writeHead(answer.statusCode ?? 502, answer.statusMessage, headers);
-    pipeline(answer, response, () => {});
-  });
-  upstream.on('error', () => refuse(response));
-  response.once('close', () => upstream.destroy());
-  // The client may have gone away while we connected.
-  if (response.destroyed) upstream.destroy();
-  else request.pipe(readingFirst()).pipe(upstream);
-  // When the owner answers early, nobody wants the rest. The next request on this connection comes after it.
-  upstream.once('close', () => request.unpipe().resume());
+/** Cancels the upstream request when the client goes away. False if it went away while we connected. */
+function endWith(client: ServerResponse | Duplex, upstream: ClientRequest): boolean {
+  if (client.destroyed) upstream.destroy();
+  else client.once('close', () => upstream.destroy());
+  return !client.destroyed;
 }
 
-/**
- * Lets Node.js read what has arrived before it writes more. An owner that refuses a large body answers early and closes the
- * connection. Then the next write fails, and an answer that was not read yet is lost.
- */
-function readingFirst(): Transform {
-  return new Transform({ transform: (chunk, _encoding, done) => setImmediate(done, null, chunk) });
-}
-
-/** Says that the owner has not answered. If its answer breaks off, `forward` cuts the connection instead. */
-function refuse(response: ServerResponse): void {
-  if (!response.headersSent)
-    response.writeHead(502, { 'content-type': 'text/plain' }).end('The owner is gone\n');
-}
-
-/** Whether a connection comes about. */
-function isConnected(stream: ClientRequest | Socket): Promise<boolean> {
-  return new Promise((resolve) => {
-    const onSocket = (socket: Socket): void => {
-      if (socket.connecting) socket.once('connect', () => resolve(true));
-      else resolve(true);
-    };
-    // Stays: an error that comes between connecting and forwarding must not end the process.
-    stream.on('error', () => resolve(false));
-    if ('connecting' in stream) onSocket(stream);
-    else stream.once('socket', onSocket);
-  });
-}
-
-/** The head of a request as it came, with our mark. */
-function headOf(request: IncomingMessage, self: string): string {
-  const { method = 'GET', rawHeaders } = request;
-  const lines = [`${method} ${urlOf(request)} HTTP/1.1`];
-  for (let at = 0; at < rawHeaders.length; at += 2) {
-    const name = rawHeaders[at] ?? '';
-    if (name.toLowerCase() !== 'x-forwarded-for') lines.push(`${name}: ${rawHeaders[at + 1]}`);
-  }
-  lines.push(`X-Forwarded-For: ${forwardedFor(request)}`, `${MARK}: ${self}`);
-  return `${lines.join('\r\n')}\r\n\r\n`;
-}
-
-/** Express cuts the path at which a middleware is mounted off `url`. */
-function urlOf(request: IncomingMessage): string {
-  const original = 'originalUrl' in request ? request.originalUrl : undefined;
-  return typeof original === 'string' ? original : (request.url ?? '/');
-}
-
-function forwardedFor({ headersDistinct, socket }: IncomingMessage): string {
-  return [...(headersDistinct['x-forwarded-for'] ?? []), socket.remoteAddress ?? ''].join(', ');
-}
-
-function endToEnd(headers: NodeJS.Dict<string[]>): Record<string, string | string[]> {
-  const kept: Record<string, string | string[]> = {};
-  for (const [name, values = []] of Object.entries(headers)) {
-    const [first, ...more] = values;
-    // Node.js wants the host as a string.
-    if (first !== undefined && !OWN_HEADERS.has(name))
-      kept[name] = more.length > 0 ? values : first;
-  }
-  return kept;
+function isReset(error: unknown): boolean {
+  return (
+    error instanceof Error &&
+    'code' in error &&
+    (error.code === 'ECONNRESET' || error.code === 'EPIPE')
+  );
 }
 
 function portInMeta({ meta: { http } }: ClusterMember): number | undefined {

@@ -1,0 +1,77 @@
+import type { IncomingMessage } from 'node:http';
+
+export type Fields = Record<string, string | string[]>;
+
+/** Fields that describe one connection or its framing (RFC 9110, 7.6.1). Each hop writes its own. */
+const HOP_BY_HOP = [
+  'connection',
+  'content-length',
+  'keep-alive',
+  'proxy-connection',
+  'te',
+  'trailer',
+  'transfer-encoding',
+  'upgrade',
+];
+/** How a router names itself in `Via`. */
+const PSEUDONYM = 'ml-router';
+
+/** The fields of a message that are meant for its final recipient. */
+export function endToEnd({ headers, rawHeaders }: IncomingMessage): Fields {
+  const dropped = new Set([...HOP_BY_HOP, ...tokens(headers.connection)]);
+  const kept = new Map<string, string | string[]>();
+  for (const [field, value] of pairs(rawHeaders)) {
+    const name = field.toLowerCase();
+    const earlier = kept.get(name);
+    if (!dropped.has(name)) kept.set(name, earlier === undefined ? value : [earlier, value].flat());
+  }
+  return Object.fromEntries(kept);
+}
+
+/**
+ * The fields that delimit the body of a forwarded message. They must come last: Node re-encodes a `Content-Disposition`
+ * that follows a `Content-Length`, and then rejects it unless it is ASCII.
+ */
+export function framing({ headers }: IncomingMessage, canChunk: boolean): Fields {
+  const { 'content-length': length, 'transfer-encoding': codings, trailer } = headers;
+  if (codings === undefined) return length === undefined ? {} : { 'content-length': length };
+  if (!canChunk) return {};
+  const others = tokens(codings).filter((coding) => coding !== 'chunked');
+  return { ...(trailer && { trailer }), 'transfer-encoding': [...others, 'chunked'].join(', ') };
+}
+
+/** The end-to-end fields of a request, with what a gateway adds. */
+export function forwardedFields(request: IncomingMessage): Fields {
+  const { headers, socket, httpVersion } = request;
+  // The server has already answered an `Expect`.
+  const { expect: _answered, ...fields } = endToEnd(request);
+  const append = (earlier: string | string[] = [], own = ''): string =>
+    [earlier, own].flat().join(', ');
+  return {
+    ...fields,
+    ...(headers.host !== undefined && { host: headers.host }),
+    'x-forwarded-for': append(headers['x-forwarded-for'], socket.remoteAddress),
+    via: append(headers.via, `${httpVersion} ${PSEUDONYM}`),
+  };
+}
+
+/** How many routers a request says it has passed. */
+export function hopsOf({ headers }: IncomingMessage): number {
+  return tokens(headers.via).filter((hop) => hop.endsWith(` ${PSEUDONYM}`)).length;
+}
+
+export function hasBody({ headers }: IncomingMessage): boolean {
+  return 'transfer-encoding' in headers || Number(headers['content-length']) > 0;
+}
+
+/** Node's flat list of raw fields as names and values. */
+export function pairs(raw: readonly string[]): [string, string][] {
+  return Array.from({ length: raw.length / 2 }, (_, at) => [
+    raw[2 * at] ?? '',
+    raw[2 * at + 1] ?? '',
+  ]);
+}
+
+function tokens(list = ''): readonly string[] {
+  return list.split(',').flatMap((token) => token.trim().toLowerCase() || []);
+}

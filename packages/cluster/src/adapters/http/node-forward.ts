@@ -1,0 +1,89 @@
+import {
+  type ClientRequest,
+  type IncomingMessage,
+  type InformationEvent,
+  type ServerResponse,
+  STATUS_CODES,
+} from 'node:http';
+import { endToEnd, framing, hasBody, pairs } from './node-fields.ts';
+
+/** RFC 9112, 4. Node's parser accepts more than its writer. */
+const REASON_PHRASE = /^[\t\x20-\x7e\x80-\xff]*$/;
+
+/** Sends a request to its owner. Resolves with the head of the response; rejects if none comes. */
+export function exchange(
+  request: IncomingMessage,
+  response: ServerResponse,
+  upstream: ClientRequest,
+): Promise<IncomingMessage> {
+  return new Promise((resolve, reject) => {
+    upstream.once('response', resolve).on('error', reject);
+    upstream.on('information', (interim) => passInterim(interim, response));
+    upstream.once('close', () => {
+      // After an early response nobody wants the rest of the body, but the client's next request comes behind it.
+      request.unpipe().resume();
+      reject(new RangeError('the connection closed before a response'));
+    });
+    if (hasBody(request)) {
+      sendHead(upstream);
+      passBody(request, upstream);
+    } else upstream.end();
+  });
+}
+
+/** Streams the owner's response to the client. @throws when Node refuses to write its head; nothing was sent then */
+export function passResponse(answer: IncomingMessage, response: ServerResponse): void {
+  const { statusCode = 0, statusMessage = '' } = answer;
+  if (statusCode < 200) throw new RangeError(`${statusCode} is not a final status`);
+  const isEmpty = response.req.method === 'HEAD' || statusCode === 204 || statusCode === 304;
+  response.writeHead(statusCode, REASON_PHRASE.test(statusMessage) ? statusMessage : '', {
+    ...endToEnd(answer),
+    ...framing(answer, !isEmpty && isHttp11(response)),
+  });
+  if (!isEmpty) sendHead(response);
+  passBody(answer, response);
+}
+
+/** Answers with an error status, or cuts the connection if the response has begun. */
+export function refuse(response: ServerResponse, status: number, reason: string): void {
+  if (response.headersSent) response.destroy();
+  else
+    response
+      .writeHead(status, STATUS_CODES[status], { 'content-type': 'text/plain' })
+      .end(`${reason}\n`);
+}
+
+/** Streams a body and its trailers. A body that breaks off must not look complete, so it cuts the other connection. */
+function passBody(from: IncomingMessage, to: ClientRequest | ServerResponse): void {
+  from.on('error', () => to.destroy());
+  from.pipe(to, { end: false });
+  from.once('end', () => {
+    try {
+      if (from.rawTrailers.length > 0) to.addTrailers(pairs(from.rawTrailers));
+      to.end();
+    } catch (_invalidTrailer) {
+      to.destroy();
+    }
+  });
+}
+
+/** Sends the head without waiting for a body. `flushHeaders()` would write its Latin-1 bytes as UTF-8. */
+function sendHead(message: ClientRequest | ServerResponse): void {
+  message.write('', 'latin1');
+}
+
+/** Passes on the 1xx responses that Node can write (RFC 9110, 15.2). */
+function passInterim({ statusCode, headers }: InformationEvent, response: ServerResponse): void {
+  if (!isHttp11(response) || response.headersSent) return;
+  try {
+    if (statusCode === 102) response.writeProcessing();
+    if (statusCode === 103)
+      response.writeEarlyHints({ link: String(headers['link']).split(/,\s*(?=<)/) });
+  } catch (_invalidLink) {
+    // A hint is optional.
+  }
+}
+
+function isHttp11({ req }: ServerResponse): boolean {
+  return req.httpVersion === '1.1';
+}

@@ -1,0 +1,85 @@
+import { Buffer } from 'node:buffer';
+import { randomBytes, timingSafeEqual } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
+import { MlError } from '@ml/runtime';
+import type { Cluster } from '../../api.ts';
+import type { ClusterMember } from '../../members/members.ts';
+import { type Fields, pairs } from './node-fields.ts';
+
+/** Names the member that forwarded a request. */
+const SENDER = 'x-ml-forwarded-by';
+/** Proves it: a random token of that member, which only members can ask for. */
+const PROOF = 'x-ml-forward-token';
+const TOPIC = '@ml/http/token';
+const TOKEN_LIMIT_MS = 1000;
+
+/** Requests whose mark was valid. One request can pass several routers of a process. */
+const verified = new WeakSet<IncomingMessage>();
+
+/** Tells requests that a member forwarded from those of a client that imitates the mark. */
+export class Marks {
+  readonly #cluster: Cluster;
+  readonly #tokens = new Map<string, Promise<string>>();
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+    const token = randomBytes(16).toString('hex');
+    try {
+      cluster.handle(TOPIC, () => token);
+    } catch (error) {
+      // All routers of a member use the token of the first.
+      if (!MlError.is(error, 'ML_CLUSTER_HANDLER_EXISTS')) throw error;
+    }
+  }
+
+  /** The fields that mark a request as forwarded by this member. */
+  async own(): Promise<Fields> {
+    const { self } = this.#cluster;
+    return { [SENDER]: self.id, [PROOF]: await this.#tokenOf(self) };
+  }
+
+  /** Whether a member forwarded the request. Removes the token, so that no handler can echo it, and a false sender. */
+  async verify(request: IncomingMessage): Promise<boolean> {
+    if (verified.has(request)) return true;
+    const { [SENDER]: id, [PROOF]: proof } = request.headers;
+    if (id === undefined && proof === undefined) return false;
+    removeField(request, PROOF);
+    const sender = this.#cluster.members.find((member) => member.id === id);
+    const token = sender && (await this.#tokenOf(sender));
+    if (token && isSame(token, String(proof))) verified.add(request);
+    else removeField(request, SENDER);
+    return verified.has(request);
+  }
+
+  forget(id: string): void {
+    this.#tokens.delete(id);
+  }
+
+  /** Empty if the member does not tell it. The request is then routed like a client's. */
+  #tokenOf(member: ClusterMember): Promise<string> {
+    const token =
+      this.#tokens.get(member.id) ??
+      this.#cluster
+        .request(member, TOPIC, undefined, { timeoutMs: TOKEN_LIMIT_MS })
+        .then(String, () => {
+          this.forget(member.id);
+          return '';
+        });
+    this.#tokens.set(member.id, token);
+    return token;
+  }
+}
+
+function isSame(token: string, proof: string): boolean {
+  const [wanted, given] = [Buffer.from(token), Buffer.from(proof)];
+  return wanted.length === given.length && timingSafeEqual(wanted, given);
+}
+
+function removeField(request: IncomingMessage, name: string): void {
+  // Node derives these two from the raw fields on first use, so they go first.
+  delete request.headers[name];
+  delete request.headersDistinct?.[name];
+  request.rawHeaders = pairs(request.rawHeaders)
+    .filter(([field]) => field.toLowerCase() !== name)
+    .flat();
+}
