@@ -1,6 +1,9 @@
+import { EventEmitter } from 'node:events';
+import { deserialize, serialize } from 'node:v8';
 import { Server } from 'socket.io';
+import { ClusterAdapterWithHeartbeat } from 'socket.io-adapter';
 import { expect, test } from 'vitest';
-import { socketIoAdapter } from '../src/adapters/socket-io.ts';
+import { socketIoAdapter } from '../src/adapters/socket-io/socket-io.ts';
 import { World } from './support/world.ts';
 
 test('a process that stands still does not delay the clients of another one', async () => {
@@ -57,4 +60,139 @@ test('nobody waits for answers of a process that has left, whatever it still sen
   expect(await a?.adapter.serverCount()).toBe(1);
   await a?.adapter.close();
   await b?.adapter.close();
+});
+
+async function twoServers(options = {}) {
+  const world = new World();
+  const processes = await world.start(['a', 'b']);
+  const servers = processes.map(
+    ({ cluster }) => new Server({ ...options, adapter: socketIoAdapter(cluster) }),
+  );
+  return { world, processes, servers };
+}
+
+/** Adds a client to a namespace, and returns what is written to it. */
+function clientOf(nsp) {
+  const written = [];
+  const socket = {
+    id: 'id',
+    handshake: {},
+    rooms: new Set(),
+    client: { writeToEngine: (parts) => written.push(...parts) },
+  };
+  nsp.sockets.set('id', socket);
+  nsp.adapter.addAll('id', new Set(['id']));
+  return written;
+}
+
+test('local clients get a broadcast synchronously, and all clients get what the built-in adapter sends', async () => {
+  class Accounts extends Array {
+    toJSON() {
+      return this.map(({ id }) => id).join();
+    }
+  }
+  const payloads = [
+    Accounts.of({ id: 1, hash: 'secret' }),
+    {
+      symbol: Symbol('s'),
+      nan: Number.NaN,
+      boxed: Object('s'),
+      map: new Map([[1, 2]]),
+      surrogate: '\ud800',
+    },
+    JSON.parse('{"__proto__":{"a":1}}'),
+    JSON.parse(`${'['.repeat(200)}${']'.repeat(200)}`),
+    { list: [undefined, Buffer.of(1)], at: new Date(0), file: { toJSON: () => Buffer.of(2) } },
+  ];
+  const { world, servers } = await twoServers();
+  const builtIn = new Server();
+  const [expected, local, remote] = [builtIn, ...servers].map((server) => clientOf(server.of('/')));
+  for (const server of [builtIn, servers[0]])
+    for (const payload of payloads) server.emit('event', payload);
+  expect(local).toEqual(expected);
+  await world.runtime.runFor(100);
+  expect(remote).toEqual(expected);
+});
+
+test('a custom parser also encodes between servers', async () => {
+  const parser = {
+    Encoder: class {
+      encode = (packet) => [serialize(packet)];
+    },
+    Decoder: class extends EventEmitter {
+      add = (bytes) => this.emit('decoded', deserialize(bytes));
+    },
+  };
+  const { world, servers } = await twoServers({ parser });
+  const remote = clientOf(servers[1].of('/'));
+  servers[0].emit('event', new Map([[1n, new Date(0)]]));
+  await world.runtime.runFor(100);
+  expect(deserialize(remote[0]).data).toEqual(['event', new Map([[1n, new Date(0)]])]);
+});
+
+test('a payload that cannot be sent is logged, and the next one arrives', async () => {
+  const { world, processes, servers } = await twoServers();
+  const remote = clientOf(servers[1].of('/'));
+  const cycle = {};
+  cycle.self = cycle;
+  for (const payload of [cycle, 1n]) {
+    servers[0].emit('event', payload);
+    servers[0].serverSideEmit('event', payload);
+  }
+  servers[0].emit('next');
+  await world.runtime.runFor(100);
+  expect(remote).toEqual(['2["next"]']);
+  expect(processes[0].log.lines).toContainEqual(
+    expect.objectContaining({ message: expect.stringContaining('cannot be sent') }),
+  );
+});
+
+test('the first request of a new server or namespace finds the others, and waits for no process without one', async () => {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b', 'worker']);
+  clientOf(new Server({ adapter: socketIoAdapter(a.cluster) }).of('/tenant'));
+  const server = new Server({ adapter: socketIoAdapter(b.cluster) });
+  expect(await world.runtime.settle(server.of('/tenant').fetchSockets())).toHaveLength(1);
+  expect(await world.runtime.settle(server.of('/empty').timeout(50).emitWithAck('event'))).toEqual(
+    [],
+  );
+  expect(await server.of('/').adapter.serverCount()).toBe(2);
+});
+
+test('two servers of one process need two names, and then stay apart', async () => {
+  const { world, processes, servers } = await twoServers();
+  expect(() => new Server({ adapter: servers[0].adapter() })).toThrow(/name: 'admin'/);
+  const admins = processes.map(
+    ({ cluster }) => new Server({ adapter: socketIoAdapter(cluster, { name: 'admin' }) }),
+  );
+  const [shop, admin] = [servers[1], admins[1]].map((server) => clientOf(server.of('/')));
+  admins[0].emit('event');
+  await world.runtime.runFor(100);
+  expect([shop, admin]).toEqual([[], ['2["event"]']]);
+});
+
+test('a member that runs the cluster adapter of socket.io-adapter, as release f3c18ef does, takes part', async () => {
+  const world = new World();
+  const [a, { cluster }] = await world.start(['a', 'old']);
+  class Older extends ClusterAdapterWithHeartbeat {
+    constructor(nsp) {
+      super(nsp, {});
+      this.uid = cluster.self.id;
+      cluster.handle('@ml/socket.io', (message) => void (message.uid && this.onMessage(message)));
+    }
+    doPublish = async (message) => cluster.broadcast('@ml/socket.io', message);
+    doPublishResponse = async (_uid, message) => this.doPublish(message);
+  }
+  const namespaces = [
+    new Server({ adapter: Older }),
+    new Server({ adapter: socketIoAdapter(a.cluster) }),
+  ].map((io) => io.of('/'));
+  const clients = namespaces.map(clientOf);
+  await world.runtime.runFor(100);
+  for (const nsp of namespaces) {
+    nsp.emit('event');
+    expect(await world.runtime.settle(nsp.fetchSockets())).toHaveLength(2);
+  }
+  expect(clients.map(({ length }) => length)).toEqual([2, 2]);
+  await namespaces[0].adapter.close();
 });

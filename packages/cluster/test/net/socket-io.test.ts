@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type RemoteSocket, Server, type Socket } from 'socket.io';
 import { type Socket as Client, io } from 'socket.io-client';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
-import { socketIoAdapter } from '../../src/adapters/socket-io.ts';
+import { socketIoAdapter } from '../../src/adapters/socket-io/socket-io.ts';
 import { WebFleet, type WebMember } from '../support/web-fleet.ts';
 
 /** A process with one client. */

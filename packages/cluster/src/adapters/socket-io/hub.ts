@@ -1,0 +1,99 @@
+import type { Cluster } from '../../api.ts';
+import { ClusterOptionsError } from '../../errors.ts';
+import { Peers } from './peers.ts';
+import { type Message, TYPE } from './protocol.ts';
+import { Recovery } from './recovery.ts';
+import { Requests } from './requests.ts';
+
+const RESPONSES: ReadonlySet<number> = new Set([
+  TYPE.fetchSocketsResponse,
+  TYPE.serverSideEmitResponse,
+  TYPE.clientCount,
+  TYPE.clientAck,
+  TYPE.absent,
+  TYPE.missedPacketsResponse,
+]);
+
+/** What the adapter reads of a Socket.IO server. */
+export interface SocketIoServer {
+  readonly opts?: {
+    readonly connectionStateRecovery?: { readonly maxDisconnectionDuration: number };
+    readonly parser?: {
+      readonly Decoder: new () => {
+        on(event: 'decoded', listener: (packet: unknown) => void): unknown;
+        add(part: unknown): void;
+      };
+    };
+  };
+}
+
+type Receiver = (message: Message, from: string) => void;
+
+/** What the namespaces of one server share. It hands each message to its namespace, and answers for those that do not exist here. */
+export class Hub {
+  readonly peers: Peers;
+  readonly requests: Requests;
+  readonly #cluster: Cluster;
+  readonly #namespaces = new Map<string, Receiver>();
+  #server: SocketIoServer | undefined;
+  #recovery: Recovery | undefined;
+
+  constructor(cluster: Cluster, topic: string) {
+    this.#cluster = cluster;
+    this.requests = new Requests(cluster.kv.runtime.timers);
+    this.peers = new Peers(cluster, topic, {
+      message: (message, from) => this.#receive(message, from),
+      gone: (id, nsp) => this.requests.gone(id, nsp),
+      lost: () => this.#recovery?.log.markLoss(),
+      namespaces: () => this.#namespaces.keys(),
+    });
+  }
+
+  /** Undefined unless the server has `connectionStateRecovery`. */
+  get recovery(): Recovery | undefined {
+    return this.#recovery;
+  }
+
+  /** @throws {ClusterOptionsError} when another open server uses this hub */
+  add(server: SocketIoServer, nsp: string, receiver: Receiver): void {
+    if (server !== this.#server) this.#serve(server);
+    this.#namespaces.set(nsp, receiver);
+    this.peers.announce(nsp);
+  }
+
+  remove(nsp: string, receiver: Receiver): void {
+    if (this.#namespaces.get(nsp) !== receiver) return;
+    this.#namespaces.delete(nsp);
+    this.peers.publish({ type: TYPE.adapterClose, nsp });
+  }
+
+  #serve(server: SocketIoServer): void {
+    if (this.#namespaces.size > 0) {
+      throw new ClusterOptionsError(
+        "socketIoAdapter: another Socket.IO server uses this adapter; give each server its own, as in socketIoAdapter(cluster, { name: 'admin' })",
+      );
+    }
+    const { peers, requests } = this;
+    const { runtime } = this.#cluster.kv;
+    const maxDisconnectionMs = server.opts?.connectionStateRecovery?.maxDisconnectionDuration;
+    this.#server = server;
+    this.#recovery = maxDisconnectionMs
+      ? new Recovery({ runtime, peers, requests, maxDisconnectionMs })
+      : undefined;
+  }
+
+  #receive(given: Message, from: string): void {
+    const { type, nsp, data: { requestId } = {} } = given;
+    if (RESPONSES.has(type)) this.requests.respond(given, from);
+    else if (type === TYPE.session || type === TYPE.missedPackets)
+      this.#recovery?.receive(given, from);
+    else {
+      // Also for a namespace that does not exist here yet: a returning client creates it.
+      const message = type === TYPE.broadcast ? (this.#recovery?.record(given) ?? given) : given;
+      const receiver = this.#namespaces.get(nsp);
+      if (receiver !== undefined) receiver(message, from);
+      else if (requestId !== undefined)
+        this.peers.send(from, { type: TYPE.absent, nsp, data: { requestId } });
+    }
+  }
+}

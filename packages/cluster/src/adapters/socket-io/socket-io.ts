@@ -1,0 +1,38 @@
+import { refuseUnknownOptions } from '@ml/runtime';
+import type { Adapter } from 'socket.io-adapter';
+import type { Cluster } from '../../api.ts';
+import { Hub } from './hub.ts';
+import { type Namespace, NamespaceAdapter } from './namespace-adapter.ts';
+
+const TOPIC = '@ml/socket.io';
+
+/** Options of {@link socketIoAdapter}. */
+export interface SocketIoAdapterOptions {
+  /** Tells several Socket.IO servers of one process apart. Servers with the same name are connected. Default: none. */
+  readonly name?: string;
+}
+
+/**
+ * A Socket.IO adapter without a broker: rooms, broadcasts, acknowledgements, `fetchSockets` and connection state recovery
+ * span the cluster. Each process keeps its own clients.
+ *
+ * ```js
+ * const io = new Server(httpServer, { adapter: socketIoAdapter(cluster) });
+ * ```
+ *
+ * Packets between two processes arrive in order, at most once. A slow process never delays the others: up to 16 MiB are
+ * queued for it, then packets to it are dropped. A payload that cannot be serialised is logged, not thrown.
+ * @throws {HandlerExistsError} when this process has an adapter of that name
+ */
+export function socketIoAdapter(
+  cluster: Cluster,
+  options: SocketIoAdapterOptions = {},
+): typeof Adapter {
+  refuseUnknownOptions('socketIoAdapter', options, { name: true });
+  const hub = new Hub(cluster, options.name === undefined ? TOPIC : `${TOPIC}/${options.name}`);
+  return class extends NamespaceAdapter {
+    constructor(namespace: Namespace) {
+      super(namespace, hub);
+    }
+  };
+}
