@@ -18,7 +18,7 @@ const ROUNDS = 5;
 class Servers {
   readonly #children: ChildProcess[] = [];
 
-  static async start(kind: 'redis' | 'ours', address: string): Promise<Servers> {
+  static async start(kind: 'redis' | 'ours' | 'secret', address: string): Promise<Servers> {
     const servers = new Servers();
     let join = address;
     while (servers.#children.length < PROCESSES) {
@@ -41,7 +41,7 @@ class Servers {
     return answer;
   }
 
-  /** Runs something while the last process stands still. */
+  /** Runs something while the last process is paused. */
   async frozen<T>(work: () => Promise<T>): Promise<T> {
     const last = this.#children.at(-1);
     last?.kill('SIGSTOP');
@@ -67,9 +67,24 @@ async function freePort(): Promise<number> {
 }
 
 const MEASURED = [
-  { what: '100 B', unit: 'messages/s', request: { run: 'rate', bytes: 100, count: 50_000 } },
-  { what: '10 kB', unit: 'messages/s', request: { run: 'rate', bytes: 10_000, count: 10_000 } },
-  { what: 'round trip to both others', unit: 'ms', request: { run: 'roundTrips', count: 2000 } },
+  {
+    what: '100 B',
+    unit: 'messages/s',
+    request: { run: 'rate', bytes: 100, count: 50_000 },
+    floors: [1.5, 1.2],
+  },
+  {
+    what: '10 kB',
+    unit: 'messages/s',
+    request: { run: 'rate', bytes: 10_000, count: 10_000 },
+    floors: [1, 1],
+  },
+  {
+    what: 'round trip to both others',
+    unit: 'ms',
+    request: { run: 'roundTrips', count: 2000 },
+    floors: [1, 1],
+  },
 ] as const;
 
 compileWorkers();
@@ -80,22 +95,37 @@ await once(redis.stdout, 'data');
 await sleep(500);
 const theirs = await Servers.start('redis', `127.0.0.1:${port}`);
 const ours = await Servers.start('ours', '');
+const secret = await Servers.start('secret', '');
 
 const figures: Figure[] = [];
-for (const { what, unit, request } of MEASURED) {
-  const samples = { theirs: [] as number[], ours: [] as number[] };
+for (const { what, unit, request, floors } of MEASURED) {
+  const samples = { theirs: [] as number[], ours: [] as number[], secret: [] as number[] };
   // The first round warms up.
   for (let round = 0; round <= ROUNDS; round += 1) {
     const [theirValue = 0] = await theirs.run(request);
     const [ownValue = 0] = await ours.run(request);
+    const [secretValue = 0] = await secret.run(request);
     if (round === 0) continue;
+    samples.secret.push(secretValue);
     samples.theirs.push(theirValue);
     samples.ours.push(ownValue);
   }
   const value = spread(samples.theirs).median;
-  const promise = unit === 'ms' ? { atMost: value } : { atLeast: value };
+  const promise = (floor: number): object =>
+    unit === 'ms' ? { atMost: value / floor } : { atLeast: value * floor };
   figures.push({ what: `${what}, over Redis`, unit, value });
-  figures.push({ what: `${what}, ours`, unit, value: spread(samples.ours).median, ...promise });
+  figures.push({
+    what: `${what}, ours`,
+    unit,
+    value: spread(samples.ours).median,
+    ...promise(floors[0]),
+  });
+  figures.push({
+    what: `${what}, ours with a secret`,
+    unit,
+    value: spread(samples.secret).median,
+    ...promise(floors[1]),
+  });
 }
 
 /** How long messages to the second process take, in a stream of three seconds. */
@@ -117,24 +147,25 @@ writeFigures(
     title: 'Socket.IO over our cluster and over Redis',
     command: 'npx tsx bench/socket-io.ts',
     notes: [
-      `${PROCESSES} processes of each kind; one sends to both others with \`serverSideEmit\`. Medians of ${ROUNDS} rounds, in turns.`,
-      'Then one of our receivers stands still.',
+      `${PROCESSES} processes of each kind; one sends to both others with \`serverSideEmit\`. Medians of ${ROUNDS} rounds, alternating.`,
+      'Then one of our receivers is paused.',
     ],
   },
   [
     ...figures,
-    { what: '10 kB each millisecond: 99 % arrive within', unit: 'ms', value: normal },
-    { what: 'the slowest of them', unit: 'ms', value: normalSlowest },
+    { what: '10 kB each millisecond: p99 latency', unit: 'ms', value: normal },
+    { what: 'its maximum', unit: 'ms', value: normalSlowest },
     {
-      what: 'beside a process that stands still: 99 % arrive within',
+      what: 'beside a process that is paused: p99 latency',
       unit: 'ms',
       value: beside,
       atMost: normal + 10,
     },
-    { what: 'the slowest of them', unit: 'ms', value: besideSlowest },
+    { what: 'its maximum', unit: 'ms', value: besideSlowest },
     { what: 'memory for that process, of 100 MB sent', unit: 'MiB', value: queueMiB, atMost: 17 },
   ],
 );
 ours.stop();
+secret.stop();
 theirs.stop();
 process.exit();

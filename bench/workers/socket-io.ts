@@ -22,6 +22,7 @@ export type SocketIoRequest =
 const WINDOW = 1000;
 const SEEN_EVERY = 100;
 const LOST_MS = 10_000;
+const SECRET = '6f1c0a9be27d4358c1f7e4a20d9b8c35';
 const LARGE = 'x'.repeat(10_000);
 
 const [kind, address = ''] = process.argv.slice(2);
@@ -54,7 +55,12 @@ async function overRedis(): Promise<ReturnType<typeof createAdapter>> {
 
 async function overCluster(): Promise<ReturnType<typeof socketIoAdapter>> {
   const join = address === '' ? [] : [address];
-  const cluster = await joinCluster({ host: '127.0.0.1', port: 0, join });
+  const cluster = await joinCluster({
+    host: '127.0.0.1',
+    port: 0,
+    join,
+    ...(kind === 'secret' && { secret: SECRET }),
+  });
   ownAddress = cluster.address;
   return socketIoAdapter(cluster);
 }
