@@ -16,25 +16,57 @@ const PACKAGE_LAYERS = [
   ['apps/server', 'apps/sim'],
 ];
 
-/** The same for the ring's folders and the files beside them. `packages/ring/src` stands for files not named here. */
-const RING_LAYERS = [
-  ['packages/ring/src/model', 'packages/ring/src/options.ts'],
-  ['packages/ring/src/lookup'],
-  ['packages/ring/src/shard', 'packages/ring/src/request'],
-  ['packages/ring/src'],
-  ['packages/ring/src/lifecycle'],
-  [
-    'packages/ring/src/partition',
-    'packages/ring/src/legacy',
-    'packages/ring/src/defaults.ts',
-    'packages/ring/src/fixed-ring.ts',
-    'packages/ring/src/join-ring.ts',
-    'packages/ring/src/config.ts',
-    'packages/ring/src/index.ts',
-    'packages/ring/src/node.ts',
-    'packages/ring/src/page.ts',
+/**
+ * The folders of a package, and files beside them, from the bottom up. Each imports only from itself and from earlier rows.
+ * `.` stands for the files that are not named.
+ */
+const FOLDER_LAYERS = {
+  'packages/ring': [
+    ['options.ts'],
+    ['model'],
+    ['lookup'],
+    ['request'],
+    ['shard'],
+    ['.'],
+    ['lifecycle'],
+    ['partition', 'defaults.ts'],
+    ['fixed-ring.ts', 'join-ring.ts'],
   ],
-];
+  'packages/cluster': [
+    ['.'],
+    ['base'],
+    ['members'],
+    ['messages'],
+    ['jobs', 'maps', 'owned'],
+    ['api.ts'],
+    ['open-cluster.ts'],
+    ['node-join-cluster.ts'],
+    ['adapters'],
+  ],
+  'apps/server': [
+    ['contract'],
+    ['products'],
+    ['config'],
+    ['member'],
+    ['watch'],
+    ['verdicts', 'doctor'],
+    ['http'],
+    ['server.ts'],
+    ['cli'],
+  ],
+  'apps/sim': [
+    ['.'],
+    ['world'],
+    ['checks', 'faults'],
+    ['scenario'],
+    ['report'],
+    ['studies', 'swarm'],
+    ['cli', 'test'],
+  ],
+};
+/** Above all layers of a package: the files that export, and what only earlier releases need. */
+const TOP = ['legacy', 'index.ts', 'core.ts', 'config.ts', 'node.ts', 'page.ts', 'main.ts'];
+
 interface Import {
   readonly from: string;
   readonly to: string;
@@ -69,42 +101,62 @@ function folderOf(spec: string): string {
   return name === 'server' || name === 'sim' ? `apps/${name}` : `packages/${name}`;
 }
 
-/** The row of the first folder that holds `path`, looking at the longest folder names first. */
-function layerOf(layers: readonly (readonly string[])[], path: string): number {
-  const depth = (layer: readonly string[]): number =>
-    Math.max(...layer.map((folder) => (`${path}/`.startsWith(`${folder}/`) ? folder.length : -1)));
-  const depths = layers.map(depth);
-  const longest = Math.max(...depths);
-  return longest < 0 ? -1 : depths.indexOf(longest);
+function packageOf(path: string): string {
+  return path.split('/').slice(0, 2).join('/');
+}
+
+/** The folder below `src`, or the name of a file directly in it. */
+function partOf(path: string): string {
+  return path.split('/')[3] ?? '';
+}
+
+function rowOf(layers: readonly (readonly string[])[], name: string): number {
+  return layers.findIndex((row) => row.includes(name));
 }
 
 describe('imports point down', () => {
   const all = imports();
+  const within = all.filter(({ from, to }) => to.startsWith(`${packageOf(from)}/src/`));
 
   test('the sources were found', () => {
-    expect(all.length).toBeGreaterThan(500);
+    expect(within.length).toBeGreaterThan(500);
   });
 
   test('no package imports a package of its own layer or above, and no app an app', () => {
     const wrong = all.filter(({ from, to }) => {
       // Subpaths of an earlier release, which forward to optional peers.
       if (from.startsWith('packages/runtime/src/legacy/')) return false;
-      const own = from.split('/').slice(0, 2).join('/');
-      if (to === own || to.startsWith(`${own}/`)) return false;
-      return (
-        layerOf(PACKAGE_LAYERS, to) >= layerOf(PACKAGE_LAYERS, from) ||
-        layerOf(PACKAGE_LAYERS, to) < 0
-      );
+      if (packageOf(to) === packageOf(from)) return false;
+      const row = rowOf(PACKAGE_LAYERS, packageOf(to));
+      return row < 0 || row >= rowOf(PACKAGE_LAYERS, packageOf(from));
     });
     expect(wrong).toEqual([]);
   });
 
-  test('no folder of the ring imports a folder above it', () => {
-    const wrong = all.filter(({ from, to }) => {
-      if (!from.startsWith('packages/ring/src/') || !to.startsWith('packages/ring/src/'))
-        return false;
-      return layerOf(RING_LAYERS, to) > layerOf(RING_LAYERS, from);
+  test.each(Object.entries(FOLDER_LAYERS))('the folders of %s keep their order', (name, rows) => {
+    const layers = [...rows, TOP];
+    const nameOf = (path: string): string => {
+      const part = partOf(path);
+      return part.endsWith('.ts') && rowOf(layers, part) < 0 ? '.' : part;
+    };
+    const wrong = within.filter(({ from, to }) => {
+      if (packageOf(from) !== name || nameOf(from) === nameOf(to)) return false;
+      const row = rowOf(layers, nameOf(to));
+      return row < 0 || (row >= rowOf(layers, nameOf(from)) && !TOP.includes(nameOf(from)));
     });
     expect(wrong).toEqual([]);
+  });
+
+  test('no two folders of a package import each other', () => {
+    // The file that exports a subpath adds that folder's legacy names.
+    const inner = within.filter(({ from }) => !from.endsWith('/index.ts'));
+    const edges = new Set(inner.map(({ from, to }) => `${dirname(from)} -> ${dirname(to)}`));
+    const mutual = [...edges].filter((edge) => {
+      const [from, to] = edge.split(' -> ');
+      // The files beside a package's or a feature's folders are both its top and its bottom.
+      const isNested = `${from}/`.startsWith(`${to}/`) || `${to}/`.startsWith(`${from}/`);
+      return !isNested && edges.has(`${to} -> ${from}`);
+    });
+    expect(mutual).toEqual([]);
   });
 });

@@ -30,7 +30,9 @@ interface Rules {
 test('each alert leads to its runbook, and each runbook has its alert', () => {
   const rules: Rules = parse(read('deploy/prometheus/alerts.yaml'));
   const alerts = rules.groups.flatMap((group) => group.rules);
-  const sections = [...read('docs/guides/runbooks.md').matchAll(/^## (.+)$/gm)].map(([, name]) => name);
+  const sections = [...read('docs/guides/runbooks.md').matchAll(/^## (.+)$/gm)].map(
+    ([, name]) => name,
+  );
   expect(sections).toEqual(alerts.map(({ alert }) => alert));
   for (const { alert, annotations } of alerts) {
     expect(annotations.runbook_url).toBe(`docs/guides/runbooks.md#${alert.toLowerCase()}`);
