@@ -10,6 +10,7 @@ export {
   LwwMap,
   type ValueSchema,
 } from './codecs/json-lww.ts';
+export type { AnyMergeable, Mergeable, MergeOutcome } from './codecs/mergeable.ts';
 export { type ProtobufCodecOptions, protobufCodec } from './codecs/protobuf.ts';
 export { stringCodec } from './codecs/string.ts';
 export {
@@ -41,4 +42,3 @@ export type { PropagationTrackerSettings } from './gossip/propagation-tracker.ts
 export type { KvEntryView, KvKeyStatus, KvMessageView, KvStatus } from './gossip/status.ts';
 export * from './legacy/index.ts';
 export type { HistoryMessage } from './store/history.ts';
-export type { AnyMergeable, Mergeable, MergeOutcome } from './store/mergeable.ts';

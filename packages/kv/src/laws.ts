@@ -1,5 +1,5 @@
 import { warnUnknownOptions } from '@ml/runtime';
-import type { Mergeable } from './store/mergeable.ts';
+import type { Mergeable } from './codecs/mergeable.ts';
 
 /** A rule that every mergeable type must follow. `check` throws a {@link LawBroken} if two values break it. */
 export interface MergeLaw<T> {

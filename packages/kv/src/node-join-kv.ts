@@ -9,10 +9,10 @@ import { nodeRuntime } from '@ml/runtime/node';
 import { type ListenOptions, listenFault, listenOptions } from '@ml/transport/node';
 import type { Codec } from './codecs/codec.ts';
 import { counterCodec } from './codecs/counter.ts';
+import type { AnyMergeable } from './codecs/mergeable.ts';
 import { KvOptionsError } from './errors.ts';
 import { createMemberlistKv, type MemberlistKv } from './gossip/memberlist-kv.ts';
 import { type MemberlistKvSettings, memberlistKvDefaults } from './gossip/options.ts';
-import type { AnyMergeable } from './store/mergeable.ts';
 
 /** How a program joins a shared store. Everything has a default, as in {@link MemberlistKvSettings}. */
 export interface JoinKvOptions

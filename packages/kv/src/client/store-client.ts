@@ -8,10 +8,10 @@ import {
 } from '@ml/runtime';
 import { Backoff } from '../backoff.ts';
 import type { Codec } from '../codecs/codec.ts';
+import type { Mergeable } from '../codecs/mergeable.ts';
 import { CasConflictError, CasNoChangeError } from '../errors.ts';
 import type { KvMetrics } from '../metrics.ts';
 import { checkKey } from '../store/key.ts';
-import type { Mergeable } from '../store/mergeable.ts';
 import type { CasResult, KvStore } from '../store/store.ts';
 import type { KvClient } from './client.ts';
 

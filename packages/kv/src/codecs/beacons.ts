@@ -1,6 +1,6 @@
 import { ProtobufReader, ProtobufWriter } from '@ml/wire';
-import type { Mergeable, MergeOutcome } from '../store/mergeable.ts';
 import type { Codec } from './codec.ts';
+import type { Mergeable, MergeOutcome } from './mergeable.ts';
 import { protobufCodec } from './protobuf.ts';
 
 /** A timestamp that one member publishes, so that the others can measure how long gossip takes. */

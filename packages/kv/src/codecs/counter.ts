@@ -1,7 +1,7 @@
 import { CodecError } from '../errors.ts';
-import type { Mergeable, MergeOutcome } from '../store/mergeable.ts';
 import type { Codec } from './codec.ts';
 import { parseJsonObject } from './json-object.ts';
+import type { Mergeable, MergeOutcome } from './mergeable.ts';
 import { checkSize, DEFAULT_MAX_VALUE_BYTES } from './protobuf.ts';
 
 const ID = 'counter';

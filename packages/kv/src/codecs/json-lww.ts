@@ -1,8 +1,8 @@
 import { errorMessage, isRecord, warnUnknownOptions } from '@ml/runtime';
 import { CodecError } from '../errors.ts';
-import type { Mergeable, MergeOutcome } from '../store/mergeable.ts';
 import type { Codec, OnSkipped } from './codec.ts';
 import { type JsonObject, parseJsonObject } from './json-object.ts';
+import type { Mergeable, MergeOutcome } from './mergeable.ts';
 import { checkSize, DEFAULT_MAX_VALUE_BYTES } from './protobuf.ts';
 
 /** One named value, or the mark that it was deleted. */

@@ -1,7 +1,7 @@
 import { CodecNotRegisteredError } from '../errors.ts';
-import type { AnyMergeable } from '../store/mergeable.ts';
 import type { Codec, OnSkipped } from './codec.ts';
 import type { KeyValuePair } from './key-value-pair.ts';
+import type { AnyMergeable } from './mergeable.ts';
 
 /** Stands for an empty value: an empty message in snappy. */
 const EMPTY_VALUE = Uint8Array.of(0);

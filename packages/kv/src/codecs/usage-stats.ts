@@ -1,8 +1,8 @@
 import { isRecord } from '@ml/runtime';
 import { CodecError } from '../errors.ts';
-import type { Mergeable, MergeOutcome } from '../store/mergeable.ts';
 import type { Codec } from './codec.ts';
 import { type JsonObject, parseJsonObject } from './json-object.ts';
+import type { Mergeable, MergeOutcome } from './mergeable.ts';
 import { checkSize } from './protobuf.ts';
 
 const ID = 'usagestats.jsonCodec';

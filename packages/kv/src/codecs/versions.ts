@@ -1,6 +1,6 @@
 import { ProtobufReader, ProtobufWriter } from '@ml/wire';
-import type { Mergeable, MergeOutcome } from '../store/mergeable.ts';
 import type { Codec } from './codec.ts';
+import type { Mergeable, MergeOutcome } from './mergeable.ts';
 import { protobufCodec } from './protobuf.ts';
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);

@@ -10,8 +10,8 @@ import type { Registerer } from '@ml/metrics';
 import { type Runtime, withoutUndefined } from '@ml/runtime';
 import type { Transport } from '@ml/transport';
 import type { Codec } from '../codecs/codec.ts';
+import type { AnyMergeable } from '../codecs/mergeable.ts';
 import { KvOptionsError } from '../errors.ts';
-import type { AnyMergeable } from '../store/mergeable.ts';
 import type { PropagationTrackerSettings } from './propagation-tracker.ts';
 
 /** How a gossiped store behaves. Everything has a default. Times are in milliseconds. */

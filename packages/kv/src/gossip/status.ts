@@ -1,7 +1,7 @@
 import type { Member, Memberlist } from '@ml/gossip';
+import type { AnyMergeable } from '../codecs/mergeable.ts';
 import type { Entry } from '../store/entries.ts';
 import type { HistoryMessage } from '../store/history.ts';
-import type { AnyMergeable } from '../store/mergeable.ts';
 import type { KvStore } from '../store/store.ts';
 import type { KvState } from './life.ts';
 

@@ -1,4 +1,4 @@
-import type { AnyMergeable } from './mergeable.ts';
+import type { AnyMergeable } from '../codecs/mergeable.ts';
 
 /** What the store holds under one key. It never changes: a write makes a new entry. */
 export interface Entry {

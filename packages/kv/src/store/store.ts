@@ -6,6 +6,7 @@ import {
   encodeKeyValuePair,
   type KeyValuePair,
 } from '../codecs/key-value-pair.ts';
+import type { AnyMergeable, Mergeable } from '../codecs/mergeable.ts';
 import { CodecRegistry } from '../codecs/registry.ts';
 import { CasMergeError, CodecMismatchError, KeyDeletedError, StoreFullError } from '../errors.ts';
 import type { KvMetrics, Via } from '../metrics.ts';
@@ -13,7 +14,6 @@ import { Broadcasts, type Message, type QueueName } from './broadcasts.ts';
 import { type BudgetLimits, Budgets } from './budgets.ts';
 import { type Change, Entries, type Entry, type Write, type WriteResult } from './entries.ts';
 import { History } from './history.ts';
-import type { AnyMergeable, Mergeable } from './mergeable.ts';
 import { Watchers } from './watchers.ts';
 
 /** Changes in each queue. Peers get the ones that are dropped with the next full state. */
