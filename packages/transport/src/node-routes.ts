@@ -30,7 +30,6 @@ function sourceFor(host: string): Promise<Uint8Array | undefined> {
     };
     socket.once('error', () => finish());
     socket.once('connect', () => finish(parseIp(socket.address().address)));
-    // A worker of node:cluster would otherwise share its socket with the others.
-    socket.bind({ port: 0, exclusive: true }, () => socket.connect(DISCARD_PORT, host));
+    socket.connect(DISCARD_PORT, host);
   });
 }

@@ -102,7 +102,9 @@ function accept(server: EventEmitter, socket: SimSocket, options: TlsOptions): v
   const onError = (error: Error): boolean => server.emit('tlsClientError', error, socket);
   const onEnd = (): unknown => socket.destroy(systemError('ECONNRESET', 'socket hang up'));
   socket.on('error', onError).once('end', onEnd);
-  socket.onHandshake = (bytes) => {
+  // One object is both the TLS socket and the TCP socket below it.
+  Object.assign(socket, { _parent: socket });
+  const onHello = (bytes: Buffer): void => {
     const { error, isTls } = examine(socket, bytes, options);
     socket.sendHandshake(isTls ? hello(options) : Buffer.from(ALERT, 'latin1'));
     if (!isTls || (error !== undefined && requestCert && rejectUnauthorized)) {
@@ -112,6 +114,10 @@ function accept(server: EventEmitter, socket: SimSocket, options: TlsOptions): v
     socket.off('error', onError).off('end', onEnd);
     server.emit('secureConnection', socket);
   };
+  // A server that has peeked at the first bytes has put them back.
+  const peeked: Buffer | null = socket.read();
+  if (peeked === null) socket.onHandshake = onHello;
+  else onHello(peeked);
 }
 
 function hello({ cert = '' }: TlsOptions): Buffer {
