@@ -17,13 +17,13 @@ test('the commands of docs/guides/operate.md lead from an empty folder to a clus
   await serverMain();
   const dir = await mkdtemp(join(tmpdir(), 'ml-operate-'));
   try {
-    // In place of `npm install`, which the examples of the READMEs try out.
+    // In place of the installation, which has tests of its own.
     const bin = join(dir, 'node_modules/.bin');
     await mkdir(bin, { recursive: true });
     await symlink(join(REPOSITORY_DIR, 'apps/server/bin/ml-server.js'), join(bin, 'ml-server'));
 
     const text = await readFile(join(REPOSITORY_DIR, 'docs/guides/operate.md'), 'utf8');
-    const blocks = [...text.matchAll(/^```sh\n(?!npm install)(.*?)^```$/gms)];
+    const blocks = [...text.matchAll(/^```sh\n(.*?)^```$/gms)];
     const script = ['ip link set lo up', ...blocks.map(([, code]) => code)].join('\n');
     await writeFile(join(dir, 'script.sh'), script);
     const { stdout } = await run('unshare', [...APART, 'sh', '-eu', 'script.sh'], { cwd: dir });

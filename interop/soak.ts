@@ -1,6 +1,5 @@
 // Runs 5 members of dskit and 5 of ours through faults for half an hour, and writes bench/results/soak.md. Needs Linux, root and Go.
 //   pnpm soak [--minutes 30] [--seed 1]
-import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -45,21 +44,19 @@ function failuresOf({ lost, wrongDeaths, agreedAfterMs, memory }: ChaosResult): 
 }
 
 function reportOf(done: ChaosResult): string {
-  const revision = ['rev-parse', '--short=12', 'HEAD'];
-  const commit = execFileSync('git', revision, { cwd: REPOSITORY_DIR }).toString().trim();
   const lines = [
     '# Half an hour of faults',
     '',
-    `${new Date().toISOString().slice(0, 10)}, commit ${commit}: ${PER_KIND} members of dskit and ${PER_KIND} of ours in one cluster, as processes. All`,
-    'links lose 5 % of the packets, double and reorder as many, and delay each by up to 200 ms. Each member writes an item a',
+    `${PER_KIND} members of dskit and ${PER_KIND} of ours (\`startCluster()\`) in one cluster, as processes. All`,
+    'links lose 5 % of the packets, double and reorder as many, and delay each by up to 200 ms. Each member writes a ring entry a',
     `second. In the first ${minutes / 3} minutes clocks of our members are also an hour wrong; then the other faults come, one after`,
     'the other, each for 5 to 60 seconds.',
     '',
     '| what | result | wanted |',
     '|---|---|---|',
     `| accepted writes | ${done.acceptedWrites} | |`,
-    `| accepted writes that got lost, but for those of the last second before a kill | ${done.lost.length} | 0 |`,
-    `| healthy members held for dead on the bad network | ${done.wrongDeaths.length} | 0 |`,
+    `| accepted writes lost, except in the last second before a kill | ${done.lost.length} | 0 |`,
+    `| healthy members declared dead on the bad network | ${done.wrongDeaths.length} | 0 |`,
     `| from the last fault until all views are equal | ${(done.agreedAfterMs / 1000).toFixed(1)} s | ≤ ${AGREEMENT_LIMIT_MS / 1000} s |`,
     ...done.memory.map(
       ({ name, before, after }) =>

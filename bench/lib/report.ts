@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { cpus, loadavg, totalmem } from 'node:os';
 import { type PairResult, row, tableHead } from './pair.ts';
@@ -13,11 +12,7 @@ export interface Report {
   readonly notes: readonly string[];
 }
 
-function commit(): string {
-  return execFileSync('git', ['rev-parse', '--short', 'HEAD'], { encoding: 'utf8' }).trim();
-}
-
-/** A title, and when and where it was measured. */
+/** A title, with the software, hardware and command. */
 function head({ title, command, peers }: Pick<Report, 'title' | 'command' | 'peers'>): string[] {
   const [processor] = cpus();
   const memoryGiB = (totalmem() / 2 ** 30).toFixed(0);
@@ -25,7 +20,7 @@ function head({ title, command, peers }: Pick<Report, 'title' | 'command' | 'pee
   return [
     `# ${title}`,
     '',
-    `- ${new Date().toISOString()}, commit ${commit()}, Node ${process.version}${peers && `, ${peers}`}`,
+    `- Node ${process.version}${peers && `, ${peers}`}`,
     `- ${cpus().length} × ${processor?.model ?? 'unknown processor'}, ${memoryGiB} GiB, load ${load.join(' / ')}`,
     `- \`${command}\``,
     '',
@@ -58,7 +53,7 @@ export function writeFigures(
     const verdict = promised && (isKept ? 'held' : 'MISSED');
     return `| ${what} | ${short(value)} ${unit} | ${promised} | ${verdict} |`;
   });
-  const table = ['| figure | measured | promised | |', '|---|---|---|---|', ...rows];
+  const table = ['| figure | measured | target | |', '|---|---|---|---|', ...rows];
   console.log(table.join('\n'));
   write(name, [...head({ peers: '', ...report }), ...report.notes, '', ...table]);
 }
@@ -71,8 +66,8 @@ function short(value: number): string {
 export function writeReport(name: string, report: Report): void {
   write(name, [
     ...head(report),
-    'Both sides run in turns, in processes of their own with one thread for the work; all rows are gone through several',
-    'times, in fresh processes. Times are processor time of an operation, the garbage collector included, so that other',
+    'The two sides alternate, each single-threaded in its own process; all rows are repeated several',
+    'times, in fresh processes. Times are CPU time per operation, garbage collection included, so that other',
     'work on the machine counts little; only ratios mean something, and only within one row.',
     '',
     tableHead,

@@ -167,7 +167,7 @@ async function main(): Promise<number> {
     const text = [
       '# What the API of ml-server costs',
       '',
-      `- ${new Date().toISOString()}, Node ${process.version}`,
+      `- Node ${process.version}`,
       '- `pnpm --filter @ml/server bench`',
       '',
       'Counted in processor time of the serving process, all in one run. Requests come from another process over loopback, in',
