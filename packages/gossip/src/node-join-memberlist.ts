@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import type { Resolver } from '@ml/dns-discovery';
 import { createDnsProvider } from '@ml/dns-discovery/node';
-import type { Registerer } from '@ml/metrics';
+import type { PromRegistry, Registerer } from '@ml/metrics';
 import { type LogOption, loggerOf, unknownOption, withoutUndefined } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import type { Sender } from '@ml/transport';
@@ -40,8 +40,8 @@ export interface JoinMemberlistOptions extends ListenOptions {
   readonly log?: LogOption;
   /** Looks up the names in `join`. Default: the DNS of the system. */
   readonly resolver?: Resolver;
-  /** Default: nothing is measured. */
-  readonly metrics?: Registerer;
+  /** A prom-client `Registry`, or a registerer. Default: nothing is measured. */
+  readonly metrics?: Registerer | PromRegistry;
 }
 
 /** All options. The compiler makes sure that none is missing. */
@@ -70,9 +70,9 @@ const NOTHING = new Uint8Array(0);
  */
 export async function joinMemberlist(options: JoinMemberlistOptions = {}): Promise<Memberlist> {
   check(options);
-  const { name, label = '', log, metrics } = options;
+  const { name, label = '', log } = options;
   const runtime = nodeRuntime({ log: loggerOf(log) });
-  const { transport, resolver, join } = await listenToJoin(options, runtime);
+  const { transport, resolver, join, metrics } = await listenToJoin(options, runtime);
   const dns = createDnsProvider({ log: runtime.log, resolver });
   const resolveHost: ResolveHost = (host, wait) => dns.lookupHost(host, wait);
   try {
@@ -83,7 +83,7 @@ export async function joinMemberlist(options: JoinMemberlistOptions = {}): Promi
       transport,
       delegate: delegateOf(options),
       resolveHost,
-      ...(metrics && { metrics }),
+      metrics,
     });
     if (join.length > 0) {
       const addresses = async () => (await dns.resolve(join)).addresses;

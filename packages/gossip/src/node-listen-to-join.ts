@@ -1,6 +1,6 @@
 import { joinEntries, type Resolver } from '@ml/dns-discovery';
 import { nodeResolver } from '@ml/dns-discovery/node';
-import type { Registerer } from '@ml/metrics';
+import { noMetrics, type PromRegistry, type Registerer, registererOf } from '@ml/metrics';
 import { type Runtime, splitOptions } from '@ml/runtime';
 import type { Transport } from '@ml/transport';
 import { type ListenOptions, listen, listenOptions } from '@ml/transport/node';
@@ -14,7 +14,7 @@ interface JoinOptions extends ListenOptions {
   readonly join?: string | readonly string[];
   readonly label?: string;
   readonly resolver?: Resolver;
-  readonly metrics?: Registerer;
+  readonly metrics?: Registerer | PromRegistry;
 }
 
 /**
@@ -28,8 +28,10 @@ export async function listenToJoin(
   readonly transport: Transport;
   readonly resolver: Resolver;
   readonly join: readonly string[];
+  readonly metrics: Registerer;
 }> {
-  const { port, advertise, label, secret, metrics } = options;
+  const { port, advertise, label, secret } = options;
+  const metrics = registererOf(options.metrics || noMetrics, label);
   const resolver = options.resolver ?? nodeResolver({ random: runtime.random.fork('dns') });
   const entries = joinEntries([options.join ?? []].flat());
   const [listening] = splitOptions(options, listenOptions);
@@ -39,5 +41,5 @@ export async function listenToJoin(
   const mayWiden = port === undefined && advertise === undefined && Boolean(label || secret);
   const own = transport.advertised.port;
   const join = mayWiden ? withSkippedPorts(entries, { first: FIRST_PORT, own }) : entries;
-  return { transport, resolver, join };
+  return { transport, resolver, join, metrics };
 }

@@ -3,7 +3,7 @@ import type { Resolver } from '@ml/dns-discovery';
 import { createDnsProvider } from '@ml/dns-discovery/node';
 import { type GossipConfig, gossipPresets } from '@ml/gossip';
 import { joinFault, listenToJoin } from '@ml/gossip/node';
-import type { Registerer } from '@ml/metrics';
+import type { PromRegistry, Registerer } from '@ml/metrics';
 import { type LogOption, loggerOf, unknownOption, withoutUndefined } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import { type ListenOptions, listenFault, listenOptions } from '@ml/transport/node';
@@ -36,8 +36,8 @@ export interface JoinKvOptions
   readonly log?: LogOption;
   /** Looks up the names in `join`. Default: the DNS of the system. */
   readonly resolver?: Resolver;
-  /** Default: nothing is measured. */
-  readonly metrics?: Registerer;
+  /** A prom-client `Registry`, or a registerer. Default: nothing is measured. */
+  readonly metrics?: Registerer | PromRegistry;
 }
 
 /** Options that {@link memberlistKvDefaults} does not have. The compiler makes sure that none is missing. */
@@ -67,7 +67,7 @@ export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv>
   check(options);
   const { name, label = '', codecs = [], log } = options;
   const runtime = nodeRuntime({ log: loggerOf(log) });
-  const { transport, resolver, join } = await listenToJoin(options, runtime);
+  const { transport, resolver, join, metrics } = await listenToJoin(options, runtime);
   const dns = createDnsProvider({ log: runtime.log, resolver });
   try {
     return await createMemberlistKv({
@@ -79,6 +79,7 @@ export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv>
       gossip: { ...options.gossip, label },
       runtime,
       transport,
+      metrics,
       dns,
       resolveHost: (host, wait) => dns.lookupHost(host, wait),
     });

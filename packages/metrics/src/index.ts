@@ -21,3 +21,4 @@ export type {
   MetricSpec,
   Registerer,
 } from './registerer.ts';
+export { type PromRegistry, registererOf } from './registry.ts';

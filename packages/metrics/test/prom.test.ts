@@ -1,6 +1,12 @@
-import { Counter as PromCounter, Registry } from 'prom-client';
+import {
+  AggregatorRegistry,
+  Gauge,
+  Histogram,
+  Counter as PromCounter,
+  Registry,
+} from 'prom-client';
 import { describe, expect, test } from 'vitest';
-import { MetricError, withMetricPrefix } from '../src/index.ts';
+import { MetricError, registererOf, withMetricPrefix } from '../src/index.ts';
 import { exposition, promRegisterer } from '../src/prom.ts';
 
 async function linesOf(registry: Registry): Promise<readonly string[]> {
@@ -121,5 +127,64 @@ describe('promRegisterer', () => {
     expect(() => counter.labels(wrong)).toThrow(/has the labels \(a\) but was used with \(b\)/);
     expect(() => counter.labels({ a: '1' }).inc(-1)).toThrow(MetricError);
     expect(() => counter.labels({ a: '1' }).inc(Number.NaN)).toThrow(MetricError);
+  });
+});
+
+describe('a registry', () => {
+  const members = { name: 'members', help: 'h' };
+
+  test.each([Registry.PROMETHEUS_CONTENT_TYPE, Registry.OPENMETRICS_CONTENT_TYPE])(
+    "prints our metrics as it prints prom-client's own, as %s",
+    async (contentType) => {
+      const [ours, theirs] = [new Registry(), new Registry()];
+      for (const registry of [ours, theirs]) {
+        // The type allows only the content type that the registry was declared with.
+        registry.setContentType(contentType as never);
+        registry.setDefaultLabels({ app: 'shop' });
+      }
+      const sent = { name: 'sent_total', help: 'Sent.' };
+      const took = { name: 'took_seconds', help: 'Took.' };
+      const to = { to: 'a"b' };
+      const metrics = registererOf(ours);
+      metrics
+        .counter({ ...sent, labels: ['to'] })
+        .labels(to)
+        .inc(2);
+      metrics.gauge(members);
+      const registers = [theirs];
+      new PromCounter({ ...sent, labelNames: ['to'], registers }).labels(to).inc(2);
+      new Gauge({ ...members, registers }).reset();
+      for (const histogram of [metrics.histogram(took), new Histogram({ ...took, registers })]) {
+        for (const value of [0.005, 0.3, 99]) histogram.observe(value);
+      }
+      const merged = async (registry: Registry) =>
+        await AggregatorRegistry.aggregate([await registry.getMetricsAsJSON()]).metrics();
+      expect(await ours.metrics()).toBe(await theirs.metrics());
+      expect(await merged(ours)).toBe(await merged(theirs));
+    },
+  );
+
+  test('tells clusters apart once two share it', async () => {
+    const registry = new Registry();
+    registererOf(registry, 'shop').gauge(members).set(3);
+    expect(await linesOf(registry)).toEqual(['members 3']);
+    registererOf(promRegisterer(registry), 'mail').gauge(members).set(1);
+    expect(await linesOf(registry)).toEqual([
+      'members{cluster_label="shop"} 3',
+      'members{cluster_label="mail"} 1',
+    ]);
+  });
+
+  test('takes the same metrics again after clear()', async () => {
+    const registry = new Registry();
+    const metrics = promRegisterer(registry);
+    metrics.gauge(members).set(3);
+    registry.clear();
+    metrics.gauge(members).set(4);
+    expect(await linesOf(registry)).toEqual(['members 4']);
+  });
+
+  test.each(['true', 'null', '{}'])('cannot be %s', (text) => {
+    expect(() => registererOf(JSON.parse(text))).toThrow('takes a prom-client Registry');
   });
 });

@@ -1,6 +1,12 @@
 import type { Codec, Journal, KvClient } from '@ml/kv';
 import { meteredKv } from '@ml/kv/clients';
-import { noMetrics, type Registerer, withMetricPrefix } from '@ml/metrics';
+import {
+  noMetrics,
+  type PromRegistry,
+  type Registerer,
+  registererOf,
+  withMetricPrefix,
+} from '@ml/metrics';
 import {
   errorMessage,
   type OptionNames,
@@ -46,6 +52,8 @@ export interface RingStore {
   readonly runtime: Runtime;
   /** Name and address of this member. */
   readonly identity: { readonly id: string; readonly addr: string };
+  /** The cluster's label, which keeps its metrics apart from those of another cluster. */
+  readonly label?: string;
   /** Is told which instances join, leave or change their state. Default: nobody is told. */
   readonly journal?: Pick<Journal, 'add'>;
   /** A client of the store, whose codecs must include {@link ringCodec}. */
@@ -85,7 +93,7 @@ export interface JoinRingOptions {
   /** Runs while the instance is LEAVING: hands over or writes out what it holds. */
   readonly flush?: () => Promise<void>;
   /** Default: nothing is measured. */
-  readonly metrics?: Registerer;
+  readonly metrics?: Registerer | PromRegistry;
   /** Gives up joining. */
   readonly signal?: AbortSignal;
 }
@@ -148,7 +156,8 @@ export interface JoinedRing extends AsyncDisposable {
  */
 export async function joinRing(options: JoinRingOptions): Promise<JoinedRing> {
   warnUnknownOptions('joinRing', options, OPTIONS, options.kv.runtime.log);
-  const { kv, name, key = `collectors/${name}-ring`, metrics = noMetrics, signal } = options;
+  const { kv, name, key = `collectors/${name}-ring`, signal } = options;
+  const metrics = registererOf(options.metrics ?? noMetrics, kv.label);
   const { runtime } = kv;
   const config = { ...JOIN_DEFAULTS, ...withoutUndefined(options.config ?? {}) };
   const { strategy = ignoreUnhealthyStrategy } = options;

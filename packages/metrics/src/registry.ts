@@ -1,0 +1,76 @@
+import { isRecord, onAbort } from '@ml/runtime';
+import { Collector } from './collector.ts';
+import { MetricError } from './errors.ts';
+import type { Registerer } from './registerer.ts';
+import { checkNames, checkSame, type Registration } from './same-spec.ts';
+
+/** Where a registerer keeps its registry, also for other copies of this package. */
+const REGISTRY = Symbol.for('@ml/metrics/registry');
+
+/** What we use of prom-client's `Registry`. */
+export interface PromRegistry {
+  getSingleMetric(name: string): object | undefined;
+  registerMetric(metric: never): void;
+}
+
+/**
+ * The registerer for an option `metrics`. In a prom-client registry, each cluster gets series of its own: once two share a
+ * metric, their labels appear as `cluster_label`.
+ * @param cluster the cluster's label @throws {MetricError} if `metrics` is neither a registry nor a registerer
+ */
+export function registererOf(metrics: Registerer | PromRegistry, cluster = ''): Registerer {
+  const given: unknown = metrics;
+  if (isRecord(given)) {
+    const registry: unknown = REGISTRY in given ? given[REGISTRY] : given;
+    if (isRegistry(registry)) return registryRegisterer(registry, cluster);
+    if ('counter' in metrics && typeof metrics.counter === 'function') return metrics;
+  }
+  throw new MetricError(
+    'the option metrics takes a prom-client Registry, such as its `register`, or a Registerer of @ml/metrics',
+  );
+}
+
+function isRegistry(value: unknown): value is PromRegistry {
+  return isRecord(value) && 'registerMetric' in value && 'getSingleMetric' in value;
+}
+
+/** All state is in the registry, so `registry.clear()` forgets it. */
+function registryRegisterer(registry: PromRegistry, cluster: string): Registerer {
+  const register = (spec: Registration, help: string) =>
+    collectorOf(registry, spec, help).of(cluster);
+  const registerer: Registerer = {
+    counter: ({ name, help, labels = [] }) =>
+      register({ name, type: 'counter', labels }, help).handle(),
+    histogram: ({ name, help, labels = [], buckets }) =>
+      register({ name, type: 'histogram', labels, buckets }, help).handle(),
+    gauge: ({ name, help, labels = [], collect, signal }) => {
+      const set = register({ name, type: 'gauge', labels }, help);
+      const gauge = set.handle();
+      if (collect !== undefined) {
+        const run = (): void => collect(gauge);
+        set.collects.add(run);
+        onAbort(signal, () => set.collects.delete(run));
+      }
+      return gauge;
+    },
+  };
+  return Object.defineProperty(registerer, REGISTRY, { value: registry });
+}
+
+function collectorOf(registry: PromRegistry, spec: Registration, help: string): Collector {
+  checkNames(spec);
+  const known = registry.getSingleMetric(spec.name);
+  if (known === undefined) {
+    const collector = new Collector(spec, help);
+    // prom-client types the parameter as one of its own classes, but needs only what a Collector has.
+    registry.registerMetric(collector as never);
+    return collector;
+  }
+  if (!Collector.is(known)) {
+    throw new MetricError(
+      `metric ${spec.name} was registered with prom-client directly and cannot be shared`,
+    );
+  }
+  checkSame(known.spec, spec);
+  return known;
+}
