@@ -550,6 +550,9 @@ importers:
       node-cron:
         specifier: 4.6.0
         version: 4.6.0
+      prom-client:
+        specifier: 15.1.3
+        version: 15.1.3
       socket.io:
         specifier: 4.8.4
         version: 4.8.4

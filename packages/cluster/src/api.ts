@@ -1,11 +1,13 @@
 import type { MemberlistKv } from '@ml/kv';
 import type { ReadyOptions } from '@ml/runtime';
+import type { ClusterStatus } from './health/status.ts';
 import type { Once, OnceOptions } from './jobs/types.ts';
 import type { ClusterMap } from './maps/cluster-map.ts';
 import type { LeaveOptions } from './members/leave-options.ts';
 import type { ClusterEvent, ClusterMember } from './members/members.ts';
 import type { MessageHandler, RequestOptions } from './messages/messages.ts';
 import type { Topic, TopicSchema } from './messages/topic.ts';
+import type { ShutdownOptions } from './shutdown.ts';
 import type { StandardSchema } from './standard-schema.ts';
 
 /**
@@ -113,6 +115,14 @@ export interface Cluster extends AsyncDisposable {
    * @throws {KvClosedError} when it leaves or closes before
    */
   ready(options?: ReadyOptions): Promise<void>;
+  /** Whether this member is ready for traffic and the cluster is healthy, and if not, why. Cheap enough for every probe. */
+  status(): ClusterStatus;
+  /**
+   * Stops gracefully, within 25 seconds by default: reports not ready, waits for running jobs and for `drain`, then calls
+   * {@link leave} and {@link close}. Call it on SIGTERM and SIGINT. A second call waits for the first.
+   * @throws {ClusterOptionsError} when an option is wrong; nothing else makes it reject
+   */
+  shutdown(options?: ShutdownOptions): Promise<void>;
   /**
    * Gives the keys of this member to other owners, and waits for its running handlers and queued messages, and until a
    * member that stays has all map items. Then tells the others that it leaves. Never rejects; a second call waits for the first.

@@ -5,6 +5,13 @@ export {
   startCluster,
 } from './base/cluster-node.ts';
 export type { JoinReadiness, JoinStage } from './base/readiness.ts';
+export {
+  type ClusterObserver,
+  type ObserveOptions,
+  observeCluster,
+  type Survey,
+} from './health/observer.ts';
+export type { MemberReport, ReportedMember, ReportedRun } from './health/report.ts';
 export type { Cluster } from './legacy/cluster.ts';
 export { prepareConnectedCluster } from './messages/gossip-connections.ts';
 export { type OpenClusterOptions, openCluster } from './open-cluster.ts';

@@ -1,4 +1,14 @@
-export { NotReadyInTimeError, type ReadyOptions, TimeoutError } from '@ml/runtime';
+export { GossipConfigError } from '@ml/gossip';
+export { FastJoinError, KvClosedError } from '@ml/kv';
+export { MetricError } from '@ml/metrics';
+export {
+  AbortedError,
+  MlError,
+  NotReadyInTimeError,
+  type ReadyOptions,
+  TimeoutError,
+} from '@ml/runtime';
+export { AdvertiseError, BindError, TlsConfigError } from '@ml/transport';
 export type { ClusterTls } from '@ml/transport/node';
 export type { Cluster } from './api.ts';
 export {
@@ -11,6 +21,7 @@ export {
   QueueFullError,
   RemoteError,
 } from './errors.ts';
+export type { ClusterStatus, StatusReason } from './health/status.ts';
 export { FireError, NoMajorityError } from './jobs/errors.ts';
 export type { Once, OnceOptions } from './jobs/types.ts';
 export type { ClusterMap, MapChange, MapSetOptions, MapWriteOptions } from './maps/cluster-map.ts';
@@ -21,4 +32,5 @@ export type { ClusterEvent, ClusterMember } from './members/members.ts';
 export type { MessageHandler, RequestOptions } from './messages/messages.ts';
 export type { Topic, TopicSchema } from './messages/topic.ts';
 export { type JoinClusterOptions, joinCluster } from './node-join-cluster.ts';
+export type { ShutdownOptions } from './shutdown.ts';
 export type { StandardSchema } from './standard-schema.ts';

@@ -8,14 +8,15 @@ import {
   type MemberlistKvSettings,
   memberlistKvDefaults,
 } from '@ml/kv';
-import type { Registerer } from '@ml/metrics';
-import { type LogOption, loggerOf, splitOptions, unknownOption } from '@ml/runtime';
+import type { PromRegistry, Registerer } from '@ml/metrics';
+import { type LogOption, loggerOf, type Runtime, splitOptions, unknownOption } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import { type ListenOptions, listenFault, listenOptions } from '@ml/transport/node';
 import type { Cluster } from './api.ts';
 import { ClusterOptionsError } from './errors.ts';
 import type { MapSettings } from './maps/settings.ts';
 import { type Detector, detectors } from './members/detector.ts';
+import { warnIfJoinedBefore } from './node-joined-before.ts';
 import { openCluster } from './open-cluster.ts';
 
 /** How a program joins a cluster. Everything has a default. */
@@ -55,8 +56,8 @@ export interface JoinClusterOptions extends ListenOptions {
   readonly gossip?: Partial<Omit<GossipConfig, 'label'>>;
   /** Looks up the names in `join`. Default: the DNS of the system. */
   readonly resolver?: Resolver;
-  /** Default: nothing is measured. */
-  readonly metrics?: Registerer;
+  /** A prom-client `Registry`, or a registerer. Default: nothing is measured. */
+  readonly metrics?: Registerer | PromRegistry;
 }
 
 /** All options. The compiler makes sure that none is missing. */
@@ -81,15 +82,21 @@ const OPTIONS: Readonly<Record<keyof JoinClusterOptions, true>> = {
  * Makes this process a member of a cluster. Resolves when it listens and another member has answered, or none has in time.
  * Joining goes on in the background, see {@link Cluster.ready}. The process stays alive until the cluster is closed.
  *
- * @throws {ClusterOptionsError} when an option is unknown or wrong @throws {BindError} when the port is in use
+ * @throws {ClusterOptionsError} when an option is unknown or wrong, or the secret is weak
+ * @throws {BindError} when the port is in use
  * @throws {AdvertiseError} when there is no address that others could dial @throws {TlsConfigError}
  * @throws {FastJoinError} when nobody answers and `kv.abortIfFastJoinFails` is set
+ * @throws {GossipConfigError} @throws {MetricError} @throws {AbortedError} when `signal` fires
  */
 export async function joinCluster(options: JoinClusterOptions = {}): Promise<Cluster> {
   check(options);
-  const { name, join: _join, label, log, kv, gossip, ...rest } = options;
+  const log = loggerOf(options.log);
+  return await warnIfJoinedBefore(options, log, () => start(options, nodeRuntime({ log })));
+}
+
+async function start(options: JoinClusterOptions, runtime: Runtime): Promise<Cluster> {
+  const { name, join: _join, label, log: _log, kv, gossip, ...rest } = options;
   const [_listening, others] = splitOptions(rest, listenOptions);
-  const runtime = nodeRuntime({ log: loggerOf(log) });
   const network = await listenToJoin(options, runtime);
   try {
     return await openCluster({

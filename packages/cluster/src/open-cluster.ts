@@ -5,6 +5,8 @@ import { formatAddress } from '@ml/transport';
 import type { Cluster } from './api.ts';
 import { type ClusterNode, type ClusterOptions, prepareCluster } from './base/cluster-node.ts';
 import { ClusterOptionsError } from './errors.ts';
+import { type MemberReport, reportedMember } from './health/report.ts';
+import { type ClusterStatus, statusOf } from './health/status.ts';
 import { startOnce } from './jobs/once.ts';
 import type { Once, OnceOptions } from './jobs/types.ts';
 import type { ClusterMap } from './maps/cluster-map.ts';
@@ -20,6 +22,7 @@ import { REJOIN_INTERVAL_MS } from './members/rejoin.ts';
 import { MessageService } from './messages/message-service.ts';
 import type { MessageHandler, RequestOptions } from './messages/messages.ts';
 import { type Topic, type TopicSchema, typedTopic } from './messages/topic.ts';
+import { checkShutdownOptions, type ShutdownOptions, shutDown } from './shutdown.ts';
 import type { StandardSchema } from './standard-schema.ts';
 
 /** What {@link openCluster} needs. */
@@ -55,6 +58,7 @@ class OpenCluster implements Cluster {
   readonly #closed = new AbortController();
   #once: Once | undefined;
   #leaving: Promise<void> | undefined;
+  #shutdown: Promise<void> | undefined;
 
   constructor(options: OpenClusterOptions) {
     const { detector = 'fast', meta = {}, gossip = {}, maps, ...base } = options;
@@ -75,6 +79,7 @@ class OpenCluster implements Cluster {
       signal,
       label: gossip.label ?? '',
       members: this.#members,
+      report: () => this.#report(),
     });
     this.#node = prepareCluster({
       ...base,
@@ -195,6 +200,34 @@ class OpenCluster implements Cluster {
     await this.#node.ready(options);
   }
 
+  status(): ClusterStatus {
+    return statusOf({
+      readiness: this.#node.readiness(),
+      isStopping: (this.#shutdown ?? this.#leaving) !== undefined,
+      areMapsLoaded: this.#maps.status().isLoaded,
+      members: this.members,
+      brokenLinks: this.#messages.transport.brokenLinks,
+      jobObstacle: undefined,
+    });
+  }
+
+  async shutdown(given?: ShutdownOptions): Promise<void> {
+    const options = checkShutdownOptions(given);
+    // Not within this call, so that `drain` already sees the status "stopping".
+    this.#shutdown ??= Promise.resolve().then(() =>
+      shutDown(
+        {
+          runtime: this.kv.runtime,
+          drainJobs: async () => await this.#once?.drain(),
+          leave: (timeoutMs) => this.leave({ timeoutMs }),
+          close: () => this.close(),
+        },
+        options,
+      ),
+    );
+    await this.#shutdown;
+  }
+
   leave(options?: LeaveOptions): Promise<void> {
     this.#leaving ??= this.#leave(options);
     return this.#leaving;
@@ -206,6 +239,17 @@ class OpenCluster implements Cluster {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
+  }
+
+  #report(): MemberReport {
+    return {
+      id: this.kv.name,
+      status: this.status(),
+      members: this.#node.members().map(reportedMember),
+      brokenLinks: this.#messages.transport.brokenLinks,
+      jobs: [],
+      maps: this.#maps.status().maps,
+    };
   }
 
   async #leave(options: LeaveOptions | undefined): Promise<void> {

@@ -35,6 +35,8 @@ export const FRAME = {
   lost: 10,
   /** In place of a greeting: the cluster's label, and the member to relay this connection to. */
   relay: 11,
+  /** In place of a greeting: the cluster's label. The answer has the same type and holds the member's report. */
+  inspect: 12,
 } as const;
 
 export type FrameType = (typeof FRAME)[keyof typeof FRAME];

@@ -24,6 +24,8 @@ interface MessageServiceOptions {
   readonly label: string;
   readonly members: Membership;
   readonly metrics: Registerer;
+  /** What an observer is told. */
+  readonly report: () => unknown;
   /** Fires when the cluster is closed. */
   readonly signal: AbortSignal;
 }
@@ -44,6 +46,7 @@ export class MessageService implements Messages, Links {
       runtime,
       label,
       self: () => members.peer,
+      report: options.report,
       onFrame: (from, frame) => this.#messenger.receive(members.sender(from), frame),
       onEnded: (member, fate) => members.onFate(member, fate),
       onReturned: (member) => members.onReturned(member),

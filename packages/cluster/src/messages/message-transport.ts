@@ -8,7 +8,7 @@ import {
   type TransportHandler,
 } from '@ml/transport';
 import type { Fate, Peer } from '../members/peer.ts';
-import { bytesFrame, FRAME, partsOf, type ReceivedFrame } from './frames.ts';
+import { bytesFrame, FRAME, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
 import { greetingOf } from './greeting.ts';
 import { Incoming } from './incoming.ts';
 import { Outgoing, type SendOutcome } from './outgoing.ts';
@@ -47,6 +47,8 @@ export interface MessageTransportOptions {
   readonly onReturned: (member: Peer) => void;
   /** So many messages waited for a member that is gone, and are dropped. */
   readonly onDropped: (member: Peer, count: number) => void;
+  /** What an observer is told. Default: observers are turned away. */
+  readonly report?: () => unknown;
 }
 
 /** Another member with its connections. */
@@ -281,6 +283,7 @@ export class MessageTransport implements Transport {
     let accepted: { readonly from: Connected; readonly receiver: Receiver } | undefined;
     const accept = async (frame: ReceivedFrame): Promise<void> => {
       if (frame.type === FRAME.relay) await this.#relay(incoming, frame);
+      else if (frame.type === FRAME.inspect) await this.#report(incoming, frame);
       else accepted = await this.#accept(incoming, frame);
     };
     await incoming.read(
@@ -351,6 +354,14 @@ export class MessageTransport implements Transport {
     incoming.closeAfter(undefined);
     const to = target.peer.address;
     await relay(incoming.stream, { to, self: self().name, transport: inner, runtime });
+  }
+
+  /** Answers an observer, and hangs up. @throws if it has another label */
+  async #report(incoming: Incoming, { body }: ReceivedFrame): Promise<void> {
+    const { label, report } = this.#options;
+    if (report === undefined || partsOf(body)[0] !== label) throw new TypeError('no report');
+    await incoming.stream.write(valueFrame(FRAME.inspect, [report()]));
+    incoming[Symbol.dispose]();
   }
 
   /** @param source the IP that the frame really came from: limits for each sender go by it */

@@ -1,5 +1,9 @@
+import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { recordingLogger } from '@ml/runtime';
+import { Registry } from 'prom-client';
 import { expect, test, vi } from 'vitest';
+import * as exported from '../../src/index.ts';
 import { type Cluster, joinCluster } from '../../src/index.ts';
 
 const local = { host: '127.0.0.1', port: 0 } as const;
@@ -67,4 +71,43 @@ test('console can be the log', async () => {
   await using b = await joinCluster({ ...local, join: `127.0.0.1:${port}`, log });
   const fields = { member: b.self.id, address: b.address };
   expect(lines).toContainEqual(['member joined', fields]);
+});
+
+test('two clusters share a plain prom-client registry', async () => {
+  const metrics = new Registry();
+  await using _shop = await joinCluster({ ...local, label: 'shop', metrics });
+  await using _mail = await joinCluster({ ...local, label: 'mail', metrics });
+  const page = await metrics.metrics();
+  for (const label of ['shop', 'mail']) {
+    expect(page).toContain(`memberlist_client_cluster_members_count{cluster_label="${label}"} 1`);
+  }
+});
+
+test('joining twice with the same options, as on a hot reload, says what to do', async () => {
+  const log = recordingLogger();
+  const warnings = () => log.lines.filter(({ level }) => level === 'warn');
+  const options = { host: '127.0.0.1', label: 'reload', log };
+  await (await joinCluster(options)).close();
+  await using first = await joinCluster(options);
+  await using _named = await joinCluster({ ...options, name: 'other' });
+  expect(warnings()).toEqual([]);
+  await using _second = await joinCluster(options);
+  expect(warnings()).toMatchObject([
+    { message: expect.stringContaining('globalThis.cluster ??=') },
+  ]);
+  expect(first.status().ready).toBe(true);
+});
+
+test('every error that the documentation names is exported', () => {
+  const source = fileURLToPath(new URL('../../src', import.meta.url));
+  const named = readdirSync(source, { recursive: true, encoding: 'utf8' })
+    .filter((file) =>
+      /(^api|^node-join-cluster|types|cluster-map|topic|adapters\/[\w-]+)\.ts$/.test(file),
+    )
+    .flatMap((file) => [
+      ...readFileSync(`${source}/${file}`, 'utf8').matchAll(/@throws \{(\w+)\}/g),
+    ])
+    .map(([, name = '']) => name);
+  expect(named).toContain('BindError');
+  expect(named.filter((name) => !(name in exported || name in globalThis))).toEqual([]);
 });

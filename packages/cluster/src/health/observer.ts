@@ -1,0 +1,193 @@
+import { DnsProvider, joinEntries, type Resolver } from '@ml/dns-discovery';
+import { parseJoinAddress } from '@ml/gossip';
+import {
+  errorMessage,
+  onAbort,
+  type Runtime,
+  refuseUnknownOptions,
+  silentLogger,
+  throwIfAborted,
+  timeoutSignal,
+  untilAborted,
+} from '@ml/runtime';
+import { closeStream, formatAddress, parseAddress, type Transport } from '@ml/transport';
+import { FRAME, FrameReader, partsOf, valueFrame } from '../messages/frames.ts';
+import { type MemberReport, parseReport } from './report.ts';
+
+/** The port of join entries without one. */
+const DEFAULT_PORT = 7946;
+/** For one DNS look-up, and for one report. */
+const LIMIT_MS = 3000;
+const MAX_PARALLEL = 32;
+/** Addresses that one survey asks. */
+const MAX_ADDRESSES = 2000;
+
+/** What {@link observeCluster} needs. */
+export interface ObserveOptions {
+  readonly runtime: Runtime;
+  /** With the cluster's secret or TLS settings. It only dials, and stays the caller's. */
+  readonly transport: Pick<Transport, 'dial'>;
+  readonly resolver: Resolver;
+  /** As for `joinCluster`. */
+  readonly join: readonly string[];
+  readonly label?: string;
+}
+
+/** What the members of a cluster said at one moment. */
+export interface Survey {
+  /** One for each member that answered, sorted by id. */
+  readonly reports: readonly MemberReport[];
+  /** The join entries and addresses that gave no report, and why. */
+  readonly failures: readonly { readonly address: string; readonly error: string }[];
+}
+
+/** Watches a cluster from outside. */
+export interface ClusterObserver {
+  /** Asks the seeds, the members of the last survey, and every member that these name. Rejects only when `signal` fires. */
+  survey(options?: { readonly signal?: AbortSignal }): Promise<Survey>;
+}
+
+/**
+ * An observer of a `joinCluster` cluster. It never joins: it dials each member, takes a report and hangs up. So it owns no
+ * keys, has no vote, holds no maps, and nobody has to reach it.
+ */
+export function observeCluster(options: ObserveOptions): ClusterObserver {
+  const names = { runtime: true, transport: true, resolver: true, join: true, label: true };
+  refuseUnknownOptions('observeCluster', options, names);
+  const dns = new DnsProvider({
+    resolver: options.resolver,
+    // Failures are part of the survey.
+    runtime: { ...options.runtime, log: silentLogger },
+  });
+  let known: readonly string[] = [];
+  return {
+    async survey({ signal } = {}) {
+      const survey = await new Surveyor(options, signal).run(dns, known);
+      if (survey.reports.length > 0) known = survey.reports.flatMap(addressesIn);
+      return survey;
+    },
+  };
+}
+
+/** One survey. */
+class Surveyor {
+  readonly #options: ObserveOptions;
+  readonly #signal: AbortSignal | undefined;
+  readonly #reports = new Map<string, MemberReport>();
+  readonly #failures = new Map<string, string>();
+
+  constructor(options: ObserveOptions, signal: AbortSignal | undefined) {
+    this.#options = options;
+    this.#signal = signal;
+  }
+
+  async run(dns: DnsProvider, known: readonly string[]): Promise<Survey> {
+    const seeds = await Promise.all(
+      joinEntries(this.#options.join).map((entry) =>
+        this.#attempt(entry, (signal) => resolve(entry, dns, signal)),
+      ),
+    );
+    const seedAddresses = seeds.flatMap((addresses) => addresses ?? []);
+    const listed = new Set(seedAddresses);
+    const waiting = new Set([...seedAddresses, ...known]);
+    const asked = new Set<string>();
+    while (waiting.size > 0 && asked.size < MAX_ADDRESSES) {
+      const batch = [...waiting].slice(0, MAX_PARALLEL);
+      for (const address of batch) asked.add(address);
+      for (const address of await this.#ask(batch)) {
+        listed.add(address);
+        waiting.add(address);
+      }
+      for (const address of waiting) if (asked.has(address)) waiting.delete(address);
+    }
+    throwIfAborted(this.#signal, 'a survey');
+    // A former member that nobody lists any more has left.
+    const hasLeft = (address: string): boolean =>
+      this.#reports.size > 0 && asked.has(address) && !listed.has(address);
+    return {
+      reports: [...this.#reports.values()].sort((a, b) => (a.id < b.id ? -1 : 1)),
+      failures: [...this.#failures]
+        .filter(([address]) => !hasLeft(address))
+        .map(([address, error]) => ({ address, error })),
+    };
+  }
+
+  /** Returns the addresses that the reports name. */
+  async #ask(addresses: readonly string[]): Promise<readonly string[]> {
+    const answers = await Promise.all(
+      addresses.map((address) =>
+        this.#attempt(address, (signal) => fetchReport(address, this.#options, signal)),
+      ),
+    );
+    const reports = answers.filter((report) => report !== undefined);
+    for (const report of reports) this.#reports.set(report.id, report);
+    return reports.flatMap(addressesIn);
+  }
+
+  /** Undefined if the work fails or takes too long, which is recorded under `subject`. */
+  async #attempt<T>(
+    subject: string,
+    work: (signal: AbortSignal) => Promise<T>,
+  ): Promise<T | undefined> {
+    const what = `asking ${subject}`;
+    const { runtime } = this.#options;
+    using limit = timeoutSignal(runtime, { limitMs: LIMIT_MS, what, signal: this.#signal });
+    try {
+      return await untilAborted(work(limit.signal), limit.signal, what);
+    } catch (error) {
+      this.#failures.set(subject, errorMessage(error));
+      return undefined;
+    }
+  }
+}
+
+function addressesIn({ members }: MemberReport): readonly string[] {
+  return members.map(({ address }) => address);
+}
+
+/** The addresses of a join entry, as `ip:port`. @throws if there are none */
+async function resolve(
+  entry: string,
+  dns: DnsProvider,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const { addresses, failures } = await dns.resolve([entry], { signal });
+  const found = await Promise.all(
+    addresses.map(async (address) => {
+      const { host, port } = parseJoinAddress(address, DEFAULT_PORT);
+      const ips = await dns.lookupHost(host, { signal });
+      return ips.map((ip) => formatAddress({ host: ip, port }));
+    }),
+  );
+  if (found.flat().length > 0) return found.flat();
+  throw failures[0] ?? new TypeError('DNS has no address for this name');
+}
+
+async function fetchReport(
+  address: string,
+  { transport, runtime, label = '' }: ObserveOptions,
+  signal: AbortSignal,
+): Promise<MemberReport> {
+  const to = parseAddress(address);
+  if (to === undefined) throw new TypeError('this is not an IP and a port');
+  const stream = await transport.dial(to, { type: 'messages', timeoutMs: 0, signal });
+  const close = (): void => void closeStream(stream, runtime.log);
+  using _aborted = onAbort(signal, close);
+  const reader = new FrameReader();
+  const advice =
+    'check that the label and the secret are those of the cluster, and that the member uses a current @ml/cluster';
+  let body: Uint8Array | undefined;
+  try {
+    await stream.write(valueFrame(FRAME.inspect, [label]));
+    for await (const chunk of stream.source) {
+      body = reader.push(chunk)[0]?.body;
+      if (body !== undefined) break;
+    }
+  } catch (cause) {
+    throw new TypeError(`no report (${errorMessage(cause)}): ${advice}`, { cause });
+  } finally {
+    close();
+  }
+  if (body === undefined) throw new TypeError(`it hung up without a report: ${advice}`);
+  return parseReport(partsOf(body)[0]);
+}

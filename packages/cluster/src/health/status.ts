@@ -1,0 +1,87 @@
+import type { JoinReadiness } from '../base/readiness.ts';
+import type { ClusterMember } from '../members/members.ts';
+import type { BrokenLink } from '../messages/message-transport.ts';
+
+/** Something that is wrong with a member or its cluster. */
+export interface StatusReason {
+  /**
+   * These make a member not ready:
+   *
+   * - `joining`: it has not found its cluster yet.
+   * - `unreachable`: no other member can reach its advertised address.
+   * - `loading`: it has not copied the maps yet.
+   * - `stopping`: it is shutting down, or has stopped.
+   *
+   * These leave it ready, because restarting it or taking its traffic away would not help:
+   *
+   * - `suspect`: another member does not answer.
+   * - `broken-link`: there is no direct connection to a live member.
+   * - `jobs`: no job can run, for example without a quorum.
+   *
+   * Later versions may add codes.
+   */
+  readonly code: string;
+  /** One sentence for the operator. */
+  readonly message: string;
+}
+
+/** How a member is doing. Plain JSON, so that a probe can return it. */
+export interface ClusterStatus {
+  /** Whether this process should get traffic. For readiness probes. */
+  readonly ready: boolean;
+  /** Whether there is no reason at all. For alerts, not for probes: all members turn unhealthy together. */
+  readonly healthy: boolean;
+  /** Live members, this one included. */
+  readonly members: number;
+  readonly reasons: readonly StatusReason[];
+}
+
+/** What {@link statusOf} depends on. */
+export interface StatusFacts {
+  readonly readiness: JoinReadiness;
+  readonly isStopping: boolean;
+  readonly areMapsLoaded: boolean;
+  readonly members: readonly ClusterMember[];
+  readonly brokenLinks: readonly BrokenLink[];
+  /** Why no job can run. */
+  readonly jobObstacle: string | undefined;
+}
+
+export function statusOf(facts: StatusFacts): ClusterStatus {
+  const notReady = notReadyReason(facts);
+  const reasons = notReady === undefined ? [] : [notReady];
+  if (notReady?.code !== 'stopping') reasons.push(...degradations(facts));
+  return {
+    ready: notReady === undefined,
+    healthy: reasons.length === 0,
+    members: facts.members.length,
+    reasons,
+  };
+}
+
+function notReadyReason(facts: StatusFacts): StatusReason | undefined {
+  const { readiness } = facts;
+  const waiting = readiness.type === 'waiting' ? readiness : undefined;
+  if (waiting?.stage === 'failed') return { code: 'stopping', message: waiting.reason };
+  if (facts.isStopping || waiting?.stage === 'stopping') {
+    return { code: 'stopping', message: 'this member is shutting down or has stopped' };
+  }
+  if (waiting !== undefined) {
+    return { code: waiting.stage === 'reach' ? 'unreachable' : 'joining', message: waiting.reason };
+  }
+  if (facts.areMapsLoaded) return undefined;
+  return { code: 'loading', message: 'this member is still copying the maps from the others' };
+}
+
+function degradations({ members, brokenLinks, jobObstacle }: StatusFacts): readonly StatusReason[] {
+  return [
+    ...members
+      .filter(({ state }) => state === 'suspect')
+      .map(({ id, host }) => ({ code: 'suspect', message: `${id} at ${host} does not answer` })),
+    ...brokenLinks.map(({ member, via }) => ({
+      code: 'broken-link',
+      message: `no direct connection to ${member}; messages ${via === undefined ? 'are queued' : `are relayed by ${via}`}`,
+    })),
+    ...(jobObstacle === undefined ? [] : [{ code: 'jobs', message: jobObstacle }]),
+  ];
+}

@@ -1,0 +1,124 @@
+import { StaticResolver } from '@ml/dns-discovery/testing';
+import { describe, expect, test } from 'vitest';
+import { type ClusterObserver, observeCluster } from '../src/core.ts';
+import { parseReport } from '../src/health/report.ts';
+import { type Process, World } from './support/world.ts';
+
+const codes = ({ cluster }: Process) => cluster.status().reasons.map(({ code }) => code);
+
+describe('the status', () => {
+  test('of a formed cluster is ready and healthy', async () => {
+    const [a] = await new World().start(['a', 'b', 'c']);
+    expect(a.cluster.status()).toEqual({ ready: true, healthy: true, members: 3, reasons: [] });
+  });
+
+  test('of a member that finds nobody names the seeds', async () => {
+    const [a] = await new World().start(['a'], { join: ['10.9.9.9:7946'] });
+    expect(a.cluster.status()).toMatchObject({ ready: false, healthy: false });
+    expect(a.cluster.status().reasons[0]).toEqual({
+      code: 'joining',
+      message: expect.stringContaining('10.9.9.9:7946'),
+    });
+  });
+
+  test('stays ready but is unhealthy while a link is broken', async () => {
+    const world = new World();
+    const [a, b, c] = await world.start(['a', 'b', 'c']);
+    const fault = world.network.partition([a.host], [b.host]);
+    await world.runtime.runFor(20_000);
+    expect(a.cluster.status()).toMatchObject({ ready: true, healthy: false });
+    expect(a.cluster.status().reasons).toContainEqual({
+      code: 'broken-link',
+      message: `no direct connection to ${b.cluster.self.id}; messages are relayed by ${c.cluster.self.id}`,
+    });
+    fault[Symbol.dispose]();
+    await world.runtime.runFor(60_000);
+    expect(codes(a)).toEqual([]);
+  });
+
+  test('is not ready once the member is closed', async () => {
+    const world = new World();
+    const [a] = await world.start(['a', 'b']);
+    await world.runtime.settle(a.cluster.close());
+    expect([a.cluster.status().ready, codes(a)]).toEqual([false, ['stopping']]);
+  });
+});
+
+describe('an observer', () => {
+  function observer({ runtime, network }: World, join: string, label = 'shop'): ClusterObserver {
+    const transport = network.transport({ host: '10.5.0.1', port: 7946 });
+    const resolver = new StaticResolver({ random: runtime.random });
+    return observeCluster({ runtime, transport, resolver, join: [join], label });
+  }
+  const shop = { gossip: { label: 'shop' } };
+
+  test('finds all members through one, and leaves no trace', async () => {
+    const world = new World();
+    const all = await world.start(['a', 'b', 'c'], { ...shop, meta: { http: 3000 } });
+    await world.runtime.settle(all[0].cluster.map('flags').set('dark', true));
+    await world.runtime.runFor(1000);
+    const logged = () =>
+      all.flatMap(({ log }) => log.lines.filter(({ level }) => level !== 'debug'));
+    const before = logged();
+
+    const { reports, failures } = await world.runtime.settle(observer(world, '10.0.0.2').survey());
+    expect(failures).toEqual([]);
+    expect(reports.map(({ id }) => id)).toEqual(all.map(({ cluster }) => cluster.self.id));
+    expect(reports[2]).toMatchObject({
+      status: { healthy: true, members: 3 },
+      members: expect.arrayContaining([
+        {
+          id: reports[0]?.id,
+          name: 'a',
+          address: '10.0.0.1:7946',
+          state: 'alive',
+          meta: { http: 3000 },
+        },
+      ]),
+      maps: [{ name: 'flags', items: 1 }],
+    });
+    await world.runtime.runFor(60_000);
+    expect(logged()).toEqual(before);
+    expect(all.map(({ cluster }) => cluster.members.length)).toEqual([3, 3, 3]);
+  });
+
+  test('sees broken links and both sides of a partition, and forgets a member that left', async () => {
+    const world = new World();
+    const [a, b, c, d] = await world.start(['a', 'b', 'c', 'd'], shop);
+    const watching = observer(world, a.cluster.address);
+    await world.runtime.settle(watching.survey());
+    await world.runtime.settle(d.cluster.shutdown());
+    world.network.partition([a.host], [b.host]);
+    await world.runtime.runFor(20_000);
+    const linked = await world.runtime.settle(watching.survey());
+    expect(linked.failures).toEqual([]);
+    expect(linked.reports[0]?.brokenLinks).toEqual([
+      { member: b.cluster.self.id, via: c.cluster.self.id },
+    ]);
+
+    world.network.partition([a.host], [c.host]);
+    await world.runtime.runFor(20_000);
+    const { reports } = await world.runtime.settle(watching.survey());
+    expect(reports.map(({ members }) => members.length)).toEqual([1, 2, 2]);
+  });
+
+  test.each([
+    ['10.0.0.1:7946', 'mail', /check that the label and the secret/],
+    ['10.9.9.9:7946', 'shop', /did not finish within 3000 ms|nobody listens/],
+    ['dns+nowhere.test:7946', 'shop', /no address/],
+  ])('of %s with the label %s says why it gets no report', async (address, label, error) => {
+    const world = new World();
+    await world.start(['a'], shop);
+    expect(await world.runtime.settle(observer(world, address, label).survey())).toEqual({
+      reports: [],
+      failures: [{ address, error: expect.stringMatching(error) }],
+    });
+  });
+
+  test.each([null, {}, { id: 'a', status: { members: 'many' } }])(
+    'refuses the report %j',
+    (value) => {
+      expect(() => parseReport(value)).toThrow('the report is damaged');
+    },
+  );
+});
