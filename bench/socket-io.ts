@@ -2,11 +2,11 @@
  * Socket.IO on three processes, over our cluster and over Redis in the same minutes: `npx tsx bench/socket-io.ts`. Needs
  * `redis-server`.
  */
-import { type ChildProcess, fork, spawn } from 'node:child_process';
+import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { spread } from './lib/pair.ts';
+import { startRedis } from './lib/redis.ts';
 import { type Figure, writeFigures } from './lib/report.ts';
 import { compileWorkers, workerFile } from './lib/workers.ts';
 import type { SocketIoRequest } from './workers/socket-io.ts';
@@ -58,14 +58,6 @@ class Servers {
   }
 }
 
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const address = server.address();
-  server.close();
-  return typeof address === 'object' && address !== null ? address.port : 0;
-}
-
 const MEASURED = [
   {
     what: '100 B',
@@ -88,12 +80,8 @@ const MEASURED = [
 ] as const;
 
 compileWorkers();
-const port = await freePort();
-const redis = spawn('redis-server', ['--port', `${port}`, '--save', '', '--appendonly', 'no']);
-process.once('exit', () => redis.kill());
-await once(redis.stdout, 'data');
-await sleep(500);
-const theirs = await Servers.start('redis', `127.0.0.1:${port}`);
+const redis = await startRedis();
+const theirs = await Servers.start('redis', redis.address);
 const ours = await Servers.start('ours', '');
 const secret = await Servers.start('secret', '');
 

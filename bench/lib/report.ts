@@ -42,6 +42,11 @@ export function writeFigures(
   report: Pick<Report, 'title' | 'command' | 'notes'> & { readonly peers?: string },
   figures: readonly Figure[],
 ): void {
+  write(name, [...head({ peers: '', ...report }), ...report.notes, '', ...printFigures(figures)]);
+}
+
+/** Prints figures as a table, and returns its lines. The process ends with 1 when a promise is not kept. */
+export function printFigures(figures: readonly Figure[]): readonly string[] {
   const rows = figures.map((figure) => {
     const { what, unit, value, atMost = Infinity, atLeast = -Infinity } = figure;
     const isKept = value <= atMost && value >= atLeast;
@@ -55,7 +60,7 @@ export function writeFigures(
   });
   const table = ['| figure | measured | target | |', '|---|---|---|---|', ...rows];
   console.log(table.join('\n'));
-  write(name, [...head({ peers: '', ...report }), ...report.notes, '', ...table]);
+  return table;
 }
 
 function short(value: number): string {

@@ -1,0 +1,33 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import { createInterface } from 'node:readline';
+
+interface Redis {
+  readonly address: string;
+  readonly version: string;
+  stop(): void;
+}
+
+/** Starts `redis-server` without persistence on a free loopback port. It ends with this process. */
+export async function startRedis(): Promise<Redis> {
+  const port = await freePort();
+  const args = ['--bind', '127.0.0.1', '--port', `${port}`, '--save', '', '--appendonly', 'no'];
+  const redis = spawn('redis-server', args);
+  const stop = (): void => void redis.kill();
+  process.once('exit', stop);
+  let version = 'Redis';
+  for await (const line of createInterface({ input: redis.stdout })) {
+    version = line.match(/Redis version=[\d.]+/)?.[0].replace('version=', '') ?? version;
+    if (line.includes('Ready to accept')) return { address: `127.0.0.1:${port}`, version, stop };
+  }
+  throw new TypeError('redis-server has ended at its start');
+}
+
+async function freePort(): Promise<number> {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const address = server.address();
+  server.close();
+  return typeof address === 'object' && address !== null ? address.port : 0;
+}

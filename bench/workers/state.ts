@@ -1,0 +1,106 @@
+/** A member with maps and a rate limit, and a Redis client beside it. Its parent says what to measure. */
+import { subscribe } from 'node:diagnostics_channel';
+import type { Socket } from 'node:net';
+import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { joinCluster } from '@ml/cluster';
+import { rateLimitStore } from '@ml/cluster/rate-limit';
+import { createClient } from 'redis';
+
+export type Operation = 'set' | 'setReplicated' | 'hset' | 'get' | 'hget' | 'increment' | 'incr';
+
+/** Each is answered with one number. */
+export type StateRequest =
+  /** Runs an operation on the keys of a map of `size` items. Microseconds for each. */
+  | {
+      readonly run: Operation;
+      readonly size: number;
+      readonly count: number;
+      readonly inFlight?: number;
+    }
+  /** Waits until there are so many members. */
+  | { readonly run: 'members'; readonly count: number }
+  /** Reads the map of `size` items. Milliseconds since before `joinCluster`. */
+  | { readonly run: 'catchUp'; readonly size: number }
+  /** Milliseconds of the longest event-loop turn since the last such request. */
+  | { readonly run: 'longestTurn' }
+  | { readonly run: 'heapBytes' | 'sentBytes' };
+
+/** After so many sets the writer waits for the others, so that their time includes replication. */
+const SETS_PER_WAIT = 1000;
+
+// Keys have 12 characters, and values 100 as JSON.
+const keyOf = (at: number): string => `item-${String(at).padStart(7, '0')}`;
+const itemOf = (at: number): object => ({ user: 1e6 + at, token: String(at).padEnd(73, 'x') });
+
+const sockets = new Set<Socket>();
+for (const channel of ['net.client.socket', 'net.server.socket']) {
+  subscribe(channel, (message) => sockets.add((message as { socket: Socket }).socket));
+}
+
+const [redisAddress, ...join] = process.argv.slice(2);
+const redis = await createClient({ url: `redis://${redisAddress}` }).connect();
+const turns = monitorEventLoopDelay({ resolution: 1 });
+turns.enable();
+const startedAt = performance.now();
+const cluster = await joinCluster({ host: '127.0.0.1', port: 0, join });
+const limit = rateLimitStore(cluster);
+await limit.init?.({ windowMs: 3_600_000 } as Parameters<NonNullable<typeof limit.init>>[0]);
+
+process.on('message', async (request: StateRequest) => process.send?.(await answer(request)));
+process.on('disconnect', () => process.exit());
+process.send?.(cluster.address);
+
+async function answer(request: StateRequest): Promise<number> {
+  switch (request.run) {
+    case 'members':
+      while (cluster.members.length !== request.count) await sleep(10);
+      return request.count;
+    case 'catchUp': {
+      const size = await cluster.map(`map-${request.size}`).size();
+      if (size !== request.size) throw new RangeError(`the first read found ${size} items`);
+      return performance.now() - startedAt;
+    }
+    case 'longestTurn': {
+      await sleep(10);
+      const longestMs = turns.max / 1e6;
+      turns.reset();
+      return longestMs;
+    }
+    case 'heapBytes':
+      globalThis.gc?.();
+      return process.memoryUsage().heapUsed;
+    case 'sentBytes':
+      return [...sockets].reduce((sum, socket) => sum + socket.bytesWritten, 0);
+    default:
+      return await measure(request);
+  }
+}
+
+async function measure(request: Extract<StateRequest, { run: Operation }>): Promise<number> {
+  const { run, size, count, inFlight = 1 } = request;
+  const name = `map-${size}`;
+  const map = cluster.map(name);
+  const operations: Record<Operation, (at: number) => unknown> = {
+    set: (at) => map.set(keyOf(at), itemOf(at)),
+    setReplicated: (at) => map.set(keyOf(at), itemOf(at), { waitForReplicas: true }),
+    hset: (at) => redis.hSet(name, keyOf(at), JSON.stringify(itemOf(at))),
+    get: (at) => map.get(keyOf(at)),
+    hget: async (at) => JSON.parse((await redis.hGet(name, keyOf(at))) ?? ''),
+    increment: (at) => limit.increment(keyOf(at)),
+    incr: (at) => redis.incr(keyOf(at)),
+  };
+  const operation = operations[run];
+  let started = 0;
+  async function lane(): Promise<void> {
+    while (started < count) {
+      started += 1;
+      // A prime stride visits every key once in `size` steps, in an order that does not flatter the caches.
+      await operation((started * 7919) % size);
+      if (run === 'set' && started % SETS_PER_WAIT === 0) await operations.setReplicated(0);
+    }
+  }
+  const from = performance.now();
+  await Promise.all(Array.from({ length: inFlight }, lane));
+  return ((performance.now() - from) * 1000) / count;
+}
