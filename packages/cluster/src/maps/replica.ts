@@ -258,8 +258,11 @@ export class Replica {
       const reason = `the item takes ${bytes} bytes, and maps.maxItemBytes is ${maxItemBytes}; split it or raise the limit`;
       throw this.#refusal(place, 'maxItemBytes', reason);
     }
-    // Each write makes at most one item, so this frees expired ones faster than they come.
-    this.#table.sweep(this.#runtime.clock.now(), 2);
+    // Expired items must not count, but only a full map is worth a long turn.
+    const before = this.#table.sizeOf(map);
+    if (before.items >= maxMapItems || before.bytes + bytes > maxMapBytes) {
+      this.#table.sweep(this.#runtime.clock.now());
+    }
     const old = this.#table.get(map, key);
     const size = this.#table.sizeOf(map);
     const growth = old?.json === undefined ? bytes : bytes - old.bytes;

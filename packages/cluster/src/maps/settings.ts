@@ -1,4 +1,4 @@
-import { unknownOption, withoutUndefined } from '@ml/runtime';
+import { isRecord, unknownOption, withoutUndefined } from '@ml/runtime';
 import { ClusterOptionsError } from '../errors.ts';
 
 const MIB = 1024 * 1024;
@@ -48,7 +48,8 @@ const MAXIMA: Readonly<Record<string, number>> = {
 
 /** @throws {ClusterOptionsError} */
 export function mapSettings(given: Partial<MapSettings> = {}): MapSettings {
-  const wrong = unknownOption(given, Object.keys(DEFAULTS));
+  const isObject = isRecord(given);
+  const wrong = isObject ? unknownOption(given, Object.keys(DEFAULTS)) : 'use an object of limits';
   if (wrong !== undefined) throw new ClusterOptionsError(`the option maps: ${wrong}`);
   const settings = { ...DEFAULTS, ...withoutUndefined(given) };
   for (const [name, value] of Object.entries(settings)) {

@@ -1,7 +1,7 @@
 import { StaticResolver } from '@ml/dns-discovery/testing';
 import { type RecordingLogger, recordingLogger } from '@ml/runtime';
 import { VirtualRuntime } from '@ml/runtime/virtual';
-import { SimNetwork } from '@ml/transport/sim';
+import { type LinkFaults, SimNetwork } from '@ml/transport/sim';
 import type { Cluster } from '../../src/api.ts';
 import { type OpenClusterOptions, openCluster } from '../../src/open-cluster.ts';
 
@@ -14,6 +14,14 @@ export interface Process {
   freeze(): Disposable;
   /** Ends without a word, as by SIGKILL. Its machine lives and refuses connections. */
   kill(): void;
+  /** Steps its wall clock to so far ahead of the true time. */
+  setSkewMs(ms: number): void;
+}
+
+/** The warnings and errors that a process has logged. */
+export function warningsOf({ log }: Process): string[] {
+  const lines = log.lines.filter(({ level }) => level === 'warn' || level === 'error');
+  return lines.map(({ message }) => message);
 }
 
 /** Processes in virtual time, each on a host of its own: 10.0.0.1, 10.0.0.2 and so on. All join the first one. */
@@ -22,9 +30,9 @@ export class World {
   readonly network: SimNetwork;
   #hosts = 0;
 
-  constructor(seed = 1) {
+  constructor(seed = 1, link: LinkFaults = {}) {
     this.runtime = new VirtualRuntime({ seed });
-    this.network = new SimNetwork({ runtime: this.runtime, mode: 'tcp' });
+    this.network = new SimNetwork({ runtime: this.runtime, mode: 'tcp', link });
   }
 
   /** Starts processes at the same time, and lets them find each other. */
@@ -75,6 +83,14 @@ export class World {
       node.crash();
       void transport[Symbol.asyncDispose]();
     };
-    return { cluster, host, log, freeze, kill };
+    return { cluster, host, log, freeze, kill, setSkewMs: (ms) => node.setSkewMs(ms) };
+  }
+
+  /** Lets time pass, and returns the bytes that all processes have sent meanwhile. */
+  async bytesDuring(ms: number): Promise<number> {
+    const before = this.network.totalTraffic();
+    await this.runtime.runFor(ms);
+    const after = this.network.totalTraffic();
+    return after.sentBytes - before.sentBytes + after.streamBytes - before.streamBytes;
   }
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import * as z from 'zod';
-import { MapValueError, type StandardSchema } from '../src/index.ts';
-import { World } from './support/world.ts';
+import { MapValueError, type StandardSchema } from '../../src/index.ts';
+import { World } from '../support/world.ts';
 
 test('all members share a map, and see changes and deletions', async () => {
   const world = new World();
@@ -120,4 +120,61 @@ test('a program that changes a value it has read changes nothing for others', as
   await world.runtime.runFor(100_000);
   expect(await limits.get('api')).toEqual(limit);
   expect(await b.cluster.map('limits').get('api')).toEqual(limit);
+});
+
+test('a value that would no longer fit its schema after JSON is refused', async () => {
+  const [a] = await new World().start(['a']);
+  const dated = a.cluster.map('dated', z.object({ until: z.date() }));
+  await expect(dated.set('x', { until: new Date(0) })).rejects.toThrow('not fit when read back');
+  const bytes = a.cluster.map('bytes', z.instanceof(Uint8Array));
+  await expect(bytes.set('x', new Uint8Array(1))).rejects.toThrow(MapValueError);
+  const sparse = a.cluster.map('sparse', z.array(z.number().optional()));
+  await expect(sparse.set('x', [undefined])).rejects.toThrow(MapValueError);
+  await expect(a.cluster.map('any').set('x', { roles: new Set([1]) })).rejects.toThrow('a Set');
+});
+
+test("a schema's output need not be valid as its input", async () => {
+  const [a] = await new World().start(['a']);
+  const schema = z.string().transform((text) => ({ length: text.length, note: undefined }));
+  const lengths = a.cluster.map<unknown>('lengths', schema);
+  await lengths.set('x', 'four');
+  expect(await lengths.get('x')).toEqual({ length: 4 });
+});
+
+test('any string is a key, and a number counts as its string', async () => {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b']);
+  const keys = ['', '__proto__', `${'long '.repeat(100)}\ud800`, '😀'];
+  const map = a.cluster.map('');
+  for (const key of keys) await map.set(key, JSON.parse('{"__proto__":"\\ud800"}'));
+  await map.set(7 as never, null);
+  await expect(map.set(undefined as never, 1)).rejects.toThrow('the key is undefined');
+  expect(await map.get(undefined as never)).toBeUndefined();
+  await world.runtime.runFor(100);
+  expect([...(await map.entries()).keys()]).toEqual([...keys, '7']);
+  expect(await b.cluster.map('').entries()).toEqual(await map.entries());
+  expect(await b.cluster.map('').has('7')).toBe(true);
+});
+
+test('writes take effect in the order of their calls, awaited or not', async () => {
+  const [a] = await new World().start(['a']);
+  const map = a.cluster.map('flags', z.boolean());
+  await Promise.all([map.set('x', true), map.delete('x'), map.delete('y'), map.set('y', false)]);
+  expect(await map.entries()).toEqual(new Map([['y', false]]));
+});
+
+test.each([
+  [{ ttl: 5 }, 'unknown option "ttl"'],
+  [60_000, 'the options are 60000'],
+  [{ ttlMs: 0 }, 'ttlMs is 0'],
+  [{ ttlMs: Number.NaN }, 'ttlMs is NaN'],
+  [{ ttlMs: '5' }, 'ttlMs is 5'],
+  [{ timeoutMs: 5 }, 'timeoutMs needs waitForReplicas'],
+  [{ waitForReplicas: 2 }, 'must be true or false'],
+  [{ signal: AbortSignal.abort(new RangeError('too late')) }, 'too late'],
+])('a write with the options %o is refused', async (options, message) => {
+  const [a] = await new World().start(['a']);
+  const map = a.cluster.map('any');
+  await expect(map.set('x', 1, options as never)).rejects.toThrow(message);
+  expect(await map.size()).toBe(0);
 });

@@ -1,0 +1,74 @@
+import { memoryMetrics } from '@ml/metrics';
+import { expect, test } from 'vitest';
+import { MapLimitError } from '../../src/index.ts';
+import { World, warningsOf } from '../support/world.ts';
+
+test('a write beyond a limit is refused and counted, and what is stored stays', async () => {
+  const metrics = memoryMetrics();
+  const maps = { maxItemBytes: 50, maxMapBytes: 80, maxMapItems: 3 };
+  const [a] = await new World().start(['a'], { maps, metrics });
+  const map = a.cluster.map('m');
+  await map.set('a', 'x'.repeat(47));
+  await expect(map.set('a', 'é'.repeat(24))).rejects.toThrow(
+    '"a" was not written to the map "m": the item takes 51 bytes, and maps.maxItemBytes is 50',
+  );
+  await expect(map.set('b', 'x'.repeat(28))).rejects.toThrow('maps.maxMapBytes is 80');
+  await map.set('b', 1);
+  await map.set('c', 1);
+  await expect(map.set('d', 1)).rejects.toThrow(MapLimitError);
+  await expect(map.set('k'.repeat(65_537), 1)).rejects.toThrow('at most 65536 characters');
+  expect(Object.fromEntries(await map.entries())).toEqual({ a: 'x'.repeat(47), b: 1, c: 1 });
+  for (const limit of Object.keys(maps)) {
+    expect(metrics.value('ml_cluster_map_writes_refused_total', { limit })).toBe(1);
+  }
+  expect(metrics.value('ml_cluster_map_items', { map: 'm' })).toBe(3);
+  expect(metrics.value('ml_cluster_map_bytes', { map: 'm' })).toBe(54);
+});
+
+test('deleted and expired items make room at once', async () => {
+  const world = new World();
+  const [a] = await world.start(['a'], { maps: { maxMapItems: 2 } });
+  const map = a.cluster.map('m');
+  for (let at = 0; at < 10; at += 1) await a.cluster.map(`m${at}`).set('x', 1, { ttlMs: 5 });
+  await map.set('a', 1, { ttlMs: 10 });
+  await map.set('b', 1);
+  await map.delete('b');
+  await map.set('c', 1);
+  await world.runtime.runFor(10);
+  await map.set('d', 1);
+  expect([...(await map.entries()).keys()]).toEqual(['c', 'd']);
+});
+
+test('a member keeps all that others wrote, even beyond its own limit, and can still shrink it', async () => {
+  const world = new World();
+  const [a] = await world.start(['a']);
+  const [b] = await world.start(['b'], { maps: { maxMapItems: 1, maxMapBytes: 10 } });
+  for (const key of ['x', 'y', 'z']) await a.cluster.map('m').set(key, 'a long value');
+  await world.runtime.runFor(100);
+  await b.cluster.map('m').set('x', 'shorter');
+  expect(await b.cluster.map('m').size()).toBe(3);
+});
+
+test('tombstones beyond their budget are dropped loudly, and the same ones on all members', async () => {
+  const world = new World();
+  const metrics = memoryMetrics();
+  const maps = { maxTombstoneBytes: 100 * 260 };
+  const [a] = await world.start(['a'], { maps, metrics });
+  const [b] = await world.start(['b'], { maps });
+  const quietBytes = await world.bytesDuring(20_000);
+  for (let at = 1000; at < 1300; at += 1) await (at % 2 ? a : b).cluster.map('m').delete(`${at}`);
+  await world.runtime.runFor(3000);
+  expect(metrics.value('ml_cluster_map_tombstones')).toBe(100);
+  expect(metrics.value('ml_cluster_map_tombstones_dropped_total')).toBeGreaterThanOrEqual(50);
+  expect(warningsOf(a)).toEqual([expect.stringContaining('raise maps.maxTombstoneBytes')]);
+  expect(await world.bytesDuring(20_000)).toBeLessThan(1.2 * quietBytes);
+});
+
+test.each([
+  [{ maxItemByte: 1 }, 'did you mean "maxItemBytes"'],
+  [{ maxItemBytes: 2 ** 24 }, 'use an integer from 1 to 15728640'],
+  [{ loadTimeoutMs: '5s' }, 'maps.loadTimeoutMs is 5s'],
+  [true, 'the option maps'],
+])('the option maps: %o is refused', async (maps, message) => {
+  await expect(new World().startOne('a', { maps: maps as never })).rejects.toThrow(message);
+});

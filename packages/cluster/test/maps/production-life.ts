@@ -1,0 +1,275 @@
+import { StaticResolver } from '@ml/dns-discovery/testing';
+import { type Random, seededRandom, sleep } from '@ml/runtime';
+import type { ClusterMap } from '../../src/index.ts';
+import { type Process, World } from '../support/world.ts';
+import { Model, type Write } from './model.ts';
+
+const KEYS = 40;
+const EVENTS = 8;
+const MAX_TTL_MS = 8000;
+/** More than the error of the write clock, so that the true order of two writes is the one that must win. */
+const MIN_GAP_MS = 25;
+/** Time to converge once all members know each other. */
+const CONVERGE_MS = 4000;
+/** Time to find each other after a fault. */
+const REUNITE_MS = 90_000;
+
+export interface Outcome {
+  readonly problems: readonly string[];
+  readonly acknowledged: number;
+  /** Keys whose final value the model prescribed. */
+  readonly decided: number;
+}
+
+interface Member extends Process {
+  readonly map: ClusterMap<unknown>;
+  /** How often it has seen another member go. */
+  departures: number;
+  isFrozen: boolean;
+}
+
+/** Deploys, scaling, crashes, partitions, pauses and clock steps in a random order, while all members write. */
+export async function liveThrough(seed: number): Promise<Outcome> {
+  const life = new Life(seed);
+  return await life.world.runtime.settle(life.run(), { limitMs: 3_600_000 });
+}
+
+class Life {
+  readonly world: World;
+  readonly #random: Random;
+  readonly #dns: StaticResolver;
+  readonly #model = new Model();
+  readonly #problems: string[] = [];
+  /** Those that take requests. */
+  #members: Member[] = [];
+  #hosts = 0;
+  #faults = 0;
+  #lastWrite = 0;
+  /** All members had the writes up to this one. */
+  #convergedUpTo = 0;
+  #acknowledged = 0;
+  #isWriting: boolean = true;
+
+  constructor(seed: number) {
+    this.world = new World(seed, { latencyMs: [0.2, 4] });
+    this.#random = seededRandom(seed);
+    this.#dns = new StaticResolver({ random: this.#random.fork('dns') });
+  }
+
+  async run(): Promise<Outcome> {
+    for (let count = 0; count < 3; count += 1) await this.#add();
+    // Catching up and handing over take several batches.
+    const ballast = this.#pick(this.#members).cluster.map('ballast');
+    for (let at = this.#random.int(5); at > 0; at -= 1)
+      await ballast.set(`${at}`, 'x'.repeat(140_000));
+    await this.#calm();
+    const writing = this.#keepWriting();
+    const events = [
+      () => this.#rollingDeploy(),
+      () => this.#blueGreen(),
+      () => this.#remove(this.#members.slice(1)),
+      () => Promise.all([this.#add(), this.#add()]),
+      () => this.#crash(),
+      () => this.#partition(),
+      () => this.#partition(),
+      () => this.#pause(),
+      () => this.#pick(this.#members).setSkewMs(-this.#random.int(3_600_000)),
+      () => this.#calm(),
+    ];
+    for (let count = 0; count < EVENTS; count += 1) {
+      await this.#pick(events)();
+      await this.#sleep(this.#random.int(3000));
+    }
+    this.#isWriting = false;
+    await writing;
+    await this.#calm();
+    await this.#sleep(MAX_TTL_MS);
+    return await this.#judge();
+  }
+
+  async #judge(): Promise<Outcome> {
+    const copies = await Promise.all(this.#members.map(({ map }) => map.entries()));
+    let decided = 0;
+    for (const key of this.#model.keys) {
+      const values = new Set(copies.map((copy) => copy.get(key)));
+      if (values.size > 1) this.#problems.push(`${key} has not converged: ${[...values]}`);
+      const floor = this.#model.lastSafe(key);
+      for (const value of values) this.#check('in the end', key, value, floor);
+      if (floor > 0) decided += 1;
+    }
+    return { problems: this.#problems, acknowledged: this.#acknowledged, decided };
+  }
+
+  #check(when: string, key: string, value: unknown, floor: number): void {
+    if (this.#model.allows(key, value, floor)) return;
+    const at = Math.round(this.world.runtime.now);
+    this.#problems.push(`${at} ms, ${when}: ${key} is ${value}, although write ${floor} counts`);
+  }
+
+  async #keepWriting(): Promise<void> {
+    while (this.#isWriting) {
+      await this.#sleep(MIN_GAP_MS + this.#random.int(400));
+      const writer = this.#pick(this.#members);
+      if (!writer.isFrozen) void this.#write(writer);
+    }
+  }
+
+  async #write(writer: Member): Promise<void> {
+    const key = `key-${this.#random.int(KEYS)}`;
+    const type = this.#pick(['set', 'set', 'set', 'expiring', 'delete', 'delete'] as const);
+    const write = this.#model.write(key, type, writer.host);
+    this.#lastWrite = write.number;
+    const options = { waitForReplicas: this.#random.int(2) === 0 };
+    const ttl = type === 'expiring' ? { ttlMs: 1 + this.#random.int(MAX_TTL_MS) } : {};
+    const { departures } = writer;
+    const known = writer.cluster.members.map(({ host }) => host);
+    try {
+      if (type === 'delete') await writer.map.delete(key, options);
+      else await writer.map.set(key, write.number, { ...options, ...ttl });
+    } catch (_notAcknowledged) {
+      return;
+    }
+    if (options.waitForReplicas && writer.departures === departures) {
+      await this.#onAcknowledged(key, write, known);
+    }
+  }
+
+  /** Every member that the writer knew throughout must hold the write now. */
+  async #onAcknowledged(key: string, write: Write, hosts: readonly string[]): Promise<void> {
+    this.#acknowledged += 1;
+    const holders = this.#members.filter(({ host }) => hosts.includes(host));
+    write.holders.push(...holders.map(({ host }) => [host]));
+    for (const { map, host } of holders.filter(({ isFrozen }) => !isFrozen)) {
+      await map.get(key).then(
+        (value) => this.#check(`after the acknowledgement, on ${host}`, key, value, write.number),
+        (_closedMeanwhile) => {},
+      );
+    }
+  }
+
+  async #add(): Promise<void> {
+    this.#hosts += 1;
+    const host = `10.0.0.${this.#hosts}`;
+    const wasWhole = this.#isWhole();
+    this.#dns.setAddresses('shop', [host, ...this.#members.map((member) => member.host)]);
+    const options = { join: ['dns+shop:7946'], resolver: this.#dns };
+    const process = await this.world.startOne('web', options, host);
+    const member = { ...process, map: process.cluster.map('m'), departures: 0, isFrozen: false };
+    void countDepartures(member);
+    const first = await member.map.entries();
+    for (const key of wasWhole ? this.#model.keys : []) {
+      const floor = this.#model.lastSafe(key, this.#convergedUpTo);
+      this.#check(`first read on ${host}`, key, first.get(key), floor);
+    }
+    this.#members.push(member);
+    this.#publishAddresses();
+  }
+
+  async #remove(chosen: readonly Member[]): Promise<void> {
+    const leaving = chosen.filter(({ isFrozen }) => !isFrozen);
+    const wasWhole = this.#isWhole();
+    this.#members = this.#members.filter((member) => !leaving.includes(member));
+    this.#publishAddresses();
+    const heirs = this.#members.map(({ host }) => host);
+    await Promise.all(leaving.map(({ cluster }) => cluster.leave().then(() => cluster.close())));
+    for (const { host } of leaving) {
+      if (wasWhole) this.#model.left(host, heirs);
+      else this.#model.crashed(host);
+    }
+  }
+
+  async #rollingDeploy(): Promise<void> {
+    for (const old of [...this.#members]) {
+      await this.#add();
+      await this.#remove([old]);
+    }
+  }
+
+  async #blueGreen(): Promise<void> {
+    const blue = [...this.#members];
+    await Promise.all([this.#add(), this.#add()]);
+    await this.#remove(blue);
+  }
+
+  #crash(): void {
+    const victim = this.#pick(this.#members);
+    if (this.#members.length === 1 || victim.isFrozen) return;
+    this.#members = this.#members.filter((member) => member !== victim);
+    // Half of them take their machine with them.
+    if (this.#random.int(2) === 0) this.world.network.pause(victim.host);
+    victim.kill();
+    this.#model.crashed(victim.host);
+    this.#publishAddresses();
+  }
+
+  #partition(): void {
+    const hosts = this.#random.shuffle(this.#members.map(({ host }) => host));
+    const one = hosts.splice(0, 1 + this.#random.int(Math.ceil(hosts.length / 2)));
+    // Members that start later are on the other side.
+    const other = [
+      ...hosts,
+      ...Array.from({ length: 100 }, (_, at) => `10.0.0.${this.#hosts + 1 + at}`),
+    ];
+    const { network } = this.world;
+    const cut =
+      this.#random.int(4) === 0 ? network.block(one, other) : network.partition(one, other);
+    this.#until(this.#pick([1500, 6000, 25_000]), () => cut[Symbol.dispose]());
+  }
+
+  #pause(): void {
+    const member = this.#pick(this.#members);
+    if (member.isFrozen) return;
+    const frozen = member.freeze();
+    member.isFrozen = true;
+    this.#until(this.#pick([1000, 3000, 9000]), () => {
+      frozen[Symbol.dispose]();
+      member.isFrozen = false;
+    });
+  }
+
+  #until(ms: number, repair: () => void): void {
+    this.#faults += 1;
+    this.world.runtime.timers.after(ms, () => {
+      repair();
+      this.#faults -= 1;
+    });
+  }
+
+  async #calm(): Promise<void> {
+    const deadline = this.world.runtime.now + REUNITE_MS;
+    while (!this.#isWhole() && this.world.runtime.now < deadline) await this.#sleep(250);
+    if (!this.#isWhole()) this.#problems.push('the members have not found each other again');
+    const upTo = this.#lastWrite;
+    await this.#sleep(CONVERGE_MS);
+    const hosts = this.#members.map(({ host }) => host);
+    this.#model.converged(hosts, upTo);
+    this.#convergedUpTo = upTo;
+  }
+
+  /** No fault lasts, and all members know each other. */
+  #isWhole(): boolean {
+    const knowsAll = ({ cluster }: Member) =>
+      this.#members.every(({ host }) => cluster.members.some((known) => known.host === host));
+    return this.#faults === 0 && this.#members.every(knowsAll);
+  }
+
+  #publishAddresses(): void {
+    const hosts = this.#members.map(({ host }) => host);
+    this.#dns.setAddresses('shop', hosts);
+  }
+
+  #pick<T>(list: readonly T[]): T {
+    const element = list[this.#random.int(list.length)];
+    if (element === undefined) throw new RangeError('nothing to pick from');
+    return element;
+  }
+
+  #sleep(ms: number): Promise<void> {
+    return sleep(this.world.runtime, ms);
+  }
+}
+
+async function countDepartures(member: Member): Promise<void> {
+  for await (const { type } of member.cluster.events())
+    if (type === 'leave') member.departures += 1;
+}
