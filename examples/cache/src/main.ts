@@ -5,12 +5,13 @@ import { keyvStore } from '@ml/cluster/keyv';
 import Keyv from 'keyv';
 import { loadPrice } from './load-price.ts';
 
-const { PORT = '3000', JOIN = '127.0.0.1:7946' } = process.env;
+const { PORT = '3000', JOIN = '127.0.0.1:7946', CLUSTER_SECRET } = process.env;
 
 const cluster = await joinCluster({
   label: 'cache',
   host: '127.0.0.1',
   join: JOIN,
+  secret: CLUSTER_SECRET,
   log: console,
 });
 const store = keyvStore(cluster);
@@ -26,6 +27,13 @@ const server = createServer(async (request, response) => {
     response.writeHead(500).end();
   }
 });
+for (const signal of ['SIGTERM', 'SIGINT']) {
+  process.once(signal, async () => {
+    await cluster.shutdown({ drain: () => once(server.close(), 'close') });
+    process.exit();
+  });
+}
+
 server.listen(Number(PORT), '127.0.0.1');
 await once(server, 'listening');
 const address = server.address();

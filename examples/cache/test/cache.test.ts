@@ -1,9 +1,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, test, vi } from 'vitest';
 
 const PROGRAM = fileURLToPath(new URL('../src/main.ts', import.meta.url));
+const CLUSTER_SECRET = randomBytes(32).toString('hex');
 
 interface Server {
   readonly process: ChildProcess;
@@ -21,7 +24,7 @@ afterEach(() => {
 
 async function start(join: string): Promise<Server> {
   const args = ['--import', 'tsx', '--conditions=@ml/source', PROGRAM];
-  const env = { ...process.env, PORT: '0', JOIN: join };
+  const env = { ...process.env, PORT: '0', JOIN: join, CLUSTER_SECRET };
   const child = spawn(process.execPath, args, { env, stdio: ['ignore', 'pipe', 'inherit'] });
   processes.push(child);
   let started: Server | undefined;
@@ -67,4 +70,10 @@ test('three servers load each price once, and again only those that died with a 
   expect(loaded.length).toBeGreaterThan(0);
   expect(loaded.length).toBeLessThan(products.length);
   expect(new Set(loaded).size).toBe(loaded.length);
-}, 60_000);
+
+  const exits = others.map(({ process }, at) => {
+    process.kill(at === 0 ? 'SIGINT' : 'SIGTERM');
+    return once(process, 'exit');
+  });
+  expect((await Promise.all(exits)).map(([code]) => code)).toEqual([0, 0]);
+}, 90_000);

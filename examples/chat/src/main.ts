@@ -5,12 +5,13 @@ import { joinCluster } from '@ml/cluster';
 import { socketIoAdapter } from '@ml/cluster/socket.io';
 import { Server } from 'socket.io';
 
-const { PORT = '3000', JOIN = '127.0.0.1:7946' } = process.env;
+const { PORT = '3000', JOIN = '127.0.0.1:7946', CLUSTER_SECRET } = process.env;
 
 const cluster = await joinCluster({
   label: 'chat',
   host: '127.0.0.1',
   join: JOIN,
+  secret: CLUSTER_SECRET,
   log: console,
 });
 const page = await readFile(new URL('page.html', import.meta.url));
@@ -24,6 +25,13 @@ io.on('connection', (socket) => {
     io.emit('said', String(text));
   });
 });
+
+for (const signal of ['SIGTERM', 'SIGINT']) {
+  process.once(signal, async () => {
+    await cluster.shutdown({ drain: () => io.close() });
+    process.exit();
+  });
+}
 
 server.listen(Number(PORT), '127.0.0.1');
 await once(server, 'listening');

@@ -1,10 +1,13 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { io, type Socket } from 'socket.io-client';
 import { afterEach, expect, test, vi } from 'vitest';
 
 const PROGRAM = fileURLToPath(new URL('../src/main.ts', import.meta.url));
+const CLUSTER_SECRET = randomBytes(32).toString('hex');
 
 interface Person {
   readonly process: ChildProcess;
@@ -24,7 +27,7 @@ afterEach(() => {
 /** Starts a process, and connects one person to it. */
 async function start(join: string): Promise<Person> {
   const args = ['--import', 'tsx', '--conditions=@ml/source', PROGRAM];
-  const env = { ...process.env, PORT: '0', JOIN: join };
+  const env = { ...process.env, PORT: '0', JOIN: join, CLUSTER_SECRET };
   const child = spawn(process.execPath, args, { env, stdio: ['ignore', 'pipe', 'inherit'] });
   processes.push(child);
   const lines: string[] = [];
@@ -60,4 +63,10 @@ test('people at three processes hear each other, also after one process was kill
   await vi.waitFor(() => {
     for (const { heard } of [bob, eve]) expect(heard).toContain('where is Ann?');
   }, 10_000);
-}, 60_000);
+
+  const exits = [bob, eve].map(({ process }, at) => {
+    process.kill(at === 0 ? 'SIGINT' : 'SIGTERM');
+    return once(process, 'exit');
+  });
+  expect((await Promise.all(exits)).map(([code]) => code)).toEqual([0, 0]);
+}, 90_000);

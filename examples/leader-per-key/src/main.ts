@@ -4,6 +4,7 @@ import { joinCluster } from '@ml/cluster';
 import { joinRing, quorumStrategy, ringCodec } from '@ml/ring';
 import { leaderOf } from './leadership.ts';
 
+const { CLUSTER_SECRET } = process.env;
 const { values } = parseArgs({
   options: {
     name: { type: 'string', default: 'worker-1' },
@@ -20,6 +21,7 @@ const cluster = await joinCluster({
   join: values.join,
   host: '127.0.0.1',
   port: Number(values.gossip),
+  secret: CLUSTER_SECRET,
   codecs: [ringCodec],
 });
 const workers = await joinRing({
@@ -29,7 +31,7 @@ const workers = await joinRing({
   strategy: quorumStrategy,
 });
 const stopping = new AbortController();
-process.once('SIGTERM', () => stopping.abort());
+for (const signal of ['SIGTERM', 'SIGINT']) process.once(signal, () => stopping.abort());
 
 // Nobody announces a crash: the ring notices it when heartbeats stop. So look every second, not only when the ring changes.
 let led = '';
@@ -42,6 +44,4 @@ try {
 } catch (error) {
   if (!stopping.signal.aborted) throw error;
 }
-await workers.close();
-await cluster.leave();
-await cluster.close();
+await cluster.shutdown({ drain: () => workers.close() });

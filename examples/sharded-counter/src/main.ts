@@ -3,6 +3,7 @@ import { joinCluster } from '@ml/cluster';
 import { joinRing, ringCodec } from '@ml/ring';
 import { createApp } from './app.ts';
 
+const { CLUSTER_SECRET } = process.env;
 const { values } = parseArgs({
   options: {
     name: { type: 'string', default: 'counter-1' },
@@ -18,6 +19,7 @@ const cluster = await joinCluster({
   join: values.join,
   host,
   port: Number(values.gossip),
+  secret: CLUSTER_SECRET,
   codecs: [ringCodec],
 });
 const counters = await joinRing({
@@ -33,10 +35,9 @@ await cluster.ready();
 await counters.ready();
 console.log(`${values.name} counts at http://${host}:${values.http}/counters/<key>`);
 
-process.once('SIGTERM', async () => {
+async function drain(): Promise<void> {
   await counters.leave();
   await app.close();
   await counters.close();
-  await cluster.leave();
-  await cluster.close();
-});
+}
+for (const signal of ['SIGTERM', 'SIGINT']) process.once(signal, () => cluster.shutdown({ drain }));
