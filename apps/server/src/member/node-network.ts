@@ -31,7 +31,7 @@ export function hasSecret({ secret }: ServerConfig): boolean {
  * The cluster's secret, from `-secret.file` or the environment. It never enters the configuration, which pages and logs show.
  * @throws {TlsConfigError} if both are set, or the file cannot be read
  */
-export async function readSecret(
+async function readSecret(
   { secret: { file } }: ServerConfig,
   env: NodeJS.ProcessEnv,
 ): Promise<string | undefined> {
