@@ -70,7 +70,7 @@ export class Collector {
 /** The series of one metric in one cluster. */
 class SeriesSet {
   /** Called before each scrape. */
-  readonly collects = new Set<() => void>();
+  readonly collects: Set<() => void> = new Set();
   readonly #spec: Registration;
   readonly #bounds: readonly number[];
   readonly #series = new Map<string, Series>();
