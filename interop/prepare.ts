@@ -2,7 +2,14 @@
 import { coreDnsBinary, type GoProgram, goBinary } from './harness/build.ts';
 import { builtRelease, RELEASES } from './harness/releases.ts';
 
-const programs: readonly GoProgram[] = ['peer', 'faultnet', 'netprobe', 'certs', 'ringdiff'];
+const programs: readonly GoProgram[] = [
+  'peer',
+  'peer-current',
+  'faultnet',
+  'netprobe',
+  'certs',
+  'ringdiff',
+];
 
 for (const commit of RELEASES) console.log(await builtRelease(commit));
 for (const program of programs) console.log(await goBinary(program));

@@ -11,8 +11,8 @@ import { BIN_DIR, BUILD_DIR, INTEROP_DIR, REPOSITORY_DIR } from './paths.ts';
 
 const run = promisify(execFile);
 
-/** Programs under `go/cmd`. */
-export type GoProgram = 'peer' | 'faultnet' | 'netprobe' | 'certs' | 'ringdiff';
+/** Programs under `go/cmd`. `peer-current` is `peer`, built against the dskit of `go/current.mod`. */
+export type GoProgram = 'peer' | 'peer-current' | 'faultnet' | 'netprobe' | 'certs' | 'ringdiff';
 
 /** Time limit for a `beforeAll` that builds: cold and beside other work it takes minutes. */
 export const BUILD_LIMIT_MS = 900_000;
@@ -97,7 +97,11 @@ async function build(program: GoProgram): Promise<string> {
   await using _lock = await MachineLock.take(BUILD_DIR);
   const path = join(BIN_DIR, program);
   await mkdir(BIN_DIR, { recursive: true });
-  await go(['build', '-trimpath', '-o', path, `./cmd/${program}`], {});
+  const source =
+    program === 'peer-current'
+      ? ['-modfile=current.mod', '-tags=current', './cmd/peer']
+      : [`./cmd/${program}`];
+  await go(['build', '-trimpath', '-o', path, ...source], {});
   return path;
 }
 
@@ -111,7 +115,7 @@ async function go(args: readonly string[], env: Readonly<Record<string, string>>
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') {
       throw new HarnessError(
-        'the interop tests need Go 1.25 or newer: `go` is not on the PATH. Install it and run them again',
+        'the interop tests need Go 1.26 or newer: `go` is not on the PATH. Install it and run them again',
         { cause: error },
       );
     }

@@ -231,6 +231,8 @@ export class GoPeer {
 }
 
 export interface GoPeersOptions {
+  /** Default `peer`: the dskit of Pyroscope v1.18.0. */
+  readonly program?: 'peer' | 'peer-current';
   /** Members in one process, default 1; see `-count`. */
   readonly count?: number;
   /** Default `go`. Members of a group are called `<name>-0`, `<name>-1`, … */
@@ -270,7 +272,7 @@ export class GoPeers implements AsyncDisposable {
     };
     const process = await ManagedProcess.start({
       name: `Go peer ${name}`,
-      command: await goBinary('peer'),
+      command: await goBinary(options.program ?? 'peer'),
       args: flagArguments(flags),
       namespace,
     });

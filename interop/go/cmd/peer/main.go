@@ -1,5 +1,6 @@
 // Command peer runs real dskit members: the gossip KV service, a ring client, a ring lifecycler and the DNS
 // provider, put together the way Pyroscope v1.18.0 does it. Each member has an HTTP control address of its own.
+// With -modfile=current.mod -tags=current it is built against current dskit instead.
 //
 // Standard output carries exactly one JSON line, either
 //

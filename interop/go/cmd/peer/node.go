@@ -15,7 +15,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
-	"github.com/grafana/dskit/dns"
 	"github.com/grafana/dskit/kv"
 	"github.com/grafana/dskit/kv/codec"
 	kvmemberlist "github.com/grafana/dskit/kv/memberlist"
@@ -84,7 +83,7 @@ func (n *node) startKV(ctx context.Context) error {
 	}
 	dnsReg := prometheus.WrapRegistererWithPrefix("pyroscope_",
 		prometheus.WrapRegistererWith(prometheus.Labels{"name": "memberlist"}, n.reg))
-	provider := dns.NewProvider(n.logger, dnsReg, n.opts.resolverType)
+	provider := newDNSProvider(n.opts.resolverType, n.logger, dnsReg)
 	n.kvInit = kvmemberlist.NewKVInitService(&n.opts.kv, n.logger, provider, n.reg)
 	if err := startService(ctx, n.kvInit); err != nil {
 		return fmt.Errorf("cannot start the memberlist KV service: %w", err)
