@@ -58,13 +58,13 @@ function page(
   return `# A cluster of ours beside one of dskit's
 
 Both sides run all nodes of a cluster in one process, each in a network namespace of its own, and one instance of 128
-tokens per node in one ring. Ours are members as \`joinCluster\` makes them, with \`detector: 'grafana'\`: dskit's pace. Latency: the sides take turns, one heartbeat each, on a random
+tokens per node in one ring. Ours are members as \`ml-server\` starts them: default flags, persistent connections and
+Prometheus metrics. Neither side runs a ring client or HTTP pages. Latency: the sides take turns, one heartbeat each, on a random
 node; ${options.heartbeats} a round, seen by a watcher on each node. Load: both sides in the same windows, ${options.windowMs / 1000} s
 idle and ${options.windowMs / 2000} s with heartbeats; bytes are what the loopback carried, TCP and IP headers included. Each of the
 ${options.rounds} rounds starts new clusters.
 
 - machine: ${availableParallelism()} × ${cpu}, Linux ${release()}, load average ${load.toFixed(1)} at the end
-- date: ${new Date().toISOString().slice(0, 16)}Z
 - command: \`npx tsx bench/cluster.ts ${process.argv.slice(2).join(' ')}\`
 - ours: commit ${commit}, Node ${process.version}
 - dskit: ${dskit}, ${memberlist}, ${go}

@@ -1,11 +1,13 @@
 import { execFile } from 'node:child_process';
-import { mkdir } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 const run = promisify(execFile);
 const BENCH = join(import.meta.dirname, '..');
 const OUTPUT = join(BENCH, '.build/cluster');
+/** Where `tsconfig.json` puts our program: there it finds the dependencies of the server. */
+const OURS = join(BENCH, '../apps/server/node_modules/.cache/cluster-bench');
 
 /** How to start a program with nodes of one kind. */
 export type Kind = readonly string[];
@@ -21,10 +23,11 @@ export async function buildKinds(): Promise<Kinds> {
   await mkdir(OUTPUT, { recursive: true });
   const goDirectory = join(BENCH, 'go');
   const nodes = join(OUTPUT, 'go-nodes');
-  await run('go', ['build', '-o', nodes, './cluster'], { cwd: goDirectory });
+  await run('go', ['build', '-trimpath', '-o', nodes, './cluster'], { cwd: goDirectory });
   const compiler = join(BENCH, 'node_modules/typescript/bin/tsc');
   await run(process.execPath, [compiler, '-p', import.meta.dirname]);
-  return { go: [nodes], ours: [process.execPath, join(OUTPUT, 'ours/node-program.js')] };
+  await writeFile(join(OURS, 'package.json'), '{ "type": "module" }\n');
+  return { go: [nodes], ours: [process.execPath, join(OURS, 'bench/cluster/node-program.js')] };
 }
 
 /** What was compared: machine, runtimes and versions. */

@@ -23,16 +23,16 @@ async function handle(request: NodesRequest): Promise<NodesAnswer> {
       nodes.heartbeat(request.everyMs);
       return {};
     case 'usage':
-      return usage();
+      return await usage();
   }
 }
 
-function usage(): NodesAnswer {
+async function usage(): Promise<NodesAnswer> {
   const { user, system } = process.cpuUsage();
   return {
     cpuMs: (user + system) / 1000,
-    beats: nodes.sum('memberlist_client_cas_success_total'),
-    dropped: nodes.sum('memberlist_tcp_transport_packets_dropped_total'),
+    beats: await nodes.sum('memberlist_client_cas_success_total'),
+    dropped: await nodes.sum('memberlist_tcp_transport_packets_dropped_total'),
   };
 }
 

@@ -1,10 +1,9 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Cluster, joinCluster } from '@ml/cluster';
 import type { KvClient } from '@ml/kv';
-import { type MemoryMetrics, memoryMetrics } from '@ml/metrics';
 import { ringCodec } from '@ml/ring';
 import { InstanceDesc, RingDesc, Tokens } from '@ml/ring/model';
+import { type BenchMember, startMember } from '../../apps/server/bench/start-member.ts';
 import { tokensOf } from './tokens.ts';
 
 const RING_KEY = 'ring';
@@ -13,12 +12,10 @@ const START_WIDTH = 8;
 /** Long enough for push/pulls to heal what gossip missed. */
 const SETTLE_MS = 180_000;
 
-interface Node {
+interface Node extends BenchMember {
   readonly id: string;
   readonly index: number;
-  readonly cluster: Cluster;
   readonly client: KvClient<RingDesc>;
-  readonly metrics: MemoryMetrics;
   /** Of its last heartbeat. */
   stampUnixS: number;
 }
@@ -33,7 +30,7 @@ interface Expected {
   readonly done: () => void;
 }
 
-/** Members of one cluster in this process, at dskit's pace, over TCP on the loopback. */
+/** Members of one cluster in this process, as ml-server starts them, over TCP on the loopback. */
 export class Nodes {
   #nodes: readonly Node[] = [];
   #expected: Expected | undefined;
@@ -49,7 +46,7 @@ export class Nodes {
   }): Promise<string> {
     const { first, count, total } = options;
     const seed = await startNode(first, options.join);
-    const { address } = seed.cluster;
+    const address = seed.cluster.kv.identity.addr;
     const join = options.join || address;
     const nodes = [seed];
     for (let at = 1; at < count; at += START_WIDTH) {
@@ -57,7 +54,7 @@ export class Nodes {
       nodes.push(...(await Promise.all(indexes.map((index) => startNode(first + index, join)))));
     }
     this.#nodes = nodes;
-    await this.#until('members', total, ({ cluster }) => cluster.members.length);
+    await this.#until('members', total, ({ cluster }) => cluster.members().length);
     return address;
   }
 
@@ -126,8 +123,9 @@ export class Nodes {
     next(0);
   }
 
-  sum(metric: string): number {
-    return this.#nodes.reduce((sum, { metrics }) => sum + metrics.sum(metric), 0);
+  async sum(metric: string): Promise<number> {
+    const values = await Promise.all(this.#nodes.map((node) => node.sum(metric)));
+    return values.reduce((sum, value) => sum + value, 0);
   }
 
   async #watchNode(node: Node, signal: AbortSignal): Promise<void> {
@@ -162,17 +160,8 @@ export class Nodes {
 
 async function startNode(index: number, join: string): Promise<Node> {
   const id = `node-${String(index).padStart(3, '0')}`;
-  const metrics = memoryMetrics();
-  const cluster = await joinCluster({
-    name: id,
-    host: '127.0.0.1',
-    port: 0,
-    join: join === '' ? [] : [join],
-    detector: 'grafana',
-    codecs: [ringCodec],
-    metrics,
-  });
-  return { id, index, cluster, client: cluster.kv.client(ringCodec), metrics, stampUnixS: 0 };
+  const member = await startMember(id, join === '' ? [] : [join]);
+  return { ...member, id, index, client: member.cluster.kv.client(ringCodec), stampUnixS: 0 };
 }
 
 function nextStamp(node: Node): number {
@@ -183,7 +172,7 @@ function instanceOf(node: Node, tokens: number, nowUnixS: number): InstanceDesc 
   node.stampUnixS = nowUnixS;
   return InstanceDesc.of({
     id: node.id,
-    addr: node.cluster.address,
+    addr: node.cluster.kv.identity.addr,
     tokens: Tokens.of(tokensOf(node.index, tokens)),
     registeredUnixS: nowUnixS,
     heartbeatUnixS: nowUnixS,

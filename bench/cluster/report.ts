@@ -59,12 +59,12 @@ export function clusterRows(
       load('heartbeats', 'bytesPerSecond'),
       1,
     ),
-    row('CPU, idle', 's per node-minute', load('idle', 'cpuSecondsPerMinute'), GENERAL),
+    row('CPU, idle', 's per node-minute', load('idle', 'cpuSecondsPerMinute'), 1.2),
     row(
       'CPU, 15 s heartbeats',
       's per node-minute',
       load('heartbeats', 'cpuSecondsPerMinute'),
-      0.8,
+      0.6,
     ),
     row('packets on the wire, idle', '1/s per node', load('idle', 'packetsPerSecond'), GENERAL),
     row(

@@ -1,0 +1,50 @@
+import { tcpTransportOptions } from '@ml/cluster/config';
+import type { ClusterNode } from '@ml/cluster/core';
+import { resolveConfig } from '@ml/config';
+import { nodeResolver } from '@ml/dns-discovery/node';
+import { promRegisterer } from '@ml/metrics/prom';
+import { nodeRuntime } from '@ml/runtime/node';
+import { createTcpTransport } from '@ml/transport/node';
+import { Registry } from 'prom-client';
+import { serverSection } from '../src/config/server-config.ts';
+import { ClusterMember } from '../src/member/member.ts';
+
+export interface BenchMember {
+  readonly cluster: ClusterNode;
+  /** The sum over all series of a metric. */
+  sum(metric: string): Promise<number>;
+}
+
+/** Starts the gossip and the store of an ml-server with default flags, on loopback. For `bench/cluster.ts`. */
+export async function startMember(
+  hostname: string,
+  joinMembers: readonly string[],
+): Promise<BenchMember> {
+  const config = resolveConfig(serverSection, {
+    memberlist: {
+      joinMembers,
+      randomizeNodeName: false,
+      bindAddresses: ['127.0.0.1'],
+      bindPort: 0,
+    },
+  });
+  const runtime = nodeRuntime();
+  const registry = new Registry();
+  const metrics = promRegisterer(registry);
+  const { cluster } = new ClusterMember({
+    config,
+    hostname,
+    runtime,
+    metrics,
+    version: '0.0.0',
+    canKeepConnections: true,
+    transport: await createTcpTransport({ ...tcpTransportOptions(config), runtime, metrics }),
+    resolver: nodeResolver({ random: runtime.random }),
+  });
+  await cluster.start();
+  const sum = async (metric: string): Promise<number> => {
+    const { values = [] } = (await registry.getSingleMetric(metric)?.get()) ?? {};
+    return values.reduce((total, { value }) => total + value, 0);
+  };
+  return { cluster, sum };
+}
