@@ -1,15 +1,30 @@
-# docker build --file deploy/Dockerfile --tag ml-server --build-arg ML_BUILD_REVISION=$(git rev-parse --short=12 HEAD) .
-FROM node:24-slim AS build
+# From the root of the repository:
+#   docker build --file deploy/Dockerfile --tag ml-server:0.0.0 --build-arg ML_BUILD_REVISION=$(git rev-parse --short=12 HEAD) .
+# For the simulator, add --target sim and use the tag ml-sim:0.0.0. No registry has these images: push them to your own.
+FROM node:24.11.1-bookworm-slim AS base
+
+FROM base AS build
 ARG ML_BUILD_REVISION
 ARG ML_BUILD_BRANCH
 WORKDIR /source
 COPY . .
 RUN npx --yes pnpm@10 install --frozen-lockfile
-RUN npx --yes pnpm@10 exec turbo run build stamp --filter=@ml/server... --output-logs=errors-only
-RUN npx --yes pnpm@10 --filter=@ml/server deploy --legacy --prod /app
+RUN npx --yes pnpm@10 exec turbo run build stamp --filter=@ml/server... --filter=@ml/sim... --output-logs=errors-only
+RUN npx --yes pnpm@10 --filter=@ml/server deploy --legacy --prod /out/server
+RUN npx --yes pnpm@10 --filter=@ml/sim deploy --legacy --prod /out/sim
+RUN install --mode=755 /out/server/bin/ml-server.js /out/server/bin/ml-server
+RUN install --mode=755 /out/sim/bin/ml-sim.js /out/sim/bin/ml-sim
 
-FROM node:24-slim
-COPY --from=build /app /app
-USER node
+FROM base AS sim
+ARG ML_BUILD_REVISION
+ENV ML_BUILD_REVISION=$ML_BUILD_REVISION PATH=/app/bin:$PATH
+COPY --from=build /out/sim /app
+USER 1000
+ENTRYPOINT ["ml-sim"]
+
+FROM base AS server
+ENV PATH=/app/bin:$PATH
+COPY --from=build /out/server /app
+USER 1000
 EXPOSE 4040 7946
-ENTRYPOINT ["node", "/app/bin/ml-server.js"]
+ENTRYPOINT ["ml-server"]

@@ -1,5 +1,5 @@
 # A swarm of simulated clusters as an Indexed Job: each pod runs every eighth seed, and fails when one of them does.
-# Another night, other seeds: set --first-seed. A failed pod's log holds the seeds and the commands to replay them.
+# Set --first-seed for other seeds. A failed pod's log holds the seeds and the commands to replay them.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -24,13 +24,13 @@ spec:
       automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
+        runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
       containers:
         - name: swarm
-          image: ml-sim:latest
-          command: ["ml-sim"]
+          # Built from deploy/Dockerfile with --target sim. Put your registry in front.
+          image: ml-sim:0.0.0
           # $(JOB_COMPLETION_INDEX) is set by Kubernetes, from 0.
           args:
             - swarm

@@ -1,5 +1,5 @@
 # Three members of one cluster: kubectl apply --filename ml-server.yaml
-# Everything that another cluster in the same namespace must change is the name ml-server.
+# For a second cluster in the same namespace, replace the name ml-server.
 apiVersion: v1
 kind: Service
 metadata:
@@ -60,12 +60,19 @@ spec:
                   matchLabels: { app.kubernetes.io/name: ml-server }
       containers:
         - name: ml-server
-          image: ml-server:latest
+          # Built from deploy/Dockerfile. Put your registry in front.
+          image: ml-server:0.0.0
           args:
             - -memberlist.join=dns+ml-server-gossip.$(NAMESPACE).svc.cluster.local:7946
             - -memberlist.cluster-label=$(NAMESPACE)-ml-server
             - -memberlist.advertise-addr=$(POD_IP)
             - -ring.instance-addr=$(POD_IP)
+            # The names of the Services. Requests that change something are refused under other names: add that of your Ingress.
+            - -server.allowed-hosts=ml-server
+            - -server.allowed-hosts=ml-server.$(NAMESPACE)
+            - -server.allowed-hosts=ml-server.$(NAMESPACE).svc
+            - -server.allowed-hosts=ml-server.$(NAMESPACE).svc.cluster.local
+            - -server.allowed-hosts=*.ml-server-gossip.$(NAMESPACE).svc.cluster.local
           env:
             - name: NAMESPACE
               valueFrom:

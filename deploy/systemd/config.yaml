@@ -2,6 +2,9 @@
 memberlist:
   cluster_label: shop
   join_members: [10.0.0.1:7946, 10.0.0.2:7946]
+server:
+  # Requests that change something are accepted at IPs, localhost, the host name and these names.
+  allowed_hosts: [ml-server.example.com]
 ring:
   # The instance takes its old place in the ring after a restart.
   tokens_file_path: /var/lib/ml-server/tokens

@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { readCommand } from '../../apps/server/src/cli/command.ts';
+import { unknownHostReason } from '../../apps/server/src/http/origin.ts';
 
 const deploy = new URL('../../deploy/', import.meta.url);
 const read = (path: string) => readFileSync(new URL(path, deploy), 'utf8');
@@ -46,6 +47,28 @@ test('the flags of the StatefulSet are valid, and its ports are those of the ser
     server.httpListenPort,
     memberlist.bindPort,
   ]);
+});
+
+test('the StatefulSet accepts changes under the names of its Services', () => {
+  const names = [
+    'ml-server',
+    'ml-server.shop.svc',
+    'ml-server-0.ml-server-gossip.shop.svc.cluster.local',
+  ];
+  const allowed = [
+    ...read('kubernetes/ml-server.yaml').matchAll(/-server\.allowed-hosts=(.*)/g),
+  ].map(([, host = '']) => host.replace('$(NAMESPACE)', 'shop'));
+  for (const name of names) expect(unknownHostReason(`${name}:4040`, allowed)).toBeUndefined();
+});
+
+test.for([
+  'Dockerfile',
+  'kubernetes/ml-server.yaml',
+  'kubernetes/observer.yaml',
+  'sim-swarm-job.yaml',
+])('every image in %s has an exact version', (path) => {
+  const images = read(path).match(/(?<=image: |^FROM )(?!base )\S+/gm);
+  expect(images).toEqual([expect.stringMatching(/:\d+\.\d+\.\d+/)]);
 });
 
 test('the systemd unit runs a valid command, and its example of a configuration is valid', () => {

@@ -1,0 +1,77 @@
+# An observer of Pyroscope, Mimir, Loki or Tempo. Apply it in the product's namespace: docs/guides/observe.md has the steps.
+# The labels must not match the product's selectors, or its Services would send requests here.
+apiVersion: v1
+kind: Service
+metadata:
+  name: ml-observer
+  labels: { app.kubernetes.io/name: ml-observer }
+spec:
+  selector: { app.kubernetes.io/name: ml-observer }
+  ports:
+    - name: http
+      port: 4040
+      targetPort: http
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: ml-observer
+  labels: { app.kubernetes.io/name: ml-observer }
+spec:
+  replicas: 1
+  selector:
+    matchLabels: { app.kubernetes.io/name: ml-observer }
+  template:
+    metadata:
+      labels: { app.kubernetes.io/name: ml-observer }
+    spec:
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: ml-server
+          # Built from deploy/Dockerfile. Put your registry in front.
+          image: ml-server:0.0.0
+          args:
+            - -product.config=$(PRODUCT_CONFIG)
+            - -memberlist.advertise-addr=$(POD_IP)
+            # Port 4040 is read-only. Changes need kubectl exec or kubectl port-forward.
+            - -server.admin-listen-address=127.0.0.1:4041
+          env:
+            - name: PRODUCT_CONFIG
+              valueFrom:
+                configMapKeyRef: { name: ml-observer, key: product-config }
+            - name: POD_IP
+              valueFrom:
+                fieldRef:
+                  fieldPath: status.podIP
+          ports:
+            - name: http
+              containerPort: 4040
+            - name: gossip
+              containerPort: 7946
+          # Not /ready: the console must stay reachable while the cluster is in trouble.
+          readinessProbe:
+            httpGet:
+              path: /-/healthy
+              port: http
+          livenessProbe:
+            httpGet:
+              path: /-/healthy
+              port: http
+            timeoutSeconds: 5
+            failureThreshold: 6
+          resources:
+            requests:
+              cpu: 100m
+              memory: 128Mi
+            limits:
+              memory: 512Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: ["ALL"]
