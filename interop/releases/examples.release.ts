@@ -39,8 +39,9 @@ function upgradedExamples(release: string) {
   return project;
 }
 
-// Released tests cannot be fixed, and that of sharded-counter does not wait for its ring to converge.
-const RETRY = { retry: 2 };
+// Released tests cannot be fixed, and that of sharded-counter does not wait for its ring to converge. That of
+// once-a-night can kill a process during the runs that catch up after the start, and expects only one.
+const RETRY = { retry: 4 };
 
 test.each(RELEASES)('the examples of %s type-check and pass their tests', RETRY, async (commit) => {
   const project = upgradedExamples(await builtRelease(commit));

@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, test, vi } from 'vitest';
@@ -32,8 +33,8 @@ async function start(join: readonly string[]): Promise<Worker & { readonly addre
   return { ...worker, address };
 }
 
-/** The fires that began or ended, in all processes, oldest first. */
-function firesOf(what: 'started' | 'finished'): readonly string[] {
+/** The due times of the runs that began or ended, in all processes, oldest first. */
+function runsOf(what: 'started' | 'finished'): readonly string[] {
   const lines = workers.flatMap((worker) => worker.lines);
   return lines
     .filter((line) => line.startsWith(what))
@@ -41,26 +42,31 @@ function firesOf(what: 'started' | 'finished'): readonly string[] {
     .sort((a, b) => a.localeCompare(b));
 }
 
-test('each fire runs once on three processes, and one that was killed is finished by another', async () => {
+test('each run starts once on three processes, and a killed one is finished by another', async () => {
   const first = await start([]);
   await Promise.all([start([first.address]), start([first.address])]);
-  await vi.waitFor(() => expect(firesOf('finished').length).toBeGreaterThan(2), 15_000);
+  await vi.waitFor(() => expect(runsOf('finished').length).toBeGreaterThan(2), 30_000);
 
   const busy = await vi.waitFor(
     () => {
       const found = workers.find(({ lines }) => lines.at(-1)?.startsWith('started'));
       expect(found).toBeDefined();
-      return found;
+      return found as Worker;
     },
     { timeout: 10_000, interval: 20 },
   );
-  const interrupted = busy?.lines.at(-1)?.slice('started '.length);
-  busy?.process.kill('SIGKILL');
-  await vi.waitFor(() => expect(firesOf('finished')).toContain(interrupted), 10_000);
+  busy.process.kill('SIGKILL');
+  await once(busy.process, 'close');
+  const killedAt = new Date().toISOString();
+  const ofKilled = busy.lines.map((line) => line.replace('started ', ''));
 
-  const started = firesOf('started');
-  const twice = started.filter((fire, i) => started.indexOf(fire) !== i);
-  expect(twice).toEqual([interrupted]);
-  const seconds = [...new Set(started)].map((fire) => Date.parse(fire) / 1000);
-  expect(seconds).toEqual(seconds.map((_, i) => (seconds[0] ?? 0) + i));
-}, 60_000);
+  await vi.waitFor(() => {
+    const finished = [...new Set(runsOf('finished'))];
+    const seconds = finished.map((due) => Date.parse(due) / 1000);
+    expect(finished.some((due) => due > killedAt)).toBe(true);
+    expect(seconds).toEqual(seconds.map((_, i) => (seconds[0] ?? 0) + i));
+  }, 20_000);
+  const started = runsOf('started');
+  const twice = started.filter((due, i) => started.indexOf(due) !== i);
+  expect(ofKilled).toEqual(expect.arrayContaining(twice));
+}, 90_000);

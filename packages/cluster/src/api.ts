@@ -100,9 +100,8 @@ export interface Cluster extends AsyncDisposable {
   map<T>(name: string, schema: StandardSchema<T>): ClusterMap<T>;
 
   /**
-   * Runs each fire of a job in one process. An interrupted run starts again in another one, unless `atMostOnce` is set.
-   * In a partition only the side with more than half of the voters runs jobs. Call it once, with the same options in
-   * all processes.
+   * Starts each scheduled run of a job in one process. An interrupted run starts again in another, unless `atMostOnce` is
+   * set. Call it once, with the same options in all processes.
    * @throws {ClusterOptionsError}
    */
   once(options?: OnceOptions): Once;

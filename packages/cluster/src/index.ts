@@ -22,8 +22,9 @@ export {
   RemoteError,
 } from './errors.ts';
 export type { ClusterStatus, StatusReason } from './health/status.ts';
-export { FireError, NoMajorityError } from './jobs/errors.ts';
-export type { Once, OnceOptions } from './jobs/types.ts';
+export { FireError, JobStoreError, NoMajorityError } from './jobs/errors.ts';
+export type { JobStore } from './jobs/store.ts';
+export type { DrainOptions, JobContext, JobRun, Once, OnceOptions } from './jobs/types.ts';
 export type { ClusterMap, MapChange, MapSetOptions, MapWriteOptions } from './maps/cluster-map.ts';
 export type { MapSettings } from './maps/settings.ts';
 export type { Detector } from './members/detector.ts';

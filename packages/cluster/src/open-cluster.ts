@@ -1,13 +1,18 @@
+import { gossipPresets } from '@ml/gossip';
 import type { MemberlistKv } from '@ml/kv';
 import { noMetrics } from '@ml/metrics';
 import { type ReadyOptions, withoutUndefined } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import type { Cluster } from './api.ts';
 import { type ClusterNode, type ClusterOptions, prepareCluster } from './base/cluster-node.ts';
-import { ClusterOptionsError } from './errors.ts';
-import { type MemberReport, reportedMember } from './health/report.ts';
+import {
+  MAX_REPORTED_RUNS,
+  type MemberReport,
+  reportedMember,
+  reportedRun,
+} from './health/report.ts';
 import { type ClusterStatus, statusOf } from './health/status.ts';
-import { startOnce } from './jobs/once.ts';
+import { Jobs } from './jobs/jobs.ts';
 import type { Once, OnceOptions } from './jobs/types.ts';
 import type { ClusterMap } from './maps/cluster-map.ts';
 import { MapHandle } from './maps/map-handle.ts';
@@ -56,7 +61,7 @@ class OpenCluster implements Cluster {
   readonly #maps: Replica;
   /** Fires when the cluster is closed. */
   readonly #closed = new AbortController();
-  #once: Once | undefined;
+  readonly #jobs: Jobs;
   #leaving: Promise<void> | undefined;
   #shutdown: Promise<void> | undefined;
 
@@ -99,6 +104,19 @@ class OpenCluster implements Cluster {
       settings: mapSettings(maps),
       metrics,
       signal,
+    });
+    this.#jobs = new Jobs({
+      runtime,
+      metrics,
+      signal,
+      transport,
+      resolver: options.resolver,
+      join: options.join ?? [],
+      defaultPort: gossip.defaultPort ?? gossipPresets.dskit.defaultPort,
+      label: gossip.label ?? '',
+      members: this.#members,
+      messages: this.#messages,
+      gossipMembers: () => this.#node.members(),
     });
     void this.kv.ended().then(() => {
       this.#closed.abort();
@@ -184,12 +202,7 @@ class OpenCluster implements Cluster {
   }
 
   once(options: OnceOptions = {}): Once {
-    if (this.#once !== undefined) {
-      throw new ClusterOptionsError('once: it was called before; use its result for all jobs');
-    }
-    const { runtime } = this.kv;
-    this.#once = startOnce(this, options, { runtime, signal: this.#closed.signal });
-    return this.#once;
+    return this.#jobs.start(options);
   }
 
   setMeta(meta: Readonly<Record<string, unknown>>): void {
@@ -207,7 +220,7 @@ class OpenCluster implements Cluster {
       areMapsLoaded: this.#maps.status().isLoaded,
       members: this.members,
       brokenLinks: this.#messages.transport.brokenLinks,
-      jobObstacle: undefined,
+      jobObstacle: this.#jobs.obstacle(),
     });
   }
 
@@ -218,7 +231,7 @@ class OpenCluster implements Cluster {
       shutDown(
         {
           runtime: this.kv.runtime,
-          drainJobs: async () => await this.#once?.drain(),
+          drainJobs: async (timeoutMs) => await this.#jobs.once?.drain({ timeoutMs }),
           leave: (timeoutMs) => this.leave({ timeoutMs }),
           close: () => this.close(),
         },
@@ -247,7 +260,7 @@ class OpenCluster implements Cluster {
       status: this.status(),
       members: this.#node.members().map(reportedMember),
       brokenLinks: this.#messages.transport.brokenLinks,
-      jobs: [],
+      jobs: this.#jobs.lastRuns().slice(0, MAX_REPORTED_RUNS).map(reportedRun),
       maps: this.#maps.status().maps,
     };
   }
@@ -255,6 +268,7 @@ class OpenCluster implements Cluster {
   async #leave(options: LeaveOptions | undefined): Promise<void> {
     const limitMs = leaveLimitMs(options, this.kv.runtime.log);
     await Promise.all([
+      this.#jobs.leave(limitMs),
       this.#messages.finish(limitMs, () => true),
       this.#maps.handOver(options?.timeoutMs === undefined ? undefined : limitMs),
     ]);

@@ -5,6 +5,9 @@ import { clusterMember } from '../members/roster.ts';
 import type { BrokenLink } from '../messages/message-transport.ts';
 import type { ClusterStatus } from './status.ts';
 
+/** Of more jobs, a report has those that ran last. */
+export const MAX_REPORTED_RUNS = 1000;
+
 /** What a member tells an observer about itself. All strings come from another process: escape them. */
 export interface MemberReport {
   readonly id: string;
@@ -47,6 +50,17 @@ export interface ReportedRun {
 export function reportedMember(member: Member): ReportedMember {
   const { id, name, state, meta } = clusterMember(member);
   return { id, name, address: formatAddress(member.address), state, meta };
+}
+
+export function reportedRun(
+  run: Pick<ReportedRun, 'job' | 'member' | 'outcome'> & {
+    readonly due: Date;
+    readonly startedAt: Date;
+    readonly durationMs?: number;
+  },
+): ReportedRun {
+  const { job, member, outcome, due, startedAt, durationMs } = run;
+  return { job, member, outcome, dueUnixMs: +due, startedUnixMs: +startedAt, durationMs };
 }
 
 /** Reads a report from the wire, ignoring fields that later versions add. @throws {TypeError} if it is damaged */

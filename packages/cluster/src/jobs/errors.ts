@@ -1,42 +1,54 @@
 import { MlError } from '@ml/runtime';
-import type { Minority } from './core/context.ts';
+
+/** How far a process is from a quorum. */
+interface Minority {
+  readonly votes: number;
+  readonly needed: number;
+  readonly silent: readonly string[];
+}
+
+const NAMES_SHOWN = 20;
 
 /**
- * Too few processes agreed that a job may run here. It has not run here, and nowhere if all processes say so. To be
- * expected in the first two seconds of a cluster, and while most processes are gone or cut off.
+ * No quorum could grant a run, so it has not started here. In a partition it may have started on the other side. The
+ * message says what to do.
  */
 export class NoMajorityError extends MlError<'ML_ONCE_NO_MAJORITY'> {
-  /** Ids of members that have a vote and do not answer. */
+  /** Ids and addresses of processes that do not answer. `once.forget()` takes them. */
   readonly silent: readonly string[];
 
-  /** @param fire the job, and when it was due @param alone whether this process knows no other */
-  constructor(fire: string, { votes, needed, silent }: Minority, alone: boolean) {
-    const missing = silent.length === 0 ? '' : `, and no answer from ${silent.join(', ')}`;
-    super(
-      'ML_ONCE_NO_MAJORITY',
-      `${fire} does not run here: it has ${votes} of ${needed} votes${missing}. ${adviceFor(needed, alone)}`,
-    );
-    this.silent = silent;
-    // node-cron logs this error. One line is enough: the code is not to blame, so nobody needs the stack.
+  /** @param fire the job and its due time @param advice what to do, or whether this process knows no other */
+  constructor(fire: string, minority: Minority, advice: string | boolean) {
+    const text = typeof advice === 'string' ? advice : 'Check join and label';
+    super('ML_ONCE_NO_MAJORITY', `${fire} does not run here: ${describeMinority(minority)}${text}`);
+    this.silent = minority.silent;
+    // node-cron logs this error, and its stack says nothing.
     Object.defineProperty(this, Symbol.for('nodejs.util.inspect.custom'), {
       value: () => `${this.name}: ${this.message}`,
     });
   }
 }
 
-function adviceFor(needed: number, alone: boolean): string {
-  if (needed === 1) return 'This is normal in the first two seconds';
-  return alone
-    ? 'This process has found no other: if others run, check join and label; if it is the only one, set voters to 1'
-    : `This is normal until ${needed} processes have run for two seconds. Later, start more processes, or set voters to how many there are`;
+export function describeMinority({ votes, needed, silent }: Minority): string {
+  const more = silent.length > NAMES_SHOWN ? ` and ${silent.length - NAMES_SHOWN} more` : '';
+  const names = `no answer from ${silent.slice(0, NAMES_SHOWN).join(', ')}${more}`;
+  if (votes >= needed) return silent.length === 0 ? '' : `${names}. `;
+  return `it has ${votes} of ${needed} votes${silent.length === 0 ? '' : `, and ${names}`}. `;
 }
 
 /**
- * Processes cannot agree on a fire: its job has no name or one of more than 1024 characters, or it has no time, is too old
- * or not due yet. It has not run. A mistake in the program, or this process stood still for more than a minute.
+ * A run cannot be claimed: the job has no valid name, or the due time is missing, too old or in the future. It has not
+ * started here. A mistake in the program, or this process was paused for long.
  */
 export class FireError extends MlError<'ML_ONCE_FIRE'> {
   constructor(job: string, problem: string) {
     super('ML_ONCE_FIRE', `${job} cannot run: ${problem}`);
+  }
+}
+
+/** The database of the option `store` could not be used; `cause` has its error. No job starts without it. */
+export class JobStoreError extends MlError<'ML_ONCE_STORE'> {
+  constructor(message: string, options?: ErrorOptions) {
+    super('ML_ONCE_STORE', message, options);
   }
 }

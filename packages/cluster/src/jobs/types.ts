@@ -1,62 +1,131 @@
-/** How {@link Once} decides. All processes need the same options. */
+import type { JobStore } from './store.ts';
+
+/**
+ * What a job gets if it declares a parameter. A parameter with a default value does not count, and keeps its default.
+ */
+export interface JobContext {
+  /**
+   * Aborts when this process should stop: its lease has ended, another process has taken the run over, or the cluster is
+   * shutting down. A job that has read it and ends after the abort counts as interrupted.
+   */
+  readonly signal: AbortSignal;
+  /** 1 for the first start of this run, and one more after each interruption. */
+  readonly attempt: number;
+  /** With a store: a fencing token, greater than that of every earlier claim. */
+  readonly token?: number;
+}
+
+/** One scheduled run of a job, as {@link Once.history} reports it. */
+export interface JobRun {
+  readonly job: string;
+  readonly due: Date;
+  /** The id of the member that made the latest attempt. */
+  readonly member: string;
+  /** How often the run was started. */
+  readonly attempt: number;
+  readonly startedAt: Date;
+  /** Of the latest attempt. Absent unless the job has returned or thrown. */
+  readonly durationMs?: number;
+  /**
+   * - `interrupted`: its process is gone, and it waits for another.
+   * - `finished`: a node-cron task has ended. node-cron does not tell its coordinator whether the task threw.
+   * - `skipped`: by `noOverlap`.
+   * - `lost`: it did not complete, and will not be started again.
+   */
+  readonly outcome:
+    | 'running'
+    | 'interrupted'
+    | 'succeeded'
+    | 'finished'
+    | 'failed'
+    | 'skipped'
+    | 'lost';
+}
+
+/** Options of `Cluster.once`. Give all processes the same. */
 export interface OnceOptions {
   /**
-   * A job runs only where more than half of this number of processes agree, or more than half of all if there are more.
-   * Set it to the number of processes that you usually run, and to 1 for a single one. Default 3: two have to be there.
+   * Jobs run only while more than half of this many processes are connected, even after a graceful scale-down. By default
+   * there is no minimum, except that `atMostOnce` jobs need two processes at a cold start. Set 1 to run those in a single
+   * process. Not with `store`.
    */
   readonly voters?: number;
   /**
-   * Starts a job of node-cron again, because the process that ran it is gone. Called on one of the others, with the name of
-   * the job and the time when it was due. Default: only jobs of {@link Once.run} are started again.
+   * Starts a run for which this process has no callback: a node-cron task that was interrupted or delayed, or an
+   * interrupted job that no remaining process has passed to {@link Once.run}. Without it, such runs are lost.
    */
-  readonly rerun?: (job: string, fire: Date) => unknown;
+  readonly rerun?: (job: string, fire: Date, context: JobContext) => unknown;
   /**
-   * Jobs that are never started again when their process is gone: they must not run twice, even if some then do not run
-   * to their end. `true` for all jobs, or the names of some. Default false.
+   * Jobs that must never start twice, even if runs are lost for it: `true` for all jobs, or their names. Default false.
    */
   readonly atMostOnce?: boolean | readonly string[];
   /**
-   * Jobs of which a fire is skipped while an earlier run goes on in any process. `true` for all jobs, or the names of some.
+   * Jobs whose run is skipped while an earlier one is still going in any process: `true` for all jobs, or their names.
    * Default false.
    */
   readonly noOverlap?: boolean | readonly string[];
+  /** How often a run is started before interruptions make it lost, 1 to 100. A job that throws is not retried. Default 3. */
+  readonly maxAttempts?: number;
+  /**
+   * How long a silent process keeps its runs, in milliseconds, from 2 seconds to 1 day. Set it above the longest time for
+   * which a job blocks the event loop. Default 30,000.
+   */
+  readonly leaseMs?: number;
+  /** Keeps the claims in a database instead of a quorum of the processes: `postgresStore` of `@ml/cluster/postgres`. */
+  readonly store?: JobStore;
+}
+
+/** Options of {@link Once.drain}. */
+export interface DrainOptions {
+  /** After this many milliseconds, aborts the signals of the running jobs and resolves. Default 0: no limit. */
+  readonly timeoutMs?: number;
 }
 
 /**
- * Runs each fire of a job in one process of the cluster. It fits node-cron: `cron.setRunCoordinator(once)`.
+ * Starts each scheduled run of a job in one process of the cluster. It fits node-cron: `cron.setRunCoordinator(once)`.
  *
- * The clocks of the processes may differ by up to a second. A run that was interrupted is started again elsewhere, so a
- * job has to bear that, unless `atMostOnce` is set.
+ * An interrupted run starts again elsewhere, so jobs must be idempotent unless `atMostOnce` is set. The clocks of the
+ * processes may differ by up to a second.
  */
 export interface Once {
-  /** How many runs this process has started because another one was gone in the middle of them. */
+  /** How many interrupted runs this process has taken over. */
   readonly restarts: number;
   /**
-   * Runs a job, unless another process does. Call it in every process, with the same name and the same time.
+   * Runs a job, unless another process does. Call it in every process, with the same name and due time. Without a quorum
+   * it waits for up to 5 minutes.
    *
-   * Resolves to true when the job has run here, and to false as soon as it runs elsewhere. If that process is gone before
-   * the end, `run` can still be called here later.
-   * @param fire when the job is due: the same in every process, and at most a minute ago.
-   * @throws {NoMajorityError} when too few processes can be reached @throws {FireError}
+   * Resolves to true when the job has run here, and to false as soon as it runs elsewhere or is skipped. If the other
+   * process is interrupted, `run` can still be called here later. Rejects with the error of the job.
+   * @param fire when the run is due: the same in every process, and at most a minute ago.
+   * @throws {NoMajorityError} @throws {JobStoreError} @throws {FireError}
    * @throws {AbortedError} when the cluster is closed
    */
-  run(job: string, fire: Date, run: () => unknown): Promise<boolean>;
+  run(
+    job: string,
+    fire: Date,
+    run: (() => unknown) | ((context: JobContext) => unknown),
+  ): Promise<boolean>;
   /**
-   * For node-cron. Whether the task of a key is to run here.
-   * @throws {NoMajorityError} when too few processes can be reached @throws {FireError}
+   * For node-cron: whether the task of a key is to run here. Answers within 4 seconds; a run that is still undecided then
+   * starts later through `rerun`.
+   * @throws {NoMajorityError} @throws {JobStoreError} @throws {FireError}
    */
   shouldRun(key: string, ttlMs: number): Promise<boolean>;
-  /** For node-cron. The task of a key has ended. */
+  /** For node-cron: the task of a key has ended. */
   onComplete(key: string): void;
   /**
-   * Starts no more jobs in this process, and waits for those that run. Call it before `cluster.leave()`, or the others run
-   * these jobs again.
+   * Takes no more runs in this process, and waits for those that it has. Call it before `cluster.leave()`, or the others
+   * start them again. @throws {ClusterOptionsError}
    */
-  drain(): Promise<void>;
+  drain(options?: DrainOptions): Promise<void>;
   /**
-   * Says that the process of a member has ended for good, when the cluster cannot know that: its machine is lost. Only
-   * needed with `atMostOnce`, when so many members are lost at once that the rest is no majority. {@link NoMajorityError}
-   * has the ids.
+   * The last ten runs of one job or of each job, from all processes, newest first. @throws {JobStoreError}
+   */
+  history(job?: string): Promise<readonly JobRun[]>;
+  /**
+   * Vouches that a process has ended for good, when the cluster cannot prove it. Takes a member id or an address, as listed
+   * by {@link NoMajorityError}, and applies to all connected members. If the process is in fact alive behind a partition,
+   * `atMostOnce` jobs can run twice. It has no effect on a living member, and is not needed with a store.
    */
   forget(id: string): void;
 }

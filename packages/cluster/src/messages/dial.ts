@@ -1,6 +1,6 @@
 import { onAbort, type Runtime } from '@ml/runtime';
-import { type Address, closeStream, type Stream, type Transport } from '@ml/transport';
-import type { Peer } from '../members/peer.ts';
+import { type Address, closeStream, DialError, type Stream, type Transport } from '@ml/transport';
+import type { Fate, Peer } from '../members/peer.ts';
 import { FRAME, FrameReader, partsOf, valueFrame } from './frames.ts';
 import { type Greeting, greetingFrame } from './greeting.ts';
 
@@ -26,7 +26,15 @@ export interface Dialled {
 }
 
 /** Another member has the address of the wanted one. */
-export class WrongMemberError extends TypeError {}
+export class WrongMemberError extends TypeError {
+  /** The id of the member that answered. */
+  readonly found: string;
+
+  constructor(found: unknown, wanted: string) {
+    super(`${JSON.stringify(found)} answered in place of ${wanted}`);
+    this.found = String(found);
+  }
+}
 
 /** Connects to a member, directly or through `relay`. @throws when the member does not answer */
 export async function dial(options: DialOptions, relay?: Peer): Promise<Dialled> {
@@ -44,7 +52,7 @@ export async function dial(options: DialOptions, relay?: Peer): Promise<Dialled>
     if (answer.done === true) throw new TypeError('the connection was closed without an answer');
     const [name] = answer.value;
     if (name === wanted) return answer.value;
-    throw new WrongMemberError(`${JSON.stringify(name)} answered in place of ${wanted}`);
+    throw new WrongMemberError(name, wanted);
   };
   try {
     if (relay !== undefined) {
@@ -66,4 +74,11 @@ async function* welcomesOf(stream: Stream): AsyncGenerator<readonly unknown[], v
       if (type === FRAME.welcome) yield partsOf(body);
     }
   }
+}
+
+/** A firewall that rejects looks like a closed port, so a refusal is proof only on loopback. */
+export function fateOf(error: unknown, host: string): Fate | undefined {
+  if (error instanceof WrongMemberError) return 'ended';
+  if (!(error instanceof DialError && error.reason === 'refused')) return undefined;
+  return host === '::1' || host.startsWith('127.') ? 'ended' : 'refused';
 }

@@ -1,8 +1,8 @@
 import { Deferred, type LimitedLog, type Timer } from '@ml/runtime';
-import { closeStream, DialError, formatAddress } from '@ml/transport';
+import { closeStream, formatAddress } from '@ml/transport';
 import type { Fate, Peer } from '../members/peer.ts';
 import { Connection } from './connection.ts';
-import { type Dialled, type DialOptions, dial, WrongMemberError } from './dial.ts';
+import { type Dialled, type DialOptions, dial, fateOf } from './dial.ts';
 import { FRAME, typeOf } from './frames.ts';
 import { SendQueue } from './send-queue.ts';
 
@@ -268,11 +268,4 @@ export class Outgoing implements Disposable {
     const { log, greeting, to } = this.#options;
     log.warn({ member: greeting.to, address: formatAddress(to), ...more }, message, greeting.to);
   }
-}
-
-/** A firewall that rejects looks like a closed port, so a refusal is proof only on loopback. */
-function fateOf(error: unknown, host: string): Fate | undefined {
-  if (error instanceof WrongMemberError) return 'ended';
-  if (!(error instanceof DialError && error.reason === 'refused')) return undefined;
-  return host === '::1' || host.startsWith('127.') ? 'ended' : 'refused';
 }

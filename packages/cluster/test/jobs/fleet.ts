@@ -1,21 +1,30 @@
+import type { Resolver } from '@ml/dns-discovery';
 import { StaticResolver } from '@ml/dns-discovery/testing';
-import type { Random } from '@ml/runtime';
+import type { Registerer } from '@ml/metrics';
+import { assert, type RecordingLogger, recordingLogger } from '@ml/runtime';
 import { type VirtualNode, VirtualRuntime } from '@ml/runtime/virtual';
 import type { Transport } from '@ml/transport';
 import { SimNetwork } from '@ml/transport/sim';
-import type { Cluster, ClusterMember, MessageHandler } from '../../src/api.ts';
-import { startOnce } from '../../src/jobs/once.ts';
-import type { Once, OnceOptions } from '../../src/jobs/types.ts';
+import type { Cluster } from '../../src/api.ts';
+import type { JobContext, Once, OnceOptions } from '../../src/jobs/types.ts';
 import { openCluster } from '../../src/open-cluster.ts';
 
 const PORT = 7946;
 
-export interface FleetOptions extends Omit<OnceOptions, 'rerun'> {
-  readonly seed: number;
-  /** Share of the messages about jobs that are lost. Default 0. */
-  readonly loss?: number;
-  /** Starts a job again that a scheduler such as node-cron has begun in another process. */
-  readonly rerun?: (process: Process, job: string, fire: Date) => unknown;
+export interface FleetOptions {
+  readonly seed?: number;
+  /** The hosts of a static join list. Default: a DNS name that lists the living processes. */
+  readonly staticHosts?: readonly string[];
+  /** Without options, the process does not call `once()`. Default: the default options. */
+  readonly once?: (process: Process) => OnceOptions | undefined;
+  readonly metrics?: Registerer;
+  /** Each clock is off by up to this much, in either direction. */
+  readonly skewMs?: number;
+  readonly onStart?: (process: Process) => void;
+}
+
+export function hostOf(number: number): string {
+  return `10.0.${number >> 8}.${number & 255}`;
 }
 
 /** Processes that run jobs on a simulated network, and what can happen to them. */
@@ -25,169 +34,180 @@ export class Fleet {
   readonly options: FleetOptions;
   /** All that were ever started. */
   readonly processes: Process[] = [];
+  /** Whether DNS shows one host to another. */
+  shows: (asker: string, host: string) => boolean = () => true;
 
-  constructor(options: FleetOptions) {
+  constructor(options: FleetOptions = {}) {
     this.options = options;
-    this.runtime = new VirtualRuntime({ seed: options.seed });
-    this.network = new SimNetwork({ runtime: this.runtime, mode: 'tcp' });
-  }
-
-  /** Those that have not ended. */
-  get living(): readonly Process[] {
-    return this.processes.filter(({ state }) => state === 'running' || state === 'frozen');
-  }
-
-  /** Starts processes that join the living ones. Give them some time to become voters. */
-  async start(count: number, clockSkewMs = 0): Promise<readonly Process[]> {
-    const join = this.living.map(({ host }) => `${host}:${PORT}`);
-    const first = this.processes.length + 1;
-    const started = Array.from({ length: count }, (_, i) => {
-      return new Process(this, { number: first + i, clockSkewMs });
+    this.runtime = new VirtualRuntime({ seed: options.seed ?? 1 });
+    this.network = new SimNetwork({
+      runtime: this.runtime,
+      mode: 'tcp',
+      link: { latencyMs: [0.1, 5] },
     });
-    this.processes.push(...started);
-    const all = [...join, ...started.map(({ host }) => `${host}:${PORT}`)];
-    await Promise.all(started.map((process) => process.join(all)));
-    return started;
   }
 
-  /** Cuts the network between two groups, in both directions, until the result is disposed. */
-  cut(one: readonly Process[], other: readonly Process[]): Disposable {
-    const cut = this.network.partition(hostsOf(one), hostsOf(other));
-    for (const a of one) for (const b of other) a.cutFrom(b, 1);
-    return {
-      [Symbol.dispose]: () => {
-        cut[Symbol.dispose]();
-        for (const a of one) for (const b of other) a.cutFrom(b, -1);
-      },
-    };
+  get living(): readonly Process[] {
+    return this.processes.filter(({ isAlive }) => isAlive);
+  }
+
+  get unixMs(): number {
+    return this.runtime.clock.unixMs();
+  }
+
+  /** The messages that any process has logged. */
+  get logged(): readonly string[] {
+    return this.processes.flatMap(({ log }) => log.lines.map(({ message }) => message));
+  }
+
+  wait(seconds: number): Promise<void> {
+    return this.runtime.runFor(seconds * 1000);
+  }
+
+  /** Starts processes together, on new hosts or on the given ones, and lets time pass until they have joined. */
+  start(hosts: number | readonly string[]): Promise<Process[]> {
+    const places =
+      typeof hosts === 'number' ? Array.from({ length: hosts }, () => undefined) : hosts;
+    const started = places.map((host) => {
+      const number = this.processes.length + 1;
+      const process = new Process(this, `p${number}`, host ?? hostOf(number));
+      this.processes.push(process);
+      return process;
+    });
+    return this.runtime.settle(Promise.all(started.map((process) => process.join())));
+  }
+
+  /** Drains processes together, and lets them leave. */
+  async stop(processes: readonly Process[]): Promise<void> {
+    await this.runtime.settle(Promise.all(processes.map((process) => process.stop())));
+  }
+
+  /** Cuts the hosts of these processes off from all others, present and future, until the result is disposed. */
+  isolate(processes: readonly Process[]): Disposable {
+    const hosts = new Set(processes.map(({ host }) => host));
+    return this.network.cut((from, to) => hosts.has(from) !== hosts.has(to));
+  }
+
+  /** Calls `once.run()` for a run that is due now. Resolves to the answers, or the errors. */
+  fire(
+    job: string,
+    run: (process: Process, context: JobContext) => unknown,
+    among: readonly Process[] = this.living,
+  ): Promise<unknown[]> {
+    const due = new Date(this.unixMs);
+    const calls = among.map((process) =>
+      process.once.run(job, due, (context) => run(process, context)).catch((error) => error),
+    );
+    return Promise.all(calls);
   }
 }
 
-/** One process. */
 export class Process {
   readonly name: string;
   readonly host: string;
   readonly node: VirtualNode;
-  state: 'running' | 'frozen' | 'ended' = 'running';
+  readonly log: RecordingLogger = recordingLogger();
+  isAlive: boolean = true;
   readonly #fleet: Fleet;
   readonly #transport: Transport;
-  readonly #random: Random;
-  /** How many cuts are between this process and others. */
-  readonly #cuts = new Map<Process, number>();
-  #pause: Disposable | undefined;
   #cluster: Cluster | undefined;
   #once: Once | undefined;
+  #pause: Disposable | undefined;
 
-  constructor(
-    fleet: Fleet,
-    { number, clockSkewMs }: { readonly number: number; readonly clockSkewMs: number },
-  ) {
+  constructor(fleet: Fleet, name: string, host: string) {
+    const clockSkewMs = Math.round(
+      (fleet.options.skewMs ?? 0) * (fleet.runtime.random.float() * 2 - 1),
+    );
     this.#fleet = fleet;
-    this.name = `p${number}`;
-    this.host = `10.0.${number >> 8}.${number & 255}`;
-    this.node = fleet.runtime.node(this.name, { clockSkewMs });
-    this.#random = this.node.random.fork('loss');
-    this.#transport = fleet.network.transport({ host: this.host, port: PORT });
+    this.name = name;
+    this.host = host;
+    this.node = fleet.runtime.node(name, { clockSkewMs });
+    this.#transport = fleet.network.transport({ host, port: PORT });
   }
 
-  /** Undefined until the process has joined. */
-  get once(): Once | undefined {
+  get cluster(): Cluster {
+    assert(this.#cluster !== undefined, `${this.name} has not joined`);
+    return this.#cluster;
+  }
+
+  get once(): Once {
+    assert(this.#once !== undefined, `${this.name} runs no jobs`);
     return this.#once;
   }
 
-  /** The id of the member. */
-  get id(): string {
-    return this.#cluster?.self.id ?? '';
+  get isPaused(): boolean {
+    return this.#pause !== undefined;
   }
 
-  async join(join: readonly string[]): Promise<void> {
-    const { rerun, loss = 0, seed: _, ...options } = this.#fleet.options;
-    const { node } = this;
-    const cluster = await openCluster({
+  async join(): Promise<this> {
+    const { staticHosts, once = () => ({}), metrics, onStart } = this.#fleet.options;
+    const { clock, timers, random } = this.node;
+    this.#cluster = await openCluster({
       name: this.name,
-      join,
-      runtime: node,
+      join: staticHosts?.map((host) => `${host}:${PORT}`) ?? [`dns+shop:${PORT}`],
+      runtime: { clock, timers, random, log: this.log },
       transport: this.#transport,
-      resolver: new StaticResolver({ random: node.random }),
+      resolver: this.#resolver(),
+      ...(metrics && { metrics }),
     });
-    this.#cluster = cluster;
-    const all: OnceOptions = {
-      ...options,
-      ...(rerun && { rerun: (job, fire) => rerun(this, job, fire) }),
-    };
-    this.#once = loss === 0 ? cluster.once(all) : this.#lossyOnce(cluster, all, loss);
+    const options = once(this);
+    this.#once = options && this.#cluster.once(options);
+    onStart?.(this);
+    return this;
   }
 
-  /** Ends the process as `kill -9` does. Its machine lives, and refuses connections. */
+  sleep(seconds: number): Promise<void> {
+    return new Promise((resolve) => void this.node.timers.after(seconds * 1000, resolve));
+  }
+
+  async stop(): Promise<void> {
+    await this.#once?.drain();
+    await this.cluster.leave();
+    this.kill();
+  }
+
+  /** As `kill -9`: the machine lives, and refuses connections. */
   kill(): void {
     this.#end();
     void this.#transport[Symbol.asyncDispose]();
   }
 
-  /** The machine is gone, and with it everything that could refuse. */
-  vanish(): void {
+  /** The machine is lost: nothing answers at its address. */
+  lose(): void {
     this.#end();
     this.#fleet.network.kill(this.host);
   }
 
-  /** Leaves the cluster and ends. */
-  async leave(): Promise<void> {
-    this.thaw();
-    this.state = 'ended';
-    await this.#cluster?.leave();
-    this.kill();
-  }
-
-  /** Stands still until {@link thaw}, as between SIGSTOP and SIGCONT. */
-  freeze(): void {
-    if (this.state !== 'running') return;
-    this.state = 'frozen';
-    this.#pause = this.#fleet.network.pause(this.host);
+  /** As SIGSTOP, or a blocked event loop. */
+  pause(): void {
+    this.#pause ??= this.#fleet.network.pause(this.host);
     this.node.pause();
   }
 
-  thaw(): void {
-    if (this.state !== 'frozen') return;
-    this.state = 'running';
+  resume(): void {
+    if (this.#pause === undefined) return;
     // Timers that are due run before messages are read.
-    this.node.resume();
-    this.#pause?.[Symbol.dispose]();
+    if (this.isAlive) this.node.resume();
+    this.#pause[Symbol.dispose]();
+    this.#pause = undefined;
   }
 
-  cutFrom(other: Process, count: 1 | -1): void {
-    this.#cuts.set(other, (this.#cuts.get(other) ?? 0) + count);
-    other.#cuts.set(this, (other.#cuts.get(this) ?? 0) + count);
-  }
-
-  /** Whether the two could talk to each other now. */
-  reaches(other: Process): boolean {
-    const isCut = (this.#cuts.get(other) ?? 0) > 0;
-    return this.state === 'running' && other.state === 'running' && !isCut;
-  }
-
-  /** As `cluster.once()`, but some messages do not arrive. */
-  #lossyOnce(cluster: Cluster, options: OnceOptions, loss: number): Once {
-    const topicOf = (topic: string): string => `${topic} with loss`;
-    const lossy = {
-      self: cluster.self,
-      get members() {
-        return cluster.members;
+  #resolver(): Resolver {
+    const records = new StaticResolver({ random: this.node.random });
+    return {
+      lookupSrv: (name, options) => records.lookupSrv(name, options),
+      lookupAddresses: (name, options) => {
+        const hosts = this.#fleet.living.map(({ host }) => host);
+        const shown = hosts.filter((host) => this.#fleet.shows(this.host, host));
+        records.setAddresses('shop', shown);
+        return records.lookupAddresses(name, options);
       },
-      events: () => cluster.events(),
-      handle: (topic: string, handler: MessageHandler) => cluster.handle(topicOf(topic), handler),
-      send: (to: ClusterMember, topic: string, data: unknown) =>
-        this.#random.float() < loss || cluster.send(to, topicOf(topic), data),
     };
-    return startOnce(lossy, options, { runtime: this.node, signal: new AbortController().signal });
   }
 
   #end(): void {
-    this.thaw();
-    this.state = 'ended';
+    this.isAlive = false;
     this.node.crash();
+    this.resume();
   }
-}
-
-function hostsOf(processes: readonly Process[]): readonly string[] {
-  return processes.map(({ host }) => host);
 }

@@ -1,21 +1,18 @@
-import { expect, test } from 'vitest';
-import { tryFleet } from './trial.ts';
+import { describe, expect, test } from 'vitest';
+import { tryFaults, tryGracefulChanges } from './trial.ts';
 
-/** `ML_ONCE_SEEDS=500` for a long run. */
-const SEEDS = Number(process.env['ML_ONCE_SEEDS'] ?? 50);
-const SEEDS_PER_TEST = 10;
-const FIRST_SEEDS: readonly number[] = Array.from(
-  { length: SEEDS / SEEDS_PER_TEST },
-  (_, i) => 1000 + i * SEEDS_PER_TEST,
-);
+// A sample. sweep.ts runs 2,000 seeds of each kind.
+const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8];
 
-test.each(FIRST_SEEDS)('jobs run once whatever happens, seeds from %i on', async (first) => {
-  let checkedFires = 0;
-  for (let seed = first; seed < first + SEEDS_PER_TEST; seed++) {
-    const outcome = await tryFleet(seed);
-    expect(outcome.problems, `seed ${seed}`).toEqual([]);
-    checkedFires += outcome.checkedFires;
-  }
-  // Faults leave little calm in some seeds, but never in ten.
-  expect(checkedFires).toBeGreaterThan(5 * SEEDS_PER_TEST);
+describe.each(['dns', 'static'] as const)('with %s discovery', (discovery) => {
+  test.each(SEEDS)('graceful changes lose and double no run, seed %i', async (seed) => {
+    const { problems, story, runs } = await tryGracefulChanges(seed, discovery);
+    expect(problems, story.join('\n')).toEqual([]);
+    expect(runs).toBeGreaterThan(0);
+  });
+
+  test.each(SEEDS)('faults double no atMostOnce run, and jobs recover, seed %i', async (seed) => {
+    const { problems, story } = await tryFaults(seed, discovery);
+    expect(problems, story.join('\n')).toEqual([]);
+  });
 });

@@ -1,370 +1,241 @@
-import { type Random, seededRandom, sleep } from '@ml/runtime';
-import { Fleet, type Process } from './fleet.ts';
+import { type Random, seededRandom } from '@ml/runtime';
+import { Fleet, type FleetOptions, hostOf, type Process } from './fleet.ts';
 
-/** A fire has to start within this time while a majority is connected. */
-const START_LIMIT_MS = 5000;
-/** How long a majority must have been connected before a fire, so that all members know each other. */
-const SETTLED_MS = 5000;
+export type Discovery = 'dns' | 'static';
 
-const LONGEST_FAULT_MS = 20_000;
-
-interface Run {
-  readonly by: Process;
-  readonly startedAt: number;
-  endedAt?: number;
-}
-
-interface Fire {
-  readonly job: string;
-  readonly unixMs: number;
-  /** In virtual time. */
-  readonly dueAt: number;
-  /** Those that could vote on it. */
-  readonly present: readonly Process[];
-  /** Those whose scheduler has asked for it. */
-  readonly asked: Set<Process>;
-  readonly runs: Run[];
-}
-
-/** What a trial has seen. */
-export interface Outcome {
-  readonly fires: number;
-  readonly checkedFires: number;
-  readonly secondRuns: number;
+export interface Result {
   readonly problems: readonly string[];
+  /** What was done, for the failure message. */
+  readonly story: readonly string[];
+  /** How many runs were checked. */
+  readonly runs: number;
+  /** After faults: seconds from the last one until default jobs started on time again. */
+  readonly recoveryS: number;
 }
 
-/** Runs jobs on a few processes, lets random things happen to them, and checks what must hold at every moment. */
-export async function tryFleet(seed: number, durationMs = 30_000): Promise<Outcome> {
-  return await new Trial(seed).run(durationMs);
-}
+/** `plain` has the default mode, `strict` is atMostOnce, and `cron` comes through node-cron without `rerun`. */
+const JOBS = ['plain', 'strict', 'cron'] as const;
+type JobName = (typeof JOBS)[number];
 
+/** A fleet in which each job is due every second. */
 class Trial {
-  readonly #fleet: Fleet;
-  readonly #random: Random;
-  readonly #atMostOnce: boolean;
-  readonly #noOverlap: boolean;
-  readonly #size: number;
-  readonly #quorum: number;
-  readonly #viaCron: boolean;
-  /** Up to this much time is between two things that happen. */
-  readonly #gapMs: number;
-  /** Faults last up to this long. */
-  readonly #faultMs: number;
-  readonly #fires = new Map<string, Fire>();
-  readonly #log: string[] = [];
-  readonly #problems: string[] = [];
-  /** When a process was last cut off from another one, frozen or at its end. */
-  readonly #troubledAt = new Map<Process, number>();
-  /** Since when two processes reach each other. */
-  readonly #reachSince = new Map<string, number>();
-  /** Processes that have been in a majority, and are not known to have ended. */
-  readonly #voters = new Set<Process>();
-  /** When everybody knows that a process has ended. */
-  readonly #forgottenAt = new Map<Process, number>();
-  readonly #cuts: Disposable[] = [];
-  #checkedFires = 0;
-  #secondRuns = 0;
+  readonly fleet: Fleet;
+  readonly random: Random;
+  readonly story: string[] = [];
+  /** The start times of each run. */
+  readonly #starts = new Map<string, number[]>();
 
-  constructor(seed: number) {
-    const random = seededRandom(seed);
-    this.#random = random;
-    this.#atMostOnce = random.int(2) === 0;
-    this.#noOverlap = random.int(4) === 0;
-    this.#viaCron = random.int(2) === 0;
-    this.#gapMs = 1000 + random.int(20_000);
-    this.#faultMs = 2000 + random.int(LONGEST_FAULT_MS - 2000);
-    this.#size = 3 + random.int(4);
-    const voters = random.int(2) === 0 ? 3 : this.#size;
-    this.#quorum = Math.floor(voters / 2) + 1;
-    this.#fleet = new Fleet({
+  constructor(seed: number, options: FleetOptions) {
+    this.random = seededRandom(seed).fork('trial');
+    this.fleet = new Fleet({
       seed,
-      voters,
-      atMostOnce: this.#atMostOnce,
-      noOverlap: this.#noOverlap,
-      loss: random.int(2) === 0 ? 0 : 0.05,
-      ...(this.#viaCron && {
-        rerun: (process: Process, job: string, fire: Date) =>
-          this.#work(process, job, fire.getTime()),
-      }),
+      once: () => ({ atMostOnce: ['strict'] }),
+      onStart: (process) => this.#schedule(process, process.node.clock.unixMs()),
+      ...options,
     });
-    this.#note(
-      `size ${this.#size}, voters ${voters}, atMostOnce ${this.#atMostOnce}, noOverlap ${this.#noOverlap}, cron ${this.#viaCron}`,
-    );
   }
 
-  async run(durationMs: number): Promise<Outcome> {
-    const { runtime } = this.#fleet;
-    for (let i = 0; i < this.#size; i++) void this.#start();
-    runtime.timers.every(250, () => this.#observe());
-    await runtime.runFor(15_000);
-    const endsAt = runtime.now + durationMs;
-    while (runtime.now < endsAt) {
-      this.#somethingHappens();
-      await runtime.runFor(500 + this.#random.int(this.#gapMs));
-    }
-    this.#note('all heals');
-    for (const cut of this.#cuts.splice(0)) cut[Symbol.dispose]();
-    for (const process of this.#fleet.living) process.thaw();
-    await runtime.runFor(20_000);
-    this.#checkFinished();
-    const restarts = this.#fleet.processes.reduce(
-      (sum, { once }) => sum + (once?.restarts ?? 0),
-      0,
-    );
-    if (restarts < this.#secondRuns) {
-      this.#problem(`${this.#secondRuns} second runs, but ${restarts} are counted`);
-    }
-    return {
-      fires: this.#fires.size,
-      checkedFires: this.#checkedFires,
-      secondRuns: this.#secondRuns,
-      problems: this.#problems.length === 0 ? [] : [...this.#log, ...this.#problems],
-    };
+  between(min: number, max: number): number {
+    return min + this.random.int(max - min + 1);
   }
 
-  async #start(): Promise<void> {
-    const [process] = await this.#fleet.start(1, this.#random.int(1001));
-    if (process === undefined) return;
-    this.#note(`${process.name} runs`);
-    this.#schedule(process);
+  some<T>(items: readonly T[], count: number): T[] {
+    return this.random.shuffle(items).slice(0, count);
   }
 
-  /** Asks for two jobs in each second of the clock of the process. */
-  #schedule(process: Process): void {
+  tell(what: string, processes: readonly Process[] = []): void {
+    const names = processes.map(({ name, host }) => `${name}@${host}`).join(' ');
+    this.story.push(`${(this.fleet.runtime.now / 1000).toFixed(1)} s: ${what} ${names}`);
+  }
+
+  /** The runs of a job that were due in a span of time, with the times at which they started. */
+  runs(job: JobName, from: number, to: number): { due: number; starts: readonly number[] }[] {
+    const first = Math.ceil(from / 1000) * 1000;
+    return Array.from({ length: Math.ceil((to - first) / 1000) }, (_, i) => {
+      const due = first + i * 1000;
+      return { due, starts: this.#starts.get(`${job} ${due}`) ?? [] };
+    });
+  }
+
+  /** Describes the runs whose number of starts is not allowed. */
+  problems(job: JobName, [from, to]: [number, number], allowed: readonly number[]): string[] {
+    const epoch = this.fleet.unixMs - this.fleet.runtime.now;
+    return this.runs(job, from, to)
+      .filter(({ starts }) => !allowed.includes(starts.length))
+      .map(
+        ({ due, starts }) => `${job} of ${(due - epoch) / 1000} s started ${starts.length} times`,
+      );
+  }
+
+  #schedule(process: Process, after: number): void {
     const { clock, timers } = process.node;
-    const due = Math.floor(clock.unixMs() / 1000) * 1000 + 1000;
+    const due = (Math.floor(after / 1000) + 1) * 1000;
     timers.after(due - clock.unixMs(), () => {
-      this.#schedule(process);
-      if (clock.unixMs() - due > 1000) return;
-      for (const job of ['a', 'b']) void this.#ask(process, job, due);
+      for (const job of JOBS) this.#fire(process, job, due).catch(() => {});
+      this.#schedule(process, due);
     });
   }
 
-  async #ask(process: Process, job: string, due: number): Promise<void> {
-    const { once } = process;
-    if (once === undefined) return;
-    this.#fire(job, due).asked.add(process);
-    try {
-      if (!this.#viaCron) {
-        await once.run(job, new Date(due), () => this.#work(process, job, due));
-        return;
-      }
-      const key = `${job}:${new Date(due).toISOString()}`;
-      if (!(await once.shouldRun(key, 30_000))) return;
-      await this.#work(process, job, due);
-      once.onComplete(key);
-    } catch {
-      // No majority. Whether there was one is checked from outside.
-    }
-  }
-
-  #fire(job: string, unixMs: number): Fire {
-    const key = `${job} ${unixMs}`;
-    const { runtime } = this.#fleet;
-    let fire = this.#fires.get(key);
-    if (fire === undefined) {
-      fire = {
-        job,
-        unixMs,
-        dueAt: runtime.now,
-        present: this.#countable,
-        asked: new Set(),
-        runs: [],
-      };
-      this.#fires.set(key, fire);
-      const created = fire;
-      runtime.timers.after(START_LIMIT_MS, () => this.#checkStarted(created));
-    }
-    return fire;
-  }
-
-  async #work(process: Process, job: string, due: number): Promise<void> {
-    const { runtime } = this.#fleet;
-    const fire = this.#fire(job, due);
-    this.#checkStart(process, fire);
-    const run: Run = { by: process, startedAt: runtime.now };
-    fire.runs.push(run);
-    await sleep(process.node, 20 + this.#random.int(job === 'a' ? 100 : 2500));
-    run.endedAt = runtime.now;
-  }
-
-  /** Called when a run starts. */
-  #checkStart(process: Process, fire: Fire): void {
-    const what = `${fire.job} of ${this.#time(fire.dueAt)} starts on ${process.name}`;
-    const [earlier] = fire.runs;
-    if (earlier !== undefined) {
-      this.#secondRuns++;
-      this.#note(`${what} after ${earlier.by.name}`);
-      if (this.#atMostOnce) this.#problem(`${what} although it ran on ${earlier.by.name}`);
-    }
-    for (const run of fire.runs) {
-      if (!this.#wasTroubled(run))
-        this.#problem(`${what}, but ${run.by.name} was there all the time`);
-    }
-    if (!this.#noOverlap) return;
-    for (const other of this.#fires.values()) {
-      if (other.job !== fire.job || other === fire) continue;
-      for (const run of other.runs) {
-        if (run.endedAt === undefined && !this.#wasTroubled(run)) {
-          this.#problem(
-            `${what} while ${run.by.name} still runs that of ${this.#time(other.dueAt)}`,
-          );
-        }
-      }
-    }
-  }
-
-  #wasSomebodyTroubled(since: number): boolean {
-    return [...this.#troubledAt.values()].some((at) => at >= since);
-  }
-
-  #wasTroubled({ by, startedAt }: Run): boolean {
-    return (this.#troubledAt.get(by) ?? 0) >= startedAt - 3000;
-  }
-
-  /** At the end, when all has been well for a while: an interrupted run must have been started again. */
-  #checkFinished(): void {
-    if (this.#atMostOnce || this.#noOverlap) return;
-    const group = this.#groupSince(this.#fleet.runtime.now - 15_000);
-    const voters = group.filter((process) => this.#voters.has(process)).length;
-    if (voters <= this.#countable.length / 2 || voters < this.#quorum) return;
-    for (const { job, dueAt, asked, runs } of this.#fires.values()) {
-      const isOld = dueAt < this.#fleet.runtime.now - 10_000;
-      const isFinished = runs.length === 0 || runs.some(({ endedAt }) => endedAt !== undefined);
-      if (isFinished || !isOld || !group.some((process) => asked.has(process))) continue;
-      this.#problem(`${job} of ${this.#time(dueAt)} was interrupted and never finished`);
-    }
-  }
-
-  #checkStarted(fire: Fire): void {
-    // A process that ended with the votes for a job in its hands may have begun it.
-    if (this.#atMostOnce && this.#wasSomebodyTroubled(fire.dueAt - 2000)) return;
-    if (this.#noOverlap || !this.#hadMajority(fire) || fire.runs.length > 0) return;
-    this.#problem(`${fire.job} of ${this.#time(fire.dueAt)} was missed`);
-  }
-
-  /** Whether enough voters could talk to each other from some time before a fire until now. */
-  #hadMajority({ dueAt, present }: Fire): boolean {
-    const group = this.#groupSince(dueAt - SETTLED_MS);
-    const voters = [...this.#voters].filter((voter) => group.includes(voter)).length;
-    const isMajority = voters > present.length / 2 && voters >= this.#quorum;
-    if (isMajority) this.#checkedFires++;
-    return isMajority;
-  }
-
-  /** The processes that may count as voters: all but those that are known to have ended. */
-  get #countable(): readonly Process[] {
-    const { processes, runtime } = this.#fleet;
-    return processes.filter((process) => {
-      const forgottenAt = this.#forgottenAt.get(process);
-      return forgottenAt === undefined || forgottenAt > runtime.now;
-    });
-  }
-
-  /** The most processes that have reached each other since a moment. */
-  #groupSince(since: number): readonly Process[] {
-    const { living } = this.#fleet;
-    const groups = living.map((one) =>
-      living.filter(
-        (other) =>
-          (this.#reachSince.get(`${one.name} ${other.name}`) ?? Number.POSITIVE_INFINITY) <= since,
-      ),
-    );
-    return groups.reduce((most, group) => (group.length > most.length ? group : most), []);
-  }
-
-  /** Notes who reaches whom, and who should be a voter by now. */
-  #observe(): void {
-    const { living, runtime } = this.#fleet;
-    for (const one of living) {
-      for (const other of living) {
-        const pair = `${one.name} ${other.name}`;
-        if (!one.reaches(other)) {
-          this.#reachSince.delete(pair);
-          this.#troubledAt.set(one, runtime.now);
-          this.#troubledAt.set(other, runtime.now);
-        } else if (!this.#reachSince.has(pair)) this.#reachSince.set(pair, runtime.now);
-      }
-    }
-    const group = this.#groupSince(runtime.now - SETTLED_MS);
-    const present = [...this.#voters].filter((voter) => group.includes(voter)).length;
-    if (present > this.#countable.length / 2 || this.#voters.size === 0) {
-      for (const process of group) this.#voters.add(process);
-    }
-  }
-
-  #somethingHappens(): void {
-    const { living } = this.#fleet;
-    const [one] = this.#random.shuffle(living);
-    if (one === undefined) {
-      void this.#start();
+  async #fire(process: Process, job: JobName, due: number): Promise<void> {
+    const work = (): Promise<void> => {
+      const key = `${job} ${due}`;
+      this.#starts.set(key, [...(this.#starts.get(key) ?? []), this.fleet.unixMs]);
+      return process.sleep(this.random.float() * 0.4);
+    };
+    if (job !== 'cron') {
+      await process.once.run(job, new Date(due), work);
       return;
     }
-    const act = this.#random.int(12);
-    if (act <= 1) this.#freeze(one);
-    else if (act <= 3) this.#cut();
-    else if (act === 4 || act >= 10) this.#end(one, 'kill');
-    else if (act === 5) this.#end(one, this.#random.int(3) === 0 ? 'vanish' : 'leave');
-    else if (act === 6 && living.length < 7) void this.#start();
-    else if (act === 7) {
-      // A rolling update: a new process comes, and an old one leaves.
-      void this.#start();
-      this.#fleet.runtime.timers.after(3000, () => this.#end(one, 'leave'));
-    } else if (living.length < this.#size) void this.#start();
-    this.#observe();
-  }
-
-  #freeze(one: Process): void {
-    const ms = 500 + this.#random.int(this.#faultMs);
-    this.#note(`${one.name} freezes for ${ms} ms`);
-    one.freeze();
-    this.#fleet.runtime.timers.after(ms, () => one.thaw());
-  }
-
-  /** Cuts the processes into halves. */
-  #cut(): void {
-    const { living, runtime } = this.#fleet;
-    const mixed = this.#random.shuffle(living);
-    const half = mixed.slice(0, Math.ceil(mixed.length / 2));
-    const rest = mixed.slice(half.length);
-    const ms = 500 + this.#random.int(this.#faultMs);
-    this.#note(`${namesOf(half)} | ${namesOf(rest)} for ${ms} ms`);
-    const cut = this.#fleet.cut(half, rest);
-    this.#cuts.push(cut);
-    runtime.timers.after(ms, () => {
-      if (!this.#cuts.includes(cut)) return;
-      this.#cuts.splice(this.#cuts.indexOf(cut), 1);
-      cut[Symbol.dispose]();
-      this.#note('a cut heals');
-    });
-  }
-
-  #end(one: Process, how: 'kill' | 'vanish' | 'leave'): void {
-    if (!this.#fleet.living.includes(one)) return;
-    const { living, runtime } = this.#fleet;
-    const others = living.filter((other) => other !== one);
-    const witnesses = others.filter((other) => other.reaches(one));
-    this.#note(`${one.name}: ${how}`);
-    void one[how]();
-    const knownMs = witnesses.length === others.length ? SETTLED_MS : LONGEST_FAULT_MS + SETTLED_MS;
-    if (how !== 'vanish') this.#forgottenAt.set(one, runtime.now + knownMs);
-    this.#troubledAt.set(one, runtime.now);
-  }
-
-  #note(text: string): void {
-    this.#log.push(`${this.#time(this.#fleet.runtime.now)} ${text}`);
-  }
-
-  #problem(text: string): void {
-    this.#problems.push(`PROBLEM at ${this.#time(this.#fleet.runtime.now)}: ${text}`);
-  }
-
-  #time(ms: number): string {
-    return `${(ms / 1000).toFixed(2)}s`;
+    const key = `${job}:${new Date(due).toISOString()}`;
+    if (!(await process.once.shouldRun(key, 30_000))) return;
+    await work();
+    process.once.onComplete(key);
   }
 }
 
-function namesOf(processes: readonly Process[]): string {
-  return processes.map(({ name }) => name).join(' ');
+/** Deploys and scales between 1 and 50 replicas. Every run has to start exactly once. */
+export async function tryGracefulChanges(seed: number, discovery: Discovery): Promise<Result> {
+  const seeds = discovery === 'static' ? [1, 2].map(hostOf) : [];
+  const trial = new Trial(seed, discovery === 'static' ? { staticHosts: seeds } : {});
+  const { fleet, random } = trial;
+  const isLarge = seed % 50 === 0;
+  const isListed = ({ host }: Process): boolean => seeds.includes(host);
+  const start = async (count: number): Promise<void> => {
+    const free = seeds.filter((host) => fleet.living.every((each) => each.host !== host));
+    const reused = await fleet.start(free.slice(0, count));
+    trial.tell('start', [...reused, ...(await fleet.start(count - reused.length))]);
+  };
+  const stop = async (wanted: readonly Process[]): Promise<void> => {
+    // With a static list, a new process finds the others only while a listed one lives.
+    const staysListed = fleet.living.some((each) => isListed(each) && !wanted.includes(each));
+    const spared = staysListed ? undefined : wanted.find(isListed);
+    const processes = wanted.filter((each) => each !== spared);
+    trial.tell('stop', processes);
+    await fleet.stop(processes);
+  };
+  const pause = (): Promise<void> => fleet.wait(random.float() < 0.5 ? 0 : random.float() * 2);
+
+  await fleet.start(trial.between(2, 5));
+  await fleet.wait(7);
+  const from = fleet.unixMs;
+  for (let step = 0; step < 4; step++) {
+    await fleet.wait(random.float() * 2);
+    const old = random.shuffle(fleet.living);
+    const kind = random.int(4);
+    if (isLarge && step === 0) await start(50 - old.length);
+    else if (kind === 0) await start(trial.between(1, 6));
+    else if (kind === 1) await stop(old.slice(random.int(2) ? 1 : trial.between(1, old.length)));
+    else if (kind === 2) {
+      for (const process of old.slice(0, 6)) {
+        await start(1);
+        await pause();
+        await stop([process]);
+      }
+    } else {
+      await start(trial.between(1, 6));
+      await pause();
+      await stop(old);
+    }
+  }
+  await fleet.wait(2);
+  const to = fleet.unixMs;
+  await fleet.wait(3);
+  const problems = JOBS.flatMap((job) => trial.problems(job, [from, to], [1]));
+  const runs = JOBS.length * trial.runs('plain', from, to).length;
+  return { problems, story: trial.story, runs, recoveryS: 0 };
+}
+
+/**
+ * Crashes, lost machines, pauses, partitions in one or both directions, one-sided DNS and skewed clocks. `strict` may never
+ * start twice, and `plain` has to run on time again within 60 s of the last fault.
+ */
+export async function tryFaults(seed: number, discovery: Discovery): Promise<Result> {
+  const hosts = Array.from({ length: 2 + (seed % 7) }, (_, i) => hostOf(i + 1));
+  const isStatic = discovery === 'static';
+  // Processes whose jobs are all atMostOnce recover differently.
+  const isAllStrict = seed % 5 === 0;
+  const trial = new Trial(seed, {
+    skewMs: 500,
+    ...(isStatic && { staticHosts: hosts }),
+    ...(isAllStrict && { once: () => ({ atMostOnce: true }) }),
+  });
+  const { fleet, random } = trial;
+  const from = fleet.unixMs;
+  await fleet.start(hosts);
+  await fleet.wait(random.float() * 15);
+
+  let lasting: Disposable[] = [];
+  let blindStarts = 0;
+  let isDnsOneSided = false;
+  const heal = (): void => {
+    for (const fault of lasting) fault[Symbol.dispose]();
+    for (const process of fleet.living) process.resume();
+    lasting = [];
+    fleet.shows = () => true;
+    isDnsOneSided = false;
+  };
+  const replace = async (wanted: number): Promise<void> => {
+    // The precondition of atMostOnce: no two processes start while discovery hides the running cluster from them.
+    const count = isDnsOneSided ? Math.min(wanted, 1 - blindStarts) : wanted;
+    const used = new Set(fleet.processes.map(({ host }) => host));
+    const free = [...used].filter((host) => fleet.living.every((each) => each.host !== host));
+    const started = await fleet.start(isStatic || random.int(2) ? trial.some(free, count) : count);
+    if (isDnsOneSided) blindStarts += started.length;
+    trial.tell('started', started);
+  };
+
+  for (let step = trial.between(3, 8); step > 0; step--) {
+    const victims = trial.some(fleet.living, trial.between(1, Math.ceil(hosts.length * 0.6)));
+    // Hosts that do not exist yet fall on either side.
+    const inside = new Set(victims.map(({ host }) => host));
+    for (let i = 1; i <= 20; i += 2) inside.add(hostOf(fleet.processes.length + i));
+    const isApart = (a: string, b: string): boolean => inside.has(a) !== inside.has(b);
+    const faults: Record<string, () => unknown> = {
+      kill: () => victims.map((each) => each.kill()),
+      lose: () => victims.map((each) => each.lose()),
+      pause: () => victims.map((each) => each.isPaused || each.pause()),
+      stop: () => fleet.stop(victims.filter(({ isPaused }) => !isPaused)),
+      partition: () => lasting.push(fleet.network.cut(isApart)),
+      'one-way partition': () =>
+        lasting.push(fleet.network.cut((a, b) => inside.has(a) && !inside.has(b))),
+      'partition with one-sided DNS': () => {
+        lasting.push(fleet.network.cut(isApart));
+        fleet.shows = (a, b) => !isApart(a, b);
+        isDnsOneSided = !isStatic;
+      },
+      'kill and replace': () => {
+        for (const each of victims) each.kill();
+        return replace(victims.length);
+      },
+      replace: () => replace(Math.max(0, hosts.length - fleet.living.length)),
+      heal,
+    };
+    for (const [name, inflict] of trial.some(Object.entries(faults), 1)) {
+      trial.tell(name, victims);
+      await inflict();
+    }
+    await fleet.wait(random.float() * (random.float() < 0.35 ? 50 : 6));
+  }
+  heal();
+  trial.tell('heal');
+  // A static list never drops the lost, so a majority of it has to live.
+  const needed = isStatic ? Math.floor(hosts.length / 2) + 1 : 1;
+  await replace(Math.max(0, needed - fleet.living.length));
+  const healedAt = fleet.unixMs;
+  const isLate = ({ due, starts }: { due: number; starts: readonly number[] }): boolean =>
+    starts.length !== 1 || (starts[0] ?? 0) - due > 2000;
+  const lastLate = (): number =>
+    trial.runs('plain', healedAt, fleet.unixMs - 3000).findLast(isLate)?.due ?? healedAt;
+  // Gossip mends a partition within about 15 s, and groups that formed apart merge only then.
+  await fleet.wait(25);
+  while (!isAllStrict && fleet.unixMs - lastLate() < 10_000 && fleet.unixMs - healedAt < 75_000) {
+    await fleet.wait(1);
+  }
+  const recoveryS = isAllStrict ? 0 : (lastLate() - healedAt) / 1000;
+  const span: [number, number] = [from, fleet.unixMs];
+  const strict = isAllStrict ? JOBS : (['strict'] as const);
+  const problems = strict.flatMap((job) => trial.problems(job, span, [0, 1]));
+  if (recoveryS >= 60) problems.push('default jobs did not recover within 60 s');
+  const started = trial.runs('strict', ...span).filter(({ starts }) => starts.length > 0);
+  return { problems, story: trial.story, runs: started.length, recoveryS };
 }

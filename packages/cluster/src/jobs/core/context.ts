@@ -1,64 +1,56 @@
 import type { Random } from '@ml/runtime';
-import type { Fires, StartAgain } from './fires.ts';
-import type { FireId, OnceMessage } from './messages.ts';
-import type { Presence } from './presence.ts';
-import type { Voters } from './voters.ts';
+import type { Message } from './messages.ts';
+import type { Refusal, Run, RunId } from './run.ts';
 
-/** All jobs, none, or those with these names. */
-export type JobFilter = boolean | readonly string[];
+/** The leader sends heartbeats, and everyone checks their timeouts, at this interval. */
+export const TICK_MS = 300;
 
-export interface OnceCoreOptions {
-  /** Id of this member. */
-  readonly self: string;
-  /** A run needs more than half of this number of votes, even if there are fewer voters. */
-  readonly voters: number;
-  /** Jobs that are not started again when the member that ran them is gone. */
-  readonly atMostOnce: JobFilter;
-  /** Jobs that do not start while an earlier run of the same job goes on. */
-  readonly noOverlap: JobFilter;
+export interface CoreOptions {
+  readonly id: string;
+  readonly address: string;
+  /** The option `voters`, if the program has set it. */
+  readonly voters: number | undefined;
+  /** Every job is `atMostOnce`, so a group that is not proven would be of no use. */
+  readonly needsProof: boolean;
+  readonly leaseMs: number;
   readonly random: Random;
 }
 
-/** A moment, by both clocks of the runtime, in milliseconds. `now` is the monotonic one. */
-export interface Moment {
-  readonly now: number;
-  readonly unixMs: number;
-}
+/** What the quorum or the store tells the process about runs. */
+export type RunEvent =
+  /** This process is to start the run. */
+  | { readonly type: 'granted'; readonly run: Run }
+  /** The durable record of a run, unless this process holds it. */
+  | { readonly type: 'recorded'; readonly run: Run }
+  /** A finished run from the history of a store. */
+  | { readonly type: 'seen'; readonly run: Run }
+  | { readonly type: 'refused'; readonly run: RunId; readonly reason: Refusal }
+  /** The lease of a run in this process could not be renewed. */
+  | { readonly type: 'expired'; readonly run: RunId }
+  /** This process has decided that a run is lost or skipped. Only one process gets the event. */
+  | { readonly type: 'dropped'; readonly run: Run }
+  /** Two groups have met, and each had started the run. */
+  | { readonly type: 'doubled'; readonly run: Run; readonly other: string };
 
-/** What came of a call. */
-export type Verdict =
-  | { readonly type: 'run'; readonly attempt: number }
-  /** Another member runs it or has run it, or an earlier run of the job goes on. */
-  | { readonly type: 'skip' }
-  | ({ readonly type: 'noMajority' } & Minority);
+export type Effect =
+  | RunEvent
+  | { readonly type: 'send'; readonly to: readonly string[]; readonly message: Message }
+  | { readonly type: 'founded'; readonly without: readonly string[] }
+  /** This process has left its group, and takes no more input. */
+  | { readonly type: 'left' };
 
-/** Too few voters agreed. */
-export interface Minority {
-  readonly votes: number;
-  readonly needed: number;
-  /** Voters that are gone, but whose process may still run. */
-  readonly silent: readonly string[];
-}
-
-export type OnceEffect =
-  | { readonly type: 'send'; readonly to: readonly string[]; readonly message: OnceMessage }
-  | ({ readonly type: 'answer'; readonly verdict: Verdict } & FireId)
-  /** The member that ran a fire is gone, and this one has to run it. */
-  | ({ readonly type: 'restart'; readonly again: StartAgain } & FireId)
-  /** The member that ran a fire is gone, and no majority agreed to run it again. */
-  | ({ readonly type: 'abandoned' } & FireId);
-
-export function includesJob(filter: JobFilter, job: string): boolean {
-  return typeof filter === 'boolean' ? filter : filter.includes(job);
+export interface Time {
+  /**
+   * Monotonic milliseconds that leave out pauses of this process. After a pause, timers fire before the messages that
+   * arrived meanwhile are read, and everyone else would seem silent.
+   */
+  now: number;
+  unixMs: number;
 }
 
 /** What the parts of the core share. */
-export interface OnceContext {
-  readonly options: OnceCoreOptions;
-  readonly presence: Presence;
-  readonly voters: Voters;
-  readonly fires: Fires;
-  readonly emit: (effect: OnceEffect) => void;
-  /** Sends a message to some members. This one and those that are gone are left out. */
-  readonly send: (to: readonly string[], message: OnceMessage) => void;
+export interface Context {
+  readonly options: CoreOptions;
+  readonly time: Readonly<Time>;
+  readonly emit: (effect: Effect) => void;
 }

@@ -1,215 +1,317 @@
 import { assertNever } from '@ml/runtime';
-import { Admission } from './admission.ts';
-import { Ballots } from './ballots.ts';
-import { Candidate } from './candidate.ts';
-import type { Moment, OnceContext, OnceCoreOptions, OnceEffect } from './context.ts';
-import { Fires, newsOf, type StartAgain } from './fires.ts';
-import type { FireId, OnceMessage, RunNews } from './messages.ts';
-import { Presence } from './presence.ts';
-import { Voters } from './voters.ts';
+import { Census, nameOf, type Process, type Survey, type View } from './census.ts';
+import { type Context, type CoreOptions, type Effect, TICK_MS, type Time } from './context.ts';
+import { type Document, isProven, majority } from './document.ts';
+import { Founding } from './founding.ts';
+import type { Message, MessageOf } from './messages.ts';
+import { Outbox } from './outbox.ts';
+import { Replica } from './replica.ts';
+import { Requests } from './requests.ts';
+import { type Claim, keyOf, type Outcome, type Run, type RunId } from './run.ts';
+import { DEFAULT_VOTERS, minimumOf } from './seating.ts';
 
-export type OnceInput =
-  /** A scheduler asks whether to run a fire here. `again` starts it later, when the member that runs it is gone. */
-  | ({ readonly type: 'call'; readonly again: StartAgain | undefined } & FireId)
-  /** A run on this member has ended. */
-  | ({ readonly type: 'finished' } & FireId)
-  | { readonly type: 'message'; readonly from: string; readonly message: OnceMessage }
-  /** The living members now, this one included, sorted. */
-  | { readonly type: 'members'; readonly living: readonly string[] }
-  /** The process of a member has ended for certain. */
-  | { readonly type: 'ended'; readonly id: string }
-  /** No more runs here. */
-  | { readonly type: 'drain' }
-  | { readonly type: 'timeout' };
+/** A longer gap between two inputs is a pause of this process. */
+const MAX_GAP_MS = 2 * TICK_MS;
+/** How long a process that leaves waits for its removal to commit. */
+const LEAVE_MS = 5000;
+/** How long `forget()` is repeated to the peers. */
+const ANNOUNCE_MS = 60_000;
 
-const TICK_MS = 1000;
-/** How long the end of a run is repeated, in case messages are lost. */
-const REPEAT_MS = 5000;
-/** After this time without a sign of life, a voter loses its vote. */
-const MISSED_MS = 60_000;
+/** Both clocks of the runtime, in milliseconds. `now` is the monotonic one. */
+export interface Moment {
+  readonly now: number;
+  readonly unixMs: number;
+}
+
+export type Input =
+  | { readonly type: 'claim'; readonly claim: Claim }
+  | { readonly type: 'withdraw'; readonly run: RunId }
+  | { readonly type: 'report'; readonly run: RunId; readonly outcome: Outcome }
+  | { readonly type: 'message'; readonly from: string; readonly message: Message }
+  | { readonly type: 'view'; readonly view: View }
+  | { readonly type: 'survey'; readonly survey: Survey }
+  /** Gossip has lost a member. Only `ended` is proof. */
+  | { readonly type: 'down'; readonly id: string; readonly how: 'ended' | 'refused' | 'silent' }
+  | { readonly type: 'forget'; readonly name: string }
+  | { readonly type: 'leave' };
+
+/** Why runs cannot start. `absent` holds names that `forget()` accepts. */
+export type Obstacle =
+  | { readonly type: 'starting' | 'full' }
+  | {
+      readonly type: 'noQuorum' | 'tooFew' | 'unproven';
+      readonly present: number;
+      readonly needed: number;
+      readonly absent: readonly string[];
+    };
 
 /**
- * Decides which member runs each fire.
+ * Decides which process starts each run, without an outside store: see docs/design/jobs.md.
  *
- * 1. The schedulers of several members ask for the same fire (`call`). Each of these members waits for its turn.
- * 2. The first one asks all voters (`ask`). When more than half of them agree, it runs the fire and tells the others
- *    (`runs`), so that they do not ask any more.
- * 3. With too few votes it gives them back (`release`), waits a little, and asks again.
- * 4. If that member is gone before the run has ended, the others do the same for the next attempt.
- *
- * The class has no clock and no network: {@link handle} gets the time and an input, and returns what to do.
+ * It has no clock and no network. {@link step} takes inputs, and {@link flush} returns what to do about them.
  */
-export class OnceCore {
-  readonly #context: OnceContext;
-  readonly #ballots: Ballots;
-  readonly #candidate: Candidate;
-  readonly #admission: Admission;
-  #effects: OnceEffect[] = [];
+export class JobsCore {
+  readonly #time: Time = { now: 0, unixMs: 0 };
+  readonly #context: Context;
+  readonly #census = new Census(this.#time);
+  readonly #replica: Replica;
+  readonly #founding: Founding;
+  readonly #requests: Requests;
+  readonly #outbox: Outbox;
+  /** Records that are not known to be committed, with the version that wrote them. */
+  readonly #unsettled = new Map<string, { readonly id: RunId; readonly version: number }>();
+  /** When to stop repeating each forgotten name. */
+  readonly #announced = new Map<string, number>();
+  #effects: Effect[] = [];
+  /** The monotonic clock with its pauses, by which leases end. */
+  #realNow: number | undefined;
+  #renewedAt = 0;
+  #hasExpired: boolean = false;
   #tickAt = 0;
+  #leaveBy: number | undefined;
+  #hasLeft: boolean = false;
 
-  constructor(options: OnceCoreOptions) {
-    const { self, voters: atLeast } = options;
-    const presence = new Presence(self);
-    const emit = (effect: OnceEffect): void => {
-      this.#effects.push(effect);
-    };
-    this.#context = {
-      options,
-      presence,
-      voters: new Voters({ self, atLeast }),
-      fires: new Fires(),
-      emit,
-      send: (to, message) => {
-        const others = to.filter((id) => id !== self && presence.isLiving(id));
-        if (others.length > 0) emit({ type: 'send', to: others, message });
+  constructor(options: CoreOptions) {
+    const emit = (effect: Effect): void => void this.#effects.push(effect);
+    this.#context = { options, time: this.#time, emit };
+    this.#replica = new Replica(this.#context, this.#census, {
+      onChange: ({ runs }) => this.#unsettle(runs),
+      onRestore: (before) => this.#onRestore(before),
+      onRenew: () => {
+        this.#renewedAt = this.#realNow ?? 0;
+        this.#hasExpired = false;
       },
-    };
-    this.#ballots = new Ballots(this.#context);
-    this.#candidate = new Candidate(this.#context, this.#ballots);
-    this.#admission = new Admission(this.#context);
+      onReply: (message) => this.#onReply(message),
+    });
+    this.#founding = new Founding(this.#context, this.#census, this.#replica);
+    this.#requests = new Requests(options.id, emit);
+    this.#outbox = new Outbox(this.#context, this.#replica, this.#requests);
   }
 
-  /** When it wants the input `timeout` next. */
-  get nextTimeout(): number {
-    return Math.min(this.#tickAt, this.#admission.dueAt, this.#candidate.dueAt);
+  /** Milliseconds from the last call until {@link flush} is due without input. */
+  get idleMs(): number {
+    return Math.min(this.#tickAt, this.#replica.campaignAt, this.#outbox.dueAt) - this.#time.now;
   }
 
-  /** Takes an input, and returns what is to be done now, in this order. */
-  handle(moment: Moment, input: OnceInput): readonly OnceEffect[] {
+  /** The processes in the document, whose addresses are worth dialling when gossip does not know them. */
+  get known(): { readonly members: readonly Process[]; readonly unproven: readonly Process[] } {
+    const { members = [], unproven = [] } = this.#replica.document?.roll ?? {};
+    const isUndecided = ({ id }: Process): boolean => !this.#census.isDead(id);
+    return { members: members.filter(isUndecided), unproven: unproven.filter(isUndecided) };
+  }
+
+  /** Whether this process follows a group that starts runs. */
+  get isSettled(): boolean {
+    return this.#replica.leaderId !== undefined && this.#replica.stage !== 'forming';
+  }
+
+  get isProven(): boolean {
+    return this.#replica.stage === 'proven';
+  }
+
+  history(job?: string): readonly Run[] {
+    return this.#replica.document?.table.list(job) ?? [];
+  }
+
+  obstacle(atMostOnce: boolean): Obstacle | undefined {
+    const { document, seat } = this.#replica;
+    const { voters = DEFAULT_VOTERS } = this.#context.options;
+    const minimum = minimumOf(this.#context);
+    if (document === undefined || seat === undefined || !this.isSettled) {
+      const { present, absent } = this.#founding;
+      const needed = Math.max(minimum, majority(present.length + absent.length));
+      const counts = { present: present.length, needed, absent: absent.map(nameOf) };
+      if (absent.length > 0) return { type: 'noQuorum', ...counts };
+      return present.length < minimum ? { type: 'tooFew', ...counts } : { type: 'starting' };
+    }
+    const { members, unproven, stage } = document.roll;
+    const counts = { present: members.length, needed: majority(voters), absent: [] };
+    if (members.length < minimum) return { type: 'tooFew', ...counts };
+    if (document.table.isFull) return { type: 'full' };
+    if (!atMostOnce || stage === 'proven') return undefined;
+    const absent = this.#census.absent(unproven, members).map(nameOf);
+    if (absent.length === 0) return { type: 'tooFew', ...counts };
+    return { type: 'unproven', ...counts, needed: members.length + absent.length, absent };
+  }
+
+  step(moment: Moment, input: Input): void {
+    if (this.#hasLeft) return;
+    this.#setTime(moment);
     switch (input.type) {
-      case 'call':
-        this.#candidate.call(moment, input, input.again);
-        break;
-      case 'finished':
-        this.#finish(moment, input);
-        break;
+      case 'claim':
+        this.#claim(input.claim);
+        return;
+      case 'withdraw':
+        this.#requests.claims.delete(keyOf(input.run));
+        return;
+      case 'report':
+        this.#outbox.report(this.#requests.report(input.run, input.outcome));
+        return;
       case 'message':
-        this.#receive(moment, input.from, input.message);
+        this.#receive(input.from, input.message);
+        return;
+      case 'view':
+        this.#census.see(input.view);
         break;
-      case 'members':
-        this.#updateMembers(moment, input.living);
+      case 'survey':
+        this.#census.survey(input.survey);
         break;
-      case 'ended':
-        this.#end(moment, input.id);
+      case 'down':
+        if (input.how === 'ended') this.#census.bury(input.id);
+        if (input.how === 'refused') this.#census.refuse(input.id);
+        this.#replica.suspect(input.id);
         break;
-      case 'drain':
-        this.#candidate.drain();
+      case 'forget':
+        this.#forget(input.name);
         break;
-      case 'timeout':
-        if (this.#tickAt <= moment.now) this.#tick(moment);
-        this.#admission.advance(moment);
-        this.#candidate.advance(moment);
-        break;
+      case 'leave':
+        this.#leaveBy ??= this.#time.now + LEAVE_MS;
+        this.#requests.claims.clear();
+        this.#outbox.leave();
+        return;
       default:
         assertNever(input);
+    }
+    this.#replica.leader?.review();
+  }
+
+  /** Acts on the inputs so far and on the time. Returns the effects in the order in which to apply them. */
+  flush(moment: Moment): readonly Effect[] {
+    if (!this.#hasLeft) {
+      this.#setTime(moment);
+      if (this.#time.now >= this.#tickAt) this.#tick();
+      do {
+        this.#outbox.send();
+        this.#replica.advance();
+        this.#settle();
+      } while (this.#outbox.dueAt <= this.#time.now);
+      this.#leaveIfDone();
     }
     const effects = this.#effects;
     this.#effects = [];
     return effects;
   }
 
-  #receive(moment: Moment, from: string, message: OnceMessage): void {
-    const { presence, voters, fires, send } = this.#context;
-    if ('voters' in message) voters.merge(message.voters);
-    // It may have missed the greeting, because it runs jobs only since now.
-    if (presence.hear(from)) send([from], { type: 'voters', voters: voters.list() });
+  #setTime({ now, unixMs }: Moment): void {
+    this.#time.now += Math.min(now - (this.#realNow ?? now), MAX_GAP_MS);
+    this.#time.unixMs = unixMs;
+    this.#realNow = now;
+  }
+
+  #claim(claim: Claim): void {
+    const key = keyOf(claim);
+    const isNew = !this.#requests.claims.has(key);
+    this.#requests.claims.set(key, claim);
+    if (!isNew) return;
+    const run = this.#replica.document?.table.get(claim);
+    const isDecided = run !== undefined && run.state !== 'interrupted';
+    if (!isDecided) this.#outbox.claim(claim);
+    else if (!this.#unsettled.has(key)) this.#observe(run);
+  }
+
+  #receive(from: string, message: Message): void {
+    const replica = this.#replica;
+    this.#census.hear(from);
     switch (message.type) {
-      case 'ask': {
-        const { job, at, round } = message;
-        const answer = this.#ballots.vote(moment, from, message);
-        const known = fires.find(message);
-        const news = known === undefined ? [] : newsOf(known);
-        send([from], { type: 'vote', job, at, round, ...answer, news, voters: voters.list() });
+      case 'seek':
+        this.#founding.hear(from, message);
+        replica.leader?.beacon([from]);
         return;
-      }
-      case 'vote':
-        this.#candidate.count(moment, from, message);
-        this.#learn(moment, message.news);
+      case 'bye':
+        this.#census.bury(from);
+        replica.suspect(from);
+        replica.leader?.review();
         return;
-      case 'release':
-        this.#ballots.release(from, message, message.round);
-        return;
-      case 'runs':
-        this.#learn(moment, message.runs);
-        return;
-      case 'join': {
-        const since = voters.find(from)?.since ?? 0;
-        const known = since > this.#ballots.latest;
-        send([from], { type: 'joined', round: message.round, known, voters: voters.list() });
-        return;
-      }
-      case 'joined':
-        this.#admission.hear(moment, from, message);
-        return;
-      case 'voters':
+      case 'forget':
+        for (const name of message.names) this.#census.forget(name);
         return;
       default:
-        assertNever(message);
+    }
+    if (message.group === replica.group) replica.receive(from, message);
+    else if (message.type === 'beacon' && this.#founding.prefers(message)) {
+      replica.defect(from, message);
     }
   }
 
-  #learn(moment: Moment, news: readonly RunNews[]): void {
-    for (const run of news) this.#context.fires.learn(run, moment.now);
-    this.#candidate.advance(moment);
-  }
-
-  /** A run on this member has ended. */
-  #finish({ now }: Moment, id: FireId): void {
-    const { options, presence, fires, send } = this.#context;
-    const fire = fires.find(id);
-    // Others may have taken this member for gone, and have run the fire again.
-    if (fire?.runner !== options.self) return;
-    const { job, at, attempt, runner } = fire;
-    fires.learn({ job, at, attempt, runner, done: true }, now);
-    send(presence.workers, { type: 'runs', runs: newsOf(fire) });
-  }
-
-  #updateMembers(moment: Moment, living: readonly string[]): void {
-    const { presence, voters, send } = this.#context;
-    const added = presence.update(living, moment.now);
-    send(added, { type: 'voters', voters: voters.list() });
-    this.#admission.advance(moment);
-  }
-
-  #end({ unixMs }: Moment, id: string): void {
-    const { presence, voters, send } = this.#context;
-    if (voters.end(id, unixMs)) send(presence.workers, { type: 'voters', voters: voters.list() });
-  }
-
-  #tick(moment: Moment): void {
-    const { presence, voters, fires } = this.#context;
-    this.#tickAt = moment.now + TICK_MS;
-    this.#repeatRuns(moment);
-    this.#candidate.takeOver(moment);
-    fires.expire(moment.now);
-    presence.expire(moment.now);
-    voters.settle(moment.unixMs);
-    this.#missVoters(moment);
-  }
-
-  /** Tells the others again what runs on this member, or has ended a moment ago. */
-  #repeatRuns({ now }: Moment): void {
-    const { options, presence, fires, send } = this.#context;
-    const runs: RunNews[] = [];
-    for (const fire of fires) {
-      if (fire.runner !== options.self) continue;
-      if (!fire.done) fire.changedAt = now;
-      if (fire.changedAt + REPEAT_MS >= now) runs.push(...newsOf(fire));
+  #onReply(message: MessageOf<'refusal' | 'release'>): void {
+    if (message.type === 'release') {
+      if (this.#leaveBy !== undefined) this.#leaveBy = this.#time.now;
+      return;
     }
-    if (runs.length > 0) send(presence.workers, { type: 'runs', runs });
+    for (const run of message.runs) {
+      if (this.#requests.claims.has(keyOf(run))) this.#requests.refuse(run, message.reason);
+    }
   }
 
-  /** Takes the vote from members that have been silent for long, so that new ones can have it. */
-  #missVoters({ now, unixMs }: Moment): void {
-    const { options, presence, voters } = this.#context;
-    const present = voters.at(unixMs).map(({ id }) => id);
-    const silent = present.filter((id) => presence.countMissingMs(id, now) >= MISSED_MS);
-    if (silent.length === 0) return;
-    if (present.length - silent.length >= voters.needed(unixMs)) {
-      for (const id of silent) voters.miss(id, unixMs);
-    } else if (options.atMostOnce === false && presence.workers.length > silent.length) {
-      // They may go on without us, but more likely their machines are lost.
-      for (const id of silent) voters.end(id, unixMs);
+  #onRestore(before: Document | undefined): void {
+    const waiting = [...this.#unsettled.values()].map(({ id }) => id);
+    this.#unsettle([...waiting, ...(before?.table.open ?? []), ...this.history()]);
+  }
+
+  #unsettle(runs: readonly RunId[]): void {
+    const version = this.#replica.document?.position.version ?? 0;
+    for (const id of runs) this.#unsettled.set(keyOf(id), { id, version });
+  }
+
+  /** Passes on the records that have been committed. Nothing starts, and no call is answered, on any other. */
+  #settle(): void {
+    const { document, settled } = this.#replica;
+    if (settled < 0) return;
+    for (const [key, { id, version }] of this.#unsettled) {
+      if (version > settled) continue;
+      this.#unsettled.delete(key);
+      const run = document?.table.get(id);
+      if (run !== undefined) this.#observe(run);
+      else if (!this.#requests.claims.has(key)) this.#requests.refuse(id, 'pruned');
     }
+  }
+
+  #observe(run: Run): void {
+    const roll = this.#replica.document?.roll;
+    // A grant that an earlier group never committed can reach a new group with the records.
+    const mayStart = !run.atMostOnce || (roll !== undefined && isProven(roll, run.at));
+    this.#outbox.report(this.#requests.observe(run, mayStart));
+  }
+
+  #forget(name: string): void {
+    const { members, unproven } = this.known;
+    const named = [...members, ...unproven, ...this.#census.view.predecessors].filter(
+      ({ id, address }) => id === name || address === name,
+    );
+    for (const each of [name, ...named.flatMap(({ id, address }) => [id, address])]) {
+      if (each === '') continue;
+      this.#census.forget(each);
+      this.#announced.set(each, this.#time.now + ANNOUNCE_MS);
+    }
+  }
+
+  #tick(): void {
+    const { options, emit } = this.#context;
+    const { now } = this.#time;
+    this.#tickAt = now + TICK_MS;
+    this.#replica.tick();
+    this.#founding.tick();
+    if (!this.#hasExpired && (this.#realNow ?? 0) - this.#renewedAt > options.leaseMs) {
+      this.#hasExpired = true;
+      for (const run of this.#requests.held.values()) emit({ type: 'expired', run });
+    }
+    for (const [name, until] of this.#announced) if (now > until) this.#announced.delete(name);
+    const names = [...this.#announced.keys()];
+    if (names.length > 0) this.#broadcast({ type: 'forget', names });
+  }
+
+  #leaveIfDone(): void {
+    if (this.#leaveBy === undefined) return;
+    const { group, leader } = this.#replica;
+    const isAlone = this.#census.peers.length === 0;
+    const isNeeded = group !== '' && !(leader?.isLast ?? isAlone);
+    if (isNeeded && this.#time.now < this.#leaveBy) return;
+    this.#hasLeft = true;
+    this.#broadcast({ type: 'bye' });
+    this.#context.emit({ type: 'left' });
+  }
+
+  #broadcast(message: Message): void {
+    this.#context.emit({ type: 'send', to: this.#census.peers.map(({ id }) => id), message });
   }
 }

@@ -1,138 +1,152 @@
 import { isRecord } from '@ml/runtime';
-import type { Voter } from './voters.ts';
+import { type Change, type Position, type Snapshot, STAGES, type Stage } from './document.ts';
+import {
+  type Claim,
+  FINAL_STATES,
+  OPEN_STATES,
+  OUTCOMES,
+  REFUSALS,
+  type Refusal,
+  type Report,
+  type RunId,
+} from './run.ts';
 
-/** A fire: one run of a job, which is due at a certain time. Only one member is to run it. */
-export interface FireId {
-  readonly job: string;
-  /** When it is due, in Unix milliseconds. */
-  readonly at: number;
-}
-
-/** Who runs a fire, or did. */
-export interface RunNews extends FireId {
-  /** 0, and one more each time that the member that ran it was gone. */
-  readonly attempt: number;
-  readonly runner: string;
-  readonly done: boolean;
-}
-
-/** What a member asks a voter. */
-export interface Question extends FireId {
-  readonly attempt: number;
-  /** The voters of this time are asked: those of the fire at first, the present ones when it is run again. */
-  readonly votersAt: number;
-  /** The number of the question, for this fire or others. */
-  readonly round: number;
-}
-
-/**
- * `yes`: this voter votes for no other member in this attempt. `later`: ask again, from `attempt` on. `never`: it will
- * not vote for this fire any more.
- */
-export type Vote = 'yes' | 'later' | 'never';
-
-/** What members tell each other. All but `ask` and `join` are sent without being asked, or as an answer to these. */
-export type OnceMessage =
-  /** Asks a voter for its vote. */
-  | ({ readonly type: 'ask' } & Question)
-  | ({
-      readonly type: 'vote';
-      readonly round: number;
-      readonly vote: Vote;
-      readonly attempt: number;
-      readonly news: readonly RunNews[];
-      readonly voters: readonly Voter[];
-    } & FireId)
-  /** The sender does not need the votes of this round. */
-  | ({ readonly type: 'release'; readonly round: number } & FireId)
-  /** Runs that have started or ended. Sent again each second while they go on. */
-  | { readonly type: 'runs'; readonly runs: readonly RunNews[] }
-  /** The sender wants to become a voter. It is in its own list. */
-  | { readonly type: 'join'; readonly round: number; readonly voters: readonly Voter[] }
-  /** Whether the sender counts the other one in all of its votes from now on. */
+/** Messages within a group. Each travels with the sender's group, term and life. */
+export type GroupBody =
+  /** From a leader to processes that are not its members. */
+  | { readonly type: 'beacon'; readonly stage: Stage; readonly parent: string }
+  /** Asks for a seat. `past` is the document of the group that the sender has given up. */
+  | { readonly type: 'join'; readonly address: string; readonly past?: Snapshot }
+  /** Takes a document from `base` to `version`. Without a change it is a heartbeat. */
   | {
-      readonly type: 'joined';
-      readonly round: number;
-      readonly known: boolean;
-      readonly voters: readonly Voter[];
+      readonly type: 'append';
+      readonly base: Position;
+      readonly version: number;
+      readonly change?: Change;
+      /** Runs up to this version may start. */
+      readonly settled: number;
+      /** Members whose leases this message does not renew. */
+      readonly late: readonly string[];
     }
-  | { readonly type: 'voters'; readonly voters: readonly Voter[] };
+  | { readonly type: 'snapshot'; readonly snapshot: Snapshot }
+  /** The version that the sender holds in this term, or -1. */
+  | { readonly type: 'ack'; readonly version: number }
+  /** Asks for a vote. A trial is Raft's pre-vote, and binds nobody. */
+  | { readonly type: 'poll'; readonly isTrial: boolean; readonly position: Position }
+  | { readonly type: 'vote'; readonly isTrial: boolean }
+  /** From a leader that leaves: campaign now. */
+  | { readonly type: 'handover' }
+  | {
+      readonly type: 'request';
+      readonly claims: readonly Claim[];
+      readonly reports: readonly Report[];
+    }
+  | { readonly type: 'refusal'; readonly reason: Refusal; readonly runs: readonly RunId[] }
+  | { readonly type: 'leave' }
+  /** The removal of a member that leaves is committed. */
+  | { readonly type: 'release' };
 
-/** Messages about jobs with longer names are ignored. */
+export type GroupMessage = GroupBody & {
+  readonly group: string;
+  readonly term: number;
+  readonly life: number;
+};
+
+export type Message =
+  | GroupMessage
+  /** The sender has no leader. */
+  | { readonly type: 'seek'; readonly life: number; readonly hasDocument: boolean }
+  /** The sender has stopped for good. */
+  | { readonly type: 'bye' }
+  /** An operator vouches that no process runs under these ids or addresses. */
+  | { readonly type: 'forget'; readonly names: readonly string[] };
+
+export type MessageOf<Type extends Message['type']> = Extract<Message, { type: Type }>;
+
 export const MAX_JOB_LENGTH = 1024;
-const MAX_ID_LENGTH = 512;
-const MAX_ITEMS = 10_000;
 
-/** Checks a message of another member. Undefined if it is not one. */
-export function readMessage(data: unknown): OnceMessage | undefined {
-  if (!isRecord(data)) return undefined;
-  const { type, job, at, attempt, votersAt, round, vote, news, runs, known, voters } = data;
-  switch (type) {
-    case 'ask':
-      return isJob(job) && isTime(at) && isCount(attempt) && isTime(votersAt) && isCount(round)
-        ? { type, job, at, attempt, votersAt, round }
-        : undefined;
-    case 'vote':
-      return isJob(job) &&
-        isTime(at) &&
-        isCount(attempt) &&
-        isCount(round) &&
-        (vote === 'yes' || vote === 'later' || vote === 'never') &&
-        isList(news, isRunNews) &&
-        isList(voters, isVoter)
-        ? { type, job, at, attempt, round, vote, news, voters }
-        : undefined;
-    case 'release':
-      return isJob(job) && isTime(at) && isCount(round) ? { type, job, at, round } : undefined;
-    case 'runs':
-      return isList(runs, isRunNews) ? { type, runs } : undefined;
-    case 'join':
-      return isCount(round) && isList(voters, isVoter) ? { type, round, voters } : undefined;
-    case 'joined':
-      return isCount(round) && typeof known === 'boolean' && isList(voters, isVoter)
-        ? { type, round, known, voters }
-        : undefined;
-    case 'voters':
-      return isList(voters, isVoter) ? { type, voters } : undefined;
-    default:
-      return undefined;
-  }
+type Check = (value: unknown) => boolean;
+
+const flag: Check = (value) => typeof value === 'boolean';
+const integer: Check = Number.isSafeInteger;
+const finite: Check = Number.isFinite;
+const text: Check = (value) => typeof value === 'string' && value.length <= MAX_JOB_LENGTH;
+
+function oneOf(values: readonly unknown[]): Check {
+  return (value) => values.includes(value);
 }
 
-function isRunNews(value: unknown): value is RunNews {
-  if (!isRecord(value)) return false;
-  const { job, at, attempt, runner, done } = value;
-  return isJob(job) && isTime(at) && isCount(attempt) && isId(runner) && typeof done === 'boolean';
+function list(item: Check): Check {
+  return (value) => Array.isArray(value) && value.every(item);
 }
 
-function isVoter(value: unknown): value is Voter {
-  if (!isRecord(value)) return false;
-  const { id, since, until, admitted, missedBy } = value;
-  return (
-    isId(id) &&
-    isTime(since) &&
-    isTime(until) &&
-    typeof admitted === 'boolean' &&
-    isList(missedBy, isId)
-  );
+function optional(check: Check): Check {
+  return (value) => value === undefined || check(value);
 }
 
-function isList<T>(value: unknown, isItem: (item: unknown) => item is T): value is readonly T[] {
-  return Array.isArray(value) && value.length <= MAX_ITEMS && value.every(isItem);
+function shape(fields: Readonly<Record<string, Check>>): Check {
+  const checks = Object.entries(fields);
+  return (value) => isRecord(value) && checks.every(([name, check]) => check(value[name]));
 }
 
-function isJob(value: unknown): value is string {
-  return typeof value === 'string' && value.length <= MAX_JOB_LENGTH;
-}
+const runId = { job: text, at: integer };
+const terms = { atMostOnce: flag, maxAttempts: integer, leaseMs: finite };
+const run = shape({
+  ...runId,
+  ...terms,
+  state: oneOf([...OPEN_STATES, ...FINAL_STATES]),
+  runner: text,
+  attempt: integer,
+  startedAt: finite,
+  endedAt: finite,
+});
+const seat = { id: text, life: integer, address: text, listed: flag };
+const roll = shape({
+  stage: oneOf(STAGES),
+  parent: text,
+  members: list(shape({ ...seat, voter: flag })),
+  unproven: list(shape({ ...seat, writtenOff: flag })),
+  established: flag,
+  provenFrom: finite,
+});
+const position = { term: integer, version: integer };
+const table = { runs: list(run), pruned: list(shape(runId)), floor: integer };
+const snapshot = shape({ ...position, ...table, roll });
+const header = { group: text, term: integer, life: integer };
 
-function isId(value: unknown): value is string {
-  return typeof value === 'string' && value.length <= MAX_ID_LENGTH;
-}
+const CHECKS: Readonly<Record<Message['type'], Check>> = {
+  beacon: shape({ ...header, stage: oneOf(STAGES), parent: text }),
+  join: shape({ ...header, address: text, past: optional(snapshot) }),
+  append: shape({
+    ...header,
+    base: shape(position),
+    version: integer,
+    change: optional(shape({ ...table, roll: optional(roll) })),
+    settled: integer,
+    late: list(text),
+  }),
+  snapshot: shape({ ...header, snapshot }),
+  ack: shape({ ...header, version: integer }),
+  poll: shape({ ...header, isTrial: flag, position: shape(position) }),
+  vote: shape({ ...header, isTrial: flag }),
+  handover: shape(header),
+  request: shape({
+    ...header,
+    claims: list(shape({ ...runId, ...terms, noOverlap: flag })),
+    reports: list(shape({ ...runId, attempt: integer, outcome: oneOf(OUTCOMES) })),
+  }),
+  refusal: shape({ ...header, reason: oneOf(REFUSALS), runs: list(shape(runId)) }),
+  leave: shape(header),
+  release: shape(header),
+  seek: shape({ life: integer, hasDocument: flag }),
+  bye: shape({}),
+  forget: shape({ names: list(text) }),
+};
 
-function isCount(value: unknown): value is number {
-  return Number.isSafeInteger(value) && Number(value) >= 0;
-}
-
-function isTime(value: unknown): value is number {
-  return typeof value === 'number' && Number.isFinite(value);
+/** Checks what another process has sent. Unknown fields are allowed, for later releases. */
+export function isMessage(data: unknown): data is Message {
+  if (!isRecord(data)) return false;
+  const { type } = data;
+  if (typeof type !== 'string' || !Object.hasOwn(CHECKS, type)) return false;
+  return CHECKS[type as Message['type']](data);
 }

@@ -1,0 +1,19 @@
+import type { Claim, Outcome, Run, RunId } from './core/run.ts';
+import type { Hindrance } from './hindrance.ts';
+
+/** Decides who starts each run: a quorum of the processes, or a store. It answers with `RunEvent`s. */
+export interface Arbiter {
+  /** Asks for a run until it is granted, recorded or refused. */
+  claim(claim: Claim): void;
+  withdraw(run: RunId): void;
+  /** Records the outcome of a run that was granted. */
+  report(run: RunId, outcome: Outcome): void;
+  /** Undefined if no reason is known why runs should not start. */
+  hindrance(atMostOnce: boolean): Hindrance | undefined;
+  /** The records that this process has at hand, which can be a minute old with a store. */
+  recent(): readonly Run[];
+  history(job: string | undefined): Promise<readonly Run[]>;
+  forget(name: string): void;
+  /** Delivers the last reports and hands over this process's duties. Never rejects. */
+  leave(): Promise<void>;
+}

@@ -1,0 +1,74 @@
+import type { RunEvent } from './context.ts';
+import {
+  type Claim,
+  isActive,
+  keyOf,
+  type Outcome,
+  type Refusal,
+  type Report,
+  type Run,
+  type RunId,
+  reported,
+} from './run.ts';
+
+/**
+ * What one process has asked of the quorum or the store, and which runs it holds. Requests stay here until a record answers
+ * them, so they can be repeated after any loss.
+ */
+export class Requests {
+  readonly claims: Map<string, Claim> = new Map();
+  readonly reports: Map<string, Report> = new Map();
+  /** Granted, and not yet reported as ended. */
+  readonly held: Map<string, Run> = new Map();
+  readonly #self: string;
+  readonly #emit: (event: RunEvent) => void;
+
+  constructor(self: string, emit: (event: RunEvent) => void) {
+    this.#self = self;
+    this.#emit = emit;
+  }
+
+  /** Queues the outcome of a run that this process holds. */
+  report(id: RunId, outcome: Outcome): Report | undefined {
+    const key = keyOf(id);
+    const run = this.held.get(key);
+    if (outcome !== 'overdue') this.held.delete(key);
+    return run && this.#queue(run, outcome);
+  }
+
+  refuse(id: RunId, reason: Refusal): void {
+    this.claims.delete(keyOf(id));
+    this.#emit({ type: 'refused', run: id, reason });
+  }
+
+  /**
+   * Takes the durable record of a run. Returns a report if it is a grant that goes back unused.
+   * @param mayStart false if a grant to this process is not safe to use
+   */
+  observe(run: Run, mayStart: boolean): Report | undefined {
+    const key = keyOf(run);
+    const report = this.reports.get(key);
+    if (report && reported(run, this.#self, report, 0) === undefined) this.reports.delete(key);
+    const isOurs = isActive(run) && run.runner === this.#self;
+    // The claim on an interrupted run stands until somebody has taken it over.
+    const wasWanted = run.state !== 'interrupted' && this.claims.delete(key);
+    if (isOurs && this.held.get(key)?.attempt === run.attempt) return undefined;
+    if (!isOurs || this.reports.has(key) || this.held.has(key)) {
+      this.#emit({ type: 'recorded', run });
+      return undefined;
+    }
+    if (wasWanted && mayStart) {
+      this.held.set(key, run);
+      this.#emit({ type: 'granted', run });
+      return undefined;
+    }
+    if (wasWanted) this.#emit({ type: 'refused', run, reason: 'unproven' });
+    return this.#queue(run, 'unused');
+  }
+
+  #queue({ job, at, attempt, token }: Run, outcome: Outcome): Report {
+    const report = { job, at, attempt, outcome, ...(token !== undefined && { token }) };
+    this.reports.set(keyOf(report), report);
+    return report;
+  }
+}

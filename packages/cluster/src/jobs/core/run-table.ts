@@ -1,0 +1,159 @@
+import { encodeUtf8 } from '@ml/wire';
+import { isOpen, type Refusal, type Run, type RunId } from './run.ts';
+
+/** Finished runs that each job keeps as its history, and for how long. */
+export const HISTORY_RUNS = 10;
+export const HISTORY_MS: number = 35 * 86_400_000;
+/** Other finished runs are kept this long, which exceeds the time that a call can wait. */
+const RETAIN_MS = 600_000;
+/** Above this many records, finished runs are pruned early, but not within `MIN_RETAIN_MS`. */
+const CROWDED_RUNS = 10_000;
+const MIN_RETAIN_MS = 2000;
+/** A snapshot has to fit into one message of 16 MiB. */
+const MAX_BYTES = 14 * 1024 * 1024;
+/** Encoded size of a record without its two strings. */
+const RECORD_BYTES = 140;
+
+/** An update of the table. A snapshot is the update of an empty table. */
+export interface TableChange {
+  readonly runs: readonly Run[];
+  /** Finished runs to forget. Each raises the floor of its job. */
+  readonly pruned: readonly RunId[];
+  /** The floor of all jobs. */
+  readonly floor: number;
+}
+
+interface Job {
+  readonly nameBytes: number;
+  readonly runs: Map<number, Run>;
+  /** The latest due time that was pruned. */
+  floor: number;
+}
+
+/**
+ * The records of recent runs. A floor remembers what was pruned: a run due at or below it can never start, so forgetting
+ * a record cannot double a run.
+ */
+export class RunTable {
+  readonly #jobs = new Map<string, Job>();
+  readonly #open = new Set<Run>();
+  #floor = 0;
+  #size = 0;
+  #bytes = 0;
+
+  /** The runs that are running or wait for another attempt. */
+  get open(): ReadonlySet<Run> {
+    return this.#open;
+  }
+
+  get floor(): number {
+    return this.#floor;
+  }
+
+  get isCrowded(): boolean {
+    return this.#size > CROWDED_RUNS;
+  }
+
+  get isFull(): boolean {
+    return this.#bytes >= MAX_BYTES;
+  }
+
+  get({ job, at }: RunId): Run | undefined {
+    return this.#jobs.get(job)?.runs.get(at);
+  }
+
+  /** The records of one job, or of all. */
+  list(job?: string): Run[] {
+    if (job !== undefined) return [...(this.#jobs.get(job)?.runs.values() ?? [])];
+    return [...this.#jobs.values()].flatMap(({ runs }) => [...runs.values()]);
+  }
+
+  /** Why a run without a record cannot get one. */
+  refusal({ job, at }: RunId): Refusal | undefined {
+    const floor = this.#jobs.get(job)?.floor ?? 0;
+    if (at === floor) return 'pruned';
+    return at <= Math.max(floor, this.#floor) ? 'tooOld' : undefined;
+  }
+
+  put(run: Run): void {
+    const job = this.#job(run.job);
+    this.#remove(job, run.at);
+    job.runs.set(run.at, run);
+    this.#size += 1;
+    this.#bytes += bytesOf(job, run);
+    if (isOpen(run)) this.#open.add(run);
+  }
+
+  apply({ runs, pruned, floor }: TableChange): void {
+    for (const { job: name, at } of pruned) {
+      const job = this.#job(name);
+      job.floor = Math.max(job.floor, at);
+      this.#remove(job, at);
+    }
+    for (const run of runs) this.put(run);
+    if (floor <= this.#floor) return;
+    this.#floor = floor;
+    for (const [name, job] of this.#jobs) {
+      if (job.runs.size > 0 || job.floor > floor) continue;
+      this.#jobs.delete(name);
+      this.#bytes -= floorBytes(job);
+    }
+  }
+
+  snapshot(): TableChange {
+    const pruned = [...this.#jobs]
+      .filter(([, { floor }]) => floor > this.#floor)
+      .map(([job, { floor }]) => ({ job, at: floor }));
+    return { runs: this.list(), pruned, floor: this.#floor };
+  }
+
+  /** The update that forgets what is no longer needed. */
+  prune(unixMs: number): TableChange {
+    const pruned: Run[] = [];
+    const spare: { readonly run: Run; readonly rank: number }[] = [];
+    let floor = this.#floor;
+    for (const job of this.#jobs.values()) {
+      if (job.runs.size === 0 && job.floor < unixMs - RETAIN_MS) floor = Math.max(floor, job.floor);
+      const newestFirst = [...job.runs.values()].filter((run) => !isOpen(run));
+      newestFirst.sort((a, b) => b.at - a.at);
+      newestFirst.forEach((run, rank) => {
+        const ageMs = unixMs - run.endedAt;
+        if (ageMs > (rank < HISTORY_RUNS ? HISTORY_MS : RETAIN_MS)) pruned.push(run);
+        else if (ageMs > MIN_RETAIN_MS) spare.push({ run, rank });
+      });
+    }
+    const excess = this.#size - pruned.length - CROWDED_RUNS;
+    if (excess > 0) {
+      spare.sort((a, b) => b.rank - a.rank || a.run.at - b.run.at);
+      for (const { run } of spare.slice(0, excess)) pruned.push(run);
+    }
+    return { runs: [], pruned: pruned.map(({ job, at }) => ({ job, at })), floor };
+  }
+
+  #job(name: string): Job {
+    let job = this.#jobs.get(name);
+    if (job === undefined) {
+      job = { nameBytes: encodeUtf8(name).length, runs: new Map(), floor: 0 };
+      this.#jobs.set(name, job);
+      this.#bytes += floorBytes(job);
+    }
+    return job;
+  }
+
+  #remove(job: Job, at: number): void {
+    const run = job.runs.get(at);
+    if (run === undefined) return;
+    job.runs.delete(at);
+    this.#open.delete(run);
+    this.#size -= 1;
+    this.#bytes -= bytesOf(job, run);
+  }
+}
+
+function bytesOf(job: Job, run: Run): number {
+  return RECORD_BYTES + job.nameBytes + run.runner.length;
+}
+
+function floorBytes(job: Job): number {
+  return job.nameBytes + 20;
+}

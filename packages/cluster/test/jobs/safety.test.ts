@@ -1,0 +1,411 @@
+// One test for each safety rule of the core. mutate.ts switches the rules off, one at a time, to show that.
+import { describe, expect, test } from 'vitest';
+import type { GroupBody } from '../../src/jobs/core/messages.ts';
+import { isMessage } from '../../src/jobs/core/messages.ts';
+import { RunTable } from '../../src/jobs/core/run-table.ts';
+import { addressOf, claim, EPOCH, run, Script, seat, snapshot } from './script.ts';
+
+const AT_5 = { term: 1, version: 5 };
+const poll = (isTrial: boolean, position = AT_5): GroupBody => ({
+  type: 'poll',
+  isTrial,
+  position,
+});
+const grant = (settled: number, base = AT_5): GroupBody => {
+  const change = { runs: [run()], pruned: [], floor: 0 };
+  return { type: 'append', base, version: base.version + 1, change, settled, late: [] };
+};
+const heartbeat = (version: number, late: string[] = []): GroupBody => {
+  return { type: 'append', base: { term: 1, version }, version, settled: version, late };
+};
+const join = (id: string, past?: ReturnType<typeof snapshot>): GroupBody => {
+  return { type: 'join', address: addressOf(id), ...(past && { past }) };
+};
+const votersOf = ({ members }: { members: readonly { id: string; voter: boolean }[] }): string =>
+  members.flatMap(({ id, voter }) => (voter ? id : [])).join('');
+
+describe('a follower', () => {
+  test('votes once in a term', () => {
+    const a = Script.following(snapshot('abc'));
+    a.hear('b', poll(false), { term: 2 });
+    a.hear('c', poll(false), { term: 2 });
+    expect(a.sent('vote')).toHaveLength(1);
+  });
+
+  test('votes for no document that is older than its own', () => {
+    const a = Script.following(snapshot('abc'));
+    a.hear('c', poll(false, { term: 1, version: 4 }), { term: 2 });
+    expect(a.sent('vote')).toEqual([]);
+  });
+
+  test('refuses a pre-vote while it hears its leader', () => {
+    const a = Script.following(snapshot('abc'));
+    a.hear('c', poll(true));
+    expect(a.sent('vote')).toEqual([]);
+    a.wait(1600);
+    a.hear('c', poll(true));
+    expect(a.sent('vote')).toHaveLength(1);
+  });
+
+  test('ignores the leader of an older term, and tells it the new one', () => {
+    const a = Script.following(snapshot('abc'));
+    a.call();
+    a.hear('c', poll(false), { term: 2 });
+    a.hear('b', grant(6));
+    expect(a.granted).toEqual([]);
+    expect(a.sent('ack')).toMatchObject([{ term: 2, version: -1 }]);
+  });
+
+  test('applies no change after a gap', () => {
+    const a = Script.following(snapshot('abc'));
+    a.hear('b', grant(7, { term: 1, version: 6 }));
+    expect(a.sent('ack')).toMatchObject([{ version: -1 }]);
+  });
+
+  test('lets no delayed snapshot take back a version', () => {
+    const a = Script.following(snapshot('abc'));
+    a.hear('b', grant(5));
+    a.hear('b', { type: 'snapshot', snapshot: snapshot('abc') });
+    expect(a.core.history()).toHaveLength(1);
+  });
+
+  test('starts a run only once its grant is committed', () => {
+    const a = Script.following(snapshot('abc'));
+    a.call();
+    a.hear('b', grant(5));
+    expect(a.granted).toEqual([]);
+    a.hear('b', heartbeat(6));
+    expect(a.granted).toHaveLength(1);
+  });
+
+  test('does not start a run again while its report is on the way', () => {
+    const a = Script.following(snapshot('abc'));
+    a.call();
+    a.hear('b', grant(6));
+    a.step({ type: 'report', run: run(), outcome: 'succeeded' });
+    a.call();
+    expect(a.granted).toHaveLength(1);
+  });
+
+  test('returns a grant that nobody waits for', () => {
+    const a = Script.following(snapshot('abc'));
+    a.hear('b', grant(6));
+    expect(a.granted).toEqual([]);
+    expect(a.sent('request')).toMatchObject([{ reports: [{ outcome: 'unused' }] }]);
+  });
+
+  test('aborts its runs when the leader has not heard it for a lease', () => {
+    const a = Script.following(snapshot('abc'), { leaseMs: 2000 });
+    a.call();
+    a.hear('b', grant(6));
+    for (let i = 0; i < 8; i++) {
+      expect(a.has('expired')).toBe(false);
+      a.wait(250);
+      a.hear('b', heartbeat(6, ['a']));
+    }
+    a.wait(300);
+    expect(a.has('expired')).toBe(true);
+  });
+
+  test('counts no vote of a process that has since been in another group', () => {
+    const a = Script.following(snapshot('abc'));
+    a.hear('b', { type: 'handover' });
+    a.hear('c', { type: 'vote', isTrial: false }, { term: 2, life: 3 });
+    expect(a.sent('append')).toEqual([]);
+  });
+
+  test('counts no pre-vote as a vote', () => {
+    const a = Script.following(snapshot('abc'));
+    a.hear('b', { type: 'handover' });
+    a.hear('c', { type: 'vote', isTrial: true }, { term: 2 });
+    expect(a.sent('append')).toEqual([]);
+  });
+});
+
+describe('a leader', () => {
+  test('starts a run only when a majority of the voters holds the grant', () => {
+    const members = [...[...'abcde'].map((id) => seat(id)), seat('f', false)];
+    const a = Script.leading(snapshot('', { members }), 'bc');
+    a.followers = 'bf';
+    a.call();
+    expect(a.granted).toEqual([]);
+    a.hear('c', { type: 'ack', version: 7 }, { life: 2 });
+    expect(a.granted).toEqual([]);
+    a.hear('c', { type: 'ack', version: 7 });
+    expect(a.granted).toHaveLength(1);
+  });
+
+  test('trusts an inherited grant only after a commit in its own term', () => {
+    const a = Script.following(snapshot('abc'));
+    a.call();
+    a.hear('b', grant(5));
+    a.hear('b', { type: 'handover' });
+    a.hear('c', { type: 'vote', isTrial: false }, { term: 2 });
+    a.hear('c', { type: 'ack', version: 6 }, { term: 2 });
+    expect(a.granted).toEqual([]);
+    a.hear('c', { type: 'ack', version: 7 }, { term: 2 });
+    expect(a.granted).toHaveLength(1);
+  });
+
+  test('steps down without a majority', () => {
+    const a = Script.leading(snapshot('abc'), '');
+    a.wait(3500);
+    a.take();
+    a.wait(1000);
+    expect(a.sent('append')).toEqual([]);
+  });
+
+  test('neither steps down nor ends a lease because it was paused itself', () => {
+    const a = Script.leading(snapshot('abc', {}, [run({ runner: 'b' })]), 'bc');
+    a.wait(500);
+    a.take();
+    a.jump(60_000);
+    expect(a.sent('append')).toHaveLength(1);
+    expect(a.written).toEqual([]);
+  });
+
+  test('changes one voter at a time, each after the commit of the last', () => {
+    const a = Script.leading(snapshot('abcde'), 'bcde');
+    a.followers = '';
+    a.hear('d', { type: 'leave' });
+    a.hear('e', { type: 'leave' });
+    a.hear('c', { type: 'leave' });
+    expect(a.rolls.map(votersOf)).toEqual(['abce']);
+    a.followers = 'bcde';
+    a.wait(300);
+    expect(a.rolls.map(votersOf)).toEqual(['abce', 'abe', 'ab']);
+  });
+
+  test('keeps a leaving voter while the rest could not commit without it', () => {
+    const a = Script.leading(snapshot('abc'), 'b');
+    a.wait(1500);
+    a.hear('b', { type: 'leave' });
+    expect(a.rolls).toEqual([]);
+    a.wait(4000);
+    expect(a.rolls.map(votersOf)).toEqual(['ab']);
+    expect(a.sent('release')).toHaveLength(1);
+  });
+
+  test('grants a run to its first claimant only', () => {
+    const a = Script.leading(snapshot('abc'), 'bc');
+    a.request('b', claim());
+    a.request('c', claim());
+    expect(a.written).toMatchObject([{ runner: 'b' }]);
+  });
+
+  test('refuses a run whose record may have been pruned', () => {
+    const a = Script.leading({ ...snapshot('abc'), pruned: [claim()] }, 'bc');
+    a.request('b', claim(), claim({ at: EPOCH - 1000 }));
+    expect(a.written).toEqual([]);
+    expect(a.sent('refusal').map(({ reason }) => reason)).toEqual(['pruned', 'tooOld']);
+  });
+
+  test('leaves a run with a silent runner until its lease is over', () => {
+    const a = Script.leading(snapshot('abc', {}, [run({ runner: 'c' })]), 'b');
+    a.step({ type: 'down', id: 'c', how: 'silent' });
+    a.wait(31_000);
+    expect(a.written).toEqual([]);
+    a.wait(1000);
+    expect(a.written).toMatchObject([{ state: 'interrupted' }]);
+  });
+
+  test.each([{ attempt: 3 }, { atMostOnce: true }])('does not restart a run with %o', (more) => {
+    const a = Script.leading(snapshot('abc', {}, [run({ runner: 'c', ...more })]), 'b');
+    a.step({ type: 'down', id: 'c', how: 'ended' });
+    a.request('b', claim());
+    expect(a.written).toMatchObject([{ state: 'lost' }]);
+  });
+
+  test('lets no run of a noOverlap job start or restart beside another', () => {
+    const earlier = run({ at: EPOCH - 1000, state: 'interrupted' });
+    const a = Script.leading(snapshot('abc', {}, [earlier, run({ runner: 'c' })]), 'bc');
+    a.request('b', ...[-1000, 1000].map((ms) => claim({ at: EPOCH + ms, noOverlap: true })));
+    expect(a.written).toMatchObject([{ at: EPOCH + 1000, state: 'skipped' }]);
+  });
+
+  test('takes success from a superseded attempt, but not failure', () => {
+    const a = Script.leading(snapshot('abc', {}, [run({ runner: 'c', attempt: 2 })]), 'bc');
+    for (const outcome of ['failed', 'interrupted', 'succeeded'] as const) {
+      a.hear('b', { type: 'request', claims: [], reports: [{ ...run(), outcome }] });
+    }
+    expect(a.written).toMatchObject([{ state: 'succeeded', runner: 'b' }]);
+  });
+
+  test('with `voters`, starts nothing unless a majority of that number holds the grant', () => {
+    const a = Script.leading(snapshot('abc'), 'bc', { voters: 5 });
+    a.followers = 'b';
+    a.call();
+    expect(a.granted).toEqual([]);
+    a.hear('c', { type: 'ack', version: 7 });
+    expect(a.granted).toHaveLength(1);
+  });
+});
+
+describe('after a lost majority', () => {
+  /** `a` is cut off from `b` and `c`. */
+  function survivor(listed: string, options = {}, runs = [run({ job: 'old' })]): Script {
+    const a = Script.following(snapshot('abc', {}, runs), options);
+    a.see('');
+    a.survey(listed);
+    return a;
+  }
+
+  test('no group is founded while the missing are as many as the present', () => {
+    const a = survivor('ab');
+    a.wait(60_000);
+    expect(a.has('founded')).toBe(false);
+  });
+
+  test('a group is founded after 30 s, once discovery has dropped the lost', () => {
+    const a = survivor('a');
+    a.call();
+    a.wait(29_000);
+    expect(a.has('founded')).toBe(false);
+    a.wait(2000);
+    expect(a.granted).toHaveLength(1);
+  });
+
+  test('with `voters`, too few processes found no group', () => {
+    const a = survivor('a', { voters: 3 });
+    a.wait(60_000);
+    expect(a.has('founded')).toBe(false);
+  });
+
+  test('a new group starts nothing until its members outnumber the missing', () => {
+    const a = survivor('abc');
+    a.see('b');
+    a.seekers = 'b';
+    a.call();
+    a.wait(40_000);
+    expect([a.has('founded'), a.has('granted')]).toEqual([true, false]);
+    a.followers = 'b';
+    a.hear('b', join('b'));
+    a.wait(300);
+    expect(a.granted).toHaveLength(1);
+  });
+
+  test('a run that a joining survivor knows of does not start again', () => {
+    const a = survivor('ab');
+    a.see('b');
+    a.seekers = 'b';
+    a.followers = 'b';
+    a.call();
+    a.wait(31_000);
+    a.hear('b', join('b', snapshot('abc', {}, [run({ runner: 'c', state: 'succeeded' })])));
+    a.wait(3000);
+    expect([a.has('recorded'), a.has('granted')]).toEqual([true, false]);
+  });
+
+  test.each(['silent', 'refused'] as const)('%s addresses prove nothing for atMostOnce', (type) => {
+    const a = survivor('a');
+    a.survey('a', { b: { type }, c: { type } });
+    a.wait(40_000);
+    a.call({ at: a.unixMs, atMostOnce: true });
+    a.wait(2000);
+    expect(a.core.history('backup')).toEqual([]);
+    expect(a.core.obstacle(true)).toMatchObject({ type: 'unproven', absent: ['b', 'c'] });
+  });
+
+  test('with proof of death, atMostOnce runs start again, except those already due', () => {
+    const a = survivor('a');
+    a.survey('a', { b: { type: 'vacant' }, c: { type: 'member', id: 'x' } });
+    a.wait(3600);
+    a.call({ at: a.unixMs - 1000, atMostOnce: true });
+    expect([a.has('refused'), a.core.history('backup')]).toEqual([true, []]);
+    a.wait(2000);
+    a.call({ at: a.unixMs, atMostOnce: true });
+    expect(a.granted).toHaveLength(1);
+  });
+
+  test('an atMostOnce grant that the old group never committed does not start', () => {
+    const a = survivor('a', {}, [run({ atMostOnce: true })]);
+    a.call({ atMostOnce: true });
+    a.wait(40_000);
+    expect([a.has('founded'), a.has('granted')]).toEqual([true, false]);
+  });
+
+  test('the companions of a returning process are unproven too', () => {
+    const a = survivor('a');
+    a.wait(31_000);
+    a.see('b');
+    a.wait(300);
+    a.followers = 'b';
+    a.hear('b', join('b', snapshot('bx')));
+    a.step({ type: 'forget', name: 'c' });
+    a.wait(1000);
+    expect(a.core.obstacle(true)).toMatchObject({ absent: ['x'] });
+  });
+
+  test('a process that has since been in another group is unproven again', () => {
+    const a = survivor('a');
+    a.wait(31_000);
+    a.see('bc');
+    a.wait(300);
+    a.followers = 'bc';
+    a.hear('b', join('b'));
+    a.hear('c', join('c', snapshot('', { members: [seat('c'), { ...seat('b'), life: 2 }] })));
+    a.wait(1000);
+    expect(a.core.obstacle(true)).toMatchObject({ present: 3, absent: ['b'] });
+  });
+
+  test('a listed address that nobody accounts for keeps a group unproven', () => {
+    const a = survivor('a');
+    a.wait(31_000);
+    a.survey('ax');
+    for (const name of 'bc') a.step({ type: 'forget', name });
+    a.wait(1000);
+    expect(a.core.obstacle(true)).toMatchObject({ absent: [addressOf('x')] });
+  });
+
+  test('processes with only atMostOnce jobs keep their group, which may come back', () => {
+    const a = survivor('a', { needsProof: true });
+    a.wait(60_000);
+    expect(a.has('founded')).toBe(false);
+  });
+
+  test('a proven group is not given up for an unproven one', () => {
+    const a = Script.following(snapshot('abc'));
+    a.wait(5000);
+    a.group = '0';
+    a.hear('x', { type: 'beacon', stage: 'running', parent: '' });
+    expect(a.sent('join')).toEqual([]);
+  });
+});
+
+test('a process that starts alone runs default jobs, but no atMostOnce job', () => {
+  const a = new Script('');
+  a.wait(20_000);
+  a.call({ at: a.unixMs });
+  a.call({ at: a.unixMs, job: 'invoice', atMostOnce: true });
+  expect(a.granted).toMatchObject([{ job: 'backup' }]);
+});
+
+test('the table stays bounded, and never admits a pruned run again', () => {
+  const table = new RunTable();
+  for (let second = 0; second < 60; second++) {
+    const at = EPOCH + second * 1000;
+    for (let job = 0; job < 500; job++) {
+      table.put(run({ job: `job ${job}`, at, state: 'succeeded', endedAt: at }));
+    }
+    table.apply(table.prune(at));
+  }
+  expect(table.list()).toHaveLength(10_000);
+  const later = EPOCH + 40 * 86_400_000;
+  for (let round = 0; round < 2; round++) table.apply(table.prune(later));
+  expect(table.snapshot()).toEqual({ runs: [], pruned: [], floor: EPOCH + 59_000 });
+  expect(table.refusal({ job: 'job 1', at: EPOCH })).toBe('tooOld');
+});
+
+test('malformed messages are recognised', () => {
+  const valid = { ...grant(5), group: 'g', term: 1, life: 1 };
+  const change = { runs: [{ ...run(), state: 'asleep' }], pruned: [], floor: 0 };
+  expect(isMessage(valid)).toBe(true);
+  for (const data of [
+    undefined,
+    { type: 'toString' },
+    { ...valid, term: '1' },
+    { ...valid, change },
+  ]) {
+    expect(isMessage(data)).toBe(false);
+  }
+});
