@@ -35,6 +35,8 @@ export interface OpenClusterOptions
   extends Omit<ClusterOptions, 'meta' | 'onEvent' | 'randomizeName' | 'startAfterFirstAnswer'> {
   /** Data about this member for the others. At most 510 bytes as MessagePack. Default: none. */
   readonly meta?: Readonly<Record<string, unknown>>;
+  /** Members with another label are ignored, as for `joinCluster`. Default: `gossip.label`, or none. */
+  readonly label?: string;
   /** Default `fast`. */
   readonly detector?: Detector;
   /** Limits of maps that differ from their defaults. */
@@ -66,7 +68,8 @@ class OpenCluster implements Cluster {
   #shutdown: Promise<void> | undefined;
 
   constructor(options: OpenClusterOptions) {
-    const { detector = 'fast', meta = {}, gossip = {}, maps, ...base } = options;
+    const { detector = 'fast', meta = {}, label, gossip: given, maps, ...base } = options;
+    const gossip = { ...given, ...(label !== undefined && { label }) };
     const { runtime, transport, metrics = noMetrics } = base;
     const { signal } = this.#closed;
     this.#members = new Membership({

@@ -205,8 +205,8 @@ test('gossip packets take the lasting connection too', async () => {
 
 test('clusters with different labels exchange no messages', async () => {
   const world = new World();
-  const [a] = await world.start(['a'], { gossip: { label: 'one' } });
-  const [b] = await world.start(['b'], { gossip: { label: 'two' } });
+  const [a] = await world.start(['a'], { label: 'one' });
+  const [b] = await world.start(['b'], { label: 'two' });
   expect(a.cluster.members).toHaveLength(1);
   expect(a.cluster.send(b.cluster.self, 'any', 1)).toBe(false);
 });
