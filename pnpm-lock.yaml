@@ -183,6 +183,12 @@ importers:
 
   apps/sim:
     dependencies:
+      '@fontsource-variable/geist-mono':
+        specifier: ^5.3.1
+        version: 5.3.1
+      '@fontsource-variable/inter':
+        specifier: ^5.3.2
+        version: 5.3.2
       '@ml/cluster':
         specifier: workspace:^
         version: link:../../packages/cluster
@@ -207,12 +213,18 @@ importers:
       '@ml/transport':
         specifier: workspace:^
         version: link:../../packages/transport
+      d3-scale:
+        specifier: ^4.0.3
+        version: 4.0.3
       d3-shape:
         specifier: 3.2.1
         version: 3.2.1
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
+      uplot:
+        specifier: ^1.6.32
+        version: 1.6.32
       yaml:
         specifier: 2.9.1
         version: 2.9.1
@@ -220,6 +232,9 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@types/d3-scale':
+        specifier: ^4.0.9
+        version: 4.0.9
       '@types/d3-shape':
         specifier: 3.2.0
         version: 3.2.0

@@ -11,3 +11,19 @@ export function jsonText(value: object, indent?: number): string {
   };
   return JSON.stringify(value, plain, indent);
 }
+
+/** A length of time as scenario files write it: `45s`, `1m30s`, `2h`. */
+export function durationText(ms: number): string {
+  if (ms < 60_000) return seconds(ms);
+  const parts = [
+    [Math.floor(ms / 3_600_000), 'h'],
+    [Math.floor(ms / 60_000) % 60, 'm'],
+    [Math.floor(ms / 1000) % 60, 's'],
+  ] as const;
+  return parts.map(([count, unit]) => (count > 0 ? `${count}${unit}` : '')).join('');
+}
+
+/** `1 node`, `2,000 nodes`. */
+export function counted(count: number, noun: string): string {
+  return `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`;
+}

@@ -1,7 +1,7 @@
 import { parseDuration } from '@ml/config';
 import { MlError } from '@ml/runtime';
 import { seconds } from '../format.ts';
-import type { Findings } from './findings.ts';
+import type { Findings, Sample } from './findings.ts';
 import {
   ASSERTION_SUBJECTS,
   CONDITIONS,
@@ -16,7 +16,7 @@ import {
   type TotalQuantity,
   type Unit,
 } from './quantities.ts';
-import { type SampleRule, type Verdict, type Watch, watchSamples } from './watch.ts';
+import { holdsIn, type SampleRule, type Verdict, type Watch, watchSamples } from './watch.ts';
 
 export type { Verdict } from './watch.ts';
 
@@ -44,6 +44,8 @@ export interface CompiledAssertion extends Assertion {
   readonly source: Source;
   /** Undefined for figures of the whole run. */
   readonly timing: Timing | undefined;
+  /** Whether one sample satisfies it, whatever its time. Undefined for figures of the whole run. */
+  readonly holdsIn?: (sample: Sample) => boolean;
   /** Begins to evaluate it, sample by sample. */
   watch(): Watch;
 }
@@ -158,7 +160,10 @@ function sampledAssertion(
 }
 
 function ruleAssertion(rule: SampleRule): CompiledAssertion {
-  return assertionOf(rule, () => watchSamples(rule));
+  return {
+    ...assertionOf(rule, () => watchSamples(rule)),
+    holdsIn: (sample) => holdsIn(rule, sample),
+  };
 }
 
 function assertionOf(

@@ -12,6 +12,8 @@ import { UndetectedCrashes } from './undetected.ts';
 
 /** Events that are kept for reports. Further ones are only counted. */
 const MAX_KEPT_EVENTS = 2000;
+/** Of the further events, at least this many of the newest are at hand, to explain a failure. */
+const RECENT_EVENTS = 1000;
 /** Number of keys whose owners are compared between rings. */
 const LOOKUP_KEYS = 16;
 
@@ -62,6 +64,7 @@ export class Observer implements Disposable {
   /** How long the processes ran that ended before they were ready. */
   readonly #neverReady = new Histogram();
   readonly #kept: KeptEvent[] = [];
+  #recent: KeptEvent[] = [];
   readonly #killedAtMs = new Map<SimNode, number>();
   /** The truth about a member when a suspicion of it last ran out. Nodes that are told of the death share it. */
   readonly #truths = new Map<SimNode, Truth>();
@@ -93,6 +96,11 @@ export class Observer implements Disposable {
   /** The first events of the run, oldest first. */
   get events(): readonly KeptEvent[] {
     return this.#kept;
+  }
+
+  /** @internal The newest of the events that are not in {@link events}. */
+  recentEvents(): readonly KeptEvent[] {
+    return this.#recent.slice(-RECENT_EVENTS);
   }
 
   /** Number of events that were not kept because there were too many. */
@@ -146,7 +154,13 @@ export class Observer implements Disposable {
     if (event.type !== 'log' && event.type !== 'note') this.#changes += 1;
     const wrong = this.#count(event);
     if (this.#kept.length < MAX_KEPT_EVENTS) this.#kept.push({ event, wrong });
-    else this.#dropped += 1;
+    else this.#drop({ event, wrong });
+  }
+
+  #drop(kept: KeptEvent): void {
+    this.#dropped += 1;
+    if (this.#recent.push(kept) > 2 * RECENT_EVENTS)
+      this.#recent = this.#recent.slice(-RECENT_EVENTS);
   }
 
   /** Counts the event, and returns whether a node was wrong to suspect a member or to declare it dead. */

@@ -14,8 +14,8 @@ export interface Verdict {
 /** Evaluates one assertion during one run, in constant memory. */
 export interface Watch {
   /**
-   * Takes the next sample. `healedAtMs`: when a fault last began or ended. Returns true if this sample is the first to
-   * violate the assertion.
+   * Takes the next sample. `healedAtMs`: when a fault last began or ended. Returns true if the assertion fails at
+   * this sample, unless a later fault restarts its window.
    */
   see(sample: Sample, healedAtMs: number): boolean;
   verdict(findings: Findings): Verdict;
@@ -63,13 +63,19 @@ export function watchSamples(rule: SampleRule): Watch {
   }
 }
 
+/** Whether a sample satisfies a rule, whatever its time. */
+export function holdsIn({ read, source }: SampleRule, sample: Sample): boolean {
+  return read(sample).good && blindness(source, sample) === undefined;
+}
+
 /** The last sample that `takes` accepts decides. */
 function watchOne(rule: SampleRule, takes: (sample: Sample, first: boolean) => boolean): Watch {
   let taken: Sample | undefined;
   return {
     see: (sample) => {
-      if (takes(sample, taken === undefined)) taken = sample;
-      return false;
+      if (!takes(sample, taken === undefined)) return false;
+      taken = sample;
+      return rule.timing.type === 'at' && !holdsIn(rule, sample);
     },
     verdict: () => ({
       text: rule.text,
@@ -145,7 +151,7 @@ function watchWindow(
         window = afterMs === 'heal' ? { fromMs, bad: now } : { ...window, bad: now };
       }
       window.last = now;
-      return false;
+      return window.good === undefined && sample.atMs === fromMs + forMs;
     },
     verdict: (findings) => ({ text: rule.text, ...outcome(findings) }),
   };

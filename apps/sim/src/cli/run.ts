@@ -1,8 +1,8 @@
 import { SimUsageError } from '../errors.ts';
 import { wallMs } from '../node-wall-clock.ts';
-import { htmlText } from '../report/html.ts';
 import { runJson } from '../report/json.ts';
 import { progressLine } from '../report/progress.ts';
+import { runHtml } from '../report/run-html.ts';
 import { summaryText } from '../report/summary.ts';
 import { scenarioFile } from '../scenario/node-files.ts';
 import { type Progress, runScenario, timelineLines } from '../scenario/run.ts';
@@ -56,7 +56,8 @@ export const runCommand: Command = {
     });
     if (showsProgress) context.stderr('\r\u001b[K');
     if (given.json !== undefined) writeOutput('json', given.json, runJson(result));
-    if (given.html !== undefined) writeOutput('html', given.html, htmlText(result));
+    if (given.html !== undefined)
+      writeOutput('html', given.html, runHtml(result, commandOf(given, result.seed)));
     const seconds = (wallMs() - started) / 1000;
     const ratio = result.findings.endMs / 1000 / Math.max(seconds, 0.001);
     context.stderr(`took ${seconds.toFixed(1)}s, ${ratio.toFixed(0)} times real time\n`);
@@ -98,6 +99,21 @@ function runArguments(argv: readonly string[]): RunArguments {
     html: flags.text('html'),
     progress: flags.has('progress'),
   };
+}
+
+/** The command line that repeats a run. */
+function commandOf(
+  { scenario, overrides: { nodes, set = [] } }: RunArguments,
+  seed: number,
+): string {
+  const words = [
+    ...['ml-sim', 'run', scenario, '--seed', String(seed)],
+    ...(nodes === undefined ? [] : ['--nodes', String(nodes)]),
+    ...set.flatMap((each) => ['--set', each]),
+  ];
+  return words
+    .map((word) => (/^[\w./=%,:-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
+    .join(' ');
 }
 
 /** Everything that is needed to repeat the run, and its timeline. */

@@ -1,3 +1,4 @@
+import { scaleLinear } from 'd3-scale';
 import { line, symbol, symbolCircle } from 'd3-shape';
 import { escapeHtml } from './escape.ts';
 
@@ -35,6 +36,7 @@ const RIGHT = 20;
 const TOP = 44;
 const BOTTOM = 40;
 const DOT_AREA = 36;
+const TICKS = 5;
 const COLORS = ['#1f6fb2', '#c2571a', '#3a8a3a', '#8a3a8a'] as const;
 
 /** An SVG file with lines over the steps of a setting. The values are on a logarithmic scale. */
@@ -63,14 +65,19 @@ export function ladderSvg(options: LadderOptions): string {
 
 /** An SVG file with named points. */
 export function scatterSvg({ title, xLabel, yLabel, points }: ScatterOptions): string {
-  const xMost = points.reduce((most, point) => Math.max(most, point.x), 0) * 1.05 || 1;
-  const yMost = points.reduce((most, point) => Math.max(most, point.y), 0) * 1.05 || 1;
-  const x = (value: number): number => LEFT + (value / xMost) * (WIDTH - LEFT - RIGHT);
-  const y = (value: number): number => HEIGHT - BOTTOM - (value / yMost) * (HEIGHT - TOP - BOTTOM);
-  const shares = [0, 0.25, 0.5, 0.75, 1];
+  const upTo = (values: readonly number[], range: readonly number[]) =>
+    scaleLinear([0, values.reduce((a, b) => Math.max(a, b), 0) || 1], range).nice(TICKS);
+  const x = upTo(
+    points.map((point) => point.x),
+    [LEFT, WIDTH - RIGHT],
+  );
+  const y = upTo(
+    points.map((point) => point.y),
+    [HEIGHT - BOTTOM, TOP],
+  );
   return picture(title, [
-    ...shares.map((share) => yTick(y(share * yMost), short(share * yMost))),
-    ...shares.map((share) => text(x(share * xMost), HEIGHT - 22, short(share * xMost), 'middle')),
+    ...y.ticks(TICKS).map((value) => yTick(y(value), short(value))),
+    ...x.ticks(TICKS).map((value) => text(x(value), HEIGHT - 22, short(value), 'middle')),
     ...points.map((point) => dot(x(point.x), y(point.y), { color: colorOf(0), text: point.text })),
     text(WIDTH - RIGHT, HEIGHT - 5, xLabel, 'end'),
     text(8, TOP - 8, yLabel, 'start'),

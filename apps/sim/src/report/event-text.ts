@@ -1,31 +1,32 @@
 import type { KeptEvent } from '../checks/findings.ts';
 import { jsonText, seconds } from '../format.ts';
 
-/** An event in one line of text. */
+/** What happened at a node, without the time and the node's name. */
 export function eventText({ event, wrong }: KeptEvent): string {
-  const at = seconds(event.atMs).padStart(9);
-  const falsely = wrong ? ' (wrongly)' : '';
+  const falsely = wrong ? ', although it is up and reachable' : '';
   switch (event.type) {
     case 'note':
-      return `${at}  == ${event.text}`;
+      return event.text;
     case 'log':
-      return `${at}  ${event.node}: ${event.level} ${event.message} ${jsonText(event.fields)}`;
+      return `${event.message} ${jsonText(event.fields)}`.replace(/ \{\}$/, '');
     case 'node':
-      return `${at}  ${event.node} ${event.what}${event.reason === undefined ? '' : `: ${event.reason}`}`;
+      return `${event.what}${event.reason === undefined ? '' : `: ${event.reason}`}`;
     case 'suspected':
-      return `${at}  ${event.node}: ${event.member} is suspect${falsely}, says ${event.by}`;
+      return `${event.member} is suspected by ${event.by}${falsely}`;
     case 'confirmed':
-      return `${at}  ${event.node}: ${event.member} is suspect, says ${event.by} too`;
+      return `${event.by} confirms the suspicion of ${event.member}`;
     case 'rejoined':
-      return `${at}  ${event.node}: joined ${event.reached} addresses that were no members`;
+      return `rejoined through ${event.reached} addresses`;
     case 'refuted':
-      return `${at}  ${event.node}: ${event.member} refuted a suspicion`;
+      return `${event.member} refuted a suspicion`;
     case 'left':
-      return `${at}  ${event.node}: ${event.member} has left`;
+      return `${event.member} left`;
     default: {
       const how =
-        event.by === undefined ? `suspect for ${seconds(event.suspectMs)}` : `says ${event.by}`;
-      return `${at}  ${event.node}: ${event.member} is dead${falsely}, ${how}`;
+        event.by === undefined
+          ? `after ${seconds(event.suspectMs)} of suspicion`
+          : `by ${event.by}`;
+      return `${event.member} is declared dead ${how}${falsely}`;
     }
   }
 }

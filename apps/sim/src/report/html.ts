@@ -1,68 +1,123 @@
-import { seconds } from '../format.ts';
-import type { RunResult } from '../scenario/run.ts';
+import { counted, durationText } from '../format.ts';
 import { escapeHtml } from './escape.ts';
-import { eventText } from './event-text.ts';
-import { plotHtml } from './plot.ts';
-import { runPlots } from './run-plots.ts';
-import { conclusion } from './summary.ts';
+import type { Lane, Report, ReportCheck, ReportLine, Timeline } from './model.ts';
+import { pageScripts } from './node-assets.ts';
+import { pageHtml, tableHtml } from './page.ts';
 
-/** Number of nodes in the table of nodes. */
-const MAX_NODE_ROWS = 500;
+/** What a browser draws without delay, and what keeps the file at a few MB. */
+const MOST = { lanes: 300, lines: 20_000, lineLength: 2000, faults: 5000 };
 
-const STYLE = `body{font:14px/1.5 system-ui,sans-serif;margin:2rem auto;max-width:820px;padding:0 1rem;color:#222;background:#fff}
-h1{font-size:1.4rem}h2{font-size:1rem;margin:1.6rem 0 .3rem}svg{width:100%;height:auto}
-.grid{stroke:#ddd}.mark{stroke:#c33;stroke-dasharray:3 3}.tick,.label{font-size:11px;fill:#555}
-.legend span{margin-right:1rem}.legend i{display:inline-block;width:.8em;height:.8em;margin-right:.3em}
-table{border-collapse:collapse;width:100%}td,th{text-align:left;padding:.15rem .5rem;border-bottom:1px solid #eee}
-.ok{color:#276b27}.failed{color:#b00020;font-weight:600}pre{overflow:auto;max-height:32rem;background:#f6f6f6;padding:.8rem;font-size:12px}
-@media (prefers-color-scheme:dark){body{color:#ddd;background:#151515}.grid{stroke:#333}.tick,.label{fill:#aaa}td,th{border-color:#333}pre{background:#222}.ok{color:#7fce7f}.failed{color:#ff8a8a}}`;
-
-/** A run as one HTML file without links to others. All text from the run is escaped. */
-export function htmlText(result: RunResult): string {
-  const title = `${result.scenario}, seed ${result.seed}`;
-  return [
-    '<!doctype html>',
-    '<html lang="en"><head><meta charset="utf-8">',
-    `<title>${escapeHtml(title)}</title>`,
-    `<style>${STYLE}</style></head><body>`,
-    `<h1>${escapeHtml(title)}: <span class="${result.passed ? 'ok' : 'failed'}">${conclusion(result)}</span></h1>`,
-    `<p>${escapeHtml(result.description)}</p>`,
-    `<p>${seconds(result.findings.endMs)} of virtual time, ${result.executedEvents} events${result.interrupted ? ', then interrupted: this is a part of the run' : ''}. trace sha256 <code>${result.traceSha256}</code></p>`,
-    verdictTable(result),
-    ...runPlots(result).map(plotHtml),
-    nodeTable(result),
-    '<h2>What happened</h2>',
-    `<pre>${result.events.map((event) => escapeHtml(eventText(event))).join('\n')}</pre>`,
-    result.droppedEvents > 0 ? `<p>and ${result.droppedEvents} events that were not kept</p>` : '',
-    '</body></html>',
-    '',
-  ].join('\n');
+/** A run as one self-contained HTML file. All text from the run stays text. */
+export function reportHtml(report: Report): string {
+  const checks = report.checks.toSorted(
+    (a, b) =>
+      Number(a.held) - Number(b.held) ||
+      (a.held ? 0 : (a.atMs ?? report.endMs) - (b.atMs ?? report.endMs)),
+  );
+  const focusMs = checks.find(({ held }) => !held)?.atMs ?? report.endMs;
+  const timeline: Timeline = {
+    endMs: report.endMs,
+    checks,
+    faults: around(report.faults, MOST.faults, ({ fromMs }) => fromMs > focusMs),
+    lanes: shownLanes(report),
+    log: around(report.log, MOST.lines, ({ atMs }) => atMs > focusMs).map(shortened),
+    charts: report.charts,
+  };
+  return pageHtml(report.title, [
+    headline(report, checks),
+    ...(checks.length > 0 ? [checksHtml(checks)] : []),
+    '<div class="pair">',
+    timelineHtml(report, timeline),
+    logHtml(report.droppedLines + report.log.length - timeline.log.length),
+    '</div>',
+    ...report.tables.map(tableHtml),
+    `<footer>trace sha256 <code>${escapeHtml(report.traceSha256)}</code></footer>`,
+    `<script type="application/json" id="timeline-data">${JSON.stringify(timeline).replaceAll('<', '\\u003c')}</script>`,
+    pageScripts(),
+  ]);
 }
 
-function verdictTable({ verdicts }: RunResult): string {
-  const rows = verdicts.map(({ text, held, found }) => {
-    const state = held ? 'ok' : 'failed';
-    return `<tr><td class="${state}">${state}</td><td>${escapeHtml(text)}</td><td>${escapeHtml(found)}</td></tr>`;
-  });
-  return `<table><tr><th></th><th>assertion</th><th>found</th></tr>${rows.join('')}</table>`;
+function headline(report: Report, checks: readonly ReportCheck[]): string {
+  const { description, seed, endMs, lanes, command } = report;
+  const [tone, sentence] = verdictOf(report, checks);
+  const facts = [
+    `${durationText(endMs)} of virtual time`,
+    counted(lanes.length, 'node'),
+    `seed ${seed}`,
+  ];
+  return `<section class="headline"><h1 class="${tone}">${escapeHtml(sentence)}</h1>
+<p>${escapeHtml(description)}</p><p class="mute">${facts.join(' · ')}</p>
+${command === undefined ? '' : `<pre aria-label="Command that repeats this run">${escapeHtml(command)}</pre>`}</section>`;
 }
 
-function nodeTable({ nodes }: RunResult): string {
-  const rows = nodes.slice(0, MAX_NODE_ROWS).map((node) => {
-    const { traffic } = node;
-    const cells = [
-      node.name,
-      node.cluster,
-      node.zone,
-      node.state,
-      String(node.lives),
-      String(node.members),
-      String(traffic.sentPacketBytes + traffic.sentStreamBytes),
-      String(traffic.receivedPacketBytes + traffic.receivedStreamBytes),
+function verdictOf(
+  { interrupted, endMs }: Report,
+  checks: readonly ReportCheck[],
+): readonly [tone: string, sentence: string] {
+  const failed = checks.filter(({ held }) => !held).length;
+  const all = counted(checks.length, 'assertion');
+  if (interrupted)
+    return [
+      'warn',
+      `The run was interrupted after ${durationText(endMs)}, so this report is partial`,
     ];
-    return `<tr>${cells.map((cell) => `<td>${escapeHtml(cell)}</td>`).join('')}</tr>`;
+  if (checks.length === 0) return ['warn', 'Nothing was checked: there are no assertions'];
+  if (failed > 0) return ['bad', `${failed} of ${all} failed`];
+  return ['ok', checks.length === 1 ? 'The assertion held' : `All ${all} held`];
+}
+
+function checksHtml(checks: readonly ReportCheck[]): string {
+  const rows = checks.map(({ text, held, found, atMs }, index) => {
+    const show =
+      held || atMs === undefined ? '' : `<button type="button" data-check="${index}">Show</button>`;
+    const state = held ? '<span class="ok">held</span>' : '<span class="bad">failed</span>';
+    return `<li>${state}<code>${escapeHtml(text)}</code><span class="found">${escapeHtml(found)}</span>${show}</li>`;
   });
-  const more =
-    nodes.length > MAX_NODE_ROWS ? `<p>and ${nodes.length - MAX_NODE_ROWS} more nodes</p>` : '';
-  return `<h2>Nodes</h2><table><tr><th>node</th><th>cluster</th><th>zone</th><th>state</th><th>starts</th><th>members seen</th><th>bytes sent</th><th>bytes received</th></tr>${rows.join('')}</table>${more}`;
+  return `<section class="card"><h2>Assertions</h2><ul class="checks">${rows.join('')}</ul></section>`;
+}
+
+function timelineHtml(report: Report, { lanes, faults }: Timeline): string {
+  const button = (id: string, name: string, label: string): string =>
+    `<button type="button" id="${id}" aria-label="${name}" title="${name}">${label}</button>`;
+  return `<section class="card" id="timeline"><div class="sticky"><div class="bar"><h2>Timeline <span id="range" class="mute" role="status"></span></h2>
+<div class="buttons">${button('earlier', 'Earlier', '‹')}${button('later', 'Later', '›')}${button('zoom-out', 'Zoom out', '−')}${button('zoom-in', 'Zoom in', '+')}${button('zoom-all', 'Show all of the run', 'All')}</div></div>
+<div id="axis"></div></div><div id="width"></div>
+<div id="tracks"><div id="grid"></div><div id="lanes" role="img" aria-label="The life of each node, with faults and failed assertions. The log lists the same events."></div>
+<div id="charts"></div><div id="overlay"><div id="moment" hidden></div><div id="pointer" hidden></div><div id="selection" hidden></div></div></div>
+<p id="legend"></p><p class="note">Drag across the timeline to zoom. Click a lane to read the log at that moment.
+${leftOut(report.lanes.length - lanes.length, 'more node')} ${leftOut(report.faults.length - faults.length, 'more fault')}</p>
+<noscript><p>The timeline and the log need JavaScript.</p></noscript></section>`;
+}
+
+function logHtml(dropped: number): string {
+  return `<section class="card" id="log-card"><div class="bar"><h2>Log <span id="log-count" class="mute" role="status"></span></h2>
+<div class="buttons filters"><select id="log-lane" aria-label="Node"><option value="">All nodes</option></select>
+<input id="log-search" type="search" placeholder="Filter" aria-label="Filter the log"></div></div>
+<ol id="log" class="scroll" tabindex="0" aria-label="Log"></ol><p class="note">${leftOut(dropped, 'line')}</p></section>`;
+}
+
+function leftOut(count: number, noun: string): string {
+  return count === 0 ? '' : `The report leaves out ${counted(count, noun)}.`;
+}
+
+/** At most `most` items, of which three quarters precede the first one that `isAfter` the failure. */
+function around<T>(items: readonly T[], most: number, isAfter: (item: T) => boolean): readonly T[] {
+  const index = items.findIndex(isAfter);
+  const end = index < 0 ? items.length : Math.min(items.length, Math.max(most, index + most / 4));
+  return items.slice(Math.max(0, end - most), end);
+}
+
+/** Of too many lanes, those in which most has happened. */
+function shownLanes({ lanes, faults }: Report): readonly Lane[] {
+  const hit = new Set(faults.flatMap((fault) => fault.lanes));
+  const weight = ({ name, spans }: Lane): number =>
+    hit.has(name) ? spans.length + 1000 : spans.length;
+  const shown = new Set(lanes.toSorted((a, b) => weight(b) - weight(a)).slice(0, MOST.lanes));
+  return lanes.filter((lane) => shown.has(lane));
+}
+
+function shortened(line: ReportLine): ReportLine {
+  return line.text.length <= MOST.lineLength
+    ? line
+    : { ...line, text: `${line.text.slice(0, MOST.lineLength)}…` };
 }

@@ -1,4 +1,6 @@
 import { warnUnknownOptions } from '@ml/runtime';
+import { scaleLinear } from 'd3-scale';
+import { curveLinear, curveStepAfter, line as d3Line } from 'd3-shape';
 import { escapeHtml } from './escape.ts';
 
 /** A line of a plot. */
@@ -31,7 +33,8 @@ const TOP = 12;
 const BOTTOM = 34;
 /** Height of the title and the legend above the picture. */
 const HEAD = 44;
-const LEGEND_STEP = 220;
+const LEGEND_STEP = 170;
+const TICKS = 5;
 const FILE_STYLE =
   '.grid{stroke:#ddd}.mark{stroke:#c33;stroke-dasharray:3 3}.tick,.label{font-size:11px;fill:#555}';
 const COLORS = ['#1f6fb2', '#c2571a', '#3a8a3a', '#8a3a8a'] as const;
@@ -83,15 +86,14 @@ function shapes({ series, marks = [], xLabel, yLabel }: PlotOptions): readonly s
   const xs = points.map(([x]) => x);
   const xMin = xs.reduce((a, b) => Math.min(a, b), xs[0] ?? 0);
   const xMax = xs.reduce((a, b) => Math.max(a, b), xMin + 1e-9);
-  const yMax = nice(points.reduce((most, [, y]) => Math.max(most, y), 0));
-  const scale: Scale = {
-    x: (x) => LEFT + ((x - xMin) / (xMax - xMin)) * (WIDTH - LEFT - RIGHT),
-    y: (y) => HEIGHT - BOTTOM - (y / yMax) * (HEIGHT - TOP - BOTTOM),
+  const yMax = points.reduce((most, [, y]) => Math.max(most, y), 0) || 1;
+  const scale = {
+    x: scaleLinear([xMin, xMax], [LEFT, WIDTH - RIGHT]),
+    y: scaleLinear([0, yMax], [HEIGHT - BOTTOM, TOP]).nice(TICKS),
   };
-  const ticks = [0, 0.25, 0.5, 0.75, 1];
   return [
-    ...ticks.map((share) => yTick(share * yMax, scale)),
-    ...roundNumbers(xMin, xMax).map((value) => xTick(value, scale)),
+    ...scale.y.ticks(TICKS).map((value) => yTick(value, scale)),
+    ...scale.x.ticks(TICKS).map((value) => xTick(value, scale)),
     ...marks
       .filter(({ x }) => x >= xMin && x <= xMax)
       .map(({ x, text }) => markOf(scale.x(x), text)),
@@ -111,12 +113,12 @@ interface Scale {
 }
 
 function pathOf({ name, points, step }: Series, scale: Scale, color: string): string {
-  const commands = points.map(([x, y], index) => {
-    const at = `${scale.x(x).toFixed(1)} ${scale.y(y).toFixed(1)}`;
-    if (index === 0) return `M${at}`;
-    return step === true ? `H${scale.x(x).toFixed(1)}V${scale.y(y).toFixed(1)}` : `L${at}`;
-  });
-  return `<path d="${commands.join('')}" fill="none" stroke="${color}" stroke-width="1.5"><title>${escapeHtml(name)}</title></path>`;
+  const draw = d3Line<readonly [number, number]>(
+    ([x]) => scale.x(x),
+    ([, y]) => scale.y(y),
+  );
+  const path = draw.curve(step === true ? curveStepAfter : curveLinear).digits(1)(points) ?? '';
+  return `<path d="${path}" fill="none" stroke="${color}" stroke-width="1.5"><title>${escapeHtml(name)}</title></path>`;
 }
 
 function markOf(x: number, text: string): string {
@@ -138,20 +140,6 @@ function legend(series: readonly Series[]): string {
     return `<span><i style="background:${colorOf(index)}"></i>${escapeHtml(name)}</span>`;
   });
   return `<p class="legend">${items.join(' ')}</p>`;
-}
-
-/** About five round numbers in a range. */
-function roundNumbers(from: number, to: number): readonly number[] {
-  const step = nice((to - from) / 5);
-  const first = Math.ceil(from / step);
-  return Array.from({ length: Math.floor(to / step) - first + 1 }, (_, n) => (first + n) * step);
-}
-
-/** The next round number. */
-function nice(value: number): number {
-  if (value <= 0) return 1;
-  const power = 10 ** Math.floor(Math.log10(value));
-  return ([1, 2, 2.5, 5, 10].find((step) => step * power >= value) ?? 10) * power;
 }
 
 function short(value: number): string {

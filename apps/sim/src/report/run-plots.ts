@@ -40,16 +40,6 @@ export function membersPlot(result: RunResult): PlotOptions {
   };
 }
 
-/** The traffic over time. */
-function trafficPlot(result: RunResult): PlotOptions {
-  return {
-    ...overTime(result),
-    title: 'Bytes sent',
-    yLabel: 'bytes per node and second',
-    series: [over(result, 'bytes', (s) => s.bytesPerNodeS)],
-  };
-}
-
 /** Suspicions and deaths over time. */
 export function suspicionsPlot(result: RunResult): PlotOptions {
   return {
@@ -63,18 +53,6 @@ export function suspicionsPlot(result: RunResult): PlotOptions {
       over(result, 'suspicions open now', (s) => s.suspicions),
     ],
   };
-}
-
-/** All plots of a run that show something. */
-export function runPlots(result: RunResult): readonly PlotOptions[] {
-  const hasRings = result.samples.some(({ oldestHeartbeatMs }) => oldestHeartbeatMs > 0);
-  return [
-    membersPlot(result),
-    suspicionsPlot(result),
-    ...(hasRings ? [heartbeatPlot(result)] : []),
-    ...(result.findings.writes > 0 ? [propagationPlot(result)] : []),
-    trafficPlot(result),
-  ];
 }
 
 function overTime({ events }: RunResult): Pick<PlotOptions, 'xLabel' | 'marks'> {

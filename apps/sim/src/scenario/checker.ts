@@ -1,5 +1,5 @@
 import { type Assertion, watchOf } from '../checks/assertion.ts';
-import type { Findings, Sample } from '../checks/findings.ts';
+import type { Findings, KeptEvent, Sample } from '../checks/findings.ts';
 import type { Verdict, Watch } from '../checks/watch.ts';
 
 /** The times of a timeline's entry. */
@@ -23,7 +23,7 @@ export class Checker {
   readonly #watches: readonly Watch[];
   /** The times at which a sample is needed besides the regular ones, the latest first. */
   readonly #extraMs: number[];
-  readonly #violations: Sample[] = [];
+  readonly #violations = new Map<Watch, { sample: Sample; events: readonly KeptEvent[] }>();
 
   constructor(assertions: readonly Assertion[], schedule: Schedule) {
     this.#assertions = assertions;
@@ -53,9 +53,17 @@ export class Checker {
       .reduce((a, b) => Math.min(a, b), duration);
   }
 
-  see(sample: Sample, healedAtMs: number): void {
-    const violated = this.#watches.filter((watch) => watch.see(sample, healedAtMs));
-    if (violated.length > 0) this.#violations.push(sample);
+  /** `recent` gives the events before the sample, which are kept if it violates an assertion. */
+  see(sample: Sample, healedAtMs: number, recent: () => readonly KeptEvent[] = () => []): void {
+    for (const watch of this.#watches) {
+      if (watch.see(sample, healedAtMs)) this.#violations.set(watch, { sample, events: recent() });
+    }
+  }
+
+  /** The events that were kept for the violations, and `last`, oldest first. */
+  eventsBeforeViolations(last: readonly KeptEvent[]): readonly KeptEvent[] {
+    const events = [...this.#violations.values()].flatMap((violation) => violation.events);
+    return [...new Set([...events, ...last])].sort((a, b) => a.event.atMs - b.event.atMs);
   }
 
   verdicts(findings: Findings): readonly Verdict[] {
@@ -65,7 +73,8 @@ export class Checker {
   /** The kept samples of a run, and those that violated an assertion, which a long run may have dropped. */
   withViolations(kept: readonly Sample[]): readonly Sample[] {
     const times = new Set(kept.map(({ atMs }) => atMs));
-    const dropped = this.#violations.filter(({ atMs }) => !times.has(atMs));
+    const violating = new Set([...this.#violations.values()].map(({ sample }) => sample));
+    const dropped = [...violating].filter(({ atMs }) => !times.has(atMs));
     return [...kept, ...dropped].sort((a, b) => a.atMs - b.atMs);
   }
 }

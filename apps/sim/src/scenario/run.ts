@@ -7,7 +7,8 @@ import { described } from '../faults/describe.ts';
 import type { FaultRecord, Faults } from '../faults/faults.ts';
 import { seconds } from '../format.ts';
 import type { SimCluster } from '../world/cluster.ts';
-import type { SimNode } from '../world/member.ts';
+import type { SimEvent } from '../world/events.ts';
+import type { NodeState, SimNode } from '../world/member.ts';
 import type { NodeTraffic } from '../world/traced-transport.ts';
 import { Checker } from './checker.ts';
 import { ScenarioCluster } from './cluster.ts';
@@ -38,6 +39,13 @@ export interface RunScenarioOptions {
   readonly checkPlain?: boolean;
 }
 
+/** A change in the life of a node, and its state afterwards. */
+interface NodeChange {
+  readonly atMs: number;
+  readonly what: Extract<SimEvent, { type: 'node' }>['what'];
+  readonly state: NodeState;
+}
+
 /** The results of one node. */
 export interface NodeResult {
   readonly name: string;
@@ -47,6 +55,8 @@ export interface NodeResult {
   readonly lives: number;
   readonly members: number;
   readonly traffic: Readonly<NodeTraffic>;
+  /** Its starts, pauses and ends, oldest first. */
+  readonly history?: readonly NodeChange[];
 }
 
 /** The result of a run. The same scenario and seed give the same result. */
@@ -65,7 +75,10 @@ export interface RunResult {
   /** The entries of the timeline as they happened. */
   readonly faults?: readonly FaultRecord[];
   readonly events: readonly KeptEvent[];
+  /** Number of events after the last of {@link events}. */
   readonly droppedEvents: number;
+  /** Of those, the last ones before each failed assertion and before the end. */
+  readonly laterEvents?: readonly KeptEvent[];
   readonly nodes: readonly NodeResult[];
   readonly executedEvents: number;
   readonly traceRecords: number;
@@ -98,6 +111,7 @@ class ScenarioRun implements AsyncDisposable {
   readonly #faults: Faults;
   readonly #observer: Observer;
   readonly #checker: Checker;
+  readonly #histories = new Map<string, NodeChange[]>();
   readonly #workload: Workload | undefined;
 
   constructor(scenario: Scenario, options: RunScenarioOptions) {
@@ -115,6 +129,7 @@ class ScenarioRun implements AsyncDisposable {
     });
     this.#checker = new Checker(scenario.assertions, text);
     this.#workload = text.workload && this.#newWorkload(text.workload);
+    this.#cluster.subscribe((event) => this.#remember(event));
     options.onCluster?.(this.#cluster);
   }
 
@@ -140,7 +155,9 @@ class ScenarioRun implements AsyncDisposable {
       const failure = this.#faults.failure ?? this.#faults.impossible;
       if (failure !== undefined) throw failure;
       if (interrupted || leftMs <= PROGRESS_EVERY_MS) {
-        this.#checker.see(this.#observer.sample(), this.#faults.lastChangeMs);
+        this.#checker.see(this.#observer.sample(), this.#faults.lastChangeMs, () =>
+          this.#observer.recentEvents(),
+        );
       }
       this.#tellProgress();
     }
@@ -151,6 +168,14 @@ class ScenarioRun implements AsyncDisposable {
     this.#workload?.[Symbol.dispose]();
     this.#observer[Symbol.dispose]();
     await this.#prepared[Symbol.asyncDispose]();
+  }
+
+  #remember(event: SimEvent): void {
+    if (event.type !== 'node' || event.what === 'ready') return;
+    const { atMs, what, node } = event;
+    const history = this.#histories.get(node) ?? [];
+    this.#histories.set(node, history);
+    history.push({ atMs, what, state: this.#cluster.node(node).state });
   }
 
   #tellProgress(): void {
@@ -199,7 +224,11 @@ class ScenarioRun implements AsyncDisposable {
       faults: this.#faults.records,
       events: observer.events,
       droppedEvents: observer.droppedEvents,
-      nodes: cluster.nodes.map(nodeResult),
+      laterEvents: this.#checker.eventsBeforeViolations(observer.recentEvents()),
+      nodes: cluster.nodes.map((node) => ({
+        ...nodeResult(node),
+        history: [...(this.#histories.get(node.name) ?? [])],
+      })),
       executedEvents: cluster.runtime.executedEvents,
       traceRecords: cluster.trace.records,
       traceSha256: cluster.trace.sha256(),

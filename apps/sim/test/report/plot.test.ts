@@ -30,7 +30,7 @@ test('a plot as a file has all its texts, escaped', () => {
 });
 
 test('a plot draws the same line in a file and in a page', () => {
-  const path = /<path d="M64\.0 186\.0L744\.0 12\.0"/;
+  const path = /<path d="M64,186L744,12"/;
   expect(plotSvg(PLOT)).toMatch(path);
   expect(plotHtml(PLOT)).toMatch(path);
 });

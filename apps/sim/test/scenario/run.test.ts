@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { type RunResult, readScenario, runScenario } from '../../src/index.ts';
-import { htmlText } from '../../src/report/html.ts';
 import { runJson } from '../../src/report/json.ts';
 import { summaryText } from '../../src/report/summary.ts';
 
@@ -190,17 +189,5 @@ assert:
     expect(result.verdicts.filter(({ held }) => !held)).toEqual([]);
     const notes = result.events.flatMap(({ event }) => (event.type === 'note' ? [event.text] : []));
     expect(notes).toContainEqual(expect.stringMatching(/^node-0 could not forget node-2: /));
-  });
-});
-
-describe('the HTML report', () => {
-  test('needs no other file and escapes the texts of the run', async () => {
-    const result = await run(
-      `${HEAD}nodes: 3\nduration: 5s\ntimeline:\n  - {at: 1s, note: "<script>alert(1)</script>"}\n`,
-    );
-    const html = htmlText({ ...result, scenario: '<b>name</b>' });
-    expect(html).not.toMatch(/<script|<b>name|https?:\/\/(?!www\.w3\.org)/);
-    expect(html).toContain('&lt;script&gt;');
-    expect(html.match(/<svg /g)?.length).toBeGreaterThanOrEqual(3);
   });
 });

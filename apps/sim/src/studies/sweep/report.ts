@@ -2,6 +2,7 @@ import { FILE_VERSIONS } from '../../file-version.ts';
 import { seconds } from '../../format.ts';
 import { scatterSvg } from '../../report/chart.ts';
 import { escapeHtml } from '../../report/escape.ts';
+import { pageHtml, tableHtml } from '../../report/page.ts';
 import { textTable } from '../../report/table.ts';
 import type { SweepRow } from './rows.ts';
 import type { Varied } from './vary.ts';
@@ -26,8 +27,6 @@ export function isComplete({ rows, wanted }: SweepReport): boolean {
 /** The result for a terminal: a table, and the assertions that did not hold. */
 export function sweepText(report: SweepReport): string {
   const { rows, wanted } = report;
-  const held = rows.reduce((sum, row) => sum + row.held, 0);
-  const runs = rows.reduce((sum, row) => sum + row.runs.length, 0);
   const lines = [
     textTable(cellsOf(report)),
     '',
@@ -37,9 +36,7 @@ export function sweepText(report: SweepReport): string {
     '',
     ...rows.flatMap(failureLines),
     ...(isComplete(report) ? [] : [`PARTIAL: interrupted after ${rows.length} of ${wanted} rows`]),
-    checksNothing(report)
-      ? 'nothing was checked: the scenario has no assertions'
-      : `${held === runs && isComplete(report) ? 'passed' : 'failed'}: every assertion held in ${held} of ${runs} runs`,
+    conclusionOf(report),
   ];
   return `${lines.join('\n')}\n`;
 }
@@ -63,44 +60,38 @@ export function sweepJson(report: SweepReport): string {
   return `${text}\n`;
 }
 
-const STYLE = `body{font:14px/1.5 system-ui,sans-serif;margin:2rem auto;max-width:960px;padding:0 1rem;color:#222;background:#fff}
-h1{font-size:1.4rem}svg{width:100%;height:auto}table{border-collapse:collapse;width:100%}
-td,th{text-align:right;padding:.15rem .5rem;border-bottom:1px solid #ddd}.failed{color:#b00020;font-weight:600}`;
-
-/** The result as one HTML file without links to others. */
+/** The result as one self-contained HTML file. */
 export function sweepHtml(report: SweepReport): string {
-  const [head = [], ...body] = cellsOf(report);
-  const row = (cells: readonly string[], tag: string): string =>
-    `<tr>${cells.map((cell) => `<${tag}>${escapeHtml(cell)}</${tag}>`).join('')}</tr>`;
-  const title = `${report.scenario}: ${report.varied.map(({ path }) => path).join(', ')}`;
-  const points = report.rows.flatMap(({ p99Ms, bytesPerNodeS, settings }) =>
+  const { scenario, description, varied, commit, seeds, rows } = report;
+  const points = rows.flatMap(({ p99Ms, bytesPerNodeS, settings }) =>
     p99Ms === undefined ? [] : [{ x: bytesPerNodeS / 1000, y: p99Ms, text: settings.join(' ') }],
   );
-  const failed = report.rows.flatMap(failureLines);
-  return [
-    '<!doctype html>',
-    '<html lang="en"><head><meta charset="utf-8">',
-    `<title>${escapeHtml(title)}</title><style>${STYLE}</style></head><body>`,
-    `<h1>${escapeHtml(title)}</h1>`,
-    `<p>${escapeHtml(report.description)} Commit ${escapeHtml(report.commit)}, seeds ${report.seeds.join(', ')}.</p>`,
-    isComplete(report)
-      ? ''
-      : `<p class="failed">Partial: interrupted after ${report.rows.length} of ${report.wanted} rows.</p>`,
-    `<table>${row(head, 'th')}${body.map((cells) => row(cells, 'td')).join('')}</table>`,
-    ...(failed.length > 0 ? [`<pre class="failed">${escapeHtml(failed.join('\n'))}</pre>`] : []),
-    ...(points.length > 0
-      ? [
-          scatterSvg({
-            title: 'Propagation against bandwidth',
-            xLabel: 'kB/s per node',
-            yLabel: 'p99 in ms',
-            points,
-          }),
-        ]
-      : []),
-    '</body></html>',
-    '',
-  ].join('\n');
+  const chart = {
+    title: 'Propagation against bandwidth',
+    xLabel: 'kB/s per node',
+    yLabel: 'p99 in ms',
+    points,
+  };
+  const failed = rows
+    .flatMap(failureLines)
+    .map((line) => `<li class="bad">${escapeHtml(line)}</li>`);
+  const partial = isComplete(report)
+    ? ''
+    : `<p class="bad">Partial: interrupted after ${rows.length} of ${report.wanted} rows.</p>`;
+  return pageHtml(`${scenario}: ${varied.map(({ path }) => path).join(', ')}`, [
+    `<section class="headline"><h1>${escapeHtml(conclusionOf(report))}</h1><p>${escapeHtml(description)}</p>`,
+    `<p class="mute">Commit ${escapeHtml(commit)}, seeds ${seeds.join(', ')}.</p>${partial}</section>`,
+    tableHtml({ title: 'Combinations', rows: cellsOf(report) }),
+    ...(failed.length > 0 ? [`<section class="card"><ul>${failed.join('')}</ul></section>`] : []),
+    ...(points.length > 0 ? [`<section class="card">${scatterSvg(chart)}</section>`] : []),
+  ]);
+}
+
+function conclusionOf(report: SweepReport): string {
+  if (checksNothing(report)) return 'nothing was checked: the scenario has no assertions';
+  const held = report.rows.reduce((sum, row) => sum + row.held, 0);
+  const runs = report.rows.reduce((sum, row) => sum + row.runs.length, 0);
+  return `${held === runs && isComplete(report) ? 'passed' : 'failed'}: every assertion held in ${held} of ${runs} runs`;
 }
 
 function checksNothing({ rows }: SweepReport): boolean {

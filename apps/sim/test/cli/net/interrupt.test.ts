@@ -66,7 +66,7 @@ test('Ctrl-C ends a run with code 130, and the reports cover the time until then
     const result: unknown = JSON.parse(await readFile(paths.json, 'utf8'));
     expect(result).toMatchObject({ interrupted: true, passed: false, verdicts: [{ held: true }] });
     expect(result).toHaveProperty('samples.0.atMs', 1000);
-    expect(await readFile(paths.html, 'utf8')).toContain('>partial<');
+    expect(await readFile(paths.html, 'utf8')).toContain('so this report is partial');
   } finally {
     await rm(folder, { recursive: true });
   }

@@ -1,0 +1,30 @@
+import { escapeHtml } from './escape.ts';
+import type { Table } from './model.ts';
+import { pageStyle } from './node-assets.ts';
+
+/** The page loads nothing and sends nothing. */
+const POLICY =
+  "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; font-src data:; img-src data:";
+
+/** A self-contained HTML file. `parts` are HTML. */
+export function pageHtml(title: string, parts: readonly string[]): string {
+  return `<!doctype html>
+<html lang="en"><head><meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta http-equiv="Content-Security-Policy" content="${POLICY}">
+<title>${escapeHtml(title)} · ml-sim</title><link rel="icon" href="data:,">
+<style>${pageStyle()}</style></head><body>
+<header><div><b>ml-sim</b><span>/</span>${escapeHtml(title)}</div></header>
+<main>
+${parts.join('\n')}
+</main></body></html>
+`;
+}
+
+/** A card with a table. */
+export function tableHtml({ title, rows: [head = [], ...body] }: Table): string {
+  const row = (cells: readonly string[], tag: string): string =>
+    `<tr>${cells.map((cell) => `<${tag}>${escapeHtml(cell)}</${tag}>`).join('')}</tr>`;
+  const name = escapeHtml(title);
+  return `<section class="card"><h2>${name}</h2><div class="scroll" tabindex="0" role="region" aria-label="${name}"><table>${row(head, 'th')}${body.map((cells) => row(cells, 'td')).join('')}</table></div></section>`;
+}

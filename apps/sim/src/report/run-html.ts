@@ -1,0 +1,230 @@
+import { compileAssertion, type Verdict } from '../checks/assertion.ts';
+import type { KeptEvent, Sample } from '../checks/findings.ts';
+import { seconds } from '../format.ts';
+import type { NodeResult, RunResult } from '../scenario/run.ts';
+import { eventText } from './event-text.ts';
+import { reportHtml } from './html.ts';
+import type { Chart, Lane, Report, ReportCheck, ReportLine, Span, Table } from './model.ts';
+
+const MAX_NODE_ROWS = 500;
+
+/** The run of a scenario as one self-contained HTML file. `command` repeats the run. */
+export function runHtml(result: RunResult, command?: string): string {
+  const { endMs } = result.findings;
+  const { laterEvents = [], faults = [] } = result;
+  const events = [...result.events, ...laterEvents];
+  const report: Report = {
+    title: result.scenario,
+    description: result.description,
+    interrupted: result.interrupted,
+    seed: result.seed,
+    traceSha256: result.traceSha256,
+    command,
+    endMs,
+    checks: result.verdicts.map((verdict) => checkOf(verdict, result.samples, events)),
+    faults: faults.map(({ label, fromMs, toMs = endMs, nodes }) => ({
+      label,
+      fromMs,
+      toMs,
+      lanes: nodes,
+    })),
+    lanes: result.nodes.map((node) => laneOf(node, endMs)),
+    log: events.map(lineOf),
+    droppedLines: result.droppedEvents - laterEvents.length,
+    charts: chartsOf(result),
+    tables: [durationsTable(result), nodesTable(result)].filter(({ rows }) => rows.length > 1),
+  };
+  return reportHtml(report);
+}
+
+/** The events that an assertion such as `deaths == 0` forbids. */
+const FORBIDDEN: Readonly<Record<string, (kept: KeptEvent) => boolean>> = {
+  suspicions: ({ event }) => event.type === 'suspected',
+  'false suspicions': ({ event, wrong }) => event.type === 'suspected' && wrong,
+  deaths: ({ event }) => event.type === 'died',
+  'false deaths': ({ event, wrong }) => event.type === 'died' && wrong,
+  'errors logged': ({ event }) => event.type === 'log' && event.level === 'error',
+  'start failures': ({ event }) => event.type === 'node' && event.what === 'failed',
+};
+
+/** Places a failed assertion on the time axis. */
+function checkOf(
+  verdict: Verdict,
+  samples: readonly Sample[],
+  events: readonly KeptEvent[],
+): ReportCheck {
+  const { text, held, atMs } = verdict;
+  if (held) return verdict;
+  if (atMs === undefined) {
+    const forbids = FORBIDDEN[/^\s*(.*?)\s*== *0\s*$/.exec(text)?.[1] ?? ''];
+    const first = forbids && events.find(forbids);
+    return first === undefined ? verdict : { ...verdict, atMs: first.event.atMs };
+  }
+  const { holdsIn } = compileAssertion(text);
+  const good = samples.filter((sample) => sample.atMs !== atMs && holdsIn?.(sample) === true);
+  const goodBeforeMs = good.findLast((sample) => sample.atMs < atMs)?.atMs ?? -1;
+  const fromMs = samples.find((sample) => sample.atMs > goodBeforeMs)?.atMs ?? atMs;
+  const toMs = (good.find((sample) => sample.atMs > atMs) ?? samples.at(-1))?.atMs ?? atMs;
+  return { ...verdict, period: [Math.min(fromMs, atMs), toMs] };
+}
+
+function laneOf({ name, zone, history = [] }: NodeResult, endMs: number): Lane {
+  const spans = history.flatMap(({ atMs, state }, index): Span[] => {
+    if (state === 'new' || state === 'down' || state === 'failed') return [];
+    const next = history[index + 1];
+    const crash = next?.what === 'killed' || next?.what === 'failed' ? { crash: next.what } : {};
+    const group = zone === '' ? '' : `zone ${zone}`;
+    return [
+      {
+        state: state === 'leaving' ? 'stopping' : state,
+        fromMs: atMs,
+        toMs: next?.atMs ?? endMs,
+        group,
+        ...crash,
+      },
+    ];
+  });
+  return { name, spans };
+}
+
+function lineOf(kept: KeptEvent): ReportLine {
+  const { event } = kept;
+  return {
+    atMs: event.atMs,
+    lane: event.type === 'note' ? '' : event.node,
+    level: levelOf(kept),
+    text: eventText(kept),
+  };
+}
+
+function levelOf({ event, wrong }: KeptEvent): ReportLine['level'] {
+  if (event.type === 'log') return event.level;
+  if (event.type === 'node') return event.what === 'failed' ? 'error' : 'info';
+  if (event.type === 'died') return wrong ? 'error' : 'warn';
+  return event.type === 'suspected' ? 'warn' : 'info';
+}
+
+type Values = Readonly<Record<string, (sample: Sample) => number | undefined>>;
+
+/** Each chart, the assertions that it explains, and whether it is shown when none of them failed. */
+const CHARTS: readonly (readonly [
+  title: string,
+  explains: RegExp,
+  usual: boolean,
+  values: Values,
+])[] = [
+  [
+    'Members that nodes see',
+    /^(members|all views)/,
+    true,
+    { 'live nodes': (s) => s.live, most: (s) => s.membersMax, fewest: (s) => s.membersMin },
+  ],
+  [
+    'Nodes',
+    /^(live|ready|isolated|time to)/,
+    false,
+    { live: (s) => s.live, ready: (s) => s.ready, isolated: (s) => s.isolated },
+  ],
+  ['Open suspicions', /suspicions|deaths|detection/, true, { 'all nodes': (s) => s.suspicions }],
+  [
+    'Instances in the ring',
+    /instances|lookups/,
+    false,
+    {
+      most: (s) => s.instancesMax,
+      fewest: (s) => s.instancesMin,
+      unhealthy: (s) => s.closeUp?.unhealthy,
+    },
+  ],
+  [
+    'Oldest heartbeat of a live node (s)',
+    /heartbeat/,
+    true,
+    { age: (s) => s.oldestHeartbeatMs / 1000 },
+  ],
+  [
+    'Queues',
+    /^queued/,
+    false,
+    { messages: (s) => s.queued, changes: (s) => s.closeUp?.queuedChanges },
+  ],
+  [
+    'Known members',
+    /^(remembered|strangers)/,
+    false,
+    { remembered: (s) => s.closeUp?.remembered, strangers: (s) => s.closeUp?.strangers },
+  ],
+  ['Sent by a node (kB/s)', /^bytes/, true, { mean: (s) => s.bytesPerNodeS / 1000 }],
+];
+
+/** The charts that explain a failure, then the usual ones that show something. */
+function chartsOf({ samples, verdicts }: RunResult): readonly Chart[] {
+  const failed = verdicts.filter(({ held }) => !held).map(({ text }) => text.trim());
+  const charts = CHARTS.map(([title, explains, usual, values]) => {
+    const series = Object.entries(values)
+      .filter(([, value]) => samples.some((sample) => value(sample) !== undefined))
+      .map(([name, value]) => ({
+        name,
+        values: samples.map((sample) => Number((value(sample) ?? 0).toFixed(2))),
+      }));
+    const chart = {
+      title,
+      x: samples.map(({ atMs }) => atMs),
+      series,
+      counts: !title.endsWith(')'),
+    };
+    const shows = usual && series.some((line) => line.values.some((value) => value > 0));
+    return {
+      chart,
+      shows,
+      explains: series.length > 0 && failed.some((text) => explains.test(text)),
+    };
+  });
+  const first = charts.filter(({ explains }) => explains);
+  return [...first, ...charts.filter(({ explains, shows }) => shows && !explains)].map(
+    ({ chart }) => chart,
+  );
+}
+
+function durationsTable({ findings }: RunResult): Table {
+  const names = [
+    ['detection', 'a crash to its detection'],
+    ['timeToReady', 'a start to readiness'],
+    ['propagation', 'a write to another node'],
+    ['fullPropagation', 'a write to all nodes'],
+  ] as const;
+  const rows = names.flatMap(([key, name]) => {
+    const { count, p50, p90, p99, max } = findings[key];
+    const unfinished = (findings.withUnfinished?.[key]?.count ?? count) - count;
+    const times = [p50, p90, p99, max].map((ms) => (count === 0 ? '–' : seconds(ms)));
+    return count + unfinished === 0 ? [] : [[name, ...times, String(count), String(unfinished)]];
+  });
+  return {
+    title: 'Durations',
+    rows: [['time from', 'p50', 'p90', 'p99', 'max', 'finished', 'unfinished'], ...rows],
+  };
+}
+
+function nodesTable({ nodes }: RunResult): Table {
+  const kilobytes = (bytes: number): string => Math.round(bytes / 1000).toLocaleString('en-US');
+  const rows = nodes
+    .slice(0, MAX_NODE_ROWS)
+    .map(({ name, state, cluster, zone, lives, members, traffic }) => [
+      name,
+      state,
+      cluster,
+      zone || '–',
+      String(lives),
+      String(members),
+      kilobytes(traffic.sentPacketBytes + traffic.sentStreamBytes),
+      kilobytes(traffic.receivedPacketBytes + traffic.receivedStreamBytes),
+    ]);
+  return {
+    title:
+      nodes.length > rows.length ? `The first ${rows.length} nodes at the end` : 'Nodes at the end',
+    rows: [
+      ['node', 'state', 'cluster', 'zone', 'starts', 'members seen', 'kB sent', 'kB received'],
+      ...rows,
+    ],
+  };
+}
