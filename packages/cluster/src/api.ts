@@ -123,8 +123,9 @@ export interface Cluster extends AsyncDisposable {
    */
   shutdown(options?: ShutdownOptions): Promise<void>;
   /**
-   * Gives the keys of this member to other owners, and waits for its running handlers and queued messages, and until a
-   * member that stays has all map items. Then tells the others that it leaves. Never rejects; a second call waits for the first.
+   * Hands this member's keys, counters and cached values to the others. Waits for its running handlers and queued messages,
+   * and until a member that stays has all map items. Then tells the others that it leaves. Never rejects; a second call
+   * waits for the first.
    */
   leave(options?: LeaveOptions): Promise<void>;
   /** Stops at once. Without {@link leave} this looks like a crash to the others. */

@@ -28,6 +28,7 @@ import { MessageService } from './messages/message-service.ts';
 import type { MessageHandler, RequestOptions } from './messages/messages.ts';
 import { type Topic, type TopicSchema, typedTopic } from './messages/topic.ts';
 import { checkShutdownOptions, type ShutdownOptions, shutDown } from './shutdown.ts';
+import { StoreHost } from './owned/host.ts';
 import type { StandardSchema } from './standard-schema.ts';
 
 /** What {@link openCluster} needs. */
@@ -60,6 +61,7 @@ class OpenCluster implements Cluster {
   readonly #node: ClusterNode;
   readonly #members: Membership;
   readonly #messages: MessageService;
+  readonly #stores: StoreHost;
   readonly #maps: Replica;
   /** Fires when the cluster is closed. */
   readonly #closed = new AbortController();
@@ -121,6 +123,14 @@ class OpenCluster implements Cluster {
       messages: this.#messages,
       gossipMembers: () => this.#node.members(),
     });
+    this.#stores = new StoreHost({
+      runtime,
+      metrics,
+      signal,
+      members: this.#members,
+      messages: this.#messages,
+    });
+    this.#stores.attach(this.kv);
     void this.kv.ended().then(() => {
       this.#closed.abort();
       this.#members.close();
@@ -272,7 +282,7 @@ class OpenCluster implements Cluster {
     const limitMs = leaveLimitMs(options, this.kv.runtime.log);
     await Promise.all([
       this.#jobs.leave(limitMs),
-      this.#messages.finish(limitMs, () => true),
+      this.#messages.finish(limitMs, () => this.#stores.isHandedOver),
       this.#maps.handOver(options?.timeoutMs === undefined ? undefined : limitMs),
     ]);
     await this.#maps.finish();

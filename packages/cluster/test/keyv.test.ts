@@ -129,10 +129,11 @@ test('an old value does not come back with an owner that stood still', async () 
   await world.runtime.settle(one.cache.set('apple', 'new'));
   expect(await world.runtime.settle(other.cache.get('apple'))).toBe('new');
   frozen[Symbol.dispose]();
+  expect(await world.runtime.settle(owner.cache.get('apple'))).toBe('new');
   await world.runtime.runFor(10_000);
   expect(owner.process.cluster.isMine('keyv:apple')).toBe(true);
   expect(one.process.cluster.isMine('keyv:apple')).toBe(false);
-  expect(await world.runtime.settle(one.cache.get('apple'))).toBeUndefined();
+  expect(await world.runtime.settle(one.cache.get('apple'))).toBe('new');
 });
 
 test('an old value does not come back when a newer owner has died', async () => {
@@ -182,4 +183,107 @@ test('a cache can be listed and cleared although a process has no store', async 
   expect(new Set(await world.runtime.settle(list()))).toEqual(new Set(keys));
   await world.runtime.settle(Promise.resolve(second?.clear()));
   expect(await world.runtime.settle(list())).toEqual([]);
+});
+
+test.each([
+  ['delete', (cache: Keyv) => cache.delete('role'), 'guest'],
+  ['clear', (cache: Keyv) => cache.clear(), 'guest'],
+  ['set', (cache: Keyv) => cache.set('role', 'editor'), 'editor'],
+] as const)('a fill that was under way does not undo a %s', async (_name, change, wanted) => {
+  const world = new World();
+  const [owner, one, other] = byOwner(await caches(world), 'role');
+  const stale = new Deferred<string>();
+  const early = one.store.fill(one.cache, 'role', () => stale.promise);
+  await world.runtime.runFor(100);
+  await world.runtime.settle<unknown>(change(other.cache));
+  const late = other.store.fill(other.cache, 'role', () => 'guest');
+  await world.runtime.runFor(100);
+  stale.resolve('admin');
+  expect(await world.runtime.settle(Promise.all([early, late]))).toEqual(['admin', wanted]);
+  expect(await world.runtime.settle(owner.cache.get('role'))).toBe(wanted);
+});
+
+test('a fill does not undo a delete that another owner has taken meanwhile', async () => {
+  const world = new World();
+  const { store, cache } = cacheOf((await world.start(['a']))[0]);
+  const keys = Array.from({ length: 20 }, (_, at) => `key-${at}`);
+  const stale = new Deferred<string>();
+  const fills = Promise.all(keys.map((key) => store.fill(cache, key, () => stale.promise)));
+  const visitor = cacheOf((await world.start(['b']))[0]);
+  await world.runtime.settle(visitor.cache.delete(keys));
+  await world.runtime.settle(visitor.process.cluster.leave());
+  stale.resolve('stale');
+  await world.runtime.settle(fills);
+  expect(await world.runtime.settle(cache.get(keys))).toEqual(keys.map(() => undefined));
+});
+
+test('writes of one process keep their order while the key moves', async () => {
+  const world = new World();
+  await caches(world);
+  const { cache } = cacheOf((await world.start(['new']))[0]);
+  const writes: Promise<unknown>[] = [];
+  for (let value = 0; value < 40; value += 1) {
+    writes.push(cache.set(`key-${value % 20}`, value));
+    await world.runtime.runFor(0.2);
+  }
+  await world.runtime.settle(Promise.all(writes));
+  const keys = Array.from({ length: 20 }, (_, at) => `key-${at}`);
+  expect(await world.runtime.settle(cache.get(keys))).toEqual(keys.map((_, at) => at + 20));
+});
+
+test('namespaces are separate, without key prefixes and when one begins with another', async () => {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b']);
+  keyvStore(b.cluster);
+  const cache = (namespace: string, useKeyPrefix: boolean) =>
+    new Keyv({ store: keyvStore(a.cluster), namespace, useKeyPrefix });
+  const [users, orders] = [cache('users', false), cache('orders', false)];
+  const [shop, carts] = [cache('shop', true), cache('shop:carts', true)];
+  const story = async () => {
+    // A number, as a program in JavaScript passes it.
+    await users.set(1 as never, 'a user');
+    await Promise.all([orders.set('1', 'an order'), carts.set('1', 'a cart')]);
+    const seen = [await users.get('1'), await shop.get('carts:1')];
+    await Promise.all([shop.clear(), users.clear()]);
+    return [...seen, await users.get('1'), await orders.get('1'), await carts.get('1')];
+  };
+  const wanted = ['a user', undefined, undefined, 'an order', 'a cart'];
+  expect(await world.runtime.settle(story())).toEqual(wanted);
+});
+
+test('two Keyv that share a store find the values of processes that have only one of them', async () => {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b']);
+  const store = keyvStore(a.cluster);
+  const [prices] = ['prices', 'stock'].map((namespace) => new Keyv({ store, namespace }));
+  const other = new Keyv({ store: keyvStore(b.cluster), namespace: 'prices' });
+  await world.runtime.settle(other.set('apple', 3));
+  expect(await world.runtime.settle(Promise.resolve(prices?.get('apple')))).toBe(3);
+});
+
+test('a value that is too large is refused, and the one that it should replace is gone', async () => {
+  const world = new World();
+  const [{ cluster }] = await world.start(['a']);
+  const store = keyvStore(cluster, { maxBytes: 10_000 });
+  const cache = new Keyv({ store, throwOnErrors: true });
+  for (const [length, reason] of [
+    [20_000, 'exceeds maxBytes'],
+    [16_000_000, 'the limit is 16000000'],
+  ] as const) {
+    const large = 'x'.repeat(length);
+    await cache.set('page', 'old');
+    await expect(cache.set('page', large)).rejects.toThrow(reason);
+    expect(await cache.get('page')).toBeUndefined();
+    expect(await world.runtime.settle(store.fill(cache, 'page', () => large))).toHaveLength(length);
+  }
+});
+
+test('a value that is not serialised is a copy, also at its owner', async () => {
+  const world = new World();
+  const store = keyvStore((await world.start(['a']))[0].cluster);
+  const cart = { items: 1 };
+  await store.set('cart', cart);
+  cart.items = 2;
+  Object.assign((await store.get('cart')) ?? {}, { items: 3 });
+  expect(await store.get('cart')).toEqual({ items: 1 });
 });

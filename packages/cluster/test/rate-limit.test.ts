@@ -1,3 +1,5 @@
+import { memoryMetrics } from '@ml/metrics';
+import type { Store } from 'express-rate-limit';
 import { expect, test } from 'vitest';
 import { rateLimitStore } from '../src/adapters/rate-limit.ts';
 import { MemberGoneError } from '../src/index.ts';
@@ -56,8 +58,9 @@ test('when the owner of a client is killed, another process counts on, from 0', 
 
 test('a process that has left does not wait for others: it reports an error at once', async () => {
   const world = new World();
-  const [a] = await world.start(['a', 'b']);
-  const store = rateLimitStore(a.cluster);
+  const [a, b] = await world.start(['a', 'b']);
+  const [store] = [rateLimitStore(a.cluster), rateLimitStore(b.cluster)];
+  await world.runtime.runFor(100);
   await world.runtime.settle(a.cluster.leave());
   await expect(store.increment('ann')).rejects.toThrow(MemberGoneError);
 });
@@ -116,6 +119,94 @@ test('processes without the store own no counters, until they have it', async ()
   expect(moved.length).toBeGreaterThan(0);
   for (const client of clients) {
     const info = await world.runtime.settle(Promise.resolve(stores[0]?.get?.(client)));
-    expect(info?.totalHits).toBe(moved.includes(client) ? undefined : 2);
+    expect(info?.totalHits).toBe(2);
   }
+});
+
+const clients = Array.from({ length: 60 }, (_, at) => `client-${at}`);
+
+/** The distinct counts after one more hit of each client. */
+async function hitAll(world: World, store: Store): Promise<readonly number[]> {
+  const infos = await world.runtime.settle(Promise.all(clients.map((key) => store.increment(key))));
+  return [...new Set(infos.map(({ totalHits }) => totalHits))];
+}
+
+test('counters move to a new process and from a leaving one, and keep their windows', async () => {
+  const world = new World();
+  const [old] = await world.start(['old']);
+  const first = rateLimitStore(old.cluster);
+  await hitAll(world, first);
+  const endsAt = world.runtime.now + 60_000;
+  const [{ cluster }] = await world.start(['new']);
+  const second = rateLimitStore(cluster);
+  expect(await hitAll(world, second)).toEqual([2]);
+  await world.runtime.settle(old.cluster.leave());
+  old.kill();
+  await world.runtime.runFor(endsAt - 100 - world.runtime.now);
+  expect(await hitAll(world, second)).toEqual([3]);
+  await world.runtime.runFor(200);
+  expect(await hitAll(world, second)).toEqual([1]);
+});
+
+test('the hits on both sides of a partition are added when it heals', async () => {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b']);
+  const [left, right] = [rateLimitStore(a.cluster), rateLimitStore(b.cluster)];
+  await hitAll(world, left);
+  const cut = world.network.partition([a.host], [b.host]);
+  await world.runtime.runFor(4000);
+  await hitAll(world, left);
+  await hitAll(world, right);
+  cut[Symbol.dispose]();
+  await world.runtime.runFor(10_000);
+  expect(await hitAll(world, left)).toEqual([4]);
+});
+
+test('hits that waited for a paused owner count once', async () => {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b']);
+  const [store] = [rateLimitStore(a.cluster), rateLimitStore(b.cluster)];
+  await hitAll(world, store);
+  const frozen = b.freeze();
+  await hitAll(world, store);
+  frozen[Symbol.dispose]();
+  await world.runtime.runFor(5000);
+  expect(await hitAll(world, store)).toEqual([3]);
+});
+
+test('a key is the same counter through each process, whatever its type or text', async () => {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b']);
+  const stores = [rateLimitStore(a.cluster), rateLimitStore(b.cluster)];
+  const long = 'x'.repeat(300);
+  const keys = [42, 43n, undefined, '', long, `\uFEFF${long}`, `\uD800${long}`, `\uDC80${long}`];
+  for (const [at, store] of stores.entries()) {
+    // As a program in JavaScript calls it.
+    const hits = keys.map((key) => store.increment(key as string));
+    const infos = await world.runtime.settle(Promise.all(hits));
+    expect(infos.map(({ totalHits }) => totalHits)).toEqual(keys.map(() => at + 1));
+  }
+});
+
+test('resetAll() resets the counters of all processes', async () => {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b']);
+  const [store] = [rateLimitStore(a.cluster), rateLimitStore(b.cluster)];
+  await hitAll(world, store);
+  await world.runtime.settle(Promise.resolve(store.resetAll?.()));
+  expect(await hitAll(world, store)).toEqual([1]);
+});
+
+test('a full store logs and counts the live counters that it evicts, and frees expired ones', async () => {
+  const world = new World();
+  const metrics = memoryMetrics();
+  const [{ cluster, log }] = await world.start(['a'], { metrics });
+  const labels = { store: 'rate-limit/default' };
+  await hitAll(world, rateLimitStore(cluster, { maxBytes: 50 * 159 }));
+  expect(metrics.value('ml_cluster_store_entries', labels)).toBe(50);
+  expect(metrics.value('ml_cluster_store_evictions_total', labels)).toBe(10);
+  expect(log.lines.filter(({ message }) => message.includes('raise maxBytes'))).toHaveLength(1);
+  await world.runtime.runFor(61_000);
+  expect(metrics.value('ml_cluster_store_entries', labels)).toBe(0);
+  expect(() => rateLimitStore(cluster, { name: 'login', maxBytes: 0 })).toThrow('maxBytes must be');
 });

@@ -1,22 +1,20 @@
-import { MlError } from '@ml/runtime';
+import { MlError, warnUnknownOptions } from '@ml/runtime';
 import type { Keyv, KeyvStoreAdapter } from 'keyv';
-import type { LRUCache } from 'lru-cache';
 import type { Cluster } from '../api.ts';
-import { OwnedValues } from '../owned/owned-values.ts';
-import { SharedWork } from '../owned/shared-work.ts';
-import { encodeValue } from '../payload.ts';
+import { Cache } from '../owned/cache.ts';
+import { hostOf } from '../owned/host.ts';
+import { maxBytesOf, wireKey } from '../owned/owned-values.ts';
 
-const TOPIC = '@ml/keyv';
-const DEFAULT_MAX_BYTES = 64 * 1024 * 1024;
-/** About how many bytes an entry takes in addition to its key and value. */
-const ENTRY_BYTES = 100;
-const NO_HEAD = new Uint8Array();
+/** How often `fill` waits for another process whose value is not stored, before it loads one for itself alone. */
+const SHARED_ATTEMPTS = 3;
+/** A registered symbol, because a `Keyv` can hold the store of another bundled copy of this package. */
+const LEASED = Symbol.for('@ml/cluster/keyv/leased');
 
 /** Options of {@link keyvStore}. */
 export interface KeyvStoreOptions {
   /**
-   * About how many bytes this process holds for the cluster. When they are used up, the values that were not used for the
-   * longest time are dropped. Default 64 MiB. All stores of a process share it; the first call sets it.
+   * Memory for the values that this process holds. Beyond it, the least recently used are evicted, which is logged and
+   * counted. Default 64 MiB. All stores of a process share it; the first call sets it.
    */
   readonly maxBytes?: number;
 }
@@ -24,8 +22,9 @@ export interface KeyvStoreOptions {
 /** A store for Keyv in the memory of the cluster. */
 export interface ClusterStore extends KeyvStoreAdapter {
   /**
-   * The value of a key in `cache`. If there is none, `make` makes it, in one process only; all others that ask at the same
-   * time wait for that. It can take up to a minute. If its process dies, another one starts again.
+   * The value of a key in `cache`. On a miss, `make` runs in one process only, and all other callers wait for it, for up to a
+   * minute. If its process dies, another one starts again. If the key is set, deleted or cleared meanwhile, the result is
+   * not stored.
    *
    * `ttlMs`: how long to keep the value. Default: as set for `cache`.
    * @throws what `make` throws; in the processes that waited, as a {@link RemoteError} with the same message
@@ -34,9 +33,8 @@ export interface ClusterStore extends KeyvStoreAdapter {
 }
 
 /**
- * A store for Keyv that needs no server: each value lives in the memory of one process, the owner of its key. When that
- * process ends, or a new one becomes the owner, the value is gone and has to be made again. Use it for caches, not for
- * data.
+ * A store for Keyv that needs no server. Each value lives in the memory of one process, the owner of its key, and moves when
+ * processes join or leave. A crash loses that process's values, and a partition all of them. Use it for caches, not for data.
  *
  * Call it right after `joinCluster`, in all processes that use such caches. The others hold no values. Each `Keyv` takes a
  * store of its own:
@@ -46,102 +44,75 @@ export interface ClusterStore extends KeyvStoreAdapter {
  * const cache = new Keyv({ store, namespace: 'prices', ttl: 60_000 });
  * const price = await store.fill(cache, 'apple', () => loadPrice('apple'));
  * ```
- *
- * While the network is cut in two, both sides have a value of their own.
+ * @throws {ClusterOptionsError} when an option is invalid
  */
 export function keyvStore(cluster: Cluster, options: KeyvStoreOptions = {}): ClusterStore {
-  let memory = memories.get(cluster);
-  if (memory === undefined) {
-    memory = new Memory(cluster, options.maxBytes ?? DEFAULT_MAX_BYTES);
-    memories.set(cluster, memory);
+  const where = 'keyvStore';
+  const host = hostOf(cluster, where);
+  const { log } = host.runtime;
+  warnUnknownOptions(where, options, { maxBytes: true }, log);
+  const maxBytes = maxBytesOf(where, options.maxBytes);
+  const cache = host.singleton('keyv', () => new Cache(host, maxBytes));
+  if (options.maxBytes !== undefined && maxBytes !== cache.maxBytes) {
+    log.warn(
+      { maxBytes, inForce: cache.maxBytes },
+      'keyvStore: maxBytes has no effect here; give it to the first call in this process',
+    );
   }
-  return new Store(memory);
-}
-
-const memories = new WeakMap<Cluster, Memory>();
-
-/** The values that this process holds, and access to those of the others. */
-class Memory {
-  readonly values: OwnedValues<object | string>;
-  readonly work: SharedWork;
-  readonly #cluster: Cluster;
-
-  constructor(cluster: Cluster, maxBytes: number) {
-    this.#cluster = cluster;
-    this.values = new OwnedValues({ cluster, topic: TOPIC, maxBytes, sizeOf, answer });
-    this.work = new SharedWork(cluster, `${TOPIC}/fill`);
-    cluster.handle(`${TOPIC}/clear`, (prefix) => {
-      for (const key of this.#ownKeys(prefix)) this.values.own.delete(key);
-    });
-    cluster.handle(`${TOPIC}/keys`, (prefix) => this.#ownKeys(prefix));
-  }
-
-  async clear(prefix: string): Promise<void> {
-    await this.#askAll('clear', prefix);
-  }
-
-  async keys(prefix: string): Promise<readonly string[]> {
-    const lists = await this.#askAll('keys', prefix);
-    return [...new Set(lists.flat().map(String))];
-  }
-
-  #ownKeys(prefix: unknown): readonly string[] {
-    return [...this.values.own.keys()].filter((key) => key.startsWith(String(prefix)));
-  }
-
-  async #askAll(what: 'clear' | 'keys', prefix: string): Promise<readonly unknown[]> {
-    const members = this.#cluster.owners('', Number.POSITIVE_INFINITY);
-    const ask = async (member: (typeof members)[number]): Promise<unknown> => {
-      if (!(await this.values.isAt(member))) return [];
-      try {
-        return await this.#cluster.request(member, `${TOPIC}/${what}`, prefix);
-      } catch (error) {
-        // Its values are gone with it.
-        if (MlError.is(error, 'ML_CLUSTER_MEMBER_GONE')) return [];
-        throw error;
-      }
-    };
-    return await Promise.all(members.map(ask));
-  }
+  return new Store(cache);
 }
 
 class Store implements ClusterStore {
   /** Keyv iterates only over stores whose dialect it knows. */
   readonly opts = { dialect: 'redis', url: '' };
-  /** Set by Keyv, which also puts it before all keys. */
-  namespace: string | undefined;
-  readonly #memory: Memory;
+  readonly #cache: Cache;
+  /** Each namespace that was ever set, since several `Keyv` may share this store. The longest first. */
+  #namespaces: readonly string[] = [];
+  #namespace: string | undefined;
 
-  constructor(memory: Memory) {
-    this.#memory = memory;
+  constructor(cache: Cache) {
+    this.#cache = cache;
+  }
+
+  /** Set by Keyv. */
+  get namespace(): string | undefined {
+    return this.#namespace;
+  }
+
+  set namespace(namespace: string | undefined) {
+    this.#namespace = namespace;
+    if (!namespace || this.#namespaces.includes(namespace)) return;
+    this.#namespaces = [...this.#namespaces, namespace].sort((a, b) => b.length - a.length);
   }
 
   async get<T>(key: string): Promise<T | undefined> {
-    return await this.#memory.values.ask<T | undefined>(key, ['get']);
+    // Keyv gets back what it has stored.
+    return (await this.#cache.get(...this.#locate(key))) as T | undefined;
   }
 
   async set(key: string, value: unknown, ttl?: number): Promise<boolean> {
-    return await this.#memory.values.ask<boolean>(key, ['set', value, ttl]);
+    await this.#cache.set(...this.#locate(key), value, ttl);
+    return true;
   }
 
   async delete(key: string): Promise<boolean> {
-    return await this.#memory.values.ask<boolean>(key, ['delete']);
+    return await this.#cache.delete(...this.#locate(key));
   }
 
   async has(key: string): Promise<boolean> {
-    return await this.#memory.values.ask<boolean>(key, ['has']);
+    return await this.#cache.has(...this.#locate(key));
   }
 
   async clear(): Promise<void> {
-    await this.#memory.clear(prefixOf(this.namespace));
+    await this.#cache.clear(this.#namespace ?? '');
   }
 
   async *iterator<T>(
-    namespace?: string,
+    namespace: string | undefined = this.#namespace,
   ): AsyncGenerator<Array<string | Awaited<T> | undefined>, void> {
-    for (const key of await this.#memory.keys(prefixOf(namespace))) {
-      const value = await this.get<Awaited<T>>(key);
-      if (value !== undefined) yield [key, value];
+    for (const key of await this.#cache.keys(namespace ?? '')) {
+      const value = await this.#cache.get(namespace ?? '', key);
+      if (value !== undefined) yield [key, value as Awaited<T>];
     }
   }
 
@@ -151,45 +122,66 @@ class Store implements ClusterStore {
   }
 
   async fill<T>(cache: Keyv, key: string, make: () => Promise<T> | T, ttlMs?: number): Promise<T> {
-    const found = await cache.get<T>(key);
-    if (found !== undefined) return found;
     let own: { readonly value: T } | undefined;
-    await this.#memory.work.run(JSON.stringify([cache.namespace, key]), async () => {
-      // Another process may have made it just before.
-      const late = await cache.get<T>(key);
+    const load = async (): Promise<void> => {
+      const leasing = withLease(cache);
+      // Another process may have stored it just before.
+      const late = await leasing.get<T>(key);
       own = { value: late === undefined ? await make() : late };
-      if (late === undefined) await cache.set(key, own.value, ttlMs);
-    });
-    if (own !== undefined) return own.value;
-    // A value that is too large to be kept is made by everyone who needs it.
-    const made = await cache.get<T>(key);
-    return made === undefined ? await make() : made;
+      if (late === undefined) await leasing.set(key, own.value, ttlMs);
+    };
+    for (let attempt = 0; ; attempt += 1) {
+      const found = await cache.get<T>(key);
+      if (found !== undefined) return found;
+      if (attempt === SHARED_ATTEMPTS) return await make();
+      await this.#cache.work.run(JSON.stringify([cache.namespace, key]), load);
+      if (own !== undefined) return own.value;
+    }
+  }
+
+  /** A store for one `fill`. Its `get` takes a lease, and its `set` stores only while that is valid. */
+  [LEASED](): KeyvStoreAdapter {
+    let setIfValid: ((value: unknown, ttl?: number) => Promise<boolean>) | undefined;
+    const lease = async (key: string): Promise<void> => {
+      setIfValid = await this.#cache.lease(...this.#locate(key));
+    };
+    return {
+      opts: {},
+      on: () => this,
+      get: async (key) => await lease(key).then(() => this.get(key)),
+      set: async (_key, value, ttl) =>
+        (await setIfValid?.(value, ttl).catch(unlessTooLarge)) ?? false,
+      // Keyv deletes a value that it finds expired, which voids the lease.
+      delete: async (key) => {
+        const existed = await this.delete(key);
+        await lease(key);
+        return existed;
+      },
+      clear: () => this.clear(),
+    };
+  }
+
+  /** The namespace of a key, and the key as it is sent. */
+  #locate(given: unknown): readonly [namespace: string, key: string] {
+    const key = wireKey(given);
+    const prefixed = this.#namespaces.find((namespace) => key.startsWith(`${namespace}:`));
+    return [prefixed ?? this.#namespace ?? '', key];
   }
 }
 
-/** Does what a store asks for with a key of this process. */
-function answer(values: LRUCache<string, object | string>, key: string, request: unknown): unknown {
-  const [action, value, ttl] = Array.isArray(request) ? request : [];
-  switch (action) {
-    case 'get':
-      return values.get(key);
-    case 'has':
-      return values.has(key);
-    case 'delete':
-      return values.delete(key);
-    case 'set':
-      values.set(key, value, { ttl: Number(ttl ?? 0) });
-      return true;
-    default:
-      return undefined;
-  }
+/** `cache` with its serialisation, hooks and statistics, but on a leased store. Other stores have no leases. */
+function withLease(cache: Keyv): Keyv {
+  const store: Partial<Store> = cache.store;
+  const leased = store[LEASED]?.();
+  if (leased === undefined) return cache;
+  const leasing: Keyv = Object.create(cache);
+  leasing.opts = { ...cache.opts };
+  leasing.store = leased;
+  return leasing;
 }
 
-function sizeOf(value: unknown, key: string): number {
-  const bytes = typeof value === 'string' ? value.length : encodeValue(value, NO_HEAD).length;
-  return ENTRY_BYTES + key.length + bytes;
-}
-
-function prefixOf(namespace: string | undefined): string {
-  return namespace === undefined ? '' : `${namespace}:`;
+/** A value that cannot be cached is still the result of its `fill`. */
+function unlessTooLarge(error: unknown): false {
+  if (MlError.is(error, 'ML_CLUSTER_MESSAGE_DATA')) return false;
+  throw error;
 }

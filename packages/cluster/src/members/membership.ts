@@ -25,6 +25,9 @@ export interface Links {
   fate(id: string): Fate | undefined;
 }
 
+/** Called at once when a member joins, is about to leave or is gone. */
+type Watcher = (change: 'joined' | 'parting' | 'gone', id: string) => void;
+
 interface MembershipOptions {
   readonly runtime: Runtime;
   readonly detector: Detector;
@@ -49,6 +52,7 @@ export class Membership implements Members {
   #cachedRoster: Roster | undefined;
   /** Ids of members that are about to leave. They own no keys any more. */
   readonly #parting = new Set<string>();
+  readonly #watchers: Watcher[] = [];
 
   /** @throws {ClusterOptionsError} when `meta` cannot be sent */
   constructor(options: MembershipOptions) {
@@ -87,6 +91,25 @@ export class Membership implements Members {
     return this.#roster.owners.inOrder(key).slice(0, count);
   }
 
+  /** The live member with this id. */
+  get(id: string): ClusterMember | undefined {
+    return this.#roster.get(id);
+  }
+
+  /** Whether it is a live member of this package. */
+  takesMessages(id: string): boolean {
+    return this.#roster.takesMessages(id);
+  }
+
+  isOwner(id: string): boolean {
+    return this.#roster.isOwner(id);
+  }
+
+  /** For what must never lag behind the membership, as a reader of {@link events} does. */
+  watch(watcher: Watcher): void {
+    this.#watchers.push(watcher);
+  }
+
   /** The sender of a message, which can arrive before the gossip about it. */
   sender(peer: Peer): ClusterMember {
     return this.#roster.get(peer.name) ?? clusterMember(peer);
@@ -105,6 +128,7 @@ export class Membership implements Members {
   part(id: string): void {
     this.#parting.add(id);
     this.#cachedRoster = undefined;
+    this.#notify('parting', id);
   }
 
   onEvent(event: KvEvent): void {
@@ -119,6 +143,7 @@ export class Membership implements Members {
           { member: member.name, address: formatAddress(member.address) },
           'member joined',
         );
+        this.#notify('joined', member.name);
         this.#events.publish({ type: 'join', member: clusterMember(member) });
         return;
       case 'updated':
@@ -172,10 +197,15 @@ export class Membership implements Members {
     return this.#cachedRoster;
   }
 
+  #notify(...change: Parameters<Watcher>): void {
+    for (const watcher of this.#watchers) watcher(...change);
+  }
+
   #gone(peer: Peer, how: LeaveReason | Fate): void {
     const reason = how === 'refused' ? 'dead' : how;
     this.#options.links().gone(peer.name, reason);
     this.#parting.delete(peer.name);
+    this.#notify('gone', peer.name);
     const member = clusterMember(peer);
     this.#events.publish({
       type: 'leave',

@@ -13,6 +13,8 @@ export class Roster {
   /** The members that take messages and are not about to leave. Only they own keys. */
   readonly owners: Owners<ClusterMember>;
   readonly #byId: ReadonlyMap<string, ClusterMember>;
+  readonly #ownerIds: ReadonlySet<string>;
+  readonly #ourIds: ReadonlySet<string>;
 
   /** `parting`: ids of members that are about to leave. */
   constructor(living: readonly Member[], parting: ReadonlySet<string>) {
@@ -20,12 +22,23 @@ export class Roster {
     this.members = sorted.map(clusterMember);
     const isOwner = ({ id }: ClusterMember, at: number): boolean =>
       hasMessages(sorted[at]) && !parting.has(id);
-    this.owners = new Owners(this.members.filter(isOwner));
+    const owners = this.members.filter(isOwner);
+    this.owners = new Owners(owners);
+    this.#ownerIds = new Set(owners.map(({ id }) => id));
+    this.#ourIds = new Set(sorted.filter(hasMessages).map(({ name }) => name));
     this.#byId = new Map(this.members.map((member) => [member.id, member]));
   }
 
   get(id: string): ClusterMember | undefined {
     return this.#byId.get(id);
+  }
+
+  isOwner(id: string): boolean {
+    return this.#ownerIds.has(id);
+  }
+
+  takesMessages(id: string): boolean {
+    return this.#ourIds.has(id);
   }
 }
 

@@ -1,83 +1,217 @@
-import { sleep } from '@ml/runtime';
-import { LRUCache } from 'lru-cache';
-import type { ClusterMember } from '../members/members.ts';
-import { type OwnerHost, OwnerService } from './owner-service.ts';
+import { LimitedLog } from '@ml/runtime';
+import { ClusterOptionsError } from '../errors.ts';
+import { Handover } from './handover.ts';
+import { Holders } from './holders.ts';
+import type { HostedStore, StoreHost } from './host.ts';
+import { type AskOptions, OwnerService, REFUSED, type Reply, Retries } from './owner-service.ts';
+import { type Entry, Table } from './table.ts';
 
-/** How many keys to look at before other work gets its turn. */
-const KEYS_PER_TURN = 500;
-/** Members that were declared dead and may come back. */
-const MAX_DEAD = 1000;
+const DEFAULT_MAX_BYTES = 64 * 1024 * 1024;
+/** Entries that merge are served after this long even if the members have not settled. What arrives later is merged. */
+const PATIENCE_MS = 3000;
+const LOG_INTERVAL_MS = 600_000;
 
-export interface OwnedValuesOptions<V extends object | string | number> {
-  readonly cluster: OwnerHost;
-  /** The same in all members. */
-  readonly topic: string;
-  /** When the values take more, those that were not used for the longest time are dropped. */
+export interface OwnedValuesOptions<V> {
+  readonly host: StoreHost;
+  /** For metrics and logs. The same in all members. */
+  readonly name: string;
   readonly maxBytes: number;
-  readonly sizeOf: (value: V, key: string) => number;
-  /** Reads or changes the value of a key of this member. Must not throw. */
-  readonly answer: (values: LRUCache<string, V>, key: string, request: unknown) => unknown;
+  readonly sizeOf: (value: V, id: string) => number;
+  /** The id of the entry that a request is about, and the key of an id. Default: id and key are the same. */
+  readonly ids?: {
+    readonly idOf: (key: string, request: readonly unknown[]) => string;
+    readonly keyOf: (id: string) => string;
+  };
+  /** Reads or changes an entry of this member. Must not throw. */
+  readonly answer: (id: string, request: readonly unknown[], now: number) => unknown;
+  /** Does this member's part of {@link OwnedValues.askAll}. Must not throw. */
+  readonly answerAll: (request: unknown, now: number) => unknown;
+  /**
+   * Adds to an entry what another member has recorded for the same id, as on the other side of a partition. Without it,
+   * a member that has missed writes drops all its entries.
+   */
+  readonly merge?: (here: Entry<V>, arrived: Entry<V>) => void;
 }
 
 /**
- * Values that live in the memory of the owner of their key, and nowhere else. When a key gets another owner, its value is
- * gone: an old value never comes back when its holder owns the key again.
+ * Values that live in the memory of the owner of their key, and nowhere else. They move when a member joins or leaves, and
+ * are lost when their owner crashes.
  */
-export class OwnedValues<V extends object | string | number> {
-  /** Those that this member holds. */
-  readonly own: LRUCache<string, V>;
-  readonly #cluster: OwnerHost;
-  readonly #forgetTopic: string;
+export class OwnedValues<V> implements HostedStore {
+  readonly name: string;
+  readonly topic: string;
+  /** The entries that this member holds. */
+  readonly table: Table<V>;
+  readonly holders: Holders;
+  readonly #options: OwnedValuesOptions<V>;
   readonly #service: OwnerService;
+  readonly #handover: Handover<V>;
+  readonly #allTopic: string;
+  #epoch = 0;
+  #digest = 0;
 
   /** @throws {HandlerExistsError} when this member has such values */
-  constructor({ cluster, topic, maxBytes, sizeOf, answer }: OwnedValuesOptions<V>) {
-    this.#cluster = cluster;
-    this.own = new LRUCache<string, V>({
-      maxSize: maxBytes,
-      sizeCalculation: sizeOf,
-      perf: cluster.kv.runtime.clock,
-      ttlResolution: 0,
-    });
-    this.#service = new OwnerService({
-      cluster,
+  constructor(options: OwnedValuesOptions<V>) {
+    const { host, name, merge } = options;
+    const topic = `@ml/${name}`;
+    this.#options = options;
+    this.name = name;
+    this.topic = topic;
+    const table = loudTable(options);
+    this.table = table;
+    const holders = new Holders({
+      host,
       topic,
-      answer: (key, request) => answer(this.own, key, request),
-      onStarted: () => void this.#dropForeign(),
+      onChange: () => this.#onChange(),
+      onMissedWrites: () => this.#forget(),
+      onLegacyChange: (id) => this.#onLegacyChange(id),
+      onTick: (now) => table.expire(now),
     });
-    this.#forgetTopic = `${topic}/forget`;
-    cluster.handle(this.#forgetTopic, () => this.own.clear());
-    void this.#watch();
+    this.holders = holders;
+    this.#service = new OwnerService({
+      host,
+      holders,
+      topic,
+      reply: (key, request, _from, now) => this.#reply(key, request, now),
+    });
+    const keyOf = options.ids?.keyOf ?? String;
+    this.#handover = new Handover({ host, topic, holders, table, keyOf, merge });
+    this.#allTopic = `@ml/store/all ${topic}`;
+    host.messages.handle(this.#allTopic, (data) => this.#replyToAll(data));
+    // What release f3c18ef tells a member that returns from the dead.
+    host.messages.handle(`${topic}/forget`, () => this.#forget());
+    host.add(this);
+    holders.start();
+  }
+
+  get usage(): HostedStore['usage'] {
+    return this.table.usage;
+  }
+
+  get isHandedOver(): boolean {
+    const isEmpty = this.usage.entries === 0 && !this.#handover.isRunning;
+    return isEmpty || this.holders.agreement.isClean;
+  }
+
+  /** Changes whenever another member may have served keys of this one. */
+  get epoch(): number {
+    return this.#epoch;
   }
 
   /** What `answer` returns at the owner of the key. @throws as {@link OwnerService.ask} */
-  async ask<T>(key: string, request: unknown): Promise<T> {
-    return await this.#service.ask<T>(key, request);
+  ask<T>(key: string, request: readonly unknown[], options?: AskOptions): Promise<T> {
+    return this.#service.ask<T>(key, request, options);
   }
 
-  /** Whether a member has such values. */
-  async isAt(member: ClusterMember): Promise<boolean> {
-    return await this.#service.isAt(member);
-  }
-
-  /** Drops values whose keys have got other owners, until the cluster is closed. */
-  async #watch(): Promise<void> {
-    const dead = new LRUCache<string, true>({ max: MAX_DEAD });
-    for await (const event of this.#cluster.events()) {
-      if (event.type === 'leave' && event.reason === 'dead') dead.set(event.member.id, true);
-      if (event.type !== 'join' && event.type !== 'dropped') continue;
-      // It was cut off or stood still and has not noticed that others owned its keys meanwhile.
-      if (event.type === 'join' && dead.delete(event.member.id)) {
-        this.#cluster.send(event.member, this.#forgetTopic, undefined);
+  /**
+   * What `answerAll` returns at each member but those of release f3c18ef, while no entry is on its way. A member can be
+   * asked more than once. @throws as {@link OwnerService.ask}
+   */
+  async askAll(request: unknown): Promise<readonly unknown[]> {
+    const { host } = this.#options;
+    const retries = new Retries(host, this.topic);
+    for (;;) {
+      const { view, agreement } = this.holders;
+      const asked = view.members.filter((id) => !agreement.legacy.has(id));
+      const askOne = async (id: string): Promise<unknown> => {
+        const member = host.members.get(id);
+        return (
+          member && (await host.messages.request(member, this.#allTopic, [view.digest, request]))
+        );
+      };
+      let failure: unknown;
+      try {
+        const replies = await Promise.all(asked.map(askOne));
+        const answers = replies.flatMap((reply) => (Array.isArray(reply) ? reply : []));
+        if (answers.length === asked.length) return answers;
+      } catch (error) {
+        failure = error;
       }
-      await this.#dropForeign();
+      await retries.wait(failure);
     }
   }
 
-  async #dropForeign(): Promise<void> {
-    for (const [at, key] of [...this.own.keys()].entries()) {
-      if (at % KEYS_PER_TURN === KEYS_PER_TURN - 1) await sleep(this.#cluster.kv.runtime, 0);
-      if (!(await this.#service.isMine(key))) this.own.delete(key);
-    }
+  /** Records that this member has taken a write, which members in another partition have missed. */
+  wrote(): void {
+    if (this.holders.agreement.isUsed) return;
+    this.holders.agreement.use();
+    this.holders.update();
   }
+
+  #reply(key: string, request: unknown, now: number): Reply {
+    const { ids, answer, merge } = this.#options;
+    const { holders, table } = this;
+    const parts = Array.isArray(request) ? request : [];
+    const id = ids?.idOf(key, parts) ?? key;
+    const mayServe =
+      holders.agreement.isSure(key, () => table.get(id, now) !== undefined) ||
+      (merge !== undefined && holders.unsettledMs(now) > PATIENCE_MS);
+    return mayServe ? [answer(id, parts, now)] : REFUSED;
+  }
+
+  #replyToAll(data: unknown): Reply {
+    const { holders } = this;
+    const now = holders.now();
+    const [digest, request]: readonly unknown[] = Array.isArray(data) ? data : [];
+    const isStill = holders.agreement.isSettled && digest === holders.view.digest;
+    return isStill ? [this.#options.answerAll(request, now)] : REFUSED;
+  }
+
+  #onChange(): void {
+    const { digest } = this.holders.view;
+    if (digest !== this.#digest) this.#epoch += 1;
+    this.#digest = digest;
+    this.#handover.start();
+  }
+
+  /** Drops the entries, unless they merge: they may have been deleted or replaced elsewhere. */
+  #forget(): void {
+    if (this.#options.merge !== undefined) return;
+    this.#epoch += 1;
+    this.table.clear();
+    this.#handover.discard();
+  }
+
+  /** Such a member serves its keys without waiting for the others, and does not notice when it has missed writes. */
+  #onLegacyChange(id: string): void {
+    const { host, merge } = this.#options;
+    this.#forget();
+    const member = host.members.get(id);
+    const hasMissed = merge === undefined && this.holders.agreement.isUsed;
+    if (member && hasMissed) host.messages.send(member, `${this.topic}/forget`, undefined);
+  }
+}
+
+/**
+ * A key as its owner will read it. Programs in JavaScript pass numbers too. A lone surrogate or a leading byte order mark
+ * would not survive UTF-8, so they are escaped.
+ */
+export function wireKey(key: unknown): string {
+  return String(key).replace(/^\uFEFF|\p{Surrogate}/gu, (unit) => `\uFFFD${unit.charCodeAt(0)}`);
+}
+
+/** The option `maxBytes` of the function `where`. @throws {ClusterOptionsError} */
+export function maxBytesOf(where: string, maxBytes: number = DEFAULT_MAX_BYTES): number {
+  if (Number.isSafeInteger(maxBytes) && maxBytes > 0) return maxBytes;
+  throw new ClusterOptionsError(
+    `${where}: maxBytes must be a positive whole number, but is ${JSON.stringify(maxBytes)}`,
+  );
+}
+
+/** A table that counts and logs evictions of entries that had not expired. */
+function loudTable<V>({ host, name, maxBytes, sizeOf }: OwnedValuesOptions<V>): Table<V> {
+  const log = new LimitedLog(host.runtime, { intervalMs: LOG_INTERVAL_MS });
+  const evictions = host.evictions(name);
+  return new Table({
+    maxBytes,
+    sizeOf,
+    onEvicted: ({ expiresAt }) => {
+      if (expiresAt <= host.runtime.clock.now()) return;
+      evictions.inc();
+      log.warn(
+        { store: name, maxBytes },
+        'a store is full and evicts its least recently used entries: raise maxBytes or add members',
+      );
+    },
+  });
 }

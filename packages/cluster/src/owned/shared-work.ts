@@ -1,7 +1,10 @@
 import { errorMessage, MlError } from '@ml/runtime';
 import { RemoteError } from '../errors.ts';
 import type { ClusterMember } from '../members/members.ts';
-import { type OwnerHost, OwnerService } from './owner-service.ts';
+import type { Messages } from '../messages/messages.ts';
+import type { Holders } from './holders.ts';
+import type { StoreHost } from './host.ts';
+import { OwnerService } from './owner-service.ts';
 
 /** How long one piece of work can take. */
 const WORK_LIMIT_MS = 60_000;
@@ -13,7 +16,7 @@ type Outcome =
 
 /** Work that several members want done at the same time, and that one of them does for all. */
 export class SharedWork {
-  readonly #cluster: OwnerHost;
+  readonly #messages: Messages;
   readonly #runTopic: string;
   readonly #service: OwnerService;
   /** Work that is being done somewhere, by its key. Kept by the owner of the key. */
@@ -23,15 +26,18 @@ export class SharedWork {
   #lastNumber = 0;
 
   /** @throws {HandlerExistsError} when this member has such work */
-  constructor(cluster: OwnerHost, topic: string) {
-    this.#cluster = cluster;
+  constructor(host: StoreHost, holders: Holders, topic: string) {
+    this.#messages = host.messages;
     this.#runTopic = `${topic}/run`;
-    cluster.handle(this.#runTopic, (number) => this.#wanted.get(Number(number))?.());
+    host.messages.handle(this.#runTopic, (number) => this.#wanted.get(Number(number))?.());
     this.#service = new OwnerService({
-      cluster,
+      host,
+      holders,
       topic,
-      answer: (key, number, from) => this.#join(key, number, from),
+      reply: async (key, number, from) => [await this.#join(key, number, from)],
     });
+    // Release f3c18ef learns for each topic which members have it.
+    host.messages.broadcast(topic, undefined);
   }
 
   /**
@@ -76,7 +82,7 @@ export class SharedWork {
   /** Never rejects. */
   async #runAt(member: ClusterMember, number: unknown): Promise<Outcome> {
     try {
-      await this.#cluster.request(member, this.#runTopic, number, { timeoutMs: WORK_LIMIT_MS });
+      await this.#messages.request(member, this.#runTopic, number, { timeoutMs: WORK_LIMIT_MS });
       return { type: 'done' };
     } catch (error) {
       if (MlError.is(error, 'ML_CLUSTER_MEMBER_GONE')) return { type: 'gone' };
