@@ -27,8 +27,8 @@ import { REJOIN_INTERVAL_MS } from './members/rejoin.ts';
 import { MessageService } from './messages/message-service.ts';
 import type { MessageHandler, RequestOptions } from './messages/messages.ts';
 import { type Topic, type TopicSchema, typedTopic } from './messages/topic.ts';
-import { checkShutdownOptions, type ShutdownOptions, shutDown } from './shutdown.ts';
 import { StoreHost } from './owned/host.ts';
+import { checkShutdownOptions, type ShutdownOptions, shutDown } from './shutdown.ts';
 import type { StandardSchema } from './standard-schema.ts';
 
 /** What {@link openCluster} needs. */
@@ -140,6 +140,7 @@ class OpenCluster implements Cluster {
 
   async start(options: { readonly signal?: AbortSignal }): Promise<void> {
     await this.#node.start(options);
+    this.#members.start();
     this.#messages.start();
     this.#maps.start();
   }
@@ -286,6 +287,7 @@ class OpenCluster implements Cluster {
       this.#maps.handOver(options?.timeoutMs === undefined ? undefined : limitMs),
     ]);
     await this.#maps.finish();
+    await this.#messages.farewell();
     await this.#node.leave();
     this.#messages.close();
   }

@@ -307,3 +307,13 @@ test('a member whose messages arrive is not declared dead, although its answers 
   }
   expect(events).toEqual([]);
 });
+
+test('a process that exits right after leave() has left for all, also where gossip is too slow', async () => {
+  const world = new World();
+  const [leaving, ...others] = await world.start(['a', ...'bcdefghi']);
+  const events = others.map(({ cluster }) => record(cluster));
+  await world.runtime.settle(leaving.cluster.leave());
+  leaving.kill();
+  await world.runtime.runFor(1000);
+  expect(events).toEqual(others.map(() => ['leave a left']));
+});

@@ -1,7 +1,7 @@
 import { MlError, warnUnknownOptions } from '@ml/runtime';
 import type { Keyv, KeyvStoreAdapter } from 'keyv';
 import type { Cluster } from '../api.ts';
-import { Cache } from '../owned/cache.ts';
+import { Cache, type LeasedSet } from '../owned/cache.ts';
 import { hostOf } from '../owned/host.ts';
 import { maxBytesOf, wireKey } from '../owned/owned-values.ts';
 
@@ -141,7 +141,7 @@ class Store implements ClusterStore {
 
   /** A store for one `fill`. Its `get` takes a lease, and its `set` stores only while that is valid. */
   [LEASED](): KeyvStoreAdapter {
-    let setIfValid: ((value: unknown, ttl?: number) => Promise<boolean>) | undefined;
+    let setIfValid: LeasedSet | undefined;
     const lease = async (key: string): Promise<void> => {
       setIfValid = await this.#cache.lease(...this.#locate(key));
     };

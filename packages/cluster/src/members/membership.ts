@@ -7,7 +7,7 @@ import type { Detector } from './detector.ts';
 import { encodeMemberData } from './member-data.ts';
 import type { ClusterEvent, ClusterMember, Members } from './members.ts';
 import type { Fate, Peer } from './peer.ts';
-import { rejoin } from './rejoin.ts';
+import { catchUp, rejoin } from './rejoin.ts';
 import { clusterMember, hasMessages, Roster } from './roster.ts';
 
 /** How many events can wait for one reader. */
@@ -52,6 +52,8 @@ export class Membership implements Members {
   #cachedRoster: Roster | undefined;
   /** Ids of members that are about to leave. They own no keys any more. */
   readonly #parting = new Set<string>();
+  /** Those of them that have finished their work. However gossip reports their end, they have left. */
+  readonly #finished = new Set<string>();
   readonly #watchers: Watcher[] = [];
 
   /** @throws {ClusterOptionsError} when `meta` cannot be sent */
@@ -64,6 +66,11 @@ export class Membership implements Members {
   /** The id of this member. */
   get id(): string {
     return this.#options.node().kv.name;
+  }
+
+  /** False once this member has left or is closed. */
+  get isRunning(): boolean {
+    return this.#options.node().kv.state.type === 'running';
   }
 
   /** This member, as it introduces itself to others. */
@@ -125,7 +132,8 @@ export class Membership implements Members {
   }
 
   /** The member is about to leave, and owns no keys from now on. */
-  part(id: string): void {
+  part(id: string, hasFinished = false): void {
+    if (hasFinished) this.#finished.add(id);
     this.#parting.add(id);
     this.#cachedRoster = undefined;
     this.#notify('parting', id);
@@ -154,15 +162,11 @@ export class Membership implements Members {
         this.#options.links().suspect(member.name, event.type === 'suspected');
         return;
       case 'left':
-        this.#options.runtime.log.info({ member: member.name }, 'member left');
-        // Its announcement is queued behind its messages. If that has not arrived, they may not have either.
-        if (hasMessages(member) && !this.#parting.has(member.name)) {
-          this.#events.publish({ type: 'dropped', count: 0, from: clusterMember(member) });
-        }
-        this.#gone(member, 'left');
+        this.#left(member);
         return;
       case 'died':
-        this.#gone(member, this.#options.links().fate(member.name) ?? 'dead');
+        if (this.#finished.has(member.name)) this.#left(member);
+        else this.#gone(member, this.#options.links().fate(member.name) ?? 'dead');
         return;
       default:
     }
@@ -188,6 +192,20 @@ export class Membership implements Members {
     void rejoin(member, { kv: node().kv, isMember, signal });
   }
 
+  /** A process that gossip has not brought yet has connected. */
+  onStranger(peer: Peer): void {
+    const { node, signal } = this.#options;
+    void catchUp(() => (this.get(peer.name) ? undefined : peer), { kv: node().kv, signal });
+  }
+
+  /** This member has joined. Those that joined at the same time may not know of it, nor it of them. */
+  start(): void {
+    const { node, runtime, signal } = this.#options;
+    const isOther = (member: Member): boolean => member.name !== this.id && hasMessages(member);
+    const pick = () => runtime.random.shuffle(node().members().filter(isOther))[0];
+    void catchUp(pick, { kv: node().kv, signal });
+  }
+
   close(): void {
     this.#events.close();
   }
@@ -201,10 +219,20 @@ export class Membership implements Members {
     for (const watcher of this.#watchers) watcher(...change);
   }
 
+  #left(member: Member): void {
+    this.#options.runtime.log.info({ member: member.name }, 'member left');
+    // Its announcement is queued behind its messages. If that has not arrived, they may not have either.
+    if (hasMessages(member) && !this.#parting.has(member.name)) {
+      this.#events.publish({ type: 'dropped', count: 0, from: clusterMember(member) });
+    }
+    this.#gone(member, 'left');
+  }
+
   #gone(peer: Peer, how: LeaveReason | Fate): void {
     const reason = how === 'refused' ? 'dead' : how;
     this.#options.links().gone(peer.name, reason);
     this.#parting.delete(peer.name);
+    this.#finished.delete(peer.name);
     this.#notify('gone', peer.name);
     const member = clusterMember(peer);
     this.#events.publish({

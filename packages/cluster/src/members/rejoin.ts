@@ -11,6 +11,8 @@ export const REJOIN_INTERVAL_MS = 10_000;
 /** How often to push/pull with a member that has returned, and the time between. */
 const RETURN_ATTEMPTS = 5;
 const RETURN_INTERVAL_MS = 500;
+/** The time that gossip gets to bring a new member. */
+const CATCH_UP_DELAY_MS = 250;
 
 interface Rejoining {
   readonly kv: MemberlistKv;
@@ -34,5 +36,22 @@ export async function rejoin(
     }
   } catch (err) {
     kv.runtime.log.debug({ member: name, err }, 'a member that had returned is gone again');
+  }
+}
+
+/**
+ * Exchanges states with the member that `pick` gives after a moment, if any. Gossip can miss a member, above all between two
+ * that join at the same time, and the next regular push/pull is half a minute away. Never rejects.
+ */
+export async function catchUp(
+  pick: () => Peer | undefined,
+  { kv, signal }: Omit<Rejoining, 'isMember'>,
+): Promise<void> {
+  try {
+    await sleep(kv.runtime, CATCH_UP_DELAY_MS, { signal });
+    const peer = pick();
+    if (peer !== undefined) await kv.memberlist?.join([formatAddress(peer.address)]);
+  } catch (err) {
+    kv.runtime.log.debug({ err }, 'could not catch up with a member');
   }
 }

@@ -1,5 +1,5 @@
 import type { Registerer } from '@ml/metrics';
-import { abortReason, type Runtime, sleep } from '@ml/runtime';
+import { abortReason, MlError, type Runtime, sleep } from '@ml/runtime';
 import type { Transport } from '@ml/transport';
 import type { ClusterMember } from '../members/members.ts';
 import type { LeaveReason, Links, Membership } from '../members/membership.ts';
@@ -17,6 +17,10 @@ const ANNOUNCE_LIMIT_MS = 1000;
 const FINISH_POLL_MS = 10;
 /** The topic by which a member says that it is about to leave. */
 const LEAVING_TOPIC = '@ml/leaving';
+/** The data of its last message on that topic, which gets a little time even after the deadline. */
+const FAREWELL = 'farewell';
+const MIN_FAREWELL_MS = 250;
+const LEAVING_EARLY = 'leaving before all work is done: give leave() a longer timeoutMs';
 
 interface MessageServiceOptions {
   readonly runtime: Runtime;
@@ -36,7 +40,8 @@ export class MessageService implements Messages, Links {
   readonly transport: MessageTransport;
   readonly #messenger: Messenger;
   readonly #options: MessageServiceOptions;
-  #isLeaving: boolean = false;
+  /** The deadline of a leave that has begun. */
+  #leavesAt: number | undefined;
 
   constructor(options: MessageServiceOptions) {
     const { runtime, label, members, metrics, signal } = options;
@@ -50,6 +55,7 @@ export class MessageService implements Messages, Links {
       onFrame: (from, frame) => this.#messenger.receive(members.sender(from), frame),
       onEnded: (member, fate) => members.onFate(member, fate),
       onReturned: (member) => members.onReturned(member),
+      onStranger: (peer) => members.onStranger(peer),
       onDropped: (member, count) => this.#messenger.dropped(member.name, count),
     });
     this.#messenger = new Messenger({
@@ -58,7 +64,7 @@ export class MessageService implements Messages, Links {
       onLost: (from, count, topic) => members.onLost(from, count, topic),
       metrics: messageMetrics(metrics, () => this.transport.waitingBytes, signal),
     });
-    this.handle(LEAVING_TOPIC, (_data, { id }) => members.part(id));
+    this.handle(LEAVING_TOPIC, (data, { id }) => members.part(id, data === FAREWELL));
   }
 
   /** Starts the time in which messages wait for their handler. */
@@ -102,7 +108,7 @@ export class MessageService implements Messages, Links {
 
   connect(member: Peer): void {
     this.transport.connect(member);
-    if (this.#isLeaving) this.#messenger.send([member.name], LEAVING_TOPIC, undefined);
+    if (this.#leavesAt !== undefined) this.#messenger.send([member.name], LEAVING_TOPIC, undefined);
   }
 
   fate(id: string): Fate | undefined {
@@ -119,38 +125,57 @@ export class MessageService implements Messages, Links {
     this.#messenger.gone(id);
   }
 
-  /**
-   * Gives up this member's keys, then waits for running handlers, for `isIdle` and for queued messages, but at most
-   * `limitMs`. Never rejects.
-   */
-  async finish(limitMs: number, isIdle: () => boolean): Promise<void> {
+  /** Gives up this member's keys, then waits for running handlers and for `isHandedOver`. Never rejects. */
+  async finish(limitMs: number, isHandedOver: () => boolean): Promise<void> {
     const { runtime, members, signal } = this.#options;
     const endsAt = runtime.clock.now() + limitMs;
-    const until = async (isDone: () => boolean): Promise<boolean> => {
-      while (!isDone() && !signal.aborted && runtime.clock.now() < endsAt) {
-        await sleep(runtime, FINISH_POLL_MS);
-      }
-      return isDone() || signal.aborted;
-    };
-    this.#isLeaving = true;
+    this.#leavesAt = endsAt;
     members.part(members.id);
     // Messages of one member arrive in order: after its answer, no request about a key of ours comes from it.
-    const limits = { timeoutMs: Math.min(limitMs, ANNOUNCE_LIMIT_MS) };
-    const announce = async (id: string): Promise<unknown> =>
-      await this.#messenger.request(id, LEAVING_TOPIC, undefined, limits);
-    await Promise.allSettled(this.transport.peers.map(announce));
+    await this.#tellAll(undefined, Math.min(limitMs, ANNOUNCE_LIMIT_MS));
     this.#messenger.drain();
-    const isDone = await until(() => this.#messenger.running === 0 && isIdle());
-    const isSent = await until(this.transport.mark());
-    if (isDone && isSent) return;
-    const { running } = this.#messenger;
-    runtime.log.warn(
-      { limitMs, runningHandlers: running, isHandedOver: isIdle(), isSent },
-      'leaving before all work is done: give leave() a longer timeoutMs',
-    );
+    while ((this.#messenger.running > 0 || !isHandedOver()) && !signal.aborted) {
+      if (runtime.clock.now() >= endsAt) {
+        const runningHandlers = this.#messenger.running;
+        runtime.log.warn({ runningHandlers, isHandedOver: isHandedOver() }, LEAVING_EARLY);
+        return;
+      }
+      await sleep(runtime, FINISH_POLL_MS);
+    }
+  }
+
+  /**
+   * The last message, after {@link finish}. Its answers confirm that all earlier ones have arrived. It also reaches each
+   * member before the process ends, which gossip does not. Never rejects.
+   */
+  async farewell(): Promise<void> {
+    const { clock, log } = this.#options.runtime;
+    const leftMs = (this.#leavesAt ?? 0) - clock.now();
+    const unconfirmed = await this.#tellAll(FAREWELL, Math.max(leftMs, MIN_FAREWELL_MS));
+    if (unconfirmed.length > 0) log.warn({ unconfirmed }, LEAVING_EARLY);
   }
 
   close(): void {
     this.#messenger.close(this.#options.members.id);
+  }
+
+  /** Returns the live members that have not answered in time. */
+  async #tellAll(data: unknown, limitMs: number): Promise<readonly string[]> {
+    const { runtime } = this.#options;
+    const endsAt = runtime.clock.now() + limitMs;
+    const tell = async (id: string): Promise<readonly string[]> => {
+      for (let timeoutMs = limitMs; timeoutMs > 0; timeoutMs = endsAt - runtime.clock.now()) {
+        try {
+          await this.#messenger.request(id, LEAVING_TOPIC, data, { timeoutMs });
+          return [];
+        } catch (error) {
+          if (MlError.is(error, 'ML_TIMEOUT')) break;
+          if (!MlError.is(error, 'ML_CLUSTER_QUEUE_FULL')) return [];
+          await sleep(runtime, FINISH_POLL_MS);
+        }
+      }
+      return [id];
+    };
+    return (await Promise.all(this.transport.peers.map(tell))).flat();
   }
 }

@@ -45,6 +45,8 @@ export interface MessageTransportOptions {
   readonly onEnded: (member: Peer, fate: Fate) => void;
   /** A member that gossip has declared dead can be reached again. */
   readonly onReturned: (member: Peer) => void;
+  /** A process that is no member yet has connected. */
+  readonly onStranger?: (peer: Peer) => void;
   /** So many messages waited for a member that is gone, and are dropped. */
   readonly onDropped: (member: Peer, count: number) => void;
   /** What an observer is told. Default: observers are turned away. */
@@ -173,12 +175,6 @@ export class MessageTransport implements Transport {
     let bytes = 0;
     for (const { outgoing } of this.#connected.values()) bytes += outgoing.queuedBytes;
     return bytes;
-  }
-
-  /** Returns a test of whether the live members have all that is queued for them now. */
-  mark(): () => boolean {
-    const marks = [...this.#connected.values()].map(({ outgoing }) => outgoing.mark());
-    return () => marks.every((isReached) => isReached());
   }
 
   /** Sends a frame to a member. `topic`: that of a message, for the report if it is dropped. */
@@ -315,7 +311,9 @@ export class MessageTransport implements Transport {
     if (label !== ownLabel || to !== self || peer.name === self) {
       throw new TypeError(`${peer.name} looks for ${to} in cluster ${JSON.stringify(label)}`);
     }
-    if (this.#connected.get(peer.name)?.outgoing.isDead === true) onReturned(peer);
+    const known = this.#connected.get(peer.name);
+    if (known === undefined) this.#options.onStranger?.(peer);
+    else if (known.outgoing.isDead) onReturned(peer);
     const from = this.#connect(peer);
     from.outgoing.expect();
     const receiver = new Receiver({

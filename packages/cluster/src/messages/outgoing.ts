@@ -108,12 +108,6 @@ export class Outgoing implements Disposable {
     return 'sent';
   }
 
-  /** Returns a test of whether all that is queued now has arrived, or is not worth waiting for. */
-  mark(): () => boolean {
-    const { total } = this.#queue;
-    return () => this.#isDead || this.#queue.acknowledged >= total;
-  }
-
   /** Gossip has declared the member dead. Dialling goes on, to find out whether it returns or has ended. */
   giveUp(): void {
     this.#isDead = true;

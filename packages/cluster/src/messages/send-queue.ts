@@ -32,11 +32,6 @@ export class SendQueue {
     return this.#acknowledged;
   }
 
-  /** How many frames were ever queued. */
-  get total(): number {
-    return this.#acknowledged + this.#frames.length;
-  }
-
   /** Whether a written frame is not acknowledged yet. */
   get hasInFlight(): boolean {
     return this.#next > this.#acknowledged;
@@ -100,7 +95,7 @@ export class SendQueue {
   clear(): number {
     const unwritten = this.#frames.slice(this.#firstUnwritten - this.#acknowledged);
     this.#noteLoss(undefined, unwritten.filter((frame) => typeOf(frame) === FRAME.message).length);
-    this.#acknowledged = this.total;
+    this.#acknowledged += this.#frames.length;
     this.#firstUnwritten = this.#acknowledged;
     this.#frames = [];
     this.#bytes = 0;

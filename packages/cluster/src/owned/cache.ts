@@ -15,6 +15,9 @@ const MAX_ENTRY_BYTES = 16_000_000;
 const LEASE_BYTES = 8 * 1024 * 1024;
 const NO_HEAD = new Uint8Array();
 
+/** Stores a value unless its entry was written since the lease was taken, and says whether it did. */
+export type LeasedSet = (value: unknown, ttlMs?: number) => Promise<boolean>;
+
 /** A write of this member that has no answer yet. */
 interface Write {
   /** The next write of the same entry. */
@@ -99,10 +102,10 @@ export class Cache {
     return this.#write(namespace, key, ['delete', undefined, undefined, namespace]);
   }
 
-  /** Takes a lease. The result stores a value unless the entry was written since, and says whether it did. */
-  async lease(namespace: string, key: string) {
+  /** Takes a lease on an entry. */
+  async lease(namespace: string, key: string): Promise<LeasedSet> {
     const token = await this.#values.ask(key, ['lease', undefined, undefined, namespace]);
-    return async (value: unknown, ttlMs?: number): Promise<boolean> => {
+    return async (value, ttlMs) => {
       const stored = storable(namespace, key, value);
       return await this.#values.ask(key, ['set', stored, ttlMs, namespace, token ?? '']);
     };

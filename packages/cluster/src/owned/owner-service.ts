@@ -104,9 +104,9 @@ export class Retries {
    * @throws `failure`, unless a member was gone @throws {RemoteError} when the members do not settle in 6 s
    */
   async wait(failure: unknown): Promise<void> {
-    const { runtime, members, signal } = this.#host;
+    const { runtime, members } = this.#host;
     if (failure !== undefined && !MlError.is(failure, 'ML_CLUSTER_MEMBER_GONE')) throw failure;
-    if (signal.aborted) throw failure ?? new MemberGoneError(members.id, this.#topic);
+    if (!members.isRunning) throw failure ?? new MemberGoneError(members.id, this.#topic);
     if (runtime.clock.now() >= this.#giveUpAt) {
       throw new RemoteError(
         `the members have not agreed on the owners for ${JSON.stringify(this.#topic)} in ${RETRY_LIMIT_MS} ms; check that they can all reach each other`,
