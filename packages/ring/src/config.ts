@@ -88,7 +88,7 @@ export const ringSection: SectionOf<RingFlags> = section({
     default: [],
     help: "Key of another ring to read, with its prefix. May be given several times. The first one is an observer's own ring.",
   }),
-  replicationFactor: option(int({ min: 1 }), {
+  replicationFactor: option(int({ min: 1, max: 1000 }), {
     flag: 'ring.replication-factor',
     default: defaults.replicationFactor,
     help: 'How many instances hold each key.',
@@ -157,7 +157,7 @@ export const ringSection: SectionOf<RingFlags> = section({
     ...advanced,
     help: 'classic: the instance is PENDING until it has tokens, and ready when the whole ring is healthy. basic: it is ACTIVE and ready at once.',
   }),
-  numTokens: option(int({ min: 0 }), {
+  numTokens: option(int({ min: 0, max: 1_000_000 }), {
     flag: 'ring.num-tokens',
     default: defaults.numTokens,
     ...advanced,

@@ -52,16 +52,23 @@ export class RingHistory {
 
   /**
    * Records the differences between two versions. `versionBefore` is a number for the earlier one, which {@link at}
-   * returns.
+   * returns. `heartbeatTimeoutMs` replaces that of the options, for a ring whose timeout is learnt later.
    */
-  add(before: RingDesc, after: RingDesc, unixMs: number, versionBefore: number): void {
+  add(
+    before: RingDesc,
+    after: RingDesc,
+    unixMs: number,
+    versionBefore: number,
+    heartbeatTimeoutMs: number = this.#options.heartbeatTimeoutMs,
+  ): void {
     for (const [position, instance] of after.instances.entries()) {
       if (before.instances[position] === instance) continue;
       const { id } = instance;
       const old = before.get(id);
-      if (old !== undefined && (old === instance || this.#isHeartbeat(old, instance, unixMs))) {
-        continue;
-      }
+      if (old === instance) continue;
+      // A heartbeat that came in time is no change. The first one after a silence is.
+      const isInTime = old !== undefined && isHeartbeatFresh(old, unixMs, heartbeatTimeoutMs);
+      if (isInTime && hasSameContent(old, instance)) continue;
       this.#push({ unixMs, id, before: old, versionBefore });
     }
     if (before.layout === after.layout) return;
@@ -86,14 +93,6 @@ export class RingHistory {
       instance === undefined ? [] : [notLaterThan(instance, Math.floor(unixMs / 1000))],
     );
     return { desc: RingDesc.of(instances), version };
-  }
-
-  /** Whether only a heartbeat came, and in time. The first one after a silence is recorded. */
-  #isHeartbeat(before: InstanceDesc, after: InstanceDesc, unixMs: number): boolean {
-    return (
-      isHeartbeatFresh(before, unixMs, this.#options.heartbeatTimeoutMs) &&
-      hasSameContent(before, after)
-    );
   }
 
   #push(change: Former): void {

@@ -1,18 +1,34 @@
+import { noMetrics, type Registerer } from '@ml/metrics';
 import { sameBytes } from '@ml/wire';
 import { type KeyHealth, keyHealthOf, neededOf } from './lookup/key-health.ts';
 import { type KeyWalk, walkOf } from './lookup/key-walk.ts';
 import { replicasOf } from './lookup/lookup.ts';
-import { Write } from './lookup/operation.ts';
+import { type Operation, Write } from './lookup/operation.ts';
 import { USABLE } from './lookup/operation-health.ts';
+import { type RestartSafety, restartSafetyOf } from './lookup/restart.ts';
 import { RingView, type ViewOptions } from './lookup/view.ts';
+import { registerRingMetrics } from './metrics.ts';
 import type { RingDesc } from './model/desc.ts';
 import type { InstanceDesc } from './model/instance.ts';
+import { pickShard } from './shard/shuffle-shard.ts';
 
-/** The answer to the last question about all keys, and what it depends on. */
-interface Memo {
-  readonly topologyVersion: number;
+/** The last answer to a question about all keys, and what it depends on. */
+interface Answer<T> {
+  readonly version: string;
   readonly flags: Uint8Array;
-  readonly health: KeyHealth;
+  readonly value: T;
+}
+
+/** What all versions of a ring share. */
+interface Shared {
+  readonly operation: Operation;
+  health?: Answer<KeyHealth>;
+  safety?: Answer<RestartSafety>;
+  shard?: {
+    readonly of: string;
+    readonly positions: readonly number[];
+    inspection: RingInspection;
+  };
 }
 
 /**
@@ -21,22 +37,72 @@ interface Memo {
  */
 export class RingInspection {
   readonly #view: RingView;
-  /** Shared by all versions of the ring. */
-  readonly #memo: { last: Memo | undefined };
+  readonly #shared: Shared;
 
-  private constructor(view: RingView, memo: { last: Memo | undefined }) {
+  private constructor(view: RingView, shared: Shared) {
     this.#view = view;
-    this.#memo = memo;
+    this.#shared = shared;
   }
 
-  /** @param nowUnixMs when the heartbeats were seen. */
-  static of(desc: RingDesc, options: ViewOptions, nowUnixMs: number): RingInspection {
-    return new RingInspection(RingView.of(desc, options, nowUnixMs), { last: undefined });
+  /**
+   * @param nowUnixMs when the heartbeats were seen.
+   * @param operation how keys are written. Default: `Write`.
+   */
+  static of(
+    desc: RingDesc,
+    options: ViewOptions,
+    nowUnixMs: number,
+    operation: Operation = Write,
+  ): RingInspection {
+    return new RingInspection(RingView.of(desc, options, nowUnixMs), { operation });
+  }
+
+  /** Registers the gauges that a joined ring has, for the inspection that `current` returns at each scrape. */
+  static measure(
+    current: () => RingInspection,
+    options: {
+      readonly name: string;
+      readonly metrics: Registerer;
+      readonly nowUnixMs: () => number;
+      readonly signal: AbortSignal;
+    },
+  ): void {
+    const { metrics: inner, signal } = options;
+    const metrics: Registerer = {
+      ...noMetrics,
+      gauge: (spec) => {
+        const gauge = inner.gauge(spec);
+        // Otherwise the series of a ring that is gone would stay. Other rings set theirs at each scrape.
+        signal.addEventListener('abort', () => gauge.reset(), { once: true });
+        return gauge;
+      },
+    };
+    registerRingMetrics({ ...options, metrics, view: () => current().#view });
   }
 
   /** A later version of the same ring. It takes over what did not change. */
   after(desc: RingDesc, nowUnixMs: number): RingInspection {
-    return new RingInspection(this.#view.update(desc, nowUnixMs).view, this.#memo);
+    return new RingInspection(this.#view.update(desc, nowUnixMs).view, this.#shared);
+  }
+
+  /** The shuffle shard of a tenant, with positions of its own. Size 0: all instances that are not read-only. */
+  shard(tenant: string, size: number): RingInspection {
+    const { operation, shard: last } = this.#shared;
+    const of = `${this.topologyVersion} ${size} ${size > 0 ? tenant : ''}`;
+    if (last?.of === of) {
+      const view = this.#view.subset(last.positions, last.inspection.#view);
+      last.inspection = new RingInspection(view, last.inspection.#shared);
+      return last.inspection;
+    }
+    const { positions } = pickShard(this.#view, {
+      identifier: tenant,
+      size,
+      sinceUnixS: undefined,
+    });
+    if (positions.length === this.instances.length) return this;
+    const inspection = new RingInspection(this.#view.subset(positions), { operation });
+    this.#shared.shard = { of, positions, inspection };
+    return inspection;
   }
 
   /** The ring without the instances of excluded zones. */
@@ -84,16 +150,31 @@ export class RingInspection {
    * @param isDown names instances that are down although their heartbeats are still recent enough.
    */
   keyHealth(nowUnixMs: number, isDown: (id: string) => boolean = () => false): KeyHealth {
-    const flags = this.#flags(nowUnixMs).map((flag, position) =>
-      isDown(this.instances[position]?.id ?? '') ? flag & ~USABLE : flag,
+    const flags = this.#flagsWithout(nowUnixMs, isDown);
+    this.#shared.health = recall(this.#shared.health, `${this.topologyVersion}`, flags, () =>
+      keyHealthOf(this.#view, flags),
     );
-    const { topologyVersion } = this;
-    const { last } = this.#memo;
-    if (last?.topologyVersion === topologyVersion && sameBytes(last.flags, flags))
-      return last.health;
-    const health = keyHealthOf(this.#view, flags);
-    this.#memo.last = { topologyVersion, flags, health };
-    return health;
+    return this.#shared.health.value;
+  }
+
+  /**
+   * Which instances, by position, and which {@link zones} can restart while all their keys can still be written. 1: safe.
+   * @param isDown as in {@link keyHealth}.
+   * @param drains whether a restarting instance stays in the ring as LEAVING for a while.
+   */
+  restartSafety(
+    nowUnixMs: number,
+    isDown: (id: string) => boolean,
+    drains: boolean,
+  ): { readonly instances: Uint8Array; readonly zones: Uint8Array } {
+    const flags = this.#flagsWithout(nowUnixMs, isDown);
+    const raisesQuorum =
+      drains && this.#shared.operation.extendsOn.includes('LEAVING') && this.needed > 1;
+    const version = `${this.topologyVersion} ${raisesQuorum}`;
+    this.#shared.safety = recall(this.#shared.safety, version, flags, () =>
+      restartSafetyOf(this.#view, flags, raisesQuorum),
+    );
+    return this.#shared.safety.value;
   }
 
   /** How a key finds its replicas for a write. */
@@ -117,6 +198,22 @@ export class RingInspection {
   }
 
   #flags(nowUnixMs: number): Uint8Array {
-    return this.#view.healthFor(Write, nowUnixMs).flags;
+    return this.#view.healthFor(this.#shared.operation, nowUnixMs).flags;
   }
+
+  #flagsWithout(nowUnixMs: number, isDown: (id: string) => boolean): Uint8Array {
+    return this.#flags(nowUnixMs).map((flag, position) =>
+      isDown(this.instances[position]?.id ?? '') ? flag & ~USABLE : flag,
+    );
+  }
+}
+
+function recall<T>(
+  last: Answer<T> | undefined,
+  version: string,
+  flags: Uint8Array,
+  compute: () => T,
+): Answer<T> {
+  if (last?.version === version && sameBytes(last.flags, flags)) return last;
+  return { version, flags, value: compute() };
 }

@@ -179,12 +179,12 @@ export async function joinRing(options: JoinRingOptions): Promise<JoinedRing> {
   try {
     const { instance, lifecycler: kind = 'basic', tokenGenerator, tokensStore, flush } = options;
     const identity = { ...kv.identity, zone: '', ...withoutUndefined(instance ?? {}) };
-    const refusal = options.joinForeign === true ? undefined : foreignRing(ring, identity.id);
+    const refusal = options.joinForeign === true ? undefined : foreignRing(ring, identity);
     if (refusal !== undefined) throw refusal;
     const member = { ...partOf('lifecycler'), identity, tokenGenerator, tokensStore, flush };
     const lifecycler = await register({ ...member, config }, kind, strategy);
     const joined = new FollowedRing(ring, lifecycler, { runtime, strategy });
-    if (options.joinForeign !== true) void joined.leaveIfForeign(identity.id);
+    if (options.joinForeign !== true) void joined.leaveIfForeign(identity);
     return joined;
   } catch (error) {
     await ring.close();
@@ -237,8 +237,8 @@ class FollowedRing implements JoinedRing {
     return ownerOf(this.ring, key, this.#strategy);
   }
 
-  async leaveIfForeign(ownId: string): Promise<void> {
-    await leaveIfForeign(this.ring, ownId, this.#runtime, (refusal) => {
+  async leaveIfForeign(own: InstanceIdentity): Promise<void> {
+    await leaveIfForeign(this.ring, own, this.#runtime, (refusal) => {
       this.#refusal = refusal;
       return this.leave();
     });

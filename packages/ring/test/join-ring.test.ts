@@ -8,7 +8,10 @@ import {
   TooFewHealthyInstancesError,
   Write,
 } from '../src/index.ts';
+import { ringCodec } from '../src/model/codec.ts';
+import { RingDesc } from '../src/model/desc.ts';
 import { Tokens } from '../src/model/index.ts';
+import { InstanceDesc } from '../src/model/instance.ts';
 import { key, startUnixS, type World, world } from './support/lifecyclers.ts';
 
 /** What a program says; `kv` is what a cluster gives it. */
@@ -179,7 +182,7 @@ describe("a ring of Pyroscope's ingesters", () => {
     at.put(ingester);
     await expect(at.settle(joinRing(optionsOf(at)))).rejects.toMatchObject({
       code: 'ML_RING_FOREIGN',
-      message: expect.stringMatching(/"ingester-0" at 10\.0\.0\.9:4040 .* set -ring\.join-foreign/),
+      message: expect.stringMatching(/"ingester-0" at 10\.0\.0\.9:4040: .* set -ring\.join-foreign/),
     });
     expect(at.entry()).toBeUndefined();
     expect(at.runtime.pendingEvents).toBe(0);
@@ -197,6 +200,29 @@ describe("a ring of Pyroscope's ingesters", () => {
     expect(at.entry()?.state).toBe('LEFT');
     expect(await joined.waitingFor()).toContain('set -ring.join-foreign');
   });
+
+  test.each([
+    ['collectors/live-store', 'x-0', '10.0.0.9:1', true],
+    ['multi-zone/store-gateway', 'x-0', '10.0.0.9:1', true],
+    ['logs/ring', 'x-0', '10.0.0.9:9095', true],
+    ['profiles/ring', 'pyroscope-0', '10.0.0.9:4040', true],
+    ['renamed', 'tempo-ingester-0', '10.0.0.9:9095', true],
+    ['shop/ring', 'x-0', '10.0.0.9:7946', false],
+    ['collectors/workers-ring', 'x-0', '10.0.0.9:9095', false],
+  ])(
+    'is known at %s by %s at %s, even between slow heartbeats: %s',
+    async (key, id, addr, isForeign) => {
+      const at = world();
+      const options = { ...optionsOf(at), key };
+      const entry = InstanceDesc.of({ id, addr, heartbeatUnixS: startUnixS - 110 });
+      await at.settle(options.kv.client(ringCodec).cas(key, () => RingDesc.of([entry])));
+      const code = await at.settle(joinRing(options)).then(
+        () => 'joined',
+        (error: { code: string }) => error.code,
+      );
+      expect(code).toBe(isForeign ? 'ML_RING_FOREIGN' : 'joined');
+    },
+  );
 
   test('can be joined again after a crash when nobody else is in it', async () => {
     const at = world();

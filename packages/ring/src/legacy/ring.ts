@@ -137,7 +137,7 @@ async function joinWithIdentity(options: RingMembershipOptions): Promise<RingMem
   const leave = async (): Promise<void> => await lifecycler?.close();
   const close = (): Promise<void> => leave().finally(() => ring.close());
   try {
-    const refusal = joinForeign ? undefined : foreignRing(ring, identity.id);
+    const refusal = joinForeign ? undefined : foreignRing(ring, identity);
     if (refusal !== undefined) throw refusal;
     const { tokenGenerator, tokensStore, flush } = options;
     lifecycler = await createLifecycler({
@@ -147,7 +147,7 @@ async function joinWithIdentity(options: RingMembershipOptions): Promise<RingMem
       tokensStore,
       flush,
     });
-    if (!joinForeign) void leaveIfForeign(ring, identity.id, runtime, leave);
+    if (!joinForeign) void leaveIfForeign(ring, identity, runtime, leave);
     await lifecycler.waitActive(waiting);
     return { ring, lifecycler, close, [Symbol.asyncDispose]: close };
   } catch (error) {

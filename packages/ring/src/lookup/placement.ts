@@ -1,5 +1,5 @@
 import type { RingDesc } from '../model/desc.ts';
-import { Write } from './operation.ts';
+import { type Operation, Write } from './operation.ts';
 import { EXTENDS } from './operation-health.ts';
 import { RingView } from './view.ts';
 import { walkRing } from './walk.ts';
@@ -24,11 +24,12 @@ export interface Placement {
 export function placementOf(
   desc: RingDesc,
   options: { readonly replicationFactor: number; readonly zoneAwarenessEnabled: boolean },
+  operation: Operation = Write,
 ): Placement {
   const view = RingView.of(desc, { ...options, excludedZones: [], heartbeatTimeoutMs: 0 });
   const { tokens } = view.topology;
   const { replicas: usual, width } = view.replicaIndex;
-  const { flags } = view.healthFor(Write, 0);
+  const { flags } = view.healthFor(operation, 0);
   const starts = new Uint32Array(tokens.length + 2);
   if (!flags.some((flag) => (flag & EXTENDS) !== 0)) {
     const replicas = Uint32Array.from(usual);
