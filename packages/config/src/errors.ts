@@ -6,7 +6,7 @@ export interface ConfigFault {
   readonly source: 'flag' | 'yaml' | 'check';
   /** The flag of the option, without its dash, if the fault is about an option. */
   readonly flag?: string | undefined;
-  /** The YAML path of the option ("memberlist.gossip_interval"), if it has one. */
+  /** The YAML path of the option ("memberlist.gossip_interval"), if it has one, or of an unknown key. */
   readonly yamlPath?: string | undefined;
   /** Place in the YAML text, from 1. */
   readonly line?: number | undefined;

@@ -25,6 +25,8 @@ export interface ConfigSources {
   readonly env?: Environment | undefined;
   /** Ignore keys of the YAML text that no option has. Default false: they are faults. */
   readonly ignoreUnknownKeys?: boolean;
+  /** Is told of each key that `ignoreUnknownKeys` skips. */
+  readonly onIgnoredKey?: (fault: ConfigFault) => void;
   /** Accept arguments after the flags. Default false. */
   readonly allowPositional?: boolean;
 }
@@ -40,6 +42,7 @@ export function loadConfig<S extends Section>(section: S, from: ConfigSources): 
     yaml: true,
     env: true,
     ignoreUnknownKeys: true,
+    onIgnoredKey: true,
     allowPositional: true,
   });
   const leaves = leavesOf(section);
@@ -56,6 +59,9 @@ export function loadConfig<S extends Section>(section: S, from: ConfigSources): 
     ({ unknownKey }) => unknownKey === undefined || from.ignoreUnknownKeys !== true,
   );
   faults.push(...(expanded?.faults ?? []), ...yamlFaults);
+  if (from.ignoreUnknownKeys === true) {
+    for (const fault of yaml.faults) if (fault.unknownKey !== undefined) from.onIgnoredKey?.(fault);
+  }
 
   const values = new Map<Leaf, unknown>();
   for (const leaf of leaves) {

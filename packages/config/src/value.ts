@@ -39,9 +39,9 @@ export interface Range {
   readonly max?: number;
 }
 
-/** Any text. */
+/** Any string. */
 export function string(): Value<string> {
-  return { type: 'string', expects: 'a text', schema: z.string(), readText: (text) => text };
+  return { type: 'string', expects: 'a string', schema: z.string(), readText: (text) => text };
 }
 
 /** One of these words. */
@@ -109,7 +109,7 @@ export function durationMs(range: Range = {}): Value<number> {
   };
 }
 
-/** A list of texts. The flag can be repeated. YAML takes a list or one text. */
+/** A list of strings. The flag can be repeated. YAML takes a list or one string. */
 export function stringList(
   options: {
     /** Also split texts at commas. Default false. */
@@ -126,7 +126,7 @@ export function stringList(
   };
   return {
     type: 'list of strings',
-    expects: 'a list of texts',
+    expects: 'a list of strings',
     schema: z.codec(z.union([z.string(), z.array(z.string())]), z.array(z.string()).readonly(), {
       decode: (yaml) => (typeof yaml === 'string' ? split(yaml) : yaml.flatMap(split)),
       encode: (value) => [...value],

@@ -101,10 +101,10 @@ class Reader implements YamlSettings {
     this.#entries(node, block);
   }
 
-  report(offset: number, what: string, unknownKey?: string): void {
+  report(offset: number, what: string, unknown?: { unknownKey: string; yamlPath: string }): void {
     const { line, column } = this.#place(offset);
     const message = `line ${line}, column ${column}: ${what}`;
-    this.faults.push({ source: 'yaml', unknownKey, line, column, message });
+    this.faults.push({ source: 'yaml', ...unknown, line, column, message });
   }
 
   #entries(map: YAMLMap, block: Block): void {
@@ -172,7 +172,10 @@ class Reader implements YamlSettings {
         : nearest(name, [...block.leaves.keys(), ...block.blocks.keys()]);
     const where = block.path.length > 0 ? ` in ${block.path.join('.')}` : '';
     const hint = meant.length > 0 ? `; did you mean ${meant.join(' or ')}?` : '';
-    this.report(offset, `unknown key "${name}"${where}${hint}`, name);
+    this.report(offset, `unknown key "${name}"${where}${hint}`, {
+      unknownKey: name,
+      yamlPath: [...block.path, name].join('.'),
+    });
   }
 
   /** The node that an alias stands for. Undefined if there is none, which is a fault. */
@@ -180,7 +183,7 @@ class Reader implements YamlSettings {
     if (!isAlias(node)) return node;
     const target = node.resolve(this.#document);
     if (target === undefined) {
-      const what = `there is no anchor &${node.source} before *${node.source}; a text needs quotes`;
+      const what = `there is no anchor &${node.source} before *${node.source}; a string needs quotes`;
       this.report(offsetOf(node), what);
     }
     return target;
