@@ -3,7 +3,7 @@ import { defineConfig } from 'vite';
 /** Builds the console in `web/` into `dist/web/`, which the server serves under `/ui/`. */
 export default defineConfig({
   root: 'web',
-  base: '/ui/',
+  base: './',
   publicDir: false,
   resolve: { conditions: ['@ml/source', 'module', 'browser'] },
   build: {

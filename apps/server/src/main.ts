@@ -2,44 +2,60 @@ import { stdout } from 'node:process';
 import { renderYaml } from '@ml/config';
 import { assertNever, MlError } from '@ml/runtime';
 import { endWithReader } from '@ml/runtime/node';
-import { ConfigFileError, exitCodeOf, readCommand } from './cli/command.ts';
+import { type Command, exitCodeOf, readCommand } from './cli/command.ts';
 import { runDev } from './cli/dev.ts';
 import { runDoctor } from './cli/doctor.ts';
 import { runServer } from './cli/run.ts';
 import { runVerb } from './cli/verbs/run-verb.ts';
+import { ConfigFileError, fetchProductConfig } from './config/config-source.ts';
 import { serverSection } from './config/server-config.ts';
+import type { Skipped } from './config/skipped.ts';
+import { printable } from './contract/printable.ts';
 import { errorText } from './member/logger.ts';
 import { buildInfo, versionText } from './member/version.ts';
 
 /** Runs a command line. Resolves to the exit code: 0 for success, 1 for a failure, 2 for a wrong command line. S-4 */
 async function main(argv: readonly string[]): Promise<number> {
   try {
-    const command = readCommand(argv, process.env);
-    switch (command.type) {
-      case 'help':
-        stdout.write(command.text);
-        return 0;
-      case 'version':
-        stdout.write(versionText(buildInfo(process.env)));
-        return 0;
-      case 'printConfig':
-        stdout.write(renderYaml(serverSection, command.config));
-        return 0;
-      case 'dev':
-        return await runDev(command.dev);
-      case 'verb':
-        return await runVerb(command.verb);
-      case 'doctor':
-        return await runDoctor(command.doctor);
-      case 'run':
-        return await runServer(command);
-      default:
-        return assertNever(command);
-    }
+    return await run(readCommand(argv, process.env), argv);
   } catch (error) {
-    process.stderr.write(failureText(error));
+    process.stderr.write(failureText(error).replace(/[^\n\t]+/g, printable));
     return exitCodeOf(error);
   }
+}
+
+async function run(command: Command, argv: readonly string[]): Promise<number> {
+  switch (command.type) {
+    case 'fetch':
+      return await run(readCommand(argv, process.env, await fetchProductConfig(command.url)), argv);
+    case 'help':
+      stdout.write(command.text);
+      return 0;
+    case 'version':
+      stdout.write(versionText(buildInfo(process.env)));
+      return 0;
+    case 'printConfig':
+      stdout.write(renderYaml(serverSection, command.config));
+      process.stderr.write(skippedText(command.skipped));
+      return 0;
+    case 'dev':
+      return await runDev(command.dev);
+    case 'verb':
+      return await runVerb(command.verb);
+    case 'doctor':
+      return await runDoctor(command.doctor);
+    case 'run':
+      return await runServer(command);
+    default:
+      return assertNever(command);
+  }
+}
+
+function skippedText({ flags, keys, warnings }: Skipped): string {
+  const names = [...flags.map((flag) => `-${flag}`), ...keys];
+  if (names.length === 0) return '';
+  const lines = [`skipped: ${names.join(', ')}`, ...warnings.map((text) => `warning: ${text}`)];
+  return `${lines.map(printable).join('\n')}\n`;
 }
 
 /** What is written to standard error. For a wrong flag the text must start as in the reference. S-4 */

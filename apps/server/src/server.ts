@@ -9,6 +9,7 @@ import { nodeRuntime } from '@ml/runtime/node';
 import { type Address, formatAddress, parseAddress } from '@ml/transport';
 import { createTcpTransport, nodeInterfaces } from '@ml/transport/node';
 import { collectDefaultMetrics, Registry } from 'prom-client';
+import type { RingKnowledge } from './config/ring-knowledge.ts';
 import { type ServerConfig, serverSection } from './config/server-config.ts';
 import { explainIsolation } from './doctor/explain-isolation.ts';
 import { nodeJoinDoctor } from './doctor/node-join-doctor.ts';
@@ -28,6 +29,8 @@ import { ClusterWatch } from './watch/cluster-watch.ts';
 export interface ServerOptions {
   readonly config: ServerConfig;
   readonly log: Logger;
+  /** Default: no product, and the options that differ from their defaults were set. */
+  readonly knowledge?: RingKnowledge;
   /** Default: the DNS of the system. */
   readonly resolver?: Resolver;
   /** How many ports after the configured one are tried for the pages when it is taken. Default 0. */
@@ -98,7 +101,7 @@ async function open(options: ServerOptions, closer: Closer): Promise<Server> {
     clock: runtime.clock,
     log,
     member,
-    watch: new ClusterWatch(member),
+    watch: new ClusterWatch(member, options.knowledge),
     metrics: async () => await exposition(registry),
     config: (view) => configText(shown, view),
     build,

@@ -32,7 +32,7 @@ describe('persistent connections, S-50', () => {
       expect(states(node)).toEqual(['a alive', 'b alive']);
       const [one, other] = node.member.cluster.members().map(({ meta }) => decodeSettings(meta));
       expect(one).toContain('1.2.3');
-      expect(one).toEqual(other);
+      expect(one?.slice(0, -1)).toEqual(other?.slice(0, -1));
     }
   });
 

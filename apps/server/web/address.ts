@@ -1,6 +1,7 @@
 import { computed, type ReadonlySignal, signal } from '@preact/signals';
+import { ROOT as NODE } from './root.ts';
 
-const ROOT = '/ui/';
+const ROOT = `${NODE}ui/`;
 
 /** What the address bar says: everything that can be chosen is there, so that a link shows others the same. */
 export interface Address {

@@ -9,6 +9,7 @@ import { Header } from './parts/header.tsx';
 import { Problem } from './parts/problem.tsx';
 import { StatusLine } from './parts/status-line.tsx';
 import { hideTip, Tooltip } from './parts/tooltip.tsx';
+import { ROOT } from './root.ts';
 import { VIEWS, viewOf } from './views/index.ts';
 
 /** The whole page: what is the same everywhere, and the view that the address names. */
@@ -44,10 +45,10 @@ function Footer({ self }: { readonly self: string }): JSX.Element {
       <span>
         Seen from {self}, {silentSince === undefined ? 'live' : `as of ${clock(silentSince)} UTC`}
       </span>
-      <a href="/ring">/ring</a>
-      <a href="/memberlist">/memberlist</a>
-      <a href="/config">Configuration</a>
-      <a href="/admin">All pages</a>
+      <a href={`${ROOT}ring`}>/ring</a>
+      <a href={`${ROOT}memberlist`}>/memberlist</a>
+      <a href={`${ROOT}config`}>Configuration</a>
+      <a href={`${ROOT}admin`}>All pages</a>
     </footer>
   );
 }

@@ -1,21 +1,19 @@
-import { readFileSync } from 'node:fs';
 import {
   bool,
   ConfigError,
-  type ConfigOf,
-  decodeFile,
   int,
   loadConfig,
   option,
   type ParsedFlags,
-  parseFlags,
   renderHelp,
   type SectionOf,
   section,
 } from '@ml/config';
 import { joinEntries } from '@ml/dns-discovery';
-import { errorMessage, MlError } from '@ml/runtime';
+import type { RingKnowledge } from '../config/ring-knowledge.ts';
 import type { ServerConfig } from '../config/server-config.ts';
+import type { Skipped } from '../config/skipped.ts';
+import { isOn, productUrlOf, readConfig, readFlags } from './read-config.ts';
 import { rootSection } from './root-section.ts';
 import { readVerb, unknownCommand, verbList } from './verbs/index.ts';
 import type { ParsedVerb } from './verbs/verb.ts';
@@ -26,31 +24,20 @@ export type Command =
       readonly type: 'run';
       readonly config: ServerConfig;
       readonly readAgain: ReadConfig;
-      /** Unknown flags, which `-config.ignore-unknown` allows. */
-      readonly ignored: readonly string[];
+      readonly knowledge: RingKnowledge;
+      readonly skipped: Skipped;
     }
+  /** The command can be read only with what this URL answers. */
+  | { readonly type: 'fetch'; readonly url: string }
   | { readonly type: 'dev'; readonly dev: DevConfig }
   | { readonly type: 'verb'; readonly verb: ParsedVerb }
   | { readonly type: 'doctor'; readonly doctor: DoctorCall }
-  | { readonly type: 'printConfig'; readonly config: ServerConfig }
+  | { readonly type: 'printConfig'; readonly config: ServerConfig; readonly skipped: Skipped }
   | { readonly type: 'help'; readonly text: string }
   | { readonly type: 'version' };
 
 /** Reads the same configuration once more, with what the file holds now. @throws as {@link readCommand} */
 export type ReadConfig = () => ServerConfig;
-
-/** The file of `-config.file` cannot be read. `cause` is the error of the system. */
-export class ConfigFileError extends MlError<'ML_SERVER_CONFIG_FILE'> {
-  constructor(path: string, options: ErrorOptions) {
-    const { cause } = options;
-    const reason = errorMessage(cause);
-    super(
-      'ML_SERVER_CONFIG_FILE',
-      `cannot read -config.file ${JSON.stringify(path)}: ${reason}`,
-      options,
-    );
-  }
-}
 
 /** What `ml-server doctor join` was called with. */
 export interface DoctorCall {
@@ -120,9 +107,14 @@ Exit codes: 0 all is well, 1 a cause was found, 2 wrong command line.
 
 /**
  * Reads a command line, and the configuration file that it names. S-3 S-4
+ * @param fetched what the URL of a `fetch` command has answered.
  * @throws {ConfigError} with all faults @throws {ConfigFileError}
  */
-export function readCommand(given: readonly string[], env: NodeJS.ProcessEnv): Command {
+export function readCommand(
+  given: readonly string[],
+  env: NodeJS.ProcessEnv,
+  fetched?: string,
+): Command {
   const argv = given.map((argument) => {
     // Chats and word processors make one long dash of two.
     const dashed = argument.replace(/^[–—]-?/, '-');
@@ -130,7 +122,8 @@ export function readCommand(given: readonly string[], env: NodeJS.ProcessEnv): C
   });
   if (argv[0] === 'help') argv[0] = '-help';
   if (argv[0] === 'dev') return readDevCommand(argv.slice(1));
-  if (argv[0] === 'doctor' && argv[1] !== 'cluster') return readDoctorCommand(argv.slice(1), env);
+  if (argv[0] === 'doctor' && argv[1] !== 'cluster')
+    return readDoctorCommand(argv.slice(1), env, fetched);
   const verb = readVerb(argv);
   if (verb !== undefined) {
     return typeof verb === 'string' ? { type: 'help', text: verb } : { type: 'verb', verb };
@@ -138,62 +131,21 @@ export function readCommand(given: readonly string[], env: NodeJS.ProcessEnv): C
   const [first = '-'] = argv;
   if (!first.startsWith('-')) throw unknownCommand(first);
   const flags = readFlags(argv);
-  const wanted = flags.faults.length === 0 ? informative(flags.texts) : undefined;
+  const wanted = flags.faults.length === 0 ? informative(flags) : undefined;
   if (wanted !== undefined) return wanted;
-  const { program, ...config } = readConfig(flags, env);
-  if (program.printConfig) return { type: 'printConfig', config };
-  const readAgain = (): ServerConfig => {
-    const { program: _, ...again } = readConfig(flags, env);
-    return again;
-  };
-  return { type: 'run', config, readAgain, ignored: flags.ignored };
-}
-
-/** Reads the flags of a node. With `-config.ignore-unknown` they can be those of another program. */
-function readFlags(argv: readonly string[]): ParsedFlags & { readonly ignored: readonly string[] } {
-  const flags = parseFlags(rootSection, argv);
-  if (!lastBoolean(flags.texts.get('config.ignore-unknown'))) return { ...flags, ignored: [] };
-  return {
-    ...flags,
-    faults: flags.faults.filter(({ unknownKey }) => unknownKey === undefined),
-    ignored: flags.faults.flatMap(({ unknownKey }) => unknownKey ?? []),
-  };
-}
-
-function readConfig(flags: ParsedFlags, env: NodeJS.ProcessEnv): ConfigOf<typeof rootSection> {
-  const path = flags.texts.get('config.file')?.at(-1) ?? '';
-  const expand = lastBoolean(flags.texts.get('config.expand-env'));
-  // With wrong flags the file is not read: the faults of the flags come first.
-  const yaml = path === '' || flags.faults.length > 0 ? '' : readConfigFile(path);
-  const ignoreUnknownKeys = lastBoolean(flags.texts.get('config.ignore-unknown'));
-  try {
-    const from = { argv: flags, yaml, ignoreUnknownKeys };
-    return loadConfig(rootSection, { ...from, ...(expand && { env }) });
-  } catch (error) {
-    throw error instanceof ConfigError ? withHints(error) : error;
-  }
-}
-
-/** Says which flag helps if a flag or a key is that of another program, or if a value has a variable. */
-function withHints(error: ConfigError): ConfigError {
-  const hints: string[] = [];
-  const unknown = error.faults.find(({ unknownKey }) => unknownKey !== undefined);
-  if (unknown !== undefined) {
-    const what = unknown.source === 'flag' ? 'If the flags are those' : 'If the file is that';
-    hints.push(`${what} of Pyroscope, Mimir, Loki or Tempo, add -config.ignore-unknown.`);
-  }
-  if (error.faults.some(({ hasVariable }) => hasVariable)) {
-    hints.push('To replace variables in the file, add -config.expand-env.');
-  }
-  const added = hints.map((message) => ({ source: 'yaml', message }) as const);
-  return new ConfigError([...error.faults, ...added], { cause: error });
+  const url = productUrlOf(flags);
+  if (url !== undefined && fetched === undefined) return { type: 'fetch', url };
+  const { isPrinted, config, knowledge, skipped } = readConfig(flags, env, fetched);
+  if (isPrinted) return { type: 'printConfig', config, skipped };
+  const readAgain = (): ServerConfig => readConfig(flags, env, fetched).config;
+  return { type: 'run', config, readAgain, knowledge, skipped };
 }
 
 /** The command for `-help`, `-help-all` or `-version`. They work with a wrong configuration too. */
-function informative(texts: ReadonlyMap<string, readonly string[]>): Command | undefined {
-  if (lastBoolean(texts.get('version'))) return { type: 'version' };
-  const all = lastBoolean(texts.get('help-all'));
-  if (!all && !lastBoolean(texts.get('help'))) return undefined;
+function informative(flags: ParsedFlags): Command | undefined {
+  if (isOn(flags, 'version')) return { type: 'version' };
+  const all = isOn(flags, 'help-all');
+  if (!all && !isOn(flags, 'help')) return undefined;
   return { type: 'help', text: USAGE + renderHelp(rootSection, { all }) };
 }
 
@@ -206,7 +158,11 @@ function readDevCommand(argv: readonly string[]): Command {
 }
 
 /** Addresses come first, then the flags of the node. */
-function readDoctorCommand(argv: readonly string[], env: NodeJS.ProcessEnv): Command {
+function readDoctorCommand(
+  argv: readonly string[],
+  env: NodeJS.ProcessEnv,
+  fetched?: string,
+): Command {
   const [topic, ...rest] = argv.filter((argument) => !/^--?json$/.test(argument));
   if (topic === undefined || argv.some((argument) => /^--?help$/.test(argument))) {
     return { type: 'help', text: DOCTOR_USAGE };
@@ -214,7 +170,10 @@ function readDoctorCommand(argv: readonly string[], env: NodeJS.ProcessEnv): Com
   if (topic !== 'join') throw doctorError(`doctor cannot examine ${JSON.stringify(topic)}`);
   const firstFlag = rest.findIndex((argument) => argument.startsWith('-'));
   const addresses = firstFlag < 0 ? rest : rest.slice(0, firstFlag);
-  const { program: _, ...config } = readConfig(readFlags(rest.slice(addresses.length)), env);
+  const flags = readFlags(rest.slice(addresses.length));
+  const url = productUrlOf(flags);
+  if (url !== undefined && fetched === undefined) return { type: 'fetch', url };
+  const { config } = readConfig(flags, env, fetched);
   const entries = joinEntries(addresses.length > 0 ? addresses : config.memberlist.joinMembers);
   if (entries.length === 0) throw doctorError('there is no address to join');
   return { type: 'doctor', doctor: { entries, config, json: argv.length > rest.length + 1 } };
@@ -222,19 +181,6 @@ function readDoctorCommand(argv: readonly string[], env: NodeJS.ProcessEnv): Com
 
 function doctorError(message: string): ConfigError {
   return new ConfigError([{ source: 'flag', message: `${message}\nSee ml-server doctor --help.` }]);
-}
-
-function readConfigFile(path: string): string {
-  try {
-    return decodeFile(readFileSync(path));
-  } catch (cause) {
-    throw new ConfigFileError(path, { cause });
-  }
-}
-
-function lastBoolean(texts: readonly string[] | undefined): boolean {
-  const text = texts?.at(-1);
-  return text !== undefined && bool().readText(text) === true;
 }
 
 /** The exit code for an error: 2 for a wrong command line, 1 for anything else. S-4 */

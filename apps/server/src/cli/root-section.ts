@@ -1,11 +1,14 @@
-import { bool, mount, option, type SectionOf, section, string } from '@ml/config';
+import { bool, mount, oneOf, option, type SectionOf, section, string } from '@ml/config';
 import { type ServerConfig, serverSection } from '../config/server-config.ts';
+import { PRODUCT_NAMES, type ProductName } from '../products/facts.ts';
 
 /** Flags of the program itself. They are not part of the configuration, and not in YAML. */
 interface ProgramConfig {
   readonly configFile: string;
   readonly configExpandEnv: boolean;
   readonly configIgnoreUnknown: boolean;
+  readonly productConfig: string;
+  readonly productName: 'auto' | ProductName;
   readonly help: boolean;
   readonly helpAll: boolean;
   readonly version: boolean;
@@ -17,19 +20,31 @@ const programSection: SectionOf<ProgramConfig> = section({
     flag: 'config.file',
     yaml: false,
     default: '',
-    help: 'YAML file to read options from. Flags win over it.',
+    help: 'YAML file to read options from. At most 1 MiB. Flags win over it.',
   }),
   configExpandEnv: option(bool(), {
     flag: 'config.expand-env',
     yaml: false,
     default: false,
-    help: 'Replace environment variables in the configuration file: $VAR in braces, or with a fallback after :- in the braces.',
+    help: 'Replace environment variables in the configuration files: $VAR in braces, with a default after :- in the braces. The file of a Grafana product is expanded by the rules of that product.',
   }),
   configIgnoreUnknown: option(bool(), {
     flag: 'config.ignore-unknown',
     yaml: false,
     default: false,
-    help: 'Ignore unknown flags, and unknown keys in the configuration file. So both can be those of Pyroscope, Mimir, Loki or Tempo. See with -print.config what is used.',
+    help: 'Skip and list unknown flags and unknown keys of -config.file, so both can be those of Pyroscope, Mimir, Loki or Tempo. With such a file the node observes the rings of that product, unless -ring.* options describe a ring of its own.',
+  }),
+  productConfig: option(string(), {
+    flag: 'product.config',
+    yaml: false,
+    default: '',
+    help: 'Config file of Pyroscope, Mimir, Loki or Tempo, or the URL of a distributor, which serves its running config. The node joins that cluster as an observer and judges each ring by the settings found there. Read once, at most 1 MiB.',
+  }),
+  productName: option(oneOf('auto', ...PRODUCT_NAMES), {
+    flag: 'product.name',
+    yaml: false,
+    default: 'auto',
+    help: 'The product to observe: pyroscope, mimir, loki or tempo. auto recognises it by the keys of its config.',
   }),
   help: option(bool(), {
     flag: 'help',

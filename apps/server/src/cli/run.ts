@@ -14,7 +14,8 @@ type RunCommand = Extract<Command, { type: 'run' }>;
  * Runs one member with its pages until it is told to stop or fails. Resolves to the exit code. SIGHUP reads the
  * configuration with `readAgain`. S-42
  */
-export async function runServer({ config, readAgain, ignored }: RunCommand): Promise<number> {
+export async function runServer(command: RunCommand): Promise<number> {
+  const { config, knowledge, readAgain } = command;
   const { logLevel: level, logFormat: format } = config.server;
   const log = nodeLogger({ level, format });
   let opened: Server | undefined;
@@ -23,13 +24,28 @@ export async function runServer({ config, readAgain, ignored }: RunCommand): Pro
     dump: () => void (opened && dumpState(opened, log)),
     reload: () => opened && reload(opened, readAgain, log),
   });
-  await using server = await openServer({ config, log });
+  await using server = await openServer({ config, knowledge, log });
   opened = server;
   const { version, revision } = buildInfo(process.env);
   const { member, url } = server;
   log.info({ version, revision, node: member.cluster.kv.name, http: url }, 'starting');
-  if (ignored.length > 0) log.warn({ flags: ignored.join(', ') }, 'ignored unknown flags');
+  logConfig(command, log);
   return await runUntilStopped(server, stop, log);
+}
+
+/** Says what was skipped, and what was made of a product's configuration. */
+function logConfig({ config, knowledge: { product }, skipped }: RunCommand, log: Logger): void {
+  const { flags, keys, warnings } = skipped;
+  if (flags.length > 0) log.warn({ flags: flags.join(', ') }, 'ignored unknown flags');
+  if (keys.length > 0) log.info({ keys: keys.join(', ') }, 'ignored unknown keys');
+  for (const detail of warnings) log.warn({ detail }, 'a setting has no effect');
+  if (product === undefined) return;
+  const { mode, key } = ownRingOf(config.ring);
+  log.info({ product: product.facts.name, mode, ring: key }, 'judging rings as the product does');
+  const store = product.rings.find((ring) => ring.key === key)?.store;
+  if (store !== undefined && !['memberlist', 'multi'].includes(store)) {
+    log.warn({ ring: key, store }, 'the product does not gossip this ring, so it will stay empty');
+  }
 }
 
 /** Takes over the log level of the configuration as it is now. Says what needs a restart. */

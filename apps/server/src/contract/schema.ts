@@ -40,14 +40,69 @@ const ringSummarySchema = z
   .meta({ id: 'RingSummary' });
 export type RingSummary = Described<typeof ringSummarySchema>;
 
+const operationSchema = z
+  .enum(['Write', 'WriteNoExtend', 'BlocksRead'])
+  .describe(
+    'Only ACTIVE instances serve a key. Write takes one more replica for each that is not ACTIVE, BlocksRead for each that is JOINING, WriteNoExtend never.',
+  );
+export type RingOperation = Described<typeof operationSchema>;
+
+const strategySchema = z
+  .enum(['quorum', 'any', 'list'])
+  .describe('A key needs a majority of its replicas, or any one. list: the ring places no keys.');
+export type RingStrategy = Described<typeof strategySchema>;
+
+const settingSchema = z
+  .object({
+    name: z.enum([
+      'replication factor',
+      'zone awareness',
+      'excluded zones',
+      'heartbeat timeout',
+      'heartbeat period',
+      'operation',
+      'strategy',
+      'key hash',
+      'tenant shard size',
+    ]),
+    value: z.string(),
+    source: z
+      .enum([
+        'flag',
+        'default',
+        'members',
+        'product-config',
+        'product-default',
+        'observed',
+        'assumed',
+      ])
+      .describe(
+        'flag, default: an option of this node. members: announced by the instances, which run ml-server. observed: read from the ring or its heartbeats.',
+      ),
+    origin: z
+      .string()
+      .optional()
+      .describe('The flag or YAML path that holds it. If it is assumed, the flags that settle it.'),
+  })
+  .meta({ id: 'Setting' });
+export type Setting = Described<typeof settingSchema>;
+export type SettingSource = Setting['source'];
+
+const assumed = z
+  .string()
+  .optional()
+  .describe(
+    'Present if the answer rests on assumed settings: which, and the flags that settle them.',
+  );
+
 const triedAddressSchema = z.object({ address: z.string(), error: z.string() });
 
 const issueSchema = z
   .object({
     kind: z
-      .enum(['gone', 'stuck', 'silent', 'suspected', 'alone', 'unreachable', 'drift'])
+      .enum(['gone', 'stuck', 'silent', 'suspected', 'alone', 'unreachable', 'drift', 'address'])
       .describe(
-        'gone: no heartbeat, and gossip says dead or left. stuck: no heartbeat, but gossip reaches it. silent: no heartbeat, and gossip knows no member of that name. suspected: it sent a heartbeat a moment ago, but does not answer gossip now. alone: this node sees no other member, though it has addresses to join. unreachable: no other member can reach this node. drift: the settings of nodes differ; only nodes of ml-server tell theirs.',
+        'gone: no heartbeat, and gossip says dead or left. stuck: no heartbeat, but gossip reaches it. silent: no heartbeat, and gossip knows no member of that name. suspected: it sent a heartbeat a moment ago, but does not answer gossip now. alone: this node sees no other member, though it has addresses to join. unreachable: no other member can reach this node. drift: the settings of nodes differ; only nodes of ml-server tell theirs. address: live instances share an address.',
       ),
     ids: z.array(z.string()).describe('Instances with the same trouble since the same time.'),
     zone: z.string().optional().describe('Their zone, if they are all in one.'),
@@ -78,7 +133,11 @@ export const clusterSchema = z
       zoneAware: z.boolean(),
       zones: z.array(z.string()).describe("In byte order. '' stands for instances without a zone."),
       heartbeatTimeoutMs: z.number().describe('0: no heartbeat is too old.'),
-      heartbeatPeriodMs: z.number().describe('How often this node sends one; others may differ.'),
+      heartbeatPeriodMs: z.number(),
+      product: z.string().optional().describe('The Grafana product that it is known to belong to.'),
+      operation: operationSchema.optional(),
+      strategy: strategySchema.optional(),
+      settings: z.array(settingSchema).optional().describe('What it is judged by, with sources.'),
       version: z.string().describe('Changes with the tokens; the ETag of /tokens without quotes.'),
     }),
     rings: z
@@ -92,13 +151,21 @@ export const clusterSchema = z
     keys: z
       .tuple([share, share, share])
       .describe(
-        'Shares of the keys: too few healthy replicas to write, enough but not all, all. All 0 if nobody has tokens.',
+        'Shares of the keys: too few healthy replicas to write, enough but not all, all. All 0 if nobody has tokens, or the strategy is list.',
       ),
+    queries: z
+      .enum(['work', 'fail'])
+      .optional()
+      .describe('For a ring that queries depend on: whether enough of its instances can be read.'),
+    assumed,
     safeToRestart: z.object({
       zones: z
         .array(z.string())
-        .describe('Zones that may each go down as a whole now, and no further key is lost.'),
+        .describe(
+          'Zones that may each restart as a whole now, with their keys and queries working.',
+        ),
       instances: count.describe('Healthy instances of which each may go down alone now.'),
+      unknown: z.string().optional().describe('Why this node cannot tell. Nothing is safe then.'),
       otherwiseLost: share.describe(
         'The most keys that could not be written if another zone went down; without zones, another instance.',
       ),
@@ -151,6 +218,11 @@ const instanceSchema = z
       .describe('Its member of the cluster. Absent if gossip knows none of that name.'),
     holds: share.describe('The keys that have a replica here.'),
     lostIfDown: share.describe('Keys that could not be written any more if it went down now.'),
+    safeToRestart: z.boolean().optional().describe('Whether it may restart now, alone.'),
+    mayBeAlive: z
+      .string()
+      .optional()
+      .describe('For one that is not healthy: why /forget would refuse it.'),
   })
   .meta({ id: 'Instance' });
 export type InstanceView = Described<typeof instanceSchema>;
@@ -168,14 +240,14 @@ export type InstanceDetails = Described<typeof instanceDetailsSchema>;
 // ---- GET /tokens?ring=&at=: binary ----
 
 export const TOKENS_TEXT =
-  'Numbers are little-endian. First the number n of tokens as uint32. Then n tokens as uint32, ascending. Then n owners as uint16, each a position in the list of ids. The rest is that list, as a JSON array of texts.';
+  'Numbers are little-endian. First the number n of tokens as uint32. Then n tokens as uint32, ascending. Then n owners as uint16, each a position in the list of ids. The rest is that list, as a JSON array of strings.';
 
 // ---- GET /owners?ring=&key=&hash=&tenant=, POST /owners ----
 
 export const keyHashSchema = z
-  .enum(['fnv1a-32', 'fnv1-32', 'tenant-labels', 'token'])
+  .enum(['fnv1a-32', 'fnv1-32', 'tenant-labels', 'mimir-series', 'trace-id', 'block-id', 'token'])
   .describe(
-    'How a key becomes a place on the ring. fnv1a-32, fnv1-32: the hash of its UTF-8 bytes. tenant-labels: the fnv1-32 hash of the tenant, then of the key, as Mimir and Loki place series. token: the key is the place, as a decimal number or one with 0x.',
+    'How a key becomes a place on the ring. fnv1a-32, fnv1-32: the hash of its UTF-8 bytes. tenant-labels: the fnv1-32 hash of the tenant, then of the sorted labels, as Loki and Pyroscope place streams. mimir-series, trace-id: the same for a series of Mimir and a trace of Tempo. block-id: of the ULID of a block. token: the key is the place, as a decimal number or one with 0x.',
   );
 export type KeyHash = Described<typeof keyHashSchema>;
 
@@ -202,6 +274,9 @@ export const ownersSchema = z
   .object({
     ring: z.string(),
     token: token.describe('The place of the key on the ring.'),
+    hash: keyHashSchema.optional(),
+    partition: count.optional().describe('In a partition ring; walk then lists its owners.'),
+    assumed,
     needed: count.describe('Healthy replicas that a write needs.'),
     healthy: count,
     walk: z.array(stepSchema).describe('The instances along the ring, up to the last replica.'),
@@ -212,8 +287,12 @@ export type OwnersView = Described<typeof ownersSchema>;
 export const ownersRequestSchema = z
   .object({
     ring: z.string().optional().describe('Default: the ring of this node.'),
-    hash: keyHashSchema.optional().describe('Default: fnv1a-32.'),
-    tenant: z.string().optional().describe('Only for tenant-labels.'),
+    hash: keyHashSchema.optional().describe('Default: that of the ring.'),
+    tenant: z
+      .string()
+      .optional()
+      .describe('For the hashes that begin with one, and for its shard.'),
+    shardSize: count.optional().describe('If the tenant has a shard size of its own.'),
     keys: z.array(z.union([z.string(), z.number()])).max(10_000),
   })
   .meta({ id: 'OwnersRequest' });
@@ -222,6 +301,7 @@ export type OwnersRequest = Described<typeof ownersRequestSchema>;
 export const ownersOfManySchema = z
   .object({
     ring: z.string(),
+    assumed,
     ids: z.array(z.string()).describe('The instances that hold any of the keys.'),
     owners: z
       .array(z.array(count))
@@ -315,6 +395,10 @@ export const forgetRequestSchema = z
   .object({
     ring: z.string().optional().describe('Default: the ring of this node.'),
     ids: z.array(z.string()).min(1).max(10_000),
+    force: z
+      .boolean()
+      .optional()
+      .describe('Without it, the answer is 409 if one of them may be alive.'),
     ifHeartbeat: unixMs
       .optional()
       .describe(

@@ -7,6 +7,9 @@ import type { Problem } from './problems.ts';
 /** Heartbeats are this new, unless a clock is wrong. The heartbeat timeout of dskit. */
 const TOLERANCE_S = 60;
 
+/** The longest heartbeat period of the Grafana products: that of Mimir under its Helm chart. */
+const LONGEST_PERIOD_S = 120;
+
 const rings = createRingCodec();
 
 /** Heartbeats of live members in a full state, in seconds from now. Those in the past are below 0. */
@@ -30,7 +33,9 @@ export function heartbeatsIn(
 
 /** Says whose clock is wrong, if one is. Needs the heartbeat of one member at least. */
 export function clockProblem(ages: HeartbeatAges): Problem | undefined {
-  const wrong = [...ages].filter(([, age]) => Math.abs(age) > TOLERANCE_S);
+  const wrong = [...ages].filter(
+    ([, age]) => age > TOLERANCE_S || age < -TOLERANCE_S - LONGEST_PERIOD_S,
+  );
   const [first] = wrong;
   if (first === undefined) return undefined;
   const fix = 'Let NTP set the clocks of all machines.';

@@ -1,4 +1,5 @@
-import type { ClusterView, MemberView } from '../contract/schema.ts';
+import { issueAdvice, issueCause, issueTitle } from '../contract/issue-words.ts';
+import type { ClusterView, Issue, MemberView } from '../contract/schema.ts';
 import { span } from './clocks.ts';
 import type { Check, Diagnosis } from './diagnosis.ts';
 import type { Problem } from './problems.ts';
@@ -9,6 +10,8 @@ export interface NodeView {
   readonly members: readonly MemberView[];
   /** Its clock minus ours, in milliseconds. */
   readonly clockMs: number;
+  /** {@link clockMs} may be off by half of this. */
+  readonly roundTripMs: number;
 }
 
 /** Clocks may differ by this much. Heartbeats count as lost after a minute. */
@@ -21,9 +24,25 @@ const MIN_SILENCE_MS = 60_000;
 export function examineCluster(nodes: readonly NodeView[]): Diagnosis {
   const looks = [
     { what: 'membership', well: 'the nodes are in one cluster', problem: splitProblem(nodes) },
+    {
+      what: 'joins',
+      well: 'no node is isolated',
+      problem: issueProblem(nodes, ['unreachable', 'alone']),
+    },
     { what: 'clocks', well: 'agree', problem: clockProblem(nodes) },
     { what: 'links', well: 'each node reaches the others', problem: linkProblem(nodes) },
-    { what: 'settings', well: 'are the same', problem: settingsProblem(nodes) },
+    {
+      what: 'settings',
+      well: 'are the same',
+      problem: settingsProblem(nodes) ?? ringKeyProblem(nodes),
+    },
+    {
+      what: 'instances',
+      well: 'are distinct and up',
+      problem:
+        sharedIdProblem(nodes) ??
+        issueProblem(nodes, ['address', 'gone', 'stuck', 'silent', 'suspected']),
+    },
   ];
   const checks = looks.map(
     ({ what, well, problem }): Check =>
@@ -61,7 +80,7 @@ function clockProblem(nodes: readonly NodeView[]): Problem | undefined {
   const fast = sorted.at(-1);
   if (slow === undefined || fast === undefined) return undefined;
   const apartMs = fast.clockMs - slow.clockMs;
-  if (apartMs <= CLOCK_TOLERANCE_MS) return undefined;
+  if (apartMs <= CLOCK_TOLERANCE_MS + (fast.roundTripMs + slow.roundTripMs) / 2) return undefined;
   return {
     type: 'clock',
     cause: `the clock of ${fast.cluster.self} is ${span(apartMs / 1000)} ahead of that of ${slow.cluster.self}`,
@@ -93,6 +112,66 @@ function settingsProblem(nodes: readonly NodeView[]): Problem | undefined {
     cause: drift.detail.replace(/\.$/, ''),
     fix: 'Give all nodes of a ring the same settings: they must agree on who holds a key.',
   };
+}
+
+/** The first issue of these kinds that any node reports. */
+function issueProblem(
+  nodes: readonly NodeView[],
+  kinds: readonly Issue['kind'][],
+): Problem | undefined {
+  for (const kind of kinds) {
+    for (const { cluster } of nodes) {
+      const issue = cluster.issues.find((one) => one.kind === kind);
+      if (issue === undefined) continue;
+      const { subject, predicate } = issueTitle(issue);
+      const title = `${subject} ${predicate}`.trimStart();
+      const cause = `${cluster.self} reports: ${title}. ${issueCause(issue).replace(/\.$/, '')}`;
+      return { type: kind, cause, fix: issueAdvice(issue) };
+    }
+  }
+  return undefined;
+}
+
+/** Members whose rings have one name but different keys never see each other's instances. */
+function ringKeyProblem(nodes: readonly NodeView[]): Problem | undefined {
+  const [a, b] = pairOf(
+    nodes,
+    (one, other) => one.ring.name === other.ring.name && one.ring.key !== other.ring.key,
+  );
+  if (a === undefined || b === undefined) return undefined;
+  return {
+    type: 'ring-key',
+    cause: `${a.self} keeps the ring ${a.ring.name} at ${a.ring.key}, and ${b.self} at ${b.ring.key}`,
+    fix: 'Give them the same -ring.prefix and -ring.key, or, if the rings are meant to differ, each its own -ring.name.',
+  };
+}
+
+function sharedIdProblem(nodes: readonly NodeView[]): Problem | undefined {
+  const [a, b] = pairOf(
+    nodes,
+    (one, other) => one.instance === other.instance && one.ring.key === other.ring.key,
+  );
+  if (a === undefined || b === undefined) return undefined;
+  return {
+    type: 'instance-id',
+    cause: `${a.self} and ${b.self} both register as the instance ${a.instance}`,
+    fix: 'Give each its own -ring.instance-id. The default is the host name.',
+  };
+}
+
+/** Two nodes that both have an instance and match; none if there are no such two. */
+function pairOf(
+  nodes: readonly NodeView[],
+  matches: (one: ClusterView, other: ClusterView) => boolean,
+): readonly ClusterView[] {
+  const members = nodes
+    .map(({ cluster }) => cluster)
+    .filter(({ instance }) => instance !== undefined);
+  for (const [at, one] of members.entries()) {
+    const other = members.slice(at + 1).find((later) => matches(one, later));
+    if (other !== undefined) return [one, other];
+  }
+  return [];
 }
 
 function knows({ members }: NodeView, { cluster }: NodeView): boolean {

@@ -1,3 +1,4 @@
+import { printable } from '../contract/printable.ts';
 import type { Problem } from './problems.ts';
 
 /** What was found out about one thing. */
@@ -26,5 +27,5 @@ export function diagnosisText({ problem, checks }: Diagnosis, well: string): str
     problem === undefined
       ? [`All is well: ${well}.`]
       : [`Cause: ${problem.cause}.`, `Fix:   ${problem.fix}`];
-  return [...lines, '', ...end, ''].join('\n');
+  return [...lines, '', ...end, ''].map(printable).join('\n');
 }

@@ -9,8 +9,10 @@ import {
   nameTaken,
   type Problem,
   problems,
+  separateSeeds,
   staleDns,
   tlsProblem,
+  unreachableMember,
   wrongPort,
 } from './problems.ts';
 import { type Answer, askForState } from './question.ts';
@@ -34,6 +36,9 @@ export interface JoinDoctorOptions {
   /** Lets members dial the advertised address. A running node leaves it out: its members do so all the time. */
   readonly dialBack?: DialBack | undefined;
 }
+
+/** Members beyond the seeds that are dialled. */
+const MAX_OTHERS = 16;
 
 /** An address that was asked for its state. */
 interface Finding {
@@ -75,7 +80,9 @@ export class JoinDoctor {
       dialled.problem ??
       clocks.problem ??
       unusable[0] ??
-      strayProblem(findings);
+      strayProblem(findings) ??
+      splitProblem(findings.filter(isMember)) ??
+      (await this.#memberProblem(member.result, findings));
     return { problem, checks: [...checks, ...dialled.checks, ...clocks.checks] };
   }
 
@@ -86,6 +93,29 @@ export class JoinDoctor {
     if (holder === undefined) return undefined;
     const at = formatAddress({ host: formatIp(holder.addr) ?? '?', port: holder.port });
     return at === formatAddress(transport.advertised) ? undefined : nameTaken(holder.name, at);
+  }
+
+  /** Gossip needs every member, not only the seeds. */
+  async #memberProblem(
+    { records }: PushPull,
+    seeds: readonly Finding[],
+  ): Promise<Problem | undefined> {
+    const asked = [this.#options.transport.advertised, ...seeds.map(({ at }) => at)].map(
+      formatAddress,
+    );
+    const others = records
+      .filter(({ state }) => state === NODE_STATE.alive || state === NODE_STATE.suspect)
+      .map(({ name, addr, port }) => ({ name, at: { host: formatIp(addr) ?? '', port } }))
+      .filter(({ at }) => at.host !== '' && !asked.includes(formatAddress(at)))
+      .slice(0, MAX_OTHERS);
+    const found = await Promise.all(
+      others.map(async ({ name, at }) => {
+        const answer = await askForState(at, this.#options);
+        if (answer.type !== 'noConnection') return [];
+        return [unreachableMember(name, await this.#noConnection(at, answer))];
+      }),
+    );
+    return found.flat()[0];
   }
 
   async #examineEntry(entry: string): Promise<readonly Finding[] | Problem> {
@@ -213,6 +243,14 @@ function checkOf({ at, result }: Finding): Check {
   }
   const alive = result.records.filter(({ state }) => state === NODE_STATE.alive).length;
   return { what, result: 'ok', detail: `a member; it knows ${alive} that are alive` };
+}
+
+function splitProblem([first, ...others]: readonly MemberFinding[]): Problem | undefined {
+  const namesOf = ({ result }: MemberFinding): readonly string[] =>
+    result.records.filter(({ state }) => state === NODE_STATE.alive).map(({ name }) => name);
+  const known = new Set(first && namesOf(first));
+  const apart = others.find((other) => !namesOf(other).some((name) => known.has(name)));
+  return first && apart && separateSeeds(formatAddress(first.at), formatAddress(apart.at));
 }
 
 /** Some addresses are wrong although a member has answered at another one. */

@@ -28,7 +28,7 @@ export const problems = {
   ),
   unreachable: problem(
     'unreachable',
-    (at) => `there is no way to ${at}`,
+    (at) => `there is no route to ${at}`,
     'Check the IP and the routes of this machine.',
   ),
   http: problem(
@@ -69,7 +69,7 @@ export const problems = {
   ),
   mute: problem(
     'mute',
-    (at) => `${at} takes the connection but says nothing`,
+    (at) => `${at} accepts the connection but says nothing`,
     'Check that the port is the gossip port of a member, and that its process does not hang.',
   ),
   foreign: problem(
@@ -82,6 +82,11 @@ export const problems = {
     (at) => `${at} is this node itself`,
     'Name another member as well. The first node of a new cluster has nobody to join: then all is well.',
   ),
+  noAddress: problem(
+    'dns',
+    (at) => `DNS has no address for ${at}`,
+    'Check the name. If it is a headless Service, set publishNotReadyAddresses: true on it: otherwise it lists only ready pods, and no pod is ready before it has joined.',
+  ),
   notDialledBack: problem(
     'not-dialled-back',
     (at) => `the members cannot reach this node at ${at}, the address that it advertises`,
@@ -92,6 +97,24 @@ export const problems = {
 /** The port is wrong: gossip answers at the usual one. */
 export function wrongPort(at: string, right: string): Problem {
   return { type: 'wrong-port', cause: `the members are not at ${at}`, fix: `Join ${right}.` };
+}
+
+/** Seeds answer, but belong to different clusters. */
+export function separateSeeds(one: string, other: string): Problem {
+  return {
+    type: 'split',
+    cause: `${one} and ${other} are in separate clusters, which this node would merge`,
+    fix: 'If they belong together, list members of both in -memberlist.join everywhere. If not, remove one here and give each cluster its own -memberlist.cluster-label.',
+  };
+}
+
+/** The seed answers, but a member that it knows does not. */
+export function unreachableMember(name: string, { cause }: Problem): Problem {
+  return {
+    type: 'member-unreachable',
+    cause: `the member ${name} cannot be reached at the address that it advertises: ${cause}`,
+    fix: `Unless ${name} has just stopped, check its -memberlist.advertise-addr and -memberlist.advertise-port, and the firewalls between all members, not only the seeds.`,
+  };
 }
 
 /** A live member at another address has the name of this node. */
@@ -126,7 +149,7 @@ export function described(type: 'address' | 'dns' | 'tls' | 'refusal', cause: st
     address: 'Write host:port, such as 10.0.0.1:7946, or dns+name:port.',
     dns: 'Check the name, and the DNS servers of this machine.',
     tls: 'Compare the certificates and the -memberlist.tls-* flags of both members.',
-    refusal: 'Look into the log of that member.',
+    refusal: 'Read the log of that member.',
   };
   return { type, cause, fix: fixes[type] };
 }

@@ -48,7 +48,7 @@ export async function targetsOf(
       return failed('dns', `cannot look up ${host}: ${errorMessage(error)}`);
     }
   }
-  if (found.length === 0) return failed('dns', `DNS knows no address for ${entry}`);
+  if (found.length === 0) return { type: 'failed', problem: problems.noAddress(entry) };
   return { type: 'found', addresses: found.slice(0, MAX_TARGETS), isName };
 }
 

@@ -2,6 +2,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { NAV_LINKS } from './context.ts';
 import type { HtmlValue } from './html/html.ts';
 import { CONTENT_SECURITY_POLICY, layout } from './html/layout.ts';
+import { linkedBelow, prefixOf } from './prefix.ts';
 
 /** Sends an HTML page. */
 export async function sendPage(
@@ -15,7 +16,7 @@ export async function sendPage(
     .type('text/html; charset=utf-8')
     .header('content-security-policy', CONTENT_SECURITY_POLICY)
     .header('cache-control', 'no-store')
-    .send(document.text);
+    .send(linkedBelow(prefixOf(request), document.text));
 }
 
 /** Sends plain text. */

@@ -7,6 +7,7 @@ import { acceptForms, MAX_FORM_BYTES } from './form.ts';
 import { type ChangePolicy, guardChanges } from './guard.ts';
 import { compressAnswers } from './gzip.ts';
 import { sendText } from './page.ts';
+import { prefixOf } from './prefix.ts';
 import { answersProblems, problemOf, sendProblem } from './problem.ts';
 import { buildInfoRoutes } from './routes/build-info.ts';
 import { configRoutes } from './routes/config.ts';
@@ -37,6 +38,13 @@ export function httpServer(context: HttpContext, changes: ChangePolicy): Fastify
   compressAnswers(app);
   app.addHook('onRequest', (_request, reply, done) => {
     reply.header('x-content-type-options', 'nosniff');
+    done();
+  });
+  app.addHook('onSend', (request, reply, _payload, done) => {
+    const location = reply.getHeader('location');
+    if (typeof location === 'string' && location.startsWith('/')) {
+      reply.header('location', prefixOf(request) + location);
+    }
     done();
   });
   guardChanges(app, changes);

@@ -1,6 +1,7 @@
 import type { Logger } from '@ml/runtime';
 import { pino } from 'pino';
 import { LOG_LEVELS, type LogFormat, type LogLevel } from '../config/server-config.ts';
+import { printable } from '../contract/printable.ts';
 
 /** A logger whose level can change while it is used. The change counts for its children too. */
 export interface NodeLogger extends Logger {
@@ -56,7 +57,7 @@ function jsonLogger(write: Write): Logger {
     formatters: { level: (level: string) => ({ level }) },
     serializers: { err: (error: unknown) => (error instanceof Error ? errorText(error) : error) },
   };
-  return pino(settings, { write });
+  return pino(settings, { write: (line) => write(`${printable(line.trimEnd())}\n`) });
 }
 
 /** Longer values are cut, in characters. */
@@ -106,7 +107,7 @@ function valueText(value: unknown): string {
 function quote(text: string): string {
   const cut = text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text;
   // biome-ignore lint/suspicious/noControlCharactersInRegex: these characters must be quoted
-  return /^[^\s="\\\u0000-\u001f\u007f-\u009f\u2028\u2029]+$/u.test(cut)
+  return /^[^\s="\\\u0000-\u001f\u007f-\u009f\u2028-\u202e\u2066-\u2069]+$/u.test(cut)
     ? cut
-    : JSON.stringify(cut);
+    : printable(JSON.stringify(cut));
 }

@@ -9,7 +9,7 @@ import {
 import type { Resolver } from '@ml/dns-discovery';
 import type { KvState } from '@ml/kv';
 import { electedReplicaCodec } from '@ml/kv/grafana';
-import { type Registerer, withMetricPrefix } from '@ml/metrics';
+import { noMetrics, type Registerer, withMetricPrefix } from '@ml/metrics';
 import { createRingCodec, type JoinedRing, joinRing } from '@ml/ring';
 import { instanceOf, observedRingsOf, ownRingOf, type RingFlags } from '@ml/ring/config';
 import type { TokensStore } from '@ml/ring/lifecycle';
@@ -104,7 +104,7 @@ export class ClusterMember implements AsyncDisposable {
       !config.compat.strict;
     const prepare = (all: ClusterOptions) =>
       isConnected ? prepareConnectedCluster(all, keepsConnections) : prepareCluster(all);
-    const settings = encodeSettings(config, version, isConnected);
+    const settings = encodeSettings(config, version, hostname, isConnected);
     this.cluster = this.#closer.use(
       prepare({
         ...own,
@@ -141,6 +141,11 @@ export class ClusterMember implements AsyncDisposable {
     });
   }
 
+  /** Where the metrics of its rings go. */
+  get metrics(): Registerer {
+    return this.#metrics;
+  }
+
   /** The options of the ring. */
   get ringFlags(): RingFlags {
     return this.#options.config.ring;
@@ -169,14 +174,23 @@ export class ClusterMember implements AsyncDisposable {
     const waiting = signal && { signal };
     await this.cluster.start(waiting);
     for (const observer of this.#observers) observer.start();
-    const common = { kv: this.cluster.kv, metrics: this.#metrics, ...waiting };
+    const common = { kv: this.cluster.kv, ...waiting };
+    // The gauges of an observed ring come from the watch, which knows the settings of that ring.
+    const observing: Registerer = {
+      counter: (spec) => this.#metrics.counter(spec),
+      histogram: (spec) => this.#metrics.histogram(spec),
+      gauge: (spec) => noMetrics.gauge(spec),
+    };
     for (const observed of observedRingsOf(this.ringFlags)) {
-      void this.#follow(this.#closer.use(await joinRing({ ...common, ...observed })));
+      void this.#follow(
+        this.#closer.use(await joinRing({ ...common, ...observed, metrics: observing })),
+      );
     }
     this.#ring = this.#closer.use(
       await joinRing({
         ...common,
         ...ownRingOf(this.ringFlags),
+        metrics: this.ringFlags.mode === 'member' ? this.#metrics : observing,
         instance: instanceOf(this.ringFlags, { name: hostname, address }),
         ...(tokensStore && { tokensStore }),
       }),

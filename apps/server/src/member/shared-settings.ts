@@ -1,7 +1,8 @@
 import { decodeZoneMeta, type Member } from '@ml/gossip';
+import { ownRingOf } from '@ml/ring/config';
 import type { ServerConfig } from '../config/server-config.ts';
 
-/** What the nodes of a ring should have in common. New settings come last: nodes tell each other only the values. K-60 */
+/** What the nodes of a ring should have in common. Nodes tell each other only the values, then the key of their ring and their instance id. K-60 */
 const SHARED = [
   'the version',
   '-ring.replication-factor',
@@ -18,6 +19,10 @@ export type Settings = readonly string[];
 
 /** How the metadata of our members begins, after the zone if there is one. That of `joinCluster` begins with c1. */
 const FIRST_BYTE = 0x5b;
+/** Gossip allows 512 bytes of metadata, which may begin with a zone. */
+const MAX_BYTES = 480;
+
+const decoded = new WeakMap<Uint8Array, Settings | undefined>();
 /** Follows the settings of a node that keeps persistent connections. The number is the version of their frames. S-50 */
 const CONNECTIONS = 'connections/1';
 
@@ -25,6 +30,7 @@ const CONNECTIONS = 'connections/1';
 export function encodeSettings(
   { ring, memberlist }: ServerConfig,
   version: string,
+  hostname: string,
   isConnected = false,
 ): Uint8Array {
   const settings: Record<(typeof SHARED)[number], string> = {
@@ -38,11 +44,57 @@ export function encodeSettings(
     '-memberlist.left-ingesters-timeout': seconds(memberlist.leftIngestersTimeoutMs),
   };
   const values = SHARED.map((name) => settings[name]);
-  return new TextEncoder().encode(JSON.stringify(isConnected ? [...values, CONNECTIONS] : values));
+  const encode = (all: Settings): Uint8Array =>
+    new TextEncoder().encode(JSON.stringify(isConnected ? [...all, CONNECTIONS] : all));
+  const id = ring.mode === 'member' ? ring.instanceId || hostname : '';
+  const whole = encode([...values, ownRingOf(ring).key, id]);
+  return whole.length <= MAX_BYTES ? whole : encode(values);
+}
+
+/** How a node judges the ring that it is an instance of. */
+export interface ToldRing {
+  readonly factor: number;
+  readonly zones: boolean;
+  readonly timeoutMs: number;
+}
+
+/** The ring and the instance that a member announces. An observer has the id ''. Undefined: it announces neither. */
+export function identityOf({
+  meta,
+}: Pick<Member, 'meta'>): { readonly key: string; readonly id: string } | undefined {
+  const [key, id] = decodeSettings(meta)?.slice(SHARED.length) ?? [];
+  return key === undefined || id === undefined ? undefined : { key, id };
+}
+
+/** What the member of an instance announces about the ring of `key`, if anything. */
+export function toldRing(
+  member: Pick<Member, 'meta'> | undefined,
+  key: string,
+): ToldRing | undefined {
+  if (member === undefined || (identityOf(member)?.key ?? key) !== key) return undefined;
+  const [, factorText, zones, timeout = ''] = decodeSettings(member.meta) ?? [];
+  const factor = Number(factorText);
+  const timeoutMs = Number.parseFloat(timeout) * 1000;
+  const isValid = Number.isInteger(factor) && factor > 0 && factor <= 1000 && timeoutMs >= 0;
+  return isValid ? { factor, zones: zones === 'true', timeoutMs } : undefined;
+}
+
+/** The settings of an observer that judges a ring so. It shares no others with the instances. */
+export function observerSettings({
+  factor,
+  zones,
+  timeoutMs,
+}: ToldRing): readonly (string | undefined)[] {
+  return [undefined, `${factor}`, `${zones}`, seconds(timeoutMs)];
 }
 
 /** Undefined: the member is of another program, or of a version that did not tell its settings. */
 export function decodeSettings(meta: Uint8Array): Settings | undefined {
+  if (!decoded.has(meta)) decoded.set(meta, parse(meta));
+  return decoded.get(meta);
+}
+
+function parse(meta: Uint8Array): Settings | undefined {
   return decodeValues(meta)?.filter((value) => value !== CONNECTIONS);
 }
 
@@ -70,7 +122,9 @@ interface Difference {
 }
 
 /** Where the settings of nodes differ. @param nodes by the ids of their instances. */
-export function differences(nodes: ReadonlyMap<string, Settings>): readonly Difference[] {
+export function differences(
+  nodes: ReadonlyMap<string, readonly (string | undefined)[]>,
+): readonly Difference[] {
   return SHARED.flatMap((name, at) => {
     const byValue = new Map<string, string[]>();
     for (const [id, { [at]: value }] of nodes) {

@@ -3,14 +3,18 @@ import type { ClusterView, RingSummary } from '../contract/schema.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import { shareOf } from './instance-view.ts';
 import { issuesOf } from './issues.ts';
-import { countHealthy, isHealthy, type Scene, sceneOf } from './scene.ts';
+import { judgeKeys, judgeQueries } from './judgement.ts';
+import { restartsOf } from './restart.ts';
+import { countHealthy, type Scene, sceneOf } from './scene.ts';
+import { assumptionsOf, assumptionText, settingsOf } from './settings-view.ts';
 
 /** The answer of `/cluster`. */
 export function clusterView(scene: Scene): ClusterView {
   const { watch, ring, moment } = scene;
   const { inspection, unixMs, version } = moment;
-  const { lost, atQuorum, full } = inspection.keyHealth(unixMs, scene.isDown);
-  const { config } = ring;
+  const [lost, atQuorum, full] = judgeKeys(scene.judged, scene.isDown).keys;
+  const queries = judgeQueries(scene.judged, scene.isDown);
+  const { rules } = ring;
   return {
     self: watch.cluster.kv.name,
     instance: watch.ownId,
@@ -20,12 +24,16 @@ export function clusterView(scene: Scene): ClusterView {
     ring: {
       name: ring.name,
       key: ring.key,
-      rf: config.replicationFactor,
+      rf: rules.factor.value,
       needed: inspection.needed,
-      zoneAware: config.zoneAwarenessEnabled,
+      zoneAware: rules.zones.value,
       zones: inspection.zones,
-      heartbeatTimeoutMs: config.heartbeatTimeoutMs,
-      heartbeatPeriodMs: config.heartbeatPeriodMs,
+      heartbeatTimeoutMs: rules.timeoutMs.value,
+      heartbeatPeriodMs: rules.periodMs.value,
+      product: rules.product,
+      operation: rules.operation.value,
+      strategy: rules.strategy.value,
+      settings: settingsOf(rules),
       version,
     },
     rings: ringSummaries(scene),
@@ -33,17 +41,19 @@ export function clusterView(scene: Scene): ClusterView {
     total: inspection.instances.length,
     healthy: countHealthy(scene),
     keys: [shareOf(lost), shareOf(atQuorum), shareOf(full)],
+    queries: queries === undefined ? undefined : queries ? 'work' : 'fail',
+    assumed: assumptionText(assumptionsOf(scene)),
     safeToRestart: safeToRestart(scene),
     issues: issuesOf(scene),
   };
 }
 
-function ringSummaries({ watch, moment, members }: Scene): readonly RingSummary[] {
+function ringSummaries({ watch, moment, everyone }: Scene): readonly RingSummary[] {
   return watch.rings.flatMap((ring) => {
     const { name, key } = ring;
     const then = moment.isNow ? ring.now(moment.unixMs) : ring.at(moment.unixMs);
     if (then === undefined) return [];
-    const scene = sceneOf(watch, ring, then, members);
+    const scene = sceneOf(watch, ring, then, everyone);
     return [{ name, key, total: then.inspection.instances.length, healthy: countHealthy(scene) }];
   });
 }
@@ -58,20 +68,14 @@ function partitionRings({ cluster: { kv } }: ClusterWatch): ClusterView['partiti
   });
 }
 
-/**
- * What may go down without a further key being lost. Suspected instances count as down. Zones count only where each key has
- * its replicas in different ones.
- */
-function safeToRestart(now: Scene): ClusterView['safeToRestart'] {
-  const scene = { ...now, isDown: now.mayBeDown };
-  const { inspection, unixMs } = scene.moment;
-  const { lostWithout, lostWithoutZone } = inspection.keyHealth(unixMs, scene.isDown);
-  const zones = inspection.zones.map((zone, i) => ({ zone, lost: lostWithoutZone[i] ?? 0 }));
-  const hasZones = scene.ring.config.zoneAwarenessEnabled && zones.length > 1;
-  const healthy = [...lostWithout].filter((_, position) => isHealthy(scene, position));
-  return {
-    zones: hasZones ? zones.flatMap(({ zone, lost }) => (lost === 0 ? [zone] : [])) : [],
-    instances: healthy.filter((lost) => lost === 0).length,
-    otherwiseLost: shareOf(Math.max(0, ...(hasZones ? zones.map(({ lost }) => lost) : healthy))),
-  };
+function safeToRestart(scene: Scene): ClusterView['safeToRestart'] {
+  const { zones, instances, unknown } = restartsOf(scene);
+  const { lostWithout, lostWithoutZone } = judgeKeys(scene.judged, scene.mayBeDown);
+  const { inspection } = scene.moment;
+  const losses =
+    scene.ring.rules.zones.value && inspection.zones.length > 1
+      ? inspection.zones.map(lostWithoutZone)
+      : inspection.instances.map(({ id }) => lostWithout(id));
+  const otherwiseLost = shareOf(Math.max(0, ...losses));
+  return { zones, instances: instances.size, unknown, otherwiseLost };
 }

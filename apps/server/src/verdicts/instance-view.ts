@@ -1,11 +1,15 @@
 import type { InstanceDetails, InstanceView, MemberView } from '../contract/schema.ts';
+import { objectionTo } from './forgetting.ts';
+import { judgeKeys } from './judgement.ts';
 import { memberView } from './member-view.ts';
+import { restartsOf } from './restart.ts';
 import { isHealthy, type Scene } from './scene.ts';
 
 /** The answer of `/instances`. */
 export function instanceViews(scene: Scene): readonly InstanceView[] {
   const { inspection, unixMs } = scene.moment;
-  const { holds, lostWithout } = inspection.keyHealth(unixMs, scene.isDown);
+  const { holds, lostWithout } = judgeKeys(scene.judged, scene.isDown);
+  const safe = restartsOf(scene).instances;
   return inspection.instances.map((instance, position) => ({
     id: instance.id,
     zone: instance.zone,
@@ -20,8 +24,10 @@ export function instanceViews(scene: Scene): readonly InstanceView[] {
       readOnly: instance.readOnly,
     },
     gossip: memberOf(scene, instance.id),
-    holds: shareOf(holds[position]),
-    lostIfDown: shareOf(lostWithout[position]),
+    holds: shareOf(holds(instance.id)),
+    lostIfDown: shareOf(lostWithout(instance.id)),
+    safeToRestart: safe.has(instance.id),
+    mayBeAlive: isHealthy(scene, position) ? undefined : objectionTo(scene, instance.id),
   }));
 }
 

@@ -1,6 +1,11 @@
 import { formatAddress } from '@ml/transport';
 import type { Issue } from '../contract/schema.ts';
-import { decodeSettings, differences, type Settings } from '../member/shared-settings.ts';
+import {
+  decodeSettings,
+  differences,
+  observerSettings,
+  toldRing,
+} from '../member/shared-settings.ts';
 import type { Scene } from './scene.ts';
 
 /** Instances with the same trouble count as one issue if it began within this time. */
@@ -8,7 +13,16 @@ const SAME_TIME_MS = 60_000;
 /** A member that refuted several suspicions in this time runs, but does not answer as it should. */
 const DOUBT_MS = 600_000;
 
-const ORDER = ['alone', 'unreachable', 'gone', 'silent', 'stuck', 'suspected', 'drift'] as const;
+const ORDER = [
+  'alone',
+  'unreachable',
+  'address',
+  'gone',
+  'silent',
+  'stuck',
+  'suspected',
+  'drift',
+] as const;
 
 /** What needs somebody, the worst first. */
 export function issuesOf(scene: Scene): readonly Issue[] {
@@ -37,9 +51,13 @@ export function issuesOf(scene: Scene): readonly Issue[] {
       confirmedBy: isSame ? confirmedBy : [],
     };
   }
-  return [...aloneIssue(scene), ...unreachableIssue(scene), ...groups, ...driftIssue(scene)].sort(
-    (a, b) => ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind) || b.ids.length - a.ids.length,
-  );
+  return [
+    ...aloneIssue(scene),
+    ...unreachableIssue(scene),
+    ...sharedAddresses(scene),
+    ...groups,
+    ...driftIssue(scene),
+  ].sort((a, b) => ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind) || b.ids.length - a.ids.length);
 }
 
 function instanceIssue(scene: Scene, position: number): Issue | undefined {
@@ -49,8 +67,11 @@ function instanceIssue(scene: Scene, position: number): Issue | undefined {
   const { id, zone, heartbeatUnixS } = instance;
   const isFresh = inspection.isFresh(position, unixMs);
   if (isFresh && !scene.mayBeDown(id)) return undefined;
-  const silentSince = heartbeatUnixS * 1000 + scene.ring.config.heartbeatTimeoutMs;
+  const silentSince = heartbeatUnixS * 1000 + scene.ring.rules.timeoutMs.value;
   const member = scene.members.get(id);
+  const isAssumed = scene.ring.rules.timeoutMs.source === 'assumed';
+  // A live member outweighs a timeout that is only a guess.
+  if (isAssumed && member?.state === 'alive') return undefined;
   const common = { ids: [id], zone, confirmedBy: member?.confirmedBy ?? [] };
   if (member === undefined) {
     const detail = 'It sends no heartbeat, and gossip knows no member of its name.';
@@ -83,13 +104,39 @@ function instanceIssue(scene: Scene, position: number): Issue | undefined {
   };
 }
 
-/** Nodes of the ring that live have different settings. */
-function driftIssue({ moment, members, isDown, watch }: Scene): readonly Issue[] {
+/** Live instances with one address: all requests for them reach one process. */
+export function sharedAddresses({ moment, isDown, watch }: Scene): readonly Issue[] {
+  const { inspection, unixMs } = moment;
+  const byAddress = new Map<string, string[]>();
+  for (const [position, { id, addr }] of inspection.instances.entries()) {
+    if (addr === '' || isDown(id) || !inspection.isFresh(position, unixMs)) continue;
+    const ids = byAddress.get(addr) ?? [];
+    byAddress.set(addr, ids);
+    ids.push(id);
+  }
+  return [...byAddress]
+    .filter(([, ids]) => ids.length > 1)
+    .map(([addr, ids]) => {
+      const registered = ids.map((id) => (inspection.desc.get(id)?.registeredUnixS ?? 0) * 1000);
+      const since = Math.min(unixMs, Math.max(...registered) || watch.startUnixMs);
+      const detail = `All have the address ${addr}, so their replicas go to one process.`;
+      return { kind: 'address', ids, since, confirmedBy: [], detail };
+    });
+}
+
+/** Live nodes of the ring have different settings, or this observer has others than they. */
+function driftIssue({ ring, moment, members, isDown, watch }: Scene): readonly Issue[] {
   if (!moment.isNow) return [];
-  const settings = new Map<string, Settings>();
+  const settings = new Map<string, readonly (string | undefined)[]>();
   for (const { id } of moment.inspection.instances) {
-    const told = decodeSettings(members.get(id)?.member.meta ?? new Uint8Array());
-    if (told !== undefined && !isDown(id)) settings.set(id, told);
+    const member = members.get(id)?.member;
+    if (member === undefined || isDown(id) || toldRing(member, ring.key) === undefined) continue;
+    settings.set(id, decodeSettings(member.meta) ?? []);
+  }
+  const { factor, zones, timeoutMs } = ring.rules;
+  if (settings.size > 0 && !settings.has(watch.ownId ?? '')) {
+    const told = { factor: factor.value, zones: zones.value, timeoutMs: timeoutMs.value };
+    settings.set(watch.cluster.kv.name, observerSettings(told));
   }
   const found = differences(settings);
   if (found.length === 0) return [];

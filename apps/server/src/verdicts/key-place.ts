@@ -1,33 +1,103 @@
-import { encodeUtf8, fnv1, fnv1a } from '@ml/wire';
+import { concatBytes, encodeUtf8, fnv1, fnv1a } from '@ml/wire';
 import { ProblemError } from '../contract/problem.ts';
 import type { KeyHash } from '../contract/schema.ts';
 
 /** How keys are given. */
 export interface KeyFormat {
-  readonly hash?: KeyHash | undefined;
-  readonly tenant?: string | undefined;
+  readonly hash: KeyHash;
+  readonly tenant: string | undefined;
 }
 
 /** Where a key is on the ring. @throws {ProblemError} */
-export function keyPlace(key: string | number, { hash = 'fnv1a-32', tenant }: KeyFormat): number {
+export function keyPlace(key: string | number, format: KeyFormat): number {
+  const text = String(key);
+  const { hash } = format;
   switch (hash) {
     case 'fnv1a-32':
-      return fnv1a(encodeUtf8(String(key)));
+      return fnv1a(encodeUtf8(text));
     case 'fnv1-32':
-      return fnv1(encodeUtf8(String(key)));
+      return fnv1(encodeUtf8(text));
     case 'tenant-labels':
-      if (tenant !== undefined) return fnv1(encodeUtf8(tenant + String(key)));
-      throw new ProblemError({
-        status: 400,
-        title: 'No tenant',
-        detail: 'The hash tenant-labels begins with the tenant, and there is none.',
-        next: 'Add tenant=<name>, or use another hash.',
-      });
+      return fnv1(encodeUtf8(tenantOf(format) + streamText(text)));
+    case 'mimir-series':
+      return fnv1(encodeUtf8(tenantOf(format) + seriesText(text)));
+    case 'trace-id':
+      return fnv1(concatBytes([encodeUtf8(tenantOf(format)), traceBytes(text)]));
+    case 'block-id':
+      return fnv1(ulidBytes(text));
     case 'token':
       return placeOf(key);
     default:
       return hash satisfies never;
   }
+}
+
+function tenantOf({ hash, tenant }: KeyFormat): string {
+  if (tenant !== undefined) return tenant;
+  throw new ProblemError({
+    status: 400,
+    title: 'No tenant',
+    detail: `The hash ${hash} begins with the tenant, and there is none.`,
+    next: 'Add tenant=<name>, or --tenant in a terminal.',
+  });
+}
+
+const SELECTOR = /^\s*([\w:]*)\s*(?:\{(.*)\}\s*)?$/s;
+const LABEL = /\s*([\w.]+)\s*=\s*("(?:[^"\\]|\\.)*")\s*(?:,\s*|$)/gy;
+
+/** Names and quoted values of `metric{name="value"}`, sorted by name as the products do. Empty labels do not count. */
+function labelsOf(text: string): readonly (readonly [string, string])[] | undefined {
+  const [isSelector, metric, inside = ''] = SELECTOR.exec(text) ?? [];
+  const matches = [...inside.matchAll(LABEL)];
+  if (!isSelector || matches.map(([all]) => all).join('') !== inside) return undefined;
+  return matches
+    .map(([, name = '', quoted = '']) => [name, quoted] as const)
+    .concat(metric ? [['__name__', `"${metric}"`]] : [])
+    .filter(([, quoted]) => quoted !== '""')
+    .sort(([a], [b]) => (a < b ? -1 : 1));
+}
+
+/** `{a="1", b="2"}`. A key that is no set of labels is hashed as it is. */
+function streamText(text: string): string {
+  const labels = text.includes('{') ? labelsOf(text) : undefined;
+  return labels ? `{${labels.map(([name, quoted]) => `${name}=${quoted}`).join(', ')}}` : text;
+}
+
+/** `a1b2`. */
+function seriesText(text: string): string {
+  try {
+    const labels = labelsOf(text);
+    if (labels) return labels.map(([name, quoted]) => name + JSON.parse(quoted)).join('');
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+  }
+  throw wrongKey(text, 'a series such as up{job="api"}');
+}
+
+/** Tempo shows trace ids without their leading zeros. */
+function traceBytes(text: string): Uint8Array {
+  if (!/^[0-9a-f]{1,32}$/i.test(text)) throw wrongKey(text, 'a trace id of up to 32 hex digits');
+  return Buffer.from(text.padStart(32, '0'), 'hex');
+}
+
+const CROCKFORD = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
+
+function ulidBytes(text: string): Uint8Array {
+  if (!/^[0-7][0-9A-HJKMNP-TV-Z]{25}$/i.test(text)) throw wrongKey(text, 'the ULID of a block');
+  const value = [...text.toUpperCase()].reduce(
+    (sum, digit) => sum * 32n + BigInt(CROCKFORD.indexOf(digit)),
+    0n,
+  );
+  return Buffer.from(value.toString(16).padStart(32, '0'), 'hex');
+}
+
+function wrongKey(key: string, expected: string): ProblemError {
+  return new ProblemError({
+    status: 400,
+    title: 'Not a key of this ring',
+    detail: `The key is ${JSON.stringify(key.slice(0, 200))}, but this ring takes ${expected}.`,
+    next: 'Correct the key, or name another hash.',
+  });
 }
 
 function placeOf(key: string | number): number {
@@ -38,6 +108,6 @@ function placeOf(key: string | number): number {
     status: 400,
     title: 'Not a place on the ring',
     detail: `The key is ${JSON.stringify(key)}, but with hash=token it must be a whole number from 0 to 4294967295.`,
-    next: 'Leave out hash=token to look up a text.',
+    next: 'Leave out hash=token to look up a string.',
   });
 }

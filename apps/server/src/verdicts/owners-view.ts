@@ -1,26 +1,41 @@
+import type { RingInspection } from '@ml/ring/page';
+import type { PartitionRing } from '@ml/ring/partition';
+import { ProblemError } from '../contract/problem.ts';
 import type { OwnerStep, OwnersOfMany, OwnersRequest, OwnersView } from '../contract/schema.ts';
-import type { RingMoment } from '../watch/ring-watch.ts';
-import { keyPlace } from './key-place.ts';
+import type { Case } from './judgement.ts';
+import { type KeyFormat, keyPlace } from './key-place.ts';
+import { assumptionText, settingsOf } from './settings-view.ts';
 
-/** The answer of `/owners` for one key. */
-export function ownersOf(ring: string, moment: RingMoment, token: number): OwnersView {
-  const { inspection, unixMs } = moment;
-  const { needed, healthy, steps } = inspection.walk(token, unixMs);
+type Question = Pick<OwnersRequest, 'hash' | 'tenant' | 'shardSize'>;
+
+/** The answer of `/owners` for one key. @throws {ProblemError} */
+export function ownersOf(
+  name: string,
+  ring: Case,
+  { key, ...question }: Question & { readonly key: string },
+): OwnersView {
+  const { format, inspection, partitions, assumed } = lookupOf(name, ring, question);
+  const token = keyPlace(key, format);
+  const common = { ring: name, token, hash: format.hash, assumed };
+  if (partitions !== undefined) {
+    const { partition, owners } = partitionOf(ring, partitions, token);
+    const walk = owners.map((owner, at) => ({ ...owner, token, replica: at + 1 }));
+    const healthy = owners.filter((owner) => owner.healthy).length;
+    return { ...common, partition, needed: 1, healthy, walk };
+  }
+  const { needed, healthy, steps } = inspection.walk(token, ring.unixMs);
   let replica = 0;
   const walk = steps.map((step): OwnerStep => {
     const id = inspection.instances[step.position]?.id ?? '';
     if (step.skipped !== undefined) return { id, token: step.token, skipped: step.skipped };
     return { id, token: step.token, replica: ++replica, healthy: step.healthy };
   });
-  return { ring, token, needed, healthy, walk };
+  return { ...common, needed, healthy, walk };
 }
 
 /** The answer of `/owners` for many keys. @throws {ProblemError} */
-export function ownersOfMany(
-  ring: string,
-  { inspection, unixMs }: RingMoment,
-  { keys, ...format }: OwnersRequest,
-): OwnersOfMany {
+export function ownersOfMany(name: string, ring: Case, request: OwnersRequest): OwnersOfMany {
+  const { format, inspection, partitions, assumed } = lookupOf(name, ring, request);
   const ids: string[] = [];
   /** Where each instance is in `ids`, by position in the ring; -1 if it is not there yet. */
   const places = new Int32Array(inspection.instances.length).fill(-1);
@@ -31,9 +46,65 @@ export function ownersOfMany(
     }
     return places[position] ?? 0;
   };
-  const owners = keys.map((key) => {
-    const { needed, positions } = inspection.writersOf(keyPlace(key, format), unixMs);
+  const owners = request.keys.map((key) => {
+    const token = keyPlace(key, format);
+    if (partitions !== undefined) {
+      const healthy = partitionOf(ring, partitions, token).owners.filter((one) => one.healthy);
+      return healthy.map(({ id }) => placeOf(inspection.desc.positionOf(id)));
+    }
+    const { needed, positions } = inspection.writersOf(token, ring.unixMs);
     return positions.length < needed ? [] : positions.map(placeOf);
   });
-  return { ring, ids, owners };
+  return { ring: name, ids, owners, assumed };
+}
+
+/** Where and how the keys of a question are looked up. */
+interface Lookup {
+  readonly format: KeyFormat;
+  readonly inspection: RingInspection;
+  readonly partitions: PartitionRing | undefined;
+  readonly assumed: string | undefined;
+}
+
+function lookupOf(name: string, { rules, inspection, partitions }: Case, asked: Question): Lookup {
+  const tenant = asked.tenant ?? rules.onlyTenant;
+  const isGuess = rules.hash.source === 'assumed' && tenant !== undefined;
+  const hash = asked.hash ?? (isGuess ? 'tenant-labels' : rules.hash.value);
+  if (hash === undefined) throw noKeys(`The ring ${name} does not place keys by a hash.`);
+  const unused = ['heartbeat period', ...(asked.hash === undefined ? [] : ['key hash'])];
+  const assumed = assumptionText(
+    settingsOf({ ...rules, hash: { ...rules.hash, value: hash } }).filter(
+      (setting) => setting.source === 'assumed' && !unused.includes(setting.name),
+    ),
+  );
+  const common = { format: { hash, tenant }, assumed };
+  const size = asked.shardSize ?? rules.shardSize?.value;
+  // A token alone belongs to no tenant.
+  const shard = [tenant ?? '', tenant === undefined ? 0 : (size ?? 0)] as const;
+  if (rules.partitions === undefined) {
+    const within = size === undefined ? inspection : inspection.shard(...shard);
+    return { ...common, inspection: within, partitions: undefined };
+  }
+  const within = partitions?.shuffleShard(...shard);
+  if (within?.activePartitionIds.length) return { ...common, inspection, partitions: within };
+  throw noKeys(`This node knows no active partition in ${rules.partitions}.`);
+}
+
+function partitionOf(
+  { inspection, unixMs, rules }: Case,
+  partitions: PartitionRing,
+  token: number,
+) {
+  const partition = partitions.activePartitionForKey(token);
+  const owners = partitions.ownersOf(partition).map((id) => {
+    const state = inspection.desc.get(id)?.state;
+    const answers = rules.reads?.some((one) => one === state) === true;
+    return { id, healthy: answers && inspection.isFresh(inspection.desc.positionOf(id), unixMs) };
+  });
+  return { partition, owners };
+}
+
+function noKeys(detail: string): ProblemError {
+  const next = 'Name another ring with ring=<name>, or --ring in a terminal.';
+  return new ProblemError({ status: 400, title: 'No keys here', detail, next });
 }

@@ -1,12 +1,19 @@
 import type { Cluster } from '@ml/cluster/core';
 import type { JournalEntry } from '@ml/kv';
 import { observedRingsOf, ownRingOf } from '@ml/ring/config';
+import { RingDesc } from '@ml/ring/model';
+import { RingInspection } from '@ml/ring/page';
+import { PartitionRing, PartitionRingDesc, partitionRingCodec } from '@ml/ring/partition';
 import type { Timer } from '@ml/runtime';
+import { knowledgeOf, type RingKnowledge } from '../config/ring-knowledge.ts';
 import type { ClusterMember, MemberObserver } from '../member/member.ts';
+import { withoutSuffix } from '../member/member-name.ts';
 import type { RoundTrips } from '../member/round-trips.ts';
+import { identityOf, toldRing } from '../member/shared-settings.ts';
 import type { Member } from './member-moments.ts';
+import { type RingRules, rulesOf } from './ring-rules.ts';
 import { RingWatch } from './ring-watch.ts';
-import { knownRings, ringIn, ringNamed } from './rings.ts';
+import { type KnownRing, knownRings, ringIn, ringNamed } from './rings.ts';
 import { SERIES_STEP_MS } from './series.ts';
 
 /** How often this node looks at the rings. Arrivals of heartbeats in joined rings are noted at once. */
@@ -22,6 +29,10 @@ const MAX_SINGLE = 20;
 export class ClusterWatch implements MemberObserver {
   readonly startUnixMs: number;
   readonly #member: ClusterMember;
+  readonly #knowledge: RingKnowledge;
+  /** Ends the gauges of each ring, by its key. */
+  readonly #measured = new Map<string, AbortController>();
+  readonly #partitionRings = new WeakMap<PartitionRingDesc, PartitionRing>();
   readonly #rings = new Map<string, RingWatch>();
   /** Instances without a recent heartbeat at the last look, by the key of their ring. */
   readonly #silent = new Map<string, ReadonlySet<string>>();
@@ -31,7 +42,8 @@ export class ClusterWatch implements MemberObserver {
   #timer: Timer | undefined;
   #nextSampleMs = 0;
 
-  constructor(member: ClusterMember) {
+  constructor(member: ClusterMember, knowledge: RingKnowledge = knowledgeOf(member.ringFlags)) {
+    this.#knowledge = knowledge;
     this.#member = member;
     member.observe(this);
     this.startUnixMs = member.cluster.kv.runtime.clock.unixMs();
@@ -71,6 +83,7 @@ export class ClusterWatch implements MemberObserver {
   [Symbol.dispose](): void {
     this.#timer?.[Symbol.dispose]();
     this.#listeners.clear();
+    for (const gauges of this.#measured.values()) gauges.abort();
   }
 
   /** A ring by its name or key. Default: the ring of this node. */
@@ -85,7 +98,21 @@ export class ClusterWatch implements MemberObserver {
 
   /** Notes at once what a joined ring looks like, so that the arrival of a heartbeat is known to the millisecond. */
   see(key: string): void {
-    this.#rings.get(key)?.see(ringIn(this.cluster.kv, key), this.#now());
+    const ring = this.#rings.get(key);
+    if (ring === undefined) return;
+    const { size } = ring.stored;
+    ring.see(ringIn(this.cluster.kv, key), this.#now());
+    if (ring.stored.size !== size) this.#review(ring);
+  }
+
+  /** The partition ring of a key, as it is now. */
+  partitionRing(key: string): PartitionRing | undefined {
+    const { value, deleted } = this.cluster.kv.entry(key) ?? {};
+    if (deleted !== false || !(value instanceof PartitionRingDesc)) return undefined;
+    const ring =
+      this.#partitionRings.get(value) ?? new PartitionRing(value.removeTombstones(undefined).value);
+    this.#partitionRings.set(value, ring);
+    return ring;
   }
 
   /** Calls `listener` after each look. */
@@ -108,6 +135,7 @@ export class ClusterWatch implements MemberObserver {
     }
     for (const ring of this.#rings.values()) {
       ring.see(ringIn(this.cluster.kv, ring.key), unixMs);
+      this.#review(ring);
       const silent = this.#lookForSilence(ring, unixMs);
       if (isSampled) sample(ring, silent, unixMs);
     }
@@ -136,22 +164,64 @@ export class ClusterWatch implements MemberObserver {
       ...joined,
       ...known
         .filter(({ key }) => joined.every((ring) => ring.key !== key))
-        .map((ring) => ({ ...own, ...ring })),
+        .map((ring) => ({ ...ring, name: this.#nameOf(ring, known) })),
     ].slice(0, Math.max(MAX_RINGS, joined.length));
     const startUnixMs = this.#now();
     for (const choice of choices) {
-      const { key } = choice;
+      const { name, key } = choice;
       if (this.#rings.has(key)) continue;
       const isJoined = joined.some((ring) => ring.key === key);
-      const ring = new RingWatch({ choice, isJoined, ownId, startUnixMs });
+      const rules = this.#rulesOf(key, RingDesc.empty, undefined);
+      const ring = new RingWatch({ name, key, rules, isJoined, ownId, startUnixMs });
       ring.see(ringIn(this.cluster.kv, key), startUnixMs);
+      this.#review(ring);
+      // The ring that this process is a member of has gauges already.
+      if (key !== own.key || own.mode === 'observer') this.#measure(ring);
       this.#rings.set(key, ring);
     }
     for (const key of this.#rings.keys()) {
       if (choices.some((choice) => choice.key === key)) continue;
       this.#rings.delete(key);
       this.#silent.delete(key);
+      this.#measured.get(key)?.abort();
+      this.#measured.delete(key);
     }
+  }
+
+  /** A ring under a prefix of its own gets the name that its product gives it, unless another ring has that name. */
+  #nameOf({ name, key }: KnownRing, known: readonly KnownRing[]): string {
+    const theirs = this.#knowledge.product?.rings.find((ring) => ring.key === key)?.facts.name;
+    return theirs === undefined || known.some((ring) => ring.name === theirs) ? name : theirs;
+  }
+
+  #measure(ring: RingWatch): void {
+    const gauges = new AbortController();
+    this.#measured.set(ring.key, gauges);
+    const isTaken = this.rings.some(({ name }) => name === ring.name);
+    RingInspection.measure(() => ring.now(this.#now()).inspection, {
+      name: isTaken ? ring.key : ring.name,
+      metrics: this.#member.metrics,
+      nowUnixMs: () => this.#now(),
+      signal: gauges.signal,
+    });
+  }
+
+  /** Works out the rules of a ring again, with what has been seen since. Those of our own ring cannot change. */
+  #review(ring: RingWatch): void {
+    const isOwn = this.#member.ringFlags.mode === 'member' && ring === this.rings[0];
+    if (isOwn && !ring.rules.isForeign) return;
+    ring.setRules(this.#rulesOf(ring.key, ring.stored, ring.heartbeats.periodMs), this.#now());
+  }
+
+  #rulesOf(key: string, desc: RingDesc, periodMs: number | undefined): RingRules {
+    const isInstance = (member: Member): boolean =>
+      desc.has(identityOf(member)?.id ?? withoutSuffix(member.name));
+    return rulesOf(key, this.#member.ringFlags, this.#knowledge, {
+      told: this.members.filter(isInstance).flatMap((member) => toldRing(member, key) ?? []),
+      hasZones: new Set(desc.instances.map(({ zone }) => zone)).size > 1,
+      periodMs,
+      hasPartitionRing: this.cluster.kv.keysOf(partitionRingCodec).length > 0,
+    });
   }
 
   /** Writes into the journal whose heartbeats stopped or came back. Returns how many are silent. */

@@ -5,6 +5,10 @@ const MAX_ARRIVALS = 120;
 /** The quickest of so many heartbeats of an instance is what the next one is compared with. */
 const COMPARED = 12;
 
+/** The period is the median of so many intervals, and unknown with fewer than {@link MIN_GAPS}. */
+const MAX_GAPS = 31;
+const MIN_GAPS = 3;
+
 interface Arrivals {
   /** Oldest first. */
   readonly unixMs: number[];
@@ -19,10 +23,21 @@ interface Arrivals {
 export class Heartbeats {
   readonly #arrivals = new Map<string, Arrivals>();
   readonly #recent = new Set<string>();
+  readonly #gapsS: number[] = [];
   #latenessMs: number[] = [];
 
+  /** The usual time between two heartbeats of an instance, by their own stamps. */
+  get periodMs(): number | undefined {
+    if (this.#gapsS.length < MIN_GAPS) return undefined;
+    return 1000 * (this.#gapsS.toSorted((a, b) => a - b)[this.#gapsS.length >> 1] ?? 0);
+  }
+
   /** Takes note of a newer heartbeat. `isOwn`: this node sent it, so it did not travel. */
-  add({ id, heartbeatUnixS }: InstanceDesc, unixMs: number, isOwn: boolean): void {
+  add(before: InstanceDesc, after: InstanceDesc, unixMs: number, isOwn: boolean): void {
+    const { id, heartbeatUnixS } = after;
+    // A change of state is written at once, off the beat.
+    if (before.state === after.state)
+      push(this.#gapsS, heartbeatUnixS - before.heartbeatUnixS, MAX_GAPS);
     const known = this.#arrivals.get(id) ?? { unixMs: [], offsetsMs: [] };
     this.#arrivals.set(id, known);
     const offsetMs = unixMs - heartbeatUnixS * 1000;
@@ -53,8 +68,8 @@ export class Heartbeats {
   }
 
   /**
-   * How late heartbeats arrived since the last call, compared with the quickest of the same instance: half of them were no
-   * later than `p50`, 99 of 100 no later than `p99`. This needs no equal clocks. Undefined if none arrived.
+   * How late heartbeats arrived since the last call, compared with the quickest of the same instance: p50 and p99.
+   * Clock skew does not affect it. Undefined if none arrived.
    */
   takeLatenessMs(): { readonly p50: number; readonly p99: number } | undefined {
     const sorted = this.#latenessMs.sort((a, b) => a - b);

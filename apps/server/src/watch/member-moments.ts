@@ -1,6 +1,9 @@
 import type { Cluster } from '@ml/cluster/core';
 import type { JournalEntry } from '@ml/kv';
+import type { InstanceDesc } from '@ml/ring';
+import { parseAddress } from '@ml/transport';
 import { withoutSuffix } from '../member/member-name.ts';
+import { identityOf } from '../member/shared-settings.ts';
 
 /** A member as the cluster lists it. */
 export type Member = ReturnType<Cluster['members']>[number];
@@ -92,19 +95,46 @@ function tell(told: Map<string, Told>, { kind, subject, by, unixMs }: JournalEnt
   });
 }
 
-/** Finds the member of an instance: the one of its name, or of its name with a random suffix. */
+/**
+ * Finds the members of a ring's instances: by the instance id that a member announces, by its name with or without a
+ * random suffix, or by an IP that only the two have.
+ */
 export class MembersByInstance {
+  /** Members that belong to no instance of the ring, but could. */
+  readonly others: readonly MemberMoment[];
   readonly #members = new Map<string, MemberMoment>();
 
-  constructor(moments: readonly MemberMoment[]) {
-    const exact = new Set<string>();
+  /** @param isFresh only instances with a recent heartbeat are matched by IP: that of a dead one may be reused. */
+  constructor(
+    moments: readonly MemberMoment[],
+    { key, instances }: { readonly key: string; readonly instances: readonly InstanceDesc[] },
+    isFresh: (position: number) => boolean,
+  ) {
+    const ids = new Set(instances.map(({ id }) => id));
+    const others: MemberMoment[] = [];
     for (const moment of moments) {
       const { name } = moment.member;
-      const base = withoutSuffix(name);
-      if (base !== name && !exact.has(base)) this.#offer(base, moment);
-      exact.add(name);
-      this.#members.set(name, moment);
+      const told = identityOf(moment.member);
+      const id =
+        told?.key === key ? told.id : [name, withoutSuffix(name)].find((one) => ids.has(one));
+      if (id) this.#offer(id, moment);
+      else if (told === undefined) others.push(moment);
     }
+    const unmatched = instances.filter(({ id }, at) => !this.#members.has(id) && isFresh(at));
+    const hostOf = ({ addr }: InstanceDesc): string | undefined => parseAddress(addr)?.host;
+    const hosts = unmatched.map(hostOf);
+    const taken = new Set<MemberMoment>();
+    for (const [at, { id }] of unmatched.entries()) {
+      const host = hosts[at];
+      if (hosts.indexOf(host) !== hosts.lastIndexOf(host)) continue;
+      const there = others.filter(({ member }) => member.address.host === host);
+      if (new Set(there.map(({ member }) => withoutSuffix(member.name))).size !== 1) continue;
+      for (const moment of there) {
+        this.#offer(id, moment);
+        taken.add(moment);
+      }
+    }
+    this.others = others.filter((moment) => !taken.has(moment));
   }
 
   get(instanceId: string): MemberMoment | undefined {

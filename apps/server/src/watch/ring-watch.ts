@@ -1,7 +1,8 @@
-import type { RingChoice } from '@ml/ring/config';
 import { RingDesc } from '@ml/ring/model';
 import { RingHistory, RingInspection } from '@ml/ring/page';
+import { OPERATIONS, STRATEGIES } from '../contract/operations.ts';
 import { Heartbeats } from './heartbeats.ts';
+import type { RingRules } from './ring-rules.ts';
 import { Series } from './series.ts';
 
 /** A ring now or at an earlier moment. */
@@ -14,7 +15,9 @@ export interface RingMoment {
 }
 
 export interface RingWatchOptions {
-  readonly choice: Pick<RingChoice, 'name' | 'key' | 'config' | 'strategy'>;
+  readonly name: string;
+  readonly key: string;
+  readonly rules: RingRules;
   /** Whether this program has joined the ring, or was told to observe it. */
   readonly isJoined: boolean;
   /** The instance of this node, if it has one. */
@@ -27,13 +30,15 @@ export class RingWatch {
   readonly name: string;
   readonly key: string;
   readonly isJoined: boolean;
-  readonly config: RingChoice['config'];
   readonly heartbeats: Heartbeats = new Heartbeats();
   readonly series: Series = new Series();
   readonly #options: RingWatchOptions;
   readonly #history: RingHistory;
   /** Tells versions of this process from those of an earlier one. */
   readonly #epoch: string;
+  #rules: RingRules;
+  /** Keeps versions growing when new rules start a new inspection. */
+  #versionBase: number = 0;
   #seen: RingDesc = RingDesc.empty;
   #now: RingInspection;
   #hasStarted: boolean = false;
@@ -41,21 +46,39 @@ export class RingWatch {
   #earlier: RingMoment | undefined;
 
   constructor(options: RingWatchOptions) {
-    const { choice, isJoined, startUnixMs } = options;
-    const { heartbeatTimeoutMs } = choice.config;
+    const { rules, isJoined, startUnixMs } = options;
     this.#options = options;
     this.#epoch = startUnixMs.toString(36);
-    this.name = choice.name;
-    this.key = choice.key;
+    this.name = options.name;
+    this.key = options.key;
     this.isJoined = isJoined;
-    this.config = choice.config;
-    this.#history = new RingHistory({ startUnixMs, heartbeatTimeoutMs });
+    this.#rules = rules;
+    this.#history = new RingHistory({ startUnixMs, heartbeatTimeoutMs: rules.timeoutMs.value });
     this.#now = this.#inspect(RingDesc.empty, startUnixMs);
   }
 
   /** From when on {@link at} knows how the ring was. */
   get sinceUnixMs(): number {
     return this.#history.sinceUnixMs;
+  }
+
+  get rules(): RingRules {
+    return this.#rules;
+  }
+
+  /** The ring as the store has it, with the instances of excluded zones. */
+  get stored(): RingDesc {
+    return this.#seen;
+  }
+
+  /** Judges the ring by other rules from now on, earlier moments too. */
+  setRules(rules: RingRules, unixMs: number): void {
+    const isSame = essenceOf(rules) === essenceOf(this.#rules);
+    this.#rules = rules;
+    if (isSame) return;
+    this.#versionBase += this.#now.topologyVersion + 1;
+    this.#now = this.#inspect(this.#seen, unixMs);
+    this.#earlier = undefined;
   }
 
   /** Takes note of the value of the ring in the store. */
@@ -65,14 +88,17 @@ export class RingWatch {
     const before = this.#now;
     this.#now = before.after(desc, unixMs);
     const after = this.#now.desc;
-    if (this.#hasStarted) this.#history.add(before.desc, after, unixMs, before.topologyVersion);
+    if (this.#hasStarted) {
+      const version = this.#versionBase + before.topologyVersion;
+      this.#history.add(before.desc, after, unixMs, version, this.#rules.timeoutMs.value);
+    }
     this.#hasStarted ||= after.size > 0;
     const ownId = this.#options.ownId();
     for (const [position, instance] of after.instances.entries()) {
       if (before.instances[position] === instance) continue;
       const old = before.desc.get(instance.id);
       if (old === undefined || old.heartbeatUnixS >= instance.heartbeatUnixS) continue;
-      this.heartbeats.add(instance, unixMs, instance.id === ownId);
+      this.heartbeats.add(old, instance, unixMs, instance.id === ownId);
     }
     if (before.topologyVersion === this.#now.topologyVersion) return;
     for (const { id } of before.instances) if (!after.has(id)) this.heartbeats.delete(id);
@@ -84,7 +110,7 @@ export class RingWatch {
       unixMs,
       isNow: true,
       inspection: this.#now,
-      version: this.#version(topologyVersion),
+      version: this.#version(this.#versionBase + topologyVersion),
     };
   }
 
@@ -92,7 +118,7 @@ export class RingWatch {
   at(unixMs: number): RingMoment | undefined {
     if (this.#earlier?.unixMs === unixMs) return this.#earlier;
     const { desc, topologyVersion } = this.#now;
-    const former = this.#history.at(unixMs, { desc, version: topologyVersion });
+    const former = this.#history.at(unixMs, { desc, version: this.#versionBase + topologyVersion });
     if (former === undefined) return undefined;
     const inspection = this.#inspect(former.desc, unixMs);
     const version = this.#version(former.version);
@@ -105,7 +131,32 @@ export class RingWatch {
   }
 
   #inspect(desc: RingDesc, unixMs: number): RingInspection {
-    const { config, strategy } = this.#options.choice;
-    return RingInspection.of(desc, { ...config, strategy }, unixMs);
+    return inspect(desc, this.#rules, unixMs);
   }
+}
+
+/** A ring as its rules see it. */
+export function inspect(desc: RingDesc, rules: RingRules, unixMs: number): RingInspection {
+  const options = {
+    replicationFactor: rules.factor.value,
+    zoneAwarenessEnabled: rules.zones.value,
+    excludedZones: rules.excludedZones.value,
+    heartbeatTimeoutMs: rules.timeoutMs.value,
+    strategy: STRATEGIES[rules.strategy.value],
+  };
+  return RingInspection.of(desc, options, unixMs, OPERATIONS[rules.operation.value]);
+}
+
+/** What {@link inspect} depends on. */
+function essenceOf({
+  factor,
+  zones,
+  excludedZones,
+  timeoutMs,
+  strategy,
+  operation,
+}: RingRules): string {
+  return [factor, zones, excludedZones, timeoutMs, strategy, operation]
+    .map(({ value }) => value)
+    .join(' ');
 }

@@ -167,7 +167,7 @@ describe('/api/v1/events', () => {
   test('tell to read instances and tokens again when one has gone', async () => {
     await withPages(async (app, cluster) => {
       const events = await during(app, cluster, async () => {
-        const payload = { ids: ['b<script>'] };
+        const payload = { ids: ['b<script>'], force: true };
         await app.inject({ method: 'POST', url: '/api/v1/forget', headers: { host }, payload });
       });
       expect(events.map(({ name }) => name)).toContain('topology');

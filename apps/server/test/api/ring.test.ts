@@ -31,7 +31,7 @@ describe('/api/v1/tokens', () => {
       const etag = async (query = '') => (await app.inject(`/api/v1/tokens${query}`)).headers.etag;
       const before = { etag: await etag(), unixMs: runtime.clock.unixMs() };
       await runtime.runFor(1000);
-      await forget(app, { ids: ['b<script>'] });
+      await forget(app, { ids: ['b<script>'], force: true });
       expect(await etag()).not.toBe(before.etag);
       expect(await etag(`?at=${before.unixMs}`)).toBe(before.etag);
     });
@@ -97,9 +97,14 @@ describe('/api/v1/owners', () => {
 });
 
 describe('/api/v1/forget', () => {
-  test('takes an instance out of the ring at once', async () => {
+  test('takes a live instance out of the ring only by force, and then at once', async () => {
     await withPages(async (app) => {
-      const answer = await forget(app, { ids: ['b<script>'] });
+      const refusal = await forget(app, { ids: ['b<script>'] });
+      expect([refusal.statusCode, refusal.json().detail]).toEqual([
+        409,
+        'b<script> is alive: gossip reaches its process.',
+      ]);
+      const answer = await forget(app, { ids: ['b<script>'], force: true });
       expect([answer.statusCode, answer.json()]).toEqual([200, { ring: 'ml', ids: ['b<script>'] }]);
       expect((await app.inject('/api/v1/instances')).json()).toHaveLength(1);
       expect((await forget(app, { ids: ['b<script>'] })).statusCode).toBe(404);

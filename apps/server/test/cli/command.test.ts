@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ConfigError } from '@ml/config';
 import { afterAll, describe, expect, test } from 'vitest';
-import { type Command, ConfigFileError, exitCodeOf, readCommand } from '../../src/cli/command.ts';
+import { type Command, exitCodeOf, readCommand } from '../../src/cli/command.ts';
+import { ConfigFileError } from '../../src/config/config-source.ts';
 import type { ServerConfig } from '../../src/config/server-config.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'ml-server-'));
@@ -111,7 +112,7 @@ limits:
     const command = readCommand(['-config.ignore-unknown', ...argv], {});
     expect(configOf(command).memberlist.label).toBe('mimir');
     const ignored = ['target', 'config.show_banner', 'auth.type', 'modules'];
-    expect(command).toMatchObject({ ignored });
+    expect(command).toMatchObject({ skipped: { flags: ignored } });
     const error = thrownBy(argv);
     expect(error.message.split('\n')[0]).toBe('flag provided but not defined: -target');
     expect(error.message.split('\n').at(-1)).toContain('-config.ignore-unknown');

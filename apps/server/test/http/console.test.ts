@@ -5,7 +5,7 @@ import { type FastifyInstance, fastify } from 'fastify';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { consoleRoutes } from '../../src/http/routes/console.ts';
 
-const PAGE = '<!doctype html><script type="module" src="/ui/assets/app-1a2b.js"></script>';
+const PAGE = '<!doctype html><script type="module" src="./assets/app-1a2b.js"></script>';
 const missing = '/nowhere';
 /** As the build writes it. */
 let built: string;
@@ -41,8 +41,12 @@ describe('the console', () => {
   test('gives one document for every view, and scripts that browsers may keep', async () => {
     const app = server(built);
     const document = await app.inject('/ui/');
-    expect(document.body).toBe(PAGE);
-    expect((await app.inject('/ui/members/ingester-3')).body).toBe(PAGE);
+    for (const path of ['/ui', '/ui/', '/ui/members/ingester-3?x=/y']) {
+      const [, src = ''] = /src="([^"]*)"/.exec((await app.inject(path)).body) ?? [];
+      expect(new URL(src, `http://proxy/prefix${path}`).pathname).toBe(
+        '/prefix/ui/assets/app-1a2b.js',
+      );
+    }
     expect(document.headers['content-security-policy']).toContain("script-src 'self'");
     const script = await app.inject('/ui/assets/app-1a2b.js');
     expect([script.statusCode, script.body]).toEqual([200, 'start();']);

@@ -6,6 +6,7 @@ import { RingDesc } from '@ml/ring/model';
 import { type VirtualNode, VirtualRuntime } from '@ml/runtime/virtual';
 import type { Transport } from '@ml/transport';
 import { SimNetwork } from '@ml/transport/sim';
+import type { RingKnowledge } from '../../src/config/ring-knowledge.ts';
 import { type ServerConfig, serverSection } from '../../src/config/server-config.ts';
 import { ClusterMember } from '../../src/member/member.ts';
 import { ClusterWatch } from '../../src/watch/cluster-watch.ts';
@@ -24,9 +25,10 @@ export class SimMember {
     metrics: MemoryMetrics,
     ip: string,
     runtime: VirtualNode,
+    knowledge?: RingKnowledge,
   ) {
     this.member = member;
-    this.watch = new ClusterWatch(member);
+    this.watch = new ClusterWatch(member, knowledge);
     this.config = config;
     this.metrics = metrics;
     this.ip = ip;
@@ -66,6 +68,7 @@ export class SimCluster implements AsyncDisposable {
     name: string,
     options: {
       config?: PartialConfig<ServerConfig>;
+      knowledge?: RingKnowledge;
       listed?: boolean;
       clockSkewMs?: number;
       /** The IP that it tells others; its own unless given. */
@@ -98,7 +101,7 @@ export class SimCluster implements AsyncDisposable {
       version: '1.2.3',
       canKeepConnections: options.canKeepConnections ?? false,
     });
-    const made = new SimMember(member, config, metrics, ip, runtime);
+    const made = new SimMember(member, config, metrics, ip, runtime, options.knowledge);
     this.members.push(made);
     if (listed) this.list(...this.members.map((each) => each.ip));
     return made;

@@ -50,5 +50,5 @@ test.each([
 });
 
 test('a node that sees nobody cannot tell who is dead', () => {
-  expect(firstWord('alone')).toBe('This node is cut off from the others');
+  expect(firstWord('alone')).toBe('This node is partitioned from the others');
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { issueTitle } from '../../src/contract/issue-words.ts';
 import type { ClusterView, Issue } from '../../src/contract/schema.ts';
-import { issueTitle } from '../../src/verdicts/issue-words.ts';
 import { duration, keyShare, list, percent } from '../../web/model/format.ts';
 import { excessWords } from '../../web/model/load.ts';
 import { ownNetwork } from '../../web/model/network.ts';
@@ -51,6 +51,16 @@ describe('the headline', () => {
       '2 zones cannot hold 3 replicas',
       { total: 5, healthy: 5, keys: [0, 1, 0], ring: { ...ring, zones: ['a', 'b'] } },
     ],
+    [
+      'Queries fail',
+      { healthy: 28, keys: [0, 0.2, 0.8], queries: 'fail', issues: [gone('x', 'y')] },
+    ],
+    [
+      '28 of 30 instances look healthy; the rest is assumed',
+      { healthy: 28, keys: [0.1, 0, 0.9], assumed: 'Assumed: …' },
+    ],
+    ['2 of 30 instances share an address', { issues: [{ ...gone('x', 'y'), kind: 'address' }] }],
+    ['30 of 30 instances are healthy', { keys: [0, 0, 0], ring: { ...ring, strategy: 'list' } }],
     ['No key can be written', { total: 1, healthy: 1, keys: [1, 0, 0] }],
     ['No other member can reach ml-0', { issues: [{ ...gone(), kind: 'unreachable' }] }],
     ['ml-0 sees no other member', { issues: [{ ...gone(), kind: 'alone' }] }],
@@ -97,7 +107,9 @@ describe('safe to restart now', () => {
 
   test('is not for a node to say that sees nobody', () => {
     const issues = [{ ...gone(), kind: 'alone' } as const];
-    expect(safeWords({ ...healthy, issues })).toBe('ask another node. This one is cut off.');
+    expect(safeWords({ ...healthy, issues })).toBe(
+      'ask another node. This one is partitioned from the others.',
+    );
   });
 });
 

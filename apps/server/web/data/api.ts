@@ -1,5 +1,6 @@
 import type { Problem } from '../../src/contract/schema.ts';
 import { decodeTokens, type TokenTable } from '../../src/verdicts/plan/token-table.ts';
+import { ROOT } from '../root.ts';
 
 /** The node refused a request or could not answer it. */
 export class ApiError extends Error {
@@ -49,7 +50,7 @@ export function urlOf(path: string, query: Query = {}): string {
       value === undefined ? [] : [[name, String(value)]],
     ),
   ).toString();
-  return `/api/v1/${path}${text === '' ? '' : `?${text}`}`;
+  return `${ROOT}api/v1/${path}${text === '' ? '' : `?${text}`}`;
 }
 
 async function request(url: string, init: RequestInit = {}): Promise<Response> {

@@ -24,9 +24,9 @@ export function drawnRing({ cluster, instances, tokens }: Snapshot): DrawnRing {
 const layout = computed(() => {
   const now = live.snapshot.value;
   if (now === undefined) return undefined;
-  const { rf, zoneAware } = now.cluster.ring;
+  const { rf, zoneAware, operation, strategy } = now.cluster.ring;
   const states = now.instances.map(({ id, zone, ring }) => `${id} ${zone} ${ring.state}`);
-  return [rf, zoneAware, now.tokens.version, ...states].join('\n');
+  return [rf, zoneAware, operation, strategy, now.tokens.version, ...states].join('\n');
 });
 
 /** The chosen ring now; undefined until the first answer. */

@@ -5,7 +5,7 @@ import {
   type RingPlan,
   sharesOf,
 } from '../../src/verdicts/plan/ring-plan.ts';
-import { conditionOf, type Tone } from './condition.ts';
+import type { Tone } from './condition.ts';
 import { count, duration, keyShare, percent } from './format.ts';
 import { isCutOff } from './verdict.ts';
 
@@ -19,12 +19,9 @@ export interface Consequence {
 /** Less than this share of the keys is not worth a word. */
 const VISIBLE = 1e-4;
 
-/** Whether gossip or heartbeats say that an instance lives. Forgetting such a one is nearly always a mistake. */
+/** Whether the node would forget an instance only by force. Forgetting such a one is nearly always a mistake. */
 export function isAlive(instance: InstanceView): boolean {
-  return (
-    conditionOf(instance) !== 'gone' &&
-    (instance.ring.healthy || instance.gossip?.state === 'alive')
-  );
+  return instance.healthy || instance.mayBeAlive !== undefined;
 }
 
 /** A ring as the page knows it now. */
@@ -43,8 +40,9 @@ export function consequencesOf(
   const it = isMany ? 'they' : 'it';
   return [
     reachability(forgotten, cluster),
-    replicas(forgotten, { cluster, instances, plan }),
-    leftovers(forgotten, cluster),
+    ...(cluster.ring.strategy === 'list'
+      ? []
+      : [replicas(forgotten, { cluster, instances, plan }), leftovers(forgotten, cluster)]),
     {
       tone: 'ok',
       title: 'You can go back',
@@ -74,18 +72,23 @@ function reachability(
   forgotten: readonly InstanceView[],
   { now, issues }: ClusterView,
 ): Consequence {
-  const [they, them] = forgotten.length > 1 ? ['They are', 'them'] : ['It is', 'it'];
-  if (forgotten.some(isAlive)) {
+  const isMany = forgotten.length > 1;
+  const [they, them] = isMany ? ['They are', 'them'] : ['It is', 'it'];
+  const alive = forgotten.find(isAlive);
+  if (alive !== undefined && !isCutOff(issues)) {
     return {
       tone: 'bad',
-      title: `${they} alive`,
-      text: `The entry returns with the next heartbeat, so this only moves keys to and fro. Restart ${them} instead.`,
+      title:
+        alive.gossip?.state === 'alive'
+          ? `${they} alive`
+          : `${isMany ? 'They' : 'It'} may be alive`,
+      text: `${alive.mayBeAlive ?? ''} A live instance is missing from the ring until its next heartbeat, and requests may fail meanwhile.`.trimStart(),
     };
   }
   if (isCutOff(issues)) {
     return {
       tone: 'bad',
-      title: 'This node is cut off from the others',
+      title: 'This node is partitioned from the others',
       text: `Ask another node first whether it still hears from ${them}.`,
     };
   }

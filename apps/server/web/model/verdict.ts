@@ -1,4 +1,5 @@
-import type { ClusterView, Issue } from '../../src/contract/schema.ts';
+import type { ClusterView, InstanceView, Issue } from '../../src/contract/schema.ts';
+import { queryFailure } from '../../src/verdicts/ring-words.ts';
 import type { Tone } from './condition.ts';
 import { count, keyShare, list } from './format.ts';
 
@@ -12,10 +13,22 @@ export interface Verdict {
   readonly detail: string;
 }
 
-type Judged = Pick<ClusterView, 'self' | 'ring' | 'total' | 'healthy' | 'keys' | 'issues'>;
+type Judged = Pick<
+  ClusterView,
+  'self' | 'ring' | 'total' | 'healthy' | 'keys' | 'issues' | 'queries' | 'assumed'
+>;
 
 /** The answer to "does anything fail?". It speaks of keys: instances that are down may or may not matter. */
 export function verdictOf(cluster: Judged): Verdict {
+  const { total, healthy, assumed, issues } = cluster;
+  const verdict = judge(cluster);
+  if (assumed === undefined || isCutOff(issues)) return verdict;
+  const headline = `${share(healthy, total)} ${healthy === 1 ? 'looks' : 'look'} healthy; the rest is assumed`;
+  const detail = `If the assumptions hold: ${verdict.headline}.`;
+  return { tone: verdict.tone === 'ok' ? 'move' : 'warn', word: 'Assumed', headline, detail };
+}
+
+function judge(cluster: Judged): Verdict {
   const { self, ring, total, healthy, keys, issues } = cluster;
   const [lost, enough, all] = keys;
   const suspected = issues.filter(({ kind }) => kind === 'suspected').flatMap(({ ids }) => ids);
@@ -26,12 +39,15 @@ export function verdictOf(cluster: Judged): Verdict {
       ? `${self} sees no other member`
       : `No other member can reach ${self}`;
     const detail = 'What you see is only what this node knows. The others may be fine.';
-    return { tone: 'bad', word: 'Cut off', headline, detail };
+    return { tone: 'bad', word: 'Partitioned', headline, detail };
   }
   if (total === 0) {
     const detail = 'Instances show up here as soon as they register.';
     return { tone: 'move', word: 'Empty', headline: 'This ring has no instances', detail };
   }
+  const trouble = ringTrouble(cluster);
+  if (trouble !== undefined) return trouble;
+  if (ring.strategy === 'list') return listVerdict(cluster);
   if (lost + enough + all === 0) {
     const headline = 'This ring has members but no keys';
     const detail = `${count(total, 'instance')} registered, none with tokens. Nothing can be written yet.`;
@@ -44,7 +60,8 @@ export function verdictOf(cluster: Judged): Verdict {
   }
   if (lost > 0) {
     const headline = `${keyShare(lost)} of the keys cannot be written`;
-    const others = lost < 1 ? ' All other keys work.' : '';
+    const others =
+      cluster.queries === 'fail' ? ' Queries fail too.' : lost < 1 ? ' All other keys work.' : '';
     const detail = `${share(total - healthy, total)} take${total - healthy === 1 ? 's' : ''} no writes.${others}`;
     return { tone: 'bad', word: 'Failing', headline, detail };
   }
@@ -64,8 +81,19 @@ export function verdictOf(cluster: Judged): Verdict {
   }
   if (moving > 0) {
     const headline = `${share(moving, total)} ${isAre(moving)} joining or leaving, every key works`;
-    const detail = 'Writes go to a stand-in meanwhile, so no key has fewer replicas.';
-    return { tone: 'ok', word: 'Healthy', headline, detail };
+    return enough > 0
+      ? {
+          tone: 'warn',
+          word: 'Degraded',
+          headline,
+          detail: 'Some keys have fewer replicas meanwhile.',
+        }
+      : {
+          tone: 'ok',
+          word: 'Healthy',
+          headline,
+          detail: 'Writes go to the next instance meanwhile.',
+        };
   }
   if (total < ring.rf) return tooSmall(total, 'instance', ring.rf);
   const { zones, zoneAware, rf } = ring;
@@ -75,6 +103,36 @@ export function verdictOf(cluster: Judged): Verdict {
   const detail =
     ring.rf === 1 ? 'Every key has its replica.' : `Every key has its ${ring.rf} replicas.`;
   return { tone: 'ok', word: 'Healthy', headline, detail };
+}
+
+/** What is wrong although every key has its quorum. */
+function ringTrouble(cluster: Judged): Verdict | undefined {
+  if (cluster.keys[0] > 0) return undefined;
+  if (cluster.queries === 'fail') {
+    const writes = cluster.ring.strategy === 'list' ? '' : ' Writes still work.';
+    const detail = `They fail because ${queryFailure(cluster)}.${writes}`;
+    return { tone: 'bad', word: 'Failing', headline: 'Queries fail', detail };
+  }
+  const shared = cluster.issues.find(({ kind }) => kind === 'address');
+  if (shared === undefined) return undefined;
+  const headline = `${share(shared.ids.length, cluster.total)} share an address`;
+  return {
+    tone: 'bad',
+    word: 'Misconfigured',
+    headline,
+    detail: 'Keys have fewer copies than the ring shows.',
+  };
+}
+
+/** For a ring that places no keys. */
+function listVerdict({ total, healthy, queries }: Judged): Verdict {
+  const detail =
+    queries === 'work'
+      ? 'Every partition has a healthy owner.'
+      : 'This ring only lists processes; it places no keys.';
+  const headline = `${share(healthy, total)} ${isAre(healthy)} healthy`;
+  if (healthy === total) return { tone: 'ok', word: 'Healthy', headline, detail };
+  return { tone: healthy === 0 ? 'bad' : 'warn', word: 'Degraded', headline, detail };
 }
 
 /** All is healthy, but a key has fewer replicas than configured: each needs an instance or a zone of its own. */
@@ -87,35 +145,47 @@ function tooSmall(size: number, noun: string, rf: number): Verdict {
   };
 }
 
-/** The issues that make instances useless. Different settings do not. */
+/** The issues that make instances useless. Different settings and shared addresses do not. */
 export function troublesOf(issues: readonly Issue[]): readonly Issue[] {
-  return issues.filter(({ kind }) => kind !== 'drift');
+  return issues.filter(({ kind }) => kind !== 'drift' && kind !== 'address');
 }
 
+const MAX_NAMED = 6;
+
 /** What may be restarted now, after the words "Safe to restart now:". */
-export function safeWords({
-  ring,
-  keys,
-  healthy,
-  safeToRestart,
-  issues,
-}: Pick<ClusterView, 'ring' | 'keys' | 'healthy' | 'safeToRestart' | 'issues'>): string {
-  if (isCutOff(issues)) return 'ask another node. This one is cut off.';
-  const { zones, instances, otherwiseLost } = safeToRestart;
-  const hasZones = ring.zoneAware && ring.zones.length > 1;
-  const loss = `would stop writes for ${otherwiseLost >= 1 ? 'every key' : `${keyShare(otherwiseLost)} of the keys`}`;
+export function safeWords(
+  {
+    ring,
+    keys,
+    healthy,
+    safeToRestart,
+    issues,
+    queries,
+  }: Pick<ClusterView, 'ring' | 'keys' | 'healthy' | 'safeToRestart' | 'issues' | 'queries'>,
+  all: readonly InstanceView[] = [],
+): string {
+  if (isCutOff(issues)) return 'ask another node. This one is partitioned from the others.';
+  const { zones, instances, otherwiseLost, unknown } = safeToRestart;
+  if (unknown !== undefined) return `unknown, because ${unknown}.`;
+  const hasZones = zones.length > 0 || (ring.zoneAware && ring.zones.length > 1);
+  const lostKeys = otherwiseLost >= 1 ? 'every key' : `${keyShare(otherwiseLost)} of the keys`;
+  const loss = otherwiseLost > 0 ? `would stop writes for ${lostKeys}` : 'could make requests fail';
   if (hasZones && zones.length === ring.zones.length) return 'any one zone at a time.';
   if (hasZones && zones.length > 0) {
     return `${list(zones)} only${zones.length > 1 ? ', one at a time' : ''}. Losing another zone ${loss}.`;
   }
   if (instances > 0 && instances === healthy) return 'any one instance at a time.';
   if (instances > 0) {
-    const others = count(healthy - instances, 'healthy instance');
-    return `only what is down. ${others} hold the last spare replica of some keys.`;
+    const ids = all.filter((one) => one.safeToRestart).map(({ id }) => id);
+    const which =
+      ids.length > 0 && ids.length <= MAX_NAMED
+        ? list(ids)
+        : `${instances} of the healthy instances (the page of each says whether it is one)`;
+    return `${which}, one at a time. Requests depend on each of the others.`;
   }
-  if (keys[0] > 0) return 'only what is down.';
+  if (keys[0] > 0 || queries === 'fail') return 'only what is down.';
   const isDown = troublesOf(issues).some(({ kind }) => kind !== 'suspected');
-  return `${isDown ? 'only what is down' : 'nothing'}. One more instance down ${hasZones ? 'would stop writes for some keys' : loss}.`;
+  return `${isDown ? 'only what is down' : 'nothing'}. One more instance down ${hasZones && otherwiseLost > 0 ? 'would stop writes for some keys' : loss}.`;
 }
 
 /** Whether this node has lost the others, so that it does not know how they are. */

@@ -40,7 +40,7 @@ export function ForgetDialog({
   const mustType = instances.some(isAlive);
   const forget = async (): Promise<void> => {
     // A live instance goes on sending heartbeats, and its name was typed: it is forgotten all the same.
-    const condition = mustType ? {} : { ifHeartbeat: asked.ifHeartbeat };
+    const condition = mustType ? { force: true } : { ifHeartbeat: asked.ifHeartbeat };
     const request: ForgetRequest = { ring, ids, ...condition };
     try {
       await send<Forgotten>('forget', request, token?.trim());

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { OwnersView } from '../../src/contract/schema.ts';
-import { goTo, instanceLink, linkTo } from '../address.ts';
+import { address, goTo, instanceLink, linkTo } from '../address.ts';
 import type { DrawnRing } from '../data/ring-plan.ts';
 import type { Snapshot } from '../data/snapshot.ts';
 import { CloseUp } from '../drawings/close-up.tsx';
@@ -9,8 +9,16 @@ import { conditionWord } from '../model/condition.ts';
 import { count, hex } from '../model/format.ts';
 import { TOKEN_SPACE } from '../model/tracks.ts';
 import { Icon } from './icon.tsx';
+import { Assumed } from './settings.tsx';
 
 const EXAMPLES = ['tenant-42/login', 'tenant-42/checkout', 'anonymous/profiles'];
+/** A key for each hash that takes no plain strings. */
+const EXAMPLE_OF: Readonly<Record<string, string>> = {
+  'tenant-labels': '{service_name="checkout"}',
+  'mimir-series': 'up{job="checkout"}',
+  'trace-id': '4bf92f3577b34da6a3ce929d0e0e4736',
+  'block-id': '01HQ3V5N8Y4T2K7M9P6R1S0WXZ',
+};
 /** More skipped instances than this are only counted. */
 const MAX_SKIPPED = 6;
 
@@ -28,16 +36,35 @@ interface KeySearchProps {
 export function KeySearch(props: KeySearchProps): JSX.Element {
   const { text = '', owners, problem, drawn, lostAt, snapshot } = props;
   const [typed, type] = useState(text);
+  const [tenant, setTenant] = useState(address.value.choices.get('tenant') ?? '');
+  const hash = snapshot.cluster.ring.settings?.find(({ name }) => name === 'key hash')?.value ?? '';
+  const example = EXAMPLE_OF[hash];
+  const examples = example === undefined ? EXAMPLES : [example];
+  const linkOf = (key: string | undefined): string =>
+    linkTo('ring', { key, tenant: tenant || undefined });
   return (
     <section class="card pad first">
       <h2>
         <label for="key">Who holds this key?</label>
       </h2>
+      {example !== undefined && hash !== 'block-id' && (
+        <input
+          class="field mono tenant"
+          form="key-form"
+          aria-label="Tenant"
+          placeholder="tenant"
+          autocomplete="off"
+          spellcheck={false}
+          value={tenant}
+          onInput={(event) => setTenant(event.currentTarget.value)}
+        />
+      )}
       <form
+        id="key-form"
         class="row key-form"
         onSubmit={(event) => {
           event.preventDefault();
-          goTo(linkTo('ring', { key: typed === '' ? EXAMPLES[0] : typed }));
+          goTo(linkOf(typed === '' ? examples[0] : typed));
         }}
       >
         <input
@@ -45,7 +72,7 @@ export function KeySearch(props: KeySearchProps): JSX.Element {
           class="field mono"
           autocomplete="off"
           spellcheck={false}
-          placeholder={EXAMPLES[0]}
+          placeholder={examples[0]}
           value={typed}
           onInput={(event) => type(event.currentTarget.value)}
         />
@@ -56,8 +83,8 @@ export function KeySearch(props: KeySearchProps): JSX.Element {
       {text === '' && (
         <>
           <div class="chips examples">
-            {EXAMPLES.map((key) => (
-              <a key={key} class="chip mono" href={linkTo('ring', { key })}>
+            {examples.map((key) => (
+              <a key={key} class="chip mono" href={linkOf(key)}>
                 {key}
               </a>
             ))}
@@ -83,7 +110,8 @@ export function KeySearch(props: KeySearchProps): JSX.Element {
       {owners !== undefined && problem === undefined && (
         <div aria-live="polite">
           <Answer owners={owners} zoneAware={snapshot.cluster.ring.zoneAware} />
-          {drawn !== undefined && (
+          <Assumed text={owners.assumed} />
+          {drawn !== undefined && owners.partition === undefined && (
             <CloseUp owners={owners} drawn={drawn} instances={snapshot.instances} />
           )}
           <Walk owners={owners} snapshot={snapshot} />
@@ -94,7 +122,7 @@ export function KeySearch(props: KeySearchProps): JSX.Element {
 }
 
 function Answer({
-  owners: { healthy, needed, walk },
+  owners: { healthy, needed, walk, partition },
   zoneAware,
 }: {
   readonly owners: OwnersView;
@@ -112,14 +140,15 @@ function Answer({
       <p class="small key-answer">
         <Icon name={works ? 'check' : 'bad'} colour={works ? 'ok' : 'bad'} />
         <b>
+          {partition !== undefined && `Partition ${partition}. `}
           {works &&
             healthy === total &&
             `${all}${hasStandIn ? ', and all are needed while an instance joins or leaves' : ''}.`}
           {works && healthy < total && `Works: ${counted}`}
-          {!works && `Cannot be written: ${counted}`}
+          {!works && `Cannot be ${partition === undefined ? 'written' : 'read'}: ${counted}`}
         </b>
       </p>
-      {!works && (
+      {!works && partition === undefined && (
         <p class="small mute">
           Clients see “at least {needed} live replicas required
           {zoneAware && ' across different availability zones'}, could only find {healthy}”.
@@ -153,7 +182,7 @@ function Walk({
         .map((step) => {
           const instance = byId.get(step.id);
           return 'replica' in step ? (
-            <li key={step.token}>
+            <li key={step.id}>
               <span class="step" data-healthy={step.healthy}>
                 {step.replica}
               </span>

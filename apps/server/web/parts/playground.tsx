@@ -1,8 +1,9 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { PlaygroundNode } from '../../src/http/playground.ts';
+import { ROOT } from '../root.ts';
 
-const PATH = '/ui/playground';
+const PATH = `${ROOT}ui/playground`;
 /** Only the local cluster of `ml-server dev` can be played with. Its server says so in the document. */
 const isPlayground = document.documentElement.hasAttribute('data-playground');
 

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import type { Problem as ProblemDocument } from '../../src/contract/schema.ts';
 import { address, goTo } from '../address.ts';
+import { ROOT } from '../root.ts';
 
 /** Why the node cannot answer, and what to do. */
 export function Problem({ problem }: { readonly problem: ProblemDocument }): JSX.Element {
@@ -11,7 +12,7 @@ export function Problem({ problem }: { readonly problem: ProblemDocument }): JSX
       <p class="mute">{problem.detail}</p>
       <p>{problem.next}</p>
       {hasRing && (
-        <button type="button" class="button" onClick={() => goTo('/ui/')}>
+        <button type="button" class="button" onClick={() => goTo(`${ROOT}ui/`)}>
           Show the ring of this node
         </button>
       )}

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import type { ClusterView } from '../../src/contract/schema.ts';
 import { address, goTo } from '../address.ts';
+import { ROOT } from '../root.ts';
 
 /** Chooses the ring that all views show. */
 export function RingChoice({ cluster }: { readonly cluster: ClusterView }): JSX.Element {
@@ -11,7 +12,7 @@ export function RingChoice({ cluster }: { readonly cluster: ClusterView }): JSX.
     for (const key of [...choices.keys()]) choices.delete(key);
     if (name !== rings[0]?.name) choices.set('ring', name);
     const [view = ''] = address.value.path;
-    goTo(`/ui/${view}${choices.size > 0 ? `?${choices}` : ''}`);
+    goTo(`${ROOT}ui/${view}${choices.size > 0 ? `?${choices}` : ''}`);
   };
   return (
     <span class="where">

@@ -250,7 +250,11 @@ function HoldsCard({ instance, snapshot }: InstanceProps & ViewProps): JSX.Eleme
             Holds <b>{percent(holds, digits)}</b> of all keys, {excessWords(load.excess)}.{' '}
             {lostIfDown > 0 &&
               `If it goes, ${percent(lostIfDown, digits)} of the keys can no longer be written.`}
-            {lostIfDown === 0 && instance.healthy && 'No key stops working if it goes.'}
+            {instance.safeToRestart === true && 'It is safe to restart now.'}
+            {lostIfDown === 0 &&
+              instance.healthy &&
+              instance.safeToRestart === false &&
+              'It is not known to be safe to restart now.'}
           </p>
         )}
         <RingOrderChoice order={order} onChoose={setOrder} />

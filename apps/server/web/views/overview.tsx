@@ -19,6 +19,7 @@ import { Icon } from '../parts/icon.tsx';
 import { IssueRow } from '../parts/issue-row.tsx';
 import { Pill } from '../parts/pill.tsx';
 import { Playground } from '../parts/playground.tsx';
+import { Assumed, Settings } from '../parts/settings.tsx';
 import { LastHour } from './last-hour.tsx';
 import type { ViewProps } from './view.ts';
 
@@ -36,12 +37,13 @@ export function Overview({ snapshot }: ViewProps): JSX.Element {
     <div class="grid">
       <Playground self={cluster.self} />
       <section class="card hero">
-        <Answer cluster={cluster} onPoint={point} />
+        <Answer snapshot={snapshot} onPoint={point} />
         <div class="picture">
           <Drawing snapshot={snapshot} pointed={pointed} />
           <OtherRings cluster={cluster} />
         </div>
       </section>
+      <Settings ring={cluster.ring} />
       <LastHour ring={cluster.ring} instances={instances} />
       <section class="grid two">
         <div class="card">
@@ -62,14 +64,14 @@ export function Overview({ snapshot }: ViewProps): JSX.Element {
 }
 
 function Answer({
-  cluster,
+  snapshot: { cluster, instances },
   onPoint,
-}: {
-  readonly cluster: ClusterView;
+}: ViewProps & {
   readonly onPoint: (ids: readonly string[]) => void;
 }): JSX.Element {
   const verdict = verdictOf(cluster);
   const { ring, issues, keys } = cluster;
+  const hasKeys = keys.some((share) => share > 0);
   return (
     <div class="answer">
       <div class="row wrap">
@@ -78,13 +80,12 @@ function Answer({
       </div>
       <h1>{verdict.headline}</h1>
       {verdict.detail !== '' && <p class="mute">{verdict.detail}</p>}
-      {keys.some((share) => share > 0) && (
-        <>
-          <CoverageBar keys={keys} rf={ring.rf} needed={ring.needed} />
-          <p class="safe">
-            <b>Safe to restart now:</b> {safeWords(cluster)}
-          </p>
-        </>
+      <Assumed text={cluster.assumed} />
+      {hasKeys && <CoverageBar keys={keys} rf={ring.rf} needed={ring.needed} />}
+      {(hasKeys || (ring.strategy === 'list' && cluster.total > 0)) && (
+        <p class="safe">
+          <b>Safe to restart now:</b> {safeWords(cluster, instances)}
+        </p>
       )}
       {issues.map((issue) => (
         <IssueRow key={`${issue.kind} ${issue.ids[0]}`} issue={issue} onPoint={onPoint} />
@@ -120,7 +121,7 @@ function NothingToDo(): JSX.Element {
     <article class="issue">
       <Icon name="check" colour="ok" />
       <div>
-        <h3>Nothing needs you</h3>
+        <h3>Nothing needs attention</h3>
         <p>{lastTrouble(entries, live.now.value)}</p>
       </div>
     </article>

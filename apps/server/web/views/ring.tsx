@@ -32,7 +32,8 @@ export function RingPage({ snapshot }: ViewProps): JSX.Element {
   const order = choices.get('by') === 'instance' && key === undefined ? 'instance' : 'key';
   const lost = useMemo(() => {
     const healthy = new Set(instances.flatMap((one) => (one.healthy ? [one.id] : [])));
-    if (drawn === undefined || drawn.tracks.length === 0) return [];
+    if (drawn === undefined || drawn.tracks.length === 0 || drawn.plan.strategy === 'list')
+      return [];
     return lostKeys(drawn.plan, (id) => healthy.has(id));
   }, [drawn, instances]);
   return (
@@ -81,6 +82,7 @@ function useOwners(
   const [owners, set] = useState<OwnersView | undefined>();
   const [problem, complain] = useState<string | undefined>();
   const ring = chosenRing.value;
+  const tenant = address.value.choices.get('tenant') ?? undefined;
   const health = `${cluster.ring.version} ${cluster.healthy} ${cluster.issues.length}`;
   useEffect(() => {
     if (key === undefined) {
@@ -88,7 +90,7 @@ function useOwners(
       return;
     }
     const stop = new AbortController();
-    const query = { ring, key, hash: isToken(key) ? 'token' : undefined };
+    const query = { ring, key, tenant, hash: isToken(key) ? 'token' : undefined };
     read<OwnersView>('owners', query, stop.signal).then(
       (answer) => {
         set(answer);
@@ -99,7 +101,7 @@ function useOwners(
       },
     );
     return () => stop.abort();
-  }, [ring, key, health]);
+  }, [ring, key, tenant, health]);
   return { owners: key === undefined ? undefined : owners, problem };
 }
 

@@ -7,6 +7,7 @@ import { useAnswer } from '../data/use-answer.ts';
 import { grouped, size } from '../model/format.ts';
 import { Ago } from '../parts/ago.tsx';
 import { JsonValue } from '../parts/json-value.tsx';
+import { ROOT } from '../root.ts';
 
 const REFRESH_MS = 5000;
 
@@ -95,7 +96,7 @@ function Value({
         {value !== undefined && (
           <span class="small mute">
             {value.codec}, {size(value.bytes)},{' '}
-            <a class="link" href={value.download}>
+            <a class="link" href={ROOT + value.download.slice(1)}>
               download
             </a>
             ,{' '}

@@ -16,6 +16,7 @@ import { moreOrLess } from '../model/load.ts';
 import { hasVisibleMoves, type Track, tracksOf } from '../model/tracks.ts';
 import { CoverageBar } from '../parts/coverage-bar.tsx';
 import { Icon } from '../parts/icon.tsx';
+import { Assumed } from '../parts/settings.tsx';
 import type { ViewProps } from './view.ts';
 
 const RING_SIZE = 360;
@@ -28,6 +29,14 @@ const VISIBLE = 1e-6;
 /** What would happen: which keys move, who gains, what stops. Nothing is changed. */
 export function WhatIfPage({ snapshot }: ViewProps): JSX.Element {
   const plan = liveRing.value?.plan;
+  if (plan?.strategy === 'list') {
+    return (
+      <section class="card empty">
+        <h1 class="sub">This ring places no keys</h1>
+        <p class="small mute">Its tokens decide nothing, so no change moves data.</p>
+      </section>
+    );
+  }
   if (plan === undefined || plan.placement.tokens.length === 0) {
     return (
       <section class="card empty">
@@ -209,6 +218,7 @@ function Answer({
             'Every key that can be written now stays writable.'
           )}
         </p>
+        <Assumed text={cluster.assumed} />
         <CoverageBar keys={coverage} rf={rf} needed={needed} />
         {outcome.shares.length > 0 && (
           <Shares

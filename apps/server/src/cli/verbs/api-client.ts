@@ -1,3 +1,4 @@
+import { printable } from '../../contract/printable.ts';
 import type { Problem } from '../../contract/schema.ts';
 import { errorText } from '../../member/logger.ts';
 
@@ -12,6 +13,9 @@ export interface ApiClientOptions {
   /** Sends a request. Default: over HTTP. */
   readonly fetch?: typeof globalThis.fetch | undefined;
 }
+
+/** A paused process accepts connections, but never answers. */
+const ANSWER_LIMIT_MS = 15_000;
 
 type Query = Readonly<Record<string, string | undefined>>;
 
@@ -57,11 +61,15 @@ export class ApiClient {
     const base = (url.includes('://') ? url : `http://${url}`).replace(/\/$/, '');
     let answer: Response;
     try {
-      answer = await fetch(`${base}/api/v1${path}`, { ...init, headers });
+      answer = await fetch(`${base}/api/v1${path}`, {
+        ...init,
+        headers,
+        signal: AbortSignal.timeout(ANSWER_LIMIT_MS),
+      });
     } catch (error) {
       const reason = error instanceof Error ? errorText(error) : String(error);
       throw new ApiError(
-        `no answer from ${url}: ${reason}\nStart a node there, or name another one with --url or ML_SERVER_URL.`,
+        `no answer from ${printable(`${url}: ${reason}`)}\nStart a node there, or name another one with --url or ML_SERVER_URL.`,
       );
     }
     if (answer.ok) return answer;
@@ -78,13 +86,17 @@ function withQuery(path: string, query: Query): string {
 }
 
 async function jsonOf<T>(answer: Response): Promise<T> {
-  return JSON.parse(await answer.text());
+  try {
+    return JSON.parse(await answer.text());
+  } catch (cause) {
+    throw new ApiError(`${printable(answer.url)} answers no JSON: is it ml-server?`, { cause });
+  }
 }
 
 async function refusal(answer: Response, url: string): Promise<string> {
   if (answer.headers.get('content-type') !== 'application/problem+json') {
-    return `${url} answers ${answer.status} and has no such API: is it ml-server?`;
+    return `${printable(url)} answers ${answer.status} and has no such API: is it ml-server?`;
   }
   const { title, detail, next }: Problem = JSON.parse(await answer.text());
-  return `${title}: ${detail}\n${next}`;
+  return [`${title}: ${detail}`, `${next}`].map(printable).join('\n');
 }

@@ -5,38 +5,55 @@ import { type ApiClient, ApiError } from './api-client.ts';
 import { json } from './text.ts';
 import { exitCodes, type Verb } from './verb.ts';
 
-/** Nodes that are asked. */
-const MAX_NODES = 50;
+/** Instances of the ring that are asked. */
+const MAX_INSTANCES = 50;
 
 export const doctorCluster: Verb = {
   name: 'doctor cluster',
   args: '[url…]',
   summary: 'Compare what the nodes of a cluster say',
   details: [
-    'Asks the node of --url and all instances of its ring, and those at the URLs',
-    'given. Finds separate clusters, clocks that differ, links that are cut and',
-    'settings that differ. Exit code 1 means that it has found something.',
+    'Asks the node of --url, those at the URLs given, and the ml-servers in its',
+    'ring. Finds separate clusters, clock skew, broken links, settings that',
+    'differ, and instances that clash or are down. Exit code 1 means a finding.',
   ],
   run: async ({ api, args, terminal, options }) => {
-    const instances = await api.get<readonly InstanceView[]>('/instances', { ring: options.ring });
-    const urls = [...args, ...instances.map(({ addr }) => `http://${addr}`)];
-    const clients = [...new Set(urls)].slice(0, MAX_NODES).map((url) => ({ url, at: api.at(url) }));
+    const { ring } = options;
+    const first = await viewOf(api, ring);
+    // The addresses in a product's ring are gRPC ports.
+    const isOurs =
+      first.cluster.ring.settings?.some(({ source }) => source.startsWith('product')) !== true;
+    const instances = isOurs ? await api.get<readonly InstanceView[]>('/instances', { ring }) : [];
+    const urls = new Set([
+      ...args,
+      ...instances.slice(0, MAX_INSTANCES).map(({ addr }) => `http://${addr}`),
+    ]);
     const unasked: Check[] = [];
     const others = await Promise.all(
-      clients.map(async ({ url, at }) => {
+      [...urls].map(async (url) => {
         try {
-          return [await viewOf(at, options.ring)];
+          return [await viewOf(api.at(url), ring)];
         } catch (error) {
           if (!(error instanceof ApiError)) throw error;
           const [detail = ''] = error.message.split('\n');
-          unasked.push({ what: url, result: 'unknown', detail });
+          unasked.push({ what: url, result: args.includes(url) ? 'wrong' : 'unknown', detail });
           return [];
         }
       }),
     );
-    const nodes = [await viewOf(api, options.ring), ...others.flat()];
-    const byName = new Map(nodes.map((node) => [node.cluster.self, node]));
-    const { problem, checks } = examineCluster([...byName.values()]);
+    // Two processes may have one name by mistake.
+    const byName = new Map(
+      [first, ...others.flat()].map((node) => [
+        `${node.cluster.self} ${node.cluster.startedAt}`,
+        node,
+      ]),
+    );
+    const examined = examineCluster([...byName.values()]);
+    const { checks } = examined;
+    const mute = unasked.find(({ result }) => result === 'wrong');
+    const fix =
+      'Check that ml-server runs there and is not paused, and that the URL has its HTTP port.';
+    const problem = mute ? { type: 'no-answer', cause: mute.detail, fix } : examined.problem;
     const asked: Check =
       byName.size > 1
         ? { what: 'nodes', result: 'ok', detail: `${byName.size} have answered` }
@@ -51,6 +68,11 @@ export const doctorCluster: Verb = {
 async function viewOf(api: ApiClient, ring: string | undefined): Promise<NodeView> {
   const before = Date.now();
   const cluster = await api.get<ClusterView>('/cluster', { ring });
-  const clockMs = cluster.now - (before + Date.now()) / 2;
-  return { cluster, clockMs, members: await api.get<readonly MemberView[]>('/members') };
+  const after = Date.now();
+  return {
+    cluster,
+    clockMs: cluster.now - (before + after) / 2,
+    roundTripMs: after - before,
+    members: await api.get<readonly MemberView[]>('/members'),
+  };
 }

@@ -1,6 +1,6 @@
 import type { StoreEntry, StoreValue } from '../../contract/schema.ts';
 import { byteSize, relative } from '../../contract/time.ts';
-import { json, table } from './text.ts';
+import { json, lines, table } from './text.ts';
 import { exitCodes, type Verb } from './verb.ts';
 
 /** How often `kv watch` looks for a new version. */
@@ -48,7 +48,7 @@ export const kvWatch: Verb = {
       const found = await api.get<StoreValue>(pathOf(args));
       if (found.version === version) continue;
       version = found.version;
-      terminal.write(`${JSON.stringify(options.json ? found : shownOf(found))}\n`);
+      terminal.write(lines([JSON.stringify(options.json ? found : shownOf(found))]));
     } while (await terminal.wait(WATCH_MS));
     return exitCodes.done;
   },
@@ -63,7 +63,9 @@ export const kvDelete: Verb = {
     const [key = ''] = args;
     const query = options.force ? `?confirm=${encodeURIComponent(key)}` : '';
     const deleted = await api.delete<StoreEntry>(pathOf(args) + query);
-    terminal.write(options.json ? json(deleted) : `Deleted here, spreading: ${deleted.key}\n`);
+    terminal.write(
+      options.json ? json(deleted) : lines([`Deleted here, spreading: ${deleted.key}`]),
+    );
     return exitCodes.done;
   },
 };

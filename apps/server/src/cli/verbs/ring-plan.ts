@@ -1,9 +1,10 @@
 import { ConfigError } from '@ml/config';
+import { printable } from '../../contract/printable.ts';
 import type { ClusterView, InstanceView } from '../../contract/schema.ts';
 import { planRing, type RingPlan, zonesOf } from '../../verdicts/plan/ring-plan.ts';
 import { decodeTokens, holdersOf } from '../../verdicts/plan/token-table.ts';
 import { type Change, outcomeOf } from '../../verdicts/plan/what-if.ts';
-import { json, percent, table } from './text.ts';
+import { json, lines, percent, table } from './text.ts';
 import { exitCodes, type Verb } from './verb.ts';
 
 /** Instances whose shares are listed. */
@@ -24,6 +25,7 @@ export const ringPlan: Verb = {
     const cluster = await api.get<ClusterView>('/cluster', { ring });
     const instances = await api.get<readonly InstanceView[]>('/instances', { ring });
     const tokens = decodeTokens(await api.getBytes('/tokens', { ring }));
+    if (cluster.ring.strategy === 'list') throw usageError('this ring places no keys');
     const now = planRing(holdersOf(instances, tokens), cluster.ring);
     const healthy = new Set(instances.filter((one) => one.healthy).map(({ id }) => id));
     const { moved, coverage, shares } = outcomeOf(now, changeOf(args, now), (id) =>
@@ -37,14 +39,18 @@ export const ringPlan: Verb = {
         before === undefined ? 'new' : percent(before),
         after === undefined ? 'gone' : percent(after),
       ]);
-    const lines = [
+    const { assumed } = cluster;
+    const text = lines([
       `${percent(moved)} of all replicas would move. Nothing has changed.`,
       `Keys: ${percent(all)} would have all replicas, ${percent(enough)} enough, ${percent(lost)} could not be written.`,
+      ...(assumed === undefined ? [] : [assumed]),
       '',
-      rows.length === 0 ? '' : table([['INSTANCE', 'HOLDS NOW', 'THEN'], ...rows]),
-    ];
-    terminal.write(options.json ? json({ moved, keys: coverage, shares }) : lines.join('\n'));
-    return lost > 0 ? exitCodes.keysLost : exitCodes.done;
+    ]);
+    const details = rows.length === 0 ? '' : table([['INSTANCE', 'HOLDS NOW', 'THEN'], ...rows]);
+    terminal.write(
+      options.json ? json({ moved, keys: coverage, shares, assumed }) : text + details,
+    );
+    return lost > 0 && assumed === undefined ? exitCodes.keysLost : exitCodes.done;
   },
 };
 
@@ -80,6 +86,6 @@ function noZone(name: string, zones: readonly string[]): string {
 }
 
 function usageError(message: string): ConfigError {
-  const text = `${message}\nSee ml-server ring plan --help.`;
+  const text = `${printable(message)}\nSee ml-server ring plan --help.`;
   return new ConfigError([{ source: 'flag', message: text }]);
 }

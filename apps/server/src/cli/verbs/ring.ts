@@ -1,4 +1,5 @@
 import { parseDuration } from '@ml/config';
+import { issueAdvice, issueCause, issueTitle } from '../../contract/issue-words.ts';
 import type {
   ClusterView,
   ForgetRequest,
@@ -8,9 +9,8 @@ import type {
   OwnersView,
 } from '../../contract/schema.ts';
 import { relative } from '../../contract/time.ts';
-import { issueAdvice, issueCause, issueTitle } from '../../verdicts/issue-words.ts';
-import { ApiError } from './api-client.ts';
-import { json, percent, table } from './text.ts';
+import { queryFailure, sourceWords } from '../../verdicts/ring-words.ts';
+import { json, lines, percent, table } from './text.ts';
 import { exitCodes, usageError, type Verb } from './verb.ts';
 
 export const ringShow: Verb = {
@@ -21,26 +21,26 @@ export const ringShow: Verb = {
     const { ring } = options;
     const cluster = await api.get<ClusterView>('/cluster', { ring });
     const instances = await api.get<readonly InstanceView[]>('/instances', { ring });
-    terminal.write(
-      options.json ? json({ cluster, instances }) : ringText(cluster, instances).join('\n'),
-    );
-    return cluster.keys[0] > 0 ? exitCodes.keysLost : exitCodes.done;
+    terminal.write(options.json ? json({ cluster, instances }) : ringText(cluster, instances));
+    const fails = cluster.keys[0] > 0 || cluster.queries === 'fail';
+    return fails && cluster.assumed === undefined ? exitCodes.keysLost : exitCodes.done;
   },
 };
 
-/** A ring in lines: the verdict, what needs somebody, then the instances with those in trouble first. */
-export function ringText(
-  cluster: ClusterView,
-  instances: readonly InstanceView[],
-): readonly string[] {
-  const { now, ring, total, healthy, keys, safeToRestart, issues } = cluster;
-  const [lost, enough, all] = keys;
-  const { zones, instances: alone } = safeToRestart;
-  const isDown = issues.some(({ kind }) => ['gone', 'silent', 'stuck'].includes(kind));
-  const none = isDown ? 'only what is down' : 'nothing';
-  const one = alone === 0 ? none : `any one of ${alone} instances`;
-  const safe = zones.length === 0 ? one : `any one zone of ${zones.join(', ')}`;
+/** The verdict, what needs attention, the settings, then the instances with those in trouble first. */
+export function ringText(cluster: ClusterView, instances: readonly InstanceView[]): string {
+  const { now, ring, total, healthy, assumed, issues } = cluster;
   const troubles = issues.flatMap((issue) => issueLines(issue, now));
+  if (total === 0) {
+    const others = cluster.rings.map(({ name }) => name).filter((name) => name !== ring.name);
+    const hint = others.length === 0 ? '' : ` Other rings: ${others.join(', ')}.`;
+    return lines([`Ring ${ring.name} has no instances.${hint}`, ...troubles]);
+  }
+  const settings = (ring.settings ?? []).map((one) => [
+    one.name,
+    one.value,
+    sourceWords(one, ring.product),
+  ]);
   const rows = instances
     .toSorted((a, b) => Number(a.healthy) - Number(b.healthy))
     .map((one) => [
@@ -52,20 +52,52 @@ export function ringText(
       one.gossip?.state ?? 'unknown',
       one.addr,
     ]);
-  if (total === 0) {
-    const others = cluster.rings.map(({ name }) => name).filter((name) => name !== ring.name);
-    const hint = others.length === 0 ? '' : ` Other rings: ${others.join(', ')}.`;
-    return [`Ring ${ring.name} has no instances.${hint}`, ...troubles, ''];
-  }
-  const header = ['INSTANCE', 'ZONE', 'STATE', 'HEARTBEAT', 'HOLDS', 'GOSSIP', 'ADDRESS'];
-  return [
+  const verdict = lines([
     `Ring ${ring.name}: ${healthy} of ${total} instances are healthy.`,
-    `Keys: ${percent(all)} have all replicas, ${percent(enough)} have enough, ${percent(lost)} cannot be written.`,
-    `Safe to restart now: ${safe}.`,
+    ...(assumed === undefined ? [] : [assumed]),
+    ...serviceLines(cluster),
+    `Safe to restart now: ${safeText(cluster, instances)}.`,
     ...troubles,
-    '',
-    table([header, ...rows]),
+  ]);
+  return [
+    verdict,
+    ...(settings.length > 0 ? [table([['SETTING', 'VALUE', 'SOURCE'], ...settings])] : []),
+    table([['INSTANCE', 'ZONE', 'STATE', 'HEARTBEAT', 'HOLDS', 'GOSSIP', 'ADDRESS'], ...rows]),
+  ].join('\n');
+}
+
+/** Whether writes and queries work. */
+function serviceLines(cluster: ClusterView): readonly string[] {
+  const { ring, keys, queries, assumed } = cluster;
+  const [lost, enough, all] = keys;
+  const hedge = assumed === undefined ? '' : ', if the assumptions hold';
+  const writes =
+    ring.strategy === 'list'
+      ? 'Keys: this ring places none.'
+      : `Keys${hedge}: ${percent(all)} have all replicas, ${percent(enough)} have enough, ${percent(lost)} cannot be written.`;
+  if (queries === undefined) return [writes];
+  return [
+    writes,
+    `Queries${hedge}: ${queries === 'work' ? 'work' : `fail, because ${queryFailure(cluster)}`}.`,
   ];
+}
+
+/** Instances that are named if only some are safe. */
+const MAX_NAMED = 10;
+
+function safeText(
+  { safeToRestart, healthy, issues }: ClusterView,
+  instances: readonly InstanceView[],
+): string {
+  const { zones, instances: count, unknown } = safeToRestart;
+  if (unknown !== undefined) return `unknown, because ${unknown}`;
+  if (zones.length > 0) return `any one zone of ${zones.join(', ')}`;
+  if (count === healthy && count > 0) return `any one of ${count} instances`;
+  const ids = instances.filter((one) => one.safeToRestart).map(({ id }) => id);
+  const more = ids.length > MAX_NAMED ? ` and ${ids.length - MAX_NAMED} more (see --json)` : '';
+  if (ids.length > 0) return `any one of ${ids.slice(0, MAX_NAMED).join(', ')}${more}`;
+  const isDown = issues.some(({ kind }) => ['gone', 'silent', 'stuck'].includes(kind));
+  return isDown ? 'only what is down' : 'nothing';
 }
 
 /** What is wrong since when, and what to do about it. */
@@ -83,11 +115,17 @@ export const ringOwner: Verb = {
   name: 'ring owner',
   args: '<key>',
   summary: 'Say who holds a key, and why others do not',
-  options: ['hash', 'tenant'],
+  options: ['hash', 'tenant', 'shard-size'],
   run: async ({ api, terminal, args, options }) => {
-    const { ring, hash, tenant } = options;
-    const found = await api.get<OwnersView>('/owners', { ring, key: args[0], hash, tenant });
-    const { token, needed, healthy, walk } = found;
+    const { ring, hash, tenant, 'shard-size': shardSize } = options;
+    const found = await api.get<OwnersView>('/owners', {
+      ring,
+      key: args[0],
+      hash,
+      tenant,
+      shardSize,
+    });
+    const { token, needed, healthy, walk, partition, assumed } = found;
     const rows = walk.map((step) =>
       'replica' in step
         ? [
@@ -98,8 +136,12 @@ export const ringOwner: Verb = {
           ]
         : ['', step.id, hex(step.token), `skipped: ${SKIPPED[step.skipped]}`],
     );
-    const verdict = healthy < needed ? 'It cannot be written' : 'It can be written';
-    const text = `The key is at ${hex(token)}. ${verdict}: healthy replicas ${healthy}, needed ${needed}.\n\n`;
+    const verdict = `It ${healthy < needed ? 'cannot' : 'can'} be ${partition === undefined ? 'written' : `read from partition ${partition}`}`;
+    const text = lines([
+      `The key is at ${hex(token)}. ${verdict}: healthy replicas ${healthy}, needed ${needed}.`,
+      ...(assumed === undefined ? [] : [assumed]),
+      '',
+    ]);
     const header = ['REPLICA', 'INSTANCE', 'TOKEN', ''];
     terminal.write(options.json ? json(found) : text + table([header, ...rows]));
     return exitCodes.done;
@@ -131,26 +173,20 @@ export const ringForget: Verb = {
       return exitCodes.done;
     }
     const asked = instances.filter(({ id }) => ids.includes(id));
-    const alive = asked.find(({ healthy }) => healthy);
-    if (alive !== undefined && !options.force) {
-      throw new ApiError(
-        `${alive.id} is alive: it would come back with its next heartbeat.\nStop it first, or add --force.`,
-      );
-    }
     const newest = Math.max(0, ...asked.map((one) => one.ring.heartbeat));
     const request: ForgetRequest = {
       ring,
       ids,
+      force: options.force,
       ifHeartbeat: options.force ? undefined : newest,
     };
     const done = await api.post<Forgotten>('/forget', request);
     const missing = ids.filter((id) => !done.ids.includes(id));
-    const lines = [
+    const said = [
       `Forgotten here, spreading: ${done.ids.join(', ')}`,
       ...(missing.length > 0 ? [`Not in the ring: ${missing.join(', ')}`] : []),
-      '',
     ];
-    terminal.write(options.json ? json(done) : lines.join('\n'));
+    terminal.write(options.json ? json(done) : lines(said));
     return exitCodes.done;
   },
 };

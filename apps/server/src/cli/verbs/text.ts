@@ -1,5 +1,8 @@
+import { printable } from '../../contract/printable.ts';
+
 /** Lines with columns. The first row is the header. */
-export function table(rows: readonly (readonly string[])[]): string {
+export function table(given: readonly (readonly string[])[]): string {
+  const rows = given.map((row) => row.map(printable));
   const widths = (rows[0] ?? []).map((_, column) =>
     Math.max(...rows.map((row) => row[column]?.length ?? 0)),
   );
@@ -16,7 +19,12 @@ export function table(rows: readonly (readonly string[])[]): string {
 
 /** What `--json` prints. */
 export function json(answer: unknown): string {
-  return `${JSON.stringify(answer, undefined, 2)}\n`;
+  return lines(JSON.stringify(answer, undefined, 2).split('\n'));
+}
+
+/** Each string as exactly one line, whatever the names in it hold. */
+export function lines(texts: readonly string[]): string {
+  return texts.map((text) => `${printable(text)}\n`).join('');
 }
 
 /** A share from 0 to 1 in percent. What is above 0 is never shown as 0. */

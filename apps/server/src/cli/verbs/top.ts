@@ -1,5 +1,6 @@
 import type { ClusterView, InstanceView } from '../../contract/schema.ts';
 import { ringText } from './ring.ts';
+import { lines } from './text.ts';
 import { exitCodes, type Verb } from './verb.ts';
 
 const REFRESH_MS = 1000;
@@ -15,13 +16,13 @@ export const top: Verb = {
     do {
       const cluster = await api.get<ClusterView>('/cluster', { ring });
       if (options.json) {
-        terminal.write(`${JSON.stringify(cluster)}\n`);
+        terminal.write(lines([JSON.stringify(cluster)]));
         continue;
       }
       const instances = await api.get<readonly InstanceView[]>('/instances', { ring });
-      const lines = ringText(cluster, instances).join('\n').trimEnd().split('\n');
+      const all = ringText(cluster, instances).trimEnd().split('\n');
       const { rows } = terminal;
-      const shown = rows === undefined ? lines : lines.slice(0, rows - 1);
+      const shown = rows === undefined ? all : all.slice(0, rows - 1);
       terminal.write(`${rows === undefined ? '' : CLEAR}${shown.join('\n')}\n`);
     } while (await terminal.wait(REFRESH_MS));
     return exitCodes.done;

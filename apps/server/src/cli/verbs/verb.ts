@@ -10,7 +10,7 @@ export const exitCodes = {
   failed: 1,
   /** The command line is wrong. */
   usage: 2,
-  /** Only of `ring show` and `ring plan`: some keys cannot be written. */
+  /** Only of `ring show` and `ring plan`: some keys cannot be written, or queries fail. */
   keysLost: 3,
 } as const;
 
@@ -62,13 +62,18 @@ const ownOptions = {
     value: '<time>',
     help: 'All without a heartbeat for that long, such as 1h.',
   },
-  force: { type: 'boolean', help: 'Even if the instance is alive or the key is in use.' },
+  force: { type: 'boolean', help: 'Even if the instance may be alive or the key is in use.' },
   hash: {
     type: 'string',
     value: '<name>',
-    help: 'fnv1a-32 (default), fnv1-32, tenant-labels or token.',
+    help: "Default: the ring's own. Also fnv1a-32, fnv1-32, token.",
   },
-  tenant: { type: 'string', value: '<name>', help: 'The tenant for --hash=tenant-labels.' },
+  tenant: { type: 'string', value: '<name>', help: 'The tenant whose key it is.' },
+  'shard-size': {
+    type: 'string',
+    value: '<n>',
+    help: 'If the tenant has a shard size of its own.',
+  },
 } as const satisfies Readonly<Record<string, VerbOption>>;
 
 const allOptions = { ...ownOptions, ...commonOptions };
@@ -138,7 +143,7 @@ export function verbHelp(verb: Verb): string {
     ...lines.map(([left = '', right = '']) => `  ${left.padEnd(20)} ${right}`),
     '',
     'Exit codes: 0 done, 1 refused or no answer, 2 wrong command line,',
-    '3 some keys cannot be written (only ring show and ring plan).',
+    '3 writes or queries fail (only ring show and ring plan).',
     '',
   ].join('\n');
 }
@@ -147,7 +152,7 @@ export function verbHelp(verb: Verb): string {
 function argumentsOf({ args }: Verb): readonly [least: number, most: number] {
   const words = args.split(' ').filter((word) => word !== '');
   const least = words.filter((word) => word.startsWith('<')).length;
-  return [least, args.endsWith('…') ? Number.POSITIVE_INFINITY : words.length];
+  return [least, args.includes('…') ? Number.POSITIVE_INFINITY : words.length];
 }
 
 /** For a command line that a verb cannot use. */

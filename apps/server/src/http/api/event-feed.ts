@@ -99,8 +99,16 @@ class RingFeed {
 }
 
 /** What is worth an event when it changes. */
-function essenceOf({ healthy, ring, gossip }: InstanceView): string {
-  return [healthy, ring.state, ring.healthy, ring.readOnly, gossip?.name, gossip?.state].join();
+function essenceOf({ healthy, ring, gossip, mayBeAlive }: InstanceView): string {
+  return [
+    healthy,
+    mayBeAlive === undefined,
+    ring.state,
+    ring.healthy,
+    ring.readOnly,
+    gossip?.name,
+    gossip?.state,
+  ].join();
 }
 
 function eventText<K extends keyof EventData>(name: K, data: EventData[K]): string {

@@ -4,11 +4,16 @@ import { nearestIds } from '@ml/ring/model';
 import type { Logger } from '@ml/runtime';
 import { ProblemError } from '../../contract/problem.ts';
 import type { ForgetRequest, Forgotten } from '../../contract/schema.ts';
+import { objectionTo } from '../../verdicts/forgetting.ts';
+import { sceneOf } from '../../verdicts/scene.ts';
 import type { ClusterWatch } from '../../watch/cluster-watch.ts';
-import { ringOf } from './which-ring.ts';
+import type { RingWatch } from '../../watch/ring-watch.ts';
+import { nowOf, ringOf } from './which-ring.ts';
+
+const MAX_OBJECTIONS = 5;
 
 /**
- * Takes instances out of a ring, unless one of them has sent a heartbeat that the caller does not know.
+ * Takes instances out of a ring, unless one of them may be alive or has sent a heartbeat that the caller does not know.
  * @throws {ProblemError}
  */
 export async function forget(
@@ -17,7 +22,7 @@ export async function forget(
     log,
     client,
   }: { readonly watch: ClusterWatch; readonly log: Logger; readonly client: string },
-  { ring: name, ids, ifHeartbeat = Number.POSITIVE_INFINITY }: ForgetRequest,
+  { ring: name, ids, force = false, ifHeartbeat = Number.POSITIVE_INFINITY }: ForgetRequest,
 ): Promise<Forgotten> {
   const ring = ringOf(watch, name);
   const { kv } = watch.cluster;
@@ -57,6 +62,15 @@ export async function forget(
             : 'Perhaps it has left, or somebody has forgotten it: the journal tells.',
       });
     }
+    const objections = force ? [] : objectionsTo(watch, ring, forgotten);
+    if (objections.length > 0) {
+      throw new ProblemError({
+        status: 409,
+        title: 'Nothing was forgotten',
+        detail: objections.slice(0, MAX_OBJECTIONS).join(' '),
+        next: 'A live instance would be missing from the ring until its next heartbeat. Stop it first, or send force: true (--force in a terminal).',
+      });
+    }
     return desc?.filter(({ id }) => !wanted.has(id));
   });
   watch.see(ring.key);
@@ -64,6 +78,17 @@ export async function forget(
     recordForgotten({ log, cluster: watch.cluster, client }, ring.name, id);
   }
   return { ring: ring.name, ids: forgotten };
+}
+
+/** Why some of these instances may be alive, by the ring as the store has it now. */
+export function objectionsTo(
+  watch: ClusterWatch,
+  ring: RingWatch,
+  ids: readonly string[],
+): readonly string[] {
+  watch.see(ring.key);
+  const scene = sceneOf(watch, ring, nowOf(watch, ring));
+  return ids.flatMap((id) => (ring.stored.has(id) && objectionTo(scene, id)) || []);
 }
 
 /** Writes to the log and to the journal that `client` has removed an instance from a ring. */

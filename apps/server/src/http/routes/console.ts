@@ -5,6 +5,7 @@ import type { FastifyInstance, FastifyReply } from 'fastify';
 import { parameter } from '../form.ts';
 import { sendJson, sendText } from '../page.ts';
 import type { Playground } from '../playground.ts';
+import { linkedBelow } from '../prefix.ts';
 
 /** What `vite build` writes. The same folder for the source and for the built server. */
 const FOLDER = fileURLToPath(new URL('../../../dist/web', import.meta.url));
@@ -63,7 +64,8 @@ export function consoleRoutes(
         const text = 'the console is not built: run `pnpm run build`, or see /admin';
         return await sendText(reply, 404, text);
       }
-      const html = playground === undefined ? document : markedForPlay(document);
+      const page = relativeTo(request.url, document.toString());
+      const html = playground === undefined ? page : markedForPlay(page);
       await reply
         .type('text/html; charset=utf-8')
         .header('content-security-policy', CONTENT_SECURITY_POLICY)
@@ -81,9 +83,16 @@ async function sendAsset(reply: FastifyReply, path: string, file: Buffer): Promi
     .send(file);
 }
 
+/** The document with links that are relative to its URL, so that it works below any prefix of a reverse proxy. */
+function relativeTo(url: string, document: string): string {
+  const depth = url.replace(/\?.*/s, '').split('/').length - 2;
+  const root = ['.', ...Array.from({ length: depth }, () => '..')].join('/');
+  return linkedBelow(root, document).replaceAll('"./assets/', `"${root}/ui/assets/`);
+}
+
 /** Tells the script that it may ask for the nodes of the playground. */
-function markedForPlay(document: Buffer): string {
-  return document.toString().replace('<html', '<html data-playground');
+function markedForPlay(document: string): string {
+  return document.replace('<html', '<html data-playground');
 }
 
 /** `/ui/playground`: the nodes of a local cluster. POST of `kill` or `revive` with the name of a node does that. */

@@ -4,7 +4,7 @@ import { forgetInstance } from '@ml/ring/lifecycle';
 import { instanceStatuses, ringStatus } from '@ml/ring/page';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { type KnownRing, knownRings, ringIn, ringNamed } from '../../watch/rings.ts';
-import { recordForgotten } from '../api/forget.ts';
+import { objectionsTo, recordForgotten } from '../api/forget.ts';
 import type { HttpContext } from '../context.ts';
 import { parameter } from '../form.ts';
 import { html } from '../html/html.ts';
@@ -43,7 +43,7 @@ async function findRing(
   const { name } = request.params;
   if (name === undefined) return ownRingOf(ringFlags);
   const rings = knownRings(context.member.cluster.kv, ringFlags);
-  const found = ringNamed(rings, ringFlags, name);
+  const found = ringNamed(rings, ringFlags, name) ?? context.watch.ring(name);
   if (found === undefined) {
     const names = rings.map((ring) => ring.name).join(', ');
     await sendText(reply, 404, `no ring ${JSON.stringify(name)}; there are: ${names}`);
@@ -59,7 +59,9 @@ async function show(
 ): Promise<void> {
   const desc = ringIn(context.member.cluster.kv, ring.key);
   const nowUnixMs = context.clock.unixMs();
-  const { heartbeatTimeoutMs } = context.member.ringFlags;
+  const heartbeatTimeoutMs =
+    context.watch.ring(ring.key)?.rules.timeoutMs.value ??
+    context.member.ringFlags.heartbeatTimeoutMs;
   if (wantsJson(request.headers.accept)) {
     return await sendJson(reply, ringStatus(desc, { nowUnixMs, heartbeatTimeoutMs }));
   }
@@ -95,6 +97,14 @@ async function forget(
   if (kv.state.type !== 'running') {
     return await sendText(reply, 503, `the store is ${kv.state.type}: nothing can be changed now`);
   }
+  const objection = objectionOf(context, ring, request, id);
+  if (objection !== undefined) {
+    if (!isBrowser(request))
+      return await sendText(reply, 409, `${objection} Add force=true to forget it anyway.`);
+    const body = html`<p class="error">${objection} It would be missing from the ring until its next heartbeat.</p>
+<form method="post"><input type="hidden" name="force" value="true"><button name="forget" value="${id}">Forget it anyway</button></form>`;
+    return await sendPage(request, reply.code(409), { title: 'Nothing was forgotten', body });
+  }
   try {
     await forgetInstance(kv.client(ringCodec), ring.key, id);
   } catch (error) {
@@ -103,4 +113,22 @@ async function forget(
   }
   recordForgotten({ log: context.log, cluster, client: request.ip }, ring.name, id);
   await reply.code(302).header('location', '#').send('');
+}
+
+/** Scripts written for earlier releases post this form to the node's own ring and expect no refusal, as from dskit. */
+function objectionOf(
+  { watch, member: { ringFlags } }: HttpContext,
+  { key }: KnownRing,
+  request: FastifyRequest,
+  id: string,
+): string | undefined {
+  if (parameter(request, 'force') === 'true') return undefined;
+  const ring = watch.ring(key);
+  if (ring === undefined) return `${id} may be alive: this node does not watch its ring.`;
+  const isOwn = ringFlags.mode === 'member' && ring === watch.ring() && !ring.rules.isForeign;
+  return isOwn && !isBrowser(request) ? undefined : objectionsTo(watch, ring, [id])[0];
+}
+
+function isBrowser({ headers }: FastifyRequest): boolean {
+  return headers.accept?.includes('text/html') === true;
 }

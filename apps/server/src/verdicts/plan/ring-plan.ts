@@ -1,6 +1,7 @@
 import { InstanceDesc, RingDesc, TOKEN_SPACE, type Tokens } from '@ml/ring/model';
 import { type Placement, placementOf, RingInspection } from '@ml/ring/page';
-import type { InstanceView } from '../../contract/schema.ts';
+import { OPERATIONS, STRATEGIES } from '../../contract/operations.ts';
+import type { InstanceView, RingOperation, RingStrategy } from '../../contract/schema.ts';
 import { compareNames } from './names.ts';
 
 /** An instance with its tokens, as far as it matters for who holds which key. */
@@ -15,6 +16,10 @@ export interface Holder {
 export interface RingRules {
   readonly rf: number;
   readonly zoneAware: boolean;
+  /** Default: `Write`. */
+  readonly operation?: RingOperation | undefined;
+  /** Default: `quorum`. */
+  readonly strategy?: RingStrategy | undefined;
 }
 
 /** A ring, real or imagined, with the holders of each key. */
@@ -27,7 +32,8 @@ export interface RingPlan extends RingRules {
 }
 
 /** Works out who holds which key, with the code that the server uses for its look-ups. */
-export function planRing(given: readonly Holder[], { rf, zoneAware }: RingRules): RingPlan {
+export function planRing(given: readonly Holder[], rules: RingRules): RingPlan {
+  const { rf, zoneAware, operation = 'Write', strategy = 'quorum' } = rules;
   const desc = RingDesc.of(
     given.map(({ state, ...holder }) =>
       InstanceDesc.of({ ...holder, state: state === 'UNKNOWN' ? 'PENDING' : state }),
@@ -40,9 +46,11 @@ export function planRing(given: readonly Holder[], { rf, zoneAware }: RingRules)
     zoneAwarenessEnabled: zoneAware,
     excludedZones: [],
     heartbeatTimeoutMs: 0,
+    strategy: STRATEGIES[strategy],
   };
-  const inspection = RingInspection.of(desc, options, 0);
-  return { holders, placement: placementOf(desc, options), inspection, rf, zoneAware };
+  const inspection = RingInspection.of(desc, options, 0, OPERATIONS[operation]);
+  const placement = placementOf(desc, options, OPERATIONS[operation]);
+  return { holders, placement, inspection, rf, zoneAware, operation, strategy };
 }
 
 /** The zones of a ring by name, if they decide who holds what; otherwise none. */
@@ -114,19 +122,15 @@ export function sharesOf({ inspection, holders }: RingPlan): ReadonlyMap<string,
 /** Where the keys that cannot be written begin, as shares of the ring. Neighbours count as one. */
 export function lostKeys(plan: RingPlan, isUsable: (id: string) => boolean): readonly number[] {
   const usable = plan.holders.map(({ id, state }) => state === 'ACTIVE' && isUsable(id));
+  const { required } = STRATEGIES[plan.strategy ?? 'quorum'];
   const starts: number[] = [];
   let end = -1;
   eachRange(plan, (from, to, range) => {
     const replicas = replicasOf(plan, range);
     const healthy = replicas.filter((position) => usable[position]).length;
-    if (healthy >= neededOf(plan.rf, replicas.length)) return;
+    if (healthy >= required(Math.max(plan.rf, replicas.length))) return;
     if (from !== end) starts.push(from);
     end = to;
   });
   return starts;
-}
-
-/** How many healthy replicas a write needs when a look-up finds `found`. As the quorum of dskit. */
-function neededOf(rf: number, found: number): number {
-  return Math.floor(Math.max(rf, found) / 2) + 1;
 }

@@ -3,10 +3,9 @@ import { ProblemError } from '../../../contract/problem.ts';
 import * as schema from '../../../contract/schema.ts';
 import { clusterView } from '../../../verdicts/cluster-view.ts';
 import { instanceDetails, instanceViews } from '../../../verdicts/instance-view.ts';
-import { keyPlace } from '../../../verdicts/key-place.ts';
 import { memberViews } from '../../../verdicts/member-view.ts';
 import { ownersOf, ownersOfMany } from '../../../verdicts/owners-view.ts';
-import { sceneOf } from '../../../verdicts/scene.ts';
+import { caseOf, sceneOf } from '../../../verdicts/scene.ts';
 import { tokensBytes } from '../../../verdicts/tokens-view.ts';
 import { type Endpoint, endpoint } from '../endpoint.ts';
 import { forget } from '../forget.ts';
@@ -89,12 +88,18 @@ const owners = endpoint({
     ring,
     key: z.string(),
     hash: schema.keyHashSchema.optional(),
-    tenant: z.string().optional().describe('Only for tenant-labels.'),
+    tenant: schema.ownersRequestSchema.shape.tenant,
+    shardSize: z.coerce
+      .number()
+      .int()
+      .min(0)
+      .optional()
+      .describe('If the tenant has a shard size of its own.'),
   }),
   answer: schema.ownersSchema,
   run: ({ watch, query }) => {
     const shown = ringOf(watch, query.ring);
-    return ownersOf(shown.name, nowOf(watch, shown), keyPlace(query.key, query));
+    return ownersOf(shown.name, caseOf(watch, shown, nowOf(watch, shown)), query);
   },
 });
 
@@ -108,7 +113,7 @@ const ownersOfManyKeys = endpoint({
   readsOnly: true,
   run: ({ watch, body }) => {
     const shown = ringOf(watch, body.ring);
-    return ownersOfMany(shown.name, nowOf(watch, shown), body);
+    return ownersOfMany(shown.name, caseOf(watch, shown, nowOf(watch, shown)), body);
   },
 });
 

@@ -1,4 +1,4 @@
-import type { Issue } from '../contract/schema.ts';
+import type { Issue } from './schema.ts';
 
 /** What happened, without the time. The names of the instances come first where there is only one. */
 export function issueTitle({ kind, ids, zone }: Issue): {
@@ -21,6 +21,8 @@ export function issueTitle({ kind, ids, zone }: Issue): {
       return { subject: '', predicate: 'Nobody answers at the addresses to join' };
     case 'unreachable':
       return { subject: '', predicate: 'Nothing arrives here from other members' };
+    case 'address':
+      return { subject, predicate: 'share an address' };
     case 'drift':
       return { subject, predicate: isOne ? 'has other settings' : 'have other settings' };
     default:
@@ -42,6 +44,7 @@ export function issueCause({ kind, ids, detail }: Issue): string {
       return 'They do not answer gossip. Those that live have a moment to say so.';
     case 'alone':
     case 'unreachable':
+    case 'address':
     case 'drift':
       return detail;
     default:
@@ -60,13 +63,15 @@ export function issueAdvice({ kind, ids }: Issue): string {
     case 'stuck':
       return `Read ${isOne ? 'its log, then restart it' : 'their logs, then restart them'}. Forgetting would not help.`;
     case 'silent':
-      return `Look whether ${isOne ? 'its process still runs' : 'their processes still run'}. Forget ${isOne ? 'it' : 'them'} only if not.`;
+      return `Check whether ${isOne ? 'its process still runs' : 'their processes still run'}. Forget ${isOne ? 'it' : 'them'} only if not.`;
     case 'suspected':
       return 'Wait, and restart nothing else until this is decided.';
     case 'alone':
       return 'Check the addresses, and whether a firewall or another cluster label keeps them apart.';
     case 'unreachable':
       return 'Others must be able to dial what -memberlist.advertise-addr and -memberlist.advertise-port say.';
+    case 'address':
+      return 'Give each its own instance_addr, or remove that setting so that each finds its own.';
     case 'drift':
       return 'Give all nodes of a ring the same settings and the same version.';
     default:

@@ -1,0 +1,202 @@
+import {
+  bool,
+  ConfigError,
+  type ConfigFault,
+  describeOptions,
+  loadConfig,
+  type ParsedFlags,
+  parseFlags,
+} from '@ml/config';
+import { ringKeyOf } from '@ml/ring/config';
+import { isUrl, readConfigFile } from '../config/config-source.ts';
+import type { RingKnowledge } from '../config/ring-knowledge.ts';
+import type { ServerConfig } from '../config/server-config.ts';
+import { type Skipped, skippedOf } from '../config/skipped.ts';
+import { expandAs } from '../products/expand-env.ts';
+import { PRODUCT_NAMES, type ProductFacts } from '../products/facts.ts';
+import { PRODUCTS, type Product, productOf } from '../products/product.ts';
+import { parseYaml, productIn } from '../products/product-file.ts';
+import { ProductSettings } from '../products/settings.ts';
+import { rootSection } from './root-section.ts';
+
+/** The flags of a node. */
+export interface NodeFlags extends ParsedFlags {
+  /** Flags that `-config.ignore-unknown` allows, with their values: they are the product's. */
+  readonly foreign: ReadonlyMap<string, string>;
+}
+
+/** All that the flags and files of a node say. */
+export interface Loaded {
+  readonly config: ServerConfig;
+  readonly knowledge: RingKnowledge;
+  readonly skipped: Skipped;
+  readonly isPrinted: boolean;
+}
+
+/** What every member of the product's cluster shares. Addresses and names are those of one process. */
+const INHERITED = /^memberlist\.(join$|cluster-label|tls-)/;
+/** Options that an observer uses. Any other `-ring.*` option asks for a member. */
+const OF_OBSERVERS =
+  /^ring\.(prefix|heartbeat-timeout|partition-rings|observe|replication-factor|zone-awareness-enabled|excluded-zones)$/;
+/** Those of them that do not speak of a ring of our own: Pyroscope and Loki have the first two for their ingesters. */
+const OF_PRODUCTS = /^ring\.(prefix|heartbeat-timeout|partition-rings)$/;
+
+export function readFlags(argv: readonly string[]): NodeFlags {
+  const flags = parseFlags(rootSection, argv);
+  if (!isOn(flags, 'config.ignore-unknown')) return { ...flags, foreign: new Map() };
+  const unknown = flags.faults.flatMap(({ unknownKey }) => unknownKey ?? []);
+  return {
+    ...flags,
+    faults: flags.faults.filter(({ unknownKey }) => unknownKey === undefined),
+    foreign: new Map(unknown.map((name) => [name, foreignValue(argv, name)])),
+  };
+}
+
+export function isOn({ texts }: ParsedFlags, flag: string): boolean {
+  const text = texts.get(flag)?.at(-1);
+  return text !== undefined && bool().readText(text) === true;
+}
+
+/** The URL that {@link readConfig} needs the answer of, if any. */
+export function productUrlOf(flags: ParsedFlags): string | undefined {
+  const place = last(flags, 'product.config');
+  return flags.faults.length === 0 && isUrl(place) ? place : undefined;
+}
+
+/**
+ * Reads the files that the flags name. S-3
+ * @param fetched what the URL of `-product.config` has answered.
+ * @throws {ConfigError} with all faults @throws {ConfigFileError}
+ */
+export function readConfig(flags: NodeFlags, env: NodeJS.ProcessEnv, fetched?: string): Loaded {
+  // With wrong flags no file is read: the faults of the flags come first.
+  const read = (flag: string): string | undefined => {
+    const path = last(flags, flag);
+    return path === '' || flags.faults.length > 0 ? undefined : readConfigFile(flag, path);
+  };
+  const isExpanding = isOn(flags, 'config.expand-env');
+  const expand = (facts: ProductFacts, text: string): string =>
+    isExpanding ? expandAs(facts.name, text, env) : text;
+  const namedAs = PRODUCT_NAMES.find((name) => name === last(flags, 'product.name'));
+  const named = namedAs && PRODUCTS[namedAs];
+
+  const ignoreUnknownKeys = isOn(flags, 'config.ignore-unknown');
+  const file = read('config.file');
+  const otherFile = fetched ?? read('product.config');
+  const canBeShared = file !== undefined && ignoreUnknownKeys;
+  const shared = canBeShared ? ((otherFile ? undefined : named) ?? productIn(file)) : undefined;
+  const yaml = shared ? expand(shared, file ?? '') : (file ?? '');
+  const unknownKeys: ConfigFault[] = [];
+  const load = (argv: ParsedFlags, onIgnoredKey: (fault: ConfigFault) => void = () => {}) =>
+    withHints(() =>
+      loadConfig(rootSection, {
+        argv,
+        // What the product's rules have expanded is not expanded again.
+        yaml: shared && isExpanding ? yaml.replaceAll('$', '$$$$') : yaml,
+        env: isExpanding ? env : undefined,
+        ignoreUnknownKeys,
+        onIgnoredKey,
+      }),
+    );
+  load(flags, (fault) => unknownKeys.push(fault));
+
+  const tree = parseYaml(shared || !isExpanding ? yaml : yaml.replace(/\$\{[^}\n]*\}+/g, 'x'));
+  const own = new ProductSettings(tree);
+  const options = describeOptions(rootSection);
+  const isSet = ({ flag, yamlPath }: (typeof options)[number]): boolean =>
+    flags.texts.has(flag) || (yamlPath !== undefined && own.below({ yaml: yamlPath }).size > 0);
+  const explicit = options.filter(isSet).map(({ flag }) => flag);
+
+  const productFlags = new Map(flags.foreign);
+  for (const [flag, texts] of flags.texts) productFlags.set(flag, texts.join());
+  const texts = new Map(flags.texts);
+  let product: Product | undefined;
+  if (otherFile !== undefined) {
+    const facts = named ?? productIn(otherFile) ?? unrecognised();
+    const theirs = parseYaml(fetched ?? expand(facts, otherFile));
+    const settings = new ProductSettings(theirs, productFlags);
+    product = productOf(facts, settings);
+    for (const { flag, yamlPath = '' } of options.filter((one) => !isSet(one))) {
+      const text = INHERITED.test(flag) && settings.text({ yaml: yamlPath });
+      if (text) texts.set(flag, flag === 'memberlist.join' ? text.split(',') : [text]);
+    }
+  } else if (shared) product = productOf(shared, new ProductSettings(tree, productFlags));
+  else if (named) product = productOf(named, undefined);
+
+  const { program, ...config } = load({ ...flags, texts });
+  const ringOptions = explicit.filter((flag) => flag.startsWith('ring.'));
+  const isAskedFor = otherFile !== undefined || named !== undefined;
+  const observes =
+    product !== undefined &&
+    ringOptions.every((flag) => (isAskedFor ? OF_OBSERVERS : OF_PRODUCTS).test(flag));
+  const known = {
+    flags: options.map(({ flag }) => flag),
+    keys: options.flatMap(({ yamlPath }) => yamlPath ?? []),
+  };
+  return {
+    config: product ? beside(product, config, observes, ringOptions) : config,
+    knowledge: {
+      explicit: new Set(ringOptions),
+      product,
+      observesByDefault: observes && !isAskedFor,
+    },
+    skipped: skippedOf([...flags.foreign.keys()], unknownKeys, known, own),
+    isPrinted: program.printConfig,
+  };
+}
+
+/** Makes an observer watch the product's main ring, and keeps a member out of all its rings. */
+function beside(
+  { facts, rings }: Product,
+  config: ServerConfig,
+  observes: boolean,
+  explicit: readonly string[],
+): ServerConfig {
+  const { ring } = config;
+  if (observes || ring.mode === 'observer') {
+    const isChosen = ring.observe.length > 0 || explicit.includes('ring.key');
+    const observe = isChosen ? ring.observe : rings.slice(0, 1).map(({ key }) => key);
+    return { ...config, ring: { ...ring, mode: 'observer', observe } };
+  }
+  const taken = rings.find(({ key }) => key === ringKeyOf(ring));
+  if (taken === undefined || ring.joinForeign) return config;
+  const message = `-ring.key names ${taken.key}, the ${taken.facts.name} ring of ${facts.title}: a member would get requests that it cannot answer. Use another key or -ring.mode=observer, or insist with -ring.join-foreign`;
+  throw new ConfigError([{ source: 'check', flag: 'ring.key', message }]);
+}
+
+function unrecognised(): never {
+  const message = `-product.config has no key that identifies its product: add -product.name with one of ${PRODUCT_NAMES.join(', ')}`;
+  throw new ConfigError([{ source: 'yaml', flag: 'product.config', message }]);
+}
+
+/** Says which flag helps if a flag or a key is that of another program, or if a value has a variable. */
+function withHints<T>(load: () => T): T {
+  try {
+    return load();
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    const hints: string[] = [];
+    const unknown = error.faults.find(({ unknownKey }) => unknownKey !== undefined);
+    if (unknown !== undefined) {
+      const what = unknown.source === 'flag' ? 'If the flags are those' : 'If the file is that';
+      hints.push(`${what} of Pyroscope, Mimir, Loki or Tempo, add -config.ignore-unknown.`);
+    }
+    if (error.faults.some(({ hasVariable }) => hasVariable)) {
+      hints.push('To replace variables in the file, add -config.expand-env.');
+    }
+    const added = hints.map((message) => ({ source: 'yaml', message }) as const);
+    throw new ConfigError([...error.faults, ...added], { cause: error });
+  }
+}
+
+function last({ texts }: ParsedFlags, flag: string): string {
+  return texts.get(flag)?.at(-1) ?? '';
+}
+
+/** The last value of a flag whose type we do not know: `-name=value`, `-name value`, or `-name` for true. */
+function foreignValue(argv: readonly string[], name: string): string {
+  const at = argv.findLastIndex((one) => /^--?([^=]*)/.exec(one)?.[1] === name);
+  const [given = '', next = '-'] = argv.slice(at);
+  if (given.includes('=')) return given.slice(given.indexOf('=') + 1);
+  return next.startsWith('-') ? 'true' : next;
+}

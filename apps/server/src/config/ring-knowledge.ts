@@ -1,0 +1,20 @@
+import { defaultsOf } from '@ml/config';
+import { type RingFlags, ringSection } from '@ml/ring/config';
+import type { Product } from '../products/product.ts';
+
+/** What the operator has told us about the rings, beyond the values of our options. */
+export interface RingKnowledge {
+  /** The `-ring.*` options that were set. Only the configuration's sources tell them from defaults. */
+  readonly explicit: ReadonlySet<string>;
+  readonly product?: Product | undefined;
+  /** Setting a `-ring.*` option would turn this observer into a member, so no verdict suggests one. */
+  readonly observesByDefault?: boolean;
+}
+
+/** For a configuration made in code: an option counts as set if it differs from its default. */
+export function knowledgeOf(flags: RingFlags): RingKnowledge {
+  const defaults = defaultsOf(ringSection);
+  const names = Object.keys(ringSection) as readonly (keyof RingFlags)[];
+  const changed = names.filter((name) => String(flags[name]) !== String(defaults[name]));
+  return { explicit: new Set(changed.map((name) => ringSection[name].flag)) };
+}

@@ -1,0 +1,137 @@
+import type { KeyHash, RingOperation, RingStrategy } from '../contract/schema.ts';
+
+export const PRODUCT_NAMES = ['pyroscope', 'mimir', 'loki', 'tempo'] as const;
+
+export type ProductName = (typeof PRODUCT_NAMES)[number];
+
+/** What a product's configuration can say about a ring. */
+export type SettingName =
+  | 'prefix'
+  | 'store'
+  | 'period'
+  | 'timeout'
+  | 'factor'
+  | 'zones'
+  | 'excludedZones';
+
+/** Where a setting is written: its YAML path, and its flag if it has one. */
+export interface Place {
+  readonly yaml: string;
+  readonly flag?: string | undefined;
+}
+
+export type Places = Readonly<Partial<Record<SettingName, Place>>>;
+
+/** The states in which an instance answers queries. */
+export type ReadStates = readonly ('ACTIVE' | 'PENDING' | 'LEAVING')[];
+
+/** The states of dskit's `Read`. */
+export const READ: ReadStates = ['ACTIVE', 'PENDING', 'LEAVING'];
+
+/** How a product uses one of its rings. */
+export interface RingFacts {
+  /** As the product's own pages and metrics name it. */
+  readonly name: string;
+  /** Its key without the prefix. */
+  readonly key: string;
+  readonly prefix: string;
+  /** Settings without a place are fixed. */
+  readonly places: Places;
+  readonly factor: number;
+  readonly periodMs: number;
+  readonly timeoutMs: number;
+  readonly operation: RingOperation;
+  readonly strategy: RingStrategy;
+  readonly hash?: KeyHash | undefined;
+  /** Queries ask the whole ring, or one owner of each partition. Absent: no query depends on this ring as a whole. */
+  readonly reads?: ReadStates | undefined;
+  /** The key, with its prefix, of the partition ring whose owners these instances are. */
+  readonly partitions?: string | undefined;
+  /** Writes go to the tenant's shuffle shard, whose default size is here. */
+  readonly shardSize?: Place | undefined;
+  /** The Helm chart sets the factor with a flag, so a file that omits it proves nothing. */
+  readonly hasHelmFactor?: boolean;
+}
+
+/** A product's configuration, as its table of facts may ask it. */
+export interface Settings {
+  /** The value of the flag, or else of the YAML key, as a string. */
+  text(place: Place): string | undefined;
+  bool(place: Place): boolean | undefined;
+  /** Whether the file has this key, even without a value. */
+  has(yaml: string): boolean;
+  /** The scalars below a YAML path, and the flags with a prefix, by the rest of their names in snake case. */
+  below(place: Place): ReadonlyMap<string, string>;
+}
+
+/** What gossip does not tell about a product. */
+export interface ProductFacts {
+  readonly name: ProductName;
+  readonly title: string;
+  /** YAML paths that no other product has. */
+  readonly marks: readonly string[];
+  /** The route of its running configuration. */
+  readonly configRoute: string;
+  /** The tenant of all data when multi-tenancy is off, and the setting that turns it on. */
+  readonly tenancy: { readonly tenant: string; readonly place: Place; readonly isOn: boolean };
+  /** Its rings, the one that takes the data first. */
+  rings(settings: Settings): readonly RingFacts[];
+  /** Where a setting comes from that a ring does not set itself: another place, or another default. */
+  inherited?(ring: RingFacts, name: SettingName, settings: Settings): Place | string | undefined;
+}
+
+/** What most rings have. */
+const USUAL = {
+  prefix: 'collectors/',
+  factor: 1,
+  periodMs: 15_000,
+  timeoutMs: 60_000,
+  operation: 'WriteNoExtend',
+  strategy: 'list',
+} as const;
+
+/** A row of a table: a ring that only lists its processes, unless `facts` say otherwise. */
+export function ring(name: string, places: Places, facts: Partial<RingFacts> = {}): RingFacts {
+  return { ...USUAL, name, key: name, places, ...facts };
+}
+
+/** The settings of a ring with one block. `more` are those that not every ring has. */
+export function flat(
+  yaml: string,
+  flag: string | undefined,
+  ...more: readonly ('factor' | 'zones' | 'excludedZones')[]
+): Places {
+  const at = (key: string, name = key.replaceAll('_', '-')): Place => ({
+    yaml: `${yaml}.${key}`,
+    flag: flag && flag + name,
+  });
+  const optional = {
+    factor: at('replication_factor'),
+    zones: at('zone_awareness_enabled'),
+    excludedZones: at('excluded_zones'),
+  };
+  return {
+    prefix: at('kvstore.prefix', 'prefix'),
+    store: at('kvstore.store', 'store'),
+    period: at('heartbeat_period'),
+    timeout: at('heartbeat_timeout'),
+    ...Object.fromEntries(more.map((name) => [name, optional[name]])),
+  };
+}
+
+/** The settings of dskit's classic lifecycler. The flags of ingesters have the prefix ''. */
+export function lifecycler(yaml: string, flag: string | undefined): Places {
+  const at = (key: string, name: string, ingesters = name): Place => ({
+    yaml: `${yaml}.lifecycler.${key}`,
+    flag: flag === undefined ? undefined : flag === '' ? ingesters : flag + name,
+  });
+  return {
+    prefix: at('ring.kvstore.prefix', 'prefix', 'ring.prefix'),
+    store: at('ring.kvstore.store', 'store', 'ring.store'),
+    period: at('heartbeat_period', 'heartbeat-period', 'ingester.heartbeat-period'),
+    timeout: at('ring.heartbeat_timeout', 'ring.heartbeat-timeout'),
+    factor: at('ring.replication_factor', 'distributor.replication-factor'),
+    zones: at('ring.zone_awareness_enabled', 'distributor.zone-awareness-enabled'),
+    excludedZones: at('ring.excluded_zones', 'distributor.excluded-zones'),
+  };
+}

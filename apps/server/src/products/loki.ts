@@ -1,0 +1,117 @@
+import {
+  flat,
+  lifecycler,
+  type Place,
+  type ProductFacts,
+  READ,
+  type RingFacts,
+  ring,
+  type SettingName,
+  type Settings,
+} from './facts.ts';
+
+const INGESTERS = lifecycler('ingester', '');
+const COMMON = flat('common.ring', 'common.storage.ring.', 'zones');
+
+/** What `common.ring` holds unless somebody sets it, beside empty and false values. */
+const COMMON_DEFAULTS: Readonly<Record<string, RegExp>> = {
+  store: /^consul$/,
+  prefix: /^collectors\/$/,
+  heartbeat_period: /^15s$/,
+  heartbeat_timeout: /^(1m|1m0s|60s)$/,
+  replication_factor: /^3$/,
+  num_tokens: /^128$/,
+};
+
+/** As read in Loki v3.7.6. */
+export const loki: ProductFacts = {
+  name: 'loki',
+  title: 'Loki',
+  marks: ['schema_config', 'storage_config', 'limits_config', 'pattern_ingester', 'common.ring'],
+  configRoute: '/config',
+  tenancy: { tenant: 'fake', place: { yaml: 'auth_enabled', flag: 'auth.enabled' }, isOn: true },
+  rings: (settings) => [
+    ring('ingester', INGESTERS, {
+      key: 'ring',
+      factor: 3,
+      periodMs: 5000,
+      hash: 'tenant-labels',
+      reads: READ,
+      ...writesOf(settings),
+    }),
+    ring('distributor', flat('distributor.ring', 'distributor.ring.'), { periodMs: 5000 }),
+    // These two only elect leaders, by one fixed token.
+    ring('compactor', flat('compactor.compactor_ring', 'compactor.ring.', 'zones')),
+    ring('scheduler', flat('query_scheduler.scheduler_ring', 'query-scheduler.ring.', 'zones'), {
+      factor: 2,
+    }),
+    ring(
+      'index-gateway',
+      {
+        ...flat('index_gateway.ring', 'index-gateway.ring.', 'zones'),
+        factor: { yaml: 'index_gateway.ring.replication_factor', flag: 'replication-factor' },
+      },
+      { factor: 3, strategy: 'any' },
+    ),
+    ring('ruler', flat('ruler.ring', 'ruler.ring.'), {
+      prefix: 'rulers/',
+      key: 'rulers',
+      periodMs: 5000,
+      operation: 'Write',
+      strategy: 'any',
+      hash: 'fnv1a-32',
+    }),
+    ring('pattern-ring', lifecycler('pattern_ingester', 'pattern-ingester.'), {
+      periodMs: 5000,
+      strategy: 'quorum',
+      hash: 'tenant-labels',
+    }),
+    listed('ingest-limits', 'ingest_limits'),
+    listed('ingest-limits-frontend', 'ingest_limits_frontend'),
+    listed('dataobj-consumer', 'dataobj.consumer'),
+    ring('ui', flat('ui.ring', 'ui.ring.')),
+  ],
+  inherited,
+};
+
+function listed(name: string, yaml: string): RingFacts {
+  return ring(name, lifecycler(yaml, `${name}.`), { factor: 3, periodMs: 5000 });
+}
+
+/** When distributors write to Kafka only, the ingesters own its partitions. */
+function writesOf(settings: Settings): Partial<RingFacts> {
+  const yaml = 'distributor.ingester_writes_enabled';
+  if (settings.bool({ yaml, flag: 'distributor.ingester-writes-enabled' }) !== false) {
+    return { strategy: 'quorum' };
+  }
+  const prefix = settings.text({
+    yaml: 'ingester.kafka_ingestion.partition_ring.kvstore.prefix',
+    flag: 'ingester.partition-ring.prefix',
+  });
+  return { partitions: `${prefix ?? 'collectors/'}ingester-partitions-key` };
+}
+
+/** As `applyDynamicConfig` in Loki. */
+function inherited(
+  { name: ringName }: RingFacts,
+  name: SettingName,
+  settings: Settings,
+): Place | string | undefined {
+  if (name === 'factor') {
+    const isCommon = ringName === 'ingester' || ringName === 'index-gateway';
+    return isCommon ? { yaml: 'common.replication_factor' } : undefined;
+  }
+  if (hasCommonRing(settings)) {
+    const place = COMMON[name];
+    if (place !== undefined && settings.text(place) !== undefined) return place;
+    return { prefix: 'collectors/', period: '15s' }[name as string];
+  }
+  const joins = settings.text({ yaml: 'memberlist.join_members', flag: 'memberlist.join' });
+  return joins || ringName === 'pattern-ring' ? undefined : INGESTERS[name];
+}
+
+function hasCommonRing(settings: Settings): boolean {
+  return [...settings.below({ yaml: 'common.ring', flag: 'common.storage.ring.' })].some(
+    ([key, value]) => !(COMMON_DEFAULTS[key.replace('kvstore.', '')] ?? /^(false|0|)$/).test(value),
+  );
+}

@@ -1,0 +1,76 @@
+import { ConfigError, syntaxFaults } from '@ml/config';
+import { errorMessage, isRecord } from '@ml/runtime';
+import { LineCounter, parseAllDocuments, parseDocument } from 'yaml';
+import type { ProductFacts } from './facts.ts';
+import { recognise } from './product.ts';
+
+/**
+ * The product's YAML in what an operator has at hand: the file itself, the answer of its route, or the output of
+ * `helm template` or `kubectl get`, which holds it in a ConfigMap or Secret.
+ * @throws {ConfigError} for manifests that hold no such file, or several
+ */
+export function unwrap(text: string): string {
+  if (!/^\s*"?kind"?: *"?(ConfigMap|Secret)\b/m.test(text)) {
+    // Tempo repeats the request in its first line.
+    return text.replace(/^GET \/status\/config.*/, '');
+  }
+  const manifests = looseDocuments(text).flatMap((one): readonly unknown[] =>
+    isRecord(one) && Array.isArray(one['items']) ? one['items'] : [one],
+  );
+  const files = manifests.flatMap(filesIn).filter((file) => productIn(file.text) !== undefined);
+  const [file] = files;
+  if (file !== undefined && files.every((other) => other.text === file.text)) return file.text;
+  throw fault(
+    file === undefined
+      ? 'these Kubernetes manifests hold no configuration of Pyroscope, Mimir, Loki or Tempo'
+      : `these Kubernetes manifests hold several configurations: ${files.map(({ name }) => name).join(', ')}; pass one of them`,
+  );
+}
+
+/** Whose file this is. Its variables need not be expanded: how to expand them depends on the answer. */
+export function productIn(text: string): ProductFacts | undefined {
+  return recognise(looseDocuments(text.replace(/\$\{[^}\n]*\}+/g, 'x'))[0]);
+}
+
+/** @throws {ConfigError} for mistakes of syntax, with their lines */
+export function parseYaml(text: string): unknown {
+  const lineCounter = new LineCounter();
+  const document = parseDocument(text, { lineCounter, merge: true, prettyErrors: false });
+  const faults = syntaxFaults(document).map(({ offset, message }) => {
+    const { line, col } = lineCounter.linePos(offset);
+    return { source: 'yaml', line, message: `line ${line}, column ${col}: ${message}` } as const;
+  });
+  if (faults.length > 0) throw new ConfigError(faults);
+  try {
+    return document.toJS();
+  } catch (error) {
+    throw fault(errorMessage(error));
+  }
+}
+
+function filesIn(manifest: unknown): readonly { name: string; text: string }[] {
+  if (!isRecord(manifest)) return [];
+  const { kind, data, stringData } = manifest;
+  const entries = (files: unknown, encoding: BufferEncoding) =>
+    Object.entries(isRecord(files) ? files : {}).map(([name, content]) => ({
+      name,
+      text: Buffer.from(String(content), encoding).toString(),
+    }));
+  return [...entries(data, kind === 'Secret' ? 'base64' : 'utf8'), ...entries(stringData, 'utf8')];
+}
+
+/** What can be read of each document, whatever its mistakes. */
+function looseDocuments(text: string): readonly unknown[] {
+  const options = { merge: true, uniqueKeys: false, logLevel: 'silent' } as const;
+  return parseAllDocuments(text, options).flatMap((document) => {
+    try {
+      return [document.toJS()].filter(isRecord);
+    } catch (_unresolvedAlias) {
+      return [];
+    }
+  });
+}
+
+function fault(message: string): ConfigError {
+  return new ConfigError([{ source: 'yaml', message }]);
+}

@@ -1,0 +1,116 @@
+import { parseDuration } from '@ml/config';
+import type { SettingSource } from '../contract/schema.ts';
+import type { ProductFacts, ProductName, RingFacts, SettingName } from './facts.ts';
+import { loki } from './loki.ts';
+import { mimir } from './mimir.ts';
+import { pyroscope } from './pyroscope.ts';
+import { booleanOf, type Found, ProductSettings, wrongValue } from './settings.ts';
+import { tempo } from './tempo.ts';
+
+export const PRODUCTS: Readonly<Record<ProductName, ProductFacts>> = {
+  pyroscope,
+  mimir,
+  loki,
+  tempo,
+};
+
+/** A setting, and where it comes from. */
+export interface Sourced<T> {
+  readonly value: T;
+  readonly source: SettingSource;
+  /** The flag or YAML path that holds it. If it is assumed: what would settle it. */
+  readonly origin?: string | undefined;
+}
+
+/** A ring of a product, as its configuration sets it up. */
+export interface ProductRing {
+  readonly facts: RingFacts;
+  /** With its prefix. */
+  readonly key: string;
+  /** Undefined: the configuration names none. */
+  readonly store: string | undefined;
+  readonly factor: Sourced<number>;
+  readonly zones: Sourced<boolean>;
+  readonly excludedZones: Sourced<readonly string[]>;
+  readonly timeoutMs: Sourced<number>;
+  readonly periodMs: Sourced<number>;
+  /** Undefined: the product does not shard this ring by tenant. */
+  readonly shardSize: Sourced<number> | undefined;
+}
+
+/** The product that runs in the cluster. */
+export interface Product {
+  readonly facts: ProductFacts;
+  /** False: we were only told its name. */
+  readonly hasConfig: boolean;
+  /** The tenant of all data, if multi-tenancy is off. */
+  readonly onlyTenant: string | undefined;
+  /** The ring that takes the data first. */
+  readonly rings: readonly ProductRing[];
+}
+
+/** The product with the most marks in a parsed file. Undefined if none has any, or two have as many. */
+export function recognise(yaml: unknown): ProductFacts | undefined {
+  const { has } = new ProductSettings(yaml);
+  const [best, second] = Object.values(PRODUCTS)
+    .map((facts) => ({ facts, marks: facts.marks.filter(has).length }))
+    .sort((a, b) => b.marks - a.marks);
+  return best?.marks === second?.marks ? undefined : best?.facts;
+}
+
+/** Works out the settings of all rings of a product. @throws {ConfigError} for a value that makes no sense */
+export function productOf(facts: ProductFacts, given: ProductSettings | undefined): Product {
+  const settings = given ?? new ProductSettings({});
+  const { tenant, place, isOn } = facts.tenancy;
+  const isShared = given === undefined || (settings.bool(place) ?? isOn);
+  return {
+    facts,
+    hasConfig: given !== undefined,
+    onlyTenant: isShared ? undefined : tenant,
+    rings: facts.rings(settings).map((ring) => ringOf(facts, ring, settings)),
+  };
+}
+
+function ringOf(product: ProductFacts, facts: RingFacts, settings: ProductSettings): ProductRing {
+  const read = <T>(name: SettingName, fallback: T, parse: (found: Found) => T): Sourced<T> => {
+    const place = facts.places[name];
+    const from =
+      place && (settings.find(place) ? place : product.inherited?.(facts, name, settings));
+    if (typeof from === 'string') {
+      return { value: parse({ text: from, origin: '' }), source: 'product-default' };
+    }
+    return sourced(from && settings.find(from), fallback, parse);
+  };
+  const text = (found: Found): string => found.text;
+  const { shardSize } = facts;
+  return {
+    facts,
+    key: read('prefix', facts.prefix, text).value + facts.key,
+    store: read<string | undefined>('store', undefined, text).value,
+    // A running configuration shows 0 for a component that is turned off.
+    factor: read('factor', facts.factor, (found) => countOf(found, 1000) || facts.factor),
+    zones: read('zones', false, booleanOf),
+    excludedZones: read<readonly string[]>('excludedZones', [], (found) =>
+      found.text.split(',').filter((zone) => zone !== ''),
+    ),
+    timeoutMs: read('timeout', facts.timeoutMs, durationOf),
+    periodMs: read('period', facts.periodMs, durationOf),
+    shardSize: shardSize && sourced(settings.find(shardSize), 0, (found) => countOf(found, 1e6)),
+  };
+}
+
+function sourced<T>(found: Found | undefined, fallback: T, parse: (found: Found) => T): Sourced<T> {
+  if (found === undefined) return { value: fallback, source: 'product-default' };
+  return { value: parse(found), source: 'product-config', origin: found.origin };
+}
+
+function countOf(found: Found, max: number): number {
+  if (/^\d+$/.test(found.text) && Number(found.text) <= max) return Number(found.text);
+  throw wrongValue(found, `which is not a whole number from 0 to ${max}`);
+}
+
+function durationOf(found: Found): number {
+  const ms = parseDuration(found.text);
+  if (ms !== undefined && ms >= 0) return ms;
+  throw wrongValue(found, 'which is not a duration such as 30s or 1m30s');
+}

@@ -1,0 +1,77 @@
+import {
+  flat,
+  lifecycler,
+  type ProductFacts,
+  READ,
+  type RingFacts,
+  ring,
+  type Settings,
+} from './facts.ts';
+
+/** As read in Tempo v3.0.3 and, for the rings that version 3 removed, v2.10.8. Its rings have no flags. */
+export const tempo: ProductFacts = {
+  name: 'tempo',
+  title: 'Tempo',
+  marks: [
+    'live_store',
+    'metrics_generator',
+    'backend_worker',
+    'usage_report',
+    'storage.trace',
+    'distributor.receivers',
+  ],
+  configRoute: '/status/config',
+  tenancy: {
+    tenant: 'single-tenant',
+    place: { yaml: 'multitenancy_enabled', flag: 'multitenancy.enabled' },
+    isOn: false,
+  },
+  rings: (settings) => {
+    const plain = (name: string, block: string, facts: Partial<RingFacts>): RingFacts =>
+      ring(name, flat(`${block}.ring`, undefined), {
+        key: settings.text({ yaml: `${block}.override_ring_key` }) || name,
+        periodMs: 5000,
+        ...facts,
+      });
+    const prefix = settings.text({ yaml: 'live_store.partition_ring.kvstore.prefix' });
+    const liveStores = plain('live-store', 'live_store', {
+      hash: 'trace-id',
+      reads: READ,
+      partitions: `${prefix ?? 'collectors/'}livestore-partitions`,
+      shardSize: { yaml: 'overrides.defaults.ingestion.tenant_shard_size' },
+    });
+    const stores = [ingesters(settings), liveStores];
+    return [
+      ...(isVersion3(settings) ? stores.reverse() : stores),
+      plain('distributor', 'distributor', { timeoutMs: 300_000 }),
+      plain('backend-worker', 'backend_worker', { strategy: 'quorum', hash: 'fnv1a-32' }),
+      plain('compactor', 'compactor', { strategy: 'quorum', hash: 'fnv1a-32' }),
+      plain('metrics-generator', 'metrics_generator', {
+        operation: 'Write',
+        strategy: 'quorum',
+        hash: 'trace-id',
+        reads: READ,
+      }),
+    ];
+  },
+};
+
+function isVersion3({ has }: Settings): boolean {
+  const hasNew = ['live_store', 'ingest', 'backend_worker', 'backend_scheduler'].some(has);
+  return hasNew && !has('ingester') && !has('compactor');
+}
+
+function ingesters(settings: Settings): RingFacts {
+  const factor = settings.text({ yaml: 'ingester.lifecycler.ring.replication_factor' });
+  const isExtending = settings.bool({ yaml: 'distributor.extend_writes' }) !== false;
+  return ring('ingester', lifecycler('ingester', undefined), {
+    key: settings.text({ yaml: 'ingester.override_ring_key' }) || 'ring',
+    periodMs: 5000,
+    timeoutMs: 300_000,
+    operation: isExtending ? 'Write' : 'WriteNoExtend',
+    strategy: factor === '2' ? 'any' : 'quorum',
+    hash: 'trace-id',
+    reads: READ,
+    shardSize: { yaml: 'overrides.defaults.ingestion.tenant_shard_size' },
+  });
+}

@@ -1,0 +1,121 @@
+import type { RingInspection } from '@ml/ring/page';
+import type { PartitionRing } from '@ml/ring/partition';
+import type { ReadStates } from '../products/facts.ts';
+import type { RingRules } from '../watch/ring-rules.ts';
+
+/** A ring at one moment, with all that decides how it fares. */
+export interface Case {
+  readonly inspection: RingInspection;
+  readonly unixMs: number;
+  readonly rules: RingRules;
+  /** The partition ring that {@link RingRules.partitions} names, if this node has it. */
+  readonly partitions?: PartitionRing | undefined;
+}
+
+/** Names the instances that are down although their heartbeats are still recent. */
+type IsDown = (id: string) => boolean;
+
+/** Shares of all keys, from 0 to 1. All 0 in a ring without keys. */
+export interface KeyVerdict {
+  readonly keys: readonly [lost: number, enough: number, all: number];
+  readonly holds: (id: string) => number;
+  /** Further keys that would fail without an instance. */
+  readonly lostWithout: (id: string) => number;
+  readonly lostWithoutZone: (zone: string) => number;
+}
+
+/** Which keys work, as `Get` of dskit answers with the ring's operation and strategy. */
+export function judgeKeys(ring: Case, isDown: IsDown): KeyVerdict {
+  if (ring.rules.strategy.value === 'list') {
+    return { keys: [0, 0, 0], holds: () => 0, lostWithout: () => 0, lostWithoutZone: () => 0 };
+  }
+  const writers = writersOf(ring);
+  const health = writers.keyHealth(ring.unixMs, isDown);
+  const hasNoWriter = writers.instances.length === 0 && ring.inspection.instances.length > 0;
+  return {
+    keys: hasNoWriter ? [1, 0, 0] : [health.lost, health.atQuorum, health.full],
+    holds: (id) => health.holds[writers.desc.positionOf(id)] ?? 0,
+    lostWithout: (id) => health.lostWithout[writers.desc.positionOf(id)] ?? 0,
+    lostWithoutZone: (zone) => health.lostWithoutZone[writers.zones.indexOf(zone)] ?? 0,
+  };
+}
+
+/** Whether queries work. Undefined if none depends on this ring, or its partition ring is missing. */
+export function judgeQueries(ring: Case, isDown: IsDown): boolean | undefined {
+  const { reads } = ring.rules;
+  return reads && queriesOf(ring, reads, isDown)?.([]);
+}
+
+/** The instances and zones that can each restart now, one at a time. */
+export function judgeRestarts(
+  ring: Case,
+  isDown: IsDown,
+): { readonly instances: ReadonlySet<string>; readonly zones: readonly string[] } {
+  const { inspection, unixMs, rules } = ring;
+  const { instances } = inspection;
+  const healthy = instances.filter(
+    ({ id }, at) => inspection.isWritable(at, unixMs) && !isDown(id),
+  );
+  const isList = rules.strategy.value === 'list';
+  const writers = writersOf(ring);
+  const safety = isList ? undefined : writers.restartSafety(unixMs, isDown, rules.drains);
+  // In a rollout, an instance that is LEAVING answers queries now, but will be down in a moment.
+  const reads = rules.reads?.filter((state) => state !== 'LEAVING');
+  const queries = reads && queriesOf(ring, reads, isDown);
+  const canStop = (ids: readonly string[]): boolean =>
+    ids.length < healthy.length && (reads === undefined || queries?.(ids) === true);
+  const safe = new Set(
+    healthy
+      .map(({ id }) => id)
+      .filter((id) => safety?.instances[writers.desc.positionOf(id)] !== 0 && canStop([id])),
+  );
+  const zones = rules.zones.value || rules.partitions !== undefined ? inspection.zones : [];
+  return {
+    instances: safe,
+    zones: zones.filter((zone) => {
+      const ids = healthy.filter((one) => one.zone === zone).map(({ id }) => id);
+      const isWritten = safety?.zones[writers.zones.indexOf(zone)] !== 0;
+      return zones.length > 1 && isWritten && ids.every((id) => safe.has(id)) && canStop(ids);
+    }),
+  };
+}
+
+/** Products that shard by tenant write to no read-only instance. */
+function writersOf({ inspection, rules }: Case): RingInspection {
+  return rules.shardSize === undefined ? inspection : inspection.shard('', 0);
+}
+
+/** Tells whether queries work with some more instances stopped. As `GetReplicationSetForOperation` of dskit. */
+function queriesOf(
+  { inspection, unixMs, rules, partitions }: Case,
+  reads: ReadStates,
+  isDown: IsDown,
+): ((stopped: readonly string[]) => boolean) | undefined {
+  const { instances, desc } = inspection;
+  if (instances.length === 0) return undefined;
+  const states: readonly string[] = reads;
+  const failed = instances.filter(
+    ({ id, state }, at) => !states.includes(state) || !inspection.isFresh(at, unixMs) || isDown(id),
+  );
+  const failedIds = new Set(failed.map(({ id }) => id));
+  if (rules.partitions !== undefined) {
+    if (partitions === undefined || partitions.partitions.length === 0) return undefined;
+    // Nothing has been written to a pending partition, and queriers leave it out.
+    const owners = partitions.partitions
+      .filter(({ state }) => state !== 'Pending')
+      .map(({ id }) =>
+        partitions.ownersOf(id).filter((one) => desc.has(one) && !failedIds.has(one)),
+      );
+    return (stopped) => owners.every((ids) => ids.some((id) => !stopped.includes(id)));
+  }
+  if (inspection.tokenOwners.tokens.length === 0) return () => false;
+  const factor = rules.factor.value;
+  if (rules.zones.value) {
+    const tolerated = Math.floor(Math.min(inspection.zones.length, factor) / 2);
+    const failedZones = new Set(failed.map(({ zone }) => zone));
+    return (stopped) =>
+      new Set([...failedZones, ...stopped.map((id) => desc.get(id)?.zone)]).size <= tolerated;
+  }
+  const required = Math.max(instances.length, factor) - Math.floor(factor / 2);
+  return (stopped) => instances.length - failed.length - stopped.length >= required;
+}

@@ -1,0 +1,217 @@
+import { ownRingOf, type RingFlags } from '@ml/ring/config';
+import type { RingKnowledge } from '../config/ring-knowledge.ts';
+import type { KeyHash, RingOperation, RingStrategy } from '../contract/schema.ts';
+import type { ToldRing } from '../member/shared-settings.ts';
+import { READ, type ReadStates } from '../products/facts.ts';
+import {
+  PRODUCTS,
+  type Product,
+  type ProductRing,
+  productOf,
+  type Sourced,
+} from '../products/product.ts';
+
+/** How a ring is judged. Gossip carries none of this. */
+export interface RingRules {
+  /** The product that the ring is known to belong to. */
+  readonly product: string | undefined;
+  /** Whether it is, or by its key seems to be, the ring of a Grafana product. */
+  readonly isForeign: boolean;
+  readonly factor: Sourced<number>;
+  readonly zones: Sourced<boolean>;
+  readonly excludedZones: Sourced<readonly string[]>;
+  readonly timeoutMs: Sourced<number>;
+  readonly periodMs: Sourced<number>;
+  readonly operation: Sourced<RingOperation>;
+  readonly strategy: Sourced<RingStrategy>;
+  readonly hash: Sourced<KeyHash | undefined>;
+  readonly shardSize?: Sourced<number> | undefined;
+  readonly reads?: ReadStates | undefined;
+  /** The key of the partition ring whose owners these instances are. */
+  readonly partitions?: string | undefined;
+  readonly onlyTenant?: string | undefined;
+  /** Whether a restarting instance stays in the ring as LEAVING for a while. */
+  readonly drains: boolean;
+}
+
+/** What the cluster itself reveals about a ring. */
+export interface Evidence {
+  /** The settings of those instances that run ml-server. */
+  readonly told: readonly ToldRing[];
+  readonly hasZones: boolean;
+  /** The usual time between two heartbeats, once some have been seen. */
+  readonly periodMs: number | undefined;
+  readonly hasPartitionRing: boolean;
+}
+
+/** The longest heartbeat timeout that a product or its Helm chart has. */
+const LONGEST_TIMEOUT_MS = 600_000;
+/** Mimir's chart allows five heartbeats in a timeout. */
+const PERIODS_IN_TIMEOUT = 5;
+
+const DEFAULT_RINGS: readonly ProductRing[] = Object.values(PRODUCTS).flatMap(
+  (facts) => productOf(facts, undefined).rings,
+);
+
+/** Our flags win for the node's own ring. Then come the product, what the instances tell, and assumptions. */
+export function rulesOf(
+  key: string,
+  flags: RingFlags,
+  { explicit, product, observesByDefault }: RingKnowledge,
+  evidence: Evidence,
+): RingRules {
+  const isOwn = key === ownRingOf(flags).key;
+  const isMember = isOwn && flags.mode === 'member';
+  // Without its configuration we do not know a product's prefixes.
+  const known =
+    product?.rings.find((ring) => ring.key === key) ??
+    product?.rings.find(
+      ({ facts }) => !product.hasConfig && !isMember && key.endsWith(`/${facts.key}`),
+    );
+  const rules =
+    product && known
+      ? productRules(product, known, evidence)
+      : ((isMember ? undefined : unknownProductRules(key, evidence)) ??
+        ourRules(flags, isMember, evidence));
+  const canSet = isOwn && observesByDefault !== true;
+  const config = product?.hasConfig ? '-product.config=<URL of a distributor>' : '-product.config';
+  const settle = <T>(setting: Sourced<T>, flag: string, value: T): Sourced<T> => {
+    if (isOwn && explicit.has(flag)) return { value, source: 'flag', origin: `-${flag}` };
+    if (setting.source !== 'assumed') return setting;
+    const ways = [...(rules.isForeign ? [config] : []), ...(canSet ? [`-${flag}`] : [])];
+    return {
+      value: explicit.has(flag) && flags.observe.includes(key) ? value : setting.value,
+      source: 'assumed',
+      origin: ways.join(' or ') || `-${flag} on an observer of this ring`,
+    };
+  };
+  return {
+    ...rules,
+    factor: settle(rules.factor, 'ring.replication-factor', flags.replicationFactor),
+    zones: settle(rules.zones, 'ring.zone-awareness-enabled', flags.zoneAwarenessEnabled),
+    excludedZones: settle(rules.excludedZones, 'ring.excluded-zones', flags.excludedZones),
+    timeoutMs: settle(rules.timeoutMs, 'ring.heartbeat-timeout', flags.heartbeatTimeoutMs),
+    periodMs: settle(rules.periodMs, 'ring.heartbeat-period', flags.heartbeatPeriodMs),
+  };
+}
+
+function productRules(product: Product, ring: ProductRing, evidence: Evidence): RingRules {
+  const { facts } = ring;
+  const { hasConfig } = product;
+  const fixed = <T>(value: T): Sourced<T> => ({ value, source: 'product-default' });
+  // A file shows no flags, and the Helm charts set some things with flags alone.
+  const doubted = <T>(setting: Sourced<T>, isDoubtful: boolean | undefined): Sourced<T> =>
+    setting.source === 'product-default' && isDoubtful === true ? assumed(setting.value) : setting;
+  const { periodMs: seenMs } = evidence;
+  const timeoutMs = ring.timeoutMs.value;
+  const isRefuted = !hasConfig || (seenMs !== undefined && timeoutMs > 0 && seenMs >= timeoutMs);
+  const isPeriodSet = ring.periodMs.source === 'product-config' && !isRefuted;
+  const mayUseKafka = !hasConfig && evidence.hasPartitionRing && facts.key === 'ring';
+  return {
+    product: product.facts.title,
+    isForeign: true,
+    factor: doubted(ring.factor, facts.places.factor && (!hasConfig || facts.hasHelmFactor)),
+    zones: doubted(ring.zones, facts.places.zones && evidence.hasZones),
+    excludedZones: ring.excludedZones,
+    timeoutMs: isRefuted ? assumedTimeout(evidence) : ring.timeoutMs,
+    periodMs: isPeriodSet ? ring.periodMs : (observedPeriod(evidence) ?? ring.periodMs),
+    operation: fixed(facts.operation),
+    strategy: mayUseKafka ? assumed(facts.strategy, '-product.config') : fixed(facts.strategy),
+    hash: fixed(facts.hash),
+    shardSize: ring.shardSize,
+    reads: facts.reads,
+    partitions: facts.partitions,
+    onlyTenant: product.onlyTenant,
+    drains: true,
+  };
+}
+
+/** For a key that some product has, under any prefix. What all these products have in common is no assumption. */
+function unknownProductRules(key: string, evidence: Evidence): RingRules | undefined {
+  const exact = DEFAULT_RINGS.filter((ring) => ring.key === key);
+  const rings =
+    exact.length > 0 ? exact : DEFAULT_RINGS.filter(({ facts }) => key.endsWith(`/${facts.key}`));
+  const [first] = rings;
+  if (first === undefined || evidence.told.length > 0) return undefined;
+  const common = <T>(of: (ring: ProductRing) => T, guess: T = of(first)): Sourced<T> =>
+    exact.length > 0 && rings.every((ring) => of(ring) === of(first))
+      ? { value: of(first), source: 'product-default' }
+      : assumed(guess, '-product.config');
+  const isFixed = rings.every(({ facts }) => facts.places.factor === undefined);
+  const strategy = common(({ facts }) => facts.strategy);
+  const mayUseKafka = evidence.hasPartitionRing && first.facts.key === 'ring';
+  return {
+    product: undefined,
+    isForeign: true,
+    ...guesses(evidence),
+    factor: isFixed ? common(({ factor }) => factor.value) : assumed(first.factor.value),
+    operation: common(({ facts }) => facts.operation),
+    strategy: mayUseKafka ? assumed(strategy.value, '-product.config') : strategy,
+    hash: common(({ facts }) => facts.hash, 'fnv1a-32'),
+    // The most lenient of the products' reads: what fails under it fails in all.
+    reads: rings.every(({ facts }) => facts.reads) ? READ : undefined,
+    partitions: exact.length === 1 ? first.facts.partitions : undefined,
+    drains: true,
+  };
+}
+
+/** For a ring of ml-server or of a program. */
+function ourRules(flags: RingFlags, isMember: boolean, evidence: Evidence): RingRules {
+  const ours = <T>(value: T): Sourced<T> => ({ value, source: 'default' });
+  const rules = {
+    product: undefined,
+    isForeign: false,
+    ...guesses(evidence),
+    factor: assumed(1),
+    operation: ours('Write' as const),
+    strategy: ours('quorum' as const),
+    hash: ours('fnv1a-32' as const),
+    drains: flags.finalSleepMs > 0 || !flags.unregisterOnShutdown,
+  };
+  if (isMember) {
+    return {
+      ...rules,
+      factor: ours(flags.replicationFactor),
+      zones: ours(flags.zoneAwarenessEnabled),
+      timeoutMs: ours(flags.heartbeatTimeoutMs),
+      periodMs: ours(flags.heartbeatPeriodMs),
+    };
+  }
+  const told = <T>(of: (ring: ToldRing) => T): Sourced<T> | undefined => {
+    const values = evidence.told.map(of).sort();
+    const value = values[values.length >> 1];
+    return value === undefined ? undefined : { value, source: 'members' };
+  };
+  return {
+    ...rules,
+    factor: told(({ factor }) => factor) ?? rules.factor,
+    zones: told(({ zones }) => zones) ?? rules.zones,
+    timeoutMs: told(({ timeoutMs }) => timeoutMs) ?? rules.timeoutMs,
+  };
+}
+
+function guesses(
+  evidence: Evidence,
+): Pick<RingRules, 'zones' | 'excludedZones' | 'timeoutMs' | 'periodMs'> {
+  return {
+    zones: evidence.hasZones ? assumed(false) : { value: false, source: 'observed' },
+    excludedZones: { value: [], source: 'default' },
+    timeoutMs: assumedTimeout(evidence),
+    periodMs: observedPeriod(evidence) ?? assumed(5000),
+  };
+}
+
+/** Long enough that no live instance is called silent. */
+function assumedTimeout({ periodMs }: Evidence): Sourced<number> {
+  return assumed(
+    periodMs === undefined ? LONGEST_TIMEOUT_MS : Math.max(60_000, PERIODS_IN_TIMEOUT * periodMs),
+  );
+}
+
+function observedPeriod({ periodMs }: Evidence): Sourced<number> | undefined {
+  return periodMs === undefined ? undefined : { value: periodMs, source: 'observed' };
+}
+
+function assumed<T>(value: T, origin?: string): Sourced<T> {
+  return { value, source: 'assumed', origin };
+}

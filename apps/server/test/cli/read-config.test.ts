@@ -1,0 +1,141 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { type Loaded, readConfig, readFlags } from '../../src/cli/read-config.ts';
+import type { ProductRing } from '../../src/products/product.ts';
+
+const dir = mkdtempSync(join(tmpdir(), 'ml-server-'));
+afterAll(() => rmSync(dir, { recursive: true }));
+
+const LOKI =
+  'schema_config: {}\nmemberlist:\n  join_members: [a, b]\n  cluster_label: logs\n  bind_port: 1\n';
+const SHARED = '-config.ignore-unknown -config.file=FILE';
+
+function load(text: string, line = '-product.config=FILE', env = {}): Loaded {
+  const path = join(dir, 'product.yaml');
+  writeFileSync(path, text);
+  return readConfig(readFlags(line.split(' ').map((one) => one.replace('FILE', path))), env);
+}
+
+function ringOf({ knowledge }: Loaded, name: string): ProductRing {
+  return knowledge.product?.rings.find(({ facts }) => facts.name === name) ?? expect.fail(name);
+}
+
+describe("a product's file", () => {
+  test('makes an observer of its ingesters that joins as the product does, at its own port', () => {
+    const { config } = load(LOKI);
+    expect(config.ring).toMatchObject({ mode: 'observer', observe: ['collectors/ring'] });
+    expect(config.memberlist).toMatchObject({
+      joinMembers: ['a', 'b'],
+      label: 'logs',
+      bindPort: 7946,
+    });
+    expect(
+      load(LOKI, '-product.config=FILE -memberlist.join=c').config.memberlist.joinMembers,
+    ).toEqual(['c']);
+  });
+
+  test.each([
+    [SHARED, 'observer'],
+    [`${SHARED} -ring.mode=member`, 'member'],
+    [`${SHARED} -ring.replication-factor=1`, 'member'],
+    [`${SHARED} -ring.heartbeat-timeout=2m`, 'observer'],
+    ['-product.config=FILE -ring.replication-factor=1', 'observer'],
+    ['-product.config=FILE -ring.key=workers', 'member'],
+  ])('with %s the node is a(n) %s', (line, mode) => {
+    expect(load(LOKI, line).config.ring.mode).toBe(mode);
+  });
+
+  test('keeps a member out of a ring that it has renamed', () => {
+    const text = 'live_store: {}\ndistributor:\n  override_ring_key: workers\n';
+    expect(() => load(text, '-product.config=FILE -ring.key=workers')).toThrow(
+      'the distributor ring of Tempo',
+    );
+    expect(load(text).config.ring.observe).toEqual(['collectors/live-store']);
+  });
+
+  test("yields to the product's flags", () => {
+    const loaded = load(
+      LOKI,
+      `${SHARED} -distributor.zone-awareness-enabled -distributor.replication-factor 5`,
+    );
+    expect(ringOf(loaded, 'ingester')).toMatchObject({
+      zones: {
+        value: true,
+        source: 'product-config',
+        origin: '-distributor.zone-awareness-enabled',
+      },
+      factor: { value: 5 },
+    });
+  });
+
+  test("hands Loki's common block down as Loki does", () => {
+    const common =
+      'common:\n  replication_factor: 2\n  ring: { replication_factor: 7, heartbeat_timeout: 9m }\n';
+    const loaded = load(LOKI + common);
+    expect(ringOf(loaded, 'ingester')).toMatchObject({
+      factor: { value: 2, origin: 'common.replication_factor' },
+      timeoutMs: { value: 540_000, origin: 'common.ring.heartbeat_timeout' },
+      periodMs: { value: 15_000 },
+    });
+    expect([ringOf(loaded, 'ruler').key, ringOf(load(LOKI), 'ruler').key]).toEqual([
+      'collectors/rulers',
+      'rulers/rulers',
+    ]);
+    expect(ringOf(loaded, 'pattern-ring').factor.value).toBe(1);
+  });
+
+  test.each([
+    ['with a BOM, CRLF and nulls', `\ufeff---\n${LOKI}ingester: null\n`.replaceAll('\n', '\r\n')],
+    [
+      'in the output of helm template',
+      `kind: Service\n---\nkind: ConfigMap\ndata:\n  runtime.yaml: '{}'\n  config.yaml: |\n${LOKI.replace(/^/gm, '    ')}`,
+    ],
+    ['in a Secret', `kind: Secret\ndata:\n  config.yaml: ${btoa(LOKI)}\n`],
+  ])('is read %s', (_how, text) => {
+    for (const line of [undefined, SHARED])
+      expect(load(text, line).config.memberlist.label).toBe('logs');
+  });
+
+  test('has its variables expanded by the rules of its product, once', () => {
+    const text =
+      'blocks_storage: {}\nmemberlist:\n  join_members: [§{SEED:a:1}]\n  cluster_label: §L\n'.replaceAll(
+        '§',
+        '$',
+      );
+    const { memberlist } = load(text, `${SHARED} -config.expand-env`, { L: 'x$y' }).config;
+    expect(memberlist).toMatchObject({ joinMembers: ['a:1'], label: 'x$y' });
+  });
+
+  test.each([
+    ['memberlist: {}', '-product.name'],
+    [`${LOKI}common:\n  replication_factor: three`, 'common.replication_factor'],
+    [`${LOKI}common:\n  replication_factor: $\{RF}`, '-config.expand-env'],
+    [`${LOKI}a: [`, 'line 6'],
+    ['#'.repeat(2 ** 20 + 1), 'limit of 1 MiB'],
+    ['kind: ConfigMap\ndata: {}', 'hold no configuration'],
+  ])('is refused with the cause (%#)', (text, cause) => {
+    expect(() => load(text)).toThrow(cause);
+  });
+});
+
+test('-config.ignore-unknown lists what it skips, and warns of TLS and of typos in our blocks', () => {
+  const text = `${LOKI}  tls_enabeld: true
+membrlist: { a: 1 }
+server:
+  grpc_listen_port: 9095
+  http_listen_network: tcp
+  http_listen_prot: 80
+  http_tls_config: { cert_file: tls.pem }
+`;
+  const { keys, warnings } = load(text, `${SHARED} -target=all -memberlist.lable=x`).skipped;
+  expect(keys).toEqual(expect.arrayContaining(['schema_config', 'server.grpc_listen_port']));
+  expect(warnings.map((warning) => warning.split(' ')[0])).toEqual([
+    '-memberlist.lable',
+    'memberlist.tls_enabeld',
+    'membrlist',
+    'server.http_listen_prot',
+    'server.http_tls_config',
+  ]);
+});
