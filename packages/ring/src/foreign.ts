@@ -1,7 +1,8 @@
 import { MlError, type Runtime } from '@ml/runtime';
-import type { InstanceIdentity } from './lifecycle/types.ts';
 import type { InstanceDesc } from './model/instance.ts';
 import type { Ring } from './ring.ts';
+
+type Identity = Pick<InstanceDesc, 'id' | 'addr'>;
 
 /** The names of the rings of Pyroscope, Mimir, Loki and Tempo: their keys without the prefix. R-53 */
 const RING_NAMES: readonly string[] = [
@@ -58,7 +59,7 @@ export class ForeignRingError extends MlError<'ML_RING_FOREIGN'> {
 }
 
 /** Why this program must not be a member of the ring: it holds an instance of another system. */
-export function foreignRing(ring: Ring, own: InstanceIdentity): ForeignRingError | undefined {
+export function foreignRing(ring: Ring, own: Identity): ForeignRingError | undefined {
   // Heartbeats do not count: those of Mimir may be minutes apart, far beyond our timeout.
   const other = ring.instances.find((one) => one.id !== own.id && isForeign(ring.key, one, own));
   return other && new ForeignRingError(ring.key, other);
@@ -68,7 +69,7 @@ export function foreignRing(ring: Ring, own: InstanceIdentity): ForeignRingError
  * An entry does not name its program, and both prefix and key can be configured. So under an unusual key it takes two of
  * three signs: the ring's name, the port, the host name. A sign that our own instance shares does not count.
  */
-function isForeign(key: string, { id, addr }: InstanceDesc, own: InstanceIdentity): boolean {
+function isForeign(key: string, { id, addr }: InstanceDesc, own: Identity): boolean {
   if (FOREIGN_KEYS.has(key)) return true;
   const signs = [
     RING_NAMES.includes(key.slice(key.lastIndexOf('/') + 1)),
@@ -81,7 +82,7 @@ function isForeign(key: string, { id, addr }: InstanceDesc, own: InstanceIdentit
 /** Calls `leave` if the ring turns out to be another system's: a member that starts alone finds its instances later. */
 export async function leaveIfForeign(
   ring: Ring,
-  own: InstanceIdentity,
+  own: Identity,
   { log }: Runtime,
   leave: (refusal: ForeignRingError) => Promise<void>,
 ): Promise<void> {
