@@ -14,6 +14,7 @@ export interface Item {
 
 /** Hashes are below this, so that the sum of two is still exact. */
 export const HASH_RANGE: number = 2 ** 52;
+const WORD = 2 ** 32;
 
 /**
  * Last write wins. Ties are broken as in `LwwMap`, so that members of f3c18ef agree: the tombstone wins, then the larger
@@ -33,20 +34,28 @@ export function hashOfKey({ map, key }: Pick<Item, 'map' | 'key'>): number {
 
 /** Covers all that {@link supersedes} compares. Part of the wire format. */
 export function hashOfVersion({ stamp, ttlMs, json = '' }: Item, keyHash: number): number {
-  return hashOf(json, hashOf(`${stamp} ${ttlMs}`, keyHash));
+  return hashOf(json, fold(fold(keyHash, stamp), ttlMs));
+}
+
+function fold(hash: number, number: number): number {
+  return finish(hash ^ number, (hash / WORD) ^ mix(number / WORD));
 }
 
 /** Two multiply-and-rotate lanes over the UTF-16 code units, each finished with MurmurHash3's mixer. Not cryptographic. */
 function hashOf(text: string, seed: number): number {
   let low = seed ^ text.length;
-  let high = (seed / 2 ** 32) ^ 0x9e3779b9;
+  let high = (seed / WORD) ^ 0x9e3779b9;
   for (let at = 0; at < text.length; at += 1) {
     const unit = text.charCodeAt(at);
     low = Math.imul(((low << 5) | (low >>> 27)) ^ unit, 0xcc9e2d51);
     high = Math.imul(((high << 13) | (high >>> 19)) ^ unit, 0x1b873593);
   }
-  low = mix(low ^ mix(high));
-  return (mix(high ^ low) >>> 12) * 2 ** 32 + (low >>> 0);
+  return finish(low, high);
+}
+
+function finish(low: number, high: number): number {
+  const mixed = mix(low ^ mix(high));
+  return (mix(high ^ mixed) >>> 12) * WORD + (mixed >>> 0);
 }
 
 function mix(word: number): number {

@@ -54,7 +54,11 @@ export class AntiEntropy {
 
   /** Resolves when this member has all that the peer had at the call. @throws as `Peers.request` */
   async pull(peer: Peer): Promise<void> {
-    const pull = this.#lastPull.then(async () => this.#fill(peer, await this.#gaps(peer)));
+    const pull = this.#lastPull.then(async () => {
+      const gaps = await this.#gaps(peer);
+      // Two requests in flight, so that the peer encodes one batch while this member merges another.
+      await Promise.all([this.#fill(peer, gaps), this.#fill(peer, gaps)]);
+    });
     this.#lastPull = pull.catch((_rethrown) => {});
     await pull;
   }

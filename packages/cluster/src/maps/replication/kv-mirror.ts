@@ -82,10 +82,11 @@ export class KvMirror {
   drop(): void {
     const { kv } = this.#options;
     this.#isExporting = false;
+    this.#tooLarge.clear();
+    if (this.#imported.size === 0) return;
     this.update();
     for (const name of this.#imported.keys()) kv.forget(KEY_PREFIX + name);
     this.#imported.clear();
-    this.#tooLarge.clear();
   }
 
   changed({ map, key }: Entry): void {
