@@ -197,6 +197,17 @@ describe('leave()', () => {
     expect(all.flatMap(warningsOf)).toEqual([]);
   });
 
+  test('waits for the only other member while that is paused and declared dead', async () => {
+    const world = new World(1, LAN);
+    const [a, b] = await world.start(['a', 'b']);
+    const frozen = b.freeze();
+    await world.runtime.runFor(4000);
+    await mapOf(a).set('x', 1);
+    world.runtime.timers.after(8000, () => frozen[Symbol.dispose]());
+    await world.runtime.settle(stop(a));
+    expect(await world.runtime.settle(mapOf(b).get('x'))).toBe(1);
+  });
+
   test('warns when nobody could take its writes', async () => {
     const world = new World(1, LAN);
     const [a, b] = await world.start(['a', 'b']);

@@ -2,6 +2,8 @@ import { Deferred, onAbort, type Runtime } from '@ml/runtime';
 import type { Peer, Peers } from './peers.ts';
 
 const RETRY_MS = 100;
+/** A member that was declared dead this recently may only be paused, and is worth waiting for. */
+const RECENTLY_MS = 60_000;
 
 export interface HandoverOptions {
   readonly runtime: Runtime;
@@ -20,13 +22,14 @@ export async function handOver(options: HandoverOptions): Promise<HandoverResult
   const result = new Deferred<HandoverResult>();
   const offered = new Set<Peer>();
   const stays = ({ phase }: Peer): boolean => phase !== 'leaving';
+  const isAlone = (): boolean => !peers.all.some(stays) && !peers.hasLost(RECENTLY_MS);
 
   async function offer(peer: Peer): Promise<void> {
     offered.add(peer);
     try {
       await handTo(peer);
       if (stays(peer)) result.resolve('done');
-      else if (!peers.all.some(stays)) result.resolve('alone');
+      else if (isAlone()) result.resolve('alone');
     } catch (err) {
       runtime.log.debug({ member: peer.member.id, err }, 'handing over the maps failed');
     }
@@ -34,9 +37,8 @@ export async function handOver(options: HandoverOptions): Promise<HandoverResult
   }
 
   function offerToAll(): void {
-    const staying = peers.all.filter(stays);
-    if (staying.length === 0) result.resolve('alone');
-    for (const peer of staying) if (!offered.has(peer)) void offer(peer);
+    if (isAlone()) result.resolve('alone');
+    for (const peer of peers.all) if (stays(peer) && !offered.has(peer)) void offer(peer);
   }
 
   using _retries = runtime.timers.every(RETRY_MS, offerToAll);

@@ -58,9 +58,10 @@ export class Peers {
     return [...this.#peers.values()];
   }
 
-  /** Whether a member was declared dead whose process may still run. */
-  get hasLost(): boolean {
-    return this.#lostAt.size > 0;
+  /** Whether a member whose process may still run was declared dead within this time. */
+  hasLost(withinMs: number = Number.POSITIVE_INFINITY): boolean {
+    const since = this.#options.runtime.clock.now() - withinMs;
+    return [...this.#lostAt.values()].some((at) => at >= since);
   }
 
   [Symbol.iterator](): Iterator<Peer> {

@@ -164,7 +164,7 @@ export class Replicator {
     });
     if (result === 'done') return;
     const items = table.sizes().reduce((sum, size) => sum + size.items, 0);
-    if (result === 'alone' && !this.#peers.hasLost) {
+    if (result === 'alone' && !this.#peers.hasLost()) {
       runtime.log.info({ items }, 'the last member that holds the maps is leaving');
     } else {
       runtime.log.warn(
@@ -234,7 +234,7 @@ export class Replicator {
     });
     const onEnd = (): void => {
       limit[Symbol.dispose]();
-      if (!this.isLoaded && this.#peers.hasLost && this.#peers.all.length === 0) {
+      if (!this.isLoaded && this.#peers.hasLost() && this.#peers.all.length === 0) {
         this.#runtime.log.warn({}, 'lost contact while catching up: the maps may be incomplete');
       }
       this.mirror.update();
