@@ -36,6 +36,17 @@ describe('persistent connections, S-50', () => {
     }
   });
 
+  test('are not checked while there is no gossip', async () => {
+    await using cluster = new SimCluster();
+    const config = { ring: { mode: 'observer' } } as const;
+    const gossip = { probeIntervalMs: 0, pushPullIntervalMs: 0 };
+    for (const name of ['a', 'b']) cluster.add(name, { canKeepConnections: true, config, gossip });
+    await cluster.start(60_000);
+    const before = cluster.network.totalTraffic();
+    await cluster.runtime.runFor(600_000);
+    expect(cluster.network.totalTraffic()).toEqual(before);
+  });
+
   test.each([{ cluster: { persistentConnections: false } }, { compat: { strict: true } }])(
     'are not used with a node that has %j',
     async (config) => {

@@ -8,7 +8,7 @@ import type { Transport } from '@ml/transport';
 import { SimNetwork } from '@ml/transport/sim';
 import type { RingKnowledge } from '../../src/config/ring-knowledge.ts';
 import { type ServerConfig, serverSection } from '../../src/config/server-config.ts';
-import { ClusterMember } from '../../src/member/member.ts';
+import { ClusterMember, type ClusterMemberOptions } from '../../src/member/member.ts';
 import { ClusterWatch } from '../../src/watch/cluster-watch.ts';
 
 export class SimMember {
@@ -74,6 +74,7 @@ export class SimCluster implements AsyncDisposable {
       /** The IP that it tells others; its own unless given. */
       advertised?: string;
       canKeepConnections?: boolean;
+      gossip?: ClusterMemberOptions['gossip'];
     } = {},
   ): SimMember {
     const ip = `10.0.0.${this.members.length + 1}`;
@@ -99,6 +100,7 @@ export class SimCluster implements AsyncDisposable {
       resolver: this.zone,
       metrics,
       version: '1.2.3',
+      gossip: options.gossip,
       canKeepConnections: options.canKeepConnections ?? false,
     });
     const made = new SimMember(member, config, metrics, ip, runtime, options.knowledge);

@@ -23,6 +23,8 @@ export interface ConnectionOptions {
   /** Identifies the numbering of `queue`. */
   readonly session: number;
   readonly runtime: Runtime;
+  /** Whether to leave out the regular checks. */
+  readonly isGossipOnly?: boolean | undefined;
   /** It has become overdue, or the other side has closed it. */
   readonly onTrouble: () => void;
 }
@@ -32,7 +34,7 @@ export class Connection implements Disposable {
   /** The member that relays it, if one does. */
   readonly via: string | undefined;
   readonly #options: ConnectionOptions;
-  readonly #checks: Timer;
+  readonly #checks: Timer | undefined;
   /** Frames that have no number and are never resent. They overtake the queue. */
   #unnumbered: Uint8Array[] = [];
   #unnumberedBytes = 0;
@@ -54,7 +56,9 @@ export class Connection implements Disposable {
     this.#options = options;
     this.via = dialled.via;
     this.#checkedAt = runtime.clock.now();
-    this.#checks = runtime.timers.every(CHECK_INTERVAL_MS, () => this.#checkRegularly());
+    if (options.isGossipOnly !== true) {
+      this.#checks = runtime.timers.every(CHECK_INTERVAL_MS, () => this.#checkRegularly());
+    }
     queue.rewind();
     if (dialled.acknowledges) {
       this.sendUnnumbered(valueFrame(FRAME.resume, [session, queue.acknowledged]));
@@ -104,7 +108,7 @@ export class Connection implements Disposable {
     if (!this.#isOpen) return;
     const { dialled, queue, runtime } = this.#options;
     this.#isOpen = false;
-    this.#checks[Symbol.dispose]();
+    this.#checks?.[Symbol.dispose]();
     this.#overdueTimer?.[Symbol.dispose]();
     // Such a member would not recognise duplicates.
     if (!dialled.acknowledges) queue.acknowledge();

@@ -22,6 +22,7 @@ export function prepareConnectedCluster(
     runtime: options.runtime,
     label: options.gossip?.label ?? '',
     self: () => ({ name: node.kv.name, address: node.address, meta: NO_META }),
+    isGossipOnly: true,
     onFrame: ignore,
     onEnded: ignore,
     onReturned: ignore,

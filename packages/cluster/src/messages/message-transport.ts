@@ -21,6 +21,8 @@ const MAX_WAITING_BEFORE_PACKET = 64 * 1024;
 const MAX_PACKET_BYTES = 1024 * 1024;
 /** A link is checked when nothing has come back for this long after a gossip packet. */
 const SILENCE_LIMIT_MS = 3000;
+/** The same with `isGossipOnly`. Meanwhile gossip's own retransmissions and indirect probes make up for a broken link. */
+const GOSSIP_SILENCE_LIMIT_MS = 30_000;
 /** Time for the greeting. */
 const GREETING_LIMIT_MS = 5000;
 /** How long a connection is kept to somebody who is not a member yet, or not any more. */
@@ -49,6 +51,11 @@ export interface MessageTransportOptions {
   readonly onStranger?: (peer: Peer) => void;
   /** So many messages waited for a member that is gone, and are dropped. */
   readonly onDropped: (member: Peer, count: number) => void;
+  /**
+   * No messages will be sent. Then nothing is relayed, and idle connections are left to TCP keepalive: checking them would
+   * cost more CPU time than all probes. Default false.
+   */
+  readonly isGossipOnly?: boolean;
   /** What an observer is told. Default: observers are turned away. */
   readonly report?: () => unknown;
 }
@@ -136,7 +143,8 @@ export class MessageTransport implements Transport {
     if (connected.isSuspect) this.#options.inner.sendPacket(to, bytes);
     const now = this.#options.runtime.clock.now();
     connected.silentSince ??= now;
-    if (now - connected.silentSince < SILENCE_LIMIT_MS) return;
+    const limitMs = this.#options.isGossipOnly ? GOSSIP_SILENCE_LIMIT_MS : SILENCE_LIMIT_MS;
+    if (now - connected.silentSince < limitMs) return;
     connected.silentSince = undefined;
     connection.check();
   }
@@ -235,7 +243,7 @@ export class MessageTransport implements Transport {
     this.forget(peer.name);
     // The member that had this address has probably ended, and dialling it proves that.
     this.#byAddress.get(address)?.outgoing.redial();
-    const { inner, runtime, label, self, onReturned, onDropped } = this.#options;
+    const { inner, runtime, label, self, onReturned, onDropped, isGossipOnly } = this.#options;
     const connected: Connected = {
       peer,
       outgoing: new Outgoing({
@@ -244,7 +252,8 @@ export class MessageTransport implements Transport {
         transport: inner,
         runtime,
         log: this.#log,
-        relays: () => this.#reachable().map((each) => each.peer),
+        isGossipOnly,
+        relays: () => (isGossipOnly ? [] : this.#reachable().map((each) => each.peer)),
         onFate: (fate) => this.#onFate(connected, fate),
         onReturned: () => onReturned(peer),
         onDropped: (count) => onDropped(peer, count),

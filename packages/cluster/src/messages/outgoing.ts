@@ -28,6 +28,7 @@ export type SendOutcome = 'sent' | 'gone' | 'full';
 
 export interface OutgoingOptions extends Omit<DialOptions, 'signal'> {
   readonly log: LimitedLog;
+  readonly isGossipOnly?: boolean | undefined;
   /** The members that can be asked to relay. */
   readonly relays: () => readonly Peer[];
   /** {@link Outgoing.fate} is known. Repeated until the member is declared dead. */
@@ -253,6 +254,7 @@ export class Outgoing implements Disposable {
       queue: this.#queue,
       session: this.#session,
       runtime,
+      isGossipOnly: this.#options.isGossipOnly,
       onTrouble: () => this.#wake.resolve(),
     });
     if (this.#isDead) onReturned();

@@ -7,6 +7,8 @@ import type { TcpSockets } from './sockets.ts';
 
 /** With TLS, how long to wait for the receiver of a packet to close the connection. See packet-sender.ts. */
 const TLS_LINGER_MS = 1000;
+/** Shorter than the idle timeouts of cloud NAT gateways and load balancers, which begin at 4 minutes. */
+const KEEPALIVE_MS = 120_000;
 
 /** The sockets of the operating system. Closing them disposes `security`. */
 export function nodeSockets(security: Security | undefined): TcpSockets {
@@ -17,9 +19,9 @@ export function nodeSockets(security: Security | undefined): TcpSockets {
       const options = { host: to.host, port: to.port, noDelay: true, allowHalfOpen: true };
       const tls = security?.connectOptions(to);
       if (security === undefined || tls === undefined) {
-        return new NodeTcpSocket(connect(options), to, {});
+        return new NodeTcpSocket(connect(options).setKeepAlive(true, KEEPALIVE_MS), to, {});
       }
-      const socket = connectTls({ ...options, ...tls });
+      const socket = connectTls({ ...options, ...tls }).setKeepAlive(true, KEEPALIVE_MS);
       socket.once('secureConnect', () => security.supervise(socket, to, 'client'));
       return new NodeTcpSocket(socket, to, { security });
     },
