@@ -1,0 +1,88 @@
+# kubectl create secret generic shop \
+#   --from-literal=CLUSTER_SECRET=$(openssl rand -hex 32) --from-literal=SESSION_SECRET=$(openssl rand -hex 32)
+apiVersion: v1
+kind: Service
+metadata:
+  name: shop-gossip
+spec:
+  clusterIP: None
+  # A pod gets ready by finding the others, so DNS has to list it before.
+  publishNotReadyAddresses: true
+  selector:
+    app: shop
+  ports:
+    - name: gossip
+      port: 7946
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: shop
+spec:
+  selector:
+    app: shop
+  ports:
+    - name: http
+      port: 80
+      targetPort: http
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: shop
+spec:
+  replicas: 3
+  # State lives in memory: a new pod must be ready before an old one goes.
+  strategy:
+    rollingUpdate:
+      maxSurge: 1
+      maxUnavailable: 0
+  selector:
+    matchLabels:
+      app: shop
+  template:
+    metadata:
+      labels:
+        app: shop
+    spec:
+      # 5 s of preStop, and up to 25 s of shutdown().
+      terminationGracePeriodSeconds: 35
+      containers:
+        - name: shop
+          image: shop:1
+          env:
+            - name: JOIN
+              value: dns+shop-gossip:7946
+          envFrom:
+            - secretRef:
+                name: shop
+          ports:
+            - name: http
+              containerPort: 3000
+            - name: gossip
+              containerPort: 7946
+          readinessProbe:
+            httpGet:
+              path: /ready
+              port: http
+            periodSeconds: 2
+          # Liveness must not depend on the cluster, or a partition would restart every pod.
+          livenessProbe:
+            tcpSocket:
+              port: http
+            initialDelaySeconds: 70
+          lifecycle:
+            # Load balancers learn of the termination only after it has begun.
+            preStop:
+              exec:
+                command: [sleep, "5"]
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: shop
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app: shop

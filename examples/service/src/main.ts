@@ -1,0 +1,58 @@
+import { createServer } from 'node:http';
+import { joinCluster } from '@ml/cluster';
+import { socketIoAdapter } from '@ml/cluster/socket.io';
+import cron from 'node-cron';
+import { register } from 'prom-client';
+import { Server } from 'socket.io';
+import { createApp } from './app.ts';
+
+const {
+  JOIN = '',
+  CLUSTER_HOST,
+  CLUSTER_PORT,
+  PORT = '3000',
+  SCHEDULE = '0 3 * * *',
+} = process.env;
+const { CLUSTER_SECRET, SESSION_SECRET } = process.env;
+if (!CLUSTER_SECRET || !SESSION_SECRET) {
+  throw new TypeError('set CLUSTER_SECRET and SESSION_SECRET, each from: openssl rand -hex 32');
+}
+
+const cluster = await joinCluster({
+  label: 'shop',
+  join: JOIN.split(',').filter(Boolean),
+  secret: CLUSTER_SECRET,
+  metrics: register,
+  ...(CLUSTER_HOST && { host: CLUSTER_HOST }),
+  ...(CLUSTER_PORT && { port: Number(CLUSTER_PORT) }),
+});
+
+// The job must be idempotent: if its process dies, another one starts it again through `rerun`.
+const report = (due: Date): void => console.log(`report for ${due.toISOString()}`);
+cron.setRunCoordinator(cluster.once({ rerun: (_job, due) => report(due) }));
+cron.schedule(SCHEDULE, ({ date }) => report(date), { name: 'report', distributed: true });
+
+const server = createServer(createApp(cluster, SESSION_SECRET));
+// With WebSockets alone, the load balancer needs no sticky sessions.
+const io = new Server(server, {
+  adapter: socketIoAdapter(cluster),
+  transports: ['websocket'],
+  serveClient: false,
+});
+io.on('connection', (socket) => {
+  socket.on('say', (text: unknown) => io.emit('said', String(text)));
+});
+
+// Kubernetes and Docker send SIGTERM, PM2 sends SIGINT. Closing Socket.IO also closes the HTTP server.
+for (const signal of ['SIGTERM', 'SIGINT']) {
+  process.once(signal, async () => {
+    await cluster.shutdown({ drain: () => io.close() });
+    process.exit();
+  });
+}
+
+await cluster.ready();
+server.listen(Number(PORT), () => {
+  console.log(`serving on port ${PORT} as member ${cluster.address}`);
+  process.send?.('ready');
+});
