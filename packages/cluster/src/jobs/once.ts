@@ -153,7 +153,7 @@ export class OnceService implements Once {
     }
     if (ageMs > MAX_AGE_MS) {
       const problem = `it was due at ${fieldsOf(id).due}, more than ${MAX_AGE_MS / 1000} s ago`;
-      this.#reporter.lost(id, problem);
+      this.#reporter.missed(id, problem);
       throw new FireError(job, problem);
     }
     return { job, at: Math.trunc(at) };

@@ -74,6 +74,13 @@ export class Reporter {
     this.#log.error({ ...fieldsOf(run), reason }, 'a scheduled run is lost');
   }
 
+  /** This process has stopped trying, and cannot tell what the others have done. */
+  missed(run: RunId, reason: string): void {
+    this.#count('lost', run);
+    const fields = { ...fieldsOf(run), reason };
+    this.#log.error(fields, 'a scheduled run is lost, unless another process has started it');
+  }
+
   delayed(run: RunId, reason: string): void {
     this.#limitedLog.warn({ ...fieldsOf(run), reason }, 'scheduled runs are delayed');
   }

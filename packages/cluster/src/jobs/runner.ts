@@ -290,7 +290,7 @@ export class Runner {
 
   #giveUp(entry: Entry, reason: string, hindrance: Hindrance | undefined): void {
     this.#parts.arbiter.withdraw(entry);
-    this.#parts.reporter.lost(entry, reason);
+    this.#parts.reporter.missed(entry, reason);
     if (hindrance !== undefined) entry.caller?.reject(hindrance.error(nameOf(entry)));
     this.#decide(entry);
     this.#close(entry);
@@ -303,7 +303,7 @@ export class Runner {
       await sleep(runtime, ANSWER_MS, { signal });
       const runs = await arbiter.history(id.job);
       const isStarted = peers.verdict(id) === 'theirs' || runs.some(({ at }) => at >= id.at);
-      if (!isStarted) reporter.lost(id, reason);
+      if (!isStarted) reporter.missed(id, reason);
     } catch (err) {
       runtime.log.debug({ ...fieldsOf(id), err }, 'could not confirm that a run has started');
     }

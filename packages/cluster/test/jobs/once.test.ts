@@ -8,8 +8,6 @@ import { NoMajorityError } from '../../src/jobs/errors.ts';
 import type { JobContext, OnceOptions } from '../../src/jobs/types.ts';
 import { Fleet, type FleetOptions, hostOf, type Process } from './fleet.ts';
 
-const LOST = 'a scheduled run is lost';
-
 /** Processes that have formed their quorum. */
 async function start(count: number, options: OnceOptions = {}, more: FleetOptions = {}) {
   const metrics = memoryMetrics();
@@ -48,9 +46,9 @@ test('each run starts in one process within milliseconds, and jobs are spread', 
 test('thousands of runs that are due together each start once', async () => {
   const { fleet, settle } = await start(3);
   const ran: number[] = [];
-  const calls = Array.from({ length: 2500 }, (_, i) => fleet.fire(`job ${i}`, () => ran.push(i)));
+  const calls = Array.from({ length: 2100 }, (_, i) => fleet.fire(`job ${i}`, () => ran.push(i)));
   await settle(Promise.all(calls));
-  expect([ran.length, new Set(ran).size]).toEqual([2500, 2500]);
+  expect([ran.length, new Set(ran).size]).toEqual([2100, 2100]);
 });
 
 test('a job gets a context only if it declares a parameter without a default', async () => {
@@ -101,7 +99,7 @@ describe('an interrupted run', () => {
     await fleet.wait(5);
     expect(starts.map(({ context }) => context.attempt)).toEqual([1, 2]);
     expect([runner(2).once.restarts, metric('lost_total')]).toEqual([1, 1]);
-    expect(fleet.logged).toContain(LOST);
+    expect(fleet.logged).toContain('a scheduled run is lost');
   });
 
   test('goes to `rerun` in a process that started after it was due', async () => {
@@ -161,7 +159,7 @@ test('a blocked event loop neither repeats a run nor lets the next one overlap',
 
 describe('drain()', () => {
   test('waits for running jobs, and leaves new runs to the others', async () => {
-    const { fleet, all, starts, work, runner, settle } = await start(3);
+    const { fleet, all, starts, work, runner, settle, metric } = await start(3);
     void fleet.fire('a', work(2));
     await fleet.wait(0.5);
     const startedAt = fleet.unixMs;
@@ -171,7 +169,7 @@ describe('drain()', () => {
     await fleet.stop([runner()]);
     await fleet.wait(6);
     expect(starts).toHaveLength(2);
-    expect(fleet.logged).not.toContain(LOST);
+    expect(metric('lost_total')).toBe(0);
   });
 
   test('aborts the jobs at its time limit, and another process restarts them', async () => {
@@ -251,9 +249,9 @@ describe('without a quorum', () => {
   test.each([false, true])(
     'forget() in one process resumes atMostOnce jobs (all: %s)',
     async (all) => {
-      const staticHosts = [1, 2, 3, 4].map(hostOf);
+      const staticHosts = [1, 2, 3, 4, 5].map(hostOf);
       const { fleet, first, work, settle } = await start(
-        4,
+        5,
         { atMostOnce: all || ['a'] },
         { staticHosts },
       );

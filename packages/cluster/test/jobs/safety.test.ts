@@ -87,6 +87,14 @@ describe('a follower', () => {
     expect(a.granted).toHaveLength(1);
   });
 
+  test('sends an atMostOnce claim no earlier than it is due', () => {
+    const a = Script.following(snapshot('abc'));
+    a.call({ at: EPOCH + 500, atMostOnce: true });
+    expect(a.sent('request')).toEqual([]);
+    a.wait(500);
+    expect(a.sent('request')).toHaveLength(1);
+  });
+
   test('returns a grant that nobody waits for', () => {
     const a = Script.following(snapshot('abc'));
     a.hear('b', grant(6));
@@ -346,6 +354,16 @@ describe('after a lost majority', () => {
     a.hear('c', join('c', snapshot('', { members: [seat('c'), { ...seat('b'), life: 2 }] })));
     a.wait(1000);
     expect(a.core.obstacle(true)).toMatchObject({ present: 3, absent: ['b'] });
+  });
+
+  test('a forgotten process that turns out to be alive gets a seat', () => {
+    const a = survivor('a');
+    a.step({ type: 'forget', name: 'b' });
+    a.wait(31_000);
+    a.see('bc');
+    a.wait(300);
+    a.hear('b', join('b'));
+    expect(a.core.known.members).toMatchObject([{ id: 'a' }, { id: 'b' }]);
   });
 
   test('a listed address that nobody accounts for keeps a group unproven', () => {

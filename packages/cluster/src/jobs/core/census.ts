@@ -40,6 +40,8 @@ export class Census {
   #view: View = { peers: [], bystanders: [], predecessors: [], isUpgrading: false };
   #survey: Survey | undefined;
   readonly #dead = new Set<string>();
+  /** Those of the dead for which there is only an operator's word. */
+  readonly #vouched = new Set<string>();
   readonly #refusing = new Set<string>();
   /** When an operator has forgotten an address. */
   readonly #forgotten = new Map<string, number>();
@@ -76,7 +78,7 @@ export class Census {
       const isReplaced = answer?.type === 'member' && answer.id !== id;
       if (isReplaced || answer?.type === 'vacant') this.bury(id);
       else if (answer?.type === 'refused') this.refuse(id);
-      else this.hear(id);
+      else this.#refusing.delete(id);
     }
   }
 
@@ -90,13 +92,16 @@ export class Census {
     remember(this.#refusing, id);
   }
 
+  /** A message disproves a refusal, and an operator's word. */
   hear(id: string): void {
     this.#refusing.delete(id);
+    if (this.#vouched.delete(id)) this.#dead.delete(id);
   }
 
   /** Takes an operator's word for an id or an address. */
   forget(name: string): void {
     const { now } = this.#time;
+    if (!this.isDead(name)) remember(this.#vouched, name);
     this.bury(name);
     for (const [old, at] of this.#forgotten) {
       if (now - at > FORGET_ADDRESS_MS) this.#forgotten.delete(old);

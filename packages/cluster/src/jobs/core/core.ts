@@ -66,7 +66,6 @@ export class JobsCore {
   /** The monotonic clock with its pauses, by which leases end. */
   #realNow: number | undefined;
   #renewedAt = 0;
-  #hasExpired: boolean = false;
   #tickAt = 0;
   #leaveBy: number | undefined;
   #hasLeft: boolean = false;
@@ -79,7 +78,6 @@ export class JobsCore {
       onRestore: (before) => this.#onRestore(before),
       onRenew: () => {
         this.#renewedAt = this.#realNow ?? 0;
-        this.#hasExpired = false;
       },
       onReply: (message) => this.#onReply(message),
     });
@@ -291,8 +289,7 @@ export class JobsCore {
     this.#tickAt = now + TICK_MS;
     this.#replica.tick();
     this.#founding.tick();
-    if (!this.#hasExpired && (this.#realNow ?? 0) - this.#renewedAt > options.leaseMs) {
-      this.#hasExpired = true;
+    if ((this.#realNow ?? 0) - this.#renewedAt > options.leaseMs) {
       for (const run of this.#requests.held.values()) emit({ type: 'expired', run });
     }
     for (const [name, until] of this.#announced) if (now > until) this.#announced.delete(name);

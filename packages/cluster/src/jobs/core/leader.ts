@@ -289,7 +289,7 @@ export class Leader {
         member.id !== options.id &&
         (this.#leavers.has(member.id) ||
           this.#applicants.has(member.id) ||
-          this.#census.isDead(member.id) ||
+          this.#census.isProbablyDead(member.id) ||
           this.#silenceMs(member) > UNSEAT_MS),
       isGathering: time.now - this.#since < GATHER_MS,
     });

@@ -29,7 +29,7 @@ export interface Attendance {
   readonly isResponsive: (member: Member) => boolean;
   /** It holds a version of this term. */
   readonly isInSync: (member: Member) => boolean;
-  /** It is leaving, dead or long silent. */
+  /** It is leaving, probably dead or long silent. */
   readonly isUnwanted: (member: Member) => boolean;
   /** A new group waits a moment for the peers within reach, which may bring records. */
   readonly isGathering: boolean;
