@@ -1,10 +1,7 @@
-// Runs jobs on real processes through crashes, pauses and cuts, beside the same jobs with a lock in Redis, and writes
-// bench/results/jobs.md. Needs Linux, root, Go and redis-server.
+// Runs jobs on real processes through crashes, pauses and partitions, beside the same jobs with a lock in Redis, and
+// prints what became of the runs. Needs Linux, root, Go and redis-server.
 //   pnpm soak:jobs [--rounds 5]
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { REPOSITORY_DIR } from './harness/paths.ts';
 import { type Phase, runHalves, runPhases } from './jobs/phases.ts';
 import type { Tally } from './jobs/tally.ts';
 
@@ -27,9 +24,7 @@ const isGood = ({ missed, twice, unfinished }: Tally): boolean => missed + twice
 const passed =
   phases.every(isGood) &&
   halves.every(({ cut, after }) => cut.twice + cut.repeated === 0 && isGood(after));
-const report = reportOf();
-console.log(report);
-if (rounds >= 5) await writeFile(join(REPOSITORY_DIR, 'bench/results/jobs.md'), report);
+console.log(reportOf());
 process.exit(passed ? 0 : 1);
 
 function reportOf(): string {
@@ -39,11 +34,11 @@ function reportOf(): string {
   return [
     '# Jobs that run once, on real processes',
     '',
-    `${new Date().toISOString().slice(0, 10)}, ${rounds} rounds. Three processes have five jobs that are due each second, and five more that`,
-    `take a lock in Redis (\`SET NX PX\`). Each phase lasts ${PHASE_MS / 1000} s, pauses and cuts ${FAULT_MS / 1000} s more. In each cell: fires that were missed /`,
+    `${rounds} rounds. Three processes have five jobs that are due each second, and five more that`,
+    `take a lock in Redis (\`SET NX PX\`). Each phase lasts ${PHASE_MS / 1000} s, pauses and partitions ${FAULT_MS / 1000} s more. In each cell: runs that were missed /`,
     'started twice without a reason / interrupted and never finished.',
     '',
-    '| phase | fires | votes | lock in Redis |',
+    '| phase | runs | quorum | lock in Redis |',
     '|---|---|---|---|',
     ...names.map((name) => {
       const all = ofPhase(name);
@@ -51,7 +46,7 @@ function reportOf(): string {
       return `| ${name} | ${sum(all, 'fires')} | ${cell(all)} | ${cell(redis)} |`;
     }),
     '',
-    '| cut into equal halves | fires meanwhile | started once | started twice | afterwards |',
+    '| partitioned into equal halves | runs meanwhile | started once | started twice | afterwards |',
     '|---|---|---|---|---|',
     ...[4, 6].map((count) => {
       const cut = ofCount(count).map((half) => half.cut);
@@ -60,8 +55,6 @@ function reportOf(): string {
       const twice = sum(cut, 'twice') + sum(cut, 'repeated');
       return `| ${count} processes | ${fires} | ${fires - sum(cut, 'missed')} | ${twice} | ${cell(after)} |`;
     }),
-    '',
-    '`pnpm soak:jobs` repeats this. `interop/jobs.interop.ts` is a short round of it.',
     '',
   ].join('\n');
 }

@@ -19,16 +19,16 @@ export class JobFleet implements AsyncDisposable {
   readonly sites: FaultSites;
   readonly workers: Worker[] = [];
   readonly #cleanup: Cleanup;
-  readonly #redis: string | undefined;
+  /** The environment of the workers that start from now on. */
+  readonly env: Record<string, string> = {};
   readonly #disturbances: Disturbance[] = [];
 
-  private constructor(sites: FaultSites, cleanup: Cleanup, redis: string | undefined) {
+  private constructor(sites: FaultSites, cleanup: Cleanup) {
     this.sites = sites;
     this.#cleanup = cleanup;
-    this.#redis = redis;
   }
 
-  /** `machines`: how many workers can be started in all. `redis`: start one, on a machine of its own. */
+  /** `machines`: how many workers can be started in all. One more machine is for a server. `redis`: start one there. */
   static async create(options: {
     readonly machines: number;
     readonly seed: number;
@@ -37,12 +37,14 @@ export class JobFleet implements AsyncDisposable {
     const { machines, seed, redis = false } = options;
     const cleanup = new Cleanup();
     const sites = cleanup.use(await FaultSites.create(machines + 1, seed));
-    if (!redis) return new JobFleet(sites, cleanup, undefined);
+    const fleet = new JobFleet(sites, cleanup);
+    if (!redis) return fleet;
     const { namespace, address } = sites.site(machines);
     const args = ['--bind', address, '--protected-mode', 'no', '--save', '', '--appendonly', 'no'];
     const server = { name: 'redis', command: 'redis-server', args, namespace };
     await cleanup.use(await ManagedProcess.start(server)).line(/Ready to accept connections/);
-    return new JobFleet(sites, cleanup, address);
+    Object.assign(fleet.env, { REDIS: address });
+    return fleet;
   }
 
   async start(): Promise<Worker> {
@@ -62,7 +64,7 @@ export class JobFleet implements AsyncDisposable {
           ...join,
         ],
         cwd: REPOSITORY_DIR,
-        ...(this.#redis !== undefined && { env: { REDIS: this.#redis } }),
+        env: this.env,
         namespace: site.namespace,
       }),
     );
@@ -75,7 +77,7 @@ export class JobFleet implements AsyncDisposable {
   /** The living worker that has started most in the last five seconds. */
   busiest(): Worker {
     const since = Date.now() - 5000;
-    const recent = this.#runs().filter(({ type, at }) => type === 'start' && at > since);
+    const recent = this.runs().filter(({ type, at }) => type === 'start' && at > since);
     const startsOf = ({ process: { name } }: Worker): number =>
       recent.filter(({ by }) => by === name).length;
     const living = this.workers.filter(({ process }) => process.end === undefined);
@@ -89,16 +91,17 @@ export class JobFleet implements AsyncDisposable {
     this.#disturbances.push({ of: name, from, to: Date.now() });
   }
 
-  /** Counts the fires that were due in a span of time. All of them must be over. `prefix`: that of the jobs' names. */
+  /** Counts the runs that were due in a span of time. All of them must be over. `prefix`: that of the jobs' names. */
   tally(from: number, to: number, prefix: '' | 'redis-' = ''): Tally {
-    return tally({ runs: this.#runs(), disturbances: this.#disturbances, from, to, prefix });
+    return tally({ runs: this.runs(), disturbances: this.#disturbances, from, to, prefix });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#cleanup[Symbol.asyncDispose]();
   }
 
-  #runs(): readonly Run[] {
+  /** Every start and end so far. */
+  runs(): readonly Run[] {
     return this.workers.flatMap(({ process }) =>
       process
         .lines('stdout')

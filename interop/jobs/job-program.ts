@@ -1,11 +1,14 @@
 // A process with five jobs that are due each second, as a member of a cluster. Its arguments: its name, its IP, and the
 // addresses of members to join. Prints its address, and then a line for each run that begins or ends. With the IP of a
-// Redis in the environment variable REDIS, five more jobs take a lock there.
+// Redis in the environment variable REDIS, five more jobs take a lock there. With a URL in POSTGRES, that database is
+// the store.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { joinCluster } from '@ml/cluster';
+import { type JobContext, joinCluster } from '@ml/cluster';
+import { postgresStore } from '@ml/cluster/postgres';
 import cron, { type RunCoordinator, type TaskContext } from 'node-cron';
+import pg from 'pg';
 import { redisLock } from './redis-lock.ts';
-import { JOBS, type RunLine } from './run-line.ts';
+import { JOBS, type RunLine, STORE_LEASE_MS } from './run-line.ts';
 
 const WORK_MS = 300;
 
@@ -13,9 +16,9 @@ const [name = '', host = '', ...join] = process.argv.slice(2);
 const cluster = await joinCluster({ name, host, join, label: 'jobs' });
 console.log(JSON.stringify({ address: cluster.address }));
 
-async function work(job: string, due: Date): Promise<void> {
+async function work(job: string, due: Date, context?: JobContext): Promise<void> {
   const print = (type: RunLine['type']): void => {
-    const line: RunLine = { type, job, due: due.getTime(), at: Date.now() };
+    const line: RunLine = { type, job, due: due.getTime(), at: Date.now(), token: context?.token };
     console.log(JSON.stringify(line));
   };
   print('start');
@@ -29,16 +32,22 @@ function schedule(name: string, runCoordinator: RunCoordinator): void {
   cron.schedule('* * * * * *', run, options);
 }
 
-const once = cluster.once({ rerun: work });
-for (const job of JOBS) schedule(job, once);
-const { REDIS } = process.env;
+const { REDIS, POSTGRES } = process.env;
+const store = POSTGRES && postgresStore(new pg.Pool({ connectionString: POSTGRES }));
+const once = cluster.once({ rerun: work, ...(store && { store, leaseMs: STORE_LEASE_MS }) });
+for (const job of JOBS) {
+  // Only a job of `once.run` gets its token on the first attempt.
+  const run = ({ date }: TaskContext): Promise<boolean> =>
+    once.run(job, date, (context) => work(job, date, context));
+  if (store) cron.schedule('* * * * * *', run, { suppressMissedWarning: true });
+  else schedule(job, once);
+}
 if (REDIS !== undefined) {
   const lock = redisLock(REDIS);
   for (const job of JOBS) schedule(`redis-${job}`, lock);
 }
 
 process.once('SIGTERM', async () => {
-  await once.drain();
-  await cluster.leave();
+  await cluster.shutdown();
   process.exit();
 });

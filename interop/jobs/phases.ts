@@ -2,9 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { JobFleet } from './job-fleet.ts';
 import type { Tally } from './tally.ts';
 
-/** Workers need some time to get a vote. */
+/** Workers need some time to form their quorum. */
 const SETTLE_MS = 5000;
-/** The last fires of a phase need some time to end. */
+/** The last runs of a phase need some time to end. */
 const FINISH_MS = 6000;
 
 export interface Phase extends Tally {

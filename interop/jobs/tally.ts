@@ -15,7 +15,7 @@ export interface Disturbance {
   readonly to: number;
 }
 
-/** What became of the fires of some time. */
+/** What became of the runs of some time. */
 export interface Tally {
   readonly fires: number;
   readonly missed: number;
@@ -30,14 +30,14 @@ export interface Tally {
 export interface TallyOptions {
   readonly runs: readonly Run[];
   readonly disturbances: readonly Disturbance[];
-  /** The fires that were due in this time are counted. All of them must be over. */
+  /** The runs that were due in this time are counted. All of them must be over. */
   readonly from: number;
   readonly to: number;
   /** That of the jobs' names. Default: none. */
   readonly prefix?: string;
 }
 
-/** Counts the fires that were due in a span of time. */
+/** Counts the runs that were due in a span of time. */
 export function tally({ runs, disturbances, from, to, prefix = '' }: TallyOptions): Tally {
   const sums = { fires: 0, missed: 0, twice: 0, repeated: 0, unfinished: 0 };
   for (let due = Math.ceil(from / 1000) * 1000; due < to; due += 1000) {
