@@ -1,7 +1,8 @@
 import { parseDuration } from '@ml/config';
-import { MlError } from '@ml/runtime';
+import { errorMessage, MlError } from '@ml/runtime';
 import { seconds } from '../format.ts';
 import type { Findings, Sample } from './findings.ts';
+import { LOG_MEASURES, logQuantity } from './log-assertion.ts';
 import {
   ASSERTION_SUBJECTS,
   CONDITIONS,
@@ -66,6 +67,7 @@ export function parseAssertion(text: string): Assertion {
 
 /** As {@link parseAssertion}, with what the simulator itself needs to know of an assertion. */
 export function compileAssertion(text: string): CompiledAssertion {
+  if (/^\s*log\s/.test(text)) return logAssertion(text);
   const words = text.trim().split(/\s+/).join(' ');
   for (const [name, { source, holds }] of CONDITIONS) {
     if (words !== name && !words.startsWith(`${name} `)) continue;
@@ -129,6 +131,42 @@ function totalAssertion(quantity: TotalQuantity, compare: Comparison): CompiledA
       },
     };
   });
+}
+
+function logAssertion(text: string): CompiledAssertion {
+  const [, name, source = '', operator = '', value = ''] =
+    /^\s*log\s+(\w+)\s+\/(.+)\/\s*(<=|>=|==|!=|<|>)\s*(\S+)\s*$/.exec(text) ?? [];
+  const measure = LOG_MEASURES.find((each) => each === name);
+  if (measure === undefined) {
+    throw new AssertionSyntaxError(
+      text,
+      'write log lines /pattern/ > 0, log duplicates /pattern/ == 0 or log gap /pattern/ < 1m',
+    );
+  }
+  const pattern = patternOf(text, source);
+  const compare = { operator: operatorOf(operator), value, text };
+  const watch = (): Watch => {
+    const quantity = logQuantity(measure, pattern);
+    const total = totalAssertion(quantity, compare).watch();
+    return {
+      ...total,
+      read: quantity.see,
+      verdict: (findings) => {
+        const verdict = total.verdict(findings);
+        const atMs = verdict.held ? undefined : quantity.atMs();
+        return atMs === undefined ? verdict : { ...verdict, atMs };
+      },
+    };
+  };
+  return { ...totalAssertion(logQuantity(measure, pattern), compare), watch };
+}
+
+function patternOf(text: string, source: string): RegExp {
+  try {
+    return new RegExp(source);
+  } catch (error) {
+    throw new AssertionSyntaxError(text, errorMessage(error));
+  }
 }
 
 function sampledAssertion(

@@ -18,6 +18,8 @@ export interface Sample {
   readonly isolated: number;
   /** Members that are suspect now, summed over all nodes. */
   readonly suspicions: number;
+  /** For a program: the number of live replicas whose `joinCluster()` has resolved. */
+  readonly joined?: number;
   /** Number of live nodes that have a ring. */
   readonly rings?: number;
   /** The age of the oldest heartbeat that a live node has in the ring of another; 0 without rings. */

@@ -37,18 +37,7 @@ type NodeEvent = Extract<SimEvent, { type: 'node' }>;
  * views, rings and queues. Its memory is bounded, however long the run is.
  */
 export class Observer implements Disposable {
-  readonly totals: Totals = {
-    suspicions: 0,
-    falseSuspicions: 0,
-    refutations: 0,
-    deaths: 0,
-    falseDeaths: 0,
-    unreachableDeaths: 0,
-    left: 0,
-    rejoins: 0,
-    startFailures: 0,
-    errorsLogged: 0,
-  };
+  readonly totals: Totals = noTotals();
   /** Milliseconds from the end of a node to the moment at which another node declared it dead: one value per other node. */
   readonly detection: Histogram = new Histogram();
   /** Milliseconds from the start of a node until it was ready. */
@@ -293,6 +282,22 @@ export class Observer implements Disposable {
     this.#lastSentBytes = sent;
     return seconds > 0 && live > 0 ? bytes / seconds / live : 0;
   }
+}
+
+/** Totals that are all 0. */
+export function noTotals(): Totals {
+  return {
+    suspicions: 0,
+    falseSuspicions: 0,
+    refutations: 0,
+    deaths: 0,
+    falseDeaths: 0,
+    unreachableDeaths: 0,
+    left: 0,
+    rejoins: 0,
+    startFailures: 0,
+    errorsLogged: 0,
+  };
 }
 
 /** What a node has been like since a moment. */

@@ -4,8 +4,8 @@ import type { Distribution, Findings, Sample } from './findings.ts';
 /** The unit of a quantity. */
 export type Unit = 'count' | 'duration' | 'bytes';
 
-/** Where a value comes from: the cluster as seen from outside, the views of live nodes, their rings, or the workload. */
-export type Source = 'cluster' | 'nodes' | 'rings' | 'writes';
+/** Where a value comes from: the cluster as seen from outside, the views of live nodes, their rings, the workload, or a program's output. */
+export type Source = 'cluster' | 'nodes' | 'rings' | 'writes' | 'output';
 
 /** When an assertion about samples must hold. */
 export type Timing =
@@ -114,6 +114,9 @@ export const ASSERTION_SUBJECTS: readonly string[] = [
   ...SAMPLED.keys(),
   ...TOTALS.keys(),
   ...Object.keys(DISTRIBUTIONS).map((name) => `${name} ${STATISTICS.join('|')}`),
+  'log lines /pattern/',
+  'log duplicates /pattern/',
+  'log gap /pattern/',
 ];
 
 /** The quantity that a text such as `propagation p99` names; undefined when it names none. */

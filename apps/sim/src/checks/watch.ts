@@ -1,5 +1,6 @@
 import { seconds } from '../format.ts';
 import type { Findings, Sample } from './findings.ts';
+import type { OutputLine } from './log-assertion.ts';
 import type { Source, Timing } from './quantities.ts';
 
 /** Whether an assertion held, and what was found. */
@@ -18,6 +19,8 @@ export interface Watch {
    * this sample, unless a later fault restarts its window.
    */
   see(sample: Sample, healedAtMs: number): boolean;
+  /** Takes the next line that a program wrote. */
+  read?(line: OutputLine): void;
   verdict(findings: Findings): Verdict;
 }
 
@@ -161,9 +164,10 @@ function seen({ read, source }: SampleRule, sample: Sample): Seen {
   return { ...read(sample), atMs: sample.atMs, blind: blindness(source, sample) };
 }
 
-function blindness(source: Source, { live, rings }: Sample): string | undefined {
+function blindness(source: Source, { live, joined, rings }: Sample): string | undefined {
   if (source === 'cluster') return undefined;
   if (live === 0) return 'no node was up';
+  if (joined === 0) return 'no replica had joined a cluster';
   return source === 'rings' && rings === 0 ? 'no node had a ring' : undefined;
 }
 

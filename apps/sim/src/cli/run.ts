@@ -5,7 +5,8 @@ import { progressLine } from '../report/progress.ts';
 import { runHtml } from '../report/run-html.ts';
 import { summaryText } from '../report/summary.ts';
 import { scenarioFile } from '../scenario/node-files.ts';
-import { type Progress, runScenario, timelineLines } from '../scenario/run.ts';
+import type { Progress } from '../scenario/result.ts';
+import { runScenario, timelineLines } from '../scenario/run.ts';
 import { inspectScenario, type Scenario, type ScenarioOverrides } from '../scenario/scenario.ts';
 import { type Command, type CommandContext, INTERRUPTED } from './command.ts';
 import { Flags, type FlagTable } from './flags.ts';
@@ -125,7 +126,7 @@ function headText(scenario: Scenario, given: RunArguments, revision: string): st
     `SEED ${text.seed}`,
     `commit ${revision}`,
     `scenario ${name}: ${text.description}`,
-    `options mode=${text.mode} nodes=${count} duration=${text.duration / 1000}s${set.map((each) => ` ${each}`).join('')}`,
+    `options ${text.program === undefined ? `mode=${text.mode}` : `program=${text.program}`} nodes=${count} duration=${text.duration / 1000}s${set.map((each) => ` ${each}`).join('')}`,
     ...timelineLines(scenario).map((line) => `timeline ${line}`),
   ];
   return `${lines.join('\n')}\n`;

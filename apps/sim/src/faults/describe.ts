@@ -2,7 +2,7 @@ import { isRecord } from '@ml/runtime';
 import { seconds } from '../format.ts';
 import type { Latency } from './link-text.ts';
 
-const TIMING_KEYS: readonly string[] = ['at', 'for', 'every', 'times'];
+const TIMING_KEYS: readonly string[] = ['at', 'for', 'every', 'times', 'mode'];
 const SHARE_KEYS: readonly string[] = ['loss', 'duplicate', 'reorder', 'corrupt'];
 const COUNT_KEYS: readonly string[] = ['add', 'remove', 'to', 'surge', 'crashes'];
 /** Values that go without saying. */

@@ -2,15 +2,15 @@ import * as z from 'zod';
 import { duration, signedDuration } from '../values.ts';
 import { DNS_FAULTS, type DnsFault } from '../world/dns.ts';
 import { type LinkText, linkKeys } from './link-text.ts';
-import { SELECTOR_FORMS } from './select.ts';
+import { type ProgramAction, programActionKeys } from './program-steps.ts';
+import { type Selector, selector } from './selector-text.ts';
 
 type Block = Readonly<Record<string, unknown>>;
 
-/** Strings that each stand for some nodes, see {@link SELECTOR_FORMS}. */
-export type Selector = readonly string[];
+export type { Selector } from './selector-text.ts';
 
 /** What an entry of the timeline does; exactly one property is set. Durations in milliseconds. */
-export interface Action {
+export interface Action extends ProgramAction {
   readonly kill?: Selector | undefined;
   readonly stop?: Selector | undefined;
   readonly start?: Selector | undefined;
@@ -70,23 +70,9 @@ export interface TimelineEntry extends Action {
   readonly for?: number | undefined;
   readonly every?: number | undefined;
   readonly times?: number | undefined;
+  /** How a `partition` or a `break_link` treats the connections of a program. */
+  readonly mode?: 'drop' | 'reject' | undefined;
 }
-
-/** Which nodes. */
-const selector: z.ZodType<Selector, string | readonly string[]> = z
-  .union(
-    [
-      z
-        .string()
-        .min(1)
-        .transform((text) => [text]),
-      z.array(z.string().min(1)).min(1),
-    ],
-    {
-      error: `write ${SELECTOR_FORMS}, or a list of these`,
-    },
-  )
-  .meta({ description: `Which nodes: ${SELECTOR_FORMS}, or a list of these.` });
 
 /** A block of ml-server's configuration. It is checked later, with everything that it is laid over. */
 export const configBlock: z.ZodType<Block> = z
@@ -195,7 +181,7 @@ const actionKeys = {
 } as const;
 
 /** Names of everything that an entry can do. */
-const ACTIONS: readonly string[] = Object.keys(actionKeys);
+const ACTIONS: readonly string[] = Object.keys({ ...actionKeys, ...programActionKeys });
 
 /** Reads one entry of a timeline. */
 export const timelineEntry: z.ZodType<TimelineEntry, unknown> = z
@@ -206,7 +192,12 @@ export const timelineEntry: z.ZodType<TimelineEntry, unknown> = z
       description: 'Repeat it after this time, for a link that flaps for example.',
     }),
     times: count.min(1).optional().meta({ description: 'How often in all, with "every".' }),
+    mode: z.enum(['drop', 'reject']).optional().meta({
+      description:
+        'For a program: whether a partition or broken link drops packets or resets connections.',
+    }),
     ...actionKeys,
+    ...programActionKeys,
   })
   .superRefine((entry, context) => {
     const given = Object.keys(entry).filter((key) => ACTIONS.includes(key));

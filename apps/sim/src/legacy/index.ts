@@ -59,7 +59,7 @@ export type {
 export type {
   /** @deprecated Use the fields of `RunResult`. */
   NodeResult,
-} from '../scenario/run.ts';
+} from '../scenario/result.ts';
 export {
   /** @deprecated Use `Scenario['text']`. */
   type ScenarioText,

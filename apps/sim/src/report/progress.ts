@@ -1,5 +1,5 @@
 import { seconds } from '../format.ts';
-import type { Progress } from '../scenario/run.ts';
+import type { Progress } from '../scenario/result.ts';
 
 const BAR_WIDTH = 24;
 

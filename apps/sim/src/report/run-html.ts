@@ -1,10 +1,11 @@
 import { compileAssertion, type Verdict } from '../checks/assertion.ts';
 import type { KeptEvent, Sample } from '../checks/findings.ts';
 import { seconds } from '../format.ts';
-import type { NodeResult, RunResult } from '../scenario/run.ts';
+import type { NodeResult, RunResult } from '../scenario/result.ts';
 import { eventText } from './event-text.ts';
 import { reportHtml } from './html.ts';
 import type { Chart, Lane, Report, ReportCheck, ReportLine, Span, Table } from './model.ts';
+import { programParts } from './program-html.ts';
 
 const MAX_NODE_ROWS = 500;
 
@@ -34,7 +35,10 @@ export function runHtml(result: RunResult, command?: string): string {
     charts: chartsOf(result),
     tables: [durationsTable(result), nodesTable(result)].filter(({ rows }) => rows.length > 1),
   };
-  return reportHtml(report);
+  if (result.program === undefined) return reportHtml(report);
+  const parts = programParts(result.program);
+  const steps = [...parts.faults, ...report.faults].sort((a, b) => a.fromMs - b.fromMs);
+  return reportHtml({ ...report, ...parts, faults: steps, tables: [] });
 }
 
 /** The events that an assertion such as `deaths == 0` forbids. */
@@ -61,7 +65,8 @@ function checkOf(
     return first === undefined ? verdict : { ...verdict, atMs: first.event.atMs };
   }
   const { holdsIn } = compileAssertion(text);
-  const good = samples.filter((sample) => sample.atMs !== atMs && holdsIn?.(sample) === true);
+  if (holdsIn === undefined) return verdict;
+  const good = samples.filter((sample) => sample.atMs !== atMs && holdsIn(sample));
   const goodBeforeMs = good.findLast((sample) => sample.atMs < atMs)?.atMs ?? -1;
   const fromMs = samples.find((sample) => sample.atMs > goodBeforeMs)?.atMs ?? atMs;
   const toMs = (good.find((sample) => sample.atMs > atMs) ?? samples.at(-1))?.atMs ?? atMs;

@@ -1,5 +1,5 @@
 import type { KeptEvent, Sample } from '../checks/findings.ts';
-import type { RunResult } from '../scenario/run.ts';
+import type { RunResult } from '../scenario/result.ts';
 import type { PlotOptions, Series } from './plot.ts';
 
 /** How fast writes reached other nodes. Has no series when nothing was written. */

@@ -1,6 +1,6 @@
 import { seconds } from '../format.ts';
 import type { ScenarioFile } from '../scenario/node-files.ts';
-import type { RunResult } from '../scenario/run.ts';
+import type { RunResult } from '../scenario/result.ts';
 import type { ScenarioText } from '../scenario/schema.ts';
 import { type PlotOptions, plotSvg } from './plot.ts';
 import { heartbeatPlot, membersPlot, propagationPlot, suspicionsPlot } from './run-plots.ts';

@@ -1,15 +1,18 @@
 import type { HistogramSummary } from '../checks/histogram.ts';
 import { seconds } from '../format.ts';
-import type { RunResult } from '../scenario/run.ts';
+import type { RunResult } from '../scenario/result.ts';
 
 /** The result of a run, for a terminal. The last line is `trace sha256` and 64 hexadecimal digits. */
 export function summaryText(result: RunResult): string {
   const { findings, verdicts, nodes, samples } = result;
-  const { totals } = findings;
   const last = samples.at(-1);
+  const events =
+    result.program === undefined
+      ? `${result.executedEvents} events`
+      : `${result.program.logs.length + result.program.droppedLogs} lines of output`;
   const lines = [
-    `virtual time ${seconds(findings.endMs)}, ${result.executedEvents} events, ${nodes.length} nodes (${last?.live ?? 0} live at the end)`,
-    `deaths ${totals.deaths} (${totals.falseDeaths} false, ${totals.unreachableDeaths} of unreachable members), suspicions ${totals.suspicions} (${totals.falseSuspicions} false), refutations ${totals.refutations}, left ${totals.left}, rejoins ${totals.rejoins}`,
+    `virtual time ${seconds(findings.endMs)}, ${events}, ${nodes.length} nodes (${last?.live ?? 0} live at the end)`,
+    ...(result.program === undefined ? [totalsLine(findings.totals)] : []),
     ...distributionLine('propagation to one node', findings.propagation),
     ...distributionLine('propagation to all nodes', findings.fullPropagation),
     ...distributionLine('detection of crashes', findings.detection),
@@ -35,6 +38,10 @@ export function conclusion({
   if (interrupted) return 'partial';
   if (verdicts.length === 0) return 'unchecked';
   return passed ? 'passed' : 'failed';
+}
+
+function totalsLine(totals: RunResult['findings']['totals']): string {
+  return `deaths ${totals.deaths} (${totals.falseDeaths} false, ${totals.unreachableDeaths} of unreachable members), suspicions ${totals.suspicions} (${totals.falseSuspicions} false), refutations ${totals.refutations}, left ${totals.left}, rejoins ${totals.rejoins}`;
 }
 
 function distributionLine(name: string, summary: HistogramSummary): readonly string[] {

@@ -12,6 +12,10 @@ const NO_END: Readonly<Record<string, string>> = {
   rolling_update: 'its "pause" sets how long it takes',
   scale: 'add an entry that scales back',
   config: 'add an entry that sets the old values',
+  deploy: 'add another deploy',
+  blue_green: 'its "overlap" sets how long it takes',
+  replace_machine: 'its "after" sets when the new machine starts',
+  crash_loop: 'its "crashes" sets how long it lasts',
   forget: 'an instance returns with its next heartbeat',
 };
 

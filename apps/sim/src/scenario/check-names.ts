@@ -8,6 +8,7 @@ import {
 } from '../faults/select.ts';
 import { sidesOf } from '../faults/sides.ts';
 import type { TimelineEntry } from '../faults/timeline.ts';
+import { LIMITS } from './limits.ts';
 import type { Problem } from './problem.ts';
 import type { ScenarioText } from './schema.ts';
 
@@ -80,10 +81,12 @@ function selectorsOf(entry: TimelineEntry): readonly NamedAt[] {
   for (const key of ['restart', 'slow_cpu', 'clock_skew', 'link', 'dns', 'config'] as const) {
     list([key, 'nodes'], entry[key]?.nodes);
   }
-  list(['rolling_update', 'nodes'], entry.rolling_update?.nodes);
+  for (const key of ['rolling_update', 'replace_machine', 'crash_loop'] as const)
+    list([key, 'nodes'], entry[key]?.nodes);
   for (const [at, group] of (entry.partition ?? []).entries()) list(['partition', at], group);
-  list(['block', 'from'], entry.block?.from);
-  list(['block', 'to'], entry.block?.to);
+  for (const key of ['block', 'break_link'] as const) {
+    for (const end of ['from', 'to'] as const) list([key, end], entry[key]?.[end]);
+  }
   list(['forget', 'instances'], entry.forget?.instances);
   one(['forget', 'by'], entry.forget?.by);
   one(['ip_reuse', 'of'], entry.ip_reuse?.of);
@@ -123,6 +126,18 @@ function knownNodes({ nodes: groups, timeline }: ScenarioText): readonly Place[]
   for (const { count, name, zone = '', cluster = DEFAULT_CLUSTER } of groups) {
     for (let n = 0; n < count; n++)
       nodes.push({ name: nameOf(name, count, n, nodes.length), zone, cluster });
+  }
+  // How many machines a deploy adds depends on the program, so any name of a replica can come to exist.
+  if (
+    timeline.some(
+      (entry) => (entry.deploy ?? entry.blue_green ?? entry.replace_machine) !== undefined,
+    )
+  ) {
+    return Array.from({ length: LIMITS.nodesEver }, (_, n) => ({
+      name: `node-${n}`,
+      zone: '',
+      cluster: DEFAULT_CLUSTER,
+    }));
   }
   const steps = timeline
     .filter(({ scale, ip_reuse: reuse }) => (scale ?? reuse) !== undefined)

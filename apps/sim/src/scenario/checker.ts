@@ -1,5 +1,6 @@
 import { type Assertion, watchOf } from '../checks/assertion.ts';
 import type { Findings, KeptEvent, Sample } from '../checks/findings.ts';
+import type { OutputLine } from '../checks/log-assertion.ts';
 import type { Verdict, Watch } from '../checks/watch.ts';
 
 /** The times of a timeline's entry. */
@@ -58,6 +59,10 @@ export class Checker {
     for (const watch of this.#watches) {
       if (watch.see(sample, healedAtMs)) this.#violations.set(watch, { sample, events: recent() });
     }
+  }
+
+  read(line: OutputLine): void {
+    for (const watch of this.#watches) watch.read?.(line);
   }
 
   /** The events that were kept for the violations, and `last`, oldest first. */

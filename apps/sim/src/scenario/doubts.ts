@@ -55,11 +55,11 @@ function lackOfTime({ timing }: CompiledAssertion, scenario: ScenarioText): stri
 function whyNoHeal({ timeline, duration }: ScenarioText): string | undefined {
   const faults = timeline.filter(({ note }) => note === undefined);
   if (faults.length === 0) return 'the timeline has no fault';
-  const endless = faults.find(
-    ({ at, every = 0, times = 1, for: lasting, partition, block, dns }) =>
-      lasting === undefined
-        ? (partition ?? block ?? dns) !== undefined
-        : at + (times - 1) * every + lasting > duration,
+  const endless = faults.find(({ at, every = 0, times = 1, for: lasting, ...entry }) =>
+    lasting === undefined
+      ? (entry.partition ?? entry.block ?? entry.dns ?? entry.break_link ?? entry.break_dns) !==
+        undefined
+      : at + (times - 1) * every + lasting > duration,
   );
   return endless && `"${described(endless)}" does not end within the run`;
 }

@@ -7,7 +7,7 @@ import type { ScenarioText } from './schema.ts';
 export const LIMITS = {
   fileBytes: 1_000_000,
   /** Nodes that run at the same time, by mode. */
-  nodes: { full: 2000, membership: 10_000 },
+  nodes: { full: 2000, membership: 10_000, program: 200 },
   /** Nodes over the whole run. */
   nodesEver: 20_000,
   /** Entries of the timeline, each repetition counted. */
@@ -48,8 +48,10 @@ export function beyondLimits(text: ScenarioText): readonly Problem[] {
   ];
 }
 
-function tooManyNodes({ mode, nodes, timeline }: ScenarioText): readonly Problem[] {
-  const what = `nodes at a time in mode ${mode}`;
+function tooManyNodes(text: ScenarioText): readonly Problem[] {
+  const { nodes, timeline } = text;
+  const mode = text.program === undefined ? text.mode : 'program';
+  const what = `nodes at a time ${mode === 'program' ? 'of a program' : `in mode ${mode}`}`;
   let ever = nodes.reduce((sum, { count }) => sum + count, 0);
   let running = ever;
   let problems = above(['nodes'], running, LIMITS.nodes[mode], what);

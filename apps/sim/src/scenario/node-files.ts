@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { basename } from 'node:path';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, dirname, resolve } from 'node:path';
 import { decodeFile } from '@ml/config';
 import { errorMessage, nearest } from '@ml/runtime';
 import { SimUsageError } from '../errors.ts';
@@ -21,6 +21,15 @@ export function builtInNames(): readonly string[] {
     .filter((file) => file.endsWith(ENDING))
     .map((file) => file.slice(0, -ENDING.length))
     .sort((a, b) => (a < b ? -1 : 1));
+}
+
+/** The absolute path of a file that the scenario at `source` names. */
+export function pathFrom(source: string, file: string): string {
+  return resolve(dirname(source), file);
+}
+
+export function isFile(path: string): boolean {
+  return existsSync(path) && statSync(path).isFile();
 }
 
 /** The built-in scenario of that name, or the file at that path. @throws {SimUsageError} when there is neither */

@@ -1,89 +1,22 @@
 import { warnUnknownOptions } from '@ml/runtime';
-import type { Verdict } from '../checks/assertion.ts';
-import type { Findings, KeptEvent, Sample, Totals } from '../checks/findings.ts';
+import type { Findings, Totals } from '../checks/findings.ts';
 import { Histogram } from '../checks/histogram.ts';
 import { Observer } from '../checks/observer.ts';
 import { described } from '../faults/describe.ts';
-import type { FaultRecord, Faults } from '../faults/faults.ts';
+import type { Faults } from '../faults/faults.ts';
 import { seconds } from '../format.ts';
 import type { SimCluster } from '../world/cluster.ts';
 import type { SimEvent } from '../world/events.ts';
-import type { NodeState, SimNode } from '../world/member.ts';
-import type { NodeTraffic } from '../world/traced-transport.ts';
+import type { SimNode } from '../world/member.ts';
 import { Checker } from './checker.ts';
 import { ScenarioCluster } from './cluster.ts';
+import { runProgramScenario } from './program/run.ts';
+import type { NodeChange, NodeResult, RunResult, RunScenarioOptions } from './result.ts';
 import type { Scenario } from './scenario.ts';
 import { WORKLOAD_CODECS, Workload } from './workload.ts';
 
-/** The progress of a run. */
-export interface Progress {
-  readonly nowMs: number;
-  readonly endMs: number;
-  readonly live: number;
-  readonly nodes: number;
-  readonly events: number;
-}
-
 /** Virtual milliseconds between two calls of `onProgress`, if no sample is taken before. */
 const PROGRESS_EVERY_MS = 2000;
-
-/** Options of {@link runScenario}. */
-export interface RunScenarioOptions {
-  /** Ends the run early. The result is about the part that was run. */
-  readonly signal?: AbortSignal;
-  /** Called after each sample, and at least every two virtual seconds. */
-  readonly onProgress?: (progress: Progress) => void;
-  /** Called with the cluster before it starts, to observe it. */
-  readonly onCluster?: (cluster: SimCluster) => void;
-  /** @deprecated No longer needed: remove it. */
-  readonly checkPlain?: boolean;
-}
-
-/** A change in the life of a node, and its state afterwards. */
-interface NodeChange {
-  readonly atMs: number;
-  readonly what: Extract<SimEvent, { type: 'node' }>['what'];
-  readonly state: NodeState;
-}
-
-/** The results of one node. */
-export interface NodeResult {
-  readonly name: string;
-  readonly state: string;
-  readonly zone: string;
-  readonly cluster: string;
-  readonly lives: number;
-  readonly members: number;
-  readonly traffic: Readonly<NodeTraffic>;
-  /** Its starts, pauses and ends, oldest first. */
-  readonly history?: readonly NodeChange[];
-}
-
-/** The result of a run. The same scenario and seed give the same result. */
-export interface RunResult {
-  readonly scenario: string;
-  readonly description: string;
-  readonly seed: number;
-  /** Whether the run reached its end and no assertion failed. With no {@link verdicts}, nothing was checked. */
-  readonly passed: boolean;
-  readonly interrupted: boolean;
-  readonly verdicts: readonly Verdict[];
-  readonly findings: Omit<Findings, 'samples'>;
-  readonly samples: readonly Sample[];
-  readonly propagationCdf: readonly { readonly value: number; readonly share: number }[];
-  readonly fullPropagationCdf: readonly { readonly value: number; readonly share: number }[];
-  /** The entries of the timeline as they happened. */
-  readonly faults?: readonly FaultRecord[];
-  readonly events: readonly KeptEvent[];
-  /** Number of events after the last of {@link events}. */
-  readonly droppedEvents: number;
-  /** Of those, the last ones before each failed assertion and before the end. */
-  readonly laterEvents?: readonly KeptEvent[];
-  readonly nodes: readonly NodeResult[];
-  readonly executedEvents: number;
-  readonly traceRecords: number;
-  readonly traceSha256: string;
-}
 
 /**
  * Runs a scenario to its end, or until the signal fires.
@@ -99,6 +32,7 @@ export async function runScenario(
     onCluster: true,
     checkPlain: true,
   });
+  if (scenario.text.program !== undefined) return await runProgramScenario(scenario, options);
   await using run = new ScenarioRun(scenario, options);
   return await run.toEnd();
 }

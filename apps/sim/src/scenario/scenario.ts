@@ -15,6 +15,7 @@ import { CONFIG_BLOCKS, type ConfigTree, configOf, withValue } from './config-tr
 import { hopelessAssertions, warnings } from './doubts.ts';
 import { beyondLimits, LIMITS } from './limits.ts';
 import type { Problem } from './problem.ts';
+import { programProblems } from './program/check.ts';
 import { type ScenarioText, scenarioSchema } from './schema.ts';
 
 /** Changes to a scenario from the command line. */
@@ -32,6 +33,8 @@ export interface ScenarioOverrides {
 /** A scenario that was read and checked. */
 export interface Scenario {
   readonly name: string;
+  /** The path of its file, from which the path of a `program` starts. Default: `name`. */
+  readonly source?: string;
   readonly text: ScenarioText;
   /** The configuration that all nodes have in common. */
   readonly config: NodeConfig;
@@ -47,7 +50,7 @@ export interface Inspection {
 }
 
 /**
- * Reads and checks a scenario file. `name` is its name in messages.
+ * Reads and checks a scenario file. `name` is its name in messages, and its path if it has a `program`.
  * @throws {ScenarioError} that lists everything that is wrong, with its place in the file
  * @throws {SimUsageError} when an override is not `path=value`
  */
@@ -66,7 +69,9 @@ export function inspectScenario(
   yaml: string,
   overrides: ScenarioOverrides,
 ): Inspection {
-  const { scenario, placed } = read({ name, yaml, overrides }, (text) => {
+  const { scenario, placed } = read({ name, yaml, overrides }, (text, keys) => {
+    const mixed = programProblems(text, keys, name);
+    if (mixed.length > 0) return mixed;
     const unknown = unknownNames(text);
     return [...(unknown.length > 0 ? unknown : emptySides(text)), ...idleEntries(text)];
   });
@@ -86,7 +91,7 @@ export function readPlanScenario(name: string, plan: object): Scenario {
 
 function read(
   { name, yaml, overrides }: { name: string; yaml: string; overrides: ScenarioOverrides },
-  problemsOf: (text: ScenarioText) => readonly Problem[],
+  problemsOf: (text: ScenarioText, keys: readonly string[]) => readonly Problem[],
 ): { readonly scenario: Scenario; readonly placed: (problem: Problem) => ScenarioFault } {
   if (yaml.length > LIMITS.fileBytes) {
     const message = `the file is too large: the limit is ${LIMITS.fileBytes / 1e6} MB`;
@@ -117,7 +122,8 @@ function read(
       { ...places.of(['version']), path: 'version', message: problem },
     ]);
   }
-  const parsed = scenarioSchema.safeParse(overridden(present, overrides));
+  const tree = overridden(present, overrides);
+  const parsed = scenarioSchema.safeParse(tree);
   const faults = parsed.success
     ? []
     : parsed.error.issues.flatMap(inEntries).map((issue) => faultOf(issue, places));
@@ -131,12 +137,15 @@ function read(
     // The other checks go through every node, so they wait until the size is known to be fine.
     const oversized = beyondLimits(parsed.data);
     const problems =
-      oversized.length > 0 ? oversized : [...problemsOf(parsed.data), ...lateEntries(parsed.data)];
+      oversized.length > 0
+        ? oversized
+        : [...problemsOf(parsed.data, Object.keys(tree)), ...lateEntries(parsed.data)];
     faults.push(...problems.map(placed));
   }
   if (!parsed.success || faults.length > 0) throw new ScenarioError(name, faults);
   const scenario = {
     name,
+    source: name,
     text: parsed.data,
     config: withNested(checkedConfig(name, parsed.data)),
     assertions: parsed.data.assert.map(parseAssertion),

@@ -2,6 +2,7 @@ import { errorMessage } from '@ml/runtime';
 import * as z from 'zod';
 import { parseAssertion } from '../checks/assertion.ts';
 import { type LinkText, linkKeys } from '../faults/link-text.ts';
+import { type EnvText, envBlock } from '../faults/program-steps.ts';
 import { configBlock, type TimelineEntry, timelineEntry } from '../faults/timeline.ts';
 import { FILE_VERSIONS } from '../file-version.ts';
 import { byteAmount, duration } from '../values.ts';
@@ -27,8 +28,18 @@ export interface NodeGroup {
 /** A checked scenario file. Times in milliseconds. */
 export interface ScenarioText {
   readonly description: string;
-  /** The trouble of operators that the scenario is about, in one sentence. */
+  /** The production problem that the scenario reproduces, in one sentence. */
   readonly pain?: string | undefined;
+  /** A JavaScript or TypeScript file that every node runs in place of ml-server. Paths start at the scenario file. */
+  readonly program?: string | undefined;
+  /** These are for a program, and mean what the options of `simulate()` mean. */
+  readonly env?: EnvText | undefined;
+  readonly replace?: Readonly<Record<string, string>> | undefined;
+  readonly start_at?: string | undefined;
+  readonly time_zone?: string | undefined;
+  readonly files?: readonly string[] | undefined;
+  readonly hostnames?: readonly string[] | undefined;
+  readonly allow_crashes?: boolean | undefined;
   readonly seed: number;
   readonly mode: 'full' | 'membership';
   readonly nodes: readonly NodeGroup[];
@@ -146,9 +157,37 @@ export const scenarioSchema: z.ZodType<ScenarioText, unknown> = z.strictObject({
     .string()
     .min(1)
     .optional()
-    .meta({ description: 'One sentence: the trouble of operators that this is about.' }),
+    .meta({ description: 'One sentence: the production problem that it reproduces.' }),
+  program: z.string().min(1).optional().meta({
+    description: 'A JavaScript or TypeScript file that every node runs in place of ml-server.',
+  }),
+  env: envBlock.optional(),
+  replace: z
+    .record(z.string(), z.string())
+    .optional()
+    .meta({ description: 'Files with fakes, by the package or file that each replaces.' }),
+  start_at: z.iso
+    .datetime({ offset: true, error: 'write a time such as 2024-01-01T02:59:00Z' })
+    .optional()
+    .meta({ description: 'The wall clock of a program at the start.' }),
+  time_zone: z
+    .string()
+    .optional()
+    .meta({ description: 'The time zone of a program. Default UTC.' }),
+  files: z
+    .array(z.string())
+    .optional()
+    .meta({ description: 'Files and folders that a program may read.' }),
+  hostnames: z
+    .array(z.string())
+    .optional()
+    .meta({ description: 'More DNS names that list all replicas.' }),
+  allow_crashes: z
+    .boolean()
+    .optional()
+    .meta({ description: 'Restart a replica that crashes, instead of failing the run.' }),
   seed: z.int().min(0).default(1).meta({ description: 'Default 1. The flag --seed replaces it.' }),
-  mode: mode.default('full').meta({ description: 'Whole servers, or only gossip.' }),
+  mode: mode.default('full').meta({ description: 'Full servers, or only membership gossip.' }),
   nodes: z
     .union(
       [

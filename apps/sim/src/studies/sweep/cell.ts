@@ -1,6 +1,7 @@
 import type { Verdict } from '../../checks/assertion.ts';
 import type { HistogramSummary } from '../../checks/histogram.ts';
-import { type Progress, type RunResult, runScenario } from '../../scenario/run.ts';
+import type { Progress, RunResult } from '../../scenario/result.ts';
+import { runScenario } from '../../scenario/run.ts';
 import { readScenario } from '../../scenario/scenario.ts';
 import { type HeartbeatFigures, HeartbeatWatch, type HeartbeatWindow } from './heartbeat-watch.ts';
 

@@ -1,6 +1,6 @@
 import { parentPort } from 'node:worker_threads';
 import { errorMessage, MlError } from '@ml/runtime';
-import type { Progress } from '../../scenario/run.ts';
+import type { Progress } from '../../scenario/result.ts';
 import { type Cell, runCell } from './cell.ts';
 
 const port = parentPort;

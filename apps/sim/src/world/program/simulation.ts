@@ -116,6 +116,11 @@ export class Simulation {
     return this.#fleet.all.filter(({ removed }) => !removed).length;
   }
 
+  /** @internal The replicas that have a machine, running or not. */
+  get machines(): readonly Replica[] {
+    return this.#fleet.all.filter(({ removed }) => !removed);
+  }
+
   /** The replica of that name, running or not. */
   replica(name: string): Replica {
     return this.#fleet.find(name);

@@ -1,0 +1,93 @@
+import * as z from 'zod';
+import { duration } from '../values.ts';
+import { type Selector, selector } from './selector-text.ts';
+
+/** Environment variables as a scenario writes them. */
+export type EnvText = Readonly<Record<string, string>>;
+
+/** What a deploy rolls out. Durations in milliseconds. */
+interface Release {
+  /** A path from the scenario file. */
+  readonly program?: string | undefined;
+  readonly env?: EnvText | undefined;
+  readonly grace?: number | undefined;
+}
+
+/** The entries of a timeline that only a scenario with a `program` can have. Durations in milliseconds. */
+export interface ProgramAction {
+  readonly deploy?:
+    | (Release & {
+        readonly surge?: number | undefined;
+        readonly pause?: number | undefined;
+        readonly in_place?: boolean | undefined;
+      })
+    | undefined;
+  readonly blue_green?: (Release & { readonly overlap?: number | undefined }) | undefined;
+  readonly replace_machine?:
+    | { readonly nodes: Selector; readonly after?: number | undefined }
+    | undefined;
+  readonly crash_loop?:
+    | {
+        readonly nodes: Selector;
+        readonly crashes?: number | undefined;
+        readonly up_for?: number | undefined;
+      }
+    | undefined;
+  readonly break_link?: { readonly from: Selector; readonly to: Selector } | undefined;
+  readonly break_dns?: 'stale' | 'partial' | 'down' | undefined;
+}
+
+/** Reads {@link EnvText}. */
+export const envBlock: z.ZodType<EnvText, unknown> = z
+  .record(
+    z.string(),
+    z.union([z.string(), z.number(), z.boolean()], 'write a string').transform(String),
+  )
+  .meta({ description: 'The whole environment of each replica.' });
+
+const release = {
+  program: z.string().min(1).optional().meta({ description: 'Another version of the program.' }),
+  env: envBlock.optional(),
+  grace: duration.optional().meta({ description: 'From SIGTERM to SIGKILL. Default 30s.' }),
+};
+
+/** The keys of a block that reads a {@link ProgramAction}. */
+export const programActionKeys: {
+  readonly [Key in keyof ProgramAction]-?: z.ZodOptional<
+    z.ZodType<NonNullable<ProgramAction[Key]>, unknown>
+  >;
+} = {
+  deploy: z
+    .strictObject({
+      ...release,
+      surge: z.int().min(0).max(200).optional(),
+      pause: duration.optional(),
+      in_place: z.boolean().optional(),
+    })
+    .optional()
+    .meta({ description: 'A rolling deploy of the program.' }),
+  blue_green: z
+    .strictObject({ ...release, overlap: duration.optional() })
+    .optional()
+    .meta({ description: 'Start a second set of replicas, then stop the first.' }),
+  replace_machine: z
+    .strictObject({ nodes: selector, after: duration.optional() })
+    .optional()
+    .meta({ description: 'Lose machines, and start others with new names and addresses.' }),
+  crash_loop: z
+    .strictObject({
+      nodes: selector,
+      crashes: z.int().min(1).max(1000).optional(),
+      up_for: duration.optional(),
+    })
+    .optional()
+    .meta({ description: 'Kill replicas again and again, with a growing backoff.' }),
+  break_link: z
+    .strictObject({ from: selector, to: selector })
+    .optional()
+    .meta({ description: 'Break the link between replicas in both directions.' }),
+  break_dns: z
+    .enum(['stale', 'partial', 'down'])
+    .optional()
+    .meta({ description: 'Break the DNS of a program.' }),
+};

@@ -1,0 +1,77 @@
+import type { Findings, KeptEvent, Sample } from '../checks/findings.ts';
+import type { Verdict } from '../checks/watch.ts';
+import type { FaultRecord } from '../faults/faults.ts';
+import type { SimCluster } from '../world/cluster.ts';
+import type { SimEvent } from '../world/events.ts';
+import type { NodeState } from '../world/member.ts';
+import type { ProgramRecord } from '../world/program/record.ts';
+import type { NodeTraffic } from '../world/traced-transport.ts';
+
+/** The progress of a run. */
+export interface Progress {
+  readonly nowMs: number;
+  readonly endMs: number;
+  readonly live: number;
+  readonly nodes: number;
+  readonly events: number;
+}
+
+/** Options of `runScenario`. */
+export interface RunScenarioOptions {
+  /** Ends the run early. The result is about the part that was run. */
+  readonly signal?: AbortSignal;
+  /** Called after each sample, and at least every two virtual seconds. */
+  readonly onProgress?: (progress: Progress) => void;
+  /** Called with the cluster before it starts, to observe it. A scenario with a `program` has none. */
+  readonly onCluster?: (cluster: SimCluster) => void;
+  /** @deprecated No longer needed: remove it. */
+  readonly checkPlain?: boolean;
+}
+
+/** A change in the life of a node, and its state afterwards. */
+export interface NodeChange {
+  readonly atMs: number;
+  readonly what: Extract<SimEvent, { type: 'node' }>['what'];
+  readonly state: NodeState;
+}
+
+/** The results of one node. */
+export interface NodeResult {
+  readonly name: string;
+  readonly state: string;
+  readonly zone: string;
+  readonly cluster: string;
+  readonly lives: number;
+  readonly members: number;
+  readonly traffic: Readonly<NodeTraffic>;
+  /** Its starts, pauses and ends, oldest first. */
+  readonly history?: readonly NodeChange[];
+}
+
+/** The result of a run. The same scenario and seed give the same result. */
+export interface RunResult {
+  readonly scenario: string;
+  readonly description: string;
+  readonly seed: number;
+  /** Whether the run reached its end and no assertion failed. With no {@link verdicts}, nothing was checked. */
+  readonly passed: boolean;
+  readonly interrupted: boolean;
+  readonly verdicts: readonly Verdict[];
+  readonly findings: Omit<Findings, 'samples'>;
+  readonly samples: readonly Sample[];
+  readonly propagationCdf: readonly { readonly value: number; readonly share: number }[];
+  readonly fullPropagationCdf: readonly { readonly value: number; readonly share: number }[];
+  /** The entries of the timeline as they happened. */
+  readonly faults?: readonly FaultRecord[];
+  readonly events: readonly KeptEvent[];
+  /** Number of events after the last of {@link events}. */
+  readonly droppedEvents: number;
+  /** Of those, the last ones before each failed assertion and before the end. */
+  readonly laterEvents?: readonly KeptEvent[];
+  readonly nodes: readonly NodeResult[];
+  /** The lives, faults and output of a `program`. The figures about gossip, rings and traffic are then 0. */
+  readonly program?: ProgramRecord;
+  readonly executedEvents: number;
+  readonly traceRecords: number;
+  readonly traceSha256: string;
+}
