@@ -1,0 +1,28 @@
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { readScenario, runScenario } from '../../src/index.ts';
+
+const guide = readFileSync(
+  new URL('../../../../docs/guides/write-a-scenario.md', import.meta.url),
+  'utf8',
+);
+const [zone = '', backup = ''] = [...guide.matchAll(/^```yaml\n(.*?)^```$/gms)].map(
+  ([, yaml]) => yaml,
+);
+const SOURCE = fileURLToPath(new URL('programs/scenario.yaml', import.meta.url));
+
+test.each([
+  ['the zone outage', zone, [], []],
+  [
+    'the zone outage without replicas',
+    zone,
+    ['ring.replication_factor=1'],
+    ['lookups succeed after 30s'],
+  ],
+  ['the backup', backup, [], []],
+])('the guide is right about %s', async (_, yaml, set, failing) => {
+  const { verdicts } = await runScenario(readScenario(SOURCE, yaml, { set }));
+  expect(verdicts.length).toBeGreaterThan(1);
+  expect(verdicts.filter(({ held }) => !held).map(({ text }) => text)).toEqual(failing);
+});
