@@ -1,4 +1,4 @@
-// Writes docs/reality.md and its pictures. Takes about ten minutes, which the machine should have for itself.
+// Writes bench/results/reality.md and its pictures. Takes about ten minutes, which the machine should have for itself.
 //   npx tsx --conditions=@ml/source interop/reality-report.ts [--rounds 8] [--seeds 16]
 import { execFileSync } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';

@@ -43,7 +43,7 @@ export const theoryCommand: Command = {
 
 const INTRODUCTION = `# Theory and measurements
 
-Written by \`ml-sim theory --out docs/theory.md\`. Members run the real gossip code in virtual time. Each run has its own seed,
+Written by \`ml-sim theory --out bench/results/theory.md\`. Members run the real gossip code in virtual time. Each run has its own seed,
 from 1 up. The formulas are in \`apps/sim/src/studies/theory/formulas.ts\`, the experiments in \`runs.ts\` beside it.
 
 A member probes the others in turn, in random order, and the rounds of different members have random phases. So the first

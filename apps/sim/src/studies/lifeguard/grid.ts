@@ -16,7 +16,7 @@ export interface LifeguardGrid {
   readonly seeds: readonly number[];
 }
 
-/** The grid of docs/lifeguard.md. */
+/** The grid of bench/results/lifeguard.md. */
 export const LIFEGUARD_GRID: LifeguardGrid = {
   detectors: DETECTORS,
   concurrent: [1, 4, 8, 16, 32],

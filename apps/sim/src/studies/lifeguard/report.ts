@@ -7,7 +7,7 @@ import {
   summarize,
 } from './grid.ts';
 
-/** The page docs/lifeguard.md. `wanted`: the number of runs in the whole grid. */
+/** The page bench/results/lifeguard.md. `wanted`: the number of runs in the whole grid. */
 export function lifeguardReport(results: readonly LifeguardResult[], wanted: number): string {
   const complete = comparable(results);
   return [
@@ -31,7 +31,7 @@ function introduction(runs: number, wanted: number): string {
   const share = runs === wanted ? `all ${wanted}` : `${runs} of the ${wanted}`;
   return `# Lifeguard against SWIM
 
-Written by \`ml-sim lifeguard --results docs/lifeguard.jsonl --out docs/lifeguard.md\`. It shows ${share} runs of the sweep. The
+Written by \`ml-sim lifeguard --results bench/results/lifeguard.jsonl --out bench/results/lifeguard.md\`. It shows ${share} runs of the sweep. The
 command runs those that are missing in the results file. A run takes four to five seconds of processor time, all of them an
 hour and a half.
 
