@@ -1,14 +1,9 @@
 import { cpus, release } from 'node:os';
 import { type PlotOptions, plotSvg } from '@ml/sim/plot';
 
-import {
-  ALLOWED_DEVIATION,
-  type Comparison,
-  comparisonTable,
-  conditionsText,
-} from './comparison.ts';
+import { ALLOWED_DEVIATION, type Comparison, comparisonTable } from './comparison.ts';
 
-/** A file of the report. Its path is below docs/. */
+/** A file of the report. Its path is below bench/results. */
 export interface ReportFile {
   readonly path: string;
   readonly text: string;
@@ -17,35 +12,26 @@ export interface ReportFile {
 /** Comparisons that differ only in the number of nodes. */
 export type Comparisons = readonly [Comparison, ...Comparison[]];
 
-/** The conditions of the measurement. */
-export interface ReportFacts {
-  readonly command: string;
-  readonly commit: string;
-  readonly date: string;
-  /** The load average at the beginning. */
-  readonly load: number;
-}
-
 /** The files of the report: a Markdown page, and a picture for each number of nodes. */
-export function realityReport(comparisons: Comparisons, facts: ReportFacts): readonly ReportFile[] {
+export function realityReport(comparisons: Comparisons, command: string): readonly ReportFile[] {
   const pictures = comparisons.map((comparison) => ({
     path: pictureOf(comparison),
     text: plotSvg(plotOf(comparison)),
   }));
-  return [{ path: 'reality.md', text: markdown(comparisons, facts) }, ...pictures];
+  return [{ path: 'reality.md', text: markdown(comparisons, command) }, ...pictures];
 }
 
 function pictureOf({ nodes }: Comparison): string {
   return `images/reality-${nodes}.svg`;
 }
 
-function markdown(comparisons: Comparisons, facts: ReportFacts): string {
+function markdown(comparisons: Comparisons, command: string): string {
   const percent = ALLOWED_DEVIATION * 100;
   const [{ scenario, seeds, rounds }] = comparisons;
   const { latencyMs, jitterMs, everyMs } = scenario;
   return `# Simulator and reality
 
-Written by \`${facts.command}\` on ${facts.date} at commit ${facts.commit}, on ${machine()}, load ${facts.load.toFixed(1)} at the beginning.
+Written by \`${command}\` on ${machine()}.
 
 This page compares the simulator with real processes. Both run the scenario \`apps/sim/scenarios/propagation.yaml\`. Each real
 process has a network namespace of its own, and \`interop/go/cmd/faultnet\` delays every TCP packet between them by ${latencyMs - jitterMs} to
@@ -63,12 +49,10 @@ slow network.
 
 ${comparisonTable(comparisons)}
 
-${comparisons.map(conditionsText).join('.\n\n')}.
-
 ${beyondChance(comparisons)}
 
 In the simulator, handling a packet takes no time, and timers are never late. Real timers of Node.js fire up to a millisecond
-late, and each hop takes processor time on both sides, so that a hop takes a few milliseconds more. That matters little here:
+late, and each hop takes CPU time on both sides, so that a hop takes a few milliseconds more. That matters little here:
 with so many writes, a value mostly waits for the next gossip round, up to 200 ms. With few writes it is sent at once, p50 is
 one hop, and the same milliseconds matter more.
 

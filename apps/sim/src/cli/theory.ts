@@ -11,7 +11,6 @@ import {
 } from '../studies/theory/claims.ts';
 import type { Command } from './command.ts';
 import { Flags, type FlagTable } from './flags.ts';
-import { commit } from './node-commit.ts';
 import { writeOutput } from './output.ts';
 
 const flagTable: FlagTable = {
@@ -24,17 +23,17 @@ export const theoryCommand: Command = {
   args: '',
   summary: 'Compare failure detection and gossip with formulas',
   flags: flagTable,
-  run: async (argv, { stdout, env }) => {
+  run: async (argv, { stdout }) => {
     const out = new Flags('theory', argv, flagTable).text('out');
     const sections = [
       await sectionOf('Failure detection', crashFindings(THEORY_SCALE)),
-      await sectionOf('Rounds that coincide', synchronousFindings(THEORY_SCALE)),
+      await sectionOf('Synchronized rounds', synchronousFindings(THEORY_SCALE)),
       await sectionOf('Suspicion', suspicionFindings(THEORY_SCALE)),
       await sectionOf('Dissemination', spreadFindings(THEORY_SCALE)),
       await sectionOf('Loss', lossFindings(THEORY_SCALE)),
       await sectionOf('Scaling', scalingFindings()),
     ];
-    const text = `${INTRODUCTION}\nMeasured at commit ${commit(env)}.\n\n${sections.map(({ text: part }) => part).join('\n')}`;
+    const text = `${INTRODUCTION}\n${sections.map(({ text: part }) => part).join('\n')}`;
     if (out === undefined) stdout(text);
     else writeOutput('out', out, text);
     return sections.every(({ good }) => good) ? 0 : 1;

@@ -2,14 +2,12 @@ import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { defaultsOf } from '@ml/config';
 import { SimUsageError } from '../errors.ts';
-import { utcDate } from '../node-wall-clock.ts';
 import type { Conditions } from '../studies/advise/conditions.ts';
 import { measureLadders } from '../studies/tuning/ladders.ts';
 import { tuningPage } from '../studies/tuning/report.ts';
 import { simSection } from '../world/config.ts';
 import type { Command } from './command.ts';
 import { Flags, type FlagTable } from './flags.ts';
-import { commit } from './node-commit.ts';
 import { makeFolder, writeOutput } from './output.ts';
 
 const flagTable: FlagTable = {
@@ -17,14 +15,14 @@ const flagTable: FlagTable = {
   nodes: { value: 'N', help: 'Nodes of the cluster. Default 20.' },
   seeds: { value: 'N', help: 'Runs for each setting. Default 24.' },
   tokens: { value: 'N', help: 'Tokens of each instance. Default 128.' },
-  workers: { value: 'N', help: 'Runs at the same time. Default: one for each processor.' },
+  workers: { value: 'N', help: 'Parallel runs. Default: one for each CPU core.' },
 };
 
-/** `ml-sim tuning`: writes docs/guides/tuning.md. */
+/** `ml-sim tuning`: writes bench/results/tuning.md. */
 export const tuningCommand: Command = {
   name: 'tuning',
   args: '',
-  summary: 'Measure the four gossip settings, and write docs/guides/tuning.md',
+  summary: 'Measure the four gossip settings, and write bench/results/tuning.md',
   flags: flagTable,
   run: async (argv, context) => {
     const { out, conditions, seeds, workers, command } = tuningArguments(argv);
@@ -37,11 +35,10 @@ export const tuningCommand: Command = {
       progress: context.showsProgress ? context.stderr : undefined,
     });
     if (found === undefined) {
-      context.stderr('interrupted: nothing was written, for a page needs all of its runs\n');
+      context.stderr('interrupted: nothing was written, because the page needs every run\n');
       return 1;
     }
-    const provenance = { command, commit: commit(context.env), date: utcDate(context.env) };
-    const { markdown, images } = tuningPage(found, provenance);
+    const { markdown, images } = tuningPage(found, command);
     const folder = join(dirname(out), 'images');
     makeFolder('out', folder);
     for (const [name, svg] of images) writeOutput('out', join(folder, name), svg);
@@ -89,6 +86,6 @@ function tuningArguments(argv: readonly string[]): {
     },
     seeds,
     workers: flags.number('workers', { least: 1, most: 256 }) ?? availableParallelism(),
-    command: ['ml-sim tuning --out docs/guides/tuning.md', ...more].join(' '),
+    command: ['ml-sim tuning --out bench/results/tuning.md', ...more].join(' '),
   };
 }

@@ -30,9 +30,8 @@ test('the page has the figures of the runs, a picture for each knob, and the com
     ['memberlist.pullpush-interval', 5],
     ['memberlist.retransmit-factor', 5],
   ]);
-  const provenance = { command: 'ml-sim tuning --out x.md', commit: 'abc', date: '2026-01-31' };
-  const { markdown, images } = tuningPage(found, provenance);
-  expect(markdown).toContain('Written by `ml-sim tuning --out x.md` at commit abc on 2026-01-31');
+  const { markdown, images } = tuningPage(found, 'ml-sim tuning --out x.md');
+  expect(markdown).toContain('Written by `ml-sim tuning --out x.md`: 3 servers');
   expect(markdown).not.toMatch(/NaN|undefined|Infinity/);
   for (const [name, svg] of images) {
     expect(markdown).toContain(`](images/${name})`);

@@ -32,7 +32,7 @@ function introduction(runs: number, wanted: number): string {
   return `# Lifeguard against SWIM
 
 Written by \`ml-sim lifeguard --results bench/results/lifeguard.jsonl --out bench/results/lifeguard.md\`. It shows ${share} runs of the sweep. The
-command runs those that are missing in the results file. A run takes four to five seconds of processor time, all of them an
+command runs those that are missing in the results file. A run takes four to five seconds of CPU time, all of them an
 hour and a half.
 
 The experiment is that of §V of "Lifeguard: Local Health Awareness for More Accurate Failure Detection" (arXiv 1707.00788),
@@ -40,9 +40,9 @@ with the real gossip code in virtual time: ${members} members at the LAN setting
 C random members stop handling messages for D milliseconds, work for I milliseconds, and so on for ${anomaliesMs / 1000} s. Their timers still
 run. Then nothing is wrong for ${settleMs / 1000} s. C is ${concurrent.join(', ')}; D is ${durationMs.join(', ')}; I is ${intervalMs.join(', ')}.
 
-A false positive is a healthy member that another member takes for dead. FP counts those at all members, FP− only those at
+A false positive is a healthy member that another member declares dead. FP counts those at all members, FP− only those at
 healthy ones. The latency is the time from the beginning of the first anomaly until the first healthy member, or all of them,
-take a slow member for dead, where D is long enough for that.
+declare a slow member dead, where D is long enough for that.
 `;
 }
 

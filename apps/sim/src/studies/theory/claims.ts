@@ -91,12 +91,12 @@ export async function synchronousFindings(scale: TheoryScale): Promise<readonly 
   for (const members of [8, 32].filter((size) => size <= Math.max(...scale.sizes))) {
     const runs = 100 * scale.factor;
     const periods = await repeat(runs, (seed) => synchronousProbePeriods(members, seed));
-    const what = `crash to first probe, rounds at one moment, n = ${members}`;
+    const what = `crash to first probe, synchronized rounds, n = ${members}`;
     findings.push(finding(what, 'periods', firstRoundRobinPeriods(members), mean(periods), runs));
   }
   for (const members of [4, 8, 32].filter((size) => size <= Math.max(...scale.sizes))) {
     const rounds = 1000 * scale.factor;
-    const what = `crash to first probe, rounds at one moment, random targets, n = ${members}`;
+    const what = `crash to first probe, synchronized rounds, random targets, n = ${members}`;
     const periods = await randomProbePeriods(members, 1, rounds);
     findings.push(finding(what, 'periods', firstProbePeriods(members), periods, 1));
   }
@@ -119,7 +119,7 @@ export async function suspicionFindings(scale: TheoryScale): Promise<readonly Fi
     const theory = suspicionMs(gossip, 5, confirmations);
     const after =
       leavers === 0 ? 'five members' : `five members of which ${leavers} have just left`;
-    const what = `suspicion of a stopped member, dskit, ${after}`;
+    const what = `suspicion of a paused member, dskit, ${after}`;
     const lengths = times.map((time) => time.suspicionMs);
     findings.push({ ...finding(what, 'ms', theory, mean(lengths), runs), tolerance: 0.001 });
   }
@@ -136,7 +136,7 @@ export async function spreadFindings(scale: TheoryScale): Promise<readonly Findi
     const needed = Math.ceil(share * members) - 1;
     const measured = mean(rolling.map((times) => times[needed - 1] ?? Number.NaN));
     const theory = informedAfterMs({ members, fanout, intervalMs, share });
-    const what = `news reaches ${100 * share} %, rounds of random phases, n = ${members}`;
+    const what = `a broadcast reaches ${100 * share} %, rounds of random phases, n = ${members}`;
     return { ...finding(what, 'ms', theory, measured, runs), tolerance: SPREAD_TOLERANCE };
   });
   const marching = await repeat(runs, (seed) => spreadOnce({ members, seed, synchronous: true }));
@@ -145,7 +145,7 @@ export async function spreadFindings(scale: TheoryScale): Promise<readonly Findi
     const untilMs = (rounds - 1) * intervalMs + intervalMs / 2;
     const informed = marching.map((times) => 1 + times.filter((ms) => ms < untilMs).length);
     const theory = informedAfterRounds(members, fanout, rounds);
-    const what = `members that know after ${rounds} rounds at one moment, n = ${members}`;
+    const what = `members that know after ${rounds} synchronized rounds, n = ${members}`;
     findings.push(finding(what, 'members', theory, mean(informed), runs));
   }
   return findings;
@@ -175,13 +175,13 @@ export async function scalingFindings(): Promise<readonly Finding[]> {
   for (const members of [9, 10, 99]) {
     const theory = transmissions(retransmitFactor, members);
     const measured = await transmissionsOnce(members, 1);
-    const what = `packets a member sends for one piece of news, n = ${members}`;
+    const what = `packets a member sends for one broadcast, n = ${members}`;
     findings.push({ ...finding(what, 'packets', theory, measured, 1), tolerance: 0.01 });
   }
   for (const members of [10, 33, 65]) {
     const theory = exchangeIntervalMs(pushPullIntervalMs, members);
     const measured = await exchangeIntervalOnce(members, 1);
-    const what = `time between full exchanges of a member, n = ${members}`;
+    const what = `time between push/pulls of a member, n = ${members}`;
     findings.push({ ...finding(what, 'ms', theory, measured, 1), tolerance: 0.03 });
   }
   return findings;
