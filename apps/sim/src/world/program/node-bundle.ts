@@ -6,6 +6,9 @@ import { runInThisContext } from 'node:vm';
 import { errorMessage } from '@ml/runtime';
 import type { Loader, OnLoadResult, Plugin } from 'esbuild';
 import { SimUsageError } from '../../errors.ts';
+import { isPureModule, realModule, realm } from './node-realm.ts';
+import { currentOwner } from './node-scheduler.ts';
+import { type Parts, splitBundle } from './shared-code.ts';
 import { SCRIPT_NAME, Stacks } from './stacks.ts';
 
 /** The globals that each process has of its own. All others are Node's. */
@@ -100,11 +103,12 @@ export async function bundleProgram(path: string, replace: readonly string[]): P
   const replaced = new Set<string>();
   const { outputFiles, metafile } = await build(path, simulated(path, replace, replaced));
   const [map = '', code = ''] = outputFiles.map(({ text }) => text);
-  const head = `(({ ${OWN_GLOBALS.join(', ')} }, __simulator) => (async () => { 'use strict';`;
-  const run = runInThisContext(`${head}\n${code}\n})())`, {
-    filename: SCRIPT_NAME,
-    lineOffset: -1,
-  });
+  const isPure = (input: string): boolean => {
+    const name = /^outside:(.*)\.cjs$/.exec(input)?.[1] ?? '';
+    // A process must notice that it imports async_hooks.
+    return isPureModule(name) && name !== 'async_hooks' && !replace.includes(name);
+  };
+  const run = evaluate(splitBundle(code, metafile, isPure));
   const bundle = { path, replaced, run, stacks: new Stacks(code, map) };
   const files = Object.keys(metafile.inputs)
     .filter((file) => !file.includes('node_modules'))
@@ -115,6 +119,26 @@ export async function bundleProgram(path: string, replace: readonly string[]): P
   if (cache.size >= MAX_CACHED) cache.clear();
   cache.set(key, { bundle, isFresh: () => versions() === built });
   return bundle;
+}
+
+/** Evaluates the shared part, and returns the function that evaluates the other for one process. */
+function evaluate({ shared, own }: Parts): Bundle['run'] {
+  const ofProcess = `({ ${OWN_GLOBALS.join(', ')} }, __simulator) => (async () => {`;
+  const source = `(function (globalThis, console) { 'use strict';\n${shared}; return ${ofProcess}\n${own}\n})(); })`;
+  const consoles = new WeakMap<object, Console>();
+  // The default logger is shared code, and writes to the console of whichever process is running.
+  const console = Object.fromEntries(
+    (['debug', 'info', 'log', 'warn', 'error'] as const).map((level) => [
+      level,
+      (...args: unknown[]) => consoles.get(currentOwner() ?? {})?.[level](...args),
+    ]),
+  );
+  const global = Object.create(realm, { require: { value: realModule } });
+  const run = runInThisContext(source, { filename: SCRIPT_NAME, lineOffset: -1 })(global, console);
+  return (globals, hooks) => {
+    consoles.set(currentOwner() ?? {}, Object(globals.console));
+    return run(globals, hooks);
+  };
 }
 
 async function build(path: string, plugin: Plugin) {
@@ -154,7 +178,6 @@ function simulated(entry: string, replace: readonly string[], replaced: Set<stri
   });
   // esbuild would take all of module.exports for the default export.
   const replacement = (name: string): OnLoadResult => {
-    replaced.add(name);
     const text = JSON.stringify(`outside:${name}`);
     return {
       contents: `export * from ${text}; import all from ${text}; export default all.default ?? all;`,
@@ -165,16 +188,18 @@ function simulated(entry: string, replace: readonly string[], replaced: Set<stri
     setup(build) {
       build.onResolve({ filter: /^[^./]/ }, ({ path, kind, namespace, resolveDir }) => {
         const name = path.replace(/^(node|outside):/, '');
-        if (replace.includes(name) && !path.startsWith('outside:')) {
-          replaced.add(name);
-          return { path: name, namespace: kind === 'require-call' ? 'outside' : 'replacement' };
-        }
-        if (isBuiltin(path) || path.startsWith('outside:'))
-          return { path: name, namespace: 'outside' };
+        const isStub = path.startsWith('outside:');
+        const isFake = replace.includes(name);
+        if (isFake) replaced.add(name);
+        if (isFake && !isStub && kind !== 'require-call')
+          return { path: name, namespace: 'replacement' };
+        // The ending makes the stub CommonJS, whatever the name ends in.
+        if (isFake || isBuiltin(path))
+          return { path: `${name}.cjs`, namespace: 'outside', pluginData: name };
         if (path !== '@ml/cluster' || namespace === 'observed') return undefined;
         return { path, namespace: 'observed', pluginData: resolveDir, suffix: `?${resolveDir}` };
       });
-      build.onLoad({ filter: /^/, namespace: 'outside' }, ({ path }) => outside(path));
+      build.onLoad({ filter: /^/, namespace: 'outside' }, ({ pluginData }) => outside(pluginData));
       build.onLoad({ filter: /^/, namespace: 'replacement' }, ({ path }) => replacement(path));
       build.onLoad({ filter: /^/, namespace: 'observed' }, ({ pluginData }) => ({
         contents: OBSERVED_CLUSTER,

@@ -20,6 +20,11 @@ let current: Owner | undefined;
 let running = 0;
 let release: (() => void) | undefined;
 
+/** The process whose code is running. */
+export function currentOwner(): Owner | undefined {
+  return current;
+}
+
 /** Virtual time that passes while somebody waits in {@link Scheduler.drive}. */
 export class Scheduler {
   readonly random: Random;

@@ -10,22 +10,20 @@ const PACKAGE = /^.*node_modules\/((?:@[^/]+\/)?[^/]+)/;
 
 /** Reads the stack traces of one bundle. */
 export class Stacks {
-  readonly #code: string;
+  readonly #lines: readonly string[];
   readonly #json: string;
-  #lines: readonly string[] | undefined;
   #map: SourceMap | undefined;
 
   constructor(code: string, sourceMap: string) {
-    this.#code = code;
+    this.#lines = code.split('\n');
     this.#json = sourceMap;
   }
 
   /** The npm package whose code is calling now; undefined for the program's own code and ours. */
   caller(): string | undefined {
-    const line = Number(OWN_FRAME.exec(new Error().stack ?? '')?.[1] ?? 0);
-    this.#lines ??= this.#code.split('\n');
+    const line = this.#indexOf(OWN_FRAME.exec(new Error().stack ?? '')?.[1] ?? '1');
     // esbuild puts the path of each module in a comment above its code, which is quicker to read than the source map.
-    const comment = this.#lines.findLast((text, at) => at < line && text.startsWith('// '));
+    const comment = this.#lines.findLast((text, at) => at <= line && text.startsWith('// '));
     const name = PACKAGE.exec(comment ?? '')?.[1];
     return name?.startsWith('@ml/') ? undefined : name;
   }
@@ -42,7 +40,7 @@ export class Stacks {
       return isFrame ? brace?.padStart(5) : text;
     }
     this.#map ??= new SourceMap(JSON.parse(this.#json));
-    const entry = this.#map.findEntry(Number(line) - 1, Number(column) - 1);
+    const entry = this.#map.findEntry(this.#indexOf(line), Number(column) - 1);
     if (!('originalSource' in entry) || /^(<stdin>|\w+:)/.test(entry.originalSource)) {
       return brace?.padStart(5);
     }
@@ -57,5 +55,10 @@ export class Stacks {
       .split('\n')
       .flatMap((line) => this.mapLine(line) ?? [])
       .join('\n');
+  }
+
+  /** The script has every line twice: once in its shared part, and once in that of a process. */
+  #indexOf(line: string | undefined): number {
+    return (Number(line) - 1) % this.#lines.length;
   }
 }

@@ -5,7 +5,7 @@ import type { Exports } from './host.ts';
 // Taken now, because a test may install fake timers later.
 const { Date: RealDate, Intl: RealIntl, AbortSignal: RealAbortSignal } = realm;
 const MAX_FORMATS = 256;
-/** Creating a format takes longer than anything else that a cron library does, and they never change. */
+/** Formats are slow to create and never change, so processes share them. */
 const formats = new Map<string, Intl.DateTimeFormat>();
 
 /** The globals that tell the time, on the clocks of a process. */

@@ -1,7 +1,7 @@
 import { Console } from 'node:console';
-import { createRequire, isBuiltin } from 'node:module';
+import { isBuiltin } from 'node:module';
 import type { Bundle } from '../node-bundle.ts';
-import { realm, systemError } from '../node-realm.ts';
+import { isPureModule, realModule, realm, systemError } from '../node-realm.ts';
 import { SharedView } from '../replacements.ts';
 import { clocks, overriding } from './clocks.ts';
 import { cryptoModule, zlibModule } from './computation.ts';
@@ -17,12 +17,6 @@ import { tlsModule } from './tls.ts';
 
 type Globals = Parameters<Bundle['run']>[0];
 
-/** Node's modules that neither do I/O nor tell the time. Programs get the real ones. */
-const PURE =
-  /^(assert|async_hooks|buffer|constants|diagnostics_channel|events|path|punycode|querystring|readline|stream|string_decoder|url|util|v8|vm)(\/|$)/;
-const realRequire = createRequire(import.meta.url);
-const real = (name: string): Exports => realRequire(`node:${name}`);
-
 /** The globals of a process. Their `require` loads the stand-ins for Node's modules, and the replacements. */
 export function environment(host: Host, replacements: ReadonlyMap<string, unknown>): Globals {
   const { owner } = host;
@@ -37,17 +31,23 @@ export function environment(host: Host, replacements: ReadonlyMap<string, unknow
     fs: () => fsModule(host),
     http: () => httpModule(host),
     // Packages create their agents when they load, and may never use them.
-    https: () => ({ ...refusing(host, 'https', real('https')), Agent: builtin('http')['Agent'] }),
-    module: () => ({ ...refusing(host, 'module', real('module')), createRequire: () => load }),
+    https: () => ({
+      ...refusing(host, 'https', realModule('https')),
+      Agent: builtin('http')['Agent'],
+    }),
+    module: () => ({
+      ...refusing(host, 'module', realModule('module')),
+      createRequire: () => load,
+    }),
     net: () => netModule(host),
     os: () => osModule(host),
-    perf_hooks: () => ({ ...real('perf_hooks'), performance: globals.performance }),
+    perf_hooks: () => ({ ...realModule('perf_hooks'), performance: globals.performance }),
     process: () => globals.process,
     timers: () => timers.module(),
     tls: () => tlsModule(host),
-    tty: () => ({ ...refusing(host, 'tty', real('tty')), isatty: () => false }),
+    tty: () => ({ ...refusing(host, 'tty', realModule('tty')), isatty: () => false }),
     worker_threads: () => ({
-      ...refusing(host, 'worker_threads', real('worker_threads')),
+      ...refusing(host, 'worker_threads', realModule('worker_threads')),
       isMainThread: true,
     }),
     zlib: () => zlibModule(host),
@@ -55,10 +55,10 @@ export function environment(host: Host, replacements: ReadonlyMap<string, unknow
 
   function builtin(name: string): Exports {
     if (name === 'async_hooks') timers.keepsContext = true;
-    if (PURE.test(name)) return real(name);
+    if (isPureModule(name)) return realModule(name);
     const [parent = '', part] = name.split('/');
     const module =
-      loaded.get(parent) ?? standIns[parent]?.() ?? refusing(host, parent, real(parent));
+      loaded.get(parent) ?? standIns[parent]?.() ?? refusing(host, parent, realModule(parent));
     // Every module is an object with named members.
     loaded.set(parent, module as Exports);
     return (part === undefined ? module : Reflect.get(module, part)) as Exports;
