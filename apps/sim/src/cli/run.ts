@@ -8,10 +8,12 @@ import { scenarioFile } from '../scenario/node-files.ts';
 import type { Progress } from '../scenario/result.ts';
 import { runScenario, timelineLines } from '../scenario/run.ts';
 import { inspectScenario, type Scenario, type ScenarioOverrides } from '../scenario/scenario.ts';
+import { isProgramFile } from '../world/program/node-bundle.ts';
 import { type Command, type CommandContext, INTERRUPTED } from './command.ts';
 import { Flags, type FlagTable } from './flags.ts';
 import { commit } from './node-commit.ts';
 import { writeOutput } from './output.ts';
+import { programFlags, runProgram } from './run-program.ts';
 
 /** Real milliseconds between two updates of the progress bar. */
 const PROGRESS_EVERY_MS = 200;
@@ -27,19 +29,29 @@ const flagTable: FlagTable = {
   html: { value: 'FILE', help: 'Write a report with a timeline, the log and charts.' },
   json: { value: 'FILE', help: 'Write everything that was measured.' },
   progress: { help: 'Show progress even if standard error is not a terminal.' },
+  ...programFlags,
 };
 
-/** `ml-sim run`: runs one scenario. */
+/** `ml-sim run`: runs one scenario, or a program. */
 export const runCommand: Command = {
   name: 'run',
-  args: '<scenario>',
-  summary: 'Run a scenario: a built-in one, or a YAML file of yours',
+  args: '<scenario> | <program>',
+  summary: 'Run a scenario, or your own program',
   details: [
+    'A JavaScript or TypeScript program goes through deploys, scaling and faults on 3 replicas, and gets the report NAME.sim.html.',
     'Exit codes: 0 no assertion failed, 1 one did, 2 invalid command line or file, 130 interrupted by Ctrl-C (the reports then cover the part that ran).',
   ],
   flags: flagTable,
   run: async (argv, context) => {
-    const given = runArguments(argv);
+    const flags = new Flags('run', argv, flagTable);
+    const given = runArguments(flags);
+    if (isProgramFile(given.scenario)) return await runProgram(given.scenario, flags, context);
+    const misplaced = Object.keys(programFlags).find((flag) => flags.text(flag) !== undefined);
+    if (misplaced !== undefined) {
+      throw new SimUsageError(
+        `--${misplaced} is for a program, such as app.mjs, not for a scenario`,
+      );
+    }
     const file = scenarioFile(given.scenario);
     const {
       scenario: read,
@@ -78,12 +90,11 @@ interface RunArguments {
   readonly progress: boolean;
 }
 
-function runArguments(argv: readonly string[]): RunArguments {
-  const flags = new Flags('run', argv, flagTable);
+function runArguments(flags: Flags): RunArguments {
   const [scenario, ...more] = flags.positionals;
   if (scenario === undefined) {
     throw new SimUsageError(
-      'run takes a scenario: the name of a built-in one (see ml-sim list) or a YAML file',
+      'run takes a scenario: the name of a built-in one (see ml-sim list) or a YAML file; or a program',
     );
   }
   if (more.length > 0) {

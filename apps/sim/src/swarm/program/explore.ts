@@ -78,11 +78,15 @@ export class Explorer {
     this.#settleMs = milliseconds('settle', options.settle ?? '30s');
   }
 
+  /** A seed's life with all its steps. */
+  whole(seed: number): Replay {
+    return { seed, kept: Array.from({ length: this.#steps }, (_, at) => at + 1) };
+  }
+
   /** The first seed that fails, with so few steps that none can be left out. */
   async search(): Promise<Counterexample | undefined> {
-    const kept = Array.from({ length: this.#steps }, (_, at) => at + 1);
     for (const seed of this.seeds) {
-      const found = await this.run({ seed, kept });
+      const found = await this.run(this.whole(seed));
       if (found !== undefined) return await this.#shrink(found);
     }
     return undefined;
@@ -141,7 +145,5 @@ export class Explorer {
 
 /** Keeps a shrink from drifting between a crash and a failed assertion. */
 function kindOf(error: unknown): string {
-  return MlError.is(error, 'ML_SIM_PROGRAM') && errorMessage(error).includes(' crashed: ')
-    ? 'crash'
-    : 'assertion';
+  return errorMessage(error).includes(' crashed: ') ? 'crash' : 'assertion';
 }
