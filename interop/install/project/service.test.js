@@ -2,6 +2,7 @@
 const { joinCluster } = require('@ml/cluster');
 const { tokensFile } = require('@ml/ring/node');
 const { readScenario, runScenario } = require('@ml/sim');
+const { simulate } = require('@ml/sim/test');
 const { greet } = require('./greet.cjs');
 
 jest.setTimeout(120_000);
@@ -21,4 +22,11 @@ test('errors from outside the sandbox are recognised', async () => {
 test('a simulation runs', async () => {
   const scenario = readScenario('two', '{ description: two nodes, nodes: 2, duration: 5s }');
   expect((await runScenario(scenario)).nodes).toHaveLength(2);
+});
+
+test('a simulated program joins a cluster, and its crash is not taken for one of Jest', async () => {
+  const sim = await simulate({ program: 'replica.mjs', replicas: 2 });
+  await sim.deploy();
+  expect(await (await sim.fetch('/')).json()).toEqual({ members: 2 });
+  await expect(sim.replicas[0].call('crash')).rejects.toThrow('node-2 crashed: Error: on purpose');
 });
