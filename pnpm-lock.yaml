@@ -292,6 +292,9 @@ importers:
       '@socket.io/redis-adapter':
         specifier: 8.3.0
         version: 8.3.0(socket.io-adapter@2.5.9)
+      node-cron:
+        specifier: 4.6.0
+        version: 4.6.0
       redis:
         specifier: 4.7.1
         version: 4.7.1

@@ -1,9 +1,10 @@
 /**
  * Measures how fast the simulator is, and how large clusters can be: `npx tsx bench/sim.ts [--only name] [--quick]`,
- * after a build. The cluster of 5,000 nodes takes more than an hour. The report has the last run of each cluster, with
- * its date and commit.
+ * after a build. The cluster of 5,000 nodes takes more than an hour; `--only program` runs the node-cron example alone.
+ * The report has the last run of each cluster.
  */
 import { parseArgs } from 'node:util';
+import { benchPrograms, PROGRAM_TASKS } from './sim/programs.ts';
 import type { SimTask } from './sim/protocol.ts';
 import { writeSimReport } from './sim/report.ts';
 import { keptRun, runTask } from './sim/run-task.ts';
@@ -85,9 +86,13 @@ if (values.quick) {
     profile: true,
   });
 } else {
-  for (const task of tasks) if (task.name.includes(values.only)) await runTask(task);
-  const runs = tasks.map(({ name }) => keptRun(name)).filter((run) => run !== undefined);
-  const missed = writeSimReport(runs);
+  const isChosen = ({ name }: { readonly name: string }): boolean => name.includes(values.only);
+  let missed = benchPrograms(PROGRAM_TASKS.filter(isChosen));
+  for (const task of tasks.filter(isChosen)) await runTask(task);
+  if (tasks.some(isChosen)) {
+    const runs = tasks.map(({ name }) => keptRun(name)).filter((run) => run !== undefined);
+    missed += writeSimReport(runs);
+  }
   if (missed > 0) {
     console.error(`${missed} claims were missed`);
     process.exitCode = 1;
