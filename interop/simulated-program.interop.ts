@@ -37,6 +37,8 @@ test('a deploy has the same outcome in the simulator and on real processes', asy
   const env = (index: number) => ({
     HOST: '127.0.0.1',
     PORT: '0',
+    // So that a busy machine does not get a real replica declared dead.
+    DETECTOR: 'grafana',
     CLUSTER_PORT: `${ports[index]}`,
     JOIN: ports.map((port) => `127.0.0.1:${port}`).join(),
   });

@@ -70,7 +70,8 @@ function testCommand(): string {
   const place =
     /(?:\(|at (?:async )?)([^(]+):\d+:\d+\)?$/.exec(frame)?.[1] ?? process.argv[1] ?? '';
   const file = shellWord(relative('.', place.startsWith('file:') ? fileURLToPath(place) : place));
+  if ('NODE_TEST_CONTEXT' in process.env) return `node --test ${file}`;
   if ('VITEST' in process.env) return `npx vitest run ${file}`;
   if ('JEST_WORKER_ID' in process.env) return `npx jest ${file}`;
-  return `node ${'NODE_TEST_CONTEXT' in process.env ? '--test ' : ''}${file}`;
+  return `node ${file}`;
 }

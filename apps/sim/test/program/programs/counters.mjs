@@ -4,11 +4,18 @@ import { rateLimitStore } from '@ml/cluster/rate-limit';
 import express from 'express';
 import { rateLimit } from 'express-rate-limit';
 
-const { JOIN = 'dns+shop.internal:7946', PORT = '3000', HOST, CLUSTER_PORT = '7946' } = process.env;
+const {
+  JOIN = 'dns+shop.internal:7946',
+  PORT = '3000',
+  HOST,
+  CLUSTER_PORT = '7946',
+  DETECTOR = 'fast',
+} = process.env;
 const cluster = await joinCluster({
   label: 'shop',
   join: JOIN,
   port: Number(CLUSTER_PORT),
+  detector: DETECTOR,
   ...(HOST && { host: HOST }),
 });
 const limit = rateLimit({
