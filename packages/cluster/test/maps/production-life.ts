@@ -9,6 +9,7 @@ const EVENTS = 8;
 const MAX_TTL_MS = 8000;
 /** More than the error of the write clock, so that the true order of two writes is the one that must win. */
 const MIN_GAP_MS = 25;
+const GOSSIP_MS = 10;
 /** Time to converge once all members know each other. */
 const CONVERGE_MS = 4000;
 /** Time to find each other after a fault. */
@@ -109,8 +110,8 @@ class Life {
   async #keepWriting(): Promise<void> {
     while (this.#isWriting) {
       await this.#sleep(MIN_GAP_MS + this.#random.int(400));
-      const writer = this.#pick(this.#members);
-      if (!writer.isFrozen) void this.#write(writer);
+      const writers = this.#members.filter(({ isFrozen }) => !isFrozen);
+      if (writers.length > 0) void this.#write(this.#pick(writers));
     }
   }
 
@@ -148,29 +149,38 @@ class Life {
   }
 
   async #add(): Promise<void> {
+    const wasWhole = this.#isWhole();
+    await this.#admit(await this.#launch(), wasWhole);
+  }
+
+  async #launch(): Promise<Member> {
     this.#hosts += 1;
     const host = `10.0.0.${this.#hosts}`;
-    const wasWhole = this.#isWhole();
     this.#dns.setAddresses('shop', [host, ...this.#members.map((member) => member.host)]);
     const options = { join: ['dns+shop:7946'], resolver: this.#dns };
     const process = await this.world.startOne('web', options, host);
     const member = { ...process, map: process.cluster.map('m'), departures: 0, isFrozen: false };
     void countDepartures(member);
+    return member;
+  }
+
+  /** A member takes requests after its first read. */
+  async #admit(member: Member, wasWhole: boolean): Promise<void> {
     const first = await member.map.entries();
     for (const key of wasWhole ? this.#model.keys : []) {
       const floor = this.#model.lastSafe(key, this.#convergedUpTo);
-      this.#check(`first read on ${host}`, key, first.get(key), floor);
+      this.#check(`first read on ${member.host}`, key, first.get(key), floor);
     }
     this.#members.push(member);
     this.#publishAddresses();
   }
 
-  async #remove(chosen: readonly Member[]): Promise<void> {
+  async #remove(chosen: readonly Member[], starting: readonly Member[] = []): Promise<void> {
     const leaving = chosen.filter(({ isFrozen }) => !isFrozen);
     const wasWhole = this.#isWhole();
     this.#members = this.#members.filter((member) => !leaving.includes(member));
     this.#publishAddresses();
-    const heirs = this.#members.map(({ host }) => host);
+    const heirs = [...this.#members, ...starting].map(({ host }) => host);
     await Promise.all(leaving.map(({ cluster }) => cluster.leave().then(() => cluster.close())));
     for (const { host } of leaving) {
       if (wasWhole) this.#model.left(host, heirs);
@@ -187,8 +197,12 @@ class Life {
 
   async #blueGreen(): Promise<void> {
     const blue = [...this.#members];
-    await Promise.all([this.#add(), this.#add()]);
-    await this.#remove(blue);
+    const wasWhole = this.#isWhole();
+    const green = await Promise.all([this.#launch(), this.#launch()]);
+    // The old members go as soon as gossip has told them of the new ones, which are still copying.
+    await this.#sleep(GOSSIP_MS);
+    const admitted = green.map((member) => this.#admit(member, wasWhole));
+    await Promise.all([this.#remove(blue, green), ...admitted]);
   }
 
   #crash(): void {
