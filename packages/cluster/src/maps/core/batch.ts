@@ -64,10 +64,6 @@ function isHead(head: unknown): head is Head {
   if (!Array.isArray(head)) return false;
   const [map, key, stamp, ttlMs, leftMs]: unknown[] = head;
   const hasNames = typeof map === 'string' && typeof key === 'string';
-  return hasNames && isCount(stamp) && isCount(ttlMs) && isCount(leftMs);
-}
-
-/** Whether it is a safe integer that is not negative. */
-export function isCount(value: unknown): value is number {
-  return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
+  // Unsafe integers pass: a write on top of the largest stamp would otherwise block its sender's outbox.
+  return hasNames && [stamp, ttlMs, leftMs].every(Number.isInteger);
 }

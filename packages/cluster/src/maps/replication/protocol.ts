@@ -1,5 +1,3 @@
-import { isCount } from '../core/batch.ts';
-
 /** The requests by which members replicate maps. Each request and each answer is an {@link Envelope}. */
 export const TOPIC = {
   /** Answer: the root of the hash tree. */
@@ -57,4 +55,8 @@ export function countsOf(data: unknown, maxLength?: number): number[] {
   const list = listOf(data, maxLength);
   if (list.every(isCount)) return list;
   throw new TypeError('a message about maps has a hash or a position that is no integer');
+}
+
+function isCount(value: unknown): value is number {
+  return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
 }
