@@ -9,6 +9,7 @@ import { MAX_KEY_BYTES } from '../store/key.ts';
 import { OpaquePairs } from '../store/opaque-pairs.ts';
 import type { KvStore, ReceivedPair } from '../store/store.ts';
 import { MergeQueue, type MergeQueueOptions } from './merge-queue.ts';
+import { RecentMessages } from './recent-messages.ts';
 
 const MINUTE_MS = 60_000;
 /** Unknown codecs that are named in the log. */
@@ -40,12 +41,14 @@ export class KvDelegate implements Delegate, Disposable {
   readonly #loggedCodecs = new Set<string>();
   readonly #opaque: OpaquePairs | undefined;
   readonly #queue: MergeQueue;
+  readonly #recent: RecentMessages;
   #closed: boolean = false;
 
   constructor(options: KvDelegateOptions) {
     this.#options = options;
     this.#log = new LimitedLog(options.runtime, { intervalMs: MINUTE_MS });
     this.#queue = new MergeQueue(options);
+    this.#recent = new RecentMessages(options.runtime.clock);
     if (options.handOverUnknownCodecs) {
       this.#opaque = new OpaquePairs(options.runtime.clock, options.tombstoneTimeoutMs);
     }
@@ -67,6 +70,7 @@ export class KvDelegate implements Delegate, Disposable {
     const { metrics } = this.#options;
     metrics.receivedBroadcasts.inc();
     metrics.receivedBroadcastsBytes.inc(bytes.length);
+    if (this.#recent.has(bytes)) return;
     const message = this.#read(bytes, 'gossip', from);
     if (message === undefined) {
       metrics.receivedBroadcastsInvalid.inc();
@@ -123,6 +127,11 @@ export class KvDelegate implements Delegate, Disposable {
       this.#refuse('bad_items', message, { ...fields, items, err }),
     );
     switch (result.type) {
+      case 'changed':
+        // The history is to show repetitions too.
+        if (message.via === 'gossip' && !this.#options.store.history.enabled)
+          this.#recent.add(bytes);
+        break;
       case 'badValue':
         this.#refuse('bad_value', message, { ...fields, err: result.error });
         break;

@@ -135,3 +135,12 @@ test.each([
     expect(node.metrics.value('memberlist_client_received_broadcasts_dropped_total')).toBe(dropped);
   },
 );
+
+test('retransmissions of a message are counted, but decoded only once', async () => {
+  cluster = new TestCluster();
+  const { node, turns } = await slowNode();
+  const peer = await RawPeer.create(cluster);
+  for (const i of [1, 2, 1, 2, 1]) await peer.message(node, pair(i));
+  expect(turns.reduce((sum, count) => sum + count)).toBe(2);
+  expect(node.metrics.value('memberlist_client_received_broadcasts_total')).toBe(5);
+});

@@ -1,0 +1,29 @@
+import type { Clock } from '@ml/runtime';
+import { sameBytes } from '@ml/wire';
+
+const MAX_MESSAGES = 32;
+const MAX_MESSAGE_BYTES = 8192;
+/** Long enough for most retransmissions, and far shorter than a deleted key is remembered. */
+const LIFETIME_MS = 2000;
+
+/** The last gossip messages that changed the store. Each arrives about eight times, and only the first needs a merge. K-16 */
+export class RecentMessages {
+  readonly #clock: Clock;
+  /** Newest first. */
+  readonly #messages: { readonly bytes: Uint8Array; readonly expiresAt: number }[] = [];
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  add(bytes: Uint8Array): void {
+    if (bytes.length > MAX_MESSAGE_BYTES) return;
+    const message = { bytes: new Uint8Array(bytes), expiresAt: this.#clock.now() + LIFETIME_MS };
+    if (this.#messages.unshift(message) > MAX_MESSAGES) this.#messages.pop();
+  }
+
+  has(bytes: Uint8Array): boolean {
+    const found = this.#messages.find((message) => sameBytes(message.bytes, bytes));
+    return found !== undefined && this.#clock.now() < found.expiresAt;
+  }
+}
