@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { readCommand } from '../../apps/server/src/cli/command.ts';
 import { unknownHostReason } from '../../apps/server/src/http/origin.ts';
+import { PRODUCTS } from '../../apps/server/src/products/product.ts';
 
 const deploy = new URL('../../deploy/', import.meta.url);
 const read = (path: string) => readFileSync(new URL(path, deploy), 'utf8');
@@ -48,6 +49,36 @@ test('the flags of the StatefulSet are valid, and its ports are those of the ser
     memberlist.bindPort,
   ]);
 });
+
+test.for([
+  ['pyroscope', 'pyroscopedb'],
+  ['mimir', 'blocks_storage'],
+  ['loki', 'schema_config'],
+  ['tempo', 'live_store'],
+])(
+  'with the URLs of the guide for %s, the observer joins without entering a ring',
+  ([product, block]) => {
+    const deployment = manifests('kubernetes/observer.yaml').find(
+      ({ kind }) => kind === 'Deployment',
+    );
+    const { args = [] } = deployment?.spec.template.spec.containers[0] ?? {};
+    const urls = read(`../docs/guides/observe-${product}.md`).match(/http:[^`]+/g) ?? [''];
+    const running = `${block}: {}\nmemberlist: { cluster_label: shop, join_members: [dns+gossip:7946] }`;
+    for (const url of urls) {
+      const argv = args.map((arg) =>
+        arg.replace('$(PRODUCT_CONFIG)', url).replace('$(POD_IP)', '10.0.0.1'),
+      );
+      expect(new URL(url).pathname).toBe(PRODUCTS[product as keyof typeof PRODUCTS].configRoute);
+      expect(readCommand(argv, {})).toEqual({ type: 'fetch', url });
+      expect(readCommand(argv, {}, running)).toMatchObject({
+        config: {
+          ring: { mode: 'observer' },
+          memberlist: { label: 'shop', joinMembers: ['dns+gossip:7946'] },
+        },
+      });
+    }
+  },
+);
 
 test('the StatefulSet accepts changes under the names of its Services', () => {
   const names = [
