@@ -230,6 +230,7 @@ class OpenCluster implements Cluster {
   status(): ClusterStatus {
     return statusOf({
       readiness: this.#node.readiness(),
+      joinError: this.kv.isolation?.at(-1)?.error,
       isStopping: (this.#shutdown ?? this.#leaving) !== undefined,
       areMapsLoaded: this.#maps.status().isLoaded,
       members: this.members,

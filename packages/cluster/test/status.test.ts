@@ -12,12 +12,12 @@ describe('the status', () => {
     expect(a.cluster.status()).toEqual({ ready: true, healthy: true, members: 3, reasons: [] });
   });
 
-  test('of a member that finds nobody names the seeds', async () => {
+  test('of a member that finds nobody names the seeds and the error', async () => {
     const [a] = await new World().start(['a'], { join: ['10.9.9.9:7946'] });
     expect(a.cluster.status()).toMatchObject({ ready: false, healthy: false });
     expect(a.cluster.status().reasons[0]).toEqual({
       code: 'joining',
-      message: expect.stringContaining('10.9.9.9:7946'),
+      message: expect.stringMatching(/at 10\.9\.9\.9:7946; last error: \w+/),
     });
   });
 
@@ -34,6 +34,16 @@ describe('the status', () => {
     fault[Symbol.dispose]();
     await world.runtime.runFor(60_000);
     expect(codes(a)).toEqual([]);
+  });
+
+  test('stays ready but says why jobs cannot run on the minority side of a partition', async () => {
+    const world = new World();
+    const [a, b, c] = await world.start(['a', 'b', 'c']);
+    for (const { cluster } of [a, b, c]) cluster.once();
+    await world.runtime.runFor(10_000);
+    world.network.partition([a.host], [b.host, c.host]);
+    await world.runtime.runFor(20_000);
+    expect([a.cluster.status().ready, codes(a), codes(b)]).toEqual([true, ['jobs'], []]);
   });
 
   test('is not ready once the member is closed', async () => {
@@ -80,6 +90,24 @@ describe('an observer', () => {
     await world.runtime.runFor(60_000);
     expect(logged()).toEqual(before);
     expect(all.map(({ cluster }) => cluster.members.length)).toEqual([3, 3, 3]);
+  });
+
+  test('sees the last run of each job', async () => {
+    const world = new World();
+    const all = await world.start(['a', 'b', 'c'], shop);
+    const voters = all.map(({ cluster }) => cluster.once());
+    let dueUnixMs = 0;
+    for (let run = 0; run < 2; run += 1) {
+      await world.runtime.runFor(10_000);
+      dueUnixMs = all[0].cluster.kv.runtime.clock.unixMs();
+      const due = new Date(dueUnixMs);
+      await world.runtime.settle(
+        Promise.all(voters.map((once) => once.run('backup', due, () => {}))),
+      );
+    }
+    await world.runtime.runFor(2000);
+    const { reports } = await world.runtime.settle(observer(world, '10.0.0.1').survey());
+    expect(reports[0]?.jobs).toMatchObject([{ job: 'backup', outcome: 'succeeded', dueUnixMs }]);
   });
 
   test('sees broken links and both sides of a partition, and forgets a member that left', async () => {

@@ -22,7 +22,8 @@ import {
 } from './wire/index.ts';
 
 /** Members that want TLS or another label close the stream without an answer. */
-const SILENT_PEER_HINT = '; compare the cluster label and the TLS settings of both members';
+const SILENT_PEER_HINT =
+  '; compare the cluster label and the TLS settings or secret of both members';
 
 /** First byte of `HTTP/1.1 400 Bad Request`. No message of memberlist has this type. */
 const HTTP_BYTE = 0x48;

@@ -39,6 +39,8 @@ export interface ClusterStatus {
 /** What {@link statusOf} depends on. */
 export interface StatusFacts {
   readonly readiness: JoinReadiness;
+  /** Why the latest attempt to join a seed failed. */
+  readonly joinError: string | undefined;
   readonly isStopping: boolean;
   readonly areMapsLoaded: boolean;
   readonly members: readonly ClusterMember[];
@@ -66,8 +68,10 @@ function notReadyReason(facts: StatusFacts): StatusReason | undefined {
   if (facts.isStopping || waiting?.stage === 'stopping') {
     return { code: 'stopping', message: 'this member is shutting down or has stopped' };
   }
+  if (waiting?.stage === 'reach') return { code: 'unreachable', message: waiting.reason };
   if (waiting !== undefined) {
-    return { code: waiting.stage === 'reach' ? 'unreachable' : 'joining', message: waiting.reason };
+    const cause = facts.joinError === undefined ? '' : `; last error: ${facts.joinError}`;
+    return { code: 'joining', message: waiting.reason + cause };
   }
   if (facts.areMapsLoaded) return undefined;
   return { code: 'loading', message: 'this member is still copying the maps from the others' };

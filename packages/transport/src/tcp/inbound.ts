@@ -112,7 +112,7 @@ export class Inbound implements ListenerEvents {
     } else {
       this.#metrics.rejected.labels({ reason: 'handshake' }).inc();
       const fields = { remote: formatAddress(remote), err: error.message };
-      this.#log.warn(fields, 'tls handshake with a peer failed', remote.host);
+      this.#log.warn(fields, 'tls handshake with a peer failed', `${remote.host} ${error.message}`);
     }
   }
 
