@@ -1,12 +1,6 @@
 import type { Codec, Journal, KvClient } from '@ml/kv';
 import { meteredKv } from '@ml/kv/clients';
-import {
-  noMetrics,
-  type PromRegistry,
-  type Registerer,
-  registererOf,
-  withMetricPrefix,
-} from '@ml/metrics';
+import { noMetrics, type Registerer, registererOf, withMetricPrefix } from '@ml/metrics';
 import {
   errorMessage,
   type OptionNames,
@@ -93,7 +87,7 @@ export interface JoinRingOptions {
   /** Runs while the instance is LEAVING: hands over or writes out what it holds. */
   readonly flush?: () => Promise<void>;
   /** Default: nothing is measured. */
-  readonly metrics?: Registerer | PromRegistry;
+  readonly metrics?: Registerer;
   /** Gives up joining. */
   readonly signal?: AbortSignal;
 }

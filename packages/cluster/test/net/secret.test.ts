@@ -129,7 +129,7 @@ test('an open cluster moves to a secret and rotates it, one member at a time', a
   ]) {
     const newer = await member({ secret, join: running.address });
     expect(await newer.map('flags').get('dark')).toBe(true);
-    await running.close();
+    await running.shutdown();
     running = newer;
   }
   await running.close();
