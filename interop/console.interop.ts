@@ -1,6 +1,9 @@
+import { once } from 'node:events';
+import { createServer, request } from 'node:http';
+
 import axe, { type AxeResults } from 'axe-core';
 import type { Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 
 import { simulatedServer } from '../apps/server/demo/serve.ts';
 import type { ClusterView } from '../apps/server/src/contract/schema.ts';
@@ -9,6 +12,7 @@ import { BUILD_LIMIT_MS, goBinary, serverMain } from './harness/build.ts';
 import { Cleanup } from './harness/cleanup.ts';
 import { eventually } from './harness/eventually.ts';
 import { type GoMember, MixedCluster } from './harness/mixed-cluster.ts';
+import { freePort } from './harness/ports.ts';
 import type { TsNode } from './harness/ts-node.ts';
 
 const VIEWS = [
@@ -124,6 +128,29 @@ describe('the console of three Go members and three of ours', () => {
     const { page } = await open('');
     expect(await page.locator('h1').textContent()).toBe('All 6 instances are healthy');
     await expectNumbersOfApi(page);
+  });
+
+  test('works behind a proxy that removes a path prefix and does not say so', async () => {
+    const proxy = createServer((incoming, response) => {
+      const [, path] = /^\/tools\/ring(\/.*)/.exec(incoming.url ?? '') ?? [];
+      if (path === undefined) return void response.writeHead(404).end();
+      request(url + path, { headers: incoming.headers }, (answer) => {
+        answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers));
+      })
+        .on('error', () => response.destroy())
+        .end();
+    });
+    const port = await freePort();
+    await once(proxy.listen(port, '127.0.0.1'), 'listening');
+    onTestFinished(() => proxy.close().closeAllConnections());
+    const root = `http://127.0.0.1:${port}/tools/ring/`;
+    const { page, complaints, requests } = await browser.open();
+    await page.goto(`${root}ui/members/ts-1`);
+    await page.getByRole('link', { name: 'Overview' }).click();
+    await page.getByText('flag -ring.replication-factor').waitFor();
+    expect([page.url(), complaints]).toEqual([`${root}ui/`, []]);
+    expect(requests.filter((one) => !one.startsWith(root) && !one.startsWith('data:'))).toEqual([]);
+    await page.context().close();
   });
 
   test('explains that there is no such ring, and leads back', async () => {

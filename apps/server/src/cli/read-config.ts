@@ -112,7 +112,7 @@ export function readConfig(flags: NodeFlags, env: NodeJS.ProcessEnv, fetched?: s
   const texts = new Map(flags.texts);
   let product: Product | undefined;
   if (otherFile !== undefined) {
-    const facts = named ?? productIn(otherFile) ?? unrecognised();
+    const facts = named ?? productIn(otherFile) ?? unrecognised(otherFile);
     const theirs = parseYaml(fetched ?? expand(facts, otherFile));
     const settings = new ProductSettings(theirs, productFlags);
     product = productOf(facts, settings);
@@ -164,7 +164,9 @@ function beside(
   throw new ConfigError([{ source: 'check', flag: 'ring.key', message }]);
 }
 
-function unrecognised(): never {
+function unrecognised(text: string): never {
+  // A mistake of syntax is the likelier cause.
+  parseYaml(text);
   const message = `-product.config has no key that identifies its product: add -product.name with one of ${PRODUCT_NAMES.join(', ')}`;
   throw new ConfigError([{ source: 'yaml', flag: 'product.config', message }]);
 }

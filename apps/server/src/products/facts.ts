@@ -42,6 +42,8 @@ export interface RingFacts {
   readonly timeoutMs: number;
   readonly operation: RingOperation;
   readonly strategy: RingStrategy;
+  /** With this replication factor the strategy is `any`. */
+  readonly anyAtFactor?: number;
   readonly hash?: KeyHash | undefined;
   /** Queries ask the whole ring, or one owner of each partition. Absent: no query depends on this ring as a whole. */
   readonly reads?: ReadStates | undefined;

@@ -62,14 +62,14 @@ function isVersion3({ has }: Settings): boolean {
 }
 
 function ingesters(settings: Settings): RingFacts {
-  const factor = settings.text({ yaml: 'ingester.lifecycler.ring.replication_factor' });
   const isExtending = settings.bool({ yaml: 'distributor.extend_writes' }) !== false;
   return ring('ingester', lifecycler('ingester', undefined), {
     key: settings.text({ yaml: 'ingester.override_ring_key' }) || 'ring',
     periodMs: 5000,
     timeoutMs: 300_000,
     operation: isExtending ? 'Write' : 'WriteNoExtend',
-    strategy: factor === '2' ? 'any' : 'quorum',
+    strategy: 'quorum',
+    anyAtFactor: 2,
     hash: 'trace-id',
     reads: READ,
     shardSize: { yaml: 'overrides.defaults.ingestion.tenant_shard_size' },

@@ -1,4 +1,5 @@
 import { formatAddress } from '@ml/transport';
+import { groupBy } from '../contract/group-by.ts';
 import type { Issue } from '../contract/schema.ts';
 import {
   decodeSettings,
@@ -74,11 +75,11 @@ function instanceIssue(scene: Scene, position: number): Issue | undefined {
   if (isAssumed && member?.state === 'alive') return undefined;
   const common = { ids: [id], zone, confirmedBy: member?.confirmedBy ?? [] };
   if (member === undefined) {
-    const detail = 'It sends no heartbeat, and gossip knows no member of its name.';
+    const detail = 'Gossip knows no member of its name.';
     return { ...common, kind: 'silent', since: silentSince, detail };
   }
   if (member.state === 'alive') {
-    const detail = 'It sends no heartbeat, but gossip still reaches it: its process runs.';
+    const detail = 'Gossip still reaches it: its process runs.';
     return { ...common, kind: 'stuck', since: silentSince, detail };
   }
   if (isFresh && member.state === 'suspect') {
@@ -107,17 +108,14 @@ function instanceIssue(scene: Scene, position: number): Issue | undefined {
 /** Live instances with one address: all requests for them reach one process. */
 export function sharedAddresses({ moment, isDown, watch }: Scene): readonly Issue[] {
   const { inspection, unixMs } = moment;
-  const byAddress = new Map<string, string[]>();
-  for (const [position, { id, addr }] of inspection.instances.entries()) {
-    if (addr === '' || isDown(id) || !inspection.isFresh(position, unixMs)) continue;
-    const ids = byAddress.get(addr) ?? [];
-    byAddress.set(addr, ids);
-    ids.push(id);
-  }
-  return [...byAddress]
-    .filter(([, ids]) => ids.length > 1)
-    .map(([addr, ids]) => {
-      const registered = ids.map((id) => (inspection.desc.get(id)?.registeredUnixS ?? 0) * 1000);
+  const live = inspection.instances.filter(
+    ({ id, addr }, at) => addr !== '' && !isDown(id) && inspection.isFresh(at, unixMs),
+  );
+  return [...groupBy(live, ({ addr }) => addr)]
+    .filter(([, instances]) => instances.length > 1)
+    .map(([addr, instances]) => {
+      const ids = instances.map(({ id }) => id);
+      const registered = instances.map(({ registeredUnixS }) => registeredUnixS * 1000);
       const since = Math.min(unixMs, Math.max(...registered) || watch.startUnixMs);
       const detail = `All have the address ${addr}, so their replicas go to one process.`;
       return { kind: 'address', ids, since, confirmedBy: [], detail };

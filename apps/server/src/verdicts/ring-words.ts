@@ -16,7 +16,7 @@ export function sourceWords({ source, origin }: Setting, product = 'product'): s
     case 'observed':
       return 'observed';
     case 'assumed':
-      return `assumed; set ${origin}`;
+      return origin === undefined ? 'assumed until observed' : `assumed; set ${origin}`;
     default:
       return source satisfies never;
   }

@@ -49,7 +49,7 @@ export function assumptionText(assumed: readonly Setting[]): string | undefined 
   const ways = assumed.map(({ origin = '' }) => origin.split(' or '));
   const first = [...new Set(ways.map(([way]) => way))].join(' and ');
   const second = ways.every((way) => way.length > 1) ? ways.map(([, way]) => way) : [];
-  const other = second.length > 0 ? `, or ${second.join(' and ')}` : '';
+  const other = second.length > 0 ? `, or with ${second.join(' ')}` : '';
   return `Assumed: ${values}. To settle ${assumed.length > 1 ? 'them' : 'it'}, start this node with ${first}${other}.`;
 }
 

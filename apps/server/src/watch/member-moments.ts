@@ -2,6 +2,7 @@ import type { Cluster } from '@ml/cluster/core';
 import type { JournalEntry } from '@ml/kv';
 import type { InstanceDesc } from '@ml/ring';
 import { parseAddress } from '@ml/transport';
+import { groupBy } from '../contract/group-by.ts';
 import { withoutSuffix } from '../member/member-name.ts';
 import { identityOf } from '../member/shared-settings.ts';
 
@@ -121,16 +122,17 @@ export class MembersByInstance {
       else if (told === undefined) others.push(moment);
     }
     const unmatched = instances.filter(({ id }, at) => !this.#members.has(id) && isFresh(at));
-    const hostOf = ({ addr }: InstanceDesc): string | undefined => parseAddress(addr)?.host;
-    const hosts = unmatched.map(hostOf);
+    const byHost = groupBy(others, ({ member }) => member.address.host);
     const taken = new Set<MemberMoment>();
-    for (const [at, { id }] of unmatched.entries()) {
-      const host = hosts[at];
-      if (hosts.indexOf(host) !== hosts.lastIndexOf(host)) continue;
-      const there = others.filter(({ member }) => member.address.host === host);
+    for (const [host, [only, ...more]] of groupBy(
+      unmatched,
+      ({ addr }) => parseAddress(addr)?.host ?? '',
+    )) {
+      const there = byHost.get(host) ?? [];
+      if (only === undefined || more.length > 0) continue;
       if (new Set(there.map(({ member }) => withoutSuffix(member.name))).size !== 1) continue;
       for (const moment of there) {
-        this.#offer(id, moment);
+        this.#offer(only.id, moment);
         taken.add(moment);
       }
     }

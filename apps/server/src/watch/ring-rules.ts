@@ -75,9 +75,11 @@ export function rulesOf(
         ourRules(flags, isMember, evidence));
   const canSet = isOwn && observesByDefault !== true;
   const config = product?.hasConfig ? '-product.config=<URL of a distributor>' : '-product.config';
+  const ofFlag = <T>(flag: string, value: T): Sourced<T> | undefined =>
+    isOwn && explicit.has(flag) ? { value, source: 'flag', origin: `-${flag}` } : undefined;
   const settle = <T>(setting: Sourced<T>, flag: string, value: T): Sourced<T> => {
-    if (isOwn && explicit.has(flag)) return { value, source: 'flag', origin: `-${flag}` };
-    if (setting.source !== 'assumed') return setting;
+    const given = ofFlag(flag, value) ?? setting;
+    if (given.source !== 'assumed') return given;
     const ways = [...(rules.isForeign ? [config] : []), ...(canSet ? [`-${flag}`] : [])];
     return {
       value: explicit.has(flag) && flags.observe.includes(key) ? value : setting.value,
@@ -85,14 +87,29 @@ export function rulesOf(
       origin: ways.join(' or ') || `-${flag} on an observer of this ring`,
     };
   };
+  const factor = settle(rules.factor, 'ring.replication-factor', flags.replicationFactor);
   return {
     ...rules,
-    factor: settle(rules.factor, 'ring.replication-factor', flags.replicationFactor),
+    factor,
+    strategy: strategyAt(factor.value, rules, key, known),
     zones: settle(rules.zones, 'ring.zone-awareness-enabled', flags.zoneAwarenessEnabled),
     excludedZones: settle(rules.excludedZones, 'ring.excluded-zones', flags.excludedZones),
     timeoutMs: settle(rules.timeoutMs, 'ring.heartbeat-timeout', flags.heartbeatTimeoutMs),
-    periodMs: settle(rules.periodMs, 'ring.heartbeat-period', flags.heartbeatPeriodMs),
+    periodMs: ofFlag('ring.heartbeat-period', flags.heartbeatPeriodMs) ?? rules.periodMs,
   };
+}
+
+/** The ingesters of Tempo 2 change their strategy with the factor. */
+function strategyAt(
+  factor: number,
+  { strategy, isForeign }: RingRules,
+  key: string,
+  known: ProductRing | undefined,
+): Sourced<RingStrategy> {
+  const changes = ({ facts }: ProductRing): boolean => facts.anyAtFactor === factor;
+  if (known !== undefined) return changes(known) ? { ...strategy, value: 'any' } : strategy;
+  const mayChange = isForeign && DEFAULT_RINGS.some((ring) => ring.key === key && changes(ring));
+  return mayChange ? assumed(strategy.value, '-product.config') : strategy;
 }
 
 function productRules(product: Product, ring: ProductRing, evidence: Evidence): RingRules {

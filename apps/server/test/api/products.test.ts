@@ -137,7 +137,7 @@ describe('without settings', () => {
     const view = await put([{ ageS: 110 }, { ageS: 110 }]);
     expect(view).toMatchObject({ healthy: 2, issues: [], safeToRestart: { instances: 0 } });
     expect(view.assumed).toBe(
-      'Assumed: replication factor 1, heartbeat timeout 10m. To settle them, start this node with -product.config, or -ring.replication-factor and -ring.heartbeat-timeout.',
+      'Assumed: replication factor 1, heartbeat timeout 10m. To settle them, start this node with -product.config, or with -ring.replication-factor -ring.heartbeat-timeout.',
     );
   });
 

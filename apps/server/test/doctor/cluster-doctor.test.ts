@@ -77,6 +77,14 @@ describe('the cluster doctor', () => {
     );
   });
 
+  test('finds two nodes with one instance id', async () => {
+    const { problem } = await diagnose(
+      { third: { ring: { instanceId: 'b' } } },
+      'http://10.0.0.2:4040 http://10.0.0.3:4040',
+    );
+    expect(problem.cause).toBe('b and c both register as the instance b');
+  });
+
   test('finds settings that differ', async () => {
     const third = { ring: { replicationFactor: 2 }, memberlist: { gossipIntervalMs: 500 } };
     const { problem } = await diagnose({ third });

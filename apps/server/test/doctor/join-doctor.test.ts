@@ -266,6 +266,15 @@ const mistakes: readonly (readonly [name: string, type: string, words: RegExp, M
     /clock of late is 60 min ahead/,
     { entries: ['10.0.0.1'], skewedMember: 3_600_000 },
   ],
+  [
+    'a member beyond the seed that cannot be reached',
+    'member-unreachable',
+    /cannot be reached at the address that it advertises/,
+    {
+      entries: ['10.0.0.1'],
+      arrange: ({ network }) => void network.block(['10.0.0.9'], ['10.0.0.2']),
+    },
+  ],
   ['only its own address', 'itself', /this node itself/, { entries: ['10.0.0.9'] }],
   [
     'an address that members cannot reach',

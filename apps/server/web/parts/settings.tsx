@@ -17,7 +17,7 @@ export function Settings({ ring }: Pick<ClusterView, 'ring'>): JSX.Element | nul
           <div key={setting.name} data-source={setting.source}>
             <dt>{setting.name}</dt>
             <dd class="mono">{setting.value}</dd>
-            <dd class="source">{sourceWords(setting, product)}</dd>
+            <dd class="source">{withFlags(sourceWords(setting, product))}</dd>
           </div>
         ))}
       </dl>
@@ -27,5 +27,18 @@ export function Settings({ ring }: Pick<ClusterView, 'ring'>): JSX.Element | nul
 
 /** The sentence that names what an answer assumes. */
 export function Assumed({ text }: { readonly text: string | undefined }): JSX.Element | null {
-  return text === undefined ? null : <p class="safe assumed">{text}</p>;
+  return text === undefined ? null : <p class="safe assumed">{withFlags(text)}</p>;
+}
+
+/** Keeps each flag on one line: a browser would break it after its dash. */
+function withFlags(text: string): readonly (string | JSX.Element)[] {
+  return text.split(/(?<= )(-[\w.-]*\w)/).map((part, at) =>
+    at % 2 === 0 ? (
+      part
+    ) : (
+      <span key={part} class="flag">
+        {part}
+      </span>
+    ),
+  );
 }

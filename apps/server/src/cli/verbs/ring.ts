@@ -91,7 +91,8 @@ function safeText(
 ): string {
   const { zones, instances: count, unknown } = safeToRestart;
   if (unknown !== undefined) return `unknown, because ${unknown}`;
-  if (zones.length > 0) return `any one zone of ${zones.join(', ')}`;
+  if (zones.length === 1) return `only the zone ${zones[0]}`;
+  if (zones.length > 1) return `any one zone of ${zones.join(', ')}`;
   if (count === healthy && count > 0) return `any one of ${count} instances`;
   const ids = instances.filter((one) => one.safeToRestart).map(({ id }) => id);
   const more = ids.length > MAX_NAMED ? ` and ${ids.length - MAX_NAMED} more (see --json)` : '';
