@@ -12,7 +12,11 @@ const encoder = new Encoder({ ignoreUndefined: true });
 const decoder = new Decoder();
 
 /** Writes a value as MessagePack, behind `head`. @throws {MessageDataError} */
-export function encodeValue(value: unknown, head: Uint8Array): Uint8Array {
+export function encodeValue(
+  value: unknown,
+  head: Uint8Array,
+  allocate: (length: number) => Uint8Array = (length) => new Uint8Array(length),
+): Uint8Array {
   let packed: Uint8Array;
   try {
     packed = encoder.encodeSharedRef(sendable(value, 0));
@@ -20,7 +24,7 @@ export function encodeValue(value: unknown, head: Uint8Array): Uint8Array {
     const reason = errorMessage(error);
     throw new MessageDataError(`the data cannot be sent: ${reason}`, { cause: error });
   }
-  const bytes = new Uint8Array(head.length + packed.length);
+  const bytes = allocate(head.length + packed.length);
   bytes.set(head);
   bytes.set(packed, head.length);
   return bytes;

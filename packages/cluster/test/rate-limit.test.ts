@@ -58,9 +58,8 @@ test('when the owner of a client is killed, another process counts on, from 0', 
 
 test('a process that has left does not wait for others: it reports an error at once', async () => {
   const world = new World();
-  const [a, b] = await world.start(['a', 'b']);
-  const [store] = [rateLimitStore(a.cluster), rateLimitStore(b.cluster)];
-  await world.runtime.runFor(100);
+  const [a] = await world.start(['a', 'b']);
+  const store = rateLimitStore(a.cluster);
   await world.runtime.settle(a.cluster.leave());
   await expect(store.increment('ann')).rejects.toThrow(MemberGoneError);
 });

@@ -1,8 +1,7 @@
 import type { Runtime, Timer } from '@ml/runtime';
 import { closeStream } from '@ml/transport';
-import { concatBytes } from '@ml/wire';
 import type { Dialled } from './dial.ts';
-import { bytesFrame, FRAME, valueFrame, weightOf } from './frames.ts';
+import { bytesFrame, FRAME, joinFrames, valueFrame, weightOf } from './frames.ts';
 import type { SendQueue } from './send-queue.ts';
 
 /** A connection is overdue when it has owed an acknowledgement for this long. */
@@ -122,7 +121,7 @@ export class Connection implements Disposable {
     this.#unnumbered = [];
     this.#unnumberedBytes = 0;
     queue.take(batch);
-    const bytes = concatBytes(batch);
+    const bytes = joinFrames(batch);
     this.#writingBytes = bytes.length;
     this.#isUsed = true;
     dialled.stream.write(bytes).then(

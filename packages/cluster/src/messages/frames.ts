@@ -11,6 +11,12 @@ const MAX_FRAME_BYTES = 16 * 1024 * 1024;
 /** What a queued frame costs in memory beside its bytes. */
 const FRAME_COST = 128;
 
+const SLAB_BYTES = 8192;
+const MAX_SLAB_FRAME_BYTES = SLAB_BYTES / 4;
+
+let slab = new ArrayBuffer(0);
+let slabUsed = SLAB_BYTES;
+
 /** What a connection for messages carries. The number is the type on the wire. */
 export const FRAME = {
   /** The first frame of the one who dials: a {@link Greeting}. */
@@ -43,12 +49,41 @@ export type FrameType = (typeof FRAME)[keyof typeof FRAME];
 
 /** A frame with a value. @throws {MessageDataError} when the value cannot be sent */
 export function valueFrame(type: FrameType, value: unknown): Uint8Array {
-  return finished(encodeValue(value, EMPTY_HEAD), type);
+  return finished(encodeValue(value, EMPTY_HEAD, allocate), type);
 }
 
 /** A frame with bytes. */
 export function bytesFrame(type: FrameType, bytes: Uint8Array): Uint8Array {
-  return finished(concatBytes([EMPTY_HEAD, bytes]), type);
+  return finished(joinFrames([EMPTY_HEAD, bytes]), type);
+}
+
+/** Frames in one piece, for one write. */
+export function joinFrames(frames: readonly Uint8Array[]): Uint8Array {
+  const [first] = frames;
+  if (first !== undefined && frames.length === 1) return first;
+  const bytes = allocate(frames.reduce((length, frame) => length + frame.length, 0));
+  let at = 0;
+  for (const frame of frames) {
+    bytes.set(frame, at);
+    at += frame.length;
+  }
+  return bytes;
+}
+
+/** The frame in memory of its own, so that keeping it does not keep its slab. */
+export function detached(frame: Uint8Array): Uint8Array {
+  return frame.length > MAX_SLAB_FRAME_BYTES ? frame : frame.slice();
+}
+
+/** Small frames share a slab: an `ArrayBuffer` for each would cost more than encoding it. */
+function allocate(length: number): Uint8Array {
+  if (length > MAX_SLAB_FRAME_BYTES) return new Uint8Array(length);
+  if (slabUsed + length > SLAB_BYTES) {
+    slab = new ArrayBuffer(SLAB_BYTES);
+    slabUsed = 0;
+  }
+  slabUsed += length;
+  return new Uint8Array(slab, slabUsed - length, length);
 }
 
 function finished(frame: Uint8Array, type: FrameType): Uint8Array {
@@ -58,7 +93,6 @@ function finished(frame: Uint8Array, type: FrameType): Uint8Array {
       `the data takes ${length} bytes; the limit is ${MAX_FRAME_BYTES}: send it in parts`,
     );
   }
-  // Not by a DataView: reading `buffer` would move a small array off the heap, which is slow.
   for (let at = 0; at < 4; at += 1) frame[at] = length >>> (24 - 8 * at);
   frame[HEAD_BYTES - 1] = type;
   return frame;

@@ -1,7 +1,9 @@
-import { FRAME, typeOf, valueFrame, weightOf } from './frames.ts';
+import { detached, FRAME, typeOf, valueFrame, weightOf } from './frames.ts';
 
 /** What can be queued for one member, including what it has not acknowledged yet. More is dropped. */
 const MAX_BYTES = 16 * 1024 * 1024;
+/** Behind a longer queue, a frame may stay for long. */
+const BACKLOG_BYTES = 1024 * 1024;
 /** Frames are written in batches of about this size. */
 const BATCH_BYTES = 128 * 1024;
 /** Losses on further topics are reported without a topic. */
@@ -113,7 +115,7 @@ export class SendQueue {
   }
 
   #append(frame: Uint8Array): void {
-    this.#frames.push(frame);
+    this.#frames.push(this.#bytes > BACKLOG_BYTES ? detached(frame) : frame);
     this.#bytes += weightOf(frame);
     this.#unsentBytes += weightOf(frame);
   }

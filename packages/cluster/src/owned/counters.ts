@@ -10,6 +10,8 @@ export type Count = readonly [hits: number, leftMs: number];
 /** Fixed-window counters, each at the owner of its key. After a partition the hits of both sides are added. */
 export class Counters {
   readonly #values: OwnedValues<number>;
+  /** The same object each time, so that a batch holds it once. */
+  #increment: readonly ['increment', number] = ['increment', 0];
 
   /** @throws {HandlerExistsError} when this member has counters of that name */
   constructor(host: StoreHost, name: string, maxBytes: number) {
@@ -17,6 +19,7 @@ export class Counters {
       host,
       name,
       maxBytes,
+      isBatched: true,
       sizeOf: (_hits, key) => COUNTER_BYTES + key.length,
       answer: (key, request, now) => this.#answer(key, request, now),
       answerAll: () => this.#values.table.clear(),
@@ -34,7 +37,8 @@ export class Counters {
 
   /** The first hit begins the window. */
   increment(key: string, windowMs: number): Promise<Count> {
-    return this.#values.ask(key, ['increment', windowMs]);
+    if (this.#increment[1] !== windowMs) this.#increment = ['increment', windowMs];
+    return this.#values.ask(key, this.#increment);
   }
 
   async decrement(key: string): Promise<void> {
@@ -61,6 +65,6 @@ export class Counters {
       counter.value += 1;
     }
     if (action === 'decrement' && counter !== undefined && counter.value > 0) counter.value -= 1;
-    return counter && [counter.value, counter.expiresAt - now];
+    return counter && [counter.value, Math.ceil(counter.expiresAt - now)];
   }
 }

@@ -16,6 +16,8 @@ export interface OwnedValuesOptions<V> {
   /** For metrics and logs. The same in all members. */
   readonly name: string;
   readonly maxBytes: number;
+  /** For requests and answers that are all small. */
+  readonly isBatched?: boolean;
   readonly sizeOf: (value: V, id: string) => number;
   /** The id of the entry that a request is about, and the key of an id. Default: id and key are the same. */
   readonly ids?: {
@@ -72,6 +74,7 @@ export class OwnedValues<V> implements HostedStore {
       host,
       holders,
       topic,
+      isBatched: options.isBatched ?? false,
       reply: (key, request, _from, now) => this.#reply(key, request, now),
     });
     const keyOf = options.ids?.keyOf ?? String;
@@ -187,7 +190,9 @@ export class OwnedValues<V> implements HostedStore {
  * would not survive UTF-8, so they are escaped.
  */
 export function wireKey(key: unknown): string {
-  return String(key).replace(/^\uFEFF|\p{Surrogate}/gu, (unit) => `\uFFFD${unit.charCodeAt(0)}`);
+  const text = String(key);
+  if (!/[\uD800-\uFEFF]/.test(text)) return text;
+  return text.replace(/^\uFEFF|\p{Surrogate}/gu, (unit) => `\uFFFD${unit.charCodeAt(0)}`);
 }
 
 /** The option `maxBytes` of the function `where`. @throws {ClusterOptionsError} */

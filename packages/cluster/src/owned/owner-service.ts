@@ -2,6 +2,7 @@ import { MlError, sleep } from '@ml/runtime';
 import { MemberGoneError, RemoteError } from '../errors.ts';
 import type { ClusterMember } from '../members/members.ts';
 import type { RequestOptions } from '../messages/messages.ts';
+import { Batches } from './batches.ts';
 import type { Holders } from './holders.ts';
 import type { StoreHost } from './host.ts';
 
@@ -19,6 +20,8 @@ export interface OwnerServiceOptions {
   readonly holders: Holders;
   /** The same in all members. */
   readonly topic: string;
+  /** Sends requests in batches. Only for small requests without options, and a synchronous `reply`. */
+  readonly isBatched?: boolean;
   /** Does what a member asks for. Called only for keys that this member owns. Must not throw. */
   readonly reply: (
     key: string,
@@ -39,18 +42,23 @@ export interface AskOptions extends RequestOptions {
  */
 export class OwnerService {
   readonly #options: OwnerServiceOptions;
+  readonly #batches: Batches | undefined;
 
   /** @throws {HandlerExistsError} when this member has such a service */
   constructor(options: OwnerServiceOptions) {
     this.#options = options;
-    const { host, holders, topic, reply } = options;
+    const { host, holders, topic, reply, isBatched } = options;
+    const self = host.members.id;
+    const serve = (key: string, request: unknown, from: ClusterMember): Reply | Promise<Reply> => {
+      const now = holders.now();
+      const isMine = holders.view.owners.first(key)?.id === self;
+      return holders.admits(from.id) && isMine ? reply(key, request, from, now) : REFUSED;
+    };
     host.messages.handle(topic, (data, from) => {
       const [key, request]: readonly unknown[] = Array.isArray(data) ? data : [];
-      if (typeof key !== 'string') return holders.onProbe(from);
-      const now = holders.now();
-      const isMine = holders.view.owners.first(key)?.id === host.members.id;
-      return holders.admits(from.id) && isMine ? reply(key, request, from, now) : REFUSED;
+      return typeof key === 'string' ? serve(key, request, from) : holders.onProbe(from);
     });
+    this.#batches = isBatched ? new Batches(host, topic, serve) : undefined;
   }
 
   /**
@@ -79,10 +87,17 @@ export class OwnerService {
 
   #attempt(key: string, request: unknown, options: RequestOptions | undefined): unknown {
     const { host, holders, topic, reply } = this.#options;
+    // After leaving, what this member stores would be seen by nobody else.
+    if (!host.members.isRunning && host.members.members.some(({ id }) => id !== host.members.id)) {
+      return REFUSED;
+    }
     const owner = holders.view.owners.first(key);
     if (owner?.id === host.members.id) return reply(key, request, host.members.self, holders.now());
     const member = owner && host.members.get(owner.id);
-    return member ? host.messages.request(member, topic, [key, request], options) : REFUSED;
+    if (member === undefined) return REFUSED;
+    return this.#batches === undefined || holders.agreement.legacy.has(member.id)
+      ? host.messages.request(member, topic, [key, request], options)
+      : this.#batches.request(member, key, request);
   }
 }
 
