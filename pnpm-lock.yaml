@@ -550,6 +550,9 @@ importers:
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
+      keyv:
+        specifier: 5.6.0
+        version: 5.6.0
       pm2:
         specifier: 7.0.4
         version: 7.0.4

@@ -97,6 +97,7 @@ export class MessageTransport implements Transport {
   readonly #byAddress = new Map<string, Connected>();
   readonly #incoming = new Set<Incoming>();
   readonly #receipts = new Map<string, Receipt>();
+  #isClosed: boolean = false;
   #gossip: TransportHandler | undefined;
 
   constructor(options: MessageTransportOptions) {
@@ -154,6 +155,7 @@ export class MessageTransport implements Transport {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#isClosed = true;
     for (const name of [...this.#connected.keys()]) this.forget(name);
     for (const incoming of this.#incoming) incoming[Symbol.dispose]();
     await this.#options.inner[Symbol.asyncDispose]();
@@ -320,6 +322,7 @@ export class MessageTransport implements Transport {
     if (label !== ownLabel || to !== self || peer.name === self) {
       throw new TypeError(`${peer.name} looks for ${to} in cluster ${JSON.stringify(label)}`);
     }
+    if (this.#isClosed) throw new TypeError('this member is closed');
     const known = this.#connected.get(peer.name);
     if (known === undefined) this.#options.onStranger?.(peer);
     else if (known.outgoing.isDead) onReturned(peer);

@@ -70,7 +70,10 @@ export class PendingRequests {
     if (deadline >= (this.#timer?.deadline ?? Infinity)) return;
     const { clock, timers } = this.#runtime;
     this.#timer?.[Symbol.dispose]();
-    this.#timer = timers.after(deadline - clock.now(), () => this.#sweep());
+    this.#timer = timers.after(deadline - clock.now(), () => {
+      // After a blocked event loop, timers run before the answers that have arrived meanwhile are read.
+      this.#timer = timers.after(0, () => this.#sweep());
+    });
   }
 
   #sweep(): void {
