@@ -282,10 +282,12 @@ class OpenCluster implements Cluster {
 
   async #leave(options: LeaveOptions | undefined): Promise<void> {
     const limitMs = leaveLimitMs(options, this.kv.runtime.log);
+    const handoverMs = options?.timeoutMs === undefined ? undefined : limitMs;
     await Promise.all([
       this.#jobs.leave(limitMs),
-      this.#messages.finish(limitMs, () => this.#stores.isHandedOver),
-      this.#maps.handOver(options?.timeoutMs === undefined ? undefined : limitMs),
+      this.#messages.finish(limitMs),
+      this.#maps.handOver(handoverMs),
+      this.#stores.handOver(handoverMs),
     ]);
     await this.#maps.finish();
     await this.#messages.farewell();

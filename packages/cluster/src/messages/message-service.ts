@@ -125,8 +125,8 @@ export class MessageService implements Messages, Links {
     this.#messenger.gone(id);
   }
 
-  /** Gives up this member's keys, then waits for running handlers and for `isHandedOver`. Never rejects. */
-  async finish(limitMs: number, isHandedOver: () => boolean): Promise<void> {
+  /** Gives up this member's keys, then waits for running handlers. Never rejects. */
+  async finish(limitMs: number): Promise<void> {
     const { runtime, members, signal } = this.#options;
     const endsAt = runtime.clock.now() + limitMs;
     this.#leavesAt = endsAt;
@@ -134,10 +134,9 @@ export class MessageService implements Messages, Links {
     // Messages of one member arrive in order: after its answer, no request about a key of ours comes from it.
     await this.#tellAll(undefined, Math.min(limitMs, ANNOUNCE_LIMIT_MS));
     this.#messenger.drain();
-    while ((this.#messenger.running > 0 || !isHandedOver()) && !signal.aborted) {
+    while (this.#messenger.running > 0 && !signal.aborted) {
       if (runtime.clock.now() >= endsAt) {
-        const runningHandlers = this.#messenger.running;
-        runtime.log.warn({ runningHandlers, isHandedOver: isHandedOver() }, LEAVING_EARLY);
+        runtime.log.warn({ runningHandlers: this.#messenger.running }, LEAVING_EARLY);
         return;
       }
       await sleep(runtime, FINISH_POLL_MS);

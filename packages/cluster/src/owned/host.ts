@@ -1,11 +1,14 @@
 import type { Counter, Registerer } from '@ml/metrics';
-import type { Runtime } from '@ml/runtime';
+import { type Runtime, sleep } from '@ml/runtime';
 import { ClusterOptionsError } from '../errors.ts';
 import type { Membership } from '../members/membership.ts';
 import type { Messages } from '../messages/messages.ts';
 
 /** A registered symbol, so that each bundled copy of this package finds the same host. */
 const HOST = Symbol.for('@ml/cluster/store-host');
+/** A full store takes a second or two, unless the machine is busy. */
+const HANDOVER_LIMIT_MS = 20_000;
+const HANDOVER_POLL_MS = 10;
 
 /** A store, as its host sees it. */
 export interface HostedStore {
@@ -66,8 +69,22 @@ export class StoreHost {
     });
   }
 
-  get isHandedOver(): boolean {
-    return this.#stores.every((store) => store.isHandedOver);
+  /** Waits until a member that is leaving has moved its entries. Never rejects. */
+  async handOver(limitMs: number = HANDOVER_LIMIT_MS): Promise<void> {
+    const { runtime, signal } = this;
+    const endsAt = runtime.clock.now() + limitMs;
+    for (;;) {
+      const stores = this.#stores.filter((each) => !each.isHandedOver).map(({ name }) => name);
+      if (stores.length === 0 || signal.aborted) return;
+      if (runtime.clock.now() >= endsAt) {
+        runtime.log.warn(
+          { stores, limitMs },
+          'leaving with counters or cached values that no other member has taken',
+        );
+        return;
+      }
+      await sleep(runtime, HANDOVER_POLL_MS);
+    }
   }
 
   /** Lets {@link hostOf} find this host. On the KV store, because a wrapper of the cluster passes that on. */
