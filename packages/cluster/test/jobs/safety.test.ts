@@ -95,6 +95,19 @@ describe('a follower', () => {
     expect(a.sent('request')).toHaveLength(1);
   });
 
+  test('stops reporting on a run that has ended elsewhere', () => {
+    const a = Script.following(snapshot('abc'));
+    a.call();
+    a.hear('b', grant(6));
+    const ended = snapshot('abc', {}, [run({ state: 'succeeded', runner: 'c', attempt: 2 })]);
+    a.hear('b', { type: 'snapshot', snapshot: { ...ended, version: 8 } });
+    a.hear('b', heartbeat(8));
+    a.step({ type: 'report', run: run(), outcome: 'interrupted' });
+    a.take();
+    a.wait(1100);
+    expect(a.sent('request')).toEqual([]);
+  });
+
   test('returns a grant that nobody waits for', () => {
     const a = Script.following(snapshot('abc'));
     a.hear('b', grant(6));
@@ -396,6 +409,15 @@ test('a process that starts alone runs default jobs, but no atMostOnce job', () 
   a.call({ at: a.unixMs });
   a.call({ at: a.unixMs, job: 'invoice', atMostOnce: true });
   expect(a.granted).toMatchObject([{ job: 'backup' }]);
+});
+
+test('a process that a virtual IP leads back to itself waits to be found', () => {
+  const a = new Script('');
+  a.survey('v', { v: { type: 'member', id: 'a' } });
+  a.wait(14_000);
+  expect(a.has('founded')).toBe(false);
+  a.wait(2000);
+  expect(a.has('founded')).toBe(true);
 });
 
 test('the table stays bounded, and never admits a pruned run again', () => {

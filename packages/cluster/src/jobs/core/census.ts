@@ -67,6 +67,11 @@ export class Census {
     return this.#survey?.listed ?? [];
   }
 
+  /** Whether discovery leads anywhere but back to this process. */
+  listsOthers(self: Process): boolean {
+    return this.listed.some((address) => !this.#isAt(self, address));
+  }
+
   see(view: View): void {
     this.#view = view;
   }

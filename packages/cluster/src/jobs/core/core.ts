@@ -7,7 +7,7 @@ import type { Message, MessageOf } from './messages.ts';
 import { Outbox } from './outbox.ts';
 import { Replica } from './replica.ts';
 import { Requests } from './requests.ts';
-import { type Claim, keyOf, type Outcome, type Run, type RunId } from './run.ts';
+import { type Claim, isOpen, keyOf, type Outcome, type Run, type RunId } from './run.ts';
 import { DEFAULT_VOTERS, minimumOf } from './seating.ts';
 
 /** A longer gap between two inputs is a pause of this process. */
@@ -143,7 +143,7 @@ export class JobsCore {
         this.#requests.claims.delete(keyOf(input.run));
         return;
       case 'report':
-        this.#outbox.report(this.#requests.report(input.run, input.outcome));
+        this.#report(input.run, input.outcome);
         return;
       case 'message':
         this.#receive(input.from, input.message);
@@ -205,6 +205,13 @@ export class JobsCore {
     const isDecided = run !== undefined && run.state !== 'interrupted';
     if (!isDecided) this.#outbox.claim(claim);
     else if (!this.#unsettled.has(key)) this.#observe(run);
+  }
+
+  #report(id: RunId, outcome: Outcome): void {
+    this.#outbox.report(this.#requests.report(id, outcome));
+    // If the run has ended elsewhere, no later record will come to answer the report.
+    const run = this.#replica.document?.table.get(id);
+    if (run !== undefined && !isOpen(run) && !this.#unsettled.has(keyOf(id))) this.#observe(run);
   }
 
   #receive(from: string, message: Message): void {

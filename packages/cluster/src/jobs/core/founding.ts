@@ -115,13 +115,13 @@ export class Founding {
   }
 
   #waitMs(absent: readonly Absentee[]): number {
-    const { voters, address } = this.#context.options;
+    const { options } = this.#context;
+    const { voters } = options;
     const missing = this.#census.missing(absent);
     if (absent.some(({ id, writtenOff }) => id !== '' && !writtenOff)) return RECOVERY_MS;
     if (missing.length > 0) return voters === 1 ? ALONE_MS : RECOVERY_MS;
     if (this.#replica.document !== undefined || this.#seekers.size > 0 || voters === 1) return 0;
-    const listsOthers = this.#census.listed.some((listed) => listed !== address);
-    return listsOthers && absent.length === 0 ? 0 : ALONE_MS;
+    return this.#census.listsOthers(options) && absent.length === 0 ? 0 : ALONE_MS;
   }
 
   #found(): void {
