@@ -1,3 +1,4 @@
+import { once as nextEvent } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type JobStore, joinCluster } from '@ml/cluster';
 import { postgresStore } from '@ml/cluster/postgres';
@@ -132,6 +133,45 @@ test('a run is remembered across a restart of the whole cluster, whatever its na
   await using cluster = await joinCluster({ host: '127.0.0.1', port: 0, label: 'restart' });
   const history = await cluster.once({ store: postgresStore(admin) }).history();
   expect(history).toMatchObject([{ job, due, outcome: 'succeeded', attempt: 1 }]);
+});
+
+test('a process with the store yields to a quorum, and takes over when that has left', async () => {
+  const options = { host: '127.0.0.1', port: 0, label: 'switch', log: false } as const;
+  await using before = await joinCluster(options);
+  await using after = await joinCluster({ ...options, join: before.address });
+  const quorum = before.once({ voters: 1 });
+  const store = after.once({ store: postgresStore(admin) });
+  const due = new Date();
+  const answers = [quorum, store].map((once) => once.run('backup', due, () => {}));
+  expect(await Promise.all(answers)).toEqual([true, false]);
+  await before.leave();
+  await expect.poll(() => store.run('backup', new Date(), () => {}), SOON).toBe(true);
+});
+
+test('a job is aborted when its lease cannot be renewed, and restarts with a greater token', async () => {
+  let isDown = false;
+  const pool = {
+    query: (config: pg.QueryConfig) =>
+      isDown ? Promise.reject(new RangeError('no route')) : admin.query(config),
+  };
+  await using cluster = await joinCluster({
+    host: '127.0.0.1',
+    port: 0,
+    label: 'abort',
+    log: false,
+  });
+  const once = cluster.once({ store: postgresStore(pool), leaseMs: STORE_LEASE_MS });
+  const tokens: number[] = [];
+  await once.run('backup', new Date(), async ({ signal, attempt, token = 0 }) => {
+    tokens.push(token);
+    isDown = attempt === 1;
+    if (isDown) await nextEvent(signal, 'abort');
+    isDown = false;
+  });
+  await expect
+    .poll(() => once.history(), SOON)
+    .toMatchObject([{ outcome: 'succeeded', attempt: 2 }]);
+  expect(tokens[1]).toBeGreaterThan(tokens[0] ?? Number.NaN);
 });
 
 test('a table of a newer release, of something else, or with an unsafe name is refused', async () => {
