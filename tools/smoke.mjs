@@ -47,7 +47,7 @@ assert.equal(await a.request(b.self, 'greet', 'Ada'), 'Hello Ada');
 await a.map('flags').set('dark', true);
 for await (const flags of b.map('flags').watch()) if (flags.get('dark')) break;
 
-// Members vote two seconds after they have joined. Until then the job runs nowhere.
+// The quorum forms two seconds after the members have joined.
 const votes = members.map((member) => member.once({ voters: 2 }));
 let runs = 0;
 while (runs === 0) {

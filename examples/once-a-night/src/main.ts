@@ -15,7 +15,7 @@ const cluster = await joinCluster({
 console.log(`listens at ${cluster.address}`);
 
 const once = cluster.once({
-  // The process that had begun it is gone, and this one has to do it again.
+  // Starts a run that was interrupted in another process, or that had to wait for a quorum.
   rerun: (_job, date) => backUp({ date }),
 });
 cron.setRunCoordinator(once);
