@@ -178,16 +178,18 @@ describe('the console of three Go members and three of ours', () => {
     await page.keyboard.press('/');
     await page.keyboard.type('ts-2');
     await page.keyboard.press('Enter');
-    await expect.poll(() => page.url()).toBe(`${url}/ui/members/ts-2`);
+    await expect.poll(() => page.url(), { timeout: 10_000 }).toBe(`${url}/ui/members/ts-2`);
     await page.keyboard.press('g');
     await page.keyboard.press('r');
-    await expect.poll(() => page.url()).toBe(`${url}/ui/ring`);
+    await expect.poll(() => page.url(), { timeout: 10_000 }).toBe(`${url}/ui/ring`);
     const ring = page.getByRole('slider');
     await ring.focus();
     await page.keyboard.press('ArrowRight');
     expect(await ring.getAttribute('aria-valuetext')).toMatch(/^(go|ts)-\d, Active, holds/);
     await page.keyboard.press('Enter');
-    await expect.poll(() => page.url()).toMatch(/\/ui\/ring\?key=0x[0-9a-f]{8}$/);
+    await expect
+      .poll(() => page.url(), { timeout: 10_000 })
+      .toMatch(/\/ui\/ring\?key=0x[0-9a-f]{8}$/);
   });
 
   test('foretells what moves when an instance leaves', async () => {

@@ -94,8 +94,11 @@ function useShortcuts(views: readonly Place[], openSearch: () => void): void {
     let wentAt = Number.NEGATIVE_INFINITY;
     const onKeyDown = (event: KeyboardEvent): void => {
       const { target, key } = event;
+      // A dialog that has just closed keeps the focus until the next frame.
       const isTyping =
-        target instanceof Element && target.closest('input, select, dialog') !== null;
+        target instanceof Element &&
+        target.closest('input, select, dialog') !== null &&
+        target.closest('dialog:not([open])') === null;
       if (isTyping || event.ctrlKey || event.altKey) return;
       if (key === '/' || (event.metaKey && key === 'k')) {
         event.preventDefault();
