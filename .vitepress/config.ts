@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { defineConfig } from 'vitepress';
+import { type DefaultTheme, defineConfig } from 'vitepress';
 import { repositoryLinks } from './repository-links.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -48,54 +48,39 @@ export default defineConfig({
     outline: [2, 3],
     docFooter: { prev: false, next: false },
     nav: [
-      { text: 'Your service', link: '/packages/cluster/' },
-      { text: 'Operate', link: '/apps/server/' },
-      { text: 'Plan', link: '/apps/sim/' },
+      { text: 'Your service', link: '/docs/guides/production' },
+      { text: 'Operate', link: '/docs/guides/observe' },
+      { text: 'Simulate', link: '/docs/guides/test-your-program' },
     ],
     ...(host === undefined ? {} : { socialLinks: [{ icon: 'git', link: host }] }),
     sidebar: [
+      section(
+        'Your service',
+        'docs/guides',
+        'production redis jobs shared-state rate-limits-and-caches messages socket-io route-requests',
+      ),
+      section(
+        'Operate',
+        'docs/guides',
+        'observe observe-pyroscope observe-mimir observe-loki observe-tempo console operate runbooks',
+      ),
+      section(
+        'Simulate',
+        'docs',
+        'guides/test-your-program guides/write-a-scenario guides/tuning scenarios/README',
+      ),
+      section('Reference', 'docs/reference'),
       {
-        text: 'Your service',
-        items: [
-          { text: 'Start', link: '/packages/cluster/' },
-          { text: 'Do I need this or Redis?', link: '/docs/redis' },
-          { text: 'Run a job once', link: '/docs/run-once' },
-          { text: 'Guarantees', link: '/docs/guarantees' },
-        ],
-      },
-      {
-        text: 'Examples',
-        items: [
-          { text: 'Once a night', link: '/examples/once-a-night/' },
-          { text: 'Chat', link: '/examples/chat/' },
-          { text: 'Cache', link: '/examples/cache/' },
-          { text: 'Sharded counter', link: '/examples/sharded-counter/' },
-          { text: 'A leader for every key', link: '/examples/leader-per-key/' },
-        ],
-      },
-      {
-        text: 'Operate a cluster',
-        items: [
-          { text: 'ml-server', link: '/apps/server/' },
-          { text: 'From nothing to three nodes', link: '/docs/operate' },
-          { text: 'Console', link: '/docs/console' },
-          { text: 'Configuration', link: '/docs/configuration' },
-          { text: 'Metrics', link: '/docs/metrics' },
-          { text: 'Runbooks', link: '/docs/runbooks' },
-          { text: 'Security', link: '/docs/security' },
-        ],
-      },
-      {
-        text: 'Plan a cluster',
-        items: [
-          { text: 'ml-sim', link: '/apps/sim/' },
-          { text: 'Scenarios', link: '/docs/scenarios/' },
-          { text: 'Write a scenario', link: '/docs/write-a-scenario' },
-          { text: 'Tuning', link: '/docs/tuning' },
-        ],
+        ...section(
+          'Examples',
+          'examples',
+          'service/README once-a-night/README chat/README cache/README sharded-counter/README leader-per-key/README',
+        ),
+        collapsed: true,
       },
       {
         text: 'Packages',
+        collapsed: true,
         items: packages.map((name) => ({ text: `@ml/${name}`, link: `/packages/${name}/` })),
       },
       {
@@ -103,33 +88,21 @@ export default defineConfig({
         collapsed: true,
         items: packages.map((name) => ({ text: `@ml/${name}`, link: `/docs/api/${name}` })),
       },
-      {
-        text: 'Measured',
-        collapsed: true,
-        items: [
-          { text: 'Simulator and reality', link: '/docs/reality' },
-          { text: 'Theory', link: '/docs/theory' },
-          { text: 'Lifeguard', link: '/docs/lifeguard' },
-          { text: 'Half an hour of faults', link: '/docs/soak' },
-          { text: 'Jobs beside a lock in Redis', link: '/docs/jobs' },
-          { text: 'A cluster beside dskit', link: '/bench/results/cluster' },
-          { text: 'Rings beside dskit', link: '/bench/results/ring' },
-          { text: 'Messages beside memberlist', link: '/bench/results/messages' },
-          { text: 'API of ml-server', link: '/bench/results/api' },
-          { text: 'Simulator', link: '/bench/results/sim' },
-        ],
-      },
-      {
-        text: 'Inside',
-        collapsed: true,
-        items: [
-          { text: 'Architecture', link: '/docs/ARCHITECTURE' },
-          ...['gossip', 'kv', 'ring', 'transport', 'dns', 'runtime', 'server'].map((name) => ({
-            text: `Compatibility: ${name}`,
-            link: `/docs/compat/${name}`,
-          })),
-        ],
-      },
+      { ...section('Design', 'docs/design'), collapsed: true },
+      { ...section('Compatibility', 'docs/compat'), collapsed: true },
+      { ...section('Benchmarks', 'bench/results'), collapsed: true },
     ],
   },
 });
+
+/** A menu of the named pages of a folder, by default of all, each under its title. */
+function section(text: string, folder: string, pages?: string): DefaultTheme.SidebarItem {
+  const files =
+    pages?.split(' ').map((page) => `${page}.md`) ??
+    readdirSync(join(root, folder)).filter((file) => file.endsWith('.md'));
+  const items = files.map((file) => ({
+    text: /^# (.*)/m.exec(readFileSync(join(root, folder, file), 'utf8'))?.[1] ?? file,
+    link: `/${folder}/${file.replace(/(README)?\.md$/, '')}`,
+  }));
+  return { text, items };
+}

@@ -4,13 +4,14 @@
  *   tsx tools/try-packages.ts [package ...]
  *
  * There it runs the examples of every README, or only those of some packages: each `js` block becomes a program, `ts` blocks
- * are compiled before, and `sh` blocks run as they are. Without names it also runs `smoke.mjs` on all runtimes.
+ * are compiled before, and `sh` blocks run as they are. Without names it also runs the whole programs in the main README and the
+ * guides, and `smoke.mjs` on all runtimes.
  */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFile, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { argv, execPath, exit, kill } from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -21,6 +22,17 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const PROGRAM_LIMIT_MS = 20_000;
 /** How long a command runs. A server that still runs then is well. */
 const COMMAND_LIMIT_MS = 15_000;
+
+/** What the guides and `smoke.mjs` use beside our packages. */
+const LIBRARIES = [
+  'express',
+  'express-rate-limit',
+  'keyv',
+  'node-cron',
+  'socket.io',
+  'socket.io-adapter',
+  'zod',
+];
 
 /** What runs `smoke.mjs`. npx installs them, because nothing else needs them: Bun and Deno alone are 200 MB. */
 const RUNTIMES = new Map([
@@ -51,6 +63,17 @@ async function readmes(): Promise<readonly Readme[]> {
   }
   const wanted = argv.slice(2);
   return wanted.length === 0 ? found : found.filter(({ name }) => wanted.includes(name));
+}
+
+/** Other blocks there are excerpts, or have a test of their own. */
+async function programsOfManual(): Promise<readonly Example[]> {
+  const guides = (await readdir(join(root, 'docs/guides'))).map((file) => `docs/guides/${file}`);
+  const examples: Example[] = [];
+  for (const path of ['README.md', ...guides]) {
+    const text = await readFile(join(root, path), 'utf8');
+    examples.push(...examplesOf({ name: `manual-${basename(path, '.md')}`, text }));
+  }
+  return examples.filter(({ code }) => code.startsWith('import { joinCluster }'));
 }
 
 function examplesOf({ name, text }: Readme): readonly Example[] {
@@ -140,8 +163,9 @@ async function attempt(name: string, work: Promise<void>): Promise<void> {
 const folder = await mkdtemp(join(tmpdir(), 'packages-'));
 try {
   const texts = await readmes();
-  await install(folder, [...texts.flatMap(othersIn), 'socket.io-adapter']);
-  for (const example of texts.flatMap(examplesOf)) {
+  const manual = argv.length === 2 ? await programsOfManual() : [];
+  await install(folder, [...texts.flatMap(othersIn), ...LIBRARIES]);
+  for (const example of [...texts.flatMap(examplesOf), ...manual]) {
     const work = (example.language === 'sh' ? runCommands : runProgram)(folder, example);
     await attempt(example.name, work);
   }

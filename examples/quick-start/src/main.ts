@@ -10,5 +10,4 @@ await workers.ready();
 console.log(`customer-42 belongs to ${workers.owner('customer-42').id}`);
 
 await workers.close();
-await cluster.leave();
-await cluster.close();
+await cluster.shutdown();

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';
 
 const source = readFileSync(new URL('../src/main.ts', import.meta.url), 'utf8');
-const readme = readFileSync(new URL('../../../README.md', import.meta.url), 'utf8');
+const readme = readFileSync(new URL('../../../packages/ring/README.md', import.meta.url), 'utf8');
 
 test('the quick start names the owner of a key and ends', async () => {
   const said = vi.spyOn(console, 'log').mockImplementation(() => {});
@@ -11,6 +11,6 @@ test('the quick start names the owner of a key and ends', async () => {
   said.mockRestore();
 });
 
-test('the README shows the quick start as it is', () => {
+test('the README of the ring shows the quick start as it is', () => {
   expect(readme).toContain(`\`\`\`ts\n${source}\`\`\``);
 });
