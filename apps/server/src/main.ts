@@ -2,6 +2,7 @@ import { stdout } from 'node:process';
 import { renderYaml } from '@ml/config';
 import { assertNever, MlError } from '@ml/runtime';
 import { endWithReader } from '@ml/runtime/node';
+import { runAttach, runServiceDoctor } from './cli/attach.ts';
 import { type Command, exitCodeOf, readCommand } from './cli/command.ts';
 import { runDev } from './cli/dev.ts';
 import { runDoctor } from './cli/doctor.ts';
@@ -44,6 +45,10 @@ async function run(command: Command, argv: readonly string[]): Promise<number> {
       return await runVerb(command.verb);
     case 'doctor':
       return await runDoctor(command.doctor);
+    case 'attach':
+      return await runAttach(command.call);
+    case 'doctorService':
+      return await runServiceDoctor(command.call);
     case 'run':
       return await runServer(command);
     default:

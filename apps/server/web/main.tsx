@@ -4,8 +4,12 @@ import { App } from './app.tsx';
 import { follow } from './data/live.ts';
 import './style/index.css';
 import { applyTheme } from './theme.ts';
+import { ServicePage } from './views/service.tsx';
 
 applyTheme();
-followAddress();
-follow();
-render(<App />, document.body);
+if (document.documentElement.hasAttribute('data-service')) render(<ServicePage />, document.body);
+else {
+  followAddress();
+  follow();
+  render(<App />, document.body);
+}

@@ -1,6 +1,7 @@
 import {
   bool,
   ConfigError,
+  changedFlags,
   int,
   loadConfig,
   option,
@@ -11,7 +12,7 @@ import {
 } from '@ml/config';
 import { joinEntries } from '@ml/dns-discovery';
 import type { RingKnowledge } from '../config/ring-knowledge.ts';
-import type { ServerConfig } from '../config/server-config.ts';
+import { type ServerConfig, serverSection } from '../config/server-config.ts';
 import type { Skipped } from '../config/skipped.ts';
 import { isOn, productUrlOf, readConfig, readFlags } from './read-config.ts';
 import { rootSection } from './root-section.ts';
@@ -32,6 +33,7 @@ export type Command =
   | { readonly type: 'dev'; readonly dev: DevConfig }
   | { readonly type: 'verb'; readonly verb: ParsedVerb }
   | { readonly type: 'doctor'; readonly doctor: DoctorCall }
+  | { readonly type: 'attach' | 'doctorService'; readonly call: DoctorCall }
   | { readonly type: 'printConfig'; readonly config: ServerConfig; readonly skipped: Skipped }
   | { readonly type: 'help'; readonly text: string }
   | { readonly type: 'version' };
@@ -39,7 +41,7 @@ export type Command =
 /** Reads the same configuration once more, with what the file holds now. @throws as {@link readCommand} */
 export type ReadConfig = () => ServerConfig;
 
-/** What `ml-server doctor join` was called with. */
+/** What `doctor join`, `doctor service` or `attach` was called with. */
 export interface DoctorCall {
   /** The join entries to look at. */
   readonly entries: readonly string[];
@@ -80,6 +82,8 @@ const USAGE = `Usage:
   ml-server [flags]      run one node
   ml-server dev [flags]  run a local cluster; see ml-server dev -help
   ml-server doctor join  say why a node cannot join; see ml-server doctor -help
+  ml-server attach, ml-server doctor service
+                         look at a joinCluster() cluster; see attach -help
 
 Ask a running node:
 ${verbList()}
@@ -105,6 +109,25 @@ its port is in use, and nobody can be asked to dial it back.
 Exit codes: 0 all is well, 1 a cause was found, 2 wrong command line.
 `;
 
+const ATTACH_USAGE = `Usage: ml-server attach [address…] [flags]
+       ml-server doctor service [address…] [--json] [flags]
+
+Looks at a cluster of joinCluster() programs without joining it. attach serves
+a console; doctor service prints the same once, and exits with 1 on a finding.
+Addresses are written as in the option join:
+
+  ml-server attach dns+shop-gossip:7946 -memberlist.cluster-label=shop
+
+  -memberlist.cluster-label    The cluster's label.
+  -secret.file                 A file with its secret. Or set ML_CLUSTER_SECRET.
+  -memberlist.tls-*            For a cluster with certificates.
+  -server.http-listen-address  Default 127.0.0.1: the console has no login.
+  -server.http-listen-port     Default 4040.
+`;
+/** The flags that have an effect there. */
+const ATTACH_FLAGS =
+  /^(memberlist\.(join$|cluster-label$|tls-)|cluster\.tls-|secret\.|log\.|server\.http-listen-)/;
+
 /**
  * Reads a command line, and the configuration file that it names. S-3 S-4
  * @param fetched what the URL of a `fetch` command has answered.
@@ -122,6 +145,9 @@ export function readCommand(
   });
   if (argv[0] === 'help') argv[0] = '-help';
   if (argv[0] === 'dev') return readDevCommand(argv.slice(1));
+  if (argv[0] === 'attach') return readAttachCommand('attach', argv.slice(1), env);
+  if (argv[0] === 'doctor' && argv[1] === 'service')
+    return readAttachCommand('doctorService', argv.slice(2), env);
   if (argv[0] === 'doctor' && argv[1] !== 'cluster')
     return readDoctorCommand(argv.slice(1), env, fetched);
   const verb = readVerb(argv);
@@ -177,6 +203,28 @@ function readDoctorCommand(
   const entries = joinEntries(addresses.length > 0 ? addresses : config.memberlist.joinMembers);
   if (entries.length === 0) throw doctorError('there is no address to join');
   return { type: 'doctor', doctor: { entries, config, json: argv.length > rest.length + 1 } };
+}
+
+/** Takes the arguments of `doctor join`, but refuses the flags of a member. */
+function readAttachCommand(
+  type: 'attach' | 'doctorService',
+  argv: readonly string[],
+  env: NodeJS.ProcessEnv,
+): Command {
+  if (argv.length === 0 || argv.some((argument) => /^--?help$/.test(argument)))
+    return { type: 'help', text: ATTACH_USAGE };
+  const command = readDoctorCommand(['join', ...argv], env);
+  const call = command.type === 'doctor' ? command.doctor : undefined;
+  const defaults = readConfig(readFlags([]), env).config;
+  const idle = call
+    ? changedFlags(serverSection, defaults, call.config).filter(
+        (flag) => !ATTACH_FLAGS.test(flag.replace(/^-/, '')),
+      )
+    : ['-product.config'];
+  const faults = type === 'attach' && call?.json ? [...idle, '--json'] : idle;
+  if (call !== undefined && faults.length === 0) return { type, call };
+  const message = `${faults.join(', ')} would have no effect here\nSee ml-server attach -help.`;
+  throw new ConfigError([{ source: 'flag', message }]);
 }
 
 function doctorError(message: string): ConfigError {

@@ -1,13 +1,12 @@
-import { type FastifyInstance, fastify } from 'fastify';
+import type { FastifyInstance } from 'fastify';
 import { ProblemError } from '../contract/problem.ts';
 import { errorText } from '../member/logger.ts';
 import { apiRoutes } from './api/routes.ts';
+import { baseServer } from './base-server.ts';
 import type { HttpContext } from './context.ts';
-import { acceptForms, MAX_FORM_BYTES } from './form.ts';
+import { acceptForms } from './form.ts';
 import { type ChangePolicy, guardChanges } from './guard.ts';
-import { compressAnswers } from './gzip.ts';
 import { sendText } from './page.ts';
-import { prefixOf } from './prefix.ts';
 import { answersProblems, problemOf, sendProblem } from './problem.ts';
 import { buildInfoRoutes } from './routes/build-info.ts';
 import { configRoutes } from './routes/config.ts';
@@ -21,32 +20,10 @@ import { readyRoutes } from './routes/ready.ts';
 import { ringRoutes } from './routes/ring.ts';
 import { servicesRoutes } from './routes/services.ts';
 
-/** Limit for receiving a whole request, in milliseconds. As -server.http-read-timeout in dskit. */
-const REQUEST_TIMEOUT_MS = 30_000;
-
 /** A server with all pages and APIs of a member. It does not listen yet. */
 export function httpServer(context: HttpContext, changes: ChangePolicy): FastifyInstance {
-  const app = fastify({
-    bodyLimit: MAX_FORM_BYTES,
-    requestTimeout: REQUEST_TIMEOUT_MS,
-    keepAliveTimeout: 120_000,
-    forceCloseConnections: true,
-    logger: false,
-    routerOptions: { ignoreTrailingSlash: true },
-  });
+  const app = baseServer();
   acceptForms(app);
-  compressAnswers(app);
-  app.addHook('onRequest', (_request, reply, done) => {
-    reply.header('x-content-type-options', 'nosniff');
-    done();
-  });
-  app.addHook('onSend', (request, reply, _payload, done) => {
-    const location = reply.getHeader('location');
-    if (typeof location === 'string' && location.startsWith('/')) {
-      reply.header('location', prefixOf(request) + location);
-    }
-    done();
-  });
   guardChanges(app, changes);
   app.setNotFoundHandler(async (request, reply) => {
     const detail = `there is nothing at ${JSON.stringify(request.url.slice(0, 200))}`;

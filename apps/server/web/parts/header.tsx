@@ -3,12 +3,12 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { address, goTo, linkTo } from '../address.ts';
 import { live } from '../data/live.ts';
 import { toneOf } from '../model/condition.ts';
-import { switchTheme, theme } from '../theme.ts';
 import type { View } from '../views/view.ts';
 import { Icon } from './icon.tsx';
 import { Palette } from './palette.tsx';
 import { RingChoice } from './ring-choice.tsx';
 import { SilenceBar } from './silence-bar.tsx';
+import { ThemeButton } from './theme-button.tsx';
 
 type Place = Pick<View, 'path' | 'title' | 'key'>;
 
@@ -36,14 +36,7 @@ export function Header({ views }: { readonly views: readonly Place[] }): JSX.Ele
           <span>Find instance or key</span>
           <kbd>/</kbd>
         </button>
-        <button
-          type="button"
-          class="button square"
-          onClick={switchTheme}
-          aria-label={theme.value === 'dark' ? 'Use light colours' : 'Use dark colours'}
-        >
-          <Icon name="theme" />
-        </button>
+        <ThemeButton />
       </div>
       <SilenceBar />
       {isFinding && <Palette views={views} onClose={() => find(false)} />}

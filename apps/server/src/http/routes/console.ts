@@ -35,6 +35,8 @@ export interface ConsoleOptions {
   /** Where its files are. Default: where the build writes them. */
   readonly folder?: string;
   readonly playground?: Playground | undefined;
+  /** Whether it shows a `joinCluster` cluster. */
+  readonly isService?: boolean;
 }
 
 /**
@@ -43,11 +45,13 @@ export interface ConsoleOptions {
  */
 export function consoleRoutes(
   app: FastifyInstance,
-  { folder = FOLDER, playground }: ConsoleOptions = {},
+  { folder = FOLDER, playground, isService = false }: ConsoleOptions = {},
 ): void {
   const files = readFiles(folder);
   const document = files.get('index.html');
   if (playground !== undefined) playgroundRoutes(app, playground);
+  // They tell the script which page to show, and whether it may ask for the nodes of the playground.
+  const marks = `${isService ? ' data-service' : ''}${playground ? ' data-playground' : ''}`;
   app.get('/', async (_request, reply) => {
     await reply.redirect(document === undefined ? '/admin' : '/ui/');
   });
@@ -65,7 +69,7 @@ export function consoleRoutes(
         return await sendText(reply, 404, text);
       }
       const page = relativeTo(request.url, document.toString());
-      const html = playground === undefined ? page : markedForPlay(page);
+      const html = page.replace('<html', `<html${marks}`);
       await reply
         .type('text/html; charset=utf-8')
         .header('content-security-policy', CONTENT_SECURITY_POLICY)
@@ -88,11 +92,6 @@ function relativeTo(url: string, document: string): string {
   const depth = url.replace(/\?.*/s, '').split('/').length - 2;
   const root = ['.', ...Array.from({ length: depth }, () => '..')].join('/');
   return linkedBelow(root, document).replaceAll('"./assets/', `"${root}/ui/assets/`);
-}
-
-/** Tells the script that it may ask for the nodes of the playground. */
-function markedForPlay(document: string): string {
-  return document.replace('<html', '<html data-playground');
 }
 
 /** `/ui/playground`: the nodes of a local cluster. POST of `kill` or `revive` with the name of a node does that. */

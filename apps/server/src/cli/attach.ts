@@ -1,0 +1,113 @@
+import { stdout } from 'node:process';
+import { observeCluster } from '@ml/cluster/core';
+import { nodeResolver } from '@ml/dns-discovery/node';
+import { untilAborted } from '@ml/runtime';
+import { nodeRuntime } from '@ml/runtime/node';
+import { formatAddress } from '@ml/transport';
+import { createTcpTransport } from '@ml/transport/node';
+import type { ServerConfig } from '../config/server-config.ts';
+import type { ServiceView } from '../contract/service.ts';
+import { type Check, diagnosisText } from '../doctor/diagnosis.ts';
+import { listen } from '../http/listen.ts';
+import { serviceServer } from '../http/service-server.ts';
+import { nodeLogger } from '../member/logger.ts';
+import { transportOptions } from '../member/node-network.ts';
+import { serviceView } from '../verdicts/service-view.ts';
+import type { DoctorCall } from './command.ts';
+import { stopSignal } from './signals.ts';
+import { json as jsonText } from './verbs/text.ts';
+
+/** However many pages are open, the members are asked at most this often. */
+const MAX_AGE_MS = 1000;
+
+interface Attached extends AsyncDisposable {
+  view(): Promise<ServiceView>;
+}
+
+/** Serves the console of a `joinCluster` cluster until it is told to stop. Resolves to the exit code. */
+export async function runAttach({ entries, config }: DoctorCall): Promise<number> {
+  const { logLevel: level, logFormat: format, httpListenAddress, httpListenPort } = config.server;
+  const log = nodeLogger({ level, format });
+  using stop = stopSignal(log, {});
+  await using attached = await attach(entries, config);
+  const app = serviceServer(attached.view);
+  // The page shows what the secret protects, and has no login.
+  const host = httpListenAddress || '127.0.0.1';
+  const port = await listen(app, { host, port: httpListenPort, flag: '-server.http-listen-port' });
+  log.info({ url: `http://${formatAddress({ host, port })}/ui/` }, 'serving the console');
+  const [finding] = (await attached.view()).findings;
+  if (finding !== undefined)
+    log.warn({ cause: finding.cause, fix: finding.fix }, 'the cluster needs attention');
+  await untilAborted(new Promise(() => {}), stop.signal, 'serving').catch(() => app.close());
+  return 0;
+}
+
+/** Asks the members of a `joinCluster` cluster once. Resolves to the exit code: 1 for a finding. */
+export async function runServiceDoctor({ entries, config, json }: DoctorCall): Promise<number> {
+  await using attached = await attach(entries, config);
+  const view = await attached.view();
+  const diagnosis = { problem: view.findings[0], checks: checksOf(view) };
+  stdout.write(
+    json ? jsonText({ ...diagnosis, ...view }) : diagnosisText(diagnosis, 'the members agree'),
+  );
+  return diagnosis.problem === undefined ? 0 : 1;
+}
+
+async function attach(entries: readonly string[], config: ServerConfig): Promise<Attached> {
+  const runtime = nodeRuntime();
+  const resolver = nodeResolver({ random: runtime.random });
+  const options = await transportOptions(config, { runtime, resolver });
+  // It only dials.
+  const transport = await createTcpTransport({
+    ...options,
+    bindAddresses: ['127.0.0.1'],
+    bindPort: 0,
+  });
+  const { label } = config.memberlist;
+  const observer = observeCluster({ runtime, transport, resolver, join: entries, label });
+  let latest: Promise<ServiceView> | undefined;
+  const survey = async (): Promise<ServiceView> => {
+    try {
+      return serviceView(await observer.survey(), runtime.clock.unixMs(), label);
+    } finally {
+      runtime.timers.after(MAX_AGE_MS, () => {
+        latest = undefined;
+      });
+    }
+  };
+  return {
+    view: () => {
+      latest ??= survey();
+      return latest;
+    },
+    [Symbol.asyncDispose]: async () => await transport[Symbol.asyncDispose](),
+  };
+}
+
+function checksOf({ members, jobs, maps, findings }: ServiceView): readonly Check[] {
+  return [
+    ...members.map(({ id, address, state, sees = 0 }): Check => {
+      const detail =
+        state === 'unknown'
+          ? `${address}, no report`
+          : `${address}, ${state}, sees ${sees} of ${members.length} members`;
+      return { what: id, result: state === 'ready' ? 'ok' : 'unknown', detail };
+    }),
+    ...jobs.map(({ job, outcome, member, dueUnixMs }): Check => {
+      const detail = `the run of ${new Date(dueUnixMs).toJSON()} on ${member}: ${outcome}`;
+      return {
+        what: `job ${job}`,
+        result: ['failed', 'lost', 'interrupted'].includes(outcome) ? 'unknown' : 'ok',
+        detail,
+      };
+    }),
+    ...maps.map(
+      ({ name, items, bytes }): Check => ({
+        what: `map ${name}`,
+        result: 'ok',
+        detail: `${items} items, ${bytes} bytes`,
+      }),
+    ),
+    ...findings.map(({ type, cause }): Check => ({ what: type, result: 'wrong', detail: cause })),
+  ];
+}

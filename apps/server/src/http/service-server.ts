@@ -1,0 +1,13 @@
+import type { FastifyInstance } from 'fastify';
+import type { ServiceView } from '../contract/service.ts';
+import { baseServer } from './base-server.ts';
+import { sendJson } from './page.ts';
+import { consoleRoutes } from './routes/console.ts';
+
+/** The read-only console of `ml-server attach`. It does not listen yet. */
+export function serviceServer(view: () => Promise<ServiceView>): FastifyInstance {
+  const app = baseServer();
+  app.get('/api/v1/service', async (_request, reply) => await sendJson(reply, await view()));
+  consoleRoutes(app, { isService: true });
+  return app;
+}

@@ -1,0 +1,154 @@
+import type { MemberReport, Survey } from '@ml/cluster/core';
+import type {
+  ServiceFinding,
+  ServiceMap,
+  ServiceMember,
+  ServiceRun,
+  ServiceView,
+} from '../contract/service.ts';
+
+const REACH =
+  'Check the address, -memberlist.cluster-label, the secret (ML_CLUSTER_SECRET or -secret.file) and firewalls.';
+/** What to do, by the code of a member's reason. Its other reasons are transient, or are findings of their own. */
+const FIXES: ReadonlyMap<string, string> = new Map([
+  ['joining', 'If it lasts, compare its join, label and secret with those of the others.'],
+  ['unreachable', 'Open its port to the other members, or give it the option advertise.'],
+  ['loading', 'Wait; large maps take some seconds.'],
+  ['jobs', 'Do what the message says; no run starts until then.'],
+]);
+
+/** Merges the members' own views into one, and says what is wrong. */
+export function serviceView(survey: Survey, at: number, label: string): ServiceView {
+  const { reports } = survey;
+  const members = membersOf(reports);
+  const brokenLinks = reports.flatMap(({ id, brokenLinks }) =>
+    brokenLinks.map(({ member, via }) => ({ from: id, to: member, via })),
+  );
+  const view = { at, label, members, brokenLinks, jobs: jobsOf(reports), maps: mapsOf(reports) };
+  return { ...view, findings: findingsOf(survey, view) };
+}
+
+function findingsOf(
+  { reports, failures }: Survey,
+  view: Omit<ServiceView, 'findings'>,
+): readonly ServiceFinding[] {
+  if (reports.length === 0) {
+    const tried = failures.slice(0, 3).map(({ address, error }) => `${address}: ${error}`);
+    return [
+      {
+        type: 'no-answer',
+        tone: 'bad',
+        cause: `no member answers (${tried.join('; ')})`,
+        fix: REACH,
+      },
+    ];
+  }
+  const findings: ServiceFinding[] = [];
+  const groups = groupsOf(reports);
+  if (groups.length > 1) {
+    const cause = `the cluster is split into ${groups.length} groups: ${groups.map((ids) => ids.join(', ')).join(' | ')}`;
+    const fix =
+      'Look for a firewall between the groups, and check that join leads from one to the other.';
+    findings.push({ type: 'split', tone: 'bad', cause, fix });
+  }
+  for (const { id, status } of reports) {
+    for (const { code, message } of status.reasons) {
+      const fix = FIXES.get(code);
+      const tone = code === 'jobs' || code === 'unreachable' ? 'bad' : 'warn';
+      if (fix !== undefined) findings.push({ type: code, tone, cause: `${id}: ${message}`, fix });
+    }
+  }
+  for (const { from, to, via } of view.brokenLinks) {
+    const cause = `${from} cannot reach ${to}; ${via === undefined ? 'messages are queued' : `${via} relays its messages`}`;
+    findings.push({
+      type: 'broken-link',
+      tone: 'warn',
+      cause,
+      fix: 'Open the gossip port between the two, in both directions.',
+    });
+  }
+  for (const { id, address } of view.members.filter(({ state }) => state === 'unknown')) {
+    const error =
+      failures.find((failure) => failure.address === address)?.error ?? 'it was not asked';
+    const fix = 'Check that it runs, and that this machine can reach its address.';
+    findings.push({
+      type: 'no-report',
+      tone: 'warn',
+      cause: `${id} at ${address} gives no report: ${error}`,
+      fix,
+    });
+  }
+  for (const { job, outcome, member } of view.jobs) {
+    if (outcome !== 'failed' && outcome !== 'lost') continue;
+    const cause = `the last run of ${job} ${outcome === 'lost' ? 'was lost' : 'failed'}`;
+    findings.push({
+      type: `job-${outcome}`,
+      tone: 'warn',
+      cause,
+      fix: `Read the log of ${member}.`,
+    });
+  }
+  return findings.toSorted((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'));
+}
+
+/** The connected components of "one lists the other". A member that is shutting down has left on purpose. */
+function groupsOf(reports: readonly MemberReport[]): readonly (readonly string[])[] {
+  const staying = reports.filter(
+    ({ status }) => !status.reasons.some(({ code }) => code === 'stopping'),
+  );
+  let groups: readonly ReadonlySet<string>[] = [];
+  for (const { id, members } of staying) {
+    const own = [id, ...members.map((member) => member.id)];
+    const joined = groups.filter((group) => own.some((one) => group.has(one)));
+    groups = [
+      ...groups.filter((group) => !joined.includes(group)),
+      new Set([...joined.flatMap((group) => [...group]), ...own]),
+    ];
+  }
+  return groups.map((group) => [...group].sort());
+}
+
+function membersOf(reports: readonly MemberReport[]): readonly ServiceMember[] {
+  const addresses = new Map(
+    reports.flatMap(({ members }) => members.map(({ id, address }) => [id, address] as const)),
+  );
+  const statuses = new Map(reports.map(({ id, status }) => [id, status]));
+  return [...addresses.keys()].sort().map((id) => {
+    const status = statuses.get(id);
+    const known = status?.ready ? 'ready' : 'not ready';
+    return {
+      id,
+      address: addresses.get(id) ?? '',
+      state: status === undefined ? 'unknown' : known,
+      sees: status?.members,
+    };
+  });
+}
+
+function jobsOf(reports: readonly MemberReport[]): readonly ServiceRun[] {
+  // Of two reports of one attempt, the one that knows its end is newer.
+  const oldestFirst = reports
+    .flatMap(({ jobs }) => jobs)
+    .sort(
+      (a, b) =>
+        a.dueUnixMs - b.dueUnixMs ||
+        a.startedUnixMs - b.startedUnixMs ||
+        Number(b.outcome === 'running') - Number(a.outcome === 'running'),
+    );
+  const newest = new Map(oldestFirst.map(({ startedUnixMs: _, ...run }) => [run.job, run]));
+  return [...newest.values()].sort((a, b) => (a.job < b.job ? -1 : 1));
+}
+
+function mapsOf(reports: readonly MemberReport[]): readonly ServiceMap[] {
+  const copies = reports.map(({ maps }) => new Map(maps.map((map) => [map.name, map])));
+  return [...new Set(copies.flatMap((maps) => [...maps.keys()]))].sort().map((name) => {
+    const items = copies.map((maps) => maps.get(name)?.items ?? 0);
+    const bytes = copies.map((maps) => maps.get(name)?.bytes ?? 0);
+    return {
+      name,
+      items: Math.max(...items),
+      fewestItems: Math.min(...items),
+      bytes: Math.max(...bytes),
+    };
+  });
+}
