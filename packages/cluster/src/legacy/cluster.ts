@@ -1,4 +1,4 @@
-import type { ClusterNode } from '../base/cluster-node.ts';
-
-/** @deprecated Use `ClusterNode`. `Cluster` is also the name of what `joinCluster()` returns. */
-export type Cluster = ClusterNode;
+export type {
+  /** @deprecated Use `ClusterNode`. `Cluster` is also the name of what `joinCluster()` returns. */
+  ClusterNode as Cluster,
+} from '../base/cluster-node.ts';
