@@ -274,9 +274,6 @@ importers:
       '@ml/kv':
         specifier: workspace:*
         version: link:../packages/kv
-      '@ml/metrics':
-        specifier: workspace:*
-        version: link:../packages/metrics
       '@ml/ring':
         specifier: workspace:*
         version: link:../packages/ring
