@@ -154,6 +154,15 @@ describe('real I/O', () => {
     await expect(simulate({ program: file })).rejects.toThrow("replace: { 'express': fake }");
   });
 
+  test('names the package that looks for a server at an address of no replica', async () => {
+    const file = programFiles({
+      'app.mjs': 'import { open } from "./vendor/node_modules/client/index.mjs"; open();',
+      'vendor/node_modules/client/index.mjs':
+        'import net from "node:net"; export const open = () => net.connect(5432, "127.0.0.1");',
+    });
+    await expect(simulate({ program: file })).rejects.toThrow(/ECONNREFUSED.*--replace client=/);
+  });
+
   test('can read the files that are listed, and no others', async () => {
     const file = programFiles({
       'app.mjs': `import { existsSync, readFileSync } from 'node:fs';

@@ -44,8 +44,8 @@ export class Network {
   readonly #machines = new Map<string, Machine>();
   /** By the address of the machine and the port. */
   readonly #listeners = new Map<string, Listener>();
+  readonly #addresses = new Set<string>();
   readonly #rules = new Set<Rule>();
-  #machineCount = 0;
   #portCount = 0;
   /** How often a latency was drawn: a fingerprint of all traffic so far. */
   #flights = 0;
@@ -61,8 +61,9 @@ export class Network {
 
   /** A machine at an address that no other has had: 10.0.0.1 and up. */
   addMachine(name: string): Machine {
-    const n = ++this.#machineCount;
+    const n = this.#addresses.size + 1;
     const machine = { name, address: `10.${n >> 16}.${(n >> 8) & 0xff}.${n & 0xff}` };
+    this.#addresses.add(machine.address);
     this.#machines.set(machine.address, machine);
     return machine;
   }
@@ -70,6 +71,11 @@ export class Network {
   /** Nothing answers at its address from now on. */
   removeMachine({ address }: Machine): void {
     this.#machines.delete(address);
+  }
+
+  /** Whether a machine has this address, or had it. */
+  isMachine(address: string): boolean {
+    return this.#addresses.has(address);
   }
 
   machineNamed(name: string): Machine | undefined {

@@ -23,8 +23,9 @@ export class Stacks {
   caller(): string | undefined {
     const line = this.#indexOf(OWN_FRAME.exec(new Error().stack ?? '')?.[1] ?? '1');
     // esbuild puts the path of each module in a comment above its code, which is quicker to read than the source map.
-    const comment = this.#lines.findLast((text, at) => at <= line && text.startsWith('// '));
-    const name = PACKAGE.exec(comment ?? '')?.[1];
+    let at = line;
+    while (at > 0 && !this.#lines[at]?.startsWith('// ')) at--;
+    const name = PACKAGE.exec(this.#lines[at] ?? '')?.[1];
     return name?.startsWith('@ml/') ? undefined : name;
   }
 

@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { Duplex } from 'node:stream';
 import { isRecord, type Timer } from '@ml/runtime';
 import type { Endpoint } from '../connection.ts';
-import { isLoopback, isWildcard } from '../network.ts';
+import { isWildcard } from '../network.ts';
 import { systemError } from '../node-realm.ts';
 import { KeepAlive } from '../process.ts';
 import { lookupError } from './dns.ts';
@@ -86,18 +86,19 @@ export class SimSocket extends Duplex {
   connect(...args: unknown[]): this {
     const { host = 'localhost', port, path, timeout } = addressOptions(args);
     if (path) throw refusal(this.#host, 'node:net', `a connection to the socket ${path}`);
-    const { owner, names } = this.#host;
+    const { owner, names, network } = this.#host;
     const callback = callbackOf(args);
     if (callback !== undefined) this.once('connect', callback);
     if (timeout !== undefined) this.setTimeout(timeout);
     this.connecting = true;
     this.#alive.setActive(true);
+    // Whoever dials anything but a replica probably wants a server that needs a fake.
+    const caller = network.isMachine(host) ? undefined : this.#host.caller();
     if (isIP(host) !== 0) {
-      this.#dial(isWildcard(host) ? '127.0.0.1' : host, Number(port));
+      this.#dial(isWildcard(host) ? '127.0.0.1' : host, Number(port), caller);
       return this;
     }
     const { afterMs, machines } = names.resolve(owner, host);
-    const caller = this.#host.caller();
     owner.complete(afterMs, () => {
       if (typeof machines === 'string') this.destroy(lookupError(machines, host, caller));
       else this.#dial(machines[0]?.address ?? '', Number(port), caller);
@@ -201,14 +202,14 @@ export class SimSocket extends Duplex {
     done(error);
   }
 
-  #dial(address: string, port: number, caller?: string): void {
+  #dial(address: string, port: number, caller: string | undefined): void {
     this.#host.network.dial(this.#host.owner, {
       to: { address, port },
       wanted: () => !this.destroyed,
       done: (outcome) => {
         if (typeof outcome === 'string') {
           const hint =
-            caller !== undefined && isLoopback(address)
+            caller !== undefined && !this.#host.network.isMachine(address)
               ? `: no real server is reachable in a simulation; ${replaceHint(caller)}`
               : '';
           const fields = { syscall: 'connect', address, port };
