@@ -12,7 +12,7 @@ import { type Parts, splitBundle } from './shared-code.ts';
 import { SCRIPT_NAME, Stacks } from './stacks.ts';
 
 /** The globals that each process has of its own. All others are Node's. */
-export const OWN_GLOBALS = [
+const OWN_GLOBALS = [
   'AbortSignal',
   'BroadcastChannel',
   'Date',
