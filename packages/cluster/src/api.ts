@@ -1,7 +1,7 @@
 import type { MemberlistKv } from '@ml/kv';
 import type { ReadyOptions } from '@ml/runtime';
 import type { ClusterStatus } from './health/status.ts';
-import type { Once, OnceOptions } from './jobs/types.ts';
+import type { JobContext, Once, OnceOptions } from './jobs/types.ts';
 import type { ClusterMap } from './maps/cluster-map.ts';
 import type { LeaveOptions } from './members/leave-options.ts';
 import type { ClusterEvent, ClusterMember } from './members/members.ts';
@@ -104,6 +104,8 @@ export interface Cluster extends AsyncDisposable {
    * set. Call it once, with the same options in all processes.
    * @throws {ClusterOptionsError}
    */
+  once(options?: OnceOptions<[JobContext]>): Once;
+  /** The same, for a `rerun` that takes no context. */
   once(options?: OnceOptions): Once;
 
   /** Gives this member other `meta`, and tells the others. @throws {ClusterOptionsError} when it is too long */

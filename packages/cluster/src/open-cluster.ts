@@ -13,7 +13,7 @@ import {
 } from './health/report.ts';
 import { type ClusterStatus, statusOf } from './health/status.ts';
 import { Jobs } from './jobs/jobs.ts';
-import type { Once, OnceOptions } from './jobs/types.ts';
+import type { AnyOnceOptions, Once } from './jobs/types.ts';
 import type { ClusterMap } from './maps/cluster-map.ts';
 import { MapHandle } from './maps/map-handle.ts';
 import { Replica } from './maps/replica.ts';
@@ -215,7 +215,7 @@ class OpenCluster implements Cluster {
     return new MapHandle(this.#maps, name, schema);
   }
 
-  once(options: OnceOptions = {}): Once {
+  once(options: AnyOnceOptions = {}): Once {
     return this.#jobs.start(options);
   }
 

@@ -1,5 +1,5 @@
 import { FireError, JobStoreError, NoMajorityError } from './errors.ts';
-import type { OnceOptions } from './types.ts';
+import type { AnyOnceOptions } from './types.ts';
 
 /** Why a claim has no answer. */
 export interface Hindrance {
@@ -29,7 +29,7 @@ export const TOO_OLD: Hindrance = {
 };
 
 /** Nothing is known to be wrong, but no answer has come. */
-export function unanswered({ store }: OnceOptions): Hindrance {
+export function unanswered({ store }: AnyOnceOptions): Hindrance {
   if (store === undefined) {
     return withoutQuorum('the quorum has not answered. Check the network and the CPU load');
   }

@@ -3,7 +3,7 @@ import { ClusterOptionsError } from '../errors.ts';
 import { OnceService } from './once.ts';
 import { checkOnceOptions } from './options.ts';
 import type { Surroundings } from './surroundings.ts';
-import type { JobRun, Once, OnceOptions } from './types.ts';
+import type { AnyOnceOptions, JobRun, Once } from './types.ts';
 
 /** The quorum stops waiting after 5 s by itself. This also covers a store that does not answer. */
 const LEAVE_LIMIT_MS = 5500;
@@ -26,7 +26,7 @@ export class Jobs {
   }
 
   /** @throws {ClusterOptionsError} */
-  start(options: OnceOptions): Once {
+  start(options: AnyOnceOptions): Once {
     if (this.#once !== undefined) {
       throw new ClusterOptionsError('once: it was called before; use its result for all jobs');
     }

@@ -13,7 +13,7 @@ import { fieldsOf, historyOf, Reporter } from './reporter.ts';
 import { Runner } from './runner.ts';
 import { StoreClient } from './store-client.ts';
 import type { Surroundings } from './surroundings.ts';
-import type { DrainOptions, JobRun, Once, OnceOptions } from './types.ts';
+import type { AnyOnceOptions, DrainOptions, JobRun, Once } from './types.ts';
 
 /** Calls for older runs are refused. */
 const MAX_AGE_MS = 60_000;
@@ -27,14 +27,14 @@ const NODE_CRON_LEASE_MS = 30_000;
 /** The public face of jobs: checks what schedulers pass, and wires the runner to a quorum or a store. */
 export class OnceService implements Once {
   readonly #surroundings: Surroundings;
-  readonly #options: OnceOptions;
+  readonly #options: AnyOnceOptions;
   readonly #reporter: Reporter;
   readonly #arbiter: Arbiter;
   readonly #runner: Runner;
   readonly #isClosed: () => boolean;
 
   /** @param isClosed whether the cluster is closed; the signal of `surroundings` also fires after a leave */
-  constructor(surroundings: Surroundings, options: OnceOptions, isClosed: () => boolean) {
+  constructor(surroundings: Surroundings, options: AnyOnceOptions, isClosed: () => boolean) {
     const { runtime, signal } = surroundings;
     const { store, leaseMs = DEFAULT_LEASE_MS } = options;
     const onEvent = (event: RunEvent): void => this.#runner.onEvent(event);

@@ -1,7 +1,7 @@
 import { isRecord, type OptionNames, unknownOption } from '@ml/runtime';
 import { ClusterOptionsError } from '../errors.ts';
 import type { Claim, RunId } from './core/run.ts';
-import type { DrainOptions, OnceOptions } from './types.ts';
+import type { AnyOnceOptions, DrainOptions } from './types.ts';
 
 export const DEFAULT_LEASE_MS = 30_000;
 const DEFAULT_MAX_ATTEMPTS = 3;
@@ -16,7 +16,7 @@ const JOB_FILTER = [
   'true, or an array of job names',
 ] as const;
 
-const ONCE_RULES: Rules<OnceOptions> = {
+const ONCE_RULES: Rules<AnyOnceOptions> = {
   voters: [isIntegerIn(1, Number.MAX_SAFE_INTEGER), 'the number of your processes'],
   rerun: [(value) => typeof value === 'function', 'a function'],
   atMostOnce: JOB_FILTER,
@@ -34,7 +34,7 @@ const DRAIN_RULES: Rules<DrainOptions> = {
 };
 
 /** @throws {ClusterOptionsError} */
-export function checkOnceOptions(options: OnceOptions): void {
+export function checkOnceOptions(options: AnyOnceOptions): void {
   check('once', options, ONCE_RULES);
   if (options.store !== undefined && options.voters !== undefined) {
     throw new ClusterOptionsError('once: a store needs no quorum, so leave out voters');
@@ -49,9 +49,9 @@ export function drainLimitMs(options: DrainOptions | undefined): number {
   return Number.isFinite(options.timeoutMs) ? (options.timeoutMs ?? 0) : 0;
 }
 
-export function claimOf(options: OnceOptions, { job, at }: RunId): Claim {
+export function claimOf(options: AnyOnceOptions, { job, at }: RunId): Claim {
   const { maxAttempts = DEFAULT_MAX_ATTEMPTS, leaseMs = DEFAULT_LEASE_MS } = options;
-  const applies = (filter: OnceOptions['noOverlap'] = false): boolean =>
+  const applies = (filter: AnyOnceOptions['noOverlap'] = false): boolean =>
     typeof filter === 'boolean' ? filter : filter.includes(job);
   const [atMostOnce, noOverlap] = [applies(options.atMostOnce), applies(options.noOverlap)];
   return { job, at, atMostOnce, noOverlap, maxAttempts, leaseMs };

@@ -11,7 +11,7 @@ import type { Hindrance } from './hindrance.ts';
 import { DEFAULT_LEASE_MS } from './options.ts';
 import type { Peers } from './peers.ts';
 import type { Surroundings } from './surroundings.ts';
-import type { OnceOptions } from './types.ts';
+import type { AnyOnceOptions } from './types.ts';
 
 /** The name holds the version of the protocol. */
 const TOPIC = '@ml/jobs/1';
@@ -52,7 +52,7 @@ export class Quorum implements Arbiter {
 
   constructor(
     surroundings: Surroundings,
-    options: OnceOptions,
+    options: AnyOnceOptions,
     peers: Peers,
     onEvent: (event: RunEvent) => void,
   ) {

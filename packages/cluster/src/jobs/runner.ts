@@ -14,7 +14,7 @@ import {
 import { claimOf } from './options.ts';
 import type { Peers } from './peers.ts';
 import { fieldsOf, nameOf, type Reporter } from './reporter.ts';
-import type { OnceOptions } from './types.ts';
+import type { AnyOnceOptions } from './types.ts';
 
 /** node-cron gives up on the answer for a background task after 5 s. */
 const ANSWER_MS = 4000;
@@ -42,7 +42,7 @@ interface Entry extends RunId {
 export interface RunnerParts {
   readonly runtime: Runtime;
   readonly signal: AbortSignal;
-  readonly options: OnceOptions;
+  readonly options: AnyOnceOptions;
   readonly arbiter: Arbiter;
   readonly peers: Peers;
   readonly reporter: Reporter;

@@ -42,8 +42,10 @@ export interface JobRun {
     | 'lost';
 }
 
-/** Options of `Cluster.once`. Give all processes the same. */
-export interface OnceOptions {
+/**
+ * Options of `Cluster.once`. Give all processes the same. Write `OnceOptions<[JobContext]>` if `rerun` takes the context.
+ */
+export interface OnceOptions<Context extends [] | [JobContext] = []> {
   /**
    * Jobs run only while more than half of this many processes are connected, even after a graceful scale-down. By default
    * there is no minimum, except that `atMostOnce` jobs need two processes at a cold start. Set 1 to run those in a single
@@ -54,7 +56,7 @@ export interface OnceOptions {
    * Starts a run for which this process has no callback: a node-cron task that was interrupted or delayed, or an
    * interrupted job that no remaining process has passed to {@link Once.run}. Without it, such runs are lost.
    */
-  readonly rerun?: (job: string, fire: Date, context: JobContext) => unknown;
+  readonly rerun?: (job: string, fire: Date, ...context: Context) => unknown;
   /**
    * Jobs that must never start twice, even if runs are lost for it: `true` for all jobs, or their names. Default false.
    */
@@ -74,6 +76,9 @@ export interface OnceOptions {
   /** Keeps the claims in a database instead of a quorum of the processes: `postgresStore` of `@ml/cluster/postgres`. */
   readonly store?: JobStore;
 }
+
+/** The options with either kind of `rerun`. */
+export type AnyOnceOptions = OnceOptions<[JobContext]>;
 
 /** Options of {@link Once.drain}. */
 export interface DrainOptions {
@@ -105,6 +110,8 @@ export interface Once {
     fire: Date,
     run: (() => unknown) | ((context: JobContext) => unknown),
   ): Promise<boolean>;
+  /** The same, for code that implements or wraps {@link Once} and passes no context. */
+  run(job: string, fire: Date, run: () => unknown): Promise<boolean>;
   /**
    * For node-cron: whether the task of a key is to run here. Answers within 4 seconds; a run that is still undecided then
    * starts later through `rerun`.

@@ -6,7 +6,7 @@ import { type VirtualNode, VirtualRuntime } from '@ml/runtime/virtual';
 import type { Transport } from '@ml/transport';
 import { SimNetwork } from '@ml/transport/sim';
 import type { Cluster } from '../../src/api.ts';
-import type { JobContext, Once, OnceOptions } from '../../src/jobs/types.ts';
+import type { AnyOnceOptions, JobContext, Once } from '../../src/jobs/types.ts';
 import { openCluster } from '../../src/open-cluster.ts';
 
 const PORT = 7946;
@@ -16,7 +16,7 @@ export interface FleetOptions {
   /** The hosts of a static join list. Default: a DNS name that lists the living processes. */
   readonly staticHosts?: readonly string[];
   /** Without options, the process does not call `once()`. Default: the default options. */
-  readonly once?: (process: Process) => OnceOptions | undefined;
+  readonly once?: (process: Process) => AnyOnceOptions | undefined;
   readonly metrics?: Registerer;
   /** Each clock is off by up to this much, in either direction. */
   readonly skewMs?: number;

@@ -5,11 +5,11 @@ import { assert } from '@ml/runtime';
 import type { RunCoordinator } from 'node-cron';
 import { describe, expect, test } from 'vitest';
 import { NoMajorityError } from '../../src/jobs/errors.ts';
-import type { JobContext, OnceOptions } from '../../src/jobs/types.ts';
+import type { AnyOnceOptions, JobContext } from '../../src/jobs/types.ts';
 import { Fleet, type FleetOptions, hostOf, type Process } from './fleet.ts';
 
 /** Processes that have formed their quorum. */
-async function start(count: number, options: OnceOptions = {}, more: FleetOptions = {}) {
+async function start(count: number, options: AnyOnceOptions = {}, more: FleetOptions = {}) {
   const metrics = memoryMetrics();
   const fleet = new Fleet({ once: () => options, metrics, ...more });
   const all = await fleet.start(count);
@@ -313,5 +313,5 @@ test.each([
   [{ store: {} }, 'postgresStore(pool)'],
   [{ store: { claim() {} }, voters: 3 }, 'leave out voters'],
 ])('the options %o are refused', async (options, message) => {
-  await expect(start(1, options as OnceOptions)).rejects.toThrow(message);
+  await expect(start(1, options as AnyOnceOptions)).rejects.toThrow(message);
 });
