@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 description: >-
-  Three hundred members start within one second, which is more news than fits into one message. They all see each
-  other, no live member is taken for dead, and the crash of three is detected.
+  Three hundred members start within one second, which is more gossip than fits into one message. They all see each
+  other, no live member is declared dead, and the crash of three is detected.
 pain: With more than 127 or 255 members, packets are garbled and the cluster falls apart.
 mode: membership
 network:

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 description: >-
   For ten seconds, all nodes together write three hundred values per second. The queues stay limited, every value
-  arrives, and no member is taken for dead.
+  arrives, and no member is declared dead.
 pain: A burst of changes fills the gossip queues, drops messages and makes members look dead.
 nodes: 10
 duration: 90s

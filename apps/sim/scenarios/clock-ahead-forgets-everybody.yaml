@@ -2,7 +2,7 @@
 description: >-
   The ring forgets dead instances by itself, and the clock of one server jumps a year ahead. It counts how long the
   heartbeats of others have not changed, not how old they are, so it forgets nobody and the ring stays complete.
-pain: One wrong clock removes all other instances from the ring, and they cannot come back.
+pain: One skewed clock removes all other instances from the ring, and they cannot come back.
 nodes: 5
 duration: 6m
 config:

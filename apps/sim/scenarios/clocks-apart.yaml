@@ -2,7 +2,7 @@
 description: >-
   The clocks of the servers differ by up to forty seconds, and one of them jumps back. No instance becomes unhealthy,
   and the writes of all servers arrive.
-pain: Different clocks make healthy instances look dead, or let old values win.
+pain: Clock skew makes healthy instances look dead, or lets old values win.
 nodes: 5
 duration: 4m
 config:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../scenario.schema.json
 description: >-
-  One of five servers crashes. The others detect it in time, and no live member is taken for dead.
+  One of five servers crashes. The others detect it in time, and no live member is declared dead.
 pain: It is not clear how long a dead node still gets traffic.
 nodes: 5
 duration: 3m

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../scenario.schema.json
 description: >-
-  One of six servers is cut off for eight minutes, much longer than the others remember a dead member. When it is
+  One of six servers is partitioned for eight minutes, much longer than the others remember a dead member. When it is
   reachable again, it rejoins by itself, and all members see each other.
-pain: A node that was cut off stays alone until somebody restarts it, and nothing tells that it does.
+pain: A node that was partitioned stays alone until somebody restarts it, and nothing reports it.
 nodes: 6
 duration: 12m
 config:

@@ -2,7 +2,7 @@
 description: >-
   At first, each server finds only itself in the DNS, as a headless service hides pods that are not ready. The servers
   wait, and do not form clusters of one.
-pain: A node that finds only its own address takes itself for the whole cluster, and serves traffic alone.
+pain: A node that finds only its own address believes that it is the whole cluster, and serves traffic alone.
 nodes: 5
 duration: 4m
 config:

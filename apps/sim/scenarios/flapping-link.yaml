@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 description: >-
   For five minutes, the network of one server fails for four seconds and works for four seconds, in turn. The server
-  is often suspected, but rarely taken for dead.
+  is often suspected, but rarely declared dead.
 pain: A link that fails again and again makes a member die and come back all the time, and the whole cluster gossips about it.
 nodes: 8
 duration: 7m

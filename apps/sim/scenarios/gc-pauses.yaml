@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 description: >-
   Every 25 seconds, a random server stops for twelve seconds, as in a long garbage collection. It is suspected, but
-  rarely taken for dead, and all writes arrive.
+  rarely declared dead, and all writes arrive.
 pain: Because of long garbage collections and CPU throttling, healthy nodes are declared dead.
 nodes: 8
 duration: 6m

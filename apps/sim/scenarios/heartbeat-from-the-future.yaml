@@ -2,7 +2,7 @@
 description: >-
   The clock of a server jumps a year ahead, and then the server crashes. Its entry has a time in the future, but
   becomes unhealthy after the timeout like any other, and can be forgotten.
-pain: A dead instance with a heartbeat in the far future looks healthy for ever, and cannot be removed.
+pain: A dead instance with a heartbeat in the far future looks healthy forever, and cannot be removed.
 nodes: 5
 duration: 6m
 config:

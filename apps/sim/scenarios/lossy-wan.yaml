@@ -2,7 +2,7 @@
 description: >-
   Three regions are 40 to 120 ms apart, and one packet in twenty between them is lost. No live member is taken for
   dead, and changes still spread within seconds.
-pain: Over long lines with packet loss, healthy members are declared dead, and nobody knows how long a change takes.
+pain: Over WAN links with packet loss, healthy members are declared dead, and nobody knows how long a change takes.
 nodes:
   - { count: 4, name: eu, zone: eu }
   - { count: 4, name: us, zone: us }

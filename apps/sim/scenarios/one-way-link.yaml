@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 description: >-
   No packet of one server reaches another one any more, while all other links work. Other members probe for the two,
-  so that no member is taken for dead, and writes still arrive everywhere.
+  so that no member is declared dead, and writes still arrive everywhere.
 pain: A firewall rule blocks one direction between two nodes, and they declare each other dead.
 nodes: 6
 duration: 4m

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../scenario.schema.json
 description: >-
-  Two of six servers are cut off for longer than the others remember dead members. They rejoin by themselves.
+  Two of six servers are partitioned for longer than the others remember dead members. They rejoin by themselves.
 pain: After a partition, the two halves stay apart, and nothing joins them again.
 nodes: 6
 duration: 8m

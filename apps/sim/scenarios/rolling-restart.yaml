@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 description: >-
   Six servers are restarted one after the other, at the same addresses. Meanwhile they stay in the ring with their
-  tokens, so that no key changes its owner for good.
+  tokens, so that no key changes its owner permanently.
 pain: Every restart removes instances from the ring, and moves keys to others and back.
 nodes: 6
 duration: 4m

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../scenario.schema.json
 description: >-
-  Six servers are updated one after the other, and each comes back at a new address, as pods do. No member is taken
-  for dead, the ring never has more than six instances, and every key has an owner all the time.
-pain: After rolling updates, instances stay LEAVING for ever, or the old pods are still in the ring.
+  Six servers are updated one after the other, and each comes back at a new address, as pods do. No member is declared
+  dead, the ring never has more than six instances, and every key has an owner all the time.
+pain: After rolling updates, instances stay LEAVING forever, or the old pods are still in the ring.
 nodes: 6
 duration: 5m
 config:

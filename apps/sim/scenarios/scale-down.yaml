@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 description: >-
   Eight of twelve servers leave at the same time. They disappear from the ring and the cluster at once, and no member
-  is taken for dead.
+  is declared dead.
 pain: After scaling down, the ring is full of unhealthy instances, and reads fail.
 nodes: 12
 duration: 4m

@@ -2,7 +2,7 @@
 description: >-
   For three minutes, four of forty members are so slow that each message to or from them takes 2.5 s. They notice that
   they are slow, and suspect healthy members only a fifth as often as without Lifeguard. Hardly any live member is
-  taken for dead.
+  declared dead.
 pain: One overloaded node suspects healthy ones, and members come and go in the whole cluster.
 mode: membership
 nodes: 40

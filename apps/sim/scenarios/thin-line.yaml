@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 description: >-
-  All servers have lines of 20 kB per second and hold large values, so that a push/pull takes seconds. No live member
-  is taken for dead, and changes arrive. Only when gossip misses a node, which is rare, no push/pull repairs it in
+  All servers have links of 20 kB per second and hold large values, so that a push/pull takes seconds. No live member
+  is declared dead, and changes arrive. Only when gossip misses a node, which is rare, no push/pull repairs it in
   time.
 pain: Large states do not get through in time, and the nodes silently differ.
 nodes: 6

@@ -119,7 +119,7 @@ export const ASSERTION_SUBJECTS: readonly string[] = [
   'log gap /pattern/',
 ];
 
-/** The quantity that a text such as `propagation p99` names; undefined when it names none. */
+/** The quantity that a string such as `propagation p99` names; undefined when it names none. */
 export function distributionQuantity(subject: string): TotalQuantity | undefined {
   for (const [name, [key, source]] of Object.entries(DISTRIBUTIONS)) {
     const statistic = STATISTICS.find((each) => subject === `${name} ${each}`);

@@ -3,7 +3,7 @@ import type { CommandContext } from './command.ts';
 import { COMMANDS } from './commands.ts';
 import { commandHelp, helpText } from './help.ts';
 
-/** Runs a command line. Returns the exit code: 0 for success, 1 when a run or an assertion failed, 2 for wrong use. */
+/** Runs a command line. Returns the exit code: 0 for success, 1 when a run or an assertion failed, 2 for a usage error. */
 export async function runCli(argv: readonly string[], context: CommandContext): Promise<number> {
   // Chats and word processors make one long dash of two.
   const [name, ...rest] = argv.map((argument) => argument.replace(/^[–—]-?/, '--'));

@@ -17,13 +17,13 @@ export interface CommandContext {
 /** One subcommand of `ml-sim`. */
 export interface Command {
   readonly name: string;
-  /** The arguments that are no flags, as the help shows them; empty if it takes none. */
+  /** The arguments that are not flags, as the help shows them; empty if it takes none. */
   readonly args: string;
   /** What it does, in a few words. */
   readonly summary: string;
   /** Lines that say more. */
   readonly details?: readonly string[];
   readonly flags: FlagTable;
-  /** Runs it and returns the exit code. @throws {SimUsageError} for wrong use */
+  /** Runs it and returns the exit code. @throws {SimUsageError} for a usage error */
   run(argv: readonly string[], context: CommandContext): Promise<number>;
 }

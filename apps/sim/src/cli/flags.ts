@@ -22,7 +22,7 @@ interface Range {
 
 /** The flags and arguments of a command, as they were given. All methods throw a SimUsageError for a bad value. */
 export class Flags {
-  /** Arguments that are no flags. */
+  /** Arguments that are not flags. */
   readonly positionals: readonly string[];
   readonly #given: Readonly<Record<string, unknown>>;
 
@@ -62,7 +62,7 @@ export class Flags {
     return given === undefined ? [] : [given].flat().map(String);
   }
 
-  /** A whole number in a range. */
+  /** An integer in a range. */
   number(flag: string, range: Range): number | undefined {
     const text = this.text(flag);
     return text === undefined ? undefined : wholeNumber(`--${flag}`, text, range);
@@ -100,14 +100,14 @@ export class Flags {
   }
 }
 
-/** Reads a whole number. `name` stands in the message. @throws {SimUsageError} when it is none, or out of range */
+/** Reads an integer. `name` stands in the message. @throws {SimUsageError} when it is none, or out of range */
 function wholeNumber(name: string, text: string, { least, most }: Range): number {
   const value = Number(text);
   const fits = Number.isSafeInteger(value) && value >= least && value <= (most ?? value);
   if (/^\d+$/.test(text) && fits) return value;
   const upTo = most === undefined ? '' : ` to ${most}`;
   throw new SimUsageError(
-    `${name} takes a whole number from ${least}${upTo}, not ${JSON.stringify(text)}`,
+    `${name} takes an integer from ${least}${upTo}, not ${JSON.stringify(text)}`,
   );
 }
 

@@ -17,7 +17,7 @@ import { type Shard, shardOf } from './shard.ts';
 
 const flagTable: FlagTable = {
   seeds: { value: 'N', help: 'Runs of each experiment.' },
-  shard: { value: 'i/n', help: 'Run only a part of them, 0/4 for example.' },
+  shard: { value: 'i/n', help: 'Run one shard of them, 0/4 for example.' },
   results: { value: 'FILE', help: 'Keep results here. What it has is not run again.' },
   out: { value: 'FILE', help: 'Where to write the page. Default: to standard output.' },
   'report-only': { help: 'Run nothing, and report what --results has.' },

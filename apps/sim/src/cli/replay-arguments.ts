@@ -22,7 +22,7 @@ export const canaryFlag: FlagTable[string] = {
 /** The flags of `ml-sim replay` and `ml-sim shrink`. */
 export const replayFlags: FlagTable = {
   seed: { value: 'N', help: 'The seed of the run, instead of a file.' },
-  out: { value: 'FILE', help: 'Only of shrink: where to write the smaller plan.' },
+  out: { value: 'FILE', help: 'For shrink: where to write the smaller plan.' },
   canary: canaryFlag,
 };
 

@@ -7,7 +7,7 @@ import { failureText } from './swarm.ts';
 export const replayCommand: Command = {
   name: 'replay',
   args: '[file]',
-  summary: 'Repeat one run of the swarm',
+  summary: 'Replay one run of the swarm',
   flags: replayFlags,
   run: async (argv, { stdout }) => {
     const { replay } = replayArguments('replay', argv);

@@ -86,7 +86,7 @@ interface RunArguments {
   readonly overrides: ScenarioOverrides;
   readonly json: string | undefined;
   readonly html: string | undefined;
-  /** Whether to show progress even if standard error is no terminal. */
+  /** Whether to show progress even if standard error is not a terminal. */
   readonly progress: boolean;
 }
 

@@ -10,7 +10,7 @@ import { failureText } from './swarm.ts';
 export const shrinkCommand: Command = {
   name: 'shrink',
   args: '[file]',
-  summary: 'Make a run of the swarm that fails smaller',
+  summary: 'Shrink a failing run of the swarm',
   flags: replayFlags,
   run: async (argv, { stdout, signal }) => {
     const { replay, out } = replayArguments('shrink', argv);

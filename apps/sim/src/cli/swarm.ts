@@ -15,9 +15,9 @@ import { shardOf } from './shard.ts';
 const flagTable: FlagTable = {
   seeds: { value: 'N', help: 'Number of clusters. Default 20.' },
   'first-seed': { value: 'N', help: 'Default 0.' },
-  shard: { value: 'i/n', help: 'Run only a part of the seeds, 0/4 for example.' },
-  workers: { value: 'N', help: 'Runs at the same time. Default 1.' },
-  out: { value: 'DIR', help: 'Write what fails to files for replay.' },
+  shard: { value: 'i/n', help: 'Run one shard of the seeds, 0/4 for example.' },
+  workers: { value: 'N', help: 'Parallel runs. Default 1.' },
+  out: { value: 'DIR', help: 'Write the plans of failing runs, for replay.' },
   canary: canaryFlag,
 };
 
@@ -25,8 +25,8 @@ const flagTable: FlagTable = {
 export const swarmCommand: Command = {
   name: 'swarm',
   args: '',
-  summary: 'Run random clusters with random faults, and check what must always hold',
-  details: ['What fails is made smaller, and printed as a command that repeats it.'],
+  summary: 'Run random clusters with random faults, and check invariants',
+  details: ['A failing run is shrunk, and printed as a command that replays it.'],
   flags: flagTable,
   run: async (argv, context) => {
     const options = swarmArguments(argv);

@@ -35,7 +35,7 @@ const flagTable: FlagTable = {
   'first-seed': { value: 'N', help: 'Default 1.' },
   nodes: { value: 'N', help: 'The number of nodes, or that of the first group.' },
   set: { value: 'path=value', repeatable: true, help: 'Change a value in all runs.' },
-  workers: { value: 'N', help: 'Runs at the same time. Default: one for each processor.' },
+  workers: { value: 'N', help: 'Parallel runs. Default: one for each CPU core.' },
   html: { value: 'FILE', help: 'Write a report.' },
   json: { value: 'FILE', help: 'Write everything that was measured.' },
 };
@@ -46,7 +46,7 @@ export const sweepCommand: Command = {
   args: '<scenario>',
   summary: 'Compare values: run a scenario with each of them',
   details: [
-    'Exit codes: 0 every assertion held in every run, 1 one did not or it was interrupted, 2 wrong command line or file.',
+    'Exit codes: 0 every assertion held in every run, 1 one did not or it was interrupted, 2 invalid command line or file.',
   ],
   flags: flagTable,
   run: async (argv, context) => {

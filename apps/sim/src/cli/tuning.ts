@@ -11,7 +11,7 @@ import { Flags, type FlagTable } from './flags.ts';
 import { makeFolder, writeOutput } from './output.ts';
 
 const flagTable: FlagTable = {
-  out: { value: 'FILE', help: 'The page to write. Pictures go into the folder images beside it.' },
+  out: { value: 'FILE', help: 'The page to write. Charts go into the folder images beside it.' },
   nodes: { value: 'N', help: 'Nodes of the cluster. Default 20.' },
   seeds: { value: 'N', help: 'Runs for each setting. Default 24.' },
   tokens: { value: 'N', help: 'Tokens of each instance. Default 128.' },

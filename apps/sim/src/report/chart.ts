@@ -16,7 +16,7 @@ export interface LadderOptions {
   readonly yLabel: string;
   /** The names of the steps. */
   readonly steps: readonly string[];
-  /** A step to mark with a text. */
+  /** A step to mark with a label. */
   readonly marked?: { readonly step: string; readonly text: string };
   readonly lines: readonly LadderLine[];
 }

@@ -17,7 +17,7 @@ export interface PlotOptions {
   readonly xLabel: string;
   readonly yLabel: string;
   readonly series: readonly Series[];
-  /** Vertical lines, each with a text. */
+  /** Vertical lines, each with a label. */
   readonly marks?: readonly { readonly x: number; readonly text: string }[];
   /** What a reader of the page may wonder about. */
   readonly note?: string;

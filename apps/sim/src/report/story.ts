@@ -88,7 +88,7 @@ function textOf({ event, nodes, wrong }: Group): string {
     case 'left':
       return `${event.member} has left, ${seenBy(nodes)}`;
     case 'rejoined':
-      return `${listed(nodes)} joined addresses that were no members`;
+      return `${listed(nodes)} rejoined`;
     case 'died':
       return `${event.member} is dead${falsely}, ${seenBy(nodes)}`;
     default:

@@ -47,7 +47,7 @@ export function scenarioFile(nameOrPath: string): ScenarioFile {
     const meant = nearest(nameOrPath, names);
     const hint = meant.length > 0 ? `did you mean ${meant.join(' or ')}?` : 'see ml-sim list';
     throw new SimUsageError(
-      `${JSON.stringify(nameOrPath)} is no built-in scenario (${hint}), and no file that can be read: ${reason}`,
+      `${JSON.stringify(nameOrPath)} is neither a built-in scenario (${hint}) nor a readable file: ${reason}`,
       { cause: error },
     );
   }

@@ -86,7 +86,14 @@ export function inspectScenario(
 
 /** Reads a plan of the swarm as a scenario. Its faults are random, so some of them may change nothing. */
 export function readPlanScenario(name: string, plan: object): Scenario {
-  return read({ name, yaml: JSON.stringify(plan), overrides: {} }, unknownNames).scenario;
+  try {
+    return read({ name, yaml: JSON.stringify(plan), overrides: {} }, unknownNames).scenario;
+  } catch (error) {
+    if (!(error instanceof ScenarioError)) throw error;
+    // The lines and columns are those of the string above, not of the user's file.
+    const faults = error.faults.map(({ path, message }) => ({ path: `plan.${path}`, message }));
+    throw new ScenarioError(name, faults, { cause: error });
+  }
 }
 
 function read(

@@ -29,7 +29,7 @@ export const CANARIES = ['droppedTombstones', 'forgottenCut'] as const;
 
 /**
  * A bug that is planted to prove that the checks find it. `droppedTombstones`: nodes lose the tombstones of a ring when
- * they decode it. `forgottenCut`: one node is still cut off when all faults should be over.
+ * they decode it. `forgottenCut`: one node is still partitioned when all faults should be over.
  */
 export type Canary = (typeof CANARIES)[number];
 
@@ -59,7 +59,7 @@ export interface SwarmOutcome {
 
 /** Time between two looks at the cluster. */
 const SAMPLE_MS = 1000;
-/** The checks must hold again after this time, in which a member that is still cut off is found dead. */
+/** The checks must hold again after this time, in which a member that is still partitioned is found dead. */
 const STEADY_MS = 60_000;
 const LOOKED_UP_KEYS = 8;
 /** Every so many samples, the merge laws are checked and the queued changes are counted. Both take long. */

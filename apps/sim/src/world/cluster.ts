@@ -212,7 +212,7 @@ export class SimCluster implements AsyncDisposable {
     node.start();
   }
 
-  /** Lets a node leave in good order, and virtual time pass until it is down. */
+  /** Lets a node shut down gracefully, and virtual time pass until it is down. */
   async stop(name: string): Promise<void> {
     await this.settle(this.node(name).stop());
   }
@@ -228,7 +228,7 @@ export class SimCluster implements AsyncDisposable {
   }
 
   /**
-   * Cuts groups of nodes off from each other, whatever addresses they get meanwhile. Nodes in no group still reach
+   * Partitions groups of nodes from each other, whatever addresses they get meanwhile. Nodes in no group still reach
    * everyone. Disposing ends it.
    */
   partition(...groups: readonly (readonly string[])[]): Disposable {

@@ -1,11 +1,11 @@
 import type { Runtime, Timers } from '@ml/runtime';
 import type { VirtualNode } from '@ml/runtime/virtual';
 
-/** Turns that wait for a slow processor. Packets beyond them are lost, as when the buffer of a socket is full. */
+/** Turns that wait for a slow CPU. Packets beyond them are lost, as when the buffer of a socket is full. */
 const MAX_WAITING = 10_000;
 
 /**
- * The processor of a node. Normally it handles packets, streams and timers in no virtual time. A slow one takes
+ * The CPU of a node. Normally it handles packets, streams and timers in no virtual time. A slow one takes
  * {@link turnMs} for each of them, one after the other.
  */
 export class Cpu {
@@ -52,7 +52,7 @@ export class Cpu {
   }
 }
 
-/** A runtime whose timers wait for a slow processor. */
+/** A runtime whose timers wait for a slow CPU. */
 export function runtimeOn(cpu: Cpu, runtime: Runtime): Runtime {
   const { timers } = runtime;
   const slowed = (run: () => void): (() => void) => {

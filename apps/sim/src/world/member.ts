@@ -18,7 +18,7 @@ export type { NodeMode, SimNodeSpec } from './world.ts';
 
 /**
  * The state of a node. `new`: it was never started. `starting`: it does not take part in the cluster yet. `up`: it does.
- * `paused`: its process is stopped, as by SIGSTOP. `leaving`: it leaves in good order. `down`: it was killed or has left.
+ * `paused`: its process is stopped, as by SIGSTOP. `leaving`: it shuts down gracefully. `down`: it was killed or has left.
  * `failed`: it could not start.
  */
 export type NodeState = 'new' | 'starting' | 'up' | 'paused' | 'leaving' | 'down' | 'failed';
@@ -200,7 +200,7 @@ export class SimNode {
     this.#event('resumed');
   }
 
-  /** Sets the processor time of each packet, stream and timer, in virtual milliseconds. Restarts keep it. */
+  /** Sets the CPU time of each packet, stream and timer, in virtual milliseconds. Restarts keep it. */
   setTurnMs(ms: number): void {
     this.#turnMs = ms;
     if (this.#life !== undefined) this.#life.cpu.turnMs = ms;
@@ -231,12 +231,12 @@ export class SimNode {
     this.#tokens = memoryTokensStore();
   }
 
-  /** The network was cut between this node and some others. */
+  /** A partition now separates this node from some others. */
   cut(): void {
     this.#cuts += 1;
   }
 
-  /** One such cut is over. */
+  /** One such partition has healed. */
   healed(): void {
     this.#cuts -= 1;
     if (this.#cuts === 0 && this.live) this.#reachableSinceMs = this.#world.runtime.now;

@@ -34,9 +34,9 @@ describe('the arguments of advise', () => {
 
   test.each([
     [[], /advise needs --nodes/],
-    [['--nodes', '1'], /--nodes takes a whole number from 2 to 500, not "1"/],
-    [['--nodes', '501'], /--nodes takes a whole number from 2 to 500/],
-    [['--nodes', '5', '--zones', '6'], /--zones takes a whole number from 1 to 5, not "6"/],
+    [['--nodes', '1'], /--nodes takes an integer from 2 to 500, not "1"/],
+    [['--nodes', '501'], /--nodes takes an integer from 2 to 500/],
+    [['--nodes', '5', '--zones', '6'], /--zones takes an integer from 1 to 5, not "6"/],
     [['--nodes', '5', '--zone-rtt', '1ms'], /--zone-rtt .* give --zones too/],
     [['--nodes', '5', '--rtt', '3'], /--rtt takes a duration .* not "3"/],
     [['--nodes', '5', '--rtt', '1m'], /--rtt takes a duration from 0ms to 2000ms/],

@@ -49,8 +49,8 @@ describe('ml-sim', () => {
     [['run'], /run takes a scenario/],
     [['run', 'zone-outge'], /no built-in scenario \(did you mean zone-outage\?\), and no file/],
     [['run', 'mine.yaml'], /see ml-sim list.* no such file/],
-    [['run', 'crash', '--seed', 'x'], /--seed takes a whole number/],
-    [['run', 'crash', '—seed', 'x'], /--seed takes a whole number/],
+    [['run', 'crash', '--seed', 'x'], /--seed takes an integer/],
+    [['run', 'crash', '—seed', 'x'], /--seed takes an integer/],
     [['run', 'crash', '--sed', '1'], /--sed/],
     [['run', 'crash', '--set', 'memberlist.x=1'], /crash: config: unknown key "x"/],
   ])('%j ends with 2 and says why', async (argv, message) => {

@@ -116,7 +116,7 @@ describe('ml-sim sweep', () => {
     [[...VARY, ...VARY], /--vary memberlist\.gossip_interval is given twice/],
     [[...VARY, '--seeds', '6000'], /are 12000 runs, and at most 10000 can be made/],
     [[...VARY, '--seads', '2'], /sweep has no flag "--seads": did you mean --seeds\?/],
-    [[...VARY, '--workers', '0'], /--workers takes a whole number from 1 to 256, not "0"/],
+    [[...VARY, '--workers', '0'], /--workers takes an integer from 1 to 256, not "0"/],
     [[], /sweep needs --vary/],
   ])('%j ends with 2 and says what to write', async (argv, message) => {
     const { code, err } = await mlSim(['sweep', file, ...argv]);

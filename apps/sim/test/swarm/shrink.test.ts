@@ -38,6 +38,6 @@ test('a file without a valid plan is refused with the place of the mistake', () 
   expect(() => readReplay('a.json', JSON.stringify({ plan }))).toThrow(/plan\.duration/);
   const unknown = { ...drawPlan(1), timeline: [{ at: '1s', kill: ['nobody'] }] };
   expect(() => readReplay('a.json', JSON.stringify({ plan: unknown }))).toThrow(
-    /^a\.json:1:\d+: timeline\.0\.kill\.0: no node is called "nobody"/,
+    /^a\.json: plan\.timeline\.0\.kill\.0: no node is called "nobody"/,
   );
 });

@@ -2,7 +2,7 @@ import type { Check } from './check.ts';
 
 /** The instances that have left the ring. */
 export interface Departures {
-  /** Instances that left in good order and have not been started since. */
+  /** Instances that left gracefully and have not been started since. */
   readonly gone: ReadonlySet<string>;
 }
 

@@ -1,7 +1,7 @@
 import { describeOptions } from '@ml/config';
 import { simSection } from '../../world/config.ts';
 
-/** One of the four settings that decide how fast news spreads. */
+/** One of the four settings that decide how fast a change propagates. */
 export interface Knob {
   /** Its flag, without the dash. */
   readonly flag: string;
@@ -35,7 +35,7 @@ export function settingsWith(change: Readonly<Record<string, string>>): Settings
   return KNOBS.map(({ yamlPath, defaultText }) => change[nameOf(yamlPath)] ?? defaultText);
 }
 
-/** Settings as texts `path=value`, for {@link ScenarioOverrides.set}. */
+/** Settings as strings `path=value`, for {@link ScenarioOverrides.set}. */
 export function overridesOf(settings: Settings): readonly string[] {
   return KNOBS.map(({ yamlPath }, index) => `${yamlPath}=${settings[index] ?? ''}`);
 }

@@ -116,7 +116,7 @@ export function ratio(swim: number, other: number): number {
 
 /** The quantile `q` of ascending values; NaN when there are none. */
 function quantile(ascending: readonly number[], q: number): number {
-  assert(q > 0 && q <= 1, `${q} is no share`);
+  assert(q > 0 && q <= 1, `${q} is not a share`);
   return ascending[Math.ceil(q * ascending.length) - 1] ?? Number.NaN;
 }
 

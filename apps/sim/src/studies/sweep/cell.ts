@@ -14,7 +14,7 @@ export interface Cell {
   readonly source: string;
   /** The scenario file. */
   readonly yaml: string;
-  /** Texts `path=value`. */
+  /** Strings `path=value`. */
   readonly set: readonly string[];
   /** Replaces the number of nodes. */
   readonly nodes?: number | undefined;

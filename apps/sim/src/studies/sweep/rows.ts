@@ -3,7 +3,7 @@ import type { CellResult } from './node-cell-pool.ts';
 
 /** The figures of one combination of values over all seeds. Times in milliseconds. */
 export interface SweepRow {
-  /** The values, as texts `path=value`. */
+  /** The values, as strings `path=value`. */
   readonly settings: readonly string[];
   readonly runs: readonly CellResult[];
   /** Number of runs in which every assertion held. */

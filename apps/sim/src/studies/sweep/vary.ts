@@ -68,7 +68,7 @@ export function checkSettings(
   }
 }
 
-/** All combinations of values, each as texts `path=value`. */
+/** All combinations of values, each as strings `path=value`. */
 export function combinations(varied: readonly Varied[]): readonly (readonly string[])[] {
   return varied.reduce<readonly (readonly string[])[]>(
     (rows, { path, values }) =>

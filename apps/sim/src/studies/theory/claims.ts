@@ -126,7 +126,7 @@ export async function suspicionFindings(scale: TheoryScale): Promise<readonly Fi
   return findings;
 }
 
-/** How fast news spreads by gossip alone. */
+/** How fast a broadcast spreads by gossip alone. */
 export async function spreadFindings(scale: TheoryScale): Promise<readonly Finding[]> {
   const { gossipNodes: fanout, gossipIntervalMs: intervalMs } = gossipPresets.lan;
   const members = 100;
@@ -141,7 +141,7 @@ export async function spreadFindings(scale: TheoryScale): Promise<readonly Findi
   });
   const marching = await repeat(runs, (seed) => spreadOnce({ members, seed, synchronous: true }));
   for (const rounds of [1, 2, 3, 4]) {
-    // The first round begins 5 ms after the news. Its packets arrive a few milliseconds later.
+    // The first round begins 5 ms after the broadcast. Its packets arrive a few milliseconds later.
     const untilMs = (rounds - 1) * intervalMs + intervalMs / 2;
     const informed = marching.map((times) => 1 + times.filter((ms) => ms < untilMs).length);
     const theory = informedAfterRounds(members, fanout, rounds);

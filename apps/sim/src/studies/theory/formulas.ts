@@ -88,8 +88,8 @@ export function crashToDeadQuantileMs(
 }
 
 /**
- * Time until a share of members knows some news that one member has, when rounds have random phases. The share follows a
- * logistic curve, as each member that knows the news tells `fanout` others in each interval.
+ * Time until a share of members knows a broadcast that one member has, when rounds have random phases. The share follows a
+ * logistic curve, as each member that has the broadcast tells `fanout` others in each interval.
  */
 export function informedAfterMs(options: {
   readonly members: number;
@@ -98,12 +98,12 @@ export function informedAfterMs(options: {
   readonly share: number;
 }): number {
   const { members, fanout, intervalMs, share } = options;
-  assert(share > 0 && share < 1, `${share} is no share between 0 and 1`);
+  assert(share > 0 && share < 1, `${share} is not a share between 0 and 1`);
   return (intervalMs / fanout) * Math.log(((members - 1) * share) / (1 - share));
 }
 
 /**
- * Number of members that know some news after some rounds, when all gossip at the same moment. At first it grows by the
+ * Number of members that know a broadcast after some rounds, when all gossip at the same moment. At first it grows by the
  * factor 1 + fanout. Later, a member is missed by all x others that know it with probability e^(−fanout·x/n).
  */
 export function informedAfterRounds(members: number, fanout: number, rounds: number): number {
@@ -123,7 +123,7 @@ export function probeFailure(loss: number, helpers: number): number {
   return (1 - arrives ** 2) * (1 - arrives ** 4) ** helpers;
 }
 
-/** How often each member sends some news: mult · ceil(log10(n + 1)). G-16 */
+/** How often each member sends a broadcast: mult · ceil(log10(n + 1)). G-16 */
 export function transmissions(retransmitFactor: number, members: number): number {
   return retransmitFactor * Math.ceil(Math.log10(members + 1));
 }

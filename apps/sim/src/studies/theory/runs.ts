@@ -185,7 +185,7 @@ export async function probeFailureShare(options: {
   return failures / ((members * forMs) / gossip.probeIntervalMs);
 }
 
-/** Number of packets that each member sends for some news when there is nothing else to send. */
+/** Number of packets that each member sends for a broadcast when there is nothing else to send. */
 export async function transmissionsOnce(members: number, seed: number): Promise<number> {
   const gossip = { ...gossipPresets.lan, probeIntervalMs: 0, pushPullIntervalMs: 0 };
   await using cluster = await grownCluster({ seed, members, gossip });

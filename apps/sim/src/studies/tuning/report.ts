@@ -9,7 +9,7 @@ import { type Measured, missedText } from '../advise/measure.ts';
 import { LATE_MS } from '../sweep/heartbeat-watch.ts';
 import { directionOf, type Ladder, type Ladders } from './ladders.ts';
 
-/** A page and its pictures. */
+/** A page and its charts. */
 export interface TuningPage {
   readonly markdown: string;
   /** SVG files by name. */
