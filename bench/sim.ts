@@ -1,7 +1,7 @@
 /**
- * Measures how fast the simulator is, and how large clusters can be: `npx tsx bench/sim.ts [--only name] [--quick]`,
- * after a build. The cluster of 5,000 nodes takes more than an hour; `--only program` runs the node-cron example alone.
- * The report has the last run of each cluster.
+ * Measures how fast the simulator is, and how large clusters can be: `npx tsx bench/sim.ts`, after a build.
+ * `--only name` picks runs (`--only program`: the node-cron example), `--large` adds those that take hours, `--profile`
+ * prints hot spots and writes no report, and `--quick` tries the script. The report has the runs of the present code.
  */
 import { parseArgs } from 'node:util';
 import { benchPrograms, PROGRAM_TASKS } from './sim/programs.ts';
@@ -10,60 +10,39 @@ import { writeSimReport } from './sim/report.ts';
 import { keptRun, runTask } from './sim/run-task.ts';
 
 const { values } = parseArgs({
-  options: { only: { type: 'string', default: '' }, quick: { type: 'boolean', default: false } },
+  options: {
+    only: { type: 'string', default: '' },
+    quick: { type: 'boolean', default: false },
+    large: { type: 'boolean', default: false },
+    profile: { type: 'boolean', default: false },
+  },
 });
 
 const base = {
   packets: 'tcp',
   steadyS: 600,
   partitionS: 0,
-  profile: false,
+  profile: values.profile,
   heapMiB: 4096,
 } as const;
-const tasks: readonly SimTask[] = [
+const rings = { ...base, mode: 'full', listed: 3 } as const;
+const usual: readonly SimTask[] = [
   { ...base, mode: 'membership', name: 'members-100', nodes: 100 },
   { ...base, mode: 'membership', name: 'members-1000', nodes: 1000 },
-  {
-    ...base,
-    mode: 'membership',
-    name: 'profile-members-1000',
-    nodes: 1000,
-    steadyS: 120,
-    profile: true,
-  },
   { ...base, mode: 'full', name: 'rings-100', nodes: 100 },
-  { ...base, mode: 'full', name: 'profile-rings-100', nodes: 100, steadyS: 120, profile: true },
+  { ...rings, name: 'rings-300', nodes: 300, steadyS: 30 },
+];
+const large: readonly SimTask[] = [
+  // Long enough for each side to declare the other dead. The sides then only find each other again if nodes rejoin.
   {
-    ...base,
-    mode: 'full',
-    name: 'rings-300',
+    ...rings,
+    name: 'rings-300-partition',
     nodes: 300,
-    listed: 3,
-    steadyS: 30,
-    profile: true,
-  },
-  // Long enough for each side to take the other for dead. With 5,000 members that would take too long. Two such sides only
-  // find each other again if nodes rejoin.
-  {
-    ...base,
-    mode: 'full',
-    name: 'rings-300-cut',
-    nodes: 300,
-    listed: 3,
     steadyS: 0,
     partitionS: 200,
     memberlist: { rejoinIntervalMs: 60_000 },
   },
-  {
-    ...base,
-    mode: 'full',
-    name: 'rings-1000',
-    nodes: 1000,
-    listed: 3,
-    steadyS: 15,
-    profile: true,
-    heapMiB: 12_288,
-  },
+  { ...rings, name: 'rings-1000', nodes: 1000, steadyS: 15, heapMiB: 12_288 },
   {
     ...base,
     mode: 'membership',
@@ -74,6 +53,7 @@ const tasks: readonly SimTask[] = [
     heapMiB: 14_336,
   },
 ];
+const tasks = values.large ? [...usual, ...large] : usual;
 
 if (values.quick) {
   await runTask({
@@ -89,12 +69,14 @@ if (values.quick) {
   const isChosen = ({ name }: { readonly name: string }): boolean => name.includes(values.only);
   let missed = benchPrograms(PROGRAM_TASKS.filter(isChosen));
   for (const task of tasks.filter(isChosen)) await runTask(task);
-  if (tasks.some(isChosen)) {
-    const runs = tasks.map(({ name }) => keptRun(name)).filter((run) => run !== undefined);
+  if (tasks.some(isChosen) && !values.profile) {
+    const runs = [...usual, ...large]
+      .map(({ name }) => keptRun(name))
+      .filter((run) => run !== undefined);
     missed += writeSimReport(runs);
   }
   if (missed > 0) {
-    console.error(`${missed} claims were missed`);
+    console.error(`${missed} targets were missed`);
     process.exitCode = 1;
   }
 }

@@ -16,11 +16,11 @@ export interface SimTask {
   /** Virtual seconds in which nothing happens, after the cluster has converged. */
   readonly steadyS: number;
   /**
-   * Virtual seconds for which 30 % of the nodes are cut off then; 0 for none. The run ends when all views are equal
+   * Virtual seconds for which 30 % of the nodes are then partitioned; 0 for none. The run ends when all views are equal
    * again.
    */
   readonly partitionS: number;
-  /** Whether to take a processor profile. It makes the run slower. */
+  /** Whether to take a CPU profile. It makes the run slower. */
   readonly profile: boolean;
   /** The memory limit for JavaScript objects, in MiB. */
   readonly heapMiB: number;
@@ -31,7 +31,7 @@ export interface PhaseCost {
   readonly phase: string;
   readonly virtualS: number;
   readonly wallS: number;
-  /** Processor time of the whole process, including the garbage collector. */
+  /** CPU time of the whole process, including the garbage collector. */
   readonly cpuS: number;
   readonly events: number;
   /** Bytes that all nodes sent, in packets and streams. */
@@ -51,20 +51,18 @@ export interface PhaseCost {
   readonly hotSpots: readonly HotSpot[];
 }
 
-/** A function in a processor profile. */
+/** A function in a CPU profile. */
 export interface HotSpot {
   /** Its name and its file. */
   readonly where: string;
-  /** Its share of the processor time, without the functions that it called. */
+  /** Its share of the CPU time, without the functions that it called. */
   readonly share: number;
 }
 
 /** The result of a run. */
 export interface SimRun {
   readonly task: SimTask;
-  readonly date: string;
-  readonly commit: string;
-  readonly node: string;
-  readonly load: string;
+  /** The commit of the code that ran. */
+  readonly code: string;
   readonly phases: readonly PhaseCost[];
 }

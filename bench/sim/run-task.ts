@@ -1,6 +1,5 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { loadavg } from 'node:os';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { PhaseCost, SimRun, SimTask } from './protocol.ts';
@@ -14,8 +13,7 @@ const kept = new URL('../.build/sim/', import.meta.url);
 /** Runs a task in a new process. Saves the result after each phase, for later reports. */
 export async function runTask(task: SimTask): Promise<SimRun> {
   // Read before the run, because there may be new commits after it.
-  const describe = ['describe', '--always', '--dirty', '--exclude', '*'];
-  const commit = execFileSync('git', describe, { encoding: 'utf8' }).trim();
+  const code = codeVersion();
   const phases: PhaseCost[] = [];
   const args = [
     '--expose-gc',
@@ -30,28 +28,34 @@ export async function runTask(task: SimTask): Promise<SimRun> {
   const exited = new Promise<number | string>((resolve) =>
     child.once('exit', (code, signal) => resolve(code ?? signal ?? 'an unknown end')),
   );
-  const runSoFar = (): SimRun => {
-    const load = loadavg()
-      .map((value) => value.toFixed(1))
-      .join(' / ');
-    return { task, date: new Date().toISOString(), commit, node: process.version, load, phases };
-  };
+  const run: SimRun = { task, code, phases };
   mkdirSync(kept, { recursive: true });
   for await (const line of createInterface({ input: child.stdout })) {
     const cost: PhaseCost = JSON.parse(line);
     phases.push(cost);
     const { phase, cpuS, virtualS, events, peakBytes } = cost;
-    const figures = `${virtualS.toFixed(0)} virtual s, ${cpuS.toFixed(1)} s of processor time, ${events} events`;
+    const figures = `${virtualS.toFixed(0)} virtual s, ${cpuS.toFixed(1)} s of CPU time, ${events} events`;
     console.log(`${task.name}: ${phase}: ${figures}, peak ${(peakBytes / 2 ** 30).toFixed(2)} GiB`);
-    writeFileSync(new URL(`${task.name}.json`, kept), JSON.stringify(runSoFar()));
+    for (const { where, share } of cost.hotSpots)
+      console.log(`  ${(100 * share).toFixed(1)} % ${where}`);
+    if (!task.profile) writeFileSync(new URL(`${task.name}.json`, kept), JSON.stringify(run));
   }
   const end = await exited;
   if (end !== 0) throw new TypeError(`the simulation ${task.name} ended with ${end}`);
-  return runSoFar();
+  return run;
 }
 
-/** The last saved run of that name; undefined when there is none. */
+/** The last saved run of that name; undefined when there is none of the present code. */
 export function keptRun(name: string): SimRun | undefined {
   const file = new URL(`${name}.json`, kept);
-  return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
+  const run: SimRun | undefined = existsSync(file)
+    ? JSON.parse(readFileSync(file, 'utf8'))
+    : undefined;
+  return run?.code === codeVersion() ? run : undefined;
+}
+
+/** The last commit that changed what is measured. */
+function codeVersion(): string {
+  const args = ['log', '-1', '--format=%H', '--', ':/packages', ':/apps/sim/src'];
+  return execFileSync('git', args, { encoding: 'utf8' }).trim();
 }
