@@ -24,6 +24,7 @@ export default defineConfig({
       // Whole clusters over minutes or hours of virtual time: too long for `npm test`.
       project('simulation', ['{packages,apps}/*/test/**/*.simulation.ts'], {
         testTimeout: 600_000,
+        isolate: false,
       }),
       project('examples', ['examples/*/test/**/*.test.ts'], { testTimeout: 30_000 }),
       project('interop', ['interop/**/*.interop.ts'], {

@@ -25,7 +25,8 @@ export async function grownCluster(options: GrownClusterOptions): Promise<SimClu
   const cluster = SimCluster.create({
     seed,
     mode: 'membership',
-    gossip: synchronous ? { ...gossip, stagger: false } : gossip,
+    // Compression changes no timing, and would take much of the CPU time.
+    gossip: { ...gossip, compression: false, ...(synchronous && { stagger: false }) },
     seeds: 0,
     record: false,
   });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { readScenario } from '../../src/index.ts';
 import { builtInNames, scenarioFile } from '../../src/scenario/node-files.ts';
 
-// They run in built-in-scenarios.simulation.ts, and `crash` also in ../report/docs.test.ts.
+// `pnpm site:scenarios` runs them, and built-in-scenarios.simulation.ts the large ones.
 
 test('there are at least twenty built-in scenarios, and each has a description', () => {
   const names = builtInNames();

@@ -6,7 +6,7 @@ import { type RunResult, readScenario, runScenario } from '../../src/index.ts';
 const SEEDS = Array.from({ length: 16 }, (_, i) => i + 1);
 const HEAD = 'description: measured\nnodes: 5\nconfig: {ring: {num_tokens: 8}}\n';
 
-/** When a member was first suspected and when each survivor held it for dead, in seconds since `sinceS`. */
+/** When a member was first suspected and when each survivor declared it dead, in seconds since `sinceS`. */
 function timesOf(result: RunResult, member: string, sinceS: number) {
   const about = result.events.flatMap(({ event }) => {
     return 'member' in event && event.member.startsWith(`${member}-`) ? [event] : [];
@@ -40,7 +40,7 @@ describe('five nodes', () => {
   test('declare a frozen one dead after 56.9 s when two others have just left and still count (measured: 63.8 s)', async () => {
     const deaths: number[] = [];
     for (const seed of SEEDS) {
-      const yaml = `${HEAD}duration: 4m\ntimeline:\n  - {at: 60s, stop: [node-3, node-4]}\n  - {at: 75s, pause: node-2}\n`;
+      const yaml = `${HEAD}duration: 160s\ntimeline:\n  - {at: 60s, stop: [node-3, node-4]}\n  - {at: 75s, pause: node-2}\n`;
       const { suspectS, deadS } = timesOf(
         await runScenario(readScenario('freeze', yaml, { seed })),
         'node-2',
@@ -67,7 +67,7 @@ describe('five nodes', () => {
 });
 
 describe('nodes that spread changes as Pyroscope does', () => {
-  // Medians of three rounds with nodes of dskit on a quiet machine: bench/cluster.ts, 22 November 2026.
+  // Medians of three rounds with nodes of dskit on a quiet machine: bench/cluster.ts.
   test.each([
     { nodes: 20, one: { p50: 230, p99: 571 }, all: { p50: 443, p99: 663 } },
     { nodes: 50, one: { p50: 311, p99: 657 }, all: { p50: 561, p99: 883 } },

@@ -4,12 +4,6 @@ import { drawPlan } from '../../src/swarm/plan.ts';
 import { runPlan } from '../../src/swarm/run.ts';
 import { bundled } from '../bundle.ts';
 
-test.each([0, 1, 2, 3, 4, 5, 6, 7])('keeps every check with seed %i', async (seed) => {
-  const { failure, recoveredMs } = await runPlan(drawPlan(seed));
-  expect(failure).toBeUndefined();
-  expect(recoveredMs).toBeGreaterThanOrEqual(0);
-});
-
 test('gives the same results without worker threads, with one and with two', async () => {
   const seeds = [3, 5, 6];
   await using bundle = await bundled('../src/swarm/node-seed-worker.ts');

@@ -48,7 +48,7 @@ describe('a plan', () => {
   });
 });
 
-// More seeds run in swarm.simulation.ts.
+// CI runs seeds 0 to 19, and 20 fresh ones, with `ml-sim swarm`.
 test.each([1, 5, 6])('the swarm keeps every check with seed %i', async (seed) => {
   const { failure, recoveredMs } = await runPlan(drawPlan(seed));
   expect(failure).toBeUndefined();
