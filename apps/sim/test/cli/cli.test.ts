@@ -47,7 +47,7 @@ describe('ml-sim', () => {
     [[], /a command is missing/],
     [['dance'], /there is no command "dance"/],
     [['run'], /run takes a scenario/],
-    [['run', 'zone-outge'], /no built-in scenario \(did you mean zone-outage\?\), and no file/],
+    [['run', 'zone-outge'], /a built-in scenario \(did you mean zone-outage\?\) nor a readable/],
     [['run', 'mine.yaml'], /see ml-sim list.* no such file/],
     [['run', 'crash', '--seed', 'x'], /--seed takes an integer/],
     [['run', 'crash', '—seed', 'x'], /--seed takes an integer/],
