@@ -25,6 +25,8 @@ while (!isStopping) {
   if (!expires) await map.delete(`${name} ${rounds} draft`);
   if (rounds % 5 === 0) await report();
 }
+// After a rollback no member is left that could expire the last drafts.
+for (let n = Math.max(1, rounds - 20); n <= rounds; n += 1) await map.delete(`${name} ${n} draft`);
 await report();
 await cluster.leave();
 await cluster.close();
