@@ -52,7 +52,7 @@ test('maps stay whole through an upgrade from f3c18ef and a rollback, while both
     for (const { process } of [...running]) {
       await start(program);
       running.shift();
-      expect(await process.stop()).toMatchObject({ code: 0 });
+      expect(await process.stop(), process.tail(60)).toMatchObject({ code: 0 });
     }
     await caughtUp();
   }
