@@ -27,7 +27,11 @@ const PAUSE_MS = 1800;
 const SEARCH_LIMIT_MS = 10_000;
 /** How long reads wait when a loaded member catches up again. */
 const RELOAD_LIMIT_MS = 5000;
-const RETRY_MS = 100;
+/**
+ * How long a write gets to reach members of f3c18ef by gossip. They acknowledge only push/pulls, and one for each write
+ * would overload them.
+ */
+const LEGACY_GOSSIP_MS = 100;
 const LOG_INTERVAL_MS = 60_000;
 
 export interface ReplicatorOptions {
@@ -136,9 +140,7 @@ export class Replicator {
   async flush(signal: AbortSignal): Promise<void> {
     const flushed = this.#peers.all.map(async (peer) => {
       await peer.outbox.flush();
-      while (peer.phase === 'legacy' && this.#peers.has(peer) && !(await this.#sync(peer))) {
-        await sleep(this.#runtime, RETRY_MS, { signal });
-      }
+      if (peer.phase === 'legacy') await sleep(this.#runtime, LEGACY_GOSSIP_MS, { signal });
     });
     await untilAborted(Promise.all(flushed), signal, 'replicating a write');
   }
