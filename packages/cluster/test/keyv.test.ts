@@ -129,11 +129,11 @@ test('an old value does not come back with an owner that stood still', async () 
   await world.runtime.settle(one.cache.set('apple', 'new'));
   expect(await world.runtime.settle(other.cache.get('apple'))).toBe('new');
   frozen[Symbol.dispose]();
-  expect(await world.runtime.settle(owner.cache.get('apple'))).toBe('new');
+  expect(await world.runtime.settle(owner.cache.get('apple'))).toBeUndefined();
   await world.runtime.runFor(10_000);
   expect(owner.process.cluster.isMine('keyv:apple')).toBe(true);
   expect(one.process.cluster.isMine('keyv:apple')).toBe(false);
-  expect(await world.runtime.settle(one.cache.get('apple'))).toBe('new');
+  expect(await world.runtime.settle(one.cache.get('apple'))).toBeUndefined();
 });
 
 test('an old value does not come back when a newer owner has died', async () => {

@@ -1,8 +1,10 @@
 import { memoryMetrics } from '@ml/metrics';
+import { sleep } from '@ml/runtime';
 import type { Store } from 'express-rate-limit';
 import { expect, test } from 'vitest';
 import { rateLimitStore } from '../src/adapters/rate-limit.ts';
 import { MemberGoneError } from '../src/index.ts';
+import { changedTransport } from './support/changed-transport.ts';
 import { World } from './support/world.ts';
 
 test('hits are counted over all processes, and start again after the window', async () => {
@@ -208,4 +210,21 @@ test('a full store logs and counts the live counters that it evicts, and frees e
   await world.runtime.runFor(61_000);
   expect(metrics.value('ml_cluster_store_entries', labels)).toBe(0);
   expect(() => rateLimitStore(cluster, { name: 'login', maxBytes: 0 })).toThrow('maxBytes must be');
+});
+
+test('a process that has its store before it joins waits for its counters, also on a slow link', async () => {
+  const world = new World();
+  const [old] = await world.start(['old']);
+  await hitAll(world, rateLimitStore(old.cluster));
+  const inner = world.network.transport({ host: '10.0.1.1', port: 7946 });
+  const transport = changedTransport(inner, {
+    dial: async (to, options) => {
+      if (options.type === 'messages') await sleep(world.runtime, 4000);
+      return await inner.dial(to, options);
+    },
+  });
+  const [{ cluster }] = await world.start(['new'], { transport, join: [] });
+  const store = rateLimitStore(cluster);
+  await world.runtime.settle(Promise.resolve(cluster.kv.memberlist?.join([old.cluster.address])));
+  expect(await hitAll(world, store)).toEqual([2]);
 });

@@ -53,7 +53,8 @@ export class Agreement {
   #isClean: boolean = true;
   #isAgreed: boolean = false;
   #isSettled: boolean = false;
-  #wasSettled: boolean = false;
+  /** It has settled with others, or served a key. Being alone for a moment before joining does not count. */
+  #isEstablished: boolean = false;
   /** Others may have served this member's keys, after a pause or a partition. */
   #isInDoubt: boolean = false;
   #isUsed: boolean = false;
@@ -100,14 +101,17 @@ export class Agreement {
 
   /** Whether no other member can hold an entry for a key that this one owns. `isHere`: this one holds it. */
   isSure(key: string, isHere: () => boolean): boolean {
-    if (this.#isSettled) return true;
+    if (this.#isSettled) {
+      this.#establish();
+      return true;
+    }
     return !this.#isInDoubt && (isHere() || this.#rivals?.owners.first(key)?.id === this.#self);
   }
 
   /** Another member has the store. */
   meet(id: string): void {
     if (this.#peers.has(id)) return;
-    const served = this.#wasSettled ? 'served' : 'nothing';
+    const served = this.#isEstablished ? 'served' : 'nothing';
     const apart = this.#isUsed ? 'wrote' : served;
     this.#peers.set(id, { nonce: this.#newNonce(), apart, heard: undefined, told: undefined });
   }
@@ -130,7 +134,7 @@ export class Agreement {
     const isNewMeeting = status.nonce !== peer.heard?.nonce;
     peer.heard = status;
     if (status.echo === peer.nonce) peer.apart = 'nothing';
-    if (!isNewMeeting || !this.#wasSettled || status.apart === 'nothing') return false;
+    if (!isNewMeeting || !this.#isEstablished || status.apart === 'nothing') return false;
     this.#isInDoubt = true;
     return status.apart === 'wrote';
   }
@@ -177,13 +181,12 @@ export class Agreement {
     const peers = [...this.#peers.values()];
     const { digest } = this.#view;
     this.#isAgreed =
-      (knowsAll || this.#wasSettled) &&
+      (knowsAll || this.#isEstablished) &&
       peers.every(({ heard, nonce }) => heard?.echo === nonce && heard.digest === digest);
     this.#isSettled = this.#isAgreed && this.#isClean && peers.every(({ heard }) => heard?.isClean);
     if (!this.#isSettled) return;
-    this.#wasSettled = true;
     this.#isInDoubt = false;
-    this.#rivals = this.#view;
+    if (this.#isEstablished || peers.length > 0) this.#establish();
     this.#isUsed ||= peers.some(({ heard }) => heard?.isUsed);
   }
 
@@ -197,6 +200,11 @@ export class Agreement {
       peer.told = told;
       yield [id, { ...status, apart: peer.apart }];
     }
+  }
+
+  #establish(): void {
+    this.#isEstablished = true;
+    this.#rivals = this.#view;
   }
 
   #newNonce(): number {

@@ -25,6 +25,8 @@ export interface HandoverOptions<V> {
 
 /** Moves the entries of a store to their owners, while the members agree on who those are. */
 export class Handover<V> {
+  /** Drops what arrives: it was written without this member, which may have deleted or replaced it since. */
+  isDiscarding: boolean = false;
   readonly #options: HandoverOptions<V>;
   readonly #topic: string;
   #isRunning: boolean = false;
@@ -132,7 +134,7 @@ export class Handover<V> {
     const [digest, entries]: readonly unknown[] = Array.isArray(data) ? data : [];
     const isWelcome = holders.agreement.isAgreed && digest === holders.view.digest;
     if (!isWelcome || !Array.isArray(entries)) return false;
-    this.#insert(entries, now);
+    if (!this.isDiscarding) this.#insert(entries, now);
     return true;
   }
 

@@ -8,7 +8,7 @@ import { type Entry, Table } from './table.ts';
 
 const DEFAULT_MAX_BYTES = 64 * 1024 * 1024;
 /** Entries that merge are served after this long even if the members have not settled. What arrives later is merged. */
-const PATIENCE_MS = 3000;
+const PATIENCE_MS = 10_000;
 const LOG_INTERVAL_MS = 600_000;
 
 export interface OwnedValuesOptions<V> {
@@ -65,7 +65,10 @@ export class OwnedValues<V> implements HostedStore {
       host,
       topic,
       onChange: () => this.#onChange(),
-      onMissedWrites: () => this.#forget(),
+      onMissedWrites: () => {
+        this.#forget();
+        this.#handover.isDiscarding = merge === undefined;
+      },
       onLegacyChange: (id) => this.#onLegacyChange(id),
       onTick: (now) => table.expire(now),
     });
@@ -164,6 +167,7 @@ export class OwnedValues<V> implements HostedStore {
     const { digest } = this.holders.view;
     if (digest !== this.#digest) this.#epoch += 1;
     this.#digest = digest;
+    if (this.holders.agreement.isSettled) this.#handover.isDiscarding = false;
     this.#handover.start();
   }
 

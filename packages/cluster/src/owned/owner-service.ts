@@ -9,7 +9,7 @@ import type { StoreHost } from './host.ts';
 /** Backoff between attempts while keys move, and for how long to try: longer than it takes to detect a lost machine. */
 const MIN_RETRY_MS = 2;
 const MAX_RETRY_MS = 50;
-const RETRY_LIMIT_MS = 6000;
+const RETRY_LIMIT_MS = 12_000;
 
 /** An answer in a list of one. The empty list is a refusal: nothing was done, so ask again. */
 export type Reply = readonly [] | readonly [unknown];
@@ -116,7 +116,7 @@ export class Retries {
 
   /**
    * Waits for the next attempt. @param failure undefined for a refusal
-   * @throws `failure`, unless a member was gone @throws {RemoteError} when the members do not settle in 6 s
+   * @throws `failure`, unless a member was gone @throws {RemoteError} when the members do not settle in 12 s
    */
   async wait(failure: unknown): Promise<void> {
     const { runtime, members } = this.#host;

@@ -6,6 +6,10 @@ const SEEDS = Number(process.env['ML_OWNED_SEEDS'] ?? 5);
 const SEEDS_PER_TEST = 5;
 const FIRST_SEEDS = Array.from({ length: SEEDS / SEEDS_PER_TEST }, (_, at) => at * SEEDS_PER_TEST);
 
+test('a delete by a member that was briefly declared dead is not undone', async () => {
+  expect((await tryLife('faults', 66)).problems).toEqual([]);
+});
+
 describe.each(['graceful', 'pauses', 'faults', 'crashes'] as const)('%s', (life) => {
   test.each(FIRST_SEEDS)(
     'counters and cached values match the model, seeds from %i on',
