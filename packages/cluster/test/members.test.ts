@@ -317,3 +317,13 @@ test('a process that exits right after leave() has left for all, also where goss
   await world.runtime.runFor(1000);
   expect(events).toEqual(others.map(() => ['leave a left']));
 });
+
+test('a numeric key has the owners of its string, and a missing key is refused', async () => {
+  const [{ cluster }] = await new World().start(['a', 'b', 'c']);
+  for (let id = 0; id < 20; id += 1) {
+    expect(cluster.owner(id as never)).toEqual(cluster.owner(`${id}`));
+    expect(cluster.owners(id as never, 3)).toEqual(cluster.owners(`${id}`, 3));
+  }
+  expect(() => cluster.owner(undefined as never)).toThrow('the key is undefined');
+  await expect(cluster.ask(null as never, 'topic', 1)).rejects.toThrow('the key is null');
+});

@@ -360,3 +360,10 @@ test('leave() gives up on a handler at its time limit, and says so', async () =>
     }),
   );
 });
+
+test('an id in place of the receiver is refused, not taken for a member that is gone', async () => {
+  const [a, b] = await new World().start(['a', 'b']);
+  const id = b.cluster.self.id as never;
+  expect(() => a.cluster.send(id, 'topic', 1)).toThrow('send: the receiver is not a member');
+  await expect(a.cluster.request(id, 'topic', 1)).rejects.toThrow('the receiver is not a member');
+});

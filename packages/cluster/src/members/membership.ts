@@ -3,6 +3,7 @@ import type { KvEvent } from '@ml/kv';
 import { EventReaders, LimitedLog, type Runtime } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import type { ClusterNode } from '../base/cluster-node.ts';
+import { ClusterOptionsError } from '../errors.ts';
 import type { Detector } from './detector.ts';
 import { encodeMemberData } from './member-data.ts';
 import type { ClusterEvent, ClusterMember, Members } from './members.ts';
@@ -91,11 +92,11 @@ export class Membership implements Members {
   }
 
   owner(key: string): ClusterMember {
-    return this.#roster.owners.first(key) ?? this.self;
+    return this.#roster.owners.first(keyOf(key)) ?? this.self;
   }
 
   owners(key: string, count: number): readonly ClusterMember[] {
-    return this.#roster.owners.inOrder(key).slice(0, count);
+    return this.#roster.owners.inOrder(keyOf(key)).slice(0, count);
   }
 
   /** The live member with this id. */
@@ -251,4 +252,11 @@ export class Membership implements Members {
       name,
     );
   }
+}
+
+/** JavaScript callers pass ids such as numbers, which have no characters to hash and would all get one owner. */
+function keyOf(key: unknown): string {
+  if (typeof key === 'string') return key;
+  if (key !== undefined && key !== null) return String(key);
+  throw new ClusterOptionsError(`cannot find an owner: the key is ${key}; use a string`);
 }

@@ -1,6 +1,7 @@
 import type { Registerer } from '@ml/metrics';
 import { abortReason, MlError, type Runtime, sleep } from '@ml/runtime';
 import type { Transport } from '@ml/transport';
+import { ClusterOptionsError } from '../errors.ts';
 import type { ClusterMember } from '../members/members.ts';
 import type { LeaveReason, Links, Membership } from '../members/membership.ts';
 import type { Fate, Peer } from '../members/peer.ts';
@@ -87,6 +88,7 @@ export class MessageService implements Messages, Links {
     const { members } = this.#options;
     // Not an async function: its extra promise is a measurable part of a request.
     try {
+      checkReceiver('request', to);
       if (options?.signal?.aborted) throw abortReason(options.signal, describeRequest(topic));
       return to.id === members.id
         ? this.#messenger.requestOwn(members.self, topic, data, options)
@@ -97,6 +99,7 @@ export class MessageService implements Messages, Links {
   }
 
   send(to: ClusterMember, topic: string, data: unknown): boolean {
+    checkReceiver('send', to);
     if (to.id !== this.#options.members.id) return this.#messenger.send([to.id], topic, data) === 1;
     this.#messenger.sendOwn(this.#options.members.self, topic, data);
     return true;
@@ -177,4 +180,12 @@ export class MessageService implements Messages, Links {
     };
     return (await Promise.all(this.transport.peers.map(tell))).flat();
   }
+}
+
+/** An id or a name in place of the member would look like a member that is gone. */
+function checkReceiver(method: string, to: ClusterMember | undefined): void {
+  if (typeof to?.id === 'string') return;
+  throw new ClusterOptionsError(
+    `${method}: the receiver is not a member; pass an element of cluster.members, not its id or name`,
+  );
 }

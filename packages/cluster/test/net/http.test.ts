@@ -103,3 +103,23 @@ test('an owner that is killed costs at most the requests under way', async () =>
   expect(done).toBe(200);
   expect(failed).toBeLessThanOrEqual(parallel);
 });
+
+test('a request whose key is null stays where it arrives', async () => {
+  await using fleet = await WebFleet.start(2, ({ cluster, server }) => {
+    const router = ownerRouter(cluster, { key: () => null as never });
+    server.on('request', (request, response) =>
+      router.middleware(request, response, (error) => response.end(`${error ?? cluster.self.id}`)),
+    );
+  });
+  for (const { url, cluster } of fleet.members) {
+    expect(await (await fetch(url)).text()).toBe(cluster.self.id);
+  }
+});
+
+test('a key or a port that is no function is refused before the first request', async () => {
+  await using fleet = await WebFleet.start(1, serve);
+  const route = (options: object) => () =>
+    fleet.members.map(({ cluster }) => ownerRouter(cluster, options as never));
+  expect(route({})).toThrow('key must be a function');
+  expect(route({ key: () => 'room', port: 3000 })).toThrow('port must be a function');
+});

@@ -56,9 +56,18 @@ export interface OwnerRouter {
  *
  * Between members, requests use plain HTTP, even with a `secret`, and name their client in `X-Forwarded-For`. The member
  * that gets a forwarded request handles it, so just after a membership change that can be the previous owner.
+ * @throws {ClusterOptionsError}
  */
 export function ownerRouter(cluster: Cluster, options: OwnerRouterOptions): OwnerRouter {
   warnUnknownOptions('ownerRouter', options, { key: true, port: true }, cluster.kv.runtime.log);
+  if (typeof options.key !== 'function') {
+    throw new ClusterOptionsError('ownerRouter: key must be a function from a request to its key');
+  }
+  if (options.port !== undefined && typeof options.port !== 'function') {
+    throw new ClusterOptionsError(
+      'ownerRouter: port must be a function from a member to its HTTP port, such as () => 3000',
+    );
+  }
   const router = new Router(cluster, options);
   return {
     middleware: (request, response, next) =>
@@ -140,7 +149,9 @@ class Router {
 
   /** The key of a request that another process has to handle. */
   async #foreignKey(request: IncomingMessage): Promise<string | undefined> {
-    const key = (await this.#marks.verify(request)) ? undefined : this.#key(request);
+    if (await this.#marks.verify(request)) return undefined;
+    // `URLSearchParams.get` returns null for a missing key.
+    const key = this.#key(request) ?? undefined;
     return key === undefined || this.#ownerOf(key) === undefined ? undefined : key;
   }
 
