@@ -26,3 +26,7 @@ test.each([
   expect(verdicts.length).toBeGreaterThan(1);
   expect(verdicts.filter(({ held }) => !held).map(({ text }) => text)).toEqual(failing);
 });
+
+test('the guide shows the program that its scenario runs', () => {
+  expect(guide).toContain(readFileSync(new URL('programs/backup.mjs', import.meta.url), 'utf8'));
+});
