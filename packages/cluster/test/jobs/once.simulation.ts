@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { tryFaults, tryGracefulChanges } from './trial.ts';
 
 // A sample. sweep.ts runs 2,000 seeds of each kind.
-const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8];
+const SEEDS = [1, 2, 3, 4, 5];
 
 describe.each(['dns', 'static'] as const)('with %s discovery', (discovery) => {
   test.each(SEEDS)('graceful changes lose and double no run, seed %i', async (seed) => {
