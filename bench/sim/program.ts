@@ -67,7 +67,7 @@ function tellProgress(): void {
   const { user, system } = cpuUsage();
   const figures = [
     `${(cluster.now / 1000).toFixed(0)} virtual s`,
-    `${((user + system) / 1e6).toFixed(0)} s of processor time`,
+    `${((user + system) / 1e6).toFixed(0)} s of CPU time`,
     `${seen.length} nodes see ${least(seen)} to ${most(seen)} members`,
     `${queued} messages wait`,
     `${(memoryUsage.rss() / 2 ** 30).toFixed(2)} GiB`,
