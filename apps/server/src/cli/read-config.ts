@@ -33,6 +33,8 @@ export interface Loaded {
   readonly isPrinted: boolean;
 }
 
+/** Tells a syntax error in this file from one in `-config.file`. */
+const IN_PRODUCT_FILE = '-product.config, ';
 /** What every member of the product's cluster shares. Addresses and names are those of one process. */
 const INHERITED = /^memberlist\.(join$|cluster-label|tls-)/;
 /** Options that an observer uses. Any other `-ring.*` option asks for a member. */
@@ -113,7 +115,7 @@ export function readConfig(flags: NodeFlags, env: NodeJS.ProcessEnv, fetched?: s
   let product: Product | undefined;
   if (otherFile !== undefined) {
     const facts = named ?? productIn(otherFile) ?? unrecognised(otherFile);
-    const theirs = parseYaml(fetched ?? expand(facts, otherFile));
+    const theirs = parseYaml(fetched ?? expand(facts, otherFile), IN_PRODUCT_FILE);
     const settings = new ProductSettings(theirs, productFlags);
     product = productOf(facts, settings);
     for (const { flag, yamlPath = '' } of options.filter((one) => !isSet(one))) {
@@ -166,7 +168,7 @@ function beside(
 
 function unrecognised(text: string): never {
   // A mistake of syntax is the likelier cause.
-  parseYaml(text);
+  parseYaml(text, IN_PRODUCT_FILE);
   const message = `-product.config has no key that identifies its product: add -product.name with one of ${PRODUCT_NAMES.join(', ')}`;
   throw new ConfigError([{ source: 'yaml', flag: 'product.config', message }]);
 }

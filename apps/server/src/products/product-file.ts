@@ -33,12 +33,12 @@ export function productIn(text: string): ProductFacts | undefined {
 }
 
 /** @throws {ConfigError} for mistakes of syntax, with their lines */
-export function parseYaml(text: string): unknown {
+export function parseYaml(text: string, where = ''): unknown {
   const lineCounter = new LineCounter();
   const document = parseDocument(text, { lineCounter, merge: true, prettyErrors: false });
   const faults = syntaxFaults(document).map(({ offset, message }) => {
     const { line, col } = lineCounter.linePos(offset);
-    return { source: 'yaml', line, message: `line ${line}, column ${col}: ${message}` } as const;
+    return { source: 'yaml', line, message: `${where}line ${line}, column ${col}: ${message}` } as const;
   });
   if (faults.length > 0) throw new ConfigError(faults);
   try {

@@ -146,6 +146,6 @@ function checkNames(method: string, options: unknown, known: readonly string[]):
 function checkedTtl(method: string, ttlMs: number): number {
   if (typeof ttlMs === 'number' && ttlMs > 0 && ttlMs <= MAX_TTL_MS) return Math.ceil(ttlMs);
   throw new ClusterOptionsError(
-    `map.${method}: ttlMs is ${String(ttlMs)}; use a number above 0 and up to ${MAX_TTL_MS}`,
+    `map.${method}: ttlMs is ${typeof ttlMs === 'string' ? 'a string' : String(ttlMs)}; use a number above 0 and up to ${MAX_TTL_MS}`,
   );
 }
