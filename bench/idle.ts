@@ -10,7 +10,7 @@ const MEMBERS = 20;
 /** A process that has just started is still compiling. */
 const WARM_MS = 60_000;
 const WINDOW_MS = 60_000;
-/** Linux counts processor time in these. */
+/** Linux counts CPU time in these. */
 const TICK_MS = 10;
 
 function cpuMs(pid: number): number {
@@ -53,7 +53,7 @@ writeFigures(
   },
   [
     {
-      what: 'processor time',
+      what: 'CPU time',
       unit: '% of a core',
       value: (mean(used) / WINDOW_MS) * 100,
       atMost: 0.5,

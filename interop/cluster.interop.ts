@@ -153,7 +153,7 @@ describe('a compare and swap', () => {
   });
 });
 
-describe('look-ups of the live ring by Go and by us', () => {
+describe('lookups of the live ring by Go and by us', () => {
   const keys = randomKeys();
   const modes = [
     ['zone-aware', true],

@@ -210,7 +210,7 @@ describe('joining through CoreDNS', () => {
     await Promise.all(nodes.map((node) => waitForResults(node, entry, 3)));
 
     await dns.setAnswer('kept', 'servfail');
-    await Promise.all(nodes.map((node) => node.process.line(/dns look-up failed.*kept=3/, 20_000)));
+    await Promise.all(nodes.map((node) => node.process.line(/dns lookup failed.*kept=3/, 20_000)));
     for (const node of nodes) {
       expect(await resultsOf(node, entry)).toBe(3);
       expect((await node.metrics()).value('pyroscope_dns_failures_total')).toBeGreaterThan(0);

@@ -64,7 +64,7 @@ async function expectSameRings(
   });
 }
 
-test('random rings answer every look-up, shard and count as the reference does', {
+test('random rings answer every lookup, shard and count as the reference does', {
   timeout: LIMIT_MS,
 }, async () => {
   await expectSameRings('random ring', RINGS, (i) =>
@@ -72,7 +72,7 @@ test('random rings answer every look-up, shard and count as the reference does',
   );
 });
 
-test('large rings answer every look-up, shard and count as the reference does', {
+test('large rings answer every lookup, shard and count as the reference does', {
   timeout: LIMIT_MS,
 }, async () => {
   await expectSameRings('large ring', LARGE_RINGS, (i) =>

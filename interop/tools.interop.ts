@@ -89,7 +89,7 @@ describe('the Go peer', () => {
     for (const other of others) expect(other).toEqual(first);
   });
 
-  test('shares, changes and deletes values of a text codec', async () => {
+  test('shares, changes and deletes values of a string codec', async () => {
     const flags = { 'text-codecs': 'note', 'memberlist.obsolete-entries-timeout': '1s' };
     const { peers } = cleanup.use(await GoPeers.start({ name: 'kv', count: 2, flags }));
     const [a, b] = [peers[0], peers[1]];

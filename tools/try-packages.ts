@@ -94,7 +94,7 @@ async function install(folder: string, others: readonly string[]): Promise<void>
   const files = (await readdir(packs)).map((file) => join(packs, file));
   await writeFile(join(folder, 'package.json'), '{}');
   const quiet = ['--no-audit', '--no-fund', '--prefer-offline'];
-  // The scope is not ours on npm, so its look-ups go to a closed port.
+  // The scope is not ours on npm, so its lookups go to a closed port.
   const noScope = ['--@ml:registry=http://127.0.0.1:9/', '--fetch-retry-mintimeout=100'];
   await run('npm', ['install', ...quiet, ...noScope, ...files, ...new Set(others)], {
     cwd: folder,

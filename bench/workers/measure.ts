@@ -40,7 +40,7 @@ export function keep(value: unknown): void {
 }
 
 /**
- * The processor time of this process so far, in nanoseconds: all threads, the garbage collector's too. On a machine
+ * The CPU time of this process so far, in nanoseconds: all threads, the garbage collector's too. On a machine
  * that others use as well, time on the wall would measure them.
  */
 export function cpuNs(): number {
@@ -55,7 +55,7 @@ async function timed(run: Run, n: number): Promise<number> {
 }
 
 /**
- * Runs `run` as often as fits in `ms` of processor time and gives the time of one operation. What counts fills that
+ * Runs `run` as often as fits in `ms` of CPU time and gives the time of one operation. What counts fills that
  * time, not the making of inputs.
  */
 export async function sample(

@@ -43,7 +43,7 @@ async function startRing(params: Params): Promise<FollowedRing> {
 
 type NextBeat = (beats: Heartbeats) => ReturnType<Heartbeats['next']>;
 
-/** The time from the moment a value is handed over until look-ups are answered from it. */
+/** The time from the moment a value is handed over until lookups are answered from it. */
 function visible(change: NextBeat): Prepare {
   return async (params) => {
     const { ring, kv } = await startRing(params);

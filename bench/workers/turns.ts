@@ -24,7 +24,7 @@ const nextTurn = () => new Promise<void>((resolve) => setImmediate(resolve));
 
 /**
  * The longest of the turns that `steps` take one after the other. Each counts with its time on the clock or with its
- * processor time, whichever is less: the clock also counts other work on the machine, processor time also counts the
+ * CPU time, whichever is less: the clock also counts other work on the machine, CPU time also counts the
  * threads that collect garbage and compile.
  */
 async function longestTurnMs(steps: readonly (() => void)[]): Promise<number> {

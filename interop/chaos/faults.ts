@@ -9,7 +9,7 @@ type Fault = (cluster: ChaosCluster, ms: number) => Promise<void>;
 
 /** What can go wrong with members and their network, by name. Clocks are apart: they must cost nobody a member. */
 export const faults: Readonly<Record<string, Fault>> = {
-  'network cut in two': async ({ sites, members, random }, ms) => {
+  'network partition': async ({ sites, members, random }, ms) => {
     const addresses = random.shuffle(members).map(({ place }) => place.site.address);
     // Two at least: what only one member knows is lost with it.
     const cut = 2 + random.int(addresses.length - 3);

@@ -157,7 +157,7 @@ export class GoPeer {
     await this.control.post('/cas', change);
   }
 
-  /** Stores a text under a codec of `-text-codecs`. */
+  /** Stores a string under a codec of `-text-codecs`. */
   async putText(key: string, codec: string, text: TextValue): Promise<void> {
     await this.control.post('/cas', { key, codec, text });
   }

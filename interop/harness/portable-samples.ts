@@ -18,7 +18,7 @@ const TEXTS = ['', 'plain', 'ümlaut', '日本', '😀', 'a\udcffb'];
 export type Samples = Readonly<Record<string, readonly string[]>>;
 
 /**
- * Runs codecs and look-ups with fixed input. This file runs in Node.js and, bundled, in a browser; the answers must be the
+ * Runs codecs and lookups with fixed input. This file runs in Node.js and, bundled, in a browser; the answers must be the
  * same. So it must not import anything of Node.js.
  */
 export async function portableSamples(): Promise<Samples> {

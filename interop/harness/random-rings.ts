@@ -16,7 +16,7 @@ import {
 } from './ring-oracle.ts';
 
 /**
- * The reference reads the real clock, so nothing that depends on the time of a look-up is nearer than this to where
+ * The reference reads the real clock, so nothing that depends on the time of a lookup is nearer than this to where
  * the answer changes.
  */
 const CLOCK_MARGIN_S = 600;

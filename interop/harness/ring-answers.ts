@@ -19,7 +19,7 @@ import type { NamedOperation, WantedShard } from './ring-oracle.ts';
 /** Keys looked up in each subring and shard. */
 const KEYS_IN_SUBRINGS = 4;
 
-/** Look-ups of keys. */
+/** Lookups of keys. */
 export function getLines(
   ring: ReadRing,
   keys: readonly number[],
@@ -55,7 +55,7 @@ export function wholeLines(
   return lines;
 }
 
-/** Who is in each shard, and look-ups in it. */
+/** Who is in each shard, and lookups in it. */
 export function shardLines(
   ring: ReadRing,
   asked: {

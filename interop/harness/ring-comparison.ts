@@ -96,7 +96,7 @@ export class RingComparison {
     const asked = keys.slice(0, maxKeys);
     const request: OracleRequest = { type: 'get', operation: name, maxKeys };
     const answers = (): string[] => getLines(ring, asked, operation);
-    await this.#compare('look-ups', `${title}: ${name}`, request, { answers, keys: asked });
+    await this.#compare('lookups', `${title}: ${name}`, request, { answers, keys: asked });
   }
 
   async #expanded({ title, keys, config }: RandomRing, ring: Ring): Promise<void> {
@@ -111,7 +111,7 @@ export class RingComparison {
         };
         const what = `${title}: ${name} with ${replicationFactor} replicas`;
         const answers = (): string[] => getLines(ring, asked, operation, replicationFactor);
-        await this.#compare('look-ups', what, request, { answers, keys: asked });
+        await this.#compare('lookups', what, request, { answers, keys: asked });
       }
     }
   }

@@ -14,7 +14,7 @@ export interface UserProject {
   run(...command: readonly string[]): Promise<string>;
 }
 
-/** The scope is not ours on npm, so its look-ups go to a closed port. */
+/** The scope is not ours on npm, so its lookups go to a closed port. */
 const NPMRC = `@ml:registry=http://127.0.0.1:9/
 fetch-retry-mintimeout=100
 fetch-retry-maxtimeout=1000

@@ -17,7 +17,7 @@ export interface Phase extends Tally {
 export async function runPhases(options: {
   readonly seed: number;
   readonly phaseMs: number;
-  /** How long a process stands still, and is cut off. */
+  /** How long a process is paused, and is cut off. */
   readonly faultMs: number;
   readonly redis?: boolean;
 }): Promise<readonly Phase[]> {

@@ -1,6 +1,6 @@
 /**
  * What the API costs: `pnpm --filter @ml/server bench` after a build, or with `--quick` only to see that it runs.
- * Everything is counted in processor time of the serving process, so that other work on the machine counts little.
+ * Everything is counted in CPU time of the serving process, so that other work on the machine counts little.
  * Writes bench/results/api.md.
  */
 import { type ChildProcess, fork } from 'node:child_process';
@@ -60,7 +60,7 @@ function cpuMs(since?: NodeJS.CpuUsage): number {
   return (user + system) / 1000;
 }
 
-/** Processor time of one request, in microseconds. */
+/** CPU time of one request, in microseconds. */
 async function costOf(
   app: FastifyInstance,
   client: ChildProcess,
@@ -104,13 +104,13 @@ async function lookUps(): Promise<readonly Row[]> {
   const keysForOne = single / (Math.min(...costs.many) / KEYS_AT_ONCE);
   return [
     {
-      what: 'Single look-ups, beside the rate of an empty fastify route',
+      what: 'Single lookups, beside the rate of an empty fastify route',
       value: `${(rate * 100).toFixed(0)}% (${single.toFixed(0)} µs each)`,
       claim: 'at least 60%',
       holds: rate >= 0.6,
     },
     {
-      what: `Keys in requests of ${KEYS_AT_ONCE}, for each single look-up`,
+      what: `Keys in requests of ${KEYS_AT_ONCE}, for each single lookup`,
       value: keysForOne.toFixed(0),
       claim: 'at least 20',
       holds: keysForOne >= 20,
@@ -170,7 +170,7 @@ async function main(): Promise<number> {
       `- Node ${process.version}`,
       '- `pnpm --filter @ml/server bench`',
       '',
-      'Counted in processor time of the serving process, all in one run. Requests come from another process over loopback, in',
+      'Counted in CPU time of the serving process, all in one run. Requests come from another process over loopback, in',
       `turns of ${requestsARound}; the cheapest of ${rounds} counts. Heartbeats come by gossip in virtual time; what their sender spends is counted, too.`,
       '',
       table,

@@ -142,7 +142,7 @@ describe('a member that is not ready', () => {
     expect(await lone.readiness()).toBe('dns: nothing found for "dnssrv+members.test"');
   });
 
-  test('names DNS when look-ups fail', async () => {
+  test('names DNS when lookups fail', async () => {
     await using cluster = new SimCluster();
     const lone = cluster.add('a');
     cluster.zone.fail('*', 'servfail');

@@ -11,7 +11,7 @@ const Lead = Operation.of(['ACTIVE']);
 
 /**
  * Who leads `key` now: the first of its healthy replicas on the ring. `undefined` while no majority of the replicas is
- * healthy, so that a few processes that are cut off from the others do not choose a leader of their own.
+ * healthy, so that a few processes that are partitioned from the others do not choose a leader of their own.
  */
 export function leaderOf(ring: Ring, key: string): string | undefined {
   try {

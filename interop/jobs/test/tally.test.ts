@@ -19,7 +19,7 @@ describe('fires of jobs', () => {
     expect(count([...runBy('a', 0), ...runBy('b', 5)])).toMatchObject({ twice: 1, repeated: 0 });
   });
 
-  test('are repeated when their first process stood still, also if it does so again later', () => {
+  test('are repeated when their first process was paused, also if it does so again later', () => {
     const runs = [...runBy('a', 0).slice(0, 1), ...runBy('b', 3000)];
     const disturbances = [
       { of: 'a', from: DUE + 10, to: DUE + 8000 },

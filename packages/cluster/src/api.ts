@@ -22,8 +22,8 @@ export interface Cluster extends AsyncDisposable {
   /** Where others join this member: `10.0.0.1:7946`. */
   readonly address: string;
   /**
-   * The members that live, this one included, sorted by id. One that leaves or whose process ends is missing within half a
-   * second, one that does not answer after 3 seconds; with the detector `grafana`, after about half a minute.
+   * The live members, this one included, sorted by id. One that leaves or crashes is gone within half a second. One that stops
+   * answering is gone after about 3 seconds in a small cluster; with the detector `grafana`, after about half a minute.
    */
   readonly members: readonly ClusterMember[];
   /**
@@ -32,7 +32,7 @@ export interface Cluster extends AsyncDisposable {
    */
   readonly kv: MemberlistKv;
   /**
-   * What happens to the other members from now on. Up to 1024 events wait for a slow reader. Ends when the cluster is
+   * Membership changes and message losses from now on. Up to 1024 events wait for a slow reader. Ends when the cluster is
    * closed.
    */
   events(options?: { readonly signal?: AbortSignal }): AsyncIterableIterator<ClusterEvent>;
@@ -77,7 +77,7 @@ export interface Cluster extends AsyncDisposable {
 
   /**
    * The member that a key belongs to. All members give the same answer once they know the same members. When a member
-   * comes or goes, only its own keys move. While the network is cut in two, both sides have an owner: good for caches
+   * comes or goes, only its own keys move. In a partition, both sides have an owner: good for caches
    * and for routing, not for locks.
    */
   owner(key: string): ClusterMember;

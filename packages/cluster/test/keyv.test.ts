@@ -120,7 +120,7 @@ test('all that wait for a value get the error of the one that makes it', async (
   expect(calls).toBe(1);
 });
 
-test('an old value does not come back with an owner that stood still', async () => {
+test('an old value does not come back with an owner that was paused', async () => {
   const world = new World();
   const [owner, one, other] = byOwner(await caches(world), 'apple');
   await world.runtime.settle(one.cache.set('apple', 'old'));

@@ -254,7 +254,7 @@ test('a member can refute a suspicion even where new connections are slow, as wi
   expect(events).toEqual([]);
 });
 
-test('a member that stood still reads what the others said before it declares one of them dead', async () => {
+test('a member that was paused reads what the others said before it declares one of them dead', async () => {
   const world = new World();
   const [a, b] = await world.start(['a', 'b', 'c']);
   const events = record(a.cluster);

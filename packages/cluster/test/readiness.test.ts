@@ -32,7 +32,7 @@ test.each<[string, Partial<JoinFacts>, string]>([
     'dns: nothing found for "dns+a:1"',
   ],
   [
-    'a failing look-up',
+    'a failing lookup',
     {
       resolution: {
         ...resolution,

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { socketIoAdapter } from '../src/adapters/socket-io/socket-io.ts';
 import { World } from './support/world.ts';
 
-test('a process that stands still does not delay the clients of another one', async () => {
+test('a process that is paused does not delay the clients of another one', async () => {
   const world = new World();
   const processes = await world.start(['a', 'b']);
   const [a, b] = processes.map(({ cluster }) =>

@@ -9,7 +9,7 @@ const NAME = /[A-Za-z_][A-Za-z0-9_]*/y;
 const OPERATOR = /:?[-=?+]/y;
 
 /**
- * Replaces environment variables in a text, as a shell does:
+ * Replaces environment variables in a string, as a shell does:
  *
  * - `${NAME}` and `$NAME`: the value; empty if the variable is not set
  * - `${NAME:-text}` and `${NAME:=text}`: the text if the variable is not set or empty

@@ -11,7 +11,7 @@ export interface OptionSpec<T> {
   readonly flag: string;
   /** The YAML key. Default: the name of the property in snake_case, without `Ms` or `Bytes` at the end. False: none. */
   readonly yaml?: string | false;
-  /** A value, or a text as the flag takes it ("30s"). */
+  /** A value, or a string as the flag takes it ("30s"). */
   readonly default: T | string;
   /** Shown instead of a default that depends on the machine ("<hostname>"). */
   readonly defaultText?: string;

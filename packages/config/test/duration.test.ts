@@ -70,7 +70,7 @@ describe('formatDuration', () => {
     expect(formatShortDuration(ms)).toBe(short);
   });
 
-  test('writes a text that parseDuration reads as the same duration', () => {
+  test('writes a string that parseDuration reads as the same duration', () => {
     fc.assert(
       fc.property(fc.integer({ min: -(10 ** 15), max: 10 ** 15 }), (ns) => {
         const ms = ns / 1e6;

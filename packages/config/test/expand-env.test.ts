@@ -57,7 +57,7 @@ describe('expandEnv', () => {
     expect(expandEnv(dollars('§{X}'), { X: nested, HOST: 'db' }).text).toBe(nested);
   });
 
-  test('a text without dollar signs stays the same, and deep nesting is a fault', () => {
+  test('a string without dollar signs stays the same, and deep nesting is a fault', () => {
     fc.assert(
       fc.property(fc.string(), (text) => {
         const plain = text.replaceAll('$', '');

@@ -201,7 +201,7 @@ describe('YAML', () => {
     expect(loadConfig(sample, { yaml: 'port: "5"' }).port).toBe(5);
   });
 
-  test('a text option takes numbers and words as they are written', () => {
+  test('a string option takes numbers and words as they are written', () => {
     expect(loadConfig(sample, { yaml: 'name: 0x10' }).name).toBe('0x10');
     expect(loadConfig(sample, { yaml: 'name: true' }).name).toBe('true');
     expect(loadConfig(sample, { yaml: 'file: 007' }).file).toBe('007');

@@ -2,7 +2,7 @@ import { assertNever } from '@ml/runtime';
 import type { Resolver, SrvRecord } from './resolver.ts';
 import { joinHostPort, type Spec } from './spec.ts';
 
-/** How many records, and how many addresses, a look-up can return. The others are dropped. D-24 */
+/** How many records, and how many addresses, a lookup can return. The others are dropped. D-24 */
 export const MAX_RECORDS = 1000;
 
 /** How many SRV targets are looked up at the same time. */

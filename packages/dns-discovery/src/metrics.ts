@@ -14,7 +14,7 @@ export function registerDnsMetrics(
 ): DnsMetrics {
   registerer.gauge({
     name: 'dns_provider_results',
-    help: 'Addresses that the last look-up of each entry found.',
+    help: 'Addresses that the last lookup of each entry found.',
     labels: ['addr'],
     collect: results,
     ...(signal && { signal }),
@@ -22,11 +22,11 @@ export function registerDnsMetrics(
   return {
     lookups: registerer.counter({
       name: 'dns_lookups_total',
-      help: 'Look-ups of entries with a DNS discovery prefix.',
+      help: 'Lookups of entries with a DNS discovery prefix.',
     }),
     failures: registerer.counter({
       name: 'dns_failures_total',
-      help: 'Look-ups that failed. The last addresses stay in use.',
+      help: 'Lookups that failed. The last addresses stay in use.',
     }),
   };
 }

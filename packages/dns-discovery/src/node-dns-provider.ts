@@ -10,7 +10,7 @@ import type { Resolver } from './resolver.ts';
 export interface CreateDnsProviderOptions extends Omit<NodeResolverOptions, 'random'> {
   /**
    * How long to keep the last addresses of a name that does not exist any more, in milliseconds. 0 drops them at once.
-   * While look-ups fail, the addresses are always kept. Default 10 minutes.
+   * While lookups fail, the addresses are always kept. Default 10 minutes.
    */
   readonly keepLastGoodMs?: number;
   /** `console`, or a logger such as pino. `false`: no log. Default: warnings and errors go to `console`. */
@@ -34,7 +34,7 @@ const OPTIONS: Readonly<Record<keyof CreateDnsProviderOptions, true>> = {
 };
 
 /**
- * Looks up names such as `dns+web.internal:80` with the DNS of the system. Use one provider for all look-ups of the same
+ * Looks up names such as `dns+web.internal:80` with the DNS of the system. Use one provider for all lookups of the same
  * names: it keeps their last addresses. @throws {DnsOptionsError} when an option is unknown
  */
 export function createDnsProvider(options: CreateDnsProviderOptions = {}): DnsProvider {

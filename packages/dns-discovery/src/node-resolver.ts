@@ -28,7 +28,7 @@ export interface NodeResolverOptions {
    * reads the hosts file, and the servers of resolv.conf for SRV records.
    */
   readonly servers?: readonly string[];
-  /** Read for each look-up. Default `/etc/resolv.conf`. */
+  /** Read for each lookup. Default `/etc/resolv.conf`. */
   readonly resolvConfPath?: string;
   /** Time limit for the answer of a server. Default: the one in resolv.conf, or else 5000. */
   readonly timeoutMs?: number;
@@ -73,7 +73,7 @@ const srvQuery: Query<SrvRecord> = async (resolver, name) =>
     weight: record.weight,
   }));
 
-/** IPv4 comes first. If one of the two queries fails, the look-up fails, because half of the members would be missing. */
+/** IPv4 comes first. If one of the two queries fails, the lookup fails, because half of the members would be missing. */
 const addressQuery: Query<string> = async (resolver, name) =>
   (
     await Promise.all([

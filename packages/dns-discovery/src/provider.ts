@@ -21,7 +21,7 @@ export interface DnsProviderOptions {
   readonly signal?: AbortSignal;
   /**
    * How long to keep the last addresses of a name that does not exist any more, in milliseconds. 0 drops them at once, as
-   * in dskit. While look-ups fail, the addresses are always kept. Default 10 minutes.
+   * in dskit. While lookups fail, the addresses are always kept. Default 10 minutes.
    */
   readonly keepLastGoodMs?: number;
 }
@@ -74,7 +74,7 @@ export class DnsProvider {
 
   /**
    * Looks up all entries that have a prefix, and returns the others as they are. Entries that are missing in this call are
-   * forgotten. Failed look-ups are in the result; only a fired signal makes this throw.
+   * forgotten. Failed lookups are in the result; only a fired signal makes this throw.
    */
   async resolve(
     specs: readonly string[],
@@ -141,7 +141,7 @@ export class DnsProvider {
       case 'failed': {
         const kept = last?.addresses.length ?? 0;
         const fields = { entry: spec, err: outcome.error, kept };
-        this.#trouble.warn(fields, 'dns look-up failed', `${spec} ${kept}`);
+        this.#trouble.warn(fields, 'dns lookup failed', `${spec} ${kept}`);
         return last ?? NOTHING;
       }
     }

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 
-/** The settings of resolv.conf(5) that a look-up needs. */
+/** The settings of resolv.conf(5) that a lookup needs. */
 export interface ResolvConf {
   /** Name servers, in the order of the file. */
   readonly servers: readonly string[];

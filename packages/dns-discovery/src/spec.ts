@@ -58,13 +58,13 @@ export function parseSpec(spec: string): Spec {
   if (prefix === 'dns' && port === undefined) {
     throw new DnsSpecError(
       spec,
-      `missing port in ${JSON.stringify(spec)}: an address look-up finds no port by itself, write dns+host:port`,
+      `missing port in ${JSON.stringify(spec)}: an address lookup finds no port by itself, write dns+host:port`,
     );
   }
   return { type: prefix, name: host, port, scheme };
 }
 
-/** Whether a text starts with `dns+`, `dnssrv+` or `dnssrvnoa+`, which only join entries may do. D-15 D-27 */
+/** Whether a string starts with `dns+`, `dnssrv+` or `dnssrvnoa+`, which only join entries may do. D-15 D-27 */
 export function hasDnsPrefix(text: string): boolean {
   return isLookupType(text.slice(0, Math.max(text.indexOf('+'), 0)));
 }

@@ -39,12 +39,12 @@ export class StaticResolver implements Resolver {
     );
   }
 
-  /** Makes look-ups of a name fail until {@link heal}. `*` means all names. */
+  /** Makes lookups of a name fail until {@link heal}. `*` means all names. */
   fail(name: string, fault: NameFault): void {
     this.#faults.set(key(name), fault);
   }
 
-  /** Ends the fault that {@link fail} has set. Look-ups that wait get their answer. */
+  /** Ends the fault that {@link fail} has set. Lookups that wait get their answer. */
   heal(name: string): void {
     this.#faults.delete(key(name));
     for (const waiting of this.#waiting.splice(0)) waiting.resolve();

@@ -20,7 +20,7 @@ function zone(): StaticResolver {
 const find = (text: string, resolver: StaticResolver = zone()) =>
   lookup(parseSpec(text), { resolver });
 
-describe('a look-up', () => {
+describe('a lookup', () => {
   test.each([
     ['dns+host.test:7946', ['10.0.0.1:7946', '[fd00::1]:7946']],
     ['dns+http://host.test:80', ['http://10.0.0.1:80', 'http://[fd00::1]:80']],

@@ -38,7 +38,7 @@ describe('a provider', () => {
     expect((await provider.resolve([A, B])).addresses).toEqual(['10.0.0.1:1']);
   });
 
-  test('keeps the last addresses of an entry while its look-ups fail', async () => {
+  test('keeps the last addresses of an entry while its lookups fail', async () => {
     const { provider, zone, runtime } = fixture();
     await provider.resolve([A, B]);
     zone.fail('b.test', 'servfail');
@@ -63,7 +63,7 @@ describe('a provider', () => {
     zone.fail('*', 'servfail');
     await provider.resolve([A]);
     expect(log.lines.at(-1)).toMatchObject({
-      message: 'dns look-up failed',
+      message: 'dns lookup failed',
       fields: { kept: 1 },
     });
   });
@@ -120,7 +120,7 @@ describe('a provider', () => {
 });
 
 describe('the metrics of a provider', () => {
-  test('count look-ups and failures of dynamic entries, and the addresses of each entry', async () => {
+  test('count lookups and failures of dynamic entries, and the addresses of each entry', async () => {
     const metrics = memoryMetrics();
     const { provider, zone } = fixture({ metrics });
     zone.fail('b.test', 'servfail');

@@ -13,7 +13,7 @@ test('names are the same in upper and lower case, with and without a dot at the 
   expect(await zone().lookupAddresses('hOST.tEST', {})).toEqual(['10.0.0.1']);
 });
 
-test('records can change between look-ups', async () => {
+test('records can change between lookups', async () => {
   const resolver = zone();
   resolver.setAddresses('host.test', ['10.0.0.2']);
   expect(await resolver.lookupAddresses('host.test', {})).toEqual(['10.0.0.2']);
@@ -33,7 +33,7 @@ test('a fault can affect all names until it is healed', async () => {
   expect(await resolver.lookupSrv('host.test', {})).toEqual([]);
 });
 
-test('a look-up without an answer gets one when its name is healed', async () => {
+test('a lookup without an answer gets one when its name is healed', async () => {
   const resolver = zone();
   resolver.fail('host.test', 'hang');
   const answer = resolver.lookupAddresses('host.test', {});
@@ -41,7 +41,7 @@ test('a look-up without an answer gets one when its name is healed', async () =>
   expect(await answer).toEqual(['10.0.0.1']);
 });
 
-test('a look-up without an answer ends when its signal fires', async () => {
+test('a lookup without an answer ends when its signal fires', async () => {
   const resolver = zone();
   resolver.fail('host.test', 'hang');
   const abort = new AbortController();

@@ -9,10 +9,10 @@ const BURST_MS = 1000;
 
 /** What the log says when an address has used up its share. */
 export const CPU_LIMIT_TEXT =
-  'ignoring most messages of an address that took too much processor time: see -limits.cpu-per-address';
+  'ignoring most messages of an address that took too much CPU time: see -limits.cpu-per-address';
 
 /**
- * The processor time that each address may use. From an address that has used more, only small packets about members are
+ * The CPU time that each address may use. From an address that has used more, only small packets about members are
  * taken until it has time left again. So expensive messages of one sender do not hold up those of the others. G-57
  */
 export class CpuBudget {

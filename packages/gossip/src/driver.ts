@@ -25,7 +25,7 @@ import type { WireLimits } from './wire/index.ts';
 
 /** How many events can wait for one reader. */
 const EVENT_CAPACITY = 1024;
-/** Size of a packet, also after decompression, that costs next to no processor time. */
+/** Size of a packet, also after decompression, that costs next to no CPU time. */
 const SMALL_PACKET_BYTES = 64 * 1024;
 
 export interface DriverOptions {
@@ -56,7 +56,7 @@ export class Driver {
   readonly #options: DriverOptions;
   readonly #server: StreamServer;
   readonly #cpu: CpuBudget;
-  /** For addresses that took too much processor time. Probes are always answered. */
+  /** For addresses that took too much CPU time. Probes are always answered. */
   readonly #smallLimits: WireLimits;
   readonly #readers = new EventReaders<MemberEvent>({
     capacity: EVENT_CAPACITY,

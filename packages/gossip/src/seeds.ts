@@ -6,7 +6,7 @@ import { parseJoinAddress } from './join-address.ts';
 /** How long the choice of the advertised address waits for DNS. */
 const LOOKUP_LIMIT_MS = 2000;
 
-/** The IPs that join entries lead to. Entries whose look-up fails or takes more than 2 seconds are left out. */
+/** The IPs that join entries lead to. Entries whose lookup fails or takes more than 2 seconds are left out. */
 export async function seedIps(
   join: readonly string[],
   { runtime, resolver }: { readonly runtime: Runtime; readonly resolver: Resolver },
@@ -14,7 +14,7 @@ export async function seedIps(
   const what = 'looking up the seeds';
   using limit = timeoutSignal(runtime, { limitMs: LOOKUP_LIMIT_MS, what });
   const wait = { signal: limit.signal };
-  // The join repeats these look-ups, and logs what is wrong with them.
+  // The join repeats these lookups, and logs what is wrong with them.
   const dns = new DnsProvider({ resolver, runtime: { ...runtime, log: silentLogger } });
   const ipsOf = async (entry: string): Promise<readonly string[]> => {
     const { addresses } = await dns.resolve([entry], wait);

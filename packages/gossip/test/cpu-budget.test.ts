@@ -18,7 +18,7 @@ function budget(): {
   return { cpu: new CpuBudget(clock, 50), pass };
 }
 
-test('an address that takes too much processor time waits until it is back at its part', () => {
+test('an address that takes too much CPU time waits until it is back at its part', () => {
   const { cpu, pass } = budget();
   let done = 0;
   for (let ms = 0; ms < 60_000; ms += 100) {

@@ -49,7 +49,7 @@ describe('bytes recorded from dskit', () => {
     expect(toHex(encodeKeyValuePair(pair))).toBe(toHex(vector('broadcast/cas_new_key')));
   });
 
-  test('a text is encoded as UTF-8', () => {
+  test('a string is encoded as UTF-8', () => {
     expect(stringCodec.decode(vector('codec/string'))).toBe('hello');
     expect(toHex(stringCodec.encode('hello'))).toBe(toHex(vector('codec/string')));
   });

@@ -32,7 +32,7 @@ interface Shared {
 }
 
 /**
- * One version of a ring for operators: which keys can be written, who holds a key and why. Look-ups for
+ * One version of a ring for operators: which keys can be written, who holds a key and why. Lookups for
  * requests are in `ReadRing`. A position is an index into {@link instances}.
  */
 export class RingInspection {

@@ -117,7 +117,7 @@ export interface JoinedRing extends AsyncDisposable {
   /**
    * The instance that a key belongs to now: the first healthy one that follows the key on the ring. All processes that
    * see the same ring name the same one. After a crash a key has a new owner within 15 seconds, with the defaults.
-   * While the network is cut in two, both sides have an owner: good for caches and for routing, not for locks.
+   * In a partition, both sides have an owner: good for caches and for routing, not for locks.
    * @param key any text, or a whole number from 0 to 4294967295 that is its place on the ring
    * @throws {EmptyRingError} before the first instance has joined @throws {TooFewHealthyInstancesError} while nobody is
    * healthy, or fewer replicas than a `strategy` of your own asks for @throws {RingOptionsError} for any other key

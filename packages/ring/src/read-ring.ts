@@ -22,7 +22,7 @@ export interface InstanceCounts {
   readonly writableWithTokens: number;
 }
 
-/** Look-ups in a ring. Each call sees the latest version of the ring, and none waits. As `ReadRing` in dskit. */
+/** Lookups in a ring. Each call sees the latest version of the ring, and none waits. As `ReadRing` in dskit. */
 export interface ReadRing {
   /** How many instances hold each key. */
   readonly replicationFactor: number;
@@ -38,7 +38,7 @@ export interface ReadRing {
   /**
    * The healthy instances that hold a key. One that has crashed counts as healthy until its last heartbeat is older than
    * the heartbeat timeout.
-   * @param key an unsigned 32-bit number. `hashKey` makes one of a text.
+   * @param key an unsigned 32-bit number. `hashKey` makes one of a string.
    * @param options.replicationFactor more replicas than the ring is configured for. Only `ignoreUnhealthyStrategy`
    * allows it.
    * @throws {EmptyRingError | ReplicationFactorError | TooFewHealthyInstancesError}
@@ -103,7 +103,7 @@ export interface ReadRing {
 /** Members of the shards that a ring keeps. One with 512 tokens takes about 14 kB once a key was looked up. */
 const MAX_SHARD_MEMBERS = 16_000;
 
-/** Look-ups in the version of a ring that `view` returns. */
+/** Lookups in the version of a ring that `view` returns. */
 export class ViewReader implements ReadRing {
   readonly #view: () => RingView;
   readonly #clock: Clock;
@@ -265,5 +265,5 @@ function followShard(ring: () => RingView, positions: readonly number[]): () => 
 
 function wrongKey(key: unknown): string {
   const hint = typeof key === 'string' ? `: give hashKey(${JSON.stringify(key)})` : '';
-  return `the key of a look-up must be a number from 0 to 4294967295, not a ${typeof key}${hint}`;
+  return `the key of a lookup must be a number from 0 to 4294967295, not a ${typeof key}${hint}`;
 }

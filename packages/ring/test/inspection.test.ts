@@ -54,7 +54,7 @@ function lookUp(view: RingView, key: number): readonly string[] | undefined {
 }
 
 describe('an inspection of a ring', () => {
-  test('counts a key as lost exactly if a look-up for a write refuses it', () => {
+  test('counts a key as lost exactly if a lookup for a write refuses it', () => {
     fc.assert(
       fc.property(rings, options, (desc, how) => {
         const view = RingView.of(desc, how, nowUnixMs);
@@ -94,7 +94,7 @@ describe('an inspection of a ring', () => {
     );
   });
 
-  test('walks to the replicas that a look-up names, and says why it passes others over', () => {
+  test('walks to the replicas that a lookup names, and says why it passes others over', () => {
     fc.assert(
       fc.property(
         rings,

@@ -160,7 +160,7 @@ describe('the owner of a key', () => {
     expect(() => nobody.owner(150)).toThrow(TooFewHealthyInstancesError);
   });
 
-  test('of a text is the owner of its hash', async () => {
+  test('of a string is the owner of its hash', async () => {
     const joined = await watch();
     expect(joined.owner('customer-42')).toBe(joined.owner(hashKey('customer-42')));
   });
@@ -168,7 +168,7 @@ describe('the owner of a key', () => {
   test.each([-1, 1.5, 2 ** 32, Number.NaN])('%s is no key', async (key) => {
     const joined = await watch();
     expect(() => joined.owner(key)).toThrow(
-      `a key must be a text or a whole number from 0 to 4294967295, not ${key}`,
+      `a key must be a string or a whole number from 0 to 4294967295, not ${key}`,
     );
   });
 });

@@ -64,7 +64,7 @@ function listen(signal: AbortSignal): Set<Waiter> {
 
 /**
  * Waits for a promise, but only until the signal fires. Then it throws {@link abortReason}. `what` names the wait: "a DNS
- * look-up".
+ * lookup".
  */
 export async function untilAborted<T>(
   promise: Promise<T>,

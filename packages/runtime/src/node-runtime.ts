@@ -33,7 +33,7 @@ export function nodeRuntime(options: NodeRuntimeOptions = {}): Runtime {
 
 /**
  * The clocks of the machine. The wall clock stands still until the running code returns to the event loop or awaits:
- * look-ups in a ring ask for the time, and reading the clock would take about half of their own time.
+ * lookups in a ring ask for the time, and reading the clock would take about half of their own time.
  */
 function nodeClock(): Clock {
   let unixMs: number | undefined;

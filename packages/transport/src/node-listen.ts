@@ -120,7 +120,7 @@ export async function listen(
     options.runtime.log,
   );
   const { runtime, metrics } = options;
-  // One look-up serves all ports that are tried.
+  // One lookup serves all ports that are tried.
   let found: Promise<readonly string[]> | undefined;
   const seeds = async (): Promise<readonly string[]> => {
     found ??= options.seeds?.();

@@ -166,7 +166,7 @@ function aloneIssue({ watch, moment }: Scene): readonly Issue[] {
   ];
 }
 
-/** No other member can reach this node, so it takes them for dead, and they take it for dead. */
+/** No other member can reach this node, so it declares them dead, and they declare it dead. */
 function unreachableIssue({ watch, moment }: Scene): readonly Issue[] {
   const { journal } = watch.cluster;
   const readiness = watch.cluster.readiness();

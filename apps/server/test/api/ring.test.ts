@@ -39,7 +39,7 @@ describe('/api/v1/tokens', () => {
 });
 
 describe('/api/v1/owners', () => {
-  test('names the replicas that a look-up in the ring finds', async () => {
+  test('names the replicas that a lookup in the ring finds', async () => {
     await withPages(async (app, { members }) => {
       const [first] = members;
       const ring = first?.member.ring;

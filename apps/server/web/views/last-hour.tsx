@@ -93,7 +93,7 @@ function OldestHeartbeat({
 
 function Spread({ series: { from, stepMs, spreadP50Ms, spreadP99Ms } }: SeriesProps): JSX.Element {
   const lines = [
-    lineOf('99 of 100', spreadP99Ms, 'zone-0-text'),
+    lineOf('p99', spreadP99Ms, 'zone-0-text'),
     lineOf('Half', spreadP50Ms, 'zone-1-text'),
   ];
   const most = latest(spreadP99Ms);

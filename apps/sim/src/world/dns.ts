@@ -120,7 +120,7 @@ export class SimResolver implements Resolver {
     return this.#fault;
   }
 
-  /** Sets the fault. Undefined ends it, and answers the look-ups that hang. */
+  /** Sets the fault. Undefined ends it, and answers the lookups that hang. */
   setFault(fault: DnsFault | undefined): void {
     const before = this.#override;
     this.#fault = fault;

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../scenario.schema.json
-description: Two of six servers are cut off for longer than the dead are remembered, and find back by themselves.
+description: Two of six servers are partitioned for longer than the dead are remembered, and find back by themselves.
 nodes: 6
 duration: 8m
 config:

@@ -5,7 +5,7 @@ import { errorMessage } from '@ml/runtime';
 export type JoinStage =
   /** The listener, gossip and the store are being started. */
   | 'start'
-  /** There is no address to join: nothing was found, or every look-up failed. */
+  /** There is no address to join: nothing was found, or every lookup failed. */
   | 'dns'
   /** Addresses are known, but no other member has answered yet. */
   | 'join'

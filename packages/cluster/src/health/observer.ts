@@ -16,7 +16,7 @@ import { type MemberReport, parseReport } from './report.ts';
 
 /** The port of join entries without one. */
 const DEFAULT_PORT = 7946;
-/** For one DNS look-up, and for one report. */
+/** For one DNS lookup, and for one report. */
 const LIMIT_MS = 3000;
 const MAX_PARALLEL = 32;
 /** Addresses that one survey asks. */

@@ -9,7 +9,7 @@ const FNV_PRIME = 0x01000193;
  * have to agree.
  */
 export class Owners<T extends { readonly id: string }> {
-  /** With the hashes of their ids, which take most of the time of a look-up. */
+  /** With the hashes of their ids, which take most of the time of a lookup. */
   readonly #members: readonly { readonly member: T; readonly idHash: number }[];
 
   /** @param members sorted by id, so that all agree if two have the same score */

@@ -122,7 +122,7 @@ function kindOf(schema: z.ZodType): Value<unknown> {
   if (schema instanceof z.ZodArray) return stringList();
   if (schema instanceof z.ZodEnum)
     return { ...string(), expects: `one of ${schema.options.join(', ')}` };
-  if (schema instanceof z.ZodString) return { ...string(), expects: 'a text of the right form' };
+  if (schema instanceof z.ZodString) return { ...string(), expects: 'a string of the right form' };
   assert(
     schema instanceof z.ZodNumber,
     `an option cannot be made of a ${schema.def.type} schema: declare a Value`,

@@ -31,7 +31,7 @@ import { TimerTable } from './timer-table.ts';
 /** The oldest and the newest protocol version that this member understands. */
 const PROTOCOL_MIN = 1;
 const PROTOCOL_MAX = 5;
-/** A timer that is later than this means that the process stood still. */
+/** A timer that is later than this means that the process was paused. */
 const PAUSE_MS = 200;
 
 export interface GossipCoreOptions {

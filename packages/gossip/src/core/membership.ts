@@ -99,7 +99,7 @@ export class Membership {
   }
 
   /**
-   * This process stood still until now. Others may have refuted a suspicion meanwhile, so their messages are read
+   * This process was paused until now. Others may have refuted a suspicion meanwhile, so their messages are read
    * first.
    */
   stoodStill(now: number): void {

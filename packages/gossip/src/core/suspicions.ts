@@ -89,7 +89,7 @@ export class Suspicions {
     this.#running.set(entry, { suspicion, timer });
   }
 
-  /** The deadline has moved while the timer ran: the member was heard, or this process stood still. */
+  /** The deadline has moved while the timer ran: the member was heard, or this process was paused. */
   #extend(entry: MemberEntry, suspicion: Suspicion): void {
     this.#run(entry, suspicion);
     const isHeard = this.#heardAt(entry, suspicion) > suspicion.startedAt;

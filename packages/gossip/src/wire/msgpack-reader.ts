@@ -150,9 +150,9 @@ export class MsgpackReader {
     }
   }
 
-  /** Reads a text for logs. Everything after `maxBytes` is left out, and invalid UTF-8 is replaced. */
+  /** Reads a string for logs. Everything after `maxBytes` is left out, and invalid UTF-8 is replaced. */
   text(maxBytes: number): string {
-    const length = this.rawLength('a text');
+    const length = this.rawLength('a string');
     if (length <= 0) return '';
     const start = this.position;
     this.position = start + length;

@@ -5,7 +5,7 @@ import { parseIp } from '@ml/transport';
 import { Backoff } from '../backoff.ts';
 import { ClusterJoinError, FastJoinError } from '../errors.ts';
 
-/** Waits between two look-ups of the join entries. K-35 */
+/** Waits between two lookups of the join entries. K-35 */
 const DISCOVERY_BACKOFF = { minMs: 100, maxMs: 5000, maxRetries: 10 };
 /** How long a starting member waits for DNS. Longer than one lost query, which the resolver repeats after 5 s. */
 const START_DNS_LIMIT_MS = 8000;
@@ -89,7 +89,7 @@ export class Joiner {
     return Array.from(this.#failures, ([address, error]) => ({ address, error }));
   }
 
-  /** Looks up the join entries. While a look-up fails, it is tried again, up to ten times. K-35 */
+  /** Looks up the join entries. While a lookup fails, it is tried again, up to ten times. K-35 */
   async discover(
     wait: WaitOptions = {},
     onAttempt?: (found: Discovery) => void,
@@ -186,7 +186,7 @@ export class Joiner {
     wait: WaitOptions,
   ): Promise<{ readonly addresses: readonly string[]; readonly failures: readonly Error[] }> {
     const { runtime } = this.#options;
-    const what = 'the DNS look-up at startup';
+    const what = 'the DNS lookup at startup';
     using limit = timeoutSignal(runtime, {
       limitMs: START_DNS_LIMIT_MS,
       what,
@@ -210,7 +210,7 @@ export class Joiner {
     };
   }
 
-  /** Whether the address has a host name whose look-up has not ended when the signal fires. */
+  /** Whether the address has a host name whose lookup has not ended when the signal fires. */
   async #isSilent(address: string, signal: AbortSignal): Promise<boolean> {
     try {
       const { host } = parseJoinAddress(address, 0);

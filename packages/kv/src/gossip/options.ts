@@ -46,7 +46,7 @@ export interface MemberlistKvSettings {
   /** Replaces `join` for both kinds of rejoin. Default: none, `join` is used. As -memberlist.rejoin-seed-nodes in dskit. K-64 */
   readonly rejoinSeeds?: readonly string[];
   /**
-   * Time between two joins of those in `join` that are not members now, so that a member that was cut off finds its
+   * Time between two joins of those in `join` that are not members now, so that a member that was partitioned finds its
    * cluster again; 0: never. Default 0. dskit has nothing like it. K-38
    */
   readonly rejoinMissingIntervalMs: number;

@@ -6,7 +6,7 @@ afterEach(() => cluster.close());
 
 const HOUR_MS = 3_600_000;
 
-/** Three members. The first is cut off from the others until the result is disposed. */
+/** Three members. The first is partitioned from the others until the result is disposed. */
 async function cutOff(): Promise<{
   readonly one: TestNode;
   readonly other: TestNode;

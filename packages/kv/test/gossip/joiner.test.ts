@@ -59,7 +59,7 @@ describe('looking up the join entries', () => {
     expect(setUp({ entries: ['', ','] }).joiner.configured).toBe(false);
   });
 
-  test('tries a failing look-up ten times, then returns what was found', async () => {
+  test('tries a failing lookup ten times, then returns what was found', async () => {
     const { joiner, resolver, settle, runtime } = setUp({ entries: ['a:1', 'dns+seeds:2'] });
     resolver.fail('seeds', 'servfail');
     const { addresses, failures } = await settle(joiner.discover());
@@ -69,7 +69,7 @@ describe('looking up the join entries', () => {
     expect(runtime.now).toBeLessThan(35_000);
   });
 
-  test('returns as soon as the look-up works', async () => {
+  test('returns as soon as the lookup works', async () => {
     const { joiner, resolver, settle, runtime } = setUp({ entries: ['dns+seeds:2'] });
     resolver.setAddresses('seeds', ['10.0.0.1']);
     resolver.fail('seeds', 'servfail');

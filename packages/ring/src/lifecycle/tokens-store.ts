@@ -41,7 +41,7 @@ export function formatTokens(tokens: Tokens): string {
 
 /**
  * Reads the text of a tokens file, as tolerantly as dskit does. R-19
- * @throws {TokensStoreError} when it is not such a text
+ * @throws {TokensStoreError} when it is not such a string
  */
 export function parseTokens(text: string): Tokens {
   let parsed: unknown;

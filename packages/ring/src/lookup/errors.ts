@@ -65,12 +65,12 @@ export class TooManyUnhealthyInstancesError extends MlError<'ML_RING_TOO_MANY_UN
   }
 }
 
-/** A look-up asks for more replicas than the ring keeps, and its replication strategy does not allow that. */
+/** A lookup asks for more replicas than the ring keeps, and its replication strategy does not allow that. */
 export class ReplicationFactorError extends MlError<'ML_RING_REPLICATION_FACTOR'> {
   constructor(asked: number, configured: number) {
     super(
       'ML_RING_REPLICATION_FACTOR',
-      `a look-up asks for ${asked} replicas, but the ring keeps ${configured} and its replication strategy allows no more`,
+      `a lookup asks for ${asked} replicas, but the ring keeps ${configured} and its replication strategy allows no more`,
     );
   }
 }

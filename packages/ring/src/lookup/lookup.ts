@@ -6,7 +6,7 @@ import type { ReplicationSet } from './replication-set.ts';
 import type { RingView } from './view.ts';
 import { walkRing } from './walk.ts';
 
-/** A look-up of one key. */
+/** A lookup of one key. */
 export interface KeyLookup {
   /** An unsigned 32-bit number. */
   readonly key: number;
@@ -28,7 +28,7 @@ export function lookUpKey(view: RingView, lookup: KeyLookup): ReplicationSet {
   return quickAnswer(view, flags, lookup) ?? fullAnswer(view, flags, lookup);
 }
 
-/** The answer to nearly every look-up: every replica is usable, and the state of none adds another replica. */
+/** The answer to nearly every lookup: every replica is usable, and the state of none adds another replica. */
 function quickAnswer(
   { replicaIndex, instances, requiredReplicas }: RingView,
   flags: Uint8Array,

@@ -18,7 +18,7 @@ export interface Placement {
 }
 
 /**
- * The instances that writes of each key go to, worked out for the whole ring at once, for pages and plans. Look-ups of
+ * The instances that writes of each key go to, worked out for the whole ring at once, for pages and plans. Lookups of
  * single keys give the same. It does not matter whether heartbeats are fresh. R-32
  */
 export function placementOf(

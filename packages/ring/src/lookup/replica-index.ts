@@ -2,7 +2,7 @@ import { firstAbove } from '../model/token-search.ts';
 import type { Topology } from './topology.ts';
 
 /**
- * Positions of instances. Two bytes are enough for nearly every ring: that halves the memory of the index, and look-ups
+ * Positions of instances. Two bytes are enough for nearly every ring: that halves the memory of the index, and lookups
  * take a tenth less time.
  */
 type Positions = Uint16Array | Uint32Array;
@@ -32,7 +32,7 @@ export class ReplicaIndex {
     this.width = first.length;
     this.replicas = allReplicas(owners, groupOf, first);
     this.#tokens = tokens;
-    // One or two tokens share a prefix. With twice as many prefixes, look-ups in a ring of 500 000 tokens would take nearly
+    // One or two tokens share a prefix. With twice as many prefixes, lookups in a ring of 500 000 tokens would take nearly
     // twice as long, because less of the table fits into the processor's cache.
     this.#prefixShift = Math.min(31, Math.clz32(tokens.length) + 1);
     this.#starts = startsOf(tokens, this.#prefixShift);

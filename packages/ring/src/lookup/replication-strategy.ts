@@ -10,11 +10,11 @@ export interface Candidates {
 
 /** Decides how many replicas of a key must answer. */
 export interface ReplicationStrategy {
-  /** Whether a look-up may ask for more replicas than the ring is configured for. */
+  /** Whether a lookup may ask for more replicas than the ring is configured for. */
   readonly canExpand: boolean;
   /**
    * How many replicas of a key must be healthy, and must then answer.
-   * @param replicas the replication factor, or how many instances the look-up met if those are more.
+   * @param replicas the replication factor, or how many instances the lookup met if those are more.
    * @param found absent when the ring asks in advance, for lookups whose replicas are all healthy.
    */
   required(replicas: number, found?: Candidates): number;

@@ -27,7 +27,7 @@ interface ViewParts {
 }
 
 /**
- * One version of a ring, ready for look-ups. The topology and the replica index are made at the first look-up.
+ * One version of a ring, ready for lookups. The topology and the replica index are made at the first lookup.
  * The next version reuses them if only states and heartbeats have changed.
  */
 export class RingView {

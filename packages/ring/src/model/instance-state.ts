@@ -1,5 +1,5 @@
 /**
- * The state that an instance gives itself. `LEFT` marks a tombstone, which look-ups never see. `UNKNOWN` stands for a
+ * The state that an instance gives itself. `LEFT` marks a tombstone, which lookups never see. `UNKNOWN` stands for a
  * number on the wire that this version has no name for. As `InstanceState` in dskit.
  */
 export type InstanceState = 'ACTIVE' | 'LEAVING' | 'PENDING' | 'JOINING' | 'LEFT' | 'UNKNOWN';

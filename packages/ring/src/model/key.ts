@@ -1,6 +1,6 @@
 import { encodeUtf8, fnv1a } from '@ml/wire';
 
-/** The key of a text in the ring: the 32-bit FNV-1a hash of its UTF-8 bytes. Most rings of dskit hash tenants like this. */
+/** The key of a string in the ring: the 32-bit FNV-1a hash of its UTF-8 bytes. Most rings of dskit hash tenants like this. */
 export function hashKey(text: string): number {
   return fnv1a(encodeUtf8(text));
 }

@@ -17,7 +17,7 @@ export interface PartitionShardOptions {
   readonly nowUnixMs?: number;
 }
 
-/** Look-ups in one version of a partition ring. Immutable. As `ring.PartitionRing` in dskit. */
+/** Lookups in one version of a partition ring. Immutable. As `ring.PartitionRing` in dskit. */
 export class PartitionRing {
   /** Without tombstones. */
   readonly desc: PartitionRingDesc;

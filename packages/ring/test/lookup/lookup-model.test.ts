@@ -64,7 +64,7 @@ function wayRound({ instances, key }: Question): readonly Plain[] {
   return [...points.slice(from), ...points.slice(0, from)].map(({ instance }) => instance);
 }
 
-/** The rules of a look-up as one would tell them: slow, and with nothing prepared. */
+/** The rules of a lookup as one would tell them: slow, and with nothing prepared. */
 function model(question: Question): Answer {
   const { instances, operation, replicationFactor, zoneAware } = question;
   const met: Plain[] = [];
@@ -184,7 +184,7 @@ const questions: fc.Arbitrary<Question> = fc.record({
   majority: fc.boolean(),
 });
 
-describe('a look-up', () => {
+describe('a lookup', () => {
   test('answers as the rules told plainly, whatever the ring', () => {
     let answered = 0;
     fc.assert(

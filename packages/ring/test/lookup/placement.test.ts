@@ -33,7 +33,7 @@ const options = fc.record({
 });
 
 describe('the placement of a ring', () => {
-  test('gives each key the instances that a look-up for writing meets, also while some leave', () => {
+  test('gives each key the instances that a lookup for writing meets, also while some leave', () => {
     fc.assert(
       fc.property(rings, options, fc.array(token), (ring, config, keys) => {
         const { tokens, starts, replicas } = placementOf(ring, config);

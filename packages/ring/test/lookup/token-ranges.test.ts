@@ -46,7 +46,7 @@ describe('token ranges', () => {
     }
   });
 
-  test('agree with the look-up of every key at their edges', () => {
+  test('agree with the lookup of every key at their edges', () => {
     for (const vector of vectors.tokenRanges.rings) {
       const view = viewOf(vector.instances, vector.config);
       const { zones } = view.topology;

@@ -31,7 +31,7 @@ export class Partitions {
     return this.add((a, b) => sources.has(a) && targets.has(b));
   }
 
-  /** Adds a cut. Disposing ends it. */
+  /** Adds a partition. Disposing ends it. */
   add(cut: Cut): Disposable {
     // A function of its own, so that equal cuts count as two.
     const own: Cut = (from, to) => cut(from, to);

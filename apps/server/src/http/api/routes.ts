@@ -28,7 +28,7 @@ export function apiRoutes(app: FastifyInstance, context: HttpContext): void {
       handler: async (request, reply) => {
         const answer = await handle(sources, request, reply);
         if (answer === undefined) return undefined;
-        // A text leaves in one write with its header. For small answers that is most of the cost.
+        // A string leaves in one write with its header. For small answers that is most of the cost.
         reply.type('application/json').header('cache-control', 'no-store');
         return JSON.stringify(answer);
       },

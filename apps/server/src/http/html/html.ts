@@ -19,7 +19,7 @@ export function html(strings: TemplateStringsArray, ...values: readonly HtmlValu
   );
 }
 
-/** Takes a text for HTML. Only for constants of this program, never for text from users or other members. */
+/** Takes a string for HTML. Only for constants of this program, never for text from users or other members. */
 export function raw(text: string): Html {
   return new Html(text);
 }

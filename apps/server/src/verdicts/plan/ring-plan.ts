@@ -31,7 +31,7 @@ export interface RingPlan extends RingRules {
   readonly inspection: RingInspection;
 }
 
-/** Works out who holds which key, with the code that the server uses for its look-ups. */
+/** Works out who holds which key, with the code that the server uses for its lookups. */
 export function planRing(given: readonly Holder[], rules: RingRules): RingPlan {
   const { rf, zoneAware, operation = 'Write', strategy = 'quorum' } = rules;
   const desc = RingDesc.of(

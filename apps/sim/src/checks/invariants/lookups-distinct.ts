@@ -1,12 +1,12 @@
 import type { Check, SeenLookup, SeenRing, Snapshot } from './check.ts';
 
 /**
- * A look-up never returns an instance twice, nor a zone twice with zone awareness. After the faults, it returns as many
+ * A lookup never returns an instance twice, nor a zone twice with zone awareness. After the faults, it returns as many
  * replicas as it can.
  */
 export function lookupsAreDistinct(): Check {
   return {
-    name: 'look-ups return distinct instances',
+    name: 'lookups return distinct instances',
     during: (snapshot) => first(snapshot, (lookup, ring) => repeated(lookup, ring)),
     atEnd: (snapshot) =>
       first(snapshot, (lookup, ring) => repeated(lookup, ring) ?? skipped(lookup, ring)),

@@ -62,7 +62,7 @@ function cellsOf(grid: LifeguardGrid): readonly LifeguardCell[] {
   return cells;
 }
 
-/** A text that identifies a run. */
+/** A string that identifies a run. */
 export function cellKey({
   detector,
   concurrent,

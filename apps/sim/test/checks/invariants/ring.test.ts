@@ -12,7 +12,7 @@ const GOOD = [
   ['c-1', 'z1'],
 ] as const;
 
-describe('look-ups return distinct instances', () => {
+describe('lookups return distinct instances', () => {
   const check = lookupsAreDistinct();
 
   test('holds for different instances in different zones', () => {
@@ -36,7 +36,7 @@ describe('look-ups return distinct instances', () => {
     expect(check.during?.(snapshot({ ring: unaware }))).toBeUndefined();
   });
 
-  test('catches a missing zone and a failed look-up while all instances are healthy', () => {
+  test('catches a missing zone and a failed lookup while all instances are healthy', () => {
     const short = snapshot({ ring: seenRing(IDS, GOOD.slice(0, 1)) });
     expect(check.during?.(short)).toBeUndefined();
     expect(check.atEnd?.(short)).toMatch(/1 replicas where there is room for 2/);

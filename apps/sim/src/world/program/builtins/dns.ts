@@ -10,7 +10,7 @@ import { refusing, replaceHint } from './refusal.ts';
 /** The port in SRV records: the default of `joinCluster()`. */
 const SRV_PORT = 7946;
 
-/** The error of a failed look-up. `caller` is the package that wanted to connect. */
+/** The error of a failed lookup. `caller` is the package that wanted to connect. */
 export function lookupError(code: string, hostname: string, caller?: string): Error {
   const hint =
     code === 'ENOTFOUND'
