@@ -182,7 +182,9 @@ describe("a ring of Pyroscope's ingesters", () => {
     at.put(ingester);
     await expect(at.settle(joinRing(optionsOf(at)))).rejects.toMatchObject({
       code: 'ML_RING_FOREIGN',
-      message: expect.stringMatching(/"ingester-0" at 10\.0\.0\.9:4040: .* set -ring\.join-foreign/),
+      message: expect.stringMatching(
+        /"ingester-0" at 10\.0\.0\.9:4040: .* set -ring\.join-foreign/,
+      ),
     });
     expect(at.entry()).toBeUndefined();
     expect(at.runtime.pendingEvents).toBe(0);

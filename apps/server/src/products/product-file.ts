@@ -38,7 +38,11 @@ export function parseYaml(text: string, where = ''): unknown {
   const document = parseDocument(text, { lineCounter, merge: true, prettyErrors: false });
   const faults = syntaxFaults(document).map(({ offset, message }) => {
     const { line, col } = lineCounter.linePos(offset);
-    return { source: 'yaml', line, message: `${where}line ${line}, column ${col}: ${message}` } as const;
+    return {
+      source: 'yaml',
+      line,
+      message: `${where}line ${line}, column ${col}: ${message}`,
+    } as const;
   });
   if (faults.length > 0) throw new ConfigError(faults);
   try {
