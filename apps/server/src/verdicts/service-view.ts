@@ -105,7 +105,7 @@ function groupsOf(reports: readonly MemberReport[]): readonly (readonly string[]
       new Set([...joined.flatMap((group) => [...group]), ...own]),
     ];
   }
-  return groups.map((group) => [...group].sort());
+  return groups.map((group) => [...group].sort(byName));
 }
 
 function membersOf(reports: readonly MemberReport[]): readonly ServiceMember[] {
@@ -113,7 +113,7 @@ function membersOf(reports: readonly MemberReport[]): readonly ServiceMember[] {
     reports.flatMap(({ members }) => members.map(({ id, address }) => [id, address] as const)),
   );
   const statuses = new Map(reports.map(({ id, status }) => [id, status]));
-  return [...addresses.keys()].sort().map((id) => {
+  return [...addresses.keys()].sort(byName).map((id) => {
     const status = statuses.get(id);
     const known = status?.ready ? 'ready' : 'not ready';
     return {
@@ -136,12 +136,12 @@ function jobsOf(reports: readonly MemberReport[]): readonly ServiceRun[] {
         Number(b.outcome === 'running') - Number(a.outcome === 'running'),
     );
   const newest = new Map(oldestFirst.map(({ startedUnixMs: _, ...run }) => [run.job, run]));
-  return [...newest.values()].sort((a, b) => (a.job < b.job ? -1 : 1));
+  return [...newest.values()].sort((a, b) => byName(a.job, b.job));
 }
 
 function mapsOf(reports: readonly MemberReport[]): readonly ServiceMap[] {
   const copies = reports.map(({ maps }) => new Map(maps.map((map) => [map.name, map])));
-  return [...new Set(copies.flatMap((maps) => [...maps.keys()]))].sort().map((name) => {
+  return [...new Set(copies.flatMap((maps) => [...maps.keys()]))].sort(byName).map((name) => {
     const items = copies.map((maps) => maps.get(name)?.items ?? 0);
     const bytes = copies.map((maps) => maps.get(name)?.bytes ?? 0);
     return {
@@ -151,4 +151,8 @@ function mapsOf(reports: readonly MemberReport[]): readonly ServiceMap[] {
       bytes: Math.max(...bytes),
     };
   });
+}
+
+function byName(a: string, b: string): number {
+  return a < b ? -1 : 1;
 }

@@ -119,7 +119,7 @@ function Tables({
         head={['Job', 'Last run (UTC)', 'Outcome', 'Took', 'Ran on']}
         rows={jobs.map(({ job, dueUnixMs, outcome, durationMs, member }) => [
           job,
-          new Date(dueUnixMs).toJSON()?.slice(0, 19).replace('T', ' '),
+          new Date(dueUnixMs).toISOString().slice(0, 19).replace('T', ' '),
           outcome,
           durationMs === undefined ? '' : `${grouped(Math.round(durationMs))} ms`,
           member,

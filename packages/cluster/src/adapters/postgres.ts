@@ -45,7 +45,7 @@ export function postgresStore(pool: PostgresPool, options: PostgresStoreOptions 
   const { table = 'ml_runs' } = options;
   const wrong = unknownOption(options, ['table']);
   if (wrong !== undefined) throw new ClusterOptionsError(`postgresStore: ${wrong}`);
-  if (typeof pool?.query !== 'function') {
+  if (typeof Object(pool).query !== 'function') {
     throw new ClusterOptionsError('postgresStore: its first argument must be a Pool of pg');
   }
   if (typeof table !== 'string' || !TABLE.test(table)) {
