@@ -114,7 +114,7 @@ function proseOf(comment: string): string {
     .replace(/^ \* ?/gm, '')
     .replace(/\{@link (.*?)\}/g, '`$1`')
     .replace(
-      /\s*@throws (?:\{(\w+)\})?/g,
+      /\s*@throws (?:\{([\w |]+)\})?/g,
       (_, error) => `\n- throws ${error ? `\`${error}\`` : ''}`,
     )
     .replace(/\s*@param (\w+)/g, '\n- `$1`:')

@@ -1,6 +1,6 @@
 // Draws the timeline and the log of a report. It is inlined into the report as it is, so it imports only types.
 
-/** @import { Chart, Lane, ReportCheck, ReportFault, ReportLine, Timeline } from '../src/report/model.ts' */
+/** @import { Chart, Lane, ReportCheck, ReportLine, Timeline } from '../src/report/model.ts' */
 /** @import Plot from 'uplot' */
 
 /** @type {typeof Plot} */
@@ -106,7 +106,7 @@ function failureRow({ text, found, atMs = 0, period: [fromMs, toMs] = [atMs, atM
 
 /** Repetitions of a fault share a label. Labels that would overlap go into further rows. */
 function faultRows() {
-  /** @type {Map<string, ReportFault[]>} */
+  /** @type {Map<string, Timeline['faults'][number][]>} */
   const byLabel = new Map();
   for (const fault of run.faults.filter(isVisible))
     byLabel.set(fault.label, [...(byLabel.get(fault.label) ?? []), fault]);

@@ -135,7 +135,7 @@ export class RingWatch {
   }
 }
 
-/** A ring as its rules see it. */
+/** A ring as its rules see it. @internal Exported for the comparison with dskit. */
 export function inspect(desc: RingDesc, rules: RingRules, unixMs: number): RingInspection {
   const options = {
     replicationFactor: rules.factor.value,

@@ -25,7 +25,7 @@ export interface Watch {
 }
 
 /** What an assertion makes of one sample. */
-export interface Reading {
+interface Reading {
   readonly good: boolean;
   /** The value for people; undefined for a condition, which has none. */
   readonly shown: string | undefined;

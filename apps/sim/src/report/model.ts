@@ -12,7 +12,7 @@ export interface ReportCheck {
 }
 
 /** A fault or a step of production life. It is an instant if both times are equal. */
-export interface ReportFault {
+interface ReportFault {
   readonly label: string;
   readonly fromMs: number;
   readonly toMs: number;

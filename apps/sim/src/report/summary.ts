@@ -30,7 +30,7 @@ export function summaryText(result: RunResult): string {
 }
 
 /** How a run ended: `partial` if it was interrupted, `unchecked` if it had no assertions. */
-export function conclusion({
+function conclusion({
   interrupted,
   passed,
   verdicts,

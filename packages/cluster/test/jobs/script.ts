@@ -7,7 +7,7 @@ import type { GroupBody, Message, MessageOf } from '../../src/jobs/core/messages
 import type { Claim, Run } from '../../src/jobs/core/run.ts';
 
 export const EPOCH = 1_700_000_000_000;
-export const GROUP = 'g';
+const GROUP = 'g';
 const TERMS = { atMostOnce: false, maxAttempts: 3, leaseMs: 30_000 };
 
 export function addressOf(id: string): string {

@@ -168,7 +168,7 @@ test.each([
   [60_000, 'the options are 60000'],
   [{ ttlMs: 0 }, 'ttlMs is 0'],
   [{ ttlMs: Number.NaN }, 'ttlMs is NaN'],
-  [{ ttlMs: '5' }, 'ttlMs is 5'],
+  [{ ttlMs: '5' }, 'ttlMs is a string'],
   [{ timeoutMs: 5 }, 'timeoutMs needs waitForReplicas'],
   [{ waitForReplicas: 2 }, 'must be true or false'],
   [{ signal: AbortSignal.abort(new RangeError('too late')) }, 'too late'],
