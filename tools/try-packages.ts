@@ -27,6 +27,7 @@ const COMMAND_LIMIT_MS = 15_000;
 const LIBRARIES = [
   'express',
   'express-rate-limit',
+  'express-session',
   'keyv',
   'node-cron',
   'socket.io',
@@ -65,7 +66,7 @@ async function readmes(): Promise<readonly Readme[]> {
   return wanted.length === 0 ? found : found.filter(({ name }) => wanted.includes(name));
 }
 
-/** Other blocks there are excerpts, or have a test of their own. */
+/** The programs that listen on loopback. Other blocks are excerpts, or run in the simulator in a test of their own. */
 async function programsOfManual(): Promise<readonly Example[]> {
   const guides = (await readdir(join(root, 'docs/guides'))).map((file) => `docs/guides/${file}`);
   const examples: Example[] = [];
@@ -73,7 +74,7 @@ async function programsOfManual(): Promise<readonly Example[]> {
     const text = await readFile(join(root, path), 'utf8');
     examples.push(...examplesOf({ name: `manual-${basename(path, '.md')}`, text }));
   }
-  return examples.filter(({ code }) => code.startsWith('import { joinCluster }'));
+  return examples.filter(({ code }) => /^import \{ joinCluster \}.*host: '127/s.test(code));
 }
 
 function examplesOf({ name, text }: Readme): readonly Example[] {
