@@ -116,7 +116,8 @@ const troubles: readonly Trouble[] = [
   },
   {
     when: 'a new node writes more and more keys',
-    alerts: ['MlStoreFull'],
+    // Each key is a ring, whose instance sends no heartbeats.
+    alerts: ['MlStoreFull', 'MlRingInstanceUnhealthy'],
     breakIt: async ({ cluster, targets }) => {
       const writer = cluster.add('writer', { config: { ...CONFIG, limits: {} } });
       targets.set('writer', writer);

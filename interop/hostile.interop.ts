@@ -209,7 +209,7 @@ describe('strangers on the gossip port of a running node', () => {
     expect(error).toBeInstanceOf(Error);
     await Promise.all([
       sendAndEnd(bytes(0)),
-      sendAndEnd(bytes(3, 1, 2, 3)),
+      sendAndEnd(bytes(4, 1, 2, 3)),
       sendAndStall('SSH-2.0-OpenSSH_9.2\r\n'),
       sendAndStall('PROXY TCP4 10.0.0.1 10.0.0.2 1 2\r\n'),
       sendAndStall(Buffer.concat([bytes(0xff), randomBytes(100_000)])),
