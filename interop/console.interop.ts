@@ -3,7 +3,7 @@ import { createServer, request } from 'node:http';
 
 import axe, { type AxeResults } from 'axe-core';
 import type { Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 
 import { simulatedServer } from '../apps/server/demo/serve.ts';
 import type { ClusterView } from '../apps/server/src/contract/schema.ts';
@@ -55,6 +55,8 @@ beforeAll(async () => {
   url = node.http.url;
   await cluster.agree();
 }, BUILD_LIMIT_MS);
+
+afterEach(() => browser.closePages());
 
 afterAll(async () => {
   await cleanup[Symbol.asyncDispose]();
@@ -120,7 +122,6 @@ describe('the console of three Go members and three of ours', () => {
       expect(complaints).toEqual([]);
       const elsewhere = requests.filter((one) => !one.startsWith(url) && !one.startsWith('data:'));
       expect(elsewhere).toEqual([]);
-      await page.context().close();
     },
   );
 
@@ -150,7 +151,6 @@ describe('the console of three Go members and three of ours', () => {
     await page.getByText('flag -ring.replication-factor').waitFor();
     expect([page.url(), complaints]).toEqual([`${root}ui/`, []]);
     expect(requests.filter((one) => !one.startsWith(root) && !one.startsWith('data:'))).toEqual([]);
-    await page.context().close();
   });
 
   test('explains that there is no such ring, and leads back', async () => {

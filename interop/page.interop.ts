@@ -82,13 +82,18 @@ describe.each([
     expectQuiet(watched);
   });
 
-  test("the page's own button forgets an instance, which a live one undoes with its next heartbeat", async () => {
+  test('the page forgets a live instance only when told twice, and its next heartbeat undoes that', async () => {
     const watched = await browser.open({ javaScriptEnabled });
     const ring = `${node.url}/ring`;
     await watched.page.goto(ring);
-    const forgotten = watched.page.waitForResponse((r) => r.request().method() === 'POST');
-    await watched.page.getByRole('button', { name: 'Forget dev-3' }).click();
-    expect((await forgotten).status()).toBe(302);
+    const post = async (name: string) => {
+      const answer = watched.page.waitForResponse((r) => r.request().method() === 'POST');
+      await watched.page.getByRole('button', { name }).click();
+      return (await answer).status();
+    };
+    expect(await post('Forget dev-3')).toBe(409);
+    expect([...(await ringStates(node.url)).keys()]).toEqual(ALL);
+    expect(await post('Forget it anyway')).toBe(302);
     await watched.page.waitForLoadState();
     expect(watched.page.url().replace(/#$/, '')).toBe(ring);
     expect(await column(watched, 1)).toEqual(['dev-1', 'dev-2']);
@@ -98,7 +103,10 @@ describe.each([
       },
       { what: 'dev-3 has come back' },
     );
-    expectQuiet(watched);
+    expectQuiet({
+      ...watched,
+      complaints: watched.complaints.filter((line) => !/ 409 /.test(line)),
+    });
   });
 });
 

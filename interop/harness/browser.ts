@@ -62,6 +62,11 @@ export class Browser implements AsyncDisposable {
     return { page, complaints, requests };
   }
 
+  /** Pages that stay open go on drawing, and slow down later tests. */
+  async closePages(): Promise<void> {
+    await Promise.all(this.#chromium.contexts().map((context) => context.close()));
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#chromium.close();
   }
