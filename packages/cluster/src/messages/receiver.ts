@@ -114,6 +114,8 @@ export class Receiver implements Disposable {
     this.#unansweredBytes = 0;
     const done = (): void => {
       this.#isAnswering = false;
+      // A fast sender fills its queue in less time than the delay.
+      if (this.#unansweredBytes >= ACK_BYTES) this.#answer();
     };
     stream.write(welcomeFrame(self, this.#next)).then(done, done);
   }
