@@ -1,8 +1,11 @@
-import { defineConfig } from 'vitest/config';
+import { defaultExclude, defineConfig } from 'vitest/config';
 
 const conditions = ['@ml/source'];
 /** For tests that build or install. */
 const SLOW = { testTimeout: 900_000, hookTimeout: 900_000 };
+/** For tests with real processes. */
+const REAL = { testTimeout: 60_000, hookTimeout: 180_000 };
+const BROWSER = 'interop/{attach,browser-codecs,console,page,sim-report}.interop.ts';
 
 const project = (name: string, include: string[], more: object = {}) => ({
   extends: true as const,
@@ -28,9 +31,11 @@ export default defineConfig({
       }),
       project('examples', ['examples/*/test/**/*.test.ts'], { testTimeout: 30_000 }),
       project('interop', ['interop/**/*.interop.ts'], {
-        testTimeout: 60_000,
-        hookTimeout: 180_000,
+        ...REAL,
+        exclude: [...defaultExclude, BROWSER],
       }),
+      // Apart from the others, which add and remove network interfaces: Chromium aborts its requests when that happens.
+      project('browser', [BROWSER], { ...REAL, sequence: { groupOrder: 1 } }),
       // The working tree against each released commit.
       project('releases', ['interop/releases/*.release.ts'], SLOW),
       // Each way of installing and loading the packages, in empty projects.
