@@ -22,6 +22,8 @@ export function nodeSockets(security: Security | undefined): TcpSockets {
         return new NodeTcpSocket(connect(options).setKeepAlive(true, KEEPALIVE_MS), to, {});
       }
       const socket = connectTls({ ...options, ...tls }).setKeepAlive(true, KEEPALIVE_MS);
+      // tls.connect() ignores the option. With Nagle's algorithm, a request can wait 40 ms for a delayed ACK.
+      socket.setNoDelay(true);
       socket.once('secureConnect', () => security.supervise(socket, to, 'client'));
       return new NodeTcpSocket(socket, to, { security });
     },
