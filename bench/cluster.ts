@@ -52,7 +52,7 @@ function page(
   rows: readonly Row[],
   versions: Awaited<ReturnType<typeof describeVersions>>,
 ): string {
-  const { commit, go, dskit, memberlist } = versions;
+  const { go, dskit, memberlist } = versions;
   const cpu = cpus()[0]?.model.trim() ?? 'unknown CPU';
   const [load = 0] = loadavg();
   return `# A cluster of ours beside one of dskit's
@@ -66,7 +66,7 @@ ${options.rounds} rounds starts new clusters.
 
 - machine: ${availableParallelism()} × ${cpu}, Linux ${release()}, load average ${load.toFixed(1)} at the end
 - command: \`npx tsx bench/cluster.ts ${process.argv.slice(2).join(' ')}\`
-- ours: commit ${commit}, Node ${process.version}
+- ours: Node ${process.version}
 - dskit: ${dskit}, ${memberlist}, ${go}
 
 ${table(rows)}

@@ -32,7 +32,6 @@ export async function buildKinds(): Promise<Kinds> {
 
 /** What was compared: machine, runtimes and versions. */
 export async function describeVersions(): Promise<{
-  readonly commit: string;
   readonly go: string;
   readonly dskit: string;
   readonly memberlist: string;
@@ -49,7 +48,6 @@ export async function describeVersions(): Promise<{
       path,
     ]);
   return {
-    commit: await line('git', ['log', '-1', '--format=%h']),
     go: await line('go', ['env', 'GOVERSION']),
     dskit: await module('github.com/grafana/dskit'),
     memberlist: await module('github.com/hashicorp/memberlist'),
