@@ -196,3 +196,16 @@ test('a member that runs the cluster adapter of socket.io-adapter, as release f3
   expect(clients.map(({ length }) => length)).toEqual([2, 2]);
   await namespaces[0].adapter.close();
 });
+
+test('small and large messages keep their order, and a listener that throws loses no other', async () => {
+  const { world, servers } = await twoServers();
+  const seen = [];
+  servers[1].on('event', (at) => {
+    seen.push(at);
+    if (at === 1) throw new TypeError('broken');
+  });
+  for (let at = 0; at < 200; at += 1)
+    servers[0].serverSideEmit('event', at, 'x'.repeat(at % 90 === 5 ? 5000 : 5));
+  await world.runtime.runFor(100);
+  expect(seen).toEqual(Array.from({ length: 200 }, (_, at) => at));
+});

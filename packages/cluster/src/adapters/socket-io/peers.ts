@@ -5,6 +5,9 @@ import { isPacked, type Packed, pack, unpack } from './json.ts';
 import { isMessage, type Message, TYPE } from './protocol.ts';
 
 const LOG_INTERVAL_MS = 60_000;
+/** Messages up to this length that are published in one turn travel as one JSON array, of at most so many. */
+const MAX_BATCHED_LENGTH = 2048;
+const MAX_BATCH = 64;
 
 /** What the adapter hears of the other servers. */
 export interface PeerListener {
@@ -34,6 +37,7 @@ export class Peers {
   readonly #older = new Map<string, Set<string>>();
   /** Members that were asked what they run, and have not greeted us since. */
   readonly #asked = new Set<string>();
+  #batch: string[] = [];
 
   constructor(cluster: Cluster, topic: string, listener: PeerListener) {
     this.#cluster = cluster;
@@ -59,7 +63,7 @@ export class Peers {
   publish(message: Message): boolean {
     const sent = this.attempt(message.nsp, () => {
       const packed = pack(message);
-      this.#cluster.broadcast(this.#topic, packed);
+      this.#broadcast(packed);
       for (const [id, names] of this.#older)
         if (names.has(message.nsp)) this.#send(id, this.#plain(packed));
       return true;
@@ -68,6 +72,7 @@ export class Peers {
   }
 
   send(to: string, message: Message): void {
+    this.#flush();
     this.attempt(message.nsp, () => {
       const packed = pack(message);
       this.#send(to, this.#older.has(to) ? this.#plain(packed) : packed);
@@ -93,9 +98,40 @@ export class Peers {
     }
   }
 
+  #broadcast(packed: Packed): void {
+    if (typeof packed !== 'string' || packed.length > MAX_BATCHED_LENGTH) {
+      this.#flush();
+      this.#cluster.broadcast(this.#topic, packed);
+      return;
+    }
+    const count = this.#batch.push(packed);
+    if (count === 1) void Promise.resolve().then(() => this.#flush());
+    else if (count === MAX_BATCH) this.#flush();
+  }
+
+  #flush(): void {
+    if (this.#batch.length === 0) return;
+    const json = `[${this.#batch.join()}]`;
+    this.#batch = [];
+    this.#cluster.broadcast(this.#topic, json);
+  }
+
   #receive(data: unknown, sender: ClusterMember): unknown {
+    if (!isPacked(data)) return this.#take(data, sender, true);
+    const value = unpack(data);
+    if (!Array.isArray(value)) return this.#take(value, sender, false);
+    for (const message of value) {
+      try {
+        this.#take(message, sender, false);
+      } catch (err) {
+        this.#log.error({ member: sender.id, err }, 'a Socket.IO listener failed');
+      }
+    }
+    return undefined;
+  }
+
+  #take(message: unknown, sender: ClusterMember, isPlain: boolean): unknown {
     const from = sender.id;
-    const message = isPacked(data) ? unpack(data) : data;
     if (!isMessage(message)) return undefined;
     const { type, nsp } = message;
     if (type === TYPE.hello) {
@@ -107,7 +143,7 @@ export class Peers {
       if (this.#older.get(from)?.delete(nsp)) this.#listener.gone(from, nsp);
       return undefined;
     }
-    if (!isPacked(data) && this.#member(from) !== undefined) this.#olderOf(from).add(nsp);
+    if (isPlain && this.#member(from) !== undefined) this.#olderOf(from).add(nsp);
     if (type === TYPE.initialHeartbeat && [...this.#listener.namespaces()].includes(nsp))
       this.#greet(from, TYPE.heartbeat, nsp);
     this.#listener.message(message, from);
