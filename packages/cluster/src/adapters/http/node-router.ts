@@ -1,6 +1,6 @@
 import type { ClientRequest, IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { LimitedLog, MlError, warnUnknownOptions } from '@ml/runtime';
+import { errorCode, LimitedLog, MlError, warnUnknownOptions } from '@ml/runtime';
 import type { Cluster } from '../../api.ts';
 import { ClusterOptionsError } from '../../errors.ts';
 import type { ClusterMember } from '../../members/members.ts';
@@ -244,11 +244,8 @@ function endWith(client: ServerResponse | Duplex, upstream: ClientRequest): bool
 }
 
 function isReset(error: unknown): boolean {
-  return (
-    error instanceof Error &&
-    'code' in error &&
-    (error.code === 'ECONNRESET' || error.code === 'EPIPE')
-  );
+  const code = errorCode(error);
+  return code === 'ECONNRESET' || code === 'EPIPE';
 }
 
 function portInMeta({ meta: { http } }: ClusterMember): number | undefined {
