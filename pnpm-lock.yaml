@@ -802,6 +802,9 @@ importers:
       '@ml/config':
         specifier: workspace:^
         version: link:../config
+      '@ml/gossip':
+        specifier: workspace:^
+        version: link:../gossip
       '@ml/kv':
         specifier: workspace:^
         version: link:../kv

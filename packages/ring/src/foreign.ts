@@ -1,8 +1,11 @@
-import { MlError, type Runtime } from '@ml/runtime';
+import type { Memberlist } from '@ml/gossip';
+import { MlError, type Runtime, sleep } from '@ml/runtime';
 import type { InstanceDesc } from './model/instance.ts';
+import { type Peer, peerOf } from './peers.ts';
 import type { Ring } from './ring.ts';
 
 type Identity = Pick<InstanceDesc, 'id' | 'addr'>;
+type Gossip = Pick<Memberlist, 'self' | 'members'>;
 
 /** The names of the rings of Pyroscope, Mimir, Loki and Tempo: their keys without the prefix. R-53 */
 const RING_NAMES: readonly string[] = [
@@ -45,52 +48,112 @@ const GRPC_PORT = /:909[56]$/;
 const HOST_NAME =
   /pyroscope|mimir|loki|\btempo\b|ingester|distributor|compactor|store-gateway|index-gateway|querier|\bruler\b|alertmanager|live-store|metrics-generator|backend-worker/;
 
+/** Gossip is unordered: a ring entry may arrive before the announcement of the member that wrote it. */
+const ANNOUNCEMENT_MS = 2000;
+
 /**
- * The instances of the ring belong to a Grafana system, and would send this program requests that it cannot answer.
- * Nothing was written. Give the ring another key, observe it, or ask to join all the same.
+ * The ring seems to belong to a Grafana product, which would send this program requests that it cannot answer. Nothing
+ * was written. Use another key, observe the ring, or set `joinForeign`.
  */
 export class ForeignRingError extends MlError<'ML_RING_FOREIGN'> {
   constructor(key: string, { id, addr }: InstanceDesc) {
     super(
       'ML_RING_FOREIGN',
-      `the ring ${JSON.stringify(key)} belongs to a Grafana system, with its instance ${JSON.stringify(id)} at ${addr}: a member would get requests that it cannot answer. Use another key, or only observe the ring (-ring.mode=observer); to be a member all the same, set -ring.join-foreign, in a program joinForeign`,
+      `the ring ${JSON.stringify(key)} seems to belong to a Grafana product, with its instance ${JSON.stringify(id)} at ${addr}: a member would get requests that it cannot answer. Use another key, or only observe the ring (-ring.mode=observer). If that instance is a dead one of yours, forget it. To join anyway, set -ring.join-foreign, in a program joinForeign`,
     );
   }
 }
 
-/** Why this program must not be a member of the ring: it holds an instance of another system. */
-export function foreignRing(ring: Ring, own: Identity): ForeignRingError | undefined {
-  // Heartbeats do not count: those of Mimir may be minutes apart, far beyond our timeout.
-  const other = ring.instances.find((one) => one.id !== own.id && isForeign(ring.key, one, own));
-  return other && new ForeignRingError(ring.key, other);
+/** Keeps an instance out of the rings of Grafana products. R-53 */
+export class ForeignRingGuard {
+  readonly #ring: Ring;
+  readonly #own: Identity;
+  readonly #runtime: Runtime;
+  readonly #gossip: Gossip | undefined;
+  /** Entries that our members wrote, by id. Gossip drops a dead member long before the ring does. */
+  readonly #ours = new Map<string, { readonly addr: string; readonly untilUnixS: number }>();
+
+  constructor(ring: Ring, own: Identity, runtime: Runtime, gossip: Gossip | undefined) {
+    this.#ring = ring;
+    this.#own = own;
+    this.#runtime = runtime;
+    // A member that others cannot recognise must not rely on recognising them.
+    this.#gossip = gossip && peerOf(gossip.self, ring.key).isOurs ? gossip : undefined;
+  }
+
+  /** Why this program must not be a member of the ring, if there is a reason. */
+  async refusal(): Promise<ForeignRingError | undefined> {
+    let found = this.#find();
+    if (found?.isCertain === false) {
+      await sleep(this.#runtime, ANNOUNCEMENT_MS);
+      found = this.#find();
+    }
+    return found && new ForeignRingError(this.#ring.key, found.instance);
+  }
+
+  /** Calls `leave` if the ring turns out to be a product's: a member that starts alone finds its instances later. */
+  async watch(leave: (refusal: ForeignRingError) => Promise<void>): Promise<void> {
+    for await (const _ of this.#ring.changes()) {
+      const refusal = await this.refusal();
+      if (refusal === undefined) continue;
+      this.#runtime.log.error({ ring: this.#ring.name, err: refusal }, 'leaving the ring');
+      await leave(refusal);
+      return;
+    }
+  }
+
+  /** An instance that may be a product's. Its age does not count: Mimir's heartbeats may be minutes apart. */
+  #find(): { readonly instance: InstanceDesc; readonly isCertain: boolean } | undefined {
+    const { key, instances, desc } = this.#ring;
+    const own = this.#own;
+    for (const id of this.#ours.keys()) if (!desc.has(id)) this.#ours.delete(id);
+    const suspects = instances.filter((one) => !this.#isOurs(one) && looksForeign(key, one, own));
+    if (suspects.length === 0) return undefined;
+    if (this.#gossip === undefined) {
+      const instance = suspects.find(({ id }) => id !== own.id);
+      return instance && { instance, isCertain: true };
+    }
+    const peers = this.#gossip.members().map((member) => peerOf(member, key));
+    const theirs = idsOf(peers.filter(({ isOurs }) => !isOurs));
+    const taken = suspects.find(({ id }) => theirs.has(id));
+    if (taken !== undefined) return { instance: taken, isCertain: true };
+    const ours = idsOf(peers.filter(({ isOurs }) => isOurs)).add(own.id);
+    const hasOnlyOurs = peers.every(({ isOurs }) => isOurs);
+    for (const one of suspects) {
+      const { id, addr, heartbeatUnixS } = one;
+      if (ours.has(id)) this.#ours.set(id, { addr, untilUnixS: Number.POSITIVE_INFINITY });
+      // No product runs in this cluster. If one was only unreachable, its next heartbeat reopens the question.
+      else if (hasOnlyOurs && signsOf(one, own) === 0) {
+        this.#ours.set(id, { addr, untilUnixS: heartbeatUnixS });
+      }
+    }
+    const instance = suspects.find((one) => !this.#isOurs(one));
+    return instance && { instance, isCertain: false };
+  }
+
+  #isOurs({ id, addr, heartbeatUnixS }: InstanceDesc): boolean {
+    if (id === this.#own.id && addr === this.#own.addr) return true;
+    const known = this.#ours.get(id);
+    return known?.addr === addr && heartbeatUnixS <= known.untilUnixS;
+  }
+}
+
+function idsOf(peers: readonly Peer[]): Set<string> {
+  return new Set(peers.flatMap(({ ids }) => ids));
 }
 
 /**
  * An entry does not name its program, and both prefix and key can be configured. So under an unusual key it takes two of
- * three signs: the ring's name, the port, the host name. A sign that our own instance shares does not count.
+ * three signs: the ring's name, the port, the host name.
  */
-function isForeign(key: string, { id, addr }: InstanceDesc, own: Identity): boolean {
+function looksForeign(key: string, instance: InstanceDesc, own: Identity): boolean {
   if (FOREIGN_KEYS.has(key)) return true;
-  const signs = [
-    RING_NAMES.includes(key.slice(key.lastIndexOf('/') + 1)),
-    GRPC_PORT.test(addr) && !GRPC_PORT.test(own.addr),
-    HOST_NAME.test(id) && !HOST_NAME.test(own.id),
-  ];
-  return signs.filter(Boolean).length >= 2;
+  const hasName = RING_NAMES.includes(key.slice(key.lastIndexOf('/') + 1));
+  return Number(hasName) + signsOf(instance, own) >= 2;
 }
 
-/** Calls `leave` if the ring turns out to be another system's: a member that starts alone finds its instances later. */
-export async function leaveIfForeign(
-  ring: Ring,
-  own: Identity,
-  { log }: Runtime,
-  leave: (refusal: ForeignRingError) => Promise<void>,
-): Promise<void> {
-  for await (const _ of ring.changes()) {
-    const refusal = foreignRing(ring, own);
-    if (refusal === undefined) continue;
-    log.error({ ring: ring.name, err: refusal }, 'leaving the ring');
-    await leave(refusal);
-    return;
-  }
+/** Counts a product's port and host name. A sign that our own instance shares does not count. */
+function signsOf({ id, addr }: Identity, own: Identity): number {
+  const hasPort = GRPC_PORT.test(addr) && !GRPC_PORT.test(own.addr);
+  return Number(hasPort) + Number(HOST_NAME.test(id) && !HOST_NAME.test(own.id));
 }

@@ -1,3 +1,4 @@
+import type { Memberlist } from '@ml/gossip';
 import type { Codec, Journal, KvClient } from '@ml/kv';
 import { meteredKv } from '@ml/kv/clients';
 import { noMetrics, type Registerer, registererOf, withMetricPrefix } from '@ml/metrics';
@@ -12,7 +13,7 @@ import {
   withoutUndefined,
 } from '@ml/runtime';
 import { JOIN_DEFAULTS } from './defaults.ts';
-import { type ForeignRingError, foreignRing, leaveIfForeign } from './foreign.ts';
+import { type ForeignRingError, ForeignRingGuard } from './foreign.ts';
 import { createAutoForget } from './lifecycle/auto-forget.ts';
 import { createBasicLifecycler } from './lifecycle/basic.ts';
 import { type ClassicLifecyclerOptions, createClassicLifecycler } from './lifecycle/classic.ts';
@@ -50,6 +51,8 @@ export interface RingStore {
   readonly label?: string;
   /** Is told which instances join, leave or change their state. Default: nobody is told. */
   readonly journal?: Pick<Journal, 'add'>;
+  /** Tells our own instances from those of a Grafana product. Default: none is recognised. R-53 */
+  readonly memberlist?: Pick<Memberlist, 'self' | 'members'> | undefined;
   /** A client of the store, whose codecs must include {@link ringCodec}. */
   client(codec: Codec<RingDesc>): KvClient<RingDesc>;
 }
@@ -173,12 +176,16 @@ export async function joinRing(options: JoinRingOptions): Promise<JoinedRing> {
   try {
     const { instance, lifecycler: kind = 'basic', tokenGenerator, tokensStore, flush } = options;
     const identity = { ...kv.identity, zone: '', ...withoutUndefined(instance ?? {}) };
-    const refusal = options.joinForeign === true ? undefined : foreignRing(ring, identity);
+    const guard =
+      options.joinForeign === true
+        ? undefined
+        : new ForeignRingGuard(ring, identity, runtime, kv.memberlist);
+    const refusal = await guard?.refusal();
     if (refusal !== undefined) throw refusal;
     const member = { ...partOf('lifecycler'), identity, tokenGenerator, tokensStore, flush };
     const lifecycler = await register({ ...member, config }, kind, strategy);
     const joined = new FollowedRing(ring, lifecycler, { runtime, strategy });
-    if (options.joinForeign !== true) void joined.leaveIfForeign(identity);
+    void guard?.watch((reason) => joined.leaveBecause(reason));
     return joined;
   } catch (error) {
     await ring.close();
@@ -231,11 +238,9 @@ class FollowedRing implements JoinedRing {
     return ownerOf(this.ring, key, this.#strategy);
   }
 
-  async leaveIfForeign(own: InstanceIdentity): Promise<void> {
-    await leaveIfForeign(this.ring, own, this.#runtime, (refusal) => {
-      this.#refusal = refusal;
-      return this.leave();
-    });
+  async leaveBecause(refusal: ForeignRingError): Promise<void> {
+    this.#refusal = refusal;
+    await this.leave();
   }
 
   async waitingFor(): Promise<string | undefined> {

@@ -1,4 +1,3 @@
-import type { Codec, KvClient } from '@ml/kv';
 import {
   assert,
   type Runtime,
@@ -8,8 +7,13 @@ import {
   withoutUndefined,
 } from '@ml/runtime';
 import { RING_DEFAULTS } from '../defaults.ts';
-import { foreignRing, leaveIfForeign } from '../foreign.ts';
-import { type JoinedRing, type JoinRingOptions, joinRing as joinCurrent } from '../join-ring.ts';
+import { ForeignRingGuard } from '../foreign.ts';
+import {
+  type JoinedRing,
+  type JoinRingOptions,
+  joinRing as joinCurrent,
+  type RingStore,
+} from '../join-ring.ts';
 import type { InstanceOptions } from '../lifecycle/types.ts';
 import { TooFewHealthyInstancesError } from '../lookup/errors.ts';
 import type { Operation } from '../lookup/operation.ts';
@@ -88,7 +92,7 @@ export function createRing(
 export interface RingMembershipOptions
   extends Omit<InstanceOptions, 'name' | 'client'>,
     Pick<JoinRingOptions, 'config' | 'joinForeign'> {
-  readonly kv: { client(codec: Codec<RingDesc>): KvClient<RingDesc> };
+  readonly kv: Pick<RingStore, 'client' | 'memberlist'>;
   readonly name?: string;
 }
 
@@ -137,7 +141,10 @@ async function joinWithIdentity(options: RingMembershipOptions): Promise<RingMem
   const leave = async (): Promise<void> => await lifecycler?.close();
   const close = (): Promise<void> => leave().finally(() => ring.close());
   try {
-    const refusal = joinForeign ? undefined : foreignRing(ring, identity);
+    const guard = joinForeign
+      ? undefined
+      : new ForeignRingGuard(ring, identity, runtime, kv.memberlist);
+    const refusal = await guard?.refusal();
     if (refusal !== undefined) throw refusal;
     const { tokenGenerator, tokensStore, flush } = options;
     lifecycler = await createLifecycler({
@@ -147,7 +154,7 @@ async function joinWithIdentity(options: RingMembershipOptions): Promise<RingMem
       tokensStore,
       flush,
     });
-    if (!joinForeign) void leaveIfForeign(ring, identity, runtime, leave);
+    void guard?.watch(leave);
     await lifecycler.waitActive(waiting);
     return { ring, lifecycler, close, [Symbol.asyncDispose]: close };
   } catch (error) {

@@ -64,11 +64,15 @@ export async function forget(
     }
     const objections = force ? [] : objectionsTo(watch, ring, forgotten);
     if (objections.length > 0) {
+      const more = objections.length - MAX_OBJECTIONS;
       throw new ProblemError({
         status: 409,
         title: 'Nothing was forgotten',
-        detail: objections.slice(0, MAX_OBJECTIONS).join(' '),
-        next: 'A live instance would be missing from the ring until its next heartbeat. Stop it first, or send force: true (--force in a terminal).',
+        detail: [
+          ...objections.slice(0, MAX_OBJECTIONS),
+          ...(more > 0 ? [`${more} more may be alive.`] : []),
+        ].join(' '),
+        next: 'A live instance would be missing from the ring until its next heartbeat. Stop it and wait until gossip declares it dead, or send force: true (--force on the command line).',
       });
     }
     return desc?.filter(({ id }) => !wanted.has(id));

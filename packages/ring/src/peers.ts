@@ -1,0 +1,36 @@
+import { decodeZoneMeta, type Member } from '@ml/gossip';
+import { decodeUtf8 } from '@ml/wire';
+
+/** A gossip member, as far as it tells who wrote a ring's entries. */
+export interface Peer {
+  /** It runs ml-server or `joinCluster`. Grafana products publish no such metadata. K-60 */
+  readonly isOurs: boolean;
+  /** The instance ids that it may have in the ring. */
+  readonly ids: readonly string[];
+}
+
+const JOIN_CLUSTER = 0xc1;
+const ML_SERVER = 0x5b;
+/** In the metadata of ml-server, the ring's key and the instance id follow this many settings. */
+const SETTINGS = 8;
+const RANDOM_SUFFIX = /-[0-9a-f]{8}$/;
+
+/** What a member's name and metadata say about its place in the ring at `key`. */
+export function peerOf({ name, meta }: Pick<Member, 'name' | 'meta'>, key: string): Peer {
+  const { rest } = decodeZoneMeta(meta);
+  const values = rest[0] === ML_SERVER ? arrayIn(rest) : undefined;
+  const [itsKey, id] = values?.slice(SETTINGS) ?? [];
+  if (typeof id === 'string') return { isOurs: true, ids: itsKey === key ? [id] : [] };
+  return {
+    isOurs: values !== undefined || rest[0] === JOIN_CLUSTER,
+    ids: [name, name.replace(RANDOM_SUFFIX, '')],
+  };
+}
+
+function arrayIn(json: Uint8Array): readonly unknown[] | undefined {
+  try {
+    return JSON.parse(decodeUtf8(json));
+  } catch (_damaged) {
+    return undefined;
+  }
+}
