@@ -1,5 +1,5 @@
 import { issueAdvice, issueCause, issueTitle } from '../contract/issue-words.ts';
-import type { ClusterView, Issue, MemberView } from '../contract/schema.ts';
+import type { ClusterView, InstanceView, Issue, MemberView } from '../contract/schema.ts';
 import { span } from './clocks.ts';
 import type { Check, Diagnosis } from './diagnosis.ts';
 import type { Problem } from './problems.ts';
@@ -8,6 +8,7 @@ import type { Problem } from './problems.ts';
 export interface NodeView {
   readonly cluster: ClusterView;
   readonly members: readonly MemberView[];
+  readonly instances: readonly InstanceView[];
   /** Its clock minus ours, in milliseconds. */
   readonly clockMs: number;
   /** {@link clockMs} may be off by half of this. */
@@ -22,32 +23,47 @@ const MIN_SILENCE_MS = 60_000;
 
 /** Compares what the nodes of a cluster say. Names the cause that has to be repaired first. */
 export function examineCluster(nodes: readonly NodeView[]): Diagnosis {
+  const uncompared = nodes.length < 2 ? 'not checked, it takes two nodes' : undefined;
+  const isEmpty = nodes.every(({ instances }) => instances.length === 0);
   const looks = [
-    { what: 'membership', well: 'the nodes are in one cluster', problem: splitProblem(nodes) },
+    {
+      what: 'membership',
+      well: 'the nodes are in one cluster',
+      unknown: uncompared,
+      problem: splitProblem(nodes),
+    },
     {
       what: 'joins',
       well: 'no node is isolated',
       problem: issueProblem(nodes, ['unreachable', 'alone']),
     },
-    { what: 'clocks', well: 'agree', problem: clockProblem(nodes) },
-    { what: 'links', well: 'each node reaches the others', problem: linkProblem(nodes) },
+    { what: 'clocks', well: 'agree', unknown: uncompared, problem: clockProblem(nodes) },
+    {
+      what: 'links',
+      well: 'each node reaches the others',
+      unknown: uncompared ?? youthOf(nodes),
+      problem: linkProblem(nodes),
+    },
     {
       what: 'settings',
       well: 'are the same',
+      unknown: uncompared,
       problem: settingsProblem(nodes) ?? ringKeyProblem(nodes),
     },
     {
       what: 'instances',
       well: 'are distinct and up',
+      unknown: isEmpty ? 'not checked, the ring has none' : undefined,
       problem:
         sharedIdProblem(nodes) ??
+        unregisteredProblem(nodes) ??
         issueProblem(nodes, ['address', 'gone', 'stuck', 'silent', 'suspected']),
     },
   ];
   const checks = looks.map(
-    ({ what, well, problem }): Check =>
+    ({ what, well, unknown, problem }): Check =>
       problem === undefined
-        ? { what, result: 'ok', detail: well }
+        ? { what, result: unknown === undefined ? 'ok' : 'unknown', detail: unknown ?? well }
         : { what, result: 'wrong', detail: problem.cause },
   );
   return { problem: looks.find(({ problem }) => problem !== undefined)?.problem, checks };
@@ -159,6 +175,22 @@ function sharedIdProblem(nodes: readonly NodeView[]): Problem | undefined {
   };
 }
 
+/** A member whose own instance is missing, which is what leaving a product's ring looks like. */
+function unregisteredProblem(nodes: readonly NodeView[]): Problem | undefined {
+  const node = nodes.find(({ cluster: { instance, ring, rings }, instances }) => {
+    const isListed =
+      ring.key === rings[0]?.key && !ring.settings?.some(({ name }) => name === 'excluded zones');
+    return isListed && instance !== undefined && !instances.some(({ id }) => id === instance);
+  });
+  if (node === undefined) return undefined;
+  const { self, instance, ring } = node.cluster;
+  return {
+    type: 'unregistered',
+    cause: `the instance ${instance} of ${self} is not in the ring ${ring.key}`,
+    fix: 'Its /ready and its log say why. If the ring is that of a Grafana product, use another -ring.key or -ring.mode=observer.',
+  };
+}
+
 /** Two nodes that both have an instance and match; none if there are no such two. */
 function pairOf(
   nodes: readonly NodeView[],
@@ -186,7 +218,21 @@ function isSilent({ cluster, members }: NodeView, member: MemberView): boolean {
   }
   const { now, startedAt } = cluster;
   const heardAt = Math.max(member.rttAt ?? 0, startedAt, member.rttAt ? 0 : (member.since ?? 0));
-  return now - heardAt > Math.max(MIN_SILENCE_MS, MISSED_TURNS * members.length * 1000);
+  return now - heardAt > silenceMs(members);
+}
+
+function silenceMs(members: readonly MemberView[]): number {
+  return Math.max(MIN_SILENCE_MS, MISSED_TURNS * members.length * 1000);
+}
+
+/** Why links cannot be judged yet: a node has just started, and has no ack from some member so far. */
+function youthOf(nodes: readonly NodeView[]): string | undefined {
+  const young = nodes.find(
+    ({ cluster: { self, now, startedAt }, members }) =>
+      now - startedAt <= silenceMs(members) &&
+      members.some(({ name, state, rttAt }) => name !== self && state === 'alive' && !rttAt),
+  );
+  return young && `not checked, ${young.cluster.self} has not probed every member yet`;
 }
 
 /** Whether a node has had a recent answer of a member. */

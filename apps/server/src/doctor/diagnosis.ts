@@ -9,7 +9,7 @@ export interface Check {
   readonly detail: string;
 }
 
-/** What a doctor has found. Without a problem all is well. */
+/** What a doctor has found. No problem is not proof of health while a check is `unknown`. */
 export interface Diagnosis {
   readonly problem: Problem | undefined;
   readonly checks: readonly Check[];
@@ -17,15 +17,18 @@ export interface Diagnosis {
 
 const MARKS = { ok: 'ok     ', wrong: 'WRONG  ', unknown: '?      ' } as const;
 
-/** The checks, then the cause and the fix. `well` is said if there is no problem. */
+/** The checks, then the cause and the fix. `well` is said only if every check has passed. */
 export function diagnosisText({ problem, checks }: Diagnosis, well: string): string {
   const lines = checks.map(({ what, result, detail }) =>
     // What is wrong names the address itself.
     result === 'wrong' ? `${MARKS.wrong}${detail}` : `${MARKS[result]}${what}: ${detail}`,
   );
+  const unknown = checks.filter(({ result }) => result === 'unknown').map(({ what }) => what);
+  const verdict =
+    unknown.length === 0
+      ? `All is well: ${well}.`
+      : `No problem found, but this could not be checked: ${[...new Set(unknown)].join(', ')}.`;
   const end =
-    problem === undefined
-      ? [`All is well: ${well}.`]
-      : [`Cause: ${problem.cause}.`, `Fix:   ${problem.fix}`];
+    problem === undefined ? [verdict] : [`Cause: ${problem.cause}.`, `Fix:   ${problem.fix}`];
   return [...lines, '', ...end, ''].map(printable).join('\n');
 }

@@ -49,6 +49,18 @@ describe('the verbs', () => {
     });
   });
 
+  test('ring show says that a ring is empty, and refuses one that does not exist', async () => {
+    await withPages(async (app, cluster) => {
+      await cluster.during(Promise.all(cluster.members.map(({ member }) => member.ring?.leave())));
+      await cluster.runtime.runFor(2000);
+      expect(await run(app, 'ring show')).toEqual({
+        code: 0,
+        text: 'Ring ml has no instances: its key collectors/ml-ring is empty or missing on a.\nThis node knows no other ring.\n',
+      });
+      await expect(run(app, 'ring show --ring=other')).rejects.toThrow('has no ring "other"');
+    });
+  });
+
   test('ring owner names who holds a key; options may stand anywhere, with one dash or two', async () => {
     await withPages(async (app) => {
       const { text } = await run(app, 'ring owner -hash=token 0x10');

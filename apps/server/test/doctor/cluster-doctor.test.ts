@@ -3,20 +3,22 @@ import { describe, expect, test } from 'vitest';
 import { readCommand } from '../../src/cli/command.ts';
 import { ApiClient } from '../../src/cli/verbs/api-client.ts';
 import type { ServerConfig } from '../../src/config/server-config.ts';
+import { diagnosisText } from '../../src/doctor/diagnosis.ts';
 import { SimCluster } from '../support/cluster.ts';
 import { pagesOf } from '../support/pages.ts';
 
 interface Mistake {
   /** The configuration of the third node. */
   readonly third?: PartialConfig<ServerConfig>;
+  readonly first?: PartialConfig<ServerConfig>;
   readonly clockSkewMs?: number;
   readonly arrange?: (cluster: SimCluster) => void;
 }
 
 /** Runs `doctor cluster` against three nodes, the first of which is asked for the others. */
-async function diagnose({ third = {}, clockSkewMs = 0, arrange }: Mistake, args = '') {
+async function diagnose({ first = {}, third = {}, clockSkewMs = 0, arrange }: Mistake, args = '') {
   await using cluster = new SimCluster();
-  cluster.add('a');
+  cluster.add('a', { config: first });
   cluster.add('b');
   cluster.add('c', { config: third, clockSkewMs });
   await cluster.start();
@@ -45,14 +47,35 @@ async function diagnose({ third = {}, clockSkewMs = 0, arrange }: Mistake, args 
   };
   const api = new ApiClient({ url: 'http://10.0.0.1:4040', fetch });
   const code = await verb.run({ ...call, api, terminal });
-  return { code, ...JSON.parse(text) };
+  const diagnosis = JSON.parse(text);
+  return { code, ...diagnosis, text: diagnosisText(diagnosis, 'yes') };
 }
 
 describe('the cluster doctor', () => {
   test('finds nothing where all is well', async () => {
-    const { code, problem, checks } = await diagnose({});
+    const { code, problem, checks, text } = await diagnose({});
+    expect(text).toContain('All is well');
     expect([code, problem]).toEqual([0, undefined]);
     expect(checks[0].detail).toBe('3 have answered');
+  });
+
+  test('says what it could not check when one node answers', async () => {
+    const { code, text } = await diagnose({ first: { ring: { mode: 'observer', key: 'none' } } });
+    expect(code).toBe(0);
+    expect(text).toContain('no view from b, c;');
+    expect(text).toContain(
+      'could not be checked: nodes, members, membership, clocks, links, settings, instances.',
+    );
+  });
+
+  test('finds a member whose instance is not in its ring', async () => {
+    const { code, problem } = await diagnose({
+      arrange: ({ members: [a] }) => void a?.member.ring?.leave(),
+    });
+    expect([code, problem.cause]).toEqual([
+      1,
+      'the instance a of a is not in the ring collectors/ml-ring',
+    ]);
   });
 
   test('finds clusters that should be one', async () => {

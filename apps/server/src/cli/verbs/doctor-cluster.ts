@@ -7,6 +7,7 @@ import { exitCodes, type Verb } from './verb.ts';
 
 /** Instances of the ring that are asked. */
 const MAX_INSTANCES = 50;
+const MAX_NAMED = 5;
 
 export const doctorCluster: Verb = {
   name: 'doctor cluster',
@@ -16,6 +17,7 @@ export const doctorCluster: Verb = {
     'Asks the node of --url, those at the URLs given, and the ml-servers in its',
     'ring. Finds separate clusters, clock skew, broken links, settings that',
     'differ, and instances that clash or are down. Exit code 1 means a finding.',
+    'What could not be checked is marked with ?, and the exit code stays 0.',
   ],
   run: async ({ api, args, terminal, options }) => {
     const { ring } = options;
@@ -23,7 +25,7 @@ export const doctorCluster: Verb = {
     // The addresses in a product's ring are gRPC ports.
     const isOurs =
       first.cluster.ring.settings?.some(({ source }) => source.startsWith('product')) !== true;
-    const instances = isOurs ? await api.get<readonly InstanceView[]>('/instances', { ring }) : [];
+    const instances = isOurs ? first.instances : [];
     const urls = new Set([
       ...args,
       ...instances.slice(0, MAX_INSTANCES).map(({ addr }) => `http://${addr}`),
@@ -48,7 +50,8 @@ export const doctorCluster: Verb = {
         node,
       ]),
     );
-    const examined = examineCluster([...byName.values()]);
+    const nodes = [...byName.values()];
+    const examined = examineCluster(nodes);
     const { checks } = examined;
     const mute = unasked.find(({ result }) => result === 'wrong');
     const fix =
@@ -58,12 +61,23 @@ export const doctorCluster: Verb = {
       byName.size > 1
         ? { what: 'nodes', result: 'ok', detail: `${byName.size} have answered` }
         : { what: 'nodes', result: 'unknown', detail: 'only one has answered: nothing to compare' };
-    const diagnosis = { problem, checks: [asked, ...unasked, ...checks] };
-    const well = 'the nodes that have answered agree';
+    const diagnosis = { problem, checks: [asked, ...unasked, ...unseen(nodes), ...checks] };
+    const well = 'all members have answered and agree';
     terminal.write(options.json ? json(diagnosis) : diagnosisText(diagnosis, well));
     return problem === undefined ? exitCodes.done : exitCodes.failed;
   },
 };
+
+/** Live members whose own view is missing from the comparison. */
+function unseen(nodes: readonly NodeView[]): readonly Check[] {
+  const alive = nodes.flatMap(({ members }) => members.filter(({ state }) => state === 'alive'));
+  const names = new Set(alive.map(({ name }) => name));
+  for (const { cluster } of nodes) names.delete(cluster.self);
+  if (names.size === 0) return [];
+  const more = names.size > MAX_NAMED ? ` and ${names.size - MAX_NAMED} more` : '';
+  const detail = `no view from ${[...names].slice(0, MAX_NAMED).join(', ')}${more}; pass the URLs of those that run ml-server`;
+  return [{ what: 'members', result: 'unknown', detail }];
+}
 
 async function viewOf(api: ApiClient, ring: string | undefined): Promise<NodeView> {
   const before = Date.now();
@@ -74,5 +88,6 @@ async function viewOf(api: ApiClient, ring: string | undefined): Promise<NodeVie
     clockMs: cluster.now - (before + after) / 2,
     roundTripMs: after - before,
     members: await api.get<readonly MemberView[]>('/members'),
+    instances: await api.get<readonly InstanceView[]>('/instances', { ring }),
   };
 }

@@ -32,9 +32,14 @@ export function ringText(cluster: ClusterView, instances: readonly InstanceView[
   const { now, ring, total, healthy, assumed, issues } = cluster;
   const troubles = issues.flatMap((issue) => issueLines(issue, now));
   if (total === 0) {
-    const others = cluster.rings.map(({ name }) => name).filter((name) => name !== ring.name);
-    const hint = others.length === 0 ? '' : ` Other rings: ${others.join(', ')}.`;
-    return lines([`Ring ${ring.name} has no instances.${hint}`, ...troubles]);
+    const others = cluster.rings.filter(({ key }) => key !== ring.key).map(({ name }) => name);
+    return lines([
+      `Ring ${ring.name} has no instances: its key ${ring.key} is empty or missing on ${cluster.self}.`,
+      others.length === 0
+        ? 'This node knows no other ring.'
+        : `Other rings, for --ring: ${others.join(', ')}.`,
+      ...troubles,
+    ]);
   }
   const settings = (ring.settings ?? []).map((one) => [
     one.name,
