@@ -10,21 +10,28 @@ import { recognise } from './product.ts';
  * @throws {ConfigError} for manifests that hold no such file, or several
  */
 export function unwrap(text: string): string {
-  if (!/^\s*"?kind"?: *"?(ConfigMap|Secret)\b/m.test(text)) {
+  if (!/(^|[{,]) *"?kind"?: *["']?(ConfigMap|Secret)\b/m.test(text)) {
     // Tempo repeats the request in its first line.
-    return text.replace(/^GET \/status\/config.*/, '');
+    return withoutEmptyDocument(text.replace(/^GET \/status\/config.*/, ''));
   }
   const manifests = looseDocuments(text).flatMap((one): readonly unknown[] =>
     isRecord(one) && Array.isArray(one['items']) ? one['items'] : [one],
   );
   const files = manifests.flatMap(filesIn).filter((file) => productIn(file.text) !== undefined);
   const [file] = files;
-  if (file !== undefined && files.every((other) => other.text === file.text)) return file.text;
+  if (file !== undefined && files.every((other) => other.text === file.text))
+    return withoutEmptyDocument(file.text);
   throw fault(
     file === undefined
-      ? 'these Kubernetes manifests hold no configuration of Pyroscope, Mimir, Loki or Tempo'
+      ? "these Kubernetes manifests hold no configuration that identifies Pyroscope, Mimir, Loki or Tempo. If the chart passes flags instead, as Pyroscope's does, give -product.config the URL of a distributor"
       : `these Kubernetes manifests hold several configurations: ${files.map(({ name }) => name).join(', ')}; pass one of them`,
   );
+}
+
+/** Templates often end in a separator, and the products read only the first document. */
+function withoutEmptyDocument(text: string): string {
+  const trimmed = text.trimEnd();
+  return trimmed.endsWith('\n---') ? trimmed.slice(0, -'---'.length) : text;
 }
 
 /** Whose file this is. Its variables need not be expanded: how to expand them depends on the answer. */
@@ -38,10 +45,12 @@ export function parseYaml(text: string, where = ''): unknown {
   const document = parseDocument(text, { lineCounter, merge: true, prettyErrors: false });
   const faults = syntaxFaults(document).map(({ offset, message }) => {
     const { line, col } = lineCounter.linePos(offset);
+    const hasVariable = text.slice(offset - 1, offset + 1) === '${';
+    const hint = hasVariable ? '. To replace variables, add -config.expand-env' : '';
     return {
       source: 'yaml',
       line,
-      message: `${where}line ${line}, column ${col}: ${message}`,
+      message: `${where}line ${line}, column ${col}: ${message}${hint}`,
     } as const;
   });
   if (faults.length > 0) throw new ConfigError(faults);
