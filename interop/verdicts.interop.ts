@@ -1,11 +1,7 @@
-import { randomInt } from 'node:crypto';
-
-import { Operation } from '@ml/ring';
-import { InstanceDesc, RingDesc, TOKEN_SPACE, Tokens } from '@ml/ring/model';
+import { RingDesc, TOKEN_SPACE } from '@ml/ring/model';
 import { type Random, seededRandom } from '@ml/runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
-import { readConfig, readFlags } from '../apps/server/src/cli/read-config.ts';
 import {
   type Case,
   judgeKeys,
@@ -13,19 +9,19 @@ import {
   judgeRestarts,
 } from '../apps/server/src/verdicts/judgement.ts';
 import { ownersOf } from '../apps/server/src/verdicts/owners-view.ts';
-import { rulesOf } from '../apps/server/src/watch/ring-rules.ts';
-import { inspect } from '../apps/server/src/watch/ring-watch.ts';
 import { BUILD_LIMIT_MS, goBinary } from './harness/build.ts';
-import { maskOperation, type OracleConfig, RingOracle } from './harness/ring-oracle.ts';
-
-/** Ring states for each product. `ML_VERDICT_RINGS=1000` for a long run; `ML_VERDICT_SEED` repeats one. */
-const RINGS = Number(process.env['ML_VERDICT_RINGS'] ?? 60);
-const seed = Number(process.env['ML_VERDICT_SEED'] ?? randomInt(2 ** 32));
-const LIMIT_MS = 900_000;
-const SILENT_S = 7200;
-
-const mask = (...operation: Parameters<typeof Operation.of>): string =>
-  maskOperation(Operation.of(...operation).mask).name;
+import { RingOracle } from './harness/ring-oracle.ts';
+import {
+  caseOf,
+  changed,
+  LIMIT_MS,
+  mask,
+  RINGS,
+  randomConfig,
+  randomRing,
+  ringBlock,
+  seed,
+} from './harness/verdict-states.ts';
 
 /** A ring as the product's source opens and asks it, written down apart from the server's tables. */
 interface Use {
@@ -145,6 +141,37 @@ test('the owners of a key in a tenant’s shard, beside read-only instances, are
   }
 });
 
+test('Mimir’s queries skip instances that are read-only for longer than the lookback, as in dskit', {
+  timeout: LIMIT_MS,
+}, async () => {
+  const read = mask(['ACTIVE', 'PENDING']);
+  const shards = [{ tenant: 'shop', size: 0, lookbackMs: 13 * 3_600_000 }];
+  for (let i = 0; i < RINGS; i++) {
+    const random = seededRandom(seed).fork(`read-only ${i}`);
+    const config = randomConfig(random, false);
+    const nowUnixS = Math.floor(Date.now() / 1000);
+    const times = [0, nowUnixS - 12 * 3600, nowUnixS - 14 * 3600];
+    const desc = RingDesc.of(
+      randomRing(random).instances.map((one) =>
+        one.with({
+          readOnly: random.int(3) === 0,
+          readOnlyUpdatedUnixS: times[random.int(3)] ?? 0,
+        }),
+      ),
+    );
+    const ring = caseOf({ ingester: { ring: ringBlock(config) } }, 'collectors/ring', desc);
+    await oracle.ask({ type: 'open', desc, config, keys: [] });
+    const { lines = [] } = await oracle.ask(
+      { type: 'shards', operations: [read], shards, nowUnixMs: ring.unixMs },
+      true,
+    );
+    expect(
+      judgeQueries(ring, () => false),
+      `state ${i} of seed ${seed}`,
+    ).toBe(lines.at(-1)?.includes(': !') === false);
+  }
+});
+
 async function compare(use: Use, random: Random, what: string): Promise<void> {
   const drawn = randomConfig(random, false);
   const config = { ...drawn, ignoreUnhealthy: use.needsOne?.(drawn.replicationFactor) === true };
@@ -234,61 +261,4 @@ function ownerLine(ring: Case, token: number, tenant?: string): readonly string[
   return healthy < needed
     ? undefined
     : walk.flatMap((step) => ('replica' in step && step.healthy ? step.id : []));
-}
-
-/** The ring as a node judges it that was given this running configuration. */
-function caseOf(yaml: object, key: string, desc: RingDesc): Case {
-  const flags = readFlags(['-product.config=http://distributor']);
-  const { config, knowledge } = readConfig(flags, {}, JSON.stringify(yaml, undefined, 1));
-  const evidence = { told: [], hasZones: true, periodMs: undefined, hasPartitionRing: false };
-  const rules = rulesOf(key, config.ring, knowledge, evidence);
-  const unixMs = Date.now();
-  return { rules, unixMs, inspection: inspect(desc, rules, unixMs) };
-}
-
-function ringBlock(config: OracleConfig): object {
-  return {
-    replication_factor: config.replicationFactor,
-    zone_awareness_enabled: config.zoneAwarenessEnabled,
-    heartbeat_timeout: `${config.heartbeatTimeoutMs}ms`,
-  };
-}
-
-function randomConfig(random: Random, ignoreUnhealthy: boolean): OracleConfig {
-  return {
-    replicationFactor: [1, 2, 3, 3, 3, 5][random.int(6)] ?? 3,
-    zoneAwarenessEnabled: random.int(2) === 0,
-    heartbeatTimeoutMs: 600_000,
-    excludedZones: [],
-    ignoreUnhealthy,
-  };
-}
-
-/** Up to 12 instances, from all healthy to a third in trouble or in a rollout. Healthy heartbeats are up to 2 minutes old. */
-function randomRing(random: Random): RingDesc {
-  const nowUnixS = Math.floor(Date.now() / 1000);
-  const zones = [1, 2, 3, 3, 3, 5][random.int(6)] ?? 3;
-  const troublePercent = [0, 8, 15, 35][random.int(4)] ?? 0;
-  const tokens = 1 + random.int(6);
-  return RingDesc.of(
-    Array.from({ length: 1 + random.int(12) }, (_, i) => {
-      const trouble = random.int(100) < troublePercent ? random.int(6) : -1;
-      return InstanceDesc.of({
-        id: `instance-${i}`,
-        addr: `10.0.0.${i}:9095`,
-        zone: `zone-${i % zones}`,
-        state: (['LEAVING', 'LEAVING', 'JOINING', 'PENDING'] as const)[trouble] ?? 'ACTIVE',
-        heartbeatUnixS: nowUnixS - (trouble === 0 || trouble > 3 ? SILENT_S : random.int(120)),
-        tokens: Tokens.of(Array.from({ length: tokens }, () => random.int(TOKEN_SPACE))),
-      });
-    }),
-  );
-}
-
-function changed(
-  desc: RingDesc,
-  isChosen: (one: InstanceDesc) => boolean,
-  change: Parameters<InstanceDesc['with']>[0],
-): RingDesc {
-  return RingDesc.of(desc.instances.map((one) => (isChosen(one) ? one.with(change) : one)));
 }

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { Operation, Read, Reporting, ringCodec, Write, WriteNoExtend } from '@ml/ring';
 import { RingDesc } from '@ml/ring/model';
+import { PartitionRingDesc, partitionRingCodec } from '@ml/ring/partition';
 import { Deferred } from '@ml/runtime';
 
 import { goBinary } from './build.ts';
@@ -75,6 +76,14 @@ export type OracleRequest =
       readonly type: 'shards';
       readonly operations: readonly string[];
       readonly shards: readonly WantedShard[];
+      readonly nowUnixMs: number;
+    }
+  | {
+      readonly type: 'partitions';
+      readonly partitions: PartitionRingDesc;
+      readonly operation: string;
+      /** None: the whole ring. */
+      readonly shards: readonly [] | readonly [WantedShard];
       readonly nowUnixMs: number;
     }
   | { readonly type: 'token-ranges'; readonly ids: readonly string[] }
@@ -168,7 +177,7 @@ export class RingOracle implements AsyncDisposable {
 }
 
 function encodeRings(_key: string, value: unknown): unknown {
-  return value instanceof RingDesc
-    ? Buffer.from(ringCodec.encode(value)).toString('base64')
-    : value;
+  const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
+  if (value instanceof PartitionRingDesc) return base64(partitionRingCodec.encode(value));
+  return value instanceof RingDesc ? base64(ringCodec.encode(value)) : value;
 }

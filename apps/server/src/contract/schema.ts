@@ -137,6 +137,7 @@ export const clusterSchema = z
       product: z.string().optional().describe('The Grafana product that it is known to belong to.'),
       operation: operationSchema.optional(),
       strategy: strategySchema.optional(),
+      partitions: z.string().optional().describe('Key of the partition ring that it owns.'),
       settings: z.array(settingSchema).optional().describe('What it is judged by, with sources.'),
       version: z.string().describe('Changes with the tokens; the ETag of /tokens without quotes.'),
     }),

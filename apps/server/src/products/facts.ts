@@ -49,10 +49,17 @@ export interface RingFacts {
   readonly reads?: ReadStates | undefined;
   /** The key, with its prefix, of the partition ring whose owners these instances are. */
   readonly partitions?: string | undefined;
+  /**
+   * Queriers skip pending partitions, and partitions and instances that stopped taking writes longer ago than this.
+   * Absent: they skip none.
+   */
+  readonly lookbackMs?: number | undefined;
   /** Writes go to the tenant's shuffle shard, whose default size is here. */
   readonly shardSize?: Place | undefined;
   /** The Helm chart sets the factor with a flag, so a file that omits it proves nothing. */
   readonly hasHelmFactor?: boolean;
+  /** Its YAML path follows the product's naming, but is unconfirmed: finding no timeout there proves nothing. */
+  readonly hasGuessedPath?: boolean;
 }
 
 /** A product's configuration, as its table of facts may ask it. */
@@ -60,6 +67,7 @@ export interface Settings {
   /** The value of the flag, or else of the YAML key, as a string. */
   text(place: Place): string | undefined;
   bool(place: Place): boolean | undefined;
+  durationMs(place: Place): number | undefined;
   /** Whether the file has this key, even without a value. */
   has(yaml: string): boolean;
   /** The scalars below a YAML path, and the flags with a prefix, by the rest of their names in snake case. */
@@ -74,13 +82,19 @@ export interface ProductFacts {
   readonly marks: readonly string[];
   /** The route of its running configuration. */
   readonly configRoute: string;
-  /** The tenant of all data when multi-tenancy is off, and the setting that turns it on. */
-  readonly tenancy: { readonly tenant: string; readonly place: Place; readonly isOn: boolean };
+  /** The tenant of all data when multi-tenancy is off, and the settings that each turn it on. */
+  readonly tenancy: {
+    readonly tenant: string;
+    readonly places: readonly Place[];
+    readonly isOn: boolean;
+  };
   /** Its rings, the one that takes the data first. */
   rings(settings: Settings): readonly RingFacts[];
   /** Where a setting comes from that a ring does not set itself: another place, or another default. */
   inherited?(ring: RingFacts, name: SettingName, settings: Settings): Place | string | undefined;
 }
+
+export const HOUR_MS = 3_600_000;
 
 /** What most rings have. */
 const USUAL = {
@@ -95,6 +109,14 @@ const USUAL = {
 /** A row of a table: a ring that only lists its processes, unless `facts` say otherwise. */
 export function ring(name: string, places: Places, facts: Partial<RingFacts> = {}): RingFacts {
   return { ...USUAL, name, key: name, places, ...facts };
+}
+
+/** The default shard size of a component, in the `limits` block of Mimir and Pyroscope. */
+export function shardSizeOf(component: string): Place {
+  return {
+    yaml: `limits.${component.replaceAll('-', '_')}_tenant_shard_size`,
+    flag: `${component}.tenant-shard-size`,
+  };
 }
 
 /** The settings of a ring with one block. `more` are those that not every ring has. */

@@ -1,5 +1,6 @@
 import {
   flat,
+  HOUR_MS,
   lifecycler,
   type Place,
   type ProductFacts,
@@ -29,7 +30,7 @@ export const loki: ProductFacts = {
   title: 'Loki',
   marks: ['schema_config', 'storage_config', 'limits_config', 'pattern_ingester', 'common.ring'],
   configRoute: '/config',
-  tenancy: { tenant: 'fake', place: { yaml: 'auth_enabled', flag: 'auth.enabled' }, isOn: true },
+  tenancy: { tenant: 'fake', places: [{ yaml: 'auth_enabled', flag: 'auth.enabled' }], isOn: true },
   rings: (settings) => [
     ring('ingester', INGESTERS, {
       key: 'ring',
@@ -37,7 +38,7 @@ export const loki: ProductFacts = {
       periodMs: 5000,
       hash: 'tenant-labels',
       reads: READ,
-      ...writesOf(settings),
+      ...ingestionOf(settings),
     }),
     ring('distributor', flat('distributor.ring', 'distributor.ring.'), { periodMs: 5000 }),
     // These two only elect leaders, by one fixed token.
@@ -78,17 +79,35 @@ function listed(name: string, yaml: string): RingFacts {
   return ring(name, lifecycler(yaml, `${name}.`), { factor: 3, periodMs: 5000 });
 }
 
-/** When distributors write to Kafka only, the ingesters own its partitions. */
-function writesOf(settings: Settings): Partial<RingFacts> {
-  const yaml = 'distributor.ingester_writes_enabled';
-  if (settings.bool({ yaml, flag: 'distributor.ingester-writes-enabled' }) !== false) {
-    return { strategy: 'quorum' };
-  }
+/** With Kafka, the ingesters own its partitions. Writes and queries each switch to them with a setting of their own. */
+function ingestionOf(settings: Settings): Partial<RingFacts> {
+  const writesDirectly =
+    settings.bool({
+      yaml: 'distributor.ingester_writes_enabled',
+      flag: 'distributor.ingester-writes-enabled',
+    }) !== false;
+  const readsPartitions = settings.bool({
+    yaml: 'querier.query_partition_ingesters',
+    flag: 'querier.query-partition-ingesters',
+  });
+  if (writesDirectly && readsPartitions !== true) return { strategy: 'quorum' };
   const prefix = settings.text({
     yaml: 'ingester.kafka_ingestion.partition_ring.kvstore.prefix',
     flag: 'ingester.partition-ring.prefix',
   });
-  return { partitions: `${prefix ?? 'collectors/'}ingester-partitions-key` };
+  const withinMs = settings.durationMs({
+    yaml: 'querier.query_ingesters_within',
+    flag: 'querier.query-ingesters-within',
+  });
+  return {
+    strategy: writesDirectly ? 'quorum' : 'list',
+    partitions: `${prefix ?? 'collectors/'}ingester-partitions-key`,
+    lookbackMs: withinMs ?? 3 * HOUR_MS,
+    shardSize: {
+      yaml: 'limits_config.ingestion_partitions_tenant_shard_size',
+      flag: 'limits.ingestion-partition-tenant-shard-size',
+    },
+  };
 }
 
 /** As `applyDynamicConfig` in Loki. */

@@ -1,4 +1,23 @@
-import { flat, type ProductFacts, type RingFacts, ring, type Settings } from './facts.ts';
+import {
+  flat,
+  HOUR_MS,
+  type Place,
+  type ProductFacts,
+  type RingFacts,
+  ring,
+  type Settings,
+  shardSizeOf,
+} from './facts.ts';
+
+const SHARD_SIZE: Place = {
+  yaml: 'limits.ingestion_partitions_tenant_shard_size',
+  flag: 'ingest-storage.ingestion-partition-tenant-shard-size',
+};
+/** Set while a shard shrinks: writes already use the smaller one. */
+const WRITE_SHARD_SIZE: Place = {
+  yaml: 'limits.ingestion_partitions_tenant_write_shard_size',
+  flag: 'ingest-storage.ingestion-partition-tenant-write-shard-size',
+};
 
 /** As read in Mimir's source at several commits from version 2 on. */
 export const mimir: ProductFacts = {
@@ -15,7 +34,7 @@ export const mimir: ProductFacts = {
   configRoute: '/config',
   tenancy: {
     tenant: 'anonymous',
-    place: { yaml: 'multitenancy_enabled', flag: 'auth.multitenancy-enabled' },
+    places: [{ yaml: 'multitenancy_enabled', flag: 'auth.multitenancy-enabled' }],
     isOn: true,
   },
   rings: (settings) => [
@@ -24,17 +43,24 @@ export const mimir: ProductFacts = {
       factor: 3,
       hash: 'mimir-series',
       reads: ['ACTIVE', 'PENDING'],
-      ...writesOf(settings),
+      ...ingestionOf(settings),
     }),
     ring('distributor', flat('distributor.ring', 'distributor.ring.')),
     ring(
       'store-gateway',
       flat('store_gateway.sharding_ring', 'store-gateway.sharding-ring.', 'factor', 'zones'),
-      { factor: 3, operation: 'BlocksRead', strategy: 'any', hash: 'block-id' },
+      {
+        factor: 3,
+        operation: 'BlocksRead',
+        strategy: 'any',
+        hash: 'block-id',
+        shardSize: shardSizeOf('store-gateway'),
+      },
     ),
     ring('compactor', flat('compactor.sharding_ring', 'compactor.ring.'), {
       strategy: 'quorum',
       hash: 'fnv1a-32',
+      shardSize: { ...shardSizeOf('compactor'), flag: 'compactor.compactor-tenant-shard-size' },
     }),
     ring('ruler', flat('ruler.ring', 'ruler.ring.'), {
       prefix: 'rulers/',
@@ -42,6 +68,7 @@ export const mimir: ProductFacts = {
       operation: 'Write',
       strategy: 'any',
       hash: 'fnv1a-32',
+      shardSize: shardSizeOf('ruler'),
     }),
     ring(
       'alertmanager',
@@ -55,30 +82,58 @@ export const mimir: ProductFacts = {
       },
     ),
     ring('query-scheduler', flat('query_scheduler.ring', 'query-scheduler.ring.')),
-    ring('querier', flat('querier.ring', 'querier.ring.')),
+    ring('querier', flat('querier.ring', 'querier.ring.'), { hasGuessedPath: true }),
     ring('overrides-exporter', flat('overrides_exporter.ring', 'overrides-exporter.ring.')),
     ring(
       'usage-tracker-instances',
       flat('usage_tracker.instance_ring', 'usage-tracker.instance-ring.'),
+      { hasGuessedPath: true },
     ),
   ],
 };
 
 /** With ingest storage, writes go to Kafka and the ingesters own its partitions. */
-function writesOf(settings: Settings): Partial<RingFacts> {
-  if (settings.bool({ yaml: 'ingest_storage.enabled', flag: 'ingest-storage.enabled' }) !== true) {
-    const flag = 'distributor.ingestion-tenant-shard-size';
-    return { strategy: 'quorum', shardSize: { yaml: 'limits.ingestion_tenant_shard_size', flag } };
+function ingestionOf(settings: Settings): Partial<RingFacts> {
+  const retentionMs =
+    settings.durationMs({
+      yaml: 'blocks_storage.tsdb.retention_period',
+      flag: 'blocks-storage.tsdb.retention-period',
+    }) ?? 13 * HOUR_MS;
+  const usesKafka = settings.bool({
+    yaml: 'ingest_storage.enabled',
+    flag: 'ingest-storage.enabled',
+  });
+  // During a migration, the distributors' ring is still that of the classic ingesters.
+  const isMigrating = settings.bool({
+    yaml: 'ingest_storage.migration.distributor_send_to_ingesters_enabled',
+    flag: 'ingest-storage.migration.distributor-send-to-ingesters-enabled',
+  });
+  if (usesKafka !== true || isMigrating === true) {
+    const readsShard = settings.bool({
+      yaml: 'querier.shuffle_sharding_ingesters_enabled',
+      flag: 'querier.shuffle-sharding-ingesters-enabled',
+    });
+    return {
+      strategy: 'quorum',
+      lookbackMs: readsShard === false || retentionMs === 0 ? undefined : retentionMs,
+      shardSize: {
+        yaml: 'limits.ingestion_tenant_shard_size',
+        flag: 'distributor.ingestion-tenant-shard-size',
+      },
+    };
   }
   const prefix = settings.text({
     yaml: 'ingester.partition_ring.kvstore.prefix',
     flag: 'ingester.partition-ring.prefix',
   });
+  const withinMs =
+    settings.durationMs({
+      yaml: 'limits.query_ingesters_within',
+      flag: 'querier.query-ingesters-within',
+    }) ?? 13 * HOUR_MS;
   return {
     partitions: `${prefix ?? 'collectors/'}ingester-partitions`,
-    shardSize: {
-      yaml: 'limits.ingestion_partitions_tenant_shard_size',
-      flag: 'ingest-storage.ingestion-partition-tenant-shard-size',
-    },
+    lookbackMs: Math.min(retentionMs, withinMs || retentionMs),
+    shardSize: Number(settings.text(WRITE_SHARD_SIZE)) > 0 ? WRITE_SHARD_SIZE : SHARD_SIZE,
   };
 }

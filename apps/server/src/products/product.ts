@@ -1,10 +1,9 @@
-import { parseDuration } from '@ml/config';
 import type { SettingSource } from '../contract/schema.ts';
 import type { ProductFacts, ProductName, RingFacts, SettingName } from './facts.ts';
 import { loki } from './loki.ts';
 import { mimir } from './mimir.ts';
 import { pyroscope } from './pyroscope.ts';
-import { booleanOf, type Found, ProductSettings, wrongValue } from './settings.ts';
+import { booleanOf, durationOf, type Found, ProductSettings, wrongValue } from './settings.ts';
 import { tempo } from './tempo.ts';
 
 export const PRODUCTS: Readonly<Record<ProductName, ProductFacts>> = {
@@ -13,6 +12,9 @@ export const PRODUCTS: Readonly<Record<ProductName, ProductFacts>> = {
   loki,
   tempo,
 };
+
+/** Renames the only tenant, in the products that have this setting. */
+const NO_AUTH_TENANT = { yaml: 'no_auth_tenant', flag: 'auth.no-auth-tenant' };
 
 /** A setting, and where it comes from. */
 export interface Sourced<T> {
@@ -61,12 +63,12 @@ export function recognise(yaml: unknown): ProductFacts | undefined {
 /** Works out the settings of all rings of a product. @throws {ConfigError} for a value that makes no sense */
 export function productOf(facts: ProductFacts, given: ProductSettings | undefined): Product {
   const settings = given ?? new ProductSettings({});
-  const { tenant, place, isOn } = facts.tenancy;
-  const isShared = given === undefined || (settings.bool(place) ?? isOn);
+  const { tenant, places, isOn } = facts.tenancy;
+  const isShared = given === undefined || places.some((place) => settings.bool(place) ?? isOn);
   return {
     facts,
     hasConfig: given !== undefined,
-    onlyTenant: isShared ? undefined : tenant,
+    onlyTenant: isShared ? undefined : (settings.text(NO_AUTH_TENANT) ?? tenant),
     rings: facts.rings(settings).map((ring) => ringOf(facts, ring, settings)),
   };
 }
@@ -107,10 +109,4 @@ function sourced<T>(found: Found | undefined, fallback: T, parse: (found: Found)
 function countOf(found: Found, max: number): number {
   if (/^\d+$/.test(found.text) && Number(found.text) <= max) return Number(found.text);
   throw wrongValue(found, `which is not a whole number from 0 to ${max}`);
-}
-
-function durationOf(found: Found): number {
-  const ms = parseDuration(found.text);
-  if (ms !== undefined && ms >= 0) return ms;
-  throw wrongValue(found, 'which is not a duration such as 30s or 1m30s');
 }

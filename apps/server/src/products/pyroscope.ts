@@ -1,4 +1,4 @@
-import { flat, lifecycler, type ProductFacts, ring } from './facts.ts';
+import { flat, lifecycler, type ProductFacts, ring, shardSizeOf } from './facts.ts';
 
 const { factor: _factor, ...segmentWriter } = lifecycler('segment_writer', 'segment-writer.');
 
@@ -10,7 +10,7 @@ export const pyroscope: ProductFacts = {
   configRoute: '/api/v1/status/config',
   tenancy: {
     tenant: 'anonymous',
-    place: { yaml: 'multitenancy_enabled', flag: 'auth.multitenancy-enabled' },
+    places: [{ yaml: 'multitenancy_enabled', flag: 'auth.multitenancy-enabled' }],
     isOn: false,
   },
   rings: () => [
@@ -30,11 +30,18 @@ export const pyroscope: ProductFacts = {
     ring(
       'store-gateway',
       flat('store_gateway.sharding_ring', 'store-gateway.sharding-ring.', 'factor', 'zones'),
-      { strategy: 'any', hash: 'block-id', reads: ['ACTIVE'], hasHelmFactor: true },
+      {
+        strategy: 'any',
+        hash: 'block-id',
+        reads: ['ACTIVE'],
+        hasHelmFactor: true,
+        shardSize: shardSizeOf('store-gateway'),
+      },
     ),
     ring('compactor', flat('compactor.sharding_ring', 'compactor.ring.'), {
       strategy: 'quorum',
       hash: 'fnv1a-32',
+      shardSize: { ...shardSizeOf('compactor'), flag: 'compactor.compactor-tenant-shard-size' },
     }),
     ring('query-scheduler', flat('query_scheduler.ring', 'query-scheduler.ring.')),
     ring('overrides-exporter', flat('overrides_exporter.ring', 'overrides-exporter.ring.')),

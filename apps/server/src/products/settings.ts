@@ -1,4 +1,4 @@
-import { bool, ConfigError } from '@ml/config';
+import { bool, ConfigError, parseDuration } from '@ml/config';
 import { isRecord } from '@ml/runtime';
 import type { Place, Settings } from './facts.ts';
 
@@ -42,6 +42,12 @@ export class ProductSettings implements Settings {
     return found && booleanOf(found);
   }
 
+  /** @throws {ConfigError} */
+  durationMs(place: Place): number | undefined {
+    const found = this.find(place);
+    return found && durationOf(found);
+  }
+
   readonly has = (yaml: string): boolean => this.#at(yaml) !== undefined;
 
   below({ yaml, flag }: Place): ReadonlyMap<string, string> {
@@ -64,6 +70,17 @@ export function booleanOf(found: Found): boolean {
   const parsed = schema.safeParse(readText(found.text));
   if (parsed.success) return parsed.data;
   throw wrongValue(found, 'which is not true or false');
+}
+
+const HOURS: Readonly<Record<string, number>> = { d: 24, w: 168, y: 8760 };
+
+/** A duration of Go, or of Prometheus, which also has days, weeks and years. @throws {ConfigError} */
+export function durationOf(found: Found): number {
+  const ms = parseDuration(
+    found.text.replace(/(\d+)([dwy])/g, (_, count, unit) => `${count * (HOURS[unit] ?? 0)}h`),
+  );
+  if (ms !== undefined && ms >= 0) return ms;
+  throw wrongValue(found, 'which is not a duration such as 30s or 1m30s');
 }
 
 export function wrongValue({ text, origin }: Found, wrong: string): ConfigError {

@@ -1,6 +1,7 @@
 import {
   flat,
   lifecycler,
+  type Place,
   type ProductFacts,
   READ,
   type RingFacts,
@@ -23,7 +24,10 @@ export const tempo: ProductFacts = {
   configRoute: '/status/config',
   tenancy: {
     tenant: 'single-tenant',
-    place: { yaml: 'multitenancy_enabled', flag: 'multitenancy.enabled' },
+    places: [
+      { yaml: 'multitenancy_enabled', flag: 'multitenancy.enabled' },
+      { yaml: 'auth_enabled', flag: 'auth.enabled' },
+    ],
     isOn: false,
   },
   rings: (settings) => {
@@ -38,7 +42,7 @@ export const tempo: ProductFacts = {
       hash: 'trace-id',
       reads: READ,
       partitions: `${prefix ?? 'collectors/'}livestore-partitions`,
-      shardSize: { yaml: 'overrides.defaults.ingestion.tenant_shard_size' },
+      shardSize: shardSizeIn(settings),
     });
     const stores = [ingesters(settings), liveStores];
     return [
@@ -56,6 +60,12 @@ export const tempo: ProductFacts = {
   },
 };
 
+/** The overrides have a nested format and an older, flat one. */
+function shardSizeIn({ has }: Settings): Place {
+  const old = 'overrides.ingestion_tenant_shard_size';
+  return { yaml: has(old) ? old : 'overrides.defaults.ingestion.tenant_shard_size' };
+}
+
 function isVersion3({ has }: Settings): boolean {
   const hasNew = ['live_store', 'ingest', 'backend_worker', 'backend_scheduler'].some(has);
   return hasNew && !has('ingester') && !has('compactor');
@@ -72,6 +82,6 @@ function ingesters(settings: Settings): RingFacts {
     anyAtFactor: 2,
     hash: 'trace-id',
     reads: READ,
-    shardSize: { yaml: 'overrides.defaults.ingestion.tenant_shard_size' },
+    shardSize: shardSizeIn(settings),
   });
 }

@@ -33,6 +33,7 @@ export function clusterView(scene: Scene): ClusterView {
       product: rules.product,
       operation: rules.operation.value,
       strategy: rules.strategy.value,
+      partitions: rules.partitions,
       settings: settingsOf(rules),
       version,
     },

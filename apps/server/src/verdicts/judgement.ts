@@ -1,3 +1,4 @@
+import type { InstanceDesc } from '@ml/ring';
 import type { RingInspection } from '@ml/ring/page';
 import type { PartitionRing } from '@ml/ring/partition';
 import type { ReadStates } from '../products/facts.ts';
@@ -85,37 +86,67 @@ function writersOf({ inspection, rules }: Case): RingInspection {
   return rules.shardSize === undefined ? inspection : inspection.shard('', 0);
 }
 
-/** Tells whether queries work with some more instances stopped. As `GetReplicationSetForOperation` of dskit. */
-function queriesOf(
-  { inspection, unixMs, rules, partitions }: Case,
-  reads: ReadStates,
-  isDown: IsDown,
-): ((stopped: readonly string[]) => boolean) | undefined {
-  const { instances, desc } = inspection;
-  if (instances.length === 0) return undefined;
+/** Tells whether queries work with some more instances stopped. */
+type Queries = (stopped: readonly string[]) => boolean;
+
+function queriesOf(ring: Case, reads: ReadStates, isDown: IsDown): Queries | undefined {
+  const { inspection, unixMs, rules, partitions } = ring;
+  if (inspection.instances.length === 0) return undefined;
   const states: readonly string[] = reads;
-  const failed = instances.filter(
-    ({ id, state }, at) => !states.includes(state) || !inspection.isFresh(at, unixMs) || isDown(id),
+  const answering = new Set(
+    inspection.instances
+      .filter(({ state }, at) => states.includes(state) && inspection.isFresh(at, unixMs))
+      .map(({ id }) => id)
+      .filter((id) => !isDown(id)),
   );
-  const failedIds = new Set(failed.map(({ id }) => id));
-  if (rules.partitions !== undefined) {
-    if (partitions === undefined || partitions.partitions.length === 0) return undefined;
-    // Nothing has been written to a pending partition, and queriers leave it out.
-    const owners = partitions.partitions
-      .filter(({ state }) => state !== 'Pending')
-      .map(({ id }) =>
-        partitions.ownersOf(id).filter((one) => desc.has(one) && !failedIds.has(one)),
-      );
-    return (stopped) => owners.every((ids) => ids.some((id) => !stopped.includes(id)));
-  }
-  if (inspection.tokenOwners.tokens.length === 0) return () => false;
+  if (rules.partitions === undefined) return instanceQueries(ring, answering);
+  return partitions && partitionQueries(ring, partitions, answering);
+}
+
+/** As `GetReplicationSetsForOperation` of dskit: each partition that is read needs one owner. */
+function partitionQueries(
+  ring: Case,
+  partitions: PartitionRing,
+  answering: ReadonlySet<string>,
+): Queries {
+  const owners = partitions.partitions
+    .filter(({ state, stateUnixS }) =>
+      state === 'Pending'
+        ? ring.rules.lookbackMs === undefined
+        : state === 'Active' || isInLookback(ring, stateUnixS),
+    )
+    .map(({ id }) => partitions.ownersOf(id).filter((owner) => answering.has(owner)));
+  return (stopped) =>
+    owners.length > 0 && owners.every((ids) => ids.some((id) => !stopped.includes(id)));
+}
+
+/** As `GetReplicationSetForOperation` of dskit. */
+function instanceQueries(ring: Case, answering: ReadonlySet<string>): Queries {
+  const { inspection, rules } = ring;
+  const asked = inspection.instances.filter(
+    ({ readOnly, readOnlyUpdatedUnixS: since }) =>
+      !readOnly || since <= 0 || isInLookback(ring, since),
+  );
+  if (asked.every(({ tokens }) => tokens.size === 0)) return () => false;
+  const down = asked.filter(({ id }) => !answering.has(id));
+  const byId = new Map(asked.map((one) => [one.id, one]));
+  const failed = (stopped: readonly string[]): readonly InstanceDesc[] => [
+    ...down,
+    ...stopped.flatMap((id) => byId.get(id) ?? []),
+  ];
+  const zonesOf = (instances: readonly InstanceDesc[]): number =>
+    new Set(instances.map(({ zone }) => zone)).size;
   const factor = rules.factor.value;
   if (rules.zones.value) {
-    const tolerated = Math.floor(Math.min(inspection.zones.length, factor) / 2);
-    const failedZones = new Set(failed.map(({ zone }) => zone));
-    return (stopped) =>
-      new Set([...failedZones, ...stopped.map((id) => desc.get(id)?.zone)]).size <= tolerated;
+    const tolerated = Math.floor(Math.min(zonesOf(asked), factor) / 2);
+    return (stopped) => zonesOf(failed(stopped)) <= tolerated;
   }
-  const required = Math.max(instances.length, factor) - Math.floor(factor / 2);
-  return (stopped) => instances.length - failed.length - stopped.length >= required;
+  const required = Math.max(asked.length, factor) - Math.floor(factor / 2);
+  return (stopped) => asked.length - failed(stopped).length >= required;
+}
+
+/** Whether queriers still ask a partition or an instance that stopped taking writes at this time. */
+function isInLookback({ rules: { lookbackMs }, unixMs }: Case, sinceUnixS: number): boolean {
+  if (lookbackMs === undefined) return true;
+  return lookbackMs > 0 && sinceUnixS >= Math.floor((unixMs - lookbackMs) / 1000);
 }

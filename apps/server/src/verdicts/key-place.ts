@@ -34,12 +34,12 @@ export function keyPlace(key: string | number, format: KeyFormat): number {
 
 function tenantOf({ hash, tenant }: KeyFormat): string {
   if (tenant !== undefined) return tenant;
-  throw new ProblemError({
-    status: 400,
-    title: 'No tenant',
-    detail: `The hash ${hash} begins with the tenant, and there is none.`,
-    next: 'Add tenant=<name>, or --tenant in a terminal.',
-  });
+  throw noTenant(`The hash ${hash} begins with the tenant, and none was given.`);
+}
+
+export function noTenant(detail: string): ProblemError {
+  const next = 'Add tenant=<name>, or --tenant on the command line.';
+  return new ProblemError({ status: 400, title: 'No tenant', detail, next });
 }
 
 const SELECTOR = /^\s*([\w:]*)\s*(?:\{(.*)\}\s*)?$/s;

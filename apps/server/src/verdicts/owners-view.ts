@@ -3,7 +3,7 @@ import type { PartitionRing } from '@ml/ring/partition';
 import { ProblemError } from '../contract/problem.ts';
 import type { OwnerStep, OwnersOfMany, OwnersRequest, OwnersView } from '../contract/schema.ts';
 import type { Case } from './judgement.ts';
-import { type KeyFormat, keyPlace } from './key-place.ts';
+import { type KeyFormat, keyPlace, noTenant } from './key-place.ts';
 import { assumptionText, settingsOf } from './settings-view.ts';
 
 type Question = Pick<OwnersRequest, 'hash' | 'tenant' | 'shardSize'>;
@@ -80,10 +80,18 @@ function lookupOf(name: string, { rules, inspection, partitions }: Case, asked: 
   const common = { format: { hash, tenant }, assumed };
   const size = asked.shardSize ?? rules.shardSize?.value;
   // A token alone belongs to no tenant.
+  if (tenant === undefined && hash !== 'token' && (size ?? 0) > 0) {
+    throw noTenant(`Each tenant has its own shard of the ring ${name}, and none was given.`);
+  }
   const shard = [tenant ?? '', tenant === undefined ? 0 : (size ?? 0)] as const;
   if (rules.partitions === undefined) {
     const within = size === undefined ? inspection : inspection.shard(...shard);
     return { ...common, inspection: within, partitions: undefined };
+  }
+  if (partitions?.partitions.some(({ tokens }) => tokens.size === 0)) {
+    throw noKeys(
+      `Some partitions in ${rules.partitions} store no tokens, so their keys are unknown.`,
+    );
   }
   const within = partitions?.shuffleShard(...shard);
   if (within?.activePartitionIds.length) return { ...common, inspection, partitions: within };

@@ -24,6 +24,6 @@ export function sourceWords({ source, origin }: Setting, product = 'product'): s
 
 /** Why queries fail. */
 export function queryFailure({ ring }: Pick<ClusterView, 'ring'>): string {
-  if (ring.strategy === 'list') return 'a partition has no healthy owner';
+  if (ring.partitions !== undefined) return 'a partition has no healthy owner, or none is active';
   return `queriers ask the whole ring, and too many ${ring.zoneAware ? 'zones have an unhealthy instance' : 'instances are unhealthy'}`;
 }

@@ -29,6 +29,8 @@ export interface RingRules {
   readonly reads?: ReadStates | undefined;
   /** The key of the partition ring whose owners these instances are. */
   readonly partitions?: string | undefined;
+  /** How long queriers still ask what takes no more writes. Undefined: they ask everything. */
+  readonly lookbackMs?: number | undefined;
   readonly onlyTenant?: string | undefined;
   /** Whether a restarting instance stays in the ring as LEAVING for a while. */
   readonly drains: boolean;
@@ -122,6 +124,7 @@ function productRules(product: Product, ring: ProductRing, evidence: Evidence): 
   const { periodMs: seenMs } = evidence;
   const timeoutMs = ring.timeoutMs.value;
   const isRefuted = !hasConfig || (seenMs !== undefined && timeoutMs > 0 && seenMs >= timeoutMs);
+  const isUnread = facts.hasGuessedPath === true && ring.timeoutMs.source === 'product-default';
   const isPeriodSet = ring.periodMs.source === 'product-config' && !isRefuted;
   const mayUseKafka = !hasConfig && evidence.hasPartitionRing && facts.key === 'ring';
   return {
@@ -130,7 +133,7 @@ function productRules(product: Product, ring: ProductRing, evidence: Evidence): 
     factor: doubted(ring.factor, facts.places.factor && (!hasConfig || facts.hasHelmFactor)),
     zones: doubted(ring.zones, facts.places.zones && evidence.hasZones),
     excludedZones: ring.excludedZones,
-    timeoutMs: isRefuted ? assumedTimeout(evidence) : ring.timeoutMs,
+    timeoutMs: isRefuted || isUnread ? assumedTimeout(evidence) : ring.timeoutMs,
     periodMs: isPeriodSet ? ring.periodMs : (observedPeriod(evidence) ?? ring.periodMs),
     operation: fixed(facts.operation),
     strategy: mayUseKafka ? assumed(facts.strategy, '-product.config') : fixed(facts.strategy),
@@ -138,6 +141,7 @@ function productRules(product: Product, ring: ProductRing, evidence: Evidence): 
     shardSize: ring.shardSize,
     reads: facts.reads,
     partitions: facts.partitions,
+    lookbackMs: facts.lookbackMs,
     onlyTenant: product.onlyTenant,
     drains: true,
   };

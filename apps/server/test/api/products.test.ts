@@ -119,6 +119,22 @@ describe("with a product's configuration", () => {
     });
   });
 
+  test('a key has no owner without its tenant, if tenants have shards', async () => {
+    await using cluster = new SimCluster();
+    const config = 'blocks_storage: {}\nlimits: { store_gateway_tenant_shard_size: 3 }';
+    const { put, ask } = await observe(cluster, config);
+    await put([{}, {}, {}, {}, {}, {}], 'collectors/store-gateway');
+    const url = `/owners?ring=store-gateway&key=${'0'.repeat(26)}`;
+    expect(await ask(url)).toMatchObject({ title: 'No tenant' });
+    expect(await ask(`${url}&tenant=shop`)).toMatchObject({ healthy: 3 });
+  });
+
+  test("a timeout is assumed where the ring's YAML path is unconfirmed and holds none", async () => {
+    await using cluster = new SimCluster();
+    const { put } = await observe(cluster, MIMIR);
+    expect((await put([{}], 'collectors/querier')).assumed).toContain('heartbeat timeout');
+  });
+
   test('instances that share an address are an issue, and names cannot control a terminal', async () => {
     await using cluster = new SimCluster();
     const { put, ask } = await observe(cluster, MIMIR);

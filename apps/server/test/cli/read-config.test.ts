@@ -92,10 +92,37 @@ describe("a product's file", () => {
       'in the output of helm template',
       `kind: Service\n---\nkind: ConfigMap\ndata:\n  runtime.yaml: '{}'\n  config.yaml: |\n${LOKI.replace(/^/gm, '    ')}`,
     ],
+    ['in JSON on one line', JSON.stringify({ data: { 'config.yaml': LOKI }, kind: 'ConfigMap' })],
+    ['with a separator at its end', `${LOKI}---\n`],
     ['in a Secret', `kind: Secret\ndata:\n  config.yaml: ${btoa(LOKI)}\n`],
   ])('is read %s', (_how, text) => {
     for (const line of [undefined, SHARED])
       expect(load(text, line).config.memberlist.label).toBe('logs');
+  });
+
+  test.each([
+    ['blocks_storage: {}\nmultitenancy_enabled: false\nno_auth_tenant: shop', 'shop'],
+    ['usage_report: {}', 'single-tenant'],
+    ['usage_report: {}\nauth_enabled: true', undefined],
+  ])('names the only tenant, if there is one (%#)', (text, tenant) => {
+    expect(load(text).knowledge.product?.onlyTenant).toBe(tenant);
+  });
+
+  test.each([
+    [
+      'ingest_storage: { enabled: true }\nblocks_storage: { tsdb: { retention_period: 30h } }\nlimits: { query_ingesters_within: 1d }',
+      { strategy: 'list', lookbackMs: 86_400_000 },
+    ],
+    [
+      'ingest_storage: { enabled: true, migration: { distributor_send_to_ingesters_enabled: true } }',
+      { strategy: 'quorum' },
+    ],
+    [
+      'schema_config: {}\nquerier: { query_partition_ingesters: true }',
+      { strategy: 'quorum', partitions: 'collectors/ingester-partitions-key' },
+    ],
+  ])('tells how far the ingesters have moved to Kafka (%#)', (text, facts) => {
+    expect(ringOf(load(text), 'ingester').facts).toMatchObject(facts);
   });
 
   test('has its variables expanded by the rules of its product, once', () => {
@@ -112,6 +139,7 @@ describe("a product's file", () => {
     ['memberlist: {}', '-product.name'],
     [`${LOKI}common:\n  replication_factor: three`, 'common.replication_factor'],
     [`${LOKI}common:\n  replication_factor: $\{RF}`, '-config.expand-env'],
+    [`${LOKI}common: { path_prefix: $\{DIR} }`, '-config.expand-env'],
     [`${LOKI}a: [`, 'line 6'],
     ['#'.repeat(2 ** 20 + 1), 'limit of 1 MiB'],
     ['kind: ConfigMap\ndata: {}', 'hold no configuration'],

@@ -7,6 +7,7 @@
 //	whole         the whole ring by operation, and its counts
 //	shards        shards of tenants, with look-ups in them
 //	token-ranges  the keys that instances hold
+//	partitions    the keys and queries of a partition ring whose owners are in the open ring
 //	merge         merges one encoded ring into another
 //
 // An answer is the SHA-256 of lines of text joined by line feeds; a request with "details" gets the lines, too.
@@ -46,6 +47,9 @@ type request struct {
 
 	// whole, token-ranges
 	IDs []string `json:"ids"`
+
+	// partitions: with Operation, NowUnixMs and at most one of Shards.
+	Partitions []byte `json:"partitions"`
 
 	// merge
 	Mine     []byte `json:"mine"`
@@ -109,6 +113,8 @@ func (o *openRing) answer(asked request) ([]string, error) {
 		return o.wholeLines(asked), nil
 	case "shards":
 		return o.shardLines(asked), nil
+	case "partitions":
+		return o.partitionLines(asked)
 	case "token-ranges":
 		return o.rangeLines(asked.IDs), nil
 	}

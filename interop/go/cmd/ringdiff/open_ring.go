@@ -29,6 +29,8 @@ type openRing struct {
 	ring  *ring.Ring
 	store *memoryStore
 	keys  []uint32
+	// timeout of heartbeats.
+	timeout time.Duration
 	// ids of the latest value, in byte order.
 	ids []string
 }
@@ -62,7 +64,7 @@ func reopen(before *openRing, asked request) (*openRing, error) {
 	if err := services.StartAndAwaitRunning(context.Background(), r); err != nil {
 		return nil, err
 	}
-	return &openRing{ring: r, store: store, keys: asked.Keys, ids: ids}, nil
+	return &openRing{ring: r, store: store, keys: asked.Keys, timeout: config.HeartbeatTimeout, ids: ids}, nil
 }
 
 // update returns when the ring has taken the value over.

@@ -78,7 +78,9 @@ function serviceLines(cluster: ClusterView): readonly string[] {
   const hedge = assumed === undefined ? '' : ', if the assumptions hold';
   const writes =
     ring.strategy === 'list'
-      ? 'Keys: this ring places none.'
+      ? ring.partitions === undefined
+        ? 'Keys: this ring places none.'
+        : 'Writes: they go to Kafka, and are not judged.'
       : `Keys${hedge}: ${percent(all)} have all replicas, ${percent(enough)} have enough, ${percent(lost)} cannot be written.`;
   if (queries === undefined) return [writes];
   return [
