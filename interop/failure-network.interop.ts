@@ -115,14 +115,21 @@ describe.concurrent('a mixed cluster on a bad network', () => {
         },
         { what: 'each half holds the other for dead', withinMs: VERDICT_LIMIT_MS, everyMs: 500 },
       );
+      // Dials across the partition occupy a member's few packet writers until they time out. Its acks are then late,
+      // and its own half suspects it until it refutes.
       for (const half of halves) {
-        for (const name of half) expect(await cluster.node(name).aliveNames()).toEqual(half);
+        for (const name of half) {
+          await eventually(
+            async () => expect(await cluster.node(name).aliveNames()).toEqual(half),
+            { what: `${name} sees its own half alive`, withinMs: 90_000, everyMs: 500 },
+          );
+        }
       }
       await delay(GOSSIP_TO_DEAD_MS + 1000);
       await sites.net.heal();
       await cluster.agree({ withinMs: 2 * REJOIN_MS + 20_000 });
     },
-    VERDICT_LIMIT_MS + 210_000,
+    VERDICT_LIMIT_MS + 300_000,
   );
 
   test(
