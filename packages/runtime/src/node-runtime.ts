@@ -1,12 +1,10 @@
 import { randomBytes } from 'node:crypto';
+import { DeadlineTimer, type Timeouts } from './deadline-timer.ts';
 import { type Logger, silentLogger } from './log.ts';
 import { warnUnknownOptions } from './options.ts';
 import { seededRandom } from './random.ts';
 import { repeatTimer } from './repeating-timer.ts';
 import type { Clock, Runtime, Timer, Timers } from './runtime.ts';
-
-/** The longest delay that setTimeout accepts. */
-const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 /** Options of {@link nodeRuntime}. */
 export interface NodeRuntimeOptions {
@@ -21,8 +19,13 @@ export function nodeRuntime(options: NodeRuntimeOptions = {}): Runtime {
   warnUnknownOptions('nodeRuntime', options, { log: true, seed: true }, options.log);
   const random = seededRandom(options.seed ?? randomBytes(8).readBigUInt64LE());
   const clock = nodeClock();
+  const timeouts: Timeouts<NodeJS.Timeout> = {
+    clock,
+    set: (run, ms) => setTimeout(run, ms),
+    clear: (handle) => clearTimeout(handle),
+  };
   const after: Timers['after'] = (ms, run) =>
-    ms > 0 ? new NodeTimer(clock, ms, run) : nextTurn(clock, run);
+    ms > 0 ? new DeadlineTimer(timeouts, ms, run) : nextTurn(clock, run);
   const jitter = random.fork('timers');
   const timers: Timers = {
     after,
@@ -56,33 +59,4 @@ function nodeClock(): Clock {
 function nextTurn(clock: Clock, run: () => void): Timer {
   const handle = setImmediate(run);
   return { deadline: clock.now(), [Symbol.dispose]: () => clearImmediate(handle) };
-}
-
-class NodeTimer implements Timer {
-  readonly deadline: number;
-  readonly #clock: Clock;
-  readonly #run: () => void;
-  #handle: NodeJS.Timeout | undefined;
-
-  constructor(clock: Clock, ms: number, run: () => void) {
-    this.#clock = clock;
-    this.#run = run;
-    this.deadline = clock.now() + Math.max(0, ms);
-    this.#set();
-  }
-
-  [Symbol.dispose](): void {
-    clearTimeout(this.#handle);
-  }
-
-  #set(): void {
-    const leftMs = Math.ceil(this.deadline - this.#clock.now());
-    this.#handle = setTimeout(() => this.#fire(), Math.min(Math.max(leftMs, 0), MAX_TIMEOUT_MS));
-  }
-
-  #fire(): void {
-    // It can be too early: by a fraction of a millisecond, or because the delay was too long for setTimeout.
-    if (this.#clock.now() < this.deadline) this.#set();
-    else this.#run();
-  }
 }

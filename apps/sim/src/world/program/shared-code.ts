@@ -11,8 +11,8 @@ export interface Parts {
 const OUR_PACKAGES =
   /^@ml\/(cluster|config|dns-discovery|gossip|kv|metrics|runtime|transport|wire)\b/;
 const OUR_CODECS = /^(@msgpack\/|@?protobufjs\b|long$)/;
-/** The lint rules keep clocks, randomness and I/O in files with such a name. */
-const NODE_EDGE = /(^|\/)node-[^/]+$/;
+/** The lint rules keep clocks, randomness and I/O in files with such a name. `node-socket` only wraps what it is given. */
+const NODE_EDGE = /(^|\/)node-(?!socket\.)[^/]+$/;
 const AMBIENT = /\b(set(Timeout|Interval|Immediate)|Date\.now|performance\.now|Math\.random)\(/;
 
 /**

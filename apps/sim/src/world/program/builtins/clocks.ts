@@ -5,8 +5,16 @@ import type { Exports } from './host.ts';
 // Taken now, because a test may install fake timers later.
 const { Date: RealDate, Intl: RealIntl, AbortSignal: RealAbortSignal } = realm;
 const MAX_FORMATS = 256;
+const MAX_MOMENTS = 16;
+
+/** A format with its latest results: the schedulers of all replicas ask it about the same few moments. */
+interface SharedFormat {
+  readonly real: Intl.DateTimeFormat;
+  readonly parts: Map<number, readonly Intl.DateTimeFormatPart[]>;
+}
+
 /** Formats are slow to create and never change, so processes share them. */
-const formats = new Map<string, Intl.DateTimeFormat>();
+const formats = new Map<string, SharedFormat>();
 
 /** The globals that tell the time, on the clocks of a process. */
 export function clocks(
@@ -51,13 +59,17 @@ function dateClass({ unixMs }: SimProcess): unknown {
 function formatClass({ unixMs, env }: SimProcess): unknown {
   function DateTimeFormat(locales?: string, options?: Intl.DateTimeFormatOptions): unknown {
     const key = JSON.stringify([env['TZ'], locales, options]);
-    const real = formats.get(key) ?? new RealIntl.DateTimeFormat(locales, options);
+    const shared = formats.get(key) ?? {
+      real: new RealIntl.DateTimeFormat(locales, options),
+      parts: new Map(),
+    };
     if (formats.size >= MAX_FORMATS) formats.clear();
-    formats.set(key, real);
+    formats.set(key, shared);
+    const { real } = shared;
     return {
       __proto__: DateTimeFormat.prototype,
       format: (date: Date | number = unixMs()) => real.format(date),
-      formatToParts: (date: Date | number = unixMs()) => real.formatToParts(date),
+      formatToParts: (date: Date | number = unixMs()) => partsOf(shared, Number(date)),
       formatRange: (from: Date, to: Date) => real.formatRange(from, to),
       formatRangeToParts: (from: Date, to: Date) => real.formatRangeToParts(from, to),
       resolvedOptions: () => real.resolvedOptions(),
@@ -65,6 +77,13 @@ function formatClass({ unixMs, env }: SimProcess): unknown {
   }
   const { supportedLocalesOf } = RealIntl.DateTimeFormat;
   return Object.assign(DateTimeFormat, { supportedLocalesOf });
+}
+
+function partsOf({ real, parts }: SharedFormat, unixMs: number): Intl.DateTimeFormatPart[] {
+  const known = parts.get(unixMs) ?? real.formatToParts(unixMs);
+  if (parts.size >= MAX_MOMENTS) parts.clear();
+  parts.set(unixMs, known);
+  return known.map(({ type, value }) => ({ type, value }));
 }
 
 function timeoutSignal(owner: SimProcess, ms: number): AbortSignal {
