@@ -70,6 +70,9 @@ export class Discovery {
 
   async #lookUp(text: string, signal: AbortSignal): Promise<readonly string[]> {
     const { runtime, defaultPort } = this.#surroundings;
+    const known = this.#hosts.get(text);
+    // An IP address stands for itself.
+    if (known?.[0] === text) return known;
     try {
       const { host, port } = parseJoinAddress(text, defaultPort);
       const ips = await untilAborted(this.#dns.lookupHost(host, { signal }), signal, text);
@@ -78,7 +81,7 @@ export class Discovery {
       return parsed.map(formatAddress);
     } catch (err) {
       runtime.log.debug({ address: text, err }, 'keeping the last addresses of a host for jobs');
-      return this.#hosts.get(text) ?? [];
+      return known ?? [];
     }
   }
 }

@@ -178,13 +178,11 @@ export class Quorum implements Arbiter {
   /** Messages to members that gossip has lost are not queued: they would arrive stale. */
   #send({ to, message }: Extract<Effect, { type: 'send' }>): void {
     const { members, messages } = this.#surroundings;
-    for (const member of members.members) {
-      if (!to.includes(member.id)) continue;
-      try {
-        messages.send(member, TOPIC, message);
-      } catch (err) {
-        this.#log.error({ member: member.id, err }, 'a message about jobs could not be sent');
-      }
+    const living = to.filter((id) => members.get(id) !== undefined);
+    try {
+      messages.multicast(living, TOPIC, message);
+    } catch (err) {
+      this.#log.error({ err }, 'a message about jobs could not be sent');
     }
   }
 

@@ -3,8 +3,9 @@ import type { Registerer } from '@ml/metrics';
 import type { Runtime } from '@ml/runtime';
 import type { Transport } from '@ml/transport';
 import type { Members } from '../members/members.ts';
+import type { Membership } from '../members/membership.ts';
 import type { Peer } from '../members/peer.ts';
-import type { Messages } from '../messages/messages.ts';
+import type { MessageService } from '../messages/message-service.ts';
 
 /** What jobs need of the cluster. */
 export interface Surroundings {
@@ -12,8 +13,8 @@ export interface Surroundings {
   readonly metrics: Registerer;
   /** Fires when jobs are to stop. */
   readonly signal: AbortSignal;
-  readonly members: Members & { readonly peer: Peer };
-  readonly messages: Messages;
+  readonly members: Pick<Membership, keyof Members | 'peer' | 'get'>;
+  readonly messages: Pick<MessageService, 'handle' | 'request' | 'multicast'>;
   /** The living members with their addresses, this one included. */
   readonly gossipMembers: () => readonly Peer[];
   /** For discovery: the entries of the option `join`, and the means to look them up and dial them. */

@@ -105,8 +105,13 @@ export class MessageService implements Messages, Links {
     return true;
   }
 
+  /** Sends to the other members with these ids, and encodes only once. */
+  multicast(ids: readonly string[], topic: string, data: unknown): void {
+    this.#messenger.send(ids, topic, data);
+  }
+
   broadcast(topic: string, data: unknown): void {
-    this.#messenger.send(this.transport.peers, topic, data);
+    this.multicast(this.transport.peers, topic, data);
   }
 
   connect(member: Peer): void {

@@ -13,6 +13,8 @@ const RULES: Readonly<Record<string, readonly (readonly [string, string, string]
     ['a pre-vote is no vote', 'this.#campaign?.isTrial === message.isTrial', 'true'],
     ['older terms are rejected', 'message.term < this.#term', 'false'],
     ['no change after a gap', 'compare(document.position, base) !== 0', 'false'],
+    ['nothing settles after a gap', ' && position.version >= version', ''],
+    ['nothing settles across terms', 'position?.term === this.#term &&', 'position &&'],
     ['no older snapshot', 'compare(snapshot, this.#own.position) < 0', 'false'],
     ['votes of another life', 'votes.get(voter.id) === voter.life', 'votes.has(voter.id)'],
     ['step down', 'this.#leader?.hasLostQuorum === true', 'false'],
@@ -67,7 +69,7 @@ const RULES: Readonly<Record<string, readonly (readonly [string, string, string]
   'core/core.ts': [
     ['runs start after the commit', 'if (version > settled) continue;', ''],
     ['no inherited atMostOnce grant', '!run.atMostOnce ||', 'true ||'],
-    ['pauses are not silence', 'MAX_GAP_MS = 2 * TICK_MS', 'MAX_GAP_MS = Infinity'],
+    ['pauses are not silence', 'MAX_GAP_MS = TICK_MS + 100', 'MAX_GAP_MS = Infinity'],
   ],
   'core/outbox.ts': [['an early atMostOnce claim waits', 'Math.max(0, claim.at - unixMs)', '0']],
   'peers.ts': [

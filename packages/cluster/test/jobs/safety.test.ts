@@ -1,5 +1,6 @@
 // One test for each safety rule of the core. mutate.ts switches the rules off, one at a time, to show that.
 import { describe, expect, test } from 'vitest';
+import { TICK_MS } from '../../src/jobs/core/context.ts';
 import type { GroupBody } from '../../src/jobs/core/messages.ts';
 import { isMessage } from '../../src/jobs/core/messages.ts';
 import { RunTable } from '../../src/jobs/core/run-table.ts';
@@ -124,8 +125,28 @@ describe('a follower', () => {
       a.wait(250);
       a.hear('b', heartbeat(6, ['a']));
     }
-    a.wait(300);
+    a.wait(TICK_MS);
     expect(a.has('expired')).toBe(true);
+  });
+
+  test('starts a run when the leader says that its version has settled, but not after a gap', () => {
+    const a = Script.following(snapshot('abc'));
+    a.call();
+    a.hear('b', grant(5));
+    a.hear('b', { type: 'settled', version: 7 });
+    expect(a.granted).toEqual([]);
+    a.take();
+    a.hear('b', { type: 'settled', version: 6 });
+    expect(a.granted).toHaveLength(1);
+    expect(a.sent('ack')).toEqual([]);
+  });
+
+  test('takes no word of a new leader about the versions of an old one', () => {
+    const a = Script.following(snapshot('abc'));
+    a.call();
+    a.hear('b', grant(5));
+    a.hear('c', { type: 'settled', version: 6 }, { term: 2 });
+    expect(a.granted).toEqual([]);
   });
 
   test('counts no vote of a process that has since been in another group', () => {
@@ -168,6 +189,19 @@ describe('a leader', () => {
     expect(a.granted).toHaveLength(1);
   });
 
+  test('announces at once that a grant has settled, and leaves an outcome to the heartbeat', () => {
+    const a = Script.leading(snapshot('abc'), 'bc');
+    a.take();
+    a.request('b', claim());
+    expect(a.sent('settled')).toMatchObject([{ version: 7 }]);
+    a.take();
+    const reports = [{ job: 'backup', at: EPOCH, attempt: 1, outcome: 'succeeded' } as const];
+    a.hear('b', { type: 'request', claims: [], reports });
+    a.wait(TICK_MS);
+    expect(a.sent('settled')).toEqual([]);
+    expect(a.sent('append').at(-1)).toMatchObject({ version: 8, settled: 8 });
+  });
+
   test('steps down without a majority', () => {
     const a = Script.leading(snapshot('abc'), '');
     a.wait(3500);
@@ -193,7 +227,7 @@ describe('a leader', () => {
     a.hear('c', { type: 'leave' });
     expect(a.rolls.map(votersOf)).toEqual(['abce']);
     a.followers = 'bcde';
-    a.wait(300);
+    a.wait(TICK_MS);
     expect(a.rolls.map(votersOf)).toEqual(['abce', 'abe', 'ab']);
   });
 

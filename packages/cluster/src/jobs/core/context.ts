@@ -3,7 +3,7 @@ import type { Message } from './messages.ts';
 import type { Refusal, Run, RunId } from './run.ts';
 
 /** The leader sends heartbeats, and everyone checks their timeouts, at this interval. */
-export const TICK_MS = 300;
+export const TICK_MS = 400;
 
 export interface CoreOptions {
   readonly id: string;

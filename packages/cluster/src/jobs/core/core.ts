@@ -11,7 +11,7 @@ import { type Claim, isOpen, keyOf, type Outcome, type Run, type RunId } from '.
 import { DEFAULT_VOTERS, minimumOf } from './seating.ts';
 
 /** A longer gap between two inputs is a pause of this process. */
-const MAX_GAP_MS = 2 * TICK_MS;
+const MAX_GAP_MS = TICK_MS + 100;
 /** How long a process that leaves waits for its removal to commit. */
 const LEAVE_MS = 5000;
 /** How long `forget()` is repeated to the peers. */

@@ -12,7 +12,7 @@ import {
 } from './document.ts';
 import { Grants } from './grants.ts';
 import type { GroupBody, GroupMessage, MessageOf } from './messages.ts';
-import { type Claim, keyOf, REFUSALS, type Report } from './run.ts';
+import { type Claim, isComplete, keyOf, REFUSALS, type Report } from './run.ts';
 import type { TableChange } from './run-table.ts';
 import { type Applicant, minimumOf, nextRoll } from './seating.ts';
 
@@ -64,6 +64,10 @@ export class Leader {
   readonly #leavers = new Set<string>();
   #committed = -1;
   #settled = -1;
+  /** The settled version that the members were last told. */
+  #announced = -1;
+  /** The latest version that a member may be waiting for. That any other has settled, the next heartbeat tells. */
+  #awaited: number;
   /** Whether members and leases have to be checked in the next version. */
   #needsReview: boolean = true;
   #prunedAt: number;
@@ -77,6 +81,7 @@ export class Leader {
     this.#since = context.time.now;
     this.#prunedAt = context.time.now;
     for (const { id } of this.#others) this.#track(id);
+    this.#awaited = office.document.position.version + 1;
     // What an earlier leader wrote counts as committed only once a version of this term is.
     this.#publish({ runs: [], pruned: [], floor: 0 });
   }
@@ -143,19 +148,23 @@ export class Leader {
   /** Tells processes without a seat about this group. */
   beacon(ids: readonly string[]): void {
     const { stage, parent, members } = this.#office.document.roll;
-    const strangers = ids.filter((id) => !members.some((member) => member.id === id));
+    const seated = new Set(members.map(({ id }) => id));
+    const strangers = ids.filter((id) => !seated.has(id));
     this.#office.send(strangers, { type: 'beacon', stage, parent });
   }
 
   /** Commits and writes as far as it can. */
   advance(): void {
-    let announced = this.#settled;
     while (this.#commit() && !this.#handOver()) {
       this.#release();
       if (!this.#write()) break;
-      announced = this.#settled;
     }
-    if (this.#settled > announced) this.#append(this.#office.document.position);
+    if (this.#announced >= Math.min(this.#settled, this.#awaited)) return;
+    this.#announced = this.#settled;
+    this.#office.send(
+      this.#others.map(({ id }) => id),
+      { type: 'settled', version: this.#settled },
+    );
   }
 
   get #members(): readonly Member[] {
@@ -209,6 +218,7 @@ export class Leader {
   /** Whether the latest version is committed. */
   #commit(): boolean {
     const { version } = this.#office.document.position;
+    if (this.#settled === version) return true;
     if (isQuorum(this.#members, (voter) => this.#versionOf(voter) === version)) {
       this.#committed = version;
     }
@@ -249,6 +259,7 @@ export class Leader {
 
   /** Writes the next version. False if there is nothing to write. */
   #write(): boolean {
+    if (!this.#needsReview && this.#reports.length + this.#claims.size === 0) return false;
     const { table, roll: before } = this.#office.document;
     for (const { from, report } of this.#reports.splice(0)) this.#grants.report(from, report);
     const roll = this.#needsReview ? this.#reviewed(before) : before;
@@ -293,7 +304,7 @@ export class Leader {
           this.#silenceMs(member) > UNSEAT_MS),
       isGathering: time.now - this.#since < GATHER_MS,
     });
-    this.#needsReview = JSON.stringify(next) !== JSON.stringify(roll);
+    this.#needsReview = next !== roll && JSON.stringify(next) !== JSON.stringify(roll);
     return this.#needsReview ? next : roll;
   }
 
@@ -333,12 +344,16 @@ export class Leader {
     const base = document.position;
     document.position = { term, version: base.version + 1 };
     document.roll = change.roll ?? document.roll;
+    if (change.roll !== undefined || !change.runs.every(isComplete)) {
+      this.#awaited = document.position.version;
+    }
     onChange(change);
     this.#append(base, change);
   }
 
   #append(base: Position, change?: Change): void {
     const { isConfirmed } = this;
+    this.#announced = this.#settled;
     const others = this.#others;
     const late = others.filter((member) => !isConfirmed || this.#silenceMs(member) > LATE_MS);
     this.#office.send(

@@ -28,6 +28,8 @@ export type GroupBody =
       /** Members whose leases this message does not renew. */
       readonly late: readonly string[];
     }
+  /** Runs up to this version may start. Unlike a heartbeat, it is not acknowledged. */
+  | { readonly type: 'settled'; readonly version: number }
   | { readonly type: 'snapshot'; readonly snapshot: Snapshot }
   /** The version that the sender holds in this term, or -1. */
   | { readonly type: 'ack'; readonly version: number }
@@ -125,6 +127,7 @@ const CHECKS: Readonly<Record<Message['type'], Check>> = {
     settled: integer,
     late: list(text),
   }),
+  settled: shape({ ...header, version: integer }),
   snapshot: shape({ ...header, snapshot }),
   ack: shape({ ...header, version: integer }),
   poll: shape({ ...header, isTrial: flag, position: shape(position) }),

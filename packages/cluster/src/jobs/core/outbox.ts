@@ -10,6 +10,11 @@ const YIELD_MS = 10;
 const REPEAT_MS = 1000;
 const MAX_ITEMS = 1000;
 
+/** The leader and the state of its group. When one of them changes, all requests are repeated at once. */
+type Addressee = Pick<Replica, 'group' | 'term' | 'leaderId' | 'stage'> & {
+  readonly isSeated: boolean;
+};
+
 /** Sends the requests of this process to the leader, and repeats them until they are answered. */
 export class Outbox {
   readonly #context: Context;
@@ -20,8 +25,7 @@ export class Outbox {
   #reports: Report[] = [];
   #dueAt: number = Number.POSITIVE_INFINITY;
   #repeatAt = 0;
-  /** Names the leader and the state of the group that the requests were last sent to. */
-  #sentTo = '';
+  #sentTo: Addressee | undefined;
   #isLeaving: boolean = false;
   #owners: { readonly roll: Roll; readonly owners: Owners<Member> } | undefined;
 
@@ -32,7 +36,7 @@ export class Outbox {
   }
 
   get dueAt(): number {
-    return this.#sentTo === this.#addressee ? this.#dueAt : this.#context.time.now;
+    return this.#hasNewAddressee ? this.#context.time.now : this.#dueAt;
   }
 
   claim(claim: Claim): void {
@@ -57,13 +61,14 @@ export class Outbox {
 
   send(): void {
     const { now } = this.#context.time;
-    const repeats = now >= this.#repeatAt || this.#sentTo !== this.#addressee;
+    const repeats = now >= this.#repeatAt || this.#hasNewAddressee;
     if (!repeats && now < this.#dueAt) return;
     let claims = this.#takeDue();
     let reports = this.#reports.splice(0);
     if (repeats) {
       this.#repeatAt = now + REPEAT_MS;
-      this.#sentTo = this.#addressee;
+      const { group, term, leaderId, stage, seat } = this.#replica;
+      this.#sentTo = { group, term, leaderId, stage, isSeated: seat !== undefined };
       const open = [...this.#requests.claims];
       claims = open.filter(([key]) => !this.#queued.has(key)).map(([, claim]) => claim);
       reports = this.#openReports();
@@ -80,9 +85,16 @@ export class Outbox {
     if (this.#isLeaving && repeats) this.#replica.send([leaderId], { type: 'leave' });
   }
 
-  get #addressee(): string {
+  get #hasNewAddressee(): boolean {
     const { group, term, leaderId, stage, seat } = this.#replica;
-    return `${group} ${term} ${leaderId} ${stage} ${seat !== undefined}`;
+    const last = this.#sentTo;
+    return (
+      last?.group !== group ||
+      last.term !== term ||
+      last.leaderId !== leaderId ||
+      last.stage !== stage ||
+      last.isSeated !== (seat !== undefined)
+    );
   }
 
   #takeDue(): Claim[] {

@@ -51,6 +51,8 @@ export class Replica {
   #document: Document | undefined;
   /** Whether the group has committed this process's seat, and with it the document that it brought. */
   #isAdopted: boolean = false;
+  /** Saves searching the roll for each message. */
+  #seated: { readonly roll?: Roll | undefined; readonly seat?: Member | undefined } = {};
   #leader: Leader | undefined;
   #leaderId: string | undefined;
   #leaderHeardAt: number;
@@ -112,8 +114,13 @@ export class Replica {
 
   /** This process's entry in the document of its group. */
   get seat(): Member | undefined {
-    const { id } = this.#context.options;
-    return this.#own?.roll.members.find((each) => each.id === id && each.life === this.#life);
+    const roll = this.#own?.roll;
+    if (roll !== this.#seated.roll) {
+      const { id } = this.#context.options;
+      this.#seated = { roll, seat: roll?.members.find((each) => each.id === id) };
+    }
+    const { seat } = this.#seated;
+    return seat?.life === this.#life ? seat : undefined;
   }
 
   /** Starts a group with this process as its only voter. The records of the old document carry over. */
@@ -148,6 +155,9 @@ export class Replica {
       case 'append':
         this.#follow(from);
         this.#append(from, message);
+        return;
+      case 'settled':
+        this.#settle(message.version);
         return;
       case 'snapshot':
         this.#follow(from);
@@ -196,7 +206,7 @@ export class Replica {
 
   send(to: readonly string[], body: GroupBody): void {
     const { options, emit } = this.#context;
-    const message = { ...body, group: this.#group, term: this.#term, life: this.#life };
+    const message = { group: this.#group, term: this.#term, life: this.#life, ...body };
     const others = to.filter((id) => id !== options.id);
     if (others.length > 0) emit({ type: 'send', to: others, message });
     if (others.length < to.length) this.receive(options.id, message);
@@ -269,6 +279,12 @@ export class Replica {
     if (!late.includes(this.#context.options.id)) this.#listener.onRenew();
     this.send([from], { type: 'ack', version });
     if (this.seat === undefined) this.#askForSeat(from);
+  }
+
+  /** After a gap it says nothing about the records here. */
+  #settle(version: number): void {
+    const position = this.#own?.position;
+    if (position?.term === this.#term && position.version >= version) this.#settled = version;
   }
 
   #restore(from: string, { snapshot }: MessageOf<'snapshot'>): void {

@@ -66,10 +66,18 @@ export function nextRoll(
   );
   const admitted = applicants.filter(({ seat }) => !seated.some(({ id }) => id === seat.id));
   const members = [...seated, ...admitted.map(({ seat }) => ({ ...seat, voter: false }))].map(
-    (member) => ({ ...member, listed: member.listed || census.listed.includes(member.address) }),
+    (member) =>
+      member.listed || !census.listed.includes(member.address)
+        ? member
+        : { ...member, listed: true },
   );
   // A proven group ignores the pasts: those groups cannot become proven without its members.
-  if (roll.stage === 'proven') return { ...roll, members };
+  if (roll.stage === 'proven') {
+    const isSame =
+      members.length === roll.members.length &&
+      members.every((member, at) => member === roll.members[at]);
+    return isSame ? roll : { ...roll, members };
+  }
 
   const pasts = admitted.flatMap(({ past }) => past ?? []);
   const unproven = census.unaccounted([...roll.unproven, ...pasts.flatMap(legacyOf)], members);
