@@ -4,8 +4,8 @@ import type { Dialled } from './dial.ts';
 import { bytesFrame, FRAME, joinFrames, valueFrame, weightOf } from './frames.ts';
 import type { SendQueue } from './send-queue.ts';
 
-/** A connection is overdue when it has owed an acknowledgement for this long. */
-const OVERDUE_MS = 1000;
+/** A connection is overdue when it has owed an acknowledgement for this long, which includes the receiver's delay. */
+const OVERDUE_MS = 1400;
 /**
  * How often a connection is checked. When a check has no answer until the next one, it is closed: firewalls forget
  * connections, and then nothing arrives and nothing fails.
@@ -121,6 +121,7 @@ export class Connection implements Disposable {
     this.#unnumbered = [];
     this.#unnumberedBytes = 0;
     queue.take(batch);
+    if (batch.length === 0) return;
     const bytes = joinFrames(batch);
     this.#writingBytes = bytes.length;
     this.#isUsed = true;

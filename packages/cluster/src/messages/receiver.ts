@@ -4,7 +4,7 @@ import { encodeValue } from '../payload.ts';
 import { FRAME, partsOf, type ReceivedFrame, valueFrame, weightOf } from './frames.ts';
 
 /** An acknowledgement follows after this delay or this many bytes, so that one covers many frames. */
-const ACK_DELAY_MS = 100;
+const ACK_DELAY_MS = 500;
 const ACK_BYTES = 256 * 1024;
 /**
  * A sender that wants no acknowledgements gets an answer this often while its frames arrive. Its checks can wait behind a

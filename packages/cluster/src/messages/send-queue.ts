@@ -1,7 +1,9 @@
 import { detached, FRAME, typeOf, valueFrame, weightOf } from './frames.ts';
 
-/** What can be queued for one member, including what it has not acknowledged yet. More is dropped. */
+/** What can wait to be written to one member. More is dropped. */
 const MAX_BYTES = 16 * 1024 * 1024;
+/** Writing pauses while this much is written and not acknowledged. */
+const WINDOW_BYTES = 16 * 1024 * 1024;
 /** Behind a longer queue, a frame may stay for long. */
 const BACKLOG_BYTES = 1024 * 1024;
 /** Frames are written in batches of about this size. */
@@ -50,7 +52,7 @@ export class SendQueue {
   /** False if the queue is full. The member is then told of the loss if the frame is a message, which has a `topic`. */
   push(frame: Uint8Array, topic?: string): boolean {
     // A frame of any size fits once all others are on their way.
-    if (this.#bytes + weightOf(frame) > MAX_BYTES && !this.#isNearlyEmpty) {
+    if (this.#unsentBytes > 0 && this.#unsentBytes + weightOf(frame) > MAX_BYTES) {
       if (topic !== undefined) this.#noteLoss(topic, 1);
       return false;
     }
@@ -61,6 +63,7 @@ export class SendQueue {
 
   /** Appends the next frames to write to `batch`. */
   take(batch: Uint8Array[]): void {
+    if (this.#bytes - this.#unsentBytes >= WINDOW_BYTES) return;
     for (let bytes = 0; bytes < BATCH_BYTES; this.#next += 1) {
       const frame = this.#frames[this.#next - this.#acknowledged];
       if (frame === undefined || (bytes > 0 && frame.length > BATCH_BYTES)) break;
@@ -108,10 +111,6 @@ export class SendQueue {
   /** Queues the report of what {@link clear} has dropped. */
   reopen(): void {
     this.#reportLosses();
-  }
-
-  get #isNearlyEmpty(): boolean {
-    return this.#unsentBytes === 0 && this.#bytes <= MAX_BYTES;
   }
 
   #append(frame: Uint8Array): void {
