@@ -43,6 +43,7 @@ export class Peers {
   readonly #lostAt = new Map<string, number>();
   /** When any member was last heard. */
   #heardAt: number | undefined;
+  #changedAt = 0;
 
   constructor(options: PeersOptions) {
     this.#options = options;
@@ -56,6 +57,11 @@ export class Peers {
 
   get all(): Peer[] {
     return [...this.#peers.values()];
+  }
+
+  /** When a peer last came or went. */
+  get changedAt(): number {
+    return this.#changedAt;
   }
 
   /** Whether a member whose process may still run was declared dead within this time. */
@@ -136,12 +142,14 @@ export class Peers {
     );
     const peer: Peer = { member, outbox, phase: 'unknown', timeoutsMs: new Map() };
     this.#peers.set(member.id, peer);
+    this.#changedAt = runtime.clock.now();
     onAdded(peer);
     return peer;
   }
 
   #remove(peer: Peer): void {
     if (this.has(peer)) this.#peers.delete(peer.member.id);
+    this.#changedAt = this.#options.runtime.clock.now();
     peer.outbox[Symbol.dispose]();
   }
 

@@ -21,6 +21,12 @@ import { type Phase, TOPIC } from './protocol.ts';
 
 /** How often the root is compared with a random peer. */
 const SYNC_INTERVAL_MS = 1000;
+/**
+ * Writers push until they are acknowledged, so only a change of members leaves differences behind. This long after the last
+ * one, the root is compared less often.
+ */
+const CALM_AFTER_MS = 10_000;
+const CALM_SYNC_INTERVAL_MS = 5000;
 /** A longer time between two ticks means a pause during which the others may have declared this member dead. */
 const PAUSE_MS = 1800;
 /** After this long, join addresses that have not answered count as failed. */
@@ -66,6 +72,7 @@ export class Replicator {
   #isLeaving: boolean = false;
   #ticker: Disposable | undefined;
   #tickedAt = 0;
+  #syncedAt = 0;
 
   constructor(options: ReplicatorOptions) {
     const { kv, table } = options;
@@ -196,6 +203,9 @@ export class Replicator {
     const current = peers.filter(({ phase }) => phase !== 'legacy');
     if (peers.every(({ phase }) => phase !== 'legacy' && phase !== 'unknown')) this.mirror.drop();
     if (isLoading || current.length === 0) return;
+    const isCalm = now - this.#peers.changedAt > CALM_AFTER_MS;
+    if (isCalm && now - this.#syncedAt < CALM_SYNC_INTERVAL_MS) return;
+    this.#syncedAt = now;
     const peer = current[this.#random.int(current.length)];
     if (peer !== undefined) void this.#syncUnwatched(peer);
   }
