@@ -13,11 +13,15 @@ interface Batch {
   keysLength: number;
 }
 
-/** Sends the small requests for one owner that come in one event-loop turn as a single request. */
+/**
+ * Sends the small requests for one owner that come in one event-loop turn as a single request. As in Nagle's algorithm, one
+ * that finds nothing in flight does not wait.
+ */
 export class Batches {
   readonly #host: StoreHost;
   readonly #topic: string;
   readonly #open = new Map<ClusterMember, Batch>();
+  #inFlight = 0;
 
   /** @param reply answers one request of a batch that has arrived */
   constructor(
@@ -39,13 +43,14 @@ export class Batches {
 
   /** @throws as `Cluster.request` */
   request(to: ClusterMember, key: string, request: unknown): Promise<unknown> {
-    const batch = this.#open.get(to) ?? this.#begin(to);
+    const isFirst = this.#inFlight === 0 && this.#open.size === 0;
+    const batch = isFirst ? emptyBatch() : (this.#open.get(to) ?? this.#begin(to));
     batch.keys.push(key);
     batch.requests.push(request === batch.last ? undefined : request);
     batch.last = request;
     batch.keysLength += 1 + key.length;
     const reply = new Promise((resolve, reject) => batch.waiters.push({ resolve, reject }));
-    if (batch.keysLength > MAX_KEYS_LENGTH) this.#send(to, batch);
+    if (isFirst || batch.keysLength > MAX_KEYS_LENGTH) this.#send(to, batch);
     return reply;
   }
 
@@ -55,20 +60,27 @@ export class Batches {
         for (const [member, batch] of this.#open) this.#send(member, batch);
       });
     }
-    const batch = { keys: [], requests: [], waiters: [], last: undefined, keysLength: 0 };
+    const batch = emptyBatch();
     this.#open.set(to, batch);
     return batch;
   }
 
   #send(to: ClusterMember, { keys, requests, waiters }: Batch): void {
     this.#open.delete(to);
+    this.#inFlight += 1;
     this.#host.messages.request(to, this.#topic, [keys, requests]).then(
       (replies) => {
+        this.#inFlight -= 1;
         for (const [at, waiter] of waiters.entries()) waiter.resolve(Object(replies)[at]);
       },
       (error: unknown) => {
+        this.#inFlight -= 1;
         for (const waiter of waiters) waiter.reject(error);
       },
     );
   }
+}
+
+function emptyBatch(): Batch {
+  return { keys: [], requests: [], waiters: [], last: undefined, keysLength: 0 };
 }
