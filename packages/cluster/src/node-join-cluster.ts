@@ -9,10 +9,18 @@ import {
   memberlistKvDefaults,
 } from '@ml/kv';
 import type { PromRegistry, Registerer } from '@ml/metrics';
-import { type LogOption, loggerOf, type Runtime, splitOptions, unknownOption } from '@ml/runtime';
+import {
+  type Logger,
+  type LogOption,
+  loggerOf,
+  type Runtime,
+  splitOptions,
+  unknownOption,
+} from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import { type ListenOptions, listenFault, listenOptions } from '@ml/transport/node';
 import type { Cluster } from './api.ts';
+import { checkOptions, kindOf, refuseNull } from './arguments.ts';
 import { ClusterOptionsError } from './errors.ts';
 import type { MapSettings } from './maps/settings.ts';
 import { type Detector, detectors } from './members/detector.ts';
@@ -91,7 +99,20 @@ const OPTIONS: Readonly<Record<keyof JoinClusterOptions, true>> = {
 export async function joinCluster(options: JoinClusterOptions = {}): Promise<Cluster> {
   check(options);
   const log = loggerOf(options.log);
-  return await warnIfJoinedBefore(options, log, () => start(options, nodeRuntime({ log })));
+  const given = withStringNames(options, log);
+  return await warnIfJoinedBefore(given, log, () => start(given, nodeRuntime({ log })));
+}
+
+/** YAML and JSON turn `label: 2024` into a number. Earlier releases started with one, so it is converted, not refused. */
+function withStringNames(options: JoinClusterOptions, log: Logger): JoinClusterOptions {
+  const converted = { ...options };
+  for (const option of ['name', 'label'] as const) {
+    const value: unknown = options[option];
+    if (typeof value === 'string' || value === undefined || value === null) continue;
+    converted[option] = String(value);
+    log.warn({ using: String(value) }, `joinCluster: ${option} is ${kindOf(value)}; use a string`);
+  }
+  return converted;
 }
 
 async function start(options: JoinClusterOptions, runtime: Runtime): Promise<Cluster> {
@@ -115,16 +136,24 @@ async function start(options: JoinClusterOptions, runtime: Runtime): Promise<Clu
 
 /** @throws {ClusterOptionsError} */
 function check(options: JoinClusterOptions): void {
+  refuseNull('joinCluster', options);
   const groups = [
     ['', options, OPTIONS],
     [' in kv', options.kv, memberlistKvDefaults],
     [' in gossip', options.gossip, gossipPresets.dskit],
   ] as const;
   for (const [where, given = {}, known] of groups) {
+    if (given === null || typeof given === 'string') checkOptions(`joinCluster${where}`, given);
     const wrong = unknownOption(given, Object.keys(known));
     if (wrong !== undefined) throw new ClusterOptionsError(`joinCluster${where}: ${wrong}`);
   }
-  const { detector = 'fast', log, join } = options;
+  const { detector = 'fast', log, join, label, host, codecs } = options;
+  const refuse = (option: string, value: unknown, wanted: string): never => {
+    throw new ClusterOptionsError(`joinCluster: ${option} is ${kindOf(value)}; use ${wanted}`);
+  };
+  if (label === null || Array.isArray(label)) refuse('label', label, 'a string');
+  if (host && typeof host !== 'string') refuse('host', host, 'a string');
+  if (codecs && !(Symbol.iterator in Object(codecs))) refuse('codecs', codecs, 'an array');
   if (!(detector in detectors)) {
     throw new ClusterOptionsError(
       `joinCluster: detector is ${JSON.stringify(detector)}; use "fast" or "grafana"`,

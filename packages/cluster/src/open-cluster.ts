@@ -1,9 +1,10 @@
 import { gossipPresets } from '@ml/gossip';
 import type { MemberlistKv } from '@ml/kv';
 import { noMetrics } from '@ml/metrics';
-import { type ReadyOptions, withoutUndefined } from '@ml/runtime';
+import { type ReadyOptions, splitOptions, withoutUndefined } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import type { Cluster } from './api.ts';
+import { ArgumentWarnings } from './arguments.ts';
 import { type ClusterNode, type ClusterOptions, prepareCluster } from './base/cluster-node.ts';
 import {
   MAX_REPORTED_RUNS,
@@ -29,7 +30,9 @@ import type { MessageHandler, RequestOptions } from './messages/messages.ts';
 import { type Topic, type TopicSchema, typedTopic } from './messages/topic.ts';
 import { StoreHost } from './owned/host.ts';
 import { checkShutdownOptions, type ShutdownOptions, shutDown } from './shutdown.ts';
-import type { StandardSchema } from './standard-schema.ts';
+import { isStandardSchema, type StandardSchema } from './standard-schema.ts';
+
+const WAIT_OPTIONS = ['timeoutMs', 'signal'];
 
 /** What {@link openCluster} needs. */
 export interface OpenClusterOptions
@@ -66,6 +69,7 @@ class OpenCluster implements Cluster {
   /** Fires when the cluster is closed. */
   readonly #closed = new AbortController();
   readonly #jobs: Jobs;
+  readonly #warn: ArgumentWarnings;
   #leaving: Promise<void> | undefined;
   #shutdown: Promise<void> | undefined;
 
@@ -74,6 +78,8 @@ class OpenCluster implements Cluster {
     const gossip = { ...given, ...(label !== undefined && { label }) };
     const { runtime, transport, metrics = noMetrics } = base;
     const { signal } = this.#closed;
+    this.#warn = new ArgumentWarnings(runtime);
+    this.#warn.meta('joinCluster', meta);
     this.#members = new Membership({
       runtime,
       detector,
@@ -162,10 +168,13 @@ class OpenCluster implements Cluster {
   }
 
   events(options?: { readonly signal?: AbortSignal }): AsyncIterableIterator<ClusterEvent> {
-    return this.#members.events(options);
+    this.#warn.options('events', options, ['signal']);
+    return this.#members.events(options ?? {});
   }
 
   handle(topic: string, handler: MessageHandler): Disposable {
+    this.#warn.topic('handle', topic);
+    this.#warn.handler(handler);
     return this.#messages.handle(topic, handler);
   }
 
@@ -175,14 +184,18 @@ class OpenCluster implements Cluster {
     data: unknown,
     options?: RequestOptions,
   ): Promise<unknown> {
+    this.#warn.topic('request', topic);
+    this.#warn.options('request', options, WAIT_OPTIONS);
     return this.#messages.request(to, topic, data, options);
   }
 
   send(to: ClusterMember, topic: string, data: unknown): boolean {
+    this.#warn.topic('send', topic);
     return this.#messages.send(to, topic, data);
   }
 
   broadcast(topic: string, data: unknown): void {
+    this.#warn.topic('broadcast', topic);
     this.#messages.broadcast(topic, data);
   }
 
@@ -192,7 +205,7 @@ class OpenCluster implements Cluster {
     answer?: TopicSchema<AnswerInput, Answer>,
   ): Topic<Input, Output, AnswerInput, Answer> {
     const owner = (key: string): ClusterMember => this.owner(key);
-    return typedTopic({ name, schema, answer, owner, messages: this.#messages });
+    return typedTopic({ name, schema, answer, owner, messages: this });
   }
 
   owner(key: string): ClusterMember {
@@ -200,6 +213,9 @@ class OpenCluster implements Cluster {
   }
 
   owners(key: string, count: number): readonly ClusterMember[] {
+    if (!(Number.isInteger(count) && count >= 0) && count !== Infinity) {
+      this.#warn.wrong('owners: count', count, 'use a non-negative integer');
+    }
     return this.#members.owners(key, count);
   }
 
@@ -212,6 +228,10 @@ class OpenCluster implements Cluster {
   }
 
   map<T>(name: string, schema?: StandardSchema<T>): ClusterMap<T> {
+    if (typeof name !== 'string') this.#warn.wrong('map: the name', name, 'use a string');
+    if (schema && !isStandardSchema(schema)) {
+      this.#warn.wrong('map: the schema', schema, "use a Standard Schema, such as zod's, or none");
+    }
     return new MapHandle(this.#maps, name, schema);
   }
 
@@ -220,11 +240,14 @@ class OpenCluster implements Cluster {
   }
 
   setMeta(meta: Readonly<Record<string, unknown>>): void {
+    this.#warn.meta('setMeta', meta);
     this.#members.setMeta(meta);
   }
 
   async ready(options?: ReadyOptions): Promise<void> {
-    await this.#node.ready(options);
+    this.#warn.options('ready', options, WAIT_OPTIONS);
+    const [known] = splitOptions(options ?? {}, { timeoutMs: true, signal: true });
+    await this.#node.ready(known);
   }
 
   status(): ClusterStatus {

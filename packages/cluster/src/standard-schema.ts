@@ -16,3 +16,7 @@ interface SchemaIssue {
   /** Where in the value the problem is. */
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
 }
+
+export function isStandardSchema(value: unknown): boolean {
+  return typeof Object(value)['~standard']?.validate === 'function';
+}

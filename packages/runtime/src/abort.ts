@@ -47,6 +47,9 @@ export function onAbort(
 }
 
 function listen(signal: AbortSignal): Set<Waiter> {
+  if (typeof Object(signal).addEventListener !== 'function') {
+    throw new TypeError('signal must be an AbortSignal, such as new AbortController().signal');
+  }
   const waiters = new Set<Waiter>();
   waiting.set(signal, waiters);
   signal.addEventListener(

@@ -16,8 +16,7 @@ export function warnUnknownOptions<T extends object>(
   known: NoInfer<OptionNames<T>>,
   log: Logger = silentLogger,
 ): void {
-  for (const option of unknownNames(options, known)) {
-    const message = describe(where, option, known);
+  for (const [option, message] of faults(where, options, known)) {
     if (log !== silentLogger) log.warn({ option }, message);
     else if (!printed.has(message) && printed.size < MAX_PRINTED) {
       printed.add(message);
@@ -32,8 +31,7 @@ export function refuseUnknownOptions<T extends object>(
   options: T | undefined,
   known: NoInfer<OptionNames<T>>,
 ): void {
-  const [option] = unknownNames(options, known);
-  if (option !== undefined) throw new TypeError(describe(where, option, known));
+  for (const [, message] of faults(where, options, known)) throw new TypeError(message);
 }
 
 /** The options that are in `names`, and the others: for a function that passes its options on to two others. */
@@ -49,12 +47,16 @@ export function splitOptions<T extends object, Name extends keyof T>(
   return [part(true) as Pick<T, Name>, part(false) as Omit<T, Name>];
 }
 
-function unknownNames(options: object | undefined, known: object): string[] {
-  return Object.keys(options ?? {}).filter((name) => !Object.hasOwn(known, name));
-}
-
-function describe(where: string, option: string, known: object): string {
-  return `${where}: ${unknownOption({ [option]: true }, Object.keys(known))}`;
+/** Each unknown option, with its message. */
+function faults(where: string, options: unknown, known: object): (readonly [string, string])[] {
+  if (options === undefined || options === null) return [];
+  if (typeof options !== 'object') {
+    const names = Object.keys(known).join(', ');
+    return [['', `${where}: the options are a ${typeof options}; pass an object with ${names}`]];
+  }
+  return Object.keys(options)
+    .filter((name) => !Object.hasOwn(known, name))
+    .map((name) => [name, `${where}: ${unknownOption({ [name]: true }, Object.keys(known))}`]);
 }
 
 /** The candidates that are most like `word`, which may be a typing mistake. At most `limit`, the closest first. */

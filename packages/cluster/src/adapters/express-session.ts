@@ -1,6 +1,7 @@
 import { unknownOption } from '@ml/runtime';
 import expressSession, { type SessionData } from 'express-session';
 import type { Cluster } from '../api.ts';
+import { checkCluster, checkOptions } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { ClusterMap } from '../maps/cluster-map.ts';
 import { MAX_TTL_MS } from '../maps/settings.ts';
@@ -34,6 +35,8 @@ export type SessionStore = expressSession.Store &
  * @throws {ClusterOptionsError}
  */
 export function sessionStore(cluster: Cluster, options: SessionStoreOptions = {}): SessionStore {
+  checkCluster('sessionStore', cluster);
+  checkOptions('sessionStore', options);
   const wrong = unknownOption(options, ['name', 'ttlMs']);
   if (wrong !== undefined) throw new ClusterOptionsError(`sessionStore: ${wrong}`);
   const { name = 'express-session', ttlMs = DAY_MS } = options;

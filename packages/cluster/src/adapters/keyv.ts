@@ -1,6 +1,7 @@
 import { MlError, warnUnknownOptions } from '@ml/runtime';
 import type { Keyv, KeyvStoreAdapter } from 'keyv';
 import type { Cluster } from '../api.ts';
+import { refuseNull } from '../arguments.ts';
 import { Cache, type LeasedSet } from '../owned/cache.ts';
 import { hostOf } from '../owned/host.ts';
 import { maxBytesOf, wireKey } from '../owned/owned-values.ts';
@@ -49,6 +50,7 @@ export interface ClusterStore extends KeyvStoreAdapter {
 export function keyvStore(cluster: Cluster, options: KeyvStoreOptions = {}): ClusterStore {
   const where = 'keyvStore';
   const host = hostOf(cluster, where);
+  refuseNull(where, options);
   const { log } = host.runtime;
   warnUnknownOptions(where, options, { maxBytes: true }, log);
   const maxBytes = maxBytesOf(where, options.maxBytes);

@@ -1,5 +1,6 @@
 import { errorCode, isRecord, unknownOption } from '@ml/runtime';
 import { encodeUtf8 } from '@ml/wire';
+import { checkOptions } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import { type Claim, keyOf, type Report, type Run } from '../jobs/core/run.ts';
 import { JobStoreError } from '../jobs/errors.ts';
@@ -42,6 +43,7 @@ type Row = Run & { readonly isWritten: boolean };
  * @throws {ClusterOptionsError}
  */
 export function postgresStore(pool: PostgresPool, options: PostgresStoreOptions = {}): JobStore {
+  checkOptions('postgresStore', options);
   const { table = 'ml_runs' } = options;
   const wrong = unknownOption(options, ['table']);
   if (wrong !== undefined) throw new ClusterOptionsError(`postgresStore: ${wrong}`);

@@ -1,6 +1,7 @@
 import { MlError, warnUnknownOptions } from '@ml/runtime';
 import type { ClientRateLimitInfo, Options, Store } from 'express-rate-limit';
 import type { Cluster } from '../api.ts';
+import { refuseNull } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import { type Count, Counters } from '../owned/counters.ts';
 import { hostOf, type StoreHost } from '../owned/host.ts';
@@ -34,6 +35,7 @@ export interface RateLimitStoreOptions {
 export function rateLimitStore(cluster: Cluster, options: RateLimitStoreOptions = {}): Store {
   const where = 'rateLimitStore';
   const host = hostOf(cluster, where);
+  refuseNull(where, options);
   warnUnknownOptions(where, options, { name: true, maxBytes: true }, host.runtime.log);
   const { name = 'default' } = options;
   try {

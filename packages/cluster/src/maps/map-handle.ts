@@ -1,6 +1,6 @@
 import { throwIfAborted, unknownOption, warnUnknownOptions } from '@ml/runtime';
 import { ClusterOptionsError, MapValueError } from '../errors.ts';
-import type { StandardSchema } from '../standard-schema.ts';
+import { isStandardSchema, type StandardSchema } from '../standard-schema.ts';
 import type { ClusterMap, MapChange, MapSetOptions, MapWriteOptions } from './cluster-map.ts';
 import type { Replica } from './replica.ts';
 import { MAX_TTL_MS } from './settings.ts';
@@ -47,6 +47,11 @@ export class MapHandle<T> implements ClusterMap<T> {
 
   async set(key: string, value: T, options?: MapSetOptions): Promise<void> {
     if (!isKey(key)) throw new MapValueError(`the key is ${typeof key}; use a string`);
+    if (this.#schema && !isStandardSchema(this.#schema)) {
+      throw new ClusterOptionsError(
+        "map.set: the second argument of map() must be a Standard Schema, such as zod's",
+      );
+    }
     if (options !== undefined) checkWrite('set', options, SET_OPTIONS);
     const ttlMs = options?.ttlMs === undefined ? 0 : checkedTtl('set', options.ttlMs);
     const target = { map: this.#name, key: String(key), schema: this.#schema };

@@ -267,7 +267,8 @@ export class Messenger {
  * example. Such parts tell the others when they start.
  */
 function isOptional(topic: string): boolean {
-  return topic.startsWith('@ml/');
+  // A JavaScript caller can send itself a topic of any type.
+  return String(topic).startsWith('@ml/');
 }
 
 /** The value as another member would get it. @throws {MessageDataError} */

@@ -1,6 +1,7 @@
+import { kindOf } from '../arguments.ts';
 import { MessageDataError } from '../errors.ts';
 import type { ClusterMember } from '../members/members.ts';
-import type { StandardSchema } from '../standard-schema.ts';
+import { isStandardSchema, type StandardSchema } from '../standard-schema.ts';
 import type { Messages, RequestOptions } from './messages.ts';
 
 /** A Standard Schema that accepts `Input` and gives `Output`. They differ if it has defaults or transforms. */
@@ -32,11 +33,14 @@ interface TopicOptions<Output, Answer> {
   readonly owner: (key: string) => ClusterMember;
 }
 
-/** @throws {TypeError} when a schema is none */
+/** @throws {TypeError} when the name, a schema or a handler has the wrong type */
 export function typedTopic<Input, Output, AnswerInput, Answer>(
   options: TopicOptions<Output, Answer>,
 ): Topic<Input, Output, AnswerInput, Answer> {
   const { name, messages, owner } = options;
+  if (typeof name !== 'string') {
+    throw new TypeError(`topic: the name is ${kindOf(name)}; use a string`);
+  }
   const parseData = parser(options.schema, `the data for ${JSON.stringify(name)}`);
   const parseAnswer =
     options.answer && parser(options.answer, `the answer for ${JSON.stringify(name)}`);
@@ -55,6 +59,9 @@ export function typedTopic<Input, Output, AnswerInput, Answer>(
   };
   return {
     handle: (handler) => {
+      if (typeof handler !== 'function') {
+        throw new TypeError(`handle: the handler is ${kindOf(handler)}; use a function`);
+      }
       const parse = inOrder(parseData);
       return messages.handle(name, (data, from) => {
         const parsed = parse(data);
@@ -73,7 +80,7 @@ export function typedTopic<Input, Output, AnswerInput, Answer>(
 type Parse<T> = (value: unknown) => T | Promise<T>;
 
 function parser<T>(schema: StandardSchema<T>, what: string): Parse<T> {
-  if (!('~standard' in Object(schema))) {
+  if (!isStandardSchema(schema)) {
     throw new TypeError(`${what} needs a Standard Schema, such as one of zod, valibot or arktype`);
   }
   const valueOrThrow = (

@@ -1,5 +1,6 @@
 import type { Counter, Registerer } from '@ml/metrics';
 import { type Runtime, sleep } from '@ml/runtime';
+import { checkCluster } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { Membership } from '../members/membership.ts';
 import type { Messages } from '../messages/messages.ts';
@@ -110,7 +111,8 @@ export class StoreHost {
 
 /** @param where the function that needs it @throws {ClusterOptionsError} */
 export function hostOf(cluster: { readonly kv: object }, where: string): StoreHost {
-  const host: StoreHost | undefined = Object(Object(cluster).kv)[HOST];
+  checkCluster(where, cluster);
+  const host: StoreHost | undefined = Object(cluster.kv)[HOST];
   if (host !== undefined) return host;
   throw new ClusterOptionsError(
     `${where}: pass the result of await joinCluster(), from the same version of @ml/cluster`,

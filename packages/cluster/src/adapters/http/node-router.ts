@@ -2,6 +2,7 @@ import type { ClientRequest, IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { errorCode, LimitedLog, MlError, warnUnknownOptions } from '@ml/runtime';
 import type { Cluster } from '../../api.ts';
+import { checkCluster, refuseNull } from '../../arguments.ts';
 import { ClusterOptionsError } from '../../errors.ts';
 import type { ClusterMember } from '../../members/members.ts';
 import { forwardedFields, framing, hasBody, hopsOf } from './node-fields.ts';
@@ -59,6 +60,8 @@ export interface OwnerRouter {
  * @throws {ClusterOptionsError}
  */
 export function ownerRouter(cluster: Cluster, options: OwnerRouterOptions): OwnerRouter {
+  checkCluster('ownerRouter', cluster);
+  refuseNull('ownerRouter', options);
   warnUnknownOptions('ownerRouter', options, { key: true, port: true }, cluster.kv.runtime.log);
   if (typeof options.key !== 'function') {
     throw new ClusterOptionsError('ownerRouter: key must be a function from a request to its key');

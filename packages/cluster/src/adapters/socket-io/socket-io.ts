@@ -1,6 +1,8 @@
 import { refuseUnknownOptions } from '@ml/runtime';
 import type { Adapter } from 'socket.io-adapter';
 import type { Cluster } from '../../api.ts';
+import { checkCluster, checkOptions, kindOf } from '../../arguments.ts';
+import { ClusterOptionsError } from '../../errors.ts';
 import { Hub } from './hub.ts';
 import { type Namespace, NamespaceAdapter } from './namespace-adapter.ts';
 
@@ -28,7 +30,12 @@ export function socketIoAdapter(
   cluster: Cluster,
   options: SocketIoAdapterOptions = {},
 ): typeof Adapter {
+  checkCluster('socketIoAdapter', cluster);
   refuseUnknownOptions('socketIoAdapter', options, { name: true });
+  checkOptions('socketIoAdapter', options);
+  if (typeof options.name === 'object' || typeof options.name === 'function') {
+    throw new ClusterOptionsError(`socketIoAdapter: name is ${kindOf(options.name)}; use a string`);
+  }
   const hub = new Hub(cluster, options.name === undefined ? TOPIC : `${TOPIC}/${options.name}`);
   return class extends NamespaceAdapter {
     constructor(namespace: Namespace) {

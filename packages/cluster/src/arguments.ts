@@ -1,0 +1,77 @@
+import { isRecord, LimitedLog, type Runtime, unknownOption } from '@ml/runtime';
+import { ClusterOptionsError } from './errors.ts';
+
+/** Between two warnings about the same mistake. */
+const WARN_INTERVAL_MS = 600_000;
+
+/** Names the type of a wrong argument, but not its value, which may be confidential. */
+export function kindOf(value: unknown): string {
+  if (value === undefined || value === null) return String(value);
+  if (value instanceof Promise) return 'a promise';
+  if (Array.isArray(value)) return 'an array';
+  return typeof value === 'object' ? 'an object' : `a ${typeof value}`;
+}
+
+/** For an adapter's first argument. @throws {ClusterOptionsError} */
+export function checkCluster(where: string, cluster: unknown): void {
+  if (Object(cluster).kv !== undefined) return;
+  throw new ClusterOptionsError(
+    `${where}: the cluster is ${kindOf(cluster)}; pass the result of await joinCluster()`,
+  );
+}
+
+/** @throws {ClusterOptionsError} */
+export function checkOptions(where: string, options: unknown): void {
+  if (isRecord(options)) return;
+  throw new ClusterOptionsError(`${where}: the options are ${kindOf(options)}; pass an object`);
+}
+
+/** For functions of earlier releases, which got by with any other value as their options. @throws {ClusterOptionsError} */
+export function refuseNull(where: string, options: unknown): void {
+  if (options === null || options === undefined) checkOptions(where, options);
+}
+
+/**
+ * Warns about wrong arguments that earlier releases accepted. It does not throw, because a program that passes one may work
+ * otherwise. Its checks run for each message, so they allocate only on failure.
+ */
+export class ArgumentWarnings {
+  readonly #log: LimitedLog;
+
+  constructor(runtime: Pick<Runtime, 'clock' | 'log'>) {
+    this.#log = new LimitedLog(runtime, { intervalMs: WARN_INTERVAL_MS });
+  }
+
+  /** Logs `<what> is a number; <advice>`. */
+  wrong(what: string, value: unknown, advice: string): void {
+    this.#log.warn({}, `${what} is ${kindOf(value)}; ${advice}`);
+  }
+
+  topic(method: string, topic: unknown): void {
+    if (typeof topic === 'string') return;
+    this.wrong(`${method}: the topic`, topic, 'use a string, or no other member gets the message');
+  }
+
+  handler(handler: unknown): void {
+    if (typeof handler !== 'function') this.wrong('handle: the handler', handler, 'use a function');
+  }
+
+  meta(where: string, meta: unknown): void {
+    if (!isRecord(meta)) this.wrong(`${where}: meta`, meta, 'use an object, or members see {}');
+  }
+
+  /** Checks the names of the options, and `timeoutMs` among them. */
+  options(method: string, options: unknown, known: readonly string[]): void {
+    if (options === undefined) return;
+    if (!isRecord(options)) {
+      this.wrong(`${method}: the last argument`, options, `use { ${known.join(', ')} }`);
+      return;
+    }
+    for (const name in options) {
+      if (!known.includes(name)) this.#log.warn({}, `${method}: ${unknownOption(options, known)}`);
+    }
+    const { timeoutMs = 0 } = options;
+    if (typeof timeoutMs === 'number' && timeoutMs >= 0) return;
+    this.#log.warn({ timeoutMs }, `${method}: timeoutMs must be a non-negative number`);
+  }
+}
