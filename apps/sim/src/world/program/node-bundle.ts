@@ -199,6 +199,14 @@ function simulated(entry: string, replace: readonly string[], replaced: Set<stri
         if (path !== '@ml/cluster' || namespace === 'observed') return undefined;
         return { path, namespace: 'observed', pluginData: resolveDir, suffix: `?${resolveDir}` };
       });
+      // Packages such as Nest load optional peers on demand. As in Node, a missing one fails only when it is loaded.
+      build.onResolve({ filter: /^[^./]/ }, async ({ path, kind, importer, resolveDir }) => {
+        const isLazy = kind === 'dynamic-import' || kind === 'require-call';
+        if (!isLazy || !importer.includes('node_modules')) return undefined;
+        // Without an importer, so that this callback lets the lookup pass.
+        const { errors } = await build.resolve(path, { kind, resolveDir });
+        return errors.length > 0 ? { path, external: true } : undefined;
+      });
       build.onLoad({ filter: /^/, namespace: 'outside' }, ({ pluginData }) => outside(pluginData));
       build.onLoad({ filter: /^/, namespace: 'replacement' }, ({ path }) => replacement(path));
       build.onLoad({ filter: /^/, namespace: 'observed' }, ({ pluginData }) => ({
