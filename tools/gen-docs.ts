@@ -11,7 +11,9 @@ import { argv, exit } from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { rootSection } from '../apps/server/src/cli/root-section.ts';
 import { metricCatalog } from '../apps/server/test/support/metric-catalog.ts';
+import { joinCluster } from '../packages/cluster/src/index.ts';
 import { renderReference } from '../packages/config/src/index.ts';
+import { type CatalogEntry, catalog, noMetrics } from '../packages/metrics/src/index.ts';
 
 const NOTE = '<!-- Written by tools/gen-docs.ts from the code. Do not edit. -->';
 
@@ -41,21 +43,44 @@ ${renderReference(rootSection).trimEnd()}
 }
 
 async function metricsPage(): Promise<string> {
-  const rows = (await metricCatalog()).map(({ name, type, labels, help }) => {
-    const shownLabels = labels.map((label) => `\`${label}\``).join(', ');
-    return `| \`${name}\` | ${type} | ${shownLabels} | ${help.replaceAll('|', '\\|')} |`;
-  });
+  const ofServer = await metricCatalog();
+  const shared = new Set(ofServer.map(({ name }) => name));
+  const ofCluster = (await clusterCatalog()).filter(({ name }) => name.startsWith('ml_cluster_'));
   return `${NOTE}
 # Metrics
 
-What \`/metrics\` of a node shows. Names, types and labels without \`ml_\` are those of dskit. The prefix
-\`pyroscope_\` is \`-metrics.namespace\`; metrics that start with \`memberlist_\` or \`ml_\` never carry it. Beside
-these there are \`process_*\` and \`nodejs_*\`, the default metrics of prom-client.
+## \`@ml/cluster\`
 
-| name | type | labels | meaning |
-|---|---|---|---|
-${rows.join('\n')}
+\`joinCluster({ metrics })\` registers these in your prom-client registry, those of jobs when you call \`once()\`. It also
+registers the gossip, transport and store metrics of the next table. \`job_name\` has at most 500 values.
+
+${metricTable(ofCluster.filter(({ name }) => !shared.has(name)))}
+
+## \`ml-server\`
+
+These are served at \`/metrics\`, beside prom-client's default \`process_*\` and \`nodejs_*\`. Metrics without \`ml_\` have
+dskit's names, types and labels. The prefix \`pyroscope_\` is \`-metrics.namespace\`; metrics that start with
+\`memberlist_\` or \`ml_\` never carry it.
+
+${metricTable(ofServer)}
 `;
+}
+
+/** The metrics of a real member on loopback. */
+async function clusterCatalog(): Promise<readonly CatalogEntry[]> {
+  const metrics = catalog(noMetrics);
+  const cluster = await joinCluster({ host: '127.0.0.1', port: 0, log: false, metrics });
+  cluster.once();
+  await cluster.close();
+  return metrics.entries();
+}
+
+function metricTable(entries: readonly CatalogEntry[]): string {
+  const rows = entries.map(({ name, type, labels, help }) => {
+    const shownLabels = labels.map((label) => `\`${label}\``).join(', ');
+    return `| \`${name}\` | ${type} | ${shownLabels} | ${help.replaceAll('|', '\\|')} |`;
+  });
+  return ['| name | type | labels | meaning |', '|---|---|---|---|', ...rows].join('\n');
 }
 
 async function main(check: boolean): Promise<number> {

@@ -4,9 +4,8 @@ import { parse } from 'yaml';
 
 const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
 
-const documented = new Set(
-  [...read('docs/reference/metrics.md').matchAll(/^\| `(\w+)` \|/gm)].map(([, name = '']) => name),
-);
+const [, ofServer = ''] = read('docs/reference/metrics.md').split('## `ml-server`');
+const documented = new Set([...ofServer.matchAll(/^\| `(\w+)` \|/gm)].map(([, name = '']) => name));
 
 test.for(['deploy/prometheus/alerts.yaml', 'deploy/grafana/ml-server.json'])(
   '%s uses only metrics that a node has',
