@@ -15,6 +15,7 @@ import { basename, join } from 'node:path';
 import { argv, execPath, exit, kill } from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { codeBlocks, isTriedAsPublished } from './code-blocks.ts';
 
 const run = promisify(execFile);
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -52,6 +53,7 @@ interface Example {
 
 interface Readme {
   readonly name: string;
+  readonly path: string;
   readonly text: string;
 }
 
@@ -59,28 +61,28 @@ async function readmes(): Promise<readonly Readme[]> {
   const found: Readme[] = [];
   for (const group of ['packages', 'apps']) {
     for (const name of await readdir(join(root, group))) {
-      found.push({ name, text: await readFile(join(root, group, name, 'README.md'), 'utf8') });
+      found.push(await page(name, `${group}/${name}/README.md`));
     }
   }
   const wanted = argv.slice(2);
   return wanted.length === 0 ? found : found.filter(({ name }) => wanted.includes(name));
 }
 
-/** The programs that listen on loopback. Other blocks are excerpts, or run in the simulator in a test of their own. */
-async function programsOfManual(): Promise<readonly Example[]> {
-  const guides = (await readdir(join(root, 'docs/guides'))).map((file) => `docs/guides/${file}`);
-  const examples: Example[] = [];
-  for (const path of ['README.md', ...guides]) {
-    const text = await readFile(join(root, path), 'utf8');
-    examples.push(...examplesOf({ name: `manual-${basename(path, '.md')}`, text }));
-  }
-  return examples.filter(({ code }) => /^import \{ joinCluster \}.*host: '127/s.test(code));
+async function guides(): Promise<readonly Readme[]> {
+  const paths = (await readdir(join(root, 'docs/guides'))).map((file) => `docs/guides/${file}`);
+  return await Promise.all(
+    ['README.md', ...paths].map((path) => page(`manual-${basename(path, '.md')}`, path)),
+  );
 }
 
-function examplesOf({ name, text }: Readme): readonly Example[] {
-  return [...text.matchAll(/^```(js|ts|sh)\n(?!npm install)(.*?)^```$/gms)].map(
-    ([, language = '', code = ''], at) => ({ name: `${name}-${at + 1}`, language, code }),
-  );
+async function page(name: string, path: string): Promise<Readme> {
+  return { name, path, text: await readFile(join(root, path), 'utf8') };
+}
+
+function examplesOf({ name, path, text }: Readme): readonly Example[] {
+  return codeBlocks(text)
+    .filter((block) => isTriedAsPublished(path, block))
+    .map(({ language, code, line }) => ({ name: `${name}-${line}`, language, code }));
 }
 
 /** What `npm install` lines name, without the packages of this repository. */
@@ -164,9 +166,9 @@ async function attempt(name: string, work: Promise<void>): Promise<void> {
 const folder = await mkdtemp(join(tmpdir(), 'packages-'));
 try {
   const texts = await readmes();
-  const manual = argv.length === 2 ? await programsOfManual() : [];
+  const manual = argv.length === 2 ? await guides() : [];
   await install(folder, [...texts.flatMap(othersIn), ...LIBRARIES]);
-  for (const example of [...texts.flatMap(examplesOf), ...manual]) {
+  for (const example of [...texts, ...manual].flatMap(examplesOf)) {
     const work = (example.language === 'sh' ? runCommands : runProgram)(folder, example);
     await attempt(example.name, work);
   }

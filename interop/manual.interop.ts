@@ -1,0 +1,63 @@
+/** Runs the programs of which the guides show excerpts. */
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import { execPath } from 'node:process';
+import { simulate } from '@ml/sim/test';
+import { expect, test } from 'vitest';
+
+import { ManagedProcess } from './harness/managed-process.ts';
+import { INTEROP_DIR } from './harness/paths.ts';
+import { Postgres } from './harness/postgres.ts';
+
+const FROM_SOURCE = ['--conditions=@ml/source', '--import', import.meta.resolve('tsx')];
+const env = { CLUSTER_SECRET: createHash('sha256').update('manual').digest('hex') };
+const program = (name: string) => join(INTEROP_DIR, 'manual', name);
+
+/** The output of a real process that has to succeed. */
+async function outputOf(name: string, more: Record<string, string> = {}) {
+  const args = [...FROM_SOURCE, program(name)];
+  await using child = await ManagedProcess.start({ name, command: execPath, args, env: more });
+  expect(await child.endWithin(55_000), child.tail()).toMatchObject({ code: 0 });
+  return child.lines();
+}
+
+test.for(['node-cron.mjs', 'croner.mjs', 'nest.mts'])('%s backs up once', async (name) => {
+  const sim = await simulate({ program: program(name), env, startAt: '2024-01-01T02:59:45Z' });
+  await sim.advance('30s');
+  expect(sim.logs().filter(({ text }) => text === 'backup')).toHaveLength(1);
+});
+
+test('bree backs up once', async () => {
+  expect(await outputOf('bree.mjs')).toEqual(['backup']);
+});
+
+test('PostgreSQL lets one of two replicas upload', async () => {
+  await using postgres = await Postgres.create();
+  const { host = '', user = '' } = postgres.pool().options;
+  const output = await outputOf('postgres.mjs', { PGHOST: host, PGUSER: user });
+  expect(output).toEqual([expect.stringMatching(/^upload false \d+$/)]);
+});
+
+test('the service shares a map and a session, and shuts down', async () => {
+  const sim = await simulate({ program: program('service.mjs'), env });
+  await sim.replica('node-0').call('logIn', 'abc');
+  const first = await sim.fetch('/', { replica: 'node-0' });
+  await sim.stop('node-0');
+  expect(sim.record().lives[0]?.end).toBe('exit 0');
+
+  const headers = { cookie: first.headers.get('set-cookie')?.split(';')[0] ?? '' };
+  expect(await (await sim.fetch('/', { headers })).json()).toBe(2);
+  expect(await sim.replica('node-2').call('userOf', 'abc')).toBe('ann');
+});
+
+test('the router brings a room to one replica', async () => {
+  const sim = await simulate({ program: program('router.mjs'), env });
+  await sim.until(() => sim.replicas.every(({ members }) => members?.length === 3));
+  const answers = new Set<string>();
+  for (const { name } of sim.replicas) {
+    const response = await sim.fetch('/', { replica: name, headers: { 'x-room': 'lobby' } });
+    answers.add(await response.text());
+  }
+  expect(sim.replicas.filter(({ memberId = '' }) => answers.has(memberId))).toHaveLength(1);
+  expect(answers.size).toBe(1);
+});
