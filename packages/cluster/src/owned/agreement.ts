@@ -31,8 +31,8 @@ interface Peer {
   nonce: number;
   apart: Status['apart'];
   heard: Status | undefined;
-  /** The last status that it was sent, as JSON. */
-  told: string | undefined;
+  /** The last status that it was sent. */
+  told: Status | undefined;
 }
 
 /**
@@ -192,13 +192,14 @@ export class Agreement {
 
   /** The statuses to send: those that have changed since the last call. */
   *outbox(): Generator<readonly [to: string, status: Status]> {
-    const own = { digest: this.#view.digest, isClean: this.#isClean, isUsed: this.#isUsed };
+    const [digest, isClean, isUsed] = [this.#view.digest, this.#isClean, this.#isUsed];
     for (const [id, peer] of this.#peers) {
-      const status = { ...own, nonce: peer.nonce, echo: peer.heard?.nonce ?? 0 };
-      const told = JSON.stringify(status);
-      if (told === peer.told) continue;
-      peer.told = told;
-      yield [id, { ...status, apart: peer.apart }];
+      const { nonce, apart, heard, told } = peer;
+      const echo = heard?.nonce ?? 0;
+      const isSame = told?.digest === digest && told.isClean === isClean && told.isUsed === isUsed;
+      if (isSame && told.nonce === nonce && told.echo === echo) continue;
+      peer.told = { digest, isClean, isUsed, nonce, echo, apart };
+      yield [id, peer.told];
     }
   }
 
