@@ -8,6 +8,8 @@ import { ZoneRouter } from './zone-router.ts';
 
 /** A leaving member gossips this many times as often as usual. G-55 */
 const LEAVING_SPEED = 4;
+/** Persistent connections lose no packets, so repetitions can wait this many intervals for news to travel with. G-45 */
+const LOSSLESS_INTERVALS = 2;
 
 /**
  * What the application has to send, as far as the core knows:
@@ -125,7 +127,19 @@ export class Gossiper {
     if (hasNews) this.#newsAt = this.#tickAt;
     // A round that came before repetitions were due takes the place of theirs.
     const dueAt = Math.min(Math.max(now, this.#repetitionAt), this.#tickAt);
-    this.#repetitionAt = dueAt + this.#intervalMs;
+    const intervals = this.#isLossless(targets) ? LOSSLESS_INTERVALS : 1;
+    this.#repetitionAt = dueAt + intervals * this.#intervalMs;
+  }
+
+  #isLossless(targets: readonly MemberEntry[]): boolean {
+    const { heardAt, config } = this.#context;
+    const isLeaving = this.#intervalMs !== config.gossipIntervalMs;
+    return (
+      !isLeaving &&
+      targets.every(
+        ({ state, identity }) => state === 'alive' && heardAt(identity.address) !== undefined,
+      )
+    );
   }
 
   /**

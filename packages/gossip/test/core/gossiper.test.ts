@@ -80,6 +80,25 @@ describe('gossip', () => {
     expect(harness.core.nextTimeout()).toBe(2600);
   });
 
+  test('repeats half as often over persistent connections, unless it is leaving', () => {
+    const delegates = { delegate: delegate([Uint8Array.of(1)]) };
+    const harness = new Harness({ config: GOSSIP, delegates, heardAt: () => 0 });
+    harness.receive(alive('b'));
+    harness.drainQueue();
+    harness.advance(2000);
+    const roundsIn4s = (): number => {
+      const before = harness.core.gossipRounds;
+      harness.advance(4000);
+      return harness.core.gossipRounds - before;
+    };
+    harness.run((core, now) => core.notifyBroadcasts(now));
+    harness.advance(1000);
+    expect(roundsIn4s()).toBe(10);
+    harness.run((core, now) => core.hasten(now));
+    harness.advance(0);
+    expect(roundsIn4s()).toBe(80);
+  });
+
   test('does not delay messages about members because of extra rounds for the application', () => {
     const waiting = [Uint8Array.of(1)];
     const harness = gossiping(waiting);

@@ -18,8 +18,11 @@ export class RecentMessages {
 
   add(bytes: Uint8Array): void {
     if (bytes.length > MAX_MESSAGE_BYTES) return;
-    const message = { bytes: new Uint8Array(bytes), expiresAt: this.#clock.now() + LIFETIME_MS };
-    if (this.#messages.unshift(message) > MAX_MESSAGES) this.#messages.pop();
+    const now = this.#clock.now();
+    const messages = this.#messages;
+    messages.unshift({ bytes: new Uint8Array(bytes), expiresAt: now + LIFETIME_MS });
+    while (messages.length > MAX_MESSAGES || (messages.at(-1)?.expiresAt ?? now) < now)
+      messages.pop();
   }
 
   has(bytes: Uint8Array): boolean {
