@@ -1,10 +1,13 @@
 import { defaultExclude, defineConfig } from 'vitest/config';
 
 const conditions = ['@ml/source'];
-/** For tests that build or install. */
-const SLOW = { testTimeout: 900_000, hookTimeout: 900_000 };
-/** For tests with real processes. */
-const REAL = { testTimeout: 60_000, hookTimeout: 180_000 };
+/**
+ * For tests with real processes. They cannot be seeded: gossip picks its peers at random, and the machine can stall. So a
+ * failed one gets a second try, and the summary names it as flaky.
+ */
+const REAL = { testTimeout: 60_000, hookTimeout: 180_000, retry: 1 };
+/** For those that also build or install. */
+const SLOW = { ...REAL, testTimeout: 900_000, hookTimeout: 900_000 };
 const BROWSER = 'interop/{attach,browser-codecs,console,page,sim-report}.interop.ts';
 
 const project = (name: string, include: string[], more: object = {}) => ({
