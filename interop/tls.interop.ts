@@ -86,12 +86,7 @@ describe('members with good certificates', () => {
 
 describe('a Go peer that cannot be verified', () => {
   test.concurrent.each<[string, CertificateName, Flags, RegExp]>([
-    [
-      'signed by another authority',
-      'stranger',
-      {},
-      /no authority that is trusted here; set the CA path/,
-    ],
+    ['signed by another authority', 'stranger', {}, /not issued by a trusted CA; set the CA path/],
     [
       'without IP addresses',
       'named',
@@ -149,7 +144,7 @@ describe('TLS on one side only', () => {
       'memberlist.abort-if-fast-join-fails': true,
     });
     expect(code).toBe(1);
-    expect(output).toMatch(/cut the TLS handshake.*use TLS on all members or on none/);
+    expect(output).toMatch(/aborted the TLS handshake.*use TLS on all members or on none/);
     expect(await peer.aliveNames()).toEqual(['go']);
   });
 
@@ -162,7 +157,7 @@ describe('TLS on one side only', () => {
     });
     expect(code).toBe(1);
     expect(output).toMatch(
-      /(closed before its first byte|was cut: .*); compare the cluster label and the TLS settings/,
+      /(closed before its first byte|was interrupted: .*); compare the cluster label and the TLS settings/,
     );
     expect(await peer.aliveNames()).toEqual(['go']);
   });
@@ -228,7 +223,7 @@ describe('with -cluster.tls-require-client-cert', () => {
     expect((await askWithOpenssl(ours, identity('member'))).length).toBeGreaterThan(100);
     expect(await askWithOpenssl(ours, [])).toEqual(Buffer.alloc(0));
     expect(await askWithOpenssl(ours, identity('stranger'))).toEqual(Buffer.alloc(0));
-    await ours.process.line(/tls handshake with a peer failed.*shows no certificate/);
+    await ours.process.line(/tls handshake with a peer failed.*presents no certificate/);
   });
 
   test.concurrent('and -cluster.tls-allowed-names, a good certificate with another name will not do', async () => {

@@ -1,6 +1,6 @@
 import { MlError } from '@ml/runtime';
 
-/** Something impossible was asked for, for example a node that does not exist. */
+/** An impossible request, such as for a node that does not exist. */
 export class SimUsageError extends MlError<'ML_SIM_USAGE'> {
   constructor(message: string, options?: ErrorOptions) {
     super('ML_SIM_USAGE', message, options);
@@ -18,7 +18,7 @@ export interface ScenarioFault {
   readonly message: string;
 }
 
-/** A scenario file is wrong. The message has a line for each fault. */
+/** A scenario file is invalid. The message has a line for each problem. */
 export class ScenarioError extends MlError<'ML_SIM_SCENARIO'> {
   readonly faults: readonly ScenarioFault[];
 
@@ -34,7 +34,7 @@ export function faultText(name: string, { line, column, path, message }: Scenari
   return path === '' ? `${place}: ${message}` : `${place}: ${path}: ${message}`;
 }
 
-/** A simulated program crashed, exited by itself or did not do in time what was awaited. */
+/** A simulated program crashed, exited by itself, or did not meet an awaited condition in time. */
 export class ProgramError extends MlError<'ML_SIM_PROGRAM'> {
   constructor(message: string, options?: ErrorOptions) {
     super('ML_SIM_PROGRAM', message, options);

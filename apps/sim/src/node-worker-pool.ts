@@ -18,7 +18,7 @@ export interface WorkerPoolOptions<Job, Result> {
   readonly script: URL;
   /** The name of a job in errors. */
   readonly name: (job: Job) => string;
-  /** Reads a message of a thread. Returns undefined while the job goes on. An error that it throws ends all jobs. */
+  /** Reads a message of a thread. Returns undefined while the job continues. An error that it throws ends all jobs. */
   readonly read: (job: Job, message: unknown) => Result | undefined;
   /** Ends the work. Jobs that are not finished are lost. */
   readonly signal?: AbortSignal | undefined;

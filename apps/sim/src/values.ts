@@ -6,7 +6,7 @@ import * as z from 'zod';
 const DURATION = /^((\d+(\.\d*)?|\.\d+)(ns|us|µs|ms|s|m|h))+$|^0$/;
 const DURATION_FORM = 'write a duration such as 500ms, 30s or 5m';
 const SIGNED_DURATION_FORM = 'write a duration such as 1h or -90s';
-const SHARE_FORM = 'write a share such as 1% or 0.01';
+const SHARE_FORM = 'write a fraction such as 1% or 0.01';
 const BYTES = /^(\d+(?:\.\d+)?)(B|kB|MB|GB)?(?:\/s)?$/;
 const BYTE_UNITS: Readonly<Record<string, number>> = { B: 1, kB: 1e3, MB: 1e6, GB: 1e9 };
 

@@ -19,34 +19,35 @@ import type { StandardSchema } from './standard-schema.ts';
 export interface Cluster extends AsyncDisposable {
   /** This member, as the others see it. */
   readonly self: ClusterMember;
-  /** Where others join this member: `10.0.0.1:7946`. */
+  /** The address at which others join this member, such as `10.0.0.1:7946`. */
   readonly address: string;
   /**
-   * The live members, this one included, sorted by id. One that leaves or crashes is gone within half a second. One that stops
-   * answering is gone after about 3 seconds in a small cluster; with the detector `grafana`, after about half a minute.
+   * The live members, this one included, sorted by id. A member that leaves or crashes is removed within half a second.
+   * One that stops answering is removed after about 3 seconds in a small cluster, or about 30 with the detector
+   * `grafana`.
    */
   readonly members: readonly ClusterMember[];
   /**
-   * The key-value store that all members share. It is in memory only, and lives as long as one member does. Rings are
-   * joined with it.
+   * The key-value store that all members share. It is in memory only, and lives as long as one member does. Pass it to
+   * `joinRing`.
    */
   readonly kv: MemberlistKv;
   /**
-   * Membership changes and message losses from now on. Up to 1024 events wait for a slow reader. Ends when the cluster is
-   * closed.
+   * Membership changes and message losses from now on. Up to 1024 events are buffered for a slow reader. Ends when the
+   * cluster is closed.
    */
   events(options?: { readonly signal?: AbortSignal }): AsyncIterableIterator<ClusterEvent>;
 
   /**
-   * Answers the messages and requests of a topic, until the result is disposed. Call it right after `joinCluster()`: the
-   * others know this member already. What they send before waits for the handler, for up to 2 seconds.
+   * Registers the handler for a topic's messages and requests, until the result is disposed. Call it right after
+   * `joinCluster()`, because others can already send to this member. Their messages are buffered for its first 2 seconds.
    * @throws {HandlerExistsError} when the topic has a handler
    */
   handle(topic: string, handler: MessageHandler): Disposable;
   /**
    * Sends a request and waits for its answer.
    * @throws {TimeoutError} when no answer came in time. The other member may still have done the work.
-   * @throws {MemberGoneError} when the member is not there, or leaves or dies before it has answered
+   * @throws {MemberGoneError} when the member is unknown, or leaves or dies before it has answered
    * @throws {RemoteError} when the member has no handler, or its handler failed
    * @throws {QueueFullError} @throws {MessageDataError}
    */
@@ -76,18 +77,18 @@ export interface Cluster extends AsyncDisposable {
   ): Topic<Input, Output, AnswerInput, Answer>;
 
   /**
-   * The member that a key belongs to. All members give the same answer once they know the same members. When a member
-   * comes or goes, only its own keys move. In a partition, both sides have an owner: good for caches
-   * and for routing, not for locks.
+   * The member that a key belongs to. All members agree on it once membership has converged. When a member joins or
+   * leaves, only its own keys move. In a partition, both sides have an owner: good for caches and for routing, not for
+   * locks.
    */
   owner(key: string): ClusterMember;
-  /** The owner and those that follow it, up to `count`. */
+  /** The owner, then the members that would take over the key, up to `count` in all. */
   owners(key: string, count: number): readonly ClusterMember[];
   /** Whether this member owns the key. */
   isMine(key: string): boolean;
   /**
-   * Sends a request to the owner of a key. If that is this member, calls its own handler. All members need the handler, for
-   * each of them owns some keys. @throws as {@link request}
+   * Sends a request to the owner of a key. If that is this member, calls its own handler. All members need the handler,
+   * because each owns some keys. @throws as {@link request}
    */
   ask(key: string, topic: string, data: unknown, options?: RequestOptions): Promise<unknown>;
 
@@ -96,7 +97,7 @@ export interface Cluster extends AsyncDisposable {
    * lives as long as one member does.
    */
   map(name: string): ClusterMap<unknown>;
-  /** The same, but values are checked before they are written, by a schema of zod, valibot or another library. */
+  /** The same, but a Standard Schema (zod, valibot, …) validates each value before it is written. */
   map<T>(name: string, schema: StandardSchema<T>): ClusterMap<T>;
 
   /**
@@ -108,12 +109,15 @@ export interface Cluster extends AsyncDisposable {
   /** The same, for a `rerun` that takes no context. */
   once(options?: OnceOptions): Once;
 
-  /** Gives this member other `meta`, and tells the others. @throws {ClusterOptionsError} when it is too long */
+  /**
+   * Replaces this member's `meta` and gossips the change.
+   * @throws {ClusterOptionsError} when it is too long
+   */
   setMeta(meta: Readonly<Record<string, unknown>>): void;
   /**
-   * Resolves when this member has found its cluster.
-   * @throws {NotReadyInTimeError} after a minute, unless `timeoutMs` says otherwise; the message says what is missing
-   * @throws {KvClosedError} when it leaves or closes before
+   * Resolves when this member has joined its cluster.
+   * @throws {NotReadyInTimeError} after `timeoutMs`, by default a minute; the message says what is missing
+   * @throws {KvClosedError} if it leaves or closes first
    */
   ready(options?: ReadyOptions): Promise<void>;
   /** Whether this member is ready for traffic and the cluster is healthy, and if not, why. Cheap enough for every probe. */
@@ -130,6 +134,6 @@ export interface Cluster extends AsyncDisposable {
    * waits for the first.
    */
   leave(options?: LeaveOptions): Promise<void>;
-  /** Stops at once. Without {@link leave} this looks like a crash to the others. */
+  /** Stops immediately. Without {@link leave} this looks like a crash to the others. */
   close(): Promise<void>;
 }

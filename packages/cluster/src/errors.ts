@@ -1,13 +1,13 @@
 import { MlError } from '@ml/runtime';
 
-/** An option of the cluster has a wrong name or a wrong value. Nothing was started. A mistake in the program. */
+/** An option or argument is unknown or invalid. Nothing was started. A programming error. */
 export class ClusterOptionsError extends MlError<'ML_CLUSTER_OPTIONS'> {
   constructor(message: string, options?: ErrorOptions) {
     super('ML_CLUSTER_OPTIONS', message, options);
   }
 }
 
-/** The topic already has a handler. A mistake in the program: dispose the first one before. */
+/** The topic already has a handler. A programming error: dispose the first handler before you register another. */
 export class HandlerExistsError extends MlError<'ML_CLUSTER_HANDLER_EXISTS'> {
   constructor(topic: string) {
     super('ML_CLUSTER_HANDLER_EXISTS', `the topic ${JSON.stringify(topic)} already has a handler`);
@@ -15,8 +15,8 @@ export class HandlerExistsError extends MlError<'ML_CLUSTER_HANDLER_EXISTS'> {
 }
 
 /**
- * The member that should answer is not there, or it left or died before it answered. It is not known whether it has
- * done the work. To be expected while members come and go.
+ * The receiver is unknown, or it left or died before it answered. It may or may not have handled the request. Expected
+ * while members join and leave.
  */
 export class MemberGoneError extends MlError<'ML_CLUSTER_MEMBER_GONE'> {
   constructor(id: string, topic: string) {
@@ -27,28 +27,30 @@ export class MemberGoneError extends MlError<'ML_CLUSTER_MEMBER_GONE'> {
   }
 }
 
-/** The other member has no handler for the topic, or its handler failed; then the message is that of its error. */
+/** The receiver has no handler for the topic, or its handler threw; the message is then that of the handler's error. */
 export class RemoteError extends MlError<'ML_CLUSTER_REMOTE'> {
   constructor(message: string, options?: ErrorOptions) {
     super('ML_CLUSTER_REMOTE', message, options);
   }
 }
 
-/** 16 MiB already wait for the member, because it reads slowly or not at all. The request was not sent. Try again later. */
+/**
+ * The member's send queue has reached 16 MiB, because it reads slowly or not at all. The request was not sent. Retry later.
+ */
 export class QueueFullError extends MlError<'ML_CLUSTER_QUEUE_FULL'> {
   constructor(id: string) {
-    super('ML_CLUSTER_QUEUE_FULL', `${id} reads too slowly: too much waits for it already`);
+    super('ML_CLUSTER_QUEUE_FULL', `${id} reads too slowly: its send queue is full`);
   }
 }
 
-/** The data of a message cannot be sent: it holds a function or a `Map`, is too large, or does not fit its topic's schema. */
+/** A message's data cannot be sent: it contains a function or a `Map`, is too large, or fails its topic's schema. */
 export class MessageDataError extends MlError<'ML_CLUSTER_MESSAGE_DATA'> {
   constructor(message: string, options?: ErrorOptions) {
     super('ML_CLUSTER_MESSAGE_DATA', message, options);
   }
 }
 
-/** A value does not fit its map's schema, or cannot be stored as JSON. Nothing was written. */
+/** A value fails its map's schema, or cannot be serialised as JSON. Nothing was written. */
 export class MapValueError extends MlError<'ML_CLUSTER_MAP_VALUE'> {
   constructor(message: string) {
     super('ML_CLUSTER_MAP_VALUE', message);

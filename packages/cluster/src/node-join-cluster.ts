@@ -27,44 +27,40 @@ import { type Detector, detectors } from './members/detector.ts';
 import { warnIfJoinedBefore } from './node-joined-before.ts';
 import { openCluster } from './open-cluster.ts';
 
-/** How a program joins a cluster. Everything has a default. */
+/** Options of {@link joinCluster}. All are optional. */
 export interface JoinClusterOptions extends ListenOptions {
-  /** A name that people recognise. Several members can have the same one. Default: the host name. */
+  /** A human-readable name. Several members can have the same one. Default: the host name. */
   readonly name?: string;
   /**
-   * Some of the members: `10.0.0.1:7946`, a host name with a port, or a name that DNS knows several addresses of, with
-   * `dns+` in front (`dnssrv+` for SRV records). This member can be one of them. Default: none; then others have to join
-   * this one.
+   * Seed addresses: `10.0.0.1:7946`, `host:port`, `dns+host:port` for all addresses of a name, or `dnssrv+name` for SRV
+   * records. They may include this member. Default: none, so others must join this one.
    */
   readonly join?: string | readonly string[];
   /**
    * Name of the cluster, such as `shop-production`. Members with another label are ignored, so that two clusters never
-   * become one. Default: none.
+   * merge. Default: none.
    */
   readonly label?: string;
-  /**
-   * Data about this member for the others, `{ http: 3000 }` for example. At most 510 bytes as MessagePack. Default:
-   * none.
-   */
+  /** Metadata that the other members see, `{ http: 3000 }` for example. At most 510 bytes as MessagePack. Default: none. */
   readonly meta?: Readonly<Record<string, unknown>>;
-  /** Default `fast`. Give `grafana` if members of other software are in the cluster. */
+  /** Default `fast`. Use `grafana` if the cluster has members that do not use this package. */
   readonly detector?: Detector;
   /** `console`, or a logger such as pino. `false`: no log. Default: warnings and errors go to `console`. */
   readonly log?: LogOption;
-  /** Gives up the start. */
+  /** Aborts startup. */
   readonly signal?: AbortSignal;
 
-  /** Codecs of more values that this member stores and passes on: `ringCodec` for rings. */
+  /** Codecs of further values that this member stores and relays: `ringCodec` for rings. */
   readonly codecs?: readonly Codec<AnyMergeable>[];
   /** Limits of maps that differ from their defaults. */
   readonly maps?: Partial<MapSettings>;
   /** Settings of the key-value store that differ from their defaults. */
   readonly kv?: Partial<Omit<MemberlistKvSettings, 'join' | 'randomizeName'>>;
-  /** Settings of the gossip protocol that differ from those of `detector`. Members of one cluster expect the same. */
+  /** Settings of the gossip protocol that differ from those of `detector`. Use the same on all members. */
   readonly gossip?: Partial<Omit<GossipConfig, 'label'>>;
-  /** Looks up the names in `join`. Default: the DNS of the system. */
+  /** Resolves the names in `join`. Default: the system's resolver. */
   readonly resolver?: Resolver;
-  /** A prom-client `Registry`, or a registerer. Default: nothing is measured. */
+  /** A prom-client `Registry`, or a registerer. Default: no metrics. */
   readonly metrics?: Registerer | PromRegistry;
 }
 
@@ -87,14 +83,15 @@ const OPTIONS: Readonly<Record<keyof JoinClusterOptions, true>> = {
 };
 
 /**
- * Makes this process a member of a cluster. Resolves when it listens and another member has answered, or none has in time.
- * Joining goes on in the background, see {@link Cluster.ready}. The process stays alive until the cluster is closed.
+ * Makes this process a member of a cluster. Resolves when it listens and another member has answered, or none has in
+ * time. Joining continues in the background, see {@link Cluster.ready}. The process stays alive until the cluster is
+ * closed.
  *
  * @throws {ClusterOptionsError} when an option is unknown or wrong, or the secret is weak
  * @throws {BindError} when the port is in use
  * @throws {AdvertiseError} when there is no address that others could dial @throws {TlsConfigError}
  * @throws {FastJoinError} when nobody answers and `kv.abortIfFastJoinFails` is set
- * @throws {GossipConfigError} @throws {MetricError} @throws {AbortedError} when `signal` fires
+ * @throws {GossipConfigError} @throws {MetricError} @throws {AbortedError} when `signal` aborts
  */
 export async function joinCluster(options: JoinClusterOptions = {}): Promise<Cluster> {
   check(options);

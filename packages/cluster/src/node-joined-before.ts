@@ -18,7 +18,7 @@ interface Identity {
 }
 
 /**
- * Joins, and says what to do if the process has an open member with the same options. That member would go on answering
+ * Joins, and says what to do if the process has an open member with the same options. That member would continue answering
  * requests and running jobs with old code.
  */
 export async function warnIfJoinedBefore(

@@ -34,10 +34,10 @@ import { isStandardSchema, type StandardSchema } from './standard-schema.ts';
 
 const WAIT_OPTIONS = ['timeoutMs', 'signal'];
 
-/** What {@link openCluster} needs. */
+/** Options of {@link openCluster}. */
 export interface OpenClusterOptions
   extends Omit<ClusterOptions, 'meta' | 'onEvent' | 'randomizeName' | 'startAfterFirstAnswer'> {
-  /** Data about this member for the others. At most 510 bytes as MessagePack. Default: none. */
+  /** Metadata that the other members see. At most 510 bytes as MessagePack. Default: none. */
   readonly meta?: Readonly<Record<string, unknown>>;
   /** Members with another label are ignored, as for `joinCluster`. Default: `gossip.label`, or none. */
   readonly label?: string;
@@ -45,12 +45,12 @@ export interface OpenClusterOptions
   readonly detector?: Detector;
   /** Limits of maps that differ from their defaults. */
   readonly maps?: Partial<MapSettings>;
-  /** Gives up the start. */
+  /** Aborts startup. */
   readonly signal?: AbortSignal;
 }
 
 /**
- * Makes a member as `joinCluster` does, but with any transport and any clock: for simulations and tests.
+ * Creates a member as `joinCluster` does, but with any transport and any clock: for simulations and tests.
  * @throws {ClusterOptionsError} and as `startCluster`
  */
 export async function openCluster(options: OpenClusterOptions): Promise<Cluster> {
@@ -66,7 +66,7 @@ class OpenCluster implements Cluster {
   readonly #messages: MessageService;
   readonly #stores: StoreHost;
   readonly #maps: Replica;
-  /** Fires when the cluster is closed. */
+  /** Aborts when the cluster is closed. */
   readonly #closed = new AbortController();
   readonly #jobs: Jobs;
   readonly #warn: ArgumentWarnings;

@@ -37,7 +37,7 @@ export function encodeValue(
  */
 export function decodeValue(bytes: Uint8Array): unknown {
   const isComplete = new ValueScanner(0, bytes.length).advance(bytes, bytes.length);
-  if (!isComplete) throw new RangeError('the value is cut short');
+  if (!isComplete) throw new RangeError('the value is truncated');
   return decoder.decode(Buffer.from(bytes));
 }
 

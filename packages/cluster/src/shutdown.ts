@@ -10,20 +10,20 @@ import { ClusterOptionsError } from './errors.ts';
 
 /** Kubernetes kills a pod 30 seconds after SIGTERM. */
 const DEFAULT_TIMEOUT_MS = 25_000;
-/** The end of the time limit that draining cannot take from leaving, and that the handover cannot take from the goodbye. */
+/** The end of the timeout that draining cannot take from leaving, and that the handover cannot take from the goodbye. */
 const LEAVE_RESERVE_MS = 5000;
 const GOODBYE_RESERVE_MS = 1000;
 
 /** Options of `Cluster.shutdown`. */
 export interface ShutdownOptions {
   /**
-   * The limit for the whole shutdown, in milliseconds; 0: none. Keep it below the platform's grace period. Draining has to
-   * end 5 seconds before it, or after two thirds if that is later. Default 25,000.
+   * The timeout of the whole shutdown, in milliseconds; 0: none. Keep it below the platform's grace period. Draining has
+   * to end 5 seconds before it, or after two thirds if that is later. Default 25,000.
    */
   readonly timeoutMs?: number;
   /**
-   * Finishes the program's own work, for example by closing its HTTP server. It runs while jobs drain and the cluster still
-   * works. `signal` fires when its time is up. A failure is logged, and the shutdown goes on.
+   * Finishes the program's own work, for example by closing its HTTP server. It runs while jobs drain and the cluster
+   * still works. `signal` aborts at its deadline. A failure is logged, and the shutdown continues.
    */
   readonly drain?: (signal: AbortSignal) => unknown;
 }
@@ -45,13 +45,13 @@ export function checkShutdownOptions(given: ShutdownOptions | undefined): Shutdo
     unknownOption(options, ['timeoutMs', 'drain']) ??
     (typeof timeoutMs === 'number' && timeoutMs >= 0
       ? undefined
-      : 'timeoutMs must be a number of milliseconds from 0 up') ??
+      : 'timeoutMs must be a non-negative number of milliseconds') ??
     (typeof drain === 'function' ? undefined : 'drain must be a function');
   if (fault !== undefined) throw new ClusterOptionsError(`shutdown: ${fault}`);
   return options;
 }
 
-/** Drains, leaves and closes, each within its share of the time limit. */
+/** Drains, leaves and closes, each within its share of the timeout. */
 export async function shutDown(steps: Steps, options: ShutdownOptions): Promise<void> {
   const { runtime } = steps;
   const { timeoutMs = DEFAULT_TIMEOUT_MS, drain } = options;

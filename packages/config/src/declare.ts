@@ -46,11 +46,11 @@ export function option<T>(
   };
 }
 
-/** Declares a section. `check` reports values that do not fit together. */
+/** Declares a section. `check` reports values that conflict. */
 export const section: typeof sections.section = (entries, check) =>
   check === undefined ? entries : { ...entries, [Symbol.for('@ml/config/check')]: check };
 
-/** Puts a section into another one. */
+/** Nests a section in another one. */
 export const mount: typeof sections.mount = (target, at) => ({
   kind: 'mount',
   section: target,

@@ -1,8 +1,8 @@
 import { ConfigError } from './errors.ts';
 
 /**
- * The text of a configuration file, however it was saved: as UTF-8, or as UTF-16 by Windows PowerShell; with the line
- * ends of any system; and with the no-break spaces of text that was copied from a web page, which become spaces.
+ * Decodes a configuration file, however it was saved: as UTF-8, or as UTF-16 by Windows PowerShell; with the line endings
+ * of any system; and with the no-break spaces of text that was copied from a web page, which become spaces.
  * @throws {ConfigError} if the file has another encoding
  */
 export function decodeFile(bytes: Uint8Array): string {

@@ -16,8 +16,8 @@ export const DURATION_PATTERN: RegExp =
 const PART = /(\d*)\.?(\d*)([a-z\u00b5\u03bc]+)/g;
 
 /**
- * Reads a duration as Go writes it ("1h2m3.5s", "250ms", "-2m", "0"), and returns milliseconds. Returns undefined if the
- * text is no duration, or has more than 64 bits of nanoseconds. Units: ns, us or µs, ms, s, m, h. As time.ParseDuration.
+ * Parses a duration as Go writes it ("1h2m3.5s", "250ms", "-2m", "0"), and returns milliseconds. Returns undefined if the
+ * string is not a duration, or overflows 64 bits of nanoseconds. Units: ns, us or µs, ms, s, m, h. As time.ParseDuration.
  */
 export function parseDuration(text: string): number | undefined {
   const match = DURATION_PATTERN.exec(text);
@@ -42,7 +42,7 @@ function fractionNs(fraction: string, unitNs: number): bigint {
   return BigInt(Math.trunc(Number(digits) * (unitNs / 10 ** digits.length)));
 }
 
-/** Writes milliseconds as Go does: "1m30s", "5m0s", "250ms", "1.5s", "0s". As time.Duration.String. */
+/** Formats milliseconds as Go does: "1m30s", "5m0s", "250ms", "1.5s", "0s". As time.Duration.String. */
 export function formatDuration(ms: number): string {
   const sign = ms < 0 ? '-' : '';
   const abs = Math.abs(ms);
@@ -58,7 +58,7 @@ export function formatDuration(ms: number): string {
   return minutes > 0n ? `${sign}${minutes}m${seconds}s` : `${sign}${seconds}s`;
 }
 
-/** As {@link formatDuration}, without zeros at the end: "5m", "1h", "1m30s". */
+/** As {@link formatDuration}, without trailing zero units: "5m", "1h", "1m30s". */
 export function formatShortDuration(ms: number): string {
   return formatDuration(ms).replace(/m0s$/, 'm').replace(/h0m$/, 'h');
 }

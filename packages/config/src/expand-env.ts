@@ -3,21 +3,21 @@ import type { ConfigFault } from './errors.ts';
 /** Environment variables by name. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** How deep default texts can hold other default texts. */
+/** How deep defaults can be nested. */
 const MAX_DEPTH = 16;
 const NAME = /[A-Za-z_][A-Za-z0-9_]*/y;
 const OPERATOR = /:?[-=?+]/y;
 
 /**
- * Replaces environment variables in a string, as a shell does:
+ * Expands environment variables in a string, as a shell does:
  *
  * - `${NAME}` and `$NAME`: the value; empty if the variable is not set
  * - `${NAME:-text}` and `${NAME:=text}`: the text if the variable is not set or empty
  * - `${NAME:+text}`: the text if the variable is set and not empty
- * - `${NAME:?text}`: a fault if the variable is not set or empty
+ * - `${NAME:?text}`: an error if the variable is not set or empty
  * - `$$`: a dollar sign
  *
- * Without the colon, an empty variable counts as set. The texts can hold variables too. Any other dollar sign stays.
+ * Without the colon, an empty variable counts as set. `text` can contain variables too. Any other dollar sign stays.
  */
 export function expandEnv(
   text: string,
@@ -64,7 +64,7 @@ class Scanner {
     this.#at++;
     const name = this.#match(NAME);
     if (name === undefined) return this.#fail(start, 'a name is missing after ${');
-    if (depth >= MAX_DEPTH) return this.#fail(start, 'default texts are nested too deeply');
+    if (depth >= MAX_DEPTH) return this.#fail(start, 'defaults are nested too deeply');
     const operator = this.#match(OPERATOR);
     const word = operator === undefined ? '' : this.scan(depth + 1);
     if (this.#text[this.#at] !== '}') {

@@ -4,7 +4,7 @@ import { leavesOf, type Section } from './section.ts';
 
 /** A command line, split into flags and other arguments. */
 export interface ParsedFlags {
-  /** The texts that each flag got, in order. The name has no dash. A boolean flag without a value got "true". */
+  /** The values given for each flag, in order. The name has no dash. A boolean flag without a value has "true". */
   readonly texts: ReadonlyMap<string, readonly string[]>;
   /** The arguments after the flags. */
   readonly positional: readonly string[];

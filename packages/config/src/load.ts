@@ -21,11 +21,11 @@ export interface ConfigSources {
   readonly argv?: readonly string[] | ParsedFlags;
   /** The text of the configuration file. */
   readonly yaml?: string | undefined;
-  /** Replaces variables in the YAML text, see `expandEnv`. Default: they are faults. */
+  /** Expands variables in the YAML text, see `expandEnv`. By default they are errors. */
   readonly env?: Environment | undefined;
-  /** Ignore keys of the YAML text that no option has. Default false: they are faults. */
+  /** Ignore keys of the YAML text that no option has. Default false: they are errors. */
   readonly ignoreUnknownKeys?: boolean;
-  /** Is told of each key that `ignoreUnknownKeys` skips. */
+  /** Called with each key that `ignoreUnknownKeys` skips. */
   readonly onIgnoredKey?: (fault: ConfigFault) => void;
   /** Accept arguments after the flags. Default false. */
   readonly allowPositional?: boolean;
@@ -33,7 +33,7 @@ export interface ConfigSources {
 
 /**
  * Loads a configuration. Flags win over YAML, and YAML over defaults. A repeated flag of a list adds to the list in the
- * YAML text; of other flags the last one counts.
+ * YAML text; for other flags the last one wins.
  * @throws {ConfigError} with everything that is wrong
  */
 export function loadConfig<S extends Section>(section: S, from: ConfigSources): ConfigOf<S> {
@@ -80,7 +80,7 @@ export function loadConfig<S extends Section>(section: S, from: ConfigSources): 
 }
 
 /**
- * Checks a configuration that is given in code, and adds the defaults of what is missing.
+ * Validates a configuration that is given in code, and fills in the defaults.
  * @throws {ConfigError} for wrong values and unknown properties
  */
 export function resolveConfig<S extends Section>(

@@ -5,7 +5,7 @@ import type { Value } from './value.ts';
 /** Who needs an option: `-help` shows only the basic ones. */
 export type Category = 'basic' | 'advanced' | 'experimental';
 
-/** What is said about an option besides its kind of value. */
+/** The declaration of an option, apart from its type. */
 export interface OptionSpec<T> {
   /** The flag without its dash. Empty: only YAML sets the option. */
   readonly flag: string;
@@ -74,7 +74,7 @@ export type PartialConfig<C> = {
     : PartialConfig<NonNullable<C[K]>> | undefined;
 };
 
-/** Reports what is wrong with the value of a property. The message follows the name of the option: "is too large". */
+/** Reports a problem with the value of a property. The message follows the name of the option: "is too large". */
 export type ReportFault<K extends string> = (key: K, message: string) => void;
 
 const CHECK: unique symbol = Symbol.for('@ml/config/check');
@@ -83,9 +83,7 @@ interface Checked {
   readonly [CHECK]?: (config: unknown, report: ReportFault<string>) => void;
 }
 
-/**
- * Declares a section. `check` reports values that do not fit together. It is called when each value is valid by itself.
- */
+/** Declares a section. `check` reports values that conflict. It is called when each value is valid by itself. */
 export function section<const S extends Section>(
   entries: S,
   check?: (config: ConfigOf<S>, report: ReportFault<keyof S & string>) => void,
@@ -99,7 +97,7 @@ export function section<const S extends Section>(
   return { ...entries, ...checked };
 }
 
-/** Declares an option. A default that its kind of value refuses is a programming error. */
+/** Declares an option. A default that its type rejects is a programming error. */
 export function option<T>(value: Value<T>, spec: OptionSpec<NoInfer<T>>): Option<T> {
   warnUnknownOptions('option', spec, {
     flag: true,
@@ -128,7 +126,7 @@ export function option<T>(value: Value<T>, spec: OptionSpec<NoInfer<T>>): Option
   };
 }
 
-/** Puts a section into another one, as the YAML block `yaml` if that is given. */
+/** Nests a section in another one, as the YAML block `yaml` if that is given. */
 export function mount<S extends Section>(target: S, at: { readonly yaml?: string } = {}): Mount<S> {
   warnUnknownOptions('mount', at, { yaml: true });
   return { kind: 'mount', section: target, yaml: at.yaml };

@@ -1,15 +1,15 @@
 import type { Document } from 'yaml';
 
-/** A mistake that keeps a YAML text from being read. */
+/** A YAML syntax error. */
 export interface SyntaxFault {
-  /** Place in the text, from 0. */
+  /** Offset in the text, from 0. */
   readonly offset: number;
   readonly message: string;
 }
 
 /**
- * What is wrong with the syntax of a YAML text: the first error, and all repeated keys. Other errors after the first one
- * are left out, because it often causes them. A tab does, for example.
+ * The first syntax error of a YAML text, and all duplicate keys. Later errors are omitted, because the first often causes
+ * them, as a tab does.
  */
 export function syntaxFaults({ errors }: Pick<Document, 'errors'>): readonly SyntaxFault[] {
   return errors

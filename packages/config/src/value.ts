@@ -7,17 +7,17 @@ import {
   parseDuration,
 } from './duration.ts';
 
-/** A kind of value: how it is read, checked and shown. */
+/** The type of an option: how its value is parsed, validated and shown. */
 export interface Value<out T> {
   /** The word for it on the reference page ("duration", "list of strings"). */
   readonly type: string;
   /** Describes a valid value, to complete "… is not …" ("a duration such as 30s"). */
   readonly expects: string;
-  /** Reads and checks a value as it is written in YAML, and writes it again. */
+  /** Decodes and validates a value as it is written in YAML, and encodes it again. */
   readonly schema: z.ZodType<T>;
   /**
-   * Turns the text of a flag into what YAML would give. Text that it cannot turn is returned as it is, for the schema
-   * to refuse.
+   * Converts a flag's string into what YAML would give. A string that it cannot convert is returned unchanged, for the
+   * schema to reject.
    */
   readText(text: string): unknown;
   /** Writes a default for the reference page. Default: `String`. */
@@ -33,7 +33,7 @@ export interface Value<out T> {
 /** Shown in place of a secret. */
 export const HIDDEN_SECRET = '********';
 
-/** Limits of a number, both included. */
+/** Inclusive bounds of a number. */
 export interface Range {
   readonly min?: number;
   readonly max?: number;
@@ -54,11 +54,11 @@ export function oneOf<const W extends string>(...words: readonly [W, ...W[]]): V
   };
 }
 
-/** A whole number. */
+/** An integer. */
 export function int(range: Range = {}): Value<number> {
   return {
     type: 'int',
-    expects: `a whole number${rangeText(range, String)}`,
+    expects: `an integer${rangeText(range, String)}`,
     schema: bounded(z.int(), range),
     readText: readInteger,
   };
@@ -112,7 +112,7 @@ export function durationMs(range: Range = {}): Value<number> {
 /** A list of strings. The flag can be repeated. YAML takes a list or one string. */
 export function stringList(
   options: {
-    /** Also split texts at commas. Default false. */
+    /** Also split strings at commas. Default false. */
     readonly splitCommas?: boolean;
   } = {},
 ): Value<readonly string[]> {

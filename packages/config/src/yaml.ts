@@ -130,7 +130,7 @@ class Reader implements YamlSettings {
   #merge(value: Node, block: Block): void {
     this.#merges++;
     if (this.#merges > MAX_MERGES) {
-      this.report(offsetOf(value), 'merge keys (<<) lead in a circle, or there are too many');
+      this.report(offsetOf(value), 'merge keys (<<) form a cycle, or there are too many');
       return;
     }
     const target = this.#resolve(value);

@@ -275,7 +275,7 @@ describe('resolveConfig', () => {
     const error = faultsOf(() => resolveConfig(sample, options));
     expect(error.faults.map((fault) => fault.message)).toEqual([
       'there is no option kv.rat',
-      'port is -1, which is not a whole number from 0 to 65535',
+      'port is -1, which is not an integer from 0 to 65535',
     ]);
   });
 

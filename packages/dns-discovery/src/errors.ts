@@ -1,13 +1,13 @@
 import { errorMessage, MlError } from '@ml/runtime';
 
-/** An option has a wrong name. A mistake in the program. */
+/** An option is unknown. A programming error. */
 export class DnsOptionsError extends MlError<'ML_DNS_OPTIONS'> {
   constructor(problem: string) {
     super('ML_DNS_OPTIONS', problem);
   }
 }
 
-/** A join entry has a mistake. The message says how to write it. */
+/** A join entry is malformed. The message shows the right form. */
 export class DnsSpecError extends MlError<'ML_DNS_SPEC'> {
   /** The entry. */
   readonly spec: string;
@@ -20,7 +20,7 @@ export class DnsSpecError extends MlError<'ML_DNS_SPEC'> {
 
 /**
  * A DNS query failed: there was no answer in time, or the server refused or could not answer. A name that does not exist
- * is no error. To be expected while DNS is down.
+ * is not an error. Expected while DNS is down.
  */
 export class DnsQueryError extends MlError<'ML_DNS_QUERY'> {
   /** The name that was looked up. */
@@ -34,7 +34,7 @@ export class DnsQueryError extends MlError<'ML_DNS_QUERY'> {
 
 /**
  * A join entry could not be looked up. `cause` is a {@link DnsQueryError} or a {@link DnsSpecError}. The last addresses of
- * the entry stay in use. To be expected while DNS is down.
+ * the entry stay in use. Expected while DNS is down.
  */
 export class DnsLookupError extends MlError<'ML_DNS_LOOKUP'> {
   /** The entry. */

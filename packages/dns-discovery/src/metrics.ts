@@ -6,7 +6,7 @@ export interface DnsMetrics {
   readonly failures: Counter;
 }
 
-/** Registers the metrics. `results` sets the gauge at each scrape until the signal fires. */
+/** Registers the metrics. `results` sets the gauge at each scrape until the signal aborts. */
 export function registerDnsMetrics(
   registerer: Registerer,
   results: (gauge: Gauge<'addr'>) => void,

@@ -6,18 +6,18 @@ import { type NodeResolverOptions, nodeResolver } from './node-resolver.ts';
 import { DnsProvider } from './provider.ts';
 import type { Resolver } from './resolver.ts';
 
-/** Options of {@link createDnsProvider}. Everything has a default. */
+/** Options of {@link createDnsProvider}. All are optional. */
 export interface CreateDnsProviderOptions extends Omit<NodeResolverOptions, 'random'> {
   /**
-   * How long to keep the last addresses of a name that does not exist any more, in milliseconds. 0 drops them at once.
-   * While lookups fail, the addresses are always kept. Default 10 minutes.
+   * How long to keep the last addresses of a name that no longer exists, in milliseconds. 0 drops them at once. While
+   * lookups fail, the addresses are always kept. Default 10 minutes.
    */
   readonly keepLastGoodMs?: number;
   /** `console`, or a logger such as pino. `false`: no log. Default: warnings and errors go to `console`. */
   readonly log?: LogOption;
-  /** Default: nothing is measured. */
+  /** Default: no metrics. */
   readonly metrics?: Registerer;
-  /** Asks DNS in another way. The options about servers then have no effect. Default: {@link nodeResolver}. */
+  /** A custom resolver. The options about servers then have no effect. Default: {@link nodeResolver}. */
   readonly resolver?: Resolver;
 }
 
@@ -34,8 +34,8 @@ const OPTIONS: Readonly<Record<keyof CreateDnsProviderOptions, true>> = {
 };
 
 /**
- * Looks up names such as `dns+web.internal:80` with the DNS of the system. Use one provider for all lookups of the same
- * names: it keeps their last addresses. @throws {DnsOptionsError} when an option is unknown
+ * Resolves names such as `dns+web.internal:80` with the system's resolver. Use one provider for all lookups of the same
+ * names: it caches their last addresses. @throws {DnsOptionsError} when an option is unknown
  */
 export function createDnsProvider(options: CreateDnsProviderOptions = {}): DnsProvider {
   const wrong = unknownOption(options, Object.keys(OPTIONS));

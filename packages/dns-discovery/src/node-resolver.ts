@@ -30,13 +30,13 @@ export interface NodeResolverOptions {
   readonly servers?: readonly string[];
   /** Read for each lookup. Default `/etc/resolv.conf`. */
   readonly resolvConfPath?: string;
-  /** Time limit for the answer of a server. Default: the one in resolv.conf, or else 5000. */
+  /** Timeout for the answer of a server. Default: the one in resolv.conf, or else 5000. */
   readonly timeoutMs?: number;
   /** How often to ask each server. Default: the number in resolv.conf, or else 2. */
   readonly attempts?: number;
 }
 
-/** A {@link Resolver} that asks DNS as the resolver of the system does. D-8 D-12 D-13 D-29 */
+/** A {@link Resolver} that queries DNS as the system's resolver does. D-8 D-12 D-13 D-29 */
 export function nodeResolver(options: NodeResolverOptions): Resolver {
   warnUnknownOptions('nodeResolver', options, {
     random: true,
@@ -136,7 +136,7 @@ function isNotFound(error: unknown): boolean {
 
 function queryError(name: string, cause: unknown): DnsQueryError {
   const reason = errorMessage(cause);
-  return new DnsQueryError(name, `no proper answer for ${JSON.stringify(name)}: ${reason}`, {
+  return new DnsQueryError(name, `no valid answer for ${JSON.stringify(name)}: ${reason}`, {
     cause,
   });
 }

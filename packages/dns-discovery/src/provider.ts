@@ -15,13 +15,13 @@ const LOG_INTERVAL_MS = 60_000;
 export interface DnsProviderOptions {
   readonly resolver: Resolver;
   readonly runtime: Pick<Runtime, 'clock' | 'log'>;
-  /** Default: nothing is measured. */
+  /** Default: no metrics. */
   readonly metrics?: Registerer;
   /** When it fires, the metrics are no longer updated, so that the provider can be freed. */
   readonly signal?: AbortSignal;
   /**
-   * How long to keep the last addresses of a name that does not exist any more, in milliseconds. 0 drops them at once, as
-   * in dskit. While lookups fail, the addresses are always kept. Default 10 minutes.
+   * How long to keep the last addresses of a name that no longer exists, in milliseconds. 0 drops them at once, as in
+   * dskit. While lookups fail, the addresses are always kept. Default 10 minutes.
    */
   readonly keepLastGoodMs?: number;
 }
@@ -30,7 +30,7 @@ export interface DnsProviderOptions {
 export interface Resolution {
   /** The addresses of all entries, in their order and without duplicates. Kept ones are included. */
   readonly addresses: readonly string[];
-  /** An error for each entry that could not be looked up or has a mistake. */
+  /** An error for each entry that could not be looked up or is malformed. */
   readonly failures: readonly DnsLookupError[];
   /** Entries whose name does not exist, even if their last addresses were kept. */
   readonly notFound: readonly string[];
@@ -73,8 +73,8 @@ export class DnsProvider {
   }
 
   /**
-   * Looks up all entries that have a prefix, and returns the others as they are. Entries that are missing in this call are
-   * forgotten. Failed lookups are in the result; only a fired signal makes this throw.
+   * Looks up all entries that have a prefix, and returns the others as they are. Entries that are missing in this call
+   * are forgotten. Failed lookups are in the result; only an aborted signal makes this throw.
    */
   async resolve(
     specs: readonly string[],

@@ -8,7 +8,7 @@ export interface ResolvConf {
   readonly search: readonly string[];
   /** A name with at least this many dots is looked up as it is, before the domains are appended. */
   readonly ndots: number;
-  /** Time limit for an answer. */
+  /** Timeout for an answer. */
   readonly timeoutMs: number;
   /** How often to ask each server. */
   readonly attempts: number;

@@ -7,8 +7,8 @@ export interface SrvRecord {
 }
 
 /**
- * Asks DNS. `@ml/dns-discovery/node` has a real one, `@ml/dns-discovery/testing` one with records in memory. A name that
- * does not exist gives an empty list. All other failures are errors.
+ * Queries DNS. `@ml/dns-discovery/node` has a real one, `@ml/dns-discovery/testing` one with records in memory. A name
+ * that does not exist gives an empty list. All other failures are errors.
  */
 export interface Resolver {
   /** The IPv4 and IPv6 addresses of a host name. Those of an IP are itself. */

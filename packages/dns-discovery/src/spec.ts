@@ -26,7 +26,7 @@ export function isDynamic(spec: string): boolean {
 }
 
 /**
- * Reads a join entry. `dns+host:port` needs a port, entries for SRV records can have one. D-1 D-2 D-5 D-6 D-7 D-25
+ * Parses a join entry. `dns+host:port` needs a port, entries for SRV records can have one. D-1 D-2 D-5 D-6 D-7 D-25
  * @throws {DnsSpecError} if the prefix is not known, or the name or the port is missing or wrong.
  */
 export function parseSpec(spec: string): Spec {
@@ -69,7 +69,7 @@ export function hasDnsPrefix(text: string): boolean {
   return isLookupType(text.slice(0, Math.max(text.indexOf('+'), 0)));
 }
 
-/** Splits texts with several join entries, separated by commas, semicolons or spaces. K-36 */
+/** Splits strings of join entries at commas, semicolons or spaces. K-36 */
 export function joinEntries(given: readonly string[]): readonly string[] {
   return given.flatMap((text) => text.split(/[,;\s]+/)).filter((entry) => entry !== '');
 }

@@ -74,7 +74,7 @@ export class StaticResolver implements Resolver {
       const fault = this.#faults.get(key(name)) ?? this.#faults.get('*');
       if (fault === undefined) return;
       if (fault === 'servfail') {
-        throw new DnsQueryError(name, `no proper answer for ${JSON.stringify(name)}: SERVFAIL`);
+        throw new DnsQueryError(name, `no valid answer for ${JSON.stringify(name)}: SERVFAIL`);
       }
       await this.#healed(signal);
     }

@@ -6,44 +6,40 @@ import { MAX_ZONE_BYTES, type ZoneRouting } from './wire/zone-meta.ts';
 
 /** The parts of Lifeguard (arXiv 1707.00788). All are on by default, and can be switched off for experiments. */
 export interface LifeguardConfig {
-  /** A member that hears little from the others probes less often (§IV-A). */
+  /** Local health awareness: a member that gets few acks probes less often (§IV-A). */
   readonly awareness: boolean;
   /** A suspicion gets shorter when other members confirm it (§IV-B). */
   readonly dynamicSuspicion: boolean;
-  /** A ping to a suspect member says that it is suspect, so that it can refute at once (§IV-C). */
+  /** The buddy system: a ping to a suspect tells it of the suspicion, so that it can refute it immediately (§IV-C). */
   readonly buddy: boolean;
-  /** Members that ping for another one also tell it when they get no answer (§IV-A). */
+  /** A member that relays an indirect ping sends a nack when it gets no ack (§IV-A). */
   readonly nacks: boolean;
 }
 
-/** What other members can make this one do or keep in memory, at most. G-36, G-41, G-42 */
+/** Limits on the work and memory that peers can demand of this member. G-36, G-41, G-42 */
 export interface GossipLimits {
-  /** Members that this one knows, including those that are dead or left. More are ignored. Default 16 384. */
+  /** Known members, including those that are dead or have left. More are ignored. Default 16,384. */
   readonly maxMembers: number;
-  /**
-   * Push/pulls that are answered at the same time. More are closed without an answer. Default 127, as in memberlist.
-   */
+  /** Concurrent incoming push/pulls. More are closed without a response. Default 127, as in memberlist. */
   readonly maxPushPulls: number;
-  /** Incoming streams at the same time. More are closed at once. Default 512. */
+  /** Concurrent incoming streams. More are closed immediately. Default 512. */
   readonly maxStreams: number;
   /** Bytes of all incomplete incoming streams. @deprecated Use `maxBufferedBytes` of the transport. */
   readonly maxBufferedBytes?: number;
   /** Size of one message or full state after decompression. Larger ones are ignored. Default 40 MiB. */
   readonly maxDecompressedBytes: number;
   /**
-   * CPU time for the messages of one IP, in percent of one core. From an IP that has used more, only probes and
-   * news about members are taken for a while. Default 50. G-57
+   * The CPU budget for the messages of one IP, in percent of one core. While an IP is over it, only its probes and
+   * membership updates are processed. Default 50. G-57
    */
   readonly cpuPercentPerAddress: number;
-  /** Refutations in a row. After that there is one per probe interval. Default 5. */
+  /** How many refutations may be sent in a burst. After that, one per probe interval. Default 5. */
   readonly refutationBurst: number;
-  /**
-   * Pings per second that one member can ask this one to send for it. Twice as many are allowed at once. Default 10.
-   */
+  /** Indirect pings per second that one member can request of this one, with bursts of twice as many. Default 10. */
   readonly indirectPingsPerS: number;
-  /** Pings that wait for an answer at the same time. Default 4096. */
+  /** Pings that may await an ack at the same time. Default 4096. */
   readonly maxPendingPings: number;
-  /** Ping only known members for others. Default false, as in memberlist. */
+  /** Relay indirect pings only to known members. Default false, as in memberlist. */
   readonly relayToMembersOnly: boolean;
 }
 
@@ -63,17 +59,17 @@ export interface GossipConfig {
     readonly current: number;
   };
   /**
-   * Time limit for each step on a stream: dialling, and sending with the answer. As -memberlist.stream-timeout in
+   * Timeout for each step on a stream: dialling, and sending with the answer. As -memberlist.stream-timeout in
    * dskit.
    */
   readonly streamTimeoutMs: number;
-  /** How many members are asked to ping a member that did not answer. The number k of SWIM. */
+  /** How many members are asked for an indirect ping when a direct one fails: the k of SWIM. */
   readonly indirectChecks: number;
   /** Each message is sent this many times ceil(log10(members + 1)). As -memberlist.retransmit-factor in dskit. */
   readonly retransmitFactor: number;
-  /** The shortest suspicion takes this many probe intervals, times log10(members) if there are more than 10. */
+  /** The minimum suspicion timeout in probe intervals, multiplied by log10(members) if there are more than 10. */
   readonly suspicionMult: number;
-  /** The longest suspicion takes this many times as long as the shortest. */
+  /** The maximum suspicion timeout, as a multiple of the minimum. */
   readonly suspicionMaxTimeoutMult: number;
   /**
    * Ignore dead members when deciding how many confirmations a suspicion can get. Default false, as in memberlist:
@@ -81,11 +77,11 @@ export interface GossipConfig {
    */
   readonly suspicionCountsOnlyAlive: boolean;
   /**
-   * Time between full state exchanges; 0: none. Longer with more than 32 members. As -memberlist.pullpush-interval in
-   * dskit.
+   * Time between push/pulls, which exchange the full state; 0: none. Longer with more than 32 members. As
+   * -memberlist.pullpush-interval in dskit.
    */
   readonly pushPullIntervalMs: number;
-  /** Number of members for each full state exchange. Default 1. */
+  /** Number of peers in each push/pull round. Default 1. */
   readonly pushPullNodes: number;
   /** Time between probes; 0: none, and then dead members are never forgotten. */
   readonly probeIntervalMs: number;
@@ -95,19 +91,19 @@ export interface GossipConfig {
    * `probeIntervalMs`. Use the same value on all members. 0: always probe all in turn, as in memberlist. Default 0.
    */
   readonly neighbourProbeIntervalMs: number;
-  /** How long a probe waits for a direct answer. Also how long this member waits when it pings for another one. */
+  /** How long a probe waits for a direct ack. Also the timeout of an indirect ping that this member relays. */
   readonly probeTimeoutMs: number;
-  /** Ping over a stream, too, if there is no direct answer. Useless if the transport sends packets over TCP, too. */
+  /** Also ping over a stream if there is no direct ack. Pointless if the transport sends packets over TCP. */
   readonly streamPing: boolean;
-  /** The largest health score plus 1. With score s the probe interval is s + 1 times as long. At least 1. */
+  /** The maximum health score plus 1. With score s the probe interval is s + 1 times as long. At least 1. */
   readonly awarenessMaxMultiplier: number;
   /** Time between rounds of gossip; 0: none. As -memberlist.gossip-interval in dskit. */
   readonly gossipIntervalMs: number;
-  /** Number of members that get the messages in each round. As -memberlist.gossip-nodes in dskit. */
+  /** Fanout: the number of members to gossip to in each round. As -memberlist.gossip-nodes in dskit. */
   readonly gossipNodes: number;
   /**
-   * Send a new message of the application at once, and in such a way that it reaches all members. False: in the next
-   * round and to random members, as in memberlist. Default true. G-45, G-59
+   * Send a new application broadcast immediately, and so that it reaches all members. False: in the next round and to
+   * random members, as in memberlist. Default true. G-45, G-59
    */
   readonly newsAtOnce: boolean;
   /**
@@ -144,11 +140,11 @@ export interface GossipConfig {
   readonly skipLabelCheck: boolean;
   /** Networks that members must be in, such as `10.0.0.0/8`. Empty: all. */
   readonly cidrsAllowed: readonly string[];
-  /** Start probes and gossip at a random time, so that members do not send at the same moment. Default true. G-32 */
+  /** Start probes and gossip at a random time, so that members do not synchronise. Default true. G-32 */
   readonly stagger: boolean;
   /**
-   * After a pause of this process, how long it declares nobody dead: first it reads what the others said meanwhile. In
-   * milliseconds; 0: not at all, as in memberlist. Default 0.
+   * After this process was paused, how many milliseconds it declares nobody dead, so that it first reads the messages
+   * that arrived meanwhile. 0: no grace period, as in memberlist. Default 0.
    */
   readonly pauseGraceMs: number;
   readonly lifeguard: LifeguardConfig;
@@ -241,7 +237,7 @@ export const gossipPresets: {
 const MAX_LABEL_BYTES = 255;
 const DAY_MS = 86_400_000;
 
-/** The smallest and the largest value of settings that are whole numbers. */
+/** The smallest and the largest value of settings that are integers. */
 const RANGES = [
   ['defaultPort', 1, 65_535],
   ['protocolVersion', 2, 5],
@@ -263,7 +259,7 @@ const RANGES = [
   ['deadNodeReclaimMs', 0, Number.MAX_SAFE_INTEGER],
 ] as const;
 
-/** Limits that are whole numbers from 1. */
+/** Limits that are integers from 1. */
 const COUNTS = [
   'maxMembers',
   'maxPushPulls',
@@ -287,24 +283,24 @@ export function wireLimitsOf({ maxMembers, maxDecompressedBytes }: GossipLimits)
   };
 }
 
-/** @throws {GossipConfigError} with everything that is wrong */
+/** @throws {GossipConfigError} with every invalid setting */
 export function checkGossipConfig(config: GossipConfig): void {
   const faults: string[] = [];
   for (const [name, min, max] of RANGES) {
     const value = config[name];
     if (!isWhole(value, min, max)) {
-      faults.push(`${name} is ${value}: use a whole number from ${min} to ${max}`);
+      faults.push(`${name} is ${value}: use an integer from ${min} to ${max}`);
     }
   }
   for (const name of COUNTS) {
     const value = config.limits[name];
     if (!isWhole(value, 1)) {
-      faults.push(`limits.${name} is ${value}: use a whole number that is at least 1`);
+      faults.push(`limits.${name} is ${value}: use an integer that is at least 1`);
     }
   }
   const { min, max, current } = config.delegateVersions;
   if (![min, max, current].every((version) => isWhole(version, 0, 255))) {
-    faults.push(`delegateVersions are ${min}, ${max}, ${current}: use whole numbers from 0 to 255`);
+    faults.push(`delegateVersions are ${min}, ${max}, ${current}: use integers from 0 to 255`);
   } else if (current < min || current > max) {
     faults.push(`delegateVersions.current is ${current}: it must be from ${min} to ${max}`);
   }

@@ -7,11 +7,11 @@ import type { Member } from './events.ts';
  * counted. G-46
  */
 export interface Delegate {
-  /** The metadata of this member, at most `maxBytes` long. That is 512, less the zone if `zoneRouting` is set. */
+  /** The metadata of this member, at most `maxBytes` long. That is 512, minus the zone if `zoneRouting` is set. */
   localMeta(maxBytes: number): Uint8Array;
   /**
-   * A message of the application has arrived. The bytes do not change later, but may be part of a larger packet: copy
-   * them if you keep them for long. `from` is for logs only.
+   * An application message has arrived. The bytes do not change later, but may be part of a larger packet: copy them if
+   * you retain them. `from` is for logs only.
    */
   onMessage(bytes: Uint8Array, from: Sender): void;
   /**
@@ -27,30 +27,30 @@ export interface Delegate {
 
 /** Decides which members are accepted. As the Alive delegate of memberlist. */
 export interface AliveDelegate {
-  /** Returns why to ignore the member, undefined to accept it. Called each time a member says that it is alive. */
+  /** Returns a reason to ignore the member, or undefined to accept it. Called for each alive message. */
   refuseAlive(member: Member): string | undefined;
 }
 
-/** Decides which clusters become one. As the Merge delegate of memberlist. */
+/** Decides which clusters may merge. As the Merge delegate of memberlist. */
 export interface MergeDelegate {
   /**
-   * Returns why not to merge with these members, undefined to merge. Called when this member joins others, and when
-   * others join this one.
+   * Returns a reason not to merge with these members, or undefined to merge. Called when this member joins others, and
+   * when others join this one.
    */
   refuseMerge(members: readonly Member[]): string | undefined;
 }
 
-/** Sends data with the answers to pings, and measures round trips. As the Ping delegate of memberlist. */
+/** Piggybacks data on acks, and measures round-trip times. As the Ping delegate of memberlist. */
 export interface PingDelegate {
-  /** Data for an answer to a ping. It should be small. Default: none. */
+  /** The payload of an ack. Keep it small. Default: none. */
   ackPayload?(): Uint8Array;
-  /** A member has answered a probe of this one directly, in a packet. */
+  /** A member has acked a probe of this one directly, in a packet. */
   onPingComplete(member: Member, roundTripMs: number, payload: Uint8Array): void;
   /** Whether to ping this member over a stream, too. Default: yes, if the configuration has `streamPing`. */
   allowStreamPing?(member: Member): boolean;
 }
 
-/** What an application can plug into the protocol. */
+/** The hooks that an application can plug into the protocol. */
 export interface Delegates {
   readonly delegate?: Delegate;
   readonly alive?: AliveDelegate;

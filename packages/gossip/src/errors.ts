@@ -1,6 +1,6 @@
 import { MlError } from '@ml/runtime';
 
-/** The configuration is wrong. `faults` has everything that is wrong. Nothing was started. */
+/** The configuration is invalid; `faults` lists every problem. Nothing was started. */
 export class GossipConfigError extends MlError<'ML_GOSSIP_CONFIG'> {
   readonly faults: readonly string[];
 
@@ -23,7 +23,7 @@ export class JoinError extends MlError<'ML_GOSSIP_JOIN'> {
   }
 }
 
-/** The text is not a join address (`[name/]host[:port]`), or its host has no IP address. */
+/** The string is not a join address (`[name/]host[:port]`), or its host has no IP address. */
 export class JoinAddressError extends MlError<'ML_GOSSIP_JOIN_ADDRESS'> {
   constructor(address: string, fault: string, options?: ErrorOptions) {
     super('ML_GOSSIP_JOIN_ADDRESS', `cannot join ${JSON.stringify(address)}: ${fault}`, options);
@@ -37,7 +37,7 @@ export class ExchangeError extends MlError<'ML_GOSSIP_EXCHANGE'> {
   }
 }
 
-/** Another member refused an exchange. The text is from that member. */
+/** Another member refused an exchange. The message comes from that member. */
 export class RemoteRefusalError extends MlError<'ML_GOSSIP_REMOTE_REFUSAL'> {
   constructor(peer: string, text: string, options?: ErrorOptions) {
     super('ML_GOSSIP_REMOTE_REFUSAL', `${peer} refused: ${text}`, options);
@@ -45,7 +45,8 @@ export class RemoteRefusalError extends MlError<'ML_GOSSIP_REMOTE_REFUSAL'> {
 }
 
 /**
- * This member did not merge the state of another one: the protocol versions do not fit, or the merge delegate refused.
+ * This member did not merge the state of another one: the protocol versions are incompatible, or the merge delegate
+ * refused.
  */
 export class MergeRefusedError extends MlError<'ML_GOSSIP_MERGE_REFUSED'> {
   constructor(message: string, options?: ErrorOptions) {
@@ -53,7 +54,7 @@ export class MergeRefusedError extends MlError<'ML_GOSSIP_MERGE_REFUSED'> {
   }
 }
 
-/** A ping was not answered in time. The member may be alive nevertheless. */
+/** A ping was not answered in time. The member may still be alive. */
 export class NoResponseError extends MlError<'ML_GOSSIP_NO_RESPONSE'> {
   constructor(name: string, timeoutMs: number, options?: ErrorOptions) {
     super('ML_GOSSIP_NO_RESPONSE', `${name} did not answer a ping within ${timeoutMs} ms`, options);
@@ -62,13 +63,13 @@ export class NoResponseError extends MlError<'ML_GOSSIP_NO_RESPONSE'> {
 
 /** The memberlist is closed. */
 export class MemberlistClosedError extends MlError<'ML_GOSSIP_CLOSED'> {
-  /** @param what failed: "a ping". */
+  /** @param what the operation that failed, such as "a ping". */
   constructor(what: string, options?: ErrorOptions) {
     super('ML_GOSSIP_CLOSED', `${what} failed: the memberlist is closed`, options);
   }
 }
 
-/** The metadata of this member is too long. The other members were not told. */
+/** The metadata of this member is too long. It was not gossiped. */
 export class MetaTooLongError extends MlError<'ML_GOSSIP_META_TOO_LONG'> {
   constructor(bytes: number, maxBytes: number, options?: ErrorOptions) {
     super(

@@ -1,6 +1,6 @@
 import type { Address } from '@ml/transport';
 
-/** `suspect`: accused, but not dead yet. `left`: gone on purpose. */
+/** `suspect`: it has failed a probe, but is not declared dead yet. `left`: it left gracefully. */
 export type MemberState = 'alive' | 'suspect' | 'dead' | 'left';
 
 /** The versions of the gossip protocol (`p…`) and of the application's own protocol (`d…`) that a member speaks. */
@@ -18,10 +18,13 @@ export interface Member {
   /** Unique in the cluster. */
   readonly name: string;
   readonly address: Address;
-  /** Data of the application about the member, up to 512 bytes. */
+  /** The application's metadata about the member, up to 512 bytes. */
   readonly meta: Uint8Array;
   readonly state: MemberState;
-  /** A member raises it with all news about itself. Of two messages about a member the one with the larger number wins. */
+  /**
+   * The member's logical clock, which it increments with each update about itself. Of two messages about a member, the
+   * one with the higher incarnation wins.
+   */
   readonly incarnation: number;
   readonly protocol: ProtocolVersions;
 }
@@ -35,7 +38,7 @@ export type SuspicionReason =
   /** It is suspect or dead in the full state of another member. */
   | 'pushPull';
 
-/** What another member says about this one, although it is alive. */
+/** A false claim by another member about this one, which is alive. */
 export interface Accusation {
   /** `alive`: the other one uses our name with other data, or repeats what we said before a restart. */
   readonly claim: MemberState;
@@ -60,7 +63,7 @@ export type MemberEvent =
       /** Name of the member that accuses it. This member itself, unless `reason` is `accused`. */
       readonly by: string;
       readonly reason: SuspicionReason;
-      /** How many confirmations make the suspicion as short as possible. */
+      /** How many confirmations reduce the suspicion timeout to its minimum. */
       readonly confirmationsWanted: number;
     }
   /** The member is suspect, and another member accuses it, too. This makes the suspicion shorter. */

@@ -81,7 +81,7 @@ export class Exchanges {
     }
   }
 
-  /** Sends a message of the application. Resolves when it is sent; the other member does not confirm it. */
+  /** Sends an application message. Resolves when it is sent; the other member does not confirm it. */
   async sendUser(to: Address, payload: Uint8Array, signal?: AbortSignal): Promise<void> {
     const what = `a message to ${formatAddress(to)}`;
     await this.#withStream({ to, what, signal }, async (stream) => {
@@ -143,9 +143,12 @@ export class Exchanges {
       // A member that closes before it has read everything cuts the stream.
       if (!(cause instanceof StreamError)) throw cause;
       const hint = received === 0 ? SILENT_PEER_HINT : '';
-      throw new ExchangeError(`the exchange with ${peer} was cut: ${cause.message}${hint}`, {
-        cause,
-      });
+      throw new ExchangeError(
+        `the exchange with ${peer} was interrupted: ${cause.message}${hint}`,
+        {
+          cause,
+        },
+      );
     }
   }
 

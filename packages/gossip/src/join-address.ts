@@ -11,7 +11,7 @@ export interface JoinAddress {
 }
 
 /**
- * Reads `[name/]host[:port]`. An IPv6 address with a port must be in brackets. As Join in memberlist. G-18
+ * Parses `[name/]host[:port]`. An IPv6 address with a port must be in brackets. As Join in memberlist. G-18
  * @throws {JoinAddressError}
  */
 export function parseJoinAddress(text: string, defaultPort: number): JoinAddress {

@@ -2,14 +2,11 @@ import { isDynamic, joinEntries, parseSpec } from '@ml/dns-discovery';
 import { errorMessage } from '@ml/runtime';
 import { parseJoinAddress } from './join-address.ts';
 
-/**
- * Why the option `join` of a program can never lead to a member. Undefined if it can. A name that DNS does not know yet is
- * no mistake.
- */
+/** Why the option `join` can never lead to a member, or undefined if it can. A name that does not resolve yet is valid. */
 export function joinFault(join: string | readonly string[] = []): string | undefined {
   const given: readonly unknown[] = [join].flat();
   const texts = given.filter((text) => typeof text === 'string');
-  if (texts.length < given.length) return 'join needs texts such as "10.0.0.1:7946"';
+  if (texts.length < given.length) return 'join needs strings such as "10.0.0.1:7946"';
   try {
     for (const entry of joinEntries(texts)) {
       if (isDynamic(entry)) parseSpec(entry);

@@ -6,7 +6,7 @@ import type { Memberlist, ResolveHost } from './memberlist.ts';
 /** Time between two attempts of a member that is alone, and of one that is not. */
 const ALONE_INTERVAL_MS = 5000;
 const JOINED_INTERVAL_MS = 10_000;
-/** How long the start waits for the first attempt, which goes on after that. */
+/** How long the start waits for the first attempt, which continues after that. */
 const START_LIMIT_MS = 10_000;
 /** Time between two log lines that say that nobody answers. */
 const LOG_INTERVAL_MS = 60_000;

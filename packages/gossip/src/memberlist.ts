@@ -28,30 +28,30 @@ import { DEFAULT_WIRE_LIMITS } from './wire/index.ts';
 /** Time between two log lines of one kind that other members can provoke. G-52 */
 const LOG_INTERVAL_MS = 10_000;
 
-/** Looks up the IP addresses of a host name. */
+/** Resolves the IP addresses of a host name. */
 export type ResolveHost = (
   host: string,
   options: { readonly signal?: AbortSignal },
 ) => Promise<readonly string[]>;
 
-/** What a member of a cluster is made of. */
+/** Options of {@link createMemberlist}. */
 export interface MemberlistOptions extends Delegates {
   /** Name of this member, unique in the cluster. 1 to 1024 bytes. */
   readonly name: string;
   readonly config: GossipConfig;
   readonly runtime: Runtime;
-  /** Belongs to the memberlist from now on, and is closed with it. */
+  /** Owned by the memberlist from now on, which closes it. */
   readonly transport: Transport;
   /** For join addresses with a host name. All addresses that it returns are joined. */
   readonly resolveHost: ResolveHost;
-  /** Default: nothing is measured. */
+  /** Default: no metrics. */
   readonly metrics?: Registerer;
   /**
-   * Called at once with each event, in order. It must not change anything. For simulators and journals; other programs
-   * read {@link Memberlist.events}.
+   * Called synchronously with each event, in order. It must not have side effects on the member. For simulators and
+   * journals; other programs read {@link Memberlist.events}.
    */
   readonly onEvent?: (event: MemberEvent) => void;
-  /** Shared between members in one process to keep the data about each member once. Default: no sharing. */
+  /** Shared between members in one process to intern the data about each member. Default: no sharing. */
   readonly pool?: MemberPool;
 }
 
@@ -68,18 +68,18 @@ export interface Memberlist extends AsyncDisposable {
   readonly self: Member;
   /** @deprecated Use {@link self}. */
   readonly localNode: Member;
-  /** How well this member hears the others: 0 is best, `awarenessMaxMultiplier − 1` is worst. Lifeguard §IV-A */
+  /** The local health score (Lifeguard §IV-A): 0 is best, `awarenessMaxMultiplier − 1` is worst. */
   readonly healthScore: number;
   /**
-   * False if this member can exchange states with others, but no packet of theirs has come in for three probe intervals.
-   * They will declare it dead. The reason is mostly a wrong advertised address. G-56
+   * False if this member can push/pull with others, but has received no packet from them for three probe intervals. They
+   * will declare it dead. The usual cause is a wrong advertised address. G-56
    */
   readonly isReachable: boolean;
   /** Number of members that are alive or suspect, this one included. */
   readonly memberCount: number;
   /** Fires when the memberlist is closed. */
   readonly closed: AbortSignal;
-  /** Number of messages about members that wait to be sent. */
+  /** Number of membership messages queued for gossip. */
   readonly queuedBroadcasts: number;
   /**
    * The members that are alive or suspect, in no particular order. With `all` also those that are dead or have left. In
@@ -90,14 +90,14 @@ export interface Memberlist extends AsyncDisposable {
   /** A member in any state, undefined if the name is not known. */
   member(name: string): Member | undefined;
   /**
-   * Exchanges full states with each address, one after the other. An address is `[name/]host[:port]`. Returns how many
-   * exchanges worked. @throws {JoinError} if there are addresses but none worked
+   * Does a push/pull with each address in turn. An address is `[name/]host[:port]`. Returns how many succeeded.
+   * @throws {JoinError} if there are addresses but none succeeded
    */
   join(addresses: readonly string[], options?: { readonly signal?: AbortSignal }): Promise<number>;
   /**
-   * Tells the other members that this one leaves; they know it within a second. Waits until the message has been sent
-   * often enough; does not wait if there are no others, or the second time. This member still answers until it is closed.
-   * @throws {TimeoutError} Some of the other members may know about it even then.
+   * Broadcasts this member's leave; the others learn of it within a second. Waits for the broadcast to finish, unless
+   * there are no others or this is a second call. The member keeps answering until it is closed.
+   * @throws {TimeoutError} Some members may have learnt of the leave anyway.
    */
   leave(options: SpreadOptions): Promise<void>;
   /**
@@ -106,21 +106,24 @@ export interface Memberlist extends AsyncDisposable {
    */
   hasten(): void;
   /**
-   * Declares a member dead at once, because the program knows that its process has ended. If it lives, it refutes that.
-   * Does nothing if the name is unknown, or if the member is gone already.
+   * Declares a member dead immediately, for a caller that knows its process has ended. If it is alive, it refutes that.
+   * Does nothing if the name is unknown or the member is already gone.
    */
   declareDead(name: string): void;
   /**
-   * Asks the delegate for the metadata of this member and tells the others. Waits as {@link leave} does. Does
-   * nothing if this member has left.
+   * Reads this member's metadata from the delegate and broadcasts it. Waits as {@link leave} does. Does nothing after a
+   * leave.
    * @throws {MetaTooLongError | TimeoutError}
    */
   updateMeta(options: SpreadOptions): Promise<void>;
   /** @deprecated Use {@link updateMeta}. */
   updateNode(options: SpreadOptions): Promise<void>;
-  /** Sends a message of the application in one packet, which can get lost. */
+  /** Sends an application message in one packet, without a delivery guarantee. */
   sendBestEffort(to: Member, bytes: Uint8Array): void;
-  /** Sends a message of the application over a stream. @throws {DialError | TimeoutError} */
+  /**
+   * Sends an application message over a stream.
+   * @throws {DialError | TimeoutError}
+   */
   sendReliable(
     to: Member,
     bytes: Uint8Array,
@@ -132,24 +135,26 @@ export interface Memberlist extends AsyncDisposable {
     address: Address,
     options?: { readonly signal?: AbortSignal },
   ): Promise<number>;
-  /** Returns the round trip in milliseconds. @throws {NoResponseError} if there is no answer within `probeTimeoutMs` */
+  /**
+   * Returns the round-trip time in milliseconds. @throws {NoResponseError} if there is no answer within `probeTimeoutMs`
+   */
   ping(
     to: Pick<Member, 'name' | 'address'>,
     options?: { readonly signal?: AbortSignal },
   ): Promise<number>;
   /**
-   * What happens to members from now on. Up to 1024 events wait to be read. A slow reader gets one event of type
-   * `dropped` for those it missed. Ends when the memberlist is closed.
+   * Membership events from now on. Up to 1024 are buffered; a slow reader gets one `dropped` event for those it missed.
+   * Ends when the memberlist is closed.
    */
   events(options?: { readonly signal?: AbortSignal }): AsyncIterableIterator<MemberEvent>;
   /** Call it when the delegate has new messages to gossip. Allowed at any time, also during a call of a delegate. */
   wakeGossip(): void;
   /**
-   * Call it when the delegate has worked on messages of an IP after its methods returned. That counts like the time
-   * that the protocol itself takes for them, see `limits.cpuPercentPerAddress`.
+   * Reports CPU time that the delegate spent on an IP's messages after its methods returned. It is charged to that IP's
+   * budget, see `limits.cpuPercentPerAddress`.
    */
   countWork(ip: string, ms: number): void;
-  /** Stops at once, and closes the transport. */
+  /** Stops immediately, and closes the transport. */
   close(): Promise<void>;
 }
 

@@ -84,7 +84,7 @@ export function createGossipMetrics(
     ),
     pushPullsDialled: counter(
       'ml_memberlist_tcp_connect_total',
-      'Full state exchanges that this member started.',
+      'Push/pulls that this member started.',
     ),
     streamBytesSent: counter(
       'ml_memberlist_tcp_sent_bytes_total',
@@ -97,34 +97,31 @@ export function createGossipMetrics(
     ),
     aliveMessages: counter(
       'ml_memberlist_msg_alive_total',
-      'Messages with the news that a member is alive.',
+      'Alive messages that updated a member.',
     ),
     suspectMessages: counter('ml_memberlist_msg_suspect_total', 'Members that became suspect.'),
     deadMessages: counter('ml_memberlist_msg_dead_total', 'Members that died or left.'),
     degradedProbes: counter(
       'ml_memberlist_degraded_probe_total',
-      'Probes with more time than usual, because this member hears little from the others.',
+      'Probes with an extended interval, because the health score of this member is degraded.',
     ),
     degradedTimeouts: counter(
       'ml_memberlist_degraded_timeout_total',
-      'Members declared dead although other members did not confirm the suspicion often enough.',
+      'Members declared dead with fewer confirmations of the suspicion than expected.',
     ),
     probeSeconds: seconds('ml_memberlist_probe_node_seconds', 'Duration of probes.'),
     gossipSeconds: seconds(
       'ml_memberlist_gossip_seconds',
       'Time that this member spent in rounds of gossip.',
     ),
-    pushPullSeconds: seconds(
-      'ml_memberlist_push_pull_node_seconds',
-      'Duration of full state exchanges.',
-    ),
+    pushPullSeconds: seconds('ml_memberlist_push_pull_node_seconds', 'Duration of push/pulls.'),
     refutations: counter(
       'ml_gossip_refutations_total',
       'Accusations of this member that it refuted.',
     ),
     deferredRefutations: counter(
       'ml_gossip_deferred_refutations_total',
-      'Accusations of this member that it refuted later, because there were too many.',
+      'Accusations of this member whose refutation was delayed by the rate limit.',
     ),
     incarnationCeilings: counter(
       'ml_gossip_incarnation_ceiling_total',
@@ -140,7 +137,7 @@ export function createGossipMetrics(
     ),
     delegateFailures: metrics.counter({
       name: 'ml_gossip_delegate_failures_total',
-      help: 'Calls of the application that threw an error.',
+      help: 'Delegate calls that threw an error.',
       labels: ['call'],
     }),
     rejected: (reason) => rejected.labels({ reason }).inc(),
@@ -168,13 +165,13 @@ function registerGauges(
 ): void {
   metrics.gauge({
     name: 'ml_memberlist_health_score',
-    help: 'How well this member hears the others; 0 is best.',
+    help: 'Lifeguard health score of this member; 0 is healthy.',
     collect: (gauge) => gauge.set(gauges()?.healthScore ?? 0),
     signal,
   });
   metrics.gauge({
     name: 'ml_memberlist_queue_broadcasts',
-    help: 'Messages about members that wait to be sent.',
+    help: 'Membership messages queued for gossip.',
     collect: (gauge) => gauge.set(gauges()?.queuedBroadcasts ?? 0),
     signal,
   });

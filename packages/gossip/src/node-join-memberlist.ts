@@ -15,32 +15,30 @@ import { createMemberlist, type Memberlist, type ResolveHost } from './memberlis
 import { listenToJoin } from './node-listen-to-join.ts';
 import { uniqueName } from './unique-name.ts';
 
-/** How a program becomes a member. Everything has a default. */
+/** Options of {@link joinMemberlist}. All are optional. */
 export interface JoinMemberlistOptions extends ListenOptions {
-  /** A name that people recognise. A random suffix makes it unique: `web-1f0c9a2b`. Default: the host name. */
+  /** A human-readable name. A random suffix makes it unique: `web-1f0c9a2b`. Default: the host name. */
   readonly name?: string;
   /**
-   * Some of the members: `10.0.0.1:7946`, a host name with a port, or a name that DNS knows several addresses of, with
-   * `dns+` in front (`dnssrv+` for SRV records). This member can be one of them. Default: none; then others have to join
-   * this one.
+   * Seed addresses: `10.0.0.1:7946`, `host:port`, `dns+host:port` for all addresses of a name, or `dnssrv+name` for SRV
+   * records. They may include this member. Default: none, so others must join this one.
    */
   readonly join?: string | readonly string[];
   /** Name of the cluster. Members with another label are ignored. Default: none. */
   readonly label?: string;
-  /**
-   * What this member says about itself, at most 512 bytes. Asked for at the start and by `updateMeta`. Default:
-   * nothing.
-   */
+  /** This member's metadata, at most 512 bytes. Called at startup and by `updateMeta`. Default: nothing. */
   readonly meta?: () => Uint8Array;
-  /** Is given what others send with `sendReliable` and `sendBestEffort`. It must return at once. Default: dropped. */
+  /**
+   * Receives what others send with `sendReliable` and `sendBestEffort`. It must not block. Default: messages are dropped.
+   */
   readonly onMessage?: (bytes: Uint8Array, from: Sender) => void;
-  /** Settings that differ from `gossipPresets.lan`. With members written in Go, give those that they have. */
+  /** Settings that differ from `gossipPresets.lan`. With Go members, use their settings. */
   readonly gossip?: Partial<Omit<GossipConfig, 'label'>>;
   /** `console`, or a logger such as pino. `false`: no log. Default: warnings and errors go to `console`. */
   readonly log?: LogOption;
-  /** Looks up the names in `join`. Default: the DNS of the system. */
+  /** Resolves the names in `join`. Default: the system's resolver. */
   readonly resolver?: Resolver;
-  /** A prom-client `Registry`, or a registerer. Default: nothing is measured. */
+  /** A prom-client `Registry`, or a registerer. Default: no metrics. */
   readonly metrics?: Registerer | PromRegistry;
 }
 

@@ -6,7 +6,7 @@ import { parseJoinAddress } from './join-address.ts';
 /** How long the choice of the advertised address waits for DNS. */
 const LOOKUP_LIMIT_MS = 2000;
 
-/** The IPs that join entries lead to. Entries whose lookup fails or takes more than 2 seconds are left out. */
+/** The IPs that join entries resolve to. Entries whose lookup fails or takes more than 2 seconds are left out. */
 export async function seedIps(
   join: readonly string[],
   { runtime, resolver }: { readonly runtime: Runtime; readonly resolver: Resolver },

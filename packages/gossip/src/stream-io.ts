@@ -19,7 +19,7 @@ export async function readMessage(
   }
 }
 
-/** Closes the stream when the signal fires before the work is done, and throws the reason of the signal. */
+/** Closes the stream when the signal aborts before the work is done, and throws the reason of the signal. */
 export async function cutOnAbort<T>(
   stream: Stream,
   options: { readonly signal: AbortSignal; readonly what: string; readonly log: Logger },

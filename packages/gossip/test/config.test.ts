@@ -52,10 +52,10 @@ describe('an invalid configuration', () => {
       limits: { ...gossipPresets.lan.limits, maxMembers: 0 },
     });
     expect(faults).toEqual([
-      'protocolVersion is 1: use a whole number from 2 to 5',
-      'probeIntervalMs is 0.5: use a whole number from 0 to 86400000',
-      'awarenessMaxMultiplier is 0: use a whole number from 1 to 1000',
-      'limits.maxMembers is 0: use a whole number that is at least 1',
+      'protocolVersion is 1: use an integer from 2 to 5',
+      'probeIntervalMs is 0.5: use an integer from 0 to 86400000',
+      'awarenessMaxMultiplier is 0: use an integer from 1 to 1000',
+      'limits.maxMembers is 0: use an integer that is at least 1',
       'label has 256 bytes: use at most 255',
       'cidrsAllowed has "10.0.0.0/99": write a network such as 10.0.0.0/8',
     ]);

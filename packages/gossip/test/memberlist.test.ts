@@ -135,7 +135,7 @@ describe('join', () => {
     const rude = cluster.network.transport({ host: '10.9.9.9', port: 7946 });
     await rude.listen({ onPacket: () => {}, onStream: () => void rude[Symbol.asyncDispose]() });
     await expect(cluster.settled(a.memberlist.join(['10.9.9.9']))).rejects.toThrow(
-      /exchange with 10\.9\.9\.9:7946 was cut: .*reset; compare the cluster label/,
+      /exchange with 10\.9\.9\.9:7946 was interrupted: .*reset; compare the cluster label/,
     );
   });
 

@@ -29,8 +29,8 @@ export { memberlistKvDefaults } from './gossip/options.ts';
 export type { PropagationDelayTrackerConfig, ZoneAwareRoutingConfig } from './nested-config.ts';
 
 /**
- * What flags and YAML say about a gossiped store: the options of dskit's memberlist client. Programs that have neither
- * flags nor YAML need none of this: `createMemberlistKv` takes plain options. K-39
+ * The flags and YAML keys of a gossiped store: the options of dskit's memberlist client. Programs that have neither flags
+ * nor YAML need none of this: `createMemberlistKv` takes plain options. K-39
  */
 export interface MemberlistKvConfig {
   readonly nodeName: string;
@@ -100,38 +100,38 @@ export const memberlistKvSection: SectionOf<MemberlistKvConfig> = section({
     flag: 'memberlist.stream-timeout',
     default: gossip.streamTimeoutMs,
     ...advanced,
-    help: 'Time limit for each step of a full state exchange: connecting, sending, and waiting for the answer. Raise it if large states are cut off.',
+    help: 'Timeout for each step of a push/pull: connecting, sending, and waiting for the response. Raise it if large states time out.',
   }),
   retransmitFactor: option(int({ min: 1, max: 1000 }), {
     flag: 'memberlist.retransmit-factor',
     default: gossip.retransmitFactor,
     ...advanced,
-    help: 'How often a change is gossiped: each node sends it this many times log10(members + 1), rounded up. It also decides how many members a starting node contacts first.',
+    help: 'Retransmission multiplier: each node sends a change this many times log10(members + 1), rounded up. It also sets how many members a starting node contacts first.',
   }),
   pushPullIntervalMs: option(durationMs({ min: 0, max: DAY_MS }), {
     flag: 'memberlist.pullpush-interval',
     yaml: 'pull_push_interval',
     default: gossip.pushPullIntervalMs,
     ...advanced,
-    help: 'Time between two exchanges of the full state with another member. 0 turns them off.',
+    help: 'Time between push/pulls, which exchange the full state with another member. 0 turns them off.',
   }),
   gossipIntervalMs: option(durationMs({ min: 0, max: DAY_MS }), {
     flag: 'memberlist.gossip-interval',
     default: gossip.gossipIntervalMs,
     ...advanced,
-    help: 'Time between two rounds of gossip. 0 turns gossip off.',
+    help: 'Time between gossip rounds. 0 turns gossip off.',
   }),
   gossipNodes: option(int({ min: 0, max: 1000 }), {
     flag: 'memberlist.gossip-nodes',
     default: gossip.gossipNodes,
     ...advanced,
-    help: 'Number of members that get the changes in each round of gossip.',
+    help: 'Fanout: the number of members to gossip to in each round.',
   }),
   gossipToDeadNodesTimeMs: option(durationMs({ min: 0, max: DAY_MS }), {
     flag: 'memberlist.gossip-to-dead-nodes-time',
     default: gossip.gossipToTheDeadMs,
     ...advanced,
-    help: 'How long to go on gossiping to dead members, so that they can say that they are alive.',
+    help: 'How long to keep gossiping to dead members, so that they can refute their death.',
   }),
   deadNodeReclaimTimeMs: option(durationMs({ min: 0 }), {
     flag: 'memberlist.dead-node-reclaim-time',
@@ -149,7 +149,7 @@ export const memberlistKvSection: SectionOf<MemberlistKvConfig> = section({
     flag: 'memberlist.notify-interval',
     default: defaults.notifyIntervalMs,
     ...advanced,
-    help: 'Shortest time between two notifications about changed keys. Changes in between are reported together. 0 reports each change at once.',
+    help: 'Minimum time between notifications about changed keys. Changes in between are batched. 0 reports each change immediately.',
   }),
   advertiseAddress: option(string(), {
     flag: 'memberlist.advertise-addr',
@@ -167,7 +167,7 @@ export const memberlistKvSection: SectionOf<MemberlistKvConfig> = section({
     yaml: 'cluster_label',
     default: '',
     ...advanced,
-    help: 'Name of the cluster, sent with every message. Messages with another label are dropped, so that two clusters do not merge when an address is used again.',
+    help: 'Name of the cluster, sent with every message. Messages with another label are dropped, so that two clusters do not merge when an address is reused.',
   }),
   labelVerificationDisabled: option(bool(), {
     flag: 'memberlist.cluster-label-verification-disabled',
@@ -186,19 +186,19 @@ export const memberlistKvSection: SectionOf<MemberlistKvConfig> = section({
     flag: 'memberlist.min-join-backoff',
     default: defaults.minJoinBackoffMs,
     ...advanced,
-    help: 'Shortest wait between two attempts to join the cluster.',
+    help: 'Minimum backoff between attempts to join the cluster.',
   }),
   maxJoinBackoffMs: option(durationMs({ min: 0, max: DAY_MS }), {
     flag: 'memberlist.max-join-backoff',
     default: defaults.maxJoinBackoffMs,
     ...advanced,
-    help: 'Longest wait between two attempts to join the cluster.',
+    help: 'Maximum backoff between attempts to join the cluster.',
   }),
   maxJoinRetries: option(int({ min: 0 }), {
     flag: 'memberlist.max-join-retries',
     default: defaults.maxJoinRetries,
     ...advanced,
-    help: 'Number of attempts to join the cluster. 0 never gives up.',
+    help: 'Number of attempts to join the cluster. 0 retries forever.',
   }),
   abortIfFastJoinFails: option(bool(), {
     flag: 'memberlist.abort-if-fast-join-fails',
@@ -217,31 +217,31 @@ export const memberlistKvSection: SectionOf<MemberlistKvConfig> = section({
     flag: 'memberlist.rejoin-interval',
     default: defaults.rejoinIntervalMs,
     ...advanced,
-    help: 'Time between two attempts to join all configured members again, which repairs a split cluster. 0 turns this off.',
+    help: 'Time between attempts to rejoin all configured members, which heals a split cluster. 0 turns this off.',
   }),
   leftIngestersTimeoutMs: option(durationMs({ min: 0 }), {
     flag: 'memberlist.left-ingesters-timeout',
     default: defaults.tombstoneTimeoutMs,
     ...advanced,
-    help: 'How long to remember removed entries, such as instances that left a ring, so that no member brings them back. 0 remembers them forever.',
+    help: 'How long to keep the tombstones of removed entries, such as instances that left a ring, so that no member resurrects them. 0 keeps them forever.',
   }),
   obsoleteEntriesTimeoutMs: option(durationMs({ min: 0, max: DAY_MS }), {
     flag: 'memberlist.obsolete-entries-timeout',
     default: defaults.deletedKeyTimeoutMs,
     category: 'experimental',
-    help: 'How long to remember deleted keys, so that no member brings them back. 0 remembers them forever.',
+    help: 'How long to keep the tombstones of deleted keys, so that no member resurrects them. 0 keeps them forever.',
   }),
   leaveTimeoutMs: option(durationMs(), {
     flag: 'memberlist.leave-timeout',
     default: defaults.leaveTimeoutMs,
     ...advanced,
-    help: 'How long a leaving node waits until other members know that it leaves. 0 waits without limit.',
+    help: 'How long a leaving node waits for its leave to be gossiped. 0 waits without limit.',
   }),
   broadcastTimeoutForLocalUpdatesOnShutdownMs: option(durationMs(), {
     flag: 'memberlist.broadcast-timeout-for-local-updates-on-shutdown',
     default: defaults.flushTimeoutMs,
     ...advanced,
-    help: 'How long a leaving node waits until its own changes are sent. 0 waits without limit.',
+    help: 'How long a leaving node waits for its own changes to be gossiped. 0 waits without limit.',
   }),
   messageHistoryBufferBytes: option(bytes(), {
     flag: 'memberlist.message-history-buffer-bytes',
@@ -254,19 +254,19 @@ export const memberlistKvSection: SectionOf<MemberlistKvConfig> = section({
     flag: 'memberlist.watch-prefix-buffer-size',
     default: defaults.watchPrefixBufferSize,
     ...advanced,
-    help: 'Number of changes that a watch of several keys keeps until they are read. Further changes are dropped and counted.',
+    help: 'Number of changes that a prefix watch buffers for its reader. Further changes are dropped and counted.',
   }),
   receivedMessagesQueueSize: option(int({ min: 1, max: MAX_QUEUE_SIZE }), {
     flag: 'memberlist.received-messages-queue-size',
     default: defaults.receivedQueueSize,
     ...advanced,
-    help: 'Number of received changes that may wait for a later turn of the event loop. More are merged at once. If merging cannot keep up, changes beyond the larger of the two queue sizes are dropped.',
+    help: 'Number of received changes that may be queued for a later turn of the event loop. More are merged immediately. If merging cannot keep up, changes beyond the larger of the two queue sizes are dropped.',
   }),
   processedMessagesQueueSize: option(int({ min: 1, max: MAX_QUEUE_SIZE }), {
     flag: 'memberlist.processed-messages-queue-size',
     default: defaults.perKeyQueueSize,
     ...advanced,
-    help: 'Number of received changes that may wait for one key. If merging cannot keep up, more are dropped until the next full state exchange.',
+    help: 'Number of received changes that may be queued for one key. If merging cannot keep up, more are dropped until the next push/pull.',
   }),
   compressionAlgorithm: option(
     (library) => ({ ...library.oneOf('lzw', 'snappy', ''), expects: 'lzw or snappy' }),
@@ -294,13 +294,13 @@ export const memberlistKvSection: SectionOf<MemberlistKvConfig> = section({
     flag: 'memberlist.cas-retry-min-backoff',
     default: defaults.casMinBackoffMs,
     ...experimental,
-    help: 'First wait before a compare-and-swap is retried after a conflict. 0 retries at once.',
+    help: 'Initial backoff before a compare-and-swap is retried after a conflict. 0 retries immediately.',
   }),
   casRetryMaxBackoffMs: option(durationMs({ min: 0, max: DAY_MS }), {
     flag: 'memberlist.cas-retry-max-backoff',
     default: defaults.casMaxBackoffMs,
     ...experimental,
-    help: 'Longest wait before a compare-and-swap is retried. Used only with -memberlist.cas-retry-min-backoff.',
+    help: 'Maximum backoff before a compare-and-swap is retried. Used only with -memberlist.cas-retry-min-backoff.',
   }),
   zoneAwareRouting: mount(zoneAwareRoutingSection, { yaml: 'zone_aware_routing' }),
   propagationDelayTracker: mount(propagationDelayTrackerSection, {
@@ -309,8 +309,8 @@ export const memberlistKvSection: SectionOf<MemberlistKvConfig> = section({
 });
 
 /**
- * The options of `createMemberlistKv` that a configuration decides; add the codecs, runtime, transport and resolvers.
- * `hostname` names the node if the configuration does not.
+ * The options of `createMemberlistKv`, from a configuration; add the codecs, runtime, transport and resolvers. `hostname`
+ * is the default node name.
  */
 export function memberlistKvOptions(
   config: MemberlistKvConfig,
@@ -348,7 +348,7 @@ export function memberlistKvOptions(
   };
 }
 
-/** The settings of the gossip protocol that a configuration decides, for programs that gossip without a store. K-34 */
+/** The gossip settings of a configuration, for programs that gossip without a store. K-34 */
 export function gossipConfigOf(config: MemberlistKvConfig): GossipConfig {
   return {
     ...gossipPresets.dskit,

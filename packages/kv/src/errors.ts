@@ -1,8 +1,8 @@
 import { MlError } from '@ml/runtime';
 
 /**
- * Bytes are not a value of the codec's type, or a value does not fit its format. Nothing was stored. Normal when a peer
- * sends damaged bytes.
+ * Bytes do not decode to the codec's type, or a value cannot be encoded. Nothing was stored. Expected when a peer sends
+ * malformed bytes.
  */
 export class CodecError extends MlError<'ML_KV_CODEC'> {
   readonly codecId: string;
@@ -13,7 +13,7 @@ export class CodecError extends MlError<'ML_KV_CODEC'> {
   }
 }
 
-/** A program asks for a client with a codec that the store does not have. A mistake in the set-up. */
+/** A client was requested for a codec that the store does not have. A programming error. */
 export class CodecNotRegisteredError extends MlError<'ML_KV_CODEC_NOT_REGISTERED'> {
   constructor(codecId: string, registered: readonly string[]) {
     super(
@@ -23,7 +23,9 @@ export class CodecNotRegisteredError extends MlError<'ML_KV_CODEC_NOT_REGISTERED
   }
 }
 
-/** The key holds a value of another codec. Nothing was read or changed. Two users take the same key by mistake. */
+/**
+ * The key holds a value of another codec. Nothing was read or changed. Two parts of a program use the same key by mistake.
+ */
 export class CodecMismatchError extends MlError<'ML_KV_CODEC_MISMATCH'> {
   constructor(key: string, stored: string, asked: string) {
     super(
@@ -40,7 +42,7 @@ export class InvalidKeyError extends MlError<'ML_KV_INVALID_KEY'> {
   }
 }
 
-/** In every attempt somebody else wrote the key first. Nothing was changed. The caller can try again. */
+/** Every attempt lost to a concurrent write. Nothing was changed. The caller can retry. */
 export class CasConflictError extends MlError<'ML_KV_CAS_CONFLICT'> {
   readonly key: string;
 
@@ -55,8 +57,8 @@ export class CasConflictError extends MlError<'ML_KV_CAS_CONFLICT'> {
 }
 
 /**
- * In every attempt the new value brought no change when it was merged with the stored one. This happens when an item
- * changes twice within the resolution of its timestamp. Nothing was changed.
+ * In every attempt, merging the new value changed nothing. This happens when an item changes twice within the resolution
+ * of its timestamp. Nothing was changed.
  */
 export class CasNoChangeError extends MlError<'ML_KV_CAS_NO_CHANGE'> {
   readonly key: string;
@@ -71,7 +73,9 @@ export class CasNoChangeError extends MlError<'ML_KV_CAS_NO_CHANGE'> {
   }
 }
 
-/** The new value cannot be merged with the stored one; `cause` says why. Nothing was changed. A mistake in the update. */
+/**
+ * The new value cannot be merged with the stored one; `cause` says why. Nothing was changed. A bug in the update function.
+ */
 export class CasMergeError extends MlError<'ML_KV_CAS_MERGE'> {
   readonly key: string;
 
@@ -93,8 +97,8 @@ export class CasAbortedError extends MlError<'ML_KV_CAS_ABORTED'> {
 }
 
 /**
- * The key was deleted, and some member may still remember that: it would delete the new value, too. Nothing was changed.
- * Write again at {@link writableUnixMs}, or use another key.
+ * The key was deleted, and some member may still hold its tombstone, which would delete the new value too. Nothing was
+ * changed. Retry at {@link writableUnixMs}, or use another key.
  */
 export class KeyDeletedError extends MlError<'ML_KV_KEY_DELETED'> {
   readonly key: string;
@@ -123,8 +127,7 @@ export class KvClosedError extends MlError<'ML_KV_CLOSED'> {
 }
 
 /**
- * The key is new, and the store holds as many keys or bytes as it may. Nothing was changed. Peers that invent keys can
- * cause it.
+ * The key is new, and the store is at its limit of keys or bytes. Nothing was changed. Peers that invent keys can cause it.
  */
 export class StoreFullError extends MlError<'ML_KV_STORE_FULL'> {
   constructor(
@@ -156,10 +159,7 @@ export class ClusterJoinError extends MlError<'ML_KV_JOIN'> {
   }
 }
 
-/**
- * The options do not work together, or a method was called at the wrong time. Nothing was changed. A mistake in the
- * program.
- */
+/** The options conflict, or a method was called at the wrong time. Nothing was changed. A programming error. */
 export class KvOptionsError extends MlError<'ML_KV_OPTIONS'> {
   constructor(problem: string, options?: ErrorOptions) {
     super('ML_KV_OPTIONS', problem, options);

@@ -1,13 +1,13 @@
 import { warnUnknownOptions } from '@ml/runtime';
 import type { Mergeable } from './codecs/mergeable.ts';
 
-/** A rule that every mergeable type must follow. `check` throws a {@link LawBroken} if two values break it. */
+/** A property that every mergeable type must satisfy. `check` throws a {@link LawBroken} if two values violate it. */
 export interface MergeLaw<T> {
   readonly name: string;
   check(a: T, b: T): void;
 }
 
-/** Two values break a {@link MergeLaw}. The message shows what should be the same. */
+/** Two values violate a {@link MergeLaw}. The message shows the two results that should be equal. */
 export class LawBroken extends TypeError {
   constructor(law: string, left: string, right: string) {
     super(`${law} does not hold:\n  ${left}\nis not\n  ${right}`);
@@ -16,7 +16,7 @@ export class LawBroken extends TypeError {
 }
 
 export interface MergeLawsOptions<T> {
-  /** Writes a value as text. Equal values must give the same text, whatever the order of their items. */
+  /** Serialises a value. Equal values must give the same string, whatever the order of their items. */
   readonly show: (value: T) => string;
   /** The time at which values are merged. Default 0. */
   readonly nowUnixMs?: number;
@@ -25,7 +25,7 @@ export interface MergeLawsOptions<T> {
 }
 
 /**
- * The rules for values of a {@link Mergeable} type. Run them in a property-based test:
+ * The laws for values of a {@link Mergeable} type. Run them in a property-based test:
  * `for (const law of mergeLaws({ show })) test(law.name, () => fc.assert(fc.property(value, value, law.check)))`.
  */
 export function mergeLaws<T extends Mergeable<T>>(

@@ -76,7 +76,7 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
   };
   registerer.gauge({
     name: `${PREFIX}messages_in_broadcast_queue`,
-    help: 'Changes that wait to be gossiped: those written on this member (local) and those received from others (gossip).',
+    help: 'Changes queued for gossip: those written on this member (local) and those received from others (gossip).',
     labels: ['queue'],
     signal,
     collect: (g) => {
@@ -86,7 +86,7 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
   });
   gauge(
     'messages_in_broadcast_queue_bytes',
-    'Size of the changes that wait to be gossiped.',
+    'Size of the changes queued for gossip.',
     figures.queuedBytes,
   );
   gauge('kv_store_count', 'Keys in the store, deleted ones included.', figures.keys);
@@ -97,12 +97,12 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
   );
   gauge(
     'cluster_node_health_score',
-    'How this member rates its own health; 0 is healthy.',
+    'Lifeguard health score of this member; 0 is healthy.',
     figures.healthScore,
   );
   registerer.gauge({
     name: 'ml_cluster_isolated',
-    help: '1 if this member has others to join but knows none of them, else 0.',
+    help: '1 if this member has seeds but no peers, else 0.',
     signal,
     collect: (g) => g.set(figures.isolated()),
   });
@@ -114,11 +114,11 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
     ),
     receivedBroadcastsInvalid: counter(
       'received_broadcasts_invalid_total',
-      'Gossip messages that were refused: damaged, without a key, or of an unknown codec.',
+      'Gossip messages that were refused: malformed, without a key, or of an unknown codec.',
     ),
     receivedBroadcastsDropped: counter(
       'received_broadcasts_dropped_total',
-      'Gossip messages that were dropped because too many were waiting.',
+      'Gossip messages that were dropped because the queue was full.',
     ),
     statePushes: counter('state_pushes_total', 'Full states received from peers.'),
     statePushesBytes: counter(
@@ -131,9 +131,9 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
       'messages_to_broadcast_dropped_total',
       'Changes that were not gossiped because they could not be encoded, were too large for a packet, or were dropped from a full queue. Peers get them with the next full state.',
     ),
-    casAttempts: counter('cas_attempt_total', 'Attempts to update a key.'),
-    casSuccesses: counter('cas_success_total', 'Updates of a key that were stored.'),
-    casFailures: counter('cas_failure_total', 'Updates of a key that failed.'),
+    casAttempts: counter('cas_attempt_total', 'Compare-and-swap attempts.'),
+    casSuccesses: counter('cas_success_total', 'Compare-and-swap operations that succeeded.'),
+    casFailures: counter('cas_failure_total', 'Compare-and-swap operations that failed.'),
     tombstones: registerer.gauge({
       name: `${PREFIX}kv_store_value_tombstones`,
       help: 'Tombstones in the value of a key.',
@@ -141,7 +141,7 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
     }),
     tombstonesRemoved: registerer.counter({
       name: `${PREFIX}kv_store_value_tombstones_removed_total`,
-      help: 'Tombstones that were removed from the value of a key because they were old enough.',
+      help: 'Expired tombstones that were removed from the value of a key.',
       labels: ['key'],
     }),
     watchPrefixDropped: registerer.counter({
@@ -155,11 +155,11 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
     }),
     evictedKeys: registerer.counter({
       name: 'ml_kv_evicted_keys_total',
-      help: 'Keys that were removed from the full store because their sender was over its budget.',
+      help: 'Keys that were evicted from the full store because their sender was over its budget.',
     }),
     rejectedPairs: registerer.counter({
       name: 'ml_kv_rejected_pairs_total',
-      help: 'Values of peers that were refused, by how they arrived and why. With the reason bad_items only some items were.',
+      help: 'Values from peers that were refused, by how they arrived and why. With the reason bad_items, only some items were refused.',
       labels: ['via', 'reason'],
     }),
   };

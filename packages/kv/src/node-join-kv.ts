@@ -14,29 +14,31 @@ import { KvOptionsError } from './errors.ts';
 import { createMemberlistKv, type MemberlistKv } from './gossip/memberlist-kv.ts';
 import { type MemberlistKvSettings, memberlistKvDefaults } from './gossip/options.ts';
 
-/** How a program joins a shared store. Everything has a default, as in {@link MemberlistKvSettings}. */
+/** Options of {@link joinKv}. All are optional, with the defaults of {@link MemberlistKvSettings}. */
 export interface JoinKvOptions
   extends ListenOptions,
     Partial<Omit<MemberlistKvSettings, 'join' | 'randomizeName'>> {
-  /** A name that people recognise. A random suffix makes it unique. Default: the host name. */
+  /** A human-readable name. A random suffix makes it unique. Default: the host name. */
   readonly name?: string;
   /**
-   * Some of the members: `10.0.0.1:7946`, a host name with a port, or a name that DNS knows several addresses of, with
-   * `dns+` in front (`dnssrv+` for SRV records). This member can be one of them. Default: none; then others have to join
-   * this one.
+   * Seed addresses: `10.0.0.1:7946`, `host:port`, `dns+host:port` for all addresses of a name, or `dnssrv+name` for SRV
+   * records. They may include this member. Default: none, so others must join this one.
    */
   readonly join?: string | readonly string[];
   /** Name of the cluster. Members with another label are ignored. Default: none. */
   readonly label?: string;
-  /** Codecs of the values in the store, `jsonLww('flags')` for example. That of counters is always there. Default: none. */
+  /**
+   * Codecs of the values in the store, `jsonLww('flags')` for example. That of counters is always registered. Default:
+   * none.
+   */
   readonly codecs?: readonly Codec<AnyMergeable>[];
-  /** Settings of the gossip protocol that differ from `gossipPresets.dskit`. Members of one cluster expect the same. */
+  /** Settings of the gossip protocol that differ from `gossipPresets.dskit`. Use the same on all members. */
   readonly gossip?: Partial<Omit<GossipConfig, 'label'>>;
   /** `console`, or a logger such as pino. `false`: no log. Default: warnings and errors go to `console`. */
   readonly log?: LogOption;
-  /** Looks up the names in `join`. Default: the DNS of the system. */
+  /** Resolves the names in `join`. Default: the system's resolver. */
   readonly resolver?: Resolver;
-  /** A prom-client `Registry`, or a registerer. Default: nothing is measured. */
+  /** A prom-client `Registry`, or a registerer. Default: no metrics. */
   readonly metrics?: Registerer | PromRegistry;
 }
 
@@ -57,7 +59,7 @@ const REJOIN_INTERVAL_MS = 10_000;
 
 /**
  * Opens a store that this process shares with others. Resolves when it has copied the values of some members. If nobody
- * answers it starts alone, and tries again. The process stays alive until the store is closed.
+ * answers it starts alone, and keeps retrying. The process stays alive until the store is closed.
  *
  * @throws {KvOptionsError} when an option is unknown or wrong @throws {BindError} when the port is in use
  * @throws {AdvertiseError} when there is no address that others could dial @throws {TlsConfigError}

@@ -10,7 +10,7 @@ const gauge: Gauge<string> = {
 };
 const histogram: Histogram<string> = { observe: () => {}, labels: () => histogram };
 
-/** A registerer that ignores everything, for programs without metrics. */
+/** A no-op registerer, for programs without metrics. */
 export const noMetrics: Registerer = {
   counter: () => counter,
   gauge: () => gauge,

@@ -1,9 +1,9 @@
 import type { Counter, Gauge, Histogram, Labels, MetricSpec, Registerer } from './registerer.ts';
 
 /**
- * A registerer that puts `prefix` before the names of metrics, and adds labels with constant values. Registerers with
- * the same label names share their metrics, as in `ring_members{name="a"}` and `ring_members{name="b"}`. `reset` of a
- * gauge deletes only the series that were made through this registerer.
+ * A registerer that prepends `prefix` to metric names, and adds labels with constant values. Registerers with the same
+ * label names share their metrics, as in `ring_members{name="a"}` and `ring_members{name="b"}`. `reset` of a gauge
+ * deletes only the series that were made through this registerer.
  */
 export function withMetricPrefix(
   inner: Registerer,

@@ -1,7 +1,7 @@
 /** One value for each label name. */
 export type Labels<L extends string> = Readonly<Record<L, string>>;
 
-/** A value that only grows. */
+/** A monotonically increasing value. */
 export interface Counter<L extends string = never> {
   /** Adds `by`, which is 1 by default and never negative. */
   inc(by?: number): void;
@@ -20,7 +20,7 @@ export interface Gauge<L extends string = never> {
   reset(): void;
 }
 
-/** Counts values by size. */
+/** Counts observations in buckets. */
 export interface Histogram<L extends string = never> {
   observe(value: number): void;
   labels(values: Labels<L>): Histogram;
@@ -35,7 +35,7 @@ export interface MetricSpec<L extends string> {
 
 /** A gauge can also be set at the moment of a scrape. */
 export interface GaugeSpec<L extends string> extends MetricSpec<L> {
-  /** Is called at each scrape to set the gauge. Must not throw. */
+  /** Called at each scrape to set the gauge. Must not throw. */
   readonly collect?: (gauge: Gauge<L>) => void;
   /**
    * When it fires, `collect` is not called any more, so that a closed component can be freed. The last values stay

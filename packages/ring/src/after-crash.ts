@@ -6,7 +6,7 @@ interface CrashSettings {
   readonly readinessCheckRingHealth: boolean;
 }
 
-/** What the settings of a member mean for the keys of its ring after a crash, in a few sentences. */
+/** Describes in a few sentences what a crash means for a ring's keys under these settings. */
 export function afterCrash(settings: CrashSettings): string {
   const { replicationFactor, heartbeatTimeoutMs, readinessCheckRingHealth, lifecycler } = settings;
   const forgets = lifecycler === 'basic' && heartbeatTimeoutMs > 0;
@@ -16,7 +16,7 @@ export function afterCrash(settings: CrashSettings): string {
   const keys =
     replicationFactor === 1
       ? `Each key has one owner: after a crash the keys of an instance have none ${until}.`
-      : `Each key has ${replicationFactor} replicas, most of which must be healthy. An instance that crashes stays in the ring ${until}.`;
+      : `Each key has ${replicationFactor} replicas, a majority of which must be healthy. An instance that crashes stays in the ring ${until}.`;
   const blocks = lifecycler === 'classic' && readinessCheckRingHealth;
   return blocks ? `${keys} No new instance gets ready meanwhile.` : keys;
 }

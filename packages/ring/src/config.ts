@@ -20,33 +20,33 @@ import type { RingConfig } from './ring.ts';
 
 export { afterCrash } from './after-crash.ts';
 
-/** What the `-ring.*` flags and the `ring` block of a YAML file say. */
+/** The values of the `-ring.*` flags and of the `ring` block in YAML. */
 export interface RingFlags
   extends Omit<RingConfig & LifecyclerConfig, 'maxHeartbeatAheadMs' | 'maxHeartbeatBehindMs'> {
   /** Names the ring in logs, metrics and pages. */
   readonly name: string;
-  /** Put before {@link key} in the KV store. */
+  /** Prepended to {@link key} in the KV store. */
   readonly prefix: string;
   readonly key: string;
   readonly mode: RingMode;
-  /** Whole keys of further rings to read. */
+  /** Full keys of further rings to read. */
   readonly observe: readonly string[];
   readonly lifecycler: LifecyclerKind;
   /** Whether to be a member of a ring whose instances belong to another service. */
   readonly joinForeign: boolean;
-  /** Empty: the name of the host. */
+  /** Empty: the host name. */
   readonly instanceId: string;
   /** Empty: the first usable address of {@link instanceInterfaceNames}. */
   readonly instanceAddr: string;
-  /** 0: the port that the program serves at. */
+  /** 0: the program's HTTP port. */
   readonly instancePort: number;
   /** Empty: the interfaces with private addresses. */
   readonly instanceInterfaceNames: readonly string[];
   readonly instanceEnableIpv6: boolean;
   readonly instanceAvailabilityZone: string;
-  /** Empty: tokens are not kept. */
+  /** Empty: tokens are not persisted. */
   readonly tokensFilePath: string;
-  /** Whether to store, pass on and show partition rings. */
+  /** Whether to store, relay and show partition rings. */
   readonly partitionRings: boolean;
   /** As {@link RingCodecOptions.maxInstances}. */
   readonly maxInstances: number;
@@ -102,7 +102,7 @@ export const ringSection: SectionOf<RingFlags> = section({
     flag: 'limits.ring-instances',
     default: DEFAULT_MAX_INSTANCES,
     ...advanced,
-    help: 'Number of instances in a ring. Further ones from other members are ignored.',
+    help: 'Maximum number of instances in a ring. Further ones from other members are ignored.',
   }),
   excludedZones: option(stringList({ splitCommas: true }), {
     flag: 'ring.excluded-zones',
@@ -114,7 +114,7 @@ export const ringSection: SectionOf<RingFlags> = section({
     flag: 'ring.heartbeat-timeout',
     default: defaults.heartbeatTimeoutMs,
     ...advanced,
-    help: 'An instance whose last heartbeat is older is unhealthy. 0: heartbeats do not count.',
+    help: 'An instance whose last heartbeat is older is unhealthy. 0 disables the check.',
   }),
   instanceId: option(string(), {
     flag: 'ring.instance-id',
@@ -126,19 +126,19 @@ export const ringSection: SectionOf<RingFlags> = section({
     flag: 'ring.instance-addr',
     default: '',
     ...advanced,
-    help: 'IP address that the ring tells others. Default: that of the interfaces below if any is named, else the one that gossip advertises.',
+    help: 'IP address to advertise in the ring. Default: that of the interfaces below if any is named, else the one that gossip advertises.',
   }),
   instancePort: option(int({ min: 0, max: 65535 }), {
     flag: 'ring.instance-port',
     default: 0,
     ...advanced,
-    help: 'Port that the ring tells others. 0: the port of the pages.',
+    help: 'Port to advertise in the ring. 0: the HTTP port.',
   }),
   instanceInterfaceNames: option(stringList(), {
     flag: 'ring.instance-interface-names',
     default: [],
     defaultText: '[<private network interfaces>]',
-    help: 'Network interface whose address the ring tells others. May be given several times.',
+    help: 'Network interface whose address is advertised in the ring. Repeatable.',
   }),
   instanceEnableIpv6: option(bool(), {
     flag: 'ring.instance-enable-ipv6',
@@ -179,7 +179,7 @@ export const ringSection: SectionOf<RingFlags> = section({
     flag: 'ring.observe-period',
     default: defaults.observePeriodMs,
     ...advanced,
-    help: 'How long the instance must keep all its new tokens before it is ACTIVE. 0: no time.',
+    help: 'How long the instance must keep all its new tokens before it is ACTIVE. 0: no wait.',
   }),
   minReadyDurationMs: option(durationMs({ min: 0 }), {
     flag: 'ring.min-ready-duration',
@@ -191,18 +191,18 @@ export const ringSection: SectionOf<RingFlags> = section({
     flag: 'ring.final-sleep',
     default: defaults.finalSleepMs,
     ...advanced,
-    help: 'How long the instance stays LEAVING before it is taken out of the ring.',
+    help: 'How long the instance stays LEAVING before it is removed from the ring.',
   }),
   tokensFilePath: option(string(), {
     flag: 'ring.tokens-file-path',
     default: '',
-    help: 'File that keeps the tokens over restarts. Empty: none.',
+    help: 'File that persists the tokens across restarts. Empty: none.',
   }),
   unregisterOnShutdown: option(bool(), {
     flag: 'ring.unregister-on-shutdown',
     default: defaults.unregisterOnShutdown,
     ...advanced,
-    help: 'Take the instance out of the ring when the program stops.',
+    help: 'Remove the instance from the ring on shutdown.',
   }),
   readinessCheckRingHealth: option(bool(), {
     flag: 'ring.readiness-check-ring-health',
@@ -218,18 +218,18 @@ export const ringSection: SectionOf<RingFlags> = section({
   }),
 });
 
-/** The whole key of the ring that `-ring.prefix` and `-ring.key` name. */
+/** The full key of the ring, from `-ring.prefix` and `-ring.key`. */
 export function ringKeyOf(flags: RingFlags): string {
   return flags.prefix + flags.key;
 }
 
-/** What pages and metrics call the ring of a key, as Grafana's programs do: the key without `-ring.prefix`. S-14 */
+/** A ring's name in pages and metrics: its key without `-ring.prefix`, as in Grafana's products. S-14 */
 export function shortRingName({ prefix }: RingFlags, key: string): string {
   if (key === `${prefix}ring`) return 'ingester';
   return key.startsWith(prefix) && key !== prefix ? key.slice(prefix.length) : key;
 }
 
-/** The part of {@link JoinRingOptions} that the flags decide. */
+/** The part of {@link JoinRingOptions} that comes from flags. */
 export interface RingChoice
   extends Pick<JoinRingOptions, 'name' | 'mode' | 'lifecycler' | 'joinForeign'> {
   readonly key: string;
@@ -237,7 +237,7 @@ export interface RingChoice
   readonly strategy: ReplicationStrategy;
 }
 
-/** What `joinRing()` does otherwise than the reference unless it is told. R-52 */
+/** Where the defaults of `joinRing()` differ from dskit's. R-52 */
 function asReference(flags: RingFlags): Pick<RingChoice, 'config' | 'strategy' | 'joinForeign'> {
   const maxHeartbeatBehindMs = Number.POSITIVE_INFINITY;
   return {
@@ -271,7 +271,7 @@ export function observedRingsOf(flags: RingFlags): readonly RingChoice[] {
 
 /**
  * The instance that a program registers.
- * @param host the name and the address that count where the flags give none.
+ * @param host the default name and address.
  */
 export function instanceOf(
   flags: RingFlags,

@@ -22,13 +22,13 @@ export interface FixedInstance {
   readonly zone?: string;
 }
 
-/** Options of {@link ringOf}. Everything has a default. All programs must have the same. */
+/** Options of {@link ringOf}. All are optional, and must be the same in every process. */
 export interface FixedRingOptions {
   /** How many instances hold each key. Default 1. */
   readonly replicationFactor?: number;
   /** Whether the instances of a key must be in different zones. Default false. */
   readonly zoneAwarenessEnabled?: boolean;
-  /** Places of each instance on the ring. With more of them, the shares of the instances differ less. Default 128. */
+  /** Tokens (virtual nodes) of each instance. More of them spread the keys more evenly. Default 128. */
   readonly numTokens?: number;
 }
 
@@ -44,11 +44,11 @@ const INSTANCE_FIELDS: Readonly<Record<keyof FixedInstance, true>> = {
   zone: true,
 };
 
-/** A ring of instances that a program knows itself. It never changes, and all its instances count as healthy. */
+/** A ring over a static list of instances. It is immutable, and all its instances count as healthy. */
 export interface FixedRing extends ReadRing {
   /**
    * The instance that a key belongs to.
-   * @param key any text, or a whole number from 0 to 4294967295 that is its place on the ring
+   * @param key any string, or a uint32 to use as the position on the ring
    * @throws {EmptyRingError} when there are no instances @throws {RingOptionsError} for any other key
    */
   owner(key: string | number): InstanceDesc;
@@ -60,8 +60,8 @@ export interface FixedRing extends ReadRing {
 }
 
 /**
- * Makes a ring of a list of instances, without any cluster. Programs with the same list, in any order, find the same owner
- * for a key. With another instance in the list, only the keys that it takes over have another owner.
+ * Builds a consistent-hash ring from a list of instances, without a cluster. Processes with the same list, in any order,
+ * agree on each key's owner. Adding an instance moves only the keys that it takes over.
  * @throws {RingOptionsError} when an option is unknown or wrong, or two instances have the same id
  */
 export function ringOf(
@@ -73,7 +73,7 @@ export function ringOf(
   const { replicationFactor, numTokens } = { ...RING_DEFAULTS, ...withoutUndefined(options) };
   for (const [name, value] of Object.entries({ replicationFactor, numTokens })) {
     if (!(Number.isInteger(value) && value > 0)) {
-      throw new RingOptionsError(`ringOf: ${name} is ${value}; use a whole number above 0`);
+      throw new RingOptionsError(`ringOf: ${name} is ${value}; use a positive integer`);
     }
   }
   const desc = RingDesc.of(instances.map((one) => instanceOf(one, numTokens)));

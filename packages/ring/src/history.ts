@@ -11,7 +11,7 @@ interface Former {
   readonly versionBefore: number;
 }
 
-/** A ring as it was at some moment. */
+/** A past version of a ring. */
 export interface FormerRing {
   readonly desc: RingDesc;
   /** The number that was given with the first change after that moment. */
@@ -27,8 +27,8 @@ export interface RingHistoryOptions {
 }
 
 /**
- * Remembers how a ring was. It keeps each instance as it was before a change, and undoes the changes to answer.
- * Heartbeats are not kept: while an instance sends them in time, its last one counts as sent at the moment asked for.
+ * The history of a ring, as an undo log of changed instances. Heartbeats are not recorded: while an instance sends them
+ * on time, its last one counts as sent at the queried moment.
  */
 export class RingHistory {
   readonly #options: Required<RingHistoryOptions>;
@@ -45,7 +45,7 @@ export class RingHistory {
     this.#sinceUnixMs = options.startUnixMs;
   }
 
-  /** The earliest moment that {@link at} knows. It grows when old changes make room for new ones. */
+  /** The earliest moment that {@link at} can answer for. It advances as old changes are evicted. */
   get sinceUnixMs(): number {
     return this.#sinceUnixMs;
   }
@@ -77,7 +77,9 @@ export class RingHistory {
     }
   }
 
-  /** The ring at a moment, made from the present one. Undefined if the history does not go back so far. */
+  /**
+   * The ring at a past moment, reconstructed from the current one. Undefined if the history does not reach back that far.
+   */
   at(unixMs: number, now: FormerRing): FormerRing | undefined {
     if (unixMs < this.#sinceUnixMs) return undefined;
     const former = new Map<string, InstanceDesc | undefined>();

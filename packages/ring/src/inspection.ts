@@ -80,7 +80,7 @@ export class RingInspection {
     registerRingMetrics({ ...options, metrics, view: () => current().#view });
   }
 
-  /** A later version of the same ring. It takes over what did not change. */
+  /** The inspection of a later version of the same ring. It reuses what did not change. */
   after(desc: RingDesc, nowUnixMs: number): RingInspection {
     return new RingInspection(this.#view.update(desc, nowUnixMs).view, this.#shared);
   }
@@ -120,7 +120,7 @@ export class RingInspection {
     return this.#view.topology.zones;
   }
 
-  /** Grows with each change of anything but states and heartbeats. */
+  /** Increases with each change other than a state or a heartbeat. */
   get topologyVersion(): number {
     return this.#view.topologyVersion;
   }
@@ -146,7 +146,7 @@ export class RingInspection {
   }
 
   /**
-   * Which keys can be written. Computed again only when the tokens or the health of an instance have changed.
+   * Which keys can be written. Recomputed only when the tokens or the health of an instance have changed.
    * @param isDown names instances that are down although their heartbeats are still recent enough.
    */
   keyHealth(nowUnixMs: number, isDown: (id: string) => boolean = () => false): KeyHealth {
@@ -177,7 +177,7 @@ export class RingInspection {
     return this.#shared.safety.value;
   }
 
-  /** How a key finds its replicas for a write. */
+  /** The walk along the ring that finds a key's replicas for a write. */
   walk(key: number, nowUnixMs: number): KeyWalk {
     return walkOf(this.#view, this.#flags(nowUnixMs), key);
   }

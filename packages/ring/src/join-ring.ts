@@ -35,21 +35,21 @@ import { createRing, type Ring, type RingConfig } from './ring.ts';
 export type RingMode = 'member' | 'observer';
 
 /**
- * How an instance is kept in its ring. `basic`: it is ACTIVE and ready at once, and forgets others that are silent for 10
- * heartbeat timeouts. `classic`: it goes through PENDING and perhaps JOINING before it is ACTIVE, is ready when the whole
- * ring is healthy, and forgets nobody: after a crash no other process gets ready until the instance is back or somebody
- * forgets it. S-32
+ * Which lifecycler keeps an instance in its ring. `basic`: it is ACTIVE and ready at once, and forgets others that are
+ * silent for 10 heartbeat timeouts. `classic`: it goes through PENDING and perhaps JOINING before it is ACTIVE, is ready
+ * when the whole ring is healthy, and forgets nobody: after a crash no other process gets ready until the instance is
+ * back or somebody forgets it. S-32
  */
 export type LifecyclerKind = 'classic' | 'basic';
 
-/** What a ring needs of a cluster's store. The `kv` of a cluster is one. */
+/** The part of a KV store that a ring uses. `cluster.kv` implements it. */
 export interface RingStore {
   readonly runtime: Runtime;
   /** Name and address of this member. */
   readonly identity: { readonly id: string; readonly addr: string };
   /** The cluster's label, which keeps its metrics apart from those of another cluster. */
   readonly label?: string;
-  /** Is told which instances join, leave or change their state. Default: nobody is told. */
+  /** Records which instances join, leave or change state. Default: none. */
   readonly journal?: Pick<Journal, 'add'>;
   /** Tells our own instances from those of a Grafana product. Default: none is recognised. R-53 */
   readonly memberlist?: Pick<Memberlist, 'self' | 'members'> | undefined;
@@ -57,23 +57,25 @@ export interface RingStore {
   client(codec: Codec<RingDesc>): KvClient<RingDesc>;
 }
 
-/** How to join a ring. */
+/** Options of {@link joinRing}. */
 export interface JoinRingOptions {
   /** The store that the members share: `cluster.kv`. */
   readonly kv: RingStore;
   /** Names the ring in logs, metrics and pages. */
   readonly name: string;
-  /** The whole key of the ring in the store, the same for all its members. Default: `collectors/<name>-ring`. */
+  /** The full key of the ring in the store, the same for all its members. Default: `collectors/<name>-ring`. */
   readonly key?: string;
   /** Default: `member`. */
   readonly mode?: RingMode;
-  /** Who joins. Default: the name of the cluster member, the address that other members dial, and no zone. */
+  /**
+   * The instance to register. Default: the name of the cluster member, the address that other members dial, and no zone.
+   */
   readonly instance?: Partial<InstanceIdentity>;
   /** Default: `basic`. */
   readonly lifecycler?: LifecyclerKind;
   /**
-   * What differs from the defaults: three replicas, 128 tokens, a heartbeat every 2 seconds, and unhealthy after 10
-   * seconds without one. All members of a ring should have the same. R-52
+   * Overrides of the defaults: three replicas, 128 tokens, a heartbeat every 2 seconds, and unhealthy after 10 seconds
+   * without one. All members of a ring should use the same values. R-52
    */
   readonly config?: Partial<RingConfig & LifecyclerConfig>;
   /** How many replicas of a key must be healthy. Default: `ignoreUnhealthyStrategy`, one is enough. */
@@ -85,13 +87,13 @@ export interface JoinRingOptions {
   readonly joinForeign?: boolean;
   /** Default: random tokens. */
   readonly tokenGenerator?: TokenGenerator;
-  /** Keeps the tokens over a restart, even if the ring has forgotten the instance by then. Default: not kept. */
+  /** Persists the tokens across restarts, even if the ring has forgotten the instance by then. Default: not persisted. */
   readonly tokensStore?: TokensStore;
-  /** Runs while the instance is LEAVING: hands over or writes out what it holds. */
+  /** Runs while the instance is LEAVING, to hand over or flush its data. */
   readonly flush?: () => Promise<void>;
-  /** Default: nothing is measured. */
+  /** Default: no metrics. */
   readonly metrics?: Registerer;
-  /** Gives up joining. */
+  /** Aborts joining. */
   readonly signal?: AbortSignal;
 }
 
@@ -112,23 +114,23 @@ const OPTIONS: OptionNames<JoinRingOptions> = {
   signal: true,
 };
 
-/** A ring that this program follows and, as a member, belongs to. */
+/** A ring that this process watches and, in mode `member`, belongs to. */
 export interface JoinedRing extends AsyncDisposable {
   readonly ring: Ring;
-  /** Keeps the own instance in the ring; `undefined` for an observer. */
+  /** Keeps this instance in the ring; `undefined` for an observer. */
   readonly lifecycler: Lifecycler | undefined;
   /**
    * The instance that a key belongs to now: the first healthy one that follows the key on the ring. All processes that
-   * see the same ring name the same one. After a crash a key has a new owner within 15 seconds, with the defaults.
-   * In a partition, both sides have an owner: good for caches and for routing, not for locks.
-   * @param key any text, or a whole number from 0 to 4294967295 that is its place on the ring
+   * see the same ring name the same one. After a crash a key has a new owner within 15 seconds, with the defaults. In a
+   * partition, both sides have an owner: good for caches and for routing, not for locks.
+   * @param key any string, or a uint32 to use as the position on the ring
    * @throws {EmptyRingError} before the first instance has joined @throws {TooFewHealthyInstancesError} while nobody is
    * healthy, or fewer replicas than a `strategy` of your own asks for @throws {RingOptionsError} for any other key
    */
   owner(key: string | number): InstanceDesc;
   /**
-   * What the ring still waits for, in one sentence; `undefined` when it is ready. A member is ready when it is ACTIVE,
-   * and with a `classic` lifecycler when the ring is healthy too. An observer is ready when it sees an instance.
+   * What the ring is still waiting for, in one sentence; `undefined` when it is ready. A member is ready when it is
+   * ACTIVE, and with a `classic` lifecycler when the ring is healthy too. An observer is ready when it sees an instance.
    */
   waitingFor(): Promise<string | undefined>;
   /**
@@ -137,8 +139,8 @@ export interface JoinedRing extends AsyncDisposable {
    */
   ready(options?: ReadyOptions): Promise<void>;
   /**
-   * Takes the own instance out of the ring, which can still be read. Its keys have new owners within a second. Leaving
-   * again waits for the first call.
+   * Removes this instance from the ring, which stays readable. Its keys have new owners within a second. A second call
+   * waits for the first.
    */
   leave(): Promise<void>;
   /** Leaves, then stops following the ring. */
@@ -146,9 +148,10 @@ export interface JoinedRing extends AsyncDisposable {
 }
 
 /**
- * Follows a ring and, as a member, registers in it. Resolves when the own instance is in the ring; it may still take
- * its tokens then, see {@link JoinedRing.ready}. Nothing goes on running when it rejects.
- * @throws {RingOptionsError} for settings that make no sense @throws {ForeignRingError} see `joinForeign`
+ * Watches a ring and, as a member, registers in it. Resolves when the instance is in the ring; it may still be taking its
+ * tokens, see {@link JoinedRing.ready}. Nothing keeps running if it rejects.
+ * @throws {RingOptionsError} for invalid settings
+ * @throws {ForeignRingError} see `joinForeign`
  * @throws {JoinRingError} when the instance could not be registered
  */
 export async function joinRing(options: JoinRingOptions): Promise<JoinedRing> {

@@ -40,6 +40,6 @@ export function placeOf(key: unknown): number {
   if (typeof key === 'string') return hashKey(key);
   if (typeof key === 'number' && Number.isInteger(key) && key >= 0 && key < TOKEN_SPACE) return key;
   throw new RingOptionsError(
-    `a key must be a string or a whole number from 0 to ${TOKEN_SPACE - 1}, not ${typeof key === 'number' ? key : typeof key}`,
+    `a key must be a string or an integer from 0 to ${TOKEN_SPACE - 1}, not ${typeof key === 'number' ? key : typeof key}`,
   );
 }

@@ -22,7 +22,7 @@ export interface InstanceCounts {
   readonly writableWithTokens: number;
 }
 
-/** Lookups in a ring. Each call sees the latest version of the ring, and none waits. As `ReadRing` in dskit. */
+/** Lookups in a ring. Each call sees the latest version of the ring, and all are synchronous. As `ReadRing` in dskit. */
 export interface ReadRing {
   /** How many instances hold each key. */
   readonly replicationFactor: number;
@@ -32,17 +32,17 @@ export interface ReadRing {
   readonly instances: readonly InstanceDesc[];
   /** How many tokens the ring holds. */
   readonly tokensCount: number;
-  /** Grows with each change of anything but states and heartbeats. */
+  /** Increases with each change other than a state or a heartbeat. */
   readonly topologyVersion: number;
 
   /**
    * The healthy instances that hold a key. One that has crashed counts as healthy until its last heartbeat is older than
    * the heartbeat timeout.
-   * @param key an unsigned 32-bit number. `hashKey` makes one of a string.
-   * @param options.replicationFactor more replicas than the ring is configured for. Only `ignoreUnhealthyStrategy`
-   * allows it.
+   * @param key an unsigned 32-bit number. `hashKey` derives one from a string.
+   * @param options.replicationFactor more replicas than the ring is configured for. Only `ignoreUnhealthyStrategy` allows
+   * it.
    * @throws {EmptyRingError | ReplicationFactorError | TooFewHealthyInstancesError}
-   * @throws {RingOptionsError} when the key is no number
+   * @throws {RingOptionsError} when the key is not a number
    */
   get(
     key: number,
@@ -55,19 +55,19 @@ export interface ReadRing {
    */
   getAllHealthy(operation: Operation): ReplicationSet;
   /**
-   * The instances to ask for the data of the whole ring. As `GetReplicationSetForOperation` in dskit.
+   * The instances to query for the data of the whole ring. As `GetReplicationSetForOperation` in dskit.
    * @throws {EmptyRingError | TooManyUnhealthyInstancesError}
    */
   replicationSetFor(operation: Operation): ReplicationSet;
   /**
-   * The instances in a state that the operation accepts, as they are now. Their heartbeats get old: ask again before
-   * use.
+   * The instances in a state that the operation accepts, as they are now. It gets no further heartbeats, so call this
+   * again before each use.
    */
   subringFor(operation: Operation): ReadRing;
   /**
-   * A tenant's part of the ring. When one instance joins or leaves the ring, at most one member changes. Ask for the shard
-   * before each use, which costs little. A shard that you hold on to gets no more heartbeats once the topology of the ring
-   * has changed, and after the heartbeat timeout it has no healthy instances. As `ShuffleShard` in dskit.
+   * A tenant's part of the ring. When one instance joins or leaves the ring, at most one member changes. Call this before
+   * each use, which is cheap. A shard that you hold on to gets no more heartbeats once the topology of the ring has
+   * changed, and after the heartbeat timeout it has no healthy instances. As `ShuffleShard` in dskit.
    * @param size how many instances, rounded up to the same number in each zone. 0 or less: all that take new data.
    */
   shuffleShard(identifier: string, size: number): ReadRing;

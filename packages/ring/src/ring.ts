@@ -12,13 +12,13 @@ import { KEY_OPTIONS, warnUnknownSettings } from './options.ts';
 import { type ReadRing, ViewReader } from './read-ring.ts';
 import { journalChanges } from './ring-journal.ts';
 
-/** How keys find their instances. As `ring.Config` in dskit. */
+/** How keys map to instances. As `ring.Config` in dskit. */
 export type RingConfig = Omit<ViewOptions, 'strategy'>;
 
 export interface RingOptions {
   /** Names the ring in logs and in the `name` label of its metrics. */
   readonly name: string;
-  /** The whole key in the KV store, `collectors/ring` for example. */
+  /** The full key in the KV store, `collectors/ring` for example. */
   readonly key: string;
   readonly config: RingConfig;
   readonly client: Pick<KvClient<RingDesc>, 'watchKey'>;
@@ -26,21 +26,21 @@ export interface RingOptions {
   readonly metrics?: Registerer | undefined;
   /** How many replicas of a key must answer. Default: a majority. */
   readonly strategy?: ReplicationStrategy;
-  /** Is told which instances join, leave or change their state. Default: nobody is told. */
+  /** Records which instances join, leave or change state. Default: none. */
   readonly journal?: Pick<Journal, 'add'> | undefined;
-  /** Gives up waiting for the first value. */
+  /** Aborts the wait for the first value. */
   readonly signal?: AbortSignal;
 }
 
 /** A new version of a ring. */
 export interface RingChange {
-  /** Grows with each change of anything but states and heartbeats. */
+  /** Increases with each change other than a state or a heartbeat. */
   readonly topologyVersion: number;
   /** The ring in this version. It gets no more heartbeats, so use it only to compare versions. */
   readonly ring: ReadRing;
 }
 
-/** A ring that follows its key in the KV store. After it is closed it can still be read, and stays as it was. */
+/** A ring that watches its key in the KV store. Once closed it stays readable, and keeps its last value. */
 export interface Ring extends ReadRing, AsyncDisposable {
   readonly name: string;
   readonly key: string;
@@ -48,15 +48,15 @@ export interface Ring extends ReadRing, AsyncDisposable {
   readonly desc: RingDesc;
   /** The ring now, then after each change. A slow reader gets only the newest version. Ends when the ring is closed. */
   changes(options?: { readonly signal?: AbortSignal }): AsyncIterable<RingChange>;
-  /** Stops following the key. */
+  /** Stops watching the key. */
   close(): Promise<void>;
   /** @deprecated Use {@link desc} and the ring's own methods. */
   readonly view: RingView;
 }
 
 /**
- * Opens a ring that follows its key. Resolves when the first value is there; a key without a value is an empty ring.
- * @throws {RingOptionsError} when an option has a value that makes no sense
+ * Opens a ring that watches its key. Resolves when the first value has been read; a key without a value is an empty ring.
+ * @throws {RingOptionsError} when an option is invalid
  */
 export async function createRing(options: RingOptions): Promise<Ring> {
   warnUnknownOptions(
@@ -78,7 +78,7 @@ function checkConfig({ name, key, config }: RingOptions): void {
   const { replicationFactor, heartbeatTimeoutMs } = config;
   if (key === '') throw problem('the key is empty');
   if (!(Number.isInteger(replicationFactor) && replicationFactor > 0)) {
-    throw problem(`replication factor ${replicationFactor} is not a whole number above 0`);
+    throw problem(`replication factor ${replicationFactor} is not a positive integer`);
   }
   if (!(heartbeatTimeoutMs >= 0)) {
     throw problem(`heartbeat timeout ${heartbeatTimeoutMs} ms is negative; 0 turns the check off`);

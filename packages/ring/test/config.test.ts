@@ -92,7 +92,7 @@ test.each<[object, string]>([
   ],
   [
     { lifecycler: 'basic', replicationFactor: 3 },
-    'Each key has 3 replicas, most of which must be healthy. An instance that crashes stays in the ring until it is back, or has been silent for 600 s.',
+    'Each key has 3 replicas, a majority of which must be healthy. An instance that crashes stays in the ring until it is back, or has been silent for 600 s.',
   ],
 ])('settings %j say what they mean after a crash', (more, text) => {
   expect(afterCrash({ ...defaultsOf(ringSection), ...more })).toBe(text);

@@ -168,7 +168,7 @@ describe('the owner of a key', () => {
   test.each([-1, 1.5, 2 ** 32, Number.NaN])('%s is no key', async (key) => {
     const joined = await watch();
     expect(() => joined.owner(key)).toThrow(
-      `a key must be a string or a whole number from 0 to 4294967295, not ${key}`,
+      `a key must be a string or an integer from 0 to 4294967295, not ${key}`,
     );
   });
 });

@@ -4,8 +4,8 @@ import { warnUnknownOptions } from './options.ts';
 import type { Runtime } from './runtime.ts';
 
 /**
- * The error with which a wait ends when its signal fires: the reason of the signal or, if the program gave none, an
- * {@link AbortedError} that names the wait.
+ * The error with which an aborted wait rejects: the signal's reason or, if the caller gave none, an {@link AbortedError}
+ * that names the wait.
  */
 export function abortReason(signal: AbortSignal, what: string): unknown {
   const reason: unknown = signal.reason;
@@ -15,7 +15,7 @@ export function abortReason(signal: AbortSignal, what: string): unknown {
   return isDefault ? new AbortedError(what, { cause: reason }) : reason;
 }
 
-/** Throws {@link abortReason} if the signal has fired. */
+/** Throws {@link abortReason} if the signal has aborted. */
 export function throwIfAborted(signal: AbortSignal | undefined, what: string): void {
   if (signal?.aborted === true) throw abortReason(signal, what);
 }
@@ -28,7 +28,7 @@ interface Waiter {
 }
 
 /**
- * Calls `run` when the signal fires, or at once if it has fired. `run` must not throw. Disposing the result cancels the
+ * Calls `run` when the signal aborts, or at once if it has fired. `run` must not throw. Disposing the result cancels the
  * call. A signal gets one listener only, because Node.js warns of a memory leak if it has more than ten.
  */
 export function onAbort(
@@ -66,7 +66,7 @@ function listen(signal: AbortSignal): Set<Waiter> {
 }
 
 /**
- * Waits for a promise, but only until the signal fires. Then it throws {@link abortReason}. `what` names the wait: "a DNS
+ * Waits for a promise, but only until the signal aborts. Then it throws {@link abortReason}. `what` names the wait: "a DNS
  * lookup".
  */
 export async function untilAborted<T>(
@@ -88,13 +88,13 @@ export async function untilAborted<T>(
 export interface TimeoutOptions {
   /** Milliseconds. 0, a negative number and infinity mean no limit. */
   readonly limitMs: number;
-  /** What has the limit, for the error: "a push/pull with 10.0.0.1:7946". */
+  /** The operation, for the error message: "a push/pull with 10.0.0.1:7946". */
   readonly what: string;
   /** The result fires with this signal, too. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A signal that fires with a {@link TimeoutError} after a time limit. Dispose it when the work is done. */
+/** A signal that fires with a {@link TimeoutError} after a timeout. Dispose it when the work is done. */
 export function timeoutSignal(
   runtime: Pick<Runtime, 'timers'>,
   options: TimeoutOptions,

@@ -11,7 +11,7 @@ export class CloseError extends AggregateError {
   }
 }
 
-/** Closes the parts of something, one after the other and the last one first, even if some of them fail. */
+/** Closes resources one at a time, in reverse order, even if some fail. */
 export class Closer implements AsyncDisposable {
   readonly #what: string;
   readonly #steps: (() => unknown)[] = [];
@@ -19,7 +19,7 @@ export class Closer implements AsyncDisposable {
   #closing: Promise<void> | undefined;
   #closed: boolean = false;
 
-  /** @param what is closed, for the message of a {@link CloseError}: "the server". */
+  /** @param what names the whole in the message of a {@link CloseError}: "the server". */
   constructor(what: string) {
     this.#what = what;
   }

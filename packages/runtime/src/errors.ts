@@ -39,14 +39,14 @@ export class AbortedError extends MlError<'ML_ABORTED'> {
   }
 }
 
-/** Something took longer than its time limit. It may still have an effect on the other side. */
+/** Something took longer than its timeout. It may still have an effect on the other side. */
 export class TimeoutError extends MlError<'ML_TIMEOUT'> {
   constructor(what: string, limitMs: number, options?: ErrorOptions) {
     super('ML_TIMEOUT', `${what} did not finish within ${limitMs} ms`, options);
   }
 }
 
-/** The message of an error, or the text of anything else that was thrown. */
+/** The message of an error, or the string form of anything else that was thrown. */
 export function errorMessage(thrown: unknown): string {
   return thrown instanceof Error ? thrown.message : String(thrown);
 }
@@ -58,7 +58,7 @@ export function errorCode(thrown: unknown): string | undefined {
     : undefined;
 }
 
-/** Throws a TypeError if something is wrong in our own code. Not for bad input. */
+/** Throws a TypeError if an internal invariant is violated. Not for bad input. */
 export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new TypeError(`assertion failed: ${message}`);
 }

@@ -1,18 +1,18 @@
 import { onAbort } from './abort.ts';
 import { Mailbox, type MailboxOptions } from './mailbox.ts';
 
-/** Those who read the events of something. Each gets all events from the moment when it begins. */
+/** Fans events out to readers. Each gets all events from the moment it subscribes. */
 export class EventReaders<T> {
   readonly #options: MailboxOptions<T>;
   readonly #mailboxes = new Set<Mailbox<T>>();
   #closed: boolean = false;
 
-  /** @param options how many events can wait for each reader, and how it learns that it missed some */
+  /** @param options each reader's buffer size, and how it learns that it missed events */
   constructor(options: MailboxOptions<T>) {
     this.#options = options;
   }
 
-  /** Returns how many readers miss the event, because too many wait for them already. */
+  /** Returns how many readers miss the event because their buffer is full. */
   publish(event: T): number {
     let missed = 0;
     for (const mailbox of this.#mailboxes) if (!mailbox.push(event)) missed += 1;
@@ -40,7 +40,7 @@ export class EventReaders<T> {
     };
   }
 
-  /** Ends the loops of all readers, once they have read what waits. */
+  /** Ends the loops of all readers, once they have drained their buffers. */
   close(): void {
     this.#closed = true;
     for (const mailbox of this.#mailboxes) mailbox.close();

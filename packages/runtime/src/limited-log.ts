@@ -5,8 +5,8 @@ import type { Runtime } from './runtime.ts';
 const MAX_TOPICS = 1024;
 
 /**
- * A log for problems that others can cause, so that they cannot fill the disk. It writes one line per interval for each
- * message and topic. The field `suppressed` says how many lines were left out before.
+ * A rate-limited log for problems that peers can cause, so that they cannot fill the disk. It writes one line per
+ * interval for each message and topic. The field `suppressed` counts the lines omitted since the last.
  */
 export class LimitedLog {
   readonly #runtime: Pick<Runtime, 'clock' | 'log'>;

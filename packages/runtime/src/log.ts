@@ -1,6 +1,6 @@
 import { errorMessage } from './errors.ts';
 
-/** A structured log. Messages are constant, all values are in the fields. A pino instance fits. */
+/** A structured log. Messages are constant, all values are in the fields. A pino instance implements it. */
 export interface Logger {
   debug(fields: object, message: string): void;
   info(fields: object, message: string): void;
@@ -10,7 +10,7 @@ export interface Logger {
   child(fields: object): Logger;
 }
 
-/** What `console` has. */
+/** The methods of `console` that are used. */
 export interface ConsoleLog {
   info(...data: unknown[]): void;
   warn(...data: unknown[]): void;
@@ -21,8 +21,8 @@ export interface ConsoleLog {
 export type LogOption = Logger | ConsoleLog | false;
 
 /**
- * Makes a {@link Logger}. `console` gets all lines but those of level debug. Without `log` it gets warnings and errors, so
- * that nobody searches in vain for a problem that the program knows.
+ * Creates a {@link Logger}. `console` gets all levels but debug. Without `log` it gets warnings and errors, so that no
+ * known problem stays hidden.
  */
 export function loggerOf(log?: LogOption): Logger {
   if (log === false) return silentLogger;

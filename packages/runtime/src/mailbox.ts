@@ -4,15 +4,15 @@ import { Readers, type ReadOptions } from './readers.ts';
 
 /** Options of {@link Mailbox}. */
 export interface MailboxOptions<T> {
-  /** How many items can wait, at least 1. */
+  /** How many items can be queued, at least 1. */
   readonly capacity: number;
   /** Makes an item that tells the reader how many items were dropped at this place. Default: the reader is not told. */
   readonly gap?: (dropped: number) => T;
 }
 
 /**
- * A queue of items, to be read with `for await`. While it is full, new items are dropped. If there are
- * several readers, each item goes to one of them.
+ * A bounded queue, to be read with `for await`. While it is full, new items are dropped. With several readers, each item
+ * goes to one of them.
  */
 export class Mailbox<T> implements AsyncIterable<T> {
   readonly #capacity: number;
@@ -31,7 +31,7 @@ export class Mailbox<T> implements AsyncIterable<T> {
     this.#gap = gap;
   }
 
-  /** Items that wait. */
+  /** Queued items. */
   get length(): number {
     return this.#items.length;
   }
@@ -57,7 +57,7 @@ export class Mailbox<T> implements AsyncIterable<T> {
     return true;
   }
 
-  /** Ends the loops of all readers, after the items that wait. */
+  /** Ends the loops of all readers, after the queued items. */
   close(): void {
     this.#readers.close();
   }
@@ -72,7 +72,7 @@ export class Mailbox<T> implements AsyncIterable<T> {
     return this.#readers.closed;
   }
 
-  /** A new reader. If it leaves its loop, the items that wait stay for the next one. */
+  /** A new reader. If it leaves its loop, the queued items stay for the next one. */
   values(options: ReadOptions = {}): AsyncIterableIterator<T> {
     return this.#readers.read(() => this.#items.shift() ?? this.#takeGap(), options);
   }

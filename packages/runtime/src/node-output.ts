@@ -1,6 +1,6 @@
 import type { Writable } from 'node:stream';
 
-/** Ends the process when nobody reads `output` any more, as in `ml-sim list | head`. For command line programs. */
+/** Exits the process when the reader of `output` closes the pipe, as in `ml-sim list | head`. For command-line programs. */
 export function endWithReader(output: Writable): void {
   output.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') throw error;

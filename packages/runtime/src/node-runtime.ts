@@ -35,7 +35,7 @@ export function nodeRuntime(options: NodeRuntimeOptions = {}): Runtime {
 }
 
 /**
- * The clocks of the machine. The wall clock stands still until the running code returns to the event loop or awaits:
+ * The clocks of the machine. The wall clock is paused until the running code returns to the event loop or awaits:
  * lookups in a ring ask for the time, and reading the clock would take about half of their own time.
  */
 function nodeClock(): Clock {

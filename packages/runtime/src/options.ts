@@ -59,7 +59,7 @@ function faults(where: string, options: unknown, known: object): (readonly [stri
     .map((name) => [name, `${where}: ${unknownOption({ [name]: true }, Object.keys(known))}`]);
 }
 
-/** The candidates that are most like `word`, which may be a typing mistake. At most `limit`, the closest first. */
+/** The candidates closest to `word`, which may be a typo. At most `limit`, the closest first. */
 export function nearest(word: string, candidates: readonly string[], limit = 3): readonly string[] {
   const tolerance = Math.max(1, Math.floor(word.length / 3));
   return candidates

@@ -9,10 +9,7 @@ export interface Random {
   bytes(length: number): Uint8Array;
   /** A copy in random order. */
   shuffle<T>(items: readonly T[]): T[];
-  /**
-   * Another source, whose numbers depend on the seed of this one and on the label only. It does not matter how many
-   * numbers were taken from this one.
-   */
+  /** An independent stream that depends only on this one's seed and the label, not on how many numbers were drawn. */
   fork(label: string): Random;
 }
 

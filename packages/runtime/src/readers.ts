@@ -3,7 +3,7 @@ import { Deferred } from './deferred.ts';
 
 /** Options of a reader. */
 export interface ReadOptions {
-  /** When it fires, the loop of the reader throws its reason. */
+  /** When it aborts, the loop of the reader throws its reason. */
   readonly signal?: AbortSignal | undefined;
 }
 

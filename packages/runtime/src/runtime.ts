@@ -1,7 +1,7 @@
 import type { Logger } from './log.ts';
 import type { Random } from './random.ts';
 
-/** What a package needs from its surroundings, besides the network. `@ml/runtime/node` has the real one. */
+/** What a package needs from its environment, besides the network. `@ml/runtime/node` has the real one. */
 export interface Runtime {
   readonly clock: Clock;
   readonly timers: Timers;
@@ -9,20 +9,20 @@ export interface Runtime {
   readonly log: Logger;
 }
 
-/** Two clocks. No code reads those of the machine directly. */
+/** A monotonic clock and a wall clock. No code reads the machine's directly. */
 export interface Clock {
-  /** Milliseconds of a clock that only goes forward, for durations and deadlines. Its zero has no meaning. */
+  /** Monotonic milliseconds, for durations and deadlines. The origin is arbitrary. */
   now(): number;
   /** The wall clock in Unix milliseconds, for everything that other members see. It can jump. */
   unixMs(): number;
 }
 
-/** Calls functions later, but never while the timer is being set. */
+/** Schedules callbacks, which never run synchronously. */
 export interface Timers {
   /** Calls `run` once, `ms` milliseconds from now and never earlier. A negative `ms` counts as 0. */
   after(ms: number, run: () => void, options?: TimerOptions): Timer;
   /**
-   * Calls `run` every `ms` milliseconds, for the first time after `ms`. Delays do not add up. Periods that were missed
+   * Calls `run` every `ms` milliseconds, for the first time after `ms`. It does not drift. Periods that were missed
    * completely are skipped.
    */
   every(ms: number, run: () => void, options?: RepeatOptions): Timer;
@@ -40,7 +40,7 @@ export interface RepeatOptions extends TimerOptions {
   readonly jitter?: number;
 }
 
-/** A timer that is set. Disposing it cancels it. */
+/** A scheduled timer. Disposing cancels it. */
 export interface Timer extends Disposable {
   /** When it fires next, as {@link Clock.now}. */
   readonly deadline: number;

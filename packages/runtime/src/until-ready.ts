@@ -17,7 +17,7 @@ export interface ReadyOptions {
 }
 
 /**
- * Something was not ready when the time was up. The message says what it still waited for. Nothing was stopped: it may
+ * Something was not ready before the timeout. The message says what it was waiting for. Nothing was stopped: it may
  * become ready later.
  */
 export class NotReadyInTimeError extends MlError<'ML_NOT_READY_IN_TIME'> {
@@ -27,7 +27,7 @@ export class NotReadyInTimeError extends MlError<'ML_NOT_READY_IN_TIME'> {
 }
 
 /**
- * Resolves when `waitingFor` names nothing any more; looks every 100 ms. Rejects if `waitingFor` throws.
+ * Resolves when `waitingFor` returns nothing; polls every 100 ms. Rejects if `waitingFor` throws.
  * @throws {NotReadyInTimeError}
  */
 export async function untilReady(

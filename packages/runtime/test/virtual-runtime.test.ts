@@ -76,7 +76,7 @@ describe('events', () => {
       runtime.timers.after(0, again);
     };
     again();
-    await expect(runtime.runFor(10)).rejects.toThrow(/time stands still at 0 ms/);
+    await expect(runtime.runFor(10)).rejects.toThrow(/time does not advance at 0 ms/);
   });
 
   test('are in order if there are many and most are cancelled', async () => {

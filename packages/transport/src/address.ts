@@ -1,7 +1,7 @@
 import { canonicalIp, parseIp } from './ip.ts';
 import type { Address } from './transport.ts';
 
-/** "10.0.0.1:7946", or "[2001:db8::1]:7946" for IPv6. As net.JoinHostPort in Go. */
+/** Formats an address as "10.0.0.1:7946", or "[2001:db8::1]:7946" for IPv6. As net.JoinHostPort in Go. */
 export function formatAddress({ host, port }: Address): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
@@ -9,7 +9,7 @@ export function formatAddress({ host, port }: Address): string {
 const ADDRESS = /^(?:\[(?<ipv6>.*:.*)\]|(?<ipv4>[^:]*)):(?<port>\d{1,5})$/;
 
 /**
- * Reads what {@link formatAddress} writes, and returns the IP in its usual spelling. Undefined if the text is not an IP
+ * Parses what {@link formatAddress} writes, and returns the IP in canonical form. Undefined if the string is not an IP
  * with a port from 0 to 65535.
  */
 export function parseAddress(text: string): Address | undefined {

@@ -4,7 +4,7 @@ type Result = IteratorResult<Uint8Array, undefined>;
 
 /**
  * Received bytes that wait for the reader of a stream. The queue has no limit: a stream looks at {@link bufferedBytes}
- * and stops reading from its connection. A reader may leave its `for await` loop and go on with another one.
+ * and stops reading from its connection. A reader may leave its `for await` loop and continue with another one.
  */
 export class ChunkQueue implements AsyncIterable<Uint8Array> {
   readonly #onConsumed: () => void;

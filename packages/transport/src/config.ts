@@ -26,7 +26,7 @@ export const tcpTransportSection: SectionOf<TcpTransportConfig> = section({
   bindPort: option(int({ min: 0, max: 65_535 }), {
     flag: 'memberlist.bind-port',
     default: defaults.bindPort,
-    help: 'Port to listen on. 0 takes a free one.',
+    help: 'Port to listen on. 0 picks a free one.',
   }),
   packetDialTimeoutMs: option(durationMs({ min: 0 }), {
     flag: 'memberlist.packet-dial-timeout',
@@ -44,13 +44,13 @@ export const tcpTransportSection: SectionOf<TcpTransportConfig> = section({
     flag: 'memberlist.max-concurrent-writes',
     default: defaults.maxConcurrentWrites,
     ...advanced,
-    help: 'Number of packets that are sent at the same time. Raise it if you raise the number of gossip nodes.',
+    help: 'Number of packets that are sent concurrently. Raise it if you raise the number of gossip nodes.',
   }),
   acquireWriterTimeoutMs: option(durationMs({ min: 0 }), {
     flag: 'memberlist.acquire-writer-timeout',
     default: defaults.acquireWriterTimeoutMs,
     ...advanced,
-    help: 'How long a packet waits while that many are being sent. Then it is dropped. 0 drops it at once.',
+    help: 'How long a packet waits for a free writer before it is dropped. 0 drops it immediately.',
   }),
   transportDebug: option(bool(), {
     flag: 'memberlist.transport-debug',
@@ -69,7 +69,7 @@ export const tcpTransportSection: SectionOf<TcpTransportConfig> = section({
     flag: 'memberlist.tls-cert-path',
     default: defaults.tlsCertPath,
     ...advanced,
-    help: 'PEM file with the certificate to show to other members. Needs -memberlist.tls-key-path too.',
+    help: 'PEM file with the certificate to present to other members. Needs -memberlist.tls-key-path too.',
   }),
   tlsKeyPath: option(string(), {
     flag: 'memberlist.tls-key-path',
@@ -99,12 +99,12 @@ export const tcpTransportSection: SectionOf<TcpTransportConfig> = section({
     flag: 'memberlist.tls-cipher-suites',
     default: defaults.tlsCipherSuites,
     ...advanced,
-    help: 'Cipher suites for TLS 1.2 and older, separated by commas. Those of TLS 1.3 are always on.',
+    help: 'Cipher suites for TLS 1.2 and older, separated by commas. Those of TLS 1.3 are always enabled.',
   }),
   tlsMinVersion: option(string(), {
     flag: 'memberlist.tls-min-version',
     default: defaults.tlsMinVersion,
     ...advanced,
-    help: 'Oldest TLS version to accept: VersionTLS10, VersionTLS11, VersionTLS12 or VersionTLS13. Empty: 1.2.',
+    help: 'Minimum TLS version to accept: VersionTLS10, VersionTLS11, VersionTLS12 or VersionTLS13. Empty: 1.2.',
   }),
 });

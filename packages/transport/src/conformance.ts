@@ -11,7 +11,7 @@ export class ConformanceError extends TypeError {}
 
 /** What a case needs from the test that runs it. */
 export interface ConformanceTools {
-  /** Waits for a promise. In virtual time, lets time pass. */
+  /** Waits for a promise. In virtual time, advances time. */
   settle<T>(promise: PromiseLike<T>): Promise<T>;
   /** Waits a little, to check that something does not happen. */
   rest(): Promise<void>;

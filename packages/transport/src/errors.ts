@@ -14,7 +14,7 @@ export class AdvertiseError extends MlError<'ML_TRANSPORT_ADVERTISE'> {
   }
 }
 
-/** The TLS settings do not fit together, or one of the files cannot be used. Thrown before the transport listens. */
+/** The TLS settings conflict, or one of the files cannot be used. Thrown before the transport listens. */
 export class TlsConfigError extends MlError<'ML_TRANSPORT_TLS_CONFIG'> {
   constructor(message: string, options?: ErrorOptions) {
     super('ML_TRANSPORT_TLS_CONFIG', message, options);
@@ -22,7 +22,7 @@ export class TlsConfigError extends MlError<'ML_TRANSPORT_TLS_CONFIG'> {
 }
 
 /**
- * A TLS handshake failed. The message says why and what to do, and `cause` is the error of Node.js. To be expected while
+ * A TLS handshake failed. The message says why and what to do, and `cause` is the error of Node.js. Expected while
  * TLS is being introduced or certificates are replaced.
  */
 export class TlsHandshakeError extends MlError<'ML_TRANSPORT_TLS_HANDSHAKE'> {
@@ -34,8 +34,8 @@ export class TlsHandshakeError extends MlError<'ML_TRANSPORT_TLS_HANDSHAKE'> {
 /**
  * Why a member could not be reached:
  *
- * - `refused`: nobody listens there.
- * - `timeout`: no answer in time.
+ * - `refused`: the connection was refused.
+ * - `timeout`: no response in time.
  * - `unreachable`: there is no route, or the host is down.
  * - `tls`: the handshake failed.
  * - `closed`: our transport is closed.
@@ -53,7 +53,7 @@ export type DialFailure =
   // No longer produced; programs may still name it.
   | 'limit';
 
-/** A stream could not be opened. To be expected while members come and go. */
+/** A stream could not be opened. Expected while members join and leave. */
 export class DialError extends MlError<'ML_TRANSPORT_DIAL'> {
   readonly reason: DialFailure;
 
@@ -64,8 +64,8 @@ export class DialError extends MlError<'ML_TRANSPORT_DIAL'> {
 }
 
 /**
- * A stream was used after it was closed, or its connection broke. It is not known which of the bytes written before
- * have arrived. To be expected while members come and go.
+ * A stream was used after it was closed, or its connection broke. Any of the bytes written earlier may or may not have
+ * arrived. Expected while members join and leave.
  */
 export class StreamError extends MlError<'ML_TRANSPORT_STREAM'> {
   constructor(message: string, options?: ErrorOptions) {

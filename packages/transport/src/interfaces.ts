@@ -5,7 +5,7 @@ import { type IpNetwork, networkContains, parseNetwork, toIpv4 } from './ip.ts';
 /** A network interface of this machine that is up. */
 export interface NetworkInterface {
   readonly name: string;
-  /** Its addresses, each with the number of bits that belong to the network. */
+  /** Its addresses, each with its prefix length. */
   readonly addresses: readonly IpNetwork[];
   /** Whether the default route uses this interface. */
   readonly defaultRoute: boolean;

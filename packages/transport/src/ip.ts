@@ -5,7 +5,7 @@
 
 const MAPPED_PREFIX: readonly number[] = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff];
 
-/** A block of addresses, such as 10.0.0.0/8. */
+/** A CIDR block, such as 10.0.0.0/8. */
 export interface IpNetwork {
   readonly ip: Uint8Array;
   /** Number of leading bits that all addresses of the block share. */
@@ -13,22 +13,22 @@ export interface IpNetwork {
 }
 
 /**
- * The bytes of an IP address, 4 for IPv4 and 16 for text with a colon. Undefined for all other text, such as host names,
- * leading zeros ("010.0.0.1"), zones ("fe80::1%eth0") and brackets. T-10
+ * The bytes of an IP address, 4 for IPv4 and 16 for a string with a colon. Undefined for any other string, such as host
+ * names, leading zeros ("010.0.0.1"), zones ("fe80::1%eth0") and brackets. T-10
  */
 export function parseIp(text: string): Uint8Array | undefined {
   if (text.length > 45) return undefined;
   return text.includes(':') ? parseIpv6(text) : parseIpv4(text);
 }
 
-/** The text of an IP address. Undefined if it does not have 4 or 16 bytes. */
+/** Formats an IP address. Undefined if it does not have 4 or 16 bytes. */
 export function formatIp(ip: Uint8Array): string | undefined {
   const four = toIpv4(ip);
   if (four !== undefined) return four.join('.');
   return ip.length === 16 ? formatIpv6(ip) : undefined;
 }
 
-/** The 4 bytes of an IPv4 address, also if it is mapped. Undefined for IPv6 and for other lengths. */
+/** The 4 bytes of an IPv4 address, even if it is IPv4-mapped. Undefined for IPv6 and for other lengths. */
 export function toIpv4(ip: Uint8Array): Uint8Array | undefined {
   if (ip.length === 4) return ip;
   if (ip.length !== 16 || !MAPPED_PREFIX.every((byte, at) => ip[at] === byte)) return undefined;
@@ -41,13 +41,13 @@ export function toIpv6(ip: Uint8Array): Uint8Array | undefined {
   return ip.length === 4 ? Uint8Array.from([...MAPPED_PREFIX, ...ip]) : undefined;
 }
 
-/** The usual spelling of an IP address: "10.0.0.1" for "::FFFF:10.0.0.1". Undefined if the text is no IP address. */
+/** The canonical form of an IP address: "10.0.0.1" for "::FFFF:10.0.0.1". Undefined if the string is not an IP address. */
 export function canonicalIp(text: string): string | undefined {
   const ip = parseIp(text);
   return ip === undefined ? undefined : formatIp(ip);
 }
 
-/** A block from text such as "10.0.0.0/8". Undefined for all other text. */
+/** Parses a CIDR block such as "10.0.0.0/8". Undefined for any other string. */
 export function parseNetwork(text: string): IpNetwork | undefined {
   const slash = text.indexOf('/');
   const ip = parseIp(text.slice(0, Math.max(slash, 0)));
@@ -56,7 +56,7 @@ export function parseNetwork(text: string): IpNetwork | undefined {
   return { ip, prefixBits: Number(bits) };
 }
 
-/** Whether an address belongs to a block. No IPv4 address belongs to an IPv6 block, also if it is mapped. */
+/** Whether an address belongs to a block. No IPv4 address belongs to an IPv6 block, even if it is IPv4-mapped. */
 export function networkContains(network: IpNetwork, ip: Uint8Array): boolean {
   const subject = toIpv4(ip) ?? ip;
   const base = network.ip;

@@ -6,17 +6,17 @@ import type { TcpTransportOptions } from './tcp/options.ts';
 import { secretFault } from './tcp/secret.ts';
 import type { Address, Transport } from './transport.ts';
 
-/** Where a program listens for other members, and where they find it. Everything has a default. */
+/** The addresses that a process listens on and advertises, and how it secures connections. All are optional. */
 export interface ListenOptions {
   /**
-   * Port for all traffic between members. 0 takes any free one. Default: 7946, or the next one that is free, so that
+   * Port for all traffic between members. 0 picks a free one. Default: 7946, or the next one that is free, so that
    * several members can run on one machine.
    */
   readonly port?: number;
   /** IP to listen on. Default: all addresses of this machine. */
   readonly host?: string;
   /**
-   * Where other members reach this one, `10.0.0.1` or `10.0.0.1:7946`. Default: found from `host`, `join` and the
+   * Where other members reach this one, `10.0.0.1` or `10.0.0.1:7946`. Default: detected from `host`, `join` and the
    * network interfaces. Set it behind NAT.
    */
   readonly advertise?: string;
@@ -38,16 +38,15 @@ export interface ClusterTls {
   readonly certPath: string;
   /** PEM file with its private key. */
   readonly keyPath: string;
-  /** PEM file with the authorities that issue the certificates of members. */
+  /** PEM file with the CAs that issue the members' certificates. */
   readonly caPath: string;
   /** Name that the certificates of other members must contain. Default: the IP that is dialled. */
   readonly serverName?: string;
   /**
-   * Names and IPs of members. The certificate of another member must contain one of them. Default: every certificate of the
-   * authorities is accepted.
+   * Names and IPs, one of which a peer's certificate must contain. Default: any certificate from a trusted CA is accepted.
    */
   readonly allowedNames?: readonly string[];
-  /** Let in members that show no certificate. Default false: others could read and write everything. */
+  /** Accept peers without a client certificate, who can then read and write everything. Default false. */
   readonly allowAnonymous?: boolean;
 }
 

@@ -7,7 +7,7 @@ export interface Address {
 
 /** Who sent a packet. */
 export interface Sender extends Address {
-  /** The IP that the packet really came from, if that is not the `host` that the sender says. */
+  /** The IP that the packet really came from, if that is not the `host` that the sender claims. */
   readonly source?: string;
 }
 
@@ -15,7 +15,7 @@ export interface Sender extends Address {
 export interface Packet {
   readonly bytes: Uint8Array;
   /**
-   * The sender's address as the sender says it. Not checked: use it for logs, and for replies only if nothing else is
+   * The sender's address as the sender claims it. Not verified: use it for logs, and for replies only if nothing else is
    * known.
    */
   readonly from: Sender;
@@ -23,23 +23,23 @@ export interface Packet {
   readonly receivedAt: number;
 }
 
-/** A connection between two members that carries bytes both ways. */
+/** A bidirectional byte stream between two members. */
 export interface Stream extends AsyncDisposable {
   readonly remote: Address;
   /** The bytes from the other side, in order. Ends when the other side closes, throws when the connection breaks. */
   readonly source: AsyncIterable<Uint8Array>;
   /**
-   * Says that the reader keeps this much more memory for what it receives, or less if the number is negative. The stream
-   * breaks if all inbound streams and packets together take too much. The bytes of a `gossip` stream count by themselves,
-   * until it is closed. Transports without such a limit leave this out.
+   * Accounts for this many more bytes that the reader retains, or fewer if negative. The stream breaks if all inbound
+   * streams and packets together exceed the limit. The bytes of a `gossip` stream are counted automatically until it is
+   * closed. Transports without such a limit omit this.
    */
   hold?(bytes: number): void;
   /**
-   * Resolves when the bytes have been handed to the system, so that a slow reader slows the writer down. Rejects if the
-   * connection is gone.
+   * Resolves when the bytes have been handed to the operating system, which gives backpressure. Rejects if the connection
+   * is gone.
    */
   write(bytes: Uint8Array): Promise<void>;
-  /** Tells the other side that no more bytes follow. Reading goes on. */
+  /** Half-closes the stream: no more bytes follow, but reading continues. */
   closeWrite(): Promise<void>;
 }
 
@@ -55,8 +55,8 @@ export interface TransportHandler {
 /** Limits of {@link Transport.dial}. */
 export interface DialOptions {
   /**
-   * `gossip`: for the gossip protocol, as every member of dskit understands it. `messages`: for what only members of this
-   * project say to each other; others log an error. Default `gossip`.
+   * `gossip`: for the gossip protocol, as every member of dskit understands it. `messages`: for this project's own
+   * protocol; others log an error. Default `gossip`.
    */
   readonly type?: 'gossip' | 'messages';
   /** 0: no limit. */
@@ -64,7 +64,7 @@ export interface DialOptions {
   readonly signal?: AbortSignal;
 }
 
-/** How members exchange packets and streams. `@ml/transport/conformance` tests whether an implementation is right. */
+/** How members exchange packets and streams. `@ml/transport/conformance` tests an implementation. */
 export interface Transport extends AsyncDisposable {
   /** The address that other members dial. */
   readonly advertised: Address;
@@ -77,11 +77,11 @@ export interface Transport extends AsyncDisposable {
   readonly maxPacketBytes: number;
   /** Starts to receive. Call it once. */
   listen(handler: TransportHandler): Promise<void>;
-  /** Sends a packet without waiting for it. Failures are counted, not thrown. Do not change the bytes afterwards. */
+  /** Sends a packet, fire and forget. Failures are counted, not thrown. Do not modify the bytes afterwards. */
   sendPacket(to: Address, bytes: Uint8Array): void;
   /**
-   * When the program at this address was last heard over a lasting connection, as {@link Clock.now}. Undefined: never.
-   * Transports without such connections leave this out.
+   * When the program at this address was last heard over a persistent connection, as {@link Clock.now}. Undefined: never.
+   * Transports without such connections omit this.
    */
   heardAt?(from: Address): number | undefined;
   /** Opens a stream. @throws {DialError} if that fails or takes too long. */

@@ -6,7 +6,7 @@ export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
   return true;
 }
 
-/** All parts one after the other. The only part is returned itself, not a copy. */
+/** Concatenates the parts. A single part is returned as is, without a copy. */
 export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   const [first] = parts;
   if (first !== undefined && parts.length === 1) return first;

@@ -30,8 +30,8 @@ export type WireReason =
   | 'closed';
 
 /**
- * A peer sent bytes that are damaged, or that this program does not accept. They changed nothing. Normal with foreign
- * programs and on bad networks.
+ * A peer sent bytes that are malformed or unsupported. They changed nothing. Expected with foreign programs and
+ * unreliable networks.
  */
 export class WireError extends MlError<'ML_WIRE'> {
   /** The kind of fault. The message says more. */

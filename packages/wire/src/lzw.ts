@@ -144,8 +144,9 @@ function encodeEnd(state: {
 }
 
 /**
- * Undoes {@link lzwEncode}. Bytes after the end code are ignored. Takes no memory for output that is too long.
- * @throws {WireError} `bad_lzw` when the input is damaged or cut off, `too_large` when the output is longer than
+ * Decompresses the output of {@link lzwEncode}. Bytes after the end code are ignored. Allocates nothing for output that
+ * is too long.
+ * @throws {WireError} `bad_lzw` when the input is malformed or truncated, `too_large` when the output is longer than
  * `maxBytes`
  */
 export function lzwDecode(bytes: Uint8Array, maxBytes: number): Uint8Array {

@@ -1,6 +1,6 @@
 /**
- * The 16 bytes of the MD5 digest of `bytes` (RFC 1321). It finds damaged packets and spreads keys. It does not protect
- * against attackers. It is written in TypeScript because browsers have no synchronous MD5.
+ * The 16 bytes of the MD5 digest of `bytes` (RFC 1321). It detects corrupt packets and distributes keys. It does not
+ * protect against attackers. It is written in TypeScript because browsers have no synchronous MD5.
  */
 export function md5(bytes: Uint8Array): Uint8Array {
   const state = new Int32Array([0x67452301, 0xefcdab89 | 0, 0x98badcfe | 0, 0x10325476]);

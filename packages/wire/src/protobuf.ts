@@ -18,7 +18,7 @@ const MAX_INT64 = { low: -1, high: 0x7fffffff, unsigned: false };
  * for the type of that field.
  *
  * This is the `Reader` of protobufjs without its message types, which drop unknown fields and replace broken UTF-8.
- * Every method throws a {@link WireError} `bad_protobuf` when the bytes are damaged or the field has another type.
+ * Every method throws a {@link WireError} `bad_protobuf` when the bytes are malformed or the field has another type.
  */
 export class ProtobufReader {
   /** The number of the current field. */
@@ -130,8 +130,8 @@ export class ProtobufReader {
   }
 
   /**
-   * Returns the collected numbers and begins anew. Small results of one message share pieces of memory: taking memory for
-   * each of them would slow down decoding a ring by a sixth.
+   * Returns the collected numbers and resets. Small results of one message share a slab: an allocation for each of them
+   * would slow down decoding a ring by a sixth.
    */
   takeUint32s(): Uint32Array {
     const taken = this.#numbers.subarray(this.#start, this.#end);
@@ -212,7 +212,7 @@ export class ProtobufReader {
   /** Turns an error of protobufjs into ours. It throws a RangeError when it reaches the end of the message. */
   #damaged(cause: unknown): WireError {
     const problem = errorMessage(cause);
-    return this.#error(cause instanceof RangeError ? 'the value is cut off' : problem, { cause });
+    return this.#error(cause instanceof RangeError ? 'the value is truncated' : problem, { cause });
   }
 
   #error(problem: string, options?: ErrorOptions): WireError {
@@ -229,12 +229,12 @@ export class ProtobufReader {
 export class ProtobufWriter {
   readonly #writer = new Writer();
 
-  /** @param memory where to write as long as the message fits in there; new memory is taken for a longer one. */
+  /** @param memory the buffer to write to while the message fits; a longer one allocates. */
   constructor(memory?: Uint8Array) {
     if (memory !== undefined && memory.length > 0) this.#writer.buf = memory;
   }
 
-  /** An int32, int64 or enum. Values outside the range of int64 become its nearest end. */
+  /** An int32, int64 or enum. Values outside the range of int64 are clamped. */
   int64(field: number, value: number, always = false): this {
     if (value === 0 && !always) return this;
     this.#tag(field, VARINT).int64(value >= 2 ** 63 ? MAX_INT64 : Math.max(value, -(2 ** 63)));

@@ -5,7 +5,7 @@ import { WireError } from './errors.ts';
 export interface SnappyDecodeOptions {
   /** The longest output to accept, in bytes. */
   readonly maxBytes: number;
-  /** Memory for the output. The result is a view of it if the output fits in there. Default: new memory. */
+  /** A buffer for the output. The result is a view of it if the output fits in there. Default: a new one. */
   readonly into?: Uint8Array;
 }
 
@@ -72,8 +72,8 @@ function encodeLiterals(bytes: Uint8Array): Uint8Array {
 }
 
 /**
- * Undoes {@link snappyEncode}. Never takes more memory than the block can fill.
- * @throws {WireError} `bad_snappy` when the block is damaged or cut off, or decodes to more than `maxBytes`
+ * Decompresses the output of {@link snappyEncode}. Never allocates more than the block can fill.
+ * @throws {WireError} `bad_snappy` when the block is malformed or truncated, or decodes to more than `maxBytes`
  */
 export function snappyDecode(bytes: Uint8Array, options: SnappyDecodeOptions): Uint8Array {
   warnUnknownOptions('snappyDecode', options, { maxBytes: true, into: true });

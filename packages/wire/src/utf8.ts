@@ -29,7 +29,7 @@ export function utf8Length(text: string): number {
   return length;
 }
 
-/** `text` in UTF-8. Undoes {@link decodeUtf8}. */
+/** `text` in UTF-8. The inverse of {@link decodeUtf8}. */
 export function encodeUtf8(text: string): Uint8Array {
   const bytes = new Uint8Array(utf8Length(text));
   let at = 0;
@@ -59,8 +59,8 @@ export function encodeUtf8(text: string): Uint8Array {
 }
 
 /**
- * Decodes a string of Go, which can have any bytes. Those that are not UTF-8 become half of a surrogate pair
- * (0xDC00 + byte), so that different bytes never make the same string, and {@link encodeUtf8} gives them back.
+ * Decodes a Go string, which can have any bytes. Those that are not UTF-8 become lone surrogates (0xDC00 + byte), so that
+ * different bytes never make the same string, and {@link encodeUtf8} gives them back.
  */
 export function decodeUtf8(bytes: Uint8Array): string {
   try {

@@ -28,12 +28,15 @@ const DEFAULT_PERIOD_MS = 15_000;
 
 /** The flags of `ml-sim advise`. */
 export const adviseFlags: FlagTable = {
-  nodes: { value: 'N', help: 'Nodes of the cluster. Required.' },
-  zones: { value: 'N', help: 'Zones that they are in. Default 1.' },
-  rtt: { value: '1ms', help: 'Round trip between two nodes. Default 1ms.' },
-  'zone-rtt': { value: '2ms', help: 'Round trip between two zones. Default: as --rtt.' },
+  nodes: { value: 'N', help: 'Number of nodes in the cluster. Required.' },
+  zones: { value: 'N', help: 'Number of zones. Default 1.' },
+  rtt: { value: '1ms', help: 'Round-trip time between two nodes. Default 1ms.' },
+  'zone-rtt': { value: '2ms', help: 'Round-trip time between two zones. Default: as --rtt.' },
   loss: { value: '0.1%', help: 'Packet loss. Default 0%.' },
-  bandwidth: { value: '50kB/s', help: 'What a node may send. Default: no limit.' },
+  bandwidth: {
+    value: '50kB/s',
+    help: 'Outbound bandwidth budget of each node. Default: no limit.',
+  },
   'heartbeat-period': { value: '15s', help: 'Time between heartbeats. Default 15s.' },
   tokens: { value: 'N', help: 'Tokens of each instance. Default 128.' },
   grafana: { help: 'The nodes are Pyroscope, Mimir or Loki, and not ml-server.' },
@@ -42,7 +45,7 @@ export const adviseFlags: FlagTable = {
     help: 'Runs for each setting. Default: 1 to 5, and at least 3 for the best.',
   },
   workers: { value: 'N', help: 'Parallel runs. Default: one for each CPU core.' },
-  json: { value: 'FILE', help: 'Write everything that was measured.' },
+  json: { value: 'FILE', help: 'Write all measurements as JSON.' },
 };
 
 /** Reads the arguments of `advise`. @throws {SimUsageError} */
@@ -61,7 +64,7 @@ export function adviseArguments(argv: readonly string[]): AdviseArguments {
   const rttMs = flags.duration('rtt', rtt) ?? DEFAULT_RTT_MS;
   const zoneRttMs = flags.duration('zone-rtt', rtt);
   if (zoneRttMs !== undefined && zones === 1) {
-    throw new SimUsageError('--zone-rtt is about nodes of different zones: give --zones too');
+    throw new SimUsageError('--zone-rtt applies to nodes in different zones: give --zones too');
   }
   const period = { least: MIN_PERIOD_MS, most: MAX_PERIOD_MS };
   return {

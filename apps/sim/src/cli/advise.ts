@@ -18,7 +18,7 @@ export const adviseCommand: Command = {
   summary: 'Recommend gossip settings for a cluster like yours',
   details: [
     'Measures it with different values of -memberlist.gossip-interval, gossip-nodes, pullpush-interval and retransmit-factor. Every setting is screened, then the best are measured with more seeds and compared with the defaults. With 50 nodes this takes several minutes.',
-    'Exit codes: 0 there is a recommendation, 1 no setting keeps the limits or it was interrupted, 2 invalid command line.',
+    'Exit codes: 0 there is a recommendation, 1 no setting meets the limits or it was interrupted, 2 invalid command line.',
   ],
   flags: adviseFlags,
   run: async (argv, context) => {

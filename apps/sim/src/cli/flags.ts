@@ -76,7 +76,7 @@ export class Flags {
 
   /** A share: `0.1%` or `0.001`. */
   share(flag: string, most: number): number | undefined {
-    const form = `a share from 0% to ${most * 100}%, as in 0.1% or 0.001`;
+    const form = `a fraction from 0% to ${most * 100}%, as in 0.1% or 0.001`;
     return this.#value(flag, { schema: share, least: 0, most, form });
   }
 

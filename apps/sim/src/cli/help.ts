@@ -35,7 +35,7 @@ export function commandHelp({ name, args, summary, details = [], flags }: Comman
   ].join('\n');
 }
 
-/** Two columns. The texts of the second one are broken into lines that fit. */
+/** Two columns. The second one is wrapped. */
 function columns(rows: readonly (readonly string[])[]): readonly string[] {
   const left = Math.max(...rows.map(([first = '']) => first.length)) + 4;
   return rows.flatMap(([first = '', second = '']) =>

@@ -18,9 +18,12 @@ import { type Shard, shardOf } from './shard.ts';
 const flagTable: FlagTable = {
   seeds: { value: 'N', help: 'Runs of each experiment.' },
   shard: { value: 'i/n', help: 'Run one shard of them, 0/4 for example.' },
-  results: { value: 'FILE', help: 'Keep results here. What it has is not run again.' },
+  results: {
+    value: 'FILE',
+    help: 'File that stores results. Runs that it already has are skipped.',
+  },
   out: { value: 'FILE', help: 'Where to write the page. Default: to standard output.' },
-  'report-only': { help: 'Run nothing, and report what --results has.' },
+  'report-only': { help: 'Run nothing, and report the contents of --results.' },
 };
 
 /** `ml-sim lifeguard`: compares Lifeguard and its parts with SWIM. */

@@ -16,7 +16,7 @@ export interface ReplayArguments {
 /** `--canary` of all commands that run the swarm. */
 export const canaryFlag: FlagTable[string] = {
   value: 'NAME',
-  help: `Add a bug that must be found: ${CANARIES.join(' or ')}.`,
+  help: `Inject a bug that must be found: ${CANARIES.join(' or ')}.`,
 };
 
 /** The flags of `ml-sim replay` and `ml-sim shrink`. */

@@ -37,8 +37,14 @@ export const programFlags: FlagTable = {
     value: 'FILE',
     help: 'Program: a module whose default export gets the simulation at the end, and throws if something is wrong.',
   },
-  seeds: { value: 'N', help: 'Program: try N random lives, and shrink the first that fails.' },
-  replay: { value: 'SEED:STEPS', help: 'Program: run the life that a search has printed.' },
+  seeds: {
+    value: 'N',
+    help: 'Program: try N random fault schedules, and shrink the first that fails.',
+  },
+  replay: {
+    value: 'SEED:STEPS',
+    help: 'Program: replay the fault schedule that a search has printed.',
+  },
 };
 
 /** `ml-sim run app.mjs`: puts a program through production life. Returns the exit code. */

@@ -27,7 +27,7 @@ const flagTable: FlagTable = {
     help: 'Change an option of ml-server, as in memberlist.gossip_interval=500ms, or a key of the scenario, as in network.loss=1%. May be given several times.',
   },
   html: { value: 'FILE', help: 'Write a report with a timeline, the log and charts.' },
-  json: { value: 'FILE', help: 'Write everything that was measured.' },
+  json: { value: 'FILE', help: 'Write all measurements as JSON.' },
   progress: { help: 'Show progress even if standard error is not a terminal.' },
   ...programFlags,
 };

@@ -37,14 +37,14 @@ const flagTable: FlagTable = {
   set: { value: 'path=value', repeatable: true, help: 'Change a value in all runs.' },
   workers: { value: 'N', help: 'Parallel runs. Default: one for each CPU core.' },
   html: { value: 'FILE', help: 'Write a report.' },
-  json: { value: 'FILE', help: 'Write everything that was measured.' },
+  json: { value: 'FILE', help: 'Write all measurements as JSON.' },
 };
 
 /** `ml-sim sweep`: runs a scenario with many combinations of values. */
 export const sweepCommand: Command = {
   name: 'sweep',
   args: '<scenario>',
-  summary: 'Compare values: run a scenario with each of them',
+  summary: 'Run a scenario with each combination of values, and compare them',
   details: [
     'Exit codes: 0 every assertion held in every run, 1 one did not or it was interrupted, 2 invalid command line or file.',
   ],

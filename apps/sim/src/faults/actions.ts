@@ -27,7 +27,7 @@ export interface FaultContext {
   readonly add: (node: AddedNode) => SimNode;
 }
 
-/** Is told of work that takes virtual time, and of faults that go on changing the cluster. */
+/** Notified of work that takes virtual time, and of faults that continue changing the cluster. */
 export interface Progress {
   readonly later: (work: Promise<void>) => void;
   readonly changed: () => void;

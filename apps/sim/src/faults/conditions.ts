@@ -135,7 +135,7 @@ export class Conditions {
     };
   }
 
-  /** A fault that is extended by applying it anew. The new one begins before the old one ends, so nothing slips through. */
+  /** A fault that is extended by applying it again. The new one begins before the old one ends, so nothing slips through. */
   #renewed(apply: () => Disposable): Pick<Condition, 'extend' | 'end'> {
     let current = apply();
     return {

@@ -92,7 +92,7 @@ export class Faults {
     return this.#impossible;
   }
 
-  /** Number of faults that have an end still to come, or whose work goes on. */
+  /** Number of faults that have an end still to come, or whose work continues. */
   get inForce(): number {
     return this.#ends.size + this.#pending.size;
   }

@@ -68,14 +68,14 @@ type LinkKeys = {
 
 /** The keys of a block that reads a {@link LinkText}. */
 export const linkKeys: LinkKeys = {
-  latency: latency.optional().meta({ description: 'Latency in one direction.' }),
-  loss: share.optional().meta({ description: 'Share of packets that are lost.' }),
-  duplicate: share.optional().meta({ description: 'Share of packets that arrive twice.' }),
-  reorder: share.optional().meta({ description: 'Share of packets that later ones overtake.' }),
+  latency: latency.optional().meta({ description: 'One-way latency.' }),
+  loss: share.optional().meta({ description: 'Fraction of packets that are lost.' }),
+  duplicate: share.optional().meta({ description: 'Fraction of packets that are duplicated.' }),
+  reorder: share.optional().meta({ description: 'Fraction of packets that are reordered.' }),
   reorder_by: duration
     .optional()
     .meta({ description: 'How long those packets are delayed. Default 20ms.' }),
-  corrupt: share.optional().meta({ description: 'Share of packets with one wrong bit.' }),
+  corrupt: share.optional().meta({ description: 'Fraction of packets with one flipped bit.' }),
   bandwidth: byteAmount.optional().meta({ description: 'Bytes per second in one direction.' }),
 };
 

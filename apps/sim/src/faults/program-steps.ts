@@ -81,7 +81,7 @@ export const programActionKeys: {
       up_for: duration.optional(),
     })
     .optional()
-    .meta({ description: 'Kill replicas again and again, with a growing backoff.' }),
+    .meta({ description: 'Kill replicas repeatedly, with a growing backoff.' }),
   break_link: z
     .strictObject({ from: selector, to: selector })
     .optional()

@@ -24,7 +24,7 @@ export interface Selection {
   readonly random: Random;
   /** Whether a node can be selected by anything but its name. */
   readonly eligible: (node: SimNode) => boolean;
-  /** Is told when `random N` or `N%` cannot have its nodes. */
+  /** Called when `random N` or `N%` cannot have its nodes. */
   readonly short: (reason: string) => void;
 }
 

@@ -120,7 +120,7 @@ const actionKeys = {
   block: z
     .strictObject({ from: selector, to: selector })
     .optional()
-    .meta({ description: 'Nothing from the first nodes reaches the second; the way back works.' }),
+    .meta({ description: 'A one-way partition: nothing from the first nodes reaches the second.' }),
   link: z
     .strictObject({
       nodes: selector.optional(),
@@ -156,7 +156,7 @@ const actionKeys = {
       config: configBlock.optional(),
     })
     .optional()
-    .meta({ description: 'Restart nodes one after the other, with a pause in between.' }),
+    .meta({ description: 'A rolling restart, with a pause between nodes.' }),
   scale: z
     .strictObject({
       add: count.default(0),
@@ -175,9 +175,9 @@ const actionKeys = {
     .meta({ description: 'Restart nodes with another configuration than the rest.' }),
   forget: z.strictObject({ instances: selector, by: z.string().optional() }).optional().meta({
     description:
-      'Take instances out of the ring, as an operator does on the page of the node "by". Default: the first other node.',
+      'Remove instances from the ring, as an operator does on the page of the node "by". Default: the first other node.',
   }),
-  note: z.string().optional().meta({ description: 'Write something into the report.' }),
+  note: z.string().optional().meta({ description: 'Add a note to the report.' }),
 } as const;
 
 /** Names of everything that an entry can do. */
@@ -191,7 +191,7 @@ export const timelineEntry: z.ZodType<TimelineEntry, unknown> = z
     every: duration.optional().meta({
       description: 'Repeat it after this time, for a link that flaps for example.',
     }),
-    times: count.min(1).optional().meta({ description: 'How often in all, with "every".' }),
+    times: count.min(1).optional().meta({ description: 'How many times in all, with "every".' }),
     mode: z.enum(['drop', 'reject']).optional().meta({
       description:
         'For a program: whether a partition or broken link drops packets or resets connections.',

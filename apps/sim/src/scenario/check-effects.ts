@@ -63,7 +63,7 @@ function effectProblem(entry: TimelineEntry, scenario: ScenarioText): string | u
     return 'this changes nothing: write add or remove with a number of nodes';
   if (slow?.turn === 0 && alone('slow_cpu')) return 'this slows nothing down: write a turn above 0';
   if (skew?.by === 0 && alone('clock_skew'))
-    return 'this moves no clock: write another time than 0';
+    return 'this moves no clock: write a duration other than 0';
   if (scenario.mode === 'full' || (dns ?? forget) === undefined) return undefined;
   return `nodes in mode membership ${dns === undefined ? 'have no ring' : 'do not use DNS'}: write mode: full`;
 }

@@ -33,7 +33,7 @@ export const gossipBlock: z.ZodType<GossipBlock, unknown> = z.strictObject({
   preset: z
     .enum(['lan', 'wan', 'local', 'dskit'])
     .optional()
-    .meta({ description: 'Settings to start from. The memberlist block wins over them.' }),
+    .meta({ description: 'Preset to start from. The memberlist block overrides it.' }),
   protocol_version: z
     .int()
     .min(2)

@@ -19,7 +19,7 @@ import { WORKLOAD_CODECS, Workload } from './workload.ts';
 const PROGRESS_EVERY_MS = 2000;
 
 /**
- * Runs a scenario to its end, or until the signal fires.
+ * Runs a scenario to its end, or until the signal aborts.
  * @throws {SimUsageError} when the timeline does something impossible, for example kills a node that is down
  */
 export async function runScenario(

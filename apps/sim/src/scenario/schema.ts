@@ -83,7 +83,7 @@ const nodeGroup = z.strictObject({
     .regex(/^[\w.-]+$/, 'write letters, digits, dots, dashes and underscores')
     .optional()
     .meta({
-      description: 'Name of the node. Several nodes have a dash and a number behind it.',
+      description: 'Name of the node. Several nodes get a dash and a number as a suffix.',
     }),
   zone: z.string().optional(),
   cluster: z
@@ -131,8 +131,7 @@ const workload = z.strictObject({
     .default(1)
     .meta({ description: 'Number of random nodes that write at the same time. Default 1.' }),
   burst: count.min(1).default(1).meta({
-    description:
-      'Number of writes that each of them begins at the same time, to the same item. Default 1.',
+    description: 'Number of concurrent writes by each of them, to the same item. Default 1.',
   }),
   from: duration.default(0).meta({ description: 'When writing begins.' }),
   until: duration.optional().meta({ description: 'When writing ends. Default: at the end.' }),

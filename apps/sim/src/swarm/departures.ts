@@ -30,7 +30,7 @@ export class Departures {
     if (what === 'leaving' && this.#faults.inForce === 0 && this.#others(node) >= MIN_OTHERS) {
       this.#leaving.add(node);
     }
-    // By now, its own leaving is the one thing that goes on.
+    // By now, its own leaving is the one thing that continues.
     if (what === 'stopped' && this.#leaving.delete(node) && this.#faults.inForce === 1) {
       this.gone.add(node);
     }

@@ -36,9 +36,9 @@ export interface PlannedFault extends Block {
   readonly at: string;
 }
 
-/** Share of plans that run gossip alone. These are cheap, and much of what can go wrong is there. */
+/** Fraction of plans that run gossip alone. These are cheap, and much of what can go wrong is there. */
 const MEMBERSHIP_SHARE = 0.6;
-/** Share of plans with old nodes, and the probability of each of their nodes to be old. */
+/** Fraction of plans with old nodes, and the probability of each of their nodes to be old. */
 const MIXED_SHARE = 0.25;
 const OLD_SHARE = 0.4;
 const MAX_FAULTS = 10;

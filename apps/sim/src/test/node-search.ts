@@ -17,10 +17,10 @@ import type { ProgramRecord } from '../world/program/record.ts';
 
 const REPLAY = 'ML_SIM_REPLAY';
 
-/** A search found a production life in which the property does not hold. `cause` is what the property threw. */
+/** A search found a fault schedule that violates the property. `cause` is what the property threw. */
 export class PropertyError extends MlError<'ML_SIM_PROPERTY'> {
   readonly seed: number;
-  /** The fewest steps with which it still fails, in words. */
+  /** The shrunk steps with which it still fails, as text. */
   readonly steps: readonly string[];
   readonly #record: ProgramRecord | undefined;
 
@@ -47,8 +47,8 @@ export class PropertyError extends MlError<'ML_SIM_PROPERTY'> {
 }
 
 /**
- * Runs a property over many seeds of random production life. With the environment variable `ML_SIM_REPLAY`, it runs only the
- * life that a failure has printed.
+ * Checks a property against random schedules of deploys and faults, one for each seed. With the environment variable
+ * `ML_SIM_REPLAY`, it runs only the schedule that a failure has printed.
  * @throws {PropertyError} for the first seed that fails, shrunk until no step can be left out
  * @throws {SimUsageError} for a wrong option, or a property that never calls `live`
  */

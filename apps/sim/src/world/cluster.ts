@@ -212,7 +212,7 @@ export class SimCluster implements AsyncDisposable {
     node.start();
   }
 
-  /** Lets a node shut down gracefully, and virtual time pass until it is down. */
+  /** Shuts a node down gracefully, and advances virtual time until it is down. */
   async stop(name: string): Promise<void> {
     await this.settle(this.node(name).stop());
   }
@@ -247,10 +247,7 @@ export class SimCluster implements AsyncDisposable {
     return this.#cut([...from, ...to], (a, b) => sources.has(a) && targets.has(b));
   }
 
-  /**
-   * Gives the DNS a fault for some nodes. Without names it is for all nodes, including those that are added later.
-   * Undefined ends the fault.
-   */
+  /** Sets a DNS fault for some nodes or, without names, for all, including those added later. Undefined ends the fault. */
   setDnsFault(fault: DnsFault | undefined, names?: readonly string[]): void {
     const nodes = names?.map((name) => this.node(name)) ?? this.#nodes;
     if (names === undefined) this.#dnsFault = fault;
@@ -275,14 +272,14 @@ export class SimCluster implements AsyncDisposable {
     this.#emit({ type: 'note', atMs: this.now, text });
   }
 
-  /** Lets virtual time pass. */
+  /** Advances virtual time. */
   async runFor(ms: number, options: RunOptions = {}): Promise<void> {
     await this.runtime.runFor(ms, options);
   }
 
   /**
-   * Lets virtual time pass until `done` returns true. @throws {SimulationStalledError} when that takes longer than
-   * `limitMs`
+   * Advances virtual time until `done` returns true.
+   * @throws {SimulationStalledError} when that takes longer than `limitMs`
    */
   async runUntil(
     done: () => boolean,
@@ -292,8 +289,8 @@ export class SimCluster implements AsyncDisposable {
   }
 
   /**
-   * Lets virtual time pass until `work` has settled, and returns what it does. @throws {SimulationStalledError} after
-   * `limitMs`
+   * Advances virtual time until `work` has settled, and returns its result.
+   * @throws {SimulationStalledError} after `limitMs`
    */
   async settle<T>(work: Promise<T>, limitMs = 600_000): Promise<T> {
     return await this.runtime.settle(work, { limitMs });

@@ -115,7 +115,7 @@ export class SimResolver implements Resolver {
     this.#options = options;
   }
 
-  /** The present fault. */
+  /** The current fault. */
   get fault(): DnsFault | undefined {
     return this.#fault;
   }

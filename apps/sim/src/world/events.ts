@@ -5,7 +5,7 @@ export type EventLogLevel = 'info' | 'warn' | 'error';
 
 /**
  * What happened in a simulated cluster, at a virtual time. `node` is the node where it happened. `member` is the member
- * that the node has found something out about, by its name in the cluster.
+ * that the event is about, by its name in the cluster.
  */
 export type SimEvent =
   /** The node began to suspect the member, or got one more confirmation of that. `by`: the member that accuses it. */
@@ -71,10 +71,10 @@ export type SimEvent =
       readonly fields: object;
     };
 
-/** Is called with every event at the moment it happens. It must not change anything in the cluster. */
+/** Called synchronously with every event. It must not modify the cluster. */
 export type SimObserver = (event: SimEvent) => void;
 
-/** The types of events that {@link findingOf} passes on. */
+/** The types of events that {@link findingOf} relays. */
 const FINDINGS: ReadonlySet<unknown> = new Set<SimEvent['type']>([
   'suspected',
   'confirmed',

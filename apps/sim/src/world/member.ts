@@ -120,7 +120,7 @@ export class SimNode {
     return this.#life?.runtime;
   }
 
-  /** Changes what the node has from its next start on. */
+  /** Changes the node's options from its next start on. */
   configure(
     change: Partial<Pick<SimNodeSpec, 'gossip' | 'mode' | 'listed'>> & {
       readonly config?: PartialConfig<NodeConfig>;
@@ -179,7 +179,7 @@ export class SimNode {
     this.#ip = ip;
   }
 
-  /** Stops the process as SIGSTOP or a long garbage collection does. Packets wait for it. */
+  /** Stops the process as SIGSTOP or a long garbage collection does. Its packets are queued. */
   pause(): void {
     this.#require('pause', ['up', 'starting']);
     this.#networkPause = this.#world.network.pause(this.#ip);

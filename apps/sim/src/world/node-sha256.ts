@@ -8,7 +8,7 @@ export class Sha256 {
     this.#hash.update(bytes);
   }
 
-  /** 64 hexadecimal digits for what was added so far; adding may go on. */
+  /** 64 hexadecimal digits for what was added so far; adding may continue. */
   hex(): string {
     return this.#hash.copy().digest('hex');
   }

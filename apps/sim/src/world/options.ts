@@ -5,7 +5,7 @@ import type { LinkFaults } from '@ml/transport/sim';
 import type { NodeConfig } from './first-release.ts';
 import type { NodeMode } from './world.ts';
 
-/** Options of one node. What is left out comes from {@link SimClusterOptions}. */
+/** Options of one node. Omitted ones come from {@link SimClusterOptions}. */
 export interface SimNodeOptions {
   /** Default: `node-<number>`. */
   readonly name?: string;

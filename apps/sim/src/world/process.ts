@@ -39,7 +39,7 @@ export interface SimProcessOptions {
   readonly tokens: TokensStore;
   readonly clockSkewMs: number;
   readonly turnMs: number;
-  /** Is told why the process could not shut down gracefully. */
+  /** Called with the reason why the process could not shut down gracefully. */
   readonly onFault: (reason: string) => void;
 }
 

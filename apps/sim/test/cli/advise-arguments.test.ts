@@ -40,7 +40,7 @@ describe('the arguments of advise', () => {
     [['--nodes', '5', '--zone-rtt', '1ms'], /--zone-rtt .* give --zones too/],
     [['--nodes', '5', '--rtt', '3'], /--rtt takes a duration .* not "3"/],
     [['--nodes', '5', '--rtt', '1m'], /--rtt takes a duration from 0ms to 2000ms/],
-    [['--nodes', '5', '--loss', '60%'], /--loss takes a share from 0% to 50%.* not "60%"/],
+    [['--nodes', '5', '--loss', '60%'], /--loss takes a fraction from 0% to 50%.* not "60%"/],
     [['--nodes', '5', '--bandwidth', '0'], /--bandwidth takes bytes per second above 0.* not "0"/],
     [
       ['--nodes', '5', '--heartbeat-period', '1s'],

@@ -115,8 +115,8 @@ describe('a scenario file', () => {
     ['duration: ^10 sec', 'duration: write a duration such as 500ms, 30s or 5m'],
     ['duration: ^10', 'duration: write a duration such as 500ms, 30s or 5m'],
     ['duration: 1m\nnetwork: { latency: ^5 }', 'network.latency: write a duration, or {distrib'],
-    ['duration: 1m\nnetwork: { loss: ^2 }', 'network.loss: write a share such as 1% or 0.01'],
-    ['duration: 1m\nnetwork: { loss: ^120% }', 'network.loss: write a share such as 1% or 0.01'],
+    ['duration: 1m\nnetwork: { loss: ^2 }', 'network.loss: write a fraction such as 1% or 0.01'],
+    ['duration: 1m\nnetwork: { loss: ^120% }', 'network.loss: write a fraction such as 1% or 0.01'],
     ['duration: 1m\nnetwork: { bandwidth: ^5mb }', 'network.bandwidth: write an amount of bytes'],
     [
       'duration: 1m\nassert: [^bytes per node < 5s]',

@@ -104,7 +104,7 @@ describe('ml-sim sweep', () => {
       ['--vary', 'memberlist.gossip_interval=soon'],
       /--vary memberlist\.gossip_interval=soon: .*"soon", which is not a duration/,
     ],
-    [['--vary', 'network.loss=200%'], /--vary network\.loss=200%: write a share such as 1%/],
+    [['--vary', 'network.loss=200%'], /--vary network\.loss=200%: write a fraction such as 1%/],
     [
       ['--vary', 'memberlist.gossip_nodes=2,2'],
       /--vary memberlist\.gossip_nodes: "2" is given twice/,

@@ -7,13 +7,13 @@ import type { ClusterMap } from '../maps/cluster-map.ts';
 import { MAX_TTL_MS } from '../maps/settings.ts';
 
 const DAY_MS = 24 * 3_600_000;
-/** How long the other side of a partition may go on using a session that was destroyed. */
+/** How long the other side of a partition may continue using a session that was destroyed. */
 const PARTITION_MS = 25 * 3_600_000;
 const REPLICATED = { waitForReplicas: true } as const;
 
 /** Options of {@link sessionStore}. */
 export interface SessionStoreOptions {
-  /** The map that holds the sessions. Destroyed ones are listed in `<name>:destroyed`. Default `express-session`. */
+  /** The map that holds the sessions. Destroyed sessions are listed in `<name>:destroyed`. Default `express-session`. */
   readonly name?: string;
   /** How long a session whose cookie has no `maxAge` lives after its last request, in milliseconds. Default 1 day. */
   readonly ttlMs?: number;
@@ -147,7 +147,7 @@ class ClusterSessions extends expressSession.Store {
 
   async #clear(): Promise<void> {
     const all = await this.#all();
-    // In slices, so that the event loop goes on and no wait for the replicas grows with the number of sessions.
+    // In slices, so that the event loop continues and no wait for the replicas grows with the number of sessions.
     while (all.length > 0) await Promise.all(all.splice(-1000).map(([id]) => this.#destroy(id)));
   }
 

@@ -23,9 +23,9 @@ export interface KeyvStoreOptions {
 /** A store for Keyv in the memory of the cluster. */
 export interface ClusterStore extends KeyvStoreAdapter {
   /**
-   * The value of a key in `cache`. On a miss, `make` runs in one process only, and all other callers wait for it, for up to a
-   * minute. If its process dies, another one starts again. If the key is set, deleted or cleared meanwhile, the result is
-   * not stored.
+   * The value of a key in `cache`. On a miss, `make` runs in one process only (single flight), and all other callers wait
+   * for it, for up to a minute. If its process dies, another one runs it again. If the key is set, deleted or cleared
+   * meanwhile, the result is not stored.
    *
    * `ttlMs`: how long to keep the value. Default: as set for `cache`.
    * @throws what `make` throws; in the processes that waited, as a {@link RemoteError} with the same message
@@ -34,11 +34,12 @@ export interface ClusterStore extends KeyvStoreAdapter {
 }
 
 /**
- * A store for Keyv that needs no server. Each value lives in the memory of one process, the owner of its key, and moves when
- * processes join or leave. A crash loses that process's values, and a partition all of them. Use it for caches, not for data.
+ * A store for Keyv that needs no server. Each value lives in the memory of one process, the owner of its key, and moves
+ * when processes join or leave. A crash loses that process's values, and a partition all of them. Use it for caches, not
+ * for data.
  *
- * Call it right after `joinCluster`, in all processes that use such caches. The others hold no values. Each `Keyv` takes a
- * store of its own:
+ * Call it right after `joinCluster`, in all processes that use such caches. Processes that do not call it hold no values.
+ * Each `Keyv` takes a store of its own:
  *
  * ```js
  * const store = keyvStore(cluster);

@@ -7,7 +7,7 @@ import { JobStoreError } from '../jobs/errors.ts';
 import type { JobStore, Scope } from '../jobs/store.ts';
 import { SCHEMA_COMMENT, SCHEMA_VERSION, statements } from './postgres-sql.ts';
 
-/** What {@link postgresStore} needs of a `Pool` of the package `pg`. */
+/** The part of a `pg` `Pool` that {@link postgresStore} uses. */
 export interface PostgresPool {
   query(config: {
     text: string;
@@ -48,7 +48,7 @@ export function postgresStore(pool: PostgresPool, options: PostgresStoreOptions 
   const wrong = unknownOption(options, ['table']);
   if (wrong !== undefined) throw new ClusterOptionsError(`postgresStore: ${wrong}`);
   if (typeof Object(pool).query !== 'function') {
-    throw new ClusterOptionsError('postgresStore: its first argument must be a Pool of pg');
+    throw new ClusterOptionsError('postgresStore: the first argument must be a pg Pool');
   }
   if (typeof table !== 'string' || !TABLE.test(table)) {
     throw new ClusterOptionsError(

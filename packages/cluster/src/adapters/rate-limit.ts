@@ -9,7 +9,7 @@ import { maxBytesOf, wireKey } from '../owned/owned-values.ts';
 
 /** Options of {@link rateLimitStore}. */
 export interface RateLimitStoreOptions {
-  /** Each limit needs a name of its own, the same in all processes. Default: `default`. */
+  /** A unique name for each limit, the same in all processes. Default: `default`. */
   readonly name?: string;
   /**
    * Memory for the counters that this process holds, at 150 bytes plus the key for each. Beyond it, the least recently used
@@ -22,13 +22,13 @@ export interface RateLimitStoreOptions {
  * A store for express-rate-limit that counts over all processes and needs no server. Each counter lives in the memory of
  * one process, the owner of its key, and moves when processes join or leave. A crash loses that process's counters only.
  *
- * Call it right after `joinCluster`, in all processes that have the limit. The others hold no counters:
+ * Call it right after `joinCluster`, in all processes that have the limit. Processes that do not call it hold no counters:
  *
  * ```js
  * app.use(rateLimit({ windowMs: 60_000, limit: 100, store: rateLimitStore(cluster) }));
  * ```
  *
- * In a partition each side counts alone, and the counts are added afterwards. If nobody can count, express-rate-limit
+ * In a partition each side counts alone, and the counts are added afterwards. If no owner answers, express-rate-limit
  * reports the error, or lets the request pass with `passOnStoreError`.
  * @throws {ClusterOptionsError} when this process has a limit of that name, or an option is invalid
  */

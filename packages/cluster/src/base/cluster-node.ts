@@ -32,24 +32,24 @@ import {
 import { type Address, formatAddress } from '@ml/transport';
 import { type JoinProgress, type JoinReadiness, joinReadiness } from './readiness.ts';
 
-/** What a member of a cluster is made of, and the settings that differ from their defaults. */
+/** The dependencies of a cluster member, and the settings that differ from their defaults. */
 export interface ClusterOptions
   extends Omit<MemberlistKvOptions, 'codecs' | 'dns' | 'resolveHost'> {
-  /** Looks up the names in `join`. */
+  /** Resolves the names in `join`. */
   readonly resolver: Resolver;
   /**
-   * Codecs of the values that this member stores and passes on, `ringCodec` for example. Those of counters and of the
-   * values that Pyroscope gossips beside its rings are always there.
+   * Codecs of the values that this member stores and relays, such as `ringCodec`. Those of counters, and of the values
+   * that Pyroscope gossips besides its rings, are always registered.
    */
   readonly codecs?: readonly Codec<AnyMergeable>[];
   /**
-   * Time between attempts to join the addresses in `join` that are not members now. This brings a member back that was
-   * cut off for long. In milliseconds; 0 turns it off, as in dskit. Default 1 minute. S-20
+   * Milliseconds between attempts to rejoin the addresses in `join` that are not members, which heals a long partition. 0
+   * turns it off, as in dskit. Default 1 minute. S-20
    */
   readonly rejoinMissingIntervalMs?: number;
   /**
-   * How long to keep the last addresses of a name in `join` that DNS does not find any more. In milliseconds; 0 drops
-   * them at once, as in dskit. Default 10 minutes. S-21
+   * How many milliseconds to keep the last addresses of a name in `join` that no longer resolves. 0 drops them
+   * immediately, as in dskit. Default 10 minutes. S-21
    */
   readonly keepLastGoodMs?: number;
 }
@@ -59,12 +59,15 @@ export const clusterDefaults: Required<
   Pick<ClusterOptions, 'rejoinMissingIntervalMs' | 'keepLastGoodMs'>
 > = { rejoinMissingIntervalMs: 60_000, keepLastGoodMs: DEFAULT_KEEP_LAST_GOOD_MS };
 
-/** A member that is not started: it has sent nothing yet, but already says how far it is. */
+/** Creates a member without starting it. It sends nothing, but already reports its readiness. */
 export function prepareCluster(options: ClusterOptions): ClusterNode {
   return new ClusterNode(options);
 }
 
-/** A started member. @throws as {@link ClusterNode.start} */
+/**
+ * Creates and starts a member.
+ * @throws as {@link ClusterNode.start}
+ */
 export async function startCluster(
   options: ClusterOptions & { readonly signal?: AbortSignal },
 ): Promise<ClusterNode> {
@@ -82,7 +85,7 @@ export class ClusterNode implements AsyncDisposable {
   readonly kv: MemberlistKv;
   /** Where other members reach this one. */
   readonly address: Address;
-  /** Resolves the join entries, and holds their last addresses. */
+  /** Resolves the join entries, and caches their last addresses. */
   readonly dns: DnsProvider;
   readonly #entries: readonly string[];
   readonly #closed = new AbortController();
@@ -123,13 +126,13 @@ export class ClusterNode implements AsyncDisposable {
   }
 
   /**
-   * Starts to gossip and contacts a few members. Joining goes on after that, see {@link ClusterNode.ready}. When it rejects,
-   * everything is closed.
+   * Starts gossip and contacts a few members. Joining continues in the background, see {@link ClusterNode.ready}. If it
+   * rejects, everything is closed.
    * @throws {FastJoinError} when nobody answers and `abortIfFastJoinFails` is set @throws {GossipConfigError}
    */
   async start({ signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
     this.#startedAt = this.kv.runtime.clock.now();
-    // Leaving ends a start that is under way.
+    // Leaving ends a start that is in progress.
     using _abort = onAbort(signal, () => void this.kv.leave());
     this.kv.joined().then(
       (count) => {
@@ -149,16 +152,16 @@ export class ClusterNode implements AsyncDisposable {
   }
 
   /**
-   * Members that are alive or suspect, this one included, in no particular order. One that leaves is missing within a
-   * second, one that crashes after about half a minute. Empty before the start.
+   * Alive and suspect members, this one included, in no particular order. A member that leaves is removed within a
+   * second, one that crashes after about 30 seconds. Empty before `start`.
    */
   members(): readonly Member[] {
     return this.kv.memberlist?.members() ?? [];
   }
 
   /**
-   * What happens to members from now on. A slow reader gets one event of type `dropped` for those it missed. Ends when
-   * the cluster is closed. Works only after the start.
+   * Membership events from now on. A slow reader gets one `dropped` event for those it missed. Ends when the cluster is
+   * closed. Available only after `start`.
    */
   events(options?: { readonly signal?: AbortSignal }): AsyncIterableIterator<MemberEvent> {
     const { memberlist } = this.kv;
@@ -166,12 +169,12 @@ export class ClusterNode implements AsyncDisposable {
     return memberlist.events(options);
   }
 
-  /** What happened lately to members, keys and the instances of the rings that this program has joined. */
+  /** Recent events of members, keys, and the instances of the rings that this process has joined. */
   get journal(): Journal {
     return this.kv.journal;
   }
 
-  /** Whether this member has found its cluster, and if not, what it waits for. */
+  /** Whether the member has joined its cluster, and if not, what it is waiting for. */
   readiness(): JoinReadiness {
     const { state, runtime, memberlist } = this.kv;
     switch (state.type) {
@@ -199,9 +202,9 @@ export class ClusterNode implements AsyncDisposable {
   }
 
   /**
-   * Resolves when this member has found its cluster.
-   * @throws {NotReadyInTimeError} after a minute, unless `timeoutMs` says otherwise; the message has the reason of
-   * {@link readiness} @throws {KvClosedError} when the member leaves, is closed or has failed
+   * Resolves when this member has joined its cluster.
+   * @throws {NotReadyInTimeError} after `timeoutMs`, by default a minute; the message has the reason from {@link readiness}
+   * @throws {KvClosedError} if the member leaves, is closed or has failed
    */
   async ready(options?: ReadyOptions): Promise<void> {
     const waitingFor = (): string | undefined => {
@@ -215,14 +218,14 @@ export class ClusterNode implements AsyncDisposable {
   }
 
   /**
-   * Sends what this member wrote, for up to 10 seconds, and tells the others that it leaves. Never rejects; a second call
+   * Flushes this member's writes, for up to 10 seconds, and tells the others that it leaves. Never rejects; a second call
    * waits for the first.
    */
   async leave(): Promise<void> {
     await this.kv.leave();
   }
 
-  /** Stops at once. Without {@link leave} this looks like a crash to the others. A second call waits for the first. */
+  /** Stops immediately. Without {@link leave} this looks like a crash to the others. A second call waits for the first. */
   async close(): Promise<void> {
     this.#closed.abort();
     await this.kv.close();

@@ -25,7 +25,7 @@ import { type ClusterOptions, clusterDefaults } from './cluster-node.ts';
 /** The `memberlist` block: the options of the store, of gossip and of the transport, side by side as in dskit. */
 export interface MemberlistConfig extends MemberlistKvConfig, TcpTransportConfig {}
 
-/** How much other members can make this one do, and keep in memory. */
+/** Limits on the work and memory that peers can demand of this member. */
 export interface LimitsConfig {
   readonly dropBadDigest: boolean;
   readonly maxKeys: number;
@@ -84,7 +84,7 @@ export const clusterSection: SectionOf<ClusterConfig> = section({
         flag: 'cluster.rejoin-interval',
         default: clusterDefaults.rejoinMissingIntervalMs,
         category: 'advanced',
-        help: 'Time between attempts to join the addresses from -memberlist.rejoin-seed-nodes, or else -memberlist.join, that are not members now. This heals a long partition. 0 turns it off.',
+        help: 'Time between attempts to join the addresses from -memberlist.rejoin-seed-nodes, or else -memberlist.join, that are not members. This heals a long partition. 0 turns it off.',
       }),
       persistentConnections: option(bool(), {
         flag: 'cluster.persistent-connections',
@@ -95,13 +95,13 @@ export const clusterSection: SectionOf<ClusterConfig> = section({
       tlsRequireClientCert: option(bool(), {
         flag: 'cluster.tls-require-client-cert',
         default: false,
-        help: 'Refuse members that show no certificate of the authorities in -memberlist.tls-ca-path. If false, as in Pyroscope, everybody who speaks TLS can read and write.',
+        help: 'Require a client certificate from a CA in -memberlist.tls-ca-path. If false, as in Pyroscope, any TLS client can read and write.',
       }),
       tlsAllowedNames: option(stringList(), {
         flag: 'cluster.tls-allowed-names',
         default: [],
         category: 'advanced',
-        help: 'Names and IP addresses of members. Their certificates must contain one of them. This requires client certificates, too. May be given several times. Empty: all certificates of the authorities are accepted.',
+        help: 'Names and IP addresses, one of which must be in the certificate of each peer. Implies that client certificates are required. Repeatable. Empty: any certificate from a trusted CA.',
       }),
     }),
     { yaml: 'cluster' },
@@ -112,7 +112,7 @@ export const clusterSection: SectionOf<ClusterConfig> = section({
         flag: 'dns.keep-last-good',
         default: clusterDefaults.keepLastGoodMs,
         category: 'advanced',
-        help: 'How long to keep the last addresses of a name in -memberlist.join that DNS does not find any more. 0 drops them at once.',
+        help: 'How long to keep the last addresses of a name in -memberlist.join that no longer resolves. 0 drops them immediately.',
       }),
     }),
     { yaml: 'dns' },
@@ -130,53 +130,53 @@ export const clusterSection: SectionOf<ClusterConfig> = section({
         yaml: 'keys',
         default: memberlistKvDefaults.maxKeys,
         category: 'advanced',
-        help: 'Number of keys in the store. When it is full, new keys replace those of addresses above -limits.sender-percent, or are refused. Keys that this node uses itself always stay.',
+        help: 'Maximum number of keys in the store. When it is full, new keys evict those of addresses above -limits.sender-percent, or are refused. Keys that this node uses are never evicted.',
       }),
       maxBytes: option(bytes({ min: 1024 }), {
         flag: 'limits.bytes',
         yaml: 'bytes',
         default: memberlistKvDefaults.maxBytes,
         category: 'advanced',
-        help: 'Size of all values in the store, as they are sent. Other nodes refuse a full state above 20 MiB.',
+        help: 'Maximum encoded size of all values in the store. Other nodes refuse a full state above 20 MiB.',
       }),
       maxSenderPercent: option(int({ min: 0, max: 100 }), {
         flag: 'limits.sender-percent',
         yaml: 'sender_percent',
         default: memberlistKvDefaults.maxSenderPercent,
         category: 'advanced',
-        help: 'How much of -limits.keys and -limits.bytes one IP address may fill before its keys can be replaced.',
+        help: 'Percentage of -limits.keys and -limits.bytes that one IP address may fill before its keys can be evicted.',
       }),
       members: option(int({ min: 1 }), {
         flag: 'limits.members',
         default: gossipLimits.maxMembers,
         category: 'advanced',
-        help: 'Number of members that this node knows, including those that are dead or left. More are ignored.',
+        help: 'Maximum number of known members, including those that are dead or have left. More are ignored.',
       }),
       decompressedBytes: option(bytes({ min: 1 }), {
         flag: 'limits.decompressed-bytes',
         yaml: 'decompressed_bytes',
         default: gossipLimits.maxDecompressedBytes,
         category: 'advanced',
-        help: 'Size of one message or full state of another node after decompression. Larger ones are ignored.',
+        help: 'Maximum decompressed size of one message or full state from another node. Larger ones are ignored.',
       }),
       receivedBytes: option(bytes({ min: 1 }), {
         flag: 'limits.received-bytes',
         yaml: 'received_bytes',
         default: 48 * 1024 * 1024,
         category: 'advanced',
-        help: 'Memory for everything that other nodes are sending at the same time. When it is full, the largest message is dropped.',
+        help: 'Memory for all messages that are being received. When it is full, the largest is dropped.',
       }),
       connectionsPerAddress: option(int({ min: 1 }), {
         flag: 'limits.connections-per-address',
         default: 1024,
         category: 'advanced',
-        help: 'Number of connections that one IP address can have open to the gossip port. All addresses together can have 2048.',
+        help: 'Maximum open connections from one IP address to the gossip port. The total is limited to 2048.',
       }),
       cpuPerAddress: option(int({ min: 1 }), {
         flag: 'limits.cpu-per-address',
         default: gossipLimits.cpuPercentPerAddress,
         category: 'advanced',
-        help: 'CPU time for the messages of one IP address, in percent of one core. From an address that has used more, only probes and news about members are taken for a while.',
+        help: 'CPU budget for the messages of one IP address, in percent of one core. While an address is over it, only its probes and membership updates are processed.',
       }),
     }),
     { yaml: 'limits' },
@@ -194,7 +194,7 @@ export const clusterSection: SectionOf<ClusterConfig> = section({
   ),
 });
 
-/** The options of `createTcpTransport` that the configuration decides. */
+/** The options of `createTcpTransport`, from a configuration. */
 export function tcpTransportOptions(config: ClusterConfig): Partial<TcpTransportSettings> {
   const { memberlist, cluster, limits, compat } = config;
   const [transport] = splitOptions(memberlist, {
@@ -212,7 +212,7 @@ export function tcpTransportOptions(config: ClusterConfig): Partial<TcpTransport
   };
 }
 
-/** The options of `startCluster` that the configuration decides. `hostname` names the member if it does not. */
+/** The options of `startCluster`, from a configuration. `hostname` is the default member name. */
 export function clusterOptions(
   { memberlist, cluster, dns, limits, compat }: ClusterConfig,
   hostname: string,
@@ -239,8 +239,7 @@ export function clusterOptions(
 }
 
 /**
- * Reports addresses of `flag` that have a DNS discovery prefix: only join entries are looked up. For checks of
- * sections. D-27
+ * For a section's check: reports addresses of `flag` with a DNS discovery prefix, which only join entries may have. D-27
  */
 export function refuseDnsPrefix(
   addresses: string | readonly string[],

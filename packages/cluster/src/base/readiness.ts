@@ -1,7 +1,7 @@
 import type { Resolution } from '@ml/dns-discovery';
 import { errorMessage } from '@ml/runtime';
 
-/** How far a member has come. Each stage is the first that is not done yet. */
+/** The first step of joining that a member has not completed. */
 export type JoinStage =
   /** The listener, gossip and the store are being started. */
   | 'start'
@@ -16,7 +16,7 @@ export type JoinStage =
   /** Starting failed, or joining was given up. */
   | 'failed';
 
-/** Whether a member has found its cluster, and if not, what it waits for. */
+/** Whether the member has joined its cluster, and if not, what it is waiting for. */
 export type JoinReadiness =
   | { readonly type: 'ready' }
   | { readonly type: 'waiting'; readonly stage: JoinStage; readonly reason: string };

@@ -22,10 +22,10 @@ const MAX_PARALLEL = 32;
 /** Addresses that one survey asks. */
 const MAX_ADDRESSES = 2000;
 
-/** What {@link observeCluster} needs. */
+/** Options of {@link observeCluster}. */
 export interface ObserveOptions {
   readonly runtime: Runtime;
-  /** With the cluster's secret or TLS settings. It only dials, and stays the caller's. */
+  /** Configured with the cluster's secret or TLS settings. The observer only dials with it, and does not close it. */
   readonly transport: Pick<Transport, 'dial'>;
   readonly resolver: Resolver;
   /** As for `joinCluster`. */
@@ -33,7 +33,7 @@ export interface ObserveOptions {
   readonly label?: string;
 }
 
-/** What the members of a cluster said at one moment. */
+/** A snapshot of the members' reports. */
 export interface Survey {
   /** One for each member that answered, sorted by id. */
   readonly reports: readonly MemberReport[];
@@ -43,13 +43,15 @@ export interface Survey {
 
 /** Watches a cluster from outside. */
 export interface ClusterObserver {
-  /** Asks the seeds, the members of the last survey, and every member that these name. Rejects only when `signal` fires. */
+  /**
+   * Queries the seeds, the members of the last survey, and every member that these list. Rejects only when `signal` aborts.
+   */
   survey(options?: { readonly signal?: AbortSignal }): Promise<Survey>;
 }
 
 /**
- * An observer of a `joinCluster` cluster. It never joins: it dials each member, takes a report and hangs up. So it owns no
- * keys, has no vote, holds no maps, and nobody has to reach it.
+ * An observer of a `joinCluster` cluster. It never joins: it dials each member, reads a report and disconnects. So it
+ * owns no keys, has no vote, holds no maps, and need not be reachable.
  */
 export function observeCluster(options: ObserveOptions): ClusterObserver {
   const names = { runtime: true, transport: true, resolver: true, join: true, label: true };

@@ -8,7 +8,7 @@ import type { ClusterStatus } from './status.ts';
 /** Of more jobs, a report has those that ran last. */
 export const MAX_REPORTED_RUNS = 1000;
 
-/** What a member tells an observer about itself. All strings come from another process: escape them. */
+/** A member's report to an observer. All strings come from another process: escape them. */
 export interface MemberReport {
   readonly id: string;
   readonly status: ClusterStatus;
@@ -63,7 +63,7 @@ export function reportedRun(
   return { job, member, outcome, dueUnixMs: +due, startedUnixMs: +startedAt, durationMs };
 }
 
-/** Reads a report from the wire, ignoring fields that later versions add. @throws {TypeError} if it is damaged */
+/** Reads a report from the wire, ignoring fields that later versions add. @throws {TypeError} if it is malformed */
 export function parseReport(value: unknown): MemberReport {
   const report = fieldsOf(value);
   const status = fieldsOf(report.any('status'));

@@ -2,7 +2,7 @@ import type { JoinReadiness } from '../base/readiness.ts';
 import type { ClusterMember } from '../members/members.ts';
 import type { BrokenLink } from '../messages/message-transport.ts';
 
-/** Something that is wrong with a member or its cluster. */
+/** A problem with a member or its cluster. */
 export interface StatusReason {
   /**
    * These make a member not ready:
@@ -25,11 +25,11 @@ export interface StatusReason {
   readonly message: string;
 }
 
-/** How a member is doing. Plain JSON, so that a probe can return it. */
+/** A member's health. Plain JSON, so that a probe can return it. */
 export interface ClusterStatus {
   /** Whether this process should get traffic. For readiness probes. */
   readonly ready: boolean;
-  /** Whether there is no reason at all. For alerts, not for probes: all members turn unhealthy together. */
+  /** Whether `reasons` is empty. For alerts, not for probes: all members turn unhealthy together. */
   readonly healthy: boolean;
   /** Live members, this one included. */
   readonly members: number;

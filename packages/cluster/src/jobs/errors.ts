@@ -1,6 +1,6 @@
 import { MlError } from '@ml/runtime';
 
-/** How far a process is from a quorum. */
+/** What a process lacks for a quorum. */
 interface Minority {
   readonly votes: number;
   readonly needed: number;
@@ -37,8 +37,8 @@ export function describeMinority({ votes, needed, silent }: Minority): string {
 }
 
 /**
- * A run cannot be claimed: the job has no valid name, or the due time is missing, too old or in the future. It has not
- * started here. A mistake in the program, or this process was paused for long.
+ * A scheduled run cannot be claimed: the job's name is invalid, or the due time is missing, too old or in the future. The
+ * run has not started here. A programming error, unless this process was paused for long.
  */
 export class FireError extends MlError<'ML_ONCE_FIRE'> {
   constructor(job: string, problem: string) {

@@ -11,7 +11,7 @@ const LEAVE_LIMIT_MS = 5500;
 /** The jobs of a cluster, which do nothing until the program calls `once()`. */
 export class Jobs {
   readonly #surroundings: Surroundings;
-  /** Fires when the cluster is closed, or this process has left the jobs to others. */
+  /** Aborts when the cluster is closed, or this process has left the jobs to others. */
   readonly #stopped = new AbortController();
   #once: OnceService | undefined;
 

@@ -69,7 +69,7 @@ export class OnceService implements Once {
 
   async run(job: string, fire: Date, run: Job): Promise<boolean> {
     const id = this.#checked({ job, at: Number(fire) });
-    if (typeof run !== 'function') throw new FireError(job, 'its third argument is no function');
+    if (typeof run !== 'function') throw new FireError(job, 'its third argument is not a function');
     // Jobs used to get no argument, so a parameter with a default value keeps it.
     const start: Job = run.length > 0 ? run : () => (run as () => unknown)();
     const execution = await this.#runner.call(id, start, false);
@@ -149,7 +149,7 @@ export class OnceService implements Once {
     }
     const ageMs = this.#surroundings.runtime.clock.unixMs() - at;
     if (ageMs < -CLOCK_SKEW_MS) {
-      throw new FireError(job, `it is due at ${fieldsOf(id).due}, which is not yet`);
+      throw new FireError(job, `it is due at ${fieldsOf(id).due}, which is in the future`);
     }
     if (ageMs > MAX_AGE_MS) {
       const problem = `it was due at ${fieldsOf(id).due}, more than ${MAX_AGE_MS / 1000} s ago`;

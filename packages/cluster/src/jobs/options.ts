@@ -21,8 +21,8 @@ const ONCE_RULES: Rules<AnyOnceOptions> = {
   rerun: [(value) => typeof value === 'function', 'a function'],
   atMostOnce: JOB_FILTER,
   noOverlap: JOB_FILTER,
-  maxAttempts: [isIntegerIn(1, 100), 'a whole number from 1 to 100'],
-  leaseMs: [isIntegerIn(2000, 86_400_000), 'a whole number from 2000 to 86400000'],
+  maxAttempts: [isIntegerIn(1, 100), 'an integer from 1 to 100'],
+  leaseMs: [isIntegerIn(2000, 86_400_000), 'an integer from 2000 to 86400000'],
   store: [
     (value) => isRecord(value) && typeof value['claim'] === 'function',
     'postgresStore(pool) from @ml/cluster/postgres',
@@ -30,7 +30,7 @@ const ONCE_RULES: Rules<AnyOnceOptions> = {
 };
 
 const DRAIN_RULES: Rules<DrainOptions> = {
-  timeoutMs: [(value) => typeof value === 'number' && value >= 0, 'a number from 0 up'],
+  timeoutMs: [(value) => typeof value === 'number' && value >= 0, 'a non-negative number'],
 };
 
 /** @throws {ClusterOptionsError} */
@@ -41,7 +41,7 @@ export function checkOnceOptions(options: AnyOnceOptions): void {
   }
 }
 
-/** The time limit of a drain, or 0. @throws {ClusterOptionsError} */
+/** The timeout of a drain, or 0. @throws {ClusterOptionsError} */
 export function drainLimitMs(options: DrainOptions | undefined): number {
   // As a signal listener, `drain` gets the name of the signal.
   if (typeof options === 'string' || options === undefined) return 0;

@@ -15,7 +15,7 @@ export interface Surroundings {
   readonly signal: AbortSignal;
   readonly members: Pick<Membership, keyof Members | 'peer' | 'get'>;
   readonly messages: Pick<MessageService, 'handle' | 'request' | 'multicast'>;
-  /** The living members with their addresses, this one included. */
+  /** The live members with their addresses, this one included. */
   readonly gossipMembers: () => readonly Peer[];
   /** For discovery: the entries of the option `join`, and the means to look them up and dial them. */
   readonly join: readonly string[];

@@ -1,7 +1,7 @@
 import type { JobStore } from './store.ts';
 
 /**
- * What a job gets if it declares a parameter. A parameter with a default value does not count, and keeps its default.
+ * The argument of a job that declares a parameter. A parameter with a default value does not count, and keeps its default.
  */
 export interface JobContext {
   /**
@@ -21,7 +21,7 @@ export interface JobRun {
   readonly due: Date;
   /** The id of the member that made the latest attempt. */
   readonly member: string;
-  /** How often the run was started. */
+  /** How many times the run was started. */
   readonly attempt: number;
   readonly startedAt: Date;
   /** Of the latest attempt. Absent unless the job has returned or thrown. */
@@ -66,11 +66,14 @@ export interface OnceOptions<Context extends [] | [JobContext] = []> {
    * Default false.
    */
   readonly noOverlap?: boolean | readonly string[];
-  /** How often a run is started before interruptions make it lost, 1 to 100. A job that throws is not retried. Default 3. */
+  /**
+   * How many times an interrupted run is started before it counts as lost, 1 to 100. A job that throws is not retried.
+   * Default 3.
+   */
   readonly maxAttempts?: number;
   /**
-   * How long a silent process keeps its runs, in milliseconds, from 2 seconds to 1 day. Set it above the longest time for
-   * which a job blocks the event loop. Default 30,000.
+   * How long an unresponsive process keeps its runs, in milliseconds, from 2 seconds to 1 day. Set it above the longest
+   * time for which a job blocks the event loop. Default 30,000.
    */
   readonly leaseMs?: number;
   /** Keeps the claims in a database instead of a quorum of the processes: `postgresStore` of `@ml/cluster/postgres`. */
@@ -121,7 +124,7 @@ export interface Once {
   /** For node-cron: the task of a key has ended. */
   onComplete(key: string): void;
   /**
-   * Takes no more runs in this process, and waits for those that it has. Call it before `cluster.leave()`, or the others
+   * Stops claiming runs in this process, and waits for those in progress. Call it before `cluster.leave()`, or the others
    * start them again. @throws {ClusterOptionsError}
    */
   drain(options?: DrainOptions): Promise<void>;
@@ -130,9 +133,9 @@ export interface Once {
    */
   history(job?: string): Promise<readonly JobRun[]>;
   /**
-   * Vouches that a process has ended for good, when the cluster cannot prove it. Takes a member id or an address, as listed
-   * by {@link NoMajorityError}, and applies to all connected members. If the process is in fact alive behind a partition,
-   * `atMostOnce` jobs can run twice. It has no effect on a living member, and is not needed with a store.
+   * Declares that a process has ended for good, when the cluster cannot prove it. Takes a member id or an address, as
+   * listed by {@link NoMajorityError}, and applies to all connected members. If the process is in fact alive behind a
+   * partition, `atMostOnce` jobs can run twice. It has no effect on a live member, and is not needed with a store.
    */
   forget(id: string): void;
 }

@@ -1,7 +1,7 @@
 import { isRecord } from '@ml/runtime';
 import { CLOCK_SKEW_MS, keyOf, type RunId } from './core/run.ts';
 
-/** Release f3c18ef repeats the news of a run for 5 s, so it makes up for a shorter gap. */
+/** Release f3c18ef rebroadcasts a run for 5 s, so it makes up for a shorter gap. */
 const REPEATED_MS = 3000;
 /** Longer than a call can wait. */
 const REMEMBER_MS = 600_000;

@@ -1,19 +1,22 @@
-/** How long a write waits. */
+/** Options of a write to a map. */
 export interface MapWriteOptions {
   /**
    * Resolve only when every other member has the write, or has been declared dead. Then the next request may go to any of
    * them. Default false: resolve when this member has it.
    */
   readonly waitForReplicas?: boolean;
-  /** Limits that wait, in milliseconds; 0: no limit. Default 10 s. After a timeout the write still stands and spreads. */
+  /**
+   * The timeout of `waitForReplicas`, in milliseconds; 0: none. Default 10 s. After a timeout the write still stands and
+   * replicates.
+   */
   readonly timeoutMs?: number;
-  /** Ends that wait. If it has fired before the call, nothing is written. */
+  /** Aborts the wait. If it is already aborted, nothing is written. */
   readonly signal?: AbortSignal;
 }
 
 /** Options of {@link ClusterMap.set}. */
 export interface MapSetOptions extends MapWriteOptions {
-  /** The item expires after this many milliseconds, whatever the wall clocks do. Default: never. */
+  /** The item expires after this many milliseconds, regardless of clock skew. Default: never. */
   readonly ttlMs?: number;
 }
 
@@ -45,19 +48,22 @@ export interface ClusterMap<T> {
    */
   set(key: string, value: T, options?: MapSetOptions): Promise<void>;
   /**
-   * Lets an item expire `ttlMs` from now. False if there is no such item. Unlike reading and setting it again, this loses to
-   * a later `set` or `delete` that has not arrived yet.
+   * Makes an item expire `ttlMs` from now. False if there is no such item. Unlike reading and setting it again, this
+   * loses to a later `set` or `delete` that has not arrived yet.
    */
   touch(key: string, ttlMs: number): Promise<boolean>;
-  /** Also wins over an earlier write that has not arrived yet. @throws {TimeoutError} as {@link set} */
+  /**
+   * Deletes an item. The delete also wins over an earlier write that has not arrived yet. @throws {TimeoutError} as
+   * {@link set}
+   */
   delete(key: string, options?: MapWriteOptions): Promise<void>;
-  /** A copy of all items. It takes time in proportion to the size of the map. */
+  /** A copy of all items, in O(n) time. */
   entries(): Promise<ReadonlyMap<string, T>>;
   /**
    * {@link entries} now, and again after each change; a slow reader skips to the newest. For a large map, use
    * {@link changes}.
    */
   watch(options?: { readonly signal?: AbortSignal }): AsyncIterable<ReadonlyMap<string, T>>;
-  /** Each change from this call on. Up to 10,000 wait for a slow reader. Ends when the cluster is closed. */
+  /** Each change from this call on. Up to 10,000 are buffered for a slow reader. Ends when the cluster is closed. */
   changes(options?: { readonly signal?: AbortSignal }): AsyncIterableIterator<MapChange<T>>;
 }

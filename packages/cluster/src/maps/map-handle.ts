@@ -134,7 +134,7 @@ function checkWrite(method: string, options: MapWriteOptions, known: readonly st
   }
   if (timeoutMs !== undefined && !(waitForReplicas && timeoutMs >= 0)) {
     throw new ClusterOptionsError(
-      `map.${method}: timeoutMs needs waitForReplicas, and a number that is not negative`,
+      `map.${method}: timeoutMs needs waitForReplicas, and a non-negative number`,
     );
   }
   throwIfAborted(signal, 'a write to a map');

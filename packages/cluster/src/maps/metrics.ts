@@ -23,7 +23,7 @@ export interface MapMetrics {
 interface MapMetricsOptions {
   readonly metrics: Registerer;
   readonly settings: MapSettings;
-  /** Read at each scrape, until the signal fires. */
+  /** Read at each scrape, until the signal aborts. */
   readonly status: () => MapsStatus;
   readonly signal: AbortSignal;
 }
@@ -51,7 +51,7 @@ export function mapMetrics({ metrics, settings, status, signal }: MapMetricsOpti
   });
   metrics.gauge({
     name: 'ml_cluster_map_tombstones',
-    help: 'Deleted and expired map items that are remembered.',
+    help: 'Tombstones of deleted and expired map items.',
     collect: (gauge) => gauge.set(status().tombstones),
     signal,
   });

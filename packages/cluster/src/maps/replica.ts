@@ -45,7 +45,7 @@ export interface ReplicaOptions {
   readonly messages: Messages;
   readonly metrics: Registerer;
   readonly settings: MapSettings;
-  /** Fires when the cluster is closed. */
+  /** Aborts when the cluster is closed. */
   readonly signal: AbortSignal;
 }
 
@@ -164,7 +164,7 @@ export class Replica {
     this.#write(this.#table.tombstone(place, this.#nextStamp(place), this.#runtime.clock.now()));
   }
 
-  /** The new version has the lowest stamp that replaces the present one, so that any later write beats it. */
+  /** The new version has the lowest stamp that replaces the current one, so that any later write beats it. */
   touch(map: string, key: string, leftMs: number): boolean {
     const entry = this.#live(map, key);
     if (entry === undefined) return false;

@@ -8,7 +8,7 @@ const MAX_ITEM_BYTES = 15 * MIB;
 const MAX_MAP_ITEMS = 10_000_000;
 const MAX_TOMBSTONE_BYTES = 1024 * MIB;
 
-/** The limits of maps. Give all members the same. Sizes count keys and JSON values in UTF-8. */
+/** The limits of maps. Use the same on all members. Sizes count keys and JSON values in UTF-8. */
 export interface MapSettings {
   /** The largest item that `set()` accepts. Default 8 MiB, at most 15 MiB. */
   readonly maxItemBytes: number;
@@ -16,7 +16,7 @@ export interface MapSettings {
   readonly maxMapBytes: number;
   /** `set()` does not grow a map beyond this many items. Default 2,000,000, at most 10,000,000. */
   readonly maxMapItems: number;
-  /** How long a delete is remembered, and so the longest partition that cannot undo it. Default 25 hours. */
+  /** How long a tombstone is kept, and so the longest partition that cannot undo a delete. Default 25 hours. */
   readonly tombstoneTtlMs: number;
   /**
    * Memory for the tombstones of all maps; each counts its key and 256 bytes. Beyond it the oldest are dropped, with a

@@ -66,7 +66,7 @@ function stringify<T>(value: T, target: Target<T>): string {
   } catch (error) {
     throw refusal(target, `it cannot be written as JSON: ${errorMessage(error)}`);
   }
-  if (json === undefined) throw refusal(target, `${typeof value} is no JSON`);
+  if (json === undefined) throw refusal(target, `${typeof value} is not JSON`);
   return json;
 }
 

@@ -1,11 +1,11 @@
 import type { GossipConfig } from '@ml/gossip';
 
 /**
- * How fast a cluster notices that a member has crashed.
+ * The failure detector's preset.
  *
- * - `fast`: at once if its host refuses connections, else after about 3 seconds in a small cluster. The event loop
- *   can be blocked for 1.5 seconds. Only for clusters whose members all use this package.
- * - `grafana`: the pace of Grafana's dskit, about half a minute. For clusters with members written in Go, such as
+ * - `fast`: at once if its host refuses connections, else after about 3 seconds in a small cluster. The event loop can be
+ *   blocked for 1.5 seconds. Only for clusters whose members all use this package.
+ * - `grafana`: the timing of Grafana's dskit, about half a minute. For clusters with members written in Go, such as
  *   Pyroscope: they would take too long to refute a suspicion.
  */
 export type Detector = 'fast' | 'grafana';

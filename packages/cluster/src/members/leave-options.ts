@@ -12,7 +12,7 @@ export interface LeaveOptions {
   readonly timeoutMs?: number;
 }
 
-/** The time limit of a leave. Never throws: a process that is shutting down should leave in any case. */
+/** The timeout of a leave. Never throws: a process that is shutting down should leave in any case. */
 export function leaveLimitMs(options: LeaveOptions | undefined, log: Logger): number {
   // As a signal listener, `leave` gets the name of the signal.
   if (!isRecord(options)) return DEFAULT_TIMEOUT_MS;

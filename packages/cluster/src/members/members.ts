@@ -1,21 +1,18 @@
 /** A process of the cluster, as this one sees it at one moment. */
 export interface ClusterMember {
-  /** Unique for each process: a process that starts again is another member. */
+  /** Unique to each process: a restarted process is a new member. */
   readonly id: string;
-  /** A name that people recognise. Several members can have the same one. */
+  /** A human-readable name. Several members can have the same one. */
   readonly name: string;
   /** The IP at which the others reach it. */
   readonly host: string;
-  /**
-   * What the member says about itself, the port of its HTTP server for example. Not checked: it comes from another
-   * process.
-   */
+  /** The member's own metadata, such as its HTTP port. Not validated: it comes from another process. */
   readonly meta: Readonly<Record<string, unknown>>;
-  /** `suspect`: it does not answer, but may still do so. */
+  /** `suspect`: it has missed a probe, but has not been declared dead. */
   readonly state: 'alive' | 'suspect';
 }
 
-/** What happened to another member. */
+/** A membership change, or a loss of messages. */
 export type ClusterEvent =
   | { readonly type: 'join'; readonly member: ClusterMember }
   /**

@@ -33,7 +33,7 @@ interface MembershipOptions {
   readonly runtime: Runtime;
   readonly detector: Detector;
   readonly meta: Readonly<Record<string, unknown>>;
-  /** Fires when the cluster is closed. */
+  /** Aborts when the cluster is closed. */
   readonly signal: AbortSignal;
   /** Functions, because both are built on top of the membership. */
   readonly node: () => ClusterNode;
@@ -248,7 +248,7 @@ export class Membership implements Members {
     if (this.#options.detector !== 'fast') return;
     this.#log.error(
       { member: name, address: formatAddress(address) },
-      'a member of other software is in this cluster, and will be declared dead although it lives: give joinCluster the option detector: "grafana", or another label if that member does not belong here',
+      'a member that does not use @ml/cluster is in this cluster, and will be declared dead although it is alive: give joinCluster the option detector: "grafana", or another label if that member does not belong here',
       name,
     );
   }

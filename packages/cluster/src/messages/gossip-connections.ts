@@ -9,7 +9,7 @@ const NO_META = new Uint8Array(0);
  * As {@link prepareCluster}, but gossip packets for some members travel over persistent connections, which saves the TCP
  * and TLS handshake for each packet. Failure detection is unchanged: only probes declare a member dead. S-50
  *
- * @param isPeer tells from its metadata whether a member was also made by this function. Others must not be dialled:
+ * @param isPeer tells from its metadata whether a member was also created by this function. Others must not be dialled:
  * dskit logs an error for each such connection.
  */
 export function prepareConnectedCluster(

@@ -31,7 +31,7 @@ interface MessageServiceOptions {
   readonly metrics: Registerer;
   /** What an observer is told. */
   readonly report: () => unknown;
-  /** Fires when the cluster is closed. */
+  /** Aborts when the cluster is closed. */
   readonly signal: AbortSignal;
 }
 

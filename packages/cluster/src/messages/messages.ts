@@ -7,7 +7,7 @@ export interface RequestOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Called with each message or request of one topic. What it returns is the answer of a request. */
+/** Called with each message or request of one topic. Its result is the response to a request. */
 export type MessageHandler = (data: unknown, from: ClusterMember) => unknown;
 
 /** What a feature needs to talk to other members. The public `Cluster` documents each part. */

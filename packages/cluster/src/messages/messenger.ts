@@ -214,7 +214,7 @@ export class Messenger {
     this.#runningRequests += 1;
     try {
       if (this.#runningRequests > MAX_REQUESTS) {
-        throw new RemoteError('the member answers too many requests already');
+        throw new RemoteError('the member has too many requests in flight');
       }
       const result = this.#call(topic, data, from);
       const answer = isThenable(result) ? await result : result;

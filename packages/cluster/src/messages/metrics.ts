@@ -7,7 +7,7 @@ export interface MessageMetrics {
   readonly dropped: Counter;
 }
 
-/** Registers the metrics. `waitingBytes` is read at each scrape until the signal fires. */
+/** Registers the metrics. `waitingBytes` is read at each scrape until the signal aborts. */
 export function messageMetrics(
   metrics: Registerer,
   waitingBytes: () => number,
@@ -22,15 +22,15 @@ export function messageMetrics(
   return {
     sent: metrics.counter({
       name: 'ml_cluster_messages_sent_total',
-      help: 'Messages, requests and answers sent to other members.',
+      help: 'Messages, requests and responses sent to other members.',
     }),
     received: metrics.counter({
       name: 'ml_cluster_messages_received_total',
-      help: 'Messages, requests and answers of other members.',
+      help: 'Messages, requests and responses received from other members.',
     }),
     dropped: metrics.counter({
       name: 'ml_cluster_messages_dropped_total',
-      help: 'Messages, requests and answers that were not sent, because the queue for their member was full or the member was gone.',
+      help: 'Messages, requests and responses that were not sent, because the queue for their member was full or the member was gone.',
     }),
   };
 }

@@ -109,7 +109,7 @@ export class Outgoing implements Disposable {
     return 'sent';
   }
 
-  /** Gossip has declared the member dead. Dialling goes on, to find out whether it returns or has ended. */
+  /** Gossip has declared the member dead. Dialling continues, to find out whether it returns or has ended. */
   giveUp(): void {
     this.#isDead = true;
     this.#connection?.[Symbol.dispose]();
@@ -127,7 +127,7 @@ export class Outgoing implements Disposable {
     this.#hold?.[Symbol.dispose]();
   }
 
-  /** The member has given a sign of life: queues for it again, and dials without delay. */
+  /** The member was heard from: queues for it again, and dials without delay. */
   expect(): void {
     if (!this.#isDead) return;
     this.#fate = undefined;

@@ -51,7 +51,7 @@ export class Receiver implements Disposable {
     if (!options.isNumbered) this.#resume((options.receipt.session ?? 0) + 1, 0);
   }
 
-  /** @throws when the frame is damaged */
+  /** @throws when the frame is malformed */
   take(frame: ReceivedFrame): void {
     const { receipt, onFrame, isNumbered } = this.#options;
     switch (frame.type) {

@@ -122,7 +122,7 @@ export class Holders {
     this.now();
     const isNew = !agreement.has(id);
     this.#unknown.delete(id);
-    // Its fields are only compared, so a damaged status merely fails to agree.
+    // Its fields are only compared, so a malformed status merely fails to agree.
     if (agreement.hear(id, data as unknown as Status)) this.#options.onMissedWrites();
     if (data['wantsReply'] === true) agreement.repeat(id);
     if (isNew) this.#review();

@@ -25,7 +25,7 @@ interface StoreHostOptions {
   readonly members: Membership;
   readonly messages: Messages;
   readonly metrics: Registerer;
-  /** Fires when the cluster is closed. */
+  /** Aborts when the cluster is closed. */
   readonly signal: AbortSignal;
 }
 

@@ -203,7 +203,7 @@ export function wireKey(key: unknown): string {
 export function maxBytesOf(where: string, maxBytes: number = DEFAULT_MAX_BYTES): number {
   if (Number.isSafeInteger(maxBytes) && maxBytes > 0) return maxBytes;
   throw new ClusterOptionsError(
-    `${where}: maxBytes must be a positive whole number, but is ${JSON.stringify(maxBytes)}`,
+    `${where}: maxBytes must be a positive integer, but is ${JSON.stringify(maxBytes)}`,
   );
 }
 

@@ -61,7 +61,7 @@ export class SharedWork {
         if (outcome.type === 'failed') throw new RemoteError(outcome.reason);
       }
     } catch (error) {
-      // This member may have left, or the owner of the key cannot be reached: its own work goes on nevertheless.
+      // This member may have left, or the owner of the key cannot be reached: its own work continues nevertheless.
       if (running === undefined) throw error;
       return await running;
     } finally {

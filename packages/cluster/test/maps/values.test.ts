@@ -65,7 +65,7 @@ test('a value that JSON cannot hold is not written, and the error says so', asyn
   const [a] = await world.start(['a']);
   const any = a.cluster.map('any');
   await expect(any.set('x', undefined)).rejects.toThrow(
-    'the value of "x" does not fit the map "any": undefined is no JSON',
+    'the value of "x" does not fit the map "any": undefined is not JSON',
   );
   await expect(any.set('x', 1n)).rejects.toThrow('it cannot be written as JSON');
   expect(await any.entries()).toEqual(new Map());

@@ -59,7 +59,7 @@ test('an address that can never work is refused at once', async () => {
   await expect(join('dns+shop')).rejects.toThrow('missing port in "dns+shop"');
   await expect(join('srv+shop:7946')).rejects.toThrow('unknown prefix "srv"');
   await expect(join(['127.0.0.1:7946', 'http://shop:80'])).rejects.toThrow('it is a URL');
-  await expect(join([undefined])).rejects.toThrow('join needs texts such as "10.0.0.1:7946"');
+  await expect(join([undefined])).rejects.toThrow('join needs strings such as "10.0.0.1:7946"');
 });
 
 test('console can be the log', async () => {

@@ -23,7 +23,7 @@ export class Awareness {
     this.#score = Math.min(this.#maxScore, Math.max(0, this.#score + delta));
   }
 
-  /** How long an interval is with the present score. */
+  /** Scales an interval by the current score. */
   scale(intervalMs: number): number {
     return intervalMs * (this.#score + 1);
   }

@@ -1,14 +1,17 @@
 import { retransmitLimit } from './formulas.ts';
 
-/** A message that waits to be gossiped. */
+/** A message queued for gossip. */
 export interface Broadcast {
   readonly bytes: Uint8Array;
-  /** The message replaces the waiting one with the same name. A message about a member has the member's name. */
+  /** The message invalidates the queued one with the same name. A message about a member has the member's name. */
   readonly name?: string;
-  /** For a message without a name: whether it replaces `older`, which has no name either. Default: it replaces none. */
+  /**
+   * For a message without a name: whether it invalidates `older`, which has no name either. Default: it invalidates none.
+   */
   invalidates?(older: Broadcast): boolean;
   /**
-   * Called once: when the message has been sent often enough, was replaced, or was dropped. Must not call the queue.
+   * Called once: when the message has reached its retransmit limit, was invalidated, or was dropped. Must not call the
+   * queue.
    */
   finished?(): void;
 }
@@ -23,8 +26,9 @@ interface Entry {
 }
 
 /**
- * Messages that wait for room in packets. Each is sent `retransmitFactor × ceil(log10(members + 1))` times. Those sent
- * least often go first; among them longer ones before shorter ones, and newer ones before older ones. G-16
+ * A transmit-limited queue of messages to piggyback on packets. Each is sent
+ * `retransmitFactor × ceil(log10(members + 1))` times. Those sent least often go first; among them longer ones before
+ * shorter ones, and newer ones before older ones. G-16
  */
 export class BroadcastQueue {
   readonly #retransmitFactor: number;
@@ -35,18 +39,18 @@ export class BroadcastQueue {
   #replaced = 0;
   #nextId = 0;
 
-  /** `members` returns the present number of members, this one included. */
+  /** `members` returns the current number of members, this one included. */
   constructor(options: { readonly retransmitFactor: number; readonly members: () => number }) {
     this.#retransmitFactor = options.retransmitFactor;
     this.#members = options.members;
   }
 
-  /** Number of waiting messages. */
+  /** Number of queued messages. */
   get size(): number {
     return this.#entries.length - this.#replaced;
   }
 
-  /** Length of all waiting messages together. */
+  /** Total length of the queued messages. */
   get bytes(): number {
     this.#removeReplaced();
     return this.#entries.reduce((sum, { broadcast }) => sum + broadcast.bytes.length, 0);
@@ -88,7 +92,7 @@ export class BroadcastQueue {
     return taken.map((entry) => entry.broadcast.bytes);
   }
 
-  /** Drops the waiting message of that name, if there is one. */
+  /** Drops the queued message of that name, if there is one. */
   drop(name: string): void {
     const entry = this.#byName.get(name);
     if (entry !== undefined) this.#remove([entry]);

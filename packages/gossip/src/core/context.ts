@@ -12,7 +12,7 @@ import type { MemberTable } from './member-table.ts';
 import type { PendingPings } from './pending-pings.ts';
 import type { TimerTable } from './timer-table.ts';
 
-/** Something that the core asks its caller to do after a turn. */
+/** An action that the core asks its caller to perform after a turn. */
 export type Effect =
   | { readonly type: 'packet'; readonly to: Address; readonly bytes: Uint8Array }
   /** Exchange full states with these members. */

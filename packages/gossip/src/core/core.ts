@@ -53,8 +53,8 @@ export interface GossipCoreOptions {
 }
 
 /**
- * The gossip protocol without clock and network. Each method is one *turn*: it gets the time and an input, handles it
- * to the end, and leaves effects for {@link takeEffects}. The time must not go back between turns.
+ * The gossip protocol as a state machine without I/O. Each method is one *turn*: it gets the time and an input, runs to
+ * completion, and leaves effects for {@link takeEffects}. The time must not go back between turns.
  */
 export class GossipCore {
   readonly #context: CoreContext;
@@ -94,7 +94,7 @@ export class GossipCore {
 
   /**
    * Handles all messages in a packet, which may have arrived a little before `now`. With `smallLimits`, it decodes no more
-   * than they allow, and ignores messages of the application.
+   * than they allow, and ignores application messages.
    */
   handlePacket(now: number, { from, bytes, receivedAt }: Packet, smallLimits?: WireLimits): void {
     this.#turn(now, () => {
@@ -185,8 +185,8 @@ export class GossipCore {
   }
 
   /**
-   * Merges the full state of another member. Returns why not, undefined if it was merged. `join` is as in
-   * {@link localState}. `isAnswer`: this member had asked for it.
+   * Merges the full state of another member. Returns the reason for a refusal, or undefined if it was merged. `join` is
+   * as in {@link localState}. `isAnswer`: this member had asked for it.
    */
   handlePushPull(
     now: number,
@@ -201,17 +201,17 @@ export class GossipCore {
     });
   }
 
-  /** Takes the failure of a `pushPull` effect. */
+  /** Handles the failure of a `pushPull` effect. */
   handleFailedPushPull(to: Address): void {
     this.#reachability.failed(to);
   }
 
-  /** Handles a message of the application that came on a stream. */
+  /** Handles an application message that came on a stream. */
   handleUserMessage(now: number, payload: Uint8Array, from: Address): void {
     this.#turn(now, () => this.#deliver(payload, from));
   }
 
-  /** Takes the result of a `streamPing` effect. */
+  /** Handles the result of a `streamPing` effect. */
   handleStreamPing(now: number, seqNo: number, answered: boolean): void {
     this.#turn(now, () => this.#prober.handleStreamPing(seqNo, answered));
   }
@@ -221,7 +221,7 @@ export class GossipCore {
     return this.#responder.answerStreamPing(message, from);
   }
 
-  /** Sends a message of the application in a packet of its own. */
+  /** Sends an application message in a packet of its own. */
   sendUserMessage(now: number, to: Member, payload: Uint8Array): void {
     this.#turn(now, () => {
       const entry = this.#context.members.find(to.name);
@@ -240,19 +240,19 @@ export class GossipCore {
   }
 
   /**
-   * Tells the other members the new metadata. Calls `done` when that was sent often enough, and at once if there are no
-   * others. @throws {MetaTooLongError}
+   * Broadcasts the new metadata. Calls `done` when the broadcast has finished, and at once if there are no others.
+   * @throws {MetaTooLongError}
    */
   update(now: number, done: () => void): void {
     this.#turn(now, () => this.#membership.announce(now, done));
   }
 
-  /** Tells the other members that this one leaves. Calls `done` as {@link update} does, and at once the second time. */
+  /** Broadcasts this member's leave. Calls `done` as {@link update} does, and at once the second time. */
   leave(now: number, done: () => void): void {
     this.#turn(now, () => this.#membership.leave(now, done));
   }
 
-  /** Declares a member dead, without a suspicion before. Does nothing if it is unknown or gone. */
+  /** Declares a member dead, without suspecting it first. Does nothing if it is unknown or gone. */
   declareDead(now: number, name: string): void {
     this.#turn(now, () => this.#membership.declareDead(now, name));
   }
@@ -306,7 +306,7 @@ export class GossipCore {
     return this.#context.awareness.score;
   }
 
-  /** Number of messages about members that wait to be sent. */
+  /** Number of membership messages queued for gossip. */
   get queuedBroadcasts(): number {
     return this.#context.broadcasts.size;
   }

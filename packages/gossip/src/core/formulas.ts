@@ -1,4 +1,7 @@
-/** How long a member can refute a suspicion before it is declared dead. Each confirmation makes that time shorter. */
+/**
+ * The suspicion timeout: how long a member has to refute a suspicion before it is declared dead. Each confirmation
+ * shortens it.
+ */
 export interface SuspicionPlan {
   /** After this many confirmations the time is `minMs`. The first accusation does not count. */
   readonly confirmations: number;
@@ -34,7 +37,7 @@ export function suspicionPlan(
   };
 }
 
-/** How long a suspicion takes from its start, if it has `count` confirmations. G-7 */
+/** The suspicion timeout after `count` confirmations, measured from the suspicion's start. G-7 */
 export function suspicionTimeoutMs(plan: SuspicionPlan, count: number): number {
   if (plan.confirmations < 1) return plan.minMs;
   const fraction = Math.log(count + 1) / Math.log(plan.confirmations + 1);

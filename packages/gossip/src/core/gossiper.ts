@@ -23,9 +23,9 @@ type ApplicationQueue = 'news' | 'repetitions' | 'nothing' | 'unknown';
  * Sends waiting messages to a few members, in rounds. While nothing waits there are no rounds. What waits decides when
  * the next round comes, G-45:
  * - A message about a member: at the next tick. Ticks are one gossip interval apart.
- * - News of the application: at once, but one interval after the last round with such news.
- * - Repetitions for the application: one interval after the last round. Each extra round for news delays them by one more
- *   interval, so there is one round per interval on average.
+ * - New application broadcasts: at once, but one interval after the last round with one.
+ * - Repetitions for the application: one interval after the last round. Each extra round for a new one delays them by one
+ *   more interval, so there is one round per interval on average.
  */
 export class Gossiper {
   readonly #context: CoreContext;
@@ -36,7 +36,7 @@ export class Gossiper {
   #application: ApplicationQueue = 'unknown';
   /** The first tick after the last round. */
   #tickAt = 0;
-  /** The earliest round for news of the application. */
+  /** The earliest round for a new application broadcast. */
   #newsAt = 0;
   /** The earliest round for repetitions. */
   #repetitionAt = 0;
@@ -143,8 +143,8 @@ export class Gossiper {
   }
 
   /**
-   * Random members. If there is news of the application, the first one is the neighbour: the next member in an order on
-   * which all agree. Each member is the neighbour of another, so the news reaches everybody at once. With random members
+   * Random members. If there is a new application broadcast, the first one is the neighbour: the next member in an order
+   * on which all agree. Each member is the neighbour of another, so it reaches everybody at once. With random members
    * only, about one in twenty would have to wait for the next round. A bridge serves another zone before that. G-59 G-60
    */
   #targets(now: number, hasNews: boolean): readonly MemberEntry[] {

@@ -4,9 +4,7 @@ import { sameBytes } from '@ml/wire';
 import type { Member, MemberState } from '../events.ts';
 import type { Alive } from '../wire/index.ts';
 
-/**
- * What a member says about itself, apart from its incarnation. The object never changes: news is put into a new one.
- */
+/** What a member announces about itself, apart from its incarnation. Immutable: an update creates a new object. */
 export interface Identity {
   readonly name: string;
   /** Where other members reach it. */
@@ -70,8 +68,8 @@ export function memberOf(member: {
 }
 
 /**
- * Lets all members that run in one process share their identity objects. For simulators: without it, a thousand members
- * that know each other would need a million objects.
+ * Interns the identity objects of all members in one process. For simulators: without it, a thousand members that know
+ * each other would need a million objects.
  */
 export class MemberPool {
   readonly #latest = new Map<string, Identity>();

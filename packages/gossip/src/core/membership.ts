@@ -30,7 +30,7 @@ import { type Suspicion, Suspicions } from './suspicions.ts';
  */
 const MAX_JUMP = 2 ** 20;
 
-/** Changes the table of members when a message brings news about one, and passes the news on. SWIM §4, G-5 */
+/** Changes the table of members when a message updates one, and rebroadcasts it. SWIM §4, G-5 */
 export class Membership {
   readonly #context: CoreContext;
   readonly #suspicions: Suspicions;
@@ -205,7 +205,7 @@ export class Membership {
     return judge(known, { type: 'alive', incarnation, moved });
   }
 
-  /** Why a message that brings news is not believed. */
+  /** Why a message that would update a member is rejected. */
   #faultOf(message: Alive, known: MemberEntry | undefined): string | undefined {
     const { members, config } = this.#context;
     if (message.incarnation === 0) return 'incarnation_zero';
@@ -246,7 +246,7 @@ export class Membership {
     this.#spread(message, done);
     entry.incarnation = message.incarnation;
     setState(entry, message.node === message.from ? 'left' : 'dead', now);
-    // The last other member is gone: nobody is left to tell of our good-bye.
+    // The last other member is gone: nobody is left to tell of our leave.
     const isOther = message.node !== self.name;
     if (isOther && this.#isLeaving && !this.#hasOthers()) broadcasts.drop(self.name);
     return suspicion;

@@ -50,7 +50,7 @@ export class PendingPings {
     return true;
   }
 
-  /** False if no ping with this number waits. The ping goes on waiting, because other members may still get an answer. */
+  /** False if no ping with this number waits. The ping continues waiting, because other members may still get an answer. */
   nack(seqNo: number): boolean {
     const pending = this.#pending.get(seqNo);
     pending?.waiter.onNack?.();

@@ -17,15 +17,15 @@ export type Claim =
   | { readonly type: 'suspect' | 'dead'; readonly incarnation: number };
 
 /**
- * `replace`: the claim is news. `confirm`: the member is suspect already, and this is one more accusation. `conflict`:
- * two members use one name. `stale`: the claim is old.
+ * `replace`: the claim supersedes what is known. `confirm`: the member is suspect already, and this is one more
+ * accusation. `conflict`: two members use one name. `stale`: the claim is old.
  */
 export type Verdict = 'replace' | 'confirm' | 'conflict' | 'stale';
 
 /** The largest incarnation. A member can only get it by refuting forged accusations. G-35 */
 export const MAX_INCARNATION = 0xffff_ffff;
 
-/** Which claims overrule what is known: SWIM §4.2, with `left` and with conflicts as in memberlist. G-5 */
+/** Which claims override what is known: SWIM §4.2, with `left` and with conflicts as in memberlist. G-5 */
 export function judge(known: Known, claim: Claim): Verdict {
   if (claim.type === 'alive') {
     if (claim.moved === 'conflict') return 'conflict';

@@ -12,7 +12,7 @@ import type { TimerRow } from './timer-table.ts';
 interface Probe {
   readonly seqNo: number;
   readonly entry: MemberEntry;
-  /** What is known about the member when the probe starts. Later news does not change the probe. */
+  /** What is known about the member when the probe starts. Later updates do not change the probe. */
   readonly target: Pick<MemberEntry, 'identity' | 'incarnation'>;
   readonly startedAt: number;
   readonly deadline: number;

@@ -165,7 +165,7 @@ const PROTOCOLS = [
 ] as const;
 
 /**
- * Returns an error text if a member speaks a version that not all living members understand. Members that do not
+ * Returns an error message if a member speaks a version that not all live members understand. Members that do not
  * understand each other must not become one cluster. G-6
  */
 function versionsFault(records: readonly PushPullRecord[]): string | undefined {
@@ -180,7 +180,7 @@ function versionsFault(records: readonly PushPullRecord[]): string | undefined {
     for (const { name, versions } of records) {
       const version = versions[current] ?? 0;
       if (version >= lowest && version <= highest) continue;
-      return `${JSON.stringify(name)} speaks ${protocol} version ${version}, but all living members understand only ${lowest} to ${highest}`;
+      return `${JSON.stringify(name)} speaks ${protocol} version ${version}, but all live members understand only ${lowest} to ${highest}`;
     }
   }
   return undefined;

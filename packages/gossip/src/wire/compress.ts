@@ -56,7 +56,7 @@ export function wrap(packed: Uint8Array, algorithm: CompressionAlgorithm = 'lzw'
 
 /**
  * Decompresses the body of a compress message.
- * @throws WireError if it is damaged, or has more than `maxBytes` when decompressed
+ * @throws WireError if it is malformed, or has more than `maxBytes` when decompressed
  */
 export function readCompressed(reader: MsgpackReader, maxBytes: number): Uint8Array {
   let algorithm = 0;

@@ -17,13 +17,13 @@ export const MESSAGE_CODE = {
   label: 244,
 } as const;
 
-/** Asks a member for an answer. */
+/** Asks a member for an ack. */
 export interface Ping {
   readonly type: 'ping';
   readonly seqNo: number;
   /** Name of the member that should answer. Empty: whoever gets the ping. */
   readonly node: string;
-  /** Address for the answer. Undefined: the address that the ping came from. */
+  /** Address for the ack. Undefined: the address that the ping came from. */
   readonly sourceAddr: Uint8Array | undefined;
   readonly sourcePort: number;
   readonly sourceNode: string;
@@ -46,7 +46,7 @@ export interface IndirectPing {
   readonly sourceNode: string;
 }
 
-/** The answer to a ping, with the same `seqNo`. */
+/** The response to a ping, with the same `seqNo`. */
 export interface Ack {
   readonly type: 'ack';
   readonly seqNo: number;
@@ -54,7 +54,7 @@ export interface Ack {
   readonly payload: Uint8Array | undefined;
 }
 
-/** The answer to an indirect ping whose target did not answer. */
+/** The response to an indirect ping whose target did not ack. */
 export interface Nack {
   readonly type: 'nack';
   readonly seqNo: number;
@@ -69,7 +69,7 @@ export interface Suspect {
   readonly from: string;
 }
 
-/** Says that a member is dead. If `node` and `from` are the same, the member leaves on purpose. */
+/** Says that a member is dead. If `node` and `from` are the same, the member leaves gracefully. */
 export interface Dead {
   readonly type: 'dead';
   readonly incarnation: number;
@@ -84,13 +84,13 @@ export interface Alive {
   readonly node: string;
   readonly addr: Uint8Array;
   readonly port: number;
-  /** At most 512 bytes. Undefined and empty mean the same, but are encoded differently: we pass on what we received. */
+  /** At most 512 bytes. Undefined and empty mean the same, but are encoded differently: it is relayed as received. */
   readonly meta: Uint8Array | undefined;
   /** Lowest, highest and current version of the gossip protocol, then the same of the application's own protocol. */
   readonly versions: Uint8Array;
 }
 
-/** A message of the application. */
+/** An application message. */
 export interface User {
   readonly type: 'user';
   readonly payload: Uint8Array;

@@ -42,7 +42,7 @@ const FIXED_SIZE: Uint8Array = table([
 ]);
 
 /**
- * Finds the end of a msgpack value of any type. The value can arrive in pieces; no piece is read twice, so the time is
+ * Finds the end of a msgpack value of any type. The value can arrive in chunks; no piece is read twice, so the time is
  * linear.
  */
 export class ValueScanner {

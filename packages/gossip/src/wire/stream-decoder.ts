@@ -46,9 +46,9 @@ export type StreamProgress =
 const MORE: StreamProgress = { type: 'more' };
 
 /**
- * Reads one message from a stream. The bytes can arrive in pieces of any size. The message is returned as soon as it is
- * complete, even if the stream stays open. Memory is allocated for bytes that have arrived, not for lengths that a
- * sender claims. Never throws.
+ * Reads one message from a stream. The bytes can arrive in chunks of any size. The message is returned as soon as it is
+ * complete, even if the stream stays open. Memory is allocated for bytes that have arrived, not for lengths that a sender
+ * claims. Never throws.
  */
 export class StreamDecoder {
   private readonly options: StreamDecoderOptions;

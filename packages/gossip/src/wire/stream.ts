@@ -10,7 +10,7 @@ import { encodePushPull } from './push-pull.ts';
 
 /** More bytes than a user message or an error needs for everything except its payload or text. */
 const HEADER_BOUND_BYTES = 32;
-/** Longer error texts of other members are shortened. */
+/** Longer error messages of other members are shortened. */
 const MAX_ERROR_TEXT_BYTES = 4096;
 
 const ERROR: Uint8Array = keyBytes('Error');

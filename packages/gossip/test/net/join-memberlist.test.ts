@@ -26,7 +26,7 @@ test('a mistake in the options is named, with the option that was meant', async 
   await expect(join({ port: 70_000 })).rejects.toThrow(
     'port is the number 70000; use a number from 0 to 65535',
   );
-  await expect(join({ join: [undefined] })).rejects.toThrow('join needs texts');
+  await expect(join({ join: [undefined] })).rejects.toThrow('join needs strings');
   await expect(join({ tls: { cert: 'x' } })).rejects.toThrow('tls has the unknown option "cert"');
 });
 

@@ -1,6 +1,6 @@
 /**
- * Reads and writes the values of one type. Each value has a key. In a gossiped store each member has a copy, and other
- * members see a change a little later, mostly within half a second.
+ * Reads and writes values of one type by key. A gossiped store is eventually consistent: each member has a replica, and
+ * others usually see a change within half a second.
  */
 export interface KvClient<T> {
   /**
@@ -10,28 +10,29 @@ export interface KvClient<T> {
   /** Keys that start with `prefix`, in no particular order. */
   list(prefix: string): Promise<readonly string[]>;
   /**
-   * Deletes a key. It cannot be read any more, on any member that knows of the deletion. In a gossiped store it cannot be
-   * written for a while either, see {@link KeyDeletedError}; what a member writes that has not heard of the deletion yet is
-   * accepted, and lost later. To remove one item of a map, use {@link cas}: its name can be used again at once.
+   * Deletes a key. It can no longer be read on any member that has received the deletion.
+   *
+   * In a gossiped store it also cannot be written for a while, see {@link KeyDeletedError}. A write on a member that has
+   * not yet received the deletion is accepted, and lost later. To remove one item of a map, use {@link cas}: the item's
+   * name can be reused immediately.
    */
   delete(key: string): Promise<void>;
   /**
-   * Compare and swap: replaces a value only if nobody else has written it since `update` read it. Otherwise `update` is
-   * called again with the new value, so it must have no side effects. To change nothing, it returns `undefined` or the
-   * value that it got. An error that it throws ends the CAS and is passed on.
+   * Compare-and-swap: replaces a value only if nobody has written it since `update` read it. Otherwise `update` is called
+   * again with the new value, so it must have no side effects. To change nothing, return `undefined` or the value that it
+   * got. An error that it throws aborts the CAS and is rethrown.
    *
-   * A gossiped store does this atomically within this process only. When several members change one item before they hear
-   * of each other, in a partition for example, only one of the changes remains: in most types that of the later clock. To
-   * count, use `MemberlistKv.counter`.
-   * @throws {CasConflictError} when others were faster in every attempt
-   * @throws {KeyDeletedError} when the key was deleted a short time ago
+   * In a gossiped store this is atomic only within this process. Of concurrent changes to one item on several members, as
+   * in a partition, only one survives: in most types the last write wins. To count, use `MemberlistKv.counter`.
+   * @throws {CasConflictError} when every attempt lost to another write
+   * @throws {KeyDeletedError} when the key was deleted recently
    */
   cas(
     key: string,
     update: (current: T | undefined) => T | undefined,
     options?: { readonly signal?: AbortSignal },
   ): Promise<void>;
-  /** The present value, then the newest one after each change. A slow reader misses the values in between. */
+  /** The current value, then the newest after each change. A slow reader skips intermediate values. */
   watchKey(key: string, options?: { readonly signal?: AbortSignal }): AsyncIterable<T | undefined>;
   /** Each change of a key that starts with `prefix`. If the reader is too slow, changes are dropped and counted. */
   watchPrefix(

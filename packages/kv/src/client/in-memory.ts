@@ -50,7 +50,7 @@ export class InMemoryStore {
 export interface InMemoryKvOptions {
   /** Clients over one store see each other's writes. Default: a new store. */
   readonly store?: InMemoryStore;
-  /** Changes that one `watchPrefix` keeps for its reader; more are dropped. Default 128. */
+  /** Changes that one `watchPrefix` buffers for its reader; more are dropped. Default 128. */
   readonly watchPrefixBufferSize?: number;
 }
 

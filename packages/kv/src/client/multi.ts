@@ -15,22 +15,22 @@ export interface MultiKvOptions<T> {
   readonly secondary: MultiKvStore<T>;
   /** Also write to the other store after each successful CAS. Default false. As -<prefix>.multi.mirror-enabled in dskit. */
   readonly mirrorEnabled?: boolean;
-  /** Time limit for such a write, in milliseconds; 0: none. Default 2000. As -<prefix>.multi.mirror-timeout in dskit. */
+  /** Timeout for such a write, in milliseconds; 0: none. Default 2000. As -<prefix>.multi.mirror-timeout in dskit. */
   readonly mirrorTimeoutMs?: number;
   readonly runtime: Runtime;
   readonly metrics?: Registerer;
 }
 
 /**
- * A client over two stores, to move from one to the other without a stop. Everything goes to the primary store. As the
- * multi client in dskit. K-50
+ * A client over two stores, to migrate from one to the other without downtime. Everything goes to the primary store. As
+ * the multi client in dskit. K-50
  */
 export interface MultiKv<T> extends KvClient<T> {
   /** Name of the primary store. */
   readonly primary: string;
   readonly mirrorEnabled: boolean;
   /**
-   * Changes at once which store is the primary, and whether writes are mirrored. Watches go on with the new primary.
+   * Switches the primary store and mirroring, with immediate effect. Watches continue on the new primary.
    * @throws {KvOptionsError} when neither store has that name; nothing is changed then
    */
   configure(change: { readonly primary?: string; readonly mirrorEnabled?: boolean }): void;

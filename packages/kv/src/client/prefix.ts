@@ -1,7 +1,7 @@
 import type { KvClient } from './client.ts';
 
 /**
- * A client that puts `prefix` before every key and removes it from every key that it returns. The prefix should end in
+ * A client that prepends `prefix` to every key and removes it from every key that it returns. The prefix should end in
  * `/`. As the prefix client in dskit.
  */
 export function withKeyPrefix<T>(client: KvClient<T>, prefix: string): KvClient<T> {

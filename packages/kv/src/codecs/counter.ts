@@ -6,7 +6,7 @@ import { checkSize, DEFAULT_MAX_VALUE_BYTES } from './protobuf.ts';
 
 const ID = 'counter';
 
-/** What one process has added to a counter and taken from it. Both numbers only grow. */
+/** One process's increments and decrements of a counter. Both only grow. */
 interface Share {
   readonly added: number;
   readonly taken: number;
@@ -32,7 +32,7 @@ export class CounterShares implements Mergeable<CounterShares> {
     return total;
   }
 
-  /** A copy in which the process `name` has added `amount`, or taken it if it is negative. */
+  /** A copy in which the process `name` has added `amount`, or subtracted it if it is negative. */
   add(name: string, amount: number): CounterShares {
     const { added, taken } = this.shares.get(name) ?? NOTHING;
     const share = amount > 0 ? { added: added + amount, taken } : { added, taken: taken - amount };
@@ -61,7 +61,7 @@ export class CounterShares implements Mergeable<CounterShares> {
     return [...this.shares.keys()];
   }
 
-  /** A share never goes, so there are no tombstones. */
+  /** Shares are never removed, so there are no tombstones. */
   removeTombstones(): {
     readonly value: CounterShares;
     readonly total: number;
@@ -91,7 +91,10 @@ export const counterCodec: Codec<CounterShares> = {
     for (const { added, taken } of shares.values()) {
       if (isCount(added) && isCount(taken)) continue;
       const most = Number.MAX_SAFE_INTEGER;
-      throw new CodecError(ID, `one process cannot add more than ${most}, or take more than that`);
+      throw new CodecError(
+        ID,
+        `one process cannot add more than ${most}, or subtract more than that`,
+      );
     }
   },
 };
@@ -100,7 +103,7 @@ function readShare(json: unknown): Share {
   const share: readonly unknown[] = Array.isArray(json) ? json : [];
   const [added, taken] = share;
   if (share.length === 2 && isCount(added) && isCount(taken)) return { added, taken };
-  throw new TypeError('a share is not a pair of whole numbers from 0');
+  throw new TypeError('a share is not a pair of non-negative integers');
 }
 
 function isCount(value: unknown): value is number {

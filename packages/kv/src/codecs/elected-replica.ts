@@ -21,7 +21,7 @@ export class ElectedReplica implements Mergeable<ElectedReplica> {
   /** The protobuf message as it was received, with any fields of newer versions. */
   readonly message: Uint8Array;
 
-  /** @throws {WireError} when the message is damaged */
+  /** @throws {WireError} when the message is malformed */
   constructor(message: Uint8Array) {
     this.message = new Uint8Array(message);
     const reader = new ProtobufReader(message);

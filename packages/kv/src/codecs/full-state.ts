@@ -18,7 +18,7 @@ export function joinPairs(pairs: readonly Uint8Array[]): Uint8Array {
 
 /** The pairs of a full state. */
 export interface SplitState {
-  /** Views of the state, not copies. If the state is damaged or too long, the pairs before that. K-10 */
+  /** Views of the state, not copies. If the state is malformed or too long, the pairs before that. K-10 */
   readonly pairs: readonly Uint8Array[];
   /** What is wrong with the state; `undefined` if it is whole. */
   readonly problem: string | undefined;

@@ -5,15 +5,16 @@ import { type JsonObject, parseJsonObject } from './json-object.ts';
 import type { Mergeable, MergeOutcome } from './mergeable.ts';
 import { checkSize, DEFAULT_MAX_VALUE_BYTES } from './protobuf.ts';
 
-/** One named value, or the mark that it was deleted. */
+/** One named value, or its tombstone. */
 export type LwwItem<T> =
   | { readonly type: 'value'; readonly value: T; readonly updatedUnixMs: number }
   | { readonly type: 'tombstone'; readonly updatedUnixMs: number };
 
 /**
- * A map of JSON values by name in which the last writer of each name wins: the simplest way to gossip your own data.
- * Immutable. Of two writers that have not heard of each other, the one with the later clock wins. In the same millisecond
- * the deletion wins, then the larger JSON text, so that all members agree.
+ * A last-write-wins map of JSON values: the simplest way to gossip your own data. Immutable.
+ *
+ * Of two concurrent writes, the one with the later timestamp wins. On a tie the deletion wins, then the greater JSON
+ * string, so that all members converge.
  */
 export class LwwMap<T> implements Mergeable<LwwMap<T>> {
   readonly items: ReadonlyMap<string, LwwItem<T>>;
@@ -35,7 +36,7 @@ export class LwwMap<T> implements Mergeable<LwwMap<T>> {
     );
   }
 
-  /** A copy with `value` under `name`. It replaces the present value even if that was written by a clock ahead of ours. */
+  /** A copy with `value` under `name`. It replaces the current value even if that was written by a clock ahead of ours. */
   set(name: string, value: T, nowUnixMs: number): LwwMap<T> {
     const updatedUnixMs = after(this.items.get(name), nowUnixMs);
     return new LwwMap(new Map(this.items).set(name, { type: 'value', value, updatedUnixMs }));
@@ -112,7 +113,7 @@ function supersedes<T>(theirs: LwwItem<T>, ours: LwwItem<T>): boolean {
   return ours.type === 'value' && JSON.stringify(theirs.value) > JSON.stringify(ours.value);
 }
 
-/** Checks one value: returns it, or throws when it is not a `T`. A zod schema fits. */
+/** Validates one value: returns it, or throws if it is not a `T`. A zod schema works. */
 export interface ValueSchema<T> {
   parse(value: unknown): T;
 }
@@ -128,8 +129,8 @@ const anyValue: ValueSchema<unknown> = { parse: (value) => value };
  * A codec for {@link LwwMap}s as plain JSON: `{"name": {"t": <Unix ms>, "v": <value>}}`, or `{"t": …, "d": true}` for a
  * deleted one.
  *
- * `schema` checks each value. If a program writes a value that it refuses, the write fails. If another member sends one,
- * only that item is left out. Without a schema any JSON is accepted.
+ * `schema` validates each value. If a program writes a value that it refuses, the write fails. If another member sends
+ * one, only that item is skipped. Without a schema any JSON is accepted.
  */
 export function jsonLww(id: string): Codec<LwwMap<unknown>>;
 export function jsonLww<T>(

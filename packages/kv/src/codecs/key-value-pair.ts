@@ -23,7 +23,7 @@ export function encodeKeyValuePair(pair: KeyValuePair): Uint8Array {
 
 /**
  * Reads a pair. Its `value` is a view of `bytes`, not a copy.
- * @throws {WireError} when the bytes are damaged, or the key or the codec is not UTF-8
+ * @throws {WireError} when the bytes are malformed, or the key or the codec is not UTF-8
  */
 export function decodeKeyValuePair(bytes: Uint8Array): KeyValuePair {
   const reader = new ProtobufReader(bytes);

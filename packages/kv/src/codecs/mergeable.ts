@@ -2,15 +2,14 @@
 export interface MergeOutcome<T> {
   /** The merged value. */
   readonly value: T;
-  /** The part of it that is new, which is sent to other members; `undefined` if nothing is new. */
+  /** The delta, which is gossiped to other members; `undefined` if nothing is new. */
   readonly change: T | undefined;
 }
 
 /**
- * A value that members can merge in any order and all end up with the same. Values never change: each method returns a
- * new value, which can share parts with the old one.
- *
- * With `localCas: false` a merge must be idempotent and commutative. `@ml/kv/laws` checks this for a new type.
+ * A state-based CRDT: members can merge values in any order and converge. Values are immutable: each method returns a new
+ * one, which may share structure with the old. With `localCas: false` a merge must be idempotent and commutative.
+ * `@ml/kv/laws` tests that for a new type.
  */
 export interface Mergeable<T> {
   /**
@@ -22,7 +21,10 @@ export interface Mergeable<T> {
     incoming: T,
     options: { readonly localCas: boolean; readonly nowUnixMs: number },
   ): MergeOutcome<T>;
-  /** Names of the items in this value; none if it is empty. A message replaces a waiting one that has no other items. */
+  /**
+   * Names of the items in this value; none if it is empty. A new broadcast invalidates a queued one that has no other
+   * items.
+   */
   mergeContent(): readonly string[];
   /** Removes tombstones older than `limitUnixMs`; `undefined` removes all. `total` says how many are left. */
   removeTombstones(limitUnixMs: number | undefined): {

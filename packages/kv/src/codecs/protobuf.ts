@@ -14,9 +14,9 @@ export function checkSize(codecId: string, bytes: Uint8Array, maxBytes: number):
 
 export interface ProtobufCodecOptions<T> {
   readonly id: string;
-  /** Writes a value as a protobuf message. */
+  /** Encodes a value as a protobuf message. */
   encode(value: T): Uint8Array;
-  /** Reads a value from a protobuf message. An error that it throws becomes the cause of a {@link CodecError}. */
+  /** Decodes a value from a protobuf message. An error that it throws becomes the cause of a {@link CodecError}. */
   decode(message: Uint8Array): T;
   /** Larger messages are refused, both when writing and when reading. Default 64 MiB. */
   readonly maxValueBytes?: number;

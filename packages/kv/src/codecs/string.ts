@@ -5,7 +5,7 @@ const ID = 'string';
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Text as plain UTF-8, for tests and the in-memory store. As `codec.String` in dskit. */
+/** Strings as plain UTF-8, for tests and the in-memory store. As `codec.String` in dskit. */
 export const stringCodec: Codec<string> = {
   id: ID,
   encode: (value) => encoder.encode(value),

@@ -92,7 +92,7 @@ export class KvDelegate implements Delegate, Disposable {
     return this.#options.store.fullState(isJoin ? this.#opaque?.pairs() : []);
   }
 
-  /** Merges a peer's full state. Of a damaged one, the pairs before the damage are merged. K-10 */
+  /** Merges a peer's full state. Of a malformed one, the pairs before the damage are merged. K-10 */
   mergeRemoteState(state: Uint8Array, isJoin: boolean, from: Sender): void {
     if (this.#closed) return;
     const { metrics } = this.#options;

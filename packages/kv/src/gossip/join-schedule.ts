@@ -42,7 +42,7 @@ export interface JoinScheduleOptions
 /**
  * When a member joins others:
  * 1. {@link atStart}: it contacts a few members, to start with their data.
- * 2. {@link inBackground}: it contacts all members, again and again until somebody answers.
+ * 2. {@link inBackground}: it contacts all members, repeatedly until somebody answers.
  * 3. After that it joins again from time to time, so that a cluster that was split becomes one again.
  */
 export class JoinSchedule {

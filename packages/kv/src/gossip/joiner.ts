@@ -210,7 +210,7 @@ export class Joiner {
     };
   }
 
-  /** Whether the address has a host name whose lookup has not ended when the signal fires. */
+  /** Whether the address has a host name whose lookup has not ended when the signal aborts. */
   async #isSilent(address: string, signal: AbortSignal): Promise<boolean> {
     try {
       const { host } = parseJoinAddress(address, 0);

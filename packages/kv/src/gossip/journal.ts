@@ -16,7 +16,7 @@ export interface JournalEntry {
   readonly subject: string;
   /** What happened, in one sentence. */
   readonly text: string;
-  /** Who did it or said so: a member, or the address of a client. Undefined if that is not known. */
+  /** Who caused or reported it: a member, or a client's address. Undefined if unknown. */
   readonly by?: string | undefined;
   /** Name of the ring, if it happened to an instance of one. */
   readonly ring?: string;
@@ -30,13 +30,13 @@ export interface JournalQuery {
   readonly sinceUnixMs?: number | undefined;
   /** Only entries up to this time. Default: all. */
   readonly untilUnixMs?: number | undefined;
-  /** How many at most. Default: all. */
+  /** The maximum number of entries. Default: all. */
   readonly limit?: number | undefined;
 }
 
 const MAX_ENTRIES = 2000;
 
-/** What happened lately, in memory. It keeps the newest 2000 entries. */
+/** Recent events, in memory. It keeps the newest 2000 entries. */
 export class Journal {
   readonly #entries: JournalEntry[] = [];
   #added = 0;

@@ -3,7 +3,7 @@ import type { Availability } from '../client/store-client.ts';
 import { KvClosedError } from '../errors.ts';
 
 /**
- * Where a store is in its life: `new` until it is started; `starting` while it contacts the first members; `running`;
+ * The lifecycle state of a store: `new` until it is started; `starting` while it contacts the first members; `running`;
  * `stopping` while it leaves; then `terminated`, or `failed` if it could not start or gave up joining. It never goes
  * back.
  */

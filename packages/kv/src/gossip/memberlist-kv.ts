@@ -45,7 +45,10 @@ const FLUSH_POLL_MS = 50;
 /** Time between two log lines about the same problem with a value or a queue. */
 const LOG_INTERVAL_MS = 60_000;
 
-/** A started store. @throws as {@link MemberlistKv.start} */
+/**
+ * Creates and starts a store.
+ * @throws as {@link MemberlistKv.start}
+ */
 export async function createMemberlistKv(options: MemberlistKvOptions): Promise<MemberlistKv> {
   const kv = new MemberlistKv(options);
   await kv.start();
@@ -53,23 +56,25 @@ export async function createMemberlistKv(options: MemberlistKvOptions): Promise<
 }
 
 /**
- * A store that is not started: nothing listens and nothing is sent. Its clients can be used already; they wait for
- * {@link MemberlistKv.start}. @throws {KvOptionsError} when the name is empty
+ * Creates a store without starting it: it neither listens nor sends. Its clients can already be used; they wait for
+ * {@link MemberlistKv.start}.
+ * @throws {KvOptionsError} when the name is empty
  */
 export function prepareMemberlistKv(options: MemberlistKvOptions): MemberlistKv {
   return new MemberlistKv(options);
 }
 
 /**
- * A key-value store that all members of a cluster share. Each has a copy in memory, and gossip makes the copies equal.
- * What a member wrote in the last second before a crash may be lost, and all is gone when the last member ends.
+ * An eventually consistent key-value store that all members of a cluster share. Each has a replica in memory, and gossip
+ * makes them converge. What a member wrote in the last second before a crash may be lost, and everything is lost when the
+ * last member stops.
  */
 export class MemberlistKv implements AsyncDisposable {
   /** Name of this member in the cluster, with its random suffix. */
   readonly name: string;
   /** Clock, timers, randomness and log of this member. */
   readonly runtime: Runtime;
-  /** What happened lately to members, keys and the instances of the rings that this program has joined. */
+  /** Recent events of members, keys, and the instances of the rings that this process has joined. */
   readonly journal: Journal = new Journal();
   readonly #options: AllKvOptions;
   /** Names the part of this process in counters. A process that starts again with the same name needs another. */
@@ -153,15 +158,15 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   /**
-   * This member for systems beside gossip, such as a ring: its name without the random suffix, so that it is the same
-   * after a restart, and the `host:port` at which other members reach it.
+   * This member's identity for systems other than gossip, such as a ring: its name without the random suffix, which
+   * survives a restart, and its advertised `host:port`.
    */
   get identity(): { readonly id: string; readonly addr: string } {
     const { name, transport } = this.#options;
     return { id: name, addr: formatAddress(transport.advertised) };
   }
 
-  /** Name of the cluster: members with another label are not heard. Empty: it has none. */
+  /** Name of the cluster: members with another label are ignored. Empty: it has none. */
   get label(): string {
     return this.#options.gossip.label;
   }
@@ -176,8 +181,8 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   /**
-   * The addresses that did not answer the last attempts to join, if there are members to join but this one knows none.
-   * Otherwise undefined. K-44
+   * The addresses that did not answer the last attempts to join, if this member has seeds but no peers. Otherwise
+   * undefined. K-44
    */
   get isolation(): readonly JoinFailure[] | undefined {
     return this.#isAlone && this.#joiner.configured ? this.#joiner.failures : undefined;
@@ -199,7 +204,7 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   /**
-   * A number under `key` that all members can change at the same time.
+   * A PN-counter under `key`, which all members can change concurrently.
    * @throws {CodecNotRegisteredError} when `counterCodec` is not among the codecs
    */
   counter(key: string): SharedCounter {
@@ -230,8 +235,8 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   /**
-   * Frees the memory of a key on this member only. Unlike a delete it does not spread, and watchers are not told: the key
-   * returns if another member still holds it.
+   * Frees the memory of a key on this member only. Unlike a delete it is not gossiped, and watchers are not notified: the
+   * key returns if another member still holds it.
    */
   forget(key: string): void {
     this.#store.forget(key);
@@ -247,8 +252,8 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   /**
-   * Listens, contacts a few members and copies their data. Then it goes on joining in the background. If nobody answers,
-   * the store works alone until somebody does. If this rejects, the store is closed.
+   * Listens, contacts a few members and copies their data. Joining continues in the background. If nobody answers, the
+   * store runs alone until somebody does. If this rejects, the store is closed.
    * @throws {FastJoinError} when nobody answers and `abortIfFastJoinFails` is set @throws {GossipConfigError}
    */
   async start(): Promise<void> {
@@ -260,7 +265,7 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   /**
-   * Waits until the background join has worked, and returns how many addresses answered; 0 if there is nobody to join.
+   * Waits until the background join has succeeded, and returns how many addresses answered; 0 if there is nobody to join.
    * @throws {ClusterJoinError} when the last attempt failed @throws {KvClosedError}
    */
   async joined(options: { readonly signal?: AbortSignal } = {}): Promise<number> {
@@ -275,15 +280,15 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   /**
-   * Leaves the cluster: waits until own changes are sent and other members know that this one leaves, each within its
-   * limit. Clients still work until {@link close}. Never rejects. A second call waits for the first.
+   * Leaves the cluster: waits until this member's changes and its leave are gossiped, each within its timeout. Clients
+   * keep working until {@link close}. Never rejects. A second call waits for the first.
    */
   leave(): Promise<void> {
     this.#leaving ??= this.#leave();
     return this.#leaving;
   }
 
-  /** Stops at once. Without {@link leave} this looks like a crash to the others. A second call waits for the first. */
+  /** Stops immediately. Without {@link leave} this looks like a crash to the others. A second call waits for the first. */
   close(): Promise<void> {
     this.#closing ??= this.#close({ type: 'terminated' });
     return this.#closing;

@@ -14,7 +14,7 @@ import type { AnyMergeable } from '../codecs/mergeable.ts';
 import { KvOptionsError } from '../errors.ts';
 import type { PropagationTrackerSettings } from './propagation-tracker.ts';
 
-/** How a gossiped store behaves. Everything has a default. Times are in milliseconds. */
+/** The settings of a gossiped store. All have defaults. Times are in milliseconds. */
 export interface MemberlistKvSettings {
   /**
    * Adds a random suffix to the name, so that a restarted process counts as a new member. Default true.
@@ -26,11 +26,11 @@ export interface MemberlistKvSettings {
    * hold several with commas. Default: none, then the store works alone. As -memberlist.join in dskit.
    */
   readonly join: readonly string[];
-  /** Shortest wait between two attempts to join. Default 1 s. As -memberlist.min-join-backoff in dskit. */
+  /** Minimum backoff between two attempts to join. Default 1 s. As -memberlist.min-join-backoff in dskit. */
   readonly minJoinBackoffMs: number;
-  /** Longest wait between two attempts to join. Default 1 minute. As -memberlist.max-join-backoff in dskit. */
+  /** Maximum backoff between two attempts to join. Default 1 minute. As -memberlist.max-join-backoff in dskit. */
   readonly maxJoinBackoffMs: number;
-  /** Attempts to join; 0 never gives up. Default 10. As -memberlist.max-join-retries in dskit. */
+  /** Attempts to join; 0 retries forever. Default 10. As -memberlist.max-join-retries in dskit. */
   readonly maxJoinRetries: number;
   /** Fail the start when no member answers. Default false. As -memberlist.abort-if-fast-join-fails in dskit. */
   readonly abortIfFastJoinFails: boolean;
@@ -41,60 +41,62 @@ export interface MemberlistKvSettings {
   readonly fastJoinMinNodes?: number;
   /** Stop the store when the last attempt to join fails. Default false. As -memberlist.abort-if-join-fails in dskit. */
   readonly abortIfJoinFails: boolean;
-  /** Time between two joins of everybody in `join`; 0: never. Default 0. As -memberlist.rejoin-interval in dskit. */
+  /** Time between rejoins of all addresses in `join`; 0: never. Default 0. As -memberlist.rejoin-interval in dskit. */
   readonly rejoinIntervalMs: number;
   /** Replaces `join` for both kinds of rejoin. Default: none, `join` is used. As -memberlist.rejoin-seed-nodes in dskit. K-64 */
   readonly rejoinSeeds?: readonly string[];
   /**
-   * Time between two joins of those in `join` that are not members now, so that a member that was partitioned finds its
-   * cluster again; 0: never. Default 0. dskit has nothing like it. K-38
+   * Time between attempts to rejoin the addresses in `join` that are not members, which heals a long partition; 0: never.
+   * Default 0. dskit has no equivalent. K-38
    */
   readonly rejoinMissingIntervalMs: number;
   /**
-   * How long a value remembers removed items, so that no member brings them back; 0: for ever. Default 5 minutes.
-   * As -memberlist.left-ingesters-timeout in dskit.
+   * How long a value keeps the tombstones of removed items, so that no member resurrects them; 0: forever. Default 5
+   * minutes. As -memberlist.left-ingesters-timeout in dskit.
    */
   readonly tombstoneTimeoutMs: number;
   /**
-   * How long the store remembers deleted keys, so that no member brings them back; 0: for ever. Default 30 s.
-   * As -memberlist.obsolete-entries-timeout in dskit.
+   * How long the store keeps the tombstones of deleted keys, so that no member resurrects them; 0: forever. Default 30
+   * s. As -memberlist.obsolete-entries-timeout in dskit.
    */
   readonly deletedKeyTimeoutMs: number;
-  /** Tells watchers of changed keys at most this often; 0: at once. Default 0. As -memberlist.notify-interval in dskit. */
+  /**
+   * Notifies watchers of changed keys at most this often; 0: at once. Default 0. As -memberlist.notify-interval in dskit.
+   */
   readonly notifyIntervalMs: number;
-  /** Changes that one `watchPrefix` keeps for its reader; more are dropped and counted. Default 128. */
+  /** Changes that one `watchPrefix` buffers for its reader; more are dropped and counted. Default 128. */
   readonly watchPrefixBufferSize: number;
-  /** How long leaving waits until own changes are sent; 0: without limit. Default 10 s. */
+  /** How long leaving waits for this member's changes to be gossiped; 0: without limit. Default 10 s. */
   readonly flushTimeoutMs: number;
   /**
-   * How long leaving waits until the others know of it; 0: without limit. Default 20 s. As -memberlist.leave-timeout in
+   * How long leaving waits for the leave to be gossiped; 0: without limit. Default 20 s. As -memberlist.leave-timeout in
    * dskit.
    */
   readonly leaveTimeoutMs: number;
   /** Bytes of messages to keep for the status page, for each direction; 0: none. Default 0. */
   readonly historyBytes: number;
   /**
-   * Keys that the store holds. When it is full, keys of members over their budget make room for new ones; if there are
-   * none, new keys are refused. Keys that a program here writes or watches are never evicted. Default 10 000.
+   * The maximum number of keys. When it is full, keys of members over their budget are evicted; if there are none, new
+   * keys are refused. Keys that a program here writes or watches are never evicted. Default 10 000.
    */
   readonly maxKeys: number;
-  /** The same for the bytes of all values, as they are sent. Default 16 MiB: peers refuse full states above 20 MiB. */
+  /** The same for the encoded size of all values. Default 16 MiB: peers refuse full states above 20 MiB. */
   readonly maxBytes: number;
   /** How much of the store one IP address may fill before its keys can be evicted, in percent. Default 1. */
   readonly maxSenderPercent: number;
   /**
-   * Received messages that may wait for a later turn of the event loop; more are merged at once. Default 1024. As
+   * Received messages that may be queued for a later turn of the event loop; more are merged at once. Default 1024. As
    * -memberlist.received-messages-queue-size in dskit. K-16
    */
   readonly receivedQueueSize?: number;
   /**
-   * Received messages that may wait for one key; more are dropped if merging cannot keep up. Default 1024. As
+   * Received messages that may be queued for one key; more are dropped if merging cannot keep up. Default 1024. As
    * -memberlist.processed-messages-queue-size in dskit. K-16
    */
   readonly perKeyQueueSize?: number;
-  /** First wait after a CAS conflict; 0: none. Default 0. As -memberlist.cas-retry-min-backoff in dskit. K-32 */
+  /** Initial backoff after a CAS conflict; 0: none. Default 0. As -memberlist.cas-retry-min-backoff in dskit. K-32 */
   readonly casMinBackoffMs?: number;
-  /** Longest wait after a CAS conflict. Default 10 s. As -memberlist.cas-retry-max-backoff in dskit. */
+  /** Maximum backoff after a CAS conflict. Default 10 s. As -memberlist.cas-retry-max-backoff in dskit. */
   readonly casMaxBackoffMs?: number;
   /** Publishes beacons and measures how long gossip takes. Default false. Others' beacons are relayed either way. K-61 */
   readonly propagationTracker?: PropagationTrackerSettings | false;
@@ -136,7 +138,7 @@ export const memberlistKvDefaults: Required<MemberlistKvSettings> = {
   handOverUnknownCodecs: false,
 };
 
-/** What happened to the members of a store: the events of gossip, and this one. */
+/** The events of a store's members: those of gossip, and this one. */
 export type KvEvent =
   | MemberEvent
   /** Addresses to join that were not members were joined again, and `reached` of them answered. */
@@ -146,44 +148,44 @@ export type KvEvent =
       readonly reached: number;
     };
 
-/** What a gossiped store is made of, and the settings that differ from their defaults. */
+/** The dependencies of a gossiped store, and the settings that differ from their defaults. */
 export interface MemberlistKvOptions extends Partial<MemberlistKvSettings> {
   /** Name of this member, unique in the cluster. */
   readonly name: string;
-  /** Codecs of all values that this member stores and passes on. Of two with one id the later one counts. */
+  /** Codecs of all values that this member stores and relays. Of two with one id the later one wins. */
   readonly codecs: readonly Codec<AnyMergeable>[];
   readonly runtime: Runtime;
-  /** Belongs to the store from now on, and is closed with it. */
+  /** Owned by the store from now on, which closes it. */
   readonly transport: Transport;
   /** Looks up the entries of `join` that have a discovery prefix. */
   readonly dns: Pick<DnsProvider, 'resolve'>;
-  /** Looks up the addresses of a host name, for the other entries of `join`. */
+  /** Resolves the addresses of a host name, for the other entries of `join`. */
   readonly resolveHost: (
     host: string,
     options: { readonly signal?: AbortSignal },
   ) => Promise<readonly string[]>;
   /**
-   * Called at once with each event, in order. It must not change anything. For simulators and journals; other programs
-   * read `memberlist.events()`.
+   * Called synchronously with each event, in order. It must not have side effects on the member. For simulators and
+   * journals; other programs read `memberlist.events()`.
    */
   readonly onEvent?: (event: KvEvent) => void;
   /**
-   * What this member says about itself, at most 512 bytes. Others see it as `Member.meta`. Asked for at the start and by
+   * This member's metadata, at most 512 bytes. Others see it as `Member.meta`. Called at startup and by
    * `Memberlist.updateMeta`. Default: nothing, as in dskit. K-60
    */
   readonly meta?: () => Uint8Array;
-  /** Is told the round trip of each ping that was answered. Default: nobody is told. */
+  /** Receives the round-trip time of each answered ping. Default: none. */
   readonly ping?: PingDelegate;
   /**
-   * Whether the start is over as soon as this member knows another one; it contacts the rest in the background. Others send
-   * it requests from the first contact on, and addresses that do not answer take 2 seconds each. Default false, as in dskit.
+   * Whether `start` resolves as soon as this member knows one peer, and contacts the rest in the background. Peers send
+   * it requests from the first contact on, and each unresponsive address takes 2 seconds. Default false, as in dskit.
    */
   readonly startAfterFirstAnswer?: boolean;
-  /** Default: nothing is measured. */
+  /** Default: no metrics. */
   readonly metrics?: Registerer;
-  /** Settings of the gossip protocol that differ from `gossipPresets.dskit`. Members of one cluster expect the same. */
+  /** Settings of the gossip protocol that differ from `gossipPresets.dskit`. Use the same on all members. */
   readonly gossip?: Partial<GossipConfig>;
-  /** Shared between members in one process to keep the data about each member once. Default: one of its own. */
+  /** Shared between members in one process to intern the data about each member. Default: one of its own. */
   readonly pool?: MemberPool;
 }
 

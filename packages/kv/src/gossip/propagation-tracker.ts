@@ -72,7 +72,7 @@ export class PropagationTracker {
     });
   }
 
-  /** Publishes and measures until the signal fires. Never rejects. */
+  /** Publishes and measures until the signal aborts. Never rejects. */
   async run(signal: AbortSignal): Promise<void> {
     const { client, runtime, beaconIntervalMs } = this.#options;
     if (signal.aborted) return;

@@ -8,7 +8,7 @@ import type { KvState } from './life.ts';
 /** One key, without its value. */
 export interface KvKeyStatus {
   readonly key: string;
-  /** How often the key was written on this member, from 1. */
+  /** How many times the key was written on this member, from 1. */
   readonly version: number;
   readonly codecId: string;
   readonly deleted: boolean;
@@ -30,11 +30,11 @@ export interface KvStatus {
   readonly healthScore: number;
   /** Members that are alive or suspect, by name. */
   readonly members: readonly Member[];
-  /** Whether there are members to join, but this one knows none. */
+  /** Whether this member has seeds but no peers. */
   readonly isolated: boolean;
   /** By key. */
   readonly store: readonly KvKeyStatus[];
-  /** Messages that wait to be gossiped. */
+  /** Messages queued for gossip. */
   readonly queued: { readonly local: number; readonly gossip: number; readonly bytes: number };
   /** Limit for each of the two lists below; 0: no messages are kept. */
   readonly messageHistoryBufferBytes: number;

@@ -81,7 +81,7 @@ export interface MemberlistKvLimits {
   readonly casNoChangeWaitMs: number;
 }
 
-/** The parts of a gossiped store, and the settings that differ from their defaults. */
+/** The dependencies of a gossiped store, and the settings that differ from their defaults. */
 export interface MemberlistKvOptions extends settings.MemberlistKvOptions {
   /** @deprecated Spread the result of `memberlistKvOptions` of `@ml/kv/config`. */
   readonly config?: MemberlistKvConfig;
@@ -124,7 +124,7 @@ const LIMITS: OptionNames<MemberlistKvLimits> = {
 /** @deprecated Pass the settings as options of their own, without `config`. */
 export function createMemberlistKv(options: OldOptions): Promise<OldKv>;
 /**
- * Starts a gossiped store, and contacts a few members. Joining goes on in the background.
+ * Starts a gossiped store, and contacts a few members. Joining continues in the background.
  * @throws {KvOptionsError | FastJoinError | GossipConfigError}
  */
 export function createMemberlistKv(options: MemberlistKvOptions): Promise<current.MemberlistKv>;

@@ -55,7 +55,7 @@ export class Budgets {
   /**
    * Whether there is room for a new key; if so, it is counted. If the store is full, keys of senders over their budget are
    * evicted for it. Large values of peers and values in full states evict nothing: otherwise members would exchange the
-   * keys of a flood for ever.
+   * keys of a flood forever.
    * @param from who sent it; `undefined`: a program of this member writes
    */
   admit(

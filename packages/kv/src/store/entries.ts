@@ -1,13 +1,13 @@
 import type { AnyMergeable } from '../codecs/mergeable.ts';
 
-/** What the store holds under one key. It never changes: a write makes a new entry. */
+/** What the store holds under one key. Immutable: a write creates a new entry. */
 export interface Entry {
   /** The whole value, tombstones included. */
   readonly value: AnyMergeable;
   /** 1 for a new key, and one more with each accepted write. Other members have versions of their own. K-15 */
   readonly version: number;
   readonly codecId: string;
-  /** Marked as deleted. Members go on exchanging the value with this mark until the key is purged. K-11 */
+  /** Whether the key is a tombstone. Members keep exchanging it until it is purged. K-11 */
   readonly deleted: boolean;
   /** When the key was deleted, by the clock of the member that deleted it; `undefined` if it is not deleted. */
   readonly updateUnixMs: number | undefined;
@@ -46,9 +46,9 @@ export type WriteResult =
 export interface EntriesOptions {
   /** The monotonic clock. It times deleted keys, so that a step of the wall clock neither blocks nor frees one. */
   readonly now: () => number;
-  /** How long tombstones in values live; 0: for ever. */
+  /** How long tombstones in values live; 0: forever. */
   readonly tombstoneTimeoutMs: number;
-  /** How long a deleted key is remembered at least; 0: for ever. */
+  /** How long a deleted key is remembered at least; 0: forever. */
   readonly deletedKeyTimeoutMs: number;
   /** Called after each merge with the tombstones that are left in the value, and those that were too old to keep. */
   readonly onTombstones?: (key: string, left: number, removed: number) => void;
@@ -228,7 +228,7 @@ export class Entries {
       return UNCHANGED;
     }
     if (newlyDeleted) {
-      // A deletion by a clock ahead of ours counts from now, so that no peer can keep a key for ever. // K-14
+      // A deletion by a clock ahead of ours counts from now, so that no peer can keep a key forever. // K-14
       const ageMs = Math.max(0, nowUnixMs - (deletion.updateUnixMs ?? nowUnixMs));
       row.deletedAt = this.#options.now() - ageMs;
     }

@@ -8,7 +8,7 @@ export const MAX_KEY_BYTES = 4096;
 export function checkKey(key: string): void {
   if (key === '') throw new InvalidKeyError(key, 'is empty; use at least one character');
   if (!key.isWellFormed()) {
-    throw new InvalidKeyError(key, 'has no UTF-8 form, because it holds half a surrogate pair');
+    throw new InvalidKeyError(key, 'has no UTF-8 form, because it holds a lone surrogate');
   }
   const length = utf8Length(key);
   if (length > MAX_KEY_BYTES) {

@@ -370,7 +370,7 @@ export class KvStore {
     });
   }
 
-  /** Keys beyond `maxKeys` share one series, because the series of a counter stay for ever. K-28 */
+  /** Keys beyond `maxKeys` share one series, because the series of a counter stay forever. K-28 */
   #countTombstones(key: string, left: number, removed: number): void {
     const { metrics, maxKeys } = this.#options;
     metrics.tombstones.labels({ key }).set(left);

@@ -1,4 +1,4 @@
-/** Is told that a key may have a new value. It must only note that, and read the value later. */
+/** Notified that a key may have a new value. It must only record that, and read the value later. */
 export interface Watcher {
   changed(key: string): void;
 }

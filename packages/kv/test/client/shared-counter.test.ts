@@ -54,7 +54,7 @@ test('a counter can be watched', async () => {
 test('only whole numbers can be added', async () => {
   cluster = new TestCluster();
   const node = await cluster.start({ codecs });
-  await expect(node.kv.counter('visits').add(0.5)).rejects.toThrow('whole number');
+  await expect(node.kv.counter('visits').add(0.5)).rejects.toThrow('not an integer');
 });
 
 test('a counter refuses more than all members can read, and keeps its value', async () => {

@@ -20,7 +20,7 @@ test('a mistake in the options is named, with the option that was meant', async 
   await expect(join({ maxKey: 1 })).rejects.toThrow(
     'unknown option "maxKey", did you mean "maxKeys"',
   );
-  await expect(join({ join: [undefined] })).rejects.toThrow('joinKv: join needs texts');
+  await expect(join({ join: [undefined] })).rejects.toThrow('joinKv: join needs strings');
   await expect(join({ join: 'http://a:7946' })).rejects.toThrow('it is a URL');
   await expect(join({ host: 'localhost' })).rejects.toThrow('joinKv: host is "localhost"');
 });

@@ -175,7 +175,7 @@ export interface PartitionLifecycler extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-/** Registers an owner of a partition. @deprecated Use `joinRing` to share out keys. `@ml/ring/partition` only reads. */
+/** Registers an owner of a partition. @deprecated Use `joinRing` to distribute keys. `@ml/ring/partition` only reads. */
 export async function createPartitionLifecycler(
   options: PartitionLifecyclerOptions,
 ): Promise<PartitionLifecycler> {
@@ -263,7 +263,7 @@ function checkOptions(options: PartitionLifecyclerOptions): void {
   if (key === '') refuse('the key is empty');
   if (instanceId === '') refuse('the instance id is empty');
   if (!hasTokens(partitionId))
-    refuse(`partition ${partitionId} is not a whole number from 0 to ${MAX_SPREAD_NUMBER}`);
+    refuse(`partition ${partitionId} is not an integer from 0 to ${MAX_SPREAD_NUMBER}`);
   if (pollingIntervalMs !== undefined && !(pollingIntervalMs > 0))
     refuse(`a polling interval of ${pollingIntervalMs} ms; it must be above 0`);
 }

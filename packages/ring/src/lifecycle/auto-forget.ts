@@ -9,20 +9,20 @@ const DEFAULT_TIMEOUTS = 10;
 const DEFAULT_MAX_SHARE = 1 / 3;
 
 export interface AutoForgetOptions {
-  /** The own instance, which is never forgotten. */
+  /** This instance, which is never forgotten. */
   readonly instanceId: string;
   /** After this time without a heartbeat an instance is not healthy, in milliseconds; above 0. */
   readonly heartbeatTimeoutMs: number;
   /** An instance is forgotten after this many timeouts without a heartbeat; at least 1. Default 10. */
   readonly timeouts?: number;
-  /** Nobody is forgotten while fewer instances than this are healthy and ACTIVE. */
+  /** No instance is forgotten while fewer than this many are healthy and ACTIVE. */
   readonly replicationFactor: number;
   /**
-   * Nobody is forgotten while more than this share of the ring would go at once: it is more likely that our own network
-   * is at fault. One instance may always go. 1: no such limit. Default 1/3.
+   * No instance is forgotten while more than this fraction of the ring would be removed together, since a local network
+   * fault is then the likelier cause. One instance may always be removed. 1: no limit. Default 1/3.
    */
   readonly maxShare?: number;
-  /** Whether to forget nobody and only record who would be forgotten. Default false. */
+  /** Only record which instances would be forgotten. Default false. */
   readonly dryRun?: boolean;
   readonly runtime: Pick<Runtime, 'clock' | 'log'>;
 }
@@ -46,13 +46,13 @@ export type AutoForgetEvent =
       readonly instances: readonly InstanceDesc[];
     };
 
-/** Decides who is taken out of a ring. A basic lifecycler asks it with each heartbeat. */
+/** Decides which instances to remove from a ring. A basic lifecycler calls it with each heartbeat. */
 export interface AutoForget {
   /** The ring without the instances that are forgotten now. */
   forget(ring: RingDesc, nowUnixMs: number): RingDesc;
 }
 
-/** An {@link AutoForget} that remembers what it did. */
+/** An {@link AutoForget} that records its decisions. */
 export interface RecordedAutoForget extends AutoForget {
   /** The latest 100 decisions, oldest first. A decision that is repeated is recorded once. */
   readonly events: readonly AutoForgetEvent[];
@@ -60,9 +60,9 @@ export interface RecordedAutoForget extends AutoForget {
 
 /**
  * Forgets instances whose heartbeat has not changed for many heartbeat timeouts. It counts from when it saw the last
- * heartbeat, so a wrong clock makes no live instance look silent. Unlike dskit's auto-forget it also holds back when
- * too few healthy instances would be left. Every member of a ring may run it. R-77
- * @throws {RingOptionsError} when the options make no sense
+ * heartbeat, so clock skew cannot make a live instance look dead. Unlike dskit's auto-forget it also holds back when too
+ * few healthy instances would be left. Every member of a ring may run it. R-77
+ * @throws {RingOptionsError} when the options are invalid
  */
 export function createAutoForget(options: AutoForgetOptions): RecordedAutoForget {
   warnUnknownOptions(
@@ -127,12 +127,12 @@ function checkOptions(options: AutoForgetOptions): void {
   }
   if (!(Number.isInteger(replicationFactor) && replicationFactor > 0)) {
     throw new RingOptionsError(
-      `auto-forget with replication factor ${replicationFactor}; it must be a whole number above 0`,
+      `auto-forget with replication factor ${replicationFactor}; it must be a positive integer`,
     );
   }
   if (!(maxShare > 0 && maxShare <= 1)) {
     throw new RingOptionsError(
-      `auto-forget of a share of ${maxShare}; it must be above 0 and at most 1`,
+      `auto-forget of a fraction of ${maxShare}; it must be above 0 and at most 1`,
     );
   }
 }

@@ -21,14 +21,14 @@ export interface BasicLifecyclerOptions extends InstanceOptions {
   readonly config: BasicLifecyclerConfig;
   /** The state to register in. Default: ACTIVE. */
   readonly state?: KnownInstanceState;
-  /** Takes silent instances out of the ring with each heartbeat. Default: none is. */
+  /** Removes silent instances from the ring with each heartbeat. Default: none are removed. */
   readonly autoForget?: AutoForget | undefined;
 }
 
 /**
  * Registers the instance and resolves when it has kept its tokens for the observe period. This lifecycler never changes
- * the state by itself, allows every change of it, and takes over what others write into its entry. As
- * `ring.BasicLifecycler` in dskit; options stand in for its delegates. R-49
+ * the state by itself, allows any transition, and adopts what others write into its entry. As `ring.BasicLifecycler` in
+ * dskit; options stand in for its delegates. R-49
  * @throws {RingOptionsError | JoinRingError}
  */
 export async function createBasicLifecycler(options: BasicLifecyclerOptions): Promise<Lifecycler> {

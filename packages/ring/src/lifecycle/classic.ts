@@ -31,8 +31,8 @@ export interface ClassicLifecyclerOptions extends InstanceOptions {
 }
 
 /**
- * A lifecycler that leads its instance from PENDING through JOINING to ACTIVE, in the background, and that knows when the
- * ring is ready for work. It undoes what others write into its entry. As `ring.Lifecycler` in dskit.
+ * A lifecycler that moves its instance from PENDING through JOINING to ACTIVE in the background, and reports when the
+ * ring is ready. It reverts what others write into its entry. As `ring.Lifecycler` in dskit.
  */
 export interface ClassicLifecycler extends Lifecycler {
   /**
@@ -43,7 +43,7 @@ export interface ClassicLifecycler extends Lifecycler {
 }
 
 /**
- * Registers the instance and resolves when its entry is in the ring. Taking tokens goes on in the background.
+ * Registers the instance and resolves when its entry is in the ring. Taking tokens continues in the background.
  * @throws {RingOptionsError | JoinRingError}
  */
 export async function createClassicLifecycler(

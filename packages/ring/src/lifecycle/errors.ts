@@ -1,7 +1,7 @@
 import { MlError } from '@ml/runtime';
 import type { InstanceState } from '../model/instance-state.ts';
 
-/** An instance cannot change from its state to the one that was asked for. Nothing was changed. */
+/** The requested state transition is not allowed. Nothing was changed. */
 export class StateTransitionError extends MlError<'ML_RING_STATE_TRANSITION'> {
   constructor(from: InstanceState, to: InstanceState) {
     super(
@@ -18,7 +18,7 @@ export class LifecyclerClosedError extends MlError<'ML_RING_LIFECYCLER_CLOSED'> 
   }
 }
 
-/** The instance could not be registered; `cause` says why. The ring may hold its entry all the same. */
+/** The instance could not be registered; `cause` says why. The ring may contain its entry anyway. */
 export class JoinRingError extends MlError<'ML_RING_JOIN'> {
   constructor(ring: string, options: ErrorOptions) {
     super('ML_RING_JOIN', `could not join the ring ${JSON.stringify(ring)}`, options);
@@ -37,7 +37,7 @@ export type NotReadyReason =
   | 'ring-without-tokens'
   | 'waiting';
 
-/** The instance or its ring is not ready for work. The message says what is missing. Normal after a start. */
+/** The instance or its ring is not ready for work. The message says what is missing. Expected after a start. */
 export class NotReadyError extends MlError<'ML_RING_NOT_READY'> {
   readonly reason: NotReadyReason;
 
@@ -47,7 +47,7 @@ export class NotReadyError extends MlError<'ML_RING_NOT_READY'> {
   }
 }
 
-/** Another instance must take its tokens first. Normal while instances start together. */
+/** Another instance must take its tokens first. Expected while instances start together. */
 export class CannotJoinError extends MlError<'ML_RING_CANNOT_JOIN'> {
   constructor(problem: string) {
     super('ML_RING_CANNOT_JOIN', problem);

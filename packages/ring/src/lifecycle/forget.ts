@@ -4,7 +4,7 @@ import type { RingDesc } from '../model/desc.ts';
 import { nearestIds } from '../model/nearest.ts';
 
 /**
- * Takes an instance out of the ring for all members. If it is alive, it comes back with its next heartbeat.
+ * Removes an instance from the ring for all members. If it is alive, it returns with its next heartbeat.
  * @throws {UnknownInstanceError} when the ring does not hold it. R-62
  */
 export async function forgetInstance(

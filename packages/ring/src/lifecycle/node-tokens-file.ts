@@ -7,8 +7,8 @@ import { formatTokens, parseTokens, type TokensStore } from './tokens-store.ts';
 const MAX_FILE_BYTES = 64 * 1024 * 1024;
 
 /**
- * Keeps tokens in a file, in dskit's format. The file is written as `<path>.tmp` and then renamed, so that a crash cannot
- * damage it. R-19
+ * Persists tokens in a file, in dskit's format. The file is written as `<path>.tmp` and then renamed, so that a crash
+ * cannot corrupt it. R-19
  * @throws {TokensStoreError} when the path is empty
  */
 export function tokensFile(path: string): TokensStore {

@@ -20,8 +20,8 @@ const REPORTED_AHEAD_S = 60;
 export type WriteKind = 'change' | 'heartbeat';
 
 /**
- * Decides what to write: the own entry and, if other entries change too, the ring. Runs inside a CAS, perhaps several
- * times, so it must have no side effects.
+ * Decides what to write: this instance's entry and, if other entries change too, the ring. Runs inside a CAS, perhaps
+ * several times, so it must have no side effects.
  */
 export type MakeChange = (
   entry: InstanceDesc,
@@ -53,7 +53,7 @@ export class OwnEntry {
   /** The last task of {@link inTurn}. */
   #lastTask: Promise<unknown> = Promise.resolve();
   #heartbeatTimer: Timer | undefined;
-  /** The heartbeat that is under way. */
+  /** The heartbeat that is in progress. */
   #heartbeat: Promise<void> | undefined;
 
   /** @throws {RingOptionsError} when an instance cannot register like this */
@@ -86,8 +86,8 @@ export class OwnEntry {
   }
 
   /**
-   * Changes the own entry in one CAS. `make` gets the entry as the ring holds it, or the one to put back if it is missing
-   * there. If an active instance has lost tokens, that entry has new ones in their place. R-46
+   * Changes this instance's entry in one CAS. `make` gets the entry as the ring holds it, or the one to put back if it is
+   * missing there. If an active instance has lost tokens, that entry has new ones in their place. R-46
    */
   async write(
     kind: WriteKind,
@@ -199,7 +199,7 @@ export class OwnEntry {
     );
   }
 
-  /** Calls `beat`, in turn, once a period, unless the last call is still under way. 0: never. A failure is logged. */
+  /** Calls `beat`, in turn, once a period, unless the last call is still in progress. 0: never. A failure is logged. */
   startHeartbeats(periodMs: number, beat: () => Promise<void>): void {
     const { runtime } = this.#options;
     if (periodMs === 0) return;
@@ -335,6 +335,6 @@ function checkOptions({ name, identity }: InstanceOptions, numTokens: number): v
   if (identity.id === '') throw fault('the instance id is empty');
   if (identity.addr === '') throw fault('the address of the instance is empty');
   if (!(Number.isInteger(numTokens) && numTokens >= 0)) {
-    throw fault(`${numTokens} tokens is not a whole number from 0`);
+    throw fault(`${numTokens} tokens is not a non-negative integer`);
   }
 }

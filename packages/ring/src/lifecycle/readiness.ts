@@ -52,7 +52,7 @@ export class Readiness {
 }
 
 /**
- * Whether the ring is healthy, or the own instance alone if the configuration says so. Checks in the order of
+ * Whether the ring is healthy, or this instance alone if the configuration says so. Checks in the order of
  * `CheckReady` of dskit's Lifecycler. R-43
  * @throws {NotReadyError} the first thing that is missing
  */

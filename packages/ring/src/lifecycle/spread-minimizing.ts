@@ -7,7 +7,7 @@ import { CannotJoinError } from './errors.ts';
 import { MAX_SPREAD_NUMBER, spreadTokens } from './spread-tokens.ts';
 import type { TokenGenerator } from './token-generator.ts';
 
-/** The most zones that there are tokens for. */
+/** The maximum number of zones for spread-minimizing tokens. */
 export const MAX_SPREAD_ZONES = 8;
 
 export interface SpreadMinimizingOptions {
@@ -82,7 +82,7 @@ function parseInstanceId(id: string): { readonly prefix: string; readonly number
   const number = Number(digits);
   if (number > MAX_SPREAD_NUMBER) {
     throw new RingOptionsError(
-      `instance number ${digits} of ${JSON.stringify(id)} is above ${MAX_SPREAD_NUMBER}, the most for spread-minimizing tokens`,
+      `instance number ${digits} of ${JSON.stringify(id)} is above ${MAX_SPREAD_NUMBER}, the maximum for spread-minimizing tokens`,
     );
   }
   return { prefix, number };

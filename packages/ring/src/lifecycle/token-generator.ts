@@ -12,7 +12,7 @@ export interface TokenGenerator {
   checkCanJoin(ring: RingDesc): void;
 }
 
-/** Tokens that instances hold. */
+/** Tokens that instances already hold. */
 export interface TakenTokens {
   has(token: number): boolean;
 }

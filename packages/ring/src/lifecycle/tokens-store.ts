@@ -2,7 +2,7 @@ import { isRecord } from '@ml/runtime';
 import { isUint32, Tokens } from '../model/tokens.ts';
 import { TokensStoreError } from './errors.ts';
 
-/** Keeps the tokens of an instance over restarts, in a file for example. */
+/** Persists an instance's tokens across restarts, in a file for example. */
 export interface TokensStore {
   /**
    * Returns the stored tokens; `undefined` when there are none.
@@ -15,7 +15,7 @@ export interface TokensStore {
   delete(): Promise<void>;
 }
 
-/** Keeps tokens in memory, as the text of a tokens file. For tests and simulations. */
+/** Keeps tokens in memory, in the format of a tokens file. For tests and simulations. */
 export function memoryTokensStore(
   text?: string,
 ): TokensStore & { readonly text: string | undefined } {
@@ -34,14 +34,14 @@ export function memoryTokensStore(
   };
 }
 
-/** The text of a tokens file: `{"tokens":[1,5]}`. As dskit writes it. R-19 */
+/** Serialises tokens as dskit does: `{"tokens":[1,5]}`. R-19 */
 export function formatTokens(tokens: Tokens): string {
   return JSON.stringify({ tokens: Array.from(tokens) });
 }
 
 /**
- * Reads the text of a tokens file, as tolerantly as dskit does. R-19
- * @throws {TokensStoreError} when it is not such a string
+ * Parses a tokens file, as leniently as dskit does. R-19
+ * @throws {TokensStoreError} when it is malformed
  */
 export function parseTokens(text: string): Tokens {
   let parsed: unknown;
@@ -62,7 +62,7 @@ export function parseTokens(text: string): Tokens {
     list.map((token: unknown) => {
       if (isUint32(token)) return token;
       throw new TokensStoreError(
-        `token ${JSON.stringify(token)} is not a whole number from 0 to 4294967295`,
+        `token ${JSON.stringify(token)} is not an integer from 0 to 4294967295`,
       );
     }),
   );

@@ -7,7 +7,7 @@ import type { KnownInstanceState } from '../model/instance-state.ts';
 import type { TokenGenerator } from './token-generator.ts';
 import type { TokensStore } from './tokens-store.ts';
 
-/** Who an instance is. */
+/** The identity of an instance. */
 export interface InstanceIdentity {
   /** Unique in the ring. */
   readonly id: string;
@@ -15,7 +15,7 @@ export interface InstanceIdentity {
   readonly addr: string;
   /** Availability zone; empty: none. */
   readonly zone: string;
-  /** Versions of what runs here, component number to version number. Members with an older schema drop them. */
+  /** Version numbers by component number. Members with an older schema drop them. */
   readonly versions?: ReadonlyMap<bigint, bigint>;
 }
 
@@ -25,9 +25,9 @@ export interface BasicLifecyclerConfig {
   readonly numTokens: number;
   /** Time between heartbeats in milliseconds; 0: none. */
   readonly heartbeatPeriodMs: number;
-  /** How long the instance must keep all its new tokens before it goes on, in milliseconds; 0: no time. */
+  /** How long the instance must keep all its new tokens before it proceeds, in milliseconds; 0: no wait. */
   readonly observePeriodMs: number;
-  /** Whether the instance is taken out of the ring at the end. */
+  /** Whether the instance is removed from the ring on shutdown. */
   readonly unregisterOnShutdown: boolean;
   /** How far ahead of their clocks readers of the ring trust a heartbeat, in milliseconds. Default 1 hour. R-38, R-45 */
   readonly maxHeartbeatAheadMs?: number;
@@ -35,7 +35,7 @@ export interface BasicLifecyclerConfig {
 
 /** The settings of a classic lifecycler. As `ring.LifecyclerConfig` in dskit. */
 export interface LifecyclerConfig extends BasicLifecyclerConfig {
-  /** An instance whose heartbeat is older is not healthy for readiness, in milliseconds; 0: heartbeats do not count. */
+  /** An instance whose heartbeat is older is not healthy for readiness, in milliseconds; 0 disables the check. */
   readonly heartbeatTimeoutMs: number;
   /** Wait before the instance takes tokens, in milliseconds. */
   readonly joinAfterMs: number;
@@ -43,56 +43,62 @@ export interface LifecyclerConfig extends BasicLifecyclerConfig {
   readonly minReadyDurationMs: number;
   /** How long the instance stays LEAVING after the flush, in milliseconds. */
   readonly finalSleepMs: number;
-  /** Whether readiness asks for a healthy ring, or only for a healthy own instance. */
+  /** Whether readiness requires the whole ring to be healthy, or only this instance. */
   readonly readinessCheckRingHealth: boolean;
 }
 
-/** What both lifecyclers are made of. */
+/** The options that both lifecyclers share. */
 export interface InstanceOptions {
   /** Names the ring in logs and metrics. */
   readonly name: string;
-  /** The whole key in the KV store. */
+  /** The full key in the KV store. */
   readonly key: string;
   readonly identity: InstanceIdentity;
   readonly client: KvClient<RingDesc>;
   readonly runtime: Runtime;
-  /** Default: nothing is measured. */
+  /** Default: no metrics. */
   readonly metrics?: Registerer | undefined;
   /** Default: random tokens. */
   readonly tokenGenerator?: TokenGenerator | undefined;
-  /** Keeps the tokens over a restart, even if the ring has forgotten the instance by then. Default: not kept. */
+  /** Persists the tokens across restarts, even if the ring has forgotten the instance by then. Default: not persisted. */
   readonly tokensStore?: TokensStore | undefined;
-  /** Runs while the instance is LEAVING, with heartbeats going on: hands over or writes out what it holds. */
+  /** Runs while the instance is LEAVING, to hand over or flush its data. Heartbeats continue meanwhile. */
   readonly flush?: (() => Promise<void>) | undefined;
-  /** Gives up the registration. */
+  /** Aborts the registration. */
   readonly signal?: AbortSignal;
 }
 
 /** What {@link Lifecycler.close} does. May be changed until then. */
 export interface ShutdownChoices {
   flush: boolean;
-  /** Takes the instance out of the ring. */
+  /** Removes the instance from the ring. */
   unregister: boolean;
   /** Deletes the stored tokens. */
   clearTokens: boolean;
 }
 
-/** Keeps one instance in a ring: registers it, takes tokens, writes heartbeats, and takes it out again. */
+/** Keeps one instance in a ring: registers it, takes tokens, writes heartbeats, and unregisters it. */
 export interface Lifecycler extends AsyncDisposable {
   /** The entry of the instance in the ring, as it was last written. */
   readonly entry: InstanceDesc;
   /** What {@link close} will do. */
   readonly shutdown: ShutdownChoices;
-  /** Writes another state. @throws {StateTransitionError | LifecyclerClosedError} */
+  /**
+   * Changes the instance's state.
+   * @throws {StateTransitionError | LifecyclerClosedError}
+   */
   changeState(to: KnownInstanceState): Promise<void>;
-  /** Writes whether the instance takes no new data. Setting it again changes nothing. @throws {LifecyclerClosedError} */
+  /**
+   * Sets whether the instance is read-only, and so takes no new data. Idempotent.
+   * @throws {LifecyclerClosedError}
+   */
   changeReadOnly(readOnly: boolean): Promise<void>;
   /**
-   * Resolves when the ring is healthy enough for work; from the first time on, always. R-43. A basic lifecycler asks only
-   * for its own entry. Neither is ready while another process writes that. R-51
-   * @throws {NotReadyError} what is missing
+   * Resolves if the ring is healthy enough to serve; once it has, it always does. R-43. A basic lifecycler checks only
+   * its own entry. Neither kind is ready while another process writes that entry. R-51
+   * @throws {NotReadyError} with what is missing
    */
   checkReady(): Promise<void>;
-  /** Leaves: LEAVING, the flush, then out of the ring as {@link shutdown} says. A step that fails is logged. R-48 */
+  /** Sets the state LEAVING, flushes, then unregisters as {@link shutdown} says. A step that fails is logged. R-48 */
   close(): Promise<void>;
 }

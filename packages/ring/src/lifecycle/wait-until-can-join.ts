@@ -7,8 +7,8 @@ const POLL_MS = 1000;
 const LIMIT_MS = 300_000;
 
 /**
- * Waits until the token generator lets the instance take tokens. Asks it once a second, and after 5 minutes goes on with a
- * warning. R-42
+ * Waits until the token generator lets the instance take tokens. Asks it once a second, and after 5 minutes continues
+ * with a warning. R-42
  */
 export async function waitUntilCanJoin(options: {
   readonly client: KvClient<RingDesc>;

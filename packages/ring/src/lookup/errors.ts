@@ -4,7 +4,7 @@ import type { InstanceDesc } from '../model/instance.ts';
 /** How many instances a message lists. */
 const MAX_LISTED = 10;
 
-/** An option of a ring, a lifecycler or a request makes no sense. The message names the option and its value. */
+/** An option of a ring, a lifecycler or a request is invalid. The message names the option and its value. */
 export class RingOptionsError extends MlError<'ML_RING_OPTIONS'> {
   constructor(problem: string) {
     super('ML_RING_OPTIONS', problem);
@@ -12,7 +12,7 @@ export class RingOptionsError extends MlError<'ML_RING_OPTIONS'> {
 }
 
 /**
- * The ring has no instances, or none with tokens. Normal before the first instance has joined. As `ErrEmptyRing` in
+ * The ring has no instances, or none with tokens. Expected before the first instance has joined. As `ErrEmptyRing` in
  * dskit.
  */
 export class EmptyRingError extends MlError<'ML_RING_EMPTY'> {
@@ -21,7 +21,7 @@ export class EmptyRingError extends MlError<'ML_RING_EMPTY'> {
   }
 }
 
-/** What {@link TooFewHealthyInstancesError} tells. */
+/** The details of a {@link TooFewHealthyInstancesError}. */
 export interface QuorumShortage {
   /** How many healthy instances the operation needs. */
   readonly required: number;
@@ -32,7 +32,7 @@ export interface QuorumShortage {
   readonly zoneAware: boolean;
 }
 
-/** Too few instances of a key are healthy for the operation. Normal while instances come and go: try again later. */
+/** Too few instances of a key are healthy for the operation. Expected while instances join and leave: retry later. */
 export class TooFewHealthyInstancesError extends MlError<'ML_RING_TOO_FEW_HEALTHY'> {
   readonly required: number;
   readonly healthy: number;
@@ -78,7 +78,7 @@ export class ReplicationFactorError extends MlError<'ML_RING_REPLICATION_FACTOR'
 /** The ring does not hold the instance. Nothing was changed. */
 export class UnknownInstanceError extends MlError<'ML_RING_UNKNOWN_INSTANCE'> {
   readonly id: string;
-  /** Ids of the ring that look like {@link id}. */
+  /** Ids in the ring that are similar to {@link id}. */
   readonly nearest: readonly string[];
 
   constructor(id: string, nearest: readonly string[]) {
@@ -92,7 +92,7 @@ export class UnknownInstanceError extends MlError<'ML_RING_UNKNOWN_INSTANCE'> {
   }
 }
 
-/** The ring cannot tell token ranges. The message names the condition that is not met. */
+/** Token ranges are not defined for this ring. The message names the precondition that is not met. */
 export class TokenRangesError extends MlError<'ML_RING_TOKEN_RANGES'> {
   constructor(problem: string) {
     super('ML_RING_TOKEN_RANGES', problem);

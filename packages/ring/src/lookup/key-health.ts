@@ -4,8 +4,8 @@ import { USABLE } from './operation-health.ts';
 import type { RingView } from './view.ts';
 
 /**
- * How many keys of a ring have enough healthy replicas, and how many depend on each instance. In shares of all keys, 0
- * to 1.
+ * How many keys of a ring have enough healthy replicas, and how many depend on each instance. As fractions of the key
+ * space, 0 to 1.
  */
 export interface KeyHealth {
   /** Keys with fewer healthy replicas than they need. */

@@ -5,12 +5,12 @@ import { EXTENDS, USABLE } from './operation-health.ts';
 import type { RingView } from './view.ts';
 
 /**
- * Why an instance is passed over on the way to the replicas of a key. `zone`: its zone has a replica already. `same`: it is
- * a replica already. `state`: it cannot serve the key in its state, so one more instance is taken.
+ * Why an instance is skipped in the walk to a key's replicas. `zone`: its zone has a replica already. `same`: it is a
+ * replica already. `state`: it cannot serve the key in its state, so one more instance is taken.
  */
 export type SkipReason = 'zone' | 'same' | 'state';
 
-/** One token on the way along the ring. */
+/** One token of the walk along the ring. */
 export interface KeyStep {
   /** Position of the token's owner. */
   readonly position: number;
@@ -20,7 +20,7 @@ export interface KeyStep {
   readonly healthy: boolean;
 }
 
-/** How a key finds its replicas. */
+/** The walk that finds a key's replicas. */
 export interface KeyWalk {
   readonly needed: number;
   readonly healthy: number;

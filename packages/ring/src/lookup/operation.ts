@@ -61,8 +61,8 @@ export class Operation {
 }
 
 /**
- * Writes go to active instances. An instance in any other state extends the replica set. An active instance whose heartbeat
- * is too old does not: it is left out, and nobody takes its place.
+ * Writes go to active instances. An instance in any other state extends the replica set. An active instance whose
+ * heartbeat is too old does not: it is left out, and not replaced.
  */
 export const Write: Operation = Operation.of(['ACTIVE'], ['LEAVING', 'PENDING', 'JOINING', 'LEFT']);
 

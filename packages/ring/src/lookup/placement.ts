@@ -5,8 +5,8 @@ import { RingView } from './view.ts';
 import { walkRing } from './walk.ts';
 
 /**
- * Who holds which keys of a ring. The tokens cut the keys into ranges: range 0 holds the keys below the first token, range
- * i those from token i - 1 to just below token i, and the last range those from the last token on.
+ * Which instances hold which keys. The tokens divide the key space into ranges: range 0 holds the keys below the first
+ * token, range i those from token i - 1 to just below token i, and the last range those from the last token on.
  */
 export interface Placement {
   /** Ascending, each once. */
@@ -18,7 +18,7 @@ export interface Placement {
 }
 
 /**
- * The instances that writes of each key go to, worked out for the whole ring at once, for pages and plans. Lookups of
+ * The instances that writes of each key go to, computed for the whole ring at once, for pages and plans. Lookups of
  * single keys give the same. It does not matter whether heartbeats are fresh. R-32
  */
 export function placementOf(

@@ -1,6 +1,6 @@
 import type { InstanceDesc } from '../model/instance.ts';
 
-/** The instances to ask, and how many of them may fail. Of {@link maxErrors} and {@link maxUnavailableZones} one is 0. */
+/** The instances to query, and how many of them may fail. Of {@link maxErrors} and {@link maxUnavailableZones} one is 0. */
 export interface ReplicationSet {
   readonly instances: readonly InstanceDesc[];
   /** How many instances may fail. */

@@ -4,7 +4,7 @@ import { EXTENDS, USABLE } from './operation-health.ts';
 import type { RingView } from './view.ts';
 import { walkRing } from './walk.ts';
 
-/** What can be restarted while every key that it serves goes on working. 1: safe. */
+/** What can be restarted while every key that it serves continues working. 1: safe. */
 export interface RestartSafety {
   /** By position. */
   readonly instances: Uint8Array;

@@ -32,7 +32,7 @@ export interface InstanceStatus {
   readonly instance: InstanceDesc;
   readonly state: string;
   readonly heartbeatAgeMs: number;
-  /** Share of its zone's keys that the instance owns, 0 to 100. */
+  /** Fraction of its zone's keys that the instance owns, 0 to 100. */
   readonly ownershipPercent: number;
 }
 

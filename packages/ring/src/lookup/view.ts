@@ -8,7 +8,7 @@ import { ReplicaIndex } from './replica-index.ts';
 import { quorumStrategy, type ReplicationStrategy } from './replication-strategy.ts';
 import { type Topology, topologyOf } from './topology.ts';
 
-/** How keys find their instances. */
+/** How keys map to instances. */
 export interface ViewOptions extends FreshnessOptions {
   /** How many instances hold each key; at least 1. */
   readonly replicationFactor: number;
@@ -27,8 +27,8 @@ interface ViewParts {
 }
 
 /**
- * One version of a ring, ready for lookups. The topology and the replica index are made at the first lookup.
- * The next version reuses them if only states and heartbeats have changed.
+ * One version of a ring, ready for lookups. The topology and the replica index are built at the first lookup. The next
+ * version reuses them if only states and heartbeats have changed.
  */
 export class RingView {
   readonly options: ViewOptions;
@@ -40,7 +40,7 @@ export class RingView {
   /** In ascending order of their ids. The position of an instance is its index here. */
   readonly instances: readonly InstanceDesc[];
   readonly freshness: Freshness;
-  /** Grows by one with each change of anything but states and heartbeats. */
+  /** Increases with each change other than a state or a heartbeat. */
   readonly topologyVersion: number;
   /** The answers of {@link healthFor}, by the mask of the operation. */
   readonly #healths = new Map<number, OperationHealth>();
@@ -68,7 +68,7 @@ export class RingView {
     return new RingView(options, { desc, freshness, topologyVersion: 0 });
   }
 
-  /** The view of a later version of the same ring, and how far that version differs from this one. */
+  /** The view of a later version of the same ring, and how much that version differs from this one. */
   update(
     source: RingDesc,
     nowUnixMs: number = Number.POSITIVE_INFINITY,

@@ -16,7 +16,7 @@ const CODEC_ID = 'ringDesc';
 let scratch: Uint8Array = new Uint8Array(0);
 const MAX_SCRATCH_BYTES = 4 * 1024 * 1024;
 
-/** What a ring may hold. */
+/** The limits of a ring. */
 export interface RingCodecOptions {
   /**
    * Instances in a ring, those that have left included. Further ones that a peer sends are left out, and a ring with more
@@ -29,7 +29,7 @@ export interface RingCodecOptions {
 export const DEFAULT_MAX_INSTANCES = 10_000;
 
 /**
- * A codec of rings, with the id `ringDesc`: the protobuf message `ring.Desc` in one snappy block. As `ring.GetCodec` in
+ * A codec for rings, with the id `ringDesc`: the protobuf message `ring.Desc` in one snappy block. As `ring.GetCodec` in
  * dskit. R-1
  */
 export function createRingCodec(options: RingCodecOptions = {}): Codec<RingDesc> {
@@ -59,7 +59,7 @@ export function createRingCodec(options: RingCodecOptions = {}): Codec<RingDesc>
   };
 }
 
-/** The codec of rings with the usual limits. */
+/** The codec for rings, with the default limits. */
 export const ringCodec: Codec<RingDesc> = createRingCodec();
 
 /** Makes {@link scratch} large enough for the next ring of this length. */

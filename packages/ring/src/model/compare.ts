@@ -1,7 +1,7 @@
 import type { RingDesc } from './desc.ts';
 import { hasSameTopology } from './instance.ts';
 
-/** How far two versions of a ring differ. As `CompareResult` in dskit. R-29 */
+/** How much two versions of a ring differ. As `CompareResult` in dskit. R-29 */
 export type RingDifference = 'equal' | 'states-and-heartbeats' | 'different';
 
 /** What changed from one version of a ring to the next. */
@@ -11,7 +11,7 @@ export interface RingChange {
   readonly replaced: readonly number[];
 }
 
-/** Compares two versions of a ring. Entries that both versions share are not looked into. */
+/** Compares two versions of a ring. Entries that both versions share are skipped. */
 export function compareRings(before: RingDesc, after: RingDesc): RingChange {
   const replaced: number[] = [];
   if (before.size !== after.size) return { difference: 'different', replaced };

@@ -82,7 +82,7 @@ export class RingDesc implements Mergeable<RingDesc>, Iterable<InstanceDesc> {
     return this.instances[Symbol.iterator]();
   }
 
-  /** This ring with `instance` added, or put in the place of the one with the same id. */
+  /** This ring with `instance` added, or replacing the one with the same id. */
   set(instance: InstanceDesc): RingDesc {
     return new RingDesc(withEntries(this, [instance]));
   }
@@ -92,7 +92,7 @@ export class RingDesc implements Mergeable<RingDesc>, Iterable<InstanceDesc> {
     return this.filter((instance) => instance.id !== id);
   }
 
-  /** This ring with only the instances that pass. */
+  /** This ring with only the instances that match. */
   filter(keep: (instance: InstanceDesc) => boolean): RingDesc {
     const kept = this.instances.filter(keep);
     return kept.length === this.size ? this : RingDesc.of(kept);

@@ -1,6 +1,6 @@
 /**
- * The state that an instance gives itself. `LEFT` marks a tombstone, which lookups never see. `UNKNOWN` stands for a
- * number on the wire that this version has no name for. As `InstanceState` in dskit.
+ * The state that an instance declares. `LEFT` marks a tombstone, which lookups never see. `UNKNOWN` stands for a number
+ * on the wire that this version has no name for. As `InstanceState` in dskit.
  */
 export type InstanceState = 'ACTIVE' | 'LEAVING' | 'PENDING' | 'JOINING' | 'LEFT' | 'UNKNOWN';
 

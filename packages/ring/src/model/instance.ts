@@ -9,7 +9,7 @@ import { Tokens } from './tokens.ts';
 const noVersions: ReadonlyMap<bigint, bigint> = new Map();
 const noBytes = new Uint8Array(0);
 
-/** The fields to make an instance of. Those that are left out are 0, false or empty; the state is then ACTIVE. */
+/** The fields of a new instance. Omitted ones are 0, false or empty, and the state defaults to ACTIVE. */
 export interface InstanceInit {
   readonly id: string;
   readonly addr?: string;
@@ -82,7 +82,7 @@ export class InstanceDesc implements InstanceFields {
   readonly readOnly: boolean;
   /** Versions of the instance's components, by component number. Only newer dskit writes them. */
   readonly versions: ReadonlyMap<bigint, bigint>;
-  /** Fields that this version does not know, as bytes. They are written again as they came. R-7 */
+  /** Fields that this version does not know, as bytes. They are written again unchanged. R-7 */
   readonly unknownFields: Uint8Array;
 
   constructor(fields: InstanceFields) {
@@ -120,7 +120,7 @@ export class InstanceDesc implements InstanceFields {
     return new InstanceDesc({ ...this, ...change, stateCode, encodedId: this.id });
   }
 
-  /** A copy with other tokens, and all else as it came from a peer. */
+  /** A copy with other tokens, and all else exactly as received. */
   withTokens(tokens: Tokens): InstanceDesc {
     return tokens === this.tokens ? this : new InstanceDesc({ ...this, tokens });
   }

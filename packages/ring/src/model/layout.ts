@@ -3,7 +3,7 @@ import { buildTokenIndex, type TokenIndex } from './token-index.ts';
 
 /**
  * What the versions of a ring share until an instance joins, leaves or changes its tokens. Most versions only bring
- * heartbeats, so all this is computed once for many of them, and only when it is needed.
+ * heartbeats, so this is computed lazily and shared among them.
  */
 export class Layout {
   readonly #instances: readonly InstanceDesc[];

@@ -5,7 +5,7 @@ import type { RingDesc } from './desc.ts';
 const MAX_CANDIDATES = 2000;
 const MAX_LENGTH = 64;
 
-/** Up to three ids of the ring that look like `id`, the most similar first. For messages about an unknown id. */
+/** Up to three ids in the ring that are similar to `id`, the closest first. For messages about an unknown id. */
 export function nearestIds(ring: RingDesc, id: string): readonly string[] {
   if (id.length > MAX_LENGTH) return [];
   const ids = ring.instances.slice(0, MAX_CANDIDATES).map((instance) => instance.id);

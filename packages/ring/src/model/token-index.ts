@@ -36,7 +36,7 @@ export function buildTokenIndex(tokensOf: readonly Tokens[]): TokenIndex {
 
 /**
  * The index after a few instances have changed: one pass over the old index, which takes a tenth of the time of sorting
- * all tokens anew. Instances that join one after the other would keep a large cluster busy otherwise.
+ * all tokens again. Instances that join one after the other would keep a large cluster busy otherwise.
  * @param positions the new position of each owner, or -1 when its old tokens are gone
  * @param added the tokens of instances that are new or have changed
  */

@@ -2,7 +2,7 @@ import { assert } from '@ml/runtime';
 import { ProtobufReader, ProtobufWriter, sameBytes } from '@ml/wire';
 import { firstAbove } from './token-search.ts';
 
-/** How many tokens there are. A ring is a circle of this many positions, one for each uint32. */
+/** The size of the token space: a ring has one position for each uint32. */
 export const TOKEN_SPACE = 4294967296;
 
 /** A set of tokens in ascending order. Immutable. */

@@ -13,7 +13,7 @@ export class UnknownPartitionError extends MlError<'ML_RING_UNKNOWN_PARTITION'> 
   }
 }
 
-/** No partition is active, so no key can be written. Normal while the first members start. */
+/** No partition is active, so no key can be written. Expected while the first members start. */
 export class NoActivePartitionError extends MlError<'ML_RING_NO_ACTIVE_PARTITION'> {
   constructor() {
     super('ML_RING_NO_ACTIVE_PARTITION', 'no partition of the partition ring is active');

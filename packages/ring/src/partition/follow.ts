@@ -10,24 +10,24 @@ import { PartitionRing } from './partition-ring.ts';
 export interface FollowPartitionRingOptions {
   /** Names the ring in logs and in the `name` label of its metrics. */
   readonly name: string;
-  /** The whole key in the KV store, `collectors/ingester-partitions` for example. */
+  /** The full key in the KV store, `collectors/ingester-partitions` for example. */
   readonly key: string;
   /** A client over {@link partitionRingCodec}. */
   readonly client: Pick<KvClient<PartitionRingDesc>, 'watchKey'>;
   readonly runtime: Runtime;
-  /** Default: nothing is measured. */
+  /** Default: no metrics. */
   readonly metrics?: Registerer | undefined;
-  /** Gives up waiting for the first value. */
+  /** Aborts the wait for the first value. */
   readonly signal?: AbortSignal;
 }
 
-/** A partition ring that follows its key in the KV store. Once closed it stays as it was. */
+/** A partition ring that watches its key in the KV store. Once closed it keeps its last value. */
 export interface FollowedPartitionRing extends AsyncDisposable {
   /** The ring now. */
   readonly ring: PartitionRing;
   /** The ring now, then after each change. A slow reader skips to the newest. Ends when the ring is closed. */
   changes(options?: { readonly signal?: AbortSignal }): AsyncIterable<PartitionRing>;
-  /** Stops following the key. */
+  /** Stops watching the key. */
   close(): Promise<void>;
 }
 

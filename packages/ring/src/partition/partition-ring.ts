@@ -11,9 +11,9 @@ import type { PartitionDesc } from './partition.ts';
 export interface PartitionShardOptions {
   /** How many partitions; 0 or less: all. */
   readonly size: number;
-  /** Adds the partitions that were in the shard at any time in so many milliseconds. Default 0. */
+  /** Adds the partitions that were in the shard at any time in the last so many milliseconds. Default 0. */
   readonly lookbackMs?: number;
-  /** The time now. Only a look-back needs it. */
+  /** The current time. Needed only with `lookbackMs`. */
   readonly nowUnixMs?: number;
 }
 
@@ -70,8 +70,8 @@ export class PartitionRing {
   }
 
   /**
-   * A tenant's part of the ring: some of its active partitions with their owners. It is made anew by each call, so keep
-   * it while the ring is the same. As `ShuffleShardWithLookback` in dskit.
+   * A tenant's part of the ring: some of its active partitions with their owners. Each call computes it, so cache it
+   * while the ring is unchanged. As `ShuffleShardWithLookback` in dskit.
    */
   shuffleShard(identifier: string, sizeOrOptions: number | PartitionShardOptions): PartitionRing {
     const options = typeof sizeOrOptions === 'number' ? { size: sizeOrOptions } : sizeOrOptions;
@@ -97,7 +97,7 @@ export class PartitionRing {
           found = true;
           break;
         }
-        // It may have pushed another partition out of the shard when it changed: go on and take that one too.
+        // It may have pushed another partition out of the shard when it changed: continue and take that one too.
         size++;
       }
       if (!found) break;

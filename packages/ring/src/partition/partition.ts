@@ -25,7 +25,7 @@ export const OWNER_STATES: readonly OwnerState[] = ['Unknown', 'Active', 'Delete
 
 const noBytes = new Uint8Array(0);
 
-/** What a partition is made of. */
+/** The fields of a partition. */
 export interface PartitionFields {
   /** From 0; the key of the partition's entry on the wire. */
   readonly id: number;
@@ -55,7 +55,7 @@ export class PartitionDesc implements PartitionFields {
   readonly locked: boolean;
   /** When {@link locked} changed, in Unix seconds. The later lock wins a merge, whatever the state. */
   readonly lockedUnixS: number;
-  /** Fields of a newer schema, kept as they came. R-72 */
+  /** Fields of a newer schema, kept unchanged. R-72 */
   readonly unknownFields: Uint8Array;
 
   constructor(fields: PartitionFields) {
@@ -114,7 +114,7 @@ export class PartitionDesc implements PartitionFields {
   }
 }
 
-/** What an owner is made of. */
+/** The fields of an owner. */
 export interface OwnerFields {
   readonly id: string;
   readonly partitionId: number;
@@ -132,7 +132,7 @@ export class OwnerDesc implements OwnerFields {
   readonly stateCode: number;
   /** When the entry changed, in Unix seconds. The later entry wins a merge. */
   readonly updatedUnixS: number;
-  /** Fields of a newer schema, kept as they came. R-72 */
+  /** Fields of a newer schema, kept unchanged. R-72 */
   readonly unknownFields: Uint8Array;
 
   constructor(fields: OwnerFields) {

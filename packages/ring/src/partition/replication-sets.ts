@@ -8,18 +8,18 @@ import type { BatchRing } from '../request/batch.ts';
 import { NoHealthyOwnerError, UnknownPartitionError } from './errors.ts';
 import type { PartitionRing } from './partition-ring.ts';
 
-/** How owners are judged. */
+/** How the health of owners is determined. */
 export interface OwnersOptions {
   /** The ring of the instances that own the partitions. */
   readonly instances: Pick<ReadRing, 'instance'>;
   readonly operation: Operation;
-  /** An instance whose heartbeat is older is not healthy, in milliseconds; 0: heartbeats do not count. */
+  /** An instance whose heartbeat is older is not healthy, in milliseconds; 0 disables the check. */
   readonly heartbeatTimeoutMs: number;
   readonly clock: Clock;
 }
 
 /**
- * The instances to ask for all data of a partition ring, or of a shard of it: for each partition its healthy owners. Of
+ * The instances to query for all data of a partition ring, or of a shard of it: for each partition its healthy owners. Of
  * each set, all zones but one may fail. As `PartitionInstanceRing.GetReplicationSetsForOperation` in dskit. R-75
  * @throws {EmptyRingError} when there are no partitions
  * @throws {NoHealthyOwnerError} for the first partition without a healthy owner
@@ -36,7 +36,7 @@ export function replicationSetsForPartitions(
 }
 
 /**
- * The instances to ask for one partition, in a ring whose instances may own several: one from each zone. It is one that
+ * The instances to query for one partition, in a ring whose instances may own several: one from each zone. It is one that
  * takes writes rather than a read-only one, then the one with the highest number at the end of its id. R-75
  * @throws {UnknownPartitionError | NoHealthyOwnerError}
  */

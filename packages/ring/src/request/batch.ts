@@ -5,7 +5,7 @@ import type { ReplicationSet } from '../lookup/replication-set.ts';
 import type { InstanceDesc } from '../model/instance.ts';
 import { BatchFailedError, type ReplicaFailure } from './errors.ts';
 
-/** What a batch needs of a ring. Any ring has it. */
+/** The part of a ring that a batch uses. Every ring implements it. */
 export interface BatchRing {
   readonly instances: readonly InstanceDesc[];
   get(
@@ -26,22 +26,22 @@ export type SendKeys = (
 ) => Promise<unknown>;
 
 export interface BatchOptions {
-  /** Gives up. The batch rejects with the signal's reason, and the signals of the sends fire. */
+  /** Aborts it. The batch rejects with the signal's reason, and the signals of the sends abort. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Whether an error is the client's fault, so that it makes no sense to send the same again. Client errors and other
-   * errors are counted apart. A key fails when either count is higher than the key tolerates. Default: errors with a
-   * `status` or `statusCode` from 400 to 499.
+   * Whether an error is the client's fault, so that a retry is pointless. Client errors and other errors are counted
+   * separately. A key fails when either count is higher than the key tolerates. Default: errors with a `status` or
+   * `statusCode` from 400 to 499.
    */
   readonly isClientError?: (error: unknown) => boolean;
-  /** Runs once, when all sends are over or nothing could be sent. Frees what the sends use. */
+  /** Runs once, when all sends have settled or nothing could be sent. Release their resources here. */
   readonly cleanup?: () => void;
 }
 
 /**
  * Writes keys to their replicas, with one send for each address. Resolves as soon as every key has reached its quorum,
- * and rejects as soon as one key cannot reach it. Sends that are under way then go on, so that the other replicas get the
- * data too. As `DoBatch` in dskit. R-81
+ * and rejects as soon as one key cannot reach it. In-flight sends continue, so that the other replicas get the data too.
+ * As `DoBatch` in dskit. R-81
  * @throws {BatchFailedError} when a key did not reach enough replicas
  * @throws {EmptyRingError | TooFewHealthyInstancesError} before anything is sent
  */

@@ -11,8 +11,8 @@ export interface ReplicaFailure {
 }
 
 /**
- * Too many replicas failed to reach the quorum. `cause` is the error of the last one; {@link failures} lists all of them in
- * the order in which they came. A replica that failed may have done its work all the same. Normal while instances are down.
+ * Too many replicas failed to reach the quorum. `cause` is the error of the last one; {@link failures} lists all of them
+ * in order of arrival. A replica that failed may have done its work anyway. Expected while instances are down.
  */
 export class QuorumFailedError extends AggregateError {
   readonly code = 'ML_RING_QUORUM_FAILED' as const;
@@ -29,7 +29,7 @@ export class QuorumFailedError extends AggregateError {
 
 /**
  * A key of a batch could not be written to enough replicas. Other keys, and some replicas of this key, may have been
- * written. `cause` is the error after which the quorum could not be reached. Normal while instances are down.
+ * written. `cause` is the error after which the quorum could not be reached. Expected while instances are down.
  */
 export class BatchFailedError extends AggregateError {
   readonly code = 'ML_RING_BATCH_FAILED' as const;
@@ -38,7 +38,7 @@ export class BatchFailedError extends AggregateError {
   readonly key: number;
   /** The replicas of the key that had failed by then. */
   readonly failures: readonly ReplicaFailure[];
-  /** Whether `cause` is the client's fault, so that it makes no sense to send the same again. */
+  /** Whether `cause` is the client's fault, so that a retry is pointless. */
   readonly clientError: boolean;
 
   constructor(options: {
@@ -64,12 +64,12 @@ export class BatchFailedError extends AggregateError {
 }
 
 /**
- * Why the signal of a call fired:
+ * Why a call was aborted:
  * - `quorum-reached`: enough replicas have answered
  * - `quorum-failed`: the quorum cannot be reached any more, or an error was terminal
  * - `zone-failed`: another instance of the zone failed, so no answer of the zone counts
  * - `other-set-failed`: another replication set of the same request failed
- * - `released`: the caller needs the call no longer
+ * - `released`: the caller no longer needs the call
  */
 export type CallCancelReason =
   | 'quorum-reached'

@@ -12,21 +12,21 @@ import type { ReplicationSet } from '../lookup/replication-set.ts';
 import type { InstanceDesc } from '../model/instance.ts';
 import { CallCancelledError, QuorumFailedError, type ReplicaFailure } from './errors.ts';
 
-/** What the function that asks a replica is given. */
+/** The options passed to each call to a replica. */
 export interface QuorumCallOptions {
-  /** Fires when the answer is not needed any more. Its reason is mostly a {@link CallCancelledError}. */
+  /** Aborts when the response is no longer needed. Its reason is usually a {@link CallCancelledError}. */
   readonly signal: AbortSignal;
-  /** Ends the call by firing {@link signal}. Needed with {@link QuorumOptions.keepSignals} only. */
+  /** Ends the call by aborting {@link signal}. Needed with {@link QuorumOptions.keepSignals} only. */
   readonly release: () => void;
 }
 
-/** Asks one replica. */
+/** Calls one replica. */
 export type AskReplica<R> = (instance: InstanceDesc, options: QuorumCallOptions) => Promise<R>;
 
 export interface QuorumOptions<R> {
-  /** The log tells of faults in `isTerminalError` and `cleanup`. */
+  /** Errors thrown by `isTerminalError` and `cleanup` go to its log. */
   readonly runtime: Pick<Runtime, 'timers' | 'random' | 'log'>;
-  /** Gives up. The request rejects with the signal's reason, and the signals of all calls fire. */
+  /** Aborts it. The request rejects with the signal's reason, and the signals of all calls abort. */
   readonly signal?: AbortSignal | undefined;
   /**
    * Whether to ask only as many replicas as the quorum needs at first, and another one (or another zone) after each
@@ -38,26 +38,26 @@ export interface QuorumOptions<R> {
    * quorum. 0, the default: never. As `HedgingDelay` in dskit.
    */
   readonly hedgingDelayMs?: number;
-  /** Whether the request fails at once with this error, whatever the other replicas say. Default: never. */
+  /** Whether this error fails the request immediately, whatever the other replicas return. Default: never. */
   readonly isTerminalError?: (error: unknown) => boolean;
   /** With {@link minimizeRequests}: the order in which zones are asked. Default: random. */
   readonly zoneOrder?: (zones: readonly string[]) => readonly string[];
-  /** Frees an answer that is not returned. It is called once for each such answer, perhaps after the request is over. */
+  /** Releases a response that is not returned. It is called once for each, possibly after the request has settled. */
   readonly cleanup?: (answer: R, instance: InstanceDesc) => void;
   /**
-   * For answers that are streams: whether the calls whose answers are returned go on after that. Each of them must then be
-   * ended with its `release`, or all of them with {@link signal}. Default false: the signals of all calls fire when the
-   * request is over. As `DoUntilQuorumWithoutSuccessfulContextCancellation` in dskit.
+   * For answers that are streams: whether the calls whose answers are returned stay open afterwards. Each of them must
+   * then be ended with its `release`, or all of them with {@link signal}. Default false: the signals of all calls abort
+   * when the request settles. As `DoUntilQuorumWithoutSuccessfulContextCancellation` in dskit.
    */
   readonly keepSignals?: boolean;
 }
 
 /**
- * Asks the replicas of a set until enough have answered, and returns their answers in the order of the set. If the set
+ * Calls the replicas of a set until enough have answered, and returns their answers in the order of the set. If the set
  * counts by zone, a zone has answered when all its instances have, and has failed when one of them has. As
  * `DoUntilQuorum` in dskit. R-80
  * @throws {QuorumFailedError} when too many replicas or zones failed
- * @throws {RingOptionsError} when the set or the options make no sense
+ * @throws {RingOptionsError} when the set or the options are invalid
  */
 export async function doUntilQuorum<R>(
   set: ReplicationSet,
@@ -119,7 +119,7 @@ function checkRequest<R>(set: ReplicationSet, options: QuorumOptions<R>): void {
   }
   if (set.zoneAwarenessEnabled && set.maxErrors > 0) {
     throw new RingOptionsError(
-      `the replication set tolerates ${set.maxErrors} failed instances and counts by zone; only one can hold`,
+      `the replication set tolerates ${set.maxErrors} failed instances and counts by zone; it can do only one of these`,
     );
   }
 }

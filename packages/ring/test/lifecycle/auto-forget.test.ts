@@ -136,7 +136,7 @@ test.each([
   [{ heartbeatTimeoutMs: 0 }, /timeout of 0 ms/],
   [{ timeouts: 0.5 }, /after 0.5 timeouts/],
   [{ replicationFactor: 0 }, /replication factor 0/],
-  [{ maxShare: 1.5 }, /share of 1.5/],
+  [{ maxShare: 1.5 }, /fraction of 1.5/],
 ])('options %j are refused', (options, message) => {
   expect(() => forget(options)).toThrow(message);
 });

@@ -15,8 +15,8 @@ const HOUR_MS = 3_600_000;
 const MAX_EVENTS_PER_MOMENT = 200_000;
 
 /**
- * A simulation cannot go on, or took longer than its limit: the awaited condition does not hold, no events are left, or
- * timers of 0 ms follow each other without end.
+ * A simulation is stuck or exceeded its limit: the awaited condition does not hold, no events are left, or timers of 0 ms
+ * loop forever.
  */
 export class SimulationStalledError extends MlError<'ML_SIMULATION_STALLED'> {
   constructor(message: string, options?: ErrorOptions) {
@@ -49,12 +49,12 @@ export interface RunOptions {
 }
 
 /**
- * A runtime for simulations and tests. Time is virtual: it jumps from one event to the next, so nothing waits. One seed
- * gives one outcome.
+ * A runtime for simulations and tests. Time is virtual: it jumps from one event to the next, so nothing waits. It is
+ * deterministic for a seed.
  *
- * Events happen one after the other, at equal times in the order in which they were set. Before the next one, all
- * promise continuations of the last one have run. Code under simulation must not wait for anything real, such as
- * sockets or files, because time would go on without it.
+ * Events happen one after the other, at equal times in the order in which they were set. Before the next one, all promise
+ * continuations of the last one have run. Code under simulation must not wait for anything real, such as sockets or
+ * files, because time would continue without it.
  */
 export class VirtualRuntime implements Runtime {
   readonly clock: Clock;
@@ -152,7 +152,7 @@ export class VirtualRuntime implements Runtime {
     this.timers.after(ms, run);
   }
 
-  /** Lets time pass. Events at the very end of it still happen. */
+  /** Advances virtual time. */
   async runFor(ms: number, options: RunOptions = {}): Promise<void> {
     warnUnknownOptions('runFor', options, { signal: true }, this.log);
     assert(ms >= 0 && Number.isFinite(ms), `cannot run for ${ms} ms`);
@@ -162,7 +162,7 @@ export class VirtualRuntime implements Runtime {
   }
 
   /**
-   * Lets time pass until the condition holds. It is checked before time moves, but at most once every `checkEveryMs`.
+   * Advances time until the condition holds. It is checked before time moves, but at most once every `checkEveryMs`.
    *
    * @throws {SimulationStalledError} if it does not hold after `limitMs`, or when no events are left.
    */
@@ -197,7 +197,7 @@ export class VirtualRuntime implements Runtime {
   }
 
   /**
-   * Lets time pass until a promise is settled, and returns or throws its outcome.
+   * Advances time until a promise is settled, and returns or throws its outcome.
    *
    * @throws {SimulationStalledError} if that takes longer than `limitMs`, which is an hour by default.
    */
@@ -237,7 +237,7 @@ export class VirtualRuntime implements Runtime {
         eventsNow = moves ? 1 : eventsNow + 1;
         if (eventsNow > MAX_EVENTS_PER_MOMENT) {
           throw new SimulationStalledError(
-            `time stands still at ${this.now} ms: more than ${MAX_EVENTS_PER_MOMENT} events at this moment`,
+            `time does not advance at ${this.now} ms: more than ${MAX_EVENTS_PER_MOMENT} events at this moment`,
           );
         }
         this.#nowUs = timer.timeUs;
@@ -329,11 +329,11 @@ export interface VirtualNode extends Runtime {
   post(ms: number, run: () => void): void;
   /** Sets how far the wall clock is ahead, in milliseconds. The monotonic clock is always right. */
   setSkewMs(ms: number): void;
-  /** Stops the timers, as SIGSTOP or a long garbage collection would. The clocks go on. */
+  /** Stops the timers, as SIGSTOP or a long garbage collection would. The clocks continue. */
   pause(): void;
   /** Ends a pause. Missed timers fire now, in the order in which they were due. */
   resume(): void;
-  /** Stops the timers for ever, as SIGKILL would. */
+  /** Stops the timers forever, as SIGKILL would. */
   crash(): void;
 }
 

@@ -5,19 +5,21 @@ export type LatencySampler = (random: Random) => number;
 
 /** Faults of a link in one direction. What is left out does not happen. */
 export interface LinkFaults {
-  /** Milliseconds in one direction: fixed, uniform in [min, max], or drawn by a function. Default 0. */
+  /** One-way latency in milliseconds: fixed, uniform in [min, max], or drawn by a function. Default 0. */
   readonly latencyMs?: number | readonly [min: number, max: number] | LatencySampler;
-  /** Share of packets that are lost, 0 to 1. Of streams, and of packets in mode `tcp`, the share that is sent again. */
+  /**
+   * Fraction of packets that are lost, 0 to 1. For streams, and packets in mode `tcp`, the fraction that is retransmitted.
+   */
   readonly loss?: number;
-  /** Share of packets that arrive twice. Datagrams only. */
+  /** Fraction of packets that are duplicated. Datagrams only. */
   readonly duplicate?: number;
-  /** Share of packets that are delayed by {@link reorderMs}, so that later ones arrive first. Datagrams only. */
+  /** Fraction of packets that are delayed by {@link reorderMs}, so that later ones arrive first. Datagrams only. */
   readonly reorder?: number;
   /** In milliseconds. Default 20. */
   readonly reorderMs?: number;
-  /** Share of packets with one flipped bit. Datagrams only, since TCP detects it. */
+  /** Fraction of packets with one flipped bit. Datagrams only, since TCP detects it. */
   readonly corrupt?: number;
-  /** Bandwidth. Bytes wait for those before them. Datagrams that would wait more than a second are dropped. */
+  /** Bandwidth. Bytes queue behind earlier ones. Datagrams that would queue for more than a second are dropped. */
   readonly bytesPerSecond?: number;
 }
 

@@ -13,7 +13,7 @@ export interface PathsOptions {
   /** Faults of each link without its own, or a function that returns them for the IPs of two hosts. Default: none. */
   readonly link?: LinkFaults | ((from: string, to: string) => LinkFaults);
   /**
-   * `datagram`: a packet takes one latency, and can be lost, doubled, delayed or corrupted. `tcp`: each packet is a
+   * `datagram`: a packet takes one latency, and can be lost, duplicated, delayed or corrupted. `tcp`: each packet is a
    * connection, as in dskit. It takes `connectRoundTrips` more, and loss only delays it. Default `datagram`.
    */
   readonly mode?: 'datagram' | 'tcp';

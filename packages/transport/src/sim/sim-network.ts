@@ -20,7 +20,7 @@ const LINK_FAULTS = {
 
 /** Options of {@link SimNetwork}. */
 export interface SimNetworkOptions extends PathsOptions {
-  /** The largest packet that the transports say they take. Default 10 MiB. */
+  /** The largest packet that the transports accept. Default 10 MiB. */
   readonly maxPacketBytes?: number;
 }
 
@@ -92,15 +92,18 @@ export class SimNetwork {
   }
 
   /**
-   * Nothing gets from one host to another where `cut` says so. It is asked for each packet, so that a fault can follow a
-   * machine to another IP. Disposing ends it.
+   * Drops traffic from one host to another where `cut` returns true. It is called for each packet, so that a fault can
+   * follow a machine to another IP. Disposing ends it.
    */
   cut(cut: Cut): Disposable {
     this.paths.breakLater();
     return this.paths.partitions.add(cut);
   }
 
-  /** What arrives at a host waits until the pause is disposed, as for a stopped process. At most 10,000 packets wait. */
+  /**
+   * Queues what arrives at a host until the result is disposed, as for a stopped process. At most 10,000 packets are
+   * queued.
+   */
   pause(host: string): Disposable {
     const paused = this.paths.host(host);
     paused.pauses++;
@@ -115,7 +118,7 @@ export class SimNetwork {
     };
   }
 
-  /** The host loses its power: nothing answers, and nobody is told. A new transport starts it again. */
+  /** Powers the host off: nothing answers, and no peer is notified. A new transport restarts it. */
   kill(host: string): void {
     const killed = this.paths.host(host);
     killed.up = false;

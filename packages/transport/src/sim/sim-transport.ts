@@ -7,13 +7,13 @@ import type { Paths } from './paths.ts';
 import { SimConnection } from './sim-connection.ts';
 import type { HostStream, HostTransport, SimHost, StreamType } from './sim-host.ts';
 
-/** How long a dial without a limit goes on, as Linux does it. */
+/** How long a dial without a limit continues, as Linux does it. */
 const SYSTEM_CONNECT_LIMIT_MS = 127_000;
 const CONNECT_RETRY_MS = 1000;
 const MAX_EPHEMERAL_PORT = 65_535;
 const MIN_EPHEMERAL_PORT = 32_768;
 
-/** A dial that goes on. */
+/** A dial that continues. */
 interface Dial {
   readonly to: Address;
   readonly type: StreamType;

@@ -10,7 +10,7 @@ import type { ListenerEvents, SocketFailure, TcpSocket } from './sockets.ts';
 import { TcpStream } from './tcp-stream.ts';
 import { decodePacket, MESSAGES_TYPE, PACKET_TYPE, STREAM_TYPE } from './wire.ts';
 
-/** Added to the time limits of a sender, so that the sender gives up first. */
+/** Added to the timeouts of a sender, so that the sender gives up first. */
 const READ_SLACK_MS = 3000;
 /** How long a client may take to read the answer to an HTTP request. */
 const HTTP_ANSWER_LIMIT_MS = 1000;

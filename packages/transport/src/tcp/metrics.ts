@@ -49,7 +49,7 @@ export function tcpTransportMetrics(registerer: Registerer): TcpTransportMetrics
     ),
     packetsDropped: dskit(
       'packets_dropped_total',
-      'Packets not sent because too many others were being sent.',
+      'Packets dropped because no writer became free in time.',
     ),
     packetsSent: dskit('packets_sent_total', 'Attempts to send a packet.'),
     packetsSentBytes: dskit('packets_sent_bytes_total', 'Payload bytes of these packets.'),
@@ -68,10 +68,13 @@ export function tcpTransportMetrics(registerer: Registerer): TcpTransportMetrics
       'handler_errors_total',
       'Errors thrown by the receiver of a packet or stream.',
     ),
-    acceptErrors: own('accept_errors_total', 'Connections that the system could not accept.'),
+    acceptErrors: own(
+      'accept_errors_total',
+      'Connections that the operating system failed to accept.',
+    ),
     rejected: registerer.counter({
       name: 'ml_tcp_transport_inbound_rejected_total',
-      help: 'Connections from others that were refused or cut, by reason.',
+      help: 'Inbound connections that were refused or closed, by reason.',
       labels: ['reason'],
     }),
   };
@@ -85,7 +88,7 @@ export interface TcpTransportGauges {
   readonly waitingPackets: number;
 }
 
-/** Registers the gauges. `read` is called at each scrape until the signal fires. */
+/** Registers the gauges. `read` is called at each scrape until the signal aborts. */
 export function registerGauges(
   registerer: Registerer,
   read: () => TcpTransportGauges,
@@ -101,6 +104,6 @@ export function registerGauges(
   };
   gauge('inboundConnections', 'inbound_connections', 'Open connections from other members.');
   gauge('openStreams', 'open_streams', 'Open streams, in both directions.');
-  gauge('busyWriters', 'busy_writers', 'Packets that are being sent.');
-  gauge('waitingPackets', 'waiting_packets', 'Packets that wait to be sent.');
+  gauge('busyWriters', 'busy_writers', 'Packets in flight.');
+  gauge('waitingPackets', 'waiting_packets', 'Packets queued for sending.');
 }

@@ -38,12 +38,12 @@ export interface NodeTlsOptions extends TlsConfig {
 interface Certificates {
   readonly cert: string;
   readonly key: string;
-  /** Undefined if none are configured and none are found. The authorities of Node.js are trusted then. */
+  /** Undefined if none are configured and none are found. The root CAs of Node.js are trusted then. */
   readonly ca: string | undefined;
 }
 
 /**
- * The certificate, its key and the trusted authorities, for listening and for connecting. Changed files are used without
+ * The certificate, its key and the trusted CAs, for listening and for connecting. Changed files are used without
  * a restart, and connections that the new CAs do not vouch for are closed. Unusable files are ignored. T-42
  */
 export class NodeTls implements Security {
@@ -69,7 +69,7 @@ export class NodeTls implements Security {
     this.#options = options;
     if (this.#asksClients && options.tlsCaPath === '') {
       throw new TlsConfigError(
-        'client certificates are required but -memberlist.tls-ca-path is not set; without it, the certificates of all public authorities would do',
+        'client certificates are required but -memberlist.tls-ca-path is not set; without it, a certificate from any public CA would be accepted',
       );
     }
     this.#policy = readTlsPolicy(options);
@@ -79,7 +79,7 @@ export class NodeTls implements Security {
     this.#readAt = runtime.clock.now();
     this.#reloadErrors = metrics.counter({
       name: 'ml_tcp_transport_tls_reload_errors_total',
-      help: 'Attempts to use changed TLS files that failed. The old contents stay in use.',
+      help: 'Failed reloads of changed TLS files. The old contents stay in use.',
     });
     metrics.gauge({
       name: 'ml_tcp_transport_tls_certificate_expiry_timestamp_seconds',
@@ -110,7 +110,7 @@ export class NodeTls implements Security {
       secureContext: this.#context,
       minVersion: this.#policy.minVersion,
       rejectUnauthorized: !tlsInsecureSkipVerify,
-      // TLS does not allow an IP here. The certificate must contain it all the same.
+      // TLS does not allow an IP here. The certificate must contain it anyway.
       servername: isIP(name) === 0 ? name : '',
       checkServerIdentity: (_, cert) =>
         checkIdentity(name, cert) ?? this.#checkAllowedNames(new X509Certificate(cert.raw)),

@@ -4,7 +4,7 @@ import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
 const PEM_CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 const MAX_CHAIN_LENGTH = 10;
 
-/** The certificates of a PEM bundle. @throws if one is damaged */
+/** The certificates of a PEM bundle. @throws if one is malformed */
 export function certificatesOf(bundle: string): readonly X509Certificate[] {
   return (bundle.match(PEM_CERTIFICATE) ?? []).map((pem) => new X509Certificate(pem));
 }

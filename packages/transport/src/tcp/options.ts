@@ -7,7 +7,7 @@ import type { TlsConfig } from './tls.ts';
 export interface TcpTransportConfig extends TlsConfig {
   /** IPs to listen on. Default: none, which means 0.0.0.0. As -memberlist.bind-addr in dskit. */
   readonly bindAddresses: readonly string[];
-  /** Port to listen on. 0 takes a free one. Default 7946. As -memberlist.bind-port in dskit. */
+  /** Port to listen on. 0 picks a free one. Default 7946. As -memberlist.bind-port in dskit. */
   readonly bindPort: number;
   /**
    * Time to connect for a packet, TLS handshake included. 0: no limit. Default 2000. As -memberlist.packet-dial-timeout
@@ -16,11 +16,11 @@ export interface TcpTransportConfig extends TlsConfig {
   readonly packetDialTimeoutMs: number;
   /** Time to write a packet. 0: no limit. Default 5000. As -memberlist.packet-write-timeout in dskit. */
   readonly packetWriteTimeoutMs: number;
-  /** Packets that are sent at the same time, at least 1. Default 3. As -memberlist.max-concurrent-writes in dskit. */
+  /** Packets that are sent concurrently, at least 1. Default 3. As -memberlist.max-concurrent-writes in dskit. */
   readonly maxConcurrentWrites: number;
   /**
-   * How long a packet waits while that many are being sent. Then it is dropped. 0 drops it at once. Default 250.
-   * As -memberlist.acquire-writer-timeout in dskit.
+   * How long a packet waits for a free writer before it is dropped. 0 drops it immediately. Default 250. As
+   * -memberlist.acquire-writer-timeout in dskit.
    */
   readonly acquireWriterTimeoutMs: number;
   /** Log single packets and connections at debug level. Default false. As -memberlist.transport-debug in dskit. */
@@ -32,54 +32,53 @@ export interface TcpTransportConfig extends TlsConfig {
 /** All settings of the TCP transport that have a default. */
 export interface TcpTransportSettings extends TcpTransportConfig {
   /**
-   * IP that other members dial. Default: empty, which means that it is found from the bind address and the network
+   * IP that other members dial. Default: empty, which means that it is detected from the bind address and the network
    * interfaces. As -memberlist.advertise-addr in dskit.
    */
   readonly advertiseAddress: string;
   /**
-   * Port that other members dial. Counts only with `advertiseAddress`. Default 7946. As -memberlist.advertise-port in
-   * dskit.
+   * Port that other members dial. Used only with `advertiseAddress`. Default 7946. As -memberlist.advertise-port in dskit.
    */
   readonly advertisePort: number;
   /** Drop packets with a wrong digest. False delivers them, as dskit does. Default true. T-22 */
   readonly dropBadDigest: boolean;
   /**
-   * Refuse members that show no certificate of the authorities in `tlsCaPath`. Default false, as in dskit: then everybody
-   * who speaks TLS can read and write. T-43
+   * Require a client certificate from a CA in `tlsCaPath`. Default false, as in dskit: any TLS client can then read and
+   * write. T-43
    */
   readonly requireClientCertificate: boolean;
   /**
-   * Names and IPs of members. The certificate of another member must contain one of them, whoever of the two dials. This
-   * needs client certificates, too. Default: none, which means that all certificates of the authorities are accepted. T-48
+   * Names and IPs, one of which a peer's certificate must contain, whichever side dials. Implies that client certificates
+   * are required. Default: none, so any certificate from a trusted CA is accepted. T-48
    */
   readonly tlsAllowedNames: readonly string[];
 
   // Limits against other members and against our own load. dskit has none of them. T-21 T-23 T-29
-  /** Connections from others that are open at the same time. Default 2048. */
+  /** Concurrent inbound connections. Default 2048. */
   readonly maxInboundConnections: number;
-  /** Connections from one IP that are open at the same time. Default 1024, so that one IP cannot use up all of them. */
+  /** Concurrent connections from one IP. Default 1024, so that one IP cannot exhaust them. */
   readonly maxConnectionsPerAddress: number;
-  /** Streams from others that are open at the same time. Default 512. */
+  /** Concurrent inbound streams. Default 512. */
   readonly maxInboundStreams: number;
   /** Size of one received packet with its header. Default 32 MiB. */
   readonly maxInboundPacketBytes: number;
   /**
-   * Memory for all packets and streams that are being received. If it is used up, the largest one is cut. Default 48
-   * MiB.
+   * Memory for all packets and streams that are being received. When it is exhausted, the largest one is dropped. Default
+   * 48 MiB.
    */
   readonly maxBufferedBytes: number;
-  /** Packets that wait to be sent. Default 1024. */
+  /** Packets queued for sending. Default 1024. */
   readonly maxWaitingPackets: number;
-  /** Size of all packets together that wait to be sent. Default 64 MiB. */
+  /** Total size of the packets queued for sending. Default 64 MiB. */
   readonly maxWaitingBytes: number;
   /** How long closing waits for packets that are being sent. Default 5000. */
   readonly closeTimeoutMs: number;
 }
 
-/** What `createTcpTransport` takes. Only the runtime is required. */
+/** Options of `createTcpTransport`. Only the runtime is required. */
 export interface TcpTransportOptions extends Partial<TcpTransportSettings> {
   readonly runtime: Runtime;
-  /** Default: nothing is measured. */
+  /** Default: no metrics. */
   readonly metrics?: Registerer | undefined;
   /** Network interfaces to find the advertised address in. Default: those of this machine. */
   readonly interfaces?: readonly NetworkInterface[];

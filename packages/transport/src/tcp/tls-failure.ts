@@ -12,10 +12,10 @@ interface Advice {
 
 const CERTIFICATE_ADVICE: Advice = {
   untrusted:
-    'the certificate of the peer was issued by no authority that is trusted here; set the CA path to the file of the CA that issued the certificates of all members',
-  anonymous: 'the peer shows no certificate; give it a certificate and its key',
+    'the certificate of the peer was not issued by a trusted CA; set the CA path to the file of the CA that issued the certificates of all members',
+  anonymous: 'the peer presents no certificate; give it a certificate and its key',
   plaintext: 'the peer does not speak TLS; use TLS on all members or on none',
-  cut: 'the peer cut the TLS handshake: it timed out or stopped, has no TLS, or refused our certificate; if this repeats, read its log, and use TLS on all members or on none',
+  cut: 'the peer aborted the TLS handshake: it timed out or stopped, has no TLS, or refused our certificate; if this repeats, read its log, and use TLS on all members or on none',
   refused: 'the peer does not accept our certificate; its log says why',
 };
 
@@ -27,7 +27,7 @@ export const SECRET_ADVICE: Advice = {
   anonymous: `the peer has no secret; ${SAME_SECRET}`,
   plaintext:
     'the peer has no secret; give it the secret, or list "plaintext" as a secret while you move an open cluster to one',
-  cut: 'the peer cut the TLS handshake: it timed out or stopped, or it has another secret or none; if this repeats, compare the secrets of both members',
+  cut: 'the peer aborted the TLS handshake: it timed out or stopped, or it has another secret or none; if this repeats, compare the secrets of both members',
   refused: `the peer does not accept our secret; ${SAME_SECRET}`,
 };
 

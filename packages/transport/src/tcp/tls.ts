@@ -1,8 +1,10 @@
 import { TlsConfigError } from '../errors.ts';
 
-/** Settings of TLS between members. They count only with `tlsEnabled`. */
+/** Settings of TLS between members. They apply only with `tlsEnabled`. */
 export interface TlsConfig {
-  /** PEM file with our certificate, which we show as a client and as a server. As -memberlist.tls-cert-path in dskit. */
+  /**
+   * PEM file with our certificate, which is presented as a client and as a server. As -memberlist.tls-cert-path in dskit.
+   */
   readonly tlsCertPath: string;
   /** PEM file with the private key of the certificate. As -memberlist.tls-key-path in dskit. */
   readonly tlsKeyPath: string;

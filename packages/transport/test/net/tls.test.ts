@@ -45,7 +45,7 @@ describe('a TLS client', () => {
 
   test.each([
     ['expired', /^tls: .*has expired; renew it/],
-    ['stranger', /^tls: .*no authority that is trusted here; set the CA path/],
+    ['stranger', /^tls: .*not issued by a trusted CA; set the CA path/],
     ['nosan', /^tls: .*no subject alternative name/],
     ['named', /^tls: .*set the TLS server name/],
   ])('refuses the certificate "%s" and says why', async (name, reason) => {
@@ -139,7 +139,7 @@ describe('a TLS server', () => {
     await new Promise((resolve) => socket.once('close', resolve));
     expect(read).toEqual([]);
     expect(member.log.lines).toMatchObject([
-      { fields: { err: expect.stringMatching(/shows no certificate; give it a certificate/) } },
+      { fields: { err: expect.stringMatching(/presents no certificate; give it a certificate/) } },
     ]);
   });
 

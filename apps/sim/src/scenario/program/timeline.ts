@@ -11,7 +11,7 @@ interface Due {
   readonly run: () => void;
 }
 
-/** Carries out the timeline of a program's scenario. Its owner lets time pass, and calls {@link runDue} at {@link nextMs}. */
+/** Carries out the timeline of a program's scenario. Its owner advances time, and calls {@link runDue} at {@link nextMs}. */
 export class ProgramTimeline {
   /** The notes of the timeline. The simulation records everything else. */
   readonly notes: FaultRecord[] = [];

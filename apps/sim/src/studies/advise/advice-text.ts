@@ -96,7 +96,7 @@ function adviceLines(advice: Advice, limits: Limits): readonly string[] {
     }
     default:
       return [
-        'no measured setting keeps the limits; the closest one breaks these:',
+        'no measured setting meets the limits; the closest one breaks these:',
         ...advice.failing.map((text) => `  ${text}`),
         `the least that it costs is ${kilobytes(advice.least.bytesS)} per node, with`,
         ...pasteLines(advice.least),

@@ -10,7 +10,7 @@ export interface Conditions {
   readonly rttMs: number;
   /** Round trip between nodes of different zones. */
   readonly zoneRttMs: number;
-  /** Share of segments that are lost. TCP sends them again, so that loss is a delay. */
+  /** Fraction of segments that are lost. TCP sends them again, so that loss is a delay. */
   readonly loss: number;
   readonly heartbeatPeriodMs: number;
   /** Tokens of each instance. */
@@ -46,7 +46,7 @@ export function clusterScenario(conditions: Conditions, periods: number): Cluste
   const names = Array.from({ length: zones }, (_, zone) => `zone-${zone + 1}`);
   const pairs = names.flatMap((from, index) => names.slice(index + 1).map((to) => ({ from, to })));
   const yaml = stringify({
-    description: 'Servers that give heartbeats and do nothing else.',
+    description: 'Servers that only send heartbeats.',
     nodes: names.map((zone, index) => ({
       count: Math.floor(nodes / zones) + (index < nodes % zones ? 1 : 0),
       ...(zones > 1 && { zone }),

@@ -8,7 +8,7 @@ import type { TrafficRates } from '../sweep/heartbeat-watch.ts';
  * the same factor.
  */
 
-/** Share of a core that an idle node takes. */
+/** Fraction of a core that an idle node takes. */
 const IDLE_SHARE = 0.0004;
 /** Seconds of a core for each packet that is sent or received. Each is a TCP connection, as in dskit. */
 const PACKET_S = 0.00014;
@@ -17,7 +17,7 @@ const BYTE_S = 25e-9;
 /** Bytes of TCP and IP headers for each packet, with those of opening and closing its connection. */
 const PACKET_OVERHEAD_BYTES = 450;
 
-/** Share of one core that a node takes: 0.005 is half a percent. */
+/** Fraction of one core that a node takes: 0.005 is half a percent. */
 export function cpuShare(rates: TrafficRates): number {
   const packets = rates.sentPacketsS + rates.receivedPacketsS + 2 * rates.dialsS;
   return IDLE_SHARE + packets * PACKET_S + (rates.sentBytesS + rates.receivedBytesS) * BYTE_S;

@@ -12,11 +12,11 @@ export interface Measured {
   readonly p99Ms: number;
   /** The largest age of a heartbeat in any ring. */
   readonly oldestMs: number;
-  /** Share of deliveries that were late, see {@link HeartbeatFigures.late}. */
+  /** Fraction of deliveries that were late, see {@link HeartbeatFigures.late}. */
   readonly missed: number;
   /** Bytes per second that a node sends, see {@link wireBytesS}. */
   readonly bytesS: number;
-  /** Share of a core that a node takes, see {@link cpuShare}. */
+  /** Fraction of a core that a node takes, see {@link cpuShare}. */
   readonly cpu: number;
   readonly falseDeaths: number;
   /** The p99 of each seed, in their order, to compare settings seed by seed. */

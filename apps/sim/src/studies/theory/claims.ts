@@ -151,7 +151,7 @@ export async function spreadFindings(scale: TheoryScale): Promise<readonly Findi
   return findings;
 }
 
-/** Share of probes that fail because of packet loss. */
+/** Fraction of probes that fail because of packet loss. */
 export async function lossFindings(scale: TheoryScale): Promise<readonly Finding[]> {
   const findings: Finding[] = [];
   for (const [loss, helpers] of [

@@ -155,7 +155,7 @@ export async function spreadOnce(options: {
   return learnedMs;
 }
 
-/** Share of probes that fail when messages get lost and all members are up. */
+/** Fraction of probes that fail when messages get lost and all members are up. */
 export async function probeFailureShare(options: {
   readonly members: number;
   readonly loss: number;

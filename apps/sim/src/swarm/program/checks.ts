@@ -17,7 +17,7 @@ export interface CheckedRun {
 }
 
 /**
- * Starts a program, puts it through `life`, and checks what holds for any program, then `own`.
+ * Starts a program, puts it through `life`, and checks the invariants of every program, then `own`.
  * @throws {SimUsageError} for a wrong option, or a program that does not compile
  */
 export async function runAndCheck(

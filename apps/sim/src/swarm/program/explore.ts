@@ -8,22 +8,22 @@ import { live, randomLife, VERBS, type Verb, verbsFor } from './life.ts';
 export interface Trial {
   /** Pass it to `simulate()`. */
   readonly seed: number;
-  /** Puts the simulation through this run's random steps, heals everything and lets it settle. Call it once. */
+  /** Applies this run's random fault schedule, heals everything and lets the cluster settle. Call it once. */
   live(sim: Simulation): Promise<void>;
 }
 
 /** Sets up a simulation, calls `live`, and throws if something is wrong. It must depend on nothing but its trial. */
 export type Property = (trial: Trial) => unknown;
 
-/** What to search through. */
+/** Options of `search`. */
 export interface SearchOptions {
   /** How many seeds to try. Default 20. */
   readonly seeds?: number;
   /** Default 1. */
   readonly firstSeed?: number;
-  /** Steps in each life, from 1 to 100. Default 6. */
+  /** Steps in each fault schedule, from 1 to 100. Default 6. */
   readonly steps?: number;
-  /** Default: all that suit the way in which the program finds its peers. */
+  /** Default: all that suit the program's peer discovery. */
   readonly verbs?: readonly Verb[];
   /** Time to recover after the last fault. Default `30s`. */
   readonly settle?: Duration;

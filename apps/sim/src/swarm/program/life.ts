@@ -18,7 +18,7 @@ export const VERBS = [
   'breakDns',
 ] as const;
 
-/** One of the verbs of a random production life. */
+/** A kind of step in a random fault schedule. */
 export type Verb = (typeof VERBS)[number];
 
 type Mode = NonNullable<LinkOptions['mode']>;
@@ -106,7 +106,7 @@ export async function live(
   const lasting: Promise<void>[] = [];
   for (const step of steps) {
     if (sim.replicas.length === 0)
-      throw new SimUsageError('a production life needs a running replica');
+      throw new SimUsageError('a fault schedule needs a running replica');
     const taken = take(sim, step);
     if ('forMs' in step) lasting.push(taken);
     else await taken;

@@ -22,9 +22,9 @@ export interface StopOptions {
 
 /** What a deploy rolls out. */
 export interface ReleaseOptions extends StopOptions {
-  /** Another version of the program. Default: the present one. */
+  /** Another version of the program. Default: the current one. */
   readonly program?: string | URL;
-  /** Replaces the environment. Default: the present one. */
+  /** Replaces the environment. Default: the current one. */
   readonly env?: Env;
 }
 
@@ -32,7 +32,7 @@ export interface ReleaseOptions extends StopOptions {
 export interface DeployOptions extends ReleaseOptions {
   /** How many new replicas start before as many old ones stop. With 0, one stops first. Default 1; 0 with `inPlace`. */
   readonly surge?: number;
-  /** How long a new replica has been ready before the deploy goes on. Default `5s`. */
+  /** How long a new replica has been ready before the deploy continues. Default `5s`. */
   readonly pause?: Duration;
   /** Restart each replica on its machine. Default: true if the program joins through fixed addresses and `surge` is not set. */
   readonly inPlace?: boolean;
@@ -52,7 +52,7 @@ export class Fleet {
   readonly all: SupervisedReplica[] = [];
   readonly #world: World;
   #release: Release;
-  /** The rollout that is under way. */
+  /** The rollout that is in progress. */
   #busy: string | undefined;
 
   constructor(world: World, release: Release) {

@@ -58,7 +58,7 @@ export class Scheduler {
     return new Promise((resolve) => this.after(ms, resolve));
   }
 
-  /** Gives the rest of the present event to `owner`. */
+  /** Gives the rest of the current event to `owner`. */
   enter(owner: Owner): void {
     current = owner;
   }
@@ -81,7 +81,7 @@ export class Scheduler {
     this.#failure ??= { error };
   }
 
-  /** Lets time pass until `work` has settled. Several calls can wait side by side. */
+  /** Advances time until `work` has settled. Several calls can wait side by side. */
   drive<T>(work: () => T | Promise<T>): Promise<T> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure.error);
     const failed = new Deferred<never>();

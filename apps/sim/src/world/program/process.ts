@@ -81,7 +81,7 @@ export class SimProcess implements Owner {
     this.guard(code);
   }
 
-  /** Runs code of the program within the present event. What it throws is an uncaught exception. */
+  /** Runs code of the program within the current event. What it throws is an uncaught exception. */
   guard(code: () => void): void {
     if (this.ending !== undefined) return;
     try {

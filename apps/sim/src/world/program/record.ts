@@ -1,4 +1,4 @@
-/** One process of a replica, from its start to its end. Times are virtual milliseconds since the start of the run. */
+/** The lifetime of one process of a replica. Times are virtual milliseconds since the start of the run. */
 export interface Life {
   readonly replica: string;
   readonly address: string;
@@ -13,7 +13,7 @@ export interface Life {
   end?: string;
 }
 
-/** A deploy, a fault or another step of production life. */
+/** A deploy, a fault or another step of a schedule. */
 export interface Fault {
   readonly label: string;
   /** Empty if it concerns the whole cluster. */

@@ -26,8 +26,8 @@ export interface Replica {
   /** The ids in its `cluster.members`. Undefined when `memberId` is. */
   readonly members: readonly string[] | undefined;
   /**
-   * Calls a function that the program exports, and lets time pass until it has returned. Arguments and result are copied with
-   * `structuredClone`. Rejects with the function's error, or when the process ends or takes more than 10 minutes.
+   * Calls a function that the program exports, and advances time until it has returned. Arguments and result are copied
+   * with `structuredClone`. Rejects with the function's error, or when the process ends or takes more than 10 minutes.
    */
   call<Result = unknown>(name: string, ...args: readonly unknown[]): Promise<Result>;
 }

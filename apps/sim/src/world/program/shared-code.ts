@@ -16,8 +16,8 @@ const NODE_EDGE = /(^|\/)node-(?!socket\.)[^/]+$/;
 const AMBIENT = /\b(set(Timeout|Interval|Immediate)|Date\.now|performance\.now|Math\.random)\(/;
 
 /**
- * Separates the stateless code of our own packages from the rest of a bundle. V8 treats each evaluation of a class as another
- * type, so protocol code that every process evaluates anew runs about three times slower.
+ * Separates the stateless code of our own packages from the rest of a bundle. V8 treats each evaluation of a class as
+ * another type, so protocol code that every process evaluates again runs about three times slower.
  * @param isPure whether an input is the stub of a module of Node that all processes may share
  */
 export function splitBundle(
@@ -83,7 +83,7 @@ function libraryFiles(inputs: Metafile['inputs']) {
   return { ours, codecs: isUsedElsewhere ? new Set<string>() : codecs };
 }
 
-/** The modules whose code a file can refer to. One that left no code only passes on the exports of others. */
+/** The modules whose code a file can refer to. One that left no code only relays the exports of others. */
 function dependencies(
   file: string,
   inputs: Metafile['inputs'],

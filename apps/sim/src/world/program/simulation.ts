@@ -39,7 +39,7 @@ export interface LastingFault {
   heal(): void;
 }
 
-/** Time for the replicas to find each other before the test goes on. */
+/** Time for the replicas to find each other before the test continues. */
 const SETTLE_MS = 1000;
 const POLL_MS = 100;
 const RESTART_BACKOFF_MS = { first: 1000, most: 30_000 };
@@ -126,12 +126,12 @@ export class Simulation {
     return this.#fleet.find(name);
   }
 
-  /** Lets time pass. */
+  /** Advances virtual time. */
   advance(duration: Duration): Promise<void> {
     return this.#drive(() => this.#sleep(milliseconds('the duration', duration)));
   }
 
-  /** Lets time pass until `condition` holds, asking every 100 ms. @throws {ProgramError} after `within`, by default `1m` */
+  /** Advances time until `condition` holds, asking every 100 ms. @throws {ProgramError} after `within`, by default `1m` */
   until(condition: () => unknown, options: { readonly within?: Duration } = {}): Promise<void> {
     return this.#drive(async () => {
       checkOptions('until', options, { within: 0 });
@@ -144,8 +144,8 @@ export class Simulation {
   }
 
   /**
-   * Calls `action` again and again while time passes, waiting `interval` before each call: traffic, or an invariant. What it
-   * throws fails the simulation. `stop()` waits for a call that is under way.
+   * Calls `action` repeatedly while time passes, waiting `interval` before each call: traffic, or an invariant. What it
+   * throws fails the simulation. `stop()` waits for a call that is in progress.
    */
   every(interval: Duration, action: () => unknown): { stop(): Promise<void> } {
     const ms = milliseconds('the interval', interval, 1);
@@ -168,7 +168,7 @@ export class Simulation {
     };
   }
 
-  /** Sends an HTTP request, and lets time pass until the whole response has arrived. */
+  /** Sends an HTTP request, and advances time until the whole response has arrived. */
   fetch(path: string, options: FetchOptions = {}): Promise<Response> {
     return this.#drive(() => this.#requests.send(path, options));
   }
@@ -222,7 +222,10 @@ export class Simulation {
     return this.#drive(() => this.#fleet.scale(replicas, options));
   }
 
-  /** The machine vanishes without closing a connection. `after` that, by default `5s`, one with a new name and address starts. */
+  /**
+   * Powers the machine off, so that no connection is closed. `after` that, by default `5s`, one with a new name and
+   * address starts.
+   */
   replaceMachine(replica: ReplicaRef, options: { readonly after?: Duration } = {}): Promise<void> {
     return this.#drive(async () => {
       checkOptions('replaceMachine', options, { after: 0 });

@@ -77,7 +77,7 @@ export class World {
     throw new SimUsageError(`replace names "${unused.name}", which ${bundle.path} never imports`);
   }
 
-  /** Time stands still meanwhile. @throws {SimUsageError} */
+  /** Time is paused meanwhile. @throws {SimUsageError} */
   bundle(program: string | URL): Promise<Bundle> {
     const bundle = bundleProgram(programPath(program), [...this.#replacements.keys()]);
     this.scheduler.holdFor(bundle);

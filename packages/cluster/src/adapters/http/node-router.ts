@@ -19,7 +19,7 @@ const LOG_INTERVAL_MS = 60_000;
 
 /** Options of {@link ownerRouter}. */
 export interface OwnerRouterOptions {
-  /** The key of a request: of its user or its room, for example. Without a key, the process that got it handles it. */
+  /** Returns a request's routing key, such as its user or room. A request without a key is handled where it arrives. */
   readonly key: (request: IncomingMessage) => string | undefined;
   /** The port of a member's HTTP server; undefined if it has none. Default: its `meta.http`. */
   readonly port?: (member: ClusterMember) => number | undefined;
@@ -28,12 +28,9 @@ export interface OwnerRouterOptions {
 /** A listener for the `upgrade` event of an HTTP server. */
 export type UpgradeHandler = (request: IncomingMessage, socket: Duplex, head: Buffer) => void;
 
-/** Sends requests to the owner of their key. */
+/** Proxies requests to the owner of their key. */
 export interface OwnerRouter {
-  /**
-   * For Express, Connect and the like. Calls `next` in the process that owns the key. Put it before everything that reads
-   * bodies.
-   */
+  /** For Express, Connect and the like. Calls `next` in the process that owns the key. Mount it before any body parser. */
   readonly middleware: (
     request: IncomingMessage,
     response: ServerResponse,
@@ -45,8 +42,8 @@ export interface OwnerRouter {
 
 /**
  * A reverse proxy that brings all requests with one key to the key's owner, whichever process they reach first. When the
- * owner dies, its memory is lost, its running requests get a 502 and its WebSockets close. Later requests go to the next
- * owner.
+ * owner dies, its memory is lost, its in-flight requests get a 502 and its WebSockets close. Later requests go to the
+ * next owner.
  *
  * ```js
  * const cluster = await joinCluster({ meta: { http: 3000 } });
@@ -55,8 +52,8 @@ export interface OwnerRouter {
  * server.on('upgrade', router.upgrade((request, socket, head) => sockets.handleUpgrade(request, socket, head, onSocket)));
  * ```
  *
- * Between members, requests use plain HTTP, even with a `secret`, and name their client in `X-Forwarded-For`. The member
- * that gets a forwarded request handles it, so just after a membership change that can be the previous owner.
+ * Between members, requests use plain HTTP, even with a `secret`, and carry the client's address in `X-Forwarded-For`.
+ * The member that gets a forwarded request handles it, so just after a membership change that can be the previous owner.
  * @throws {ClusterOptionsError}
  */
 export function ownerRouter(cluster: Cluster, options: OwnerRouterOptions): OwnerRouter {
@@ -107,9 +104,7 @@ class Router {
     const key = await this.#foreignKey(request);
     if (key === undefined) return true;
     if (request.readableDidRead) {
-      throw new ClusterOptionsError(
-        'ownerRouter: put its middleware before those that read bodies',
-      );
+      throw new ClusterOptionsError('ownerRouter: mount its middleware before any body parser');
     }
     if (hopsOf(request) >= MAX_HOPS) {
       refuse(response, 508, 'The members disagree about the owner');

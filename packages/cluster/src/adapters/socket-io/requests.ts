@@ -9,7 +9,7 @@ export interface Request {
   readonly onResponse: (data: MessageData) => void;
   /** Called once: with 0 when each member has answered or is gone, else at the timeout with the number that are missing. */
   readonly onDone: (missing: number) => void;
-  /** Takes acknowledgements of clients, which go on until the timeout. */
+  /** Takes acknowledgements of clients, which continue until the timeout. */
   readonly onAck?: (value: unknown) => void;
 }
 

@@ -10,7 +10,7 @@ const TOPIC = '@ml/socket.io';
 
 /** Options of {@link socketIoAdapter}. */
 export interface SocketIoAdapterOptions {
-  /** Tells several Socket.IO servers of one process apart. Servers with the same name are connected. Default: none. */
+  /** Distinguishes several Socket.IO servers in one process. Servers with the same name exchange packets. Default: none. */
   readonly name?: string;
 }
 

@@ -25,7 +25,7 @@ export class Grants {
   readonly #context: Context;
   readonly #table: RunTable;
   #written: Run[] = [];
-  /** When each runner was last heard. A new leader starts every lease anew. */
+  /** When each runner was last heard. A new leader starts every lease again. */
   #renewedAt = new Map<string, number>();
   /** Since when each interrupted run has had no claim. */
   #unclaimedAt = new Map<string, number>();

@@ -132,7 +132,7 @@ export class Replica {
     this.#lead(this.#document);
   }
 
-  /** Gives up the present group for good, and follows another. */
+  /** Gives up the current group for good, and follows another. */
   defect(from: string, beacon: MessageOf<'beacon'>): void {
     this.#enter(beacon.group);
     this.receive(from, beacon);
@@ -212,7 +212,7 @@ export class Replica {
     if (others.length < to.length) this.receive(options.id, message);
   }
 
-  /** The document, if it belongs to the present group. */
+  /** The document, if it belongs to the current group. */
   get #own(): Document | undefined {
     return this.#document?.group === this.#group ? this.#document : undefined;
   }

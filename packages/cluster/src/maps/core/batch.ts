@@ -53,7 +53,7 @@ export function decodeBatch(data: unknown, now: number): Item[] {
     if (!isHead(head) || typeof value !== 'string') throw new TypeError('not a map item');
     const [map, key, stamp, ttlMs, leftMs] = head;
     if (value === '') return { map, key, stamp, json: undefined, ttlMs: 0, endsAt: now + leftMs };
-    // Stored, a damaged value would make every read of its map fail.
+    // Stored, a malformed value would make every read of its map fail.
     JSON.parse(value);
     const endsAt = ttlMs > 0 ? now + leftMs : Number.POSITIVE_INFINITY;
     return { map, key, stamp, json: value, ttlMs, endsAt };

@@ -96,7 +96,7 @@ export class Table {
     return Array.from(this.#shelves.keys(), (name) => this.sizeOf(name));
   }
 
-  /** Stores an item if it supersedes the present version. Returns the entry if so. */
+  /** Stores an item if it supersedes the current version. Returns the entry if so. */
   merge(item: Item): Entry | undefined {
     const shelf = this.#shelves.get(item.map) ?? this.#addShelf(item.map);
     const known = shelf.rows.get(item.key);

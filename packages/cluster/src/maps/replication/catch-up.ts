@@ -19,7 +19,7 @@ export interface CatchUpOptions {
 /**
  * Pulls from every peer, in rounds, until one that is loaded has been among them, or it is certain that there is none.
  * Asking all of them, not one, also brings the writes that were acknowledged before their writer knew this member.
- * Rejects only when the signal fires.
+ * Rejects only when the signal aborts.
  */
 export async function catchUp(options: CatchUpOptions): Promise<void> {
   const { runtime, peers, signal, sync, hasSearched, isEmpty, wasLoaded } = options;

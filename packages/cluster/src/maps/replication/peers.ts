@@ -17,7 +17,7 @@ export interface Peer {
   readonly outbox: Outbox;
   /** What it said last. `legacy`: it runs f3c18ef, and keeps its maps in the KV store. */
   phase: Phase | 'legacy' | 'unknown';
-  /** The present time limit for each kind of request. */
+  /** The current timeout for each kind of request. */
   readonly timeoutsMs: Map<Topic, number>;
 }
 
@@ -49,7 +49,7 @@ export class Peers {
     this.#options = options;
   }
 
-  /** Follows the membership until the signal fires. */
+  /** Follows the membership until the signal aborts. */
   start(): void {
     this.#follow().catch((_closed) => {});
     this.#readMembers();
@@ -87,7 +87,7 @@ export class Peers {
     });
   }
 
-  /** @throws as `Messages.request`, and {TypeError} for a damaged answer */
+  /** @throws as `Messages.request`, and {TypeError} for a malformed answer */
   async request(peer: Peer, topic: Topic, body?: unknown): Promise<unknown> {
     const { members, messages, runtime } = this.#options;
     const timeoutMs = peer.timeoutsMs.get(topic) ?? MIN_TIMEOUT_MS;

@@ -47,9 +47,9 @@ export interface ReplicatorOptions {
   readonly table: Table;
   readonly clock: WriteClock;
   readonly tombstoneTtlMs: number;
-  /** Fires when the cluster is closed. */
+  /** Aborts when the cluster is closed. */
   readonly signal: AbortSignal;
-  /** Called whenever the member has caught up, before reads go on. */
+  /** Called whenever the member has caught up, before reads continue. */
   readonly onLoaded: () => void;
 }
 
@@ -62,7 +62,7 @@ export class Replicator {
   readonly #log: LimitedLog;
   readonly #peers: Peers;
   readonly #antiEntropy: AntiEntropy;
-  /** Peers with a comparison under way that nobody waits for. */
+  /** Peers with a comparison in progress that nobody waits for. */
   readonly #syncing = new Set<Peer>();
   #stage: 'new' | 'loading' | 'loaded' = 'new';
   #loading: Promise<void> | undefined;
@@ -143,7 +143,7 @@ export class Replicator {
     for (const peer of this.#peers) peer.outbox.add(entry);
   }
 
-  /** Resolves when each member has acknowledged all writes so far, or is gone. Rejects only when the signal fires. */
+  /** Resolves when each member has acknowledged all writes so far, or is gone. Rejects only when the signal aborts. */
   async flush(signal: AbortSignal): Promise<void> {
     const flushed = this.#peers.all.map(async (peer) => {
       await peer.outbox.flush();

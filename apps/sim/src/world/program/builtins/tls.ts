@@ -32,7 +32,7 @@ const verdicts = new Map<string, boolean>();
 
 /**
  * `node:tls` without encryption. Both sides exchange their certificates in one round trip and check who issued them, so a
- * wrong secret or authority is refused. Expiry is not checked.
+ * wrong secret or CA is refused. Expiry is not checked.
  */
 export function tlsModule(host: Host): Exports {
   class Server extends EventEmitter {
@@ -151,7 +151,7 @@ function examine(socket: SimSocket, bytes: Buffer, { ca = '' }: TlsOptions) {
   return { peer, error, isTls };
 }
 
-/** Whether a chain leads from its first certificate to one of the authorities. */
+/** Whether a chain leads from its first certificate to one of the CAs. */
 function isTrusted(chain: string, authorities: string): boolean {
   return cached(verdicts, chain + authorities, () => {
     const links = parsed(chain);
