@@ -147,7 +147,7 @@ describe('doctor names the cause', { timeout: LIMIT_MS }, () => {
 
   test('a paused seed', async () => {
     island.process.pause();
-    expect(await join([at(PORTS.island)])).toMatch(/says nothing/);
+    expect(await join([at(PORTS.island)])).toMatch(/sends nothing/);
   });
 
   test.each<[string, Flags, RegExp]>([

@@ -49,7 +49,7 @@ export interface Server extends AsyncDisposable {
   readonly httpPort: number;
   /** Where requests that change something are taken, if `-server.admin-listen-address` is set. */
   readonly adminUrl: string | undefined;
-  /** Starts the member. The ring tells others the address of the pages. @throws as {@link ClusterMember.start} */
+  /** Starts the member. It advertises its HTTP address in the ring. @throws as {@link ClusterMember.start} */
   start(options: { readonly signal: AbortSignal }): Promise<void>;
   /**
    * Shows the log level of a new configuration as the present one. Returns the flags of all other options that differ:
@@ -59,7 +59,7 @@ export interface Server extends AsyncDisposable {
 }
 
 /**
- * Listens for gossip and serves the pages. They answer from now on, so that `/ready` can tell what a start waits for.
+ * Listens for gossip and serves the pages. They answer from now on, so that `/ready` can report what startup is waiting for.
  * When it rejects, nothing stays open.
  * @throws {BindError} @throws {AdvertiseError} @throws {TlsConfigError} @throws {ListenError} @throws {AdminTokenError}
  */

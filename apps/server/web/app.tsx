@@ -53,7 +53,7 @@ function Footer({ self }: { readonly self: string }): JSX.Element {
   );
 }
 
-/** The title and the icon of the tab tell the state too. */
+/** The title and the icon of the tab show the state too. */
 function useTitle(title: string): void {
   const now = live.snapshot.value;
   const down = now?.instances.filter((instance) => toneOf(instance) === 'bad').length ?? 0;

@@ -24,7 +24,7 @@ interface Attached extends AsyncDisposable {
   view(): Promise<ServiceView>;
 }
 
-/** Serves the console of a `joinCluster` cluster until it is told to stop. Resolves to the exit code. */
+/** Serves the console of a `joinCluster` cluster until SIGINT or SIGTERM. Resolves to the exit code. */
 export async function runAttach({ entries, config }: DoctorCall): Promise<number> {
   const { logLevel: level, logFormat: format, httpListenAddress, httpListenPort } = config.server;
   const log = nodeLogger({ level, format });

@@ -43,7 +43,7 @@ export type ReadConfig = () => ServerConfig;
 
 /** What `doctor join`, `doctor service` or `attach` was called with. */
 export interface DoctorCall {
-  /** The join entries to look at. */
+  /** The join entries to check. */
   readonly entries: readonly string[];
   readonly json: boolean;
   /** The configuration of the node that cannot join. */
@@ -81,7 +81,7 @@ const devSection: SectionOf<DevConfig> = section({
 const USAGE = `Usage:
   ml-server [flags]      run one node
   ml-server dev [flags]  run a local cluster; see ml-server dev -help
-  ml-server doctor join  say why a node cannot join; see ml-server doctor -help
+  ml-server doctor join  explain why a node cannot join; see ml-server doctor -help
   ml-server attach, ml-server doctor service
                          look at a joinCluster() cluster; see attach -help
 
@@ -92,7 +92,7 @@ Flags:
 
 const DOCTOR_USAGE = `Usage: ml-server doctor join [address…] [--json] [flags of the node]
 
-Says why a node cannot join its cluster, and what to do about it. It asks the
+Explains why a node cannot join its cluster, and what to do about it. It asks the
 members for their state and does not join them. Run it on the machine of the
 node, with the flags or the -config.file of the node:
 
@@ -100,19 +100,19 @@ node, with the flags or the -config.file of the node:
   ml-server doctor join dnssrv+ml.example.com -memberlist.cluster-label=prod
   ml-server doctor join -config.file=node.yaml
 
-Without an address it looks at those of -memberlist.join. While the node runs,
-its port is in use, and nobody can be asked to dial it back.
+Without an address it checks those of -memberlist.join. While the node runs,
+its port is in use, and the dial-back check is skipped.
 
   --json   Print the cause, the fix and all checks as JSON.
   --help   Print this. For running nodes see ml-server doctor cluster --help.
 
-Exit codes: 0 all is well, 1 a cause was found, 2 wrong command line.
+Exit codes: 0 no problem found, 1 a cause was found, 2 usage error.
 `;
 
 const ATTACH_USAGE = `Usage: ml-server attach [address…] [flags]
        ml-server doctor service [address…] [--json] [flags]
 
-Looks at a cluster of joinCluster() programs without joining it. attach serves
+Inspects a cluster of joinCluster() programs without joining it. attach serves
 a console; doctor service prints the same once, and exits with 1 on a finding.
 Addresses are written as in the option join:
 

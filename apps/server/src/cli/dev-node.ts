@@ -60,7 +60,7 @@ export class DevNode implements AsyncDisposable {
     const server = this.#server;
     this.#server = undefined;
     this.#killed.abort();
-    // Without its cluster it can tell nobody that it goes. Closing only the server would mark its instance as LEAVING.
+    // With gossip closed first, it cannot announce its leave. Closing only the server would mark its instance as LEAVING.
     await server?.member.cluster[Symbol.asyncDispose]();
     await server?.[Symbol.asyncDispose]();
   }

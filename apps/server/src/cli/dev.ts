@@ -34,7 +34,7 @@ const GOSSIP: ServerOptions['gossip'] = {
 const replicasOf = (nodes: number): number => (nodes < 3 ? 1 : 3);
 
 /**
- * Runs a local cluster until it is told to stop. Resolves to the exit code. Its nodes are real ones in this process, each
+ * Runs a local cluster until SIGINT or SIGTERM. Resolves to the exit code. Its nodes are real ones in this process, each
  * with its own gossip port and pages on loopback. They find each other through a built-in DNS zone.
  */
 export async function runDev(dev: DevConfig): Promise<number> {
@@ -51,7 +51,7 @@ export async function runDev(dev: DevConfig): Promise<number> {
   } catch (error) {
     if (!stop.signal.aborted) throw error;
   }
-  // One after the other, so that the remaining nodes hear of each.
+  // One after the other, so that the remaining nodes see each leave.
   for (const node of nodes) await node.leave();
   return 0;
 }

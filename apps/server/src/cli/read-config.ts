@@ -33,7 +33,7 @@ export interface Loaded {
   readonly isPrinted: boolean;
 }
 
-/** Tells a syntax error in this file from one in `-config.file`. */
+/** Distinguishes a syntax error in this file from one in `-config.file`. */
 const IN_PRODUCT_FILE = '-product.config, ';
 /** What every member of the product's cluster shares. Addresses and names are those of one process. */
 const INHERITED = /^memberlist\.(join$|cluster-label|tls-)/;

@@ -11,7 +11,7 @@ import { dumpState } from './state-dump.ts';
 type RunCommand = Extract<Command, { type: 'run' }>;
 
 /**
- * Runs one member with its pages until it is told to stop or fails. Resolves to the exit code. SIGHUP reads the
+ * Runs one member with its pages until it is signalled or fails. Resolves to the exit code. SIGHUP reads the
  * configuration with `readAgain`. S-42
  */
 export async function runServer(command: RunCommand): Promise<number> {
@@ -54,7 +54,7 @@ function reload(server: Server, readAgain: ReadConfig, log: NodeLogger): void {
   try {
     next = readAgain();
   } catch (err) {
-    log.error({ err }, 'the configuration is wrong and was not read again: nothing has changed');
+    log.error({ err }, 'the configuration is invalid and was not reloaded: nothing has changed');
     return;
   }
   const { logLevel } = next.server;
@@ -64,7 +64,7 @@ function reload(server: Server, readAgain: ReadConfig, log: NodeLogger): void {
   if (flags.length > 0) log.warn({ flags: flags.join(', ') }, 'changed options need a restart');
 }
 
-/** Starts the member and waits until it is told to stop (then it leaves, and the exit code is 0) or fails (1). */
+/** Starts the member and waits until it is signalled (then it leaves, and the exit code is 0) or fails (1). */
 async function runUntilStopped(server: Server, stop: StopSignal, log: Logger): Promise<number> {
   const { member } = server;
   const { kv } = member.cluster;

@@ -1,6 +1,6 @@
 import type { Logger } from '@ml/runtime';
 
-/** Tells when the process is asked to stop. Disposing it removes the signal handlers. */
+/** Reports a shutdown signal. Disposing it removes the signal handlers. */
 export interface StopSignal extends Disposable {
   readonly signal: AbortSignal;
 }
@@ -14,8 +14,8 @@ export interface SignalHandlers {
 }
 
 /**
- * Handles signals. The first SIGINT or SIGTERM aborts the signal, the second one ends the process at once with exit code
- * 1. After the others the process goes on. S-5
+ * Handles signals. The first SIGINT or SIGTERM aborts the signal, the second one exits immediately with exit code
+ * 1. Other signals leave the process running. S-5
  */
 export function stopSignal(log: Logger, { dump = () => {}, reload }: SignalHandlers): StopSignal {
   const controller = new AbortController();

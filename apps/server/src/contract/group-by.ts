@@ -1,4 +1,4 @@
-/** The items by their group, in the order in which each group first came. As Map.groupBy, which Node.js 20 lacks. */
+/** The items by their group, in the order in which each group first appears. As Map.groupBy, which Node.js 20 lacks. */
 export function groupBy<K, T>(items: Iterable<T>, groupOf: (item: T) => K): Map<K, T[]> {
   const groups = new Map<K, T[]>();
   for (const item of items) {

@@ -30,7 +30,7 @@ export function issueTitle({ kind, ids, zone }: Issue): {
   }
 }
 
-/** Why, in a sentence or two. The server tells it of one instance. */
+/** Why, in a sentence or two. `detail` describes a single instance. */
 export function issueCause({ kind, ids, detail }: Issue): string {
   if (ids.length < 2) return detail;
   switch (kind) {
@@ -41,7 +41,7 @@ export function issueCause({ kind, ids, detail }: Issue): string {
     case 'silent':
       return 'Gossip knows no members of their names.';
     case 'suspected':
-      return 'They do not answer gossip. Those that live have a moment to say so.';
+      return 'They do not answer gossip. Live ones can still refute the suspicion.';
     case 'alone':
     case 'unreachable':
     case 'address':

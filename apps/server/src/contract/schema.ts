@@ -35,7 +35,7 @@ const ringSummarySchema = z
     name: z.string().describe('What ?ring= takes.'),
     key: z.string().describe('Its key in the store.'),
     total: count.describe('Instances.'),
-    healthy: count.describe('Those that take writes, as in Instance.'),
+    healthy: count.describe('Those that accept writes, as in Instance.'),
   })
   .meta({ id: 'RingSummary' });
 export type RingSummary = Described<typeof ringSummarySchema>;
@@ -102,9 +102,9 @@ const issueSchema = z
     kind: z
       .enum(['gone', 'stuck', 'silent', 'suspected', 'alone', 'unreachable', 'drift', 'address'])
       .describe(
-        'gone: no heartbeat, and gossip says dead or left. stuck: no heartbeat, but gossip reaches it. silent: no heartbeat, and gossip knows no member of that name. suspected: it sent a heartbeat a moment ago, but does not answer gossip now. alone: this node sees no other member, though it has addresses to join. unreachable: no other member can reach this node. drift: the settings of nodes differ; only nodes of ml-server tell theirs. address: live instances share an address.',
+        'gone: no heartbeat, and gossip says dead or left. stuck: no heartbeat, but gossip reaches it. silent: no heartbeat, and gossip knows no member of that name. suspected: it sent a heartbeat recently, but does not answer gossip now. alone: this node sees no other member, though it has addresses to join. unreachable: no other member can reach this node. drift: the settings of nodes differ; only ml-server nodes announce theirs. address: live instances share an address.',
       ),
-    ids: z.array(z.string()).describe('Instances with the same trouble since the same time.'),
+    ids: z.array(z.string()).describe('Instances with the same problem since the same time.'),
     zone: z.string().optional().describe('Their zone, if they are all in one.'),
     since: unixMs,
     accuser: z.string().optional().describe('The member that suspected them first, if known.'),
@@ -124,7 +124,7 @@ export const clusterSchema = z
     instance: z.string().optional().describe('Its instance in the ring, if it has one.'),
     label: z.string().describe('The cluster label; empty if there is none.'),
     now: unixMs.describe('The moment that the answer is about.'),
-    startedAt: unixMs.describe('When this node began to take notes. It knows nothing earlier.'),
+    startedAt: unixMs.describe('When this node started. It has no earlier history.'),
     ring: z.object({
       name: z.string(),
       key: z.string(),
@@ -152,7 +152,7 @@ export const clusterSchema = z
     keys: z
       .tuple([share, share, share])
       .describe(
-        'Shares of the keys: too few healthy replicas to write, enough but not all, all. All 0 if nobody has tokens, or the strategy is list.',
+        'Shares of the keys: too few healthy replicas to write, enough but not all, all. All 0 if no instance has tokens, or the strategy is list.',
       ),
     queries: z
       .enum(['work', 'fail'])
@@ -171,7 +171,7 @@ export const clusterSchema = z
         'The most keys that could not be written if another zone went down; without zones, another instance.',
       ),
     }),
-    issues: z.array(issueSchema).describe('What needs somebody, the worst first.'),
+    issues: z.array(issueSchema).describe('What needs attention, the most severe first.'),
   })
   .meta({ id: 'Cluster' });
 export type ClusterView = Described<typeof clusterSchema>;
@@ -200,12 +200,12 @@ const instanceSchema = z
   .object({
     id: z.string(),
     zone: z.string(),
-    addr: z.string().describe('Where the ring says that it is.'),
+    addr: z.string().describe('Its address in the ring.'),
     tokens: count,
     healthy: z
       .boolean()
       .describe(
-        'It takes writes: it is ACTIVE, its heartbeat is recent enough, and gossip does not say that it is gone. The ring itself waits for the heartbeat.',
+        'It accepts writes: it is ACTIVE, its heartbeat is within the timeout, and its member is not dead or left. The ring itself goes by the heartbeat alone.',
       ),
     ring: z.object({
       state: z.enum(['ACTIVE', 'LEAVING', 'PENDING', 'JOINING', 'LEFT', 'UNKNOWN']),
@@ -248,7 +248,7 @@ export const TOKENS_TEXT =
 export const keyHashSchema = z
   .enum(['fnv1a-32', 'fnv1-32', 'tenant-labels', 'mimir-series', 'trace-id', 'block-id', 'token'])
   .describe(
-    'How a key becomes a place on the ring. fnv1a-32, fnv1-32: the hash of its UTF-8 bytes. tenant-labels: the fnv1-32 hash of the tenant, then of the sorted labels, as Loki and Pyroscope place streams. mimir-series, trace-id: the same for a series of Mimir and a trace of Tempo. block-id: of the ULID of a block. token: the key is the place, as a decimal number or one with 0x.',
+    'How a key becomes a token. fnv1a-32, fnv1-32: the hash of its UTF-8 bytes. tenant-labels: the fnv1-32 hash of the tenant, then of the sorted labels, as Loki and Pyroscope place streams. mimir-series, trace-id: the same for a series of Mimir and a trace of Tempo. block-id: of the ULID of a block. token: the key is the token, as a decimal number or one with 0x.',
   );
 export type KeyHash = Described<typeof keyHashSchema>;
 
@@ -274,7 +274,7 @@ export type OwnerStep = Described<typeof stepSchema>;
 export const ownersSchema = z
   .object({
     ring: z.string(),
-    token: token.describe('The place of the key on the ring.'),
+    token: token.describe('The token of the key.'),
     hash: keyHashSchema.optional(),
     partition: count.optional().describe('In a partition ring; walk then lists its owners.'),
     assumed,
@@ -293,7 +293,7 @@ export const ownersRequestSchema = z
       .string()
       .optional()
       .describe('For the hashes that begin with one, and for its shard.'),
-    shardSize: count.optional().describe('If the tenant has a shard size of its own.'),
+    shardSize: count.optional().describe('The shard size override of the tenant.'),
     keys: z.array(z.union([z.string(), z.number()])).max(10_000),
   })
   .meta({ id: 'OwnersRequest' });
@@ -325,7 +325,7 @@ const journalEntrySchema = z
       ),
     id: z.string().describe('The member, instance or key that it happened to; may be empty.'),
     ring: z.string().optional().describe('The ring of the instance.'),
-    by: z.string().optional().describe('Who did it or said so.'),
+    by: z.string().optional().describe('The member or client that caused or reported it.'),
     confirmedBy: z.array(z.string()).optional().describe('Members that confirmed it until then.'),
     text: z.string().describe('What happened, in one sentence.'),
     note: z.string().optional().describe('More about it, in a few words.'),
@@ -355,7 +355,7 @@ export const seriesSchema = z
     stepMs: z.number(),
     oldestHeartbeatMs: line,
     spreadP50Ms: line.describe(
-      'How late heartbeats reach this node, compared with the quickest of the same instance.',
+      'Propagation delay of heartbeats, relative to the fastest of the same instance.',
     ),
     spreadP99Ms: line,
     unhealthy: line,
@@ -412,7 +412,7 @@ export type ForgetRequest = Described<typeof forgetRequestSchema>;
 export const forgottenSchema = z
   .object({
     ring: z.string(),
-    ids: z.array(z.string()).describe('Forgotten here; the other members hear of it by gossip.'),
+    ids: z.array(z.string()).describe('Forgotten here; gossip propagates the removal.'),
   })
   .meta({ id: 'Forgotten' });
 export type Forgotten = Described<typeof forgottenSchema>;
@@ -420,7 +420,7 @@ export type Forgotten = Described<typeof forgottenSchema>;
 // ---- GET /events?ring=: server-sent events, the schema by the name of the event ----
 
 export const eventSchemas = {
-  /** Once a second, also without any heartbeat: a sign that this node lives. */
+  /** Once a second, also without any heartbeat: a keep-alive. */
   heartbeat: z
     .object({
       t: unixMs,

@@ -16,7 +16,7 @@ export class DialBack implements TransportHandler {
     this.#runtime = runtime;
   }
 
-  /** Listens at a transport that nobody else uses. */
+  /** Listens on a dedicated transport. */
   static async open(transport: Transport, runtime: Pick<Runtime, 'timers'>): Promise<DialBack> {
     const dialBack = new DialBack(transport, runtime);
     await transport.listen(dialBack);

@@ -56,7 +56,7 @@ export class JoinDoctor {
     this.#options = options;
   }
 
-  /** Looks at all join entries. Names the cause that has to be repaired first. */
+  /** Checks all join entries, and names the cause to fix first. */
   async examine(entries: readonly string[]): Promise<Diagnosis> {
     const results = await Promise.all(entries.map((entry) => this.#examineEntry(entry)));
     const findings = results.flatMap((result) => ('type' in result ? [] : result));

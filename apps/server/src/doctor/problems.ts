@@ -69,7 +69,7 @@ export const problems = {
   ),
   mute: problem(
     'mute',
-    (at) => `${at} accepts the connection but says nothing`,
+    (at) => `${at} accepts the connection but sends nothing`,
     'Check that the port is the gossip port of a member, and that its process does not hang.',
   ),
   foreign: problem(

@@ -6,12 +6,12 @@ import { QUESTION } from './service.ts';
 const DIAL_LIMIT_MS = 4000;
 const ANSWER_LIMIT_MS = 4000;
 
-/** What came back when a member was asked for its state. */
+/** The response of a member to a state request. */
 export type Answer =
   | { readonly type: 'state'; readonly state: PushPull }
   | { readonly type: 'refusal'; readonly text: string }
   | { readonly type: 'noConnection'; readonly error: DialError }
-  /** The connection worked. `bytes` is what came before it ended; nothing came in time if `late` is true. */
+  /** The connection worked. `bytes` is what arrived before it closed; `late` means a timeout. */
   | { readonly type: 'noState'; readonly bytes: Uint8Array; readonly late: boolean };
 
 /** Asks the member at an address for its state, without joining it. */

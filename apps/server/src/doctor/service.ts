@@ -1,7 +1,7 @@
 import { encodeStreamMessage, MESSAGE_CODE, type PushPull } from '@ml/gossip/wire';
 import type { Address } from '@ml/transport';
 
-/** Opens a connection, writes the bytes, and resolves to the first bytes of the answer; to none if none came in time. */
+/** Opens a connection, writes the bytes, and resolves to the first bytes of the answer; to none on a timeout. */
 export type Probe = (to: Address, bytes: Uint8Array) => Promise<Uint8Array>;
 
 /** What listens at a port that does not answer as a member should. */

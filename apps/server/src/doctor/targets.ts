@@ -8,7 +8,7 @@ import { described, type Problem, problems } from './problems.ts';
 /** Addresses of one join entry that are looked at. */
 const MAX_TARGETS = 16;
 
-/** Looks up names. */
+/** Resolves names. */
 export type Names = Pick<DnsProvider, 'resolve' | 'lookupHost'>;
 
 /** Where a join entry leads to, or why it leads nowhere. */
@@ -16,7 +16,7 @@ export type Targets =
   | { readonly type: 'found'; readonly addresses: readonly Address[]; readonly isName: boolean }
   | { readonly type: 'failed'; readonly problem: Problem };
 
-/** Looks up a join entry as a joining node does. */
+/** Resolves a join entry as a joining node does. */
 export async function targetsOf(
   entry: string,
   { names, defaultPort }: { readonly names: Names; readonly defaultPort: number },

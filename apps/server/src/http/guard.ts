@@ -54,7 +54,7 @@ async function refuse(
   const title = 'Not allowed';
   const next =
     status === 401
-      ? 'In a terminal, add --token-file with that file.'
+      ? 'On the command line, add --token-file with that file.'
       : 'Send it to an address that takes changes, from a page of this node or from a program.';
   return await sendProblem(reply, { status, title, detail: reason, next });
 }
@@ -77,7 +77,7 @@ function hasToken(authorization: string | undefined, token: string): boolean {
   }
 }
 
-/** Takes the same time for any two texts, so that it tells nothing about the token. */
+/** A constant-time comparison, so that timing leaks nothing about the token. */
 function isSame(a: string, b: string): boolean {
   const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
   return timingSafeEqual(digest(a), digest(b));

@@ -8,7 +8,7 @@ const MIN_BYTES = 1024;
 
 const compress = promisify(gzip);
 
-/** Compresses text answers for clients that accept gzip. */
+/** Compresses text responses for clients that accept gzip. */
 export function compressAnswers(app: FastifyInstance): void {
   app.addHook('onSend', async (request, reply, payload) => {
     const isText = !/^(application\/octet-stream|font\/)/.test(

@@ -24,7 +24,7 @@ export function crossOriginReason(headers: OriginHeaders): string | undefined {
 
 /**
  * Why a request that changes something is refused for its Host header; `undefined` if it is allowed. A page whose own
- * name leads to this node counts as the same origin for a browser, so only the name tells it from our pages. `allowed`
+ * name leads to this node counts as the same origin for a browser, so only the name distinguishes it from our pages. `allowed`
  * are names; `*.name` stands for all below a name, `*` for any. S-43
  */
 export function unknownHostReason(

@@ -27,7 +27,7 @@ export function nodeLogger(options: {
 }
 
 function standardError(): Write {
-  // Nobody reads the log any more when its terminal is closed. The process goes on.
+  // A closed terminal loses the log, but must not end the process.
   process.stderr.on('error', () => {});
   return (line) => process.stderr.write(line);
 }
@@ -60,7 +60,7 @@ function jsonLogger(write: Write): Logger {
   return pino(settings, { write: (line) => write(`${printable(line.trimEnd())}\n`) });
 }
 
-/** Longer values are cut, in characters. */
+/** Longer values are truncated, in characters. */
 const MAX_VALUE_LENGTH = 4096;
 
 /** A logger whose lines are `ts=… level=… msg=…` and then the fields, as in Go kit. S-6 */

@@ -40,7 +40,7 @@ export interface ClusterMemberOptions {
 
 /** How a {@link ClusterMember} is started. */
 export interface MemberStart {
-  /** Where the ring tells others to reach this process, unless the configuration names host or port. */
+  /** The address to advertise in the ring, unless the configuration names host or port. */
   readonly address: Address;
   /** Keeps the tokens over a restart. Default: not kept. */
   readonly tokensStore?: TokensStore | undefined;
@@ -74,7 +74,7 @@ export interface MemberObserver extends Disposable {
   see(key: string): void;
 }
 
-/** How often a member looks whether it is ready, until it is. */
+/** The interval of readiness checks until the member is ready. */
 const READINESS_CHECK_MS = 1000;
 
 /**
@@ -165,7 +165,7 @@ export class ClusterMember implements AsyncDisposable {
   }
 
   /**
-   * Starts to gossip and registers in the ring. Joining the cluster and the ring goes on after that, see
+   * Starts to gossip and registers in the ring. Joining the cluster and the ring continues after that, see
    * {@link ClusterMember.readiness}. When it rejects, the member can only be left and closed.
    * @throws {FastJoinError} @throws {JoinRingError}
    */
@@ -252,8 +252,8 @@ export class ClusterMember implements AsyncDisposable {
   }
 
   /**
-   * Looks whether the member is ready until it is, even if nobody asks: the time for which the ring must be healthy
-   * begins with the first look. S-37
+   * Polls readiness until the member is ready, even without requests: the time for which the ring must be healthy
+   * begins with the first check. S-37
    */
   #watchReadiness(): void {
     const { timers, log } = this.#options.runtime;

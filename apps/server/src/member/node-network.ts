@@ -43,7 +43,7 @@ async function readSecret(
   try {
     return decodeFile(await readFile(file));
   } catch (error) {
-    // Neither the path nor the cause: somebody may have pasted the secret itself into the flag.
+    // Neither the path nor the cause: the secret itself may have been pasted into the flag.
     throw new TlsConfigError(
       `cannot read the file of -secret.file (${errorCode(error) ?? 'not text'}); give the path of a file that holds the secret`,
     );

@@ -2,7 +2,7 @@ import { decodeZoneMeta, type Member } from '@ml/gossip';
 import { ownRingOf } from '@ml/ring/config';
 import type { ServerConfig } from '../config/server-config.ts';
 
-/** What the nodes of a ring should have in common. Nodes tell each other only the values, then the key of their ring and their instance id. K-60 */
+/** What the nodes of a ring should have in common. Nodes gossip only the values, then the key of their ring and their instance id. K-60 */
 const SHARED = [
   'the version',
   '-ring.replication-factor',
@@ -88,7 +88,7 @@ export function observerSettings({
   return [undefined, `${factor}`, `${zones}`, seconds(timeoutMs)];
 }
 
-/** Undefined: the member is of another program, or of a version that did not tell its settings. */
+/** Undefined: the member is of another program, or of a version that did not announce its settings. */
 export function decodeSettings(meta: Uint8Array): Settings | undefined {
   if (!decoded.has(meta)) decoded.set(meta, parse(meta));
   return decoded.get(meta);

@@ -10,7 +10,7 @@ export interface BuildInfo {
 
 /**
  * The version of the package, and the commit that it was built from. ML_BUILD_VERSION, ML_BUILD_REVISION and
- * ML_BUILD_BRANCH win over both. What nobody says is `unknown`.
+ * ML_BUILD_BRANCH win over both. What none provides is `unknown`.
  */
 export function buildInfo(env: NodeJS.ProcessEnv): BuildInfo {
   const built = textsIn('../build.json');

@@ -9,7 +9,7 @@ import {
 } from '../member/shared-settings.ts';
 import type { Scene } from './scene.ts';
 
-/** Instances with the same trouble count as one issue if it began within this time. */
+/** Instances with the same problem count as one issue if it began within this time. */
 const SAME_TIME_MS = 60_000;
 /** A member that refuted several suspicions in this time runs, but does not answer as it should. */
 const DOUBT_MS = 600_000;
@@ -25,7 +25,7 @@ const ORDER = [
   'drift',
 ] as const;
 
-/** What needs somebody, the worst first. */
+/** What needs attention, the most severe first. */
 export function issuesOf(scene: Scene): readonly Issue[] {
   const single = scene.moment.inspection.instances.flatMap((_, position) => {
     const issue = instanceIssue(scene, position);
@@ -88,7 +88,7 @@ function instanceIssue(scene: Scene, position: number): Issue | undefined {
       .filter(({ kind, subject }) => kind === 'refuted' && subject === member.member.name).length;
     const detail =
       refuted < 2
-        ? 'It does not answer gossip. If it lives, it has a moment to say so.'
+        ? 'It does not answer gossip. If it is alive, it can still refute the suspicion.'
         : `It does not answer gossip, but refuted ${refuted} suspicions in the last ten minutes. So it runs: look at its load, and whether others can reach it at ${formatAddress(member.member.address)}.`;
     const since = member.sinceUnixMs ?? unixMs;
     return { ...common, kind: 'suspected', since, accuser: member.accuser, detail };
@@ -144,7 +144,7 @@ function driftIssue({ ring, moment, members, isDown, watch }: Scene): readonly I
   return [{ kind: 'drift', ids, since: Math.max(...since), confirmedBy: [], detail }];
 }
 
-/** This node sees nobody else although it has addresses to join. */
+/** This node sees no other member although it has addresses to join. */
 function aloneIssue({ watch, moment }: Scene): readonly Issue[] {
   const tried = moment.isNow ? watch.cluster.kv.isolation : undefined;
   if (tried === undefined) return [];

@@ -1,7 +1,7 @@
 import type { JournalEntry } from '@ml/kv';
 import type { JournalEntryView } from '../contract/schema.ts';
 
-/** How the states of members and instances look from afar. */
+/** The coarse states of members and instances. */
 const CONDITIONS: Readonly<Record<string, JournalEntryView['state']>> = {
   alive: 'ok',
   ACTIVE: 'ok',
@@ -22,7 +22,7 @@ interface Suspicion {
 }
 
 /**
- * Entries of the journal as the API shows them, each with what earlier ones tell about it.
+ * Entries of the journal as the API shows them, each with context from earlier ones.
  * @param entries newest first, and so is the answer.
  */
 export function journalViews(entries: readonly JournalEntry[]): readonly JournalEntryView[] {

@@ -106,7 +106,7 @@ function placeOf(key: string | number): number {
   if (Number.isInteger(place) && place >= 0 && place <= 0xffffffff) return place;
   throw new ProblemError({
     status: 400,
-    title: 'Not a place on the ring',
+    title: 'Not a token',
     detail: `The key is ${JSON.stringify(key)}, but with hash=token it must be a whole number from 0 to 4294967295.`,
     next: 'Leave out hash=token to look up a string.',
   });

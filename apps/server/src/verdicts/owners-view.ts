@@ -113,6 +113,6 @@ function partitionOf(
 }
 
 function noKeys(detail: string): ProblemError {
-  const next = 'Name another ring with ring=<name>, or --ring in a terminal.';
+  const next = 'Name another ring with ring=<name>, or --ring on the command line.';
   return new ProblemError({ status: 400, title: 'No keys here', detail, next });
 }

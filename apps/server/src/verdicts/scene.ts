@@ -12,7 +12,7 @@ export interface Scene {
   /** All members of the cluster. */
   readonly everyone: readonly MemberMoment[];
   readonly members: MembersByInstance;
-  /** Whether gossip says that the member of an instance is gone. Heartbeats tell it only after their timeout. */
+  /** Whether gossip says that the member of an instance is gone. Heartbeats show it only after their timeout. */
   readonly isDown: (id: string) => boolean;
   /** Whether gossip says that it is gone, or suspects it. */
   readonly mayBeDown: (id: string) => boolean;

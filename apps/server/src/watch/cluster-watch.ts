@@ -16,16 +16,16 @@ import { RingWatch } from './ring-watch.ts';
 import { type KnownRing, knownRings, ringIn, ringNamed } from './rings.ts';
 import { SERIES_STEP_MS } from './series.ts';
 
-/** How often this node looks at the rings. Arrivals of heartbeats in joined rings are noted at once. */
+/** How often this node polls the rings. Heartbeats in joined rings are recorded on arrival. */
 const LOOK_MS = 1000;
-/** Rings that are watched: those that this node was told of, then those in the store, by key. */
+/** Rings that are watched: the configured ones, then those in the store, by key. */
 const MAX_RINGS = 20;
 /** Gone members that are remembered. */
 const MAX_GONE = 1000;
 /** Instances whose silence gets an entry of its own in the journal; the others share one. */
 const MAX_SINGLE = 20;
 
-/** Remembers what the API tells beyond the present moment: how the rings were, and when their heartbeats came. */
+/** Keeps the history that the API serves: earlier ring states and heartbeat arrivals. */
 export class ClusterWatch implements MemberObserver {
   readonly startUnixMs: number;
   readonly #member: ClusterMember;
@@ -34,7 +34,7 @@ export class ClusterWatch implements MemberObserver {
   readonly #measured = new Map<string, AbortController>();
   readonly #partitionRings = new WeakMap<PartitionRingDesc, PartitionRing>();
   readonly #rings = new Map<string, RingWatch>();
-  /** Instances without a recent heartbeat at the last look, by the key of their ring. */
+  /** Instances without a recent heartbeat at the last poll, by the key of their ring. */
   readonly #silent = new Map<string, ReadonlySet<string>>();
   readonly #listeners = new Set<() => void>();
   /** Members that were dead or had left when last seen. Gossip forgets them after a while. */
@@ -75,7 +75,7 @@ export class ClusterWatch implements MemberObserver {
     return [...this.#rings.values()];
   }
 
-  /** Looks at the rings from now on, until it is disposed. */
+  /** Polls the rings from now on, until it is disposed. */
   start(): void {
     this.#timer ??= this.cluster.kv.runtime.timers.every(LOOK_MS, () => this.#look());
   }
@@ -96,7 +96,7 @@ export class ClusterWatch implements MemberObserver {
     return find();
   }
 
-  /** Notes at once what a joined ring looks like, so that the arrival of a heartbeat is known to the millisecond. */
+  /** Records a joined ring immediately, so that the arrival of a heartbeat is known to the millisecond. */
   see(key: string): void {
     const ring = this.#rings.get(key);
     if (ring === undefined) return;
@@ -115,7 +115,7 @@ export class ClusterWatch implements MemberObserver {
     return ring;
   }
 
-  /** Calls `listener` after each look. */
+  /** Calls `listener` after each poll. */
   onLook(listener: () => void): Disposable {
     this.#listeners.add(listener);
     return { [Symbol.dispose]: () => this.#listeners.delete(listener) };
@@ -224,7 +224,7 @@ export class ClusterWatch implements MemberObserver {
     });
   }
 
-  /** Writes into the journal whose heartbeats stopped or came back. Returns how many are silent. */
+  /** Writes into the journal whose heartbeats stopped or resumed. Returns how many are silent. */
   #lookForSilence(ring: RingWatch, unixMs: number): number {
     const { inspection } = ring.now(unixMs);
     const silent = new Set<string>();

@@ -2,7 +2,7 @@ import type { InstanceDesc } from '@ml/ring';
 
 /** Arrivals that are kept for each instance. */
 const MAX_ARRIVALS = 120;
-/** The quickest of so many heartbeats of an instance is what the next one is compared with. */
+/** The baseline delay of an instance is the minimum over this many heartbeats. */
 const COMPARED = 12;
 
 /** The period is the median of so many intervals, and unknown with fewer than {@link MIN_GAPS}. */
@@ -13,7 +13,7 @@ interface Arrivals {
   /** Oldest first. */
   readonly unixMs: number[];
   /**
-   * Arrival minus stamp of the newest ones. Contains what clocks differ, and the part of a second that stamps leave
+   * Arrival minus timestamp of the newest ones. Includes clock skew, and the fraction of a second that timestamps leave
    * out.
    */
   readonly offsetsMs: number[];
@@ -26,16 +26,16 @@ export class Heartbeats {
   readonly #gapsS: number[] = [];
   #latenessMs: number[] = [];
 
-  /** The usual time between two heartbeats of an instance, by their own stamps. */
+  /** The median interval between the heartbeat timestamps of an instance. */
   get periodMs(): number | undefined {
     if (this.#gapsS.length < MIN_GAPS) return undefined;
     return 1000 * (this.#gapsS.toSorted((a, b) => a - b)[this.#gapsS.length >> 1] ?? 0);
   }
 
-  /** Takes note of a newer heartbeat. `isOwn`: this node sent it, so it did not travel. */
+  /** Records a newer heartbeat. `isOwn`: this node sent it, so it did not travel. */
   add(before: InstanceDesc, after: InstanceDesc, unixMs: number, isOwn: boolean): void {
     const { id, heartbeatUnixS } = after;
-    // A change of state is written at once, off the beat.
+    // A change of state is written immediately, outside the period.
     if (before.state === after.state)
       push(this.#gapsS, heartbeatUnixS - before.heartbeatUnixS, MAX_GAPS);
     const known = this.#arrivals.get(id) ?? { unixMs: [], offsetsMs: [] };
@@ -68,7 +68,7 @@ export class Heartbeats {
   }
 
   /**
-   * How late heartbeats arrived since the last call, compared with the quickest of the same instance: p50 and p99.
+   * The delay of heartbeats since the last call, relative to the fastest of the same instance: p50 and p99.
    * Clock skew does not affect it. Undefined if none arrived.
    */
   takeLatenessMs(): { readonly p50: number; readonly p99: number } | undefined {

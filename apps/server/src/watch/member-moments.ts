@@ -9,18 +9,18 @@ import { identityOf } from '../member/shared-settings.ts';
 /** A member as the cluster lists it. */
 export type Member = ReturnType<Cluster['members']>[number];
 
-/** A member of the cluster at some moment, and what the journal tells of it. */
+/** A member of the cluster at some moment, and what the journal records about it. */
 export interface MemberMoment {
   readonly member: Member;
   readonly state: Member['state'];
-  /** When it came into this state. Undefined if that was before the journal begins. */
+  /** When it entered this state. Undefined if that was before the journal begins. */
   readonly sinceUnixMs: number | undefined;
   /** Who suspected it, if that led to its state. */
   readonly accuser: string | undefined;
   readonly confirmedBy: readonly string[];
 }
 
-/** What the journal tells of a member. */
+/** What the journal records about a member. */
 interface Told {
   state: Member['state'];
   sinceUnixMs: number;
@@ -36,7 +36,7 @@ const NEW_STATES: Readonly<Record<string, Member['state']>> = {
   left: 'left',
 };
 
-/** What a member was before the first thing that the journal tells of it. Before it joined, it was none. */
+/** What a member was before its first journal entry. Before it joined, it was none. */
 const STATES_BEFORE: Readonly<Record<string, Member['state'] | undefined>> = {
   joined: undefined,
   confirmed: 'suspect',
@@ -143,7 +143,7 @@ export class MembersByInstance {
     return this.#members.get(instanceId);
   }
 
-  /** After a restart there are several of one name: the one that lives counts, or the one that was seen last. */
+  /** After a restart there are several of one name: the live one counts, or the one that was seen last. */
   #offer(id: string, moment: MemberMoment): void {
     const known = this.#members.get(id);
     if (known === undefined || isBetter(moment, known)) this.#members.set(id, moment);

@@ -55,7 +55,7 @@ const DEFAULT_RINGS: readonly ProductRing[] = Object.values(PRODUCTS).flatMap(
   (facts) => productOf(facts, undefined).rings,
 );
 
-/** Our flags win for the node's own ring. Then come the product, what the instances tell, and assumptions. */
+/** Our flags win for the node's own ring. Then come the product, what the instances announce, and assumptions. */
 export function rulesOf(
   key: string,
   flags: RingFlags,

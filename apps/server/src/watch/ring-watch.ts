@@ -18,7 +18,7 @@ export interface RingWatchOptions {
   readonly name: string;
   readonly key: string;
   readonly rules: RingRules;
-  /** Whether this program has joined the ring, or was told to observe it. */
+  /** Whether this program has joined the ring, or is configured to observe it. */
   readonly isJoined: boolean;
   /** The instance of this node, if it has one. */
   readonly ownId: () => string | undefined;
@@ -34,7 +34,7 @@ export class RingWatch {
   readonly series: Series = new Series();
   readonly #options: RingWatchOptions;
   readonly #history: RingHistory;
-  /** Tells versions of this process from those of an earlier one. */
+  /** Distinguishes versions of this process from those of an earlier one. */
   readonly #epoch: string;
   #rules: RingRules;
   /** Keeps versions growing when new rules start a new inspection. */
@@ -42,7 +42,7 @@ export class RingWatch {
   #seen: RingDesc = RingDesc.empty;
   #now: RingInspection;
   #hasStarted: boolean = false;
-  /** The last earlier moment that somebody asked for: a page asks several questions about it. */
+  /** The last earlier moment requested: a page makes several requests for it. */
   #earlier: RingMoment | undefined;
 
   constructor(options: RingWatchOptions) {
@@ -81,7 +81,7 @@ export class RingWatch {
     this.#earlier = undefined;
   }
 
-  /** Takes note of the value of the ring in the store. */
+  /** Records the value of the ring in the store. */
   see(desc: RingDesc, unixMs: number): void {
     if (desc === this.#seen) return;
     this.#seen = desc;

@@ -10,7 +10,7 @@ export interface KnownRing {
   readonly key: string;
 }
 
-/** Every ring in the store, and before them the ring of this member, even if the store has not heard of it yet. S-40 */
+/** Every ring in the store, and before them the ring of this member, even if the store has not received it yet. S-40 */
 export function knownRings(
   kv: Pick<MemberlistKv, 'keysOf'>,
   flags: RingFlags,

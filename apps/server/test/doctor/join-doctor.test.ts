@@ -17,7 +17,7 @@ const SSH = new TextEncoder().encode('SSH-2.0-OpenSSH_9.2\r\n');
 interface Stranger {
   readonly answer?: Uint8Array;
   readonly probes?: Readonly<Record<number, Uint8Array>>;
-  /** Takes the connection and says nothing. */
+  /** Takes the connection and sends nothing. */
   readonly mute?: boolean;
 }
 
@@ -192,9 +192,9 @@ const mistakes: readonly (readonly [name: string, type: string, words: RegExp, M
     { entries: [stranger], stranger: { answer: SSH } },
   ],
   [
-    'a port that says nothing',
+    'a port that sends nothing',
     'mute',
-    /says nothing/,
+    /sends nothing/,
     { entries: [stranger], stranger: { mute: true } },
   ],
   ['another label', 'other-label', /cluster-label/, { entries: ['10.0.0.1'], label: 'test' }],

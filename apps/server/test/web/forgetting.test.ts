@@ -34,7 +34,7 @@ test('keys that cannot be written come back when others take over what the dead 
 });
 
 test.each([
-  ['no other copy of its keys', { rf: 1 }, 'Nobody else may have a copy. Keep the volume.'],
+  ['no other copy of its keys', { rf: 1 }, 'It may hold the only copy. Keep the volume.'],
   ['other copies', {}, 'Other replicas hold copies. Keep the volume until they have flushed.'],
 ])('an instance leaves a disk with %s', (_, settings, text) => {
   const simulated = new SimulatedCluster({ size: 5, scene: 'trouble', now });

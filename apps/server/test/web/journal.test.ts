@@ -137,12 +137,12 @@ describe('the journal', () => {
   });
 
   test('remembers the last trouble, also of a node that is back before its heartbeats were missed', () => {
-    expect(lastTrouble([], 90_000)).toBe('This node has seen no trouble since it started.');
+    expect(lastTrouble([], 90_000)).toBe('This node has seen no incident since it started.');
     const died = [entry(31_000, 'joined', 'n-2'), entry(30_000, 'died', 'n-2', { state: 'gone' })];
-    expect(lastTrouble(died, 90_000)).toBe('The last trouble was the death of n-2 1m 00s ago.');
+    expect(lastTrouble(died, 90_000)).toBe('The last incident was the death of n-2 1m 00s ago.');
     const refuted = [entry(60_000, 'refuted', 'n-3'), ...died];
     expect(lastTrouble(refuted, 90_000)).toBe(
-      'The last trouble was a suspicion of n-3, which it refuted, 30 s ago.',
+      'The last incident was a suspicion of n-3, which it refuted, 30 s ago.',
     );
   });
 

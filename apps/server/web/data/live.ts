@@ -23,7 +23,7 @@ export const live: {
   readonly journal: ReadonlySignal<JournalView | undefined>;
   /** Why the node cannot answer at all, for example because it knows no such ring. */
   readonly problem: ReadonlySignal<Problem | undefined>;
-  /** The instances whose heartbeats came within the last second. */
+  /** The instances whose heartbeats arrived within the last second. */
   readonly beats: ReadonlySignal<readonly string[]>;
   /** The clock of the node in Unix milliseconds. Moves once a second. */
   readonly now: ReadonlySignal<number>;
@@ -41,7 +41,7 @@ export const live: {
   }),
 };
 
-/** When the last heartbeat of each instance came, as far as the stream told it. */
+/** When the last heartbeat of each instance arrived, according to the event stream. */
 const heartbeats = new Map<string, number>();
 
 /** The last heartbeat of an instance in Unix milliseconds. */

@@ -17,7 +17,7 @@ export function useAnswer<T>(
       try {
         set(await ask(stop.signal));
       } catch {
-        // The bar at the top tells when the node is silent.
+        // The bar at the top shows when the node does not respond.
       }
     };
     void load();

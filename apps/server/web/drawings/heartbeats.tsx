@@ -19,7 +19,7 @@ interface HeartbeatsProps {
   readonly zone: number;
 }
 
-/** The heartbeats of the last minutes: a bar where some came, a dash where none did. */
+/** The heartbeats of the last minutes: a bar where some arrived, a dash where none did. */
 export function Heartbeats({ arrivals, last, isSilent, zone }: HeartbeatsProps): JSX.Element {
   const [box, width] = useWidth<HTMLDivElement>();
   const to = live.now.value;

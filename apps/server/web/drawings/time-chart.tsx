@@ -139,7 +139,7 @@ function drawLimit(plot: Plot, limit: number, colour: string): void {
   ctx.restore();
 }
 
-/** Only the chart under the pointer tells its values; the others just draw the line. */
+/** Only the chart under the pointer shows its values; the others just draw the line. */
 function tell(plot: Plot, { lines, valueText }: TimeChartProps): void {
   const { idx, event } = plot.cursor;
   if (!event || !plot.over.matches(':hover')) return;

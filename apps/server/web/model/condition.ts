@@ -3,7 +3,7 @@ import type { InstanceView } from '../../src/contract/schema.ts';
 /** How an instance fares, ring and gossip taken together. */
 export type Condition = 'active' | 'suspected' | 'moving' | 'silent' | 'gone';
 
-/** How much a condition matters: `bad` needs somebody, `warn` may, `move` is on its way, `ok` is quiet. */
+/** How much a condition matters: `bad` needs attention, `warn` may, `move` is on its way, `ok` is quiet. */
 export type Tone = 'ok' | 'move' | 'warn' | 'bad';
 
 const TONES: Readonly<Record<Condition, Tone>> = {
@@ -14,7 +14,7 @@ const TONES: Readonly<Record<Condition, Tone>> = {
   gone: 'bad',
 };
 
-/** What is needed to tell the condition of an instance. */
+/** What is needed to determine the condition of an instance. */
 export type Conditioned = Pick<InstanceView, 'ring' | 'gossip'>;
 
 export function conditionOf({ ring, gossip }: Conditioned): Condition {

@@ -65,7 +65,7 @@ function leftovers(forgotten: readonly InstanceView[], { ring, total }: ClusterV
         title,
         text: `Other replicas hold copies. ${keep} until they have flushed.`,
       }
-    : { tone: 'bad', title, text: `Nobody else may have a copy. ${keep}.` };
+    : { tone: 'bad', title, text: `It may hold the only copy. ${keep}.` };
 }
 
 function reachability(
@@ -98,7 +98,7 @@ function reachability(
     tone: 'ok',
     title: isKnown
       ? `Gossip gave up on ${them} ${duration(now - since)} ago`
-      : `The last heartbeat came ${duration(now - since)} ago`,
+      : `The last heartbeat arrived ${duration(now - since)} ago`,
     text: `No member has heard from ${them} since.`,
   };
 }

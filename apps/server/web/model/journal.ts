@@ -4,7 +4,7 @@ import { compareNames, nextName } from '../../src/verdicts/plan/names.ts';
 import type { Tone } from './condition.ts';
 import { duration } from './format.ts';
 
-/** One line of the journal: an entry, or the same thing told of several instances. */
+/** One line of the journal: an entry, or the same event for several instances. */
 export interface Line {
   /** The newest first. */
   readonly entries: readonly JournalEntryView[];
@@ -75,7 +75,7 @@ export function entriesOfKey(
 /** The journal as lines, the newest first. @param entries the newest first. */
 export function linesOf(entries: readonly JournalEntryView[]): readonly Line[] {
   const groups: Group[] = [];
-  // Each confirmation is told by the entry that ends the suspicion.
+  // Each confirmation is shown in the entry that ends the suspicion.
   for (const entry of entries.filter(({ kind }) => kind !== 'confirmed')) {
     const group = groups.findLast((one) => isSame(one, entry));
     if (group === undefined) groups.push([entry]);
@@ -190,7 +190,7 @@ interface Restart {
   readonly entries: readonly JournalEntryView[];
 }
 
-/** From leaving to being well again, without trouble between. Oldest first. */
+/** From leaving to healthy again, without a failure in between. Oldest first. */
 function restartsOf(entries: readonly JournalEntryView[]): readonly Restart[] {
   const open = new Map<string, JournalEntryView[]>();
   const done: Restart[] = [];
@@ -215,7 +215,7 @@ function restartsOf(entries: readonly JournalEntryView[]): readonly Restart[] {
   return done.sort((a, b) => a.from - b.from);
 }
 
-/** How many members or instances were not well from a moment on. */
+/** How many members or instances were unhealthy from a given time. */
 export interface Trouble {
   readonly t: number;
   /** Unhealthy or gone. */
@@ -231,7 +231,7 @@ export function troubleOver(entries: readonly JournalEntryView[]): readonly Trou
   for (const { t, id: name, kind, state } of entries.toReversed()) {
     if (state === undefined) continue;
     const id = withoutSuffix(name);
-    // Who left on purpose or was forgotten is missed by nobody.
+    // A graceful leave or a forget does not count as unhealthy.
     const isOver = state === 'ok' || ['left', 'instanceLeft', 'instanceForgotten'].includes(kind);
     if (isOver) states.delete(id);
     else states.set(id, state);
@@ -241,18 +241,18 @@ export function troubleOver(entries: readonly JournalEntryView[]): readonly Trou
   return curve;
 }
 
-/** What the entry that ends a trouble tells of it. */
+/** What the entry that ends an incident records about it. */
 const TROUBLES: Readonly<Record<string, (id: string) => string>> = {
   died: (id) => `the death of ${id}`,
   refuted: (id) => `a suspicion of ${id}, which it refuted,`,
   instanceHealthy: (id) => `${id}, which recovered`,
 };
 
-/** The last trouble that is over, in a sentence. @param entries the newest first. */
+/** The last resolved incident, in a sentence. @param entries the newest first. */
 export function lastTrouble(entries: readonly JournalEntryView[], now: number): string {
   for (const { kind, id, t } of entries) {
     const what = TROUBLES[kind]?.(id);
-    if (what !== undefined) return `The last trouble was ${what} ${duration(now - t)} ago.`;
+    if (what !== undefined) return `The last incident was ${what} ${duration(now - t)} ago.`;
   }
-  return 'This node has seen no trouble since it started.';
+  return 'This node has seen no incident since it started.';
 }

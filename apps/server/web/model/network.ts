@@ -5,7 +5,7 @@ interface Placed {
 }
 
 /**
- * The /24 network that some instances share with nobody else, such as `10.13.40.0/24`. Instances that fail together and are
+ * The /24 network that some instances share with no other, such as `10.13.40.0/24`. Instances that fail together and are
  * alone in their network probably ran on one machine. Undefined for a single instance, and for names and IPv6.
  */
 export function ownNetwork(

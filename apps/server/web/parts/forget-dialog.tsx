@@ -24,7 +24,7 @@ export function ForgetDialog({
   // Undefined until the node has asked for it.
   const [token, setToken] = useState<string | undefined>();
   useEffect(() => dialog.current?.showModal(), []);
-  // What was true when the dialog opened: the server refuses if a heartbeat came since.
+  // What was true when the dialog opened: the server refuses if a heartbeat arrived since.
   const asked = useMemo(() => {
     const now = live.snapshot.peek();
     const ring = liveRing.peek();
@@ -39,7 +39,7 @@ export function ForgetDialog({
   const [first = ''] = ids;
   const mustType = instances.some(isAlive);
   const forget = async (): Promise<void> => {
-    // A live instance goes on sending heartbeats, and its name was typed: it is forgotten all the same.
+    // A live instance keeps sending heartbeats, and its name was typed: it is forgotten all the same.
     const condition = mustType ? { force: true } : { ifHeartbeat: asked.ifHeartbeat };
     const request: ForgetRequest = { ring, ids, ...condition };
     try {

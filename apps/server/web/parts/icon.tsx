@@ -8,7 +8,7 @@ const line = {
   'stroke-linecap': 'round',
 } as const;
 
-/** Each state has a shape of its own, so that nobody has to tell colours apart. */
+/** Each state has a shape of its own, so that none depends on colour alone. */
 const SHAPES = {
   bad: (
     <>

@@ -10,20 +10,20 @@ import { Ago } from './ago.tsx';
 import { ForgetDialog } from './forget-dialog.tsx';
 import { Icon } from './icon.tsx';
 
-/** Something that needs somebody: what, since when, who says so, and what to do. */
+/** Something that needs attention: what, since when, who reported it, and what to do. */
 export function IssueRow({
   issue,
   onPoint,
   isHere = false,
 }: {
   readonly issue: Issue;
-  /** Told which instances the pointer is on. */
+  /** Called with the instances under the pointer. */
   readonly onPoint?: (ids: readonly string[]) => void;
   /** Whether the page is about this instance, so that no link leads to it. */
   readonly isHere?: boolean;
 }): JSX.Element {
   const [isForgetting, forget] = useState(false);
-  // When the trouble is over, the row goes from under the pointer.
+  // When the issue is resolved, the row disappears from under the pointer.
   useEffect(() => () => onPoint?.([]), []);
   const { subject, predicate } = issueTitle(issue);
   const { ids, accuser, confirmedBy, tried = [] } = issue;
@@ -60,7 +60,8 @@ export function IssueRow({
           {network !== undefined && (
             <>
               {' '}
-              All are in <b class="mono">{network}</b>, and nobody else is: probably one machine.
+              All are in <b class="mono">{network}</b>, and no other instance is: probably one
+              machine.
             </>
           )}
           {accuser !== undefined && (

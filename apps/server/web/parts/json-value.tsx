@@ -1,11 +1,11 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
-/** Longer lists and objects are cut until somebody asks for all. */
+/** Longer lists and objects are truncated until the user expands them. */
 const MAX_LIST = 3;
 const MAX_FIELDS = 20;
 
-/** A value as indented JSON, with what is long cut short. */
+/** A value as indented JSON, with long parts truncated. */
 export function JsonValue({ value }: { readonly value: unknown }): JSX.Element {
   return (
     // Long values scroll, so the keyboard must reach them.

@@ -27,7 +27,7 @@ interface KeySearchProps {
   readonly owners: OwnersView | undefined;
   readonly problem: string | undefined;
   readonly drawn: DrawnRing | undefined;
-  /** A place on the ring whose keys cannot be written, if there is one. */
+  /** A token whose keys cannot be written, if there is one. */
   readonly lostAt: number | undefined;
   readonly snapshot: Snapshot;
 }

@@ -33,7 +33,7 @@ export function Playground({ self }: { readonly self: string }): JSX.Element | n
         <b>This cluster is yours to play with.</b>{' '}
         {isRunning
           ? `Kill ${name} and watch how the others notice.`
-          : `${name} is dead. The others notice within five seconds; in a cluster of Grafana's programs it takes half a minute.`}
+          : `${name} is dead. The others notice within five seconds; in a cluster of Grafana products it takes half a minute.`}
       </p>
       <button type="button" class="button" disabled={isBusy} onClick={() => void turn()}>
         {isRunning ? 'Kill' : 'Revive'} {name}

@@ -249,7 +249,7 @@ function HoldsCard({ instance, snapshot }: InstanceProps & ViewProps): JSX.Eleme
           <p class="small mute">
             Holds <b>{percent(holds, digits)}</b> of all keys, {excessWords(load.excess)}.{' '}
             {lostIfDown > 0 &&
-              `If it goes, ${percent(lostIfDown, digits)} of the keys can no longer be written.`}
+              `If it goes down, ${percent(lostIfDown, digits)} of the keys can no longer be written.`}
             {instance.safeToRestart === true && 'It is safe to restart now.'}
             {lostIfDown === 0 &&
               instance.healthy &&

@@ -89,7 +89,7 @@ export function JournalPage({ snapshot }: ViewProps): JSX.Element {
                 </>
               ) : (
                 <>
-                  Only deletions of <span class="mono">{key}</span>. This node does not note who
+                  Only deletions of <span class="mono">{key}</span>. This node does not record who
                   writes it.
                 </>
               )}
@@ -146,7 +146,7 @@ function usePast(t: number | undefined, now: Snapshot): Snapshot {
       }
     };
     read()
-      // The bar at the top tells when the node is silent. The drawing stays as it is.
+      // The bar at the top shows when the node does not respond. The drawing stays as it is.
       .catch(() => undefined)
       .finally(() => {
         isReading.current = false;

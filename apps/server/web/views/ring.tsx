@@ -105,7 +105,7 @@ function useOwners(
   return { owners: key === undefined ? undefined : owners, problem };
 }
 
-/** Whether somebody typed a place on the ring instead of a key. */
+/** Whether the user typed a token instead of a key. */
 function isToken(key: string): boolean {
   return /^(0x[0-9a-f]{1,8}|\d{1,10})$/i.test(key) && Number(key) < TOKEN_SPACE;
 }

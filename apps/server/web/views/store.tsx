@@ -111,7 +111,7 @@ function Value({
         <p class="pad small mute">
           {value.deleted
             ? 'This key is deleted. Its tombstone stays for a while, so that no member brings it back.'
-            : `This node cannot read values of the kind ${value.codec}. Download it to look at its bytes.`}
+            : `This node cannot read values of the codec ${value.codec}. Download it to look at its bytes.`}
         </p>
       )}
       {value?.value !== undefined && <JsonValue value={value.value} />}

@@ -53,8 +53,8 @@ export function WhatIfPage({ snapshot }: ViewProps): JSX.Element {
         <div class="card empty">
           <h1 class="sub">This is the only instance</h1>
           <p class="small mute">
-            Without <span class="mono">{change.id}</span> nobody would hold the keys. Add another
-            instance first.
+            Without <span class="mono">{change.id}</span> no instance would hold the keys. Add
+            another instance first.
           </p>
         </div>
       ) : (

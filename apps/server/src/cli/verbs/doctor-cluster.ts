@@ -12,7 +12,7 @@ const MAX_NAMED = 5;
 export const doctorCluster: Verb = {
   name: 'doctor cluster',
   args: '[url…]',
-  summary: 'Compare what the nodes of a cluster say',
+  summary: "Compare the nodes' views of the cluster",
   details: [
     'Asks the node of --url, those at the URLs given, and the ml-servers in its',
     'ring. Finds separate clusters, clock skew, broken links, settings that',

@@ -3,7 +3,7 @@ import { byteSize, relative } from '../../contract/time.ts';
 import { json, lines, table } from './text.ts';
 import { exitCodes, type Verb } from './verb.ts';
 
-/** How often `kv watch` looks for a new version. */
+/** How often `kv watch` polls for a new version. */
 const WATCH_MS = 1000;
 
 export const kvList: Verb = {

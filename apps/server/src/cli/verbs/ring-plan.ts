@@ -13,7 +13,7 @@ const MAX_SHARES = 20;
 export const ringPlan: Verb = {
   name: 'ring plan',
   args: '<change> [what] [zone]',
-  summary: 'Say which keys a change would move',
+  summary: 'Show which keys a change would move',
   details: [
     'add 3 zone-a   three more instances in zone-a',
     'remove <id>    without an instance',

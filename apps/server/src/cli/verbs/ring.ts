@@ -16,7 +16,7 @@ import { exitCodes, usageError, type Verb } from './verb.ts';
 export const ringShow: Verb = {
   name: 'ring show',
   args: '',
-  summary: 'Say which keys work and what may restart',
+  summary: 'Show which keys work and what may restart',
   run: async ({ api, terminal, options }) => {
     const { ring } = options;
     const cluster = await api.get<ClusterView>('/cluster', { ring });
@@ -27,7 +27,7 @@ export const ringShow: Verb = {
   },
 };
 
-/** The verdict, what needs attention, the settings, then the instances with those in trouble first. */
+/** The verdict, what needs attention, the settings, then the instances with the unhealthy ones first. */
 export function ringText(cluster: ClusterView, instances: readonly InstanceView[]): string {
   const { now, ring, total, healthy, assumed, issues } = cluster;
   const troubles = issues.flatMap((issue) => issueLines(issue, now));
@@ -122,7 +122,7 @@ function issueLines(issue: Issue, now: number): readonly string[] {
 export const ringOwner: Verb = {
   name: 'ring owner',
   args: '<key>',
-  summary: 'Say who holds a key, and why others do not',
+  summary: 'Show the replicas of a key',
   options: ['hash', 'tenant', 'shard-size'],
   run: async ({ api, terminal, args, options }) => {
     const { ring, hash, tenant, 'shard-size': shardSize } = options;
@@ -165,7 +165,7 @@ const SKIPPED = {
 export const ringForget: Verb = {
   name: 'ring forget',
   args: '[id] …',
-  summary: 'Take dead instances out of the ring',
+  summary: 'Remove dead instances from the ring',
   options: ['force', 'silent-for'],
   run: async ({ api, terminal, args, options }) => {
     const { ring, 'silent-for': silentFor } = options;
@@ -207,7 +207,7 @@ function silentIds(
 ): readonly string[] {
   const ms = parseDuration(silentFor);
   if (ms === undefined) {
-    throw usageError(ringForget, `--silent-for takes a time such as 1h, not ${silentFor}`);
+    throw usageError(ringForget, `--silent-for takes a duration such as 1h, not ${silentFor}`);
   }
   return instances
     .filter(({ healthy, ring }) => !healthy && now - ring.heartbeat >= ms)

@@ -72,7 +72,7 @@ const ownOptions = {
   'shard-size': {
     type: 'string',
     value: '<n>',
-    help: 'If the tenant has a shard size of its own.',
+    help: 'The shard size override of the tenant.',
   },
 } as const satisfies Readonly<Record<string, VerbOption>>;
 
@@ -142,7 +142,7 @@ export function verbHelp(verb: Verb): string {
     ...(verb.details === undefined ? [] : ['']),
     ...lines.map(([left = '', right = '']) => `  ${left.padEnd(20)} ${right}`),
     '',
-    'Exit codes: 0 done, 1 refused or no answer, 2 wrong command line,',
+    'Exit codes: 0 done, 1 refused or no answer, 2 usage error,',
     '3 writes or queries fail (only ring show and ring plan).',
     '',
   ].join('\n');

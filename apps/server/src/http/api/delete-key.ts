@@ -8,7 +8,7 @@ import type { ClusterWatch } from '../../watch/cluster-watch.ts';
 /** A key that was written in this time is in use. */
 const IN_USE_MS = 600_000;
 
-/** Whether somebody has written the key lately. Deleting it then takes a second confirmation. S-45 */
+/** Whether the key was written recently. Deleting it then needs a second confirmation. S-45 */
 export function isInUse({ changedUnixMs }: KvEntryView, nowUnixMs: number): boolean {
   return nowUnixMs - changedUnixMs < IN_USE_MS;
 }
@@ -25,8 +25,8 @@ export async function deleteKey(
     throw new ProblemError({
       status: 409,
       title: 'The key is in use',
-      detail: `${key} was written in the last ten minutes. All nodes would lose its value, and nobody could write it again for a while.`,
-      next: 'To delete it nevertheless, repeat its name as confirm=<key>, or add --force in a terminal.',
+      detail: `${key} was written in the last ten minutes. All nodes would lose its value, and it could not be written again for a while.`,
+      next: 'To delete it nevertheless, repeat its name as confirm=<key>, or add --force on the command line.',
     });
   }
   // A deletion is the same for values of all codecs.

@@ -7,7 +7,7 @@ import { type Scene, sceneOf } from '../../verdicts/scene.ts';
 import type { ClusterWatch } from '../../watch/cluster-watch.ts';
 import type { RingWatch } from '../../watch/ring-watch.ts';
 
-/** Events that wait for a slow reader. Further ones are dropped, and it is told how many. */
+/** Events buffered for a slow reader. Further ones are dropped and counted in `missed`. */
 const MAX_WAITING = 200;
 /** If more instances than this change at once, readers are told to read them all again. */
 const MAX_CHANGED = 50;
@@ -21,7 +21,7 @@ interface Known {
   readonly journalAdded: number;
 }
 
-/** Tells readers what changes in one ring, as server-sent events. It works only while somebody reads. */
+/** Streams the changes of one ring as server-sent events. It is idle without readers. */
 class RingFeed {
   readonly #watch: ClusterWatch;
   readonly #ring: RingWatch;

@@ -59,7 +59,7 @@ export async function forget(
         next:
           meant.length > 0
             ? `Did you mean ${meant.join(' or ')}?`
-            : 'Perhaps it has left, or somebody has forgotten it: the journal tells.',
+            : 'Perhaps it has left, or was forgotten: see the journal.',
       });
     }
     const objections = force ? [] : objectionsTo(watch, ring, forgotten);

@@ -10,7 +10,7 @@ export function ringOf(watch: ClusterWatch, name: string | undefined): RingWatch
       status: 503,
       title: 'This node has not started yet',
       detail: 'It is not a member of the cluster so far.',
-      next: 'Try again in a second. /ready tells what the start waits for.',
+      next: 'Try again in a second. /ready shows what startup is waiting for.',
     });
   }
   const found = watch.ring(name);

@@ -24,7 +24,7 @@ export function ringView(view: RingView): Html {
   const healthy = rows.filter(({ state }) => state === 'ACTIVE').length;
   return html`<p class="soft">Ring <code>${view.name}</code>, key <code>${view.key}</code>. ${rows.length} instances, ${healthy} active. Current time: ${rfc3339(view.nowUnixMs)}</p>
 ${view.afterCrash !== undefined && html`<p class="soft">${view.afterCrash} <code>-ring.lifecycler</code> and <code>-ring.replication-factor</code> decide this.</p>`}
-${rows.length === 0 ? html`<p>The ring is empty: no instance has registered, or this node has not heard of one yet.</p>` : [picture(rows), instances(view)]}
+${rows.length === 0 ? html`<p>The ring is empty: no instance has registered, or this node has not received one yet.</p>` : [picture(rows), instances(view)]}
 ${rows.length > 0 && html`<p><a href="?tokens=${String(!view.showTokens)}">${view.showTokens ? 'Hide tokens' : 'Show tokens'}</a></p>`}
 ${view.showTokens && tokenLists(rows)}`;
 }

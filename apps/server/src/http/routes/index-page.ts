@@ -26,7 +26,7 @@ const LINKS = [
     about: 'options that differ from their defaults',
   },
   { href: '/config?mode=defaults', text: 'Configuration, defaults', about: 'every default' },
-  { href: '/api/v1/journal', text: 'Journal', about: 'what happened lately, as JSON' },
+  { href: '/api/v1/journal', text: 'Journal', about: 'recent events, as JSON' },
   { href: '/api/v1/openapi.json', text: 'API', about: 'what programs can ask, as OpenAPI' },
   { href: '/api/v1/status/buildinfo', text: 'Build', about: 'version and revision as JSON' },
 ] as const;

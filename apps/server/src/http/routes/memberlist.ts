@@ -49,7 +49,7 @@ export function memberlistRoutes(app: FastifyInstance, context: HttpContext): vo
   });
 }
 
-/** Deletes a key on all members. One that is in use must be named twice, so that nobody deletes it by a slip. S-45 */
+/** Deletes a key on all members. One that is in use must be named twice, to prevent accidents. S-45 */
 async function deleteKey(
   context: HttpContext,
   key: string,

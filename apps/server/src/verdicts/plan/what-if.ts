@@ -13,7 +13,7 @@ import {
   zonesOf,
 } from './ring-plan.ts';
 
-/** A change that somebody thinks about. */
+/** A hypothetical change. */
 export type Change =
   | { readonly type: 'add'; readonly zone: string; readonly count: number }
   | { readonly type: 'remove'; readonly id: string }

@@ -15,7 +15,7 @@ const MAX_READERS = 200;
 const journal = endpoint({
   method: 'GET',
   path: '/journal',
-  summary: 'What happened lately to members, instances and keys',
+  summary: 'Recent events of members, instances and keys',
   query: z.object({
     from,
     to,
@@ -36,7 +36,7 @@ const journal = endpoint({
 const series = endpoint({
   method: 'GET',
   path: '/series',
-  summary: 'How heartbeats came in the last hour',
+  summary: 'Heartbeat ages and delays in the last hour',
   query: z.object({ ring, from, to }),
   answer: schema.seriesSchema,
   run: ({ watch, query }) => seriesView(ringOf(watch, query.ring).series, query),
@@ -59,7 +59,7 @@ const events = endpoint({
         status: 503,
         title: 'Too many readers',
         detail: `${MAX_READERS} clients read the events of this node already.`,
-        next: 'Ask another node, or close pages that nobody looks at.',
+        next: 'Ask another node, or close unused console tabs.',
       });
     }
     const gone = new AbortController();

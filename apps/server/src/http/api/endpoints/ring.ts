@@ -15,7 +15,7 @@ import { at, ring } from './queries.ts';
 const cluster = endpoint({
   method: 'GET',
   path: '/cluster',
-  summary: 'Which keys work, what may be restarted now, and what needs somebody',
+  summary: 'Which keys work, what may be restarted now, and what needs attention',
   query: z.object({ ring, at }),
   answer: schema.clusterSchema,
   run: ({ watch, query }) => {
@@ -27,7 +27,7 @@ const cluster = endpoint({
 const members = endpoint({
   method: 'GET',
   path: '/members',
-  summary: 'What gossip says of each member of the cluster',
+  summary: 'The gossip state of each member of the cluster',
   query: z.object({}),
   answer: schema.membersSchema,
   run: ({ watch }) => memberViews(watch),
@@ -36,7 +36,7 @@ const members = endpoint({
 const instances = endpoint({
   method: 'GET',
   path: '/instances',
-  summary: 'What the ring and gossip say of each instance',
+  summary: 'The ring and gossip state of each instance',
   query: z.object({ ring, at }),
   answer: schema.instancesSchema,
   run: ({ watch, query }) => {
@@ -48,7 +48,7 @@ const instances = endpoint({
 const instance = endpoint({
   method: 'GET',
   path: '/instances/{id}',
-  summary: 'One instance, and when its heartbeats came',
+  summary: 'One instance, and when its heartbeats arrived',
   query: z.object({ ring }),
   answer: schema.instanceDetailsSchema,
   run: ({ watch, query, rest }) => {
@@ -94,7 +94,7 @@ const owners = endpoint({
       .int()
       .min(0)
       .optional()
-      .describe('If the tenant has a shard size of its own.'),
+      .describe('The shard size override of the tenant.'),
   }),
   answer: schema.ownersSchema,
   run: ({ watch, query }) => {
@@ -120,7 +120,7 @@ const ownersOfManyKeys = endpoint({
 const forgetting = endpoint({
   method: 'POST',
   path: '/forget',
-  summary: 'Takes instances out of a ring for all members',
+  summary: 'Removes instances from a ring for all members',
   query: z.object({}),
   body: schema.forgetRequestSchema,
   answer: schema.forgottenSchema,
