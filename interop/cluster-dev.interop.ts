@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { afterEach, beforeAll, expect, test } from 'vitest';
 
-import type { ClusterView } from '../apps/server/src/contract/schema.ts';
+import type { ClusterView } from '../apps/server/src/contract/schema/cluster.ts';
 import { BUILD_LIMIT_MS, serverMain } from './harness/build.ts';
 import { Cleanup } from './harness/cleanup.ts';
 import { ControlClient } from './harness/control-client.ts';

@@ -6,7 +6,7 @@ import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 
 import { simulatedServer } from '../apps/server/demo/serve.ts';
-import type { ClusterView } from '../apps/server/src/contract/schema.ts';
+import type { ClusterView } from '../apps/server/src/contract/schema/cluster.ts';
 import { Browser, type WatchedPage } from './harness/browser.ts';
 import { BUILD_LIMIT_MS, goBinary, serverMain } from './harness/build.ts';
 import { Cleanup } from './harness/cleanup.ts';

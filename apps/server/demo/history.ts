@@ -1,4 +1,5 @@
-import type { InstanceView, JournalEntryView } from '../src/contract/schema.ts';
+import type { JournalEntryView } from '../src/contract/schema/history.ts';
+import type { InstanceView } from '../src/contract/schema/instances.ts';
 
 const MINUTE_MS = 60_000;
 export const HEARTBEAT_TIMEOUT_MS = MINUTE_MS;

@@ -1,5 +1,6 @@
 import { type FastifyInstance, type FastifyReply, fastify } from 'fastify';
-import type { EventData, ForgetRequest } from '../src/contract/schema.ts';
+import type { EventData } from '../src/contract/schema/events.ts';
+import type { ForgetRequest } from '../src/contract/schema/instances.ts';
 import { consoleRoutes } from '../src/http/routes/console.ts';
 import type { Scene } from './history.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';

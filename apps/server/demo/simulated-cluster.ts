@@ -2,16 +2,11 @@ import { hashKey } from '@ml/ring';
 import { InstanceDesc, RingDesc, Tokens } from '@ml/ring/model';
 import { RingInspection } from '@ml/ring/page';
 import { type Random, seededRandom } from '@ml/runtime';
-import type {
-  ClusterView,
-  InstanceDetails,
-  InstanceView,
-  Issue,
-  OwnersView,
-  SeriesView,
-  StoreEntry,
-  StoreValue,
-} from '../src/contract/schema.ts';
+import type { ClusterView, Issue } from '../src/contract/schema/cluster.ts';
+import type { SeriesView } from '../src/contract/schema/history.ts';
+import type { InstanceDetails, InstanceView } from '../src/contract/schema/instances.ts';
+import type { OwnersView } from '../src/contract/schema/owners.ts';
+import type { StoreEntry, StoreValue } from '../src/contract/schema/store.ts';
 import { compareNames } from '../src/verdicts/plan/names.ts';
 import { HEARTBEAT_PERIOD_MS, HEARTBEAT_TIMEOUT_MS, History, type Scene } from './history.ts';
 

@@ -1,4 +1,4 @@
-import type { Issue } from './schema.ts';
+import type { Issue } from './schema/cluster.ts';
 
 /** What happened, without the time. The names of the instances come first where there is only one. */
 export function issueTitle({ kind, ids, zone }: Issue): {

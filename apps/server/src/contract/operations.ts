@@ -6,7 +6,7 @@ import {
   Write,
   WriteNoExtend,
 } from '@ml/ring';
-import type { RingOperation, RingStrategy } from './schema.ts';
+import type { RingOperation, RingStrategy } from './schema/cluster.ts';
 
 /** The operations that the API names. */
 export const OPERATIONS: Readonly<Record<RingOperation, Operation>> = {

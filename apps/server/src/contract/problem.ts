@@ -1,4 +1,4 @@
-import type { Problem } from './schema.ts';
+import type { Problem } from './schema/common.ts';
 
 /** What a request can fail with. */
 export interface ProblemInit extends Pick<Problem, 'status' | 'title' | 'detail' | 'next'> {}

@@ -1,5 +1,6 @@
 import { issueAdvice, issueCause, issueTitle } from '../contract/issue-words.ts';
-import type { ClusterView, InstanceView, Issue, MemberView } from '../contract/schema.ts';
+import type { ClusterView, Issue } from '../contract/schema/cluster.ts';
+import type { InstanceView, MemberView } from '../contract/schema/instances.ts';
 import { span } from './clocks.ts';
 import type { Check, Diagnosis } from './diagnosis.ts';
 import type { Problem } from './problems.ts';

@@ -1,4 +1,5 @@
-import type { KeyHash, RingOperation, RingStrategy } from '../contract/schema.ts';
+import type { RingOperation, RingStrategy } from '../contract/schema/cluster.ts';
+import type { KeyHash } from '../contract/schema/owners.ts';
 
 export const PRODUCT_NAMES = ['pyroscope', 'mimir', 'loki', 'tempo'] as const;
 

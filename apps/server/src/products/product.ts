@@ -1,4 +1,4 @@
-import type { SettingSource } from '../contract/schema.ts';
+import type { SettingSource } from '../contract/schema/cluster.ts';
 import type { ProductFacts, ProductName, RingFacts, SettingName } from './facts.ts';
 import { loki } from './loki.ts';
 import { mimir } from './mimir.ts';

@@ -1,5 +1,5 @@
 import { PartitionRingDesc, partitionRingCodec, partitionRingStatus } from '@ml/ring/partition';
-import type { ClusterView, RingSummary } from '../contract/schema.ts';
+import type { ClusterView, RingSummary } from '../contract/schema/cluster.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import { shareOf } from './instance-view.ts';
 import { issuesOf } from './issues.ts';

@@ -1,4 +1,4 @@
-import type { InstanceDetails, InstanceView, MemberView } from '../contract/schema.ts';
+import type { InstanceDetails, InstanceView, MemberView } from '../contract/schema/instances.ts';
 import { objectionTo } from './forgetting.ts';
 import { judgeKeys } from './judgement.ts';
 import { memberView } from './member-view.ts';

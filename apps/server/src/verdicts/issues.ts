@@ -1,6 +1,6 @@
 import { formatAddress } from '@ml/transport';
 import { groupBy } from '../contract/group-by.ts';
-import type { Issue } from '../contract/schema.ts';
+import type { Issue } from '../contract/schema/cluster.ts';
 import {
   decodeSettings,
   differences,

@@ -1,5 +1,5 @@
 import type { JournalEntry } from '@ml/kv';
-import type { JournalEntryView } from '../contract/schema.ts';
+import type { JournalEntryView } from '../contract/schema/history.ts';
 
 /** The coarse states of members and instances. */
 const CONDITIONS: Readonly<Record<string, JournalEntryView['state']>> = {

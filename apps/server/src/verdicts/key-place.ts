@@ -1,6 +1,6 @@
 import { concatBytes, encodeUtf8, fnv1, fnv1a } from '@ml/wire';
 import { ProblemError } from '../contract/problem.ts';
-import type { KeyHash } from '../contract/schema.ts';
+import type { KeyHash } from '../contract/schema/owners.ts';
 
 /** How keys are given. */
 export interface KeyFormat {

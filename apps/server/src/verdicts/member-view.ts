@@ -1,5 +1,5 @@
 import { formatAddress } from '@ml/transport';
-import type { MemberView } from '../contract/schema.ts';
+import type { MemberView } from '../contract/schema/instances.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import { type MemberMoment, memberMoments } from '../watch/member-moments.ts';
 

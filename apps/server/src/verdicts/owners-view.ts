@@ -1,7 +1,12 @@
 import type { RingInspection } from '@ml/ring/page';
 import type { PartitionRing } from '@ml/ring/partition';
 import { ProblemError } from '../contract/problem.ts';
-import type { OwnerStep, OwnersOfMany, OwnersRequest, OwnersView } from '../contract/schema.ts';
+import type {
+  OwnerStep,
+  OwnersOfMany,
+  OwnersRequest,
+  OwnersView,
+} from '../contract/schema/owners.ts';
 import type { Case } from './judgement.ts';
 import { type KeyFormat, keyPlace, noTenant } from './key-place.ts';
 import { assumptionText, settingsOf } from './settings-view.ts';

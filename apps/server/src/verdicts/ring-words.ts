@@ -1,4 +1,4 @@
-import type { ClusterView, Setting } from '../contract/schema.ts';
+import type { ClusterView, Setting } from '../contract/schema/cluster.ts';
 
 /** Where a setting comes from, for the console and the command line. */
 export function sourceWords({ source, origin }: Setting, product = 'product'): string {

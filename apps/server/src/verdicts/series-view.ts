@@ -1,4 +1,4 @@
-import type { SeriesView } from '../contract/schema.ts';
+import type { SeriesView } from '../contract/schema/history.ts';
 import { type Sample, SERIES_STEP_MS, type Series } from '../watch/series.ts';
 
 /** The answer of `/series`. */

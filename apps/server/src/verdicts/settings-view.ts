@@ -1,4 +1,4 @@
-import type { Setting } from '../contract/schema.ts';
+import type { Setting } from '../contract/schema/cluster.ts';
 import type { Sourced } from '../products/product.ts';
 import type { RingRules } from '../watch/ring-rules.ts';
 import type { Scene } from './scene.ts';

@@ -1,5 +1,5 @@
 import type { MemberlistKv } from '@ml/kv';
-import type { StoreEntry, StoreValue } from '../contract/schema.ts';
+import type { StoreEntry, StoreValue } from '../contract/schema/store.ts';
 import { decodedJson } from '../contract/value-json.ts';
 
 /** The answer of `/store`. */

@@ -1,6 +1,7 @@
 import { ownRingOf, type RingFlags } from '@ml/ring/config';
 import type { RingKnowledge } from '../config/ring-knowledge.ts';
-import type { KeyHash, RingOperation, RingStrategy } from '../contract/schema.ts';
+import type { RingOperation, RingStrategy } from '../contract/schema/cluster.ts';
+import type { KeyHash } from '../contract/schema/owners.ts';
 import type { ToldRing } from '../member/shared-settings.ts';
 import { READ, type ReadStates } from '../products/facts.ts';
 import {

@@ -1,6 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import type { ClusterView, InstanceView, JournalView } from '../../src/contract/schema.ts';
-import { clusterSchema, instancesSchema, membersSchema } from '../../src/contract/schema.ts';
+import type { ClusterView } from '../../src/contract/schema/cluster.ts';
+import { clusterSchema } from '../../src/contract/schema/cluster.ts';
+import type { JournalView } from '../../src/contract/schema/history.ts';
+import type { InstanceView } from '../../src/contract/schema/instances.ts';
+import { instancesSchema, membersSchema } from '../../src/contract/schema/instances.ts';
 import { SimCluster, type SimMember } from '../support/cluster.ts';
 import { pagesOf } from '../support/pages.ts';
 

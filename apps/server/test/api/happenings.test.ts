@@ -1,7 +1,8 @@
 import type { FastifyInstance } from 'fastify';
 import { describe, expect, test } from 'vitest';
-import type { JournalEntryView, SeriesView } from '../../src/contract/schema.ts';
-import { journalSchema, seriesSchema, storeSchema } from '../../src/contract/schema.ts';
+import type { JournalEntryView, SeriesView } from '../../src/contract/schema/history.ts';
+import { journalSchema, seriesSchema } from '../../src/contract/schema/history.ts';
+import { storeSchema } from '../../src/contract/schema/store.ts';
 import type { SimCluster } from '../support/cluster.ts';
 import { host, withPages } from '../support/pages.ts';
 

@@ -5,7 +5,7 @@ import { encodeUtf8, fnv1 } from '@ml/wire';
 import { describe, expect, test } from 'vitest';
 import { readConfig, readFlags } from '../../src/cli/read-config.ts';
 import { ringText } from '../../src/cli/verbs/ring.ts';
-import { type ClusterView, clusterSchema } from '../../src/contract/schema.ts';
+import { type ClusterView, clusterSchema } from '../../src/contract/schema/cluster.ts';
 import { keyPlace } from '../../src/verdicts/key-place.ts';
 import { SimCluster } from '../support/cluster.ts';
 import { host, pagesOf } from '../support/pages.ts';

@@ -1,7 +1,7 @@
 import { hashKey } from '@ml/ring';
 import type { FastifyInstance } from 'fastify';
 import { describe, expect, test } from 'vitest';
-import type { OwnersView } from '../../src/contract/schema.ts';
+import type { OwnersView } from '../../src/contract/schema/owners.ts';
 import { host, pagesOf, withPages } from '../support/pages.ts';
 
 describe('/api/v1/tokens', () => {

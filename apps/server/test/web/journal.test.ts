@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { JournalEntryView } from '../../src/contract/schema.ts';
+import type { JournalEntryView } from '../../src/contract/schema/history.ts';
 import {
   entriesOfKey,
   lastTrouble,

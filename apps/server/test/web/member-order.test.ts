@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { JournalEntryView } from '../../src/contract/schema.ts';
+import type { JournalEntryView } from '../../src/contract/schema/history.ts';
 import { sinceOf } from '../../web/model/member-order.ts';
 
 test('an instance is leaving since it said so, not since it registered', () => {

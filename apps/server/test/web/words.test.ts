@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { issueTitle } from '../../src/contract/issue-words.ts';
-import type { ClusterView, Issue } from '../../src/contract/schema.ts';
+import type { ClusterView, Issue } from '../../src/contract/schema/cluster.ts';
 import { duration, keyShare, list, percent } from '../../web/model/format.ts';
 import { excessWords } from '../../web/model/load.ts';
 import { ownNetwork } from '../../web/model/network.ts';

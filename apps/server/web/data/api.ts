@@ -1,4 +1,4 @@
-import type { Problem } from '../../src/contract/schema.ts';
+import type { Problem } from '../../src/contract/schema/common.ts';
 import { decodeTokens, type TokenTable } from '../../src/verdicts/plan/token-table.ts';
 import { ROOT } from '../root.ts';
 

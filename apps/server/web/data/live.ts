@@ -1,5 +1,7 @@
 import { batch, computed, effect, type ReadonlySignal, signal } from '@preact/signals';
-import type { EventData, JournalView, Problem } from '../../src/contract/schema.ts';
+import type { Problem } from '../../src/contract/schema/common.ts';
+import type { EventData } from '../../src/contract/schema/events.ts';
+import type { JournalView } from '../../src/contract/schema/history.ts';
 import { chosenRing } from '../address.ts';
 import { ApiError, read, urlOf } from './api.ts';
 import { readSnapshot, type Snapshot } from './snapshot.ts';

@@ -1,5 +1,5 @@
 import { computed, type ReadonlySignal } from '@preact/signals';
-import type { InstanceView } from '../../src/contract/schema.ts';
+import type { InstanceView } from '../../src/contract/schema/instances.ts';
 import { planRing, type RingPlan } from '../../src/verdicts/plan/ring-plan.ts';
 import { holdersOf } from '../../src/verdicts/plan/token-table.ts';
 import { conditionWord, type Tone, toneOf } from '../model/condition.ts';

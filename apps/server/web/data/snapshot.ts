@@ -1,4 +1,5 @@
-import type { ClusterView, InstanceView } from '../../src/contract/schema.ts';
+import type { ClusterView } from '../../src/contract/schema/cluster.ts';
+import type { InstanceView } from '../../src/contract/schema/instances.ts';
 import { compareNames } from '../../src/verdicts/plan/names.ts';
 import type { TokenTable } from '../../src/verdicts/plan/token-table.ts';
 import { read, readTokens } from './api.ts';

@@ -1,7 +1,8 @@
 import { scaleLinear } from 'd3-scale';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import type { InstanceView, OwnersView } from '../../src/contract/schema.ts';
+import type { InstanceView } from '../../src/contract/schema/instances.ts';
+import type { OwnersView } from '../../src/contract/schema/owners.ts';
 import { type DrawnRing, tonesOf } from '../data/ring-plan.ts';
 import { percent } from '../model/format.ts';
 import { type Slice, TOKEN_SPACE } from '../model/tracks.ts';

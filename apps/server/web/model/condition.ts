@@ -1,4 +1,4 @@
-import type { InstanceView } from '../../src/contract/schema.ts';
+import type { InstanceView } from '../../src/contract/schema/instances.ts';
 
 /** How an instance fares, ring and gossip taken together. */
 export type Condition = 'active' | 'suspected' | 'moving' | 'silent' | 'gone';

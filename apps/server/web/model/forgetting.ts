@@ -1,4 +1,5 @@
-import type { ClusterView, InstanceView } from '../../src/contract/schema.ts';
+import type { ClusterView } from '../../src/contract/schema/cluster.ts';
+import type { InstanceView } from '../../src/contract/schema/instances.ts';
 import {
   coverageOf,
   planRing,

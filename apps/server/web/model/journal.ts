@@ -1,4 +1,5 @@
-import type { JournalEntryView, RingSummary } from '../../src/contract/schema.ts';
+import type { RingSummary } from '../../src/contract/schema/cluster.ts';
+import type { JournalEntryView } from '../../src/contract/schema/history.ts';
 import { withoutSuffix } from '../../src/member/member-name.ts';
 import { compareNames, nextName } from '../../src/verdicts/plan/names.ts';
 import type { Tone } from './condition.ts';

@@ -1,5 +1,5 @@
 import { groupBy } from '../../src/contract/group-by.ts';
-import type { InstanceView } from '../../src/contract/schema.ts';
+import type { InstanceView } from '../../src/contract/schema/instances.ts';
 
 /** An instance with its load against an even share. */
 export interface Load {

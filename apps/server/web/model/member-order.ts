@@ -1,4 +1,5 @@
-import type { InstanceView, JournalEntryView } from '../../src/contract/schema.ts';
+import type { JournalEntryView } from '../../src/contract/schema/history.ts';
+import type { InstanceView } from '../../src/contract/schema/instances.ts';
 import { compareNames } from '../../src/verdicts/plan/names.ts';
 import { conditionOf, toneOf } from './condition.ts';
 

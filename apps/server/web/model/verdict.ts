@@ -1,4 +1,5 @@
-import type { ClusterView, InstanceView, Issue } from '../../src/contract/schema.ts';
+import type { ClusterView, Issue } from '../../src/contract/schema/cluster.ts';
+import type { InstanceView } from '../../src/contract/schema/instances.ts';
 import { queryFailure } from '../../src/verdicts/ring-words.ts';
 import type { Tone } from './condition.ts';
 import { count, keyShare, list } from './format.ts';

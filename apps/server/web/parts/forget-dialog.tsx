@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import type { ForgetRequest, Forgotten } from '../../src/contract/schema.ts';
+import type { ForgetRequest, Forgotten } from '../../src/contract/schema/instances.ts';
 import { ApiError, send } from '../data/api.ts';
 import { heartbeatOf, live } from '../data/live.ts';
 import { liveRing } from '../data/ring-plan.ts';

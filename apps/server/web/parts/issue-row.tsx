@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { issueAdvice, issueCause, issueTitle } from '../../src/contract/issue-words.ts';
-import type { Issue } from '../../src/contract/schema.ts';
+import type { Issue } from '../../src/contract/schema/cluster.ts';
 import { instanceLink, linkTo } from '../address.ts';
 import { live } from '../data/live.ts';
 import { rangeOf } from '../model/journal.ts';

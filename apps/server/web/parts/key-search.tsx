@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { OwnersView } from '../../src/contract/schema.ts';
+import type { OwnersView } from '../../src/contract/schema/owners.ts';
 import { address, goTo, instanceLink, linkTo } from '../address.ts';
 import type { DrawnRing } from '../data/ring-plan.ts';
 import type { Snapshot } from '../data/snapshot.ts';

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { Problem as ProblemDocument } from '../../src/contract/schema.ts';
+import type { Problem as ProblemDocument } from '../../src/contract/schema/common.ts';
 import { address, goTo } from '../address.ts';
 import { ROOT } from '../root.ts';
 

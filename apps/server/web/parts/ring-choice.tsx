@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { ClusterView } from '../../src/contract/schema.ts';
+import type { ClusterView } from '../../src/contract/schema/cluster.ts';
 import { address, goTo } from '../address.ts';
 import { ROOT } from '../root.ts';
 

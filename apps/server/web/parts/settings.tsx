@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { ClusterView } from '../../src/contract/schema.ts';
+import type { ClusterView } from '../../src/contract/schema/cluster.ts';
 import { sourceWords } from '../../src/verdicts/ring-words.ts';
 
 /** The settings that the verdict rests on, each with its source. */

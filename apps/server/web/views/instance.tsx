@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import type { InstanceDetails, InstanceView } from '../../src/contract/schema.ts';
+import type { InstanceDetails, InstanceView } from '../../src/contract/schema/instances.ts';
 import { isMemberOf } from '../../src/member/member-name.ts';
 import { address, chosenRing, goTo, instanceLink, linkTo } from '../address.ts';
 import { read } from '../data/api.ts';

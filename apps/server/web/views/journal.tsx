@@ -1,7 +1,7 @@
 import { computed } from '@preact/signals';
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import type { JournalEntryView } from '../../src/contract/schema.ts';
+import type { JournalEntryView } from '../../src/contract/schema/history.ts';
 import { isMemberOf } from '../../src/member/member-name.ts';
 import { address, chosenRing, goTo, linkTo } from '../address.ts';
 import { live } from '../data/live.ts';

@@ -1,5 +1,7 @@
 import type { JSX } from 'preact';
-import type { ClusterView, InstanceView, SeriesView } from '../../src/contract/schema.ts';
+import type { ClusterView } from '../../src/contract/schema/cluster.ts';
+import type { SeriesView } from '../../src/contract/schema/history.ts';
+import type { InstanceView } from '../../src/contract/schema/instances.ts';
 import { chosenRing } from '../address.ts';
 import { read } from '../data/api.ts';
 import { heartbeatOf, live } from '../data/live.ts';

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { groupBy } from '../../src/contract/group-by.ts';
-import type { InstanceView } from '../../src/contract/schema.ts';
+import type { InstanceView } from '../../src/contract/schema/instances.ts';
 import { compareNames } from '../../src/verdicts/plan/names.ts';
 import { address, goTo, instanceLink, linkTo } from '../address.ts';
 import { heartbeatOf, live } from '../data/live.ts';

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import type { ClusterView } from '../../src/contract/schema.ts';
+import type { ClusterView } from '../../src/contract/schema/cluster.ts';
 import { zonesOf } from '../../src/verdicts/plan/ring-plan.ts';
 import { goTo, instanceLink, linkTo } from '../address.ts';
 import { live } from '../data/live.ts';

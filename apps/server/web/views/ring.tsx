@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import type { OwnersView } from '../../src/contract/schema.ts';
+import type { OwnersView } from '../../src/contract/schema/owners.ts';
 import { lostKeys, zonesOf } from '../../src/verdicts/plan/ring-plan.ts';
 import { address, chosenRing, goTo, instanceLink, linkTo } from '../address.ts';
 import { ApiError, read } from '../data/api.ts';

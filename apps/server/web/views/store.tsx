@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type { StoreEntry, StoreValue } from '../../src/contract/schema.ts';
+import type { StoreEntry, StoreValue } from '../../src/contract/schema/store.ts';
 import { address, linkTo } from '../address.ts';
 import { ApiError, read } from '../data/api.ts';
 import { useAnswer } from '../data/use-answer.ts';

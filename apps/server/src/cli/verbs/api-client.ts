@@ -1,5 +1,5 @@
 import { printable } from '../../contract/printable.ts';
-import type { Problem } from '../../contract/schema.ts';
+import type { Problem } from '../../contract/schema/common.ts';
 import { errorText } from '../../member/logger.ts';
 
 /** The node refused a request, or did not answer. The message says what to do. */

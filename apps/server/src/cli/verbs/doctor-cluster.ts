@@ -1,4 +1,5 @@
-import type { ClusterView, InstanceView, MemberView } from '../../contract/schema.ts';
+import type { ClusterView } from '../../contract/schema/cluster.ts';
+import type { InstanceView, MemberView } from '../../contract/schema/instances.ts';
 import { examineCluster, type NodeView } from '../../doctor/cluster-doctor.ts';
 import { type Check, diagnosisText } from '../../doctor/diagnosis.ts';
 import { type ApiClient, ApiError } from './api-client.ts';

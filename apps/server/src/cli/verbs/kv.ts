@@ -1,4 +1,4 @@
-import type { StoreEntry, StoreValue } from '../../contract/schema.ts';
+import type { StoreEntry, StoreValue } from '../../contract/schema/store.ts';
 import { byteSize, relative } from '../../contract/time.ts';
 import { json, lines, table } from './text.ts';
 import { exitCodes, type Verb } from './verb.ts';

@@ -1,4 +1,4 @@
-import type { MemberView } from '../../contract/schema.ts';
+import type { MemberView } from '../../contract/schema/instances.ts';
 import { relative } from '../../contract/time.ts';
 import { json, table } from './text.ts';
 import { exitCodes, type Verb } from './verb.ts';

@@ -1,6 +1,7 @@
 import { ConfigError } from '@ml/config';
 import { printable } from '../../contract/printable.ts';
-import type { ClusterView, InstanceView } from '../../contract/schema.ts';
+import type { ClusterView } from '../../contract/schema/cluster.ts';
+import type { InstanceView } from '../../contract/schema/instances.ts';
 import { planRing, type RingPlan, zonesOf } from '../../verdicts/plan/ring-plan.ts';
 import { decodeTokens, holdersOf } from '../../verdicts/plan/token-table.ts';
 import { type Change, outcomeOf } from '../../verdicts/plan/what-if.ts';

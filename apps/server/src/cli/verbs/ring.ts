@@ -1,13 +1,8 @@
 import { parseDuration } from '@ml/config';
 import { issueAdvice, issueCause, issueTitle } from '../../contract/issue-words.ts';
-import type {
-  ClusterView,
-  ForgetRequest,
-  Forgotten,
-  InstanceView,
-  Issue,
-  OwnersView,
-} from '../../contract/schema.ts';
+import type { ClusterView, Issue } from '../../contract/schema/cluster.ts';
+import type { ForgetRequest, Forgotten, InstanceView } from '../../contract/schema/instances.ts';
+import type { OwnersView } from '../../contract/schema/owners.ts';
 import { relative } from '../../contract/time.ts';
 import { queryFailure, sourceWords } from '../../verdicts/ring-words.ts';
 import { json, lines, percent, table } from './text.ts';

@@ -1,4 +1,5 @@
-import type { ClusterView, InstanceView } from '../../contract/schema.ts';
+import type { ClusterView } from '../../contract/schema/cluster.ts';
+import type { InstanceView } from '../../contract/schema/instances.ts';
 import { ringText } from './ring.ts';
 import { lines } from './text.ts';
 import { exitCodes, type Verb } from './verb.ts';

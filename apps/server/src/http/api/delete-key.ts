@@ -1,7 +1,7 @@
 import type { KvEntryView } from '@ml/kv';
 import { ringCodec } from '@ml/ring';
 import { ProblemError } from '../../contract/problem.ts';
-import type { StoreEntry } from '../../contract/schema.ts';
+import type { StoreEntry } from '../../contract/schema/store.ts';
 import { storeEntries } from '../../verdicts/store-view.ts';
 import type { ClusterWatch } from '../../watch/cluster-watch.ts';
 

@@ -1,5 +1,6 @@
 import { Mailbox } from '@ml/runtime';
-import type { EventData, InstanceView } from '../../contract/schema.ts';
+import type { EventData } from '../../contract/schema/events.ts';
+import type { InstanceView } from '../../contract/schema/instances.ts';
 import { clusterView } from '../../verdicts/cluster-view.ts';
 import { instanceViews } from '../../verdicts/instance-view.ts';
 import { journalViews } from '../../verdicts/journal-view.ts';

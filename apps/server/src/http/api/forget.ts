@@ -3,7 +3,7 @@ import { ringCodec } from '@ml/ring';
 import { nearestIds } from '@ml/ring/model';
 import type { Logger } from '@ml/runtime';
 import { ProblemError } from '../../contract/problem.ts';
-import type { ForgetRequest, Forgotten } from '../../contract/schema.ts';
+import type { ForgetRequest, Forgotten } from '../../contract/schema/instances.ts';
 import { objectionTo } from '../../verdicts/forgetting.ts';
 import { sceneOf } from '../../verdicts/scene.ts';
 import type { ClusterWatch } from '../../watch/cluster-watch.ts';

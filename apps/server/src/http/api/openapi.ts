@@ -1,5 +1,6 @@
 import * as z from 'zod';
-import { eventSchemas, problemSchema } from '../../contract/schema.ts';
+import { problemSchema } from '../../contract/schema/common.ts';
+import { eventSchemas } from '../../contract/schema/events.ts';
 import type { Endpoint } from './endpoint.ts';
 
 /** The OpenAPI 3.1 document of the endpoints, made of their schemas. */

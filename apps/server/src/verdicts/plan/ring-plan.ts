@@ -1,7 +1,8 @@
 import { InstanceDesc, RingDesc, TOKEN_SPACE, type Tokens } from '@ml/ring/model';
 import { type Placement, placementOf, RingInspection } from '@ml/ring/page';
 import { OPERATIONS, STRATEGIES } from '../../contract/operations.ts';
-import type { InstanceView, RingOperation, RingStrategy } from '../../contract/schema.ts';
+import type { RingOperation, RingStrategy } from '../../contract/schema/cluster.ts';
+import type { InstanceView } from '../../contract/schema/instances.ts';
 import { compareNames } from './names.ts';
 
 /** An instance with its tokens, as far as it matters for who holds which key. */

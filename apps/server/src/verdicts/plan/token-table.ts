@@ -1,5 +1,5 @@
 import { Tokens } from '@ml/ring/model';
-import type { InstanceView } from '../../contract/schema.ts';
+import type { InstanceView } from '../../contract/schema/instances.ts';
 import type { Holder } from './ring-plan.ts';
 
 /** The tokens of a ring with their owners. */

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import * as z from 'zod';
 import { ProblemError } from '../../../contract/problem.ts';
-import * as schema from '../../../contract/schema.ts';
+import { type JournalView, journalSchema, seriesSchema } from '../../../contract/schema/history.ts';
 import { isMemberOf } from '../../../member/member-name.ts';
 import { journalViews } from '../../../verdicts/journal-view.ts';
 import { seriesView } from '../../../verdicts/series-view.ts';
@@ -22,14 +22,14 @@ const journal = endpoint({
     id: z.string().optional().describe('Only of this instance and its member.'),
     limit: z.coerce.number().int().min(0).optional(),
   }),
-  answer: schema.journalSchema,
+  answer: journalSchema,
   run: ({ watch, query }) => {
     const { id, limit } = query;
     const entries = journalViews(watch.cluster.journal.entries({ untilUnixMs: query.to }))
       .filter(({ t }) => t >= (query.from ?? 0))
       .filter((entry) => id === undefined || isMemberOf(entry.id, id))
       .slice(0, limit);
-    return { startedAt: watch.startUnixMs, entries } satisfies schema.JournalView;
+    return { startedAt: watch.startUnixMs, entries } satisfies JournalView;
   },
 });
 
@@ -38,7 +38,7 @@ const series = endpoint({
   path: '/series',
   summary: 'Heartbeat ages and delays in the last hour',
   query: z.object({ ring, from, to }),
-  answer: schema.seriesSchema,
+  answer: seriesSchema,
   run: ({ watch, query }) => seriesView(ringOf(watch, query.ring).series, query),
 });
 

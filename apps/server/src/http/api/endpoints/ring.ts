@@ -1,6 +1,20 @@
 import * as z from 'zod';
 import { ProblemError } from '../../../contract/problem.ts';
-import * as schema from '../../../contract/schema.ts';
+import { clusterSchema } from '../../../contract/schema/cluster.ts';
+import {
+  forgetRequestSchema,
+  forgottenSchema,
+  instanceDetailsSchema,
+  instancesSchema,
+  membersSchema,
+  TOKENS_TEXT,
+} from '../../../contract/schema/instances.ts';
+import {
+  keyHashSchema,
+  ownersOfManySchema,
+  ownersRequestSchema,
+  ownersSchema,
+} from '../../../contract/schema/owners.ts';
 import { clusterView } from '../../../verdicts/cluster-view.ts';
 import { instanceDetails, instanceViews } from '../../../verdicts/instance-view.ts';
 import { memberViews } from '../../../verdicts/member-view.ts';
@@ -17,7 +31,7 @@ const cluster = endpoint({
   path: '/cluster',
   summary: 'Which keys work, what may be restarted now, and what needs attention',
   query: z.object({ ring, at }),
-  answer: schema.clusterSchema,
+  answer: clusterSchema,
   run: ({ watch, query }) => {
     const shown = ringOf(watch, query.ring);
     return clusterView(sceneOf(watch, shown, momentOf(watch, shown, query.at)));
@@ -29,7 +43,7 @@ const members = endpoint({
   path: '/members',
   summary: 'The gossip state of each member of the cluster',
   query: z.object({}),
-  answer: schema.membersSchema,
+  answer: membersSchema,
   run: ({ watch }) => memberViews(watch),
 });
 
@@ -38,7 +52,7 @@ const instances = endpoint({
   path: '/instances',
   summary: 'The ring and gossip state of each instance',
   query: z.object({ ring, at }),
-  answer: schema.instancesSchema,
+  answer: instancesSchema,
   run: ({ watch, query }) => {
     const shown = ringOf(watch, query.ring);
     return instanceViews(sceneOf(watch, shown, momentOf(watch, shown, query.at)));
@@ -50,7 +64,7 @@ const instance = endpoint({
   path: '/instances/{id}',
   summary: 'One instance, and when its heartbeats arrived',
   query: z.object({ ring }),
-  answer: schema.instanceDetailsSchema,
+  answer: instanceDetailsSchema,
   run: ({ watch, query, rest }) => {
     const shown = ringOf(watch, query.ring);
     const details = instanceDetails(sceneOf(watch, shown, nowOf(watch, shown)), rest);
@@ -69,7 +83,7 @@ const tokens = endpoint({
   path: '/tokens',
   summary: 'All tokens and their owners',
   query: z.object({ ring, at }),
-  answer: { contentType: 'application/octet-stream', description: schema.TOKENS_TEXT },
+  answer: { contentType: 'application/octet-stream', description: TOKENS_TEXT },
   run: async ({ watch, query, request, reply }) => {
     const shown = ringOf(watch, query.ring);
     const moment = momentOf(watch, shown, query.at);
@@ -87,8 +101,8 @@ const owners = endpoint({
   query: z.object({
     ring,
     key: z.string(),
-    hash: schema.keyHashSchema.optional(),
-    tenant: schema.ownersRequestSchema.shape.tenant,
+    hash: keyHashSchema.optional(),
+    tenant: ownersRequestSchema.shape.tenant,
     shardSize: z.coerce
       .number()
       .int()
@@ -96,7 +110,7 @@ const owners = endpoint({
       .optional()
       .describe('The shard size override of the tenant.'),
   }),
-  answer: schema.ownersSchema,
+  answer: ownersSchema,
   run: ({ watch, query }) => {
     const shown = ringOf(watch, query.ring);
     return ownersOf(shown.name, caseOf(watch, shown, nowOf(watch, shown)), query);
@@ -108,8 +122,8 @@ const ownersOfManyKeys = endpoint({
   path: '/owners',
   summary: 'Who holds each of many keys',
   query: z.object({}),
-  body: schema.ownersRequestSchema,
-  answer: schema.ownersOfManySchema,
+  body: ownersRequestSchema,
+  answer: ownersOfManySchema,
   readsOnly: true,
   run: ({ watch, body }) => {
     const shown = ringOf(watch, body.ring);
@@ -122,8 +136,8 @@ const forgetting = endpoint({
   path: '/forget',
   summary: 'Removes instances from a ring for all members',
   query: z.object({}),
-  body: schema.forgetRequestSchema,
-  answer: schema.forgottenSchema,
+  body: forgetRequestSchema,
+  answer: forgottenSchema,
   run: async ({ watch, context, body, request }) =>
     await forget({ watch, log: context.log, client: request.ip }, body),
 });

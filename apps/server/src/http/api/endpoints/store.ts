@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import * as schema from '../../../contract/schema.ts';
+import { storeEntrySchema, storeSchema, storeValueSchema } from '../../../contract/schema/store.ts';
 import { storeEntries, storeValue } from '../../../verdicts/store-view.ts';
 import { deleteKey, noSuchKey } from '../delete-key.ts';
 import { type Endpoint, endpoint } from '../endpoint.ts';
@@ -9,7 +9,7 @@ const keys = endpoint({
   path: '/store',
   summary: 'The keys of the store',
   query: z.object({}),
-  answer: schema.storeSchema,
+  answer: storeSchema,
   run: ({ watch }) => storeEntries(watch.cluster.kv),
 });
 
@@ -18,7 +18,7 @@ const value = endpoint({
   path: '/store/{key}',
   summary: 'The value of a key, decoded',
   query: z.object({}),
-  answer: schema.storeValueSchema,
+  answer: storeValueSchema,
   run: ({ watch, rest }) => {
     const value = storeValue(watch.cluster.kv, rest);
     if (value === undefined) throw noSuchKey(rest);
@@ -36,7 +36,7 @@ const deletion = endpoint({
       .optional()
       .describe('The key once more, if it was written in the last ten minutes.'),
   }),
-  answer: schema.storeEntrySchema,
+  answer: storeEntrySchema,
   run: async ({ watch, query, rest }) => await deleteKey(watch, rest, query.confirm),
 });
 

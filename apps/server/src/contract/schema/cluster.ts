@@ -1,0 +1,143 @@
+import * as z from 'zod';
+import { assumed, count, type Described, share, unixMs } from './common.ts';
+
+// ---- GET /cluster?ring=&at= ----
+
+const ringSummarySchema = z
+  .object({
+    name: z.string().describe('What ?ring= takes.'),
+    key: z.string().describe('Its key in the store.'),
+    total: count.describe('Instances.'),
+    healthy: count.describe('Those that accept writes, as in Instance.'),
+  })
+  .meta({ id: 'RingSummary' });
+export type RingSummary = Described<typeof ringSummarySchema>;
+
+const operationSchema = z
+  .enum(['Write', 'WriteNoExtend', 'BlocksRead'])
+  .describe(
+    'Only ACTIVE instances serve a key. Write takes one more replica for each that is not ACTIVE, BlocksRead for each that is JOINING, WriteNoExtend never.',
+  );
+export type RingOperation = Described<typeof operationSchema>;
+
+const strategySchema = z
+  .enum(['quorum', 'any', 'list'])
+  .describe('A key needs a majority of its replicas, or any one. list: the ring places no keys.');
+export type RingStrategy = Described<typeof strategySchema>;
+
+const settingSchema = z
+  .object({
+    name: z.enum([
+      'replication factor',
+      'zone awareness',
+      'excluded zones',
+      'heartbeat timeout',
+      'heartbeat period',
+      'operation',
+      'strategy',
+      'key hash',
+      'tenant shard size',
+    ]),
+    value: z.string(),
+    source: z
+      .enum([
+        'flag',
+        'default',
+        'members',
+        'product-config',
+        'product-default',
+        'observed',
+        'assumed',
+      ])
+      .describe(
+        'flag, default: an option of this node. members: announced by the instances, which run ml-server. observed: read from the ring or its heartbeats.',
+      ),
+    origin: z
+      .string()
+      .optional()
+      .describe('The flag or YAML path that holds it. If it is assumed, the flags that settle it.'),
+  })
+  .meta({ id: 'Setting' });
+export type Setting = Described<typeof settingSchema>;
+export type SettingSource = Setting['source'];
+
+const triedAddressSchema = z.object({ address: z.string(), error: z.string() });
+
+const issueSchema = z
+  .object({
+    kind: z
+      .enum(['gone', 'stuck', 'silent', 'suspected', 'alone', 'unreachable', 'drift', 'address'])
+      .describe(
+        'gone: no heartbeat, and gossip says dead or left. stuck: no heartbeat, but gossip reaches it. silent: no heartbeat, and gossip knows no member of that name. suspected: it sent a heartbeat recently, but does not answer gossip now. alone: this node sees no other member, though it has addresses to join. unreachable: no other member can reach this node. drift: the settings of nodes differ; only ml-server nodes announce theirs. address: live instances share an address.',
+      ),
+    ids: z.array(z.string()).describe('Instances with the same problem since the same time.'),
+    zone: z.string().optional().describe('Their zone, if they are all in one.'),
+    since: unixMs,
+    accuser: z.string().optional().describe('The member that suspected them first, if known.'),
+    confirmedBy: z.array(z.string()).describe('Members that confirmed the suspicion.'),
+    detail: z.string().describe('The cause in one sentence.'),
+    tried: z
+      .array(triedAddressSchema)
+      .optional()
+      .describe('Only for alone: the addresses that did not answer, with the error of each.'),
+  })
+  .meta({ id: 'Issue' });
+export type Issue = Described<typeof issueSchema>;
+
+export const clusterSchema = z
+  .object({
+    self: z.string().describe('Name of the member that answers.'),
+    instance: z.string().optional().describe('Its instance in the ring, if it has one.'),
+    label: z.string().describe('The cluster label; empty if there is none.'),
+    now: unixMs.describe('The moment that the answer is about.'),
+    startedAt: unixMs.describe('When this node started. It has no earlier history.'),
+    ring: z.object({
+      name: z.string(),
+      key: z.string(),
+      rf: count.describe('Replicas of each key.'),
+      needed: count.describe('Replicas of a key that must be healthy, so that it can be written.'),
+      zoneAware: z.boolean(),
+      zones: z.array(z.string()).describe("In byte order. '' stands for instances without a zone."),
+      heartbeatTimeoutMs: z.number().describe('0: no heartbeat is too old.'),
+      heartbeatPeriodMs: z.number(),
+      product: z.string().optional().describe('The Grafana product that it is known to belong to.'),
+      operation: operationSchema.optional(),
+      strategy: strategySchema.optional(),
+      partitions: z.string().optional().describe('Key of the partition ring that it owns.'),
+      settings: z.array(settingSchema).optional().describe('What it is judged by, with sources.'),
+      version: z.string().describe('Changes with the tokens; the ETag of /tokens without quotes.'),
+    }),
+    rings: z
+      .array(ringSummarySchema)
+      .describe('All rings in the store, the one of this node first.'),
+    partitionRings: z.array(
+      z.object({ key: z.string(), partitions: count, active: count.describe('Those in use.') }),
+    ),
+    total: count.describe('Instances of the ring.'),
+    healthy: count,
+    keys: z
+      .tuple([share, share, share])
+      .describe(
+        'Shares of the keys: too few healthy replicas to write, enough but not all, all. All 0 if no instance has tokens, or the strategy is list.',
+      ),
+    queries: z
+      .enum(['work', 'fail'])
+      .optional()
+      .describe('For a ring that queries depend on: whether enough of its instances can be read.'),
+    assumed,
+    safeToRestart: z.object({
+      zones: z
+        .array(z.string())
+        .describe(
+          'Zones that may each restart as a whole now, with their keys and queries working.',
+        ),
+      instances: count.describe('Healthy instances of which each may go down alone now.'),
+      unknown: z.string().optional().describe('Why this node cannot tell. Nothing is safe then.'),
+      otherwiseLost: share.describe(
+        'The most keys that could not be written if another zone went down; without zones, another instance.',
+      ),
+    }),
+    issues: z.array(issueSchema).describe('What needs attention, the most severe first.'),
+  })
+  .meta({ id: 'Cluster' });
+export type ClusterView = Described<typeof clusterSchema>;

@@ -1,0 +1,30 @@
+import * as z from 'zod';
+import { clusterSchema } from './cluster.ts';
+import { count, type Described, unixMs } from './common.ts';
+import { journalEntrySchema } from './history.ts';
+import { instanceSchema } from './instances.ts';
+
+// ---- GET /events?ring=: server-sent events, the schema by the name of the event ----
+
+export const eventSchemas = {
+  /** Once a second, also without any heartbeat: a keep-alive. */
+  heartbeat: z
+    .object({
+      t: unixMs,
+      ids: z.array(z.string()).describe('Instances whose heartbeats arrived since the last event.'),
+    })
+    .meta({ id: 'HeartbeatEvent' }),
+  /** An instance whose state, health or member has changed. */
+  instance: instanceSchema,
+  /** Tokens, addresses or the list of instances have changed: read instances and tokens again. */
+  topology: z.object({ version: z.string() }).meta({ id: 'TopologyEvent' }),
+  /** The whole answer of `/cluster`, when the verdict or an issue has changed. */
+  cluster: clusterSchema,
+  journal: journalEntrySchema,
+  /** This reader was too slow and has missed events: read everything again. */
+  missed: z.object({ count }).meta({ id: 'MissedEvent' }),
+};
+/** The data of each event by its name. */
+export type EventData = {
+  readonly [K in keyof typeof eventSchemas]: Described<(typeof eventSchemas)[K]>;
+};

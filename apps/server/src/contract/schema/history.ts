@@ -1,0 +1,52 @@
+import * as z from 'zod';
+import { type Described, unixMs } from './common.ts';
+
+// ---- GET /journal?from=&to=&id=&limit= ----
+
+export const journalEntrySchema = z
+  .object({
+    t: unixMs,
+    kind: z
+      .string()
+      .describe(
+        'For members joined, suspected, confirmed, refuted, died, left and others; for instances instanceJoined, instanceChanged, instanceUnhealthy, instanceHealthy, instanceLeft, instanceForgotten; for keys keyDeleted.',
+      ),
+    id: z.string().describe('The member, instance or key that it happened to; may be empty.'),
+    ring: z.string().optional().describe('The ring of the instance.'),
+    by: z.string().optional().describe('The member or client that caused or reported it.'),
+    confirmedBy: z.array(z.string()).optional().describe('Members that confirmed it until then.'),
+    text: z.string().describe('What happened, in one sentence.'),
+    note: z.string().optional().describe('More about it, in a few words.'),
+    state: z
+      .enum(['ok', 'suspected', 'unhealthy', 'moving', 'gone'])
+      .optional()
+      .describe('How the member or instance was from then on. Absent if that did not change.'),
+  })
+  .meta({ id: 'JournalEntry' });
+export type JournalEntryView = Described<typeof journalEntrySchema>;
+
+export const journalSchema = z
+  .object({
+    startedAt: unixMs.describe('The journal knows nothing earlier.'),
+    entries: z.array(journalEntrySchema).describe('The newest first.'),
+  })
+  .meta({ id: 'Journal' });
+export type JournalView = Described<typeof journalSchema>;
+
+// ---- GET /series?ring=&from=&to= ----
+
+const line = z.array(z.number().nullable()).describe('One value a step; null where none is known.');
+
+export const seriesSchema = z
+  .object({
+    from: unixMs.describe('The moment of the first value.'),
+    stepMs: z.number(),
+    oldestHeartbeatMs: line,
+    spreadP50Ms: line.describe(
+      'Propagation delay of heartbeats, relative to the fastest of the same instance.',
+    ),
+    spreadP99Ms: line,
+    unhealthy: line,
+  })
+  .meta({ id: 'Series' });
+export type SeriesView = Described<typeof seriesSchema>;
