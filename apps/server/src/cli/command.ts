@@ -81,9 +81,9 @@ const devSection: SectionOf<DevConfig> = section({
 const USAGE = `Usage:
   ml-server [flags]      run one node
   ml-server dev [flags]  run a local cluster; see ml-server dev -help
-  ml-server doctor join  explain why a node cannot join; see ml-server doctor -help
+  ml-server doctor join  find why a node cannot join; see ml-server doctor -help
   ml-server attach, ml-server doctor service
-                         look at a joinCluster() cluster; see attach -help
+                         inspect a joinCluster() cluster; see attach -help
 
 Ask a running node:
 ${verbList()}
@@ -92,7 +92,7 @@ Flags:
 
 const DOCTOR_USAGE = `Usage: ml-server doctor join [address…] [--json] [flags of the node]
 
-Explains why a node cannot join its cluster, and what to do about it. It asks the
+Explains why a node cannot join its cluster, and how to fix it. It asks the
 members for their state and does not join them. Run it on the machine of the
 node, with the flags or the -config.file of the node:
 
