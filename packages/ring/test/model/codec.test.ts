@@ -195,7 +195,7 @@ describe('encoding', () => {
     );
     expect(readMessage(bytes, known).get('a')?.tokens).toBe(known.get('a')?.tokens);
     bytes[bytes.length - 1] = 0x80;
-    expect(() => readMessage(bytes, known)).toThrow(/cut off/);
+    expect(() => readMessage(bytes, known)).toThrow(/truncated/);
   });
 
   test('any bytes are read or refused, never more than refused', () => {
