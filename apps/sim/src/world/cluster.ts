@@ -1,10 +1,9 @@
-import { type PartialConfig, resolveConfig } from '@ml/config';
-import { type Member, MemberPool } from '@ml/gossip';
+import type { PartialConfig } from '@ml/config';
+import { MemberPool } from '@ml/gossip';
 import { type Random, warnUnknownOptions } from '@ml/runtime';
 import { type RunOptions, VirtualRuntime } from '@ml/runtime/virtual';
 import { type LinkFaults, SimNetwork } from '@ml/transport/sim';
 import { SimUsageError } from '../errors.ts';
-import { overlaid, type SimConfig, simSection } from './config.ts';
 import { type DnsFault, SimDns } from './dns.ts';
 import type { SimEvent, SimObserver } from './events.ts';
 import {
@@ -12,17 +11,18 @@ import {
   type FirstEvent,
   type FirstOptions,
   firstEventOf,
-  flattened,
   type NodeConfig,
-  withNested,
 } from './first-release.ts';
 import { Links } from './links.ts';
 import { SimNode } from './member.ts';
 import type { SimClusterOptions, SimNodeOptions } from './options.ts';
+import { NodeSpecs } from './specs.ts';
 import { Trace } from './trace.ts';
-import type { SimNodeSpec, SimWorld } from './world.ts';
+import { haveConverged, type SimView, viewOf } from './views.ts';
+import type { SimWorld } from './world.ts';
 
 export type { SimClusterOptions, SimNetworkModel, SimNodeOptions } from './options.ts';
+export type { SimView } from './views.ts';
 
 /** Options of {@link SimCluster.start}. */
 export interface StartAllOptions {
@@ -32,17 +32,9 @@ export interface StartAllOptions {
   readonly except?: ReadonlySet<SimNode>;
 }
 
-/** The members that one node sees. */
-export interface SimView {
-  readonly node: SimNode;
-  /** Names of members that are alive or suspect, sorted. */
-  readonly members: readonly string[];
-}
-
 const DEFAULT_LINK: LinkFaults = { latencyMs: [0.2, 1] };
 const DATAGRAM_BYTES = 1400;
 const STREAM_PACKET_BYTES = 10 * 1024 * 1024;
-const DEFAULT_CLUSTER = 'main';
 const DEFAULT_SEEDS = 3;
 
 /**
@@ -59,13 +51,13 @@ export class SimCluster implements AsyncDisposable {
   readonly random: Random;
   readonly options: SimClusterOptions;
   readonly #world: SimWorld;
+  readonly #specs: NodeSpecs;
   readonly #nodes: SimNode[] = [];
   readonly #byName = new Map<string, SimNode>();
   readonly #observers = new Set<SimObserver>();
   #addresses = 0;
   /** The DNS fault of all nodes, including those that are added later. */
   #dnsFault: DnsFault | undefined;
-  #checkedConfig: SimConfig | undefined;
 
   private constructor(options: SimClusterOptions) {
     const { seed, network = {}, mode = 'full', record = true } = options;
@@ -82,6 +74,7 @@ export class SimCluster implements AsyncDisposable {
       link: (from, to) => this.links.between(from, to),
     });
     this.dns = new SimDns(this.runtime.random.fork('dns'));
+    this.#specs = new NodeSpecs(options, this.dns);
     this.trace = new Trace(() => this.runtime.now, record);
     this.#world = {
       runtime: this.runtime,
@@ -168,7 +161,7 @@ export class SimCluster implements AsyncDisposable {
     }
     const ip = options.ip ?? this.nextAddress();
     const zone = options.zone ?? '';
-    const node = new SimNode(this.#world, this.#specOf(name, options), number, ip);
+    const node = new SimNode(this.#world, this.#specs.of(name, options), number, ip);
     this.links.place(ip, { name, zone });
     if (this.#dnsFault !== undefined) node.resolver.setFault(this.#dnsFault);
     this.#nodes.push(node);
@@ -220,11 +213,7 @@ export class SimCluster implements AsyncDisposable {
   /** Changes some options of a node from its next start on. @throws {ConfigError} */
   configure(name: string, config: PartialConfig<NodeConfig>): void {
     const node = this.node(name);
-    const changed = resolveConfig(
-      simSection,
-      overlaid<PartialConfig<SimConfig>>(node.spec.config, flattened(config)),
-    );
-    node.configure({ config: this.#placed(name, node.spec, changed) });
+    node.configure({ config: this.#specs.changed(node.spec, config) });
   }
 
   /**
@@ -298,10 +287,7 @@ export class SimCluster implements AsyncDisposable {
 
   /** The members that each live node sees. */
   views(): readonly SimView[] {
-    return this.live.map((node) => ({
-      node,
-      members: (node.memberlist?.members() ?? []).map(({ name }) => name).sort(),
-    }));
+    return this.live.map(viewOf);
   }
 
   /**
@@ -309,18 +295,7 @@ export class SimCluster implements AsyncDisposable {
    * or leaving must not be seen.
    */
   converged(cluster?: string): boolean {
-    const groups = new Map<string, SimNode[]>();
-    for (const node of this.#nodes) {
-      if (!node.gossips || (cluster !== undefined && node.spec.cluster !== cluster)) continue;
-      const group = groups.get(node.spec.cluster) ?? [];
-      group.push(node);
-      groups.set(node.spec.cluster, group);
-    }
-    for (const group of groups.values()) {
-      if (group.some((node) => node.memberlist?.memberCount !== group.length)) return false;
-    }
-    for (const group of groups.values()) if (!seeEachOther(group)) return false;
-    return true;
+    return haveConverged(this.#nodes, cluster);
   }
 
   /** Kills every process. */
@@ -368,56 +343,4 @@ export class SimCluster implements AsyncDisposable {
     }
     return found.filter((ip) => ip !== own);
   }
-
-  #specOf(name: string, options: SimNodeOptions): SimNodeSpec {
-    const { cluster = DEFAULT_CLUSTER, zone = '', listed = true } = options;
-    const mode = options.mode ?? this.options.mode ?? 'full';
-    const config =
-      options.config === undefined
-        ? this.#baseConfig
-        : resolveConfig(
-            simSection,
-            overlaid<PartialConfig<SimConfig>>(this.#baseConfig, flattened(options.config)),
-          );
-    return {
-      name,
-      cluster,
-      zone,
-      mode,
-      listed,
-      config: this.#placed(name, { cluster, zone }, config),
-      gossip: { ...this.options.gossip, ...options.gossip },
-    };
-  }
-
-  /** The configuration that most nodes share. It is checked only once. */
-  get #baseConfig(): SimConfig {
-    this.#checkedConfig ??= resolveConfig(simSection, flattened(this.options.config ?? {}));
-    return this.#checkedConfig;
-  }
-
-  /** Adds what each node has of its own: its name, its zone, and the join entry of its cluster unless it has others. */
-  #placed(
-    name: string,
-    place: Pick<SimNodeSpec, 'cluster' | 'zone'>,
-    config: SimConfig,
-  ): NodeConfig {
-    const { memberlist, ring } = config;
-    const joinMembers =
-      memberlist.joinMembers.length > 0 ? memberlist.joinMembers : [this.dns.entry(place.cluster)];
-    const instanceAvailabilityZone = ring.instanceAvailabilityZone || place.zone;
-    return withNested({
-      ...config,
-      memberlist: { ...memberlist, nodeName: name, joinMembers },
-      ring: { ...ring, instanceId: name, instanceAvailabilityZone },
-    });
-  }
-}
-
-function seeEachOther(group: readonly SimNode[]): boolean {
-  const names = new Set(group.map((node) => node.memberName));
-  return group.every((node) => {
-    const members: readonly Member[] = node.memberlist?.members() ?? [];
-    return members.every(({ name }) => names.has(name));
-  });
 }

@@ -20,9 +20,11 @@ import { KvOptionsError } from '../errors.ts';
 import { type KvMetrics, kvMetrics } from '../metrics.ts';
 import { KvStore } from '../store/store.ts';
 import { KvDelegate, maxMessageBytes } from './delegate.ts';
+import { startHousekeeping } from './housekeeping.ts';
 import { JoinSchedule } from './join-schedule.ts';
 import { Joiner, type JoinFailure } from './joiner.ts';
 import { deletionEntry, entryOf, Journal } from './journal.ts';
+import { announceLeave, flushChanges } from './leaving.ts';
 import { type KvState, Life } from './life.ts';
 import {
   type AllKvOptions,
@@ -40,8 +42,6 @@ import {
   statusOf,
 } from './status.ts';
 
-/** How often a leaving member looks whether its changes are sent. */
-const FLUSH_POLL_MS = 50;
 /** Time between two log lines about the same problem with a value or a queue. */
 const LOG_INTERVAL_MS = 60_000;
 
@@ -325,12 +325,12 @@ export class MemberlistKv implements AsyncDisposable {
       throwIfAborted(this.#stopping.signal, 'starting the store');
     } catch (error) {
       // Those that it has contacted already know this member.
-      if (this.#leaving !== undefined) await this.#sayGoodbye();
+      if (this.#leaving !== undefined) await announceLeave(this.#memberlist, this.#options);
       await this.#release({ type: 'failed', error });
       throw error;
     }
     this.#life.enter('running');
-    this.#startTimers();
+    this.#timers.push(...startHousekeeping(this.#store, this.#metrics, this.#options));
     void this.#joins.inBackground();
     void this.#trackPropagation();
   }
@@ -350,21 +350,6 @@ export class MemberlistKv implements AsyncDisposable {
     // Beacons that a join brings would count as slow.
     await Promise.allSettled([this.#joins.joined]);
     await tracker.run(this.#stopping.signal);
-  }
-
-  #startTimers(): void {
-    const { timers } = this.runtime;
-    const { notifyIntervalMs, deletedKeyTimeoutMs } = this.#options;
-    if (notifyIntervalMs > 0) {
-      const notify = (): void => {
-        const keys = this.#store.watchers.flush();
-        if (keys > 0) this.#metrics.pendingKeyNotifications.set(keys);
-      };
-      this.#timers.push(timers.every(notifyIntervalMs, notify));
-    }
-    if (deletedKeyTimeoutMs > 0) {
-      this.#timers.push(timers.every(deletedKeyTimeoutMs, () => this.#store.purge()));
-    }
   }
 
   #onEvent(event: KvEvent): void {
@@ -392,32 +377,11 @@ export class MemberlistKv implements AsyncDisposable {
     this.#store.leave();
     const memberlist = this.#requireMemberlist();
     memberlist.hasten();
-    await this.#flush(memberlist);
-    await this.#sayGoodbye();
-  }
-
-  async #sayGoodbye(): Promise<void> {
-    try {
-      this.#memberlist?.hasten();
-      await this.#memberlist?.leave({ timeoutMs: Math.max(0, this.#options.leaveTimeoutMs) });
-    } catch (err) {
-      this.runtime.log.warn({ err }, 'leaving did not reach everyone');
-    }
-  }
-
-  /** Waits until own changes are sent as often as they should be, but not longer than the limit. K-33 */
-  async #flush(memberlist: Memberlist): Promise<void> {
-    const { flushTimeoutMs } = this.#options;
-    const { clock, log } = this.runtime;
-    const startedAt = clock.now();
-    const waiting = () => (memberlist.memberCount > 1 ? this.#store.broadcasts.size('local') : 0);
-    while (waiting() > 0 && !this.#life.closed.aborted) {
-      if (flushTimeoutMs > 0 && clock.now() - startedAt >= flushTimeoutMs) {
-        log.warn({ messages: waiting() }, 'own changes could not all be sent before leaving');
-        return;
-      }
-      await sleep(this.runtime, FLUSH_POLL_MS);
-    }
+    await flushChanges(
+      { memberlist, store: this.#store, closed: this.#life.closed },
+      this.#options,
+    );
+    await announceLeave(this.#memberlist, this.#options);
   }
 
   async #close(last: KvState): Promise<void> {

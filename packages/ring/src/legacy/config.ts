@@ -2,7 +2,7 @@ import type { SectionOf } from '@ml/config';
 import { type RingFlags, ringSection } from '../config.ts';
 import type { LifecyclerConfig } from '../lifecycle/types.ts';
 import type { RingConfig } from '../ring.ts';
-import type { BasicLifecyclerConfig } from './lifecyclers.ts';
+import type { BasicLifecyclerConfig } from './basic-lifecycler.ts';
 
 const READING = [
   'replicationFactor',

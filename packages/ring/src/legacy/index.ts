@@ -217,7 +217,9 @@ export {
   /** @deprecated Use `ring.shuffleShard()`. */
   shuffleShardSeed,
 } from '../shard/go-rand.ts';
+export * from './basic-lifecycler.ts';
 export * from './config.ts';
+export type { BasicLifecycler } from './entry-fields.ts';
 export * from './lifecyclers.ts';
 export * from './partitions.ts';
 export * from './ring.ts';
