@@ -1,4 +1,4 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { type Browser, type BrowserContextOptions, chromium } from 'playwright-core';
@@ -103,17 +103,22 @@ async function take(browser: Browser, url: string, picture: Picture): Promise<re
 
 const FOLDER = fileURLToPath(new URL('../../../docs/images/console/', import.meta.url));
 
-/** Writes pictures of the console into docs/images/console, from simulated clusters: `pnpm pictures [name…]`. */
+/**
+ * Takes pictures of the console from simulated clusters: `pnpm pictures [name…]`. Without names it renews those in
+ * docs/images/console, or with `--folder` takes all.
+ */
 const { values, positionals } = parseArgs({
   options: { folder: { type: 'string', default: FOLDER } },
   allowPositionals: true,
 });
 await mkdir(values.folder, { recursive: true });
+const shown = values.folder === FOLDER ? await readdir(FOLDER) : [];
+const names = positionals.length > 0 ? positionals : shown.map((file) => file.replace('.webp', ''));
 const args = ['--no-sandbox'];
 const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args });
 const complaints: string[] = [];
 for (const picture of pictures()) {
-  if (positionals.length > 0 && !positionals.includes(picture.name)) continue;
+  if (names.length > 0 && !names.includes(picture.name)) continue;
   const app = simulatedServer(picture);
   const url = await app.listen({ port: 0, host: '127.0.0.1' });
   complaints.push(...(await take(browser, url, picture)));
