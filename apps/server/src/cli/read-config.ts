@@ -113,16 +113,17 @@ export function readConfig(flags: NodeFlags, env: NodeJS.ProcessEnv, fetched?: s
   for (const [flag, texts] of flags.texts) productFlags.set(flag, texts.join());
   const texts = new Map(flags.texts);
   let product: Product | undefined;
+  let settings = new ProductSettings(tree, productFlags);
   if (otherFile !== undefined) {
     const facts = named ?? productIn(otherFile) ?? unrecognised(otherFile);
     const theirs = parseYaml(fetched ?? expand(facts, otherFile), IN_PRODUCT_FILE);
-    const settings = new ProductSettings(theirs, productFlags);
+    settings = new ProductSettings(theirs, productFlags);
     product = productOf(facts, settings);
     for (const { flag, yamlPath = '' } of options.filter((one) => !isSet(one))) {
       const text = INHERITED.test(flag) && settings.text({ yaml: yamlPath });
       if (text) texts.set(flag, flag === 'memberlist.join' ? text.split(',') : [text]);
     }
-  } else if (shared) product = productOf(shared, new ProductSettings(tree, productFlags));
+  } else if (shared) product = productOf(shared, settings);
   else if (named) product = productOf(named, undefined);
 
   const { program, ...config } = load({ ...flags, texts });
@@ -135,6 +136,7 @@ export function readConfig(flags: NodeFlags, env: NodeJS.ProcessEnv, fetched?: s
     flags: options.map(({ flag }) => flag),
     keys: options.flatMap(({ yamlPath }) => yamlPath ?? []),
   };
+  const unusedFlags = [...flags.foreign.keys()].filter((flag) => !settings.usedFlags.has(flag));
   return {
     config: product ? beside(product, config, observes, ringOptions) : config,
     knowledge: {
@@ -142,7 +144,7 @@ export function readConfig(flags: NodeFlags, env: NodeJS.ProcessEnv, fetched?: s
       product,
       observesByDefault: observes && !isAskedFor,
     },
-    skipped: skippedOf([...flags.foreign.keys()], unknownKeys, known, own),
+    skipped: skippedOf(unusedFlags, unknownKeys, known, own),
     isPrinted: program.printConfig,
   };
 }

@@ -37,7 +37,8 @@ export async function runServer(command: RunCommand): Promise<number> {
 function logConfig({ config, knowledge: { product }, skipped }: RunCommand, log: Logger): void {
   const { flags, keys, warnings } = skipped;
   if (flags.length > 0) log.warn({ flags: flags.join(', ') }, 'ignored unknown flags');
-  if (keys.length > 0) log.info({ keys: keys.join(', ') }, 'ignored unknown keys');
+  const except = product?.hasConfig ? { except: "the settings of the product's rings" } : {};
+  if (keys.length > 0) log.info({ keys: keys.join(', '), ...except }, 'ignored unknown keys');
   for (const detail of warnings) log.warn({ detail }, 'a setting has no effect');
   if (product === undefined) return;
   const { mode, key } = ownRingOf(config.ring);

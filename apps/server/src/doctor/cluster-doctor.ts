@@ -21,6 +21,7 @@ const CLOCK_TOLERANCE_MS = 5000;
 /** A node pings all others in turn, one a second or more often. It has had this many turns for each. */
 const MISSED_TURNS = 5;
 const MIN_SILENCE_MS = 60_000;
+const MAX_LISTED = 5;
 
 /** Compares what the nodes of a cluster say. Names the cause that has to be repaired first. */
 export function examineCluster(nodes: readonly NodeView[]): Diagnosis {
@@ -131,22 +132,29 @@ function settingsProblem(nodes: readonly NodeView[]): Problem | undefined {
   };
 }
 
-/** The first issue of these kinds that any node reports. */
+/** All issues of these kinds, from the node that reports the most severe one. */
 function issueProblem(
   nodes: readonly NodeView[],
   kinds: readonly Issue['kind'][],
 ): Problem | undefined {
   for (const kind of kinds) {
     for (const { cluster } of nodes) {
-      const issue = cluster.issues.find((one) => one.kind === kind);
-      if (issue === undefined) continue;
-      const { subject, predicate } = issueTitle(issue);
-      const title = `${subject} ${predicate}`.trimStart();
-      const cause = `${cluster.self} reports: ${title}. ${issueCause(issue).replace(/\.$/, '')}`;
-      return { type: kind, cause, fix: issueAdvice(issue) };
+      const worst = cluster.issues.find((one) => one.kind === kind);
+      if (worst === undefined) continue;
+      const titles = cluster.issues.filter((one) => kinds.includes(one.kind)).map(titleOf);
+      const others = titles.filter((title) => title !== titleOf(worst));
+      const also = others.length > 0 ? `. Also: ${listOf(others, '; ')}` : '';
+      const cause = `${cluster.self} reports: ${titleOf(worst)}. ${issueCause(worst).replace(/\.$/, '')}${also}`;
+      return { type: kind, cause, fix: issueAdvice(worst) };
     }
   }
   return undefined;
+}
+
+function titleOf(issue: Issue): string {
+  const { subject, predicate } = issueTitle(issue);
+  const ids = issue.ids.length > 1 ? ` (${listOf(issue.ids)})` : '';
+  return `${subject}${ids} ${predicate}`.trimStart();
 }
 
 /** Members whose rings have one name but different keys never see each other's instances. */
@@ -243,6 +251,10 @@ function hears(node: NodeView, name: string): boolean {
 }
 
 function names(nodes: readonly NodeView[]): string {
-  const shown = nodes.slice(0, 3).map(({ cluster }) => cluster.self);
-  return shown.join(', ') + (nodes.length > 3 ? `, … (${nodes.length})` : '');
+  return listOf(nodes.map(({ cluster }) => cluster.self));
+}
+
+function listOf(items: readonly string[], separator: string = ', '): string {
+  const more = items.length > MAX_LISTED ? [`… (${items.length})`] : [];
+  return [...items.slice(0, MAX_LISTED), ...more].join(separator);
 }

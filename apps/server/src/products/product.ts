@@ -85,12 +85,13 @@ function ringOf(product: ProductFacts, facts: RingFacts, settings: ProductSettin
   };
   const text = (found: Found): string => found.text;
   const { shardSize } = facts;
+  const factor = read('factor', facts.factor, (found) => countOf(found, 1000));
   return {
     facts,
     key: read('prefix', facts.prefix, text).value + facts.key,
     store: read<string | undefined>('store', undefined, text).value,
     // A running configuration shows 0 for a component that is turned off.
-    factor: read('factor', facts.factor, (found) => countOf(found, 1000) || facts.factor),
+    factor: factor.value > 0 ? factor : { value: facts.factor, source: 'product-default' },
     zones: read('zones', false, booleanOf),
     excludedZones: read<readonly string[]>('excludedZones', [], (found) =>
       found.text.split(',').filter((zone) => zone !== ''),

@@ -10,6 +10,8 @@ export interface Found {
 
 /** A product's YAML and its flags, which win. */
 export class ProductSettings implements Settings {
+  /** The flags whose value was asked for. */
+  readonly usedFlags: Set<string> = new Set();
   readonly #yaml: unknown;
   readonly #flags: ReadonlyMap<string, string>;
 
@@ -21,7 +23,10 @@ export class ProductSettings implements Settings {
   /** A list is joined with commas. @throws {ConfigError} for a variable that was not expanded */
   find({ yaml, flag }: Place): Found | undefined {
     const given = flag === undefined ? undefined : this.#flags.get(flag);
-    if (given !== undefined) return { text: given, origin: `-${flag}` };
+    if (flag !== undefined && given !== undefined) {
+      this.usedFlags.add(flag);
+      return { text: given, origin: `-${flag}` };
+    }
     const value = this.#at(yaml);
     if (value === undefined || value === null) return undefined;
     const found = {

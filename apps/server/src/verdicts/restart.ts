@@ -34,9 +34,13 @@ function doubtOf(scene: Scene): string | undefined {
   if (sharedAddresses(scene).length > 0) return 'instances share an address';
   const disagrees = instances.some(({ id }) => {
     const told = scene.isDown(id) ? undefined : toldRing(members.get(id)?.member, ring.key);
-    return told && (told.factor !== rules.factor.value || told.zones !== rules.zones.value);
+    if (told === undefined) return false;
+    const isSameTimeout = Math.abs(told.timeoutMs - rules.timeoutMs.value) < 1;
+    return told.factor !== rules.factor.value || told.zones !== rules.zones.value || !isSameTimeout;
   });
-  if (disagrees) return 'the nodes disagree on replication factor or zone awareness';
+  if (disagrees) {
+    return 'the nodes disagree on replication factor, zone awareness or heartbeat timeout';
+  }
   const isUnmatched = instances.some(
     ({ id }, at) => members.get(id) === undefined && moment.inspection.isFresh(at, moment.unixMs),
   );

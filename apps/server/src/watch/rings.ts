@@ -24,15 +24,16 @@ export function knownRings(
   return [{ name: own.name, key: own.key }, ...others];
 }
 
-/** The ring of this name, of this key, or of this key without `-ring.prefix`. */
+/** The ring of this name, else of this key, else of this key without `-ring.prefix`. */
 export function ringNamed<T extends KnownRing>(
   rings: readonly T[],
   flags: RingFlags,
   name: string,
 ): T | undefined {
-  return rings.find(
-    ({ name: own, key }) =>
-      [own, shortRingName(flags, key)].includes(name) || [name, flags.prefix + name].includes(key),
+  return (
+    rings.find((ring) => ring.name === name) ??
+    rings.find(({ key }) => key === name) ??
+    rings.find(({ key }) => shortRingName(flags, key) === name || key === flags.prefix + name)
   );
 }
 

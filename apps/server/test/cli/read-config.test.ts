@@ -148,6 +148,17 @@ describe("a product's file", () => {
   });
 });
 
+test('a flag of the product that takes effect is not listed as skipped', () => {
+  const loaded = load(LOKI, `${SHARED} -distributor.replication-factor=2 -querier.x=1`);
+  expect(ringOf(loaded, 'ingester').factor.value).toBe(2);
+  expect(loaded.skipped.flags).toEqual(['querier.x']);
+});
+
+test('a replication factor of 0 stands for the default, and is shown as that', () => {
+  const { factor } = ringOf(load(`${LOKI}common: { replication_factor: 0 }`), 'ingester');
+  expect(factor).toEqual({ value: 3, source: 'product-default' });
+});
+
 test('-config.ignore-unknown lists what it skips, and warns of TLS and of typos in our blocks', () => {
   const text = `${LOKI}  tls_enabeld: true
 membrlist: { a: 1 }

@@ -12,11 +12,15 @@ interface Mistake {
   readonly third?: PartialConfig<ServerConfig>;
   readonly first?: PartialConfig<ServerConfig>;
   readonly clockSkewMs?: number;
+  readonly defaultUrl?: string;
+  /** Hosts that answer no HTTP. */
+  readonly mute?: readonly string[];
   readonly arrange?: (cluster: SimCluster) => void;
 }
 
 /** Runs `doctor cluster` against three nodes, the first of which is asked for the others. */
-async function diagnose({ first = {}, third = {}, clockSkewMs = 0, arrange }: Mistake, args = '') {
+async function diagnose(mistake: Mistake, args = '') {
+  const { first = {}, third = {}, clockSkewMs = 0, arrange } = mistake;
   await using cluster = new SimCluster();
   cluster.add('a', { config: first });
   cluster.add('b');
@@ -27,6 +31,7 @@ async function diagnose({ first = {}, third = {}, clockSkewMs = 0, arrange }: Mi
   const pages = new Map(
     cluster.members.map((member) => [`${member.ip}:4040`, pagesOf(member, cluster)]),
   );
+  for (const ip of mistake.mute ?? []) pages.delete(`${ip}:4040`);
   const fetch = async (given: string | URL | Request): Promise<Response> => {
     const { host, pathname, search } = new URL(String(given));
     const answer = await pages.get(host)?.inject(pathname + search);
@@ -45,13 +50,19 @@ async function diagnose({ first = {}, third = {}, clockSkewMs = 0, arrange }: Mi
     rows: undefined,
     wait: async () => false,
   };
-  const api = new ApiClient({ url: 'http://10.0.0.1:4040', fetch });
+  const api = new ApiClient({ url: mistake.defaultUrl ?? 'http://10.0.0.1:4040', fetch });
   const code = await verb.run({ ...call, api, terminal });
   const diagnosis = JSON.parse(text);
   return { code, ...diagnosis, text: diagnosisText(diagnosis, 'yes') };
 }
 
 describe('the cluster doctor', () => {
+  test('compares the nodes at the given URLs although no node runs at the default one', async () => {
+    const { code, checks } = await diagnose({ defaultUrl: 'nowhere' }, 'http://10.0.0.2:4040');
+    expect([code, checks[0].detail]).toEqual([0, '3 have answered']);
+    expect(checks[1]).toMatchObject({ what: 'default node', result: 'unknown' });
+  });
+
   test('finds nothing where all is well', async () => {
     const { code, problem, checks, text } = await diagnose({});
     expect(text).toContain('All is well');
@@ -76,6 +87,18 @@ describe('the cluster doctor', () => {
       1,
       'the instance a of a is not in the ring collectors/ml-ring',
     ]);
+  });
+
+  test('names every instance that is down', async () => {
+    const { problem } = await diagnose({
+      arrange: ({ network, runtime }) => {
+        network.kill('10.0.0.2');
+        runtime.timers.after(100_000, () => network.kill('10.0.0.3'));
+      },
+      first: { memberlist: { joinMembers: [] } },
+      mute: ['10.0.0.2', '10.0.0.3'],
+    });
+    expect(problem.cause).toMatch(/^a reports: b .* Also: c /);
   });
 
   test('finds clusters that should be one', async () => {

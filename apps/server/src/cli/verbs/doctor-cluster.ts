@@ -22,34 +22,33 @@ export const doctorCluster: Verb = {
   ],
   run: async ({ api, args, terminal, options }) => {
     const { ring } = options;
-    const first = await viewOf(api, ring);
-    // The addresses in a product's ring are gRPC ports.
-    const isOurs =
-      first.cluster.ring.settings?.some(({ source }) => source.startsWith('product')) !== true;
-    const instances = isOurs ? first.instances : [];
-    const urls = new Set([
-      ...args,
-      ...instances.slice(0, MAX_INSTANCES).map(({ addr }) => `http://${addr}`),
-    ]);
     const unasked: Check[] = [];
-    const others = await Promise.all(
-      [...urls].map(async (url) => {
-        try {
-          return [await viewOf(api.at(url), ring)];
-        } catch (error) {
-          if (!(error instanceof ApiError)) throw error;
-          const [detail = ''] = error.message.split('\n');
-          unasked.push({ what: url, result: args.includes(url) ? 'wrong' : 'unknown', detail });
-          return [];
-        }
-      }),
-    );
+    const ask = async (node: ApiClient, what: string, result: Check['result']) => {
+      try {
+        return [await viewOf(node, ring)];
+      } catch (error) {
+        if (!(error instanceof ApiError)) throw error;
+        const [detail = ''] = error.message.split('\n');
+        unasked.push({ what, result, detail });
+        return [];
+      }
+    };
+    const askAll = async (urls: readonly string[], result: Check['result']) =>
+      (await Promise.all(urls.map((url) => ask(api.at(url), url, result)))).flat();
+    // With URLs, the default node need not exist.
+    const { url } = options;
+    const own =
+      args.length === 0
+        ? [await viewOf(api, ring)]
+        : await ask(api, url ?? 'default node', url === undefined ? 'unknown' : 'wrong');
+    const named = [...own, ...(await askAll(args, 'wrong'))];
+    const [first] = named;
+    if (first === undefined) throw new ApiError(unasked.map(({ detail }) => detail).join('\n'));
+    const found = urlsIn(first).filter((each) => !args.includes(each));
+    const others = await askAll(found, 'unknown');
     // Two processes may have one name by mistake.
     const byName = new Map(
-      [first, ...others.flat()].map((node) => [
-        `${node.cluster.self} ${node.cluster.startedAt}`,
-        node,
-      ]),
+      [...named, ...others].map((node) => [`${node.cluster.self} ${node.cluster.startedAt}`, node]),
     );
     const nodes = [...byName.values()];
     const examined = examineCluster(nodes);
@@ -68,6 +67,12 @@ export const doctorCluster: Verb = {
     return problem === undefined ? exitCodes.done : exitCodes.failed;
   },
 };
+
+/** The HTTP addresses of the instances that a node knows. Those in a product's ring are gRPC ports. */
+function urlsIn({ cluster, instances }: NodeView): readonly string[] {
+  if (cluster.ring.settings?.some(({ source }) => source.startsWith('product'))) return [];
+  return [...new Set(instances.slice(0, MAX_INSTANCES).map(({ addr }) => `http://${addr}`))];
+}
 
 /** Live members whose own view is missing from the comparison. */
 function unseen(nodes: readonly NodeView[]): readonly Check[] {
