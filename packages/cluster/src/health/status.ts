@@ -84,8 +84,13 @@ function degradations({ members, brokenLinks, jobObstacle }: StatusFacts): reado
       .map(({ id, host }) => ({ code: 'suspect', message: `${id} at ${host} does not answer` })),
     ...brokenLinks.map(({ member, via }) => ({
       code: 'broken-link',
-      message: `no direct connection to ${member}; messages ${via === undefined ? 'are queued' : `are relayed by ${via}`}`,
+      message: `no direct connection to ${member}; messages ${routeOf(member, via)}`,
     })),
     ...(jobObstacle === undefined ? [] : [{ code: 'jobs', message: jobObstacle }]),
   ];
+}
+
+function routeOf(member: string, via: string | undefined): string {
+  if (via === undefined) return 'are queued';
+  return via === member ? 'use a connection that it has opened' : `are relayed by ${via}`;
 }

@@ -10,9 +10,11 @@ export const CONNECT_LIMIT_MS = 2000;
 export interface DialOptions {
   readonly greeting: Greeting;
   readonly to: Address;
-  readonly transport: Transport;
+  readonly transport: Pick<Transport, 'dial'>;
   readonly runtime: Runtime;
   readonly signal: AbortSignal;
+  /** The member asks to be dialled once more, because it cannot dial. */
+  readonly onReverse?: () => void;
 }
 
 /** A connection on which the wanted member has answered. */
@@ -45,7 +47,7 @@ export async function dial(options: DialOptions, relay?: Peer): Promise<Dialled>
   const close = (): void => void closeStream(stream, runtime.log);
   using _closing = onAbort(signal, close);
   using _limit = runtime.timers.after(timeoutMs, close);
-  const welcomes = welcomesOf(stream);
+  const welcomes = welcomesOf(stream, options.onReverse);
   const exchange = async (frame: Uint8Array, wanted: string): Promise<readonly unknown[]> => {
     await stream.write(frame);
     const answer = await welcomes.next();
@@ -66,12 +68,15 @@ export async function dial(options: DialOptions, relay?: Peer): Promise<Dialled>
   }
 }
 
-/** The dialled side sends nothing else. */
-async function* welcomesOf(stream: Stream): AsyncGenerator<readonly unknown[], void> {
+async function* welcomesOf(
+  stream: Stream,
+  onReverse: DialOptions['onReverse'],
+): AsyncGenerator<readonly unknown[], void> {
   const reader = new FrameReader();
   for await (const chunk of stream.source) {
     for (const { type, body } of reader.push(chunk)) {
       if (type === FRAME.welcome) yield partsOf(body);
+      if (type === FRAME.reverse) onReverse?.();
     }
   }
 }

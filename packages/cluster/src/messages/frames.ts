@@ -43,6 +43,8 @@ export const FRAME = {
   relay: 11,
   /** In place of a greeting: the cluster's label. The answer has the same type and holds the member's report. */
   inspect: 12,
+  /** From the dialled side: asks for a connection to send on. In place of a greeting on that one: label and sender. */
+  reverse: 13,
 } as const;
 
 export type FrameType = (typeof FRAME)[keyof typeof FRAME];

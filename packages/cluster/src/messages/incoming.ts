@@ -7,6 +7,7 @@ export class Incoming implements Disposable {
   readonly stream: Stream;
   readonly #runtime: Runtime;
   #limit: Timer | undefined;
+  #isReleased: boolean = false;
 
   constructor(stream: Stream, runtime: Runtime) {
     this.stream = stream;
@@ -35,6 +36,7 @@ export class Incoming implements Disposable {
         for (const frame of reader.push(chunk)) {
           const handled = onFrame(frame);
           if (handled !== undefined) await handled;
+          if (this.#isReleased) return;
         }
         this.stream.hold?.(reader.buffered - buffered);
         buffered = reader.buffered;
@@ -48,12 +50,17 @@ export class Incoming implements Disposable {
     }
   }
 
+  /** Stops reading, and leaves the connection open for somebody else. */
+  release(): void {
+    this.#isReleased = true;
+  }
+
   [Symbol.dispose](): void {
     this.closeAfter(undefined);
     this.#close();
   }
 
   #close(): void {
-    void closeStream(this.stream, this.#runtime.log);
+    if (!this.#isReleased) void closeStream(this.stream, this.#runtime.log);
   }
 }

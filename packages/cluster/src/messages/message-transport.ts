@@ -14,6 +14,7 @@ import { Incoming } from './incoming.ts';
 import { Outgoing, type SendOutcome } from './outgoing.ts';
 import { type Receipt, Receiver, welcomeFrame } from './receiver.ts';
 import { relay } from './relay.ts';
+import { Reversals } from './reverse.ts';
 
 /** While more than this waits for a member, gossip packets take connections of their own. */
 const MAX_WAITING_BEFORE_PACKET = 64 * 1024;
@@ -78,7 +79,7 @@ interface Connected {
 /** A live member that this one cannot reach directly. */
 export interface BrokenLink {
   readonly member: string;
-  /** The member that relays messages to it. Undefined: none does, so they are queued. */
+  /** The member that relays messages to it, or itself if it has dialled back. Undefined: none does, so they are queued. */
   readonly via: string | undefined;
 }
 
@@ -97,12 +98,14 @@ export class MessageTransport implements Transport {
   readonly #byAddress = new Map<string, Connected>();
   readonly #incoming = new Set<Incoming>();
   readonly #receipts = new Map<string, Receipt>();
+  readonly #reversals: Reversals;
   #isClosed: boolean = false;
   #gossip: TransportHandler | undefined;
 
   constructor(options: MessageTransportOptions) {
-    const { runtime } = options;
+    const { runtime, inner, label } = options;
     this.#options = options;
+    this.#reversals = new Reversals(runtime, inner, label);
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
   }
 
@@ -231,6 +234,7 @@ export class MessageTransport implements Transport {
     const address = formatAddress(connected.peer.address);
     if (this.#byAddress.get(address) === connected) this.#byAddress.delete(address);
     connected.outgoing[Symbol.dispose]();
+    this.#reversals.abandon(name);
     connected.incoming?.closeAfter(STRANGER_LIMIT_MS);
   }
 
@@ -256,6 +260,8 @@ export class MessageTransport implements Transport {
         log: this.#log,
         isGossipOnly,
         relays: () => (isGossipOnly ? [] : this.#reachable().map((each) => each.peer)),
+        reverse: () => this.#reversals.ask(peer.name, connected.incoming?.stream),
+        onReverse: () => void this.#dialBack(peer),
         onFate: (fate) => this.#onFate(connected, fate),
         onReturned: () => onReturned(peer),
         onDropped: (count) => onDropped(peer, count),
@@ -281,6 +287,12 @@ export class MessageTransport implements Transport {
     else this.forget(peer.name);
   }
 
+  /** Never rejects. */
+  async #dialBack({ name, address }: Peer): Promise<void> {
+    const stream = await this.#reversals.open(this.#options.self().name, name, address);
+    if (stream !== undefined) await this.#serve(stream);
+  }
+
   /** Receives what another member sends. Never rejects. */
   async #serve(stream: Stream): Promise<void> {
     const { runtime } = this.#options;
@@ -291,7 +303,10 @@ export class MessageTransport implements Transport {
     const accept = async (frame: ReceivedFrame): Promise<void> => {
       if (frame.type === FRAME.relay) await this.#relay(incoming, frame);
       else if (frame.type === FRAME.inspect) await this.#report(incoming, frame);
-      else accepted = await this.#accept(incoming, frame);
+      else if (frame.type === FRAME.reverse) {
+        this.#reversals.take(partsOf(frame.body), stream);
+        incoming.release();
+      } else accepted = await this.#accept(incoming, frame);
     };
     await incoming.read(
       (frame) => {
@@ -307,7 +322,10 @@ export class MessageTransport implements Transport {
     if (accepted === undefined) return;
     const { from, receiver } = accepted;
     receiver[Symbol.dispose]();
-    if (from.incoming === incoming) from.incoming = undefined;
+    if (from.incoming === incoming) {
+      from.incoming = undefined;
+      this.#reversals.abandon(from.peer.name);
+    }
     const isStranger = !from.isMember && from.incoming === undefined;
     if (isStranger && this.#connected.get(from.peer.name) === from) this.forget(from.peer.name);
   }

@@ -1,5 +1,5 @@
 import { Deferred, type LimitedLog, type Timer } from '@ml/runtime';
-import { closeStream, formatAddress } from '@ml/transport';
+import { closeStream, formatAddress, type Stream } from '@ml/transport';
 import type { Fate, Peer } from '../members/peer.ts';
 import { Connection } from './connection.ts';
 import { type Dialled, type DialOptions, dial, fateOf } from './dial.ts';
@@ -31,6 +31,8 @@ export interface OutgoingOptions extends Omit<DialOptions, 'signal'> {
   readonly isGossipOnly?: boolean | undefined;
   /** The members that can be asked to relay. */
   readonly relays: () => readonly Peer[];
+  /** Asks the member itself to open a connection. */
+  readonly reverse: () => Promise<Stream>;
   /** {@link Outgoing.fate} is known. Repeated until the member is declared dead. */
   readonly onFate: (fate: Fate) => void;
   /** The member answers, although gossip has declared it dead. */
@@ -41,7 +43,7 @@ export interface OutgoingOptions extends Omit<DialOptions, 'signal'> {
 
 /**
  * The link over which this member sends to another one. It dials at once, and again whenever the connection breaks or is
- * overdue; if the member cannot be reached directly, through a third. The queue outlives the connections.
+ * overdue; if the member cannot be reached directly, through a third or over a connection that it opens. The queue outlives the connections.
  */
 export class Outgoing implements Disposable {
   readonly #options: OutgoingOptions & DialOptions;
@@ -54,6 +56,8 @@ export class Outgoing implements Disposable {
   #failures = 0;
   /** Whether the member has ever answered at its address. Until then the address may simply be wrong. */
   #wasDirect: boolean = false;
+  /** Whether it then was of a release that dials back. */
+  #canReverse: boolean = false;
   #fate: Fate | undefined;
   #isDead: boolean = false;
   #takesMessages: boolean = true;
@@ -203,7 +207,11 @@ export class Outgoing implements Disposable {
       if (signal.aborted || this.isDirect) return;
       if (this.#isHealthy) {
         const via = this.#connection?.via;
-        this.#warn('no direct connection to a member: another one relays messages', { via, err });
+        const how =
+          via === this.#options.greeting.to
+            ? 'messages use one that it has opened'
+            : 'another one relays messages';
+        this.#warn(`no direct connection to a member: ${how}`, { via, err });
       } else if (fate !== undefined) {
         const isNews = fate !== this.#fate;
         this.#fate = fate;
@@ -221,12 +229,21 @@ export class Outgoing implements Disposable {
     if (this.#isHealthy || this.#isDead || signal.aborted) return;
     const attempt = async (relay: Peer): Promise<void> =>
       this.#adopt(await dial(this.#options, relay));
-    this.#relaying ??= Promise.allSettled(
-      runtime.random.shuffle(relays()).slice(0, RELAYS_AT_ONCE).map(attempt),
-    ).then(() => {
+    this.#relaying ??= Promise.allSettled([
+      ...runtime.random.shuffle(relays()).slice(0, RELAYS_AT_ONCE).map(attempt),
+      this.#reverse(),
+    ]).then(() => {
       this.#relaying = undefined;
     });
     await this.#relaying;
+  }
+
+  /** Only for a link that has worked: an address that was never reachable is a mistake, which must stay visible. */
+  async #reverse(): Promise<void> {
+    const { reverse, greeting, isGossipOnly } = this.#options;
+    if (!this.#canReverse || isGossipOnly) return;
+    const dialled = await dial({ ...this.#options, transport: { dial: reverse } });
+    this.#adopt({ ...dialled, via: greeting.to });
   }
 
   /** Moves to a new connection if it is better than the current one. */
@@ -244,6 +261,7 @@ export class Outgoing implements Disposable {
     }
     if (dialled.via === undefined) {
       this.#wasDirect = true;
+      this.#canReverse = dialled.acknowledges;
       this.#failures = 0;
     }
     this.#fate = undefined;

@@ -1,0 +1,61 @@
+import { Deferred, type Runtime } from '@ml/runtime';
+import type { Address, Stream, Transport } from '@ml/transport';
+import { CONNECT_LIMIT_MS } from './dial.ts';
+import { FRAME, valueFrame } from './frames.ts';
+
+/**
+ * Connection reversal, for a member that can be dialled but cannot dial, as behind an egress firewall. It asks over the
+ * other member's connection for a second one, and then uses that as if it had opened it.
+ */
+export class Reversals {
+  readonly #runtime: Runtime;
+  readonly #transport: Transport;
+  readonly #label: string;
+  /** By the name of the member that was asked. */
+  readonly #awaited = new Map<string, Deferred<Stream>>();
+  /** The members that are being dialled at their request. */
+  readonly #dialling = new Set<string>();
+
+  constructor(runtime: Runtime, transport: Transport, label: string) {
+    this.#runtime = runtime;
+    this.#transport = transport;
+    this.#label = label;
+  }
+
+  /** Asks a member for a connection. @throws if none comes */
+  async ask(name: string, over: Stream | undefined): Promise<Stream> {
+    if (over === undefined) throw new TypeError(`${name} has no connection to this member`);
+    const awaited = new Deferred<Stream>();
+    this.#awaited.set(name, awaited);
+    using _limit = this.#runtime.timers.after(CONNECT_LIMIT_MS, () => this.abandon(name));
+    over.write(valueFrame(FRAME.reverse, [])).catch(() => this.abandon(name));
+    return await awaited.promise;
+  }
+
+  /** Ends the wait for a member, whose process may have ended. */
+  abandon(name: string): void {
+    this.#awaited.get(name)?.reject(new TypeError(`${name} has not dialled back`));
+    this.#awaited.delete(name);
+  }
+
+  /** Takes a connection that began with a `reverse` frame. @throws unless it was asked for */
+  take([label, name]: readonly unknown[], stream: Stream): void {
+    const awaited = this.#awaited.get(String(name));
+    if (label !== this.#label || awaited === undefined) throw new TypeError('nobody asked for it');
+    this.#awaited.delete(String(name));
+    awaited.resolve(stream);
+  }
+
+  /** Opens the connection that a member has asked for. Undefined if that fails: the member asks again. */
+  async open(self: string, name: string, to: Address): Promise<Stream | undefined> {
+    if (this.#dialling.has(name)) return undefined;
+    this.#dialling.add(name);
+    const stream = await this.#transport
+      .dial(to, { type: 'messages', timeoutMs: CONNECT_LIMIT_MS })
+      .catch((_askedAgain) => undefined);
+    this.#dialling.delete(name);
+    // If it fails, reading fails too.
+    stream?.write(valueFrame(FRAME.reverse, [this.#label, self])).catch(() => {});
+    return stream;
+  }
+}
