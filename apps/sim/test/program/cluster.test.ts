@@ -54,3 +54,43 @@ test('replicas share the protocol code, but not the cluster or its log', async (
   // Each warns that it has no secret.
   expect(new Set(sim.logs(/secret/).map(({ replica }) => replica)).size).toBe(3);
 });
+
+const STATE = `import { joinCluster } from '@ml/cluster';
+  const cluster = await joinCluster({ join: 'dns+shop:7946' });
+  cluster.handle('echo', (data) => data);
+  process.once('SIGTERM', () => cluster.shutdown().then(() => process.exit()));
+  await cluster.ready();
+  export const set = (value) => cluster.map('m').set('k', value, { waitForReplicas: true });
+  export const get = () => cluster.map('m').get('k');
+  export const askAll = () => Promise.all(cluster.members.map((to) => cluster.request(to, 'echo', 1)));`;
+
+test.each([2, 3])(
+  'one of %i replicas that can no longer dial out is still answered',
+  async (replicas) => {
+    const sim = await simulate({ program: program(STATE), replicas });
+    sim.partition(['node-0'], { mode: 'one-way' });
+    await sim.advance('10s');
+    for (let round = 0; round < 10; round++) {
+      for (const replica of sim.replicas)
+        expect(await replica.call('askAll')).toHaveLength(replicas);
+      await sim.advance('4s');
+    }
+    expect(sim.logs('messages use one that it has opened').length).toBeGreaterThan(0);
+  },
+);
+
+test('a deploy waits for a replica that has not found its cluster', async () => {
+  const sim = await simulate({ program: program(STATE) });
+  await sim.replica('node-0').call('set', 'kept');
+  const outage = sim.breakDns('down');
+  await Promise.all([sim.deploy(), sim.advance('40s').then(() => outage.heal())]);
+  expect(await sim.replica('node-5').call('get')).toBe('kept');
+});
+
+test('the last replica warns that the maps are lost, and logs() refuses what is no pattern', async () => {
+  const sim = await simulate({ program: program(STATE), replicas: 1 });
+  await sim.replica('node-0').call('set', 1);
+  await sim.stop('node-0');
+  expect(sim.logs('the maps are lost')).toHaveLength(1);
+  expect(() => sim.logs({ replica: 'node-0' } as never)).toThrow('takes a string or a RegExp');
+});

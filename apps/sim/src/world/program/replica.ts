@@ -50,6 +50,7 @@ interface Run {
 }
 
 const RESTART_MS = 1000;
+const PROBE_MS = 100;
 const READY_LIMIT_MS = 300_000;
 const CALL_LIMIT_MS = 600_000;
 const QUOTED_LINES = 5;
@@ -135,7 +136,7 @@ export class SupervisedReplica implements Replica {
     });
   }
 
-  /** Starts a process. Resolves when it is ready: its top level has run, it listens for HTTP, or it has joined a cluster. */
+  /** Starts a process. Resolves when it is ready: its top level has run, it listens for HTTP, or its cluster is ready. */
   async start(): Promise<void> {
     const world = this.#world;
     const { scheduler } = world;
@@ -151,7 +152,13 @@ export class SupervisedReplica implements Replica {
       joining: (options) => world.prepareJoin(owner, options),
       joined(cluster) {
         run.cluster ??= cluster as Cluster; // what joinCluster() returns
-        onReady();
+        // Waiting with `ready()` would keep the process alive.
+        const probe = (): void => {
+          if (life.readyMs !== undefined) return;
+          if (isJoined(cluster as Cluster)) onReady();
+          else owner.timer(PROBE_MS, probe);
+        };
+        probe();
       },
       loaded(exports) {
         run.exports.resolve(exports);
@@ -251,6 +258,11 @@ export class SupervisedReplica implements Replica {
     const when = `at ${seconds(scheduler.now)} with seed ${seed}`;
     scheduler.fail(new ProgramError(`${when}, ${this.name} ${what}${quoted.join('')}`));
   }
+}
+
+/** Release f3c18ef has no `status()`. */
+function isJoined(cluster: Partial<Cluster>): boolean {
+  return cluster.status?.().ready ?? true;
 }
 
 function exported(all: Readonly<Record<string, unknown>>, name: string) {

@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { types } from 'node:util';
 import { ProgramError, SimUsageError } from '../../errors.ts';
 import { seconds } from '../../format.ts';
 import {
@@ -175,6 +176,11 @@ export class Simulation {
 
   /** The lines that replicas wrote, or those that contain `filter`. @throws {SimUsageError} if more than `keepLogs` were written */
   logs(filter: string | RegExp = ''): readonly LogLine[] {
+    if (typeof filter !== 'string' && !types.isRegExp(filter)) {
+      throw new SimUsageError(
+        'logs() takes a string or a RegExp for the text; for anything else use logs().filter(…)',
+      );
+    }
     const { logs, droppedLogs } = this.#world.journal;
     if (droppedLogs > 0) {
       throw new SimUsageError(
