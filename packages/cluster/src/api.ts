@@ -130,8 +130,8 @@ export interface Cluster extends AsyncDisposable {
   shutdown(options?: ShutdownOptions): Promise<void>;
   /**
    * Hands this member's keys, counters and cached values to the others. Waits for its running handlers and queued messages,
-   * and until a member that stays has all map items. Then tells the others that it leaves. Never rejects; a second call
-   * waits for the first.
+   * and until a member that stays has all map items. Then tells the others that it leaves. The port stays open until
+   * {@link close}. Never rejects; a second call waits for the first.
    */
   leave(options?: LeaveOptions): Promise<void>;
   /** Stops immediately. Without {@link leave} this looks like a crash to the others. */

@@ -1,5 +1,6 @@
 // Passes what the types forbid, as JavaScript programs can.
 import { recordingLogger } from '@ml/runtime';
+import { Keyv } from 'keyv';
 import { expect, test } from 'vitest';
 import * as z from 'zod';
 import { sessionStore } from '../src/adapters/express-session.ts';
@@ -34,6 +35,19 @@ test.for<[string, (cluster: Cluster) => unknown]>([
   ['events: the last argument is a function', (c) => c.events(bad(() => {}))],
   ['setMeta: meta is a string', (c) => c.setMeta(bad('leader'))],
   ['ready: the last argument is a number', (c) => c.ready(bad(5000))],
+  ['fill: ttlMs is an object', (c) => keyvStore(c).fill(new Keyv(), 'k', () => 1, bad({ ttl: 5 }))],
+  [
+    'once.run: the fourth argument is an object',
+    (c) => {
+      const once = c.once();
+      Reflect.apply(once.run, once, [
+        'a',
+        new Date(c.kv.runtime.clock.unixMs()),
+        () => {},
+        { atMostOnce: true },
+      ]).catch(() => {});
+    },
+  ],
   ['keyvStore: the options are a number', (c) => keyvStore(c, bad(5))],
 ])('what earlier releases accepted gets a warning: %s', async ([warning, call]) => {
   const process = await alone();
@@ -60,6 +74,15 @@ test.for<[string, (cluster: Cluster) => unknown]>([
   ['sessionStore: the options are a string', (c) => sessionStore(c, bad('name'))],
   ['socketIoAdapter: the options are a string', (c) => socketIoAdapter(c, bad('admin'))],
   ['socketIoAdapter: name is an object', (c) => socketIoAdapter(c, bad({ name: {} }))],
+  [
+    'fill: the cache is a string',
+    (c) =>
+      keyvStore(c).fill(
+        bad('k'),
+        bad(() => 1),
+        bad(5),
+      ),
+  ],
   ['keyvStore: the options are null', (c) => keyvStore(c, bad(null))],
   ['postgresStore: the options are null', () => postgresStore(bad({}), bad(null))],
   ['joinCluster: the options are a string', () => joinCluster(bad('127.0.0.1:7946'))],

@@ -183,6 +183,7 @@ describe('a ring of ml-servers', () => {
       cluster.add(`host-${n}`, {
         config: { ring: { instanceId: `shard-${n}`, replicationFactor: 3 } },
       });
+    const hasty = observer('hasty', { heartbeatTimeoutMs: 30_000 });
     await cluster.start();
     const view = async (node = plain): Promise<ClusterView> =>
       (await pagesOf(node, cluster).inject('/api/v1/cluster')).json();
@@ -192,6 +193,7 @@ describe('a ring of ml-servers', () => {
       issues: [{ kind: 'drift', ids: ['mistaken'] }],
       safeToRestart: { instances: 0 },
     });
+    expect((await view(hasty)).safeToRestart.unknown).toContain('heartbeat timeout');
     cluster.network.kill(cluster.members[4]?.ip ?? '');
     await cluster.runtime.runFor(40_000);
     expect(await view()).toMatchObject({

@@ -1,7 +1,8 @@
 import { MlError, warnUnknownOptions } from '@ml/runtime';
 import type { Keyv, KeyvStoreAdapter } from 'keyv';
 import type { Cluster } from '../api.ts';
-import { refuseNull } from '../arguments.ts';
+import { ArgumentWarnings, kindOf, refuseNull } from '../arguments.ts';
+import { ClusterOptionsError } from '../errors.ts';
 import { Cache, type LeasedSet } from '../owned/cache.ts';
 import { hostOf } from '../owned/host.ts';
 import { maxBytesOf, wireKey } from '../owned/owned-values.ts';
@@ -62,18 +63,20 @@ export function keyvStore(cluster: Cluster, options: KeyvStoreOptions = {}): Clu
       'keyvStore: maxBytes has no effect here; give it to the first call in this process',
     );
   }
-  return new Store(cache);
+  return new Store(cache, new ArgumentWarnings(host.runtime));
 }
 
 class Store implements ClusterStore {
   /** Keyv iterates only over stores whose dialect it knows. */
   readonly opts = { dialect: 'redis', url: '' };
   readonly #cache: Cache;
+  readonly #warnings: ArgumentWarnings;
   /** Each namespace that was ever set, since several `Keyv` may share this store. The longest first. */
   #namespaces: readonly string[] = [];
   #namespace: string | undefined;
 
-  constructor(cache: Cache) {
+  constructor(cache: Cache, warnings: ArgumentWarnings) {
+    this.#warnings = warnings;
     this.#cache = cache;
   }
 
@@ -125,6 +128,14 @@ class Store implements ClusterStore {
   }
 
   async fill<T>(cache: Keyv, key: string, make: () => Promise<T> | T, ttlMs?: number): Promise<T> {
+    if (typeof cache?.get !== 'function') {
+      throw new ClusterOptionsError(
+        `fill: the cache is ${kindOf(cache)}; call fill(keyv, key, make, ttlMs)`,
+      );
+    }
+    if (typeof (ttlMs ?? 0) !== 'number') {
+      this.#warnings.wrong('fill: ttlMs', ttlMs, 'pass milliseconds as a number');
+    }
     let own: { readonly value: T } | undefined;
     const load = async (): Promise<void> => {
       const leasing = withLease(cache);

@@ -1,5 +1,6 @@
 import { AbortedError, onAbort } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
+import { ArgumentWarnings } from '../arguments.ts';
 import type { Arbiter } from './arbiter.ts';
 import type { RunEvent } from './core/context.ts';
 import { MAX_JOB_LENGTH } from './core/messages.ts';
@@ -31,6 +32,7 @@ export class OnceService implements Once {
   readonly #reporter: Reporter;
   readonly #arbiter: Arbiter;
   readonly #runner: Runner;
+  readonly #warnings: ArgumentWarnings;
   readonly #isClosed: () => boolean;
 
   /** @param isClosed whether the cluster is closed; the signal of `surroundings` also fires after a leave */
@@ -57,6 +59,7 @@ export class OnceService implements Once {
     this.#options = options;
     this.#reporter = reporter;
     this.#arbiter = arbiter;
+    this.#warnings = new ArgumentWarnings(runtime);
     this.#isClosed = isClosed;
     this.#runner = new Runner({ runtime, signal, options, arbiter, peers, reporter });
     onAbort(signal, () => this.#runner.close());
@@ -67,9 +70,13 @@ export class OnceService implements Once {
     return this.#runner.restarts;
   }
 
-  async run(job: string, fire: Date, run: Job): Promise<boolean> {
+  async run(job: string, fire: Date, run: Job, ...surplus: readonly unknown[]): Promise<boolean> {
     const id = this.#checked({ job, at: Number(fire) });
     if (typeof run !== 'function') throw new FireError(job, 'its third argument is not a function');
+    if (surplus[0] !== undefined) {
+      const advice = 'it is ignored: give options such as atMostOnce to cluster.once()';
+      this.#warnings.wrong('once.run: the fourth argument', surplus[0], advice);
+    }
     // Jobs used to get no argument, so a parameter with a default value keeps it.
     const start: Job = run.length > 0 ? run : () => (run as () => unknown)();
     const execution = await this.#runner.call(id, start, false);

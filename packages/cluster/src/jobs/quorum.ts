@@ -105,11 +105,13 @@ export class Quorum implements Arbiter {
       'absent' in obstacle
         ? { votes: obstacle.present, needed: obstacle.needed, silent: obstacle.absent }
         : { votes: 0, needed: 0, silent: [] };
+    // For atMostOnce, it does not help that discovery drops the lost.
+    const advice = ADVICE[atMostOnce && type === 'noQuorum' ? 'unproven' : type];
     return {
-      text: `${describeMinority(minority)}${ADVICE[type]}`,
+      text: `${describeMinority(minority)}${advice}`,
       // A group that becomes proven refuses the runs that were due before.
       isFinal: atMostOnce && (type === 'unproven' || type === 'tooFew'),
-      error: (run) => new NoMajorityError(run, minority, ADVICE[type]),
+      error: (run) => new NoMajorityError(run, minority, advice),
     };
   }
 

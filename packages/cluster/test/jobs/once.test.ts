@@ -260,6 +260,7 @@ describe('without a quorum', () => {
       const [error] = await settle(fleet.fire('a', work(0)));
       assert(error instanceof NoMajorityError, 'the job has run');
       expect(error.message).toContain('once.forget()');
+      expect(error.message).not.toContain('DNS');
       for (const name of error.silent) first.once.forget(name);
       await fleet.wait(6);
       expect((await settle(fleet.fire('a', work(0)))).toSorted()).toEqual([false, true]);
@@ -296,7 +297,7 @@ test('invalid runs are refused', async () => {
   const run = (job: string, offsetMs = 0) =>
     first.once.run(job, new Date(fleet.unixMs + offsetMs), () => {});
   await expect(run('a', -61_000)).rejects.toThrow('more than 60 s ago');
-  await expect(run('a', 10_000)).rejects.toThrow('not yet');
+  await expect(run('a', 10_000)).rejects.toThrow('in the future');
   await expect(run('a', Number.NaN)).rejects.toThrow('as a Date');
   await expect(run('\ud800')).rejects.toThrow('well-formed');
   await expect(run('x'.repeat(1025))).rejects.toThrow('1025 characters; at most 1024');

@@ -196,7 +196,9 @@ describe('leave()', () => {
     const from = world.runtime.now;
     await world.runtime.settle(Promise.all(all.map(stop)));
     expect(world.runtime.now - from).toBeLessThan(2000);
-    expect(all.flatMap(warningsOf)).toEqual([]);
+    expect(new Set(all.flatMap(warningsOf))).toEqual(
+      new Set(['the last member is leaving, and the maps are lost with it']),
+    );
   });
 
   test('waits for the only other member while that is paused and declared dead', async () => {

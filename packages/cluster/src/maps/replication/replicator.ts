@@ -174,7 +174,8 @@ export class Replicator {
     if (result === 'done') return;
     const items = table.sizes().reduce((sum, size) => sum + size.items, 0);
     if (result === 'alone' && !this.#peers.hasLost()) {
-      runtime.log.info({ items }, 'the last member that holds the maps is leaving');
+      const level = items > 0 ? 'warn' : 'info';
+      runtime.log[level]({ items }, 'the last member is leaving, and the maps are lost with it');
     } else {
       runtime.log.warn(
         { items },
