@@ -1,7 +1,7 @@
 import { gossipPresets } from '@ml/gossip';
 import type { MemberlistKv } from '@ml/kv';
 import { noMetrics } from '@ml/metrics';
-import { type ReadyOptions, splitOptions, withoutUndefined } from '@ml/runtime';
+import { type ReadyOptions, sleep, splitOptions, withoutUndefined } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import type { Cluster } from './api.ts';
 import { ArgumentWarnings } from './arguments.ts';
@@ -33,6 +33,8 @@ import { checkShutdownOptions, type ShutdownOptions, shutDown } from './shutdown
 import { isStandardSchema, type StandardSchema } from './standard-schema.ts';
 
 const WAIT_OPTIONS = ['timeoutMs', 'signal'];
+/** Replacements that start together can meet each other first, and reach the last old member a few round trips later. */
+const LINGER_MS = 250;
 
 /** Options of {@link openCluster}. */
 export interface OpenClusterOptions
@@ -70,6 +72,7 @@ class OpenCluster implements Cluster {
   readonly #closed = new AbortController();
   readonly #jobs: Jobs;
   readonly #warn: ArgumentWarnings;
+  readonly #hasJoinList: boolean;
   #leaving: Promise<void> | undefined;
   #shutdown: Promise<void> | undefined;
 
@@ -80,6 +83,7 @@ class OpenCluster implements Cluster {
     const { signal } = this.#closed;
     this.#warn = new ArgumentWarnings(runtime);
     this.#warn.meta('joinCluster', meta);
+    this.#hasJoinList = (options.join ?? []).length > 0;
     this.#members = new Membership({
       runtime,
       detector,
@@ -306,6 +310,11 @@ class OpenCluster implements Cluster {
   async #leave(options: LeaveOptions | undefined): Promise<void> {
     const limitMs = leaveLimitMs(options, this.kv.runtime.log);
     const handoverMs = options?.timeoutMs === undefined ? undefined : limitMs;
+    if (this.#hasJoinList && this.members.length === 1) {
+      const { signal } = this.#closed;
+      const lingerMs = Math.min(LINGER_MS, limitMs / 4);
+      await sleep(this.kv.runtime, lingerMs, { signal }).catch((_closed) => {});
+    }
     await Promise.all([
       this.#jobs.leave(limitMs),
       this.#messages.finish(limitMs),

@@ -16,3 +16,7 @@ describe.each(['dns', 'static'] as const)('with %s discovery', (discovery) => {
     expect(problems, story.join('\n')).toEqual([]);
   });
 });
+
+test('the last old process hands over to replacements that have only met each other so far', async () => {
+  expect((await tryGracefulChanges(355, 'dns')).problems).toEqual([]);
+});
