@@ -2,7 +2,7 @@ import type { Item } from './item.ts';
 import type { Entry } from './table.ts';
 
 /** A batch ends when it has reached either, so that reading it takes a few milliseconds. */
-const MAX_ITEMS = 1000;
+const MAX_ITEMS = 500;
 const MAX_BYTES = 256 * 1024;
 
 /**
