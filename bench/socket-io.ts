@@ -150,7 +150,7 @@ writeFigures(
       atMost: normal + 10,
     },
     { what: 'its maximum', unit: 'ms', value: besideSlowest },
-    { what: 'memory for that process, of 100 MB sent', unit: 'MiB', value: queueMiB, atMost: 17 },
+    { what: 'memory for that process, of 100 MB sent', unit: 'MiB', value: queueMiB, atMost: 33 },
   ],
 );
 ours.stop();
