@@ -18,7 +18,7 @@ import { connectionSeeds, fuzzConnection } from '../../packages/transport/fuzz/c
 import { compressedSeeds, fuzzLzw, fuzzSnappy } from '../../packages/wire/fuzz/compression.ts';
 import type { FuzzTarget } from './target.ts';
 
-/** Every decoder of bytes or text from outside, and every state machine that such input reaches. */
+/** Decoders of outside input, and state machines that it reaches. docs/reference/security.md lists the gaps. */
 export const targets: Readonly<Record<string, FuzzTarget>> = {
   'gossip-message': { run: fuzzMessage, seeds: wireSeeds },
   'gossip-packet': { run: fuzzPacket, seeds: wireSeeds },
