@@ -99,7 +99,9 @@ groups:
           runbook_url: docs/guides/runbooks.md#mlnameconflict
 
       - alert: MlStoreFull
-        expr: increase(ml_kv_evicted_keys_total[10m]) > 0
+        expr: >-
+          increase(ml_kv_evicted_keys_total[10m]) > 0
+          or on (job, instance) increase(ml_kv_rejected_pairs_total{reason="too_many_keys"}[10m]) > 0
         labels:
           severity: critical
         annotations:

@@ -4,7 +4,7 @@ import type { Member } from './events.ts';
 /**
  * The application's part of the protocol. The methods are called during a turn of the protocol. They must return at
  * once, and must not call the memberlist, except {@link Memberlist.wakeGossip}. If one throws, that is logged and
- * counted. G-46
+ * counted, except that an error of `localMeta` reaches the caller. G-46
  */
 export interface Delegate {
   /** The metadata of this member, at most `maxBytes` long. That is 512, minus the zone if `zoneRouting` is set. */

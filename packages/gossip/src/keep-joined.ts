@@ -17,6 +17,8 @@ export interface KeepJoinedOptions {
   /** Looks up the seeds, as `host:port`. */
   readonly addresses: () => Promise<readonly string[]>;
   readonly resolveHost: ResolveHost;
+  /** For seeds without a port. */
+  readonly defaultPort: number;
 }
 
 /**
@@ -63,11 +65,11 @@ export async function keepJoined(
 async function missing(
   seeds: readonly string[],
   memberlist: Memberlist,
-  { resolveHost }: KeepJoinedOptions,
+  { resolveHost, defaultPort }: KeepJoinedOptions,
 ): Promise<readonly string[]> {
   const resolved = await Promise.allSettled(
     seeds.map(async (seed) => {
-      const { host, port } = parseJoinAddress(seed, memberlist.self.address.port);
+      const { host, port } = parseJoinAddress(seed, defaultPort);
       const ips = await resolveHost(host, { signal: memberlist.closed });
       return ips.map((ip) => formatAddress({ host: ip, port }));
     }),

@@ -74,9 +74,10 @@ export async function joinMemberlist(options: JoinMemberlistOptions = {}): Promi
   const dns = createDnsProvider({ log: runtime.log, resolver });
   const resolveHost: ResolveHost = (host, wait) => dns.lookupHost(host, wait);
   try {
+    const config = { ...gossipPresets.lan, ...withoutUndefined(options.gossip ?? {}), label };
     const memberlist = await createMemberlist({
       name: uniqueName(name || hostname(), runtime.random),
-      config: { ...gossipPresets.lan, ...withoutUndefined(options.gossip ?? {}), label },
+      config,
       runtime,
       transport,
       delegate: delegateOf(options),
@@ -85,7 +86,8 @@ export async function joinMemberlist(options: JoinMemberlistOptions = {}): Promi
     });
     if (join.length > 0) {
       const addresses = async () => (await dns.resolve(join)).addresses;
-      await keepJoined(memberlist, { runtime, addresses, resolveHost });
+      const { defaultPort } = config;
+      await keepJoined(memberlist, { runtime, addresses, resolveHost, defaultPort });
     }
     return memberlist;
   } catch (error) {

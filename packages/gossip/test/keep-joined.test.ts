@@ -1,16 +1,16 @@
 import { recordingLogger } from '@ml/runtime';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { keepJoined } from '../src/keep-joined.ts';
 import { Cluster } from './cluster.ts';
 
-const resolveHost = async (host: string) => [host];
+const lookup = { resolveHost: async (host: string) => [host], defaultPort: 7946 };
 
 test('it does not matter who starts first: a member that is alone tries again', async () => {
   await using cluster = new Cluster();
   const first = await cluster.add('first');
   const { memberlist, runtime } = first;
   const addresses = async () => ['10.0.0.2:7946'];
-  await cluster.settled(keepJoined(memberlist, { runtime, addresses, resolveHost }));
+  await cluster.settled(keepJoined(memberlist, { runtime, addresses, ...lookup }));
   expect(memberlist.memberCount).toBe(1);
   const second = await cluster.add('second');
   await cluster.runFor(6000);
@@ -23,7 +23,7 @@ test('a member that stays alone says so once a minute', async () => {
   const log = recordingLogger();
   const addresses = async () => ['10.0.0.2:7946'];
   await cluster.settled(
-    keepJoined(memberlist, { runtime: { ...runtime, log }, addresses, resolveHost }),
+    keepJoined(memberlist, { runtime: { ...runtime, log }, addresses, ...lookup }),
   );
   await cluster.runFor(599_000);
   expect(log.lines.filter(({ level }) => level === 'warn').map(({ message }) => message)).toEqual(
@@ -37,7 +37,7 @@ test('members that still have each other find a seed that has restarted', async 
   const addresses = async () => [`${seed.host}:7946`];
   for (const name of ['a', 'b']) {
     const { memberlist, runtime } = await cluster.add(name);
-    await cluster.settled(keepJoined(memberlist, { runtime, addresses, resolveHost }));
+    await cluster.settled(keepJoined(memberlist, { runtime, addresses, ...lookup }));
   }
   await cluster.settled(seed.memberlist.leave({ timeoutMs: 5000 }));
   await cluster.settled(seed.memberlist.close());
@@ -47,11 +47,21 @@ test('members that still have each other find a seed that has restarted', async 
   expect(restarted.memberlist.memberCount).toBe(3);
 });
 
+test('a seed without a port is sought at the default port, not at that of the member', async () => {
+  await using cluster = new Cluster();
+  const [a, b] = [await cluster.add('a'), await cluster.add('b')];
+  await cluster.settled(b.memberlist.join([`${a.host}:7946`]));
+  const join = vi.spyOn(b.memberlist, 'join');
+  const options = { ...lookup, runtime: b.runtime, addresses: async () => ['10.0.0.9'] };
+  await cluster.settled(keepJoined(b.memberlist, { ...options, defaultPort: 7000 }));
+  expect(join.mock.calls[0]?.[0]).toEqual(['10.0.0.9:7000']);
+});
+
 test('silent DNS holds the start for 10 seconds', async () => {
   await using cluster = new Cluster();
   const { memberlist, runtime } = await cluster.add('alone');
   const addresses = () => new Promise<string[]>(() => {});
   const startedAt = cluster.now;
-  await cluster.settled(keepJoined(memberlist, { runtime, addresses, resolveHost }));
+  await cluster.settled(keepJoined(memberlist, { runtime, addresses, ...lookup }));
   expect(cluster.now - startedAt).toBeLessThan(11_000);
 });

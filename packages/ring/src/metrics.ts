@@ -54,7 +54,7 @@ export function registerRingMetrics(options: RingMetricsOptions): void {
   });
   metrics.gauge({
     name: 'ml_ring_heartbeats_ahead',
-    help: 'Instances whose heartbeat is more than an hour in the future: their clocks are skewed.',
+    help: 'Instances whose heartbeat is further in the future than the ring allows: their clocks are skewed.',
     signal,
     collect: (gauge) => gauge.set(view().aheadOf(options.nowUnixMs()).length),
   });
