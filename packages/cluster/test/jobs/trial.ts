@@ -24,6 +24,8 @@ class Trial {
   readonly story: string[] = [];
   /** The start times of each run. */
   readonly #starts = new Map<string, number[]>();
+  /** The hosts that each process has had as members. */
+  readonly #met = new Map<Process, Set<string>>();
 
   constructor(seed: number, options: FleetOptions) {
     this.random = seededRandom(seed).fork('trial');
@@ -67,10 +69,18 @@ class Trial {
       );
   }
 
+  /** Whether no process of one side has ever had one of the other as a member. */
+  areStrangers(side: readonly Process[], other: readonly Process[]): boolean {
+    return side.every((each) => other.every(({ host }) => !this.#met.get(each)?.has(host)));
+  }
+
   #schedule(process: Process, after: number): void {
     const { clock, timers } = process.node;
     const due = (Math.floor(after / 1000) + 1) * 1000;
     timers.after(due - clock.unixMs(), () => {
+      const met = this.#met.get(process) ?? new Set();
+      for (const { host } of process.cluster.members) met.add(host);
+      this.#met.set(process, met);
       for (const job of JOBS) this.#fire(process, job, due).catch(() => {});
       this.#schedule(process, due);
     });
@@ -200,6 +210,10 @@ export async function tryFaults(seed: number, discovery: Discovery): Promise<Res
         lasting.push(fleet.network.cut((a, b) => inside.has(a) && !inside.has(b))),
       'partition with one-sided DNS': () => {
         lasting.push(fleet.network.cut(isApart));
+        // The precondition of atMostOnce: discovery does not hide two groups that have never met from each other.
+        const one = fleet.living.filter(({ host }) => inside.has(host));
+        const other = fleet.living.filter(({ host }) => !inside.has(host));
+        if (Math.min(one.length, other.length) >= 2 && trial.areStrangers(one, other)) return;
         fleet.shows = (a, b) => !isApart(a, b);
         isDnsOneSided = !isStatic;
       },
