@@ -14,6 +14,8 @@ const CAS_PAUSE_MS = 700;
 const SETTLE_MS = 3000;
 /** What is new to a process is compiled first, in the background. */
 const WARM_MS = 30_000;
+/** The same for probes and push/pulls, which are rare. */
+const IDLE_WARM_MS = 60_000;
 
 /** What one cluster was measured to do. */
 export interface ClusterFigures {
@@ -56,7 +58,7 @@ export async function measureClusters(
   await using go = await startCluster(kinds.go, nodes);
   await using ours = await startCluster(kinds.ours, nodes);
   const latency = await measureLatency({ go, ours }, nodes, heartbeats);
-  await sleep(SETTLE_MS);
+  await sleep(IDLE_WARM_MS);
   const idle = await measureLoad({ go, ours }, nodes, windowMs);
   await both({ go, ours }, (program) => program.ask({ do: 'heartbeat', everyMs: HEARTBEAT_MS }));
   await sleep(WARM_MS);
