@@ -29,7 +29,7 @@ const ADVICE: Readonly<Record<Obstacle['type'], string>> = {
     'If other processes run, check join and label. Otherwise start more, or set voters to how many there are',
   unproven:
     'atMostOnce jobs wait until these processes return or are known to have ended. Once you are sure that they have, pass each name to once.forget()',
-  full: 'Too many runs are open at once; about 50,000 fit',
+  full: 'Too many runs are open at once: their records fill 14 MiB',
 };
 
 /** Connects the core to messages, discovery and timers. */

@@ -45,6 +45,7 @@ const RULES: Readonly<Record<string, readonly (readonly [string, string, string]
     ['listed addresses count', ', ...this.unaccounted(addresses, present)', ''],
   ],
   'core/founding.ts': [
+    ['vanished peers are unproven', '...vanished, ', ''],
     ['recovery waits', 'leaderlessMs >= this.#waitMs(absent) - CONFIRM_MS', 'true'],
     ['a useless group is not founded', 'isProven && absent.length > 0', 'false'],
     ['a proven group is kept', "own.stage === 'proven' && stage !== 'proven'", 'false'],
@@ -89,7 +90,8 @@ for (const [file, rules] of Object.entries(RULES)) {
     try {
       writeFileSync(path, source.replace(code, without));
       const args = ['vitest', 'run', '--project', 'unit', '--bail', '1', tests];
-      const { stderr } = spawnSync('npx', args, { encoding: 'utf8' });
+      const env = { ...process.env, NO_COLOR: '1' };
+      const { stderr } = spawnSync('npx', args, { encoding: 'utf8', env });
       const [, failed] = /FAIL.*\.test\.ts > (.*)/.exec(stderr) ?? [];
       if (failed === undefined) process.exitCode = 1;
       process.stdout.write(`${rule}: ${failed ?? 'NO TEST FAILS'}\n`);

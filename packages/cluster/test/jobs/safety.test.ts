@@ -413,6 +413,15 @@ describe('after a lost majority', () => {
     expect(a.core.known.members).toMatchObject([{ id: 'a' }, { id: 'b' }]);
   });
 
+  test('a peer that vanishes in a cold start stays unproven, though DNS has dropped it', () => {
+    const a = new Script('c', { voters: 1 });
+    a.see('');
+    a.survey('a');
+    a.wait(5000);
+    expect(a.core.obstacle(false)).toBeUndefined();
+    expect(a.core.obstacle(true)).toMatchObject({ type: 'unproven', absent: ['c'] });
+  });
+
   test('a listed address that nobody accounts for keeps a group unproven', () => {
     const a = survivor('a');
     a.wait(31_000);

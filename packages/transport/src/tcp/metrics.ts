@@ -52,7 +52,10 @@ export function tcpTransportMetrics(registerer: Registerer): TcpTransportMetrics
       'Packets dropped because no writer became free in time.',
     ),
     packetsSent: dskit('packets_sent_total', 'Attempts to send a packet.'),
-    packetsSentBytes: dskit('packets_sent_bytes_total', 'Payload bytes of these packets.'),
+    packetsSentBytes: dskit(
+      'packets_sent_bytes_total',
+      'Payload bytes of attempts to send a packet.',
+    ),
     packetsSentErrors: dskit('packets_sent_errors_total', 'Failed attempts to send a packet.'),
     unknownConnections: dskit(
       'unknown_connections_total',

@@ -43,6 +43,7 @@ export class Census {
   /** Those of the dead for which there is only an operator's word. */
   readonly #vouched = new Set<string>();
   readonly #refusing = new Set<string>();
+  readonly #vanished = new Map<string, Process>();
   /** When an operator has forgotten an address. */
   readonly #forgotten = new Map<string, number>();
 
@@ -56,6 +57,11 @@ export class Census {
 
   get peers(): readonly Process[] {
     return this.#view.peers.filter(({ id }) => !this.isDead(id));
+  }
+
+  /** Former peers that gossip has lost. */
+  get vanished(): readonly Process[] {
+    return [...this.#vanished.values()];
   }
 
   /** False before the first round of discovery. */
@@ -73,6 +79,10 @@ export class Census {
   }
 
   see(view: View): void {
+    for (const peer of this.#view.peers) this.#vanished.set(peer.id, peer);
+    for (const { id } of [...view.peers, ...view.bystanders]) this.#vanished.delete(id);
+    const [oldest] = this.#vanished.keys();
+    if (this.#vanished.size > MAX_DEAD && oldest !== undefined) this.#vanished.delete(oldest);
     this.#view = view;
   }
 

@@ -97,7 +97,12 @@ export class Founding {
     const predecessors = this.#census.view.predecessors.map((process) => {
       return { ...process, life: 0, listed: true, writtenOff: false };
     });
-    return [...predecessors, ...(document ? legacyOf(document.roll) : [])];
+    if (document !== undefined) return [...predecessors, ...legacyOf(document.roll)];
+    // A partition during a cold start: no roll names the other side yet, but it may found a group too.
+    const vanished = this.#census.vanished.map((process) => {
+      return { ...process, life: 0, listed: true, writtenOff: true };
+    });
+    return [...vanished, ...predecessors];
   }
 
   #isReady(): boolean {
