@@ -30,6 +30,13 @@ export function issueTitle({ kind, ids, zone }: Issue): {
   }
 }
 
+/** The title as one line. If there are several instances, `list` names them. */
+export function issueLine(issue: Issue, list: (ids: readonly string[]) => string): string {
+  const { subject, predicate } = issueTitle(issue);
+  const ids = issue.ids.length > 1 ? ` (${list(issue.ids)})` : '';
+  return `${subject}${ids} ${predicate}`.trimStart();
+}
+
 /** Why, in a sentence or two. `detail` describes a single instance. */
 export function issueCause({ kind, ids, detail }: Issue): string {
   if (ids.length < 2) return detail;

@@ -1,4 +1,4 @@
-import { issueAdvice, issueCause, issueTitle } from '../contract/issue-words.ts';
+import { issueAdvice, issueCause, issueLine } from '../contract/issue-words.ts';
 import type { ClusterView, Issue } from '../contract/schema/cluster.ts';
 import type { InstanceView, MemberView } from '../contract/schema/instances.ts';
 import { span } from './clocks.ts';
@@ -141,20 +141,17 @@ function issueProblem(
     for (const { cluster } of nodes) {
       const worst = cluster.issues.find((one) => one.kind === kind);
       if (worst === undefined) continue;
-      const titles = cluster.issues.filter((one) => kinds.includes(one.kind)).map(titleOf);
-      const others = titles.filter((title) => title !== titleOf(worst));
+      const title = issueLine(worst, listOf);
+      const others = cluster.issues
+        .filter((one) => kinds.includes(one.kind))
+        .map((one) => issueLine(one, listOf))
+        .filter((other) => other !== title);
       const also = others.length > 0 ? `. Also: ${listOf(others, '; ')}` : '';
-      const cause = `${cluster.self} reports: ${titleOf(worst)}. ${issueCause(worst).replace(/\.$/, '')}${also}`;
+      const cause = `${cluster.self} reports: ${title}. ${issueCause(worst).replace(/\.$/, '')}${also}`;
       return { type: kind, cause, fix: issueAdvice(worst) };
     }
   }
   return undefined;
-}
-
-function titleOf(issue: Issue): string {
-  const { subject, predicate } = issueTitle(issue);
-  const ids = issue.ids.length > 1 ? ` (${listOf(issue.ids)})` : '';
-  return `${subject}${ids} ${predicate}`.trimStart();
 }
 
 /** Members whose rings have one name but different keys never see each other's instances. */

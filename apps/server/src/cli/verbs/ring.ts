@@ -1,5 +1,5 @@
 import { parseDuration } from '@ml/config';
-import { issueAdvice, issueCause, issueTitle } from '../../contract/issue-words.ts';
+import { issueAdvice, issueCause, issueLine } from '../../contract/issue-words.ts';
 import type { ClusterView, Issue } from '../../contract/schema/cluster.ts';
 import type { ForgetRequest, Forgotten, InstanceView } from '../../contract/schema/instances.ts';
 import type { OwnersView } from '../../contract/schema/owners.ts';
@@ -105,9 +105,7 @@ function safeText(
 
 /** What is wrong since when, and what to do about it. */
 function issueLines(issue: Issue, now: number): readonly string[] {
-  const { subject, predicate } = issueTitle(issue);
-  const names = issue.ids.length > 1 ? ` (${issue.ids.join(', ')})` : '';
-  const title = `${subject}${names} ${predicate}`.trimStart();
+  const title = issueLine(issue, (ids) => ids.join(', '));
   return [
     `! ${relative(issue.since, now)}: ${title}. ${issueCause(issue)}`,
     `  ${issueAdvice(issue)}`,
