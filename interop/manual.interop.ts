@@ -6,10 +6,9 @@ import { simulate } from '@ml/sim/test';
 import { expect, test } from 'vitest';
 
 import { ManagedProcess } from './harness/managed-process.ts';
-import { INTEROP_DIR } from './harness/paths.ts';
+import { FROM_SOURCE, INTEROP_DIR } from './harness/paths.ts';
 import { Postgres } from './harness/postgres.ts';
 
-const FROM_SOURCE = ['--conditions=@ml/source', '--import', import.meta.resolve('tsx')];
 const env = { CLUSTER_SECRET: createHash('sha256').update('manual').digest('hex') };
 const program = (name: string) => join(INTEROP_DIR, 'manual', name);
 

@@ -4,10 +4,11 @@ import { type Random, seededRandom } from '@ml/runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 import { ProblemError } from '../apps/server/src/contract/problem.ts';
-import { type Case, judgeQueries, judgeRestarts } from '../apps/server/src/verdicts/judgement.ts';
+import { type Case, judgeQueries } from '../apps/server/src/verdicts/judgement.ts';
 import { ownersOf } from '../apps/server/src/verdicts/owners-view.ts';
 import { BUILD_LIMIT_MS, goBinary } from './harness/build.ts';
 import { RingOracle, type WantedShard } from './harness/ring-oracle.ts';
+import { compareRestarts } from './harness/verdict-restarts.ts';
 import {
   caseOf,
   changed,
@@ -134,29 +135,15 @@ async function compare(use: Use, random: Random, what: string): Promise<void> {
     what,
   ).toBe(works);
 
-  const healthy = desc.instances.filter(
-    (one, at) => one.state === 'ACTIVE' && ring.inspection.isFresh(at, ring.unixMs),
-  );
-  const canRestart = async (ids: readonly string[]): Promise<boolean> => {
+  const worksWithout = async (ids: readonly string[]): Promise<boolean> => {
     const later = changed(desc, ({ id, state }) => ids.includes(id) || state === 'LEAVING', {
       heartbeatUnixS: 1,
     });
-    return (await queriesWork(later)) && ids.length < healthy.length;
+    return await queriesWork(later);
   };
-  const verdict = judgeRestarts(ring, () => false);
-  const safe = await Promise.all(healthy.map(({ id }) => canRestart([id])));
-  expect([...verdict.instances], what).toEqual(
-    healthy.filter((_, at) => safe[at]).map(({ id }) => id),
-  );
-  for (const zone of verdict.zones) {
-    const ids = healthy.filter((one) => one.zone === zone).map(({ id }) => id);
-    expect(await canRestart(ids), `${zone} in ${what}`).toBe(true);
-  }
+  await compareRestarts({ ring, desc, what }, worksWithout, counts);
   counts.states++;
   counts.failing += Number(!works);
-  counts.safe += verdict.instances.size;
-  counts.unsafe += healthy.length - verdict.instances.size;
-  counts.safeZones += verdict.zones.length;
 }
 
 function ownerLine(ring: Case, token: number): string {

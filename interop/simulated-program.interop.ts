@@ -4,12 +4,12 @@ import { execPath } from 'node:process';
 import { simulate } from '@ml/sim/test';
 import { expect, onTestFinished, test } from 'vitest';
 
+import { codeBlocks } from '../tools/code-blocks.ts';
 import { eventually } from './harness/eventually.ts';
 import { ManagedProcess } from './harness/managed-process.ts';
-import { BUILD_DIR, REPOSITORY_DIR } from './harness/paths.ts';
+import { BUILD_DIR, FROM_SOURCE, REPOSITORY_DIR } from './harness/paths.ts';
 import { freePort } from './harness/ports.ts';
 
-const FROM_SOURCE = ['--conditions=@ml/source', '--import', import.meta.resolve('tsx')];
 const COUNTERS = join(REPOSITORY_DIR, 'apps/sim/test/program/programs/counters.mjs');
 const USERS = Array.from({ length: 12 }, (_, at) => `user-${at}`);
 
@@ -90,7 +90,6 @@ test('a deploy has the same outcome in the simulator and on real processes', asy
 
 test('the guide finds its bug as it says, and its fix holds', async () => {
   const guide = readFileSync(join(REPOSITORY_DIR, 'docs/guides/test-your-program.md'), 'utf8');
-  const blocks = [...guide.matchAll(/^```(\w+)\n(.*?)^```$/gms)];
   // Inside this workspace, so that its packages resolve.
   mkdirSync(BUILD_DIR, { recursive: true });
   const cwd = mkdtempSync(join(BUILD_DIR, 'guide-'));
@@ -103,7 +102,7 @@ test('the guide finds its bug as it says, and its fix holds', async () => {
   };
 
   let ran = 0;
-  for (const [, language, text = ''] of blocks) {
+  for (const { language, code: text } of codeBlocks(guide)) {
     if (language === 'js') writeFileSync(join(cwd, /^\/\/ (\S+)/.exec(text)?.[1] ?? ''), text);
     if (language === 'text') {
       const { output } = await node('--test', '--test-reporter=tap', 'billing.test.mjs');

@@ -2,15 +2,11 @@ import { RingDesc, TOKEN_SPACE } from '@ml/ring/model';
 import { type Random, seededRandom } from '@ml/runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
-import {
-  type Case,
-  judgeKeys,
-  judgeQueries,
-  judgeRestarts,
-} from '../apps/server/src/verdicts/judgement.ts';
+import { type Case, judgeKeys, judgeQueries } from '../apps/server/src/verdicts/judgement.ts';
 import { ownersOf } from '../apps/server/src/verdicts/owners-view.ts';
 import { BUILD_LIMIT_MS, goBinary } from './harness/build.ts';
 import { RingOracle } from './harness/ring-oracle.ts';
+import { compareRestarts } from './harness/verdict-restarts.ts';
 import {
   caseOf,
   changed,
@@ -131,12 +127,12 @@ test('the owners of a key in a tenant’s shard, beside read-only instances, are
     const ours = ownerLine(caseOf(yaml, 'collectors/ring', desc), token, 'shop');
     await oracle.ask({ type: 'open', desc, config, keys: [token] });
     const shards = [{ tenant: 'shop', size, lookbackMs: 0 }];
-    const { lines } = await oracle.ask(
+    const { lines = [] } = await oracle.ask(
       { type: 'shards', operations: ['WriteNoExtend'], shards, nowUnixMs: Date.now() },
       true,
     );
     expect(ours, `state ${i} of seed ${seed}`).toEqual(
-      idsIn(lines?.at(-1)?.replace(/^.*?: /, '') ?? ''),
+      idsIn(lines.at(-1)?.replace(/^.*?: /, '') ?? ''),
     );
   }
 });
@@ -197,10 +193,7 @@ async function compare(use: Use, random: Random, what: string): Promise<void> {
     what,
   ).toBe(await queriesWork(use, desc));
 
-  const healthy = desc.instances.filter(
-    (one, at) => one.state === 'ACTIVE' && ring.inspection.isFresh(at, ring.unixMs),
-  );
-  const canRestart = async (ids: readonly string[]): Promise<boolean> => {
+  const worksWithout = async (ids: readonly string[]): Promise<boolean> => {
     const stopped = changed(desc, ({ id }) => ids.includes(id), { heartbeatUnixS: 1 });
     const leaving = changed(desc, ({ id }) => ids.includes(id), { state: 'LEAVING' });
     const later = changed(stopped, ({ state }) => state === 'LEAVING', { heartbeatUnixS: 1 });
@@ -212,22 +205,11 @@ async function compare(use: Use, random: Random, what: string): Promise<void> {
     const keysWork = serving.every(
       (there, at) => !there?.some((id) => ids.includes(id)) || (down[at] && draining[at]),
     );
-    return keysWork && reads !== false && ids.length < healthy.length;
+    return keysWork && reads !== false;
   };
-  const verdict = judgeRestarts(ring, () => false);
-  const safe = await Promise.all(healthy.map(({ id }) => canRestart([id])));
-  expect([...verdict.instances], what).toEqual(
-    healthy.filter((_, at) => safe[at]).map(({ id }) => id),
-  );
-  for (const zone of verdict.zones) {
-    const ids = healthy.filter((one) => one.zone === zone).map(({ id }) => id);
-    expect(await canRestart(ids), `${zone} in ${what}`).toBe(true);
-  }
+  await compareRestarts({ ring, desc, what }, worksWithout, counts);
   counts.states++;
   counts.failing += Number(lost > 0);
-  counts.safe += verdict.instances.size;
-  counts.unsafe += healthy.length - verdict.instances.size;
-  counts.safeZones += verdict.zones.length;
 }
 
 /** What `Get` answers for each key; undefined where it fails. Requests are answered in order. */

@@ -12,3 +12,10 @@ export const BUILD_DIR: string = join(INTEROP_DIR, '.build');
 
 /** Binaries built from `go/` and installed tools. */
 export const BIN_DIR: string = join(BUILD_DIR, 'bin');
+
+/** Arguments with which Node runs a program against the packages' sources, from any folder. */
+export const FROM_SOURCE: readonly string[] = [
+  '--conditions=@ml/source',
+  '--import',
+  import.meta.resolve('tsx'),
+];
