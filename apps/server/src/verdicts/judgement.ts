@@ -145,7 +145,7 @@ function instanceQueries(ring: Case, answering: ReadonlySet<string>): Queries {
   return (stopped) => asked.length - failed(stopped).length >= required;
 }
 
-/** Whether queriers still ask a partition or an instance that stopped taking writes at this time. */
+/** Whether queriers still read from a partition or instance that has taken no writes since `sinceUnixS`. */
 function isInLookback({ rules: { lookbackMs }, unixMs }: Case, sinceUnixS: number): boolean {
   if (lookbackMs === undefined) return true;
   return lookbackMs > 0 && sinceUnixS >= Math.floor((unixMs - lookbackMs) / 1000);

@@ -105,7 +105,7 @@ export class Quorum implements Arbiter {
       'absent' in obstacle
         ? { votes: obstacle.present, needed: obstacle.needed, silent: obstacle.absent }
         : { votes: 0, needed: 0, silent: [] };
-    // For atMostOnce, it does not help that discovery drops the lost.
+    // The usual advice is to remove dead processes from DNS, but atMostOnce jobs need proof that they have ended.
     const advice = ADVICE[atMostOnce && type === 'noQuorum' ? 'unproven' : type];
     return {
       text: `${describeMinority(minority)}${advice}`,
