@@ -32,7 +32,7 @@ const RULES: Readonly<Record<string, readonly (readonly [string, string, string]
   'core/seating.ts': [
     ['one voter at a time', 'each !== gone', '!isUnwanted(each)'],
     ['new voters can commit', 'isQuorum(next, isResponsive)', 'true'],
-    ['founders outnumber the missing', 'count > missing.length', 'count >= missing.length'],
+    ['founders outnumber the missing', 'count > addresses.size', 'count >= addresses.size'],
     ['founders reach the minimum', 'count >= majority(options.voters ?? 1)', 'true'],
     ['proven needs everyone accounted for', 'absent.length === 0 &&', ''],
     ['proven needs two at a cold start', '&& established &&', '&&'],

@@ -320,6 +320,40 @@ describe('after a lost majority', () => {
     expect(a.granted).toHaveLength(1);
   });
 
+  test('a member that the old leader never saw in DNS is dropped with its DNS record', () => {
+    const members = [seat('a'), { ...seat('b'), listed: false }];
+    const a = Script.following(snapshot('', { members }));
+    a.see('');
+    a.survey('a');
+    a.wait(31_000);
+    expect(a.core.obstacle(false)).toBeUndefined();
+  });
+
+  test('a peer that was lost before it joined is dropped with its DNS record', () => {
+    const a = new Script('b');
+    a.isColdStart = true;
+    a.seekers = 'b';
+    a.wait(3000);
+    a.seekers = '';
+    a.see('');
+    a.wait(3000);
+    expect([a.has('founded'), a.core.isSettled]).toEqual([true, false]);
+    a.survey('a');
+    expect(a.core.isSettled).toBe(true);
+  });
+
+  test('an address and the process that was there count as one of the missing', () => {
+    const a = new Script('b');
+    a.survey('abc');
+    a.isColdStart = true;
+    a.seekers = 'b';
+    a.wait(31_000);
+    a.followers = 'b';
+    a.hear('b', join('b', snapshot('bc')));
+    a.wait(300);
+    expect(a.core.isSettled).toBe(true);
+  });
+
   test('with `voters`, too few processes found no group', () => {
     const a = survivor('a', { voters: 3 });
     a.wait(60_000);

@@ -60,6 +60,8 @@ export class Script {
   followers = '';
   /** Those that keep saying that they have no leader. */
   seekers = '';
+  /** Whether they have never been in a group. */
+  isColdStart = false;
   #now = 0;
   #effects: Effect[] = [];
 
@@ -171,7 +173,8 @@ export class Script {
     for (let passed = 0; passed < ms; passed += 50) {
       this.jump(50);
       for (const from of this.#now % 300 === 0 ? this.seekers : '') {
-        this.step({ type: 'message', from, message: { type: 'seek', life: 1, hasDocument: true } });
+        const message = { type: 'seek', life: 1, hasDocument: !this.isColdStart } as const;
+        this.step({ type: 'message', from, message });
       }
     }
   }

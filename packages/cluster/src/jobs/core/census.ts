@@ -43,6 +43,8 @@ export class Census {
   /** Those of the dead for which there is only an operator's word. */
   readonly #vouched = new Set<string>();
   readonly #refusing = new Set<string>();
+  /** Processes whose address discovery has listed at some time. */
+  readonly #wasListed = new Set<string>();
   readonly #vanished = new Map<string, Process>();
   /** When an operator has forgotten an address. */
   readonly #forgotten = new Map<string, number>();
@@ -84,10 +86,12 @@ export class Census {
     const [oldest] = this.#vanished.keys();
     if (this.#vanished.size > MAX_DEAD && oldest !== undefined) this.#vanished.delete(oldest);
     this.#view = view;
+    this.#noteListed(view.peers);
   }
 
   survey(survey: Survey): void {
     this.#survey = survey;
+    this.#noteListed([...this.#view.peers, ...survey.sought]);
     for (const { id, address } of survey.sought) {
       const answer = survey.answers.get(address);
       const isReplaced = answer?.type === 'member' && answer.id !== id;
@@ -145,7 +149,9 @@ export class Census {
       const other = latest.get(nameOf(seat));
       if (!isAccounted && seat.life >= (other?.life ?? 0)) latest.set(nameOf(seat), seat);
     }
-    return [...latest.values()];
+    return [...latest.values()].map((seat) =>
+      this.#wasListed.has(seat.id) ? { ...seat, listed: true } : seat,
+    );
   }
 
   /** As {@link unaccounted}, together with the peers and the listed addresses that are not present. */
@@ -166,6 +172,11 @@ export class Census {
       if (this.#survey?.answers.get(address)?.type === 'refused') return false;
       return this.listed.includes(address) || !(listed || writtenOff || this.#refusing.has(id));
     });
+  }
+
+  #noteListed(processes: readonly Process[]): void {
+    const listed = new Set(this.listed);
+    for (const { id, address } of processes) if (listed.has(address)) remember(this.#wasListed, id);
   }
 
   #isAccounted(address: string, present: readonly Seat[]): boolean {

@@ -49,7 +49,9 @@ export function outnumber(
 ): boolean {
   // With `voters: 1` the program says that one process is enough, whatever else `join` lists.
   const missing = census.missing(absent).filter(({ id }) => id !== '' || options.voters !== 1);
-  return count > missing.length && count >= majority(options.voters ?? 1);
+  // The rolls of several groups can name an address and the processes that were there, of which one at most is alive.
+  const addresses = new Set(missing.map(({ address }) => address));
+  return count > addresses.size && count >= majority(options.voters ?? 1);
 }
 
 /** The roll of the leader's next version. At most one voter changes, so any two consecutive majorities overlap. */
