@@ -20,12 +20,6 @@ function isAfter(a: MemberEntry, b: MemberEntry): boolean {
   return a.place === b.place ? a.identity.name > b.identity.name : a.place > b.place;
 }
 
-export function setState(entry: MemberEntry, state: MemberState, now: number): void {
-  if (entry.state === state) return;
-  entry.state = state;
-  entry.changedAt = now;
-}
-
 /**
  * All members that this member knows, in the order in which it probes them. Dead members and those that left stay until
  * {@link MemberTable.forgetGone}.
@@ -33,7 +27,10 @@ export function setState(entry: MemberEntry, state: MemberState, now: number): v
 export class MemberTable {
   readonly #random: Random;
   readonly #byName = new Map<string, MemberEntry>();
+  readonly #counts: Record<MemberState, number> = { alive: 0, suspect: 0, dead: 0, left: 0 };
   #order: MemberEntry[] = [];
+  /** The last answer of {@link after} about all members. It holds until a state changes. */
+  #lastAfter: { readonly entry: MemberEntry; readonly next: MemberEntry } | undefined;
 
   constructor(random: Random) {
     this.#random = random;
@@ -62,9 +59,16 @@ export class MemberTable {
 
   /** Number of members in this state. */
   count(state: MemberState): number {
-    let count = 0;
-    for (const entry of this.#order) if (entry.state === state) count += 1;
-    return count;
+    return this.#counts[state];
+  }
+
+  setState(entry: MemberEntry, state: MemberState, now: number): void {
+    if (entry.state === state) return;
+    this.#counts[entry.state] -= 1;
+    this.#counts[state] += 1;
+    this.#lastAfter = undefined;
+    entry.state = state;
+    entry.changedAt = now;
   }
 
   /** Number of members that are alive or suspect. */
@@ -77,6 +81,7 @@ export class MemberTable {
    * comes the first. If there is no other, it is `entry` itself. Only members that `counts` accepts are considered.
    */
   after(entry: MemberEntry, counts?: (other: MemberEntry) => boolean): MemberEntry {
+    if (counts === undefined && this.#lastAfter?.entry === entry) return this.#lastAfter.next;
     let next: MemberEntry | undefined;
     let first: MemberEntry | undefined;
     for (const other of this.#order) {
@@ -84,7 +89,9 @@ export class MemberTable {
       if (first === undefined || isAfter(first, other)) first = other;
       if (isAfter(other, entry) && (next === undefined || isAfter(next, other))) next = other;
     }
-    return next ?? first ?? entry;
+    next ??= first ?? entry;
+    if (counts === undefined) this.#lastAfter = { entry, next };
+    return next;
   }
 
   /** Adds a member as dead and of incarnation 0, at a random place of the probe order. G-4 */
@@ -99,6 +106,7 @@ export class MemberTable {
     };
     this.#byName.set(identity.name, entry);
     this.#order.push(entry);
+    this.#counts.dead += 1;
     if (this.size > 1) this.#swap(this.size - 1, this.#random.int(this.size - 1));
     return entry;
   }
@@ -109,8 +117,10 @@ export class MemberTable {
   forgetGone(now: number, afterMs: number, self: MemberEntry | undefined): void {
     this.#order = this.#order.filter((entry) => {
       const stays = entry === self || !isGone(entry.state) || now - entry.changedAt <= afterMs;
-      if (!stays) this.#byName.delete(entry.identity.name);
-      return stays;
+      if (stays) return true;
+      this.#byName.delete(entry.identity.name);
+      this.#counts[entry.state] -= 1;
+      return false;
     });
     for (let i = this.size - 1; i > 0; i--) this.#swap(i, this.#random.int(i + 1));
   }

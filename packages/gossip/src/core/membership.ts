@@ -19,7 +19,7 @@ import {
 import { encodeZoneMeta } from '../wire/zone-meta.ts';
 import type { CoreContext } from './context.ts';
 import { identityOf, isAt, isSame, memberOf } from './identity.ts';
-import { type MemberEntry, setState } from './member-table.ts';
+import type { MemberEntry } from './member-table.ts';
 import { isGone, judge, MAX_INCARNATION, type Verdict } from './precedence.ts';
 import { Refuter } from './refuter.ts';
 import { type Suspicion, Suspicions } from './suspicions.ts';
@@ -131,7 +131,7 @@ export class Membership {
     } else if (verdict === 'replace') {
       this.#spread(message);
       entry.incarnation = incarnation;
-      setState(entry, 'suspect', now);
+      this.#context.members.setState(entry, 'suspect', now);
       const { confirmations } = this.#suspicions.start(now, entry, from).plan;
       this.#tell({
         type: 'suspected',
@@ -231,7 +231,7 @@ export class Membership {
     this.#context.metrics.aliveMessages.inc();
     entry.identity = this.#context.identityOf(message);
     entry.incarnation = message.incarnation;
-    setState(entry, 'alive', now);
+    this.#context.members.setState(entry, 'alive', now);
     const member = memberOf(entry);
     if (isMoved) this.#tell({ type: 'reclaimed', member, previous: before });
     if (before.state === 'suspect') this.#tell({ type: 'refuted', member });
@@ -245,7 +245,7 @@ export class Membership {
     const suspicion = this.#suspicions.end(entry);
     this.#spread(message, done);
     entry.incarnation = message.incarnation;
-    setState(entry, message.node === message.from ? 'left' : 'dead', now);
+    this.#context.members.setState(entry, message.node === message.from ? 'left' : 'dead', now);
     // The last other member is gone: nobody is left to tell of our leave.
     const isOther = message.node !== self.name;
     if (isOther && this.#isLeaving && !this.#hasOthers()) broadcasts.drop(self.name);

@@ -117,7 +117,7 @@ export class Prober {
   /** While nobody is suspect, always the member after this one in the circle. Else all in turn, from there on. */
   #nextInCircle(now: number, ownEntry: MemberEntry): MemberEntry | undefined {
     const { members, config } = this.#context;
-    members.forgetGone(now, config.gossipToTheDeadMs, ownEntry);
+    if (members.live < members.size) members.forgetGone(now, config.gossipToTheDeadMs, ownEntry);
     const last = this.#isCalm() ? ownEntry : (this.#last ?? ownEntry);
     let entry = members.after(last);
     if (entry === ownEntry) entry = members.after(ownEntry);

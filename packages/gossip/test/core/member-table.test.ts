@@ -2,7 +2,7 @@ import { seededRandom } from '@ml/runtime';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { identityOf, MemberPool } from '../../src/core/identity.ts';
-import { type MemberEntry, MemberTable, setState } from '../../src/core/member-table.ts';
+import { type MemberEntry, MemberTable } from '../../src/core/member-table.ts';
 import { alive } from './harness.ts';
 
 const STATES = ['alive', 'suspect', 'dead', 'left'] as const;
@@ -15,7 +15,7 @@ function add(table: MemberTable, node: string): MemberEntry {
 function filled(count: number, seed = 1): { table: MemberTable; entries: MemberEntry[] } {
   const table = new MemberTable(seededRandom(seed));
   const entries = Array.from({ length: count }, (_, i) => add(table, `node-${i}`));
-  for (const entry of entries) setState(entry, 'alive', 0);
+  for (const entry of entries) table.setState(entry, 'alive', 0);
   return { table, entries };
 }
 
@@ -28,8 +28,8 @@ function entryAt(entries: readonly MemberEntry[], index: number): MemberEntry {
 describe('the table of members', () => {
   test('finds members by name and counts them by state', () => {
     const { table, entries } = filled(5);
-    setState(entryAt(entries, 0), 'suspect', 1);
-    setState(entryAt(entries, 1), 'left', 1);
+    table.setState(entryAt(entries, 0), 'suspect', 1);
+    table.setState(entryAt(entries, 1), 'left', 1);
     expect(table.find('node-3')).toBe(entries[3]);
     expect(table.find('node-9')).toBeUndefined();
     expect(STATES.map((state) => table.count(state))).toEqual([3, 1, 0, 1]);
@@ -47,9 +47,9 @@ describe('the table of members', () => {
   test('forgets members that died or left long ago, and shuffles the others', () => {
     const { table, entries } = filled(100);
     const [dead, left, recent, self] = [0, 1, 2, 3].map((index) => entryAt(entries, index));
-    for (const entry of entries.slice(0, 2)) setState(entry, 'left', 0);
-    if (recent !== undefined) setState(recent, 'dead', 500);
-    if (self !== undefined) setState(self, 'left', 0);
+    for (const entry of entries.slice(0, 2)) table.setState(entry, 'left', 0);
+    if (recent !== undefined) table.setState(recent, 'dead', 500);
+    if (self !== undefined) table.setState(self, 'left', 0);
     const before = [...table.all()];
     table.forgetGone(1000, 999, self);
     expect(table.size).toBe(98);
@@ -63,7 +63,7 @@ describe('the table of members', () => {
     const { table, entries } = filled(3);
     const gone = entryAt(entries, 0);
     gone.incarnation = 9;
-    setState(gone, 'dead', 0);
+    table.setState(gone, 'dead', 0);
     table.forgetGone(1, 0, undefined);
     expect(add(table, 'node-0')).toMatchObject({
       state: 'dead',
