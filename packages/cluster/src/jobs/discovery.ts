@@ -31,6 +31,8 @@ export class Discovery {
   async survey(known: readonly Process[], dialsListed: boolean): Promise<Survey> {
     const { gossipMembers, members, runtime, transport, label, signal } = this.#surroundings;
     const listed = await this.#list();
+    const answers = new Map<string, Occupant>();
+    if (known.length === 0 && !dialsListed) return { listed, answers, sought: [] };
     const living = gossipMembers();
     const occupied = new Set(living.map(({ address }) => formatAddress(address)));
     const sought = known.filter(({ id }) => id !== '' && !living.some(({ name }) => name === id));
@@ -38,7 +40,6 @@ export class Discovery {
       ...sought.map(({ address }) => address),
       ...listed.filter((address) => dialsListed && !occupied.has(address)),
     ]);
-    const answers = new Map<string, Occupant>();
     const dialling = [...addresses].map(async (address) => {
       const to = parseAddress(address);
       if (to === undefined) return;
@@ -57,6 +58,9 @@ export class Discovery {
     try {
       const resolving = this.#dns.resolve(joinEntries(join), { signal });
       const { addresses } = await untilAborted(resolving, signal, what);
+      // An IP address stands for itself.
+      const isKnown = (text: string): boolean => this.#hosts.get(text)?.[0] === text;
+      if (addresses.length === this.#hosts.size && addresses.every(isKnown)) return this.#listed;
       const hosts = addresses.map(
         async (text) => [text, await this.#lookUp(text, signal)] as const,
       );
@@ -71,8 +75,6 @@ export class Discovery {
   async #lookUp(text: string, signal: AbortSignal): Promise<readonly string[]> {
     const { runtime, defaultPort } = this.#surroundings;
     const known = this.#hosts.get(text);
-    // An IP address stands for itself.
-    if (known?.[0] === text) return known;
     try {
       const { host, port } = parseJoinAddress(text, defaultPort);
       const ips = await untilAborted(this.#dns.lookupHost(host, { signal }), signal, text);

@@ -76,6 +76,7 @@ export class Replica {
       onChange: (entry, hadValue) => {
         if (hadValue || entry.json !== undefined) this.feed.publish(entry);
         this.#replicator.mirror.changed(entry);
+        if (this.#sweeper === undefined) this.#sweepAfter(SWEEP_INTERVAL_MS);
       },
       onDropped: () => this.#onTombstoneDropped(),
     });
@@ -97,7 +98,6 @@ export class Replica {
   start(): void {
     if (this.#options.signal.aborted) return;
     this.#replicator.start();
-    this.#sweep();
   }
 
   status(): MapsStatus {
@@ -219,10 +219,14 @@ export class Replica {
     this.#earlyWrites.clear();
   }
 
-  #sweep(): void {
+  #sweepAfter(ms: number): void {
     const { clock, timers } = this.#runtime;
-    const isDone = this.#table.sweep(clock.now(), SWEEP_LIMIT);
-    this.#sweeper = timers.after(isDone ? SWEEP_INTERVAL_MS : 0, () => this.#sweep());
+    if (this.#options.signal.aborted) return;
+    this.#sweeper = timers.after(ms, () => {
+      const isDone = this.#table.sweep(clock.now(), SWEEP_LIMIT);
+      this.#sweeper = undefined;
+      if (!this.#table.isEmpty) this.#sweepAfter(isDone ? SWEEP_INTERVAL_MS : 0);
+    });
   }
 
   async #waitFor(loading: Promise<void>, options: ReadyOptions = {}): Promise<void> {

@@ -38,7 +38,7 @@ export class Incoming implements Disposable {
           if (handled !== undefined) await handled;
           if (this.#isReleased) return;
         }
-        this.stream.hold?.(reader.buffered - buffered);
+        if (reader.buffered !== buffered) this.stream.hold?.(reader.buffered - buffered);
         buffered = reader.buffered;
         if (buffered > 0) onPart?.();
       }

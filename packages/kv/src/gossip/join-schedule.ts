@@ -171,7 +171,7 @@ export class JoinSchedule {
     const { addresses } = await joiner.discover({ signal });
     const known = new Set(members().map(({ address }) => formatAddress(address)));
     const missing: string[] = [];
-    for (const address of addresses) {
+    for (const address of addresses.filter((each) => !known.has(each))) {
       const resolved = (await this.#resolve(address)).map(formatAddress);
       missing.push(...resolved.filter((text) => !known.has(text)));
     }

@@ -200,12 +200,12 @@ export class Replicator {
     const now = this.#runtime.clock.now();
     const isLoading = this.loading(now) !== undefined;
     this.#tickedAt = now;
+    const isCalm = now - this.#peers.changedAt > CALM_AFTER_MS;
+    if (isCalm && now - this.#syncedAt < CALM_SYNC_INTERVAL_MS) return;
     const peers = this.#peers.all;
     const current = peers.filter(({ phase }) => phase !== 'legacy');
     if (peers.every(({ phase }) => phase !== 'legacy' && phase !== 'unknown')) this.mirror.drop();
     if (isLoading || current.length === 0) return;
-    const isCalm = now - this.#peers.changedAt > CALM_AFTER_MS;
-    if (isCalm && now - this.#syncedAt < CALM_SYNC_INTERVAL_MS) return;
     this.#syncedAt = now;
     const peer = current[this.#random.int(current.length)];
     if (peer !== undefined) void this.#syncUnwatched(peer);
