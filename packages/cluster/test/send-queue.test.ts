@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { bytesFrame, FRAME } from '../src/messages/frames.ts';
+import { bytesFrame, FRAME, messageFrame } from '../src/messages/frames.ts';
 import { SendQueue } from '../src/messages/send-queue.ts';
 
 /** Sixteen of them fit into 16 MiB. */
@@ -32,4 +32,15 @@ test('writing pauses for a receiver that reads and does not acknowledge', () => 
   expect(write(queue)).toBe(1);
   queue.acknowledge(4);
   expect(write(queue)).toBe(4);
+});
+
+test('an answer is due for written frames, but not for routine messages behind them', () => {
+  const queue = new SendQueue();
+  for (const isRoutine of [true, false, true]) queue.push(messageFrame('news', 7, isRoutine));
+  expect(queue.isAnswerDue).toBe(false);
+  write(queue);
+  queue.acknowledge(1);
+  expect(queue.isAnswerDue).toBe(true);
+  queue.acknowledge(2);
+  expect(queue.isAnswerDue).toBe(false);
 });

@@ -134,7 +134,7 @@ export class Connection implements Disposable {
       // Reading fails too.
       () => {},
     );
-    if (queue.hasInFlight) this.#expectAnswer();
+    if (queue.isAnswerDue) this.#expectAnswer();
   }
 
   /** Never rejects. */
@@ -149,7 +149,7 @@ export class Connection implements Disposable {
         this.#isCheckAnswered = true;
         this.#isOverdue = false;
         this.#owedSince = undefined;
-        if (queue.hasInFlight) this.#expectAnswer();
+        if (queue.isAnswerDue) this.#expectAnswer();
         this.#write();
       }
     } catch (_broken) {

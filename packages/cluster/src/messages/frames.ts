@@ -3,13 +3,16 @@ import { MessageDataError } from '../errors.ts';
 import { decodeValue, encodeValue } from '../payload.ts';
 
 /** A frame: its length without these four bytes, its type, and what it holds. */
-const HEAD_BYTES = 5;
+export const HEAD_BYTES = 5;
 const EMPTY_HEAD = new Uint8Array(HEAD_BYTES);
 /** The largest frame, without its length. */
 const MAX_FRAME_BYTES = 16 * 1024 * 1024;
 
 /** What a queued frame costs in memory beside its bytes. */
 const FRAME_COST = 128;
+
+/** How MessagePack begins such a list. */
+const LIST_OF_THREE = 0x93;
 
 const SLAB_BYTES = 8192;
 const MAX_SLAB_FRAME_BYTES = SLAB_BYTES / 4;
@@ -25,7 +28,7 @@ export const FRAME = {
   welcome: 2,
   /** A packet of the gossip protocol. */
   packet: 3,
-  /** Topic and data. */
+  /** Topic and data, and `true` if it is routine. */
   message: 4,
   /** Number, topic and data. */
   request: 5,
@@ -52,6 +55,17 @@ export type FrameType = (typeof FRAME)[keyof typeof FRAME];
 /** A frame with a value. @throws {MessageDataError} when the value cannot be sent */
 export function valueFrame(type: FrameType, value: unknown): Uint8Array {
   return finished(encodeValue(value, EMPTY_HEAD, allocate), type);
+}
+
+/** A routine message is delivered like any other, but its acknowledgement waits for that of a later frame or check. */
+export function messageFrame(topic: string, data: unknown, isRoutine: boolean): Uint8Array {
+  if (isRoutine) return valueFrame(FRAME.message, [topic, data, true]);
+  return valueFrame(FRAME.message, data === undefined ? [topic] : [topic, data]);
+}
+
+/** Whether a frame is a routine message, from its type and the first byte of its body. */
+export function isRoutine(type: number | undefined, first: number | undefined): boolean {
+  return type === FRAME.message && first === LIST_OF_THREE;
 }
 
 /** A frame with bytes. */

@@ -105,9 +105,12 @@ export class MessageService implements Messages, Links {
     return true;
   }
 
-  /** Sends to the other members with these ids, and encodes only once. */
-  multicast(ids: readonly string[], topic: string, data: unknown): void {
-    this.#messenger.send(ids, topic, data);
+  /**
+   * Sends to the other members with these ids, and encodes only once.
+   * @param isRoutine for a protocol with acknowledgements of its own: the message does not test the link
+   */
+  multicast(ids: readonly string[], topic: string, data: unknown, isRoutine = false): void {
+    this.#messenger.send(ids, topic, data, isRoutine);
   }
 
   broadcast(topic: string, data: unknown): void {

@@ -1,7 +1,7 @@
 import { Deferred, errorMessage, LimitedLog, type Runtime } from '@ml/runtime';
 import { HandlerExistsError, MemberGoneError, QueueFullError, RemoteError } from '../errors.ts';
 import type { ClusterMember } from '../members/members.ts';
-import { bodyOf, FRAME, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
+import { bodyOf, FRAME, messageFrame, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
 import type { MessageHandler, RequestOptions } from './messages.ts';
 import type { MessageMetrics } from './metrics.ts';
 import type { SendOutcome } from './outgoing.ts';
@@ -79,8 +79,8 @@ export class Messenger {
   }
 
   /** Sends one message to each of `members`. Returns to how many. */
-  send(members: readonly string[], topic: string, data: unknown): number {
-    const frame = valueFrame(FRAME.message, data === undefined ? [topic] : [topic, data]);
+  send(members: readonly string[], topic: string, data: unknown, isRoutine = false): number {
+    const frame = messageFrame(topic, data, isRoutine);
     let sent = 0;
     for (const to of members) if (this.#send(to, frame, topic) === 'sent') sent += 1;
     return sent;

@@ -1,7 +1,7 @@
 import type { Runtime, Timer } from '@ml/runtime';
 import type { Stream } from '@ml/transport';
 import { encodeValue } from '../payload.ts';
-import { FRAME, partsOf, type ReceivedFrame, valueFrame, weightOf } from './frames.ts';
+import { FRAME, isRoutine, partsOf, type ReceivedFrame, valueFrame, weightOf } from './frames.ts';
 
 /** An acknowledgement follows after this delay or this many bytes, so that one covers many frames. */
 const ACK_DELAY_MS = 500;
@@ -74,7 +74,7 @@ export class Receiver implements Disposable {
     const isNew = this.#session === receipt.session && this.#next > receipt.count;
     if (isNew) receipt.count = this.#next;
     if (this.#unansweredBytes >= ACK_BYTES) this.#answer();
-    else this.answerSoon();
+    else if (!isRoutine(frame.type, frame.body[0])) this.answerSoon();
     if (isNew || !isNumbered) onFrame(frame);
   }
 

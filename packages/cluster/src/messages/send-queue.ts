@@ -1,4 +1,4 @@
-import { detached, FRAME, typeOf, valueFrame, weightOf } from './frames.ts';
+import { detached, FRAME, HEAD_BYTES, isRoutine, typeOf, valueFrame, weightOf } from './frames.ts';
 
 /** What can wait to be written to one member. More is dropped. */
 const MAX_BYTES = 16 * 1024 * 1024;
@@ -26,6 +26,8 @@ export class SendQueue {
   #next = 0;
   /** Frames from this number on have never been written. */
   #firstUnwritten = 0;
+  /** All frames from this number on are routine messages. */
+  #firstRoutine = 0;
   #bytes = 0;
   #unsentBytes = 0;
   /** Dropped messages that the member has not been told of, by topic. */
@@ -36,9 +38,9 @@ export class SendQueue {
     return this.#acknowledged;
   }
 
-  /** Whether a written frame is not acknowledged yet. */
-  get hasInFlight(): boolean {
-    return this.#next > this.#acknowledged;
+  /** Whether a written frame is not acknowledged yet, other than routine messages at the end. */
+  get isAnswerDue(): boolean {
+    return Math.min(this.#next, this.#firstRoutine) > this.#acknowledged;
   }
 
   get bytes(): number {
@@ -117,6 +119,8 @@ export class SendQueue {
     this.#frames.push(this.#bytes > BACKLOG_BYTES ? detached(frame) : frame);
     this.#bytes += weightOf(frame);
     this.#unsentBytes += weightOf(frame);
+    if (isRoutine(typeOf(frame), frame[HEAD_BYTES])) return;
+    this.#firstRoutine = this.#acknowledged + this.#frames.length;
   }
 
   #noteLoss(topic: string | undefined, count: number): void {
