@@ -178,11 +178,11 @@ export class Quorum implements Arbiter {
   }
 
   /** Messages to members that gossip has lost are not queued: they would arrive stale. */
-  #send({ to, message }: Extract<Effect, { type: 'send' }>): void {
+  #send({ to, message, isRoutine }: Extract<Effect, { type: 'send' }>): void {
     const { members, messages } = this.#surroundings;
     const living = to.filter((id) => members.get(id) !== undefined);
     try {
-      messages.multicast(living, TOPIC, message);
+      messages.multicast(living, TOPIC, message, isRoutine);
     } catch (err) {
       this.#log.error({ err }, 'a message about jobs could not be sent');
     }

@@ -21,13 +21,19 @@ const RULES: Readonly<Record<string, readonly (readonly [string, string, string]
     ['no renewal when late', '!late.includes(this.#context.options.id)', 'true'],
   ],
   'core/leader.ts': [
-    ['commit needs a majority', 'this.#versionOf(voter) === version', 'true'],
+    ['commit needs a majority', 'this.#followers.versionOf(voter) === version', 'true'],
     ['commit in the own term', 'this.#publish({ runs: [], pruned: [], floor: 0 });', ''],
     ['one version in flight', 'this.#commit() &&', '(this.#commit() || true) &&'],
-    ['acks of another life', 'id === from && life === message.life', 'id === from'],
     ['the minimum of voters holds a grant', 'held[minimumOf(this.#context) - 1]', 'held[0]'],
     ['a forming group starts nothing', "roll.stage === 'forming' ||", ''],
     ['records of joiners are merged', 'records ? this.#grants.merge(records) : []', '[]'],
+  ],
+  'core/followers.ts': [
+    ['acks of another life', 'follower?.member.life !== life', 'follower === undefined'],
+    ['a runner does not rest', '&& !runners.has(member.id)', ''],
+    ['nobody rests whom grants need', '|| minimumOf(this.#context) > majority(voters)', ''],
+    ['nobody rests while a voter is wanted', 'voters < MAX_VOTERS ||', ''],
+    ['merged changes hold current records', 'table.get(run) === run', 'run'],
   ],
   'core/seating.ts': [
     ['one voter at a time', 'each !== gone', '!isUnwanted(each)'],
@@ -70,7 +76,7 @@ const RULES: Readonly<Record<string, readonly (readonly [string, string, string]
   'core/core.ts': [
     ['runs start after the commit', 'if (version > settled) continue;', ''],
     ['no inherited atMostOnce grant', '!run.atMostOnce ||', 'true ||'],
-    ['pauses are not silence', 'MAX_GAP_MS = TICK_MS + 100', 'MAX_GAP_MS = Infinity'],
+    ['pauses are not silence', 'MAX_DELAY_MS = 100', 'MAX_DELAY_MS = Infinity'],
   ],
   'core/outbox.ts': [['an early atMostOnce claim waits', 'Math.max(0, claim.at - unixMs)', '0']],
   'peers.ts': [
@@ -84,7 +90,7 @@ const [only = ''] = process.argv.slice(2);
 for (const [file, rules] of Object.entries(RULES)) {
   const path = new URL(`../../src/jobs/${file}`, import.meta.url);
   const source = readFileSync(path, 'utf8');
-  const tests = `cluster/test/jobs/${file.startsWith('core/') ? 'safety' : 'upgrade'}`;
+  const tests = `cluster/test/jobs/${file.startsWith('core/') ? 'core/' : 'upgrade'}`;
   for (const [rule, code, without] of rules.filter(([name]) => name.includes(only))) {
     if (!source.includes(code)) throw new RangeError(`${file} no longer holds: ${code}`);
     try {

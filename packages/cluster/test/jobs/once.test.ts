@@ -316,3 +316,30 @@ test.each([
 ])('the options %o are refused', async (options, message) => {
   await expect(start(1, options as AnyOnceOptions)).rejects.toThrow(message);
 });
+
+test('a link that breaks between two members is relayed before it costs a run', async () => {
+  const { fleet, all, starts, work } = await start(3);
+  await fleet.wait(20);
+  for (const [at, { host }] of all.entries()) {
+    const link = [host, all[(at + 1) % 3].host];
+    using _cut = fleet.network.cut((a, b) => link.includes(a) && link.includes(b));
+    await fleet.wait(5);
+    const answers = [];
+    void fleet.fire(`job ${at}`, work(0)).then((each) => answers.push(...each));
+    await fleet.wait(0.1);
+    expect(answers.toSorted((a, b) => a - b)).toEqual([false, false, true]);
+  }
+  expect(starts).toHaveLength(3);
+});
+
+test('members without a vote run their share of jobs, and learn the outcome of all', async () => {
+  const { fleet, all, starts, work, settle } = await start(12);
+  for (let job = 0; job < 60; job++) await settle(fleet.fire(`job ${job}`, work(0)));
+  await fleet.wait(2.5);
+  expect(starts).toHaveLength(60);
+  expect(new Set(starts.map(({ process }) => process)).size).toBeGreaterThan(9);
+  for (const { once } of all) {
+    const outcomes = (await once.history()).map(({ outcome }) => outcome);
+    expect(outcomes).toEqual(Array(60).fill('succeeded'));
+  }
+});

@@ -160,7 +160,9 @@ export async function tryGracefulChanges(seed: number, discovery: Discovery): Pr
  * start twice, and `plain` has to run on time again within 60 s of the last fault.
  */
 export async function tryFaults(seed: number, discovery: Discovery): Promise<Result> {
-  const hosts = Array.from({ length: 2 + (seed % 7) }, (_, i) => hostOf(i + 1));
+  // Members beyond seven have no vote.
+  const count = seed % 16 === 3 ? 12 : 2 + (seed % 7);
+  const hosts = Array.from({ length: count }, (_, i) => hostOf(i + 1));
   const isStatic = discovery === 'static';
   // Processes whose jobs are all atMostOnce recover differently.
   const isAllStrict = seed % 5 === 0;

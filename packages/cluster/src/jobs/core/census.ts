@@ -90,8 +90,9 @@ export class Census {
   }
 
   survey(survey: Survey): void {
+    const isNew = survey.listed !== this.#survey?.listed;
     this.#survey = survey;
-    this.#noteListed([...this.#view.peers, ...survey.sought]);
+    this.#noteListed(isNew ? [...this.#view.peers, ...survey.sought] : survey.sought);
     for (const { id, address } of survey.sought) {
       const answer = survey.answers.get(address);
       const isReplaced = answer?.type === 'member' && answer.id !== id;
@@ -175,8 +176,9 @@ export class Census {
   }
 
   #noteListed(processes: readonly Process[]): void {
-    const listed = new Set(this.listed);
-    for (const { id, address } of processes) if (listed.has(address)) remember(this.#wasListed, id);
+    for (const { id, address } of processes) {
+      if (this.listed.includes(address)) remember(this.#wasListed, id);
+    }
   }
 
   #isAccounted(address: string, present: readonly Seat[]): boolean {

@@ -34,7 +34,13 @@ export type RunEvent =
 
 export type Effect =
   | RunEvent
-  | { readonly type: 'send'; readonly to: readonly string[]; readonly message: Message }
+  | {
+      readonly type: 'send';
+      readonly to: readonly string[];
+      readonly message: Message;
+      /** The core would notice its loss, so the transport need not watch it. */
+      readonly isRoutine?: boolean;
+    }
   | { readonly type: 'founded'; readonly without: readonly string[] }
   /** This process has left its group, and takes no more input. */
   | { readonly type: 'left' };

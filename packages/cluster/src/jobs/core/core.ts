@@ -10,8 +10,8 @@ import { Requests } from './requests.ts';
 import { type Claim, isOpen, keyOf, type Outcome, type Run, type RunId } from './run.ts';
 import { DEFAULT_VOTERS, minimumOf } from './seating.ts';
 
-/** A longer gap between two inputs is a pause of this process. */
-const MAX_GAP_MS = TICK_MS + 100;
+/** A call that comes later than this after it was due shows a pause of this process. */
+const MAX_DELAY_MS = 100;
 /** How long a process that leaves waits for its removal to commit. */
 const LEAVE_MS = 5000;
 /** How long `forget()` is repeated to the peers. */
@@ -88,7 +88,11 @@ export class JobsCore {
 
   /** Milliseconds from the last call until {@link flush} is due without input. */
   get idleMs(): number {
-    return Math.min(this.#tickAt, this.#replica.campaignAt, this.#outbox.dueAt) - this.#time.now;
+    const { campaignAt, restsUntil } = this.#replica;
+    const isBusy =
+      !this.#requests.isEmpty || this.#announced.size > 0 || this.#leaveBy !== undefined;
+    const tickAt = isBusy ? this.#tickAt : Math.max(this.#tickAt, restsUntil);
+    return Math.min(tickAt, campaignAt, this.#outbox.dueAt) - this.#time.now;
   }
 
   /** The processes in the document, whose addresses are worth dialling when gossip does not know them. */
@@ -191,7 +195,9 @@ export class JobsCore {
   }
 
   #setTime({ now, unixMs }: Moment): void {
-    this.#time.now += Math.min(now - (this.#realNow ?? now), MAX_GAP_MS);
+    const gapMs = now - (this.#realNow ?? now);
+    const dueMs = gapMs > TICK_MS ? Math.max(TICK_MS, this.idleMs) : TICK_MS;
+    this.#time.now += Math.min(gapMs, dueMs + MAX_DELAY_MS);
     this.#time.unixMs = unixMs;
     this.#realNow = now;
   }

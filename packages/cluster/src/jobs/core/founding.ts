@@ -57,20 +57,12 @@ export class Founding {
     this.#seekers.set(id, { id, address, life, listed: false, hasDocument, heardAt });
   }
 
-  /** Asks the peers for a leader. */
-  seek(to: readonly string[]): void {
-    const { life, document, leaderId } = this.#replica;
-    if (leaderId !== undefined || to.length === 0) return;
-    const message = { type: 'seek', life, hasDocument: document !== undefined } as const;
-    this.#context.emit({ type: 'send', to, message });
-  }
-
   tick(): void {
     const { time, options } = this.#context;
     for (const [id, { heardAt }] of this.#seekers) {
       if (time.now - heardAt > SEEKER_MS || this.#census.isDead(id)) this.#seekers.delete(id);
     }
-    this.seek(this.#census.peers.map(({ id }) => id));
+    if (this.#replica.leaderId === undefined) this.#seek();
     this.#readySince = this.#isReady() ? (this.#readySince ?? time.now) : undefined;
     if (this.#readySince === undefined) return;
     // The lowest id goes first, so that usually only one group forms.
@@ -103,6 +95,14 @@ export class Founding {
       return { ...process, life: 0, listed: true, writtenOff: true };
     });
     return [...vanished, ...predecessors];
+  }
+
+  /** Asks the peers for a leader. */
+  #seek(): void {
+    const { life, document } = this.#replica;
+    const to = this.#census.peers.map(({ id }) => id);
+    const message = { type: 'seek', life, hasDocument: document !== undefined } as const;
+    if (to.length > 0) this.#context.emit({ type: 'send', to, message });
   }
 
   #isReady(): boolean {

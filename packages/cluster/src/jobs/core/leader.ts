@@ -1,50 +1,23 @@
 import type { Census } from './census.ts';
 import type { Context } from './context.ts';
-import {
-  type Change,
-  type Document,
-  isQuorum,
-  type Member,
-  type Position,
-  type Roll,
-  type Snapshot,
-  snapshotOf,
-} from './document.ts';
+import { type Change, isQuorum, type Member, type Roll, type Snapshot } from './document.ts';
+import { Followers, LATE_MS, type Office } from './followers.ts';
 import { Grants } from './grants.ts';
-import type { GroupBody, GroupMessage, MessageOf } from './messages.ts';
+import type { GroupMessage, MessageOf } from './messages.ts';
 import { type Claim, isComplete, keyOf, REFUSALS, type Report } from './run.ts';
 import type { TableChange } from './run-table.ts';
 import { type Applicant, minimumOf, nextRoll } from './seating.ts';
 
-/** A member that has not answered for this long is late: its lease is not renewed and it is not relied on. */
-const LATE_MS = 1000;
 /** A leader that has not heard a majority for this long steps down. */
 const STEP_DOWN_MS = 3000;
 /** A member that is silent for this long loses its seat. It keeps its runs until their leases end. */
 const UNSEAT_MS = 5000;
-const SNAPSHOT_INTERVAL_MS = 2000;
 const GATHER_MS = 2000;
 const HANDOVER_MS = 1000;
 const PRUNE_INTERVAL_MS = 10_000;
 const CROWDED_PRUNE_INTERVAL_MS = 1000;
 /** Claims in one version, which bounds the size of a message and the length of a turn. */
 const MAX_BATCH = 2000;
-
-/** What a leader needs of its replica. */
-export interface Office {
-  readonly document: Document;
-  readonly term: number;
-  readonly send: (to: readonly string[], body: GroupBody) => void;
-  /** The document has reached a new version. */
-  readonly onChange: (change: Change) => void;
-}
-
-interface Progress {
-  /** The version that the member holds in this term, or -1. */
-  version: number;
-  heardAt: number;
-  snapshotAt: number;
-}
 
 /**
  * Writes the versions of one term. Requests wait in an inbox while a version is in flight, and the next version takes them
@@ -56,7 +29,7 @@ export class Leader {
   readonly #office: Office;
   readonly #grants: Grants;
   readonly #since: number;
-  readonly #progress = new Map<string, Progress>();
+  readonly #followers: Followers;
   /** The first claimant of each run. */
   readonly #claims = new Map<string, { readonly from: string; readonly claim: Claim }>();
   #reports: { readonly from: string; readonly report: Report }[] = [];
@@ -80,7 +53,7 @@ export class Leader {
     this.#grants = new Grants(context, office.document.table);
     this.#since = context.time.now;
     this.#prunedAt = context.time.now;
-    for (const { id } of this.#others) this.#track(id);
+    this.#followers = new Followers(context, office);
     this.#awaited = office.document.position.version + 1;
     // What an earlier leader wrote counts as committed only once a version of this term is.
     this.#publish({ runs: [], pruned: [], floor: 0 });
@@ -91,13 +64,12 @@ export class Leader {
     return this.#settled;
   }
 
-  /** Whether a majority has answered just now, so that no other leader can be ending leases. */
   get isConfirmed(): boolean {
-    return isQuorum(this.#members, (member) => this.#silenceMs(member) <= LATE_MS);
+    return this.#followers.isConfirmed;
   }
 
   get hasLostQuorum(): boolean {
-    return !isQuorum(this.#members, (member) => this.#silenceMs(member) <= STEP_DOWN_MS);
+    return !isQuorum(this.#members, (member) => this.#followers.silenceMs(member) <= STEP_DOWN_MS);
   }
 
   /** Whether nobody is left to hand over to. */
@@ -108,12 +80,12 @@ export class Leader {
   /** Takes a message of this term. The leader's own requests come the same way. */
   receive(from: string, message: GroupMessage): void {
     this.#grants.renew(from);
-    const isSeated = this.#members.some(({ id, life }) => id === from && life === message.life);
-    const progress = isSeated ? this.#progress.get(from) : undefined;
-    if (progress !== undefined) progress.heardAt = this.#context.time.now;
+    const isSeated =
+      from === this.#context.options.id ||
+      this.#followers.hear(from, message.life, message.type === 'request');
     switch (message.type) {
       case 'ack':
-        if (progress !== undefined) this.#acknowledge(from, progress, message.version);
+        if (isSeated && this.#followers.acknowledge(from, message)) this.review();
         return;
       case 'join':
         if (!isSeated) this.#apply(from, message);
@@ -141,7 +113,7 @@ export class Leader {
   tick(): void {
     this.#grants.renew(this.#context.options.id);
     this.review();
-    this.#append(this.#office.document.position);
+    this.#followers.heartbeat(this.#settled);
     this.beacon(this.#census.peers.map(({ id }) => id));
   }
 
@@ -159,52 +131,18 @@ export class Leader {
       this.#release();
       if (!this.#write()) break;
     }
-    if (this.#announced >= Math.min(this.#settled, this.#awaited)) return;
+    const awaited = Math.min(this.#settled, this.#awaited);
+    if (this.#announced >= awaited) return;
     this.#announced = this.#settled;
-    this.#office.send(
-      this.#others.map(({ id }) => id),
-      { type: 'settled', version: this.#settled },
-    );
+    this.#followers.announce(this.#settled, awaited);
   }
 
   get #members(): readonly Member[] {
     return this.#office.document.roll.members;
   }
 
-  get #others(): readonly Member[] {
-    return this.#members.filter(({ id }) => id !== this.#context.options.id);
-  }
-
-  #track(id: string): void {
-    const never = Number.NEGATIVE_INFINITY;
-    this.#progress.set(id, { version: -1, heardAt: this.#context.time.now, snapshotAt: never });
-  }
-
-  #silenceMs({ id }: Member): number {
-    const { now } = this.#context.time;
-    return now - (this.#progress.get(id)?.heardAt ?? now);
-  }
-
-  #versionOf({ id }: Member): number {
-    return this.#progress.get(id)?.version ?? this.#office.document.position.version;
-  }
-
   #isResponsive(member: Member): boolean {
-    return this.#silenceMs(member) <= LATE_MS && !this.#census.isProbablyDead(member.id);
-  }
-
-  #acknowledge(from: string, progress: Progress, version: number): void {
-    if (progress.version < 0 && version >= 0) this.review();
-    progress.version = Math.max(progress.version, version);
-    if (version < 0) this.#sendSnapshot(from);
-  }
-
-  #sendSnapshot(to: string): void {
-    const { now } = this.#context.time;
-    const progress = this.#progress.get(to);
-    if (progress === undefined || now - progress.snapshotAt < SNAPSHOT_INTERVAL_MS) return;
-    progress.snapshotAt = now;
-    this.#office.send([to], { type: 'snapshot', snapshot: snapshotOf(this.#office.document) });
+    return this.#followers.silenceMs(member) <= LATE_MS && !this.#census.isProbablyDead(member.id);
   }
 
   #apply(id: string, { life, address, past }: MessageOf<'join'>): void {
@@ -219,12 +157,16 @@ export class Leader {
   #commit(): boolean {
     const { version } = this.#office.document.position;
     if (this.#settled === version) return true;
-    if (isQuorum(this.#members, (voter) => this.#versionOf(voter) === version)) {
+    if (isQuorum(this.#members, (voter) => this.#followers.versionOf(voter) === version)) {
       this.#committed = version;
     }
-    const held = this.#members.map((member) => this.#versionOf(member)).sort((a, b) => b - a);
+    if (this.#committed === this.#settled) return false;
+    const held = this.#members
+      .map((member) => this.#followers.versionOf(member))
+      .sort((a, b) => b - a);
     const heldByMinimum = held[minimumOf(this.#context) - 1] ?? -1;
     this.#settled = Math.max(this.#settled, Math.min(this.#committed, heldByMinimum));
+    if (this.#settled === this.#awaited) this.#followers.catchUp(this.#settled);
     return this.#committed === version;
   }
 
@@ -233,12 +175,12 @@ export class Leader {
     const { time, options } = this.#context;
     if (time.now < this.#pausedUntil) return true;
     if (!this.#leavers.has(options.id)) return false;
-    const successor = this.#others.find(
+    const successor = this.#members.find(
       (member) =>
         member.voter &&
         !this.#leavers.has(member.id) &&
         this.#isResponsive(member) &&
-        this.#versionOf(member) === this.#committed,
+        this.#followers.versionOf(member) === this.#committed,
     );
     if (successor === undefined) return false;
     this.#office.send([successor.id], { type: 'handover' });
@@ -277,14 +219,7 @@ export class Leader {
     if (roll === before && runs.length === 0 && !hasPruned) return false;
 
     this.#publish({ runs, pruned, floor, ...(roll !== before && { roll }) });
-    for (const { id } of before.members) {
-      if (!roll.members.some((member) => member.id === id)) this.#progress.delete(id);
-    }
-    for (const { seat } of admitted) {
-      this.#applicants.delete(seat.id);
-      this.#track(seat.id);
-      this.#sendSnapshot(seat.id);
-    }
+    for (const { seat } of admitted) this.#applicants.delete(seat.id);
     return true;
   }
 
@@ -295,13 +230,13 @@ export class Leader {
     const next = nextRoll(this.#context, this.#census, roll, {
       applicants: [...this.#applicants.values()],
       isResponsive: (member) => this.#isResponsive(member),
-      isInSync: (member) => this.#versionOf(member) >= 0,
+      isInSync: (member) => this.#followers.versionOf(member) >= 0,
       isUnwanted: (member) =>
         member.id !== options.id &&
         (this.#leavers.has(member.id) ||
           this.#applicants.has(member.id) ||
           this.#census.isProbablyDead(member.id) ||
-          this.#silenceMs(member) > UNSEAT_MS),
+          this.#followers.silenceMs(member) > UNSEAT_MS),
       isGathering: time.now - this.#since < GATHER_MS,
     });
     this.#needsReview = next !== roll && JSON.stringify(next) !== JSON.stringify(roll);
@@ -341,31 +276,12 @@ export class Leader {
 
   #publish(change: Change): void {
     const { document, term, onChange } = this.#office;
-    const base = document.position;
-    document.position = { term, version: base.version + 1 };
+    document.position = { term, version: document.position.version + 1 };
     document.roll = change.roll ?? document.roll;
     if (change.roll !== undefined || !change.runs.every(isComplete)) {
       this.#awaited = document.position.version;
     }
     onChange(change);
-    this.#append(base, change);
-  }
-
-  #append(base: Position, change?: Change): void {
-    const { isConfirmed } = this;
-    this.#announced = this.#settled;
-    const others = this.#others;
-    const late = others.filter((member) => !isConfirmed || this.#silenceMs(member) > LATE_MS);
-    this.#office.send(
-      others.map(({ id }) => id),
-      {
-        type: 'append',
-        base,
-        version: this.#office.document.position.version,
-        settled: this.#settled,
-        late: late.map(({ id }) => id),
-        ...(change && { change }),
-      },
-    );
+    this.#followers.publish(change, this.#settled);
   }
 }

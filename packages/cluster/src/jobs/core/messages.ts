@@ -27,12 +27,14 @@ export type GroupBody =
       readonly settled: number;
       /** Members whose leases this message does not renew. */
       readonly late: readonly string[];
+      /** It is not acknowledged. */
+      readonly isOneWay?: boolean;
     }
   /** Runs up to this version may start. Unlike a heartbeat, it is not acknowledged. */
   | { readonly type: 'settled'; readonly version: number }
   | { readonly type: 'snapshot'; readonly snapshot: Snapshot }
-  /** The version that the sender holds in this term, or -1. */
-  | { readonly type: 'ack'; readonly version: number }
+  /** The version that the sender holds in this term, or -1. One that `canRest` waits longer for heartbeats. */
+  | { readonly type: 'ack'; readonly version: number; readonly canRest?: boolean }
   /** Asks for a vote. A trial is Raft's pre-vote, and binds nobody. */
   | { readonly type: 'poll'; readonly isTrial: boolean; readonly position: Position }
   | { readonly type: 'vote'; readonly isTrial: boolean }
@@ -126,10 +128,11 @@ const CHECKS: Readonly<Record<Message['type'], Check>> = {
     change: optional(shape({ ...table, roll: optional(roll) })),
     settled: integer,
     late: list(text),
+    isOneWay: optional(flag),
   }),
   settled: shape({ ...header, version: integer }),
   snapshot: shape({ ...header, snapshot }),
-  ack: shape({ ...header, version: integer }),
+  ack: shape({ ...header, version: integer, canRest: optional(flag) }),
   poll: shape({ ...header, isTrial: flag, position: shape(position) }),
   vote: shape({ ...header, isTrial: flag }),
   handover: shape(header),

@@ -1,5 +1,5 @@
 import type { Census } from './census.ts';
-import type { Context } from './context.ts';
+import { type Context, TICK_MS } from './context.ts';
 import {
   type Change,
   compare,
@@ -18,7 +18,9 @@ import { RunTable } from './run-table.ts';
 
 /** A follower gives up on a leader that is silent for this long. */
 const LEADER_TIMEOUT_MS = 1200;
-/** It then waits a random time up to this before each campaign, so that voters rarely campaign together. */
+/** The same for a member without a vote, which gets fewer heartbeats. */
+const RESTING_TIMEOUT_MS = 4000;
+/** A voter then waits a random time up to this before each campaign, so that voters rarely campaign together. */
 const CAMPAIGN_SPREAD_MS = 300;
 const CAMPAIGN_MS = 300;
 const JOIN_INTERVAL_MS = 1000;
@@ -112,6 +114,12 @@ export class Replica {
     return this.#campaignAt;
   }
 
+  /** Until then {@link tick} has nothing to do. */
+  get restsUntil(): number {
+    const isFollowing = this.#leaderId !== undefined && this.#leader === undefined;
+    return isFollowing ? this.#leaderHeardAt + this.#timeoutMs - TICK_MS : 0;
+  }
+
   /** This process's entry in the document of its group. */
   get seat(): Member | undefined {
     const roll = this.#own?.roll;
@@ -193,7 +201,7 @@ export class Replica {
       this.#leaderHeardAt = now;
       if (this.#leader.isConfirmed) this.#listener.onRenew();
       this.#leader.tick();
-    } else if (this.#leaderId !== undefined && now - this.#leaderHeardAt > LEADER_TIMEOUT_MS) {
+    } else if (this.#leaderId !== undefined && now - this.#leaderHeardAt > this.#timeoutMs) {
       this.#loseLeader();
     }
   }
@@ -204,17 +212,25 @@ export class Replica {
     if (this.settled >= 0 && this.seat !== undefined) this.#isAdopted = true;
   }
 
-  send(to: readonly string[], body: GroupBody): void {
+  send(to: readonly string[], body: GroupBody, isRoutine = false): void {
     const { options, emit } = this.#context;
     const message = { group: this.#group, term: this.#term, life: this.#life, ...body };
     const others = to.filter((id) => id !== options.id);
-    if (others.length > 0) emit({ type: 'send', to: others, message });
+    if (others.length > 0) emit({ type: 'send', to: others, message, isRoutine });
     if (others.length < to.length) this.receive(options.id, message);
   }
 
   /** The document, if it belongs to the current group. */
   get #own(): Document | undefined {
     return this.#document?.group === this.#group ? this.#document : undefined;
+  }
+
+  get #canRest(): boolean {
+    return this.seat?.voter === false;
+  }
+
+  get #timeoutMs(): number {
+    return this.#canRest ? RESTING_TIMEOUT_MS : LEADER_TIMEOUT_MS;
   }
 
   #enter(group: string): void {
@@ -262,7 +278,8 @@ export class Replica {
     });
   }
 
-  #append(from: string, { base, version, change, settled, late }: MessageOf<'append'>): void {
+  #append(from: string, message: MessageOf<'append'>): void {
+    const { base, version, change, settled, late, isOneWay = false } = message;
     const document = this.#own;
     if (document === undefined || compare(document.position, base) !== 0) {
       this.send([from], { type: 'ack', version: -1 });
@@ -276,8 +293,10 @@ export class Replica {
       this.#listener.onChange(change);
     }
     this.#settled = settled;
-    if (!late.includes(this.#context.options.id)) this.#listener.onRenew();
-    this.send([from], { type: 'ack', version });
+    const isHeard = !late.includes(this.#context.options.id);
+    if (isHeard) this.#listener.onRenew();
+    const ack = { type: 'ack', version, ...(this.#canRest && { canRest: true }) } as const;
+    if (!isOneWay) this.send([from], ack, isHeard);
     if (this.seat === undefined) this.#askForSeat(from);
   }
 
@@ -343,7 +362,7 @@ export class Replica {
     this.#leader = new Leader(this.#context, this.#census, {
       document,
       term: this.#term,
-      send: (to, body) => this.send(to, body),
+      send: (to, body, isRoutine) => this.send(to, body, isRoutine),
       onChange: this.#listener.onChange,
     });
     this.#leader.beacon(this.#census.peers.map(({ id }) => id));

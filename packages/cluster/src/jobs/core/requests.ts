@@ -28,6 +28,10 @@ export class Requests {
     this.#emit = emit;
   }
 
+  get isEmpty(): boolean {
+    return this.claims.size + this.reports.size + this.held.size === 0;
+  }
+
   /** Queues the outcome of a run that this process holds. */
   report(id: RunId, outcome: Outcome): Report | undefined {
     const key = keyOf(id);

@@ -12,7 +12,7 @@ import {
 import { CLOCK_SKEW_MS } from './run.ts';
 
 /** More voters would make commits slower, not safer. Other members still run jobs. */
-const MAX_VOTERS = 7;
+export const MAX_VOTERS = 7;
 /** Without the option `voters`, `atMostOnce` jobs first need a majority of this many processes. */
 export const DEFAULT_VOTERS = 3;
 

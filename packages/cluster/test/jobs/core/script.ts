@@ -1,10 +1,10 @@
 import { seededRandom } from '@ml/runtime';
-import type { Survey } from '../../src/jobs/core/census.ts';
-import type { CoreOptions, Effect } from '../../src/jobs/core/context.ts';
-import { type Input, JobsCore } from '../../src/jobs/core/core.ts';
-import type { Member, Roll, Snapshot } from '../../src/jobs/core/document.ts';
-import type { GroupBody, Message, MessageOf } from '../../src/jobs/core/messages.ts';
-import type { Claim, Run } from '../../src/jobs/core/run.ts';
+import type { Survey } from '../../../src/jobs/core/census.ts';
+import type { CoreOptions, Effect } from '../../../src/jobs/core/context.ts';
+import { type Input, JobsCore } from '../../../src/jobs/core/core.ts';
+import type { Member, Roll, Snapshot } from '../../../src/jobs/core/document.ts';
+import type { GroupBody, Message, MessageOf } from '../../../src/jobs/core/messages.ts';
+import type { Claim, Run } from '../../../src/jobs/core/run.ts';
 
 export const EPOCH = 1_700_000_000_000;
 const GROUP = 'g';
@@ -58,6 +58,8 @@ export class Script {
   group: string = GROUP;
   /** Those that acknowledge whatever `a` appends. */
   followers = '';
+  /** Those among them that say that they can rest. */
+  resting = '';
   /** Those that keep saying that they have no leader. */
   seekers = '';
   /** Whether they have never been in a group. */
@@ -121,9 +123,10 @@ export class Script {
     return this.#effects.some((effect) => effect.type === type);
   }
 
-  sent<Type extends Message['type']>(type: Type): readonly MessageOf<Type>[] {
+  /** What was sent to one process, or to any. */
+  sent<Type extends Message['type']>(type: Type, to?: string): readonly MessageOf<Type>[] {
     const messages = this.#effects.flatMap((effect) =>
-      effect.type === 'send' ? effect.message : [],
+      effect.type === 'send' && (to === undefined || effect.to.includes(to)) ? effect.message : [],
     );
     return messages.filter((message): message is MessageOf<Type> => message.type === type);
   }
@@ -192,9 +195,13 @@ export class Script {
       if (effect.type !== 'send') continue;
       const { to, message } = effect;
       if (message.type === 'beacon') [this.group, this.term] = [message.group, message.term];
-      if (message.type !== 'append') continue;
+      if (message.type !== 'append' || message.isOneWay) continue;
       for (const from of to.filter((id) => this.followers.includes(id))) {
-        this.hear(from, { type: 'ack', version: message.version });
+        this.hear(from, {
+          type: 'ack',
+          version: message.version,
+          canRest: this.resting.includes(from),
+        });
       }
     }
   }

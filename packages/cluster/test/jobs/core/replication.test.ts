@@ -1,10 +1,10 @@
-// One test for each safety rule of the core. mutate.ts switches the rules off, one at a time, to show that.
+// The rules for elections, replication and grants.
 import { describe, expect, test } from 'vitest';
-import { TICK_MS } from '../../src/jobs/core/context.ts';
-import type { GroupBody } from '../../src/jobs/core/messages.ts';
-import { isMessage } from '../../src/jobs/core/messages.ts';
-import { RunTable } from '../../src/jobs/core/run-table.ts';
-import { addressOf, claim, EPOCH, run, Script, seat, snapshot } from './script.ts';
+import { TICK_MS } from '../../../src/jobs/core/context.ts';
+import type { GroupBody } from '../../../src/jobs/core/messages.ts';
+import { isMessage } from '../../../src/jobs/core/messages.ts';
+import { RunTable } from '../../../src/jobs/core/run-table.ts';
+import { claim, EPOCH, run, Script, seat, snapshot } from './script.ts';
 
 const AT_5 = { term: 1, version: 5 };
 const poll = (isTrial: boolean, position = AT_5): GroupBody => ({
@@ -18,9 +18,6 @@ const grant = (settled: number, base = AT_5): GroupBody => {
 };
 const heartbeat = (version: number, late: string[] = []): GroupBody => {
   return { type: 'append', base: { term: 1, version }, version, settled: version, late };
-};
-const join = (id: string, past?: ReturnType<typeof snapshot>): GroupBody => {
-  return { type: 'join', address: addressOf(id), ...(past && { past }) };
 };
 const votersOf = ({ members }: { members: readonly { id: string; voter: boolean }[] }): string =>
   members.flatMap(({ id, voter }) => (voter ? id : [])).join('');
@@ -294,207 +291,6 @@ describe('a leader', () => {
     a.hear('c', { type: 'ack', version: 7 });
     expect(a.granted).toHaveLength(1);
   });
-});
-
-describe('after a lost majority', () => {
-  /** `a` is cut off from `b` and `c`. */
-  function survivor(listed: string, options = {}, runs = [run({ job: 'old' })]): Script {
-    const a = Script.following(snapshot('abc', {}, runs), options);
-    a.see('');
-    a.survey(listed);
-    return a;
-  }
-
-  test('no group is founded while the missing are as many as the present', () => {
-    const a = survivor('ab');
-    a.wait(60_000);
-    expect(a.has('founded')).toBe(false);
-  });
-
-  test('a group is founded after 30 s, once discovery has dropped the lost', () => {
-    const a = survivor('a');
-    a.call();
-    a.wait(29_000);
-    expect(a.has('founded')).toBe(false);
-    a.wait(2000);
-    expect(a.granted).toHaveLength(1);
-  });
-
-  test('a member that the old leader never saw in DNS is dropped with its DNS record', () => {
-    const members = [seat('a'), { ...seat('b'), listed: false }];
-    const a = Script.following(snapshot('', { members }));
-    a.see('');
-    a.survey('a');
-    a.wait(31_000);
-    expect(a.core.obstacle(false)).toBeUndefined();
-  });
-
-  test('a peer that was lost before it joined is dropped with its DNS record', () => {
-    const a = new Script('b');
-    a.isColdStart = true;
-    a.seekers = 'b';
-    a.wait(3000);
-    a.seekers = '';
-    a.see('');
-    a.wait(3000);
-    expect([a.has('founded'), a.core.isSettled]).toEqual([true, false]);
-    a.survey('a');
-    expect(a.core.isSettled).toBe(true);
-  });
-
-  test('an address and the process that was there count as one of the missing', () => {
-    const a = new Script('b');
-    a.survey('abc');
-    a.isColdStart = true;
-    a.seekers = 'b';
-    a.wait(31_000);
-    a.followers = 'b';
-    a.hear('b', join('b', snapshot('bc')));
-    a.wait(300);
-    expect(a.core.isSettled).toBe(true);
-  });
-
-  test('with `voters`, too few processes found no group', () => {
-    const a = survivor('a', { voters: 3 });
-    a.wait(60_000);
-    expect(a.has('founded')).toBe(false);
-  });
-
-  test('a new group starts nothing until its members outnumber the missing', () => {
-    const a = survivor('abc');
-    a.see('b');
-    a.seekers = 'b';
-    a.call();
-    a.wait(40_000);
-    expect([a.has('founded'), a.has('granted')]).toEqual([true, false]);
-    a.followers = 'b';
-    a.hear('b', join('b'));
-    a.wait(300);
-    expect(a.granted).toHaveLength(1);
-  });
-
-  test('a run that a joining survivor knows of does not start again', () => {
-    const a = survivor('ab');
-    a.see('b');
-    a.seekers = 'b';
-    a.followers = 'b';
-    a.call();
-    a.wait(31_000);
-    a.hear('b', join('b', snapshot('abc', {}, [run({ runner: 'c', state: 'succeeded' })])));
-    a.wait(3000);
-    expect([a.has('recorded'), a.has('granted')]).toEqual([true, false]);
-  });
-
-  test.each(['silent', 'refused'] as const)('%s addresses prove nothing for atMostOnce', (type) => {
-    const a = survivor('a');
-    a.survey('a', { b: { type }, c: { type } });
-    a.wait(40_000);
-    a.call({ at: a.unixMs, atMostOnce: true });
-    a.wait(2000);
-    expect(a.core.history('backup')).toEqual([]);
-    expect(a.core.obstacle(true)).toMatchObject({ type: 'unproven', absent: ['b', 'c'] });
-  });
-
-  test('with proof of death, atMostOnce runs start again, except those already due', () => {
-    const a = survivor('a');
-    a.survey('a', { b: { type: 'vacant' }, c: { type: 'member', id: 'x' } });
-    a.wait(3600);
-    a.call({ at: a.unixMs - 1000, atMostOnce: true });
-    expect([a.has('refused'), a.core.history('backup')]).toEqual([true, []]);
-    a.wait(2000);
-    a.call({ at: a.unixMs, atMostOnce: true });
-    expect(a.granted).toHaveLength(1);
-  });
-
-  test('an atMostOnce grant that the old group never committed does not start', () => {
-    const a = survivor('a', {}, [run({ atMostOnce: true })]);
-    a.call({ atMostOnce: true });
-    a.wait(40_000);
-    expect([a.has('founded'), a.has('granted')]).toEqual([true, false]);
-  });
-
-  test('the companions of a returning process are unproven too', () => {
-    const a = survivor('a');
-    a.wait(31_000);
-    a.see('b');
-    a.wait(300);
-    a.followers = 'b';
-    a.hear('b', join('b', snapshot('bx')));
-    a.step({ type: 'forget', name: 'c' });
-    a.wait(1000);
-    expect(a.core.obstacle(true)).toMatchObject({ absent: ['x'] });
-  });
-
-  test('a process that has since been in another group is unproven again', () => {
-    const a = survivor('a');
-    a.wait(31_000);
-    a.see('bc');
-    a.wait(300);
-    a.followers = 'bc';
-    a.hear('b', join('b'));
-    a.hear('c', join('c', snapshot('', { members: [seat('c'), { ...seat('b'), life: 2 }] })));
-    a.wait(1000);
-    expect(a.core.obstacle(true)).toMatchObject({ present: 3, absent: ['b'] });
-  });
-
-  test('a forgotten process that turns out to be alive gets a seat', () => {
-    const a = survivor('a');
-    a.step({ type: 'forget', name: 'b' });
-    a.wait(31_000);
-    a.see('bc');
-    a.wait(300);
-    a.hear('b', join('b'));
-    expect(a.core.known.members).toMatchObject([{ id: 'a' }, { id: 'b' }]);
-  });
-
-  test('a peer that vanishes in a cold start stays unproven, though DNS has dropped it', () => {
-    const a = new Script('c', { voters: 1 });
-    a.see('');
-    a.survey('a');
-    a.wait(5000);
-    expect(a.core.obstacle(false)).toBeUndefined();
-    expect(a.core.obstacle(true)).toMatchObject({ type: 'unproven', absent: ['c'] });
-  });
-
-  test('a listed address that nobody accounts for keeps a group unproven', () => {
-    const a = survivor('a');
-    a.wait(31_000);
-    a.survey('ax');
-    for (const name of 'bc') a.step({ type: 'forget', name });
-    a.wait(1000);
-    expect(a.core.obstacle(true)).toMatchObject({ absent: [addressOf('x')] });
-  });
-
-  test('processes with only atMostOnce jobs keep their group, which may come back', () => {
-    const a = survivor('a', { needsProof: true });
-    a.wait(60_000);
-    expect(a.has('founded')).toBe(false);
-  });
-
-  test('a proven group is not given up for an unproven one', () => {
-    const a = Script.following(snapshot('abc'));
-    a.wait(5000);
-    a.group = '0';
-    a.hear('x', { type: 'beacon', stage: 'running', parent: '' });
-    expect(a.sent('join')).toEqual([]);
-  });
-});
-
-test('a process that starts alone runs default jobs, but no atMostOnce job', () => {
-  const a = new Script('');
-  a.wait(20_000);
-  a.call({ at: a.unixMs });
-  a.call({ at: a.unixMs, job: 'invoice', atMostOnce: true });
-  expect(a.granted).toMatchObject([{ job: 'backup' }]);
-});
-
-test('a process that a virtual IP leads back to itself waits to be found', () => {
-  const a = new Script('');
-  a.survey('v', { v: { type: 'member', id: 'a' } });
-  a.wait(14_000);
-  expect(a.has('founded')).toBe(false);
-  a.wait(2000);
-  expect(a.has('founded')).toBe(true);
 });
 
 test('the table stays bounded, and never admits a pruned run again', () => {
