@@ -1,10 +1,12 @@
 import { randomBytes } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { io } from 'socket.io-client';
 import { beforeAll, expect, test } from 'vitest';
 
+import { commandsOf } from '../tools/code-blocks.ts';
+import { serverMain } from './harness/build.ts';
 import { Cleanup } from './harness/cleanup.ts';
 import { CoreDns, ZONE } from './harness/coredns.ts';
 import { eventually } from './harness/eventually.ts';
@@ -127,25 +129,32 @@ test('on three hosts, deploys, scaling and a secret rotation lose nothing', LIMI
     expect(metrics.join('')).toContain(`# TYPE ${name} `);
 });
 
-test('a reload under PM2 loses nothing', LIMIT, async () => {
+test("with the commands of the example's README, a PM2 reload loses nothing", LIMIT, async () => {
+  await serverMain();
   await using cleanup = new Cleanup();
   const namespace = cleanup.use(await Namespace.create());
   const home = scratchFolder();
-  const env = { ...ENV, CLUSTER_SECRET: OLD, PM2_HOME: home, PM2_DISABLE_VERSION_CHECK: 'true' };
-  const command = [process.execPath, createRequire(import.meta.url).resolve('pm2/bin/pm2')];
-  const pm2 = (...args: string[]) =>
-    runCommand([...namespace.execPrefix, ...command, ...args], EXAMPLE, env);
+  const env = { ...ENV, PM2_HOME: home, PM2_DISABLE_VERSION_CHECK: 'true' };
+  // npx would download it.
+  const pm2 = createRequire(import.meta.url).resolve('pm2/bin/pm2');
+  const run = (commands: readonly string[], cwd = EXAMPLE) => {
+    const script = commands.join('\n').replaceAll('npx pm2', `node '${pm2}'`);
+    return runCommand([...namespace.execPrefix, 'sh', '-ec', script], cwd, env);
+  };
+  const commands = commandsOf(readFileSync(join(EXAMPLE, 'README.md'), 'utf8'));
+  const reload = commands.indexOf('npx pm2 reload shop');
   const log = () =>
     readdirSync(join(home, 'logs'))
       .map((file) => readFileSync(join(home, 'logs', file), 'utf8'))
       .join('\n');
   const url = `http://${namespace.address}:3000`;
 
-  cleanup.defer(() => pm2('kill'));
-  await pm2('start', 'deploy/pm2.config.cjs');
+  cleanup.defer(async () => rmSync(join(EXAMPLE, 'jar'), { force: true }));
+  cleanup.defer(() => run(['npx pm2 kill']));
+  expect(await run(commands.slice(0, reload), REPOSITORY_DIR)).toMatch(/"visits":1\b/);
   await moreRuns(log, 1);
   const traffic = cleanup.use(new Traffic(() => [url]));
-  await pm2('reload', 'shop');
+  expect(await run(commands.slice(reload))).toMatch(/"visits":2\b/);
   await expectBroadcast([url, url, url]);
   await moreRuns(log, 3);
   await traffic[Symbol.asyncDispose]();

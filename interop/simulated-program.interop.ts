@@ -102,10 +102,13 @@ test('the guide finds its bug as it says, and its fix holds', async () => {
   };
 
   let ran = 0;
+  let output = '';
   for (const { language, code: text } of codeBlocks(guide)) {
     if (language === 'js') writeFileSync(join(cwd, /^\/\/ (\S+)/.exec(text)?.[1] ?? ''), text);
+    if (text.startsWith('node ')) {
+      ({ output } = await node('--test-reporter=tap', ...text.trim().split(' ').slice(1)));
+    }
     if (language === 'text') {
-      const { output } = await node('--test', '--test-reporter=tap', 'billing.test.mjs');
       expect(output).toMatch(/# pass 1\n# fail 1/);
       // Which seed fails first can change with the protocol.
       const story =

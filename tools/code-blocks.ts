@@ -19,6 +19,26 @@ export function codeBlocks(markdown: string): readonly CodeBlock[] {
   });
 }
 
+/** The lines of a shell block, without comments. */
+export function linesOf({ code }: CodeBlock): readonly string[] {
+  return code
+    .replace(/ +# .*/g, '')
+    .split('\n')
+    .filter(Boolean);
+}
+
+/** The lines of all shell blocks of a page. */
+export function commandsOf(markdown: string): readonly string[] {
+  return codeBlocks(markdown)
+    .filter(({ language }) => language === 'sh')
+    .flatMap(linesOf);
+}
+
+/** The packages that a command installs from the registry. `try-packages.ts` installs them too. */
+export function installedBy(command: string): readonly string[] {
+  return /^npm install (\w[\w. -]*)$/.exec(command)?.[1]?.split(' ') ?? [];
+}
+
 /** Whether `try-packages.ts` runs this block of `page`, a path from the repository's root. */
 export function isTriedAsPublished(page: string, { language, code }: CodeBlock): boolean {
   if (!['js', 'ts', 'sh'].includes(language) || code.startsWith('npm install')) return false;

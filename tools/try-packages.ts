@@ -15,7 +15,7 @@ import { basename, join } from 'node:path';
 import { argv, execPath, exit, kill } from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { codeBlocks, isTriedAsPublished } from './code-blocks.ts';
+import { codeBlocks, commandsOf, installedBy, isTriedAsPublished } from './code-blocks.ts';
 
 const run = promisify(execFile);
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -83,12 +83,6 @@ function examplesOf({ name, path, text }: Readme): readonly Example[] {
   return codeBlocks(text)
     .filter((block) => isTriedAsPublished(path, block))
     .map(({ language, code, line }) => ({ name: `${name}-${line}`, language, code }));
-}
-
-/** What `npm install` lines name, without the packages of this repository. */
-function othersIn({ text }: Readme): readonly string[] {
-  const lines = [...text.matchAll(/^npm install (.*)$/gm)];
-  return lines.flatMap(([, names = '']) => names.split(' ')).filter((one) => !/^@ml\//.test(one));
 }
 
 /** Installs all tarballs in `folder`, with others that they work with. */
@@ -167,7 +161,8 @@ const folder = await mkdtemp(join(tmpdir(), 'packages-'));
 try {
   const texts = await readmes();
   const manual = argv.length === 2 ? await guides() : [];
-  await install(folder, [...texts.flatMap(othersIn), ...LIBRARIES]);
+  const commands = [...texts, ...manual].flatMap(({ text }) => commandsOf(text));
+  await install(folder, [...commands.flatMap(installedBy), ...LIBRARIES]);
   for (const example of [...texts, ...manual].flatMap(examplesOf)) {
     const work = (example.language === 'sh' ? runCommands : runProgram)(folder, example);
     await attempt(example.name, work);

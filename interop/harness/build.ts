@@ -38,10 +38,10 @@ export function goBinary(program: GoProgram): Promise<string> {
 }
 
 /**
- * Brings the build of the server and of what it depends on up to date, once a process and never twice at the same
+ * Brings the build of the server, the simulator and the packages up to date, once a process and never twice at the same
  * time on a machine. Nothing is compiled while sources are as they were at the last build.
  *
- * @returns the path of its main program.
+ * @returns the path of the server's main program.
  * @throws {HarnessError} when the build fails, with what the compiler said.
  */
 export function serverMain(): Promise<string> {
@@ -77,6 +77,7 @@ async function buildServer(): Promise<string> {
     'build',
     'stamp',
     '--filter=@ml/server...',
+    '--filter=@ml/sim',
     '--output-logs=errors-only',
   ];
   try {

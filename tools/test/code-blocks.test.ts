@@ -1,11 +1,17 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { readCommand } from '../../apps/server/src/cli/command.ts';
 import { COMMANDS } from '../../apps/sim/src/cli/commands.ts';
 import { Flags } from '../../apps/sim/src/cli/flags.ts';
-import { type CodeBlock, codeBlocks, isTriedAsPublished } from '../code-blocks.ts';
+import {
+  type CodeBlock,
+  codeBlocks,
+  installedBy,
+  isTriedAsPublished,
+  linesOf,
+} from '../code-blocks.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const read = (path: string) => readFileSync(join(root, path), 'utf8');
@@ -22,13 +28,20 @@ const PAGES = [
 ].filter((path) => path.endsWith('.md') && exists(path));
 
 /** Pages of which a test runs every block in the given languages. */
-const RUN_BY_A_TEST: readonly (readonly [page: RegExp, languages: string])[] = [
-  // interop/operate.interop.ts
-  [/^docs\/guides\/operate\.md$/, 'sh'],
-  // interop/simulated-program.interop.ts
-  [/^docs\/guides\/test-your-program\.md$/, 'js text'],
-  // apps/sim/test/scenario/guide.simulation.ts
-  [/^docs\/guides\/write-a-scenario\.md$/, 'yaml'],
+const RUN_BY_A_TEST: readonly (readonly [page: RegExp, languages: string, test: string])[] = [
+  // Its `npm install` lines have placeholders: interop/install runs them with real paths.
+  [/^README\.md$/, 'sh', 'interop/commands.interop.ts'],
+  [/^docs\/guides\/(console|operate|write-a-scenario)\.md$/, 'sh', 'interop/commands.interop.ts'],
+  [/^docs\/guides\/test-your-program\.md$/, 'js sh text', 'interop/simulated-program.interop.ts'],
+  [/^docs\/guides\/write-a-scenario\.md$/, 'yaml', 'apps/sim/test/scenario/guide.simulation.ts'],
+  [/^examples\/service\//, 'sh', 'interop/production.interop.ts'],
+  [/^examples\/(?!service)[^/]+\/README\.md$/, 'sh', 'interop/commands.interop.ts'],
+];
+
+/** Commands that CI cannot run, with the words in which their page admits that. */
+const NOT_RUN: readonly (readonly [command: RegExp, admission: string])[] = [
+  [/^kubectl /, 'It runs neither Kubernetes nor the products.'],
+  [/^ml-sim advise /, 'does not run this command'],
 ];
 
 /** Programs that a test runs, and of which the manual may show excerpts. */
@@ -37,9 +50,6 @@ const PROGRAMS = [
   'examples/chat/src/main.ts',
   'apps/sim/test/scenario/programs/backup.mjs',
 ].map(read);
-
-/** Commands of other tools. What they need, such as a Kubernetes cluster, is not there in CI. */
-const FOREIGN = /^(cd|corepack|curl|export|kubectl|node|(npm|pnpm) install|npx (pm2|vitest))\b/;
 
 function isExcerpt(code: string, program: string): boolean {
   const lines = (text: string) => text.split('\n').map((line) => line.trim());
@@ -53,31 +63,14 @@ function isExcerpt(code: string, program: string): boolean {
     });
 }
 
-/** Checks a command that is too slow to run, or that needs a cluster: its script, files and flags must exist. */
-function checkCommand(page: string, command: string): void {
-  const folder = /^examples\/[^/]+\//.test(page) ? dirname(page) : '.';
-  for (const [path] of command.matchAll(/\b(deploy|interop)\/\S+/g)) {
-    if (!exists(`${folder}/${path}`)) throw new TypeError(`there is no file ${path}`);
+/** The files and flags of a command that is not run must at least exist. */
+function checkArguments(command: string): void {
+  for (const [path] of command.matchAll(/\bdeploy\/\S+/g)) {
+    if (!exists(path)) throw new TypeError(`there is no file ${path}`);
   }
-  if (folder !== '.' && command.includes('npm start')) {
-    checkExampleCommand(folder, command);
-    return;
-  }
-  const [tool, ...args] = command.replace(/^(npx (?=ml-)|kubectl .* -- )/, '').split(/ +/);
+  const [tool, ...args] = command.replace(/^kubectl .* -- /, '').split(/ +/);
   if (tool === 'ml-server') readCommand(args, {});
-  else if (tool === 'ml-sim') checkSimCommand(args);
-  else if (FOREIGN.test(command)) return;
-  else if (tool === 'npm' || tool === 'pnpm') checkScript(folder, args);
-  else throw new TypeError(`nothing checks the command ${tool}`);
-}
-
-/** An example's variables and flags must be those that its program reads. */
-function checkExampleCommand(folder: string, command: string): void {
-  checkScript(folder, ['start']);
-  const main = read(`${folder}/src/main.ts`);
-  for (const [, variable, flag] of command.matchAll(/\b([A-Z_]+)=|--(\w+)/g)) {
-    expect(main).toContain(variable === undefined ? `${flag}: { type` : `${variable} = `);
-  }
+  if (tool === 'ml-sim') checkSimCommand(args);
 }
 
 function checkSimCommand([name = '', ...args]: readonly string[]): void {
@@ -86,30 +79,38 @@ function checkSimCommand([name = '', ...args]: readonly string[]): void {
   new Flags(name, args, command.flags);
 }
 
-function checkScript(folder: string, args: readonly string[]): void {
-  const manifestOf = (path: string) => JSON.parse(read(`${path}/package.json`));
-  const isFiltered = args[0] === '--filter';
-  const { scripts, devDependencies } = isFiltered
-    ? WORKSPACES.map(manifestOf).find(({ name }) => name === args[1])
-    : manifestOf(folder);
-  const [first = '', second = ''] = args.slice(isFiltered ? 2 : 0);
-  const found =
-    first === 'exec' ? devDependencies[second] : scripts[first === 'run' ? second : first];
-  if (found === undefined) throw new TypeError(`there is no script for: ${args.join(' ')}`);
+const SCRIPTS: Readonly<Record<string, string>> = JSON.parse(read('package.json')).scripts;
+const scriptOf = (command: string) => /^p?npm (?:run )?([\w:]+)/.exec(command)?.[1] ?? '';
+const partsOf = (command: string) => SCRIPTS[scriptOf(command)]?.split(' && ') ?? [];
+const CI_STEPS = read('.ci/run').match(/(?<=^ *step .* )p?npm .*/gm) ?? [];
+const CI_SCRIPTS = [...CI_STEPS, ...CI_STEPS.flatMap(partsOf)].map(scriptOf).filter(Boolean);
+
+/** Whether `.ci/run` runs this script of the root, or each script that it consists of. */
+function isCiScript(command: string): boolean {
+  const parts = partsOf(command);
+  return CI_SCRIPTS.includes(scriptOf(command)) || (parts.length > 0 && parts.every(isCiScript));
 }
 
-/** @throws when nothing runs or checks the block */
+/** @throws when nothing runs the command, unless its page says so */
+function checkCommand(text: string, command: string): void {
+  if (installedBy(command).length > 0 || isCiScript(command)) return;
+  const [, admission] = NOT_RUN.find(([pattern]) => pattern.test(command)) ?? [];
+  if (admission === undefined) throw new TypeError(`nothing runs: ${command}`);
+  if (!text.includes(admission)) throw new TypeError(`the page must say: ${admission}`);
+  checkArguments(command);
+}
+
+/** @throws when nothing runs the block */
 function check(page: string, block: CodeBlock): void {
   const { language, code } = block;
   if (isTriedAsPublished(page, block)) return;
-  const isRun = ([pages, languages]: (typeof RUN_BY_A_TEST)[number]) =>
-    pages.test(page) && languages.split(' ').includes(language);
+  const isRun = ([pages, languages, test]: (typeof RUN_BY_A_TEST)[number]) =>
+    pages.test(page) && languages.split(' ').includes(language) && exists(test);
   if (RUN_BY_A_TEST.some(isRun)) return;
   // A diagram.
   if (language === '' && page.startsWith('docs/design/')) return;
   if (language === 'sh') {
-    const commands = code.replace(/ +# .*/g, '').split(/\n| && /);
-    for (const command of commands.filter(Boolean)) checkCommand(page, command);
+    for (const command of linesOf(block)) checkCommand(read(page), command);
   } else if (!PROGRAMS.some((program) => isExcerpt(code, program))) {
     throw new TypeError('make it a complete program, or an excerpt of one in interop/manual');
   }
@@ -117,7 +118,7 @@ function check(page: string, block: CodeBlock): void {
 
 const BLOCKS = PAGES.flatMap((page) => codeBlocks(read(page)).map((block) => ({ page, block })));
 
-test('every code block of the manual is run or checked', () => {
+test('every code block of the manual runs in CI, or its page says that it does not', () => {
   const fences = PAGES.flatMap((page) => read(page).match(/^[ >]*(```|~~~)/gm) ?? []);
   expect(BLOCKS).toHaveLength(fences.length / 2);
   for (const { page, block } of BLOCKS) {
@@ -134,11 +135,11 @@ test('every program in interop/manual is run', () => {
 test.for([
   ['js', 'cluster.brew();'],
   ['yaml', 'nodes: 3'],
-  ['sh', 'ml-server -memberlist.brew=1'],
-  ['sh', 'ml-sim run crash --brew'],
-  ['sh', 'pnpm brew'],
+  ['sh', 'ml-server members'],
+  ['sh', 'ml-sim advise --nodes 5'],
+  ['sh', 'pnpm soak'],
   ['sh', 'kubectl apply --filename deploy/brew.yaml'],
-  ['sh', 'brew'],
+  ['sh', 'kubectl exec ml-observer -- ml-server -memberlist.brew=1'],
 ])('a new %s block fails: %s', ([language = '', code = '']) => {
-  expect(() => check('docs/guides/jobs.md', { language, code, line: 1 })).toThrow();
+  expect(() => check('docs/guides/observe.md', { language, code, line: 1 })).toThrow();
 });

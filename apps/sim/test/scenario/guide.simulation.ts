@@ -1,19 +1,20 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { codeBlocks } from '../../../../tools/code-blocks.ts';
 import { readScenario, runScenario } from '../../src/index.ts';
 
 const guide = readFileSync(
   new URL('../../../../docs/guides/write-a-scenario.md', import.meta.url),
   'utf8',
 );
-const [zone = '', backup = ''] = [...guide.matchAll(/^```yaml\n(.*?)^```$/gms)].map(
-  ([, yaml]) => yaml,
-);
+const [zone = '', backup = ''] = codeBlocks(guide)
+  .filter(({ language }) => language === 'yaml')
+  .map(({ code }) => code);
 const SOURCE = fileURLToPath(new URL('programs/scenario.yaml', import.meta.url));
 
+// interop/commands.interop.ts runs the zone outage as it is.
 test.each([
-  ['the zone outage', zone, [], []],
   [
     'the zone outage without replicas',
     zone,

@@ -1,0 +1,138 @@
+/** Runs shell commands as the manual has them. tools/test/code-blocks.test.ts says who runs the other blocks. */
+import { once } from 'node:events';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+
+import { codeBlocks, commandsOf } from '../tools/code-blocks.ts';
+import { BUILD_LIMIT_MS, goBinary, serverMain } from './harness/build.ts';
+import { eventually } from './harness/eventually.ts';
+import { GoPeers } from './harness/go-peer.ts';
+import { BUILD_DIR, REPOSITORY_DIR } from './harness/paths.ts';
+import { Terminals } from './harness/terminals.ts';
+
+const read = (page: string) => readFileSync(join(REPOSITORY_DIR, page), 'utf8');
+const firstBlock = (page: string, language: string) =>
+  codeBlocks(read(page)).find((block) => block.language === language)?.code ?? '';
+const soon = (what: string, terminals: Terminals, check: () => unknown) =>
+  eventually(check, { what, withinMs: 120_000, everyMs: 500, detail: () => terminals.output() });
+
+const SCENARIO_GUIDE = 'docs/guides/write-a-scenario.md';
+// CI runs `npm test` itself, and interop/install the installations.
+const README = commandsOf(read('README.md')).filter((line) => !/^npm (test$|install )/.test(line));
+const [start = '', observe = '', showRing = '', ...simulations] = README;
+const [attach = '', ...unrun] = commandsOf(read('docs/guides/console.md'));
+
+/** What an example prints once its three processes have started, and the answer to its last request. */
+const EXAMPLES: Readonly<Record<string, { started: RegExp; answer?: string }>> = {
+  cache: { started: /^serves /, answer: 'apple costs 5\napple costs 5\napple costs 5' },
+  chat: { started: /^serves / },
+  'leader-per-key': { started: /^worker-\d leads/ },
+  'once-a-night': { started: /^listens at / },
+  'sharded-counter': { started: /^counter-\d counts at/, answer: '{"key":"visits","total":1}' },
+};
+
+/** A project with both programs installed. It is inside this workspace, so that its imports resolve. */
+let project = '';
+
+beforeAll(async () => {
+  await Promise.all([serverMain(), goBinary('peer')]);
+  project = mkdtempSync(join(BUILD_DIR, 'project-'));
+  mkdirSync(join(project, 'node_modules/.bin'), { recursive: true });
+  for (const app of ['server', 'sim']) {
+    const program = join(REPOSITORY_DIR, `apps/${app}/bin/ml-${app}.js`);
+    symlinkSync(program, join(project, `node_modules/.bin/ml-${app}`));
+  }
+  writeFileSync(join(project, 'package.json'), '{}');
+  writeFileSync(join(project, 'backup.mjs'), firstBlock('README.md', 'js'));
+  writeFileSync(join(project, 'zone.yaml'), firstBlock(SCENARIO_GUIDE, 'yaml'));
+}, BUILD_LIMIT_MS);
+afterAll(() => rmSync(project, { recursive: true, force: true }));
+
+test('no command of the console guide and no example is left out', () => {
+  expect(unrun).toEqual([]);
+  const examples = readdirSync(join(REPOSITORY_DIR, 'examples')).filter((name) =>
+    existsSync(join(REPOSITORY_DIR, 'examples', name, 'README.md')),
+  );
+  // production.interop.ts runs the service.
+  expect(new Set(examples)).toEqual(new Set([...Object.keys(EXAMPLES), 'service']));
+});
+
+// The first test mostly waits, so the others run beside it.
+describe.concurrent('as written', { timeout: 400_000 }, () => {
+  test('operate.md leads from an empty folder to a cluster with TLS', async () => {
+    await using terminals = await Terminals.in(project);
+    const script = codeBlocks(read('docs/guides/operate.md')).map(({ code }) => code);
+    const output = await terminals.run(['set -u', ...script].join('\n'));
+    expect(output).toMatch(/^ml-server, version \S+ \(branch: .*, revision: [0-9a-f]{12}\)$/m);
+    expect(output.match(/^node-\d\S* +alive/gm)).toHaveLength(3);
+    expect(output).toContain('3 of 3 instances are healthy');
+    expect(output).toContain('Forgotten here, spreading: node-3');
+  });
+
+  test('the simulations pass, and write their reports', async () => {
+    await using terminals = await Terminals.in(project);
+    for (const command of [...simulations, ...commandsOf(read(SCENARIO_GUIDE))]) {
+      await terminals.run(`nice ${command}`);
+    }
+    const reports = readdirSync(project).filter((file) => file.endsWith('.html'));
+    expect(reports).toEqual(['backup.sim.html', 'zone.html']);
+  });
+
+  test('npm start serves a console', async () => {
+    await using terminals = await Terminals.in(REPOSITORY_DIR);
+    await (await terminals.start(start)).line(/^http:\/\/127\.0\.0\.1:4040\/ui\/$/, 120_000);
+    expect(await terminals.run('curl --fail http://127.0.0.1:4040/ui/')).toContain('<html');
+  });
+
+  test("the README's job runs in three terminals, and the console attaches to them", async () => {
+    await using terminals = await Terminals.in(project, { hosts: ['127.0.0.1 shop-gossip'] });
+    for (const _ of [1, 2, 3]) await terminals.start('node backup.mjs');
+    await soon('a backup', terminals, () => expect(terminals.output()).toMatch(/^backup$/m));
+    await terminals.start(attach);
+    await soon('a report of the job', terminals, async () => {
+      const report = await terminals.run('curl --fail http://127.0.0.1:4040/api/v1/service');
+      expect(report).toContain('"backup"');
+    });
+  });
+
+  test("an observer joins dskit through the URL of the product's config", async () => {
+    await using terminals = await Terminals.in(project);
+    const { namespace } = terminals;
+    await using ingester = await GoPeers.start({ namespace });
+    // Stands in for Pyroscope's distributor.
+    const config = `pyroscopedb: {}\nmemberlist: { join_members: ['${ingester.first.gossipAddress}'] }`;
+    await using distributor = createServer((_request, response) => response.end(config));
+    await once(distributor.listen(0, namespace.hostAddress), 'listening');
+    const { address, port } = distributor.address() as AddressInfo;
+    const command = observe.replace('pyroscope-distributor:4040', `${address}:${port}`);
+
+    await terminals.start(command);
+    await soon('readiness', terminals, () => terminals.run('curl --fail 127.0.0.1:4040/ready'));
+    await soon('the ingester', terminals, async () =>
+      expect(await terminals.run(showRing)).toMatch(/1 of 1 instances? (is|are) healthy/),
+    );
+  });
+
+  test.for(Object.entries(EXAMPLES))('the example %s', async ([name, { started, answer }]) => {
+    await using terminals = await Terminals.in(join(REPOSITORY_DIR, 'examples', name));
+    const commands = commandsOf(read(`examples/${name}/README.md`));
+    const processes = await Promise.all(commands.slice(0, 3).map((line) => terminals.start(line)));
+    await Promise.all(processes.map((each) => each.line(started, 120_000)));
+    let last: string | undefined;
+    for (const request of commands.slice(3)) last = await terminals.run(request);
+    expect(last).toBe(answer);
+    expect(processes.map(({ end }) => end)).toEqual([undefined, undefined, undefined]);
+  });
+});
