@@ -31,13 +31,9 @@ function configurationPage(): string {
 
 Every option of \`ml-server\` is a flag and, unless the table says otherwise, a key in the YAML file that
 \`-config.file\` names. Flags win over the file, the file over defaults. A repeated flag of a list adds to the list
-of the file. Durations are written as in Go: \`200ms\`, \`1m30s\`. Unknown flags and keys are errors. With
-\`-config.ignore-unknown\` both can be those of Pyroscope, Mimir, Loki or Tempo: what is neither listed here nor a setting of
-the product's rings is ignored. With
-\`-config.expand-env\` variables in the file (\`\${VAR}\`, \`\${VAR:-fallback}\`) are replaced from the environment first.
+of the file. Durations are written as in Go: \`200ms\`, \`1m30s\`. Unknown flags and keys are errors.
 
-\`-help\` shows the basic options, \`-help-all\` every one. \`/config\` on a running node shows what it runs with,
-\`/config?mode=diff\` only what differs from the defaults.
+\`/config\` on a running node shows what it runs with, and \`/config?mode=diff\` only what differs from the defaults.
 
 ${renderReference(rootSection).trimEnd()}
 `;

@@ -26,7 +26,7 @@ const programSection: SectionOf<ProgramConfig> = section({
     flag: 'config.expand-env',
     yaml: false,
     default: false,
-    help: 'Replace environment variables in the configuration files: $VAR in braces, with a default after :- in the braces. The file of a Grafana product is expanded by the rules of that product.',
+    help: `Replace \${VAR} and \${VAR:-default} in the configuration files with environment variables. The file of a Grafana product is expanded by the rules of that product.`,
   }),
   configIgnoreUnknown: option(bool(), {
     flag: 'config.ignore-unknown',

@@ -43,19 +43,19 @@ const httpSection: SectionOf<HttpConfig> = section(
       flag: 'server.allowed-hosts',
       default: [],
       category: 'advanced',
-      help: 'Names of this node at which requests that change something are taken, beside its host name, localhost and all IPs. *.example.com stands for all names below example.com, * for any name.',
+      help: 'Host names under which mutating requests are accepted, besides the host name of this node, localhost and all IPs. *.example.com matches all subdomains, * any name.',
     }),
     adminListenAddress: option(string(), {
       flag: 'server.admin-listen-address',
       default: '',
       category: 'advanced',
-      help: 'IP and port, such as 127.0.0.1:4041. If set, requests that change something are taken only there. All pages are served there too.',
+      help: 'IP and port, such as 127.0.0.1:4041. If set, mutating requests are accepted only there. All pages are served there too.',
     }),
     adminTokenFile: option(string(), {
       flag: 'server.admin-token-file',
       default: '',
       category: 'advanced',
-      help: 'File with a token that requests that change something must have: as a bearer token, or as the password of basic auth with any user name. It is read at each such request. Empty: no token is needed.',
+      help: 'File with a token that mutating requests must present, as a bearer token or as the basic-auth password of any user. It is read at each such request. Empty: no token is needed.',
     }),
     logFormat: option(oneOf(...LOG_FORMATS), {
       flag: 'log.format',
