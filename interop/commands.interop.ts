@@ -34,13 +34,14 @@ const README = commandsOf(read('README.md')).filter((line) => !/^npm (test$|inst
 const [start = '', observe = '', showRing = '', ...simulations] = README;
 const [attach = '', ...unrun] = commandsOf(read('docs/guides/console.md'));
 
-/** What an example prints once its three processes have started, and the answer to its last request. */
-const EXAMPLES: Readonly<Record<string, { started: RegExp; answer?: string }>> = {
-  cache: { started: /^serves /, answer: 'apple costs 5\napple costs 5\napple costs 5' },
-  chat: { started: /^serves / },
-  'leader-per-key': { started: /^worker-\d leads/ },
-  'once-a-night': { started: /^listens at / },
-  'sharded-counter': { started: /^counter-\d counts at/, answer: '{"key":"visits","total":1}' },
+/** What each process of an example prints when it has started, and what shows that the example works. */
+const EXAMPLES: Readonly<Record<string, readonly [started: RegExp, works: RegExp]>> = {
+  cache: [/^serves /, /(apple costs 5\n){2}apple costs 5/],
+  // Its clients are browsers. examples/chat/test has them talk.
+  chat: [/^serves /, /^serves http:\/\/127\.0\.0\.1:3002 /m],
+  'leader-per-key': [/^worker-\d leads/, /leads: backup/],
+  'once-a-night': [/^listens at /, /^finished /m],
+  'sharded-counter': [/^counter-\d counts at/, /\{"key":"visits","total":1\}/],
 };
 
 /** A project with both programs installed. It is inside this workspace, so that its imports resolve. */
@@ -74,7 +75,8 @@ describe.concurrent('as written', { timeout: 400_000 }, () => {
   test('operate.md leads from an empty folder to a cluster with TLS', async () => {
     await using terminals = await Terminals.in(project);
     const script = codeBlocks(read('docs/guides/operate.md')).map(({ code }) => code);
-    const output = await terminals.run(['set -u', ...script].join('\n'));
+    // At normal priority, because its commands wait for a minute at most.
+    const output = await terminals.run(['set -u', ...script].join('\n'), 0);
     expect(output).toMatch(/^ml-server, version \S+ \(branch: .*, revision: [0-9a-f]{12}\)$/m);
     expect(output.match(/^node-\d\S* +alive/gm)).toHaveLength(3);
     expect(output).toContain('3 of 3 instances are healthy');
@@ -84,7 +86,7 @@ describe.concurrent('as written', { timeout: 400_000 }, () => {
   test('the simulations pass, and write their reports', async () => {
     await using terminals = await Terminals.in(project);
     for (const command of [...simulations, ...commandsOf(read(SCENARIO_GUIDE))]) {
-      await terminals.run(`nice ${command}`);
+      await terminals.run(command);
     }
     const reports = readdirSync(project).filter((file) => file.endsWith('.html'));
     expect(reports).toEqual(['backup.sim.html', 'zone.html']);
@@ -125,14 +127,14 @@ describe.concurrent('as written', { timeout: 400_000 }, () => {
     );
   });
 
-  test.for(Object.entries(EXAMPLES))('the example %s', async ([name, { started, answer }]) => {
+  test.for(Object.entries(EXAMPLES))('the example %s', async ([name, [started, works]]) => {
     await using terminals = await Terminals.in(join(REPOSITORY_DIR, 'examples', name));
     const commands = commandsOf(read(`examples/${name}/README.md`));
     const processes = await Promise.all(commands.slice(0, 3).map((line) => terminals.start(line)));
     await Promise.all(processes.map((each) => each.line(started, 120_000)));
-    let last: string | undefined;
-    for (const request of commands.slice(3)) last = await terminals.run(request);
-    expect(last).toBe(answer);
+    for (const request of commands.slice(3))
+      await terminals.run(request.replace('curl', 'curl --silent'));
+    await soon(name, terminals, () => expect(terminals.output()).toMatch(works));
     expect(processes.map(({ end }) => end)).toEqual([undefined, undefined, undefined]);
   });
 });

@@ -33,8 +33,8 @@ export class Terminals implements AsyncDisposable {
     return new Terminals(await Namespace.create(options), cwd);
   }
 
-  /** Starts a command in a terminal of its own. */
-  async start(command: string): Promise<ManagedProcess> {
+  /** Starts a command in a terminal of its own. By default it yields the CPU to other tests. */
+  async start(command: string, niceness = 10): Promise<ManagedProcess> {
     // Process ids repeat in each PID namespace, and tsx names its socket after them.
     const TMPDIR = await mkdtemp(join(tmpdir(), 'ml-'));
     this.#cleanup.defer(() => rm(TMPDIR, { recursive: true, force: true }));
@@ -42,7 +42,7 @@ export class Terminals implements AsyncDisposable {
     const shell = await ManagedProcess.start({
       name: command,
       command: 'unshare',
-      args: [...AS_ONE, 'sh', '-ec', command],
+      args: [...AS_ONE, 'nice', `--adjustment=${niceness}`, 'sh', '-ec', command],
       cwd: this.#cwd,
       env: { ...ENV, PATH, TMPDIR },
       namespace: this.namespace,
@@ -56,8 +56,8 @@ export class Terminals implements AsyncDisposable {
    *
    * @throws {HarnessError} unless it exits with 0.
    */
-  async run(command: string): Promise<string> {
-    const shell = await this.start(command);
+  async run(command: string, niceness?: number): Promise<string> {
+    const shell = await this.start(command, niceness);
     const { code } = await shell.endWithin(240_000);
     if (code !== 0) throw new HarnessError(`exit code ${code}; ${shell.tail()}`);
     return shell.lines('stdout').join('\n');

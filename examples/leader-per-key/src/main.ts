@@ -34,7 +34,7 @@ const stopping = new AbortController();
 for (const signal of ['SIGTERM', 'SIGINT']) process.once(signal, () => stopping.abort());
 
 // Nobody announces a crash: the ring notices it when heartbeats stop. So look every second, not only when the ring changes.
-let led = '';
+let led: string | undefined;
 try {
   for await (const _ of setInterval(1000, undefined, { signal: stopping.signal })) {
     const now = jobs.filter((job) => leaderOf(workers.ring, job) === values.name).join(' ');
