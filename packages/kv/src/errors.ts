@@ -127,7 +127,8 @@ export class KvClosedError extends MlError<'ML_KV_CLOSED'> {
 }
 
 /**
- * The key is new, and the store is at its limit of keys or bytes. Nothing was changed. Peers that invent keys can cause it.
+ * The store is at its limit of keys or bytes, and the write would add a key or enlarge a value. Nothing was changed. Peers
+ * that invent keys can cause it.
  */
 export class StoreFullError extends MlError<'ML_KV_STORE_FULL'> {
   constructor(

@@ -80,7 +80,10 @@ export interface MemberlistKvSettings {
    * keys are refused. Keys that a program here writes or watches are never evicted. Default 10 000.
    */
   readonly maxKeys: number;
-  /** The same for the encoded size of all values. Default 16 MiB: peers refuse full states above 20 MiB. */
+  /**
+   * The same for the encoded size of all values. In a full store each value can still grow by a sixteenth, so that
+   * heartbeats pass. Default 16 MiB: peers refuse full states above 20 MiB.
+   */
   readonly maxBytes: number;
   /** How much of the store one IP address may fill before its keys can be evicted, in percent. Default 1. */
   readonly maxSenderPercent: number;

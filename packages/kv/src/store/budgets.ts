@@ -2,6 +2,15 @@ import type { Random } from '@ml/runtime';
 import { parseIp } from '@ml/transport';
 import type { Via } from '../metrics.ts';
 
+/**
+ * In a full store a value may still grow by this share and these bytes. Heartbeats and tombstones change its size a little,
+ * and must not fail because another key has filled the store.
+ */
+const SLACK_SHARE = 1 / 16;
+const SLACK_BYTES = 32;
+/** Near the limit, changed values are measured whenever the changes add up to this share of it. Measuring encodes them. */
+const UNMEASURED_SHARE = 1 / 16;
+
 export interface BudgetLimits {
   /** Keys that the store may hold. */
   readonly maxKeys: number;
@@ -15,9 +24,14 @@ export interface BudgetsOptions extends BudgetLimits {
   readonly random: Random;
   /** Whether a program on this member watches the key. */
   readonly isWatched: (key: string) => boolean;
+  /** The encoded size of a stored key; `undefined` if it cannot be encoded. */
+  readonly measure: (key: string) => number | undefined;
   /** Removes a key from the store. */
   readonly evict: (key: string) => void;
 }
+
+/** The peer that sent a write; `undefined` if a program of this member writes. */
+export type Source = { readonly ip: string; readonly via: Via } | undefined;
 
 /** All keys that one sender brought. */
 interface Sender {
@@ -31,12 +45,17 @@ interface Holding {
   sender: Sender | undefined;
   /** Position among the keys of the sender. */
   at: number;
+  /** The size when it was last measured. */
   bytes: number;
+  /** Bytes of changes since then: the most that it can have grown. */
+  changedBytes: number;
+  /** The size that it may reach without room in the store; `undefined` while there is room. */
+  ceiling: number | undefined;
 }
 
 /**
- * Decides which keys are evicted when the store is full. For that it knows the sender and the size of each key. Keys of
- * programs on this member are never evicted. K-17
+ * Decides which writes are refused and which keys are evicted when the store is full. For that it knows the sender and the
+ * size of each key. Keys of programs on this member are never evicted. K-17
  */
 export class Budgets {
   readonly #options: BudgetsOptions;
@@ -45,75 +64,68 @@ export class Budgets {
   /** Senders that are over their budget. */
   readonly #over = new Set<Sender>();
   #bytes = 0;
-  /** Bytes of changes since the last {@link measured}. Some of them have replaced others. */
+  /** The sum of {@link Holding.changedBytes}. */
   #changedBytes = 0;
 
   constructor(options: BudgetsOptions) {
     this.#options = options;
   }
 
-  /**
-   * Whether there is room for a new key; if so, it is counted. If the store is full, keys of senders over their budget are
-   * evicted for it. Large values of peers and values in full states evict nothing: otherwise members would exchange the
-   * keys of a flood forever.
-   * @param from who sent it; `undefined`: a program of this member writes
-   */
-  admit(
-    key: string,
-    bytes: number,
-    from: { readonly ip: string; readonly via: Via } | undefined,
-  ): boolean {
-    const { maxBytes, maxSenderPercent, isWatched } = this.#options;
-    const ip = isWatched(key) ? undefined : from?.ip;
-    const isSmall = bytes * 100 <= maxBytes * maxSenderPercent;
-    const mayEvict = ip === undefined || (from?.via === 'gossip' && isSmall);
-    if (!(mayEvict ? this.makeRoom(1, bytes) : this.#fits(1, bytes))) return false;
-    const sender = ip === undefined ? undefined : this.#senderOf(ip);
+  /** Whether there is room for a new key; if so, it is counted. */
+  admit(key: string, bytes: number, from: Source): boolean {
+    const source = this.#options.isWatched(key) ? undefined : from;
+    this.#measureIfDue(bytes);
+    if (!this.#makeRoom(1, bytes, source)) return false;
+    const sender = source && this.#senderOf(source.ip);
     const at = sender === undefined ? 0 : sender.keys.push(key) - 1;
-    this.#holdings.set(key, { sender, at, bytes: 0 });
+    this.#holdings.set(key, { sender, at, bytes: 0, changedBytes: 0, ceiling: undefined });
     this.resize(key, bytes);
     return true;
   }
 
-  /** Evicts keys until there is room for `keys` more keys with `bytes` bytes. False if that is not possible. */
-  makeRoom(keys: number, bytes: number): boolean {
-    const { isWatched, evict } = this.#options;
-    while (!this.#fits(keys, bytes)) {
-      const key = this.#victim();
-      if (key === undefined) return false;
-      if (isWatched(key)) {
-        this.keep(key);
-        continue;
-      }
-      this.remove(key);
-      evict(key);
+  /**
+   * Whether there is room for a change of a stored key; if so, it is counted.
+   * @param measure the size of the key after the change. Called only if the size of the change does not settle it.
+   */
+  admitChange(
+    key: string,
+    bytes: number,
+    from: Source,
+    measure: () => number | undefined,
+  ): boolean {
+    const holding = this.#holdings.get(key);
+    if (holding === undefined) return true;
+    this.#measureIfDue(bytes);
+    const before = holding.bytes + holding.changedBytes;
+    if (this.#fits(0, this.#changedBytes + bytes)) holding.ceiling = undefined;
+    else holding.ceiling ??= withSlack(before);
+    if (holding.ceiling === undefined || before + bytes <= holding.ceiling) {
+      holding.changedBytes += bytes;
+      this.#changedBytes += bytes;
+      return true;
     }
+    const after = measure() ?? before + bytes;
+    if (after > holding.ceiling) {
+      if (from === undefined) this.keep(key);
+      const source =
+        holding.sender === undefined || this.#options.isWatched(key) ? undefined : from;
+      // The key itself may have been evicted.
+      if (!this.#makeRoom(0, after - holding.bytes, source) || !this.#holdings.has(key))
+        return false;
+      holding.ceiling = undefined;
+    }
+    this.resize(key, after);
     return true;
   }
 
-  /** Notes that a value changed. */
-  change(bytes: number): void {
-    this.#changedBytes += bytes;
-  }
-
-  /**
-   * Whether the changed values may have grown so much that all sizes should be measured. That costs time, so a good part of
-   * the store has to change first.
-   */
-  get needsMeasuring(): boolean {
-    const { maxBytes } = this.#options;
-    return this.#changedBytes > maxBytes / 4 && this.#bytes + this.#changedBytes > maxBytes;
-  }
-
-  /** To be called when the sizes of all values were given to {@link resize}. */
-  measured(): void {
-    this.#changedBytes = 0;
-  }
-
-  /** Notes the size of a value. */
+  /** Notes the measured size of a value. */
   resize(key: string, bytes: number): void {
     const holding = this.#holdings.get(key);
     if (holding === undefined) return;
+    this.#changedBytes -= holding.changedBytes;
+    holding.changedBytes = 0;
+    // Other keys may take the room that this one has freed.
+    holding.ceiling &&= Math.min(holding.ceiling, withSlack(bytes));
     const growth = bytes - holding.bytes;
     holding.bytes = bytes;
     this.#bytes += growth;
@@ -133,7 +145,41 @@ export class Budgets {
     if (holding === undefined) return;
     this.#disown(holding);
     this.#bytes -= holding.bytes;
+    this.#changedBytes -= holding.changedBytes;
     this.#holdings.delete(key);
+  }
+
+  /** Measures the changed values, if they may have left no room for `bytes` more. */
+  #measureIfDue(bytes: number): void {
+    const { maxBytes, measure } = this.#options;
+    if (this.#changedBytes <= maxBytes * UNMEASURED_SHARE) return;
+    if (this.#fits(0, this.#changedBytes + bytes)) return;
+    for (const [key, holding] of this.#holdings) {
+      if (holding.changedBytes === 0) continue;
+      this.resize(key, measure(key) ?? holding.bytes + holding.changedBytes);
+    }
+  }
+
+  /**
+   * Evicts keys of senders over their budget until there is room for `keys` more keys with `bytes` bytes. False if that is
+   * not possible. Large values of peers and values in full states evict nothing: otherwise members would exchange the keys of
+   * a flood forever.
+   */
+  #makeRoom(keys: number, bytes: number, from: Source): boolean {
+    const { maxBytes, maxSenderPercent, isWatched, evict } = this.#options;
+    const isSmall = bytes * 100 <= maxBytes * maxSenderPercent;
+    const mayEvict = from === undefined ? bytes <= maxBytes : from.via === 'gossip' && isSmall;
+    while (!this.#fits(keys, bytes)) {
+      const key = mayEvict ? this.#victim() : undefined;
+      if (key === undefined) return false;
+      if (isWatched(key)) {
+        this.keep(key);
+        continue;
+      }
+      this.remove(key);
+      evict(key);
+    }
+    return true;
   }
 
   /**
@@ -190,6 +236,10 @@ export class Budgets {
     const { maxKeys, maxBytes } = this.#options;
     return Math.max(keys.length / maxKeys, bytes / maxBytes);
   }
+}
+
+function withSlack(bytes: number): number {
+  return bytes * (1 + SLACK_SHARE) + SLACK_BYTES;
 }
 
 /** The address itself for IPv4. For IPv6 the /64 around it, because one machine can have all addresses of that. */

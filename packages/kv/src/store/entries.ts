@@ -40,7 +40,7 @@ export type WriteResult =
   | { readonly type: 'conflict' }
   /** The key holds a value of another codec. K-19 */
   | { readonly type: 'codecMismatch'; readonly storedCodecId: string }
-  /** The key is new, and {@link Guard.admit} says that there is no room for it. K-17 */
+  /** The {@link Guard} says that there is no room for it. K-17 */
   | { readonly type: 'full' };
 
 export interface EntriesOptions {
@@ -76,9 +76,11 @@ export interface Guard {
   check(change: AnyMergeable): void;
   /** Whether there is room for a new key. It is stored right after that. */
   admit(): boolean;
+  /** The same for a change of the items of a stored key. */
+  admitChange(change: Change): boolean;
 }
 
-const open: Guard = { check: () => {}, admit: () => true };
+const open: Guard = { check: () => {}, admit: () => true, admitChange: () => true };
 
 const UNCHANGED = { type: 'unchanged' } as const;
 
@@ -221,11 +223,20 @@ export class Entries {
 
     const value = this.#withoutOldTombstones(key, merged.value, nowUnixMs);
     const news = this.#worthSending(changed, nowUnixMs);
-    row.visible = undefined;
     if (news === undefined && !newlyDeleted) {
       // The write brought nothing but tombstones that are too old to keep.
       row.entry = { ...old, value };
+      row.visible = undefined;
       return UNCHANGED;
+    }
+    const entry = { value, version: old.version + 1, codecId, ...deletion };
+    // A deletion that changes no item is sent with the whole value. // K-2
+    const sent = news ?? value;
+    const change = { key, value: sent, items: sent.mergeContent(), entry };
+    if (news !== undefined && !options.guard.admitChange(change)) {
+      // A deletion frees room, so it counts even if the items that came with it do not fit.
+      if (!newlyDeleted || !this.#rows.has(key)) return { type: 'full' };
+      return this.#merge(row, { ...write, value: old.value }, { ...options, guard: open });
     }
     if (newlyDeleted) {
       // A deletion by a clock ahead of ours counts from now, so that no peer can keep a key forever. // K-14
@@ -233,10 +244,8 @@ export class Entries {
       row.deletedAt = this.#options.now() - ageMs;
     }
     row.changedUnixMs = nowUnixMs;
-    row.entry = { value, version: old.version + 1, codecId, ...deletion };
-    // A deletion that changes no item is sent with the whole value. // K-2
-    const sent = news ?? value;
-    const change = { key, value: sent, items: sent.mergeContent(), entry: row.entry };
+    row.entry = entry;
+    row.visible = undefined;
     return { type: 'changed', change };
   }
 

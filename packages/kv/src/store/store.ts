@@ -11,7 +11,7 @@ import { CodecRegistry } from '../codecs/registry.ts';
 import { CasMergeError, CodecMismatchError, KeyDeletedError, StoreFullError } from '../errors.ts';
 import type { KvMetrics, Via } from '../metrics.ts';
 import { Broadcasts, type Message, type QueueName } from './broadcasts.ts';
-import { type BudgetLimits, Budgets } from './budgets.ts';
+import { type BudgetLimits, Budgets, type Source } from './budgets.ts';
 import { type Change, Entries, type Entry, type Write, type WriteResult } from './entries.ts';
 import { History } from './history.ts';
 import { Watchers } from './watchers.ts';
@@ -93,6 +93,10 @@ export class KvStore {
       ...options,
       random: options.runtime.random,
       isWatched: (key) => this.watchers.watches(key),
+      measure: (key) => {
+        const entry = this.#entries.get(key);
+        return entry && this.encode(key, entry)?.length;
+      },
       evict: (key) => this.#evict(key),
     });
     this.#entries = new Entries({
@@ -150,6 +154,7 @@ export class KvStore {
     if (value === undefined || value === current) return 'skipped';
     this.#refuseDeleted(key);
     let result: WriteResult;
+    let encoded: Uint8Array | undefined;
     try {
       const stored = this.codecs.get(codec.id);
       const write = { key, value, codecId: codec.id, deleted: false, updateUnixMs: undefined };
@@ -157,6 +162,10 @@ export class KvStore {
         check: (change) => stored.check?.(change),
         // The first value is not merged with anything: only encoding shows whether it is of the right type.
         admit: () => this.#budgets.admit(key, stored.encode(value).length, undefined),
+        admitChange: (change) => {
+          encoded = this.encode(key, change.entry, change.value);
+          return this.#admitChange(change, encoded, undefined);
+        },
       });
     } catch (error) {
       if (MlError.is(error, 'ML_KV_CODEC')) throw error;
@@ -165,7 +174,7 @@ export class KvStore {
     switch (result.type) {
       case 'changed':
         this.#budgets.keep(key);
-        this.#publish('local', result.change);
+        this.#publish('local', result.change, encoded);
         return 'stored';
       case 'codecMismatch':
         throw new CodecMismatchError(key, result.storedCodecId, codec.id);
@@ -197,7 +206,13 @@ export class KvStore {
     const stored = this.#entries.get(pair.key);
     let value: AnyMergeable | undefined;
     let result: ReceiveResult;
+    let encoded: Uint8Array | undefined;
     let isWhole = true;
+    // A message that is new as a whole is passed on as it came. // K-51
+    const encode = (change: Change): Uint8Array | undefined =>
+      isWhole && change.value === value && hasSameMark(change.entry, pair)
+        ? new Uint8Array(bytes)
+        : this.encode(pair.key, change.entry, change.value);
     const skip: OnSkipped = (items, problem) => {
       isWhole = false;
       onSkipped?.(items, problem);
@@ -208,6 +223,12 @@ export class KvStore {
       result = this.#entries.write(writeOf(pair, value), 0, this.#now(), {
         check: () => {},
         admit: () => this.#budgets.admit(pair.key, bytes.length, received),
+        admitChange: (change) => {
+          encoded = encode(change);
+          const isAdmitted = this.#admitChange(change, encoded, received);
+          if (!isAdmitted) encoded = undefined;
+          return isAdmitted;
+        },
       });
     } catch (error) {
       result = { type: value === undefined ? 'badValue' : 'mergeFailed', error };
@@ -218,10 +239,7 @@ export class KvStore {
       if (change.entry.deleted && stored?.deleted === false) {
         this.#options.onDeleted(pair.key, false);
       }
-      // A message that is new as a whole is passed on as it came. // K-51
-      const isNew = isWhole && change.value === value && hasSameMark(change.entry, pair);
-      this.#publish('gossip', change, isNew ? new Uint8Array(bytes) : undefined);
-      if (this.#budgets.needsMeasuring) this.#measure();
+      this.#publish('gossip', change, encoded ?? encode(change));
     }
     return result;
   }
@@ -260,7 +278,6 @@ export class KvStore {
       this.#budgets.resize(key, bytes.length);
       this.#rememberSent(bytes, entry, []);
     }
-    this.#budgets.measured();
     const state = joinPairs([...pairs, ...more]);
     metrics.statePulls.inc();
     metrics.statePullsBytes.inc(state.length);
@@ -290,13 +307,9 @@ export class KvStore {
     log.warn({ key }, 'the store is full: a key of a sender over its budget was evicted');
   }
 
-  /** Measures all values, and evicts keys if they have grown too large. */
-  #measure(): void {
-    for (const [key, entry] of this.#entries) {
-      this.#budgets.resize(key, this.encode(key, entry)?.length ?? 0);
-    }
-    this.#budgets.measured();
-    this.#budgets.makeRoom(0, 0);
+  #admitChange({ key, entry }: Change, encoded: Uint8Array | undefined, from: Source): boolean {
+    const measure = (): number | undefined => this.encode(key, entry)?.length;
+    return this.#budgets.admitChange(key, encoded?.length ?? 0, from, measure);
   }
 
   /** @throws {KeyDeletedError} when a deletion of the key would also hit what is written now */
@@ -320,7 +333,6 @@ export class KvStore {
     }
     const bytes = encoded ?? this.encode(key, entry, change.value);
     if (bytes === undefined) return;
-    if (entry.version > 1) this.#budgets.change(bytes.length);
     this.#rememberSent(bytes, entry, items);
     this.#queue(queue, { key, version: entry.version, items, bytes });
   }

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest';
+import { StoreFullError } from '../../src/index.ts';
 import type { KeyValuePair } from '../../src/wire.ts';
 import { utf8 } from '../support/bytes.ts';
 import { put, seen, TestCluster, type TestNode } from '../support/cluster.ts';
@@ -96,4 +97,82 @@ test('heartbeats of large values do not count as growth', async () => {
   }
   expect(evicted(node)).toBe(0);
   expect(node.kv.entry('theirs')).toBeDefined();
+});
+
+describe('a key that keeps growing', () => {
+  const maxBytes = 100_000;
+  const large = 'x'.repeat(5000);
+  const part = (name: string) => utf8(JSON.stringify({ [name]: { t: 1, v: large } }));
+  const itemsOf = (node: TestNode, key: string) => node.kv.entry(key)?.value.mergeContent().length;
+
+  /** Adds large items until one is refused, and returns the error. */
+  async function fill(c: TestCluster, node: TestNode, keys: readonly string[]): Promise<unknown> {
+    try {
+      for (let i = 0; i < 60; i += 1) {
+        for (const key of keys) await put(c, node, key, `item ${i}`, large);
+      }
+    } catch (error) {
+      return error;
+    }
+    return undefined;
+  }
+
+  test('is refused to a program, which can still update and remove its items', async () => {
+    const c = fresh();
+    const node = await c.start({ more: { maxBytes } });
+    expect(await fill(c, node, ['big'])).toBeInstanceOf(StoreFullError);
+    expect(itemsOf(node, 'big')).toBeOneOf([19, 20, 21]);
+    for (let i = 0; i < 30; i += 1) await put(c, node, 'big', 'item 0', `${i % 10}`.repeat(5000));
+    await node.client.cas('big', (map) => map?.delete('item 1').delete('item 2').delete('item 3'));
+    await put(c, node, 'big', 'new', large);
+    expect(seen(node, 'big', 'new')).toBe(large);
+  });
+
+  test('shares the limit with other keys that grow', async () => {
+    const c = fresh();
+    const node = await c.start({ more: { maxBytes } });
+    const keys = ['a', 'b', 'c'];
+    expect(await fill(c, node, keys)).toBeInstanceOf(StoreFullError);
+    const items = keys.reduce((sum, key) => sum + (itemsOf(node, key) ?? 0), 0);
+    expect(items).toBeOneOf([19, 20, 21, 22]);
+  });
+
+  test.each(['pair', 'push'] as const)(
+    'is refused to a peer (%s), while heartbeats of other keys and its deletion still arrive',
+    async (via) => {
+      const c = fresh();
+      const node = await c.start({ more: { maxBytes } });
+      const peer = await RawPeer.create(c);
+      await put(c, node, 'big', 'a', 1);
+      await put(c, node, 'ring', 'mine', 1);
+      await peer[via](node, { ...item, key: 'ring', value: utf8('{"theirs":{"t":1,"v":1}}') });
+      for (let i = 0; i < 60; i += 1) {
+        await peer[via](node, { ...item, key: 'big', value: part(`item ${i}`) });
+      }
+      expect(itemsOf(node, 'big')).toBeOneOf([20, 21, 22]);
+      const labels = { via: via === 'pair' ? 'gossip' : 'push_pull', reason: 'too_many_keys' };
+      expect(node.metrics.value('ml_kv_rejected_pairs_total', labels)).toBeGreaterThan(35);
+
+      for (let t = 2; t <= 100; t += 1) {
+        const value = utf8(JSON.stringify({ theirs: { t, v: t } }));
+        await peer[via](node, { ...item, key: 'ring', value });
+        await put(c, node, 'ring', 'mine', t);
+      }
+      expect([seen(node, 'ring', 'theirs'), seen(node, 'ring', 'mine')]).toEqual([100, 100]);
+
+      const mark = { deleted: true, updateTimeMillis: c.runtime.clock.unixMs() };
+      await peer[via](node, { ...item, ...mark, key: 'big', value: part('item 59') });
+      expect(node.kv.entry('big')?.deleted).toBe(true);
+    },
+  );
+
+  test('evicts the keys of a flood', async () => {
+    const c = fresh();
+    const node = await c.start({ more: { maxBytes } });
+    const peer = await RawPeer.create(c);
+    await put(c, node, 'mine', 'a', 1);
+    await peer.push(node, ...junk(30).map((pair) => ({ ...pair, value: part('a') })));
+    for (let i = 0; i < 10; i += 1) await put(c, node, 'mine', `item ${i}`, large);
+    expect(evicted(node)).toBeGreaterThan(7);
+  });
 });

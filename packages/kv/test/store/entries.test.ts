@@ -144,7 +144,7 @@ describe('the entries', () => {
 
   test('new keys that are not admitted are refused, but existing ones can be written', () => {
     const { store } = makeStore();
-    const guard = { check: () => {}, admit: () => store.size < 2 };
+    const guard = { check: () => {}, admit: () => store.size < 2, admitChange: () => true };
     const put = (key: string, name: string) =>
       store.write(
         {
