@@ -1,6 +1,6 @@
 import { assertNever } from '@ml/runtime';
 import type { Resolver, SrvRecord } from './resolver.ts';
-import { joinHostPort, type Spec } from './spec.ts';
+import { IP, joinHostPort, type Spec } from './spec.ts';
 
 /** How many records, and how many addresses, a lookup can return. The others are dropped. D-24 */
 export const MAX_RECORDS = 1000;
@@ -60,7 +60,8 @@ async function lookupSrv(spec: Spec, options: LookupOptions): Promise<LookupResu
   const all = await options.resolver.lookupSrv(spec.name, options);
   // The target "." means that the service is not available (RFC 2782).
   const usable = all.filter((record) => record.target !== '' && record.target !== '.');
-  const records = usable.slice(0, MAX_RECORDS);
+  const kept = usable.slice(0, MAX_RECORDS);
+  const records = options.resolver.hasSearchList === true ? kept.map(fullyQualified) : kept;
   const found =
     spec.type === 'dnssrvnoa'
       ? records.map((record) => ({ host: record.target, port: spec.port ?? record.port }))
@@ -71,6 +72,12 @@ async function lookupSrv(spec: Spec, options: LookupOptions): Promise<LookupResu
     ambiguousPorts: spec.port === undefined ? ambiguousPorts(records) : [],
     dropped: dropped + usable.length - records.length,
   };
+}
+
+/** Some servers put an IP in the target, against RFC 2782. With a dot it would no longer be one. */
+function fullyQualified(record: SrvRecord): SrvRecord {
+  const { target } = record;
+  return IP.test(target) || target.endsWith('.') ? record : { ...record, target: `${target}.` };
 }
 
 function ambiguousPorts(records: readonly SrvRecord[]): readonly number[] {

@@ -47,6 +47,7 @@ export function nodeResolver(options: NodeResolverOptions): Resolver {
   });
   const conf = () => readConf(options);
   return {
+    hasSearchList: true,
     async lookupAddresses(host, { signal }) {
       signal?.throwIfAborted();
       const literal = host.replace(/^\[(.*)\]$/, '$1');
@@ -111,6 +112,9 @@ async function systemLookup(
   signal: AbortSignal | undefined,
 ): Promise<readonly string[]> {
   try {
+    // The C library finds no name with a dot at the end in the hosts file. Go does.
+    const listed = host.endsWith('.') ? await inHostsFile(host.slice(0, -1)) : [];
+    if (listed.length > 0) return listed;
     const lookup = dns.lookup(host, { all: true, verbatim: true });
     const found = await untilAborted(foundOrEmpty(lookup), signal, 'a DNS query');
     return [...new Set(found.map(({ address }) => address))];
@@ -118,6 +122,16 @@ async function systemLookup(
     signal?.throwIfAborted();
     throw queryError(host, error);
   }
+}
+
+/** The addresses of a name in hosts(5). None if the file cannot be read. */
+async function inHostsFile(name: string): Promise<readonly string[]> {
+  const text = await readFile('/etc/hosts', 'utf8').catch((_unreadable) => '');
+  const ips = text.split('\n').flatMap((line) => {
+    const [ip = '', ...names] = line.replace(/#.*/, '').trim().toLowerCase().split(/\s+/);
+    return isIP(ip) !== 0 && names.includes(name.toLowerCase()) ? [ip] : [];
+  });
+  return [...new Set(ips)];
 }
 
 async function foundOrEmpty<T>(answer: Promise<readonly T[]>): Promise<readonly T[]> {

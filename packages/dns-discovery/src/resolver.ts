@@ -11,6 +11,11 @@ export interface SrvRecord {
  * that does not exist gives an empty list. All other failures are errors.
  */
 export interface Resolver {
+  /**
+   * Whether it appends search domains to names that do not end in a dot. SRV targets are fully qualified, so they then get
+   * that dot. Default false.
+   */
+  readonly hasSearchList?: boolean;
   /** The IPv4 and IPv6 addresses of a host name. Those of an IP are itself. */
   lookupAddresses(
     host: string,

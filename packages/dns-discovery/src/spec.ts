@@ -15,6 +15,9 @@ export interface Spec {
   readonly scheme: string;
 }
 
+/** Matches an IP. Anything with a colon is IPv6, because host names have none. */
+export const IP: RegExp = /:|^\d{1,3}(\.\d{1,3}){3}$/;
+
 const LOOKUP_TYPES: ReadonlySet<string> = new Set<LookupType>(['dns', 'dnssrv', 'dnssrvnoa']);
 
 /** The longest name in DNS (RFC 1035, 2.3.4). */

@@ -1,10 +1,8 @@
 import { Deferred, onAbort, type Random, warnUnknownOptions } from '@ml/runtime';
 import { DnsQueryError } from './errors.ts';
 import type { Resolver, SrvRecord } from './resolver.ts';
+import { IP } from './spec.ts';
 import { orderSrv } from './srv-order.ts';
-
-/** Anything with a colon is IPv6, because host names have none. */
-const IP = /:|^\d{1,3}(\.\d{1,3}){3}$/;
 
 /** What is wrong with a name: the server answers SERVFAIL, or it does not answer. */
 export type NameFault = 'servfail' | 'hang';

@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { describe, expect, test } from 'vitest';
-import { DnsQueryError } from '../../src/index.ts';
+import { DnsQueryError, parseSpec } from '../../src/index.ts';
+import { lookup } from '../../src/lookup.ts';
 import { nodeResolver } from '../../src/node.ts';
 import {
   type Answer,
@@ -235,5 +236,30 @@ describe('the system resolver', () => {
   test('knows localhost from the hosts file', async () => {
     const found = await nodeResolver({ random }).lookupAddresses('localhost', {});
     expect(found.some((ip) => ip === '127.0.0.1' || ip === '::1')).toBe(true);
+  });
+});
+
+describe('the target of an SRV record', () => {
+  /** A wildcard record answers for every name in the search domain. */
+  const answer = ({ name, type }: Question): Answer => {
+    if (type === TYPE.SRV) {
+      return { records: [srv(name, 'node.test', 7946, 1), srv(name, '10.0.0.2', 7946, 2)] };
+    }
+    const ip = name.endsWith('.wild.test') ? '10.9.9.9' : '10.0.0.1';
+    return type === TYPE.A ? { records: [a(name, ip)] } : {};
+  };
+
+  test.each([
+    ['dnssrv+members', ['10.0.0.1:7946', '10.0.0.2:7946']],
+    ['dnssrvnoa+members', ['node.test.:7946', '10.0.0.2:7946']],
+  ])('is not completed by the search list: %s', async (entry, addresses) => {
+    const found = await withServer(answer, (resolver) => lookup(parseSpec(entry), { resolver }), {
+      conf: 'search wild.test\noptions ndots:5\n',
+    });
+    expect(found.addresses).toEqual(addresses);
+  });
+
+  test('is found in the hosts file, although it ends in a dot', async () => {
+    expect(await nodeResolver({ random }).lookupAddresses('LocalHost.', {})).toContain('127.0.0.1');
   });
 });
