@@ -49,7 +49,7 @@ export function memberFault(
 }
 
 const EXPLANATIONS: Partial<Record<WireReason, string>> = {
-  bad_name: 'the member has no name',
+  bad_name: 'the name of the member is empty, too long or not UTF-8',
   bad_addr: 'an address is neither 4 nor 16 bytes long',
   bad_vsn: 'there must be six version bytes with 1 <= pMin <= pMax',
   bad_meta: 'the metadata is longer than allowed',

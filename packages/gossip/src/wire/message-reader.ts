@@ -41,7 +41,7 @@ export function readPing(reader: MsgpackReader, limits: WireLimits): Ping {
         sourceAddr = absentWhenEmpty(reader.copy());
         break;
       case 3:
-        sourceNode = reader.name(limits.maxNameBytes);
+        sourceNode = reader.nameOrEmpty(limits.maxNameBytes);
         break;
       case 4:
         sourcePort = reader.uint(MAX_PORT);
@@ -82,7 +82,7 @@ export function readIndirectPing(reader: MsgpackReader, limits: WireLimits): Ind
         sourceAddr = absentWhenEmpty(reader.copy());
         break;
       case 5:
-        sourceNode = reader.name(limits.maxNameBytes);
+        sourceNode = reader.nameOrEmpty(limits.maxNameBytes);
         break;
       case 6:
         sourcePort = reader.uint(MAX_PORT);
@@ -152,7 +152,7 @@ function readAccusation(
   for (let i = 0; i < entries; i += 1) {
     switch (reader.key(ACCUSATION_KEYS, i)) {
       case 0:
-        from = reader.name(limits.maxNameBytes);
+        from = reader.nameOrEmpty(limits.maxNameBytes);
         break;
       case 1:
         incarnation = reader.uint(MAX_UINT32);

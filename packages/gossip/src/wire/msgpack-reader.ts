@@ -150,6 +150,22 @@ export class MsgpackReader {
     }
   }
 
+  /** As {@link name}, but an invalid name is read as empty, so that what follows it is not lost. */
+  nameOrEmpty(maxBytes: number): string {
+    const start = this.position;
+    const length = this.rawLength('a name');
+    if (length > maxBytes) {
+      this.position += length;
+      return '';
+    }
+    this.position = start;
+    try {
+      return this.name(maxBytes);
+    } catch (_notUtf8) {
+      return '';
+    }
+  }
+
   /** Reads a string for logs. Everything after `maxBytes` is left out, and invalid UTF-8 is replaced. */
   text(maxBytes: number): string {
     const length = this.rawLength('a string');

@@ -150,7 +150,7 @@ export function readRecord(reader: MsgpackReader, limits: WireLimits): PushPullR
         meta = reader.copy();
         break;
       case 3:
-        name = reader.name(limits.maxNameBytes);
+        name = reader.nameOrEmpty(limits.maxNameBytes);
         break;
       case 4:
         port = reader.uint(MAX_PORT);

@@ -110,6 +110,17 @@ describe('decodeMessage', () => {
     expect(reasonOf(`0081a35a7a7a${'91'.repeat(2000)}`)).toBe('msgpack_depth');
   });
 
+  it.each([
+    ['ping', '0081aa536f757263654e6f6465', 'sourceNode'],
+    ['indirectPing', '0181aa536f757263654e6f6465', 'sourceNode'],
+    ['suspect', '0381a446726f6d', 'from'],
+    ['dead', '0581a446726f6d', 'from'],
+  ])('reads a %s message whose sender has an invalid name', (type, head, field) => {
+    for (const name of ['a1ff', `da0401${'61'.repeat(1025)}`]) {
+      expect(decodeMessage(fromHex(head + name))).toMatchObject({ type, [field]: '' });
+    }
+  });
+
   it('reads names in any script, and copies the fields', () => {
     const message = {
       type: 'alive',

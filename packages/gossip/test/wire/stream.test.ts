@@ -324,6 +324,18 @@ describe('StreamDecoder', () => {
     ]);
   });
 
+  it('leaves out records whose name is too long or not UTF-8, and keeps the rest', () => {
+    const state = pushPull(3);
+    const names = ['x'.repeat(1025), 'not-utf8', 'good'];
+    const records = state.records.map((each, at) => ({ ...each, name: names[at] ?? '' }));
+    const bytes = encodeStreamMessage({ ...state, records }, plain);
+    bytes[Buffer.from(bytes).indexOf('not-utf8')] = 0xff;
+    const progress = feed(bytes);
+    expect(messageIn(progress)).toEqual({ ...state, records: records.slice(2) });
+    const reasons = progress.type === 'message' && progress.faults.map(({ reason }) => reason);
+    expect(reasons).toEqual(['bad_name', 'bad_name']);
+  });
+
   it('refuses messages over its limits as soon as their length is known', () => {
     const limits = { ...DEFAULT_WIRE_LIMITS, maxStreamBytes: 1000, maxCompressedBytes: 500 };
     const small = { ...request, limits };
