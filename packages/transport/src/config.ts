@@ -93,7 +93,7 @@ export const tcpTransportSection: SectionOf<TcpTransportConfig> = section({
     flag: 'memberlist.tls-insecure-skip-verify',
     default: defaults.tlsInsecureSkipVerify,
     ...advanced,
-    help: 'Accept any certificate. For tests only.',
+    help: 'Accept any certificate. For tests only. With -cluster.tls-allowed-names, only the check against the dialled address is skipped.',
   }),
   tlsCipherSuites: option(string(), {
     flag: 'memberlist.tls-cipher-suites',

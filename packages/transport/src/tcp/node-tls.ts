@@ -109,11 +109,12 @@ export class NodeTls implements Security {
       port: to.port,
       secureContext: this.#context,
       minVersion: this.#policy.minVersion,
-      rejectUnauthorized: !tlsInsecureSkipVerify,
+      rejectUnauthorized: this.#verifiesServers,
       // TLS does not allow an IP here. The certificate must contain it anyway.
       servername: isIP(name) === 0 ? name : '',
       checkServerIdentity: (_, cert) =>
-        checkIdentity(name, cert) ?? this.#checkAllowedNames(new X509Certificate(cert.raw)),
+        (tlsInsecureSkipVerify ? undefined : checkIdentity(name, cert)) ??
+        this.#checkAllowedNames(new X509Certificate(cert.raw)),
     };
   }
 
@@ -122,7 +123,7 @@ export class NodeTls implements Security {
   }
 
   supervise(socket: nodeTls.TLSSocket, remote: Address, role: 'client' | 'server'): void {
-    if (role === 'server' ? !this.#asksClients : this.#options.tlsInsecureSkipVerify) return;
+    if (!(role === 'server' ? this.#asksClients : this.#verifiesServers)) return;
     this.#verified.set(socket, remote);
     socket.once('close', () => this.#verified.delete(socket));
     // The handshake may have begun before the CAs changed.
@@ -160,6 +161,12 @@ export class NodeTls implements Security {
       'closed a connection: the CA that issued the certificate of the peer is no longer trusted',
     );
     socket.destroy();
+  }
+
+  /** Allowed names need a verified certificate, because anybody can put any name in a self-signed one. T-48 */
+  get #verifiesServers(): boolean {
+    const { tlsInsecureSkipVerify, tlsAllowedNames } = this.#options;
+    return !tlsInsecureSkipVerify || tlsAllowedNames.length > 0;
   }
 
   /** Whether members that connect to us must show a certificate. */

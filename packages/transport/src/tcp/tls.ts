@@ -18,7 +18,10 @@ export interface TlsConfig {
    * -memberlist.tls-server-name in dskit.
    */
   readonly tlsServerName: string;
-  /** Accept any certificate. Default false. As -memberlist.tls-insecure-skip-verify in dskit. */
+  /**
+   * Accept any certificate. With `tlsAllowedNames`, only the check against the dialled address is skipped. Default false.
+   * As -memberlist.tls-insecure-skip-verify in dskit.
+   */
   readonly tlsInsecureSkipVerify: boolean;
   /**
    * Cipher suites for TLS 1.2 and older, separated by commas, with the names that Go uses. As

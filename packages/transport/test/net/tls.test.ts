@@ -191,6 +191,22 @@ describe('with tlsAllowedNames', () => {
     });
     expect(await dial(client, server)).toMatch(/^tls: .*-cluster\.tls-allowed-names/);
   });
+
+  test.each([
+    ['named', 'member.test', /^connected/],
+    ['named', 'other.test', /^tls: .*-cluster\.tls-allowed-names/],
+    ['stranger', '127.0.0.1', /^tls: .*not issued by a trusted CA/],
+  ])(
+    'tlsInsecureSkipVerify skips only the dialled address: "%s" where %s is allowed',
+    async (certificate, allowed, outcome) => {
+      await using server = await loopbackMember({ ...withTls(certificate) });
+      await using client = await loopbackMember({
+        ...withTls('member', { tlsInsecureSkipVerify: true }),
+        tlsAllowedNames: [allowed],
+      });
+      expect(await dial(client, server)).toMatch(outcome);
+    },
+  );
 });
 
 test.each([
