@@ -105,6 +105,11 @@ const troubles: readonly Trouble[] = [
     breakIt: ({ cluster }) => cluster.zone.fail('*', 'servfail'),
   },
   {
+    when: 'the name to join no longer exists',
+    alerts: ['MlDnsFails'],
+    breakIt: ({ cluster }) => cluster.list(),
+  },
+  {
     when: 'a new node has the name of another',
     alerts: ['MlNameConflict'],
     breakIt: async ({ cluster }) => {

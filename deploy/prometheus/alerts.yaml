@@ -81,7 +81,13 @@ groups:
           runbook_url: docs/guides/runbooks.md#mlcertificatenotreloaded
 
       - alert: MlDnsFails
-        expr: increase(pyroscope_dns_failures_total{job=~"ml-server.*"}[5m]) > 0
+        # A name that does not exist is no failure, but has no results. They are stale on a node that has stopped its lookups.
+        expr: >-
+          group without (addr) (
+            increase(pyroscope_dns_failures_total{job=~"ml-server.*"}[5m]) > 0
+            or pyroscope_dns_provider_results{job=~"ml-server.*"} == 0
+              and ignoring (addr) increase(pyroscope_dns_lookups_total[5m]) > 0
+          )
         for: 10m
         labels:
           severity: warning
