@@ -72,3 +72,23 @@ test.each([1, 2, 3, 4, 5, 6])(
     expect(new Set(await world.runtime.settle(Promise.all(answers)))).toEqual(ids);
   },
 );
+
+test('every member hears of updates and lost machines, although most gossip goes to the dead', async () => {
+  const world = new World();
+  const processes = await world.start([...'abcdefghijklmn']);
+  for (const process of processes.slice(5)) process.kill();
+  await world.runtime.runFor(500);
+  const living = processes.slice(0, 5);
+  for (let round = 0; round < 20; round += 1) {
+    living[0]?.cluster.setMeta({ round });
+    await world.runtime.runFor(200);
+    const known = living.map(({ cluster }) => cluster.members.find(({ meta }) => 'round' in meta));
+    expect(known.map((member) => member?.meta)).toEqual(living.map(() => ({ round })));
+  }
+  for (const lost of living.splice(3)) {
+    world.network.kill(lost.host);
+    lost.kill();
+  }
+  await world.runtime.runFor(4500);
+  expect(living.map(({ cluster }) => cluster.members.length)).toEqual([3, 3, 3]);
+});

@@ -88,7 +88,8 @@ export interface GossipConfig {
   /**
    * Time between probes while nobody is suspect. Each member then probes only one other, its neighbour, and every
    * member is the neighbour of one. As soon as somebody is suspect, each member probes all others in turn, one per
-   * `probeIntervalMs`. Use the same value on all members. 0: always probe all in turn, as in memberlist. Default 0.
+   * `probeIntervalMs`. Membership updates go to the neighbour first, so that they miss nobody. Use the same value on all
+   * members. 0: always probe all in turn, as in memberlist. Default 0.
    */
   readonly neighbourProbeIntervalMs: number;
   /** How long a probe waits for a direct ack. Also the timeout of an indirect ping that this member relays. */

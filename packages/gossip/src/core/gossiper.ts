@@ -42,6 +42,8 @@ export class Gossiper {
   #repetitionAt = 0;
   #timer: TimerRow | undefined;
   #rounds = 0;
+  /** {@link Membership.updates} at the last round. */
+  #updates = 0;
 
   constructor(context: CoreContext, membership: Membership, outbox: Outbox) {
     this.#context = context;
@@ -113,6 +115,7 @@ export class Gossiper {
     const hasNews = this.#application === 'news';
     if (hasNews) this.#application = 'repetitions';
     const targets = this.#targets(now, hasNews);
+    this.#updates = this.#membership.updates;
     let served = 0;
     for (const { identity } of targets) {
       if (!this.#outbox.sendBroadcasts(identity)) break;
@@ -146,6 +149,9 @@ export class Gossiper {
    * Random members. If there is a new application broadcast, the first one is the neighbour: the next member in an order
    * on which all agree. Each member is the neighbour of another, so it reaches everybody at once. With random members
    * only, about one in twenty would have to wait for the next round. A bridge serves another zone before that. G-59 G-60
+   *
+   * Where members probe only their neighbour, membership updates take the same path, and skip suspects. A member that
+   * missed a death would not find it by its own probes, and would wait for a push/pull.
    */
   #targets(now: number, hasNews: boolean): readonly MemberEntry[] {
     const { config, members } = this.#context;
@@ -156,8 +162,11 @@ export class Gossiper {
       return entry.state !== 'dead' || now - entry.changedAt <= config.gossipToTheDeadMs;
     };
     const first = preferred !== undefined && listens(preferred) ? [preferred] : [];
-    if (hasNews && ownEntry !== undefined && first.length < config.gossipNodes) {
-      const next = members.after(ownEntry, isNear);
+    const hasUpdates =
+      config.neighbourProbeIntervalMs > 0 && this.#membership.updates > this.#updates;
+    if ((hasNews || hasUpdates) && ownEntry !== undefined && first.length < config.gossipNodes) {
+      const passesOn = (entry: MemberEntry): boolean => isNear(entry) && entry.state === 'alive';
+      const next = members.after(ownEntry, hasUpdates ? passesOn : isNear);
       if (next !== ownEntry) first.push(next);
     }
     const others = members.sample(

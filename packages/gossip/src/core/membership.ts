@@ -37,6 +37,7 @@ export class Membership {
   readonly #refuter: Refuter;
   readonly #networks: readonly IpNetwork[];
   #isLeaving: boolean = false;
+  #updates = 0;
 
   constructor(context: CoreContext) {
     this.#context = context;
@@ -50,6 +51,11 @@ export class Membership {
   /** The entry of this member. Undefined if its own alive delegate refuses it. */
   get ownEntry(): MemberEntry | undefined {
     return this.#context.members.find(this.#context.self.name);
+  }
+
+  /** How many messages about members were queued for gossip so far. */
+  get updates(): number {
+    return this.#updates;
   }
 
   /**
@@ -350,6 +356,7 @@ export class Membership {
   #spread(message: Alive | Suspect | Dead, done?: () => void): void {
     const { broadcasts } = this.#context;
     const broadcast = { name: message.node, bytes: encodeMessage(message) };
+    this.#updates += 1;
     if (done !== undefined && this.#hasOthers()) {
       broadcasts.queue({ ...broadcast, finished: done });
     } else {
