@@ -49,7 +49,7 @@ async function metricsPage(): Promise<string> {
 ## \`@ml/cluster\`
 
 \`joinCluster({ metrics })\` registers these in your prom-client registry, those of jobs when you call \`once()\`. It also
-registers the gossip, transport and store metrics of the next table. \`job_name\` has at most 500 values.
+registers the gossip, transport and store metrics of the next table. \`job_name\` has at most 500 values; more jobs are summed as \`(other)\`.
 
 ${metricTable(ofCluster.filter(({ name }) => !shared.has(name)))}
 

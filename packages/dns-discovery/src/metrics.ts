@@ -14,7 +14,7 @@ export function registerDnsMetrics(
 ): DnsMetrics {
   registerer.gauge({
     name: 'dns_provider_results',
-    help: 'Addresses that the last lookup of each entry found.',
+    help: 'Addresses of each entry: those of its last lookup, or earlier ones that are kept.',
     labels: ['addr'],
     collect: results,
     ...(signal && { signal }),

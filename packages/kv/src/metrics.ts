@@ -141,7 +141,7 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
     }),
     tombstonesRemoved: registerer.counter({
       name: `${PREFIX}kv_store_value_tombstones_removed_total`,
-      help: 'Expired tombstones that were removed from the value of a key.',
+      help: 'Expired tombstones that were removed from the value of a key. Keys beyond the limit of the store are summed as "(other)".',
       labels: ['key'],
     }),
     watchPrefixDropped: registerer.counter({

@@ -191,7 +191,7 @@ describe('DNS discovery prefixes', () => {
     ['-server.http-listen-address=dnssrvnoa+a'],
   ])('are refused in %s', (flag) => {
     const error = thrownBy([flag]);
-    expect(error.message).toContain('work only in -memberlist.join');
+    expect(error.message).toContain('only in -memberlist.join and -memberlist.rejoin-seed-nodes');
     expect(error.message).toContain(flag.split('=')[0]);
     expect(exitCodeOf(error)).toBe(1);
   });

@@ -250,7 +250,7 @@ export function refuseDnsPrefix(
     if (!hasDnsPrefix(address)) continue;
     const prefix = address.slice(0, address.indexOf('+') + 1);
     report(
-      `needs a plain address: ${flag} is ${JSON.stringify(address)}, but DNS discovery prefixes work only in -memberlist.join: write it without ${prefix}`,
+      `needs a plain address: ${flag} is ${JSON.stringify(address)}, but DNS discovery prefixes work only in -memberlist.join and -memberlist.rejoin-seed-nodes: write it without ${prefix}`,
     );
   }
 }

@@ -4,6 +4,7 @@ import type { MapSettings } from './settings.ts';
 
 /** Maps with a series of their own. The smaller ones share one. */
 const MAX_SERIES = 100;
+const OTHER_HELP = `All but the ${MAX_SERIES} largest maps are summed as "(other)".`;
 
 /** This member's copy of the maps. */
 export interface MapsStatus {
@@ -37,14 +38,14 @@ export function mapMetrics({ metrics, settings, status, signal }: MapMetricsOpti
   };
   metrics.gauge({
     name: 'ml_cluster_map_items',
-    help: 'Items in a map.',
+    help: `Items in a map. ${OTHER_HELP}`,
     labels: ['map'],
     collect: perMap('items'),
     signal,
   });
   metrics.gauge({
     name: 'ml_cluster_map_bytes',
-    help: 'Size of the keys and JSON values of a map.',
+    help: `Size of the keys and JSON values of a map. ${OTHER_HELP}`,
     labels: ['map'],
     collect: perMap('bytes'),
     signal,

@@ -15,6 +15,6 @@ export function refuseDnsPrefix(value: string, where: string): void {
   if (!hasDnsPrefix(value)) return;
   throw new DnsSpecError(
     value,
-    `${where} is ${JSON.stringify(value)}, but DNS discovery prefixes work only in -memberlist.join: give ${where} without ${value.split('+')[0]}+`,
+    `${where} is ${JSON.stringify(value)}, but DNS discovery prefixes work only in -memberlist.join and -memberlist.rejoin-seed-nodes: give ${where} without ${value.split('+')[0]}+`,
   );
 }
