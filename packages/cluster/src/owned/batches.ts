@@ -32,7 +32,9 @@ export class Batches {
     this.#host = host;
     this.#topic = `@ml/batch ${topic}`;
     host.messages.handle(this.#topic, (data, from) => {
-      const [keys, requests] = data as [readonly string[], readonly unknown[]];
+      const [keys, requests]: readonly unknown[] = Array.isArray(data) ? data : [];
+      const hasKeys = Array.isArray(keys) && keys.every((key) => typeof key === 'string');
+      if (!hasKeys || !Array.isArray(requests)) throw new TypeError('not a batch of requests');
       let request: unknown;
       return keys.map((key, at) => {
         request = requests[at] ?? request;

@@ -21,6 +21,7 @@ export class Counters {
       maxBytes,
       isBatched: true,
       sizeOf: (_hits, key) => COUNTER_BYTES + key.length,
+      isValue: (hits) => Number.isSafeInteger(hits) && Number(hits) >= 0,
       answer: (key, request, now) => this.#answer(key, request, now),
       answerAll: () => this.#values.table.clear(),
       merge: (here, arrived) => {

@@ -20,6 +20,7 @@ export interface HandoverOptions<V> {
   readonly holders: Holders;
   readonly table: Table<V>;
   readonly keyOf: (id: string) => string;
+  readonly isValue: ((value: unknown) => boolean) | undefined;
   readonly merge: ((here: Entry<V>, arrived: Entry<V>) => void) | undefined;
 }
 
@@ -134,8 +135,16 @@ export class Handover<V> {
     const [digest, entries]: readonly unknown[] = Array.isArray(data) ? data : [];
     const isWelcome = holders.agreement.isAgreed && digest === holders.view.digest;
     if (!isWelcome || !Array.isArray(entries)) return false;
-    if (!this.isDiscarding) this.#insert(entries, now);
+    // A refusal would only make the sender repeat a malformed entry.
+    const valid = entries.filter((entry) => this.#isMoving(entry));
+    if (!this.isDiscarding) this.#insert(valid, now);
     return true;
+  }
+
+  #isMoving(entry: unknown): entry is Moving<V> {
+    const [id, value, leftMs]: readonly unknown[] = Array.isArray(entry) ? entry : [];
+    const isLive = typeof leftMs === 'number' && leftMs > 0;
+    return typeof id === 'string' && isLive && this.#options.isValue?.(value) !== false;
   }
 
   #insert(entries: readonly Moving<V>[], now: number): void {

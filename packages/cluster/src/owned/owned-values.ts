@@ -19,6 +19,8 @@ export interface OwnedValuesOptions<V> {
   /** For requests and answers that are all small. */
   readonly isBatched?: boolean;
   readonly sizeOf: (value: V, id: string) => number;
+  /** Checks a value that another member hands over. Default: any will do. */
+  readonly isValue?: (value: unknown) => boolean;
   /** The id of the entry that a request is about, and the key of an id. Default: id and key are the same. */
   readonly ids?: {
     readonly idOf: (key: string, request: readonly unknown[]) => string;
@@ -54,7 +56,7 @@ export class OwnedValues<V> implements HostedStore {
 
   /** @throws {HandlerExistsError} when this member has such values */
   constructor(options: OwnedValuesOptions<V>) {
-    const { host, name, merge } = options;
+    const { host, name, merge, isValue } = options;
     const topic = `@ml/${name}`;
     this.#options = options;
     this.name = name;
@@ -81,7 +83,7 @@ export class OwnedValues<V> implements HostedStore {
       reply: (key, request, _from, now) => this.#reply(key, request, now),
     });
     const keyOf = options.ids?.keyOf ?? String;
-    this.#handover = new Handover({ host, topic, holders, table, keyOf, merge });
+    this.#handover = new Handover({ host, topic, holders, table, keyOf, isValue, merge });
     this.#allTopic = `@ml/store/all ${topic}`;
     host.messages.handle(this.#allTopic, (data) => this.#replyToAll(data));
     // What release f3c18ef tells a member that returns from the dead.
