@@ -1,4 +1,5 @@
 import { fuzzHttp, httpSeeds } from '../../apps/server/fuzz/http.ts';
+import { fuzzJobs, fuzzMaps, fuzzStores } from '../../packages/cluster/fuzz/features.ts';
 import { fuzzMessages, messageSeeds } from '../../packages/cluster/fuzz/messages.ts';
 import { configSeeds, fuzzConfig } from '../../packages/config/fuzz/config.ts';
 import { dnsSeeds, fuzzDns } from '../../packages/dns-discovery/fuzz/dns.ts';
@@ -8,6 +9,7 @@ import { fuzzMessage } from '../../packages/gossip/fuzz/wire-message.ts';
 import { fuzzPacket } from '../../packages/gossip/fuzz/wire-packet.ts';
 import { fuzzStream } from '../../packages/gossip/fuzz/wire-stream.ts';
 import { fuzzPair, fuzzStore, pairSeeds } from '../../packages/kv/fuzz/store.ts';
+import { fuzzValue, valueSeeds } from '../../packages/kv/fuzz/values.ts';
 import {
   fuzzPartitionRing,
   fuzzRing,
@@ -28,10 +30,14 @@ export const targets: Readonly<Record<string, FuzzTarget>> = {
   lzw: { run: fuzzLzw, seeds: compressedSeeds },
   'kv-pair': { run: fuzzPair, seeds: pairSeeds },
   'kv-store': { run: fuzzStore },
+  'kv-value': { run: fuzzValue, seeds: valueSeeds },
   ring: { run: fuzzRing, seeds: ringSeeds },
   'partition-ring': { run: fuzzPartitionRing, seeds: partitionRingSeeds },
   'tcp-connection': { run: fuzzConnection, seeds: connectionSeeds },
   messages: { run: fuzzMessages, seeds: messageSeeds },
+  maps: { run: fuzzMaps },
+  stores: { run: fuzzStores },
+  jobs: { run: fuzzJobs },
   dns: { run: fuzzDns, seeds: dnsSeeds },
   config: { run: fuzzConfig, seeds: configSeeds },
   http: { run: fuzzHttp, seeds: httpSeeds },
