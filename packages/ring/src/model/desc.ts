@@ -16,7 +16,8 @@ import type { TokenIndex } from './token-index.ts';
  * A ring as the key-value store holds it: its instances, tombstones included. Immutable.
  *
  * Merges follow `ring.Desc` of dskit: the newer entry of an instance replaces the older one as a whole. They are
- * idempotent and commutative, and associative as long as no two instances hold the same token. R-10 to R-16
+ * idempotent. With one writer per instance they are also commutative and associative, unless two instances have held the
+ * same token. R-10 to R-16
  */
 export class RingDesc implements Mergeable<RingDesc>, Iterable<InstanceDesc> {
   static readonly empty: RingDesc = RingDesc.of([]);

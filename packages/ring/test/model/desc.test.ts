@@ -218,6 +218,17 @@ test('a takeover from a leaving instance comes out the same in every order', () 
   }
 });
 
+test('R-14: a token lost in a conflict that a peer never saw depends on the order, until the next heartbeat', () => {
+  const holding = (id: string, heartbeatUnixS: number, token: number): RingDesc =>
+    RingDesc.of([InstanceDesc.of({ id, heartbeatUnixS, tokens: Tokens.of([token]) })]);
+  const sawConflict = merge(holding('a', 10, 1), holding('b', 10, 1));
+  const missedIt = merge(holding('a', 11, 2), holding('b', 10, 1));
+  const results = [merge(sawConflict, missedIt), merge(missedIt, sawConflict)];
+  const tokensOfB = (ring: RingDesc): number[] => Array.from(ring.get('b')?.tokens ?? []);
+  expect(results.map(tokensOfB)).toEqual([[], [1]]);
+  expect(results.map((ring) => tokensOfB(merge(ring, holding('b', 11, 1))))).toEqual([[1], [1]]);
+});
+
 const options = { localCas: false, nowUnixMs: 0 };
 
 function merge(a: RingDesc, b: RingDesc): RingDesc {
