@@ -129,7 +129,8 @@ export interface Once {
    */
   drain(options?: DrainOptions): Promise<void>;
   /**
-   * The last ten runs of one job or of each job, from all processes, newest first. @throws {JobStoreError}
+   * The last ten runs of one job or of each job, from all processes, newest first. Without a store it is this process's
+   * copy, which can lag by a few seconds. @throws {JobStoreError}
    */
   history(job?: string): Promise<readonly JobRun[]>;
   /**
