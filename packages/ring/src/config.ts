@@ -126,7 +126,7 @@ export const ringSection: SectionOf<RingFlags> = section({
     flag: 'ring.instance-addr',
     default: '',
     ...advanced,
-    help: 'IP address to advertise in the ring. Default: that of a named network interface, else the one that gossip advertises.',
+    help: 'IP address to advertise in the ring. Default: a specific HTTP listen address, else that of a named network interface, else the one that gossip advertises.',
   }),
   instancePort: option(int({ min: 0, max: 65535 }), {
     flag: 'ring.instance-port',
