@@ -16,7 +16,7 @@ export type RejectReason =
   | 'bad_items'
   /** The value could not be merged with the stored one. */
   | 'merge_failed'
-  /** The key is new, and the store is full. */
+  /** The store is full, and the key is new or its value would grow. */
   | 'too_many_keys'
   /** A full state is cut, a length in it is wrong, or it holds too many pairs. */
   | 'cut_state';
@@ -76,7 +76,7 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
   };
   registerer.gauge({
     name: `${PREFIX}messages_in_broadcast_queue`,
-    help: 'Changes queued for gossip: those written on this member (local) and those received from others (gossip).',
+    help: 'Changes queued for gossip: writes of this member (local), and its deletions and the changes of others (gossip).',
     labels: ['queue'],
     signal,
     collect: (g) => {
@@ -114,7 +114,7 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
     ),
     receivedBroadcastsInvalid: counter(
       'received_broadcasts_invalid_total',
-      'Gossip messages that were refused: malformed, without a key, or of an unknown codec.',
+      'Gossip messages that were refused: malformed, with an empty or too long key, or of an unknown codec.',
     ),
     receivedBroadcastsDropped: counter(
       'received_broadcasts_dropped_total',
@@ -129,10 +129,10 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
     statePullsBytes: counter('state_pulls_bytes_total', 'Bytes of full states sent to peers.'),
     messagesToBroadcastDropped: counter(
       'messages_to_broadcast_dropped_total',
-      'Changes that were not gossiped because they could not be encoded, were too large for a packet, or were dropped from a full queue. Peers get them with the next full state.',
+      'Changes that were too large for a packet or dropped from a full queue, which peers get with the next full state, and failures to encode a value, which they do not get.',
     ),
     casAttempts: counter('cas_attempt_total', 'Compare-and-swap attempts.'),
-    casSuccesses: counter('cas_success_total', 'Compare-and-swap operations that succeeded.'),
+    casSuccesses: counter('cas_success_total', 'Compare-and-swap operations that stored a change.'),
     casFailures: counter('cas_failure_total', 'Compare-and-swap operations that failed.'),
     tombstones: registerer.gauge({
       name: `${PREFIX}kv_store_value_tombstones`,

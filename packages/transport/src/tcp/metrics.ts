@@ -49,7 +49,7 @@ export function tcpTransportMetrics(registerer: Registerer): TcpTransportMetrics
     ),
     packetsDropped: dskit(
       'packets_dropped_total',
-      'Packets dropped because no writer became free in time.',
+      'Packets dropped because the queue was full or no writer became free in time.',
     ),
     packetsSent: dskit('packets_sent_total', 'Attempts to send a packet.'),
     packetsSentBytes: dskit(
