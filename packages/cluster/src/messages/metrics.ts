@@ -30,7 +30,7 @@ export function messageMetrics(
     }),
     dropped: metrics.counter({
       name: 'ml_cluster_messages_dropped_total',
-      help: 'Messages, requests and responses that were not sent, because the queue for their member was full or the member was gone.',
+      help: 'Messages, requests and responses that did not fit into the queue for their member, or were still queued when it was gone.',
     }),
   };
 }
