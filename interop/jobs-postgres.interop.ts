@@ -78,6 +78,16 @@ describe.each(['read committed', 'serializable'])('at isolation level %s', (leve
     expect(await store.renew(scope('stale'), current)).toEqual([current[0]?.token]);
   });
 
+  test('a superseded attempt that succeeds is recorded with its own start', async () => {
+    const [first] = await store.claim(scope('late'), [claim()]);
+    await expire('late');
+    await store.claim(scope('late'), [claim()]);
+    const report = { ...first, startedAt: first.startedAt - 60_000, outcome: 'succeeded' as const };
+    expect(await store.report(scope('late'), [report])).toMatchObject([
+      { state: 'succeeded', attempt: 1, startedAt: report.startedAt },
+    ]);
+  });
+
   test('an atMostOnce run is not claimed again', async () => {
     await race('strict', () => [claim({ atMostOnce: true })]);
     expect(await expire('strict')).toMatchObject([{ state: 'lost' }]);

@@ -115,8 +115,10 @@ export function statements(
           WHEN 'unused' THEN ${interrupt('r.attempt - 1')}
           ELSE x.outcome END,
         runner = $2, attempt = x.attempt - (x.outcome = 'unused')::int, ended = ${NOW},
+        started = CASE WHEN r.token = x.token THEN r.started ELSE ${timestamp('x."startedAt"')} END,
         expires = CASE WHEN x.outcome = 'overdue' THEN r.expires ELSE ${UNCLAIMED} END
-      FROM json_to_recordset($3::json) AS x(job text, "at" bigint, token bigint, attempt int, outcome text)
+      FROM json_to_recordset($3::json)
+        AS x(job text, "at" bigint, token bigint, attempt int, outcome text, "startedAt" bigint)
       WHERE r.label = $1 AND r.job = x.job AND r.due = ${timestamp('x."at"')} AND (
         ${ACTIVE} AND r.token = x.token
         OR ${ACTIVE} AND x.outcome IN ('succeeded', 'finished')

@@ -33,7 +33,7 @@ export function describeMinority({ votes, needed, silent }: Minority): string {
   const more = silent.length > NAMES_SHOWN ? ` and ${silent.length - NAMES_SHOWN} more` : '';
   const names = `no answer from ${silent.slice(0, NAMES_SHOWN).join(', ')}${more}`;
   if (votes >= needed) return silent.length === 0 ? '' : `${names}. `;
-  return `it has ${votes} of ${needed} votes${silent.length === 0 ? '' : `, and ${names}`}. `;
+  return `it has ${votes} of ${needed} votes needed${silent.length === 0 ? '' : `, and ${names}`}. `;
 }
 
 /**

@@ -130,7 +130,9 @@ export class OnceService implements Once {
 
   /** Why runs cannot start now. */
   obstacle(): string | undefined {
-    return this.#runner.hindrance(Boolean(this.#options.atMostOnce))?.text;
+    const { atMostOnce = false } = this.#options;
+    const ofAllJobs = this.#runner.hindrance(atMostOnce === true);
+    return (ofAllJobs ?? this.#runner.hindrance(atMostOnce !== false))?.text;
   }
 
   /** Aborts the jobs that still run, and hands over this process's duties. Never rejects. */

@@ -76,6 +76,7 @@ const RULES: Readonly<Record<string, readonly (readonly [string, string, string]
   'core/core.ts': [
     ['runs start after the commit', 'if (version > settled) continue;', ''],
     ['no inherited atMostOnce grant', '!run.atMostOnce ||', 'true ||'],
+    ['a pause ends a lease', 'members.length !== 1', 'members.length < 0'],
     ['pauses are not silence', 'MAX_DELAY_MS = 100', 'MAX_DELAY_MS = Infinity'],
   ],
   'core/outbox.ts': [['an early atMostOnce claim waits', 'Math.max(0, claim.at - unixMs)', '0']],

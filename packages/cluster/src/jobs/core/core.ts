@@ -76,9 +76,7 @@ export class JobsCore {
     this.#replica = new Replica(this.#context, this.#census, {
       onChange: ({ runs }) => this.#unsettle(runs),
       onRestore: (before) => this.#onRestore(before),
-      onRenew: () => {
-        this.#renewedAt = this.#realNow ?? 0;
-      },
+      onRenew: () => this.#renew(),
       onReply: (message) => this.#onReply(message),
     });
     this.#founding = new Founding(this.#context, this.#census, this.#replica);
@@ -297,17 +295,26 @@ export class JobsCore {
   }
 
   #tick(): void {
-    const { options, emit } = this.#context;
     const { now } = this.#time;
     this.#tickAt = now + TICK_MS;
     this.#replica.tick();
     this.#founding.tick();
-    if ((this.#realNow ?? 0) - this.#renewedAt > options.leaseMs) {
-      for (const run of this.#requests.held.values()) emit({ type: 'expired', run });
-    }
+    this.#expire();
     for (const [name, until] of this.#announced) if (now > until) this.#announced.delete(name);
     const names = [...this.#announced.keys()];
     if (names.length > 0) this.#broadcast({ type: 'forget', names });
+  }
+
+  /** After a pause, the news that renews leases is as old as the pause. Only a process that is alone can trust it. */
+  #renew(): void {
+    if (this.#replica.document?.roll.members.length !== 1) this.#expire();
+    this.#renewedAt = this.#realNow ?? 0;
+  }
+
+  #expire(): void {
+    const { options, emit } = this.#context;
+    if ((this.#realNow ?? 0) - this.#renewedAt <= options.leaseMs) return;
+    for (const run of this.#requests.held.values()) emit({ type: 'expired', run });
   }
 
   #leaveIfDone(): void {

@@ -139,7 +139,9 @@ const CHECKS: Readonly<Record<Message['type'], Check>> = {
   request: shape({
     ...header,
     claims: list(shape({ ...runId, ...terms, noOverlap: flag })),
-    reports: list(shape({ ...runId, attempt: integer, outcome: oneOf(OUTCOMES) })),
+    reports: list(
+      shape({ ...runId, attempt: integer, outcome: oneOf(OUTCOMES), startedAt: optional(finite) }),
+    ),
   }),
   refusal: shape({ ...header, reason: oneOf(REFUSALS), runs: list(shape(runId)) }),
   leave: shape(header),

@@ -70,8 +70,8 @@ export class Requests {
     return this.#queue(run, 'unused');
   }
 
-  #queue({ job, at, attempt, token }: Run, outcome: Outcome): Report {
-    const report = { job, at, attempt, outcome, ...(token !== undefined && { token }) };
+  #queue({ job, at, attempt, startedAt, token }: Run, outcome: Outcome): Report {
+    const report = { job, at, attempt, outcome, startedAt, ...(token !== undefined && { token }) };
     this.reports.set(keyOf(report), report);
     return report;
   }

@@ -54,6 +54,8 @@ export type Outcome = (typeof OUTCOMES)[number];
 export interface Report extends RunId {
   readonly attempt: number;
   readonly outcome: Outcome;
+  /** The record may hold the start of a later attempt. */
+  readonly startedAt?: number;
   readonly token?: number;
 }
 
@@ -100,7 +102,7 @@ export function interrupted(run: Run, unixMs: number): Run {
 
 /** The record after a report, or undefined if the report changes nothing. */
 export function reported(run: Run, from: string, report: Report, unixMs: number): Run | undefined {
-  const { outcome, attempt } = report;
+  const { outcome, attempt, startedAt = run.startedAt } = report;
   const isCurrent = isActive(run) && run.runner === from && run.attempt === attempt;
   // A superseded attempt that succeeds has done the work. One that fails must not end its successor.
   const completes = isSuccess(outcome) || (outcome === 'failed' && !isActive(run));
@@ -113,7 +115,7 @@ export function reported(run: Run, from: string, report: Report, unixMs: number)
     case 'overdue':
       return run.state === 'overdue' ? undefined : { ...run, state: 'overdue' };
     default:
-      return { ...run, state: outcome, runner: from, attempt, endedAt: unixMs };
+      return { ...run, state: outcome, runner: from, attempt, startedAt, endedAt: unixMs };
   }
 }
 

@@ -126,6 +126,15 @@ describe('a follower', () => {
     expect(a.has('expired')).toBe(true);
   });
 
+  test('takes no heartbeat that has waited through a pause for a renewal', () => {
+    const a = Script.following(snapshot('abc'));
+    a.call();
+    a.hear('b', grant(6));
+    a.pause(60_000);
+    a.hear('b', heartbeat(6));
+    expect(a.has('expired')).toBe(true);
+  });
+
   test('starts a run when the leader says that its version has settled, but not after a gap', () => {
     const a = Script.following(snapshot('abc'));
     a.call();
@@ -216,6 +225,16 @@ describe('a leader', () => {
     expect(a.written).toEqual([]);
   });
 
+  test.each([
+    ['abc', true],
+    ['a', false],
+  ])('of %s aborts its own runs after a pause longer than the lease: %s', (ids, aborts) => {
+    const a = Script.leading(snapshot(ids), 'bc');
+    a.call();
+    a.jump(60_000);
+    expect([a.has('granted'), a.has('expired')]).toEqual([true, aborts]);
+  });
+
   test('changes one voter at a time, each after the commit of the last', () => {
     const a = Script.leading(snapshot('abcde'), 'bcde');
     a.followers = '';
@@ -276,11 +295,12 @@ describe('a leader', () => {
   });
 
   test('takes success from a superseded attempt, but not failure', () => {
-    const a = Script.leading(snapshot('abc', {}, [run({ runner: 'c', attempt: 2 })]), 'bc');
+    const second = run({ runner: 'c', attempt: 2, startedAt: EPOCH + 9000 });
+    const a = Script.leading(snapshot('abc', {}, [second]), 'bc');
     for (const outcome of ['failed', 'interrupted', 'succeeded'] as const) {
       a.hear('b', { type: 'request', claims: [], reports: [{ ...run(), outcome }] });
     }
-    expect(a.written).toMatchObject([{ state: 'succeeded', runner: 'b' }]);
+    expect(a.written).toMatchObject([{ state: 'succeeded', runner: 'b', startedAt: EPOCH }]);
   });
 
   test('with `voters`, starts nothing unless a majority of that number holds the grant', () => {

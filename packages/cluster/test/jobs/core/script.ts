@@ -182,9 +182,14 @@ export class Script {
     }
   }
 
-  /** Lets time pass in one piece, as for a paused process. */
-  jump(ms: number): void {
+  /** Lets time pass without running `a`. */
+  pause(ms: number): void {
     this.#now += ms;
+  }
+
+  /** A pause after which a timer fires first. */
+  jump(ms: number): void {
+    this.pause(ms);
     this.#flush();
   }
 
