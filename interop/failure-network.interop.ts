@@ -12,6 +12,7 @@ const LOSSY_MS = 60_000;
 const SHUFFLED_MS = 30_000;
 const GOSSIP_TO_DEAD_MS = 5000;
 const REJOIN_MS = 5000;
+const PUSH_PULL_MS = 30_000;
 /**
  * Two members of a half confirm a third one's accusation, so that 20 s are the rule and 57 s come with one of them.
  * Helpers beyond the cut send no nack, though: health scores rise and probes come up to 40 s apart, so that nobody
@@ -127,7 +128,8 @@ describe.concurrent('a mixed cluster on a bad network', () => {
       }
       await delay(GOSSIP_TO_DEAD_MS + 1000);
       await sites.net.heal();
-      await cluster.agree({ withinMs: 2 * REJOIN_MS + 20_000 });
+      // Go members do not rejoin. One that gossip misses learns of the others at its next push/pull.
+      await cluster.agree({ withinMs: 2 * REJOIN_MS + 2 * PUSH_PULL_MS + 20_000 });
     },
     VERDICT_LIMIT_MS + 300_000,
   );
