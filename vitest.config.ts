@@ -29,7 +29,8 @@ export default defineConfig({
       }),
       // Whole clusters over minutes or hours of virtual time: too long for `npm test`.
       project('simulation', ['{packages,apps}/*/test/**/*.simulation.ts'], {
-        testTimeout: 600_000,
+        // CI runs them at the lowest priority, beside other steps.
+        testTimeout: 1_200_000,
         isolate: false,
       }),
       project('examples', ['examples/*/test/**/*.test.ts'], { testTimeout: 30_000 }),
