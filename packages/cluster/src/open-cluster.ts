@@ -22,6 +22,7 @@ import { mirrorCodec } from './maps/replication/kv-mirror.ts';
 import { type MapSettings, mapSettings } from './maps/settings.ts';
 import { type Detector, detectors } from './members/detector.ts';
 import { type LeaveOptions, leaveLimitMs } from './members/leave-options.ts';
+import { LINGER_MS } from './members/linger.ts';
 import type { ClusterEvent, ClusterMember } from './members/members.ts';
 import { Membership } from './members/membership.ts';
 import { REJOIN_INTERVAL_MS } from './members/rejoin.ts';
@@ -33,8 +34,6 @@ import { checkShutdownOptions, type ShutdownOptions, shutDown } from './shutdown
 import { isStandardSchema, type StandardSchema } from './standard-schema.ts';
 
 const WAIT_OPTIONS = ['timeoutMs', 'signal'];
-/** Replacements that start together can meet each other first, and reach the last old member a few round trips later. */
-const LINGER_MS = 250;
 
 /** Options of {@link openCluster}. */
 export interface OpenClusterOptions

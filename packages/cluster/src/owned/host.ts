@@ -2,6 +2,7 @@ import type { Counter, Registerer } from '@ml/metrics';
 import { type Runtime, sleep } from '@ml/runtime';
 import { checkCluster } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
+import { LINGER_MS } from '../members/linger.ts';
 import type { Membership } from '../members/membership.ts';
 import type { Messages } from '../messages/messages.ts';
 
@@ -74,8 +75,13 @@ export class StoreHost {
   async handOver(limitMs: number = HANDOVER_LIMIT_MS): Promise<void> {
     const { runtime, signal } = this;
     const endsAt = runtime.clock.now() + limitMs;
+    // The other members may all be leaving too.
+    const lingerMs = this.members.members.length > 1 ? Math.min(LINGER_MS, limitMs / 4) : 0;
+    const lingersUntil = runtime.clock.now() + lingerMs;
+    const isPending = (store: HostedStore): boolean =>
+      !store.isHandedOver || (store.usage.entries > 0 && runtime.clock.now() < lingersUntil);
     for (;;) {
-      const stores = this.#stores.filter((each) => !each.isHandedOver).map(({ name }) => name);
+      const stores = this.#stores.filter(isPending).map(({ name }) => name);
       if (stores.length === 0 || signal.aborted) return;
       if (runtime.clock.now() >= endsAt) {
         runtime.log.warn(

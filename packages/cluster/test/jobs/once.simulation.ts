@@ -17,9 +17,12 @@ describe.each(['dns', 'static'] as const)('with %s discovery', (discovery) => {
   });
 });
 
-test('the last old process hands over to replacements that have only met each other so far', async () => {
-  expect((await tryGracefulChanges(355, 'dns')).problems).toEqual([]);
-});
+test.each([355, 728])(
+  'the last old processes hand over to replacements that have only met each other so far, seed %i',
+  async (seed) => {
+    expect((await tryGracefulChanges(seed, 'dns')).problems).toEqual([]);
+  },
+);
 
 test.each([909, 998])(
   'a partition in a cold start doubles no atMostOnce run, seed %i',

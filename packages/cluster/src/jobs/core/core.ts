@@ -1,4 +1,5 @@
 import { assertNever } from '@ml/runtime';
+import { LINGER_MS } from '../../members/linger.ts';
 import { Census, nameOf, type Process, type Survey, type View } from './census.ts';
 import { type Context, type CoreOptions, type Effect, TICK_MS, type Time } from './context.ts';
 import { type Document, isProven, majority } from './document.ts';
@@ -68,6 +69,7 @@ export class JobsCore {
   #renewedAt = 0;
   #tickAt = 0;
   #leaveBy: number | undefined;
+  #lingersUntil = 0;
   #hasLeft: boolean = false;
 
   constructor(options: CoreOptions) {
@@ -166,6 +168,8 @@ export class JobsCore {
         break;
       case 'leave':
         this.#leaveBy ??= this.#time.now + LEAVE_MS;
+        // The peers may all be leaving too.
+        if (this.#census.peers.length > 0) this.#lingersUntil = this.#time.now + LINGER_MS;
         this.#requests.claims.clear();
         this.#outbox.leave();
         return;
@@ -321,8 +325,9 @@ export class JobsCore {
     if (this.#leaveBy === undefined) return;
     const { group, leader } = this.#replica;
     const isAlone = this.#census.peers.length === 0;
-    const isNeeded = group !== '' && !(leader?.isLast ?? isAlone);
-    if (isNeeded && this.#time.now < this.#leaveBy) return;
+    const { now } = this.#time;
+    const isNeeded = group !== '' && (!(leader?.isLast ?? isAlone) || now < this.#lingersUntil);
+    if (isNeeded && now < this.#leaveBy) return;
     this.#hasLeft = true;
     this.#broadcast({ type: 'bye' });
     this.#context.emit({ type: 'left' });

@@ -1,4 +1,5 @@
 import { Deferred, onAbort, type Runtime } from '@ml/runtime';
+import { LINGER_MS } from '../../members/linger.ts';
 import type { Peer, Peers } from './peers.ts';
 
 const RETRY_MS = 100;
@@ -22,7 +23,10 @@ export async function handOver(options: HandoverOptions): Promise<HandoverResult
   const result = new Deferred<HandoverResult>();
   const offered = new Set<Peer>();
   const stays = ({ phase }: Peer): boolean => phase !== 'leaving';
-  const isAlone = (): boolean => !peers.all.some(stays) && !peers.hasLost(RECENTLY_MS);
+  // The peers may all be leaving too.
+  const lingersUntil = runtime.clock.now() + (peers.all.length > 0 ? LINGER_MS : 0);
+  const isAlone = (): boolean =>
+    !peers.all.some(stays) && !peers.hasLost(RECENTLY_MS) && runtime.clock.now() >= lingersUntil;
 
   async function offer(peer: Peer): Promise<void> {
     offered.add(peer);
