@@ -6,7 +6,7 @@ import { type Random, seededRandom } from '../random.ts';
 import { repeatTimer } from '../repeating-timer.ts';
 import type { Clock, Runtime, Timer, Timers } from '../runtime.ts';
 import { EventQueue, type QueuedEvent } from './event-queue.ts';
-import { continuationsDone } from './node-continuations.ts';
+import { repeatBetweenContinuations } from './node-continuations.ts';
 
 /** 1 January 2024, 00:00 UTC. */
 const DEFAULT_START_UNIX_MS = 1_704_067_200_000;
@@ -224,8 +224,7 @@ export class VirtualRuntime implements Runtime {
     this.#running = true;
     let eventsNow = 0;
     try {
-      for (;;) {
-        await continuationsDone();
+      return await repeatBetweenContinuations(() => {
         throwIfAborted(signal, 'the simulation');
         while (this.#queue.next !== undefined && this.#queue.next.run === undefined) {
           this.#queue.removeNext();
@@ -243,7 +242,8 @@ export class VirtualRuntime implements Runtime {
         this.#nowUs = timer.timeUs;
         this.#queue.removeNext();
         this.#fire(timer);
-      }
+        return undefined;
+      });
     } finally {
       this.#running = false;
     }
