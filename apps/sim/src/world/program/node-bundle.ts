@@ -8,7 +8,7 @@ import type { Loader, OnLoadResult, Plugin } from 'esbuild';
 import { SimUsageError } from '../../errors.ts';
 import { isPureModule, realModule, realm } from './node-realm.ts';
 import { currentOwner } from './node-scheduler.ts';
-import { type Parts, splitBundle } from './shared-code.ts';
+import { hasSlowFields, type Parts, splitBundle } from './shared-code.ts';
 import { SCRIPT_NAME, Stacks } from './stacks.ts';
 
 /** The globals that each process has of its own. All others are Node's. */
@@ -67,6 +67,7 @@ const LOADERS: Readonly<Record<string, Loader>> = {
   '.cts': 'ts',
 };
 const CREATE_REQUIRE = /\b(?:const|let|var) require = [\w.]*createRequire\(import\.meta\.url\)/;
+const KNOWS_ITS_PLACE = /import\.meta|__dirname|__filename|require\.main/;
 const MAX_CACHED = 16;
 const cache = new Map<string, { readonly bundle: Bundle; isFresh(): boolean }>();
 
@@ -217,11 +218,13 @@ function simulated(entry: string, replace: readonly string[], replaced: Set<stri
       build.onLoad({ filter: /\.[cm]?[jt]s$/, namespace: 'file' }, async ({ path }) => {
         if (replace.includes(path)) return replacement(path);
         const source = readFileSync(path, 'utf8');
-        if (!/import\.meta|__dirname|__filename|require\.main/.test(source)) return undefined;
+        const lowersFields = hasSlowFields(path, source);
+        if (!lowersFields && !KNOWS_ITS_PLACE.test(source)) return undefined;
         const { code } = await build.esbuild.transform(source.replace(CREATE_REQUIRE, ''), {
           loader: LOADERS[extname(path)] ?? 'js',
           sourcefile: basename(path),
           sourcemap: 'inline',
+          supported: { 'class-field': !lowersFields },
           define: placeOf(path, path === entry),
         });
         return { contents: code };

@@ -54,6 +54,11 @@ export class Scheduler {
     });
   }
 
+  /** As {@link after}, for a callback that calls {@link enter} before it runs any code. */
+  afterEntering(ms: number, run: () => void): Timer {
+    return this.#runtime.timers.after(ms, run);
+  }
+
   sleep(ms: number): Promise<void> {
     return new Promise((resolve) => this.after(ms, resolve));
   }

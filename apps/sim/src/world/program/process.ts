@@ -93,7 +93,7 @@ export class SimProcess implements Owner {
 
   /** A timer, which by itself does not keep the process alive. */
   timer(ms: number, code: () => void): Timer {
-    return this.scheduler.after(ms, () => this.run(code, 'timers'));
+    return this.scheduler.afterEntering(ms, () => this.run(code, 'timers'));
   }
 
   /** Completes an I/O operation after `ms`. The process stays alive until then. */

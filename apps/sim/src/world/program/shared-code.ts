@@ -58,6 +58,17 @@ export function splitBundle(
   return { shared: part(true), own: part(false) };
 }
 
+/**
+ * Whether a dependency runs faster with its class fields compiled to assignments. Each process has its own copy of a class,
+ * and V8 defines fields in its slow runtime once it has seen more than four. Private fields would become WeakMaps.
+ */
+export function hasSlowFields(path: string, source: string): boolean {
+  const [, ...nested] = path.replaceAll('\\', '/').split('/node_modules/');
+  const file = nested.at(-1);
+  if (file === undefined || OUR_PACKAGES.test(file) || OUR_CODECS.test(file)) return false;
+  return /\bclass [^{\n]*\{\s+\w+;$/m.test(source) && !source.includes('.#');
+}
+
 /** The files of our packages, and those of their codecs that nothing else imports. */
 function libraryFiles(inputs: Metafile['inputs']) {
   const imports = Object.entries(inputs).flatMap(([from, { imports: all }]) =>

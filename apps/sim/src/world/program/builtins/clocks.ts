@@ -48,6 +48,10 @@ export function overriding(real: object, own: Exports): Exports {
 function dateClass({ unixMs }: SimProcess): unknown {
   function SimDate(...args: unknown[]): unknown {
     if (new.target === undefined) return new RealDate(unixMs()).toString();
+    if (new.target === SimDate && args.length <= 1) {
+      // The real constructor converts whatever it gets.
+      return new RealDate(args.length === 0 ? unixMs() : (args[0] as number));
+    }
     const target = new.target === SimDate ? RealDate : new.target;
     return Reflect.construct(RealDate, args.length > 0 ? args : [unixMs()], target);
   }
@@ -80,9 +84,12 @@ function formatClass({ unixMs, env }: SimProcess): unknown {
 }
 
 function partsOf({ real, parts }: SharedFormat, unixMs: number): Intl.DateTimeFormatPart[] {
-  const known = parts.get(unixMs) ?? real.formatToParts(unixMs);
-  if (parts.size >= MAX_MOMENTS) parts.clear();
-  parts.set(unixMs, known);
+  let known = parts.get(unixMs);
+  if (known === undefined) {
+    known = real.formatToParts(unixMs);
+    if (parts.size >= MAX_MOMENTS) parts.clear();
+    parts.set(unixMs, known);
+  }
   return known.map(({ type, value }) => ({ type, value }));
 }
 

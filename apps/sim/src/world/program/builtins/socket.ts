@@ -118,7 +118,7 @@ export class SimSocket extends Duplex {
         this.bytesRead += bytes.length;
         this.#touch();
         onHandshake?.(bytes);
-        return onHandshake !== undefined || this.push(bytes);
+        return onHandshake !== undefined || this.#deliver(bytes);
       },
       onEnd: () => {
         this.push(null);
@@ -200,6 +200,12 @@ export class SimSocket extends Duplex {
     this.#alive.setActive(false);
     this.#touch();
     done(error);
+  }
+
+  /** As `push`, which for a flowing stream comes to the same, and then spends a tick on asking for more. */
+  #deliver(bytes: Buffer): boolean {
+    const isFlowing = this.readableFlowing && this.readableLength === 0 && !this.readableEncoding;
+    return (isFlowing && this.emit('data', bytes)) || this.push(bytes);
   }
 
   #dial(address: string, port: number, caller: string | undefined): void {
