@@ -10,7 +10,7 @@ const OVERDUE_MS = 1400;
  * How often a connection is checked. When a check has no answer until the next one, it is closed: firewalls forget
  * connections, and then nothing arrives and nothing fails.
  */
-const CHECK_INTERVAL_MS = 30_000;
+export const CHECK_INTERVAL_MS = 30_000;
 /** The same, when nothing was sent since the last check. Large clusters have many such connections. */
 const IDLE_CHECK_INTERVAL_MS = 4 * CHECK_INTERVAL_MS;
 
@@ -22,8 +22,6 @@ export interface ConnectionOptions {
   /** Identifies the numbering of `queue`. */
   readonly session: number;
   readonly runtime: Runtime;
-  /** Whether to leave out the regular checks. */
-  readonly isGossipOnly?: boolean | undefined;
   /** It has become overdue, or the other side has closed it. */
   readonly onTrouble: () => void;
 }
@@ -33,7 +31,6 @@ export class Connection implements Disposable {
   /** The member that relays it, if one does. */
   readonly via: string | undefined;
   readonly #options: ConnectionOptions;
-  readonly #checks: Timer | undefined;
   /** Frames that have no number and are never resent. They overtake the queue. */
   #unnumbered: Uint8Array[] = [];
   #unnumberedBytes = 0;
@@ -55,9 +52,6 @@ export class Connection implements Disposable {
     this.#options = options;
     this.via = dialled.via;
     this.#checkedAt = runtime.clock.now();
-    if (options.isGossipOnly !== true) {
-      this.#checks = runtime.timers.every(CHECK_INTERVAL_MS, () => this.#checkRegularly());
-    }
     queue.rewind();
     if (dialled.acknowledges) {
       this.sendUnnumbered(valueFrame(FRAME.resume, [session, queue.acknowledged]));
@@ -103,11 +97,21 @@ export class Connection implements Disposable {
     this.#expectAnswer();
   }
 
+  /** To be called every {@link CHECK_INTERVAL_MS}. */
+  checkRegularly(now: number): void {
+    if (!this.#isCheckAnswered) this.#fail();
+    else if (this.#isUsed || now - this.#checkedAt >= IDLE_CHECK_INTERVAL_MS) {
+      this.#isCheckAnswered = false;
+      this.#isUsed = false;
+      this.#checkedAt = now;
+      this.check();
+    }
+  }
+
   [Symbol.dispose](): void {
     if (!this.#isOpen) return;
     const { dialled, queue, runtime } = this.#options;
     this.#isOpen = false;
-    this.#checks?.[Symbol.dispose]();
     this.#overdueTimer?.[Symbol.dispose]();
     // Such a member would not recognise duplicates.
     if (!dialled.acknowledges) queue.acknowledge();
@@ -176,17 +180,6 @@ export class Connection implements Disposable {
     }
     this.#isOverdue = true;
     onTrouble();
-  }
-
-  #checkRegularly(): void {
-    const now = this.#options.runtime.clock.now();
-    if (!this.#isCheckAnswered) this.#fail();
-    else if (this.#isUsed || now - this.#checkedAt >= IDLE_CHECK_INTERVAL_MS) {
-      this.#isCheckAnswered = false;
-      this.#isUsed = false;
-      this.#checkedAt = now;
-      this.check();
-    }
   }
 
   #fail(): void {

@@ -1,4 +1,4 @@
-import { LimitedLog, type Runtime } from '@ml/runtime';
+import { LimitedLog, type Runtime, type Timer } from '@ml/runtime';
 import {
   type Address,
   type DialOptions,
@@ -8,6 +8,7 @@ import {
   type TransportHandler,
 } from '@ml/transport';
 import type { Fate, Peer } from '../members/peer.ts';
+import { CHECK_INTERVAL_MS } from './connection.ts';
 import { bytesFrame, FRAME, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
 import { greetingOf } from './greeting.ts';
 import { Incoming } from './incoming.ts';
@@ -101,6 +102,8 @@ export class MessageTransport implements Transport {
   readonly #reversals: Reversals;
   #isClosed: boolean = false;
   #gossip: TransportHandler | undefined;
+  /** One for all connections, so that an idle member of a large cluster wakes seldom. */
+  #checks: Timer | undefined;
 
   constructor(options: MessageTransportOptions) {
     const { runtime, inner, label } = options;
@@ -127,6 +130,12 @@ export class MessageTransport implements Transport {
       onPacket: (packet) => handler.onPacket(packet),
       onStream: (stream) => handler.onStream(stream),
       onMessages: (stream) => void this.#serve(stream),
+    });
+    const { runtime, isGossipOnly } = this.#options;
+    if (isGossipOnly || this.#isClosed) return;
+    this.#checks = runtime.timers.every(CHECK_INTERVAL_MS, () => {
+      const now = runtime.clock.now();
+      for (const { outgoing } of this.#connected.values()) outgoing.connection?.checkRegularly(now);
     });
   }
 
@@ -159,6 +168,7 @@ export class MessageTransport implements Transport {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isClosed = true;
+    this.#checks?.[Symbol.dispose]();
     for (const name of [...this.#connected.keys()]) this.forget(name);
     for (const incoming of this.#incoming) incoming[Symbol.dispose]();
     await this.#options.inner[Symbol.asyncDispose]();
@@ -399,10 +409,7 @@ export class MessageTransport implements Transport {
       return;
     }
     const receivedAt = this.#options.runtime.clock.now();
-    this.#gossip?.onPacket({
-      bytes: frame.body,
-      from: { ...from.address, source },
-      receivedAt,
-    });
+    const { host, port } = from.address;
+    this.#gossip?.onPacket({ bytes: frame.body, from: { host, port, source }, receivedAt });
   }
 }

@@ -272,7 +272,6 @@ export class Outgoing implements Disposable {
       queue: this.#queue,
       session: this.#session,
       runtime,
-      isGossipOnly: this.#options.isGossipOnly,
       onTrouble: () => this.#wake.resolve(),
     });
     if (this.#isDead) onReturned();
