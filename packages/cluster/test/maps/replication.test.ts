@@ -266,3 +266,13 @@ test('a map in the format of f3c18ef is imported, and then leaves the KV store',
     expect(each.cluster.kv.entry('maps/m')).toBeUndefined();
   }
 });
+
+test('members that hold no item compare their maps seldom, until the first write', async () => {
+  const world = new World(1, LAN);
+  const [a] = await world.start(['a', 'b', 'c']);
+  await world.runtime.runFor(120_000);
+  const unusedBytes = await world.bytesDuring(600_000);
+  await fill(a, 1);
+  // Three members compare 110 times more each, with a request and an answer of at least 30 bytes.
+  expect(await world.bytesDuring(600_000)).toBeGreaterThan(unusedBytes + 3 * 110 * 60);
+});

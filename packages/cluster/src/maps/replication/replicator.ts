@@ -27,6 +27,8 @@ const SYNC_INTERVAL_MS = 1000;
  */
 const CALM_AFTER_MS = 10_000;
 const CALM_SYNC_INTERVAL_MS = 5000;
+/** Many programs use no map. A table that is still empty this long after the last change is compared at this interval. */
+const EMPTY_SYNC_INTERVAL_MS = 60_000;
 /** A longer time between two ticks means a pause during which the others may have declared this member dead. */
 const PAUSE_MS = 1800;
 /** After this long, join addresses that have not answered count as failed. */
@@ -200,8 +202,7 @@ export class Replicator {
     const now = this.#runtime.clock.now();
     const isLoading = this.loading(now) !== undefined;
     this.#tickedAt = now;
-    const isCalm = now - this.#peers.changedAt > CALM_AFTER_MS;
-    if (isCalm && now - this.#syncedAt < CALM_SYNC_INTERVAL_MS) return;
+    if (now - this.#syncedAt < this.#syncGapMs(now - this.#peers.changedAt)) return;
     const peers = this.#peers.all;
     const current = peers.filter(({ phase }) => phase !== 'legacy');
     if (peers.every(({ phase }) => phase !== 'legacy' && phase !== 'unknown')) this.mirror.drop();
@@ -209,6 +210,12 @@ export class Replicator {
     this.#syncedAt = now;
     const peer = current[this.#random.int(current.length)];
     if (peer !== undefined) void this.#syncUnwatched(peer);
+  }
+
+  #syncGapMs(calmMs: number): number {
+    if (calmMs <= CALM_AFTER_MS) return 0;
+    const isUnused = calmMs > EMPTY_SYNC_INTERVAL_MS && this.#options.table.isEmpty;
+    return isUnused ? EMPTY_SYNC_INTERVAL_MS : CALM_SYNC_INTERVAL_MS;
   }
 
   #onAdded(peer: Peer): void {
