@@ -163,8 +163,9 @@ export class Quorum implements Arbiter {
     const moment = this.#moment;
     const effects = this.#core.flush(moment);
     const { idleMs } = this.#core;
-    // A timer that fires too early is harmless, and cheaper than a new one for each message.
-    if (this.#timer === undefined || moment.now + idleMs < this.#timer.deadline - 1) {
+    const leftMs = (this.#timer?.deadline ?? Number.POSITIVE_INFINITY) - moment.now;
+    // A timer that fires somewhat early is harmless, and cheaper than a new one for each message.
+    if (leftMs > idleMs + 1 || leftMs < idleMs / 2) {
       this.#timer?.[Symbol.dispose]();
       this.#timer = this.#surroundings.runtime.timers.after(Math.max(1, idleMs), () => {
         this.#timer = undefined;

@@ -36,7 +36,10 @@ export class Outbox {
   }
 
   get dueAt(): number {
-    return this.#hasNewAddressee ? this.#context.time.now : this.#dueAt;
+    if (this.#hasNewAddressee) return this.#context.time.now;
+    // Most claims are answered before they are sent.
+    const isIdle = this.#requests.claims.size === 0 && this.#reports.length === 0;
+    return isIdle ? Number.POSITIVE_INFINITY : this.#dueAt;
   }
 
   claim(claim: Claim): void {
