@@ -105,15 +105,7 @@ export class Budgets {
       return true;
     }
     const after = measure() ?? before + bytes;
-    if (after > holding.ceiling) {
-      if (from === undefined) this.keep(key);
-      const source =
-        holding.sender === undefined || this.#options.isWatched(key) ? undefined : from;
-      // The key itself may have been evicted.
-      if (!this.#makeRoom(0, after - holding.bytes, source) || !this.#holdings.has(key))
-        return false;
-      holding.ceiling = undefined;
-    }
+    if (after > holding.ceiling && !this.#liftCeiling(key, holding, after, from)) return false;
     this.resize(key, after);
     return true;
   }
@@ -147,6 +139,16 @@ export class Budgets {
     this.#bytes -= holding.bytes;
     this.#changedBytes -= holding.changedBytes;
     this.#holdings.delete(key);
+  }
+
+  /** Makes room for a value to grow to `bytes`. False if there is none, or if making it has evicted this key. */
+  #liftCeiling(key: string, holding: Holding, bytes: number, from: Source): boolean {
+    if (from === undefined) this.keep(key);
+    const isOwn = holding.sender === undefined || this.#options.isWatched(key);
+    const hasRoom = this.#makeRoom(0, bytes - holding.bytes, isOwn ? undefined : from);
+    if (!hasRoom || !this.#holdings.has(key)) return false;
+    holding.ceiling = undefined;
+    return true;
   }
 
   /** Measures the changed values, if they may have left no room for `bytes` more. */
