@@ -131,8 +131,9 @@ export class OnceService implements Once {
   /** Why runs cannot start now. */
   obstacle(): string | undefined {
     const { atMostOnce = false } = this.#options;
-    const ofAllJobs = this.#runner.hindrance(atMostOnce === true);
-    return (ofAllJobs ?? this.#runner.hindrance(atMostOnce !== false))?.text;
+    if (typeof atMostOnce === 'boolean') return this.#runner.hindrance(atMostOnce)?.text;
+    // What stops all jobs comes before what stops the listed ones.
+    return (this.#runner.hindrance(false) ?? this.#runner.hindrance(true))?.text;
   }
 
   /** Aborts the jobs that still run, and hands over this process's duties. Never rejects. */
