@@ -65,9 +65,14 @@ export class Driver {
   #timer: Timer | undefined;
   #timerAt = 0;
   #isPushPulling: boolean = false;
+  /** Each turn asks, and Node 20 is slow to read `aborted`. */
+  #isClosed: boolean = false;
 
   constructor(options: DriverOptions) {
     this.#options = options;
+    onAbort(this.closing, () => {
+      this.#isClosed = true;
+    });
     const { limits } = options.config;
     this.#smallLimits = { ...wireLimitsOf(limits), maxPacketBytes: SMALL_PACKET_BYTES };
     this.#cpu = new CpuBudget(options.runtime.clock, limits.cpuPercentPerAddress);
@@ -87,7 +92,7 @@ export class Driver {
   }
 
   get closed(): boolean {
-    return this.closing.aborted;
+    return this.#isClosed;
   }
 
   /** Starts to take part in the cluster. From then on, closing the driver closes the transport. */

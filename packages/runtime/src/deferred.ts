@@ -1,8 +1,8 @@
 /** A promise that is settled from outside. Settling it a second time does nothing. */
 export class Deferred<T> {
   readonly promise: Promise<T>;
-  #resolve: (value: T) => void = () => {};
-  #reject: (reason: unknown) => void = () => {};
+  #resolve!: (value: T) => void;
+  #reject!: (reason: unknown) => void;
 
   constructor() {
     this.promise = new Promise((resolve, reject) => {

@@ -48,7 +48,8 @@ function nodeClock(): Clock {
     unixMs: () => {
       if (unixMs === undefined) {
         unixMs = Date.now();
-        queueMicrotask(forget);
+        // queueMicrotask would create an AsyncResource each time.
+        void Promise.resolve().then(forget);
       }
       return unixMs;
     },

@@ -320,8 +320,16 @@ export class Runner {
   }
 
   #open({ job: name, at }: RunId, job: Job | undefined): Entry {
-    const none = { caller: undefined, waiting: undefined, execution: undefined, timer: undefined };
-    const entry: Entry = { ...none, job: name, at, start: job, isInterrupted: false };
+    const entry: Entry = {
+      job: name,
+      at,
+      start: job,
+      caller: undefined,
+      waiting: undefined,
+      execution: undefined,
+      isInterrupted: false,
+      timer: undefined,
+    };
     this.#entries.set(keyOf(entry), entry);
     return entry;
   }

@@ -138,7 +138,7 @@ export interface ReceivedFrame {
 
 /** Puts frames together from the chunks of a stream. */
 export class FrameReader {
-  #chunks: Uint8Array[] = [];
+  readonly #chunks: Uint8Array[] = [];
   #buffered = 0;
   /** So many bytes make the next frame complete, as far as that is known. */
   #needed = HEAD_BYTES;
@@ -150,28 +150,35 @@ export class FrameReader {
 
   /** The frames that are complete now. @throws {RangeError} when the sender announces one that is empty or too large */
   push(chunk: Uint8Array): readonly ReceivedFrame[] {
-    this.#chunks.push(chunk);
-    this.#buffered += chunk.length;
-    if (this.#buffered < this.#needed) return [];
-    const bytes = concatBytes(this.#chunks);
-    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    if (this.#buffered + chunk.length < this.#needed) {
+      this.#keep(chunk);
+      return [];
+    }
+    const bytes = this.#buffered === 0 ? chunk : concatBytes([...this.#chunks.splice(0), chunk]);
     const frames: ReceivedFrame[] = [];
     let at = 0;
     for (;;) {
       const left = bytes.length - at;
-      this.#needed = left < HEAD_BYTES ? HEAD_BYTES : 4 + frameLength(view.getUint32(at));
+      this.#needed = left < HEAD_BYTES ? HEAD_BYTES : 4 + frameLength(bytes, at);
       if (left < this.#needed) break;
       const end = at + this.#needed;
-      frames.push({ type: view.getUint8(at + 4), body: bytes.subarray(at + HEAD_BYTES, end) });
+      frames.push({ type: bytes[at + 4] ?? 0, body: bytes.subarray(at + HEAD_BYTES, end) });
       at = end;
     }
-    this.#buffered = bytes.length - at;
-    this.#chunks = this.#buffered === 0 ? [] : [bytes.subarray(at)];
+    this.#buffered = 0;
+    if (at < bytes.length) this.#keep(bytes.subarray(at));
     return frames;
+  }
+
+  #keep(part: Uint8Array): void {
+    if (part.length > 0) this.#chunks.push(part);
+    this.#buffered += part.length;
   }
 }
 
-function frameLength(length: number): number {
+function frameLength(bytes: Uint8Array, start: number): number {
+  let length = 0;
+  for (let at = start; at < start + 4; at += 1) length = length * 256 + (bytes[at] ?? 0);
   if (length >= 1 && length <= MAX_FRAME_BYTES) return length;
   throw new RangeError(`a frame of ${length} bytes; allowed are 1 to ${MAX_FRAME_BYTES}`);
 }

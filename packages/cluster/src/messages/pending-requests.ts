@@ -72,7 +72,7 @@ export class PendingRequests {
     this.#timer?.[Symbol.dispose]();
     this.#timer = timers.after(deadline - clock.now(), () => {
       // After a blocked event loop, timers run before the answers that have arrived meanwhile are read.
-      this.#timer = timers.after(0, () => this.#sweep());
+      this.#timer = this.#pending.size > 0 ? timers.after(0, () => this.#sweep()) : undefined;
     });
   }
 

@@ -185,13 +185,16 @@ export class Followers {
     }
     for (const { base, isLate, isOneWay, ids } of audiences) {
       const change = this.#changeSince(base);
-      const { version } = position;
-      const body = { type: 'append', base, version, settled, late: isLate ? ids : [] } as const;
-      this.#office.send(
-        ids,
-        { ...body, ...(change && { change }), ...(isOneWay && { isOneWay }) },
-        !isLate,
-      );
+      const body: GroupBody = {
+        type: 'append',
+        base,
+        version: position.version,
+        settled,
+        late: isLate ? ids : [],
+        ...(change && { change }),
+        ...(isOneWay && { isOneWay }),
+      };
+      this.#office.send(ids, body, !isLate);
     }
     this.#backlog = this.#since(oldest);
   }

@@ -63,12 +63,10 @@ export class Grants {
     if (refusal !== undefined) return refusal;
     if (atMostOnce && !isProven(roll, at)) return roll.stage === 'proven' ? 'unproven' : undefined;
     if (this.#table.isFull) return undefined;
-    const run = { job, at, runner, atMostOnce, maxAttempts, leaseMs, startedAt: unixMs };
-    this.#write(
-      this.#overlaps(claim)
-        ? { ...run, state: 'skipped', attempt: 0, endedAt: unixMs }
-        : { ...run, state: 'running', attempt: 1, endedAt: 0 },
-    );
+    const start = this.#overlaps(claim)
+      ? ({ state: 'skipped', attempt: 0, endedAt: unixMs } as const)
+      : ({ state: 'running', attempt: 1, endedAt: 0 } as const);
+    this.#write({ job, at, runner, atMostOnce, maxAttempts, leaseMs, startedAt: unixMs, ...start });
     return undefined;
   }
 
