@@ -77,10 +77,10 @@ export class Driver {
     this.#smallLimits = { ...wireLimitsOf(limits), maxPacketBytes: SMALL_PACKET_BYTES };
     this.#cpu = new CpuBudget(options.runtime.clock, limits.cpuPercentPerAddress);
     const context = {
-      ...options,
       cpu: this.#cpu,
       turn: <T>(run: (now: number) => T): T => this.turn(run),
       closing: options.closer.signal,
+      ...options,
     };
     this.exchanges = new Exchanges(context);
     this.#server = new StreamServer(context);

@@ -163,8 +163,10 @@ export interface Memberlist extends AsyncDisposable {
  * @throws {GossipConfigError | MetaTooLongError}
  */
 export async function createMemberlist(options: MemberlistOptions): Promise<Memberlist> {
-  const { name, config, transport, pool, onEvent } = options;
-  checkGossipConfig(config);
+  const { name, transport, pool, onEvent } = options;
+  checkGossipConfig(options.config);
+  // Node 20 gives each `{ ...preset, label }` its own hidden class, which slows simulations. Plain copies share one.
+  const config = { ...options.config };
   checkIdentity(name, transport);
   const closer = new Closer('a memberlist');
   let gauges: GossipGauges | undefined;
