@@ -38,10 +38,13 @@ export function tcpTransportMetrics(registerer: Registerer): TcpTransportMetrics
       'outgoing_stream_errors_total',
       'Failed attempts to open a stream.',
     ),
-    packetsReceived: dskit('packets_received_total', 'Packets received, good or bad.'),
+    packetsReceived: dskit(
+      'packets_received_total',
+      'Packets received on a connection of their own, good or bad.',
+    ),
     packetsReceivedBytes: dskit(
       'packets_received_bytes_total',
-      'Payload bytes of received packets.',
+      'Payload bytes of packets received on a connection of their own.',
     ),
     packetsReceivedErrors: dskit(
       'packets_received_errors_total',
@@ -51,20 +54,29 @@ export function tcpTransportMetrics(registerer: Registerer): TcpTransportMetrics
       'packets_dropped_total',
       'Packets dropped because the queue was full or no writer became free in time.',
     ),
-    packetsSent: dskit('packets_sent_total', 'Attempts to send a packet.'),
+    packetsSent: dskit(
+      'packets_sent_total',
+      'Attempts to send a packet on a connection of its own.',
+    ),
     packetsSentBytes: dskit(
       'packets_sent_bytes_total',
-      'Payload bytes of attempts to send a packet.',
+      'Payload bytes of attempts to send a packet on a connection of its own.',
     ),
-    packetsSentErrors: dskit('packets_sent_errors_total', 'Failed attempts to send a packet.'),
+    packetsSentErrors: dskit(
+      'packets_sent_errors_total',
+      'Failed attempts to send a packet on a connection of its own.',
+    ),
     unknownConnections: dskit(
       'unknown_connections_total',
       'Connections that were neither a packet nor a stream.',
     ),
-    sentBytes: dskit('sent_bytes_total', 'Bytes written to connections, for packets and streams.'),
+    sentBytes: dskit(
+      'sent_bytes_total',
+      'Bytes written to all connections, persistent ones included.',
+    ),
     receivedBytes: dskit(
       'received_bytes_total',
-      'Bytes read from connections, for packets and streams.',
+      'Bytes read from all connections, persistent ones included.',
     ),
     digestMismatches: own('digest_mismatches_total', 'Received packets with a wrong digest.'),
     handlerErrors: own(
@@ -107,6 +119,6 @@ export function registerGauges(
   };
   gauge('inboundConnections', 'inbound_connections', 'Open connections from other members.');
   gauge('openStreams', 'open_streams', 'Open streams, in both directions.');
-  gauge('busyWriters', 'busy_writers', 'Packets in flight.');
-  gauge('waitingPackets', 'waiting_packets', 'Packets queued for sending.');
+  gauge('busyWriters', 'busy_writers', 'Packets in flight on a connection of their own.');
+  gauge('waitingPackets', 'waiting_packets', 'Packets that wait for a connection of their own.');
 }
