@@ -1,3 +1,4 @@
+import { AsyncResource } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 import { constants } from 'node:os';
 import type { Random, Timer } from '@ml/runtime';
@@ -42,6 +43,8 @@ export class SimProcess implements Owner {
   readonly events: EventEmitter & { exitCode?: number } = new EventEmitter();
   machine: Machine;
   ending: Ending | undefined;
+  /** Whether {@link inContext} has an effect. It costs time, so it waits until a program needs it. */
+  keepsContext: boolean = false;
   readonly #print: ProcessOptions['print'];
   readonly #onEnd = new Set<(ending: Ending) => void>();
   /** What became due while the event loop was blocked. Node runs timers before I/O. */
@@ -91,6 +94,13 @@ export class SimProcess implements Owner {
     }
   }
 
+  /** A callback that keeps the current AsyncLocalStorage context. */
+  inContext<Args extends unknown[], Result>(
+    callback: (...args: Args) => Result,
+  ): (...args: Args) => Result {
+    return this.keepsContext ? AsyncResource.bind(callback) : callback;
+  }
+
   /** A timer, which by itself does not keep the process alive. */
   timer(ms: number, code: () => void): Timer {
     return this.scheduler.afterEntering(ms, () => this.run(code, 'timers'));
@@ -98,13 +108,12 @@ export class SimProcess implements Owner {
 
   /** Completes an I/O operation after `ms`. The process stays alive until then. */
   complete(ms: number, code: () => void): void {
+    const completion = this.inContext(() => {
+      this.unref();
+      code();
+    });
     this.ref();
-    this.scheduler.after(ms, () =>
-      this.run(() => {
-        this.unref();
-        code();
-      }),
-    );
+    this.scheduler.afterEntering(ms, () => this.run(completion));
   }
 
   /** The outcome of work outside this process, as an I/O operation that completes 1 ms after it. */

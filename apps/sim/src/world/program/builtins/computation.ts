@@ -1,9 +1,6 @@
 import realCrypto from 'node:crypto';
-import { Transform } from 'node:stream';
-import realZlib from 'node:zlib';
 import type { SimProcess } from '../process.ts';
-import { type Callback, callbackOf, type Exports, type Host } from './host.ts';
-import { refusing } from './refusal.ts';
+import { type Callback, callbackOf, type Exports } from './host.ts';
 
 const POOLED_CRYPTO = [
   'pbkdf2',
@@ -13,15 +10,6 @@ const POOLED_CRYPTO = [
   'verify',
   'generateKey',
   'generateKeyPair',
-];
-const CODECS = [
-  'Gzip',
-  'Gunzip',
-  'Deflate',
-  'Inflate',
-  'Unzip',
-  'BrotliCompress',
-  'BrotliDecompress',
 ];
 
 /** `node:crypto` with seeded random numbers. Generated keys stay random. */
@@ -69,48 +57,8 @@ export function cryptoModule(owner: SimProcess): Exports {
   };
 }
 
-/** `node:zlib`. Its streams put out everything at their end, since the real ones would work in other threads. */
-export function zlibModule(host: Host): Exports {
-  const names = Object.keys(realZlib);
-  const synchronous = names.filter((name) => name.endsWith('Sync'));
-  const streams = CODECS.map((codec) => {
-    const convert = Reflect.get(realZlib, `${codec[0]?.toLowerCase()}${codec.slice(1)}Sync`);
-    return [`create${codec}`, (options: unknown) => wholeStream((all) => convert(all, options))];
-  });
-  return {
-    ...refusing(host, 'zlib', realZlib),
-    ...Object.fromEntries(synchronous.map((name) => [name, Reflect.get(realZlib, name)])),
-    ...Object.fromEntries(streams),
-    ...pooled(
-      host.owner,
-      realZlib,
-      synchronous.map((name) => name.slice(0, -'Sync'.length)),
-    ),
-  };
-}
-
-function wholeStream(convert: (all: Buffer) => Buffer): Transform {
-  const chunks: Buffer[] = [];
-  const stream = new Transform({
-    transform(chunk, _encoding, done) {
-      chunks.push(chunk);
-      done();
-    },
-    flush(done) {
-      let converted: Buffer;
-      try {
-        converted = convert(Buffer.concat(chunks));
-      } catch (error) {
-        return done(error as Error); // zlib throws nothing else
-      }
-      done(null, converted);
-    },
-  });
-  return Object.assign(stream, { flush: (...args: unknown[]) => callbackOf(args)?.() });
-}
-
 /** Functions that call back from the thread pool, made to call back in virtual time. */
-function pooled(owner: SimProcess, module: object, names: readonly string[]): Exports {
+export function pooled(owner: SimProcess, module: object, names: readonly string[]): Exports {
   const inVirtualTime = (real: Callback): Callback => {
     const call: Callback = (...args) => {
       const callback = callbackOf(args);

@@ -4,7 +4,7 @@ import type { Bundle } from '../node-bundle.ts';
 import { isPureModule, realModule, realm, systemError } from '../node-realm.ts';
 import { SharedView } from '../replacements.ts';
 import { clocks, overriding } from './clocks.ts';
-import { cryptoModule, zlibModule } from './computation.ts';
+import { cryptoModule } from './computation.ts';
 import { dnsModule } from './dns.ts';
 import type { Exports, Host } from './host.ts';
 import { fetchOf, httpModule } from './http.ts';
@@ -14,6 +14,7 @@ import { processObject } from './process-object.ts';
 import { refusal, refuse, refusing, replaceHint } from './refusal.ts';
 import { SimTimers } from './timers.ts';
 import { tlsModule } from './tls.ts';
+import { zlibModule } from './zlib.ts';
 
 type Globals = Parameters<Bundle['run']>[0];
 
@@ -54,7 +55,7 @@ export function environment(host: Host, replacements: ReadonlyMap<string, unknow
   };
 
   function builtin(name: string): Exports {
-    if (name === 'async_hooks') timers.keepsContext = true;
+    if (name === 'async_hooks') owner.keepsContext = true;
     if (isPureModule(name)) return realModule(name);
     const [parent = '', part] = name.split('/');
     const module =

@@ -1,6 +1,7 @@
 import realHttp from 'node:http';
 import type { Duplex } from 'node:stream';
 import { urlToHttpOptions } from 'node:url';
+import { brotliDecompressSync, gunzipSync, inflateSync } from 'node:zlib';
 import { isRecord } from '@ml/runtime';
 import { realm } from '../node-realm.ts';
 import { callbackOf, type Exports, type Host } from './host.ts';
@@ -13,6 +14,11 @@ export type Connect = (options: ConnectOptions) => Duplex;
 
 const { Date: RealDate } = realm;
 const WITHOUT_BODY = [204, 205, 304];
+const DECODERS = new Map<string, (bytes: Buffer) => Buffer>([
+  ['gzip', gunzipSync],
+  ['deflate', inflateSync],
+  ['br', brotliDecompressSync],
+]);
 
 /** Node's own HTTP client and server, on simulated sockets. */
 export function httpModule(host: Host): Exports {
@@ -91,7 +97,7 @@ export async function exchange(
   signal: AbortSignal,
 ): Promise<Response> {
   const body = request.body === null ? undefined : Buffer.from(await request.arrayBuffer());
-  const headers = Object.fromEntries(request.headers);
+  const headers = { 'accept-encoding': 'gzip, deflate', ...Object.fromEntries(request.headers) };
   try {
     const response = await new Promise<realHttp.IncomingMessage>((resolve, reject) => {
       // Node's types want a net.Socket, but its documentation allows any Duplex.
@@ -99,7 +105,10 @@ export async function exchange(
       const options = { method: request.method, headers, createConnection, signal };
       realHttp.request(request.url, options, resolve).on('error', reject).end(body);
     });
-    const bytes = Buffer.concat(await response.toArray());
+    const bytes = decoded(
+      Buffer.concat(await response.toArray()),
+      response.headers['content-encoding'],
+    );
     const { statusCode: status = 0, statusMessage: statusText = '', headersDistinct } = response;
     return new realm.Response(WITHOUT_BODY.includes(status) ? null : bytes, {
       status,
@@ -111,6 +120,13 @@ export async function exchange(
   } catch (cause) {
     throw signal.aborted ? signal.reason : new realm.TypeError('fetch failed', { cause });
   }
+}
+
+/** As in `fetch`, a body stays as it is if one of its codings is unknown. */
+function decoded(body: Buffer, codings = ''): Buffer {
+  const decoders = codings.split(',').map((coding) => DECODERS.get(coding.trim().toLowerCase()));
+  if (body.length === 0 || !decoders.every((decode) => decode !== undefined)) return body;
+  return decoders.reduceRight((bytes, decode) => decode(bytes), body);
 }
 
 function connectFrom(host: Host): Connect {

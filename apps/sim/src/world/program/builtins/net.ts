@@ -72,6 +72,7 @@ export function makeServer(
     const named = name === owner.machine.name ? owner.machine.address : name;
     const address = name === 'localhost' ? '127.0.0.1' : named;
     const port = Number(wanted) || network.freePort();
+    const onAccepted = owner.inContext(serve);
     const stop = network.listen({
       owner,
       address,
@@ -81,7 +82,7 @@ export function makeServer(
         if (bound === undefined) return endpoint.close(true);
         const socket = new SimSocket(host, { allowHalfOpen });
         socket.open(endpoint);
-        serve(socket);
+        onAccepted(socket);
       },
     });
     const callback = callbackOf(args);

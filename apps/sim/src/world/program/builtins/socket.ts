@@ -3,7 +3,7 @@ import { Duplex } from 'node:stream';
 import { isRecord, type Timer } from '@ml/runtime';
 import type { Endpoint } from '../connection.ts';
 import { isWildcard } from '../network.ts';
-import { systemError } from '../node-realm.ts';
+import { realm, systemError } from '../node-realm.ts';
 import { KeepAlive } from '../process.ts';
 import { lookupError } from './dns.ts';
 import { callbackOf, type Host } from './host.ts';
@@ -44,7 +44,12 @@ export class SimSocket extends Duplex {
   #idleTimer: Timer | undefined;
 
   constructor(host: Host, { allowHalfOpen = false, signal }: ConnectOptions = {}) {
-    super({ allowHalfOpen, highWaterMark: HIGH_WATER_BYTES, ...(signal && { signal }) });
+    super({
+      allowHalfOpen,
+      emitClose: false,
+      highWaterMark: HIGH_WATER_BYTES,
+      ...(signal && { signal }),
+    });
     this.#host = host;
     this.#alive = new KeepAlive(host.owner);
   }
@@ -111,20 +116,23 @@ export class SimSocket extends Duplex {
     this.#endpoint = endpoint;
     this.connecting = false;
     this.#alive.setActive(true);
+    const { owner } = this.#host;
     endpoint.attach({
-      onData: (bytes) => {
+      onData: owner.inContext((bytes) => {
         const { onHandshake } = this;
         this.onHandshake = undefined;
         this.bytesRead += bytes.length;
         this.#touch();
         onHandshake?.(bytes);
-        return onHandshake !== undefined || this.#deliver(bytes);
-      },
-      onEnd: () => {
+        return onHandshake !== undefined || this.push(bytes);
+      }),
+      onEnd: owner.inContext(() => {
         this.push(null);
         this.read(0);
-      },
-      onError: (code) => this.destroy(systemError(code, `read ${code}`, { syscall: 'read' })),
+      }),
+      onError: owner.inContext((code) =>
+        this.destroy(systemError(code, `read ${code}`, { syscall: 'read' })),
+      ),
     });
   }
 
@@ -200,19 +208,14 @@ export class SimSocket extends Duplex {
     this.#alive.setActive(false);
     this.#touch();
     done(error);
-  }
-
-  /** As `push`, which for a flowing stream comes to the same, and then spends a tick on asking for more. */
-  #deliver(bytes: Buffer): boolean {
-    const isFlowing = this.readableFlowing && this.readableLength === 0 && !this.readableEncoding;
-    return (isFlowing && this.emit('data', bytes)) || this.push(bytes);
+    realm.process.nextTick(() => this.#host.owner.guard(() => this.emit('close', error !== null)));
   }
 
   #dial(address: string, port: number, caller: string | undefined): void {
     this.#host.network.dial(this.#host.owner, {
       to: { address, port },
       wanted: () => !this.destroyed,
-      done: (outcome) => {
+      done: this.#host.owner.inContext((outcome) => {
         if (typeof outcome === 'string') {
           const hint =
             caller !== undefined && !this.#host.network.isMachine(address)
@@ -229,7 +232,7 @@ export class SimSocket extends Duplex {
           this.emit('connect');
           this.emit('ready');
         }
-      },
+      }),
     });
   }
 

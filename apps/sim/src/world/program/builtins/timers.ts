@@ -1,4 +1,3 @@
-import { AsyncResource } from 'node:async_hooks';
 import { promisify } from 'node:util';
 import type { Timer } from '@ml/runtime';
 import { systemError } from '../node-realm.ts';
@@ -90,8 +89,6 @@ export class SimTimers {
   /** Timers whose number the program has asked for. */
   readonly byId: Map<number, { close(): void }> = new Map();
   lastId = 0;
-  /** Whether callbacks keep their AsyncLocalStorage context. It costs time, so it waits until a program needs it. */
-  keepsContext: boolean = false;
 
   constructor(owner: SimProcess) {
     this.owner = owner;
@@ -120,11 +117,13 @@ export class SimTimers {
     };
   }
 
-  #bound(run: Callback, args: readonly unknown[]): () => void {
+  #bound(run: Callback, args: unknown[]): () => void {
     if (typeof run !== 'function')
       throw new TypeError('the callback of a timer must be a function');
-    const call = args.length === 0 ? run : () => run(...args);
-    return this.keepsContext ? AsyncResource.bind(call) : call;
+    if (args.length === 0) return this.owner.inContext(run);
+    return this.owner.inContext(function (this: unknown) {
+      run.apply(this, args);
+    });
   }
 
   #promises() {
