@@ -120,7 +120,7 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
       'received_broadcasts_dropped_total',
       'Gossip messages that were dropped because the queue was full.',
     ),
-    statePushes: counter('state_pushes_total', 'Full states received from peers.'),
+    statePushes: counter('state_pushes_total', 'Full states received from peers, unless empty.'),
     statePushesBytes: counter(
       'state_pushes_bytes_total',
       'Bytes of full states received from peers.',
