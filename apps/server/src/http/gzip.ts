@@ -1,4 +1,3 @@
-import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { FastifyInstance } from 'fastify';
 import { takesGzip } from './negotiate.ts';
@@ -6,20 +5,19 @@ import { takesGzip } from './negotiate.ts';
 /** Shorter answers are not compressed, in bytes. */
 const MIN_BYTES = 1024;
 
-const compress = promisify(gzip);
-
 /** Compresses text responses for clients that accept gzip. */
 export function compressAnswers(app: FastifyInstance): void {
-  app.addHook('onSend', async (request, reply, payload) => {
+  app.addHook('onSend', (request, reply, payload, done) => {
     const isText = !/^(application\/octet-stream|font\/)/.test(
       String(reply.getHeader('content-type')),
     );
-    if (!isText || !(typeof payload === 'string' || payload instanceof Uint8Array)) return payload;
-    if (Buffer.byteLength(payload) < MIN_BYTES) return payload;
+    if (!isText || !(typeof payload === 'string' || payload instanceof Uint8Array))
+      return done(null, payload);
+    if (Buffer.byteLength(payload) < MIN_BYTES) return done(null, payload);
     reply.header('vary', 'Accept-Encoding, Accept');
-    if (!takesGzip(request.headers['accept-encoding'])) return payload;
+    if (!takesGzip(request.headers['accept-encoding'])) return done(null, payload);
     reply.header('content-encoding', 'gzip');
     reply.removeHeader('content-length');
-    return await compress(payload);
+    gzip(payload, done);
   });
 }

@@ -21,12 +21,12 @@ export function ownersOf(
 ): OwnersView {
   const { format, inspection, partitions, assumed } = lookupOf(name, ring, question);
   const token = keyPlace(key, format);
-  const common = { ring: name, token, hash: format.hash, assumed };
+  const { hash } = format;
   if (partitions !== undefined) {
     const { partition, owners } = partitionOf(ring, partitions, token);
     const walk = owners.map((owner, at) => ({ ...owner, token, replica: at + 1 }));
     const healthy = owners.filter((owner) => owner.healthy).length;
-    return { ...common, partition, needed: 1, healthy, walk };
+    return { ring: name, token, hash, assumed, partition, needed: 1, healthy, walk };
   }
   const { needed, healthy, steps } = inspection.walk(token, ring.unixMs);
   let replica = 0;
@@ -35,7 +35,7 @@ export function ownersOf(
     if (step.skipped !== undefined) return { id, token: step.token, skipped: step.skipped };
     return { id, token: step.token, replica: ++replica, healthy: step.healthy };
   });
-  return { ...common, needed, healthy, walk };
+  return { ring: name, token, hash, assumed, needed, healthy, walk };
 }
 
 /** The answer of `/owners` for many keys. @throws {ProblemError} */
@@ -82,7 +82,7 @@ function lookupOf(name: string, { rules, inspection, partitions }: Case, asked: 
       (setting) => setting.source === 'assumed' && !unused.includes(setting.name),
     ),
   );
-  const common = { format: { hash, tenant }, assumed };
+  const format = { hash, tenant };
   const size = asked.shardSize ?? rules.shardSize?.value;
   // A token alone belongs to no tenant.
   if (tenant === undefined && hash !== 'token' && (size ?? 0) > 0) {
@@ -91,7 +91,7 @@ function lookupOf(name: string, { rules, inspection, partitions }: Case, asked: 
   const shard = [tenant ?? '', tenant === undefined ? 0 : (size ?? 0)] as const;
   if (rules.partitions === undefined) {
     const within = size === undefined ? inspection : inspection.shard(...shard);
-    return { ...common, inspection: within, partitions: undefined };
+    return { format, assumed, inspection: within, partitions: undefined };
   }
   if (partitions?.partitions.some(({ tokens }) => tokens.size === 0)) {
     throw noKeys(
@@ -99,7 +99,7 @@ function lookupOf(name: string, { rules, inspection, partitions }: Case, asked: 
     );
   }
   const within = partitions?.shuffleShard(...shard);
-  if (within?.activePartitionIds.length) return { ...common, inspection, partitions: within };
+  if (within?.activePartitionIds.length) return { format, assumed, inspection, partitions: within };
   throw noKeys(`This node knows no active partition in ${rules.partitions}.`);
 }
 

@@ -12,7 +12,7 @@ export function settingsOf(rules: RingRules): readonly Setting[] {
     show: (value: T) => string = String,
   ) => {
     const value = setting === undefined ? '' : show(setting.value);
-    return setting && value !== '' ? [{ ...setting, name, value }] : [];
+    return setting && value !== '' ? [{ name, ...setting, value }] : [];
   };
   return [
     ...(hasKeys ? row('replication factor', rules.factor) : []),

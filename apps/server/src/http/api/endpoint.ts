@@ -57,12 +57,12 @@ export function endpoint<Q extends z.ZodObject, B extends z.ZodType = z.ZodType>
     ...rest,
     handle: (sources, request, reply) =>
       run({
-        ...sources,
         query: parse(spec.query, givenOf(spec.query, request.query), 'The parameters'),
         body: spec.body && parse(spec.body, request.body, 'The body'),
         rest: restOf(request.params),
         request,
         reply,
+        ...sources,
       } as Call<Q, B>),
   };
 }
