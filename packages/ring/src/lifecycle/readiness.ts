@@ -32,7 +32,7 @@ export class Readiness {
     }
     const now = runtime.clock.now();
     this.#healthySince ??= now;
-    const leftMs = this.#healthySince + config.minReadyDurationMs - now;
+    const leftMs = config.minReadyDurationMs - (now - this.#healthySince);
     if (leftMs > 0) {
       const left = `${Math.ceil(leftMs / 1000)} s`;
       throw new NotReadyError('waiting', `the ring is healthy; ready in ${left} if it stays so`);

@@ -459,6 +459,15 @@ describe('readiness', () => {
     }
   }
 
+  test('counts down from the minimum duration, also at a time that rounds upwards', async () => {
+    const at = world();
+    const lifecycler = await start(at, { minReadyDurationMs: 15_000 });
+    await untilActive(at, lifecycler);
+    await at.runtime.runFor(2000);
+    while (at.runtime.now + 15_000 - at.runtime.now <= 15_000) await at.runtime.runFor(0.001);
+    await expect(lifecycler.checkReady()).rejects.toThrow('ready in 15 s');
+  });
+
   test('follows the reference through its conditions, and latches', async () => {
     const at = world();
     const lifecycler = await start(at, { joinAfterMs: 1000, minReadyDurationMs: 15_000 });
