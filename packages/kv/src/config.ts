@@ -100,7 +100,7 @@ export const memberlistKvSection: SectionOf<MemberlistKvConfig> = section({
     flag: 'memberlist.stream-timeout',
     default: gossip.streamTimeoutMs,
     ...advanced,
-    help: 'Timeout for each step of a push/pull: connecting, sending, and waiting for the response. Raise it if large states time out.',
+    help: 'Timeout for connecting in a push/pull, and again for sending the state and receiving the response together. Raise it if large states time out.',
   }),
   retransmitFactor: option(int({ min: 1, max: 1000 }), {
     flag: 'memberlist.retransmit-factor',
