@@ -18,6 +18,8 @@ const TOPIC = '@ml/jobs/1';
 /** Time between rounds of discovery, while a group is wanted and once there is one. */
 const SURVEY_MS = 1000;
 const SETTLED_SURVEY_MS = 10_000;
+/** DNS follows a change of members within seconds. Once none has come or gone for this long, rounds are this far apart. */
+const CALM_MS = 60_000;
 const LOG_INTERVAL_MS = 60_000;
 
 const ADVICE: Readonly<Record<Obstacle['type'], string>> = {
@@ -49,6 +51,8 @@ export class Quorum implements Arbiter {
   #surveyedAt: number = Number.NEGATIVE_INFINITY;
   /** Whether members have come or gone since the last round of discovery began. */
   #hasChanged: boolean = true;
+  /** When the last round began that followed a change, or that sought proof. */
+  #busyAt = 0;
 
   constructor(
     surroundings: Surroundings,
@@ -207,14 +211,17 @@ export class Quorum implements Arbiter {
 
   async #survey(now: number): Promise<void> {
     const { isSettled } = this.#core;
-    const intervalMs = isSettled && !this.#hasChanged ? SETTLED_SURVEY_MS : SURVEY_MS;
+    // Only `atMostOnce` jobs need proof about processes that the group has already gone on without.
+    const seeksProof = !isSettled || (this.#hasAtMostOnce && !this.#core.isProven);
+    const settledMs =
+      seeksProof || this.#surveyedAt - this.#busyAt < CALM_MS ? SETTLED_SURVEY_MS : CALM_MS;
+    const intervalMs = isSettled && !this.#hasChanged ? settledMs : SURVEY_MS;
     if (this.#isSurveying || this.#isStopped || now - this.#surveyedAt < intervalMs) return;
     this.#isSurveying = true;
+    if (this.#hasChanged || seeksProof) this.#busyAt = now;
     this.#hasChanged = false;
     this.#surveyedAt = now;
     const { members, unproven } = this.#core.known;
-    // Only `atMostOnce` jobs need proof about processes that the group has already gone on without.
-    const seeksProof = !isSettled || (this.#hasAtMostOnce && !this.#core.isProven);
     const known = seeksProof ? [...members, ...unproven, ...this.#peers.view.predecessors] : [];
     const survey = await this.#discovery.survey(known, seeksProof);
     this.#isSurveying = false;
