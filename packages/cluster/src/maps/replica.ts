@@ -81,11 +81,11 @@ export class Replica {
       onDropped: () => this.#onTombstoneDropped(),
     });
     this.#replicator = new Replicator({
-      ...options,
       table: this.#table,
       clock: this.#clock,
       tombstoneTtlMs: settings.tombstoneTtlMs,
       onLoaded: () => this.#restampEarlyWrites(),
+      ...options,
     });
     onAbort(signal, () => {
       this.#sweeper?.[Symbol.dispose]();

@@ -56,7 +56,8 @@ export function memberOf(member: {
   readonly incarnation: number;
 }): Member {
   const { name, address, meta, versions } = member.identity;
-  const [pMin = 0, pMax = 0, pCur = 0, dMin = 0, dMax = 0, dCur = 0] = versions;
+  // By index: an array pattern would go through the iterator.
+  const { 0: pMin = 0, 1: pMax = 0, 2: pCur = 0, 3: dMin = 0, 4: dMax = 0, 5: dCur = 0 } = versions;
   return {
     name,
     address,

@@ -9,7 +9,7 @@ export interface TimerRow {
 /** The timers of one core. Nothing runs by itself, only when {@link TimerTable.runDue} is called. */
 export class TimerTable {
   /** In the order in which they were set. There are few: one for each suspicion, and about five more. */
-  readonly #rows = new Set<TimerRow>();
+  readonly #rows: TimerRow[] = [];
 
   /** The earliest deadline, undefined when there is none. */
   get next(): number | undefined {
@@ -19,13 +19,13 @@ export class TimerTable {
   set(deadline: number, run: (now: number) => void): TimerRow {
     assert(Number.isFinite(deadline), `a timer cannot have the deadline ${deadline}`);
     const row = { deadline, run };
-    this.#rows.add(row);
+    this.#rows.push(row);
     return row;
   }
 
   /** Does nothing for a row that has run or was cancelled before. */
   cancel(row: TimerRow | undefined): void {
-    if (row !== undefined) this.#rows.delete(row);
+    if (row !== undefined) this.#remove(row);
   }
 
   /**
@@ -36,14 +36,21 @@ export class TimerTable {
     for (let due = this.#due(now); due.length > 0; due = this.#due(now)) {
       for (const row of due) {
         // An earlier one may have cancelled it.
-        if (this.#rows.delete(row)) row.run(now);
+        if (this.#remove(row)) row.run(now);
       }
     }
   }
 
   #due(now: number): readonly TimerRow[] {
-    const due = [...this.#rows].filter(({ deadline }) => deadline <= now);
-    return due.sort((a, b) => a.deadline - b.deadline);
+    const due = this.#rows.filter(({ deadline }) => deadline <= now);
+    return due.length > 1 ? due.sort((a, b) => a.deadline - b.deadline) : due;
+  }
+
+  #remove(row: TimerRow): boolean {
+    const at = this.#rows.indexOf(row);
+    if (at < 0) return false;
+    this.#rows.splice(at, 1);
+    return true;
   }
 
   #earliest(): TimerRow | undefined {

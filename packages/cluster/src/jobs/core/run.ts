@@ -72,8 +72,12 @@ export type Refusal = (typeof REFUSALS)[number];
 /** Clocks may differ by one second. The rest is margin. */
 export const CLOCK_SKEW_MS = 1500;
 
+/** A run is looked up a dozen times in a row, and a new string would be hashed each time. */
+let latest = { job: '', at: 0, key: '0 ' };
+
 export function keyOf({ job, at }: RunId): string {
-  return `${at} ${job}`;
+  if (at !== latest.at || job !== latest.job) latest = { job, at, key: `${at} ${job}` };
+  return latest.key;
 }
 
 export function isActive({ state }: Run): boolean {
