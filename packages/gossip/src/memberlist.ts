@@ -165,7 +165,8 @@ export interface Memberlist extends AsyncDisposable {
 export async function createMemberlist(options: MemberlistOptions): Promise<Memberlist> {
   const { name, transport, pool, onEvent } = options;
   checkGossipConfig(options.config);
-  // Node 20 gives each `{ ...preset, label }` its own hidden class, which slows simulations. Plain copies share one.
+  // Copied so that the configs of all simulated members share one hidden class. On Node 20, the result of
+  // `{ ...preset, label }` has its own, which makes every read of a setting slow.
   const config = { ...options.config };
   checkIdentity(name, transport);
   const closer = new Closer('a memberlist');

@@ -18,7 +18,7 @@ const TOPIC = '@ml/jobs/1';
 /** Time between rounds of discovery, while a group is wanted and once there is one. */
 const SURVEY_MS = 1000;
 const SETTLED_SURVEY_MS = 10_000;
-/** DNS follows a change of members within seconds. Once none has come or gone for this long, rounds are this far apart. */
+/** The time between rounds once the members have not changed for as long. DNS reflects a change within seconds. */
 const CALM_MS = 60_000;
 const LOG_INTERVAL_MS = 60_000;
 

@@ -16,7 +16,7 @@ test('jobs ask DNS every ten seconds after members have changed, and later once 
     };
     return { join: ['dns+shop:7946'], resolver };
   };
-  /** Both members look the name up to rejoin, at slightly different times. */
+  /** Subtracts the lookups for rejoining, which both members make. Jitter leaves an error of one or two. */
   const lookupsOfJobs = async (ms: number): Promise<number> => {
     Object.assign(lookups, { withJobs: 0, without: 0 });
     await world.runtime.runFor(ms);

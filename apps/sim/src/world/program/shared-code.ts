@@ -60,7 +60,8 @@ export function splitBundle(
 
 /**
  * Whether a dependency runs faster with its class fields compiled to assignments. Each process has its own copy of a class,
- * and V8 defines fields in its slow runtime once it has seen more than four. Private fields would become WeakMaps.
+ * and with more than four copies V8 takes a slow path for each field. Files with private fields are left alone, because
+ * esbuild would turn those into WeakMaps.
  */
 export function hasSlowFields(path: string, source: string): boolean {
   const [, ...nested] = path.replaceAll('\\', '/').split('/node_modules/');

@@ -22,7 +22,7 @@ export interface View {
 
 /** One round of discovery. */
 export interface Survey {
-  /** The addresses that `join` resolves to. The array of the last round says that they have not changed. */
+  /** The addresses that `join` resolves to. The same array as in the last round means that they have not changed. */
   readonly listed: readonly string[];
   /** For each address that was dialled. */
   readonly answers: ReadonlyMap<string, Occupant>;

@@ -27,7 +27,7 @@ const SYNC_INTERVAL_MS = 1000;
  */
 const CALM_AFTER_MS = 10_000;
 const CALM_SYNC_INTERVAL_MS = 5000;
-/** Many programs use no map. A table that is still empty this long after the last change is compared at this interval. */
+/** The interval for an empty table, once the members have not changed for as long. Many programs use no map. */
 const EMPTY_SYNC_INTERVAL_MS = 60_000;
 /** A longer time between two ticks means a pause during which the others may have declared this member dead. */
 const PAUSE_MS = 1800;

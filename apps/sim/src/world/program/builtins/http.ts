@@ -122,7 +122,7 @@ export async function exchange(
   }
 }
 
-/** As in `fetch`, a body stays as it is if one of its codings is unknown. */
+/** Decompresses a body by its Content-Encoding. As in `fetch`, an unknown encoding leaves the body unchanged. */
 function decoded(body: Buffer, codings = ''): Buffer {
   const decoders = codings.split(',').map((coding) => DECODERS.get(coding.trim().toLowerCase()));
   if (body.length === 0 || !decoders.every((decode) => decode !== undefined)) return body;

@@ -27,7 +27,7 @@ export function zlibModule(host: Host): Exports {
   };
 }
 
-/** Stands before a real stream, which works in Node's thread pool, and passes its output on one step at a time. */
+/** Wraps a real zlib stream, which runs in Node's thread pool, so that the output of each write arrives in virtual time. */
 class CodecStream extends Transform {
   readonly #owner: SimProcess;
   readonly #real: realZlib.Deflate;
