@@ -4,19 +4,19 @@ import { type Random, seededRandom } from '@ml/runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 import { ProblemError } from '../apps/server/src/contract/problem.ts';
-import { type Case, judgeQueries } from '../apps/server/src/verdicts/judgement.ts';
+import { judgeQueries, type ReplicationSnapshot } from '../apps/server/src/verdicts/judgement.ts';
 import { ownersOf } from '../apps/server/src/verdicts/owners-view.ts';
 import { BUILD_LIMIT_MS, goBinary } from './harness/build.ts';
 import { RingOracle, type WantedShard } from './harness/ring-oracle.ts';
 import { compareRestarts } from './harness/verdict-restarts.ts';
 import {
-  caseOf,
   changed,
   LIMIT_MS,
   mask,
   RINGS,
   randomConfig,
   randomRing,
+  replicationOf,
   seed,
 } from './harness/verdict-states.ts';
 
@@ -103,7 +103,7 @@ async function compare(use: Use, random: Random, what: string): Promise<void> {
   const partitions = randomPartitions(random, desc);
   const size = random.int(4);
   const ring = {
-    ...caseOf(use.yaml(size), use.key, desc),
+    ...replicationOf(use.yaml(size), use.key, desc),
     partitions: new PartitionRing(partitions),
   };
   // A key that equals a token belongs to the next one.
@@ -146,7 +146,7 @@ async function compare(use: Use, random: Random, what: string): Promise<void> {
   counts.failing += Number(!works);
 }
 
-function ownerLine(ring: Case, token: number): string {
+function ownerLine(ring: ReplicationSnapshot, token: number): string {
   try {
     const { partition, walk } = ownersOf('', ring, {
       key: `${token}`,

@@ -2,19 +2,23 @@ import { RingDesc, TOKEN_SPACE } from '@ml/ring/model';
 import { type Random, seededRandom } from '@ml/runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
-import { type Case, judgeKeys, judgeQueries } from '../apps/server/src/verdicts/judgement.ts';
+import {
+  judgeKeys,
+  judgeQueries,
+  type ReplicationSnapshot,
+} from '../apps/server/src/verdicts/judgement.ts';
 import { ownersOf } from '../apps/server/src/verdicts/owners-view.ts';
 import { BUILD_LIMIT_MS, goBinary } from './harness/build.ts';
 import { RingOracle } from './harness/ring-oracle.ts';
 import { compareRestarts } from './harness/verdict-restarts.ts';
 import {
-  caseOf,
   changed,
   LIMIT_MS,
   mask,
   RINGS,
   randomConfig,
   randomRing,
+  replicationOf,
   ringBlock,
   seed,
 } from './harness/verdict-states.ts';
@@ -124,7 +128,7 @@ test('the owners of a key in a tenant’s shard, beside read-only instances, are
       ingester: { ring: ringBlock(config) },
       limits: { ingestion_tenant_shard_size: size },
     };
-    const ours = ownerLine(caseOf(yaml, 'collectors/ring', desc), token, 'shop');
+    const ours = ownerLine(replicationOf(yaml, 'collectors/ring', desc), token, 'shop');
     await oracle.ask({ type: 'open', desc, config, keys: [token] });
     const shards = [{ tenant: 'shop', size, lookbackMs: 0 }];
     const { lines = [] } = await oracle.ask(
@@ -155,7 +159,7 @@ test('Mimir’s queries skip instances that are read-only for longer than the lo
         }),
       ),
     );
-    const ring = caseOf({ ingester: { ring: ringBlock(config) } }, 'collectors/ring', desc);
+    const ring = replicationOf({ ingester: { ring: ringBlock(config) } }, 'collectors/ring', desc);
     await oracle.ask({ type: 'open', desc, config, keys: [] });
     const { lines = [] } = await oracle.ask(
       { type: 'shards', operations: [read], shards, nowUnixMs: ring.unixMs },
@@ -172,7 +176,7 @@ async function compare(use: Use, random: Random, what: string): Promise<void> {
   const drawn = randomConfig(random, false);
   const config = { ...drawn, ignoreUnhealthy: use.needsOne?.(drawn.replicationFactor) === true };
   const desc = randomRing(random);
-  const ring = caseOf(use.yaml(ringBlock(config)), use.key, desc);
+  const ring = replicationOf(use.yaml(ringBlock(config)), use.key, desc);
   // One key of each range between two tokens stands for the whole range.
   const keys = [...ring.inspection.tokenOwners.tokens];
   const shareOf = (at: number): number =>
@@ -238,7 +242,11 @@ function idsIn(line: string): readonly string[] | undefined {
   return line.startsWith('!') ? undefined : line.replace(/ \|.*/, '').split(' ');
 }
 
-function ownerLine(ring: Case, token: number, tenant?: string): readonly string[] | undefined {
+function ownerLine(
+  ring: ReplicationSnapshot,
+  token: number,
+  tenant?: string,
+): readonly string[] | undefined {
   const { walk, healthy, needed } = ownersOf('', ring, { key: `${token}`, hash: 'token', tenant });
   return healthy < needed
     ? undefined

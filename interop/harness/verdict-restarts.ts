@@ -1,7 +1,10 @@
 import type { RingDesc } from '@ml/ring/model';
 import { expect } from 'vitest';
 
-import { type Case, judgeRestarts } from '../../apps/server/src/verdicts/judgement.ts';
+import {
+  judgeRestarts,
+  type ReplicationSnapshot,
+} from '../../apps/server/src/verdicts/judgement.ts';
 
 /** How many instances and zones were judged each way. A run in which one count stays 0 has checked little. */
 export interface RestartCounts {
@@ -15,7 +18,11 @@ export interface RestartCounts {
  * @param worksWithout asks dskit whether the ring works while these instances restart
  */
 export async function compareRestarts(
-  { ring, desc, what }: { readonly ring: Case; readonly desc: RingDesc; readonly what: string },
+  {
+    ring,
+    desc,
+    what,
+  }: { readonly ring: ReplicationSnapshot; readonly desc: RingDesc; readonly what: string },
   worksWithout: (ids: readonly string[]) => Promise<boolean>,
   counts: RestartCounts,
 ): Promise<void> {

@@ -3,7 +3,7 @@ import { InstanceDesc, RingDesc, TOKEN_SPACE, Tokens } from '@ml/ring/model';
 import type { Random } from '@ml/runtime';
 
 import { type Loaded, readConfig, readFlags } from '../../apps/server/src/cli/read-config.ts';
-import type { Case } from '../../apps/server/src/verdicts/judgement.ts';
+import type { ReplicationSnapshot } from '../../apps/server/src/verdicts/judgement.ts';
 import { rulesOf } from '../../apps/server/src/watch/ring-rules.ts';
 import { inspect } from '../../apps/server/src/watch/ring-watch.ts';
 import { maskOperation, type OracleConfig } from './ring-oracle.ts';
@@ -21,7 +21,7 @@ export const mask = (...operation: Parameters<typeof Operation.of>): string =>
 const loaded = new Map<string, Loaded>();
 
 /** The ring as a node judges it that was given this running configuration. */
-export function caseOf(yaml: object, key: string, desc: RingDesc): Case {
+export function replicationOf(yaml: object, key: string, desc: RingDesc): ReplicationSnapshot {
   const text = JSON.stringify(yaml, undefined, 1);
   const read =
     loaded.get(text) ?? readConfig(readFlags(['-product.config=http://distributor']), {}, text);

@@ -6,7 +6,7 @@ export const HEARTBEAT_TIMEOUT_MS = MINUTE_MS;
 export const HEARTBEAT_PERIOD_MS = 5000;
 
 /** What the simulated cluster goes through. */
-export type Scene = 'trouble' | 'healthy' | 'leaving' | 'alone' | 'no-keys' | 'lost';
+export type Scenario = 'trouble' | 'healthy' | 'leaving' | 'alone' | 'no-keys' | 'lost';
 
 /** Something that happened to an instance and is not over. */
 interface Trouble {

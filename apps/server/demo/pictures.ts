@@ -2,14 +2,14 @@ import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { type Browser, type BrowserContextOptions, chromium } from 'playwright-core';
-import type { Scene } from './history.ts';
+import type { Scenario } from './history.ts';
 import { simulatedServer } from './serve.ts';
 
 /** One picture of the console. */
 interface Picture {
   readonly name: string;
   readonly size: number;
-  readonly scene: Scene;
+  readonly scenario: Scenario;
   /** Below `/ui/`. */
   readonly path: string;
   readonly screen: keyof typeof SCREENS;
@@ -33,16 +33,22 @@ const GONE: Readonly<Record<number, string>> = {
 };
 
 const STATES: readonly Picture[] = [
-  { name: 'state-healthy', size: 30, scene: 'healthy', path: '', screen: 'light' },
-  { name: 'state-failing', size: 30, scene: 'lost', path: '', screen: 'light' },
-  { name: 'state-alone', size: 30, scene: 'alone', path: '', screen: 'light' },
-  { name: 'state-leaving', size: 30, scene: 'leaving', path: `ring?key=${KEY}`, screen: 'light' },
-  { name: 'state-no-keys', size: 5, scene: 'no-keys', path: 'ring', screen: 'light' },
-  { name: 'forget', size: 30, scene: 'trouble', path: '', screen: 'light', click: 'Forget…' },
+  { name: 'state-healthy', size: 30, scenario: 'healthy', path: '', screen: 'light' },
+  { name: 'state-failing', size: 30, scenario: 'lost', path: '', screen: 'light' },
+  { name: 'state-alone', size: 30, scenario: 'alone', path: '', screen: 'light' },
+  {
+    name: 'state-leaving',
+    size: 30,
+    scenario: 'leaving',
+    path: `ring?key=${KEY}`,
+    screen: 'light',
+  },
+  { name: 'state-no-keys', size: 5, scenario: 'no-keys', path: 'ring', screen: 'light' },
+  { name: 'forget', size: 30, scenario: 'trouble', path: '', screen: 'light', click: 'Forget…' },
   {
     name: 'failing-key',
     size: 300,
-    scene: 'trouble',
+    scenario: 'trouble',
     path: 'ring',
     screen: 'light',
     click: 'one that cannot be written',
@@ -65,7 +71,7 @@ function pictures(): readonly Picture[] {
     return Object.entries(paths).flatMap(([view, path]) =>
       screens.map((screen): Picture => {
         const name = `${view}-${screen === 'light' ? size : screen}`;
-        return { name, size, scene: 'trouble', path, screen };
+        return { name, size, scenario: 'trouble', path, screen };
       }),
     );
   });

@@ -2,7 +2,7 @@ import { type FastifyInstance, type FastifyReply, fastify } from 'fastify';
 import type { EventData } from '../src/contract/schema/events.ts';
 import type { ForgetRequest } from '../src/contract/schema/instances.ts';
 import { consoleRoutes } from '../src/http/routes/console.ts';
-import type { Scene } from './history.ts';
+import type { Scenario } from './history.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
 
 /**
@@ -19,7 +19,7 @@ interface Asked {
 /** The built console with answers of a simulated cluster. It does not listen yet. */
 export function simulatedServer(options: {
   readonly size: number;
-  readonly scene: Scene;
+  readonly scenario: Scenario;
 }): FastifyInstance {
   const startedAt = performance.now();
   const now = (): number => Math.floor(START_UNIX_MS + performance.now() - startedAt);

@@ -8,7 +8,7 @@ import type { InstanceDetails, InstanceView } from '../src/contract/schema/insta
 import type { OwnersView } from '../src/contract/schema/owners.ts';
 import type { StoreEntry, StoreValue } from '../src/contract/schema/store.ts';
 import { compareNames } from '../src/verdicts/plan/names.ts';
-import { HEARTBEAT_PERIOD_MS, HEARTBEAT_TIMEOUT_MS, History, type Scene } from './history.ts';
+import { HEARTBEAT_PERIOD_MS, HEARTBEAT_TIMEOUT_MS, History, type Scenario } from './history.ts';
 
 const MINUTE_MS = 60_000;
 const RF = 3;
@@ -16,7 +16,7 @@ const TOKENS = 128;
 const SELF = 'ml-0';
 
 /** What never changes about an invented instance. */
-interface Person {
+interface DemoInstance {
   readonly id: string;
   readonly zone: string;
   readonly host: string;
@@ -30,25 +30,25 @@ interface Person {
  */
 export class SimulatedCluster {
   readonly history: History;
-  readonly #people = new Map<string, Person>();
+  readonly #instances = new Map<string, DemoInstance>();
   readonly #forgotten = new Map<string, number>();
   readonly #startedAt: number;
-  readonly #scene: Scene;
+  readonly #scenario: Scenario;
   readonly #zones: readonly string[];
 
   constructor({
     size,
-    scene,
+    scenario,
     now,
-  }: { readonly size: number; readonly scene: Scene; readonly now: number }) {
-    this.#scene = scene;
+  }: { readonly size: number; readonly scenario: Scenario; readonly now: number }) {
+    this.#scenario = scenario;
     this.#startedAt = now - 117 * MINUTE_MS;
     this.#zones = size < 6 ? [] : ['zone-a', 'zone-b', 'zone-c'];
     this.history = new History(this.#startedAt);
     const random = seededRandom(size);
     for (let i = 0; i < size; i++) {
-      const person = this.#person(i, size, random);
-      this.#people.set(person.id, person);
+      const made = this.#makeInstance(i, size, random);
+      this.#instances.set(made.id, made);
     }
     this.#tell(size, now);
   }
@@ -63,8 +63,8 @@ export class SimulatedCluster {
     const { holds, lostWithout } = inspection.keyHealth(t, isDown);
     return inspection.instances.map((instance, position): InstanceView => {
       const { id, zone, addr, state, tokens } = instance;
-      const person = this.#people.get(id);
-      const past = this.history.at(id, t, person?.phaseMs ?? 0);
+      const made = this.#instances.get(id);
+      const past = this.history.at(id, t, made?.phaseMs ?? 0);
       const isSilent = t - past.heartbeat > HEARTBEAT_TIMEOUT_MS;
       return {
         id,
@@ -76,13 +76,13 @@ export class SimulatedCluster {
           state,
           healthy: !isSilent,
           heartbeat: past.heartbeat,
-          registered: person?.registered ?? 0,
+          registered: made?.registered ?? 0,
           readOnly: false,
         },
         gossip: {
           name: id,
           state: past.gossip,
-          addr: `${person?.host}:7946`,
+          addr: `${made?.host}:7946`,
           incarnation: 4 + (position % 5),
           since: past.since,
           ...(past.gossip === 'alive' && { rttMs: 0.4 + (position % 7) / 10 }),
@@ -135,7 +135,7 @@ export class SimulatedCluster {
         { name: 'query-scheduler', key: 'collectors/query-scheduler', total: 2, healthy: 2 },
       ],
       partitionRings:
-        this.#scene === 'leaving'
+        this.#scenario === 'leaving'
           ? [{ key: 'ingester-partitions', partitions: 12, active: 11 }]
           : [],
       total: instances.length,
@@ -182,11 +182,11 @@ export class SimulatedCluster {
       { length: Math.floor((to - from) / stepMs) + 1 },
       (_, i) => from + i * stepMs,
     );
-    const troubled = [...this.#people.values()].filter(({ id }) => this.history.troubleOf(id));
+    const troubled = [...this.#instances.values()].filter(({ id }) => this.history.troubleOf(id));
     const firstDeath = Math.min(
       ...troubled.map(({ id }) => this.history.troubleOf(id)?.died ?? Number.POSITIVE_INFINITY),
     );
-    const size = Math.log2(this.#people.size) / 5;
+    const size = Math.log2(this.#instances.size) / 5;
     const burst = (t: number): number =>
       t > firstDeath - 20_000 && t < firstDeath + 120_000
         ? 1 + 2.2 * Math.exp((firstDeath - 20_000 - t) / 50_000)
@@ -207,7 +207,7 @@ export class SimulatedCluster {
   }
 
   store(t: number): readonly StoreEntry[] {
-    const size = this.#people.size;
+    const size = this.#instances.size;
     const entry = (
       key: string,
       codec: string,
@@ -249,12 +249,12 @@ export class SimulatedCluster {
 
   /** The instances whose heartbeats came between two moments. */
   beats(from: number, to: number): readonly string[] {
-    return [...this.#people.values()]
+    return [...this.#instances.values()]
       .filter(({ id, phaseMs }) => this.history.at(id, to, phaseMs).heartbeat > from - 180)
       .map(({ id }) => id);
   }
 
-  #person(i: number, size: number, random: Random): Person {
+  #makeInstance(i: number, size: number, random: Random): DemoInstance {
     const zones = Math.max(1, this.#zones.length);
     const perZone = Math.ceil(size / zones);
     const z = Math.floor(i / perZone);
@@ -262,7 +262,7 @@ export class SimulatedCluster {
     const zone = this.#zones[z] ?? '';
     const rack = size > 100 ? (k >= 40 && k < 46 ? 40 : ((k * 7) % 23) + 1) : k + 1;
     const own = random.fork(`${i}`);
-    const tokens = Array.from({ length: this.#scene === 'no-keys' ? 0 : TOKENS }, () =>
+    const tokens = Array.from({ length: this.#scenario === 'no-keys' ? 0 : TOKENS }, () =>
       own.int(2 ** 32),
     );
     return {
@@ -277,11 +277,11 @@ export class SimulatedCluster {
 
   #tell(size: number, now: number): void {
     const zone = (name: string): readonly string[] =>
-      [...this.#people.values()].filter((one) => one.zone === name).map(({ id }) => id);
+      [...this.#instances.values()].filter((one) => one.zone === name).map(({ id }) => id);
     const [a = [], b = [], c = []] =
       this.#zones.length > 0 ? this.#zones.map(zone) : [zone(''), zone(''), zone('')];
     const history = this.history;
-    if (this.#scene === 'leaving') {
+    if (this.#scenario === 'leaving') {
       history.roll(b, now - 6 * MINUTE_MS, (6 * MINUTE_MS) / b.length, Math.min(2, b.length));
       return;
     }
@@ -294,16 +294,16 @@ export class SimulatedCluster {
       now - 31 * MINUTE_MS,
     );
     history.doubt(c[size > 5 ? 8 : 1] ?? '', a[0] ?? '', now - 9 * MINUTE_MS);
-    if (this.#scene !== 'trouble' && this.#scene !== 'lost') return;
+    if (this.#scenario !== 'trouble' && this.#scenario !== 'lost') return;
     const by = [a[1], c[4], a[2], c[0]].flatMap((id) => id ?? []);
     const gone = size > 100 ? b.slice(40, 46) : [b[3] ?? ''];
     history.die(gone, now - 14.5 * MINUTE_MS, by);
     if (size > 5) history.stall((size > 100 ? a[12] : b[7]) ?? '', now - 3.5 * MINUTE_MS);
-    if (this.#scene === 'lost') history.die(a.slice(0, 2), now - 4 * MINUTE_MS, by.slice(1));
+    if (this.#scenario === 'lost') history.die(a.slice(0, 2), now - 4 * MINUTE_MS, by.slice(1));
   }
 
   #inspect(t: number): RingInspection {
-    const living = [...this.#people.values()].filter(
+    const living = [...this.#instances.values()].filter(
       ({ id }) => t < (this.#forgotten.get(id) ?? Number.POSITIVE_INFINITY),
     );
     const desc = RingDesc.of(
@@ -339,7 +339,7 @@ export class SimulatedCluster {
   }
 
   #issues(instances: readonly InstanceView[], t: number): readonly Issue[] {
-    if (this.#scene === 'alone') {
+    if (this.#scenario === 'alone') {
       const tried = [
         { address: '10.12.0.11:7946', error: 'no answer within 10 s' },
         { address: '10.12.0.12:7946', error: 'connection refused' },

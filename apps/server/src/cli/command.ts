@@ -131,7 +131,7 @@ const ATTACH_FLAGS =
 /**
  * Reads a command line, and the configuration file that it names. S-3 S-4
  * @param fetched what the URL of a `fetch` command has answered.
- * @throws {ConfigError} with all faults @throws {ConfigFileError}
+ * @throws {ConfigError} with all validation errors @throws {ConfigFileError}
  */
 export function readCommand(
   given: readonly string[],
@@ -221,9 +221,9 @@ function readAttachCommand(
         (flag) => !ATTACH_FLAGS.test(flag.replace(/^-/, '')),
       )
     : ['-product.config'];
-  const faults = type === 'attach' && call?.json ? [...idle, '--json'] : idle;
-  if (call !== undefined && faults.length === 0) return { type, call };
-  const message = `${faults.join(', ')} would have no effect here\nSee ml-server attach -help.`;
+  const unused = type === 'attach' && call?.json ? [...idle, '--json'] : idle;
+  if (call !== undefined && unused.length === 0) return { type, call };
+  const message = `${unused.join(', ')} would have no effect here\nSee ml-server attach -help.`;
   throw new ConfigError([{ source: 'flag', message }]);
 }
 

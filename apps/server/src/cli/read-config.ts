@@ -68,10 +68,10 @@ export function productUrlOf(flags: ParsedFlags): string | undefined {
 /**
  * Reads the files that the flags name. S-3
  * @param fetched what the URL of `-product.config` has answered.
- * @throws {ConfigError} with all faults @throws {ConfigFileError}
+ * @throws {ConfigError} with all validation errors @throws {ConfigFileError}
  */
 export function readConfig(flags: NodeFlags, env: NodeJS.ProcessEnv, fetched?: string): Loaded {
-  // With wrong flags no file is read: the faults of the flags come first.
+  // With wrong flags no file is read: the errors in the flags come first.
   const read = (flag: string): string | undefined => {
     const path = last(flags, flag);
     return path === '' || flags.faults.length > 0 ? undefined : readConfigFile(flag, path);
@@ -89,7 +89,7 @@ export function readConfig(flags: NodeFlags, env: NodeJS.ProcessEnv, fetched?: s
   const shared = canBeShared ? ((otherFile ? undefined : named) ?? productIn(file)) : undefined;
   const yaml = shared ? expand(shared, file ?? '') : (file ?? '');
   const unknownKeys: ConfigFault[] = [];
-  const load = (argv: ParsedFlags, onIgnoredKey: (fault: ConfigFault) => void = () => {}) =>
+  const load = (argv: ParsedFlags, onIgnoredKey: (error: ConfigFault) => void = () => {}) =>
     withHints(() =>
       loadConfig(rootSection, {
         argv,
@@ -100,7 +100,7 @@ export function readConfig(flags: NodeFlags, env: NodeJS.ProcessEnv, fetched?: s
         onIgnoredKey,
       }),
     );
-  load(flags, (fault) => unknownKeys.push(fault));
+  load(flags, (error) => unknownKeys.push(error));
 
   const tree = parseYaml(shared || !isExpanding ? yaml : yaml.replace(/\$\{[^}\n]*\}+/g, 'x'));
   const own = new ProductSettings(tree);

@@ -57,12 +57,12 @@ class Envsubst {
     const start = this.#at;
     HEAD.lastIndex = start;
     const [head, length, name = '', operator = ''] = HEAD.exec(this.#text) ?? [];
-    if (head === undefined || depth > MAX_DEPTH) throw this.#fault(start);
+    if (head === undefined || depth > MAX_DEPTH) throw this.#validationError(start);
     this.#at += head.length;
     const separator = operator === ':' ? ':' : operator.startsWith('/') ? '/' : '}';
     const first = this.scan(`${separator}}`, depth);
     const second = separator !== '}' && this.#skip(separator) ? this.scan('}', depth) : undefined;
-    if (!this.#skip('}')) throw this.#fault(start);
+    if (!this.#skip('}')) throw this.#validationError(start);
     const value = variable(this.#env, name);
     return length === '#' ? `${Buffer.byteLength(value)}` : apply(value, operator, first, second);
   }
@@ -73,7 +73,7 @@ class Envsubst {
     return isNext;
   }
 
-  #fault(at: number): ConfigError {
+  #validationError(at: number): ConfigError {
     const line = this.#text.slice(0, at).split('\n').length;
     const message = `line ${line}: the product cannot expand this variable either; write \${NAME} or \${NAME:-default}, and $$ for a dollar sign`;
     return new ConfigError([{ source: 'yaml', line, message }]);

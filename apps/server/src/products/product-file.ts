@@ -21,7 +21,7 @@ export function unwrap(text: string): string {
   const [file] = files;
   if (file !== undefined && files.every((other) => other.text === file.text))
     return withoutEmptyDocument(file.text);
-  throw fault(
+  throw validationError(
     file === undefined
       ? "these Kubernetes manifests hold no configuration that identifies Pyroscope, Mimir, Loki or Tempo. If the chart passes flags instead, as Pyroscope's does, give -product.config the URL of a distributor"
       : `these Kubernetes manifests hold several configurations: ${files.map(({ name }) => name).join(', ')}; pass one of them`,
@@ -43,7 +43,7 @@ export function productIn(text: string): ProductFacts | undefined {
 export function parseYaml(text: string, where = ''): unknown {
   const lineCounter = new LineCounter();
   const document = parseDocument(text, { lineCounter, merge: true, prettyErrors: false });
-  const faults = syntaxFaults(document).map(({ offset, message }) => {
+  const errors = syntaxFaults(document).map(({ offset, message }) => {
     const { line, col } = lineCounter.linePos(offset);
     const hasVariable = text.slice(offset - 1, offset + 1) === '${';
     const hint = hasVariable ? '. To replace variables, add -config.expand-env' : '';
@@ -53,11 +53,11 @@ export function parseYaml(text: string, where = ''): unknown {
       message: `${where}line ${line}, column ${col}: ${message}${hint}`,
     } as const;
   });
-  if (faults.length > 0) throw new ConfigError(faults);
+  if (errors.length > 0) throw new ConfigError(errors);
   try {
     return document.toJS();
   } catch (error) {
-    throw fault(errorMessage(error));
+    throw validationError(errorMessage(error));
   }
 }
 
@@ -84,6 +84,6 @@ function looseDocuments(text: string): readonly unknown[] {
   });
 }
 
-function fault(message: string): ConfigError {
+function validationError(message: string): ConfigError {
   return new ConfigError([{ source: 'yaml', message }]);
 }

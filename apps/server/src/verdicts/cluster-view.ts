@@ -5,15 +5,15 @@ import { shareOf } from './instance-view.ts';
 import { issuesOf } from './issues.ts';
 import { judgeKeys, judgeQueries } from './judgement.ts';
 import { restartsOf } from './restart.ts';
-import { countHealthy, type Scene, sceneOf } from './scene.ts';
 import { assumptionsOf, assumptionText, settingsOf } from './settings-view.ts';
+import { type ClusterSnapshot, countHealthy, snapshotOf } from './snapshot.ts';
 
 /** The answer of `/cluster`. */
-export function clusterView(scene: Scene): ClusterView {
-  const { watch, ring, moment } = scene;
-  const { inspection, unixMs, version } = moment;
-  const [lost, atQuorum, full] = judgeKeys(scene.judged, scene.isDown).keys;
-  const queries = judgeQueries(scene.judged, scene.isDown);
+export function clusterView(snapshot: ClusterSnapshot): ClusterView {
+  const { watch, ring, observed } = snapshot;
+  const { inspection, unixMs, version } = observed;
+  const [lost, atQuorum, full] = judgeKeys(snapshot.judged, snapshot.isDown).keys;
+  const queries = judgeQueries(snapshot.judged, snapshot.isDown);
   const { rules } = ring;
   return {
     self: watch.cluster.kv.name,
@@ -37,25 +37,27 @@ export function clusterView(scene: Scene): ClusterView {
       settings: settingsOf(rules),
       version,
     },
-    rings: ringSummaries(scene),
+    rings: ringSummaries(snapshot),
     partitionRings: partitionRings(watch),
     total: inspection.instances.length,
-    healthy: countHealthy(scene),
+    healthy: countHealthy(snapshot),
     keys: [shareOf(lost), shareOf(atQuorum), shareOf(full)],
     queries: queries === undefined ? undefined : queries ? 'work' : 'fail',
-    assumed: assumptionText(assumptionsOf(scene)),
-    safeToRestart: safeToRestart(scene),
-    issues: issuesOf(scene),
+    assumed: assumptionText(assumptionsOf(snapshot)),
+    safeToRestart: safeToRestart(snapshot),
+    issues: issuesOf(snapshot),
   };
 }
 
-function ringSummaries({ watch, moment, everyone }: Scene): readonly RingSummary[] {
+function ringSummaries({ watch, observed, everyone }: ClusterSnapshot): readonly RingSummary[] {
   return watch.rings.flatMap((ring) => {
     const { name, key } = ring;
-    const then = moment.isNow ? ring.now(moment.unixMs) : ring.at(moment.unixMs);
+    const then = observed.isNow ? ring.now(observed.unixMs) : ring.at(observed.unixMs);
     if (then === undefined) return [];
-    const scene = sceneOf(watch, ring, then, everyone);
-    return [{ name, key, total: then.inspection.instances.length, healthy: countHealthy(scene) }];
+    const snapshot = snapshotOf(watch, ring, then, everyone);
+    return [
+      { name, key, total: then.inspection.instances.length, healthy: countHealthy(snapshot) },
+    ];
   });
 }
 
@@ -69,12 +71,12 @@ function partitionRings({ cluster: { kv } }: ClusterWatch): ClusterView['partiti
   });
 }
 
-function safeToRestart(scene: Scene): ClusterView['safeToRestart'] {
-  const { zones, instances, unknown } = restartsOf(scene);
-  const { lostWithout, lostWithoutZone } = judgeKeys(scene.judged, scene.mayBeDown);
-  const { inspection } = scene.moment;
+function safeToRestart(snapshot: ClusterSnapshot): ClusterView['safeToRestart'] {
+  const { zones, instances, unknown } = restartsOf(snapshot);
+  const { lostWithout, lostWithoutZone } = judgeKeys(snapshot.judged, snapshot.mayBeDown);
+  const { inspection } = snapshot.observed;
   const losses =
-    scene.ring.rules.zones.value && inspection.zones.length > 1
+    snapshot.ring.rules.zones.value && inspection.zones.length > 1
       ? inspection.zones.map(lostWithoutZone)
       : inspection.instances.map(({ id }) => lostWithout(id));
   const otherwiseLost = shareOf(Math.max(0, ...losses));

@@ -1,10 +1,10 @@
-import { isCutOff } from './restart.ts';
-import type { Scene } from './scene.ts';
+import { isPartitioned } from './restart.ts';
+import type { ClusterSnapshot } from './snapshot.ts';
 
 /** Why an instance may be alive, in one sentence. Undefined if it is safe to forget, or not in the ring. */
-export function objectionTo(scene: Scene, id: string): string | undefined {
-  const { ring, moment, members } = scene;
-  const { inspection, unixMs } = moment;
+export function forgetBlockedReason(snapshot: ClusterSnapshot, id: string): string | undefined {
+  const { ring, observed, members } = snapshot;
+  const { inspection, unixMs } = observed;
   const instance = inspection.desc.get(id);
   const member = members.get(id);
   if (member?.state === 'alive') return `${id} is alive: gossip reaches its process.`;
@@ -14,7 +14,7 @@ export function objectionTo(scene: Scene, id: string): string | undefined {
     return isExcluded ? `${id} is in an excluded zone, whose health is not judged.` : undefined;
   }
   // A member that is the last one alive must be able to forget the others.
-  if (scene.watch.ownId === undefined && isCutOff(scene))
+  if (snapshot.watch.ownId === undefined && isPartitioned(snapshot))
     return `${id} may be alive: this node is partitioned from the others.`;
   const heartbeatUnixMs = instance.heartbeatUnixS * 1000;
   const isFresh = inspection.isFresh(inspection.desc.positionOf(id), unixMs);

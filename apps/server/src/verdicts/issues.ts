@@ -7,7 +7,7 @@ import {
   observerSettings,
   toldRing,
 } from '../member/shared-settings.ts';
-import type { Scene } from './scene.ts';
+import type { ClusterSnapshot } from './snapshot.ts';
 
 /** Instances with the same problem count as one issue if it began within this time. */
 const SAME_TIME_MS = 60_000;
@@ -26,9 +26,9 @@ const ORDER = [
 ] as const;
 
 /** What needs attention, the most severe first. */
-export function issuesOf(scene: Scene): readonly Issue[] {
-  const single = scene.moment.inspection.instances.flatMap((_, position) => {
-    const issue = instanceIssue(scene, position);
+export function issuesOf(snapshot: ClusterSnapshot): readonly Issue[] {
+  const single = snapshot.observed.inspection.instances.flatMap((_, position) => {
+    const issue = instanceIssue(snapshot, position);
     return issue === undefined ? [] : [issue];
   });
   single.sort((a, b) => a.since - b.since);
@@ -53,24 +53,24 @@ export function issuesOf(scene: Scene): readonly Issue[] {
     };
   }
   return [
-    ...aloneIssue(scene),
-    ...unreachableIssue(scene),
-    ...sharedAddresses(scene),
+    ...aloneIssue(snapshot),
+    ...unreachableIssue(snapshot),
+    ...sharedAddresses(snapshot),
     ...groups,
-    ...driftIssue(scene),
+    ...driftIssue(snapshot),
   ].sort((a, b) => ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind) || b.ids.length - a.ids.length);
 }
 
-function instanceIssue(scene: Scene, position: number): Issue | undefined {
-  const { inspection, unixMs } = scene.moment;
+function instanceIssue(snapshot: ClusterSnapshot, position: number): Issue | undefined {
+  const { inspection, unixMs } = snapshot.observed;
   const instance = inspection.instances[position];
   if (instance === undefined) return undefined;
   const { id, zone, heartbeatUnixS } = instance;
   const isFresh = inspection.isFresh(position, unixMs);
-  if (isFresh && !scene.mayBeDown(id)) return undefined;
-  const silentSince = heartbeatUnixS * 1000 + scene.ring.rules.timeoutMs.value;
-  const member = scene.members.get(id);
-  const isAssumed = scene.ring.rules.timeoutMs.source === 'assumed';
+  if (isFresh && !snapshot.mayBeDown(id)) return undefined;
+  const silentSince = heartbeatUnixS * 1000 + snapshot.ring.rules.timeoutMs.value;
+  const member = snapshot.members.get(id);
+  const isAssumed = snapshot.ring.rules.timeoutMs.source === 'assumed';
   // A live member outweighs a timeout that is only a guess.
   if (isAssumed && member?.state === 'alive') return undefined;
   const common = { ids: [id], zone, confirmedBy: member?.confirmedBy ?? [] };
@@ -83,7 +83,7 @@ function instanceIssue(scene: Scene, position: number): Issue | undefined {
     return { ...common, kind: 'stuck', since: silentSince, detail };
   }
   if (isFresh && member.state === 'suspect') {
-    const refuted = scene.watch.cluster.journal
+    const refuted = snapshot.watch.cluster.journal
       .entries({ sinceUnixMs: unixMs - DOUBT_MS, untilUnixMs: unixMs })
       .filter(({ kind, subject }) => kind === 'refuted' && subject === member.member.name).length;
     const detail =
@@ -106,8 +106,8 @@ function instanceIssue(scene: Scene, position: number): Issue | undefined {
 }
 
 /** Live instances with one address: all requests for them reach one process. */
-export function sharedAddresses({ moment, isDown, watch }: Scene): readonly Issue[] {
-  const { inspection, unixMs } = moment;
+export function sharedAddresses({ observed, isDown, watch }: ClusterSnapshot): readonly Issue[] {
+  const { inspection, unixMs } = observed;
   const live = inspection.instances.filter(
     ({ id, addr }, at) => addr !== '' && !isDown(id) && inspection.isFresh(at, unixMs),
   );
@@ -123,10 +123,10 @@ export function sharedAddresses({ moment, isDown, watch }: Scene): readonly Issu
 }
 
 /** Live nodes of the ring have different settings, or this observer has others than they. */
-function driftIssue({ ring, moment, members, isDown, watch }: Scene): readonly Issue[] {
-  if (!moment.isNow) return [];
+function driftIssue({ ring, observed, members, isDown, watch }: ClusterSnapshot): readonly Issue[] {
+  if (!observed.isNow) return [];
   const settings = new Map<string, readonly (string | undefined)[]>();
-  for (const { id } of moment.inspection.instances) {
+  for (const { id } of observed.inspection.instances) {
     const member = members.get(id)?.member;
     if (member === undefined || isDown(id) || toldRing(member, ring.key) === undefined) continue;
     settings.set(id, decodeSettings(member.meta) ?? []);
@@ -145,8 +145,8 @@ function driftIssue({ ring, moment, members, isDown, watch }: Scene): readonly I
 }
 
 /** This node sees no other member although it has addresses to join. */
-function aloneIssue({ watch, moment }: Scene): readonly Issue[] {
-  const tried = moment.isNow ? watch.cluster.kv.isolation : undefined;
+function aloneIssue({ watch, observed }: ClusterSnapshot): readonly Issue[] {
+  const tried = observed.isNow ? watch.cluster.kv.isolation : undefined;
   if (tried === undefined) return [];
   const readiness = watch.cluster.readiness();
   const { name } = watch.cluster.kv;
@@ -167,10 +167,10 @@ function aloneIssue({ watch, moment }: Scene): readonly Issue[] {
 }
 
 /** No other member can reach this node, so it declares them dead, and they declare it dead. */
-function unreachableIssue({ watch, moment }: Scene): readonly Issue[] {
+function unreachableIssue({ watch, observed }: ClusterSnapshot): readonly Issue[] {
   const { journal } = watch.cluster;
   const readiness = watch.cluster.readiness();
-  if (!moment.isNow || readiness.type === 'ready' || readiness.stage !== 'reach') return [];
+  if (!observed.isNow || readiness.type === 'ready' || readiness.stage !== 'reach') return [];
   const first = journal.entries().findLast(({ kind }) => kind === 'unreachable');
   const since = first?.unixMs ?? watch.startUnixMs;
   const detail = sentence(readiness.reason);

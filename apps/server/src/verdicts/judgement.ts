@@ -4,8 +4,8 @@ import type { PartitionRing } from '@ml/ring/partition';
 import type { ReadStates } from '../products/facts.ts';
 import type { RingRules } from '../watch/ring-rules.ts';
 
-/** A ring at one moment, with all that decides how it fares. */
-export interface Case {
+/** A ring snapshot with its replication settings. */
+export interface ReplicationSnapshot {
   readonly inspection: RingInspection;
   readonly unixMs: number;
   readonly rules: RingRules;
@@ -26,7 +26,7 @@ export interface KeyVerdict {
 }
 
 /** Which keys work, as `Get` of dskit answers with the ring's operation and strategy. */
-export function judgeKeys(ring: Case, isDown: IsDown): KeyVerdict {
+export function judgeKeys(ring: ReplicationSnapshot, isDown: IsDown): KeyVerdict {
   if (ring.rules.strategy.value === 'list') {
     return { keys: [0, 0, 0], holds: () => 0, lostWithout: () => 0, lostWithoutZone: () => 0 };
   }
@@ -42,14 +42,14 @@ export function judgeKeys(ring: Case, isDown: IsDown): KeyVerdict {
 }
 
 /** Whether queries work. Undefined if none depends on this ring, or its partition ring is missing. */
-export function judgeQueries(ring: Case, isDown: IsDown): boolean | undefined {
+export function judgeQueries(ring: ReplicationSnapshot, isDown: IsDown): boolean | undefined {
   const { reads } = ring.rules;
   return reads && queriesOf(ring, reads, isDown)?.([]);
 }
 
 /** The instances and zones that can each restart now, one at a time. */
 export function judgeRestarts(
-  ring: Case,
+  ring: ReplicationSnapshot,
   isDown: IsDown,
 ): { readonly instances: ReadonlySet<string>; readonly zones: readonly string[] } {
   const { inspection, unixMs, rules } = ring;
@@ -82,14 +82,18 @@ export function judgeRestarts(
 }
 
 /** Products that shard by tenant write to no read-only instance. */
-function writersOf({ inspection, rules }: Case): RingInspection {
+function writersOf({ inspection, rules }: ReplicationSnapshot): RingInspection {
   return rules.shardSize === undefined ? inspection : inspection.shard('', 0);
 }
 
 /** Tells whether queries work with some more instances stopped. */
 type Queries = (stopped: readonly string[]) => boolean;
 
-function queriesOf(ring: Case, reads: ReadStates, isDown: IsDown): Queries | undefined {
+function queriesOf(
+  ring: ReplicationSnapshot,
+  reads: ReadStates,
+  isDown: IsDown,
+): Queries | undefined {
   const { inspection, unixMs, rules, partitions } = ring;
   if (inspection.instances.length === 0) return undefined;
   const states: readonly string[] = reads;
@@ -105,7 +109,7 @@ function queriesOf(ring: Case, reads: ReadStates, isDown: IsDown): Queries | und
 
 /** As `GetReplicationSetsForOperation` of dskit: each partition that is read needs one owner. */
 function partitionQueries(
-  ring: Case,
+  ring: ReplicationSnapshot,
   partitions: PartitionRing,
   answering: ReadonlySet<string>,
 ): Queries {
@@ -121,7 +125,7 @@ function partitionQueries(
 }
 
 /** As `GetReplicationSetForOperation` of dskit. */
-function instanceQueries(ring: Case, answering: ReadonlySet<string>): Queries {
+function instanceQueries(ring: ReplicationSnapshot, answering: ReadonlySet<string>): Queries {
   const { inspection, rules } = ring;
   const asked = inspection.instances.filter(
     ({ readOnly, readOnlyUpdatedUnixS: since }) =>
@@ -146,7 +150,10 @@ function instanceQueries(ring: Case, answering: ReadonlySet<string>): Queries {
 }
 
 /** Whether queriers still read from a partition or instance that has taken no writes since `sinceUnixS`. */
-function isInLookback({ rules: { lookbackMs }, unixMs }: Case, sinceUnixS: number): boolean {
+function isInLookback(
+  { rules: { lookbackMs }, unixMs }: ReplicationSnapshot,
+  sinceUnixS: number,
+): boolean {
   if (lookbackMs === undefined) return true;
   return lookbackMs > 0 && sinceUnixS >= Math.floor((unixMs - lookbackMs) / 1000);
 }

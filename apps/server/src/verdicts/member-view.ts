@@ -1,17 +1,17 @@
 import { formatAddress } from '@ml/transport';
 import type { MemberView } from '../contract/schema/instances.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
-import { type MemberMoment, memberMoments } from '../watch/member-moments.ts';
+import { type MemberSnapshot, memberSnapshots } from '../watch/member-snapshots.ts';
 
 /** The answer of `/members`. */
 export function memberViews(watch: ClusterWatch): readonly MemberView[] {
-  return memberMoments(watch.members, watch.cluster.journal.entries(), undefined)
-    .map((moment) => memberView(watch, moment))
+  return memberSnapshots(watch.members, watch.cluster.journal.entries(), undefined)
+    .map((snapshot) => memberView(watch, snapshot))
     .sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)));
 }
 
-export function memberView({ roundTrips }: ClusterWatch, moment: MemberMoment): MemberView {
-  const { member, state, sinceUnixMs } = moment;
+export function memberView({ roundTrips }: ClusterWatch, snapshot: MemberSnapshot): MemberView {
+  const { member, state, sinceUnixMs } = snapshot;
   const { name, address, incarnation } = member;
   const last = state === 'alive' ? roundTrips.of(name) : undefined;
   return {

@@ -7,7 +7,7 @@ import type {
   OwnersRequest,
   OwnersView,
 } from '../contract/schema/owners.ts';
-import type { Case } from './judgement.ts';
+import type { ReplicationSnapshot } from './judgement.ts';
 import { type KeyFormat, keyPlace, noTenant } from './key-place.ts';
 import { assumptionText, settingsOf } from './settings-view.ts';
 
@@ -16,7 +16,7 @@ type Question = Pick<OwnersRequest, 'hash' | 'tenant' | 'shardSize'>;
 /** The answer of `/owners` for one key. @throws {ProblemError} */
 export function ownersOf(
   name: string,
-  ring: Case,
+  ring: ReplicationSnapshot,
   { key, ...question }: Question & { readonly key: string },
 ): OwnersView {
   const { format, inspection, partitions, assumed } = lookupOf(name, ring, question);
@@ -39,7 +39,11 @@ export function ownersOf(
 }
 
 /** The answer of `/owners` for many keys. @throws {ProblemError} */
-export function ownersOfMany(name: string, ring: Case, request: OwnersRequest): OwnersOfMany {
+export function ownersOfMany(
+  name: string,
+  ring: ReplicationSnapshot,
+  request: OwnersRequest,
+): OwnersOfMany {
   const { format, inspection, partitions, assumed } = lookupOf(name, ring, request);
   const ids: string[] = [];
   /** Where each instance is in `ids`, by position in the ring; -1 if it is not there yet. */
@@ -71,7 +75,11 @@ interface Lookup {
   readonly assumed: string | undefined;
 }
 
-function lookupOf(name: string, { rules, inspection, partitions }: Case, asked: Question): Lookup {
+function lookupOf(
+  name: string,
+  { rules, inspection, partitions }: ReplicationSnapshot,
+  asked: Question,
+): Lookup {
   const tenant = asked.tenant ?? rules.onlyTenant;
   const isGuess = rules.hash.source === 'assumed' && tenant !== undefined;
   const hash = asked.hash ?? (isGuess ? 'tenant-labels' : rules.hash.value);
@@ -104,7 +112,7 @@ function lookupOf(name: string, { rules, inspection, partitions }: Case, asked: 
 }
 
 function partitionOf(
-  { inspection, unixMs, rules }: Case,
+  { inspection, unixMs, rules }: ReplicationSnapshot,
   partitions: PartitionRing,
   token: number,
 ) {

@@ -1,39 +1,39 @@
 import { toldRing } from '../member/shared-settings.ts';
 import { sharedAddresses } from './issues.ts';
 import { judgeRestarts } from './judgement.ts';
-import type { Scene } from './scene.ts';
 import { assumptionsOf } from './settings-view.ts';
+import type { ClusterSnapshot } from './snapshot.ts';
 
 /** What can restart now. With `unknown`, which says why this node cannot tell, nothing is listed. */
 export type Restarts = ReturnType<typeof judgeRestarts> & { readonly unknown?: string };
 
 /** Suspected instances count as down. */
-export function restartsOf(scene: Scene): Restarts {
-  const doubt = doubtOf(scene);
+export function restartsOf(snapshot: ClusterSnapshot): Restarts {
+  const doubt = unknownReasonOf(snapshot);
   if (doubt !== undefined) return { instances: new Set(), zones: [], unknown: doubt };
-  const restarts = judgeRestarts(scene.judged, scene.mayBeDown);
-  if (restarts.instances.size === 0 || !isCutOff(scene)) return restarts;
+  const restarts = judgeRestarts(snapshot.judged, snapshot.mayBeDown);
+  if (restarts.instances.size === 0 || !isPartitioned(snapshot)) return restarts;
   return { instances: new Set(), zones: [], unknown: 'this node is partitioned from the others' };
 }
 
 /** Whether this node has lost the others, so that its view may be stale. */
-export function isCutOff({ watch, moment }: Scene): boolean {
+export function isPartitioned({ watch, observed }: ClusterSnapshot): boolean {
   const readiness = watch.cluster.readiness();
   const isUnreachable = readiness.type !== 'ready' && readiness.stage === 'reach';
-  return moment.isNow && (watch.cluster.kv.isolation !== undefined || isUnreachable);
+  return observed.isNow && (watch.cluster.kv.isolation !== undefined || isUnreachable);
 }
 
-function doubtOf(scene: Scene): string | undefined {
-  const { ring, moment, members, judged } = scene;
+function unknownReasonOf(snapshot: ClusterSnapshot): string | undefined {
+  const { ring, observed, members, judged } = snapshot;
   const { rules } = ring;
-  const { instances } = moment.inspection;
-  if (assumptionsOf(scene).length > 0) return 'settings of this ring are assumed';
+  const { instances } = observed.inspection;
+  if (assumptionsOf(snapshot).length > 0) return 'settings of this ring are assumed';
   if (rules.partitions !== undefined && judged.partitions === undefined) {
     return `this node has no partition ring ${rules.partitions}`;
   }
-  if (sharedAddresses(scene).length > 0) return 'instances share an address';
+  if (sharedAddresses(snapshot).length > 0) return 'instances share an address';
   const disagrees = instances.some(({ id }) => {
-    const told = scene.isDown(id) ? undefined : toldRing(members.get(id)?.member, ring.key);
+    const told = snapshot.isDown(id) ? undefined : toldRing(members.get(id)?.member, ring.key);
     if (told === undefined) return false;
     const isSameTimeout = Math.abs(told.timeoutMs - rules.timeoutMs.value) < 1;
     return told.factor !== rules.factor.value || told.zones !== rules.zones.value || !isSameTimeout;
@@ -42,12 +42,13 @@ function doubtOf(scene: Scene): string | undefined {
     return 'the nodes disagree on replication factor, zone awareness or heartbeat timeout';
   }
   const isUnmatched = instances.some(
-    ({ id }, at) => members.get(id) === undefined && moment.inspection.isFresh(at, moment.unixMs),
+    ({ id }, at) =>
+      members.get(id) === undefined && observed.inspection.isFresh(at, observed.unixMs),
   );
   const missing = members.others.find(
     ({ state, sinceUnixMs = 0 }) =>
       state === 'suspect' ||
-      (state === 'dead' && moment.unixMs - sinceUnixMs < rules.timeoutMs.value),
+      (state === 'dead' && observed.unixMs - sinceUnixMs < rules.timeoutMs.value),
   );
   if (!isUnmatched || missing === undefined) return undefined;
   return `the member ${missing.member.name} is ${missing.state}, and may be an instance of this ring`;

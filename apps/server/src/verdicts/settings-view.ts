@@ -1,7 +1,7 @@
 import type { Setting } from '../contract/schema/cluster.ts';
 import type { Sourced } from '../products/product.ts';
 import type { RingRules } from '../watch/ring-rules.ts';
-import type { Scene } from './scene.ts';
+import type { ClusterSnapshot } from './snapshot.ts';
 
 /** The settings that a ring is judged by. Those that mean nothing to it are left out. */
 export function settingsOf(rules: RingRules): readonly Setting[] {
@@ -28,8 +28,8 @@ export function settingsOf(rules: RingRules): readonly Setting[] {
 }
 
 /** The assumed settings that could change what is said of the ring's health now. */
-export function assumptionsOf({ ring: { rules }, moment }: Scene): readonly Setting[] {
-  const { instances } = moment.inspection;
+export function assumptionsOf({ ring: { rules }, observed }: ClusterSnapshot): readonly Setting[] {
+  const { instances } = observed.inspection;
   if (instances.length === 0) return [];
   // Operations differ only in how they treat instances that are not ACTIVE.
   const isCalm = instances.every(({ state }) => state === 'ACTIVE');

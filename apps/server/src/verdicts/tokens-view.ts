@@ -1,7 +1,7 @@
-import type { RingMoment } from '../watch/ring-watch.ts';
+import type { RingSnapshot } from '../watch/ring-watch.ts';
 
 /** The answer of `/tokens`. The format is described in the schema. */
-export function tokensBytes({ inspection }: RingMoment): Buffer {
+export function tokensBytes({ inspection }: RingSnapshot): Buffer {
   const { tokens, owners } = inspection.tokenOwners;
   const ids = Buffer.from(JSON.stringify(inspection.instances.map(({ id }) => id)));
   const ownersFrom = 4 + tokens.length * 4;

@@ -10,14 +10,14 @@ import type { ClusterMember, MemberObserver } from '../member/member.ts';
 import { withoutSuffix } from '../member/member-name.ts';
 import type { RoundTrips } from '../member/round-trips.ts';
 import { identityOf, toldRing } from '../member/shared-settings.ts';
-import type { Member } from './member-moments.ts';
+import type { Member } from './member-snapshots.ts';
 import { type RingRules, rulesOf } from './ring-rules.ts';
 import { RingWatch } from './ring-watch.ts';
 import { type KnownRing, knownRings, ringIn, ringNamed } from './rings.ts';
 import { SERIES_STEP_MS } from './series.ts';
 
 /** How often this node polls the rings. Heartbeats in joined rings are recorded on arrival. */
-const LOOK_MS = 1000;
+const POLL_MS = 1000;
 /** Rings that are watched: the configured ones, then those in the store, by key. */
 const MAX_RINGS = 20;
 /** Gone members that are remembered. */
@@ -77,7 +77,7 @@ export class ClusterWatch implements MemberObserver {
 
   /** Polls the rings from now on, until it is disposed. */
   start(): void {
-    this.#timer ??= this.cluster.kv.runtime.timers.every(LOOK_MS, () => this.#look());
+    this.#timer ??= this.cluster.kv.runtime.timers.every(POLL_MS, () => this.#poll());
   }
 
   [Symbol.dispose](): void {
@@ -116,7 +116,7 @@ export class ClusterWatch implements MemberObserver {
   }
 
   /** Calls `listener` after each poll. */
-  onLook(listener: () => void): Disposable {
+  onPoll(listener: () => void): Disposable {
     this.#listeners.add(listener);
     return { [Symbol.dispose]: () => this.#listeners.delete(listener) };
   }
@@ -125,7 +125,7 @@ export class ClusterWatch implements MemberObserver {
     return this.cluster.kv.runtime.clock.unixMs();
   }
 
-  #look(): void {
+  #poll(): void {
     const unixMs = this.#now();
     const isSampled = this.cluster.kv.runtime.clock.now() >= this.#nextSampleMs;
     if (isSampled) {
@@ -136,7 +136,7 @@ export class ClusterWatch implements MemberObserver {
     for (const ring of this.#rings.values()) {
       ring.see(ringIn(this.cluster.kv, ring.key), unixMs);
       this.#review(ring);
-      const silent = this.#lookForSilence(ring, unixMs);
+      const silent = this.#recordSilence(ring, unixMs);
       if (isSampled) sample(ring, silent, unixMs);
     }
     for (const listener of this.#listeners) listener();
@@ -225,7 +225,7 @@ export class ClusterWatch implements MemberObserver {
   }
 
   /** Writes into the journal whose heartbeats stopped or resumed. Returns how many are silent. */
-  #lookForSilence(ring: RingWatch, unixMs: number): number {
+  #recordSilence(ring: RingWatch, unixMs: number): number {
     const { inspection } = ring.now(unixMs);
     const silent = new Set<string>();
     for (const [position, { id }] of inspection.instances.entries()) {

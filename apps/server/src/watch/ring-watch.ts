@@ -5,8 +5,8 @@ import { Heartbeats } from './heartbeats.ts';
 import type { RingRules } from './ring-rules.ts';
 import { Series } from './series.ts';
 
-/** A ring now or at an earlier moment. */
-export interface RingMoment {
+/** A snapshot of a ring, current or past. */
+export interface RingSnapshot {
   readonly unixMs: number;
   readonly isNow: boolean;
   readonly inspection: RingInspection;
@@ -42,8 +42,8 @@ export class RingWatch {
   #seen: RingDesc = RingDesc.empty;
   #now: RingInspection;
   #hasStarted: boolean = false;
-  /** The last earlier moment requested: a page makes several requests for it. */
-  #earlier: RingMoment | undefined;
+  /** The last past snapshot requested: a page makes several requests for it. */
+  #earlier: RingSnapshot | undefined;
 
   constructor(options: RingWatchOptions) {
     const { rules, isJoined, startUnixMs } = options;
@@ -71,9 +71,9 @@ export class RingWatch {
     return this.#seen;
   }
 
-  /** Judges the ring by other rules from now on, earlier moments too. */
+  /** Judges the ring by other rules from now on, past snapshots too. */
   setRules(rules: RingRules, unixMs: number): void {
-    const isSame = essenceOf(rules) === essenceOf(this.#rules);
+    const isSame = fingerprintOf(rules) === fingerprintOf(this.#rules);
     this.#rules = rules;
     if (isSame) return;
     this.#versionBase += this.#now.topologyVersion + 1;
@@ -104,7 +104,7 @@ export class RingWatch {
     for (const { id } of before.instances) if (!after.has(id)) this.heartbeats.delete(id);
   }
 
-  now(unixMs: number): RingMoment {
+  now(unixMs: number): RingSnapshot {
     const { topologyVersion } = this.#now;
     return {
       unixMs,
@@ -115,7 +115,7 @@ export class RingWatch {
   }
 
   /** The ring as it was. Undefined if this node does not know any more. */
-  at(unixMs: number): RingMoment | undefined {
+  at(unixMs: number): RingSnapshot | undefined {
     if (this.#earlier?.unixMs === unixMs) return this.#earlier;
     const { desc, topologyVersion } = this.#now;
     const former = this.#history.at(unixMs, { desc, version: this.#versionBase + topologyVersion });
@@ -148,7 +148,7 @@ export function inspect(desc: RingDesc, rules: RingRules, unixMs: number): RingI
 }
 
 /** What {@link inspect} depends on. */
-function essenceOf({
+function fingerprintOf({
   factor,
   zones,
   excludedZones,

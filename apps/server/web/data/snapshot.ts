@@ -4,7 +4,7 @@ import { compareNames } from '../../src/verdicts/plan/names.ts';
 import type { TokenTable } from '../../src/verdicts/plan/token-table.ts';
 import { read, readTokens } from './api.ts';
 
-/** A ring and its cluster at one moment, as the node saw it. */
+/** A snapshot of a ring and its cluster, as the node saw it. */
 export interface Snapshot {
   readonly cluster: ClusterView;
   /** By name, 2 before 10. */
@@ -15,7 +15,7 @@ export interface Snapshot {
 /** What to read. */
 export interface SnapshotQuery {
   readonly ring: string | undefined;
-  /** An earlier moment in Unix milliseconds. Default: now. */
+  /** A past time in Unix milliseconds. Default: now. */
   readonly at?: number | undefined;
 }
 

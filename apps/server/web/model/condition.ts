@@ -1,6 +1,6 @@
 import type { InstanceView } from '../../src/contract/schema/instances.ts';
 
-/** How an instance fares, ring and gossip taken together. */
+/** The health of an instance, combining ring and gossip. */
 export type Condition = 'active' | 'suspected' | 'moving' | 'silent' | 'gone';
 
 /** How much a condition matters: `bad` needs attention, `warn` may, `move` is on its way, `ok` is quiet. */

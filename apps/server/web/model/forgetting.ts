@@ -8,7 +8,7 @@ import {
 } from '../../src/verdicts/plan/ring-plan.ts';
 import type { Tone } from './condition.ts';
 import { count, duration, keyShare, percent } from './format.ts';
-import { isCutOff } from './verdict.ts';
+import { isPartitioned } from './verdict.ts';
 
 /** One thing that follows from forgetting. */
 export interface Consequence {
@@ -76,7 +76,7 @@ function reachability(
   const isMany = forgotten.length > 1;
   const [they, them] = isMany ? ['They are', 'them'] : ['It is', 'it'];
   const alive = forgotten.find(isAlive);
-  if (alive !== undefined && !isCutOff(issues)) {
+  if (alive !== undefined && !isPartitioned(issues)) {
     return {
       tone: 'bad',
       title:
@@ -86,7 +86,7 @@ function reachability(
       text: `${alive.mayBeAlive ?? ''} A live instance is missing from the ring until its next heartbeat, and requests may fail meanwhile.`.trimStart(),
     };
   }
-  if (isCutOff(issues)) {
+  if (isPartitioned(issues)) {
     return {
       tone: 'bad',
       title: 'This node is partitioned from the others',

@@ -23,7 +23,7 @@ type Judged = Pick<
 export function verdictOf(cluster: Judged): Verdict {
   const { total, healthy, assumed, issues } = cluster;
   const verdict = judge(cluster);
-  if (assumed === undefined || isCutOff(issues)) return verdict;
+  if (assumed === undefined || isPartitioned(issues)) return verdict;
   const headline = `${share(healthy, total)} ${healthy === 1 ? 'looks' : 'look'} healthy; the rest is assumed`;
   const detail = `If the assumptions hold: ${verdict.headline}.`;
   return { tone: verdict.tone === 'ok' ? 'move' : 'warn', word: 'Assumed', headline, detail };
@@ -35,7 +35,7 @@ function judge(cluster: Judged): Verdict {
   const suspected = issues.filter(({ kind }) => kind === 'suspected').flatMap(({ ids }) => ids);
   const down = troublesOf(issues).reduce((sum, { ids }) => sum + ids.length, 0) - suspected.length;
   const moving = Math.max(0, total - healthy - down);
-  if (isCutOff(issues)) {
+  if (isPartitioned(issues)) {
     const headline = issues.some(({ kind }) => kind === 'alone')
       ? `${self} sees no other member`
       : `No other member can reach ${self}`;
@@ -165,7 +165,7 @@ export function safeWords(
   }: Pick<ClusterView, 'ring' | 'keys' | 'healthy' | 'safeToRestart' | 'issues' | 'queries'>,
   all: readonly InstanceView[] = [],
 ): string {
-  if (isCutOff(issues)) return 'ask another node. This one is partitioned from the others.';
+  if (isPartitioned(issues)) return 'ask another node. This one is partitioned from the others.';
   const { zones, instances, otherwiseLost, unknown } = safeToRestart;
   if (unknown !== undefined) return `unknown, because ${unknown}.`;
   const hasZones = zones.length > 0 || (ring.zoneAware && ring.zones.length > 1);
@@ -190,7 +190,7 @@ export function safeWords(
 }
 
 /** Whether this node has lost the others, so that it does not know how they are. */
-export function isCutOff(issues: readonly Issue[]): boolean {
+export function isPartitioned(issues: readonly Issue[]): boolean {
   return issues.some(({ kind }) => kind === 'alone' || kind === 'unreachable');
 }
 

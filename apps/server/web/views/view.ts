@@ -1,7 +1,7 @@
 import type { ComponentType } from 'preact';
 import type { Snapshot } from '../data/snapshot.ts';
 
-/** A view shows one ring at one moment. */
+/** A view shows a snapshot of one ring. */
 export interface ViewProps {
   readonly snapshot: Snapshot;
 }

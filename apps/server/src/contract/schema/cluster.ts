@@ -89,7 +89,7 @@ export const clusterSchema = z
     self: z.string().describe('Name of the member that answers.'),
     instance: z.string().optional().describe('Its instance in the ring, if it has one.'),
     label: z.string().describe('The cluster label; empty if there is none.'),
-    now: unixMs.describe('The moment that the answer is about.'),
+    now: unixMs.describe('The time that the answer is about.'),
     startedAt: unixMs.describe('When this node started. It has no earlier history.'),
     ring: z.object({
       name: z.string(),

@@ -39,7 +39,7 @@ const line = z.array(z.number().nullable()).describe('One value a step; null whe
 
 export const seriesSchema = z
   .object({
-    from: unixMs.describe('The moment of the first value.'),
+    from: unixMs.describe('The time of the first value.'),
     stepMs: z.number(),
     oldestHeartbeatMs: line,
     spreadP50Ms: line.describe(

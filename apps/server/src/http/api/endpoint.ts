@@ -85,13 +85,13 @@ function restOf(params: unknown): string {
 function parse<T extends z.ZodType>(schema: T, value: unknown, what: string): z.output<T> {
   const result = schema.safeParse(value);
   if (result.success) return result.data;
-  const faults = result.error.issues.map(({ path, message }) =>
+  const errors = result.error.issues.map(({ path, message }) =>
     path.length === 0 ? message : `${path.join('.')}: ${message}`,
   );
   throw new ProblemError({
     status: 400,
     title: `${what} cannot be used`,
-    detail: faults.slice(0, 5).join('; '),
+    detail: errors.slice(0, 5).join('; '),
     next: 'See /api/v1/openapi.json for what this request takes.',
   });
 }

@@ -4,7 +4,7 @@ import type { InstanceView } from '../../contract/schema/instances.ts';
 import { clusterView } from '../../verdicts/cluster-view.ts';
 import { instanceViews } from '../../verdicts/instance-view.ts';
 import { journalViews } from '../../verdicts/journal-view.ts';
-import { type Scene, sceneOf } from '../../verdicts/scene.ts';
+import { type ClusterSnapshot, snapshotOf } from '../../verdicts/snapshot.ts';
 import type { ClusterWatch } from '../../watch/cluster-watch.ts';
 import type { RingWatch } from '../../watch/ring-watch.ts';
 
@@ -32,7 +32,7 @@ class RingFeed {
   constructor(watch: ClusterWatch, ring: RingWatch) {
     this.#watch = watch;
     this.#ring = ring;
-    this.#known = this.#lookAt(this.#scene());
+    this.#known = this.#summarize(this.#snapshot());
   }
 
   get readers(): number {
@@ -41,7 +41,7 @@ class RingFeed {
 
   add(reader: Mailbox<string>): void {
     this.#readers.add(reader);
-    reader.push(eventText('cluster', clusterView(this.#scene())));
+    reader.push(eventText('cluster', clusterView(this.#snapshot())));
   }
 
   delete(reader: Mailbox<string>): void {
@@ -54,13 +54,13 @@ class RingFeed {
       for (const reader of this.#readers) reader.close();
       return;
     }
-    const scene = this.#scene();
+    const snapshot = this.#snapshot();
     const before = this.#known;
-    this.#known = this.#lookAt(scene);
+    this.#known = this.#summarize(snapshot);
     const ids = this.#ring.heartbeats.recent;
     const texts = [
-      eventText('heartbeat', { t: scene.moment.unixMs, ids }),
-      ...this.#instanceEvents(scene, before),
+      eventText('heartbeat', { t: snapshot.observed.unixMs, ids }),
+      ...this.#instanceEvents(snapshot, before),
     ];
     const { journal } = this.#watch.cluster;
     const added = this.#known.journalAdded - before.journalAdded;
@@ -68,14 +68,14 @@ class RingFeed {
       texts.push(eventText('journal', entry));
     }
     if (this.#known.cluster !== before.cluster) {
-      texts.push(eventText('cluster', clusterView(scene)));
+      texts.push(eventText('cluster', clusterView(snapshot)));
     }
     for (const reader of this.#readers) for (const text of texts) reader.push(text);
   }
 
-  #instanceEvents(scene: Scene, before: Known): readonly string[] {
+  #instanceEvents(snapshot: ClusterSnapshot, before: Known): readonly string[] {
     const { version, instances } = this.#known;
-    const changed = instanceViews(scene).filter(
+    const changed = instanceViews(snapshot).filter(
       ({ id }) => instances.get(id) !== before.instances.get(id),
     );
     if (version !== before.version || changed.length > MAX_CHANGED) {
@@ -84,23 +84,23 @@ class RingFeed {
     return changed.map((view) => eventText('instance', view));
   }
 
-  #scene(): Scene {
+  #snapshot(): ClusterSnapshot {
     const { clock } = this.#watch.cluster.kv.runtime;
-    return sceneOf(this.#watch, this.#ring, this.#ring.now(clock.unixMs()));
+    return snapshotOf(this.#watch, this.#ring, this.#ring.now(clock.unixMs()));
   }
 
-  #lookAt(scene: Scene): Known {
+  #summarize(snapshot: ClusterSnapshot): Known {
     return {
-      version: scene.moment.version,
-      instances: new Map(instanceViews(scene).map((view) => [view.id, essenceOf(view)])),
-      cluster: JSON.stringify({ ...clusterView(scene), now: 0 }),
+      version: snapshot.observed.version,
+      instances: new Map(instanceViews(snapshot).map((view) => [view.id, fingerprintOf(view)])),
+      cluster: JSON.stringify({ ...clusterView(snapshot), now: 0 }),
       journalAdded: this.#watch.cluster.journal.added,
     };
   }
 }
 
 /** What is worth an event when it changes. */
-function essenceOf({ healthy, ring, gossip, mayBeAlive }: InstanceView): string {
+function fingerprintOf({ healthy, ring, gossip, mayBeAlive }: InstanceView): string {
   return [
     healthy,
     mayBeAlive === undefined,
@@ -120,7 +120,7 @@ function eventText<K extends keyof EventData>(name: K, data: EventData[K]): stri
 export class EventFeeds {
   readonly #watch: ClusterWatch;
   readonly #feeds = new Map<string, RingFeed>();
-  #looking: Disposable | undefined;
+  #polling: Disposable | undefined;
 
   constructor(watch: ClusterWatch) {
     this.#watch = watch;
@@ -142,7 +142,7 @@ export class EventFeeds {
     });
     const feed = this.#feeds.get(ring.key) ?? new RingFeed(this.#watch, ring);
     this.#feeds.set(ring.key, feed);
-    this.#looking ??= this.#watch.onLook(() => {
+    this.#polling ??= this.#watch.onPoll(() => {
       for (const each of this.#feeds.values()) each.send();
     });
     feed.add(reader);
@@ -151,8 +151,8 @@ export class EventFeeds {
       feed.delete(reader);
       if (feed.readers === 0 && this.#feeds.get(ring.key) === feed) this.#feeds.delete(ring.key);
       if (this.#feeds.size > 0) return;
-      this.#looking?.[Symbol.dispose]();
-      this.#looking = undefined;
+      this.#polling?.[Symbol.dispose]();
+      this.#polling = undefined;
     };
     signal.addEventListener('abort', end, { once: true });
     try {

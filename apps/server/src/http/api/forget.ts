@@ -4,8 +4,8 @@ import { nearestIds } from '@ml/ring/model';
 import type { Logger } from '@ml/runtime';
 import { ProblemError } from '../../contract/problem.ts';
 import type { ForgetRequest, Forgotten } from '../../contract/schema/instances.ts';
-import { objectionTo } from '../../verdicts/forgetting.ts';
-import { sceneOf } from '../../verdicts/scene.ts';
+import { forgetBlockedReason } from '../../verdicts/forgetting.ts';
+import { snapshotOf } from '../../verdicts/snapshot.ts';
 import type { ClusterWatch } from '../../watch/cluster-watch.ts';
 import type { RingWatch } from '../../watch/ring-watch.ts';
 import { nowOf, ringOf } from './which-ring.ts';
@@ -62,7 +62,7 @@ export async function forget(
             : 'Perhaps it has left, or was forgotten: see the journal.',
       });
     }
-    const objections = force ? [] : objectionsTo(watch, ring, forgotten);
+    const objections = force ? [] : forgetBlockedReasons(watch, ring, forgotten);
     if (objections.length > 0) {
       const more = objections.length - MAX_OBJECTIONS;
       throw new ProblemError({
@@ -85,14 +85,14 @@ export async function forget(
 }
 
 /** Why some of these instances may be alive, by the ring as the store has it now. */
-export function objectionsTo(
+export function forgetBlockedReasons(
   watch: ClusterWatch,
   ring: RingWatch,
   ids: readonly string[],
 ): readonly string[] {
   watch.see(ring.key);
-  const scene = sceneOf(watch, ring, nowOf(watch, ring));
-  return ids.flatMap((id) => (ring.stored.has(id) && objectionTo(scene, id)) || []);
+  const snapshot = snapshotOf(watch, ring, nowOf(watch, ring));
+  return ids.flatMap((id) => (ring.stored.has(id) && forgetBlockedReason(snapshot, id)) || []);
 }
 
 /** Writes to the log and to the journal that `client` has removed an instance from a ring. */

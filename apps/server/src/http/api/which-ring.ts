@@ -1,6 +1,6 @@
 import { ProblemError } from '../../contract/problem.ts';
 import type { ClusterWatch } from '../../watch/cluster-watch.ts';
-import type { RingMoment, RingWatch } from '../../watch/ring-watch.ts';
+import type { RingSnapshot, RingWatch } from '../../watch/ring-watch.ts';
 
 /** The ring that a request asks about. @throws {ProblemError} */
 export function ringOf(watch: ClusterWatch, name: string | undefined): RingWatch {
@@ -23,16 +23,16 @@ export function ringOf(watch: ClusterWatch, name: string | undefined): RingWatch
   });
 }
 
-export function nowOf({ cluster }: ClusterWatch, ring: RingWatch): RingMoment {
+export function nowOf({ cluster }: ClusterWatch, ring: RingWatch): RingSnapshot {
   return ring.now(cluster.kv.runtime.clock.unixMs());
 }
 
-/** A ring at the moment that a request asks about. @throws {ProblemError} when that is too long ago */
-export function momentOf(
+/** The ring snapshot for the time that a request asks about. @throws {ProblemError} when that is too long ago */
+export function ringAt(
   watch: ClusterWatch,
   ring: RingWatch,
   atUnixMs: number | undefined,
-): RingMoment {
+): RingSnapshot {
   const now = nowOf(watch, ring);
   if (atUnixMs === undefined || atUnixMs >= now.unixMs) return now;
   const found = ring.at(atUnixMs);
@@ -42,6 +42,6 @@ export function momentOf(
     status: 404,
     title: 'Too long ago',
     detail: `This node knows the ring ${ring.name} since ${since}, and nothing earlier.`,
-    next: `Ask for a moment from ${ring.sinceUnixMs} on, or ask a node that started before.`,
+    next: `Ask for a time from ${ring.sinceUnixMs} on, or ask a node that started before.`,
   });
 }

@@ -4,7 +4,7 @@ import { forgetInstance } from '@ml/ring/lifecycle';
 import { instanceStatuses, ringStatus } from '@ml/ring/page';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { type KnownRing, knownRings, ringIn, ringNamed } from '../../watch/rings.ts';
-import { objectionsTo, recordForgotten } from '../api/forget.ts';
+import { forgetBlockedReasons, recordForgotten } from '../api/forget.ts';
 import type { HttpContext } from '../context.ts';
 import { parameter } from '../form.ts';
 import { html } from '../html/html.ts';
@@ -126,7 +126,7 @@ function objectionOf(
   const ring = watch.ring(key);
   if (ring === undefined) return `${id} may be alive: this node does not watch its ring.`;
   const isOwn = ringFlags.mode === 'member' && ring === watch.ring() && !ring.rules.isForeign;
-  return isOwn && !isBrowser(request) ? undefined : objectionsTo(watch, ring, [id])[0];
+  return isOwn && !isBrowser(request) ? undefined : forgetBlockedReasons(watch, ring, [id])[0];
 }
 
 function isBrowser({ headers }: FastifyRequest): boolean {

@@ -1,11 +1,11 @@
 import type { Endpoint } from '../endpoint.ts';
-import { happeningEndpoints } from './happenings.ts';
+import { historyEndpoints } from './history.ts';
 import { ringEndpoints } from './ring.ts';
 import { storeEndpoints } from './store.ts';
 
 /** Everything below `/api/v1` but Pyroscope's own routes and the OpenAPI document, which is made of this list. */
 export const endpoints: readonly Endpoint[] = [
   ...ringEndpoints,
-  ...happeningEndpoints,
+  ...historyEndpoints,
   ...storeEndpoints,
 ];

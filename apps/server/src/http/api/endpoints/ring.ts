@@ -19,11 +19,11 @@ import { clusterView } from '../../../verdicts/cluster-view.ts';
 import { instanceDetails, instanceViews } from '../../../verdicts/instance-view.ts';
 import { memberViews } from '../../../verdicts/member-view.ts';
 import { ownersOf, ownersOfMany } from '../../../verdicts/owners-view.ts';
-import { caseOf, sceneOf } from '../../../verdicts/scene.ts';
+import { replicationOf, snapshotOf } from '../../../verdicts/snapshot.ts';
 import { tokensBytes } from '../../../verdicts/tokens-view.ts';
 import { type Endpoint, endpoint } from '../endpoint.ts';
 import { forget } from '../forget.ts';
-import { momentOf, nowOf, ringOf } from '../which-ring.ts';
+import { nowOf, ringAt, ringOf } from '../which-ring.ts';
 import { at, ring } from './queries.ts';
 
 const cluster = endpoint({
@@ -34,7 +34,7 @@ const cluster = endpoint({
   answer: clusterSchema,
   run: ({ watch, query }) => {
     const shown = ringOf(watch, query.ring);
-    return clusterView(sceneOf(watch, shown, momentOf(watch, shown, query.at)));
+    return clusterView(snapshotOf(watch, shown, ringAt(watch, shown, query.at)));
   },
 });
 
@@ -55,7 +55,7 @@ const instances = endpoint({
   answer: instancesSchema,
   run: ({ watch, query }) => {
     const shown = ringOf(watch, query.ring);
-    return instanceViews(sceneOf(watch, shown, momentOf(watch, shown, query.at)));
+    return instanceViews(snapshotOf(watch, shown, ringAt(watch, shown, query.at)));
   },
 });
 
@@ -67,7 +67,7 @@ const instance = endpoint({
   answer: instanceDetailsSchema,
   run: ({ watch, query, rest }) => {
     const shown = ringOf(watch, query.ring);
-    const details = instanceDetails(sceneOf(watch, shown, nowOf(watch, shown)), rest);
+    const details = instanceDetails(snapshotOf(watch, shown, nowOf(watch, shown)), rest);
     if (details !== undefined) return details;
     throw new ProblemError({
       status: 404,
@@ -86,11 +86,11 @@ const tokens = endpoint({
   answer: { contentType: 'application/octet-stream', description: TOKENS_TEXT },
   run: async ({ watch, query, request, reply }) => {
     const shown = ringOf(watch, query.ring);
-    const moment = momentOf(watch, shown, query.at);
-    const etag = `"${moment.version}"`;
+    const observed = ringAt(watch, shown, query.at);
+    const etag = `"${observed.version}"`;
     reply.header('etag', etag).header('cache-control', 'no-cache');
     if (request.headers['if-none-match'] === etag) return await reply.code(304).send();
-    return await reply.type('application/octet-stream').send(tokensBytes(moment));
+    return await reply.type('application/octet-stream').send(tokensBytes(observed));
   },
 });
 
@@ -113,7 +113,7 @@ const owners = endpoint({
   answer: ownersSchema,
   run: ({ watch, query }) => {
     const shown = ringOf(watch, query.ring);
-    return ownersOf(shown.name, caseOf(watch, shown, nowOf(watch, shown)), query);
+    return ownersOf(shown.name, replicationOf(watch, shown, nowOf(watch, shown)), query);
   },
 });
 
@@ -127,7 +127,7 @@ const ownersOfManyKeys = endpoint({
   readsOnly: true,
   run: ({ watch, body }) => {
     const shown = ringOf(watch, body.ring);
-    return ownersOfMany(shown.name, caseOf(watch, shown, nowOf(watch, shown)), body);
+    return ownersOfMany(shown.name, replicationOf(watch, shown, nowOf(watch, shown)), body);
   },
 });
 

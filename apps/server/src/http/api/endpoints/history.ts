@@ -71,5 +71,5 @@ const events = endpoint({
   },
 });
 
-/** What happened, and what happens. */
-export const happeningEndpoints: readonly Endpoint[] = [journal, series, events];
+/** The journal, the time series and the event stream. */
+export const historyEndpoints: readonly Endpoint[] = [journal, series, events];

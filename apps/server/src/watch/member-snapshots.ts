@@ -9,8 +9,8 @@ import { identityOf } from '../member/shared-settings.ts';
 /** A member as the cluster lists it. */
 export type Member = ReturnType<Cluster['members']>[number];
 
-/** A member of the cluster at some moment, and what the journal records about it. */
-export interface MemberMoment {
+/** A snapshot of a member, with what the journal records about it. */
+export interface MemberSnapshot {
   readonly member: Member;
   readonly state: Member['state'];
   /** When it entered this state. Undefined if that was before the journal begins. */
@@ -44,16 +44,16 @@ const STATES_BEFORE: Readonly<Record<string, Member['state'] | undefined>> = {
 };
 
 /**
- * The members at a moment.
+ * The members at a point in time.
  * @param members all that are known now, the dead included.
  * @param entries of the journal, newest first.
  * @param atUnixMs undefined: now.
  */
-export function memberMoments(
+export function memberSnapshots(
   members: readonly Member[],
   entries: readonly JournalEntry[],
   atUnixMs: number | undefined,
-): readonly MemberMoment[] {
+): readonly MemberSnapshot[] {
   const told = new Map<string, Told>();
   const later = new Map<string, Member['state'] | undefined>();
   for (const entry of entries.toReversed()) {
@@ -102,28 +102,28 @@ function tell(told: Map<string, Told>, { kind, subject, by, unixMs }: JournalEnt
  */
 export class MembersByInstance {
   /** Members that belong to no instance of the ring, but could. */
-  readonly others: readonly MemberMoment[];
-  readonly #members = new Map<string, MemberMoment>();
+  readonly others: readonly MemberSnapshot[];
+  readonly #members = new Map<string, MemberSnapshot>();
 
   /** @param isFresh only instances with a recent heartbeat are matched by IP: that of a dead one may be reused. */
   constructor(
-    moments: readonly MemberMoment[],
+    snapshots: readonly MemberSnapshot[],
     { key, instances }: { readonly key: string; readonly instances: readonly InstanceDesc[] },
     isFresh: (position: number) => boolean,
   ) {
     const ids = new Set(instances.map(({ id }) => id));
-    const others: MemberMoment[] = [];
-    for (const moment of moments) {
-      const { name } = moment.member;
-      const told = identityOf(moment.member);
+    const others: MemberSnapshot[] = [];
+    for (const snapshot of snapshots) {
+      const { name } = snapshot.member;
+      const told = identityOf(snapshot.member);
       const id =
         told?.key === key ? told.id : [name, withoutSuffix(name)].find((one) => ids.has(one));
-      if (id) this.#offer(id, moment);
-      else if (told === undefined) others.push(moment);
+      if (id) this.#offer(id, snapshot);
+      else if (told === undefined) others.push(snapshot);
     }
     const unmatched = instances.filter(({ id }, at) => !this.#members.has(id) && isFresh(at));
     const byHost = groupBy(others, ({ member }) => member.address.host);
-    const taken = new Set<MemberMoment>();
+    const taken = new Set<MemberSnapshot>();
     for (const [host, [only, ...more]] of groupBy(
       unmatched,
       ({ addr }) => parseAddress(addr)?.host ?? '',
@@ -131,28 +131,28 @@ export class MembersByInstance {
       const there = byHost.get(host) ?? [];
       if (only === undefined || more.length > 0) continue;
       if (new Set(there.map(({ member }) => withoutSuffix(member.name))).size !== 1) continue;
-      for (const moment of there) {
-        this.#offer(only.id, moment);
-        taken.add(moment);
+      for (const snapshot of there) {
+        this.#offer(only.id, snapshot);
+        taken.add(snapshot);
       }
     }
-    this.others = others.filter((moment) => !taken.has(moment));
+    this.others = others.filter((snapshot) => !taken.has(snapshot));
   }
 
-  get(instanceId: string): MemberMoment | undefined {
+  get(instanceId: string): MemberSnapshot | undefined {
     return this.#members.get(instanceId);
   }
 
   /** After a restart there are several of one name: the live one counts, or the one that was seen last. */
-  #offer(id: string, moment: MemberMoment): void {
+  #offer(id: string, snapshot: MemberSnapshot): void {
     const known = this.#members.get(id);
-    if (known === undefined || isBetter(moment, known)) this.#members.set(id, moment);
+    if (known === undefined || isBetter(snapshot, known)) this.#members.set(id, snapshot);
   }
 }
 
 const ORDER = ['alive', 'suspect', 'dead', 'left'] as const;
 
-function isBetter(a: MemberMoment, b: MemberMoment): boolean {
+function isBetter(a: MemberSnapshot, b: MemberSnapshot): boolean {
   const difference = ORDER.indexOf(a.state) - ORDER.indexOf(b.state);
   return difference === 0 ? (a.sinceUnixMs ?? 0) > (b.sinceUnixMs ?? 0) : difference < 0;
 }

@@ -1,16 +1,20 @@
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
-import { type MemberMoment, MembersByInstance, memberMoments } from '../watch/member-moments.ts';
-import type { RingMoment, RingWatch } from '../watch/ring-watch.ts';
-import type { Case } from './judgement.ts';
+import {
+  type MemberSnapshot,
+  MembersByInstance,
+  memberSnapshots,
+} from '../watch/member-snapshots.ts';
+import type { RingSnapshot, RingWatch } from '../watch/ring-watch.ts';
+import type { ReplicationSnapshot } from './judgement.ts';
 
-/** A ring and the members of the cluster at one moment: what most answers are made of. */
-export interface Scene {
+/** A snapshot of a ring and of the gossip members: the input of most verdicts. */
+export interface ClusterSnapshot {
   readonly watch: ClusterWatch;
   readonly ring: RingWatch;
-  readonly moment: RingMoment;
-  readonly judged: Case;
+  readonly observed: RingSnapshot;
+  readonly judged: ReplicationSnapshot;
   /** All members of the cluster. */
-  readonly everyone: readonly MemberMoment[];
+  readonly everyone: readonly MemberSnapshot[];
   readonly members: MembersByInstance;
   /** Whether gossip says that the member of an instance is gone. Heartbeats show it only after their timeout. */
   readonly isDown: (id: string) => boolean;
@@ -18,29 +22,32 @@ export interface Scene {
   readonly mayBeDown: (id: string) => boolean;
 }
 
-/** The members of the cluster at a moment. Undefined: now. */
-function membersAt(watch: ClusterWatch, atUnixMs?: number): readonly MemberMoment[] {
-  return memberMoments(watch.members, watch.cluster.journal.entries(), atUnixMs);
+/** The members of the cluster at a point in time. Undefined: now. */
+function membersAt(watch: ClusterWatch, atUnixMs?: number): readonly MemberSnapshot[] {
+  return memberSnapshots(watch.members, watch.cluster.journal.entries(), atUnixMs);
 }
 
-/** A ring at a moment, without what gossip says of its members. */
-export function caseOf(
+/** A ring snapshot with its replication settings, without member states. */
+export function replicationOf(
   watch: ClusterWatch,
   { rules }: RingWatch,
-  { inspection, unixMs }: RingMoment,
-): Case {
+  { inspection, unixMs }: RingSnapshot,
+): ReplicationSnapshot {
   const partitions =
     rules.partitions === undefined ? undefined : watch.partitionRing(rules.partitions);
   return { inspection, unixMs, rules, partitions };
 }
 
-export function sceneOf(
+export function snapshotOf(
   watch: ClusterWatch,
   ring: RingWatch,
-  moment: RingMoment,
-  everyone: readonly MemberMoment[] = membersAt(watch, moment.isNow ? undefined : moment.unixMs),
-): Scene {
-  const { inspection, unixMs } = moment;
+  observed: RingSnapshot,
+  everyone: readonly MemberSnapshot[] = membersAt(
+    watch,
+    observed.isNow ? undefined : observed.unixMs,
+  ),
+): ClusterSnapshot {
+  const { inspection, unixMs } = observed;
   const members = new MembersByInstance(
     everyone,
     { key: ring.key, instances: inspection.instances },
@@ -54,8 +61,8 @@ export function sceneOf(
   return {
     watch,
     ring,
-    moment,
-    judged: caseOf(watch, ring, moment),
+    observed,
+    judged: replicationOf(watch, ring, observed),
     everyone,
     members,
     isDown,
@@ -64,14 +71,15 @@ export function sceneOf(
 }
 
 /** Whether the instance at `position` takes writes: it is ACTIVE, sends heartbeats, and its member is not gone. */
-export function isHealthy({ moment, isDown }: Scene, position: number): boolean {
-  const { inspection, unixMs } = moment;
+export function isHealthy({ observed, isDown }: ClusterSnapshot, position: number): boolean {
+  const { inspection, unixMs } = observed;
   const id = inspection.instances[position]?.id;
   return id !== undefined && inspection.isWritable(position, unixMs) && !isDown(id);
 }
 
 /** How many instances are healthy. */
-export function countHealthy(scene: Scene): number {
-  return scene.moment.inspection.instances.filter((_, position) => isHealthy(scene, position))
-    .length;
+export function countHealthy(snapshot: ClusterSnapshot): number {
+  return snapshot.observed.inspection.instances.filter((_, position) =>
+    isHealthy(snapshot, position),
+  ).length;
 }
