@@ -583,6 +583,9 @@ importers:
       rxjs:
         specifier: 7.8.2
         version: 7.8.2
+      socket.io:
+        specifier: 4.8.4
+        version: 4.8.4
       socket.io-client:
         specifier: 4.8.4
         version: 4.8.4

@@ -13,7 +13,10 @@ import { BUILD_DIR, REPOSITORY_DIR } from './paths.ts';
 import { PNPM, runCommand } from './run-command.ts';
 
 /** The released commits, oldest first. `pnpm test:releases` checks the working tree against each. */
-export const RELEASES: readonly string[] = ['00260a4', 'f3c18ef'];
+export const RELEASES: readonly string[] = ['00260a4', 'f3c18ef', '5e3f288d'];
+
+/** The releases that have `@ml/cluster`. A rolling upgrade is tested from each. */
+export const CLUSTER_RELEASES: readonly string[] = RELEASES.slice(1);
 
 /** Set ML_RELEASES_DIR to share built releases between checkouts. */
 const { ML_RELEASES_DIR: CACHE_DIR = join(REPOSITORY_DIR, '.cache/releases') } = env;
@@ -44,10 +47,13 @@ export async function builtRelease(commit: string): Promise<string> {
   await runCommand(['tar', '--extract', '--file', archive], partial);
   await rm(archive);
   await runCommand([...PNPM, 'install', '--frozen-lockfile', '--prefer-offline'], partial);
-  await runCommand(
-    [...PNPM, '--filter=./packages/*', '--filter=./apps/*', 'run', 'build'],
-    partial,
-  );
+  // The optional peers of @ml/runtime form a cycle, in which pnpm finds no build order.
+  for (const filters of [['@ml/runtime'], ['./packages/*', './apps/*', '!@ml/runtime']]) {
+    await runCommand(
+      [...PNPM, ...filters.map((one) => `--filter=${one}`), 'run', 'build'],
+      partial,
+    );
+  }
   await rename(partial, checkout);
   return checkout;
 }

@@ -10,17 +10,16 @@ import Keyv from 'keyv';
 import { expect, test } from 'vitest';
 
 import { entryPointsOf } from '../../tools/packaging/workspace.ts';
-import { builtRelease } from '../harness/releases.ts';
+import { builtRelease, CLUSTER_RELEASES } from '../harness/releases.ts';
 
-const RELEASE = 'f3c18ef';
 const KEYS = Array.from({ length: 30 }, (_, at) => `key-${at}`);
 
 const current = { ...core, ...keyv, ...rateLimit };
 type Version = typeof current;
 type Replica = Awaited<ReturnType<typeof startReplica>>;
 
-async function released(): Promise<Version> {
-  const files = entryPointsOf(await builtRelease(RELEASE), 'default');
+async function released(commit: string): Promise<Version> {
+  const files = entryPointsOf(await builtRelease(commit), 'default');
   const load = (subpath: string) =>
     import(pathToFileURL(files.get(`@ml/cluster/${subpath}`) ?? '').href);
   return { ...(await load('core')), ...(await load('keyv')), ...(await load('rate-limit')) };
@@ -74,26 +73,29 @@ async function expectOneCluster(
   }
 }
 
-test(`messages, rate limits and caches work at each step of an upgrade from ${RELEASE}, and of a rollback`, async () => {
-  const old = await released();
-  const world = new VirtualRuntime({ seed: 1 });
-  const network = new SimNetwork({ runtime: world, mode: 'tcp' });
-  const replicas: Replica[] = [];
-  const story = async (): Promise<void> => {
-    for (const [at, version] of [old, current, old]
-      .flatMap((each) => [each, each, each])
-      .entries()) {
-      const join = replicas.map(({ cluster }) => cluster.address);
-      replicas.push(await startReplica(version, { world, network }, `10.0.0.${at + 1}`, join));
-      await sleep(world, 1000);
-      await expectOneCluster(world, replicas);
-      const oldest = replicas.length > 3 ? replicas.shift() : undefined;
-      await oldest?.cluster.leave();
-      await oldest?.cluster.close();
-      // Past the time in which an idle connection is checked.
-      await sleep(world, 70_000);
-      await expectOneCluster(world, replicas);
-    }
-  };
-  await world.settle(story(), { limitMs: 3_600_000 });
-});
+test.for(CLUSTER_RELEASES)(
+  'messages, rate limits and caches work at each step of an upgrade from %s, and of a rollback',
+  async (commit) => {
+    const old = await released(commit);
+    const world = new VirtualRuntime({ seed: 1 });
+    const network = new SimNetwork({ runtime: world, mode: 'tcp' });
+    const replicas: Replica[] = [];
+    const story = async (): Promise<void> => {
+      for (const [at, version] of [old, current, old]
+        .flatMap((each) => [each, each, each])
+        .entries()) {
+        const join = replicas.map(({ cluster }) => cluster.address);
+        replicas.push(await startReplica(version, { world, network }, `10.0.0.${at + 1}`, join));
+        await sleep(world, 1000);
+        await expectOneCluster(world, replicas);
+        const oldest = replicas.length > 3 ? replicas.shift() : undefined;
+        await oldest?.cluster.leave();
+        await oldest?.cluster.close();
+        // Past the time in which an idle connection is checked.
+        await sleep(world, 70_000);
+        await expectOneCluster(world, replicas);
+      }
+    };
+    await world.settle(story(), { limitMs: 3_600_000 });
+  },
+);

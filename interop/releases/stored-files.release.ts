@@ -85,7 +85,8 @@ describe.each(RELEASES)('files written by %s', (commit) => {
   });
 
   test('Lifeguard results give the same figures', () => {
-    const [stored = ''] = filesIn(join(release, 'docs'), 'lifeguard.jsonl');
+    const folder = commit === '00260a4' || commit === 'f3c18ef' ? 'docs' : 'bench/results';
+    const [stored = ''] = filesIn(join(release, folder), 'lifeguard.jsonl');
     const file = join(scratchFolder(), 'results.jsonl');
     copyFileSync(stored, file);
     const figuresOn = (checkout: string) => {
