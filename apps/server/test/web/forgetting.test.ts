@@ -7,8 +7,8 @@ import { consequencesOf } from '../../web/model/forgetting.ts';
 const now = Date.UTC(2026, 11, 17, 6, 42);
 
 /** The first thing that the dialog says of forgetting an instance that gossip does not reach. */
-function firstWord(snapshot: 'trouble' | 'alone'): string | undefined {
-  const simulated = new SimulatedCluster({ size: 5, snapshot, now });
+function firstWord(scenario: 'trouble' | 'alone'): string | undefined {
+  const simulated = new SimulatedCluster({ size: 5, scenario, now });
   const cluster = simulated.cluster(now);
   const instances = simulated.instances(now).map((one, i) => {
     const gossip = one.gossip && { ...one.gossip, state: 'dead' as const, since: now - 60_000 };
@@ -23,7 +23,7 @@ test('gossip has given up on a dead instance', () => {
 });
 
 test('keys that cannot be written come back when others take over what the dead held', () => {
-  const simulated = new SimulatedCluster({ size: 30, snapshot: 'lost', now });
+  const simulated = new SimulatedCluster({ size: 30, scenario: 'lost', now });
   const cluster = simulated.cluster(now);
   const instances = simulated.instances(now);
   const tokens = decodeTokens(Uint8Array.from(simulated.tokens(now)).buffer);
@@ -37,7 +37,7 @@ test.each([
   ['no other copy of its keys', { rf: 1 }, 'It may hold the only copy. Keep the volume.'],
   ['other copies', {}, 'Other replicas hold copies. Keep the volume until they have flushed.'],
 ])('an instance leaves a disk with %s', (_, settings, text) => {
-  const simulated = new SimulatedCluster({ size: 5, snapshot: 'trouble', now });
+  const simulated = new SimulatedCluster({ size: 5, scenario: 'trouble', now });
   const cluster = simulated.cluster(now);
   const ring = { ...cluster.ring, ...settings };
   const instances = simulated.instances(now);
