@@ -1,4 +1,4 @@
-import { gossipPresets } from '@ml/gossip';
+import { REJOIN_INTERVAL_MS } from '@ml/gossip/join';
 import type { MemberlistKv } from '@ml/kv';
 import { noMetrics } from '@ml/metrics';
 import { type ReadyOptions, sleep, splitOptions, withoutUndefined } from '@ml/runtime';
@@ -25,7 +25,6 @@ import { type LeaveOptions, leaveLimitMs } from './members/leave-options.ts';
 import { LINGER_MS } from './members/linger.ts';
 import type { ClusterEvent, ClusterMember } from './members/members.ts';
 import { Membership } from './members/membership.ts';
-import { REJOIN_INTERVAL_MS } from './members/rejoin.ts';
 import { MessageService } from './messages/message-service.ts';
 import type { MessageHandler, RequestOptions } from './messages/messages.ts';
 import { type Topic, type TopicSchema, typedTopic } from './messages/topic.ts';
@@ -124,9 +123,7 @@ class OpenCluster implements Cluster {
       metrics,
       signal,
       transport,
-      resolver: options.resolver,
-      join: options.join ?? [],
-      defaultPort: gossip.defaultPort ?? gossipPresets.dskit.defaultPort,
+      seeds: this.#node.seeds,
       label: gossip.label ?? '',
       members: this.#members,
       messages: this.#messages,

@@ -25,7 +25,7 @@ export type {
   ProtocolVersions,
   SuspicionReason,
 } from './events.ts';
-export { type JoinAddress, parseJoinAddress } from './join-address.ts';
+export { type JoinAddress, parseJoinAddress } from './join/address.ts';
 export {
   type ConflictDelegate,
   checkGossipConfig,

@@ -21,7 +21,7 @@ import {
   NoResponseError,
 } from './errors.ts';
 import type { Member, MemberEvent } from './events.ts';
-import { parseJoinAddress } from './join-address.ts';
+import { parseJoinAddress } from './join/address.ts';
 import { createGossipMetrics, type GossipGauges, zoneRoutingMetrics } from './metrics.ts';
 import { DEFAULT_WIRE_LIMITS } from './wire/index.ts';
 

@@ -1,6 +1,5 @@
 import { hostname } from 'node:os';
 import type { Resolver } from '@ml/dns-discovery';
-import { createDnsProvider } from '@ml/dns-discovery/node';
 import type { PromRegistry, Registerer } from '@ml/metrics';
 import { type LogOption, loggerOf, unknownOption, withoutUndefined } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
@@ -9,10 +8,11 @@ import { type ListenOptions, listenFault, listenOptions } from '@ml/transport/no
 import { type GossipConfig, gossipPresets } from './config.ts';
 import type { Delegate } from './delegate.ts';
 import { GossipConfigError } from './errors.ts';
-import { joinFault } from './join-fault.ts';
-import { keepJoined } from './keep-joined.ts';
-import { createMemberlist, type Memberlist, type ResolveHost } from './memberlist.ts';
-import { listenToJoin } from './node-listen-to-join.ts';
+import { keepJoined } from './join/keep-joined.ts';
+import { listenToJoin } from './join/node-listen.ts';
+import { Seeds, seedLookups } from './join/seeds.ts';
+import { joinFault } from './join/validate.ts';
+import { createMemberlist, type Memberlist } from './memberlist.ts';
 import { uniqueName } from './unique-name.ts';
 
 /** Options of {@link joinMemberlist}. All are optional. */
@@ -71,8 +71,7 @@ export async function joinMemberlist(options: JoinMemberlistOptions = {}): Promi
   const { name, label = '', log } = options;
   const runtime = nodeRuntime({ log: loggerOf(log) });
   const { transport, resolver, join, metrics } = await listenToJoin(options, runtime);
-  const dns = createDnsProvider({ log: runtime.log, resolver });
-  const resolveHost: ResolveHost = (host, wait) => dns.lookupHost(host, wait);
+  const { dns, resolveHost } = seedLookups({ resolver, runtime });
   try {
     const config = { ...gossipPresets.lan, ...withoutUndefined(options.gossip ?? {}), label };
     const memberlist = await createMemberlist({
@@ -85,9 +84,9 @@ export async function joinMemberlist(options: JoinMemberlistOptions = {}): Promi
       metrics,
     });
     if (join.length > 0) {
-      const addresses = async () => (await dns.resolve(join)).addresses;
-      const { defaultPort } = config;
-      await keepJoined(memberlist, { runtime, addresses, resolveHost, defaultPort });
+      const { defaultPort, retransmitFactor } = config;
+      const seeds = new Seeds({ entries: join, defaultPort, dns, resolveHost, runtime });
+      await keepJoined(memberlist, { runtime, seeds, retransmitFactor });
     }
     return memberlist;
   } catch (error) {

@@ -1,4 +1,4 @@
-export { joinFault } from './join-fault.ts';
+export { seedIps } from './join/advertise.ts';
+export { listenToJoin } from './join/node-listen.ts';
+export { joinFault } from './join/validate.ts';
 export { type JoinMemberlistOptions, joinMemberlist } from './node-join-memberlist.ts';
-export { listenToJoin } from './node-listen-to-join.ts';
-export { seedIps } from './seeds.ts';

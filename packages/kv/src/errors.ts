@@ -146,20 +146,6 @@ export class StoreFullError extends MlError<'ML_KV_STORE_FULL'> {
   }
 }
 
-/** No member answered when the store started. Nothing is left running. */
-export class FastJoinError extends MlError<'ML_KV_FAST_JOIN'> {
-  constructor(reason: string, options?: ErrorOptions) {
-    super('ML_KV_FAST_JOIN', `no member was reached at startup: ${reason}`, options);
-  }
-}
-
-/** An attempt to join the cluster reached nobody. */
-export class ClusterJoinError extends MlError<'ML_KV_JOIN'> {
-  constructor(reason: string, options?: ErrorOptions) {
-    super('ML_KV_JOIN', `could not join the cluster: ${reason}`, options);
-  }
-}
-
 /** The options conflict, or a method was called at the wrong time. Nothing was changed. A programming error. */
 export class KvOptionsError extends MlError<'ML_KV_OPTIONS'> {
   constructor(problem: string, options?: ErrorOptions) {

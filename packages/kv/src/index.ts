@@ -1,3 +1,4 @@
+export { ClusterJoinError, FastJoinError, type JoinFailure } from '@ml/gossip/join';
 export type { KvClient } from './client/client.ts';
 export { type InMemoryKvOptions, InMemoryStore, inMemoryKv } from './client/in-memory.ts';
 export type { SharedCounter } from './client/shared-counter.ts';
@@ -18,18 +19,15 @@ export {
   CasConflictError,
   CasMergeError,
   CasNoChangeError,
-  ClusterJoinError,
   CodecError,
   CodecMismatchError,
   CodecNotRegisteredError,
-  FastJoinError,
   InvalidKeyError,
   KeyDeletedError,
   KvClosedError,
   KvOptionsError,
   StoreFullError,
 } from './errors.ts';
-export type { JoinFailure } from './gossip/joiner.ts';
 export type { Journal, JournalEntry, JournalQuery } from './gossip/journal.ts';
 export type { KvState } from './gossip/life.ts';
 export type { MemberlistKv } from './gossip/memberlist-kv.ts';

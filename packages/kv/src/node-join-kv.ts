@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import type { Resolver } from '@ml/dns-discovery';
-import { createDnsProvider } from '@ml/dns-discovery/node';
 import { type GossipConfig, gossipPresets } from '@ml/gossip';
+import { REJOIN_INTERVAL_MS, seedLookups } from '@ml/gossip/join';
 import { joinFault, listenToJoin } from '@ml/gossip/node';
 import type { PromRegistry, Registerer } from '@ml/metrics';
 import { type LogOption, loggerOf, unknownOption, withoutUndefined } from '@ml/runtime';
@@ -54,9 +54,6 @@ const OPTIONS: Readonly<Record<Exclude<keyof JoinKvOptions, keyof MemberlistKvSe
   metrics: true,
 };
 
-/** Time between attempts to join the addresses in `join` that are not members now. */
-const REJOIN_INTERVAL_MS = 10_000;
-
 /**
  * Opens a store that this process shares with others. Resolves when it has copied the values of some members. If nobody
  * answers it starts alone, and keeps retrying. The process stays alive until the store is closed.
@@ -70,7 +67,6 @@ export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv>
   const { name, label = '', codecs = [], log } = options;
   const runtime = nodeRuntime({ log: loggerOf(log) });
   const { transport, resolver, join, metrics } = await listenToJoin(options, runtime);
-  const dns = createDnsProvider({ log: runtime.log, resolver });
   try {
     return await createMemberlistKv({
       rejoinMissingIntervalMs: REJOIN_INTERVAL_MS,
@@ -82,8 +78,7 @@ export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv>
       runtime,
       transport,
       metrics,
-      dns,
-      resolveHost: (host, wait) => dns.lookupHost(host, wait),
+      ...seedLookups({ resolver, runtime }),
     });
   } catch (error) {
     await transport[Symbol.asyncDispose]();

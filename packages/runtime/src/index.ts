@@ -8,6 +8,8 @@ export {
   timeoutSignal,
   untilAborted,
 } from './abort.ts';
+export { Backoff } from './backoff.ts';
+export { BoundedMap } from './bounded-map.ts';
 export { CloseError, Closer } from './closer.ts';
 export { Deferred } from './deferred.ts';
 export {
@@ -44,6 +46,7 @@ export {
   warnUnknownOptions,
 } from './options.ts';
 export { type Random, seededRandom } from './random.ts';
+export { everyFromRandomStart } from './random-start.ts';
 export type { ReadOptions } from './readers.ts';
 export { isRecord, withoutUndefined } from './record.ts';
 export type { Clock, RepeatOptions, Runtime, Timer, TimerOptions, Timers } from './runtime.ts';

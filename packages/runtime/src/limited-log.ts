@@ -1,3 +1,4 @@
+import { BoundedMap } from './bounded-map.ts';
 import { warnUnknownOptions } from './options.ts';
 import type { Runtime } from './runtime.ts';
 
@@ -11,7 +12,9 @@ const MAX_TOPICS = 1024;
 export class LimitedLog {
   readonly #runtime: Pick<Runtime, 'clock' | 'log'>;
   readonly #intervalMs: number;
-  readonly #topics = new Map<string, { readonly loggedAt: number; suppressed: number }>();
+  readonly #topics = new BoundedMap<string, { readonly loggedAt: number; suppressed: number }>(
+    MAX_TOPICS,
+  );
 
   constructor(runtime: Pick<Runtime, 'clock' | 'log'>, options: { readonly intervalMs: number }) {
     warnUnknownOptions('LimitedLog', options, { intervalMs: true }, runtime.log);
@@ -38,10 +41,7 @@ export class LimitedLog {
       last.suppressed += 1;
       return;
     }
-    this.#topics.delete(key);
     this.#topics.set(key, { loggedAt: now, suppressed: 0 });
-    const [oldest] = this.#topics.keys();
-    if (this.#topics.size > MAX_TOPICS && oldest !== undefined) this.#topics.delete(oldest);
     const suppressed = last?.suppressed ?? 0;
     log[level](suppressed > 0 ? { ...fields, suppressed } : fields, message);
   }

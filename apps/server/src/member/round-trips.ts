@@ -1,5 +1,5 @@
 import type { MemberlistKvOptions } from '@ml/kv';
-import type { Clock } from '@ml/runtime';
+import { BoundedMap, type Clock } from '@ml/runtime';
 
 type PingDelegate = NonNullable<MemberlistKvOptions['ping']>;
 
@@ -15,17 +15,14 @@ export interface RoundTrip {
 /** How long each member took to answer the last ping of this one. */
 export class RoundTrips implements PingDelegate {
   readonly #clock: Clock;
-  readonly #last = new Map<string, RoundTrip>();
+  readonly #last = new BoundedMap<string, RoundTrip>(MAX_MEMBERS);
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
   onPingComplete({ name }: { readonly name: string }, roundTripMs: number): void {
-    this.#last.delete(name);
     this.#last.set(name, { ms: roundTripMs, unixMs: this.#clock.unixMs() });
-    const [oldest] = this.#last.keys();
-    if (this.#last.size > MAX_MEMBERS && oldest !== undefined) this.#last.delete(oldest);
   }
 
   /** Undefined before the first answer. */

@@ -1,12 +1,11 @@
 import {
   DEFAULT_KEEP_LAST_GOOD_MS,
-  DnsProvider,
-  DnsQueryError,
+  type DnsProvider,
   joinEntries,
-  type Resolution,
   type Resolver,
 } from '@ml/dns-discovery';
 import type { Member, MemberEvent } from '@ml/gossip';
+import { Seeds, seedLookups } from '@ml/gossip/join';
 import {
   type AnyMergeable,
   type Codec,
@@ -87,9 +86,9 @@ export class ClusterNode implements AsyncDisposable {
   readonly address: Address;
   /** Resolves the join entries, and caches their last addresses. */
   readonly dns: DnsProvider;
-  readonly #entries: readonly string[];
+  /** What `join` resolves to. */
+  readonly seeds: Seeds;
   readonly #closed = new AbortController();
-  #resolution: Resolution | undefined;
   #progress: JoinProgress = { type: 'pending' };
   #startedAt = 0;
 
@@ -101,7 +100,7 @@ export class ClusterNode implements AsyncDisposable {
       ...settings
     } = { ...clusterDefaults, ...withoutUndefined(options) };
     const { runtime, transport, metrics = noMetrics } = settings;
-    const dns = new DnsProvider({
+    const lookups = seedLookups({
       resolver,
       runtime,
       // S-7
@@ -109,20 +108,20 @@ export class ClusterNode implements AsyncDisposable {
       signal: this.#closed.signal,
       keepLastGoodMs,
     });
-    this.#entries = joinEntries(options.join ?? []);
-    this.dns = dns;
+    this.dns = lookups.dns;
     this.address = transport.advertised;
     this.kv = prepareMemberlistKv({
       ...settings,
       codecs: [counterCodec, versionsCodec, usageStatsCodec, ...(options.codecs ?? [])],
-      dns: {
-        resolve: async (specs, wait) => {
-          this.#resolution = await dns.resolve(specs, wait);
-          return this.#resolution;
-        },
-      },
-      resolveHost: async (host, wait) => await addressesOf(host, dns, wait),
+      ...lookups,
     });
+    const { seeds } = this.kv;
+    const { entries, defaultPort } = seeds;
+    // After the first join, the store looks up `rejoinSeeds` instead of `join`.
+    const hasOtherSeeds = joinEntries(options.rejoinSeeds ?? []).length > 0;
+    this.seeds = hasOtherSeeds
+      ? Seeds.detached({ entries, defaultPort, resolver, runtime })
+      : seeds;
   }
 
   /**
@@ -188,9 +187,9 @@ export class ClusterNode implements AsyncDisposable {
       case 'starting':
       case 'running':
         return joinReadiness({
-          entries: this.#entries,
+          entries: this.seeds.entries,
           progress: this.#progress,
-          resolution: this.#resolution,
+          resolution: this.kv.seeds.resolution,
           members: memberlist?.memberCount ?? 1,
           unreachableAt:
             memberlist?.isReachable === false ? formatAddress(this.address) : undefined,
@@ -234,15 +233,4 @@ export class ClusterNode implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
   }
-}
-
-/** The addresses of a plain host name. Gossip expects an error where there are none. */
-async function addressesOf(
-  host: string,
-  dns: DnsProvider,
-  options: { readonly signal?: AbortSignal },
-): Promise<readonly string[]> {
-  const addresses = await dns.lookupHost(host, options);
-  if (addresses.length > 0) return addresses;
-  throw new DnsQueryError(host, `the name ${JSON.stringify(host)} has no address`);
 }

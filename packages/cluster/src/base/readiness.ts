@@ -67,7 +67,7 @@ export function joinReadiness(facts: JoinFacts): JoinReadiness {
     return { type: 'waiting', stage: 'join', reason };
   }
   const plain = entries.filter((entry) => !entry.includes('+'));
-  const found = [...plain, ...(resolution?.addresses ?? [])];
+  const found = [...new Set([...plain, ...(resolution?.addresses ?? [])])];
   if (found.length === 0) return { type: 'waiting', stage: 'dns', reason: dnsReason(resolution) };
   const listed = found.slice(0, MAX_LISTED).join(', ') + (found.length > MAX_LISTED ? ', …' : '');
   const gaveUp = progress.type === 'failed' ? ` (${errorMessage(progress.error)})` : '';

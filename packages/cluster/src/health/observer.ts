@@ -1,16 +1,15 @@
-import { DnsProvider, joinEntries, type Resolver } from '@ml/dns-discovery';
-import { parseJoinAddress } from '@ml/gossip';
+import { joinEntries, type Resolver } from '@ml/dns-discovery';
+import { Seeds } from '@ml/gossip/join';
 import {
   errorMessage,
   onAbort,
   type Runtime,
   refuseUnknownOptions,
-  silentLogger,
   throwIfAborted,
   timeoutSignal,
   untilAborted,
 } from '@ml/runtime';
-import { closeStream, formatAddress, parseAddress, type Transport } from '@ml/transport';
+import { closeStream, parseAddress, type Transport } from '@ml/transport';
 import { FRAME, FrameReader, partsOf, valueFrame } from '../messages/frames.ts';
 import { type MemberReport, parseReport } from './report.ts';
 
@@ -56,15 +55,10 @@ export interface ClusterObserver {
 export function observeCluster(options: ObserveOptions): ClusterObserver {
   const names = { runtime: true, transport: true, resolver: true, join: true, label: true };
   refuseUnknownOptions('observeCluster', options, names);
-  const dns = new DnsProvider({
-    resolver: options.resolver,
-    // Failures are part of the survey.
-    runtime: { ...options.runtime, log: silentLogger },
-  });
   let known: readonly string[] = [];
   return {
     async survey({ signal } = {}) {
-      const survey = await new Surveyor(options, signal).run(dns, known);
+      const survey = await new Surveyor(options, signal).run(known);
       if (survey.reports.length > 0) known = survey.reports.flatMap(addressesIn);
       return survey;
     },
@@ -83,10 +77,10 @@ class Surveyor {
     this.#signal = signal;
   }
 
-  async run(dns: DnsProvider, known: readonly string[]): Promise<Survey> {
+  async run(known: readonly string[]): Promise<Survey> {
     const seeds = await Promise.all(
       joinEntries(this.#options.join).map((entry) =>
-        this.#attempt(entry, (signal) => resolve(entry, dns, signal)),
+        this.#attempt(entry, (signal) => resolve(entry, this.#options, signal)),
       ),
     );
     const seedAddresses = seeds.flatMap((addresses) => addresses ?? []);
@@ -150,18 +144,12 @@ function addressesIn({ members }: MemberReport): readonly string[] {
 /** The addresses of a join entry, as `ip:port`. @throws if there are none */
 async function resolve(
   entry: string,
-  dns: DnsProvider,
+  { resolver, runtime }: ObserveOptions,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const { addresses, failures } = await dns.resolve([entry], { signal });
-  const found = await Promise.all(
-    addresses.map(async (address) => {
-      const { host, port } = parseJoinAddress(address, DEFAULT_PORT);
-      const ips = await dns.lookupHost(host, { signal });
-      return ips.map((ip) => formatAddress({ host: ip, port }));
-    }),
-  );
-  if (found.flat().length > 0) return found.flat();
+  const seeds = Seeds.detached({ entries: [entry], defaultPort: DEFAULT_PORT, resolver, runtime });
+  const { addresses, failures } = await seeds.lookUp({ timeoutMs: 0, signal });
+  if (addresses.length > 0) return addresses;
   throw failures[0] ?? new TypeError('DNS has no address for this name');
 }
 

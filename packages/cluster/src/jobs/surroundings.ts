@@ -1,4 +1,4 @@
-import type { Resolver } from '@ml/dns-discovery';
+import type { Seeds } from '@ml/gossip/join';
 import type { Registerer } from '@ml/metrics';
 import type { Runtime } from '@ml/runtime';
 import type { Transport } from '@ml/transport';
@@ -17,10 +17,8 @@ export interface Surroundings {
   readonly messages: Pick<MessageService, 'handle' | 'request' | 'multicast'>;
   /** The live members with their addresses, this one included. */
   readonly gossipMembers: () => readonly Peer[];
-  /** For discovery: the entries of the option `join`, and the means to look them up and dial them. */
-  readonly join: readonly string[];
-  readonly defaultPort: number;
-  readonly resolver: Resolver;
+  /** For discovery: what the option `join` resolves to, and the means to dial it. */
+  readonly seeds: Pick<Seeds, 'lookUp'>;
   readonly transport: Transport;
   readonly label: string;
 }

@@ -1,4 +1,5 @@
 import type { Member } from '@ml/gossip';
+import { catchUp, rejoin } from '@ml/gossip/join';
 import type { KvEvent } from '@ml/kv';
 import { EventReaders, LimitedLog, type Runtime } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
@@ -8,7 +9,6 @@ import type { Detector } from './detector.ts';
 import { encodeMemberData } from './member-data.ts';
 import type { ClusterEvent, ClusterMember, Members } from './members.ts';
 import type { Fate, Peer } from './peer.ts';
-import { catchUp, rejoin } from './rejoin.ts';
 import { clusterMember, hasMessages, Roster } from './roster.ts';
 
 /** How many events can wait for one reader. */
@@ -190,13 +190,13 @@ export class Membership implements Members {
   onReturned(member: Peer): void {
     const { node, signal } = this.#options;
     const isMember = (): boolean => this.#roster.get(member.name) !== undefined;
-    void rejoin(member, { kv: node().kv, isMember, signal });
+    void rejoin(member, { node: node().kv, isMember, signal });
   }
 
   /** A process that gossip has not brought yet has connected. */
   onStranger(peer: Peer): void {
     const { node, signal } = this.#options;
-    void catchUp(() => (this.get(peer.name) ? undefined : peer), { kv: node().kv, signal });
+    void catchUp(() => (this.get(peer.name) ? undefined : peer), { node: node().kv, signal });
   }
 
   /** This member has joined. Those that joined at the same time may not know of it, nor it of them. */
@@ -204,7 +204,7 @@ export class Membership implements Members {
     const { node, runtime, signal } = this.#options;
     const isOther = (member: Member): boolean => member.name !== this.id && hasMessages(member);
     const pick = () => runtime.random.shuffle(node().members().filter(isOther))[0];
-    void catchUp(pick, { kv: node().kv, signal });
+    void catchUp(pick, { node: node().kv, signal });
   }
 
   close(): void {

@@ -1,4 +1,5 @@
 import {
+  Backoff,
   Mailbox,
   onAbort,
   type Runtime,
@@ -6,7 +7,6 @@ import {
   throwIfAborted,
   warnUnknownOptions,
 } from '@ml/runtime';
-import { Backoff } from '../backoff.ts';
 import type { Codec } from '../codecs/codec.ts';
 import type { Mergeable } from '../codecs/mergeable.ts';
 import { CasConflictError, CasNoChangeError } from '../errors.ts';

@@ -1,4 +1,5 @@
 import { createMemberlist, type Memberlist, uniqueName } from '@ml/gossip';
+import { type JoinFailure, JoinSchedule, Seeds } from '@ml/gossip/join';
 import { noMetrics } from '@ml/metrics';
 import {
   LimitedLog,
@@ -21,8 +22,6 @@ import { type KvMetrics, kvMetrics } from '../metrics.ts';
 import { KvStore } from '../store/store.ts';
 import { KvDelegate, maxMessageBytes } from './delegate.ts';
 import { startHousekeeping } from './housekeeping.ts';
-import { JoinSchedule } from './join-schedule.ts';
-import { Joiner, type JoinFailure } from './joiner.ts';
 import { deletionEntry, entryOf, Journal } from './journal.ts';
 import { announceLeave, flushChanges } from './leaving.ts';
 import { type KvState, Life } from './life.ts';
@@ -76,6 +75,8 @@ export class MemberlistKv implements AsyncDisposable {
   readonly runtime: Runtime;
   /** Recent events of members, keys, and the instances of the rings that this process has joined. */
   readonly journal: Journal = new Journal();
+  /** What `join` resolves to, or `rejoinSeeds` after the first join. */
+  readonly seeds: Seeds;
   readonly #options: AllKvOptions;
   /** Names the part of this process in counters. A process that starts again with the same name needs another. */
   readonly #share: string;
@@ -83,7 +84,6 @@ export class MemberlistKv implements AsyncDisposable {
   readonly #metrics: KvMetrics;
   readonly #store: KvStore;
   readonly #delegate: KvDelegate;
-  readonly #joiner: Joiner;
   readonly #joins: JoinSchedule;
   /** Fires when this member leaves or closes. */
   readonly #stopping = new AbortController();
@@ -138,22 +138,18 @@ export class MemberlistKv implements AsyncDisposable {
       isStarting: () => this.#life.state.type === 'starting',
       onWork: (ip, ms) => this.#memberlist?.countWork(ip, ms),
     });
-    this.#joiner = new Joiner({
-      ...options,
-      entries: options.join,
-      retransmitFactor,
-      join: (addresses, wait) => this.#requireMemberlist().join(addresses, wait),
-      isEnough: () => options.startAfterFirstAnswer === true && !this.#isAlone,
-    });
+    this.seeds = new Seeds({ ...options, entries: options.join, defaultPort });
     this.#joins = new JoinSchedule({
       ...options,
-      joiner: this.#joiner,
-      life: this.#life,
+      seeds: this.seeds,
+      retransmitFactor,
       signal: this.#stopping.signal,
+      join: (addresses, wait) => this.#requireMemberlist().join(addresses, wait),
       members: () => this.#memberlist?.members() ?? [],
-      defaultPort,
-      onEvent: (event) => this.#onEvent(event),
-      onFailure: (error) => void this.#fail(error),
+      isEnough: () => options.startAfterFirstAnswer === true && !this.#isAlone,
+      stoppedError: () => this.#life.closedError(),
+      onRejoined: (addresses, reached) => this.#onEvent({ type: 'rejoined', addresses, reached }),
+      onGivenUp: options.abortIfJoinFails ? (error) => void this.#fail(error) : undefined,
     });
   }
 
@@ -185,7 +181,7 @@ export class MemberlistKv implements AsyncDisposable {
    * undefined. K-44
    */
   get isolation(): readonly JoinFailure[] | undefined {
-    return this.#isAlone && this.#joiner.configured ? this.#joiner.failures : undefined;
+    return this.#isAlone && this.seeds.entries.length > 0 ? this.#joins.failures : undefined;
   }
 
   /** Reads and writes the values of one codec. Calls wait until the store is started. @throws {CodecNotRegisteredError} */
@@ -318,7 +314,7 @@ export class MemberlistKv implements AsyncDisposable {
         ...(metrics && { metrics }),
         ...(pool && { pool }),
       });
-      if (this.#joiner.configured) {
+      if (this.seeds.entries.length > 0) {
         await this.#joins.atStart();
         while (this.#delegate.isMergingState) await sleep(this.runtime, 0);
       }

@@ -1,9 +1,8 @@
 import type { Counter, Histogram, Registerer } from '@ml/metrics';
-import { LimitedLog, type Random, type Runtime } from '@ml/runtime';
+import { everyFromRandomStart, LimitedLog, type Random, type Runtime } from '@ml/runtime';
 import type { KvClient } from '../client/client.ts';
 import { type Beacon, Beacons } from '../codecs/beacons.ts';
 import type { AnyMergeable } from '../codecs/mergeable.ts';
-import { everyFromRandomStart } from './random-start.ts';
 
 const KEY = 'memberlist-propagation-delay-tracker';
 /** The default buckets of Prometheus' Go client, which dskit uses. */

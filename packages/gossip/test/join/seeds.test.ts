@@ -2,7 +2,31 @@ import type { Resolver } from '@ml/dns-discovery';
 import { StaticResolver } from '@ml/dns-discovery/testing';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { expect, test } from 'vitest';
-import { seedIps, withSkippedPorts } from '../src/seeds.ts';
+import { seedIps, withSkippedPorts } from '../../src/join/advertise.ts';
+import { Seeds } from '../../src/join/seeds.ts';
+
+test.each(['dns+shop:7946', 'shop'])(
+  'the view of %s tells a failed lookup from an empty answer',
+  async (entry) => {
+    const runtime = new VirtualRuntime({ seed: 1 });
+    const resolver = new StaticResolver({ random: runtime.random });
+    const seeds = Seeds.detached({ entries: [entry], defaultPort: 7946, resolver, runtime });
+    const lookUp = () => runtime.settle(seeds.lookUp({ timeoutMs: 1000 }));
+    expect(await lookUp()).toEqual({ addresses: [], failures: [], notFound: [entry] });
+
+    resolver.setAddresses('shop', ['10.0.0.1', 'FD00:0::1']);
+    const { addresses, ...problems } = await lookUp();
+    expect(addresses).toEqual(['10.0.0.1:7946', '[fd00::1]:7946']);
+    expect(problems).toEqual({ failures: [], notFound: [] });
+
+    for (const fault of ['servfail', 'hang'] as const) {
+      resolver.fail('shop', fault);
+      const view = await lookUp();
+      expect(view).toMatchObject({ failures: [expect.any(Error)], notFound: [] });
+      expect(view.addresses).toBe(addresses);
+    }
+  },
+);
 
 test('the seeds are the IPs of all entries that DNS answers within 2 seconds', async () => {
   const runtime = new VirtualRuntime({ seed: 1 });

@@ -1,6 +1,6 @@
 import { isDynamic, joinEntries, parseSpec } from '@ml/dns-discovery';
 import { errorMessage } from '@ml/runtime';
-import { parseJoinAddress } from './join-address.ts';
+import { parseJoinAddress } from './address.ts';
 
 /** Why the option `join` can never lead to a member, or undefined if it can. A name that does not resolve yet is valid. */
 export function joinFault(join: string | readonly string[] = []): string | undefined {

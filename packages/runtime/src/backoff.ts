@@ -1,4 +1,7 @@
-import { type Random, type Runtime, sleep, throwIfAborted } from '@ml/runtime';
+import { throwIfAborted } from './abort.ts';
+import type { Random } from './random.ts';
+import type { Runtime } from './runtime.ts';
+import { sleep } from './sleep.ts';
 
 /** Options of {@link Backoff}. */
 export interface BackoffOptions {

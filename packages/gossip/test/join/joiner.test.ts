@@ -1,9 +1,9 @@
-import { DnsProvider } from '@ml/dns-discovery';
 import { StaticResolver } from '@ml/dns-discovery/testing';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { describe, expect, test } from 'vitest';
-import { Joiner } from '../../src/gossip/joiner.ts';
-import { ClusterJoinError, FastJoinError } from '../../src/index.ts';
+import { ClusterJoinError, FastJoinError } from '../../src/join/errors.ts';
+import { Joiner } from '../../src/join/joiner.ts';
+import { Seeds } from '../../src/join/seeds.ts';
 
 interface SetUp {
   readonly entries: readonly string[];
@@ -26,10 +26,8 @@ function setUp({ entries, up = [], isKnownAfter = Number.POSITIVE_INFINITY }: Se
       if (reached === 0) throw new RangeError(`${addresses.join()} is down`);
       return reached;
     },
-    dns: new DnsProvider({ resolver, runtime }),
-    resolveHost: (host, wait) => resolver.lookupAddresses(host, wait),
+    seeds: Seeds.detached({ entries, defaultPort: 7946, resolver, runtime }),
     runtime,
-    entries,
     retransmitFactor: 4,
     minJoinBackoffMs: 1000,
     maxJoinBackoffMs: 60_000,

@@ -1,21 +1,19 @@
-import type { MemberlistKv } from '@ml/kv';
-import { sleep } from '@ml/runtime';
+import { type Runtime, sleep } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
-import type { Peer } from './peer.ts';
+import type { Member } from '../events.ts';
+import type { Memberlist } from '../memberlist.ts';
 
-/**
- * Time between attempts to join the addresses in `join` that are not members now. A sole seed that restarts knows nobody
- * until then.
- */
-export const REJOIN_INTERVAL_MS = 10_000;
 /** How often to push/pull with a member that has returned, and the time between. */
 const RETURN_ATTEMPTS = 5;
 const RETURN_INTERVAL_MS = 500;
 /** The time that gossip gets to bring a new member. */
 const CATCH_UP_DELAY_MS = 250;
 
+type Peer = Pick<Member, 'name' | 'address'>;
+
 interface Rejoining {
-  readonly kv: MemberlistKv;
+  /** Its memberlist is undefined before the start. */
+  readonly node: { readonly runtime: Runtime; readonly memberlist: Memberlist | undefined };
   readonly isMember: () => boolean;
   readonly signal: AbortSignal;
 }
@@ -26,16 +24,16 @@ interface Rejoining {
  */
 export async function rejoin(
   { name, address }: Peer,
-  { kv, isMember, signal }: Rejoining,
+  { node, isMember, signal }: Rejoining,
 ): Promise<void> {
   try {
     for (let attempt = 0; attempt < RETURN_ATTEMPTS; attempt += 1) {
-      await kv.memberlist?.join([formatAddress(address)]);
-      await sleep(kv.runtime, RETURN_INTERVAL_MS, { signal });
+      await node.memberlist?.join([formatAddress(address)]);
+      await sleep(node.runtime, RETURN_INTERVAL_MS, { signal });
       if (isMember()) return;
     }
   } catch (err) {
-    kv.runtime.log.debug({ member: name, err }, 'a member that had returned is gone again');
+    node.runtime.log.debug({ member: name, err }, 'a member that had returned is gone again');
   }
 }
 
@@ -45,13 +43,13 @@ export async function rejoin(
  */
 export async function catchUp(
   pick: () => Peer | undefined,
-  { kv, signal }: Omit<Rejoining, 'isMember'>,
+  { node, signal }: Omit<Rejoining, 'isMember'>,
 ): Promise<void> {
   try {
-    await sleep(kv.runtime, CATCH_UP_DELAY_MS, { signal });
+    await sleep(node.runtime, CATCH_UP_DELAY_MS, { signal });
     const peer = pick();
-    if (peer !== undefined) await kv.memberlist?.join([formatAddress(peer.address)]);
+    if (peer !== undefined) await node.memberlist?.join([formatAddress(peer.address)]);
   } catch (err) {
-    kv.runtime.log.debug({ err }, 'could not catch up with a member');
+    node.runtime.log.debug({ err }, 'could not catch up with a member');
   }
 }

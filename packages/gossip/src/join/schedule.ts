@@ -1,13 +1,15 @@
 import { joinEntries } from '@ml/dns-discovery';
-import { type Member, parseJoinAddress } from '@ml/gossip';
-import { Deferred, onAbort, throwIfAborted } from '@ml/runtime';
-import { type Address, formatAddress } from '@ml/transport';
-import { FastJoinError } from '../errors.ts';
-import type { Joiner } from './joiner.ts';
-import type { Life } from './life.ts';
-import type { AllKvOptions, KvEvent } from './options.ts';
-import { everyFromRandomStart } from './random-start.ts';
+import { abortReason, Deferred, everyFromRandomStart, onAbort, throwIfAborted } from '@ml/runtime';
+import { formatAddress } from '@ml/transport';
+import type { Member } from '../events.ts';
+import { FastJoinError } from './errors.ts';
+import { Joiner, type JoinerOptions, type JoinFailure } from './joiner.ts';
 
+/**
+ * The `rejoinMissingIntervalMs` of `joinMemberlist`, `joinKv` and `joinCluster`. A sole seed that restarts knows nobody until
+ * then.
+ */
+export const REJOIN_INTERVAL_MS = 10_000;
 /** The time between two joins of missing members differs by this part, so that members do not all join at once. */
 const JITTER = 0.1;
 /** How long a member that finds only itself waits for others before it warns. */
@@ -15,28 +17,21 @@ const ALONE_LIMIT_MS = 15_000;
 /** Addresses that a log line lists. */
 const MAX_LISTED = 10;
 
-export interface JoinScheduleOptions
-  extends Pick<
-    AllKvOptions,
-    | 'runtime'
-    | 'rejoinJitter'
-    | 'resolveHost'
-    | 'abortIfFastJoinFails'
-    | 'abortIfJoinFails'
-    | 'rejoinIntervalMs'
-    | 'rejoinSeeds'
-    | 'rejoinMissingIntervalMs'
-  > {
-  readonly joiner: Joiner;
-  readonly life: Life;
-  /** Fires when this member is to join nobody any more. */
+/** Options of {@link JoinSchedule}. `MemberlistKvSettings` describes those that programs set. */
+export interface JoinScheduleOptions extends JoinerOptions {
+  /** Aborts when this member is to stop joining. */
   readonly signal: AbortSignal;
   readonly members: () => readonly Member[];
-  /** Port of join addresses without one. */
-  readonly defaultPort: number;
-  readonly onEvent: (event: KvEvent) => void;
-  /** Called when the last attempt of the background join has failed and `abortIfJoinFails` is set. */
-  readonly onFailure: (error: unknown) => void;
+  readonly rejoinMissingIntervalMs: number;
+  readonly rejoinIntervalMs?: number;
+  readonly rejoinJitter?: number;
+  readonly rejoinSeeds?: readonly string[];
+  /** What {@link JoinSchedule.joined} rejects with when the signal aborts. Default: the signal's reason. */
+  readonly stoppedError?: () => Error;
+  /** Called when addresses that were not members have answered. */
+  readonly onRejoined?: (addresses: readonly string[], reached: number) => void;
+  /** Called when the last attempt of the background join has failed. With it, the member does not rejoin after that. */
+  readonly onGivenUp?: ((error: unknown) => void) | undefined;
 }
 
 /**
@@ -47,6 +42,7 @@ export interface JoinScheduleOptions
  */
 export class JoinSchedule {
   readonly #options: JoinScheduleOptions;
+  readonly #joiner: Joiner;
   readonly #joined = new Deferred<number>();
   readonly #timers: Disposable[] = [];
   #isRejoining: boolean = false;
@@ -55,10 +51,13 @@ export class JoinSchedule {
 
   constructor(options: JoinScheduleOptions) {
     this.#options = options;
+    this.#joiner = new Joiner(options);
     // Programs need not wait for the background join: a failure is also logged.
     this.#joined.promise.catch(() => {});
     onAbort(options.signal, () => {
-      this.#joined.reject(options.life.closedError());
+      this.#joined.reject(
+        options.stoppedError?.() ?? abortReason(options.signal, 'joining the cluster'),
+      );
       for (const timer of this.#timers) timer[Symbol.dispose]();
     });
   }
@@ -68,14 +67,23 @@ export class JoinSchedule {
     return this.#joined.promise;
   }
 
+  /** The addresses whose last attempt failed, with the newest error of each. */
+  get failures(): readonly JoinFailure[] {
+    return this.#joiner.failures;
+  }
+
   /** @throws {FastJoinError} when too few answer and `abortIfFastJoinFails` is set */
   async atStart(): Promise<void> {
-    const { joiner, runtime, signal, members, abortIfFastJoinFails } = this.#options;
+    const { runtime, signal, members, abortIfFastJoinFails, onAttemptFailed } = this.#options;
     try {
-      const reached = await joiner.fastJoin({ signal });
+      const reached = await this.#joiner.fastJoin({ signal });
       runtime.log.debug({ reached }, 'reached members at startup');
     } catch (error) {
       if (abortIfFastJoinFails || !(error instanceof FastJoinError)) throw error;
+      if (onAttemptFailed !== undefined) {
+        onAttemptFailed(error);
+        return;
+      }
       const isAlone = members().length <= 1;
       runtime.log.warn(
         { err: error },
@@ -88,14 +96,14 @@ export class JoinSchedule {
 
   /** Never rejects. */
   async inBackground(): Promise<void> {
-    const { joiner, runtime, signal, members, abortIfJoinFails, onFailure } = this.#options;
-    if (!joiner.configured) {
+    const { runtime, signal, members, onGivenUp } = this.#options;
+    if (!this.#joiner.configured) {
       this.#joined.resolve(0);
       this.#startRejoining();
       return;
     }
     try {
-      const reached = await joiner.joinWithBackoff({ signal });
+      const reached = await this.#joiner.joinWithBackoff({ signal });
       const isAlone = members().length === 1;
       runtime.log.info({ reached }, isAlone ? 'no other members yet' : 'joined the cluster');
       if (isAlone)
@@ -105,8 +113,8 @@ export class JoinSchedule {
       if (signal.aborted) return;
       this.#joined.reject(error);
       runtime.log.error({ err: error }, 'joining the cluster given up');
-      if (abortIfJoinFails) {
-        onFailure(error);
+      if (onGivenUp !== undefined) {
+        onGivenUp(error);
         return;
       }
     }
@@ -124,11 +132,17 @@ export class JoinSchedule {
   }
 
   #startRejoining(): void {
-    const { joiner, runtime, signal, rejoinSeeds, rejoinIntervalMs, rejoinMissingIntervalMs } =
-      this.#options;
+    const {
+      seeds,
+      runtime,
+      signal,
+      rejoinSeeds = [],
+      rejoinIntervalMs = 0,
+      rejoinMissingIntervalMs,
+    } = this.#options;
     const { timers, random } = runtime;
-    if (joinEntries(rejoinSeeds).length > 0) joiner.setEntries(rejoinSeeds); // K-64
-    if (signal.aborted || !joiner.configured) return;
+    if (joinEntries(rejoinSeeds).length > 0) seeds.setEntries(rejoinSeeds); // K-64
+    if (signal.aborted || !this.#joiner.configured) return;
     if (rejoinIntervalMs > 0) {
       const join = (): void => void this.#rejoin(() => this.#joinAll());
       this.#timers.push(
@@ -160,25 +174,26 @@ export class JoinSchedule {
   }
 
   async #joinAll(): Promise<void> {
-    const { joiner, signal, runtime } = this.#options;
-    const reached = await joiner.joinAll({ signal });
+    const { signal, runtime } = this.#options;
+    const reached = await this.#joiner.joinAll({ signal });
     runtime.log.debug({ reached }, 'rejoined the cluster');
   }
 
   /** Joins the addresses that are not members now. K-38 */
   async #joinMissing(): Promise<void> {
-    const { joiner, runtime, signal, members, onEvent } = this.#options;
-    const { addresses } = await joiner.discover({ signal });
+    const { seeds, runtime, signal, members, onRejoined } = this.#options;
+    const { addresses, failures } = await seeds.resolveHosts(
+      await this.#joiner.discover({ signal }),
+      { signal },
+    );
+    throwIfAborted(signal, 'rejoining the cluster');
+    for (const err of failures) runtime.log.debug({ err }, 'join address cannot be looked up');
     const known = new Set(members().map(({ address }) => formatAddress(address)));
-    const missing: string[] = [];
-    for (const address of addresses.filter((each) => !known.has(each))) {
-      const resolved = (await this.#resolve(address)).map(formatAddress);
-      missing.push(...resolved.filter((text) => !known.has(text)));
-    }
+    const missing = addresses.filter((address) => !known.has(address));
     const before = this.#answered;
     this.#answered = 0;
     if (missing.length === 0) return;
-    const reached = await joiner.join(missing, { signal });
+    const reached = await this.#joiner.join(missing, { signal });
     const fields = { dialled: missing.length, reached, addresses: missing.slice(0, MAX_LISTED) };
     if (reached === 0) {
       runtime.log.debug(fields, 'addresses that are no members did not answer');
@@ -188,20 +203,6 @@ export class JoinSchedule {
     // A load balancer, or another address of this member, answers each time and never becomes a member.
     if (reached <= before) return;
     runtime.log.info({ event: 'rejoined', ...fields }, 'joined addresses that were no members');
-    onEvent({ type: 'rejoined', addresses: missing, reached });
-  }
-
-  /** The addresses that a join address stands for; none if its host name cannot be looked up now. */
-  async #resolve(text: string): Promise<readonly Address[]> {
-    const { resolveHost, defaultPort, signal, runtime } = this.#options;
-    try {
-      const { host, port } = parseJoinAddress(text, defaultPort);
-      const hosts = await resolveHost(host, { signal });
-      return hosts.map((ip) => ({ host: ip, port }));
-    } catch (err) {
-      throwIfAborted(signal, 'rejoining the cluster');
-      runtime.log.debug({ address: text, err }, 'join address cannot be looked up');
-      return [];
-    }
+    onRejoined?.(missing, reached);
   }
 }

@@ -4,7 +4,7 @@ import { noMetrics, type PromRegistry, type Registerer, registererOf } from '@ml
 import { type Runtime, splitOptions } from '@ml/runtime';
 import type { Transport } from '@ml/transport';
 import { type ListenOptions, listen, listenOptions } from '@ml/transport/node';
-import { seedIps, withSkippedPorts } from './seeds.ts';
+import { seedIps, withSkippedPorts } from './advertise.ts';
 
 /** Without the option `port`, `listen` takes the first free one from here on. */
 const FIRST_PORT = 7946;

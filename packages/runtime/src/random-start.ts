@@ -1,4 +1,4 @@
-import type { Runtime } from '@ml/runtime';
+import type { Runtime } from './runtime.ts';
 
 /** Calls `run` at a random moment of the first interval, then once per interval, so that members do not act in step. */
 export function everyFromRandomStart(

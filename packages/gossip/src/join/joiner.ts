@@ -1,9 +1,16 @@
-import { type DnsLookupError, type DnsProvider, isDynamic, joinEntries } from '@ml/dns-discovery';
-import { JoinError, parseJoinAddress, type ResolveHost, retransmitLimit } from '@ml/gossip';
-import { errorMessage, type Runtime, throwIfAborted, timeoutSignal } from '@ml/runtime';
-import { parseIp } from '@ml/transport';
-import { Backoff } from '../backoff.ts';
-import { ClusterJoinError, FastJoinError } from '../errors.ts';
+import { isDynamic, type Resolution } from '@ml/dns-discovery';
+import {
+  Backoff,
+  BoundedMap,
+  errorMessage,
+  type Runtime,
+  throwIfAborted,
+  timeoutSignal,
+} from '@ml/runtime';
+import { retransmitLimit } from '../core/formulas.ts';
+import { JoinError } from '../errors.ts';
+import { ClusterJoinError, FastJoinError } from './errors.ts';
+import type { Seeds } from './seeds.ts';
 
 /** Waits between two lookups of the join entries. K-35 */
 const DISCOVERY_BACKOFF = { minMs: 100, maxMs: 5000, maxRetries: 10 };
@@ -28,12 +35,8 @@ export interface JoinerOptions {
     addresses: readonly string[],
     options: { readonly signal?: AbortSignal },
   ) => Promise<number>;
-  readonly dns: Pick<DnsProvider, 'resolve'>;
-  /** Looks up plain host names. Without it, silent DNS can delay {@link Joiner.fastJoin} by each of them. */
-  readonly resolveHost?: ResolveHost;
+  readonly seeds: Seeds;
   readonly runtime: Runtime;
-  /** Addresses, host names, or names with a discovery prefix. One entry can hold several with commas or spaces. K-36 */
-  readonly entries: readonly string[];
   /** Also decides how many members a starting member contacts first. As -memberlist.retransmit-factor in dskit. */
   readonly retransmitFactor: number;
   readonly minJoinBackoffMs: number;
@@ -45,14 +48,8 @@ export interface JoinerOptions {
   readonly abortIfFastJoinFails?: boolean;
   /** Whether a starting member need not contact any more, because others have contacted it, for example. Default: never. */
   readonly isEnough?: () => boolean;
-}
-
-/** What the join entries lead to now. */
-export interface Discovery {
-  /** Each once. */
-  readonly addresses: readonly string[];
-  /** Entries that could not be looked up. */
-  readonly failures: readonly DnsLookupError[];
+  /** Called when an attempt to join has failed. Default: logs a warning. */
+  readonly onAttemptFailed?: (error: unknown) => void;
 }
 
 interface WaitOptions {
@@ -62,26 +59,16 @@ interface WaitOptions {
 /** Finds members through the join entries, and exchanges full states with them. */
 export class Joiner {
   readonly #options: JoinerOptions;
-  #plain: readonly string[] = [];
-  #dynamic: readonly string[] = [];
-  /** By address, the latest last. */
-  readonly #failures = new Map<string, string>();
+  /** The last error of each address. */
+  readonly #failures = new BoundedMap<string, string>(MAX_FAILURES);
 
   constructor(options: JoinerOptions) {
     this.#options = options;
-    this.setEntries(options.entries);
-  }
-
-  /** Replaces the join entries. */
-  setEntries(given: readonly string[]): void {
-    const entries = joinEntries(given);
-    this.#plain = entries.filter((entry) => !isDynamic(entry));
-    this.#dynamic = entries.filter(isDynamic);
   }
 
   /** Whether there are join entries. */
   get configured(): boolean {
-    return this.#plain.length + this.#dynamic.length > 0;
+    return this.#options.seeds.entries.length > 0;
   }
 
   /** The addresses whose last attempt failed, with the newest error of each. */
@@ -90,19 +77,14 @@ export class Joiner {
   }
 
   /** Looks up the join entries. While a lookup fails, it is tried again, up to ten times. K-35 */
-  async discover(
-    wait: WaitOptions = {},
-    onAttempt?: (found: Discovery) => void,
-  ): Promise<Discovery> {
-    const { dns, runtime } = this.#options;
+  async discover(wait: WaitOptions = {}): Promise<Resolution> {
+    const { seeds, runtime } = this.#options;
     const backoff = new Backoff(DISCOVERY_BACKOFF, runtime.random);
     for (;;) {
-      const { addresses, failures } = await dns.resolve(this.#dynamic, wait);
-      const all = [...new Set([...this.#plain, ...addresses])];
-      onAttempt?.({ addresses: all, failures });
-      if (failures.length === 0) return { addresses: all, failures };
+      const found = await seeds.resolve(wait);
+      if (found.failures.length === 0) return found;
       await backoff.wait(runtime, wait);
-      if (!backoff.ongoing) return { addresses: all, failures };
+      if (!backoff.ongoing) return found;
     }
   }
 
@@ -159,7 +141,8 @@ export class Joiner {
 
   /** Repeats {@link joinAll} until somebody answers. @throws {ClusterJoinError} when the last attempt failed */
   async joinWithBackoff(wait: WaitOptions = {}): Promise<number> {
-    const { runtime, minJoinBackoffMs, maxJoinBackoffMs, maxJoinRetries } = this.#options;
+    const { runtime, minJoinBackoffMs, maxJoinBackoffMs, maxJoinRetries, onAttemptFailed } =
+      this.#options;
     const waits = { minMs: minJoinBackoffMs, maxMs: maxJoinBackoffMs, maxRetries: maxJoinRetries };
     const backoff = new Backoff(waits, runtime.random);
     for (;;) {
@@ -167,7 +150,9 @@ export class Joiner {
         return await this.joinAll(wait);
       } catch (error) {
         throwIfAborted(wait.signal, 'joining the cluster');
-        runtime.log.warn({ attempt: backoff.retries + 1, err: error }, 'attempt to join failed');
+        if (onAttemptFailed !== undefined) onAttemptFailed(error);
+        else
+          runtime.log.warn({ attempt: backoff.retries + 1, err: error }, 'attempt to join failed');
         await backoff.wait(runtime, wait);
         if (!backoff.ongoing) throw error;
       }
@@ -185,7 +170,7 @@ export class Joiner {
   async #discoverInTime(
     wait: WaitOptions,
   ): Promise<{ readonly addresses: readonly string[]; readonly failures: readonly Error[] }> {
-    const { runtime } = this.#options;
+    const { runtime, seeds } = this.#options;
     const what = 'the DNS lookup at startup';
     using limit = timeoutSignal(runtime, {
       limitMs: START_DNS_LIMIT_MS,
@@ -193,15 +178,13 @@ export class Joiner {
       signal: wait.signal,
     });
     const { signal } = limit;
-    const seen: { latest: Discovery } = { latest: { addresses: this.#plain, failures: [] } };
     try {
-      await this.discover({ signal }, (discovery) => {
-        seen.latest = discovery;
-      });
+      await this.discover({ signal });
     } catch (error) {
       if (!signal.aborted) throw error;
     }
-    const { addresses, failures } = seen.latest;
+    const plain = seeds.entries.filter((entry) => !isDynamic(entry));
+    const { addresses = plain, failures = [] } = seeds.resolution ?? {};
     const isSilent = await Promise.all(addresses.map((one) => this.#isSilent(one, signal)));
     throwIfAborted(wait.signal, 'joining the cluster');
     return {
@@ -213,8 +196,7 @@ export class Joiner {
   /** Whether the address has a host name whose lookup has not ended when the signal aborts. */
   async #isSilent(address: string, signal: AbortSignal): Promise<boolean> {
     try {
-      const { host } = parseJoinAddress(address, 0);
-      if (parseIp(host) === undefined) await this.#options.resolveHost?.(host, { signal });
+      await this.#options.seeds.addressesOf(address, { signal });
       return false;
     } catch (_reportedByTheJoin) {
       return signal.aborted;
@@ -232,17 +214,10 @@ export class Joiner {
       // Only one address was asked, so its own error says all.
       const [error = thrown] = thrown instanceof JoinError ? thrown.failures : [];
       errors.push(error);
-      this.#remember(address, error);
+      this.#failures.set(address, errorMessage(error));
       runtime.log.debug({ address, err: error }, 'address did not answer a join');
       return 0;
     }
-  }
-
-  #remember(address: string, error: unknown): void {
-    this.#failures.delete(address);
-    this.#failures.set(address, errorMessage(error));
-    const [oldest] = this.#failures.keys();
-    if (this.#failures.size > MAX_FAILURES && oldest !== undefined) this.#failures.delete(oldest);
   }
 }
 

@@ -1,16 +1,23 @@
-import { recordingLogger } from '@ml/runtime';
+import { StaticResolver } from '@ml/dns-discovery/testing';
+import { type Runtime, recordingLogger } from '@ml/runtime';
 import { expect, test, vi } from 'vitest';
-import { keepJoined } from '../src/keep-joined.ts';
-import { Cluster } from './cluster.ts';
+import { keepJoined } from '../../src/join/keep-joined.ts';
+import { Seeds } from '../../src/join/seeds.ts';
+import { Cluster } from '../cluster.ts';
 
-const lookup = { resolveHost: async (host: string) => [host], defaultPort: 7946 };
+function joining(runtime: Runtime, entry: string, defaultPort = 7946) {
+  const resolver = new StaticResolver({ random: runtime.random });
+  resolver.fail('silent', 'hang');
+  const seeds = Seeds.detached({ entries: [entry], defaultPort, resolver, runtime });
+  return { runtime, seeds, retransmitFactor: 4 };
+}
 
 test('it does not matter who starts first: a member that is alone tries again', async () => {
   await using cluster = new Cluster();
   const first = await cluster.add('first');
   const { memberlist, runtime } = first;
-  const addresses = async () => ['10.0.0.2:7946'];
-  await cluster.settled(keepJoined(memberlist, { runtime, addresses, ...lookup }));
+  const entry = '10.0.0.2:7946';
+  await cluster.settled(keepJoined(memberlist, joining(runtime, entry)));
   expect(memberlist.memberCount).toBe(1);
   const second = await cluster.add('second');
   await cluster.runFor(6000);
@@ -21,10 +28,8 @@ test('a member that stays alone says so once a minute', async () => {
   await using cluster = new Cluster();
   const { memberlist, runtime } = await cluster.add('alone');
   const log = recordingLogger();
-  const addresses = async () => ['10.0.0.2:7946'];
-  await cluster.settled(
-    keepJoined(memberlist, { runtime: { ...runtime, log }, addresses, ...lookup }),
-  );
+  const entry = '10.0.0.2:7946';
+  await cluster.settled(keepJoined(memberlist, joining({ ...runtime, log }, entry)));
   await cluster.runFor(599_000);
   expect(log.lines.filter(({ level }) => level === 'warn').map(({ message }) => message)).toEqual(
     Array.from({ length: 10 }, () => 'no member answered the join: trying again'),
@@ -34,10 +39,10 @@ test('a member that stays alone says so once a minute', async () => {
 test('members that still have each other find a seed that has restarted', async () => {
   await using cluster = new Cluster();
   const seed = await cluster.add('seed');
-  const addresses = async () => [`${seed.host}:7946`];
+  const entry = `${seed.host}:7946`;
   for (const name of ['a', 'b']) {
     const { memberlist, runtime } = await cluster.add(name);
-    await cluster.settled(keepJoined(memberlist, { runtime, addresses, ...lookup }));
+    await cluster.settled(keepJoined(memberlist, joining(runtime, entry)));
   }
   await cluster.settled(seed.memberlist.leave({ timeoutMs: 5000 }));
   await cluster.settled(seed.memberlist.close());
@@ -50,18 +55,20 @@ test('members that still have each other find a seed that has restarted', async 
 test('a seed without a port is sought at the default port, not at that of the member', async () => {
   await using cluster = new Cluster();
   const [a, b] = [await cluster.add('a'), await cluster.add('b')];
-  await cluster.settled(b.memberlist.join([`${a.host}:7946`]));
+  await cluster.settled(
+    keepJoined(b.memberlist, joining(b.runtime, `${a.host}:7946,10.0.0.9`, 7000)),
+  );
+  await cluster.runFor(30_000);
   const join = vi.spyOn(b.memberlist, 'join');
-  const options = { ...lookup, runtime: b.runtime, addresses: async () => ['10.0.0.9'] };
-  await cluster.settled(keepJoined(b.memberlist, { ...options, defaultPort: 7000 }));
+  await cluster.runFor(30_000);
   expect(join.mock.calls[0]?.[0]).toEqual(['10.0.0.9:7000']);
 });
 
-test('silent DNS holds the start for 10 seconds', async () => {
+test('silent DNS holds the start for at most 10 seconds', async () => {
   await using cluster = new Cluster();
   const { memberlist, runtime } = await cluster.add('alone');
-  const addresses = () => new Promise<string[]>(() => {});
+  const entry = 'dns+silent:7946';
   const startedAt = cluster.now;
-  await cluster.settled(keepJoined(memberlist, { runtime, addresses, ...lookup }));
+  await cluster.settled(keepJoined(memberlist, joining(runtime, entry)));
   expect(cluster.now - startedAt).toBeLessThan(11_000);
 });

@@ -1,7 +1,8 @@
-import { DnsProvider, isDynamic, joinEntries, parseSpec, type Resolver } from '@ml/dns-discovery';
-import { type Runtime, silentLogger, timeoutSignal, untilAborted } from '@ml/runtime';
-import { formatAddress, parseIp } from '@ml/transport';
-import { parseJoinAddress } from './join-address.ts';
+import { isDynamic, joinEntries, parseSpec, type Resolver } from '@ml/dns-discovery';
+import type { Runtime } from '@ml/runtime';
+import { formatAddress } from '@ml/transport';
+import { parseJoinAddress } from './address.ts';
+import { Seeds } from './seeds.ts';
 
 /** How long the choice of the advertised address waits for DNS. */
 const LOOKUP_LIMIT_MS = 2000;
@@ -11,21 +12,16 @@ export async function seedIps(
   join: readonly string[],
   { runtime, resolver }: { readonly runtime: Runtime; readonly resolver: Resolver },
 ): Promise<readonly string[]> {
-  const what = 'looking up the seeds';
-  using limit = timeoutSignal(runtime, { limitMs: LOOKUP_LIMIT_MS, what });
-  const wait = { signal: limit.signal };
-  // The join repeats these lookups, and logs what is wrong with them.
-  const dns = new DnsProvider({ resolver, runtime: { ...runtime, log: silentLogger } });
-  const ipsOf = async (entry: string): Promise<readonly string[]> => {
-    const { addresses } = await dns.resolve([entry], wait);
-    const hosts = addresses.map((address) => parseJoinAddress(address, 0).host);
-    const found = await Promise.allSettled(
-      hosts.map(async (host) => (parseIp(host) ? [host] : await dns.lookupHost(host, wait))),
-    );
-    return valuesOf(found);
-  };
-  const lookups = joinEntries(join).map((entry) => untilAborted(ipsOf(entry), limit.signal, what));
-  return [...new Set(valuesOf(await Promise.allSettled(lookups)))];
+  // One lookup for each entry, so that a silent name does not hide the others. Only the IPs matter, so any port will do.
+  const views = await Promise.all(
+    joinEntries(join).map((entry) =>
+      Seeds.detached({ entries: [entry], defaultPort: 1, resolver, runtime }).lookUp({
+        timeoutMs: LOOKUP_LIMIT_MS,
+      }),
+    ),
+  );
+  const addresses = views.flatMap((view) => view.addresses);
+  return [...new Set(addresses.map((address) => parseJoinAddress(address, 0).host))];
 }
 
 /**
@@ -48,8 +44,4 @@ export function withSkippedPorts(
     .filter(({ port }) => port >= first && port < own)
     .flatMap(({ prefix, host }) => ports.map((port) => prefix + formatAddress({ host, port })));
   return [...new Set([...entries, ...added])];
-}
-
-function valuesOf(results: readonly PromiseSettledResult<readonly string[]>[]): readonly string[] {
-  return results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
 }

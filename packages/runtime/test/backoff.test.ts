@@ -1,8 +1,8 @@
-import { seededRandom } from '@ml/runtime';
-import { VirtualRuntime } from '@ml/runtime/virtual';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Backoff } from '../src/backoff.ts';
+import { seededRandom } from '../src/index.ts';
+import { VirtualRuntime } from '../src/virtual.ts';
 
 describe('Backoff', () => {
   test('each wait is random, from a range that doubles each time until it reaches the maximum', () => {

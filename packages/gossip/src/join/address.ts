@@ -1,5 +1,5 @@
 import { parseIp } from '@ml/transport';
-import { JoinAddressError } from './errors.ts';
+import { JoinAddressError } from '../errors.ts';
 
 /** An address to join. */
 export interface JoinAddress {

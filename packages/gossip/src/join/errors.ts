@@ -1,0 +1,17 @@
+import { MlError } from '@ml/runtime';
+
+// Programs get these errors from `@ml/kv`, hence their codes.
+
+/** No member answered when the store started. Nothing is left running. */
+export class FastJoinError extends MlError<'ML_KV_FAST_JOIN'> {
+  constructor(reason: string, options?: ErrorOptions) {
+    super('ML_KV_FAST_JOIN', `no member was reached at startup: ${reason}`, options);
+  }
+}
+
+/** An attempt to join the cluster reached nobody. */
+export class ClusterJoinError extends MlError<'ML_KV_JOIN'> {
+  constructor(reason: string, options?: ErrorOptions) {
+    super('ML_KV_JOIN', `could not join the cluster: ${reason}`, options);
+  }
+}

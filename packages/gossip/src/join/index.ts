@@ -1,0 +1,6 @@
+// Resolving seeds, joining and rejoining. For the other `@ml` packages: programs use `joinMemberlist`, `joinKv` or `joinCluster`.
+export { ClusterJoinError, FastJoinError } from './errors.ts';
+export type { JoinFailure } from './joiner.ts';
+export { catchUp, rejoin } from './push-pull.ts';
+export { JoinSchedule, REJOIN_INTERVAL_MS } from './schedule.ts';
+export { Seeds, type SeedView, seedLookups } from './seeds.ts';

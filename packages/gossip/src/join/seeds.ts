@@ -1,0 +1,163 @@
+import {
+  DnsProvider,
+  type DnsProviderOptions,
+  isDynamic,
+  joinEntries,
+  type Resolution,
+} from '@ml/dns-discovery';
+import { errorMessage, type Runtime, silentLogger, timeoutSignal, untilAborted } from '@ml/runtime';
+import { formatAddress, parseAddress, parseIp } from '@ml/transport';
+import { JoinAddressError } from '../errors.ts';
+import type { ResolveHost } from '../memberlist.ts';
+import { parseJoinAddress } from './address.ts';
+
+interface Wait {
+  readonly signal?: AbortSignal;
+}
+
+/** How join entries are looked up. */
+export interface SeedLookups<Dns = Pick<DnsProvider, 'resolve'>> {
+  /** For entries with a discovery prefix. It keeps an entry's last addresses while its lookup fails. */
+  readonly dns: Dns;
+  /** For plain host names. */
+  readonly resolveHost: ResolveHost;
+}
+
+/** Options of {@link Seeds}. */
+export interface SeedsOptions extends SeedLookups {
+  /** Addresses, host names, or names with a discovery prefix. One entry can hold several with commas or spaces. K-36 */
+  readonly entries: readonly string[];
+  /** For entries without a port. */
+  readonly defaultPort: number;
+  readonly runtime: Pick<Runtime, 'timers'>;
+}
+
+/** What the join entries resolve to. With no failures and no names that were not found, `addresses` is DNS's full answer. */
+export interface SeedView {
+  /**
+   * Each as `ip:port`, spelled as members advertise it. Includes the last addresses of names that failed or, for a while,
+   * were not found. The same array as in the previous view means that the addresses have not changed.
+   */
+  readonly addresses: readonly string[];
+  /** Lookups without an answer: errors and timeouts. Their names may have addresses that are not listed. */
+  readonly failures: readonly Error[];
+  /** Entries and host names for which DNS answered that they have no address. */
+  readonly notFound: readonly string[];
+}
+
+const LOOKUP = 'looking up the join entries';
+
+/** The lookups of one process, on top of a resolver. */
+export function seedLookups(options: DnsProviderOptions): SeedLookups<DnsProvider> {
+  const dns = new DnsProvider(options);
+  return { dns, resolveHost: (host, wait) => dns.lookupHost(host, wait) };
+}
+
+/** A process's view of what its join entries resolve to. Joining, readiness and job discovery share one. */
+export class Seeds {
+  readonly #options: SeedsOptions;
+  #entries: readonly string[];
+  #resolution: Resolution | undefined;
+  /** The last `ip:port` addresses of each seed. */
+  #hosts = new Map<string, readonly string[]>();
+  #view: SeedView | undefined;
+
+  constructor(options: SeedsOptions) {
+    this.#options = options;
+    this.#entries = joinEntries(options.entries);
+  }
+
+  /** Seeds with a cache of their own and no log, for a caller that reports failures itself or is not a member. */
+  static detached(
+    options: Pick<SeedsOptions, 'entries' | 'defaultPort'> &
+      Pick<DnsProviderOptions, 'resolver'> & { readonly runtime: Runtime },
+  ): Seeds {
+    const { entries, defaultPort, resolver, runtime } = options;
+    const lookups = seedLookups({ resolver, runtime: { clock: runtime.clock, log: silentLogger } });
+    return new Seeds({ entries, defaultPort, runtime, ...lookups });
+  }
+
+  /** The join entries, one by one. */
+  get entries(): readonly string[] {
+    return this.#entries;
+  }
+
+  get defaultPort(): number {
+    return this.#options.defaultPort;
+  }
+
+  /** The latest result of {@link resolve}; undefined before the first. */
+  get resolution(): Resolution | undefined {
+    return this.#resolution;
+  }
+
+  setEntries(entries: readonly string[]): void {
+    this.#entries = joinEntries(entries);
+  }
+
+  /**
+   * Looks up the entries that have a discovery prefix. Plain entries come first in the result, and host names stay names.
+   * Rejects only when the signal aborts.
+   */
+  async resolve(wait: Wait = {}): Promise<Resolution> {
+    const plain = this.#entries.filter((entry) => !isDynamic(entry));
+    const found = await this.#options.dns.resolve(this.#entries.filter(isDynamic), wait);
+    this.#resolution = { ...found, addresses: [...new Set([...plain, ...found.addresses])] };
+    return this.#resolution;
+  }
+
+  /** Resolves the entries down to IPs. Never rejects: a timeout or an abort is among the view's failures. */
+  async lookUp(options: Wait & { readonly timeoutMs: number }): Promise<SeedView> {
+    const { timeoutMs: limitMs, signal: outer } = options;
+    using limit = timeoutSignal(this.#options.runtime, { limitMs, what: LOOKUP, signal: outer });
+    const { signal } = limit;
+    try {
+      const resolution = await untilAborted(this.resolve({ signal }), signal, LOOKUP);
+      return await this.resolveHosts(resolution, { signal });
+    } catch (error) {
+      return { addresses: this.#view?.addresses ?? [], failures: [asError(error)], notFound: [] };
+    }
+  }
+
+  /** The second step of {@link lookUp}: replaces the host names in a resolution by their IPs. Never rejects. */
+  async resolveHosts(resolution: Resolution, wait: Wait): Promise<SeedView> {
+    const failures: Error[] = [...resolution.failures];
+    const notFound = [...resolution.notFound];
+    const lookUp = async (seed: string): Promise<readonly [string, readonly string[]]> => {
+      const last = this.#hosts.get(seed);
+      try {
+        const addresses = last?.[0] === seed ? last : await this.addressesOf(seed, wait);
+        if (addresses.length === 0) notFound.push(seed);
+        return [seed, addresses];
+      } catch (error) {
+        failures.push(asError(error));
+        return [seed, last ?? []];
+      }
+    };
+    this.#hosts = new Map(await Promise.all(resolution.addresses.map(lookUp)));
+    const found = [...new Set([...this.#hosts.values()].flat())];
+    const last = this.#view?.addresses;
+    const isSame = last?.length === found.length && found.every((one, at) => one === last[at]);
+    this.#view = { addresses: isSame ? last : found, failures, notFound };
+    return this.#view;
+  }
+
+  /** The `ip:port` addresses of `[name/]host[:port]`. @throws {JoinAddressError} @throws the resolver's errors */
+  async addressesOf(seed: string, wait: Wait): Promise<readonly string[]> {
+    const { resolveHost, defaultPort } = this.#options;
+    const { host, port } = parseJoinAddress(seed, defaultPort);
+    const ips = parseIp(host)
+      ? [host]
+      : await untilAborted(resolveHost(host, wait), wait.signal, LOOKUP);
+    return ips.map((ip) => {
+      // Parsing gives an IPv6 address its canonical spelling.
+      const address = parseAddress(formatAddress({ host: ip, port }));
+      if (address === undefined) throw new JoinAddressError(seed, `${ip} is not an IP address`);
+      return formatAddress(address);
+    });
+  }
+}
+
+function asError(thrown: unknown): Error {
+  return thrown instanceof Error ? thrown : new TypeError(errorMessage(thrown), { cause: thrown });
+}
