@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 
@@ -17,7 +17,10 @@ const VITEST_CONFIG = `export default {
 function upgradedExamples(release: string) {
   const project = scratchFolder();
   // The tests of some examples compare them with the manual.
-  for (const path of ['examples', 'docs', 'README.md', 'tsconfig.base.json']) {
+  const manual = ['docs', 'README.md', 'packages/ring/README.md'].filter((path) =>
+    existsSync(join(release, path)),
+  );
+  for (const path of ['examples', 'tsconfig.base.json', ...manual]) {
     const filter = (file: string) => basename(file) !== 'node_modules';
     cpSync(join(release, path), join(project, path), { recursive: true, filter });
   }
