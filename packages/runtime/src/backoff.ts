@@ -18,24 +18,19 @@ export interface BackoffOptions {
  * min * 2^k to min * 2^(k+1), and never longer than max. As `backoff` in dskit.
  */
 export class Backoff {
-  readonly #maxMs: number;
-  readonly #maxRetries: number;
+  readonly #options: BackoffOptions;
   readonly #random: Random;
   #retries = 0;
-  #lowMs: number;
-  #highMs: number;
+  #factor = 1;
 
-  constructor({ minMs, maxMs, maxRetries }: BackoffOptions, random: Random) {
-    this.#maxMs = maxMs;
-    this.#maxRetries = maxRetries;
+  constructor(options: BackoffOptions, random: Random) {
+    this.#options = options;
     this.#random = random;
-    this.#lowMs = Math.min(minMs, maxMs);
-    this.#highMs = Math.min(minMs * 2, maxMs);
   }
 
   /** Whether another attempt is allowed. */
   get ongoing(): boolean {
-    return this.#maxRetries === 0 || this.#retries < this.#maxRetries;
+    return this.#options.maxRetries === 0 || this.#retries < this.#options.maxRetries;
   }
 
   /** How many attempts have failed. */
@@ -55,12 +50,17 @@ export class Backoff {
 
   /** Counts a failed attempt and returns how long to wait. */
   nextDelayMs(): number {
+    const { minMs, maxMs } = this.#options;
+    const lowMs = Math.min(minMs * this.#factor, maxMs);
+    const highMs = Math.min(2 * lowMs, maxMs);
+    if (highMs > 0 && highMs < maxMs) this.#factor *= 2;
     this.#retries++;
-    const delayMs = this.#lowMs + this.#random.float() * (this.#highMs - this.#lowMs);
-    if (this.#highMs < this.#maxMs) {
-      this.#lowMs = Math.min(this.#lowMs * 2, this.#maxMs);
-      this.#highMs = Math.min(this.#highMs * 2, this.#maxMs);
-    }
-    return delayMs;
+    return lowMs + this.#random.float() * (highMs - lowMs);
+  }
+
+  /** Starts again with the shortest wait and no failed attempts. */
+  reset(): void {
+    this.#retries = 0;
+    this.#factor = 1;
   }
 }

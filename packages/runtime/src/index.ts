@@ -8,7 +8,7 @@ export {
   timeoutSignal,
   untilAborted,
 } from './abort.ts';
-export { Backoff } from './backoff.ts';
+export { Backoff, type BackoffOptions } from './backoff.ts';
 export { BoundedMap } from './bounded-map.ts';
 export { CloseError, Closer } from './closer.ts';
 export { Deferred } from './deferred.ts';
