@@ -13,8 +13,8 @@ import type { StandardSchema } from './standard-schema.ts';
 /**
  * This process as a member of a cluster.
  *
- * A message can hold JSON values, bytes (which arrive as a `Buffer`) and dates, up to 16 MiB. `toJSON` is applied; an object
- * that would arrive empty, such as a `Map`, is refused. The receiver gets a copy, even if it is this member.
+ * A message can hold JSON values, bytes (which arrive as a `Buffer`) and dates, up to 16 MiB. `toJSON` is applied; a `Map`,
+ * a `Set` or an `Error` loses its contents, with a warning. The receiver gets a copy, even if it is this member.
  */
 export interface Cluster extends AsyncDisposable {
   /** This member, as the others see it. */

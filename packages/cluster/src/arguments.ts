@@ -1,9 +1,6 @@
 import { isRecord, LimitedLog, type Runtime, unknownOption } from '@ml/runtime';
 import { ClusterOptionsError } from './errors.ts';
 
-/** Between two warnings about the same mistake. */
-const WARN_INTERVAL_MS = 600_000;
-
 /** Names the type of a wrong argument, but not its value, which may be confidential. */
 export function kindOf(value: unknown): string {
   if (value === undefined || value === null) return String(value);
@@ -32,14 +29,14 @@ export function refuseNull(where: string, options: unknown): void {
 }
 
 /**
- * Warns about wrong arguments that earlier releases accepted. It does not throw, because a program that passes one may work
+ * Warns once about each of the wrong arguments that earlier releases accepted. It does not throw, because a program that passes one may work
  * otherwise. Its checks run for each message, so they allocate only on failure.
  */
 export class ArgumentWarnings {
   readonly #log: LimitedLog;
 
   constructor(runtime: Pick<Runtime, 'clock' | 'log'>) {
-    this.#log = new LimitedLog(runtime, { intervalMs: WARN_INTERVAL_MS });
+    this.#log = new LimitedLog(runtime, { intervalMs: Number.POSITIVE_INFINITY });
   }
 
   /** Logs `<what> is a number; <advice>`. */
@@ -58,6 +55,10 @@ export class ArgumentWarnings {
 
   meta(where: string, meta: unknown): void {
     if (!isRecord(meta)) this.wrong(`${where}: meta`, meta, 'use an object, or members see {}');
+  }
+
+  lossyValue(map: string, loss: string): void {
+    this.#log.warn({ map, loss }, 'map.set: a value loses data as JSON', map);
   }
 
   /** Checks the names of the options, and `timeoutMs` among them. */

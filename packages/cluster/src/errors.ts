@@ -43,7 +43,7 @@ export class QueueFullError extends MlError<'ML_CLUSTER_QUEUE_FULL'> {
   }
 }
 
-/** A message's data cannot be sent: it contains a function or a `Map`, is too large, or fails its topic's schema. */
+/** A message's data cannot be sent: it contains a function or a cycle, is too large, or fails its topic's schema. */
 export class MessageDataError extends MlError<'ML_CLUSTER_MESSAGE_DATA'> {
   constructor(message: string, options?: ErrorOptions) {
     super('ML_CLUSTER_MESSAGE_DATA', message, options);

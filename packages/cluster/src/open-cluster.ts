@@ -232,7 +232,7 @@ class OpenCluster implements Cluster {
     if (schema && !isStandardSchema(schema)) {
       this.#warn.wrong('map: the schema', schema, "use a Standard Schema, such as zod's, or none");
     }
-    return new MapHandle(this.#maps, name, schema);
+    return new MapHandle(this.#maps, name, schema, this.#warn);
   }
 
   once(options: AnyOnceOptions = {}): Once {

@@ -11,15 +11,22 @@ const MAX_DEPTH = 100;
 const encoder = new Encoder({ ignoreUndefined: true });
 const decoder = new Decoder();
 
-/** Writes a value as MessagePack, behind `head`. @throws {MessageDataError} */
+/** Is told of each part of a value that does not survive encoding: `an instance of Map arrives as {}`. */
+export type OnLoss = (loss: string) => void;
+
+/**
+ * Writes a value as MessagePack, behind `head`. Without `onLoss`, a value that would lose data is refused.
+ * @throws {MessageDataError}
+ */
 export function encodeValue(
   value: unknown,
   head: Uint8Array,
+  onLoss: OnLoss = refuse,
   allocate: (length: number) => Uint8Array = (length) => new Uint8Array(length),
 ): Uint8Array {
   let packed: Uint8Array;
   try {
-    packed = encoder.encodeSharedRef(sendable(value, 0));
+    packed = encoder.encodeSharedRef(sendable(value, 0, onLoss));
   } catch (error) {
     const reason = errorMessage(error);
     throw new MessageDataError(`the data cannot be sent: ${reason}`, { cause: error });
@@ -42,25 +49,25 @@ export function decodeValue(bytes: Uint8Array): unknown {
 }
 
 /**
- * Applies `toJSON`, and refuses what the encoder would lose silently. Copies only the parts that change.
+ * Applies `toJSON`, and reports what the encoder would lose silently. Copies only the parts that change.
  * @throws {TypeError}
  */
-function sendable(value: unknown, depth: number): unknown {
+function sendable(value: unknown, depth: number, onLoss: OnLoss): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (depth > MAX_DEPTH) {
     throw new TypeError(`it is circular, or nested more than ${MAX_DEPTH} levels deep`);
   }
   if (ArrayBuffer.isView(value)) return value;
   if ('toJSON' in value && typeof value.toJSON === 'function') {
-    if (types.isDate(value)) return sendableDate(value);
+    if (types.isDate(value)) return sendableDate(value, onLoss);
     const json: unknown = value.toJSON();
-    if (json !== value) return sendable(json, depth + 1);
+    if (json !== value) return sendable(json, depth + 1, onLoss);
   }
-  if (!Array.isArray(value)) return sendableObject(value as Record<string, unknown>, depth);
+  if (!Array.isArray(value)) return sendableObject(value as Record<string, unknown>, depth, onLoss);
   let copy: unknown[] | undefined;
   for (let at = 0; at < value.length; at += 1) {
     const item: unknown = value[at];
-    const sent = typeof item === 'object' ? sendable(item, depth + 1) : item;
+    const sent = typeof item === 'object' ? sendable(item, depth + 1, onLoss) : item;
     if (Object.is(sent, item)) continue;
     copy ??= [...value];
     copy[at] = sent;
@@ -68,31 +75,49 @@ function sendable(value: unknown, depth: number): unknown {
   return copy ?? value;
 }
 
-function sendableDate(date: Date): Date {
-  if (Number.isNaN(date.getTime())) throw new TypeError('it holds an invalid Date');
+function sendableDate(date: Date, onLoss: OnLoss): Date {
+  if (Number.isNaN(date.getTime())) onLoss('an invalid Date arrives as 1970');
   // The encoder does not recognise a Date of another realm, as under Jest.
   return new Date(date.getTime());
 }
 
-function sendableObject(value: Record<string, unknown>, depth: number): unknown {
+function sendableObject(value: Record<string, unknown>, depth: number, onLoss: OnLoss): unknown {
   const keys = Object.keys(value);
-  if (keys.length === 0) {
+  if (!isPlain(value)) {
     if (types.isAnyArrayBuffer(value)) return new Uint8Array(value);
-    const prototype: unknown = Object.getPrototypeOf(value);
-    if (prototype === null || Object.getPrototypeOf(prototype) === null) return value;
-    throw new TypeError(
-      `an instance of ${value.constructor?.name} would arrive as {}; send an array or a plain object, or give it a toJSON method`,
-    );
+    if (hasHiddenData(value, keys)) {
+      onLoss(`an instance of ${value.constructor?.name} arrives without its contents`);
+    }
   }
   let copy: Record<string, unknown> | undefined;
   for (const key of keys) {
     // Receivers refuse it, because setting it can change the prototype of an object.
     if (key === '__proto__') throw new TypeError('The key __proto__ is not allowed');
     const field = value[key];
-    const sent = sendable(field, depth + 1);
+    const sent = sendable(field, depth + 1, onLoss);
     if (Object.is(sent, field)) continue;
     copy ??= { ...value };
     copy[key] = sent;
   }
   return copy ?? value;
+}
+
+/** Compares prototypes by depth, because under Jest plain objects come from another realm. */
+function isPlain(value: object): boolean {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return (
+    prototype === Object.prototype ||
+    prototype === null ||
+    Object.getPrototypeOf(prototype) === null
+  );
+}
+
+/** Whether an instance keeps data outside its enumerable properties, which are all that the encoder writes. */
+function hasHiddenData(value: object, keys: readonly string[]): boolean {
+  if (types.isMap(value) || types.isSet(value)) return value.size > 0;
+  return keys.length === 0 || types.isNativeError(value);
+}
+
+function refuse(loss: string): never {
+  throw new TypeError(`${loss}; use an array or a plain object, or give it a toJSON method`);
 }

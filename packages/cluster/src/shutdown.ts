@@ -1,10 +1,11 @@
 import {
   isRecord,
+  optionRules,
   type Runtime,
   TimeoutError,
   timeoutSignal,
-  unknownOption,
   untilAborted,
+  validateOptions,
 } from '@ml/runtime';
 import { ClusterOptionsError } from './errors.ts';
 
@@ -40,14 +41,11 @@ interface Steps {
 export function checkShutdownOptions(given: ShutdownOptions | undefined): ShutdownOptions {
   // As a signal listener, `shutdown` gets the name of the signal.
   const options: ShutdownOptions = isRecord(given) ? given : {};
-  const { timeoutMs = 0, drain = () => {} } = options;
-  const fault =
-    unknownOption(options, ['timeoutMs', 'drain']) ??
-    (typeof timeoutMs === 'number' && timeoutMs >= 0
-      ? undefined
-      : 'timeoutMs must be a non-negative number of milliseconds') ??
-    (typeof drain === 'function' ? undefined : 'drain must be a function');
-  if (fault !== undefined) throw new ClusterOptionsError(`shutdown: ${fault}`);
+  const error = validateOptions(options, {
+    timeoutMs: optionRules.nonNegative,
+    drain: optionRules.function,
+  });
+  if (error !== undefined) throw new ClusterOptionsError(`shutdown: ${error}`);
   return options;
 }
 

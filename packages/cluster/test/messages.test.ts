@@ -268,46 +268,52 @@ class Money {
   }
 }
 
-test.each(['a', 'b'])('a value reaches a handler in %s as a copy, or is refused', async (name) => {
-  const world = new World();
-  const [a, b] = await world.start(['a', 'b']);
-  const { cluster } = name === 'a' ? a : b;
-  const seen: unknown[] = [];
-  cluster.handle('echo', (data) => data);
-  cluster.handle('map', () => new Map([[1, 2]]));
-  cluster.handle('news', (data) => seen.push(data));
-  const request = (topic: string, data?: unknown) =>
-    world.runtime.settle(a.cluster.request(cluster.self, topic, data));
-  const sent = [new Money(), { gone: undefined }, undefined, Uint8Array.of(1).buffer, Number.NaN];
-  expect(await request('echo', sent)).toStrictEqual([
-    { cents: 250 },
-    {},
-    null,
-    Buffer.of(1),
-    Number.NaN,
-  ]);
-  expect(sent[0]).toBeInstanceOf(Money);
-  const circular: unknown[] = [];
-  circular.push(circular);
-  for (const bad of [
-    new Map([[1, 2]]),
-    new Set([1]),
-    new Error('x'),
-    /x/,
-    1n,
-    new Date('x'),
-    circular,
-  ]) {
-    await expect(request('echo', { bad })).rejects.toThrow(MessageDataError);
-    expect(() => a.cluster.send(cluster.self, 'news', bad)).toThrow(MessageDataError);
-  }
-  await expect(request('map')).rejects.toThrow(RemoteError);
-  const state = { visits: 1 };
-  a.cluster.send(cluster.self, 'news', state);
-  state.visits = 2;
-  await world.runtime.runFor(10);
-  expect(seen).toEqual([{ visits: 1 }]);
-});
+test.each(['a', 'b'])(
+  'a value reaches a handler in %s as a copy, and a loss gets one warning',
+  async (name) => {
+    const world = new World();
+    const [a, b] = await world.start(['a', 'b']);
+    const { cluster } = name === 'a' ? a : b;
+    const seen: unknown[] = [];
+    cluster.handle('echo', (data) => data);
+    cluster.handle('map', () => new Map([[1, 2]]));
+    cluster.handle('news', (data) => seen.push(data));
+    const request = (topic: string, data?: unknown) =>
+      world.runtime.settle(a.cluster.request(cluster.self, topic, data));
+    const sent = [new Money(), { gone: undefined }, undefined, Uint8Array.of(1).buffer, Number.NaN];
+    expect(await request('echo', sent)).toStrictEqual([
+      { cents: 250 },
+      {},
+      null,
+      Buffer.of(1),
+      Number.NaN,
+    ]);
+    expect(sent[0]).toBeInstanceOf(Money);
+    const circular: unknown[] = [];
+    circular.push(circular);
+    for (const lossy of [new Map([[1, 2]]), new Set([1]), new Error('x'), /x/]) {
+      expect(await request('echo', { lossy })).toEqual({ lossy: {} });
+    }
+    expect(await request('echo', new Date('x'))).toEqual(new Date(0));
+    expect([await request('map'), await request('map')]).toEqual([{}, {}]);
+    const losses = [...a.log.lines, ...b.log.lines].filter(({ message }) =>
+      message.includes('loses data'),
+    );
+    expect(losses.map(({ fields }) => fields)).toMatchObject([{ topic: 'echo' }, { topic: 'map' }]);
+    for (const bad of [1n, circular, () => {}]) {
+      if (name === 'a') expect(await request('echo', { bad })).toEqual({ bad });
+      else await expect(request('echo', { bad })).rejects.toThrow(MessageDataError);
+    }
+    expect(
+      a.log.lines.filter(({ message }) => message.includes('only within this process')),
+    ).toHaveLength(name === 'a' ? 1 : 0);
+    const state = { visits: 1 };
+    a.cluster.send(cluster.self, 'news', state);
+    state.visits = 2;
+    await world.runtime.runFor(10);
+    expect(seen).toEqual([{ visits: 1 }]);
+  },
+);
 
 test('each request times out at its own limit', async () => {
   const world = new World();

@@ -1,10 +1,10 @@
-import { unknownOption } from '@ml/runtime';
+import { optionRules, validateOptions } from '@ml/runtime';
 import expressSession, { type SessionData } from 'express-session';
 import type { Cluster } from '../api.ts';
 import { checkCluster, checkOptions } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { ClusterMap } from '../maps/cluster-map.ts';
-import { MAX_TTL_MS } from '../maps/settings.ts';
+import { MAX_TTL_MS, TTL_RULE } from '../maps/settings.ts';
 
 const DAY_MS = 24 * 3_600_000;
 /** How long the other side of a partition may continue using a session that was destroyed. */
@@ -37,16 +37,9 @@ export type SessionStore = expressSession.Store &
 export function sessionStore(cluster: Cluster, options: SessionStoreOptions = {}): SessionStore {
   checkCluster('sessionStore', cluster);
   checkOptions('sessionStore', options);
-  const wrong = unknownOption(options, ['name', 'ttlMs']);
-  if (wrong !== undefined) throw new ClusterOptionsError(`sessionStore: ${wrong}`);
+  const error = validateOptions(options, { name: optionRules.string, ttlMs: TTL_RULE });
+  if (error !== undefined) throw new ClusterOptionsError(`sessionStore: ${error}`);
   const { name = 'express-session', ttlMs = DAY_MS } = options;
-  if (typeof name !== 'string')
-    throw new ClusterOptionsError('sessionStore: name must be a string');
-  if (!(typeof ttlMs === 'number' && ttlMs > 0 && ttlMs <= MAX_TTL_MS)) {
-    throw new ClusterOptionsError(
-      `sessionStore: ttlMs is ${String(ttlMs)}; use a number above 0 and up to ${MAX_TTL_MS}`,
-    );
-  }
   return new ClusterSessions(cluster, name, ttlMs);
 }
 

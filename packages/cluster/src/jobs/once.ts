@@ -2,12 +2,13 @@ import { AbortedError, onAbort } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import { ArgumentWarnings } from '../arguments.ts';
 import type { Arbiter } from './arbiter.ts';
+import { Callbacks } from './callbacks.ts';
 import type { RunEvent } from './core/context.ts';
 import { MAX_JOB_LENGTH } from './core/messages.ts';
 import { CLOCK_SKEW_MS, type RunId } from './core/run.ts';
 import { FireError } from './errors.ts';
 import type { Job } from './execution.ts';
-import { DEFAULT_LEASE_MS, drainLimitMs } from './options.ts';
+import { claimOf, DEFAULT_LEASE_MS, drainLimitMs } from './options.ts';
 import { Peers } from './peers.ts';
 import { Quorum } from './quorum.ts';
 import { fieldsOf, historyOf, Reporter } from './reporter.ts';
@@ -32,6 +33,7 @@ export class OnceService implements Once {
   readonly #reporter: Reporter;
   readonly #arbiter: Arbiter;
   readonly #runner: Runner;
+  readonly #callbacks: Callbacks;
   readonly #warnings: ArgumentWarnings;
   readonly #isClosed: () => boolean;
 
@@ -61,7 +63,9 @@ export class OnceService implements Once {
     this.#arbiter = arbiter;
     this.#warnings = new ArgumentWarnings(runtime);
     this.#isClosed = isClosed;
-    this.#runner = new Runner({ runtime, signal, options, arbiter, peers, reporter });
+    const callbacks = new Callbacks(runtime, options);
+    this.#callbacks = callbacks;
+    this.#runner = new Runner({ runtime, signal, options, arbiter, peers, reporter, callbacks });
     onAbort(signal, () => this.#runner.close());
     peers.start();
   }
@@ -77,8 +81,7 @@ export class OnceService implements Once {
       const advice = 'it is ignored: give options such as atMostOnce to cluster.once()';
       this.#warnings.wrong('once.run: the fourth argument', surplus[0], advice);
     }
-    // Jobs used to get no argument, so a parameter with a default value keeps it.
-    const start: Job = run.length > 0 ? run : () => (run as () => unknown)();
+    const start = this.#callbacks.job(id.job, run);
     const execution = await this.#runner.call(id, start, false);
     if (execution !== undefined) await this.#runner.execute(execution, start);
     return execution !== undefined;
@@ -89,7 +92,7 @@ export class OnceService implements Once {
     if (UUID.test(id.job)) {
       throw new FireError('a task', 'it needs the option `name`, the same in all processes');
     }
-    const execution = await this.#runner.call(id, this.#runner.rerunOf(id), true);
+    const execution = await this.#runner.call(id, this.#callbacks.rerun(id.job, id.at), true);
     if (execution !== undefined && ttlMs > 0 && Number.isFinite(ttlMs)) {
       this.#runner.limit(execution, ttlMs, ttlMs !== NODE_CRON_LEASE_MS);
     }
@@ -166,6 +169,7 @@ export class OnceService implements Once {
       this.#reporter.missed(id, problem);
       throw new FireError(job, problem);
     }
+    if (!claimOf(this.#options, id).atMostOnce) this.#callbacks.scheduled(job);
     return { job, at: Math.trunc(at) };
   }
 }

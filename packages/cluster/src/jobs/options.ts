@@ -1,4 +1,11 @@
-import { isRecord, type OptionNames, unknownOption } from '@ml/runtime';
+import {
+  isRecord,
+  type OptionRule,
+  type OptionRules,
+  optionRules,
+  validateOptions,
+  warnUnknownOptions,
+} from '@ml/runtime';
 import { ClusterOptionsError } from '../errors.ts';
 import type { Claim, RunId } from './core/run.ts';
 import type { AnyOnceOptions, DrainOptions } from './types.ts';
@@ -6,31 +13,26 @@ import type { AnyOnceOptions, DrainOptions } from './types.ts';
 export const DEFAULT_LEASE_MS = 30_000;
 const DEFAULT_MAX_ATTEMPTS = 3;
 
-/** For each option: whether a value is valid, and what to use otherwise. */
-type Rules<T> = Record<keyof OptionNames<T>, readonly [(value: unknown) => boolean, string]>;
-
-const JOB_FILTER = [
-  (value: unknown): boolean =>
-    typeof value === 'boolean' ||
-    (Array.isArray(value) && value.every((job) => typeof job === 'string')),
+/** A single name and a falsy `rerun` have always worked, although the types rule them out. */
+const JOB_FILTER: OptionRule = [
+  (value) => typeof value === 'boolean' || typeof value === 'string' || Array.isArray(value),
   'true, or an array of job names',
-] as const;
+];
 
-const ONCE_RULES: Rules<AnyOnceOptions> = {
-  voters: [isIntegerIn(1, Number.MAX_SAFE_INTEGER), 'the number of your processes'],
-  rerun: [(value) => typeof value === 'function', 'a function'],
+const ONCE_RULES: OptionRules<AnyOnceOptions> = {
+  voters: [
+    (value) => Number.isInteger(value) && Number(value) >= 1,
+    'the number of your processes',
+  ],
+  rerun: [(value) => !value || typeof value === 'function', 'a function'],
   atMostOnce: JOB_FILTER,
   noOverlap: JOB_FILTER,
-  maxAttempts: [isIntegerIn(1, 100), 'an integer from 1 to 100'],
-  leaseMs: [isIntegerIn(2000, 86_400_000), 'an integer from 2000 to 86400000'],
+  maxAttempts: optionRules.integer(1, 100),
+  leaseMs: optionRules.integer(2000, 86_400_000),
   store: [
     (value) => isRecord(value) && typeof value['claim'] === 'function',
     'postgresStore(pool) from @ml/cluster/postgres',
   ],
-};
-
-const DRAIN_RULES: Rules<DrainOptions> = {
-  timeoutMs: [(value) => typeof value === 'number' && value >= 0, 'a non-negative number'],
 };
 
 /** @throws {ClusterOptionsError} */
@@ -45,8 +47,10 @@ export function checkOnceOptions(options: AnyOnceOptions): void {
 export function drainLimitMs(options: DrainOptions | undefined): number {
   // As a signal listener, `drain` gets the name of the signal.
   if (typeof options === 'string' || options === undefined) return 0;
-  check('drain', options, DRAIN_RULES);
-  return Number.isFinite(options.timeoutMs) ? (options.timeoutMs ?? 0) : 0;
+  warnUnknownOptions('drain', options, { timeoutMs: true });
+  const { timeoutMs = 0 } = isRecord(options) ? options : {};
+  check('drain', { timeoutMs }, { timeoutMs: optionRules.nonNegative });
+  return Number.isFinite(timeoutMs) ? Number(timeoutMs) : 0;
 }
 
 export function claimOf(options: AnyOnceOptions, { job, at }: RunId): Claim {
@@ -57,18 +61,7 @@ export function claimOf(options: AnyOnceOptions, { job, at }: RunId): Claim {
   return { job, at, atMostOnce, noOverlap, maxAttempts, leaseMs };
 }
 
-function check<T>(where: string, options: T, rules: Rules<T>): void {
-  if (!isRecord(options)) throw new ClusterOptionsError(`${where}: options must be an object`);
-  const wrong = unknownOption(options, Object.keys(rules));
-  if (wrong !== undefined) throw new ClusterOptionsError(`${where}: ${wrong}`);
-  for (const [name, [isValid, wanted]] of Object.entries<Rules<T>[keyof T]>(rules)) {
-    const value = options[name];
-    if (value === undefined || isValid(value)) continue;
-    const given = typeof value === 'object' ? 'invalid' : `the ${typeof value} ${String(value)}`;
-    throw new ClusterOptionsError(`${where}: ${name} is ${given}; use ${wanted}`);
-  }
-}
-
-function isIntegerIn(min: number, max: number): (value: unknown) => boolean {
-  return (value) => Number.isInteger(value) && Number(value) >= min && Number(value) <= max;
+function check<T>(where: string, options: T, rules: OptionRules<T>): void {
+  const error = validateOptions(options, rules);
+  if (error !== undefined) throw new ClusterOptionsError(`${where}: ${error}`);
 }

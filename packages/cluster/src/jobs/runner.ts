@@ -1,5 +1,6 @@
 import { AbortedError, assertNever, Deferred, type Runtime, sleep, type Timer } from '@ml/runtime';
 import type { Arbiter } from './arbiter.ts';
+import type { Callbacks } from './callbacks.ts';
 import type { RunEvent } from './core/context.ts';
 import { isOpen, keyOf, type Outcome, type Refusal, type Run, type RunId } from './core/run.ts';
 import { Execution, type Job } from './execution.ts';
@@ -46,6 +47,7 @@ export interface RunnerParts {
   readonly arbiter: Arbiter;
   readonly peers: Peers;
   readonly reporter: Reporter;
+  readonly callbacks: Callbacks;
 }
 
 /** Takes the runs of this process from the scheduler's call to their end, and takes over interrupted ones. */
@@ -65,16 +67,6 @@ export class Runner {
 
   get restarts(): number {
     return this.#restarts;
-  }
-
-  /** The option `rerun` as the job of a run. */
-  rerunOf({ job, at }: RunId): Job | undefined {
-    const { rerun } = this.#parts.options;
-    if (rerun === undefined) return undefined;
-    // Its third parameter may have a default value, as a job's first may.
-    const withoutContext = rerun as (job: string, fire: Date) => unknown;
-    return (context) =>
-      rerun.length > 2 ? rerun(job, new Date(at), context) : withoutContext(job, new Date(at));
   }
 
   /**
@@ -239,7 +231,11 @@ export class Runner {
     const { options, arbiter } = this.#parts;
     const isInterrupted = run.state === 'interrupted';
     const mayRestart = !claimOf(options, run).atMostOnce && this.#drained === undefined;
-    const rerun = known === undefined && isInterrupted && mayRestart && this.rerunOf(run);
+    const rerun =
+      known === undefined &&
+      isInterrupted &&
+      mayRestart &&
+      this.#parts.callbacks.rerun(run.job, run.at);
     const entry = rerun ? this.#open(run, rerun) : known;
     if (entry === undefined) return;
     const wasInterrupted = entry.isInterrupted;

@@ -42,7 +42,7 @@ export interface ClusterMap<T> {
   size(): Promise<number>;
   /**
    * Stores a value, and replaces the TTL that the item had.
-   * @throws {MapValueError} when it does not fit the schema, before or after conversion to JSON
+   * @throws {MapValueError} when it does not fit the schema, or cannot be written as JSON
    * @throws {MapLimitError} when the item or the map would be too large
    * @throws {TimeoutError} when `waitForReplicas` is set and a member has not acknowledged in time
    */

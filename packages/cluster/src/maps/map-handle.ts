@@ -1,9 +1,10 @@
-import { throwIfAborted, unknownOption, warnUnknownOptions } from '@ml/runtime';
+import { isRecord, throwIfAborted, validateOptions, warnUnknownOptions } from '@ml/runtime';
+import type { ArgumentWarnings } from '../arguments.ts';
 import { ClusterOptionsError, MapValueError } from '../errors.ts';
 import { isStandardSchema, type StandardSchema } from '../standard-schema.ts';
 import type { ClusterMap, MapChange, MapSetOptions, MapWriteOptions } from './cluster-map.ts';
 import type { Replica } from './replica.ts';
-import { MAX_TTL_MS } from './settings.ts';
+import { TTL_RULE } from './settings.ts';
 import { toJson } from './values.ts';
 
 const WRITE_OPTIONS: readonly (keyof MapWriteOptions)[] = [
@@ -19,9 +20,16 @@ export class MapHandle<T> implements ClusterMap<T> {
   readonly #replica: Replica;
   readonly #name: string;
   readonly #schema: StandardSchema<T> | undefined;
+  readonly #warnings: ArgumentWarnings;
 
-  constructor(replica: Replica, name: string, schema: StandardSchema<T> | undefined) {
+  constructor(
+    replica: Replica,
+    name: string,
+    schema: StandardSchema<T> | undefined,
+    warnings: ArgumentWarnings,
+  ) {
     this.#replica = replica;
+    this.#warnings = warnings;
     this.#name = String(name);
     this.#schema = schema;
   }
@@ -52,10 +60,10 @@ export class MapHandle<T> implements ClusterMap<T> {
         "map.set: the second argument of map() must be a Standard Schema, such as zod's",
       );
     }
-    if (options !== undefined) checkWrite('set', options, SET_OPTIONS);
+    if (options !== undefined) this.#checkWrite('set', options, SET_OPTIONS);
     const ttlMs = options?.ttlMs === undefined ? 0 : checkedTtl('set', options.ttlMs);
     const target = { map: this.#name, key: String(key), schema: this.#schema };
-    const json = toJson(value, target);
+    const json = toJson(value, target, (loss) => this.#warnings.lossyValue(this.#name, loss));
     this.#replica.set(target, typeof json === 'string' ? json : await json, ttlMs);
     if (options?.waitForReplicas) await this.#replica.replicated(options);
   }
@@ -68,7 +76,7 @@ export class MapHandle<T> implements ClusterMap<T> {
   }
 
   async delete(key: string, options?: MapWriteOptions): Promise<void> {
-    if (options !== undefined) checkWrite('delete', options, WRITE_OPTIONS);
+    if (options !== undefined) this.#checkWrite('delete', options, WRITE_OPTIONS);
     if (!isKey(key)) return;
     this.#replica.delete({ map: this.#name, key: String(key) });
     if (options?.waitForReplicas) await this.#replica.replicated(options);
@@ -95,7 +103,8 @@ export class MapHandle<T> implements ClusterMap<T> {
   }
 
   changes(options: { readonly signal?: AbortSignal } = {}): AsyncIterableIterator<MapChange<T>> {
-    checkNames('changes', options, ['signal']);
+    const error = validateOptions(options, { signal: [() => true, 'an AbortSignal'] });
+    if (error !== undefined) throw new ClusterOptionsError(`map.changes: ${error}`);
     const changes = this.#replica.feed.read(this.#name, { ...options, capacity: CHANGES_CAPACITY });
     return {
       next: async () => {
@@ -114,6 +123,12 @@ export class MapHandle<T> implements ClusterMap<T> {
     };
   }
 
+  /** Writes once had no options, so an extra argument or an unknown name only gets a warning. */
+  #checkWrite(method: string, options: MapWriteOptions, known: readonly string[]): void {
+    this.#warnings.options(`map.${method}`, options, known);
+    if (isRecord(options)) checkWait(method, options);
+  }
+
   #copy(): ReadonlyMap<string, T> {
     const copy = new Map<string, T>();
     for (const [key, json] of this.#replica.entries(this.#name)) copy.set(key, JSON.parse(json));
@@ -123,11 +138,15 @@ export class MapHandle<T> implements ClusterMap<T> {
 
 /** JavaScript callers pass numeric ids, which count as their strings, and `undefined` for a missing cookie. */
 function isKey(key: unknown): boolean {
-  return typeof key === 'string' || typeof key === 'number' || typeof key === 'bigint';
+  return (
+    typeof key === 'string' ||
+    typeof key === 'number' ||
+    typeof key === 'bigint' ||
+    typeof key === 'boolean'
+  );
 }
 
-function checkWrite(method: string, options: MapWriteOptions, known: readonly string[]): void {
-  checkNames(method, options, known);
+function checkWait(method: string, options: MapWriteOptions): void {
   const { waitForReplicas = false, timeoutMs, signal } = options;
   if (typeof waitForReplicas !== 'boolean') {
     throw new ClusterOptionsError(`map.${method}: waitForReplicas must be true or false`);
@@ -140,17 +159,10 @@ function checkWrite(method: string, options: MapWriteOptions, known: readonly st
   throwIfAborted(signal, 'a write to a map');
 }
 
-function checkNames(method: string, options: unknown, known: readonly string[]): void {
-  const wrong =
-    typeof options === 'object' && options !== null
-      ? unknownOption(options, known)
-      : `the options are ${String(options)}; pass an object with ${known.join(', ')}`;
-  if (wrong !== undefined) throw new ClusterOptionsError(`map.${method}: ${wrong}`);
-}
-
 function checkedTtl(method: string, ttlMs: number): number {
-  if (typeof ttlMs === 'number' && ttlMs > 0 && ttlMs <= MAX_TTL_MS) return Math.ceil(ttlMs);
+  const [isValid, wanted] = TTL_RULE;
+  if (isValid(ttlMs)) return Math.ceil(ttlMs);
   throw new ClusterOptionsError(
-    `map.${method}: ttlMs is ${typeof ttlMs === 'string' ? 'a string' : String(ttlMs)}; use a number above 0 and up to ${MAX_TTL_MS}`,
+    `map.${method}: ttlMs is ${typeof ttlMs === 'string' ? 'a string' : String(ttlMs)}; use ${wanted}`,
   );
 }

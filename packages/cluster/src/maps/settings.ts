@@ -1,4 +1,10 @@
-import { isRecord, unknownOption, withoutUndefined } from '@ml/runtime';
+import {
+  type OptionRule,
+  type OptionRules,
+  optionRules,
+  validateOptions,
+  withoutUndefined,
+} from '@ml/runtime';
 import { ClusterOptionsError } from '../errors.ts';
 
 const MIB = 1024 * 1024;
@@ -10,7 +16,7 @@ const MAX_TOMBSTONE_BYTES = 1024 * MIB;
 
 /** The limits of maps. Use the same on all members. Sizes count keys and JSON values in UTF-8. */
 export interface MapSettings {
-  /** The largest item that `set()` accepts. Default 8 MiB, at most 15 MiB. */
+  /** The largest item that `set()` accepts. Default and maximum 15 MiB. */
   readonly maxItemBytes: number;
   /** `set()` does not grow a map beyond this size. Default 256 MiB. */
   readonly maxMapBytes: number;
@@ -28,7 +34,7 @@ export interface MapSettings {
 }
 
 const DEFAULTS: MapSettings = {
-  maxItemBytes: 8 * MIB,
+  maxItemBytes: MAX_ITEM_BYTES,
   maxMapBytes: 256 * MIB,
   maxMapItems: 2_000_000,
   // A day, and the time to find each other again.
@@ -40,24 +46,23 @@ const DEFAULTS: MapSettings = {
 /** About 9,000 years, so that sums of such times stay safe integers. */
 export const MAX_TTL_MS: number = 2 ** 48;
 
-const MAXIMA: Readonly<Record<string, number>> = {
-  maxItemBytes: MAX_ITEM_BYTES,
-  maxMapItems: MAX_MAP_ITEMS,
-  maxTombstoneBytes: MAX_TOMBSTONE_BYTES,
+export const TTL_RULE: OptionRule = [
+  (value) => typeof value === 'number' && value > 0 && value <= MAX_TTL_MS,
+  `a number above 0 and up to ${MAX_TTL_MS}`,
+];
+
+const RULES: OptionRules<MapSettings> = {
+  maxItemBytes: optionRules.integer(1, MAX_ITEM_BYTES),
+  maxMapBytes: optionRules.integer(1, MAX_TTL_MS),
+  maxMapItems: optionRules.integer(1, MAX_MAP_ITEMS),
+  tombstoneTtlMs: optionRules.integer(1, MAX_TTL_MS),
+  maxTombstoneBytes: optionRules.integer(1, MAX_TOMBSTONE_BYTES),
+  loadTimeoutMs: optionRules.integer(1, MAX_TTL_MS),
 };
 
 /** @throws {ClusterOptionsError} */
 export function mapSettings(given: Partial<MapSettings> = {}): MapSettings {
-  const isObject = isRecord(given);
-  const wrong = isObject ? unknownOption(given, Object.keys(DEFAULTS)) : 'use an object of limits';
-  if (wrong !== undefined) throw new ClusterOptionsError(`the option maps: ${wrong}`);
-  const settings = { ...DEFAULTS, ...withoutUndefined(given) };
-  for (const [name, value] of Object.entries(settings)) {
-    const max = MAXIMA[name] ?? MAX_TTL_MS;
-    if (Number.isInteger(value) && value >= 1 && value <= max) continue;
-    throw new ClusterOptionsError(
-      `the option maps.${name} is ${String(value)}; use an integer from 1 to ${max}`,
-    );
-  }
-  return settings;
+  const error = validateOptions(given, RULES);
+  if (error !== undefined) throw new ClusterOptionsError(`the option maps: ${error}`);
+  return { ...DEFAULTS, ...withoutUndefined(given) };
 }

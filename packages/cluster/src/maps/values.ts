@@ -5,6 +5,9 @@ import type { StandardSchema } from '../standard-schema.ts';
 type Validate<T> = StandardSchema<T>['~standard']['validate'];
 type Result<T> = Awaited<ReturnType<Validate<T>>>;
 
+/** Is told when JSON loses a part of a value. The write goes ahead. */
+type Warn = (loss: string) => void;
+
 /** Where a value is about to be written. */
 export interface Target<T> {
   readonly map: string;
@@ -13,28 +16,35 @@ export interface Target<T> {
 }
 
 /** What JSON does to a value: nothing, or it turns a part into something else, or it loses a collection's contents. */
-type Fate = 'kept' | 'changed' | 'emptied';
+type Effect = 'kept' | 'changed' | 'emptied';
 
 /**
  * The JSON text of the schema's output. A promise only if the schema is asynchronous, so that other writes take effect in
  * the order of their calls.
  * @throws {MapValueError}
  */
-export function toJson<T>(value: T, target: Target<T>): string | Promise<string> {
+export function toJson<T>(value: T, target: Target<T>, warn: Warn): string | Promise<string> {
   const { schema } = target;
   return then(schema?.['~standard'].validate(value) ?? { value }, (result) => {
-    const output = outputOf(result, target, '');
-    const json = stringify(output, target);
-    const fate = fateOf(output);
-    if (fate === 'emptied') {
-      throw refusal(target, 'JSON turns a Map or a Set into {}; store an array or a plain object');
-    }
-    if (fate === 'kept' || schema === undefined) return json;
-    return then(schema['~standard'].validate(JSON.parse(json)), (stored) => {
-      outputOf(stored, target, 'it is stored as JSON, and would not fit when read back: ');
-      return json;
-    });
+    if (result.issues !== undefined) throw refusal(target, describe(result.issues));
+    const json = stringify(result.value, target);
+    const effect = effectOf(result.value);
+    if (effect === 'emptied') {
+      warn('JSON turns a Map or a Set into {}; store an array or a plain object');
+    } else if (effect === 'changed' && schema !== undefined) void checkStored(json, schema, warn);
+    return json;
   });
+}
+
+/** Warns if readers get a value that does not fit the schema, such as a string for a date. Never rejects. */
+async function checkStored<T>(json: string, schema: StandardSchema<T>, warn: Warn): Promise<void> {
+  const problem = 'it is stored as JSON, and does not fit the schema when read back';
+  try {
+    const { issues } = await schema['~standard'].validate(JSON.parse(json));
+    if (issues !== undefined) warn(`${problem}: ${describe(issues)}`);
+  } catch (error) {
+    warn(`${problem}: ${errorMessage(error)}`);
+  }
 }
 
 /** Shortens a key or a name for an error message. */
@@ -50,13 +60,12 @@ function then<T>(
   return 'then' in result ? result.then(next) : next(result);
 }
 
-function outputOf<T>(result: Result<T>, target: Target<T>, context: string): T {
-  if (result.issues === undefined) return result.value;
-  const issues = result.issues.map(({ message, path = [] }) => {
+function describe(issues: NonNullable<Result<unknown>['issues']>): string {
+  const texts = issues.map(({ message, path = [] }) => {
     const at = path.map((part) => String(typeof part === 'object' ? part.key : part)).join('.');
     return at === '' ? message : `${at}: ${message}`;
   });
-  throw refusal(target, context + issues.join('; '));
+  return texts.join('; ');
 }
 
 function stringify<T>(value: T, target: Target<T>): string {
@@ -71,7 +80,7 @@ function stringify<T>(value: T, target: Target<T>): string {
 }
 
 /** The value has no cycle: it has been stringified. */
-function fateOf(value: unknown): Fate {
+function effectOf(value: unknown): Effect {
   if (typeof value === 'string' || typeof value === 'boolean' || value === null) return 'kept';
   if (typeof value !== 'object') return Number.isFinite(value) ? 'kept' : 'changed';
   if ('toJSON' in value && typeof value.toJSON === 'function') return 'changed';
@@ -80,14 +89,14 @@ function fateOf(value: unknown): Fate {
   // Compared by depth, because under Jest plain objects come from another realm.
   const prototype: unknown = Object.getPrototypeOf(value);
   const isPlain = isArray || prototype === null || Object.getPrototypeOf(prototype) === null;
-  let fate: Fate = isPlain ? 'kept' : 'changed';
+  let effect: Effect = isPlain ? 'kept' : 'changed';
   for (const part of isArray ? value : Object.values(value)) {
     // A property that is left out still reads as undefined.
-    const ofPart = part === undefined && !isArray ? 'kept' : fateOf(part);
+    const ofPart = part === undefined && !isArray ? 'kept' : effectOf(part);
     if (ofPart === 'emptied') return ofPart;
-    if (ofPart === 'changed') fate = ofPart;
+    if (ofPart === 'changed') effect = ofPart;
   }
-  return fate;
+  return effect;
 }
 
 function refusal<T>({ map, key }: Target<T>, reason: string): MapValueError {

@@ -1,5 +1,5 @@
 import { decodeZoneMeta } from '@ml/gossip';
-import { isRecord } from '@ml/runtime';
+import { isRecord, type Logger, silentLogger } from '@ml/runtime';
 import { ClusterOptionsError } from '../errors.ts';
 import { decodeValue, encodeValue } from '../payload.ts';
 
@@ -21,10 +21,15 @@ export interface MemberData {
 const NONE: MemberData = { hasMessages: false, meta: {} };
 
 /** @throws {ClusterOptionsError} when it is too long, or holds something that cannot be sent */
-export function encodeMemberData(meta: Readonly<Record<string, unknown>>): Uint8Array {
+export function encodeMemberData(
+  meta: Readonly<Record<string, unknown>>,
+  log: Logger = silentLogger,
+): Uint8Array {
   let bytes: Uint8Array;
   try {
-    bytes = encodeValue(meta, PREFIX);
+    bytes = encodeValue(meta, PREFIX, (loss) =>
+      log.warn({ loss }, 'meta loses data; use arrays and plain objects'),
+    );
   } catch (error) {
     throw new ClusterOptionsError('the option meta cannot be sent to other members', {
       cause: error,

@@ -61,7 +61,7 @@ export class Membership implements Members {
   constructor(options: MembershipOptions) {
     this.#options = options;
     this.#log = new LimitedLog(options.runtime, { intervalMs: LOG_INTERVAL_MS });
-    this.#meta = encodeMemberData(options.meta);
+    this.#meta = encodeMemberData(options.meta, options.runtime.log);
   }
 
   /** The id of this member. */
@@ -124,7 +124,7 @@ export class Membership implements Members {
   }
 
   setMeta(meta: Readonly<Record<string, unknown>>): void {
-    this.#meta = encodeMemberData(meta);
+    this.#meta = encodeMemberData(meta, this.#options.runtime.log);
     // Only closing the cluster can end it early.
     this.#options
       .node()

@@ -1,6 +1,6 @@
 import { concatBytes } from '@ml/wire';
 import { MessageDataError } from '../errors.ts';
-import { decodeValue, encodeValue } from '../payload.ts';
+import { decodeValue, encodeValue, type OnLoss } from '../payload.ts';
 
 /** A frame: its length without these four bytes, its type, and what it holds. */
 export const HEAD_BYTES = 5;
@@ -53,14 +53,19 @@ export const FRAME = {
 export type FrameType = (typeof FRAME)[keyof typeof FRAME];
 
 /** A frame with a value. @throws {MessageDataError} when the value cannot be sent */
-export function valueFrame(type: FrameType, value: unknown): Uint8Array {
-  return finished(encodeValue(value, EMPTY_HEAD, allocate), type);
+export function valueFrame(type: FrameType, value: unknown, onLoss?: OnLoss): Uint8Array {
+  return finished(encodeValue(value, EMPTY_HEAD, onLoss, allocate), type);
 }
 
 /** A routine message is delivered like any other, but its acknowledgement waits for that of a later frame or check. */
-export function messageFrame(topic: string, data: unknown, isRoutine: boolean): Uint8Array {
-  if (isRoutine) return valueFrame(FRAME.message, [topic, data, true]);
-  return valueFrame(FRAME.message, data === undefined ? [topic] : [topic, data]);
+export function messageFrame(
+  topic: string,
+  data: unknown,
+  isRoutine: boolean,
+  onLoss?: OnLoss,
+): Uint8Array {
+  if (isRoutine) return valueFrame(FRAME.message, [topic, data, true], onLoss);
+  return valueFrame(FRAME.message, data === undefined ? [topic] : [topic, data], onLoss);
 }
 
 /** Whether a frame is a routine message, from its type and the first byte of its body. */

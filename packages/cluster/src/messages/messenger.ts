@@ -1,7 +1,8 @@
 import { Deferred, errorMessage, LimitedLog, type Runtime } from '@ml/runtime';
 import { HandlerExistsError, MemberGoneError, QueueFullError, RemoteError } from '../errors.ts';
 import type { ClusterMember } from '../members/members.ts';
-import { bodyOf, FRAME, messageFrame, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
+import { DataWarnings } from './data-warnings.ts';
+import { FRAME, messageFrame, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
 import type { MessageHandler, RequestOptions } from './messages.ts';
 import type { MessageMetrics } from './metrics.ts';
 import type { SendOutcome } from './outgoing.ts';
@@ -34,6 +35,7 @@ export class Messenger {
   readonly #handlers = new Map<string, MessageHandler>();
   /** Topics that others have used before this program has set their handlers. */
   readonly #awaited = new Map<string, Deferred<void>>();
+  readonly #data: DataWarnings;
   readonly #pending: PendingRequests;
   /** How many messages and requests have waited for a handler. */
   #awaiting = 0;
@@ -48,6 +50,7 @@ export class Messenger {
   constructor(options: MessengerOptions) {
     this.#options = options;
     this.#log = new LimitedLog(options.runtime, { intervalMs: LOG_INTERVAL_MS });
+    this.#data = new DataWarnings(options.runtime);
     this.#pending = new PendingRequests(options.runtime);
   }
 
@@ -80,7 +83,7 @@ export class Messenger {
 
   /** Sends one message to each of `members`. Returns to how many. */
   send(members: readonly string[], topic: string, data: unknown, isRoutine = false): number {
-    const frame = messageFrame(topic, data, isRoutine);
+    const frame = messageFrame(topic, data, isRoutine, this.#data.onLoss(topic));
     let sent = 0;
     for (const to of members) if (this.#send(to, frame, topic) === 'sent') sent += 1;
     return sent;
@@ -88,7 +91,7 @@ export class Messenger {
 
   /** A message of this member to itself. Its handler runs soon, but not within this call. */
   sendOwn(self: ClusterMember, topic: string, data: unknown): void {
-    const copy = copyOf(data);
+    const copy = this.#data.copyOf(topic, data);
     void Promise.resolve().then(() => this.#take(self, topic, copy));
   }
 
@@ -97,7 +100,7 @@ export class Messenger {
     if (this.#closed) throw new MemberGoneError(to, topic);
     const number = this.#nextNumber();
     const parts = data === undefined ? [number, topic] : [number, topic, data];
-    const outcome = this.#send(to, valueFrame(FRAME.request, parts));
+    const outcome = this.#send(to, valueFrame(FRAME.request, parts, this.#data.onLoss(topic)));
     if (outcome === 'gone') throw new MemberGoneError(to, topic);
     if (outcome === 'full') throw new QueueFullError(to);
     return this.#pending.add(number, to, topic, options);
@@ -110,13 +113,13 @@ export class Messenger {
     data: unknown,
     options?: RequestOptions,
   ): Promise<unknown> {
-    const copy = copyOf(data);
+    const copy = this.#data.copyOf(topic, data);
     const number = this.#nextNumber();
     const take = () => this.#pending.take(number, self.id);
     this.#runningOthers += 1;
     void Promise.resolve()
       .then(() => this.#call(topic, copy, self))
-      .then((answer) => copyOf(answer))
+      .then((answer) => this.#data.copyOf(topic, answer))
       .then(
         (answer) => take()?.resolve(answer),
         (cause: unknown) => take()?.reject(new RemoteError(reasonOf(cause), { cause })),
@@ -218,7 +221,8 @@ export class Messenger {
       }
       const result = this.#call(topic, data, from);
       const answer = isThenable(result) ? await result : result;
-      frame = valueFrame(FRAME.answer, answer === undefined ? [number] : [number, answer]);
+      const parts = answer === undefined ? [number] : [number, answer];
+      frame = valueFrame(FRAME.answer, parts, this.#data.onLoss(topic));
     } catch (error) {
       frame = valueFrame(FRAME.failure, [number, reasonOf(error)]);
     }
@@ -269,11 +273,6 @@ export class Messenger {
 function isOptional(topic: string): boolean {
   // A JavaScript caller can send itself a topic of any type.
   return String(topic).startsWith('@ml/');
-}
-
-/** The value as another member would get it. @throws {MessageDataError} */
-function copyOf(value: unknown): unknown {
-  return value === undefined ? value : partsOf(bodyOf(valueFrame(FRAME.message, [value])))[0];
 }
 
 function isThenable(value: unknown): value is PromiseLike<unknown> {

@@ -29,7 +29,8 @@ export class PendingRequests {
 
   /** Waits for the answer. @throws {TimeoutError} @throws the reason of the signal */
   add(number: number, to: string, topic: string, options?: RequestOptions): Promise<unknown> {
-    const timeoutMs = options?.timeoutMs ?? DEFAULT_TIMEOUT_MS;
+    // JavaScript callers pass strings from the environment.
+    const timeoutMs = Number(options?.timeoutMs ?? DEFAULT_TIMEOUT_MS);
     const deadline = timeoutMs > 0 ? this.#runtime.clock.now() + timeoutMs : Infinity;
     return new Promise((resolve, reject) => {
       const pending: Pending = { to, topic, timeoutMs, deadline, resolve, reject };

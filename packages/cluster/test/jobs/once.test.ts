@@ -310,7 +310,7 @@ test.each([
   [{ voters: '3' }, 'voters is the string 3'],
   [{ leaseMs: 30 }, 'from 2000 to'],
   [{ maxAttempts: 0 }, 'from 1 to 100'],
-  [{ atMostOnce: 'invoice' }, 'an array of job names'],
+  [{ atMostOnce: 1 }, 'an array of job names'],
   [{ store: {} }, 'postgresStore(pool)'],
   [{ store: { claim() {} }, voters: 3 }, 'leave out voters'],
 ])('the options %o are refused', async (options, message) => {

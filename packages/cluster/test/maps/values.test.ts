@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import * as z from 'zod';
 import { MapValueError, type StandardSchema } from '../../src/index.ts';
-import { World } from '../support/world.ts';
+import { World, warningsOf } from '../support/world.ts';
 
 test('all members share a map, and see changes and deletions', async () => {
   const world = new World();
@@ -122,15 +122,20 @@ test('a program that changes a value it has read changes nothing for others', as
   expect(await b.cluster.map('limits').get('api')).toEqual(limit);
 });
 
-test('a value that would no longer fit its schema after JSON is refused', async () => {
+test('a value that loses data as JSON is stored, with one warning for each map', async () => {
   const [a] = await new World().start(['a']);
-  const dated = a.cluster.map('dated', z.object({ until: z.date() }));
-  await expect(dated.set('x', { until: new Date(0) })).rejects.toThrow('not fit when read back');
-  const bytes = a.cluster.map('bytes', z.instanceof(Uint8Array));
-  await expect(bytes.set('x', new Uint8Array(1))).rejects.toThrow(MapValueError);
-  const sparse = a.cluster.map('sparse', z.array(z.number().optional()));
-  await expect(sparse.set('x', [undefined])).rejects.toThrow(MapValueError);
-  await expect(a.cluster.map('any').set('x', { roles: new Set([1]) })).rejects.toThrow('a Set');
+  const cases = [
+    ['dated', z.date(), new Date(0), '1970-01-01T00:00:00.000Z'],
+    ['bytes', z.instanceof(Uint8Array), new Uint8Array(1), { 0: 0 }],
+    ['sparse', z.array(z.number().optional()), [undefined], [null]],
+    ['any', undefined, { roles: new Set([1]) }, { roles: {} }],
+  ] as const;
+  for (const [name, schema, value, stored] of [...cases, ...cases]) {
+    await a.cluster.map<unknown>(name, schema).set('x', value);
+    expect(await a.cluster.map(name).get('x')).toEqual(stored);
+  }
+  const warned = a.log.lines.filter(({ message }) => message.includes('loses data'));
+  expect(warned.map(({ fields }) => fields)).toMatchObject(cases.map(([map]) => ({ map })));
 });
 
 test("a schema's output need not be valid as its input", async () => {
@@ -165,7 +170,17 @@ test('writes take effect in the order of their calls, awaited or not', async () 
 
 test.each([
   [{ ttl: 5 }, 'unknown option "ttl"'],
-  [60_000, 'the options are 60000'],
+  [60_000, 'the last argument is a number'],
+])('a write ignores the argument %o, with a warning', async (options, warning) => {
+  const world = new World();
+  const [a] = await world.start(['a']);
+  await a.cluster.map('any').set('x', 1, options as never);
+  await world.runtime.runFor(70_000);
+  expect(await a.cluster.map('any').get('x')).toBe(1);
+  expect(warningsOf(a)).toContainEqual(expect.stringContaining(warning));
+});
+
+test.each([
   [{ ttlMs: 0 }, 'ttlMs is 0'],
   [{ ttlMs: Number.NaN }, 'ttlMs is NaN'],
   [{ ttlMs: '5' }, 'ttlMs is a string'],

@@ -1,5 +1,4 @@
 import type { Cluster } from '../../api.ts';
-import { ClusterOptionsError } from '../../errors.ts';
 import { Peers } from './peers.ts';
 import { type Message, TYPE } from './protocol.ts';
 import { Recovery } from './recovery.ts';
@@ -54,7 +53,15 @@ export class Hub {
     return this.#recovery;
   }
 
-  /** @throws {ClusterOptionsError} when another open server uses this hub */
+  /** Whether no open server uses this hub. */
+  get isIdle(): boolean {
+    return this.#namespaces.size === 0;
+  }
+
+  serves(server: SocketIoServer): boolean {
+    return server === this.#server;
+  }
+
   add(server: SocketIoServer, nsp: string, receiver: Receiver): void {
     if (server !== this.#server) this.#serve(server);
     this.#namespaces.set(nsp, receiver);
@@ -68,11 +75,6 @@ export class Hub {
   }
 
   #serve(server: SocketIoServer): void {
-    if (this.#namespaces.size > 0) {
-      throw new ClusterOptionsError(
-        "socketIoAdapter: another Socket.IO server uses this adapter; give each server its own, as in socketIoAdapter(cluster, { name: 'admin' })",
-      );
-    }
     const { peers, requests } = this;
     const { runtime } = this.#cluster.kv;
     const maxDisconnectionMs = server.opts?.connectionStateRecovery?.maxDisconnectionDuration;

@@ -36,10 +36,22 @@ export function socketIoAdapter(
   if (typeof options.name === 'object' || typeof options.name === 'function') {
     throw new ClusterOptionsError(`socketIoAdapter: name is ${kindOf(options.name)}; use a string`);
   }
-  const hub = new Hub(cluster, options.name === undefined ? TOPIC : `${TOPIC}/${options.name}`);
+  const topic = options.name === undefined ? TOPIC : `${TOPIC}/${options.name}`;
+  const hubs = [new Hub(cluster, topic)];
+  const hubOf = ({ server }: Namespace): Hub => {
+    const known = hubs.find((hub) => hub.serves(server)) ?? hubs.find((hub) => hub.isIdle);
+    if (known !== undefined) return known;
+    cluster.kv.runtime.log.warn(
+      {},
+      "socketIoAdapter: several servers share an adapter, and are paired across processes in the order of their creation; give each its own, as in socketIoAdapter(cluster, { name: 'admin' })",
+    );
+    const hub = new Hub(cluster, `${topic}#${hubs.length}`);
+    hubs.push(hub);
+    return hub;
+  };
   return class extends NamespaceAdapter {
     constructor(namespace: Namespace) {
-      super(namespace, hub);
+      super(namespace, hubOf(namespace));
     }
   };
 }
