@@ -50,7 +50,14 @@ const programs = {
     const servers = [1, 2].map(() => new Server(createServer(), { adapter }));
     return await Promise.all(servers.map((io) => io.local.fetchSockets()));
   },
-  'a job has a parameter': () => once.run('report', new Date(), (dryRun) => dryRun && ignore()),
+  'a job has a parameter': async () => {
+    // f3c18ef has no votes in its first seconds.
+    const run = () => once.run('report', new Date(), (dryRun) => dryRun && ignore());
+    for (let attempt = 0; attempt < 20; attempt += 1) {
+      if (await run().catch(() => sleep(500))) return true;
+    }
+    return await run();
+  },
   'rerun ignores its job': () => once.run('backup', new Date(), ignore),
   'drain gets an exit code': () => once.drain(0).then(() => 'drained'),
   'an item has 9 MiB': async () => (await stored(a.map('large'), 'x'.repeat(9 * 2 ** 20))).length,

@@ -4,7 +4,7 @@ import { Server } from 'socket.io';
 import { ClusterAdapterWithHeartbeat } from 'socket.io-adapter';
 import { expect, test } from 'vitest';
 import { socketIoAdapter } from '../src/adapters/socket-io/socket-io.ts';
-import { World } from './support/world.ts';
+import { World, warningsOf } from './support/world.ts';
 
 test('a process that is paused does not delay the clients of another one', async () => {
   const world = new World();
@@ -159,16 +159,20 @@ test('the first request of a new server or namespace finds the others, and waits
   expect(await server.of('/').adapter.serverCount()).toBe(2);
 });
 
-test('two servers of one process need two names, and then stay apart', async () => {
+test('two servers of one process stay apart, with a warning if they share an adapter', async () => {
   const { world, processes, servers } = await twoServers();
-  expect(() => new Server({ adapter: servers[0].adapter() })).toThrow(/name: 'admin'/);
+  const seconds = servers.map((server) => new Server({ adapter: server.adapter() }));
+  expect(warningsOf(processes[0])).toEqual([expect.stringContaining("name: 'admin'")]);
   const admins = processes.map(
     ({ cluster }) => new Server({ adapter: socketIoAdapter(cluster, { name: 'admin' }) }),
   );
-  const [shop, admin] = [servers[1], admins[1]].map((server) => clientOf(server.of('/')));
+  const [shop, admin, second] = [servers[1], admins[1], seconds[1]].map((server) =>
+    clientOf(server.of('/')),
+  );
   admins[0].emit('event');
+  seconds[0].emit('other');
   await world.runtime.runFor(100);
-  expect([shop, admin]).toEqual([[], ['2["event"]']]);
+  expect([shop, admin, second]).toEqual([[], ['2["event"]'], ['2["other"]']]);
 });
 
 test('a member that runs the cluster adapter of socket.io-adapter, as release f3c18ef does, takes part', async () => {

@@ -5,6 +5,7 @@ async function alone(options: object, jobs: Record<string, (argument: never) => 
   const world = new World();
   const [a] = await world.start(['a'], { join: [] });
   const once = a.cluster.once({ voters: 1, ...options });
+  await world.runtime.runFor(10_000);
   for (const [name, job] of [...Object.entries(jobs), ...Object.entries(jobs)]) {
     await world.runtime.runFor(1000);
     const due = new Date(a.cluster.kv.runtime.clock.unixMs());

@@ -67,7 +67,7 @@ test('tombstones beyond their budget are dropped loudly, and the same ones on al
 test.each([
   [{ maxItemByte: 1 }, 'did you mean "maxItemBytes"'],
   [{ maxItemBytes: 2 ** 24 }, 'use an integer from 1 to 15728640'],
-  [{ loadTimeoutMs: '5s' }, 'maps.loadTimeoutMs is 5s'],
+  [{ loadTimeoutMs: '5s' }, 'maps: loadTimeoutMs is the string 5s'],
   [true, 'the option maps'],
 ])('the option maps: %o is refused', async (maps, message) => {
   await expect(new World().startOne('a', { maps: maps as never })).rejects.toThrow(message);
