@@ -28,7 +28,7 @@ async function main(argv: readonly string[]): Promise<number> {
 async function run(command: Command, argv: readonly string[]): Promise<number> {
   switch (command.type) {
     case 'fetch':
-      return await run(readCommand(argv, process.env, await fetchProductConfig(command.url)), argv);
+      return await run(readCommand(argv, process.env, await fetchProductConfig(command)), argv);
     case 'help':
       stdout.write(command.text);
       return 0;

@@ -82,7 +82,13 @@ async function open(options: ServerOptions, closer: Closer): Promise<Server> {
   const metrics = promRegisterer(registry);
   const resolver = options.resolver ?? nodeResolver({ random: runtime.random.fork('dns') });
   const listening = await transportOptions(config, { runtime, resolver });
-  const network = { transport: await createTcpTransport({ ...listening, metrics }), resolver };
+  const hasProduct = options.knowledge?.product !== undefined;
+  const transport = await createTcpTransport({
+    ...listening,
+    metrics,
+    peersSupportSecret: !hasProduct,
+  });
+  const network = { transport, resolver };
   const build = buildInfo(process.env);
   const { version } = build;
   const member = closer.use(
@@ -125,7 +131,7 @@ async function open(options: ServerOptions, closer: Closer): Promise<Server> {
         tokensStore: tokensFilePath === '' ? undefined : tokensFile(tokensFilePath),
         signal,
       });
-      const doctor = nodeJoinDoctor({ config, runtime, ...network });
+      const doctor = nodeJoinDoctor({ config, runtime, hasProduct, ...network });
       void explainIsolation(member.cluster.kv, doctor, { config, log, runtime, signal });
     },
     reconfigure: (next) => {

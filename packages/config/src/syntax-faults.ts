@@ -1,4 +1,4 @@
-import type { Document } from 'yaml';
+import { type Document, isScalar, visit } from 'yaml';
 
 /** A YAML syntax error. */
 export interface SyntaxFault {
@@ -9,12 +9,30 @@ export interface SyntaxFault {
 
 /**
  * The first syntax error of a YAML text, and all duplicate keys. Later errors are omitted, because the first often causes
- * them, as a tab does.
+ * them, as a tab does. Parse with `uniqueKeys: false`: the parser's own check takes quadratic time, this one linear.
  */
-export function syntaxFaults({ errors }: Pick<Document, 'errors'>): readonly SyntaxFault[] {
-  return errors
-    .filter(({ code }, at) => at === 0 || code === 'DUPLICATE_KEY')
-    .map(({ pos: [offset], message }) => ({ offset, message: firstLine(message) }));
+export function syntaxFaults({
+  errors,
+  contents = null,
+}: Pick<Document, 'errors'> & Partial<Pick<Document, 'contents'>>): readonly SyntaxFault[] {
+  const found = new Map(
+    errors
+      .filter(({ code }, at) => at === 0 || code === 'DUPLICATE_KEY')
+      .map(({ pos: [offset], message }) => [offset, firstLine(message)]),
+  );
+  visit(contents, {
+    Map: (_, { items }) => {
+      const seen = new Set<unknown>();
+      for (const { key } of items) {
+        if (!isScalar(key)) continue;
+        if (seen.has(key.value)) found.set(key.range?.[0] ?? 0, 'Map keys must be unique');
+        seen.add(key.value);
+      }
+    },
+  });
+  return [...found]
+    .map(([offset, message]) => ({ offset, message }))
+    .sort((a, b) => a.offset - b.offset);
 }
 
 export function firstLine(text: string): string {

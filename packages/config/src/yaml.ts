@@ -1,14 +1,17 @@
 import { errorMessage, nearest } from '@ml/runtime';
 import {
+  type Alias,
   type Document,
   isAlias,
   isMap,
   isNode,
   isScalar,
+  isSeq,
   LineCounter,
   type Node,
   type ParsedNode,
   parseDocument,
+  visit,
   type YAMLMap,
 } from 'yaml';
 import type { ConfigFault } from './errors.ts';
@@ -29,8 +32,10 @@ export interface YamlValue {
   readonly column: number;
 }
 
-/** A mapping that a merge key (`<<`) adds can have merge keys too. With more than this many, they lead in a circle. */
-const MAX_MERGES = 32;
+/** A mapping that a merge key (`<<`) adds can have merge keys too. Nested deeper than this, they form a cycle. */
+const MAX_MERGE_DEPTH = 32;
+/** Keys that merges may add in all. Merges of merges multiply them. */
+const MAX_MERGED_KEYS = 100_000;
 
 /**
  * Finds the options of a section in a YAML text. Unknown and repeated keys are faults. A key without a value keeps the
@@ -38,10 +43,15 @@ const MAX_MERGES = 32;
  */
 export function readYaml(leaves: readonly Leaf[], text: string): YamlSettings {
   const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
+  const document = parseDocument(text, {
+    lineCounter: lines,
+    prettyErrors: false,
+    uniqueKeys: false,
+  });
   const reader = new Reader(document, lines, leaves);
-  if (document.errors.length > 0) {
-    for (const { offset, message } of syntaxFaults(document)) reader.report(offset, message);
+  const errors = syntaxFaults(document);
+  if (errors.length > 0) {
+    for (const { offset, message } of errors) reader.report(offset, message);
   } else if (document.contents !== null) {
     reader.mapping(document.contents, reader.root);
   }
@@ -81,12 +91,15 @@ class Reader implements YamlSettings {
   readonly #document: Document.Parsed;
   readonly #lines: LineCounter;
   readonly #leaves: readonly Leaf[];
-  #merges = 0;
+  readonly #targets: ReadonlyMap<Alias, Node | undefined>;
+  #mergeDepth = 0;
+  #mergedKeys = 0;
 
   constructor(document: Document.Parsed, lines: LineCounter, leaves: readonly Leaf[]) {
     this.#document = document;
     this.#lines = lines;
     this.#leaves = leaves;
+    this.#targets = aliasTargets(document);
     this.root = treeOf(leaves);
   }
 
@@ -128,38 +141,47 @@ class Reader implements YamlSettings {
   }
 
   #merge(value: Node, block: Block): void {
-    this.#merges++;
-    if (this.#merges > MAX_MERGES) {
+    if (this.#mergedKeys > MAX_MERGED_KEYS) return;
+    const target = this.#resolve(value);
+    if (target === undefined) return;
+    if (!isMap(target)) {
+      this.report(offsetOf(value), 'a merge key (<<) takes a mapping');
+      return;
+    }
+    this.#mergedKeys +=
+      this.#mergeDepth < MAX_MERGE_DEPTH ? target.items.length : Number.POSITIVE_INFINITY;
+    if (this.#mergedKeys > MAX_MERGED_KEYS) {
       this.report(offsetOf(value), 'merge keys (<<) form a cycle, or there are too many');
       return;
     }
-    const target = this.#resolve(value);
-    if (target === undefined) return;
-    if (isMap(target)) this.#entries(target, block);
-    else this.report(offsetOf(value), 'a merge key (<<) takes a mapping');
+    this.#mergeDepth++;
+    this.#entries(target, block);
+    this.#mergeDepth--;
   }
 
   #value(unresolved: Node, leaf: Leaf): void {
     const node = this.#resolve(unresolved);
     if (node === undefined || isEmpty(node)) return;
-    let value: unknown;
     try {
-      value = node.toJS(this.#document);
+      this.values.set(leaf, {
+        value: this.#read(node, leaf),
+        ...this.#place(offsetOf(unresolved)),
+      });
     } catch (error) {
       // A list with an alias that has no anchor, or that contains itself.
       this.report(offsetOf(unresolved), firstLine(errorMessage(error)));
-      return;
     }
-    // An option of type text takes a number or a word such as "true" as it is written.
-    const asWritten =
-      isScalar(node) &&
-      typeof node.source === 'string' &&
-      leaf.option.value.type === 'string' &&
-      typeof value !== 'string';
-    this.values.set(leaf, {
-      value: asWritten ? node.source : value,
-      ...this.#place(offsetOf(unresolved)),
-    });
+  }
+
+  /** An option that takes strings reads `2026.10` as it is written, also in a list. */
+  #read(node: Node, { option }: Leaf): unknown {
+    const { type } = option.value;
+    const isList = type === 'list of strings';
+    if (isList && isSeq(node)) {
+      const items = node.items.map((item) => (isAlias(item) ? this.#targets.get(item) : item));
+      if (items.every(isScalar)) return items.map((item) => sourceOf(item) ?? item.value);
+    }
+    return (isList || type === 'string' ? sourceOf(node) : undefined) ?? node.toJS(this.#document);
   }
 
   #unknown(offset: number, name: string, block: Block): void {
@@ -181,7 +203,7 @@ class Reader implements YamlSettings {
   /** The node that an alias stands for. Undefined if there is none, which is a fault. */
   #resolve(node: ParsedNode | Node): Node | undefined {
     if (!isAlias(node)) return node;
-    const target = node.resolve(this.#document);
+    const target = this.#targets.get(node);
     if (target === undefined) {
       const what = `there is no anchor &${node.source} before *${node.source}; a string needs quotes`;
       this.report(offsetOf(node), what);
@@ -193,6 +215,24 @@ class Reader implements YamlSettings {
     const { line, col } = this.#lines.linePos(offset);
     return { line: Math.max(line, 1), column: Math.max(col, 1) };
   }
+}
+
+/** The node of each alias, found in one pass. `Alias.resolve` walks the whole document for each. */
+function aliasTargets(document: Document): ReadonlyMap<Alias, Node | undefined> {
+  const anchors = new Map<string, Node>();
+  const targets = new Map<Alias, Node | undefined>();
+  visit(document, (_, node) => {
+    if (isAlias(node)) targets.set(node, anchors.get(node.source));
+    else if (isNode(node) && node.anchor !== undefined) anchors.set(node.anchor, node);
+  });
+  return targets;
+}
+
+/** A number or a word such as `true` as it is written. Undefined for all other nodes. */
+function sourceOf(node: unknown): string | undefined {
+  return isScalar(node) && typeof node.value !== 'string' && node.value !== null
+    ? node.source
+    : undefined;
 }
 
 function isEmpty(node: Node): boolean {

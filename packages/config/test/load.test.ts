@@ -297,3 +297,8 @@ describe('declarations', () => {
     expect(() => loadConfig(section({ a, b: a }), {})).toThrow(/two options are called x/);
   });
 });
+
+test('a list of strings keeps numbers as written, also behind an alias', () => {
+  const yaml = 'name: &zone 1.10\njoin_members: [*zone, 007, a]';
+  expect(loadConfig(sample, { yaml }).joinMembers).toEqual(['1.10', '007', 'a']);
+});

@@ -176,7 +176,7 @@ export const memberlistKvSection: SectionOf<MemberlistKvConfig> = section({
     ...advanced,
     help: 'Accept messages with any label or none. Use it while you introduce or change the cluster label.',
   }),
-  joinMembers: option(stringList(), {
+  joinMembers: option(stringList({ splitCommas: true }), {
     flag: 'memberlist.join',
     yaml: 'join_members',
     default: defaults.join,
@@ -284,7 +284,7 @@ export const memberlistKvSection: SectionOf<MemberlistKvConfig> = section({
     ...advanced,
     help: 'Number of addresses that must answer at startup. Fewer are a warning, or an error with -memberlist.abort-if-fast-join-fails.',
   }),
-  rejoinSeedNodes: option(stringList(), {
+  rejoinSeedNodes: option(stringList({ splitCommas: true }), {
     flag: 'memberlist.rejoin-seed-nodes',
     default: defaults.rejoinSeeds,
     ...experimental,

@@ -83,7 +83,7 @@ export const ringSection: SectionOf<RingFlags> = section({
     ...advanced,
     help: "Be a member of the ring even if it is one of Pyroscope's, Mimir's, Loki's or Tempo's and in use. They will send requests that this program cannot answer.",
   }),
-  observe: option(stringList(), {
+  observe: option(stringList({ splitCommas: true }), {
     flag: 'ring.observe',
     default: [],
     help: "Key of another ring to read, with its prefix. May be given several times. The first one is an observer's own ring.",
@@ -134,7 +134,7 @@ export const ringSection: SectionOf<RingFlags> = section({
     ...advanced,
     help: 'Port to advertise in the ring. 0: the HTTP port.',
   }),
-  instanceInterfaceNames: option(stringList(), {
+  instanceInterfaceNames: option(stringList({ splitCommas: true }), {
     flag: 'ring.instance-interface-names',
     default: [],
     defaultText: '[<private network interfaces>]',

@@ -17,7 +17,7 @@ const advanced = { category: 'advanced' } as const;
  * The advertised address is not among them: in dskit it belongs to the options of the key-value store.
  */
 export const tcpTransportSection: SectionOf<TcpTransportConfig> = section({
-  bindAddresses: option(stringList(), {
+  bindAddresses: option(stringList({ splitCommas: true }), {
     flag: 'memberlist.bind-addr',
     yaml: 'bind_addr',
     default: defaults.bindAddresses,

@@ -11,10 +11,11 @@ import {
   section,
 } from '@ml/config';
 import { joinEntries } from '@ml/dns-discovery';
+import type { ProductRequest } from '../config/config-source.ts';
 import type { RingKnowledge } from '../config/ring-knowledge.ts';
 import { type ServerConfig, serverSection } from '../config/server-config.ts';
 import type { Skipped } from '../config/skipped.ts';
-import { isOn, productUrlOf, readConfig, readFlags } from './read-config.ts';
+import { isOn, productRequestOf, readConfig, readFlags } from './read-config.ts';
 import { rootSection } from './root-section.ts';
 import { readVerb, unknownCommand, verbList } from './verbs/index.ts';
 import type { ParsedVerb } from './verbs/verb.ts';
@@ -29,7 +30,7 @@ export type Command =
       readonly skipped: Skipped;
     }
   /** The command can be read only with what this URL answers. */
-  | { readonly type: 'fetch'; readonly url: string }
+  | ({ readonly type: 'fetch' } & ProductRequest)
   | { readonly type: 'dev'; readonly dev: DevConfig }
   | { readonly type: 'verb'; readonly verb: ParsedVerb }
   | { readonly type: 'doctor'; readonly doctor: DoctorCall }
@@ -48,6 +49,8 @@ export interface DoctorCall {
   readonly json: boolean;
   /** The configuration of the node that cannot join. */
   readonly config: ServerConfig;
+  /** Whether the other members are those of a Grafana product. */
+  readonly hasProduct: boolean;
 }
 
 /** The flags of `ml-server dev`. */
@@ -159,8 +162,8 @@ export function readCommand(
   const flags = readFlags(argv);
   const wanted = flags.faults.length === 0 ? informative(flags) : undefined;
   if (wanted !== undefined) return wanted;
-  const url = productUrlOf(flags);
-  if (url !== undefined && fetched === undefined) return { type: 'fetch', url };
+  const request = productRequestOf(flags);
+  if (request !== undefined && fetched === undefined) return { type: 'fetch', ...request };
   const { isPrinted, config, knowledge, skipped } = readConfig(flags, env, fetched);
   if (isPrinted) return { type: 'printConfig', config, skipped };
   const readAgain = (): ServerConfig => readConfig(flags, env, fetched).config;
@@ -197,12 +200,14 @@ function readDoctorCommand(
   const firstFlag = rest.findIndex((argument) => argument.startsWith('-'));
   const addresses = firstFlag < 0 ? rest : rest.slice(0, firstFlag);
   const flags = readFlags(rest.slice(addresses.length));
-  const url = productUrlOf(flags);
-  if (url !== undefined && fetched === undefined) return { type: 'fetch', url };
-  const { config } = readConfig(flags, env, fetched);
+  const request = productRequestOf(flags);
+  if (request !== undefined && fetched === undefined) return { type: 'fetch', ...request };
+  const { config, knowledge } = readConfig(flags, env, fetched);
   const entries = joinEntries(addresses.length > 0 ? addresses : config.memberlist.joinMembers);
   if (entries.length === 0) throw doctorError('there is no address to join');
-  return { type: 'doctor', doctor: { entries, config, json: argv.length > rest.length + 1 } };
+  const json = argv.length > rest.length + 1;
+  const hasProduct = knowledge.product !== undefined;
+  return { type: 'doctor', doctor: { entries, config, json, hasProduct } };
 }
 
 /** Takes the arguments of `doctor join`, but refuses the flags of a member. */

@@ -12,7 +12,8 @@ import type { DoctorCall } from './command.ts';
 import { json as jsonText } from './verbs/text.ts';
 
 /** Says why a node cannot join. Resolves to the exit code: 0 if it can, 1 if it cannot. */
-export async function runDoctor({ entries, config, json }: DoctorCall): Promise<number> {
+export async function runDoctor(call: DoctorCall): Promise<number> {
+  const { entries, config, json, hasProduct } = call;
   const runtime = nodeRuntime();
   const resolver = nodeResolver({ random: runtime.random });
   const joining = { ...config, memberlist: { ...config.memberlist, joinMembers: entries } };
@@ -21,6 +22,7 @@ export async function runDoctor({ entries, config, json }: DoctorCall): Promise<
   await using _transport = transport;
   const doctor = nodeJoinDoctor({
     config,
+    hasProduct,
     runtime,
     transport: {
       dial: (to, limits) => transport.dial(to, limits),

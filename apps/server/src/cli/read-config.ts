@@ -8,10 +8,11 @@ import {
   parseFlags,
 } from '@ml/config';
 import { ringKeyOf } from '@ml/ring/config';
-import { isUrl, readConfigFile } from '../config/config-source.ts';
+import { isUrl, type ProductRequest, readConfigFile } from '../config/config-source.ts';
 import type { RingKnowledge } from '../config/ring-knowledge.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { type Skipped, skippedOf } from '../config/skipped.ts';
+import { redacted } from '../contract/credentials.ts';
 import { expandAs } from '../products/expand-env.ts';
 import { PRODUCT_NAMES, type ProductFacts } from '../products/facts.ts';
 import { PRODUCTS, type Product, productOf } from '../products/product.ts';
@@ -44,7 +45,9 @@ const OF_OBSERVERS =
 const OF_PRODUCTS = /^ring\.(prefix|heartbeat-timeout|partition-rings)$/;
 
 export function readFlags(argv: readonly string[]): NodeFlags {
-  const flags = parseFlags(rootSection, argv);
+  const parsed = parseFlags(rootSection, argv);
+  // Errors quote stray arguments, and one may be a URL that lost its flag.
+  const flags = { ...parsed, positional: parsed.positional.map(redacted) };
   if (!isOn(flags, 'config.ignore-unknown')) return { ...flags, foreign: new Map() };
   const unknown = flags.faults.flatMap(({ unknownKey }) => unknownKey ?? []);
   return {
@@ -59,10 +62,17 @@ export function isOn({ texts }: ParsedFlags, flag: string): boolean {
   return text !== undefined && bool().readText(text) === true;
 }
 
-/** The URL that {@link readConfig} needs the answer of, if any. */
-export function productUrlOf(flags: ParsedFlags): string | undefined {
-  const place = last(flags, 'product.config');
-  return flags.faults.length === 0 && isUrl(place) ? place : undefined;
+/** The request that {@link readConfig} needs the answer to, if any. @throws {ConfigError} */
+export function productRequestOf(flags: ParsedFlags): ProductRequest | undefined {
+  if (flags.faults.length > 0) return undefined;
+  const url = last(flags, 'product.config');
+  const bearerTokenFile = last(flags, 'product.bearer-token-file') || undefined;
+  const tenant = last(flags, 'product.tenant') || undefined;
+  if (isUrl(url)) return { url, bearerTokenFile, tenant };
+  if (bearerTokenFile === undefined && tenant === undefined) return undefined;
+  const flag = tenant === undefined ? 'product.bearer-token-file' : 'product.tenant';
+  const message = `-${flag} has no effect unless -product.config is a URL`;
+  throw new ConfigError([{ source: 'flag', flag, message }]);
 }
 
 /**

@@ -9,6 +9,8 @@ interface ProgramConfig {
   readonly configIgnoreUnknown: boolean;
   readonly productConfig: string;
   readonly productName: 'auto' | ProductName;
+  readonly productBearerTokenFile: string;
+  readonly productTenant: string;
   readonly help: boolean;
   readonly helpAll: boolean;
   readonly version: boolean;
@@ -45,6 +47,20 @@ const programSection: SectionOf<ProgramConfig> = section({
     yaml: false,
     default: 'auto',
     help: 'The product to observe: pyroscope, mimir, loki or tempo. auto recognises it by the keys of its config.',
+  }),
+  productBearerTokenFile: option(string(), {
+    flag: 'product.bearer-token-file',
+    yaml: false,
+    default: '',
+    category: 'advanced',
+    help: 'File with a bearer token that is sent to the URL of -product.config.',
+  }),
+  productTenant: option(string(), {
+    flag: 'product.tenant',
+    yaml: false,
+    default: '',
+    category: 'advanced',
+    help: 'Tenant that is sent to the URL of -product.config, in the header X-Scope-OrgID.',
   }),
   help: option(bool(), {
     flag: 'help',

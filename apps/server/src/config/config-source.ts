@@ -1,6 +1,7 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { decodeFile } from '@ml/config';
-import { errorMessage, MlError } from '@ml/runtime';
+import { errorCode, errorMessage, MlError } from '@ml/runtime';
+import { redacted, splitCredentials } from '../contract/credentials.ts';
 import { printable } from '../contract/printable.ts';
 import { PRODUCTS } from '../products/product.ts';
 import { productIn, unwrap } from '../products/product-file.ts';
@@ -8,13 +9,25 @@ import { productIn, unwrap } from '../products/product-file.ts';
 /** As the limit of a Kubernetes ConfigMap. */
 const MAX_BYTES = 2 ** 20;
 const FETCH_LIMIT_MS = 10_000;
+const HEADER_VALUE = /^[!-~]{1,16384}$/;
 
 /** The file or URL of `-config.file` or `-product.config` cannot be read. `cause` says why. */
 export class ConfigFileError extends MlError<'ML_SERVER_CONFIG_FILE'> {
   constructor(flag: string, place: string, options: ErrorOptions) {
-    const message = `cannot read -${flag} ${JSON.stringify(place)}: ${errorMessage(options.cause)}`;
-    super('ML_SERVER_CONFIG_FILE', message, options);
+    const shown = redacted(place);
+    const reason = errorMessage(options.cause).replaceAll(place, () => shown);
+    const message = `cannot read -${flag} ${JSON.stringify(shown)}: ${reason}`;
+    // The cause repeats the place, and causes are printed too.
+    const isQuoted = reason !== errorMessage(options.cause);
+    super('ML_SERVER_CONFIG_FILE', message, isQuoted ? {} : options);
   }
+}
+
+/** A URL of `-product.config`, and what a gateway in front of it asks for. */
+export interface ProductRequest {
+  readonly url: string;
+  readonly bearerTokenFile?: string | undefined;
+  readonly tenant?: string | undefined;
 }
 
 export function isUrl(place: string): boolean {
@@ -24,19 +37,24 @@ export function isUrl(place: string): boolean {
 /** The YAML in a file, which may be a pipe. @throws {ConfigFileError} */
 export function readConfigFile(flag: string, path: string): string {
   try {
-    const file = openSync(path, 'r');
-    try {
-      const bytes = new Uint8Array(MAX_BYTES + 1);
-      let size = 0;
-      for (let more = 1; more > 0 && size < bytes.length; size += more) {
-        more = readSync(file, bytes, size, bytes.length - size, null);
-      }
-      return yamlOf(bytes.subarray(0, size));
-    } finally {
-      closeSync(file);
-    }
+    return yamlOf(readLimited(path));
   } catch (cause) {
     throw new ConfigFileError(flag, path, { cause });
+  }
+}
+
+/** Reads one byte more than the limit at most. */
+function readLimited(path: string): Uint8Array {
+  const file = openSync(path, 'r');
+  try {
+    const bytes = new Uint8Array(MAX_BYTES + 1);
+    let size = 0;
+    for (let more = 1; more > 0 && size < bytes.length; size += more) {
+      more = readSync(file, bytes, size, bytes.length - size, null);
+    }
+    return bytes.subarray(0, size);
+  } finally {
+    closeSync(file);
   }
 }
 
@@ -45,17 +63,15 @@ export function readConfigFile(flag: string, path: string): string {
  * password in the URL are sent as basic auth.
  * @throws {ConfigFileError}
  */
-export async function fetchProductConfig(given: string): Promise<string> {
-  const shown = given.replace(/\/\/[^/]*@/, '//');
+export async function fetchProductConfig(request: ProductRequest): Promise<string> {
+  const { url, basicAuth } = splitCredentials(request.url);
   try {
-    const { username, password, pathname } = new URL(given);
-    const login = Buffer.from(decodeURIComponent(`${username}:${password}`)).toString('base64');
-    const headers: Record<string, string> = username ? { authorization: `Basic ${login}` } : {};
-    if (pathname !== '/') return await fetchYaml(new URL(shown), headers);
+    const headers = headersOf(request, basicAuth);
+    if (new URL(url).pathname !== '/') return await fetchYaml(new URL(url), headers);
     const answers: string[] = [];
     for (const route of new Set(Object.values(PRODUCTS).map((facts) => facts.configRoute))) {
       try {
-        const text = await fetchYaml(new URL(route, shown), headers);
+        const text = await fetchYaml(new URL(route, url), headers);
         if (productIn(text) !== undefined) return text;
         answers.push(`${route}: not a product's configuration`);
       } catch (error) {
@@ -65,8 +81,37 @@ export async function fetchProductConfig(given: string): Promise<string> {
     }
     throw new RangeError(`${answers.join('; ')}. Name the HTTP port of a distributor`);
   } catch (cause) {
-    throw new ConfigFileError('product.config', shown, { cause });
+    throw new ConfigFileError('product.config', request.url, { cause });
   }
+}
+
+/** @throws {RangeError} */
+function headersOf(
+  { bearerTokenFile, tenant }: ProductRequest,
+  basicAuth: string | undefined,
+): Record<string, string> {
+  if (bearerTokenFile !== undefined && basicAuth !== undefined) {
+    throw new RangeError('give either a password in the URL or -product.bearer-token-file');
+  }
+  if (tenant !== undefined && !HEADER_VALUE.test(tenant)) {
+    throw new RangeError('-product.tenant must be printable ASCII without spaces');
+  }
+  const authorization = bearerTokenFile === undefined ? basicAuth : bearerOf(bearerTokenFile);
+  return { ...(authorization && { authorization }), ...(tenant && { 'x-scope-orgid': tenant }) };
+}
+
+/** Errors name neither the content nor the path: the token itself may have been pasted into the flag. */
+function bearerOf(path: string): string {
+  let token: string;
+  try {
+    token = decodeFile(readLimited(path)).trim();
+  } catch (error) {
+    throw new RangeError(
+      `cannot read the file of -product.bearer-token-file (${errorCode(error) ?? 'not text'}); give the path of a file that holds the token`,
+    );
+  }
+  if (HEADER_VALUE.test(token)) return `Bearer ${token}`;
+  throw new RangeError('the file of -product.bearer-token-file must hold one token without spaces');
 }
 
 /** @throws {RangeError} for an answer that cannot be used; other errors if there is none */
@@ -74,7 +119,10 @@ async function fetchYaml(url: URL, headers: Record<string, string>): Promise<str
   const answer = await fetch(url, { headers, signal: AbortSignal.timeout(FETCH_LIMIT_MS) });
   if (!answer.ok) {
     await answer.body?.cancel();
-    throw new RangeError(`status ${answer.status}`);
+    const hint = [401, 403].includes(answer.status)
+      ? ' (a gateway may need -product.bearer-token-file, -product.tenant or user:password@ in the URL)'
+      : '';
+    throw new RangeError(`status ${answer.status}${hint}`);
   }
   const chunks: Uint8Array[] = [];
   let size = 0;

@@ -28,7 +28,9 @@ export function skippedOf(
   const paths = keys.map(({ yamlPath = '' }) => yamlPath);
   // Helm and running configurations list keys with empty values.
   const isSet = (yaml: string): boolean =>
-    [...file.below({ yaml }).values()].some((value) => !['', 'false'].includes(value));
+    [...file.below({ yaml }).values()].some(
+      (value) => !['', 'false'].includes(value.toLowerCase()),
+    );
   const warnings = [
     ...flags.flatMap((flag) => warningOf(flag, known.flags, '-', true) ?? []),
     ...paths.flatMap((path) => warningOf(path, known.keys, '', isSet(path)) ?? []),

@@ -9,6 +9,7 @@ import {
   nameTaken,
   type Problem,
   problems,
+  productProblems,
   separateSeeds,
   staleDns,
   tlsProblem,
@@ -29,6 +30,8 @@ export interface JoinDoctorOptions {
   readonly label: string;
   /** Whether this node uses TLS. */
   readonly tls: boolean;
+  /** Whether the members are those of a Grafana product, which supports no secret. */
+  readonly hasProduct?: boolean | undefined;
   /** The name of this node, if it is a fixed one. */
   readonly name?: string | undefined;
   /** The port of join entries without one. */
@@ -51,9 +54,11 @@ interface Finding {
 /** Finds out why a node cannot join its cluster. It asks members for their state and does not join them. */
 export class JoinDoctor {
   readonly #options: JoinDoctorOptions;
+  readonly #tlsProblems: typeof productProblems;
 
   constructor(options: JoinDoctorOptions) {
     this.#options = options;
+    this.#tlsProblems = options.hasProduct === true ? productProblems : problems;
   }
 
   /** Checks all join entries, and names the cause to fix first. */
@@ -152,8 +157,11 @@ export class JoinDoctor {
     switch (error.reason) {
       case 'refused': {
         const usual = { host: to.host, port: defaultPort };
-        const there = to.port === defaultPort ? undefined : await askForState(usual, this.#options);
-        return there?.type === 'state' ? wrongPort(at, formatAddress(usual)) : problems.refused(at);
+        const isHere = formatAddress(usual) === formatAddress(this.#options.transport.advertised);
+        const there =
+          to.port === defaultPort || isHere ? undefined : await askForState(usual, this.#options);
+        const isOther = there?.type === 'state' && !this.#isOwn(there.state);
+        return isOther ? wrongPort(at, formatAddress(usual)) : problems.refused(at);
       }
       case 'timeout':
         return problems.timeout(at);
@@ -162,9 +170,17 @@ export class JoinDoctor {
       default: {
         const service = this.#options.tls ? await identify(probe, to) : 'tls';
         if (service === 'http') return problems.http(at);
-        return service === 'tls' ? tlsProblem(error.message) : problems.tlsHere(at);
+        return service === 'tls' ? tlsProblem(error.message) : this.#tlsProblems.tlsHere(at);
       }
     }
+  }
+
+  /** Whether a state is that of this node alone, which answers under any of its machine's addresses. */
+  #isOwn({ records }: PushPull): boolean {
+    const here = formatAddress(this.#options.transport.advertised);
+    return records
+      .filter(({ state }) => state === NODE_STATE.alive)
+      .every(({ addr, port }) => formatAddress({ host: formatIp(addr) ?? '', port }) === here);
   }
 
   async #noState(
@@ -174,14 +190,14 @@ export class JoinDoctor {
     const { label, tls } = this.#options;
     const at = formatAddress(to);
     const service = await this.#serviceAt(to, bytes);
-    if (service === 'tls' && !tls) return problems.tlsThere(at);
+    if (service === 'tls' && !tls) return this.#tlsProblems.tlsThere(at);
     if (service === 'http') return problems.http(at);
     if (service === 'plainGossip') return problems.plainGossip(at);
     if (service === 'foreign') return problems.foreign(at);
     if (late) return problems.mute(at);
     const bare = label === '' ? undefined : await askForState(to, { ...this.#options, label: '' });
     if (bare?.type === 'state') return problems.noLabelThere(at);
-    return tls ? problems.labelOrCertificate(at) : problems.otherLabel(at);
+    return tls ? this.#tlsProblems.labelOrCertificate(at) : problems.otherLabel(at);
   }
 
   /** What listens at an address whose answer to a gossip stream began with `bytes`. */

@@ -17,6 +17,7 @@ export function nodeJoinDoctor(options: {
   readonly runtime: Runtime;
   readonly transport: Pick<Transport, 'dial' | 'advertised'>;
   readonly resolver: Resolver;
+  readonly hasProduct?: boolean;
   readonly dialBack?: DialBack | undefined;
 }): JoinDoctor {
   const { config, runtime, resolver } = options;

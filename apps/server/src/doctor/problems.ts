@@ -94,6 +94,26 @@ export const problems = {
   ),
 } as const;
 
+const withFix =
+  (base: (at: string) => Problem, fix: string) =>
+  (at: string): Problem => ({ ...base(at), fix });
+
+/** Replace those of {@link problems} beside a Grafana product, which supports TLS but no secret. */
+export const productProblems = {
+  tlsThere: withFix(
+    problems.tlsThere,
+    "Set -memberlist.tls-enabled here, with a certificate that the product's members trust.",
+  ),
+  tlsHere: withFix(
+    problems.tlsHere,
+    "Turn encryption off on this node, or set -memberlist.tls-enabled on all of the product's members.",
+  ),
+  labelOrCertificate: withFix(
+    problems.labelOrCertificate,
+    'Compare -memberlist.cluster-label and -memberlist.tls-ca-path of both. The log of that member says which it is.',
+  ),
+} as const;
+
 /** The port is wrong: gossip answers at the usual one. */
 export function wrongPort(at: string, right: string): Problem {
   return { type: 'wrong-port', cause: `the members are not at ${at}`, fix: `Join ${right}.` };

@@ -131,6 +131,7 @@ function inherited(
 
 function hasCommonRing(settings: Settings): boolean {
   return [...settings.below({ yaml: 'common.ring', flag: 'common.storage.ring.' })].some(
-    ([key, value]) => !(COMMON_DEFAULTS[key.replace('kvstore.', '')] ?? /^(false|0|)$/).test(value),
+    ([key, value]) =>
+      !(COMMON_DEFAULTS[key.replace('kvstore.', '')] ?? /^(false|0|)$/i).test(value),
   );
 }

@@ -3,6 +3,7 @@ import { errorMessage, isRecord } from '@ml/runtime';
 import { LineCounter, parseAllDocuments, parseDocument } from 'yaml';
 import type { ProductFacts } from './facts.ts';
 import { recognise } from './product.ts';
+import { treeOf } from './yaml-tree.ts';
 
 /**
  * The product's YAML in what an operator has at hand: the file itself, the answer of its route, or the output of
@@ -42,7 +43,7 @@ export function productIn(text: string): ProductFacts | undefined {
 /** @throws {ConfigError} for mistakes of syntax, with their lines */
 export function parseYaml(text: string, where = ''): unknown {
   const lineCounter = new LineCounter();
-  const document = parseDocument(text, { lineCounter, merge: true, prettyErrors: false });
+  const document = parseDocument(text, { lineCounter, prettyErrors: false, uniqueKeys: false });
   const errors = syntaxFaults(document).map(({ offset, message }) => {
     const { line, col } = lineCounter.linePos(offset);
     const hasVariable = text.slice(offset - 1, offset + 1) === '${';
@@ -55,7 +56,7 @@ export function parseYaml(text: string, where = ''): unknown {
   });
   if (errors.length > 0) throw new ConfigError(errors);
   try {
-    return document.toJS();
+    return treeOf(document);
   } catch (error) {
     throw validationError(errorMessage(error));
   }
@@ -74,10 +75,10 @@ function filesIn(manifest: unknown): readonly { name: string; text: string }[] {
 
 /** What can be read of each document, whatever its mistakes. */
 function looseDocuments(text: string): readonly unknown[] {
-  const options = { merge: true, uniqueKeys: false, logLevel: 'silent' } as const;
+  const options = { uniqueKeys: false, logLevel: 'silent' } as const;
   return parseAllDocuments(text, options).flatMap((document) => {
     try {
-      return [document.toJS()].filter(isRecord);
+      return [treeOf(document)].filter(isRecord);
     } catch (_unresolvedAlias) {
       return [];
     }

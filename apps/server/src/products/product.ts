@@ -94,7 +94,10 @@ function ringOf(product: ProductFacts, facts: RingFacts, settings: ProductSettin
     factor: factor.value > 0 ? factor : { value: facts.factor, source: 'product-default' },
     zones: read('zones', false, booleanOf),
     excludedZones: read<readonly string[]>('excludedZones', [], (found) =>
-      found.text.split(',').filter((zone) => zone !== ''),
+      found.text
+        .split(',')
+        .map((zone) => zone.trim())
+        .filter((zone) => zone !== ''),
     ),
     timeoutMs: read('timeout', facts.timeoutMs, durationOf),
     periodMs: read('period', facts.periodMs, durationOf),
@@ -108,6 +111,7 @@ function sourced<T>(found: Found | undefined, fallback: T, parse: (found: Found)
 }
 
 function countOf(found: Found, max: number): number {
-  if (/^\d+$/.test(found.text) && Number(found.text) <= max) return Number(found.text);
+  const count = found.text.trim() === '' ? Number.NaN : Number(found.text);
+  if (Number.isInteger(count) && count >= 0 && count <= max) return count;
   throw wrongValue(found, `which is not a whole number from 0 to ${max}`);
 }

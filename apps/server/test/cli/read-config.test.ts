@@ -1,8 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { describeOptions, loadConfig, renderYaml } from '@ml/config';
 import { afterAll, describe, expect, test } from 'vitest';
-import { type Loaded, readConfig, readFlags } from '../../src/cli/read-config.ts';
+import { type Loaded, productRequestOf, readConfig, readFlags } from '../../src/cli/read-config.ts';
+import { serverSection } from '../../src/config/server-config.ts';
 import type { ProductRing } from '../../src/products/product.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'ml-server-'));
@@ -177,4 +179,39 @@ server:
     'server.http_listen_prot',
     'server.http_tls_config',
   ]);
+});
+
+describe('input as operators type it', () => {
+  test.each(['2026.10', '007', '1e3', 'True', '0x10'])(
+    'the label %s is kept as written',
+    (label) => {
+      expect(load(LOKI.replace('logs', label)).config.memberlist.label).toBe(label);
+    },
+  );
+
+  test('every list flag takes commas', () => {
+    const lists = describeOptions(serverSection).filter(({ type }) => type === 'list of strings');
+    const argv = lists.map(({ flag }) => `-${flag}=10.0.0.1,10.0.0.2`);
+    const yaml = renderYaml(serverSection, loadConfig(serverSection, { argv }));
+    expect(yaml.match(/- 10\.0\.0\.2\n/g)).toHaveLength(lists.length);
+  });
+
+  test('one anchor may be merged many times, and own keys win', () => {
+    const tenants = Array.from({ length: 500 }, (_, i) => `t${i}: { <<: *a }`).join('\n');
+    const text = `a: &a { cluster_label: x, join_members: y }\n${tenants}\nschema_config: {}\nmemberlist: { cluster_label: z, <<: *a }`;
+    expect(load(text).config.memberlist).toMatchObject({ label: 'z', joinMembers: ['y'] });
+  });
+
+  test('aliases that multiply are refused, and so is a repeated key', () => {
+    const levels = Array.from({ length: 30 }, (_, i) => `l${i + 1}: &l${i + 1} [*l${i}, *l${i}]`);
+    expect(() => load(`${LOKI}l0: &l0 x\n${levels.join('\n')}`)).toThrow('aliases expand');
+    expect(() => load(`${LOKI}memberlist: {}`)).toThrow(
+      'line 6, column 1: Map keys must be unique',
+    );
+  });
+
+  test('a tenant header needs a URL', () => {
+    const flags = readFlags(['-product.config=file.yaml', '-product.tenant=shop']);
+    expect(() => productRequestOf(flags)).toThrow('-product.tenant has no effect');
+  });
 });

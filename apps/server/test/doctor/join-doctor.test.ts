@@ -27,6 +27,7 @@ interface Mistake {
   readonly label?: string;
   readonly name?: string;
   readonly tls?: boolean;
+  readonly hasProduct?: boolean;
   /** What is at 10.0.0.8:80. */
   readonly stranger?: Stranger;
   readonly clockSkewMs?: number;
@@ -71,6 +72,7 @@ async function diagnose(mistake: Mistake): Promise<Diagnosis> {
     name: mistake.name,
     label,
     tls,
+    hasProduct: mistake.hasProduct,
     defaultPort: 7946,
     dialBack: await DialBack.open(transport, node),
   });
@@ -127,6 +129,12 @@ const mistakes: readonly (readonly [name: string, type: string, words: RegExp, M
     'wrong-port',
     /Join 10\.0\.0\.1:7946/,
     { entries: ['10.0.0.1:7947'] },
+  ],
+  [
+    'a closed port on the machine of this node',
+    'refused',
+    /nobody listens/,
+    { entries: ['10.0.0.1:7947'], advertised: '10.0.0.1' },
   ],
   ['a host without a member', 'refused', /nobody listens/, { entries: ['10.0.0.8:7946'] }],
   [
@@ -324,4 +332,15 @@ describe('the join doctor', () => {
     ]);
     expect(checks[0]?.detail).toBe('a member; it knows 2 that are alive');
   });
+});
+
+test('beside a Grafana product, no advice on TLS offers a secret', async () => {
+  const mistakes = [
+    { entries: ['10.0.0.8:80'], stranger: { answer: TLS_ALERT } },
+    { entries: ['10.0.0.1'], label: 'other', tls: true },
+  ];
+  for (const mistake of mistakes) {
+    expect((await diagnose(mistake)).problem?.fix).toContain('secret');
+    expect((await diagnose({ ...mistake, hasProduct: true })).problem?.fix).not.toContain('secret');
+  }
 });

@@ -1,14 +1,23 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { fastify } from 'fastify';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { fetchProductConfig } from '../../src/config/config-source.ts';
+import { fetchProductConfig, readConfigFile } from '../../src/config/config-source.ts';
+import { errorText } from '../../src/member/logger.ts';
 
 const app = fastify({ forceCloseConnections: true });
 let url: string;
+const read = (place: string) => fetchProductConfig({ url: place });
 
 beforeAll(async () => {
   app.get('/api/v1/status/config', async () => ({ status: 'success', data: {} }));
   app.get('/status/config', async () => 'GET /status/config\n---\nlive_store: {}\n');
   app.get('/private', async ({ headers }) => `login: ${headers.authorization}`);
+  app.get(
+    '/tenant',
+    async ({ headers }) => `${headers.authorization}: ${headers['x-scope-orgid']}`,
+  );
   app.get('/large', async () => '#'.repeat(2 ** 21));
   url = await app.listen({ host: '127.0.0.1', port: 0 });
 });
@@ -16,18 +25,49 @@ beforeAll(async () => {
 afterAll(() => app.close());
 
 test('a URL without a path finds the route of the product', async () => {
-  expect(await fetchProductConfig(url)).toBe('\n---\nlive_store: {}\n');
+  expect(await read(url)).toBe('\n---\nlive_store: {}\n');
 });
 
 test('a password in the URL is sent as basic auth, and stays out of errors', async () => {
   const login = url.replace('//', '//me:secret@');
-  expect(await fetchProductConfig(`${login}/private`)).toBe(`login: Basic ${btoa('me:secret')}`);
-  await expect(fetchProductConfig(`${login}/none`)).rejects.toThrow(`"${url}/none": status 404`);
+  expect(await read(`${login}/private`)).toBe(`login: Basic ${btoa('me:secret')}`);
+  await expect(read(`${login}/none`)).rejects.toThrow(`"${url}/none": status 404`);
 });
 
 test.each([
   ['/large', 'limit of 1 MiB'],
   ['/api/v1/status/config', 'not a configuration'],
 ])('the answer of %s is refused', async (path, cause) => {
-  await expect(fetchProductConfig(url + path)).rejects.toThrow(cause);
+  await expect(read(url + path)).rejects.toThrow(cause);
+});
+
+test.each([
+  'AAA/BBB',
+  '123/BBB',
+  'AAA?BBB',
+  'AAA#BBB',
+  'AAA@BBB',
+  'AAA%BBB',
+  'AAA\\BBB',
+  'AAA:$&/BBB',
+])('the password %s works as typed, and no error shows it', async (password) => {
+  const login = url.replace('//', () => `//me:${password}@`);
+  expect(await read(`${login}/private`)).toBe(`login: Basic ${btoa(`me:${password}`)}`);
+  const withoutScheme = async () => readConfigFile('product.config', login.slice(7));
+  const failures = [read(`${login}/none?token=BBB`), read(`${login}x`), withoutScheme()];
+  for (const text of await Promise.all(failures.map((one) => one.catch(errorText)))) {
+    expect(text).toContain('cannot read');
+    expect(text).not.toMatch(/AAA|BBB/);
+  }
+});
+
+test('a bearer token and a tenant are sent as headers', async ({ onTestFinished }) => {
+  const dir = mkdtempSync(join(tmpdir(), 'ml-token-'));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const request = { url: `${url}/tenant`, bearerTokenFile: join(dir, 'token'), tenant: 'shop' };
+  writeFileSync(request.bearerTokenFile, 'abc\r\n');
+  expect(await fetchProductConfig(request)).toBe('Bearer abc: shop');
+  const pasted = await fetchProductConfig({ ...request, bearerTokenFile: 'BBB' }).catch(errorText);
+  expect(pasted).toContain('give the path');
+  expect(pasted).not.toContain('BBB');
 });

@@ -97,7 +97,7 @@ export const clusterSection: SectionOf<ClusterConfig> = section({
         default: false,
         help: 'Require a client certificate from a CA in -memberlist.tls-ca-path. If false, as in Pyroscope, any TLS client can read and write.',
       }),
-      tlsAllowedNames: option(stringList(), {
+      tlsAllowedNames: option(stringList({ splitCommas: true }), {
         flag: 'cluster.tls-allowed-names',
         default: [],
         category: 'advanced',

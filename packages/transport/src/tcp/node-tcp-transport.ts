@@ -30,7 +30,14 @@ type Settings = TcpTransportOptions & TcpTransportSettings;
  * @throws {AdvertiseError} if there is no address that other members could dial.
  */
 export async function createTcpTransport(options: TcpTransportOptions): Promise<Transport> {
-  const wiring = { runtime: true, metrics: true, interfaces: true, secret: true, seeds: true };
+  const wiring = {
+    runtime: true,
+    metrics: true,
+    interfaces: true,
+    secret: true,
+    seeds: true,
+    peersSupportSecret: true,
+  };
   const known = { ...tcpTransportDefaults, ...wiring };
   warnUnknownOptions('createTcpTransport', options, known, options.runtime.log);
   const settings = { ...tcpTransportDefaults, ...options };
@@ -96,7 +103,9 @@ function warnIfOpen(settings: Settings, security: Security | undefined, advertis
   ) {
     runtime.log.warn(
       fields,
-      'anybody who reaches the gossip port can read and write: give all members a secret (the option secret, or ML_CLUSTER_SECRET for ml-server) or use TLS',
+      settings.peersSupportSecret === false
+        ? 'anybody who reaches the gossip port can read and write: restrict it with a network policy, or set -memberlist.tls-enabled on all members'
+        : 'anybody who reaches the gossip port can read and write: give all members a secret (the option secret, or ML_CLUSTER_SECRET for ml-server) or use TLS',
     );
   }
 }

@@ -84,6 +84,8 @@ export interface TcpTransportOptions extends Partial<TcpTransportSettings> {
   readonly interfaces?: readonly NetworkInterface[];
   /** Secures all connections with mutual TLS, in place of the `tls` settings. As `secret` of `listen`. T-50 */
   readonly secret?: string | readonly string[] | undefined;
+  /** False beside members that cannot use a secret, such as Grafana's: warnings then suggest none. Default true. */
+  readonly peersSupportSecret?: boolean;
   /**
    * Looks up the IPs of the members that this one will join, which help to choose the advertised address. Called only if
    * that is neither configured nor implied by the bind address. Default: none.

@@ -1,3 +1,4 @@
+import { redacted, splitCredentials } from '../../contract/credentials.ts';
 import { printable } from '../../contract/printable.ts';
 import type { Problem } from '../../contract/schema/common.ts';
 import { errorText } from '../../member/logger.ts';
@@ -55,9 +56,12 @@ export class ApiClient {
   }
 
   async #send(path: string, init: RequestInit): Promise<Response> {
-    const { url, token, fetch = globalThis.fetch } = this.#options;
+    const { token, fetch = globalThis.fetch } = this.#options;
+    const { url, basicAuth } = splitCredentials(this.#options.url);
+    const shown = redacted(this.#options.url);
     const headers = new Headers(init.headers);
-    if (token !== undefined) headers.set('authorization', `Bearer ${token}`);
+    const authorization = token === undefined ? basicAuth : `Bearer ${token}`;
+    if (authorization !== undefined) headers.set('authorization', authorization);
     const base = (url.includes('://') ? url : `http://${url}`).replace(/\/$/, '');
     let answer: Response;
     try {
@@ -69,11 +73,11 @@ export class ApiClient {
     } catch (error) {
       const reason = error instanceof Error ? errorText(error) : String(error);
       throw new ApiError(
-        `no answer from ${printable(`${url}: ${reason}`)}\nStart a node there, or name another one with --url or ML_SERVER_URL.`,
+        `no answer from ${printable(`${shown}: ${reason}`)}\nStart a node there, or name another one with --url or ML_SERVER_URL.`,
       );
     }
     if (answer.ok) return answer;
-    throw new ApiError(await refusal(answer, url));
+    throw new ApiError(await refusal(answer, shown));
   }
 }
 

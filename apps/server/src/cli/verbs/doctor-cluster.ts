@@ -1,3 +1,4 @@
+import { redacted } from '../../contract/credentials.ts';
 import type { ClusterView } from '../../contract/schema/cluster.ts';
 import type { InstanceView, MemberView } from '../../contract/schema/instances.ts';
 import { examineCluster, type NodeView } from '../../doctor/cluster-doctor.ts';
@@ -34,13 +35,13 @@ export const doctorCluster: Verb = {
       }
     };
     const askAll = async (urls: readonly string[], result: Check['result']) =>
-      (await Promise.all(urls.map((url) => ask(api.at(url), url, result)))).flat();
+      (await Promise.all(urls.map((url) => ask(api.at(url), redacted(url), result)))).flat();
     // With URLs, the default node need not exist.
     const { url } = options;
     const own =
       args.length === 0
         ? [await viewOf(api, ring)]
-        : await ask(api, url ?? 'default node', url === undefined ? 'unknown' : 'wrong');
+        : await ask(api, redacted(url ?? 'default node'), url === undefined ? 'unknown' : 'wrong');
     const named = [...own, ...(await askAll(args, 'wrong'))];
     const [first] = named;
     if (first === undefined) throw new ApiError(unasked.map(({ detail }) => detail).join('\n'));

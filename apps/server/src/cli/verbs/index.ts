@@ -1,5 +1,6 @@
 import { ConfigError } from '@ml/config';
 import { nearest } from '@ml/runtime';
+import { redacted } from '../../contract/credentials.ts';
 import { doctorCluster } from './doctor-cluster.ts';
 import { kvDelete, kvGet, kvList, kvWatch } from './kv.ts';
 import { members } from './members.ts';
@@ -46,7 +47,7 @@ export function unknownCommand(word: string): ConfigError {
   const known = ['dev', ...verbs.flatMap(({ name }) => name.split(' ', 1))];
   const [meant] = nearest(word, known);
   const hint = meant === undefined ? '' : ` Did you mean ${meant}?`;
-  const message = `there is no command ${JSON.stringify(word)}.${hint}\nSee ml-server -help.`;
+  const message = `there is no command ${JSON.stringify(redacted(word))}.${hint}\nSee ml-server -help.`;
   return new ConfigError([{ source: 'flag', message }]);
 }
 
