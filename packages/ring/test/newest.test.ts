@@ -150,8 +150,11 @@ describe('the lock of a partition', () => {
 describe('heartbeats: as in dskit, but 0 still switches them off, R-30', () => {
   test.each(records('ring_heartbeat/'))('$name', ({ input, expect: { healthy } }) => {
     const instance = InstanceDesc.of({ id: 'a', heartbeatUnixS: 1000 });
-    const isFresh = isHeartbeatFresh(instance, input.timeout_s * 1000, (1000 + input.age_s) * 1000);
-    expect(isFresh).toBe(healthy || input.timeout_s === 0);
+    const isFreshAfter = (ageS: number) =>
+      isHeartbeatFresh(instance, (1000 + ageS) * 1000, input.timeout_s * 1000);
+    expect(isFreshAfter(input.age_s)).toBe(healthy || input.timeout_s === 0);
+    // No record with a timeout is stale.
+    expect(isFreshAfter(input.timeout_s + 1)).toBe(input.timeout_s === 0);
   });
 
   test.each(records('config/'))('$name is accepted', ({ input }) => {
