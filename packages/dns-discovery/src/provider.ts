@@ -8,7 +8,7 @@ import { isDynamic, parseSpec } from './spec.ts';
 
 /** The default of {@link DnsProviderOptions.keepLastGoodMs}: 10 minutes. */
 export const DEFAULT_KEEP_LAST_GOOD_MS = 600_000;
-/** A join that fails looks its names up again every few seconds. The same trouble is logged once in this time. */
+/** A join that fails looks its names up again every few seconds. The same problem is logged once in this time. */
 const LOG_INTERVAL_MS = 60_000;
 
 /** Options of {@link DnsProvider}. */
@@ -17,7 +17,7 @@ export interface DnsProviderOptions {
   readonly runtime: Pick<Runtime, 'clock' | 'log'>;
   /** Default: no metrics. */
   readonly metrics?: Registerer;
-  /** When it fires, the metrics are no longer updated, so that the provider can be freed. */
+  /** When it aborts, the metrics are no longer updated, so that the provider can be freed. */
   readonly signal?: AbortSignal;
   /**
    * How long to keep the last addresses of a name that no longer exists, in milliseconds. 0 drops them at once, as in
@@ -52,7 +52,7 @@ type Outcome =
 export class DnsProvider {
   readonly #resolver: Resolver;
   readonly #runtime: Pick<Runtime, 'clock' | 'log'>;
-  readonly #trouble: LimitedLog;
+  readonly #limitedLog: LimitedLog;
   readonly #keepLastGoodMs: number;
   readonly #metrics: DnsMetrics | undefined;
   #entries: ReadonlyMap<string, Entry> = new Map();
@@ -66,7 +66,7 @@ export class DnsProvider {
     );
     this.#resolver = options.resolver;
     this.#runtime = options.runtime;
-    this.#trouble = new LimitedLog(options.runtime, { intervalMs: LOG_INTERVAL_MS });
+    this.#limitedLog = new LimitedLog(options.runtime, { intervalMs: LOG_INTERVAL_MS });
     this.#keepLastGoodMs = options.keepLastGoodMs ?? DEFAULT_KEEP_LAST_GOOD_MS;
     const collect = (gauge: Gauge<'addr'>): void => this.#collect(gauge);
     this.#metrics = options.metrics && registerDnsMetrics(options.metrics, collect, options.signal);
@@ -141,7 +141,7 @@ export class DnsProvider {
       case 'failed': {
         const kept = last?.addresses.length ?? 0;
         const fields = { entry: spec, err: outcome.error, kept };
-        this.#trouble.warn(fields, 'dns lookup failed', `${spec} ${kept}`);
+        this.#limitedLog.warn(fields, 'dns lookup failed', `${spec} ${kept}`);
         return last ?? NOTHING;
       }
     }
@@ -152,7 +152,7 @@ export class DnsProvider {
     const isKept = last !== undefined && clock.now() - last.goodAt < this.#keepLastGoodMs;
     const entry = isKept ? last : NOTHING;
     const kept = entry.addresses.length;
-    this.#trouble.warn({ entry: spec, kept }, 'dns name not found', `${spec} ${kept}`);
+    this.#limitedLog.warn({ entry: spec, kept }, 'dns name not found', `${spec} ${kept}`);
     return entry;
   }
 

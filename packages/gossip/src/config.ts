@@ -286,54 +286,54 @@ export function wireLimitsOf({ maxMembers, maxDecompressedBytes }: GossipLimits)
 
 /** @throws {GossipConfigError} with every invalid setting */
 export function checkGossipConfig(config: GossipConfig): void {
-  const faults: string[] = [];
+  const errors: string[] = [];
   for (const [name, min, max] of RANGES) {
     const value = config[name];
     if (!isWhole(value, min, max)) {
-      faults.push(`${name} is ${value}: use an integer from ${min} to ${max}`);
+      errors.push(`${name} is ${value}: use an integer from ${min} to ${max}`);
     }
   }
   for (const name of COUNTS) {
     const value = config.limits[name];
     if (!isWhole(value, 1)) {
-      faults.push(`limits.${name} is ${value}: use an integer that is at least 1`);
+      errors.push(`limits.${name} is ${value}: use an integer that is at least 1`);
     }
   }
   const { min, max, current } = config.delegateVersions;
   if (![min, max, current].every((version) => isWhole(version, 0, 255))) {
-    faults.push(`delegateVersions are ${min}, ${max}, ${current}: use integers from 0 to 255`);
+    errors.push(`delegateVersions are ${min}, ${max}, ${current}: use integers from 0 to 255`);
   } else if (current < min || current > max) {
-    faults.push(`delegateVersions.current is ${current}: it must be from ${min} to ${max}`);
+    errors.push(`delegateVersions.current is ${current}: it must be from ${min} to ${max}`);
   }
   const labelBytes = new TextEncoder().encode(config.label).length;
   if (labelBytes > MAX_LABEL_BYTES) {
-    faults.push(`label has ${labelBytes} bytes: use at most ${MAX_LABEL_BYTES}`);
+    errors.push(`label has ${labelBytes} bytes: use at most ${MAX_LABEL_BYTES}`);
   }
   for (const text of config.cidrsAllowed) {
     if (parseNetwork(text) === undefined) {
-      faults.push(`cidrsAllowed has ${JSON.stringify(text)}: write a network such as 10.0.0.0/8`);
+      errors.push(`cidrsAllowed has ${JSON.stringify(text)}: write a network such as 10.0.0.0/8`);
     }
   }
   const { compressionAlgorithm = 'lzw', zoneRouting } = config;
   if (!['lzw', 'snappy'].includes(compressionAlgorithm)) {
-    faults.push(
+    errors.push(
       `compressionAlgorithm is ${JSON.stringify(compressionAlgorithm)}: use lzw or snappy`,
     );
   }
-  if (zoneRouting !== undefined) faults.push(...zoneFaults(zoneRouting));
-  if (faults.length > 0) throw new GossipConfigError(faults);
+  if (zoneRouting !== undefined) errors.push(...validateZoneRouting(zoneRouting));
+  if (errors.length > 0) throw new GossipConfigError(errors);
 }
 
-function zoneFaults({ zone, role }: ZoneRouting): readonly string[] {
-  const faults: string[] = [];
+function validateZoneRouting({ zone, role }: ZoneRouting): readonly string[] {
+  const errors: string[] = [];
   const bytes = new TextEncoder().encode(zone).length;
   if (bytes < 1 || bytes > MAX_ZONE_BYTES) {
-    faults.push(`zoneRouting.zone has ${bytes} bytes: use 1 to ${MAX_ZONE_BYTES}`);
+    errors.push(`zoneRouting.zone has ${bytes} bytes: use 1 to ${MAX_ZONE_BYTES}`);
   }
   if (!['member', 'bridge'].includes(role)) {
-    faults.push(`zoneRouting.role is ${JSON.stringify(role)}: use member or bridge`);
+    errors.push(`zoneRouting.role is ${JSON.stringify(role)}: use member or bridge`);
   }
-  return faults;
+  return errors;
 }
 
 function isWhole(value: number, min: number, max: number = Number.POSITIVE_INFINITY): boolean {

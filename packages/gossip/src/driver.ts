@@ -86,7 +86,7 @@ export class Driver {
     this.#server = new StreamServer(context);
   }
 
-  /** Fires when the driver is closed. */
+  /** Aborts when the driver is closed. */
   get closing(): AbortSignal {
     return this.#options.closer.signal;
   }
@@ -147,7 +147,7 @@ export class Driver {
     const result = new Deferred<T>();
     this.turn((now) => begin(now, (value) => result.resolve(value)));
     using limit = timeoutSignal(runtime, { limitMs: timeoutMs, what, signal });
-    using _limit = onAbort(limit.signal, (fired) => result.reject(abortReason(fired, what)));
+    using _limit = onAbort(limit.signal, (aborted) => result.reject(abortReason(aborted, what)));
     using _close = onAbort(closer.signal, () => result.reject(new MemberlistClosedError(what)));
     return await result.promise;
   }

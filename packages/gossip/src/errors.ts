@@ -25,8 +25,8 @@ export class JoinError extends MlError<'ML_GOSSIP_JOIN'> {
 
 /** The string is not a join address (`[name/]host[:port]`), or its host has no IP address. */
 export class JoinAddressError extends MlError<'ML_GOSSIP_JOIN_ADDRESS'> {
-  constructor(address: string, fault: string, options?: ErrorOptions) {
-    super('ML_GOSSIP_JOIN_ADDRESS', `cannot join ${JSON.stringify(address)}: ${fault}`, options);
+  constructor(address: string, reason: string, options?: ErrorOptions) {
+    super('ML_GOSSIP_JOIN_ADDRESS', `cannot join ${JSON.stringify(address)}: ${reason}`, options);
   }
 }
 

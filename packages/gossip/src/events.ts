@@ -13,7 +13,7 @@ export interface ProtocolVersions {
   readonly dCur: number;
 }
 
-/** A member of the cluster, as this member sees it at one moment. */
+/** A member of the cluster, as this member sees it now. */
 export interface Member {
   /** Unique in the cluster. */
   readonly name: string;

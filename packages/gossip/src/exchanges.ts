@@ -39,7 +39,7 @@ export interface ExchangeContext {
   readonly limitedLog: LimitedLog;
   /** Runs one turn of the core, and does what it asks for. */
   turn<T>(run: (now: number) => T): T;
-  /** Fires when the memberlist is closed. */
+  /** Aborts when the memberlist is closed. */
   readonly closing: AbortSignal;
 }
 
@@ -189,14 +189,14 @@ export class Exchanges {
   }
 }
 
-/** A signal that fires when the first of two does. `AbortSignal.any` would stay in memory as long as `closing`. */
+/** A signal that aborts when the first of two does. `AbortSignal.any` would stay in memory as long as `closing`. */
 function firstOf(
   closing: AbortSignal,
   given: AbortSignal | undefined,
 ): Disposable & { readonly signal: AbortSignal } {
   const controller = new AbortController();
   const links = [closing, given].map((signal) =>
-    onAbort(signal, (fired) => controller.abort(fired.reason)),
+    onAbort(signal, (aborted) => controller.abort(aborted.reason)),
   );
   return {
     signal: controller.signal,

@@ -77,7 +77,7 @@ export interface Memberlist extends AsyncDisposable {
   readonly isReachable: boolean;
   /** Number of members that are alive or suspect, this one included. */
   readonly memberCount: number;
-  /** Fires when the memberlist is closed. */
+  /** Aborts when the memberlist is closed. */
   readonly closed: AbortSignal;
   /** Number of membership messages queued for gossip. */
   readonly queuedBroadcasts: number;
@@ -398,16 +398,16 @@ class OpenMemberlist implements Memberlist {
 }
 
 function checkIdentity(name: string, transport: Transport): void {
-  const faults: string[] = [];
+  const errors: string[] = [];
   const { maxNameBytes } = DEFAULT_WIRE_LIMITS;
   const nameBytes = new TextEncoder().encode(name).length;
   if (nameBytes === 0 || nameBytes > maxNameBytes) {
-    faults.push(`the name of the member has ${nameBytes} bytes: use 1 to ${maxNameBytes}`);
+    errors.push(`the name of the member has ${nameBytes} bytes: use 1 to ${maxNameBytes}`);
   }
-  if (/\p{Surrogate}/u.test(name)) faults.push('the name of the member is not valid Unicode');
+  if (/\p{Surrogate}/u.test(name)) errors.push('the name of the member is not valid Unicode');
   const ipBytes = transport.advertisedIp.length;
   if (ipBytes !== 4 && ipBytes !== 16) {
-    faults.push(`the transport advertises an IP of ${ipBytes} bytes: it must have 4 or 16`);
+    errors.push(`the transport advertises an IP of ${ipBytes} bytes: it must have 4 or 16`);
   }
-  if (faults.length > 0) throw new GossipConfigError(faults);
+  if (errors.length > 0) throw new GossipConfigError(errors);
 }

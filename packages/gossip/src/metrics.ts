@@ -62,7 +62,7 @@ export interface GossipMetrics {
 
 const SECONDS_BUCKETS = [0.001, 0.005, 0.02, 0.1, 0.5, 1, 2.5, 5, 10, 30];
 
-/** Registers the metrics. The gauges read `gauges` until `closing` fires. */
+/** Registers the metrics. The gauges read `gauges` until `closing` aborts. */
 export function createGossipMetrics(
   metrics: Registerer,
   gauges: () => GossipGauges | undefined,

@@ -107,10 +107,10 @@ function delegateOf({ meta, onMessage }: JoinMemberlistOptions): Delegate {
 
 /** @throws {GossipConfigError} */
 function check(options: JoinMemberlistOptions): void {
-  const fault =
+  const validationError =
     unknownOption(options, Object.keys(OPTIONS)) ??
     unknownOption(options.gossip ?? {}, Object.keys(gossipPresets.lan)) ??
     listenFault(options) ??
     joinFault(options.join);
-  if (fault !== undefined) throw new GossipConfigError([fault]);
+  if (validationError !== undefined) throw new GossipConfigError([validationError]);
 }

@@ -29,7 +29,7 @@ export {
   StoreFullError,
 } from './errors.ts';
 export type { Journal, JournalEntry, JournalQuery } from './gossip/journal.ts';
-export type { KvState } from './gossip/life.ts';
+export type { KvState } from './gossip/lifecycle.ts';
 export type { MemberlistKv } from './gossip/memberlist-kv.ts';
 export {
   type KvEvent,

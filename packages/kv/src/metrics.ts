@@ -64,7 +64,7 @@ const PREFIX = 'memberlist_client_';
 export interface KvMetricsOptions {
   readonly registerer: Registerer;
   readonly figures: KvFigures;
-  /** Fires when the store closes: the gauges are not read any more. */
+  /** Aborts when the store closes: the gauges are not read any more. */
   readonly signal: AbortSignal;
 }
 

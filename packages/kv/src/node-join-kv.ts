@@ -89,10 +89,10 @@ export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv>
 /** @throws {KvOptionsError} */
 function check(options: JoinKvOptions): void {
   const { randomizeName: _, ...settings } = memberlistKvDefaults;
-  const fault =
+  const validationError =
     unknownOption(options, Object.keys({ ...OPTIONS, ...settings })) ??
     unknownOption(options.gossip ?? {}, Object.keys(gossipPresets.dskit)) ??
     listenFault(options) ??
     joinFault(options.join);
-  if (fault !== undefined) throw new KvOptionsError(`joinKv: ${fault}`);
+  if (validationError !== undefined) throw new KvOptionsError(`joinKv: ${validationError}`);
 }

@@ -38,7 +38,7 @@ export interface GaugeSpec<L extends string> extends MetricSpec<L> {
   /** Called at each scrape to set the gauge. Must not throw. */
   readonly collect?: (gauge: Gauge<L>) => void;
   /**
-   * When it fires, `collect` is not called any more, so that a closed component can be freed. The last values stay
+   * When it aborts, `collect` is not called any more, so that a closed component can be freed. The last values stay
    * until {@link Gauge.reset} or {@link Gauge.remove}.
    */
   readonly signal?: AbortSignal;

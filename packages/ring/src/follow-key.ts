@@ -24,7 +24,7 @@ export class KeyFollower<T> {
     this.#apply = apply;
   }
 
-  /** Fires when the follower is closed. */
+  /** Aborts when the follower is closed. */
   get closed(): AbortSignal {
     return this.#stop.signal;
   }

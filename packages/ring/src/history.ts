@@ -2,7 +2,7 @@ import { warnUnknownOptions } from '@ml/runtime';
 import { RingDesc } from './model/desc.ts';
 import { hasSameContent, type InstanceDesc, isHeartbeatFresh } from './model/instance.ts';
 
-/** An instance as it was until a moment. */
+/** An instance as it was until a point in time. */
 interface Former {
   readonly unixMs: number;
   readonly id: string;
@@ -14,7 +14,7 @@ interface Former {
 /** A past version of a ring. */
 export interface FormerRing {
   readonly desc: RingDesc;
-  /** The number that was given with the first change after that moment. */
+  /** The number that was given with the first change after that time. */
   readonly version: number;
 }
 
@@ -28,7 +28,7 @@ export interface RingHistoryOptions {
 
 /**
  * The history of a ring, as an undo log of changed instances. Heartbeats are not recorded: while an instance sends them
- * on time, its last one counts as sent at the queried moment.
+ * on time, its last one counts as sent at the queried time.
  */
 export class RingHistory {
   readonly #options: Required<RingHistoryOptions>;
@@ -45,7 +45,7 @@ export class RingHistory {
     this.#sinceUnixMs = options.startUnixMs;
   }
 
-  /** The earliest moment that {@link at} can answer for. It advances as old changes are evicted. */
+  /** The earliest time that {@link at} can answer for. It advances as old changes are evicted. */
   get sinceUnixMs(): number {
     return this.#sinceUnixMs;
   }
@@ -78,7 +78,7 @@ export class RingHistory {
   }
 
   /**
-   * The ring at a past moment, reconstructed from the current one. Undefined if the history does not reach back that far.
+   * The ring at a past time, reconstructed from the current one. Undefined if the history does not reach back that far.
    */
   at(unixMs: number, now: FormerRing): FormerRing | undefined {
     if (unixMs < this.#sinceUnixMs) return undefined;

@@ -28,7 +28,7 @@ interface Waiter {
 }
 
 /**
- * Calls `run` when the signal aborts, or at once if it has fired. `run` must not throw. Disposing the result cancels the
+ * Calls `run` when the signal aborts, or at once if it already has. `run` must not throw. Disposing the result cancels the
  * call. A signal gets one listener only, because Node.js warns of a memory leak if it has more than ten.
  */
 export function onAbort(
@@ -90,11 +90,11 @@ export interface TimeoutOptions {
   readonly limitMs: number;
   /** The operation, for the error message: "a push/pull with 10.0.0.1:7946". */
   readonly what: string;
-  /** The result fires with this signal, too. */
+  /** The result aborts with this signal, too. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A signal that fires with a {@link TimeoutError} after a timeout. Dispose it when the work is done. */
+/** A signal that aborts with a {@link TimeoutError} after a timeout. Dispose it when the work is done. */
 export function timeoutSignal(
   runtime: Pick<Runtime, 'timers'>,
   options: TimeoutOptions,
@@ -102,7 +102,7 @@ export function timeoutSignal(
   warnUnknownOptions('timeoutSignal', options, { limitMs: true, what: true, signal: true });
   const { limitMs, what, signal } = options;
   const controller = new AbortController();
-  const link = onAbort(signal, (fired) => controller.abort(abortReason(fired, what)));
+  const link = onAbort(signal, (aborted) => controller.abort(abortReason(aborted, what)));
   const limited = limitMs > 0 && Number.isFinite(limitMs) && !controller.signal.aborted;
   const timer = limited
     ? runtime.timers.after(limitMs, () => controller.abort(new TimeoutError(what, limitMs)))

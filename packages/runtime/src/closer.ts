@@ -24,7 +24,7 @@ export class Closer implements AsyncDisposable {
     this.#what = what;
   }
 
-  /** Fires when closing begins. */
+  /** Aborts when closing begins. */
   get signal(): AbortSignal {
     return this.#controller.signal;
   }

@@ -32,7 +32,7 @@ export function brandError(error: Error): void {
   Object.defineProperty(error, brand, { value: true });
 }
 
-/** A wait ended because its `AbortSignal` fired without a reason. */
+/** A wait ended because its `AbortSignal` aborted without a reason. */
 export class AbortedError extends MlError<'ML_ABORTED'> {
   constructor(what: string, options?: ErrorOptions) {
     super('ML_ABORTED', `${what} was aborted`, options);

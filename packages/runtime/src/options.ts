@@ -16,7 +16,7 @@ export function warnUnknownOptions<T extends object>(
   known: NoInfer<OptionNames<T>>,
   log: Logger = silentLogger,
 ): void {
-  for (const [option, message] of faults(where, options, known)) {
+  for (const [option, message] of unknownOptions(where, options, known)) {
     if (log !== silentLogger) log.warn({ option }, message);
     else if (!printed.has(message) && printed.size < MAX_PRINTED) {
       printed.add(message);
@@ -31,7 +31,7 @@ export function refuseUnknownOptions<T extends object>(
   options: T | undefined,
   known: NoInfer<OptionNames<T>>,
 ): void {
-  for (const [, message] of faults(where, options, known)) throw new TypeError(message);
+  for (const [, message] of unknownOptions(where, options, known)) throw new TypeError(message);
 }
 
 /** The options that are in `names`, and the others: for a function that passes its options on to two others. */
@@ -48,7 +48,11 @@ export function splitOptions<T extends object, Name extends keyof T>(
 }
 
 /** Each unknown option, with its message. */
-function faults(where: string, options: unknown, known: object): (readonly [string, string])[] {
+function unknownOptions(
+  where: string,
+  options: unknown,
+  known: object,
+): (readonly [string, string])[] {
   if (options === undefined || options === null) return [];
   if (typeof options !== 'object') {
     const names = Object.keys(known).join(', ');

@@ -1,6 +1,6 @@
 import type { Runtime } from './runtime.ts';
 
-/** Calls `run` at a random moment of the first interval, then once per interval, so that members do not act in step. */
+/** Calls `run` at a random time of the first interval, then once per interval, so that members do not act in step. */
 export function everyFromRandomStart(
   { timers, random }: Pick<Runtime, 'timers' | 'random'>,
   intervalMs: number,

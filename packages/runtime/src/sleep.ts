@@ -3,7 +3,7 @@ import { Deferred } from './deferred.ts';
 import { warnUnknownOptions } from './options.ts';
 import type { Runtime } from './runtime.ts';
 
-/** Resolves after `ms` milliseconds. Rejects if the signal aborts before, or has fired. */
+/** Resolves after `ms` milliseconds. Rejects if the signal aborts first, or already has. */
 export function sleep(
   runtime: Pick<Runtime, 'timers'>,
   ms: number,

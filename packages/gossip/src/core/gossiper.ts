@@ -8,16 +8,16 @@ import { ZoneRouter } from './zone-router.ts';
 
 /** A leaving member gossips this many times as often as usual. G-55 */
 const LEAVING_SPEED = 4;
-/** Persistent connections lose no packets, so repetitions can wait this many intervals for news to travel with. G-45 */
+/** Persistent connections lose no packets, so retransmits can wait this many intervals to piggyback on a new broadcast. G-45 */
 const LOSSLESS_INTERVALS = 2;
 
 /**
  * What the application has to send, as far as the core knows:
- * - `news`: at least one message that was never sent.
- * - `repetitions`: only messages that were sent before. Each is sent several times, because packets get lost.
+ * - `unsent`: at least one message that was never sent.
+ * - `retransmits`: only messages that were sent before. Each is sent several times, because packets get lost.
  * - `unknown`: perhaps something. The next round asks it.
  */
-type ApplicationQueue = 'news' | 'repetitions' | 'nothing' | 'unknown';
+type ApplicationQueue = 'unsent' | 'retransmits' | 'nothing' | 'unknown';
 
 /**
  * Sends waiting messages to a few members, in rounds. While nothing waits there are no rounds. What waits decides when
@@ -37,9 +37,9 @@ export class Gossiper {
   /** The first tick after the last round. */
   #tickAt = 0;
   /** The earliest round for a new application broadcast. */
-  #newsAt = 0;
-  /** The earliest round for repetitions. */
-  #repetitionAt = 0;
+  #unsentAt = 0;
+  /** The earliest round for retransmits. */
+  #retransmitAt = 0;
   #timer: TimerRow | undefined;
   #rounds = 0;
   /** {@link Membership.updates} at the last round. */
@@ -63,7 +63,7 @@ export class Gossiper {
     const intervalMs = this.#intervalMs;
     this.#tickAt =
       now + (config.stagger && intervalMs > 0 ? 1 + random.int(intervalMs) : intervalMs);
-    this.#repetitionAt = this.#tickAt;
+    this.#retransmitAt = this.#tickAt;
   }
 
   /** The application was called, and may have queued messages. */
@@ -73,7 +73,7 @@ export class Gossiper {
 
   /** The application has queued messages. */
   applicationHasNews(): void {
-    this.#application = this.#context.config.newsAtOnce ? 'news' : 'unknown';
+    this.#application = this.#context.config.newsAtOnce ? 'unsent' : 'unknown';
   }
 
   /** Starts the next round at once, and makes the interval shorter from now on. A second call does nothing. G-55 */
@@ -82,9 +82,9 @@ export class Gossiper {
     if (this.#intervalMs === shorterMs) return;
     this.#intervalMs = shorterMs;
     this.#tickAt = now;
-    this.#newsAt = now;
-    this.#repetitionAt = now;
-    this.#application = 'news';
+    this.#unsentAt = now;
+    this.#retransmitAt = now;
+    this.#application = 'unsent';
   }
 
   /** Sets the timer for the next round, if there is something to send and another member. */
@@ -100,9 +100,9 @@ export class Gossiper {
   /** Infinity if nothing waits. */
   #nextRoundAt(now: number): number {
     const application = this.#application;
-    if (application === 'news') return Math.max(now, this.#newsAt);
+    if (application === 'unsent') return Math.max(now, this.#unsentAt);
     let at = Number.POSITIVE_INFINITY;
-    if (application === 'repetitions') at = Math.max(now, this.#repetitionAt);
+    if (application === 'retransmits') at = Math.max(now, this.#retransmitAt);
     if (application === 'unknown' || this.#context.broadcasts.size > 0) {
       at = Math.min(at, nextTick(now, this.#tickAt, this.#intervalMs));
     }
@@ -112,9 +112,9 @@ export class Gossiper {
   #round(now: number): void {
     this.#timer = undefined;
     this.#rounds += 1;
-    const hasNews = this.#application === 'news';
-    if (hasNews) this.#application = 'repetitions';
-    const targets = this.#targets(now, hasNews);
+    const hasUnsent = this.#application === 'unsent';
+    if (hasUnsent) this.#application = 'retransmits';
+    const targets = this.#targets(now, hasUnsent);
     this.#updates = this.#membership.updates;
     let served = 0;
     for (const { identity } of targets) {
@@ -127,11 +127,11 @@ export class Gossiper {
       if (served === 0 && this.#context.broadcasts.size === 0) return;
     }
     this.#tickAt = now + this.#intervalMs;
-    if (hasNews) this.#newsAt = this.#tickAt;
-    // A round that came before repetitions were due takes the place of theirs.
-    const dueAt = Math.min(Math.max(now, this.#repetitionAt), this.#tickAt);
+    if (hasUnsent) this.#unsentAt = this.#tickAt;
+    // A round that came before retransmits were due takes the place of theirs.
+    const dueAt = Math.min(Math.max(now, this.#retransmitAt), this.#tickAt);
     const intervals = this.#isLossless(targets) ? LOSSLESS_INTERVALS : 1;
-    this.#repetitionAt = dueAt + intervals * this.#intervalMs;
+    this.#retransmitAt = dueAt + intervals * this.#intervalMs;
   }
 
   #isLossless(targets: readonly MemberEntry[]): boolean {
@@ -153,7 +153,7 @@ export class Gossiper {
    * Where members probe only their neighbour, membership updates take the same path, and skip suspects. A member that
    * missed a death would not find it by its own probes, and would wait for a push/pull.
    */
-  #targets(now: number, hasNews: boolean): readonly MemberEntry[] {
+  #targets(now: number, hasUnsent: boolean): readonly MemberEntry[] {
     const { config, members } = this.#context;
     const { ownEntry } = this.#membership;
     const { allows, isNear, preferred } = this.#router.route();
@@ -164,7 +164,7 @@ export class Gossiper {
     const first = preferred !== undefined && listens(preferred) ? [preferred] : [];
     const hasUpdates =
       config.neighbourProbeIntervalMs > 0 && this.#membership.updates > this.#updates;
-    if ((hasNews || hasUpdates) && ownEntry !== undefined && first.length < config.gossipNodes) {
+    if ((hasUnsent || hasUpdates) && ownEntry !== undefined && first.length < config.gossipNodes) {
       const passesOn = (entry: MemberEntry): boolean => isNear(entry) && entry.state === 'alive';
       const next = members.after(ownEntry, hasUpdates ? passesOn : isNear);
       if (next !== ownEntry) first.push(next);

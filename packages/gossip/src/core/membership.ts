@@ -100,7 +100,7 @@ export class Membership {
     this.#isLeaving = true;
     const { name } = this.#context.self;
     const { incarnation } = ownEntry;
-    this.#bury(now, ownEntry, { type: 'dead', node: name, from: name, incarnation }, done);
+    this.#markDead(now, ownEntry, { type: 'dead', node: name, from: name, incarnation }, done);
     this.#tell({ type: 'left', member: memberOf(ownEntry) });
   }
 
@@ -160,9 +160,9 @@ export class Membership {
     const entry = members.find(node);
     if (entry === undefined || this.#isForged(entry, message, 'accused')) return;
     if (judge(entry, message) !== 'replace') return;
-    const suspicion = this.#bury(now, entry, message);
+    const suspicion = this.#markDead(now, entry, message);
     if (from === node) this.#tell({ type: 'left', member: memberOf(entry) });
-    else this.#tellDeath(now, entry, suspicion, from);
+    else this.#emitDeath(now, entry, suspicion, from);
   }
 
   /** Refutes a wrong claim about this member, unless the claim is old or this member has left. */
@@ -181,7 +181,7 @@ export class Membership {
     if (entry === undefined || name === self.name || isGone(entry.state)) return;
     const { incarnation } = entry;
     const message = { type: 'dead', node: name, from: self.name, incarnation } as const;
-    this.#tellDeath(now, entry, this.#bury(now, entry, message), self.name);
+    this.#emitDeath(now, entry, this.#markDead(now, entry, message), self.name);
   }
 
   /** The member at `from` says that a member is alive: itself, or another one that it knows. */
@@ -198,9 +198,9 @@ export class Membership {
     }
     const verdict = known === undefined ? 'replace' : this.#judgeAlive(now, known, message);
     if (verdict === 'stale') return;
-    const fault = this.#faultOf(message, known);
-    if (fault !== undefined) this.#context.metrics.rejected(fault);
-    else if (known !== undefined && verdict === 'conflict') this.#tellConflict(known, message);
+    const reason = this.#rejectReason(message, known);
+    if (reason !== undefined) this.#context.metrics.rejected(reason);
+    else if (known !== undefined && verdict === 'conflict') this.#emitConflict(known, message);
     else this.#accept(now, known ?? members.insert(this.#context.identityOf(message)), message);
   }
 
@@ -212,7 +212,7 @@ export class Membership {
   }
 
   /** Why a message that would update a member is rejected. */
-  #faultOf(message: Alive, known: MemberEntry | undefined): string | undefined {
+  #rejectReason(message: Alive, known: MemberEntry | undefined): string | undefined {
     const { members, config } = this.#context;
     if (message.incarnation === 0) return 'incarnation_zero';
     const hasKnownAddress = known !== undefined && isAt(known.identity, message);
@@ -225,7 +225,7 @@ export class Membership {
   #learnAboutSelf(now: number, entry: MemberEntry, message: Alive, from: Address): void {
     const { incarnation } = message;
     const isTrue = incarnation === entry.incarnation && isSame(entry.identity, message);
-    if (!isAt(entry.identity, message)) this.#tellConflict(entry, message);
+    if (!isAt(entry.identity, message)) this.#emitConflict(entry, message);
     else if (!isTrue) this.defend(now, { claim: 'alive', incarnation, by: formatAddress(from) });
   }
 
@@ -246,7 +246,12 @@ export class Membership {
   }
 
   /** Makes a member dead, or left if the message is its own. Returns its suspicion, if there was one. */
-  #bury(now: number, entry: MemberEntry, message: Dead, done?: () => void): Suspicion | undefined {
+  #markDead(
+    now: number,
+    entry: MemberEntry,
+    message: Dead,
+    done?: () => void,
+  ): Suspicion | undefined {
     const { broadcasts, self } = this.#context;
     const suspicion = this.#suspicions.end(entry);
     this.#spread(message, done);
@@ -271,13 +276,13 @@ export class Membership {
     });
   }
 
-  /** A suspect member did not refute in time. */
+  /** Marks a suspect member dead when its suspicion times out. */
   #onTimeout(now: number, entry: MemberEntry): void {
     const from = this.#context.self.name;
     const { identity, incarnation } = entry;
     const message = { type: 'dead', node: identity.name, from, incarnation } as const;
-    const suspicion = this.#bury(now, entry, message);
-    this.#tellDeath(now, entry, suspicion, undefined);
+    const suspicion = this.#markDead(now, entry, message);
+    this.#emitDeath(now, entry, suspicion, undefined);
   }
 
   /** Tells the other members that this one is alive, with an incarnation that refutes them. */
@@ -331,12 +336,12 @@ export class Membership {
     this.#context.emit({ type: 'event', event });
   }
 
-  #tellConflict(entry: MemberEntry, message: Alive): void {
+  #emitConflict(entry: MemberEntry, message: Alive): void {
     this.#tell({ type: 'conflicted', existing: memberOf(entry), other: announced(message) });
   }
 
   /** `by` is the member that declared the death. Undefined if a suspicion ended. */
-  #tellDeath(
+  #emitDeath(
     now: number,
     entry: MemberEntry,
     suspicion: Suspicion | undefined,

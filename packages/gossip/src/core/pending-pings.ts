@@ -1,6 +1,6 @@
 import type { TimerRow, TimerTable } from './timer-table.ts';
 
-/** What happens with the answer to a ping. */
+/** The callbacks of a ping that awaits its ack. */
 export interface PingWaiter {
   onAck(now: number, payload: Uint8Array | undefined, receivedAt: number): void;
   /** Another member, asked to ping the same one, got no answer. */

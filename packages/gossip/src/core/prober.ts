@@ -181,7 +181,7 @@ export class Prober {
     this.#end(now, probe);
   }
 
-  /** The member did not answer directly in time. */
+  /** Handles the timeout of the direct ping. */
   #onTimeout(probe: Probe): void {
     const { members, config, self } = this.#context;
     const { identity } = probe.target;
@@ -222,7 +222,7 @@ export class Prober {
     return ask('allowStreamPing', true, () => ping?.allowStreamPing?.(memberOf(entry)) ?? true);
   }
 
-  /** Nobody got an answer until the end of the probe. */
+  /** Handles a probe that got no ack, direct or indirect. */
   #onDeadline(now: number, probe: Probe): void {
     const { awareness, log } = this.#context;
     if (probe.answeredOnStream) {

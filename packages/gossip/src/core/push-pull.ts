@@ -100,8 +100,8 @@ export class PushPuller {
 
   #refusal(records: readonly PushPullRecord[], join: boolean): MergeRefusal | undefined {
     const { delegates, members, ask } = this.#context;
-    const fault = versionsFault([...records, ...members.all().map(recordOf)]);
-    if (fault !== undefined) return { by: 'protocol_versions', text: fault };
+    const mismatch = versionMismatch([...records, ...members.all().map(recordOf)]);
+    if (mismatch !== undefined) return { by: 'protocol_versions', text: mismatch };
     const { merge } = delegates;
     if (!join || merge === undefined) return undefined;
     const text = ask<string | undefined>('refuseMerge', 'the merge delegate failed', () =>
@@ -168,7 +168,7 @@ const PROTOCOLS = [
  * Returns an error message if a member speaks a version that not all live members understand. Members that do not
  * understand each other must not become one cluster. G-6
  */
-function versionsFault(records: readonly PushPullRecord[]): string | undefined {
+function versionMismatch(records: readonly PushPullRecord[]): string | undefined {
   for (const { protocol, min, max, current } of PROTOCOLS) {
     let lowest = 0;
     let highest = 255;

@@ -36,9 +36,9 @@ export class Responder {
   handleIndirectPing(now: number, message: IndirectPing, from: Address): void {
     const { config, metrics, pings, self } = this.#context;
     const host = formatIp(message.target);
-    const fault = this.#relayFault(now, message, from);
-    if (fault !== undefined || host === undefined) {
-      metrics.rejected(fault ?? 'relay_target');
+    const reason = this.#relayRejectReason(now, message, from);
+    if (reason !== undefined || host === undefined) {
+      metrics.rejected(reason ?? 'relay_target');
       return;
     }
     const asker = replyAddress(message, from);
@@ -80,7 +80,7 @@ export class Responder {
   }
 
   /** Why this member does not ping for another one, which could misuse it to reach or to flood somebody. G-41 */
-  #relayFault(
+  #relayRejectReason(
     now: number,
     message: IndirectPing,
     from: Address,

@@ -1,6 +1,6 @@
 import { assert } from '@ml/runtime';
 
-/** A function that runs when its time has come. */
+/** A callback with a deadline. */
 export interface TimerRow {
   readonly deadline: number;
   readonly run: (now: number) => void;

@@ -38,7 +38,7 @@ export async function rejoin(
 }
 
 /**
- * Exchanges states with the member that `pick` gives after a moment, if any. Gossip can miss a member, above all between two
+ * Exchanges states with the member that `pick` gives after a short delay, if any. Gossip can miss a member, above all between two
  * that join at the same time, and the next regular push/pull is half a minute away. Never rejects.
  */
 export async function catchUp(

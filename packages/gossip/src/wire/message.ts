@@ -21,7 +21,7 @@ export const MESSAGE_CODE = {
 export interface Ping {
   readonly type: 'ping';
   readonly seqNo: number;
-  /** Name of the member that should answer. Empty: whoever gets the ping. */
+  /** Name of the member that should answer. Empty: any receiver. */
   readonly node: string;
   /** Address for the ack. Undefined: the address that the ping came from. */
   readonly sourceAddr: Uint8Array | undefined;

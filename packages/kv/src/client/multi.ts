@@ -76,7 +76,7 @@ class MultiClient<T> implements MultiKv<T> {
   #current: MultiKvStore<T>;
   #other: MultiKvStore<T>;
   #mirrorEnabled: boolean;
-  /** Fires when another store becomes the primary. */
+  /** Aborts when another store becomes the primary. */
   #switched = new AbortController();
 
   constructor(options: MultiKvOptions<T>) {

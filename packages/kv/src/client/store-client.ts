@@ -25,7 +25,7 @@ export interface Availability {
   readonly running: boolean;
   /** Waits until the store runs. @throws {KvClosedError} when it is closed or cannot start */
   started(signal?: AbortSignal): Promise<void>;
-  /** Fires when the store closes. */
+  /** Aborts when the store closes. */
   readonly closed: AbortSignal;
 }
 

@@ -24,7 +24,7 @@ import { KvDelegate, maxMessageBytes } from './delegate.ts';
 import { startHousekeeping } from './housekeeping.ts';
 import { deletionEntry, entryOf, Journal } from './journal.ts';
 import { announceLeave, flushChanges } from './leaving.ts';
-import { type KvState, Life } from './life.ts';
+import { type KvState, Lifecycle } from './lifecycle.ts';
 import {
   type AllKvOptions,
   type KvEvent,
@@ -80,12 +80,12 @@ export class MemberlistKv implements AsyncDisposable {
   readonly #options: AllKvOptions;
   /** Names the part of this process in counters. A process that starts again with the same name needs another. */
   readonly #share: string;
-  readonly #life = new Life();
+  readonly #lifecycle = new Lifecycle();
   readonly #metrics: KvMetrics;
   readonly #store: KvStore;
   readonly #delegate: KvDelegate;
   readonly #joins: JoinSchedule;
-  /** Fires when this member leaves or closes. */
+  /** Aborts when this member leaves or closes. */
   readonly #stopping = new AbortController();
   readonly #timers: Disposable[] = [];
   #memberlist: Memberlist | undefined;
@@ -112,7 +112,7 @@ export class MemberlistKv implements AsyncDisposable {
         healthScore: () => this.#memberlist?.healthScore ?? 0,
         isolated: () => Number(this.isolation !== undefined),
       },
-      signal: this.#life.closed,
+      signal: this.#lifecycle.closed,
     });
     this.#store = new KvStore({
       ...options,
@@ -135,7 +135,7 @@ export class MemberlistKv implements AsyncDisposable {
       ...options,
       store: this.#store,
       metrics: this.#metrics,
-      isStarting: () => this.#life.state.type === 'starting',
+      isStarting: () => this.#lifecycle.state.type === 'starting',
       onWork: (ip, ms) => this.#memberlist?.countWork(ip, ms),
     });
     this.seeds = new Seeds({ ...options, entries: options.join, defaultPort });
@@ -147,7 +147,7 @@ export class MemberlistKv implements AsyncDisposable {
       join: (addresses, wait) => this.#requireMemberlist().join(addresses, wait),
       members: () => this.#memberlist?.members() ?? [],
       isEnough: () => options.startAfterFirstAnswer === true && !this.#isAlone,
-      stoppedError: () => this.#life.closedError(),
+      stoppedError: () => this.#lifecycle.closedError(),
       onRejoined: (addresses, reached) => this.#onEvent({ type: 'rejoined', addresses, reached }),
       onGivenUp: options.abortIfJoinFails ? (error) => void this.#fail(error) : undefined,
     });
@@ -168,7 +168,7 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   get state(): KvState {
-    return this.#life.state;
+    return this.#lifecycle.state;
   }
 
   /** The members that the store gossips with; `undefined` until it is started. */
@@ -193,7 +193,7 @@ export class MemberlistKv implements AsyncDisposable {
       codec,
       runtime: this.runtime,
       metrics: this.#metrics,
-      availability: this.#life,
+      availability: this.#lifecycle,
       watchPrefixBufferSize,
       backoff: { minMs: casMinBackoffMs, maxMs: casMaxBackoffMs },
     });
@@ -212,7 +212,7 @@ export class MemberlistKv implements AsyncDisposable {
     return statusOf({
       nowUnixMs: this.runtime.clock.unixMs(),
       name: this.name,
-      state: this.#life.state,
+      state: this.#lifecycle.state,
       memberlist: this.#memberlist,
       isolated: this.isolation !== undefined,
       store: this.#store,
@@ -253,8 +253,8 @@ export class MemberlistKv implements AsyncDisposable {
    * @throws {FastJoinError} when nobody answers and `abortIfFastJoinFails` is set @throws {GossipConfigError}
    */
   async start(): Promise<void> {
-    if (this.#life.state.type !== 'new') {
-      throw new KvOptionsError(`the store cannot be started: it is ${this.#life.state.type}`);
+    if (this.#lifecycle.state.type !== 'new') {
+      throw new KvOptionsError(`the store cannot be started: it is ${this.#lifecycle.state.type}`);
     }
     this.#starting = this.#start();
     await this.#starting;
@@ -272,7 +272,7 @@ export class MemberlistKv implements AsyncDisposable {
   /** Waits until the store is closed, and returns its last state. Rejects only with the signal's reason. */
   async ended(options: { readonly signal?: AbortSignal } = {}): Promise<KvState> {
     warnUnknownOptions('ended', options, { signal: true }, this.runtime.log);
-    return await this.#life.ended(options.signal);
+    return await this.#lifecycle.ended(options.signal);
   }
 
   /**
@@ -300,7 +300,7 @@ export class MemberlistKv implements AsyncDisposable {
 
   async #start(): Promise<void> {
     const { gossip, transport, resolveHost, ping, metrics, pool } = this.#options;
-    this.#life.enter('starting');
+    this.#lifecycle.enter('starting');
     try {
       this.#memberlist = await createMemberlist({
         name: this.name,
@@ -325,7 +325,7 @@ export class MemberlistKv implements AsyncDisposable {
       await this.#release({ type: 'failed', error });
       throw error;
     }
-    this.#life.enter('running');
+    this.#lifecycle.enter('running');
     this.#timers.push(...startHousekeeping(this.#store, this.#metrics, this.#options));
     void this.#joins.inBackground();
     void this.#trackPropagation();
@@ -367,14 +367,14 @@ export class MemberlistKv implements AsyncDisposable {
   async #leave(): Promise<void> {
     this.#stopping.abort();
     // If this member is still starting, the start now fails, and tells the others that it leaves.
-    if (this.#life.state.type === 'starting') await this.#starting?.catch(() => {});
-    if (this.#life.state.type !== 'running') return;
-    this.#life.enter('stopping');
+    if (this.#lifecycle.state.type === 'starting') await this.#starting?.catch(() => {});
+    if (this.#lifecycle.state.type !== 'running') return;
+    this.#lifecycle.enter('stopping');
     this.#store.leave();
     const memberlist = this.#requireMemberlist();
     memberlist.hasten();
     await flushChanges(
-      { memberlist, store: this.#store, closed: this.#life.closed },
+      { memberlist, store: this.#store, closed: this.#lifecycle.closed },
       this.#options,
     );
     await announceLeave(this.#memberlist, this.#options);
@@ -391,16 +391,16 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   async #release(last: KvState): Promise<void> {
-    if (this.#life.closed.aborted) return;
+    if (this.#lifecycle.closed.aborted) return;
     for (const timer of this.#timers) timer[Symbol.dispose]();
     this.#delegate[Symbol.dispose]();
-    this.#life.end(last);
+    this.#lifecycle.end(last);
     this.#stopping.abort();
     await (this.#memberlist ?? this.#options.transport)[Symbol.asyncDispose]();
   }
 
   #requireMemberlist(): Memberlist {
-    if (this.#memberlist === undefined) throw this.#life.closedError();
+    if (this.#memberlist === undefined) throw this.#lifecycle.closedError();
     return this.#memberlist;
   }
 }

@@ -3,7 +3,7 @@ import type { AnyMergeable } from '../codecs/mergeable.ts';
 import type { Entry } from '../store/entries.ts';
 import type { HistoryMessage } from '../store/history.ts';
 import type { KvStore } from '../store/store.ts';
-import type { KvState } from './life.ts';
+import type { KvState } from './lifecycle.ts';
 
 /** One key, without its value. */
 export interface KvKeyStatus {

@@ -222,8 +222,8 @@ export class Entries {
     if (changed !== undefined) options.guard.check(changed);
 
     const value = this.#withoutOldTombstones(key, merged.value, nowUnixMs);
-    const news = this.#worthSending(changed, nowUnixMs);
-    if (news === undefined && !newlyDeleted) {
+    const delta = this.#worthSending(changed, nowUnixMs);
+    if (delta === undefined && !newlyDeleted) {
       // The write brought nothing but tombstones that are too old to keep.
       row.entry = { ...old, value };
       row.visible = undefined;
@@ -231,9 +231,9 @@ export class Entries {
     }
     const entry = { value, version: old.version + 1, codecId, ...deletion };
     // A deletion that changes no item is sent with the whole value. // K-2
-    const sent = news ?? value;
+    const sent = delta ?? value;
     const change = { key, value: sent, items: sent.mergeContent(), entry };
-    if (news !== undefined && !options.guard.admitChange(change)) {
+    if (delta !== undefined && !options.guard.admitChange(change)) {
       // A deletion frees room, so it counts even if the items that came with it do not fit.
       if (!newlyDeleted || !this.#rows.has(key)) return { type: 'full' };
       return this.#merge(row, { ...write, value: old.value }, { ...options, guard: open });

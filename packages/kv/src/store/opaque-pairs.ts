@@ -24,7 +24,7 @@ interface Copy {
 export class OpaquePairs {
   readonly #clock: Clock;
   readonly #lifetimeMs: number;
-  /** By key. */
+  /** The pairs by key. */
   readonly #whole = new Copies(MAX_WHOLE_BYTES);
   /** By checksum: each change is gossiped several times. */
   readonly #changes = new Copies(MAX_CHANGE_BYTES);

@@ -3,7 +3,7 @@ export interface Watcher {
   changed(key: string): void;
 }
 
-/** Who wants to know about changes of which keys. */
+/** The subscribers to changes, by key and prefix. */
 export class Watchers {
   readonly #delayed: boolean;
   readonly #byKey = new Map<string, Set<Watcher>>();

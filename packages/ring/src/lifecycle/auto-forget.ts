@@ -147,7 +147,7 @@ interface SeenHeartbeat {
 }
 
 /**
- * How long each instance has been silent. This counts from the moment when we first saw its latest heartbeat, on the
+ * How long each instance has been silent. This counts from when we first saw its latest heartbeat, on the
  * monotonic clock, so wrong clocks do not matter.
  *
  * If we have seen only one heartbeat of an instance, and no other for a whole timeout, the age of that heartbeat by its

@@ -154,7 +154,7 @@ class ClassicInstance implements ClassicLifecycler {
     return await this.#own.inTurn(task);
   }
 
-  /** Puts the entry in the ring, or takes over the one that an earlier life has left there. R-40 */
+  /** Puts the entry in the ring, or takes over the one that an earlier process has left there. R-40 */
   async #register(signal: AbortSignal | undefined): Promise<void> {
     const { identity, config, runtime } = this.#options;
     const { numTokens } = config;

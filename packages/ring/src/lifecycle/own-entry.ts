@@ -73,7 +73,7 @@ export class OwnEntry {
     this.shutdown = { flush: true, unregister: config.unregisterOnShutdown, clearTokens: false };
   }
 
-  /** As last written. */
+  /** The entry as last written. */
   get entry(): InstanceDesc {
     return this.#entry;
   }
@@ -330,11 +330,11 @@ function isSame(known: InstanceDesc, entry: InstanceDesc): boolean {
 }
 
 function checkOptions({ name, identity }: InstanceOptions, numTokens: number): void {
-  const fault = (problem: string): RingOptionsError =>
+  const invalid = (problem: string): RingOptionsError =>
     new RingOptionsError(`ring ${JSON.stringify(name)}: ${problem}`);
-  if (identity.id === '') throw fault('the instance id is empty');
-  if (identity.addr === '') throw fault('the address of the instance is empty');
+  if (identity.id === '') throw invalid('the instance id is empty');
+  if (identity.addr === '') throw invalid('the address of the instance is empty');
   if (!(Number.isInteger(numTokens) && numTokens >= 0)) {
-    throw fault(`${numTokens} tokens is not a non-negative integer`);
+    throw invalid(`${numTokens} tokens is not a non-negative integer`);
   }
 }

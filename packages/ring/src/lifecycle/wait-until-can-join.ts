@@ -23,11 +23,11 @@ export async function waitUntilCanJoin(options: {
   const started = runtime.clock.now();
   for (;;) {
     signal.throwIfAborted();
-    const obstacle = await findObstacle(options);
-    if (obstacle === undefined) return;
+    const blockedReason = await findBlockedReason(options);
+    if (blockedReason === undefined) return;
     if (runtime.clock.now() - started >= LIMIT_MS) {
       runtime.log.warn(
-        { ring: options.name, err: obstacle, limitMs: LIMIT_MS },
+        { ring: options.name, err: blockedReason, limitMs: LIMIT_MS },
         'joining although instances that should join first are missing',
       );
       return;
@@ -36,7 +36,7 @@ export async function waitUntilCanJoin(options: {
   }
 }
 
-async function findObstacle(options: {
+async function findBlockedReason(options: {
   readonly client: KvClient<RingDesc>;
   readonly key: string;
   readonly generator: TokenGenerator;

@@ -171,7 +171,7 @@ function isOutdated(reader: ProtobufReader, own: InstanceDesc): boolean {
     if (reader.field === 2) heartbeatUnixS = reader.int64();
     else if (reader.field === 3) stateCode = reader.int32();
     else if (reader.field !== 6) reader.skip();
-    // The last token is cut off. Decoding the instance will report it.
+    // The last token is truncated. Decoding the instance will report it.
     else if ((reader.raw().at(-1) ?? 0) > 127) return false;
   }
   return !isReplaced(own, { heartbeatUnixS, stateCode });

@@ -145,13 +145,13 @@ class Batch {
 
   async #sendAll(send: SendKeys, signal: AbortSignal, link: Disposable): Promise<void> {
     // One of the caller's own functions threw. The caller hears of it unless the batch is over.
-    const tell = (fault: unknown): void => this.#done.reject(fault);
+    const tell = (thrown: unknown): void => this.#done.reject(thrown);
     await Promise.all(this.#sends.map((one) => this.#send(one, send, signal).catch(tell)));
     link[Symbol.dispose]();
     try {
       this.#options.cleanup?.();
-    } catch (fault) {
-      tell(fault);
+    } catch (thrown) {
+      tell(thrown);
     }
   }
 

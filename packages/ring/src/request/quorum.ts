@@ -291,8 +291,8 @@ class QuorumRequest<R> {
     const { isTerminalError, runtime } = this.#options;
     try {
       return isTerminalError?.(error) === true;
-    } catch (fault) {
-      runtime.log.error({ err: fault }, 'asking whether an error is terminal failed');
+    } catch (thrown) {
+      runtime.log.error({ err: thrown }, 'asking whether an error is terminal failed');
       return false;
     }
   }
@@ -316,7 +316,7 @@ class QuorumRequest<R> {
     this.#done.resolve(answers);
   }
 
-  /** Rejects with `error`. The signals of the calls fire with `reason`. */
+  /** Rejects with `error`. The signals of the calls abort with `reason`. */
   #fail(
     error: unknown,
     reason: unknown = new CallCancelledError('quorum-failed', { cause: error }),

@@ -1,4 +1,4 @@
-/** Something that happens at a moment. Of two events at the same moment, the one with the smaller order comes first. */
+/** A scheduled event. Of two events at the same time, the one with the smaller order comes first. */
 export interface QueuedEvent {
   readonly timeUs: number;
   readonly order: number;

@@ -11,8 +11,8 @@ import { repeatBetweenContinuations } from './node-continuations.ts';
 /** 1 January 2024, 00:00 UTC. */
 const DEFAULT_START_UNIX_MS = 1_704_067_200_000;
 const HOUR_MS = 3_600_000;
-/** More events at one moment than this mean an endless loop of timers of 0 ms. */
-const MAX_EVENTS_PER_MOMENT = 200_000;
+/** More events at one instant than this mean an endless loop of timers of 0 ms. */
+const MAX_EVENTS_PER_INSTANT = 200_000;
 
 /**
  * A simulation is stuck or exceeded its limit: the awaited condition does not hold, no events are left, or timers of 0 ms
@@ -65,7 +65,7 @@ export class VirtualRuntime implements Runtime {
   readonly #log: Logger | undefined;
   readonly #queue = new EventQueue<VirtualTimer>();
   /** How often each node has been started. */
-  readonly #lives = new Map<string, number>();
+  readonly #incarnations = new Map<string, number>();
   #nowUs = 0;
   #nextOrder = 0;
   #executedEvents = 0;
@@ -107,10 +107,12 @@ export class VirtualRuntime implements Runtime {
    */
   node(name: string, options: VirtualNodeOptions = {}): VirtualNode {
     warnUnknownOptions('node', options, { clockSkewMs: true }, this.log);
-    const life = (this.#lives.get(name) ?? 0) + 1;
-    this.#lives.set(name, life);
+    const incarnation = (this.#incarnations.get(name) ?? 0) + 1;
+    this.#incarnations.set(name, incarnation);
     const state: NodeState = { skewMs: options.clockSkewMs ?? 0, mode: 'running', missed: [] };
-    const random = this.random.fork(life === 1 ? `node ${name}` : `node ${name}, life ${life}`);
+    const random = this.random.fork(
+      incarnation === 1 ? `node ${name}` : `node ${name}, life ${incarnation}`,
+    );
     const clock = this.#createClock(() => state.skewMs);
     const timers = this.#createTimers(state, clock, random);
     return {
@@ -234,9 +236,9 @@ export class VirtualRuntime implements Runtime {
         if (moves && isDone()) return true;
         if (timer === undefined || timer.timeUs > endUs) return false;
         eventsNow = moves ? 1 : eventsNow + 1;
-        if (eventsNow > MAX_EVENTS_PER_MOMENT) {
+        if (eventsNow > MAX_EVENTS_PER_INSTANT) {
           throw new SimulationStalledError(
-            `time does not advance at ${this.now} ms: more than ${MAX_EVENTS_PER_MOMENT} events at this moment`,
+            `time does not advance at ${this.now} ms: more than ${MAX_EVENTS_PER_INSTANT} events at this moment`,
           );
         }
         this.#nowUs = timer.timeUs;

@@ -80,8 +80,8 @@ export class SimTransport implements HostTransport {
     using _limit = this.#paths.runtime.timers.after(limitMs, () =>
       opened.reject(new DialError('timeout', `${target} did not answer within ${limitMs} ms`)),
     );
-    using _link = onAbort(signal, (fired) =>
-      opened.reject(abortReason(fired, `dialling ${target}`)),
+    using _link = onAbort(signal, (aborted) =>
+      opened.reject(abortReason(aborted, `dialling ${target}`)),
     );
     this.#connect({ to: { host, port: to.port }, type, opened }, 0);
     try {

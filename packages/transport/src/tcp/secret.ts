@@ -1,7 +1,7 @@
 /** The entry of a list of secrets that stands for "no secret", while an open cluster moves to one. */
 export const PLAINTEXT = 'plaintext';
 
-/** 128 bits in hexadecimal. Whoever connects gets the public key, and can test guesses offline. */
+/** 128 bits in hexadecimal. Any client gets the public key, and can test guesses offline. */
 const MIN_LENGTH = 32;
 const MAX_LENGTH = 1024;
 const MIN_DISTINCT_CHARACTERS = 8;

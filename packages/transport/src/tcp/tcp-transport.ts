@@ -187,7 +187,9 @@ class TcpTransport implements Transport {
             giveUp(new DialError('timeout', `${target} did not answer within ${timeoutMs} ms`)),
           )
         : undefined;
-    using _aborted = onAbort(signal, (fired) => giveUp(abortReason(fired, `dialling ${target}`)));
+    using _aborted = onAbort(signal, (aborted) =>
+      giveUp(abortReason(aborted, `dialling ${target}`)),
+    );
     using _closing = onAbort(this.#closing.signal, () =>
       giveUp(new DialError('closed', 'the transport is closed')),
     );

@@ -12,7 +12,7 @@ export type KvState =
   | { readonly type: 'failed'; readonly error: unknown };
 
 /** The state of a store, for those who wait for a change of it. */
-export class Life implements Availability {
+export class Lifecycle implements Availability {
   readonly #closing = new AbortController();
   readonly #started = new Deferred<void>();
   readonly #ended = new Deferred<KvState>();
@@ -35,7 +35,7 @@ export class Life implements Availability {
     if (type === 'running') this.#started.resolve();
   }
 
-  /** Ends the life. A second call changes nothing. */
+  /** Enters the final state. A second call changes nothing. */
   end(last: KvState): void {
     if (this.closed.aborted) return;
     this.#state = last;
