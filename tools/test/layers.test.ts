@@ -37,7 +37,10 @@ const FOLDER_LAYERS = {
     ['base'],
     ['members'],
     ['messages'],
-    ['health', 'jobs', 'maps', 'owned'],
+    ['peers'],
+    ['consensus'],
+    ['health', 'jobs', 'maps', 'sharded'],
+    ['stores'],
     ['api.ts'],
     ['node-joined-before.ts', 'open-cluster.ts'],
     ['node-join-cluster.ts'],
@@ -66,6 +69,9 @@ const FOLDER_LAYERS = {
 };
 /** Above all layers of a package: the files that export, and what only earlier releases need. */
 const TOP = ['legacy', 'index.ts', 'core.ts', 'config.ts', 'node.ts', 'page.ts', 'main.ts'];
+/** The one import that installs the bridges to older wire versions. */
+const LEGACY_WIRING =
+  'packages/cluster/src/open-cluster.ts -> packages/cluster/src/legacy/index.ts';
 
 interface Import {
   readonly from: string;
@@ -141,6 +147,7 @@ describe('imports point down', () => {
     };
     const wrong = within.filter(({ from, to }) => {
       if (packageOf(from) !== name || nameOf(from) === nameOf(to)) return false;
+      if (`${from} -> ${to}` === LEGACY_WIRING) return false;
       const row = rowOf(layers, nameOf(to));
       return row < 0 || (row >= rowOf(layers, nameOf(from)) && !TOP.includes(nameOf(from)));
     });

@@ -3,9 +3,9 @@ import { assert, MlError, type Random } from '@ml/runtime';
 import type { Cluster } from '../src/api.ts';
 import { TOPIC } from '../src/maps/replication/protocol.ts';
 import { MessageService } from '../src/messages/message-service.ts';
-import { Cache } from '../src/owned/cache.ts';
-import { Counters } from '../src/owned/counters.ts';
-import { hostOf } from '../src/owned/host.ts';
+import { Cache } from '../src/sharded/cache.ts';
+import { Counters } from '../src/sharded/counters.ts';
+import { hostOf } from '../src/sharded/host.ts';
 import { type Process, World } from '../test/support/world.ts';
 import { mutated, pick } from './mutate-value.ts';
 

@@ -3,7 +3,7 @@ import type { Transport } from '@ml/transport';
 import { concatBytes } from '@ml/wire';
 import { decodeMemberData, encodeMemberData } from '../src/members/member-data.ts';
 import { bytesFrame, FRAME, valueFrame } from '../src/messages/frames.ts';
-import { greetingFrame } from '../src/messages/greeting.ts';
+import { handshakeFrame } from '../src/messages/handshake.ts';
 import { type Process, World } from '../test/support/world.ts';
 
 /** One frame of each kind, and the data of a member. */
@@ -40,7 +40,7 @@ export async function fuzzMessages(input: Uint8Array, random: Random): Promise<v
   started ??= begin();
   const { world, victim, attacker } = await started;
   const from = { name: 'attacker', address: attackerAddress, meta: input.subarray(0, 512) };
-  const greeting = greetingFrame({ label: '', to: victim.cluster.self.id, from });
+  const greeting = handshakeFrame({ label: '', to: victim.cluster.self.id, from });
   const to = { host: victim.host, port: 7946 };
   const stream = await world.runtime.settle(
     attacker.dial(to, { type: 'messages', timeoutMs: 1000 }),

@@ -15,24 +15,33 @@ import {
 import { type ClusterStatus, statusOf } from './health/status.ts';
 import { Jobs } from './jobs/jobs.ts';
 import type { AnyOnceOptions, Once } from './jobs/types.ts';
+import { LEGACY } from './legacy/index.ts';
 import type { ClusterMap } from './maps/cluster-map.ts';
 import { MapHandle } from './maps/map-handle.ts';
-import { Replica } from './maps/replica.ts';
-import { mirrorCodec } from './maps/replication/kv-mirror.ts';
+import { MapReplica } from './maps/replica.ts';
 import { type MapSettings, mapSettings } from './maps/settings.ts';
 import { type Detector, detectors } from './members/detector.ts';
 import { type LeaveOptions, leaveLimitMs } from './members/leave-options.ts';
-import { LINGER_MS } from './members/linger.ts';
 import type { ClusterEvent, ClusterMember } from './members/members.ts';
 import { Membership } from './members/membership.ts';
 import { MessageService } from './messages/message-service.ts';
 import type { MessageHandler, RequestOptions } from './messages/messages.ts';
 import { type Topic, type TopicSchema, typedTopic } from './messages/topic.ts';
-import { StoreHost } from './owned/host.ts';
+import { attachContext, type FeatureContext, type Legacy } from './peers/context.ts';
+import { type StoreContext, StoreHost } from './sharded/host.ts';
 import { checkShutdownOptions, type ShutdownOptions, shutDown } from './shutdown.ts';
 import { isStandardSchema, type StandardSchema } from './standard-schema.ts';
 
 const WAIT_OPTIONS = ['timeoutMs', 'signal'];
+/**
+ * How long a member waits before it hands over. The others may be leaving too, and replacements that start together can
+ * meet each other first and reach the old members a few round trips later.
+ */
+const LINGER_MS = 250;
+/** Leaving has to fit Kubernetes' default grace period of 30 s. */
+const HANDOVER_LIMIT_MS = 20_000;
+
+const legacy: Legacy = LEGACY;
 
 /** Options of {@link openCluster}. */
 export interface OpenClusterOptions
@@ -65,7 +74,7 @@ class OpenCluster implements Cluster {
   readonly #members: Membership;
   readonly #messages: MessageService;
   readonly #stores: StoreHost;
-  readonly #maps: Replica;
+  readonly #maps: MapReplica;
   /** Aborts when the cluster is closed. */
   readonly #closed = new AbortController();
   readonly #jobs: Jobs;
@@ -104,39 +113,28 @@ class OpenCluster implements Cluster {
       transport: this.#messages.transport,
       rejoinMissingIntervalMs: options.rejoinMissingIntervalMs ?? REJOIN_INTERVAL_MS,
       gossip: { ...detectors[detector], ...withoutUndefined(gossip) },
-      codecs: [mirrorCodec, ...(options.codecs ?? [])],
+      codecs: [...(legacy.codecs ?? []), ...(options.codecs ?? [])],
       randomizeName: true,
       startAfterFirstAnswer: true,
       meta: () => this.#members.peer.meta,
       onEvent: (event) => this.#members.onEvent(event),
     });
-    this.#maps = new Replica({
-      kv: this.kv,
-      members: this.#members,
-      messages: this.#messages,
-      settings: mapSettings(maps),
-      metrics,
-      signal,
-    });
-    this.#jobs = new Jobs({
+    const context: FeatureContext = {
       runtime,
       metrics,
       signal,
-      transport,
-      seeds: this.#node.seeds,
+      legacy,
       label: gossip.label ?? '',
+      kv: this.kv,
+      seeds: this.#node.seeds,
       members: this.#members,
       messages: this.#messages,
-      gossipMembers: () => this.#node.members(),
-    });
-    this.#stores = new StoreHost({
-      runtime,
-      metrics,
-      signal,
-      members: this.#members,
-      messages: this.#messages,
-    });
-    this.#stores.attach(this.kv);
+    };
+    this.#maps = new MapReplica({ settings: mapSettings(maps), ...context });
+    this.#jobs = new Jobs(context);
+    this.#stores = new StoreHost(context);
+    const storeContext: StoreContext = { stores: this.#stores, ...context };
+    attachContext(storeContext);
     void this.kv.ended().then(() => {
       this.#closed.abort();
       this.#members.close();
@@ -258,7 +256,7 @@ class OpenCluster implements Cluster {
       areMapsLoaded: this.#maps.status().isLoaded,
       members: this.members,
       brokenLinks: this.#messages.transport.brokenLinks,
-      jobObstacle: this.#jobs.obstacle(),
+      jobsBlocked: this.#jobs.blockedReason(),
     });
   }
 
@@ -305,18 +303,21 @@ class OpenCluster implements Cluster {
 
   async #leave(options: LeaveOptions | undefined): Promise<void> {
     const limitMs = leaveLimitMs(options, this.kv.runtime.log);
-    const handoverMs = options?.timeoutMs === undefined ? undefined : limitMs;
-    if (this.#hasJoinList && this.members.length === 1) {
+    const handoverMs = options?.timeoutMs === undefined ? HANDOVER_LIMIT_MS : limitMs;
+    // With a join list, replacements can be on their way to a member that knows of nobody.
+    const lingerMs =
+      this.#hasJoinList || this.members.length > 1 ? Math.min(LINGER_MS, limitMs / 4) : 0;
+    const handOver = async (): Promise<void> => {
       const { signal } = this.#closed;
-      const lingerMs = Math.min(LINGER_MS, limitMs / 4);
-      await sleep(this.kv.runtime, lingerMs, { signal }).catch((_closed) => {});
-    }
-    await Promise.all([
-      this.#jobs.leave(limitMs),
-      this.#messages.finish(limitMs),
-      this.#maps.handOver(handoverMs),
-      this.#stores.handOver(handoverMs),
-    ]);
+      if (lingerMs > 0) await sleep(this.kv.runtime, lingerMs, { signal }).catch((_closed) => {});
+      await Promise.all([
+        this.#jobs.leave(limitMs - lingerMs),
+        this.#maps.handOver(handoverMs - lingerMs),
+        this.#stores.handOver(handoverMs - lingerMs),
+      ]);
+    };
+    this.#jobs.abort();
+    await Promise.all([this.#messages.finish(limitMs), handOver()]);
     await this.#maps.finish();
     await this.#messages.farewell();
     await this.#node.leave();

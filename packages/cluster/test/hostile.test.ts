@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodeMemberData, encodeMemberData } from '../src/members/member-data.ts';
 import { bytesFrame, FRAME, FrameReader, valueFrame } from '../src/messages/frames.ts';
-import { greetingFrame } from '../src/messages/greeting.ts';
+import { handshakeFrame } from '../src/messages/handshake.ts';
 import { MessageTransport } from '../src/messages/message-transport.ts';
 import { decodeValue, encodeValue } from '../src/payload.ts';
 import { World } from './support/world.ts';
@@ -68,7 +68,7 @@ test('a member survives whatever a connection for messages brings', async () => 
     address: { host: '10.0.0.99', port: 1 },
     meta: new Uint8Array(0),
   };
-  const greeting = greetingFrame({ label: '', to: a.cluster.self.id, from });
+  const greeting = handshakeFrame({ label: '', to: a.cluster.self.id, from });
   const attacks = [
     ...fc.sample(fc.uint8Array({ maxLength: 200 }), { numRuns: 100, seed: 1 }),
     ...fc
@@ -119,7 +119,7 @@ test('gossip over a connection for messages is charged to the IP that sends it, 
   const dialling = attacker.dial(self.address, { type: 'messages', timeoutMs: 1000 });
   await using stream = await runtime.settle(dialling);
   const from = { ...self, name: 'b', address: { host: '10.0.0.2', port: 7946 } };
-  await stream.write(greetingFrame({ label: '', to: 'a', from }));
+  await stream.write(handshakeFrame({ label: '', to: 'a', from }));
   await stream.write(bytesFrame(FRAME.packet, Uint8Array.of(1)));
   await runtime.runFor(100);
   expect(packets).toMatchObject([{ from: { host: '10.0.0.2', source: '10.0.0.99' } }]);

@@ -3,9 +3,9 @@ import type { Keyv, KeyvStoreAdapter } from 'keyv';
 import type { Cluster } from '../api.ts';
 import { ArgumentWarnings, kindOf, refuseNull } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
-import { Cache, type LeasedSet } from '../owned/cache.ts';
-import { hostOf } from '../owned/host.ts';
-import { maxBytesOf, wireKey } from '../owned/owned-values.ts';
+import { Cache, type LeasedSet } from '../sharded/cache.ts';
+import { hostOf } from '../sharded/host.ts';
+import { maxBytesOf, wireKey } from '../sharded/sharded-store.ts';
 
 /** How often `fill` waits for another process whose value is not stored, before it loads one for itself alone. */
 const SHARED_ATTEMPTS = 3;
@@ -56,7 +56,7 @@ export function keyvStore(cluster: Cluster, options: KeyvStoreOptions = {}): Clu
   const { log } = host.runtime;
   warnUnknownOptions(where, options, { maxBytes: true }, log);
   const maxBytes = maxBytesOf(where, options.maxBytes);
-  const cache = host.singleton('keyv', () => new Cache(host, maxBytes));
+  const cache = host.stores.singleton('keyv', () => new Cache(host, maxBytes));
   if (options.maxBytes !== undefined && maxBytes !== cache.maxBytes) {
     log.warn(
       { maxBytes, inForce: cache.maxBytes },

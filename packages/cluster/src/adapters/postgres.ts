@@ -5,7 +5,7 @@ import { ClusterOptionsError } from '../errors.ts';
 import { type Claim, keyOf, type Report, type Run } from '../jobs/core/run.ts';
 import { JobStoreError } from '../jobs/errors.ts';
 import type { JobStore, Scope } from '../jobs/store.ts';
-import { SCHEMA_COMMENT, SCHEMA_VERSION, statements } from './postgres-sql.ts';
+import { SCHEMA_COMMENT, SCHEMA_VERSION, statements } from '../stores/job-statements.ts';
 
 /** The part of a `pg` `Pool` that {@link postgresStore} uses. */
 export interface PostgresPool {

@@ -3,9 +3,9 @@ import type { ClientRateLimitInfo, Options, Store } from 'express-rate-limit';
 import type { Cluster } from '../api.ts';
 import { refuseNull } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
-import { type Count, Counters } from '../owned/counters.ts';
-import { hostOf, type StoreHost } from '../owned/host.ts';
-import { maxBytesOf, wireKey } from '../owned/owned-values.ts';
+import { type Count, Counters } from '../sharded/counters.ts';
+import { hostOf, type StoreContext } from '../sharded/host.ts';
+import { maxBytesOf, wireKey } from '../sharded/sharded-store.ts';
 
 /** Options of {@link rateLimitStore}. */
 export interface RateLimitStoreOptions {
@@ -52,11 +52,11 @@ class RateLimitStore implements Store {
   readonly localKeys = false;
   /** express-rate-limit takes it to tell apart the counters of one client. */
   readonly prefix: string;
-  readonly #host: StoreHost;
+  readonly #host: StoreContext;
   readonly #counters: Counters;
   #windowMs = 60_000;
 
-  constructor(host: StoreHost, name: string, maxBytes: number) {
+  constructor(host: StoreContext, name: string, maxBytes: number) {
     this.prefix = `${name}:`;
     this.#host = host;
     this.#counters = new Counters(host, `rate-limit/${name}`, maxBytes);

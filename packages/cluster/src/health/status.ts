@@ -46,7 +46,7 @@ export interface StatusFacts {
   readonly members: readonly ClusterMember[];
   readonly brokenLinks: readonly BrokenLink[];
   /** Why no job can run. */
-  readonly jobObstacle: string | undefined;
+  readonly jobsBlocked: string | undefined;
 }
 
 export function statusOf(facts: StatusFacts): ClusterStatus {
@@ -77,7 +77,7 @@ function notReadyReason(facts: StatusFacts): StatusReason | undefined {
   return { code: 'loading', message: 'this member is still copying the maps from the others' };
 }
 
-function degradations({ members, brokenLinks, jobObstacle }: StatusFacts): readonly StatusReason[] {
+function degradations({ members, brokenLinks, jobsBlocked }: StatusFacts): readonly StatusReason[] {
   return [
     ...members
       .filter(({ state }) => state === 'suspect')
@@ -86,7 +86,7 @@ function degradations({ members, brokenLinks, jobObstacle }: StatusFacts): reado
       code: 'broken-link',
       message: `no direct connection to ${member}; messages ${routeOf(member, via)}`,
     })),
-    ...(jobObstacle === undefined ? [] : [{ code: 'jobs', message: jobObstacle }]),
+    ...(jobsBlocked === undefined ? [] : [{ code: 'jobs', message: jobsBlocked }]),
   ];
 }
 

@@ -1,5 +1,5 @@
+import type { BlockedReason } from './blocked-reason.ts';
 import type { Claim, Outcome, Run, RunId } from './core/run.ts';
-import type { Hindrance } from './hindrance.ts';
 
 /** Decides who starts each run: a quorum of the processes, or a store. It answers with `RunEvent`s. */
 export interface Arbiter {
@@ -9,7 +9,7 @@ export interface Arbiter {
   /** Records the outcome of a run that was granted. */
   report(run: RunId, outcome: Outcome): void;
   /** Undefined if no reason is known why runs should not start. */
-  hindrance(atMostOnce: boolean): Hindrance | undefined;
+  blockedReason(atMostOnce: boolean): BlockedReason | undefined;
   /** The records that this process has at hand, which can be a minute old with a store. */
   recent(): readonly Run[];
   history(job: string | undefined): Promise<readonly Run[]>;

@@ -17,10 +17,10 @@ export class NoMajorityError extends MlError<'ML_ONCE_NO_MAJORITY'> {
   /** Ids and addresses of processes that do not answer. `once.forget()` takes them. */
   readonly silent: readonly string[];
 
-  /** @param fire the job and its due time @param advice what to do, or whether this process knows no other */
-  constructor(fire: string, minority: Minority, advice: string | boolean) {
+  /** @param run the job and its due time @param advice what to do, or whether this process knows no other */
+  constructor(run: string, minority: Minority, advice: string | boolean) {
     const text = typeof advice === 'string' ? advice : 'Check join and label';
-    super('ML_ONCE_NO_MAJORITY', `${fire} does not run here: ${describeMinority(minority)}${text}`);
+    super('ML_ONCE_NO_MAJORITY', `${run} does not run here: ${describeMinority(minority)}${text}`);
     this.silent = minority.silent;
     // node-cron logs this error, and its stack says nothing.
     Object.defineProperty(this, Symbol.for('nodejs.util.inspect.custom'), {

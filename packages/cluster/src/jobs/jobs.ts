@@ -1,8 +1,8 @@
 import { onAbort } from '@ml/runtime';
 import { ClusterOptionsError } from '../errors.ts';
+import type { FeatureContext } from '../peers/context.ts';
 import { OnceService } from './once.ts';
 import { checkOnceOptions } from './options.ts';
-import type { Surroundings } from './surroundings.ts';
 import type { AnyOnceOptions, JobRun, Once } from './types.ts';
 
 /** The quorum stops waiting after 5 s by itself. This also covers a store that does not answer. */
@@ -10,14 +10,14 @@ const LEAVE_LIMIT_MS = 5500;
 
 /** The jobs of a cluster, which do nothing until the program calls `once()`. */
 export class Jobs {
-  readonly #surroundings: Surroundings;
+  readonly #context: FeatureContext;
   /** Aborts when the cluster is closed, or this process has left the jobs to others. */
   readonly #stopped = new AbortController();
   #once: OnceService | undefined;
 
-  constructor(surroundings: Surroundings) {
-    this.#surroundings = surroundings;
-    onAbort(surroundings.signal, () => this.#stopped.abort());
+  constructor(context: FeatureContext) {
+    this.#context = context;
+    onAbort(context.signal, () => this.#stopped.abort());
   }
 
   /** Undefined before {@link start}. */
@@ -31,8 +31,8 @@ export class Jobs {
       throw new ClusterOptionsError('once: it was called before; use its result for all jobs');
     }
     checkOnceOptions(options);
-    const surroundings = { ...this.#surroundings, signal: this.#stopped.signal };
-    this.#once = new OnceService(surroundings, options, () => this.#surroundings.signal.aborted);
+    const context = { ...this.#context, signal: this.#stopped.signal };
+    this.#once = new OnceService(context, options, () => this.#context.signal.aborted);
     return this.#once;
   }
 
@@ -42,14 +42,19 @@ export class Jobs {
   }
 
   /** Why runs cannot start now, with advice. */
-  obstacle(): string | undefined {
-    return this.#stopped.signal.aborted ? undefined : this.#once?.obstacle();
+  blockedReason(): string | undefined {
+    return this.#stopped.signal.aborted ? undefined : this.#once?.blockedReason();
+  }
+
+  /** Tells the jobs that still run to stop. */
+  abort(): void {
+    this.#once?.abort();
   }
 
   /** Hands over leadership and interrupted runs, within the limit. Never rejects. */
   async leave(limitMs: number): Promise<void> {
     const stop = (): void => this.#stopped.abort();
-    const { timers } = this.#surroundings.runtime;
+    const { timers } = this.#context.runtime;
     using _limit = timers.after(Math.min(limitMs, LEAVE_LIMIT_MS), stop);
     if (!this.#stopped.signal.aborted) await this.#once?.leave();
     stop();

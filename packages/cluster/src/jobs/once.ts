@@ -1,20 +1,21 @@
 import { AbortedError, onAbort } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import { ArgumentWarnings } from '../arguments.ts';
+import { CLOCK_SKEW_MS } from '../consensus/core/configuration.ts';
+import type { FeatureContext } from '../peers/context.ts';
+import { MAX_TEXT_LENGTH } from '../shape.ts';
 import type { Arbiter } from './arbiter.ts';
 import { Callbacks } from './callbacks.ts';
-import type { RunEvent } from './core/context.ts';
-import { MAX_JOB_LENGTH } from './core/messages.ts';
-import { CLOCK_SKEW_MS, type RunId } from './core/run.ts';
+import type { RunEvent } from './core/requests.ts';
+import type { RunId } from './core/run.ts';
 import { FireError } from './errors.ts';
 import type { Job } from './execution.ts';
 import { claimOf, DEFAULT_LEASE_MS, drainLimitMs } from './options.ts';
-import { Peers } from './peers.ts';
 import { Quorum } from './quorum.ts';
 import { fieldsOf, historyOf, Reporter } from './reporter.ts';
 import { Runner } from './runner.ts';
 import { StoreClient } from './store-client.ts';
-import type { Surroundings } from './surroundings.ts';
+import { Switchover } from './switchover.ts';
 import type { AnyOnceOptions, DrainOptions, JobRun, Once } from './types.ts';
 
 /** Calls for older runs are refused. */
@@ -28,7 +29,7 @@ const NODE_CRON_LEASE_MS = 30_000;
 
 /** The public face of jobs: checks what schedulers pass, and wires the runner to a quorum or a store. */
 export class OnceService implements Once {
-  readonly #surroundings: Surroundings;
+  readonly #context: FeatureContext;
   readonly #options: AnyOnceOptions;
   readonly #reporter: Reporter;
   readonly #arbiter: Arbiter;
@@ -37,27 +38,20 @@ export class OnceService implements Once {
   readonly #warnings: ArgumentWarnings;
   readonly #isClosed: () => boolean;
 
-  /** @param isClosed whether the cluster is closed; the signal of `surroundings` also fires after a leave */
-  constructor(surroundings: Surroundings, options: AnyOnceOptions, isClosed: () => boolean) {
-    const { runtime, signal } = surroundings;
+  /** @param isClosed whether the cluster is closed; the signal of `context` also fires after a leave */
+  constructor(context: FeatureContext, options: AnyOnceOptions, isClosed: () => boolean) {
+    const { runtime, signal } = context;
     const { store, leaseMs = DEFAULT_LEASE_MS } = options;
     const onEvent = (event: RunEvent): void => this.#runner.onEvent(event);
-    const reporter = new Reporter(surroundings);
-    const peers = new Peers(surroundings, store === undefined ? 'quorum' : 'store', {
-      onChange: () => {
-        if (arbiter instanceof Quorum) arbiter.onPeersChanged();
-        this.#runner.onPeersChanged();
-      },
-      onDown: (id, how) => {
-        if (arbiter instanceof Quorum) arbiter.onDown(id, how);
-      },
-      onAbandoned: (run) => reporter.lost(run, 'a process of the older release did not finish it'),
-    });
+    const reporter = new Reporter(context);
+    const switchover = new Switchover(context, store === undefined ? 'quorum' : 'store', (run) =>
+      reporter.lost(run, 'a process of the older release did not finish it'),
+    );
     const arbiter: Arbiter =
       store === undefined
-        ? new Quorum(surroundings, options, peers, onEvent)
-        : new StoreClient(surroundings, { store, leaseMs }, onEvent);
-    this.#surroundings = surroundings;
+        ? new Quorum(context, options, switchover, onEvent)
+        : new StoreClient(context, { store, leaseMs }, onEvent);
+    this.#context = context;
     this.#options = options;
     this.#reporter = reporter;
     this.#arbiter = arbiter;
@@ -65,17 +59,25 @@ export class OnceService implements Once {
     this.#isClosed = isClosed;
     const callbacks = new Callbacks(runtime, options);
     this.#callbacks = callbacks;
-    this.#runner = new Runner({ runtime, signal, options, arbiter, peers, reporter, callbacks });
+    this.#runner = new Runner({
+      runtime,
+      signal,
+      options,
+      arbiter,
+      switchover,
+      reporter,
+      callbacks,
+    });
     onAbort(signal, () => this.#runner.close());
-    peers.start();
+    switchover.start();
   }
 
   get restarts(): number {
     return this.#runner.restarts;
   }
 
-  async run(job: string, fire: Date, run: Job, ...surplus: readonly unknown[]): Promise<boolean> {
-    const id = this.#checked({ job, at: Number(fire) });
+  async run(job: string, due: Date, run: Job, ...surplus: readonly unknown[]): Promise<boolean> {
+    const id = this.#checked({ job, at: Number(due) });
     if (typeof run !== 'function') throw new FireError(job, 'its third argument is not a function');
     if (surplus[0] !== undefined) {
       const advice = 'it is ignored: give options such as atMostOnce to cluster.once()';
@@ -106,8 +108,7 @@ export class OnceService implements Once {
   async drain(options?: DrainOptions): Promise<void> {
     const limitMs = drainLimitMs(options);
     const abort = (): void => this.#runner.abortAll('the time limit of drain() has passed');
-    using _limit =
-      limitMs > 0 ? this.#surroundings.runtime.timers.after(limitMs, abort) : undefined;
+    using _limit = limitMs > 0 ? this.#context.runtime.timers.after(limitMs, abort) : undefined;
     await this.#runner.drain();
   }
 
@@ -116,11 +117,11 @@ export class OnceService implements Once {
   }
 
   forget(id: string): void {
-    const { gossipMembers, runtime } = this.#surroundings;
-    const isAlive = gossipMembers().some(
+    const { members, runtime } = this.#context;
+    const isAlive = members.endpoints.some(
       ({ name, address }) => name === id || formatAddress(address) === id,
     );
-    if (typeof id !== 'string' || id === '' || id.length > MAX_JOB_LENGTH) {
+    if (typeof id !== 'string' || id === '' || id.length > MAX_TEXT_LENGTH) {
       runtime.log.warn({}, 'forget() ignored: it takes one member id or address');
     } else if (isAlive) runtime.log.warn({ member: id }, 'forget() ignored: the member is alive');
     else this.#arbiter.forget(id);
@@ -132,16 +133,20 @@ export class OnceService implements Once {
   }
 
   /** Why runs cannot start now. */
-  obstacle(): string | undefined {
+  blockedReason(): string | undefined {
     const { atMostOnce = false } = this.#options;
-    if (typeof atMostOnce === 'boolean') return this.#runner.hindrance(atMostOnce)?.text;
+    if (typeof atMostOnce === 'boolean') return this.#runner.blockedReason(atMostOnce)?.text;
     // What stops all jobs comes before what stops the listed ones.
-    return (this.#runner.hindrance(false) ?? this.#runner.hindrance(true))?.text;
+    return (this.#runner.blockedReason(false) ?? this.#runner.blockedReason(true))?.text;
   }
 
-  /** Aborts the jobs that still run, and hands over this process's duties. Never rejects. */
-  async leave(): Promise<void> {
+  abort(): void {
     this.#runner.abortAll('the process is leaving the cluster');
+  }
+
+  /** Hands over this process's duties. Never rejects. */
+  async leave(): Promise<void> {
+    this.abort();
     await this.#arbiter.leave();
   }
 
@@ -152,15 +157,15 @@ export class OnceService implements Once {
     if (typeof job !== 'string' || !job.isWellFormed()) {
       throw new FireError('a job', 'its name must be a well-formed string');
     }
-    const fault =
-      job.length > MAX_JOB_LENGTH
-        ? `its name has ${job.length} characters; at most ${MAX_JOB_LENGTH} are possible`
+    const problem =
+      job.length > MAX_TEXT_LENGTH
+        ? `its name has ${job.length} characters; at most ${MAX_TEXT_LENGTH} are possible`
         : this.#options.store?.checkName(job);
-    if (fault !== undefined) throw new FireError(`${job.slice(0, 50)}…`, fault);
+    if (problem !== undefined) throw new FireError(`${job.slice(0, 50)}…`, problem);
     if (Number.isNaN(new Date(at).getTime())) {
       throw new FireError(job, 'it needs the time when it is due, as a Date');
     }
-    const ageMs = this.#surroundings.runtime.clock.unixMs() - at;
+    const ageMs = this.#context.runtime.clock.unixMs() - at;
     if (ageMs < -CLOCK_SKEW_MS) {
       throw new FireError(job, `it is due at ${fieldsOf(id).due}, which is in the future`);
     }

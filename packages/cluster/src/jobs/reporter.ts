@@ -1,8 +1,8 @@
 import type { Counter, Gauge } from '@ml/metrics';
 import { LimitedLog, type Logger } from '@ml/runtime';
+import type { FeatureContext } from '../peers/context.ts';
 import { isComplete, isSuccess, type Run, type RunId } from './core/run.ts';
 import { HISTORY_RUNS } from './core/run-table.ts';
-import type { Surroundings } from './surroundings.ts';
 import type { JobRun } from './types.ts';
 
 /** Further job names share one series. */
@@ -21,7 +21,7 @@ export class Reporter {
   /** The names that have series, with the time of their last success. */
   readonly #names = new Map<string, number>();
 
-  constructor({ runtime, metrics }: Pick<Surroundings, 'runtime' | 'metrics'>) {
+  constructor({ runtime, metrics }: Pick<FeatureContext, 'runtime' | 'metrics'>) {
     // Prometheus sets the label `job` itself.
     const labels = ['job_name'] as const;
     const counter = (name: string, help: string): Counter<Label> =>

@@ -1,20 +1,20 @@
 import { AbortedError, assertNever, Deferred, type Runtime, sleep, type Timer } from '@ml/runtime';
 import type { Arbiter } from './arbiter.ts';
-import type { Callbacks } from './callbacks.ts';
-import type { RunEvent } from './core/context.ts';
-import { isOpen, keyOf, type Outcome, type Refusal, type Run, type RunId } from './core/run.ts';
-import { Execution, type Job } from './execution.ts';
 import {
-  type Hindrance,
+  type BlockedReason,
   JUST_FORMED,
   TOO_OLD,
   UPGRADED,
   UPGRADING,
   unanswered,
-} from './hindrance.ts';
+} from './blocked-reason.ts';
+import type { Callbacks } from './callbacks.ts';
+import type { RunEvent } from './core/requests.ts';
+import { isOpen, keyOf, type Outcome, type Refusal, type Run, type RunId } from './core/run.ts';
+import { Execution, type Job } from './execution.ts';
 import { claimOf } from './options.ts';
-import type { Peers } from './peers.ts';
 import { fieldsOf, nameOf, type Reporter } from './reporter.ts';
+import type { Switchover } from './switchover.ts';
 import type { AnyOnceOptions } from './types.ts';
 
 /** node-cron gives up on the answer for a background task after 5 s. */
@@ -45,7 +45,7 @@ export interface RunnerParts {
   readonly signal: AbortSignal;
   readonly options: AnyOnceOptions;
   readonly arbiter: Arbiter;
-  readonly peers: Peers;
+  readonly switchover: Switchover;
   readonly reporter: Reporter;
   readonly callbacks: Callbacks;
 }
@@ -54,8 +54,6 @@ export interface RunnerParts {
 export class Runner {
   readonly #parts: RunnerParts;
   readonly #entries = new Map<string, Entry>();
-  /** Calls that wait for processes with another protocol. */
-  readonly #withheld = new Set<Entry>();
   /** What a drain waits for. */
   readonly #busy = new Set<Entry>();
   #drained: Deferred<void> | undefined;
@@ -63,6 +61,9 @@ export class Runner {
 
   constructor(parts: RunnerParts) {
     this.#parts = parts;
+    parts.switchover.watch(() => {
+      for (const entry of [...this.#busy]) if (entry.waiting !== undefined) this.#submit(entry);
+    });
   }
 
   get restarts(): number {
@@ -87,7 +88,6 @@ export class Runner {
     entry.waiting = { since: this.#parts.runtime.clock.now(), isHurried };
     this.#busy.add(entry);
     this.#after(entry, ANSWER_MS, () => this.#onSilence(entry));
-    this.#withheld.add(entry);
     this.#submit(entry);
     return await caller.promise;
   }
@@ -157,10 +157,6 @@ export class Runner {
     this.abortAll('the cluster was closed');
   }
 
-  onPeersChanged(): void {
-    for (const entry of this.#withheld) this.#submit(entry);
-  }
-
   onEvent(event: RunEvent): void {
     const { reporter } = this.#parts;
     const entry = this.#entries.get(keyOf(event.run));
@@ -192,19 +188,22 @@ export class Runner {
     }
   }
 
-  hindrance(atMostOnce: boolean): Hindrance | undefined {
-    const { peers, arbiter } = this.#parts;
-    return peers.isUpgrading ? UPGRADING : arbiter.hindrance(atMostOnce);
+  blockedReason(atMostOnce: boolean): BlockedReason | undefined {
+    const { switchover, arbiter } = this.#parts;
+    return switchover.isYielding ? UPGRADING : arbiter.blockedReason(atMostOnce);
   }
 
   #submit(entry: Entry): void {
-    const { peers, arbiter, options } = this.#parts;
-    const verdict = peers.verdict(entry);
-    if (verdict === 'wait') return;
-    this.#withheld.delete(entry);
-    if (verdict === 'ours') arbiter.claim(claimOf(options, entry));
-    else if (verdict === 'theirs') this.#onRefusal(entry, 'pruned');
-    else this.#giveUp(entry, UPGRADED.text, UPGRADED);
+    const { switchover, arbiter, options } = this.#parts;
+    const verdict = switchover.verdict(entry);
+    if (verdict === 'ours') {
+      arbiter.claim(claimOf(options, entry));
+      return;
+    }
+    // A claim can still be open when this process first meets a rival.
+    arbiter.withdraw(entry);
+    if (verdict === 'theirs') this.#onRefusal(entry, 'pruned');
+    if (verdict === 'unknown') this.#giveUp(entry, UPGRADED.text, UPGRADED);
   }
 
   #start(entry: Entry | undefined, run: Run): void {
@@ -257,8 +256,8 @@ export class Runner {
   #onRefusal(entry: Entry, reason: Refusal): void {
     if (entry.execution !== undefined) return;
     if (entry.waiting !== undefined && reason !== 'pruned') {
-      const hindrance = reason === 'tooOld' ? TOO_OLD : JUST_FORMED;
-      this.#giveUp(entry, hindrance.text, hindrance);
+      const blockedReason = reason === 'tooOld' ? TOO_OLD : JUST_FORMED;
+      this.#giveUp(entry, blockedReason.text, blockedReason);
       return;
     }
     this.#decide(entry);
@@ -269,36 +268,37 @@ export class Runner {
   #onSilence(entry: Entry): void {
     const { runtime, options, reporter } = this.#parts;
     const { since = 0, isHurried = false } = entry.waiting ?? {};
-    const hindrance = this.hindrance(claimOf(options, entry).atMostOnce) ?? unanswered(options);
-    const isOver = hindrance.isFinal || runtime.clock.now() - since >= WAIT_MS;
+    const blockedReason =
+      this.blockedReason(claimOf(options, entry).atMostOnce) ?? unanswered(options);
+    const isOver = blockedReason.isFinal || runtime.clock.now() - since >= WAIT_MS;
     if (isOver || entry.start === undefined || this.#drained !== undefined) {
       const isDrained = !isOver && this.#drained !== undefined;
-      this.#giveUp(entry, hindrance.text, isDrained ? undefined : hindrance);
+      this.#giveUp(entry, blockedReason.text, isDrained ? undefined : blockedReason);
       return;
     }
     if (isHurried) {
-      entry.caller?.reject(hindrance.error(nameOf(entry)));
+      entry.caller?.reject(blockedReason.error(nameOf(entry)));
       entry.caller = undefined;
     }
-    reporter.delayed(entry, hindrance.text);
+    reporter.delayed(entry, blockedReason.text);
     this.#after(entry, ANSWER_MS, () => this.#onSilence(entry));
   }
 
-  #giveUp(entry: Entry, reason: string, hindrance: Hindrance | undefined): void {
+  #giveUp(entry: Entry, reason: string, blockedReason: BlockedReason | undefined): void {
     this.#parts.arbiter.withdraw(entry);
     this.#parts.reporter.missed(entry, reason);
-    if (hindrance !== undefined) entry.caller?.reject(hindrance.error(nameOf(entry)));
+    if (blockedReason !== undefined) entry.caller?.reject(blockedReason.error(nameOf(entry)));
     this.#decide(entry);
     this.#close(entry);
   }
 
   /** Reports a run as lost unless another process starts it soon. Never rejects. */
   async #confirm(id: RunId, reason: string): Promise<void> {
-    const { runtime, signal, arbiter, peers, reporter } = this.#parts;
+    const { runtime, signal, arbiter, switchover, reporter } = this.#parts;
     try {
       await sleep(runtime, ANSWER_MS, { signal });
       const runs = await arbiter.history(id.job);
-      const isStarted = peers.verdict(id) === 'theirs' || runs.some(({ at }) => at >= id.at);
+      const isStarted = switchover.verdict(id) === 'theirs' || runs.some(({ at }) => at >= id.at);
       if (!isStarted) reporter.missed(id, reason);
     } catch (err) {
       runtime.log.debug({ ...fieldsOf(id), err }, 'could not confirm that a run has started');
@@ -336,7 +336,6 @@ export class Runner {
     entry.caller = undefined;
     entry.waiting = undefined;
     entry.timer?.[Symbol.dispose]();
-    this.#withheld.delete(entry);
     if (entry.execution === undefined) this.#idle(entry);
   }
 

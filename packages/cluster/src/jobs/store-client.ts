@@ -7,14 +7,14 @@ import {
   timeoutSignal,
   untilAborted,
 } from '@ml/runtime';
+import type { FeatureContext } from '../peers/context.ts';
 import type { Arbiter } from './arbiter.ts';
-import type { RunEvent } from './core/context.ts';
+import type { BlockedReason } from './blocked-reason.ts';
+import type { RunEvent } from './core/requests.ts';
 import { Requests } from './core/requests.ts';
 import { type Claim, isOpen, keyOf, type Outcome, type Run, type RunId } from './core/run.ts';
 import { JobStoreError } from './errors.ts';
-import type { Hindrance } from './hindrance.ts';
 import type { JobStore, Scope } from './store.ts';
-import type { Surroundings } from './surroundings.ts';
 
 /** Leases are renewed, and expired ones looked for, at this interval or four times a lease. */
 const POLL_MS = 2000;
@@ -30,7 +30,7 @@ const LOG_INTERVAL_MS = 60_000;
  * is about to change.
  */
 export class StoreClient implements Arbiter {
-  readonly #surroundings: Surroundings;
+  readonly #context: FeatureContext;
   readonly #store: JobStore;
   readonly #scope: Scope;
   readonly #onEvent: (event: RunEvent) => void;
@@ -53,12 +53,12 @@ export class StoreClient implements Arbiter {
   #left: Deferred<void> | undefined;
 
   constructor(
-    surroundings: Surroundings,
+    context: FeatureContext,
     { store, leaseMs }: { readonly store: JobStore; readonly leaseMs: number },
     onEvent: (event: RunEvent) => void,
   ) {
-    const { runtime, members, label, signal } = surroundings;
-    this.#surroundings = surroundings;
+    const { runtime, members, label, signal } = context;
+    this.#context = context;
     this.#store = store;
     this.#scope = { label, runner: members.self.id };
     this.#onEvent = onEvent;
@@ -96,7 +96,7 @@ export class StoreClient implements Arbiter {
     this.#wake();
   }
 
-  hindrance(): Hindrance | undefined {
+  blockedReason(): BlockedReason | undefined {
     if (this.#failure === undefined) return undefined;
     const cause = this.#failure.error;
     const text = `the store has failed: ${errorMessage(cause)}. Check the database and the pool`;
@@ -127,7 +127,7 @@ export class StoreClient implements Arbiter {
   }
 
   #wake(): void {
-    if (this.#isWorking || this.#retry !== undefined || this.#surroundings.signal.aborted) return;
+    if (this.#isWorking || this.#retry !== undefined || this.#context.signal.aborted) return;
     this.#isWorking = true;
     // All calls of one turn share a batch.
     void Promise.resolve().then(() => this.#work());
@@ -135,7 +135,7 @@ export class StoreClient implements Arbiter {
 
   /** Never rejects. */
   async #work(): Promise<void> {
-    const { runtime, signal } = this.#surroundings;
+    const { runtime, signal } = this.#context;
     try {
       while (this.#isPollDue || this.#fresh.size + this.#requests.reports.size > 0) {
         const polls = this.#isPollDue;
@@ -178,7 +178,7 @@ export class StoreClient implements Arbiter {
   async #claim(): Promise<void> {
     const keys = [...this.#fresh].slice(0, MAX_BATCH);
     const claims = keys.flatMap((key) => this.#requests.claims.get(key) ?? []);
-    const { clock } = this.#surroundings.runtime;
+    const { clock } = this.#context.runtime;
     const sentAt = clock.now();
     const runs =
       claims.length > 0 ? await this.#inTime(this.#store.claim(this.#scope, claims)) : [];
@@ -198,7 +198,7 @@ export class StoreClient implements Arbiter {
   async #renew(): Promise<void> {
     const held = [...this.#requests.held].filter(([key]) => this.#leases.has(key));
     if (held.length === 0) return;
-    const sentAt = this.#surroundings.runtime.clock.now();
+    const sentAt = this.#context.runtime.clock.now();
     const runs = held.map(([, run]) => run);
     const current = new Set(await this.#inTime(this.#store.renew(this.#scope, runs)));
     for (const [key, { token = 0, leaseMs }] of held) {
@@ -249,7 +249,7 @@ export class StoreClient implements Arbiter {
 
   /** Reads the history and prunes the table beside the loop, so that no claim waits for that. Never rejects. */
   async #tidy(): Promise<void> {
-    const now = this.#surroundings.runtime.clock.now();
+    const now = this.#context.runtime.clock.now();
     if (this.#isTidying || this.#left || now - this.#historyAt < HISTORY_INTERVAL_MS) return;
     this.#isTidying = true;
     this.#historyAt = now;
@@ -261,14 +261,14 @@ export class StoreClient implements Arbiter {
         await this.#inTime(this.#store.prune(this.#scope));
       }
     } catch (err) {
-      if (this.#surroundings.signal.aborted) return;
+      if (this.#context.signal.aborted) return;
       this.#log.warn({ err }, 'could not read or prune the history of jobs');
     }
     this.#isTidying = false;
   }
 
   async #inTime<T>(query: Promise<T>): Promise<T> {
-    const { runtime, signal } = this.#surroundings;
+    const { runtime, signal } = this.#context;
     const what = 'a query';
     // After the limit, nobody else waits for it.
     query.catch(() => {});

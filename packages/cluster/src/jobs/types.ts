@@ -56,7 +56,7 @@ export interface OnceOptions<Context extends [] | [JobContext] = []> {
    * Starts a run for which this process has no callback: a node-cron task that was interrupted or delayed, or an
    * interrupted job that no remaining process has passed to {@link Once.run}. Without it, such runs are lost.
    */
-  readonly rerun?: (job: string, fire: Date, ...context: Context) => unknown;
+  readonly rerun?: (job: string, due: Date, ...context: Context) => unknown;
   /**
    * Jobs that must never start twice, even if runs are lost for it: `true` for all jobs, or their names. Default false.
    */
@@ -104,17 +104,17 @@ export interface Once {
    *
    * Resolves to true when the job has run here, and to false as soon as it runs elsewhere or is skipped. If the other
    * process is interrupted, `run` can still be called here later. Rejects with the error of the job.
-   * @param fire when the run is due: the same in every process, and at most a minute ago.
+   * @param due when the run is due: the same in every process, and at most a minute ago.
    * @throws {NoMajorityError} @throws {JobStoreError} @throws {FireError}
    * @throws {AbortedError} when the cluster is closed
    */
   run(
     job: string,
-    fire: Date,
+    due: Date,
     run: (() => unknown) | ((context: JobContext) => unknown),
   ): Promise<boolean>;
   /** The same, for code that implements or wraps {@link Once} and passes no context. */
-  run(job: string, fire: Date, run: () => unknown): Promise<boolean>;
+  run(job: string, due: Date, run: () => unknown): Promise<boolean>;
   /**
    * For node-cron: whether the task of a key is to run here. Answers within 4 seconds; a run that is still undecided then
    * starts later through `rerun`.

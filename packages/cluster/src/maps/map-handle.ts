@@ -3,7 +3,7 @@ import type { ArgumentWarnings } from '../arguments.ts';
 import { ClusterOptionsError, MapValueError } from '../errors.ts';
 import { isStandardSchema, type StandardSchema } from '../standard-schema.ts';
 import type { ClusterMap, MapChange, MapSetOptions, MapWriteOptions } from './cluster-map.ts';
-import type { Replica } from './replica.ts';
+import type { MapReplica } from './replica.ts';
 import { TTL_RULE } from './settings.ts';
 import { toJson } from './values.ts';
 
@@ -17,13 +17,13 @@ const CHANGES_CAPACITY = 10_000;
 
 /** One map as a program sees it: checks arguments, and converts between values and the replica's JSON. */
 export class MapHandle<T> implements ClusterMap<T> {
-  readonly #replica: Replica;
+  readonly #replica: MapReplica;
   readonly #name: string;
   readonly #schema: StandardSchema<T> | undefined;
   readonly #warnings: ArgumentWarnings;
 
   constructor(
-    replica: Replica,
+    replica: MapReplica,
     name: string,
     schema: StandardSchema<T> | undefined,
     warnings: ArgumentWarnings,

@@ -1,5 +1,4 @@
-import { KvClosedError, type MemberlistKv } from '@ml/kv';
-import type { Registerer } from '@ml/metrics';
+import { KvClosedError } from '@ml/kv';
 import {
   LimitedLog,
   NotReadyInTimeError,
@@ -11,23 +10,19 @@ import {
   untilAborted,
 } from '@ml/runtime';
 import { MapLimitError } from '../errors.ts';
-import type { Members } from '../members/members.ts';
-import type { Messages } from '../messages/messages.ts';
+import type { FeatureContext } from '../peers/context.ts';
 import { ChangeFeed } from './change-feed.ts';
 import type { MapWriteOptions } from './cluster-map.ts';
 import type { Item } from './core/item.ts';
 import { bytesOf, type Entry, Table } from './core/table.ts';
 import { WriteClock } from './core/write-clock.ts';
 import { type MapMetrics, type MapsStatus, mapMetrics } from './metrics.ts';
-import { MAX_MIRROR_BYTES } from './replication/kv-mirror.ts';
 import { Replicator } from './replication/replicator.ts';
 import type { MapSettings } from './settings.ts';
 import { quoted } from './values.ts';
 
 /** Longer than the failure detector needs for a lost machine. */
 const REPLICATION_TIMEOUT_MS = 10_000;
-/** Leaving has to fit Kubernetes' default grace period of 30 s. */
-const HANDOVER_LIMIT_MS = 20_000;
 /** How long leaving waits for the slowest member to acknowledge the last writes. */
 const FINISH_LIMIT_MS = 1000;
 const SWEEP_INTERVAL_MS = 1000;
@@ -39,20 +34,14 @@ const LOG_INTERVAL_MS = 60_000;
 
 type Place = Pick<Item, 'map' | 'key'>;
 
-export interface ReplicaOptions {
-  readonly kv: MemberlistKv;
-  readonly members: Members;
-  readonly messages: Messages;
-  readonly metrics: Registerer;
+export interface MapReplicaOptions extends FeatureContext {
   readonly settings: MapSettings;
-  /** Aborts when the cluster is closed. */
-  readonly signal: AbortSignal;
 }
 
 /** This member's replica of all maps: stamps writes, enforces the limits and expires items. Values are JSON text. */
-export class Replica {
+export class MapReplica {
   readonly feed: ChangeFeed = new ChangeFeed();
-  readonly #options: ReplicaOptions;
+  readonly #options: MapReplicaOptions;
   readonly #runtime: Runtime;
   readonly #log: LimitedLog;
   readonly #metrics: MapMetrics;
@@ -64,7 +53,7 @@ export class Replica {
   #sweeper: Disposable | undefined;
   #hasLeft: boolean = false;
 
-  constructor(options: ReplicaOptions) {
+  constructor(options: MapReplicaOptions) {
     const { kv, settings, signal } = options;
     this.#options = options;
     this.#runtime = kv.runtime;
@@ -75,7 +64,7 @@ export class Replica {
       ...settings,
       onChange: (entry, hadValue) => {
         if (hadValue || entry.json !== undefined) this.feed.publish(entry);
-        this.#replicator.mirror.changed(entry);
+        this.#replicator.bridge?.changed(entry);
         if (this.#sweeper === undefined) this.#sweepAfter(SWEEP_INTERVAL_MS);
       },
       onDropped: () => this.#onTombstoneDropped(),
@@ -85,7 +74,7 @@ export class Replica {
       clock: this.#clock,
       tombstoneTtlMs: settings.tombstoneTtlMs,
       onLoaded: () => this.#restampEarlyWrites(),
-      ...options,
+      context: options,
     });
     onAbort(signal, () => {
       this.#sweeper?.[Symbol.dispose]();
@@ -110,7 +99,7 @@ export class Replica {
   }
 
   /** Returns when a member that stays has all that this one holds, or the time is up. Never rejects. */
-  async handOver(limitMs: number = HANDOVER_LIMIT_MS): Promise<void> {
+  async handOver(limitMs: number): Promise<void> {
     await this.#replicator.handOver(limitMs);
   }
 
@@ -128,7 +117,7 @@ export class Replica {
    */
   loading(options?: ReadyOptions): Promise<void> | undefined {
     this.#checkOpen();
-    const loading = this.#replicator.loading(this.#runtime.clock.now());
+    const loading = this.#replicator.loading();
     return loading && this.#waitFor(loading, options);
   }
 
@@ -182,7 +171,7 @@ export class Replica {
     const what = 'waiting for the other members to acknowledge a write';
     using limit = timeoutSignal(this.#runtime, { limitMs, what, signal });
     // Until it has caught up, a member does not know whom to wait for.
-    const loading = this.#replicator.loading(this.#runtime.clock.now());
+    const loading = this.#replicator.loading();
     if (loading !== undefined) await untilAborted(loading, limit.signal, what);
     await this.#replicator.flush(limit.signal);
     // To a member that is on its way out, the others look gone.
@@ -278,10 +267,8 @@ export class Replica {
       const reason = `it would take ${size.bytes + growth} bytes, and maps.maxMapBytes is ${maxMapBytes}; delete items or raise the limit`;
       throw this.#refusal(place, 'maxMapBytes', reason);
     }
-    if (growth > 0 && !this.#replicator.mirror.hasRoomFor(map, growth)) {
-      const reason = `members of release f3c18ef hold ${MAX_MIRROR_BYTES} bytes of maps at most; finish the upgrade`;
-      throw this.#refusal(place, 'upgrade', reason);
-    }
+    const reason = growth > 0 ? this.#replicator.bridge?.refusal(map, growth) : undefined;
+    if (reason !== undefined) throw this.#refusal(place, 'upgrade', reason);
   }
 
   #refusal({ map, key }: Place, limit: string, reason: string): MapLimitError {

@@ -1,4 +1,4 @@
-/** A process of the cluster, as this one sees it at one moment. */
+/** A process of the cluster, as this one sees it. */
 export interface ClusterMember {
   /** Unique to each process: a restarted process is a new member. */
   readonly id: string;
@@ -45,12 +45,3 @@ export type ClusterEvent =
       readonly from?: ClusterMember;
       readonly topic?: string;
     };
-
-/** What a feature needs to know of the members. The public `Cluster` documents each part. */
-export interface Members {
-  readonly self: ClusterMember;
-  readonly members: readonly ClusterMember[];
-  events(options?: { readonly signal?: AbortSignal }): AsyncIterableIterator<ClusterEvent>;
-  owner(key: string): ClusterMember;
-  owners(key: string, count: number): readonly ClusterMember[];
-}

@@ -6,9 +6,10 @@ import { formatAddress } from '@ml/transport';
 import type { ClusterNode } from '../base/cluster-node.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { Detector } from './detector.ts';
+import type { DialResult, Endpoint } from './endpoint.ts';
 import { encodeMemberData } from './member-data.ts';
-import type { ClusterEvent, ClusterMember, Members } from './members.ts';
-import type { Fate, Peer } from './peer.ts';
+import type { ClusterEvent, ClusterMember } from './members.ts';
+import { PauseDetector } from './pauses.ts';
 import { clusterMember, hasMessages, Roster } from './roster.ts';
 
 /** How many events can wait for one reader. */
@@ -20,14 +21,14 @@ export type LeaveReason = Extract<ClusterEvent, { type: 'leave' }>['reason'];
 
 /** The connections to other members, which follow the membership. */
 export interface Links {
-  connect(member: Peer): void;
+  connect(member: Endpoint): void;
   suspect(id: string, isSuspect: boolean): void;
   gone(id: string, reason: LeaveReason): void;
-  fate(id: string): Fate | undefined;
+  dialResult(id: string): DialResult | undefined;
 }
 
-/** Called at once when a member joins, is about to leave or is gone. */
-type Watcher = (change: 'joined' | 'parting' | 'gone', id: string) => void;
+/** What happens to a member. `parting`: it is about to leave, and owns no keys any more. */
+export type MemberChange = ClusterEvent | { readonly type: 'parting'; readonly id: string };
 
 interface MembershipOptions {
   readonly runtime: Runtime;
@@ -41,7 +42,8 @@ interface MembershipOptions {
 }
 
 /** Turns what gossip and the connections report into the members, owners and events that a program sees. */
-export class Membership implements Members {
+export class Membership {
+  readonly pauses: PauseDetector;
   readonly #options: MembershipOptions;
   readonly #log: LimitedLog;
   readonly #events = new EventReaders<ClusterEvent>({
@@ -55,13 +57,14 @@ export class Membership implements Members {
   readonly #parting = new Set<string>();
   /** Those of them that have finished their work. However gossip reports their end, they have left. */
   readonly #finished = new Set<string>();
-  readonly #watchers: Watcher[] = [];
+  readonly #watchers: ((change: MemberChange) => void)[] = [];
 
   /** @throws {ClusterOptionsError} when `meta` cannot be sent */
   constructor(options: MembershipOptions) {
     this.#options = options;
     this.#log = new LimitedLog(options.runtime, { intervalMs: LOG_INTERVAL_MS });
     this.#meta = encodeMemberData(options.meta, options.runtime.log);
+    this.pauses = new PauseDetector(options.runtime, options.signal);
   }
 
   /** The id of this member. */
@@ -75,8 +78,13 @@ export class Membership implements Members {
   }
 
   /** This member, as it introduces itself to others. */
-  get peer(): Peer {
+  get peer(): Endpoint {
     return { name: this.id, address: this.#options.node().address, meta: this.#meta };
+  }
+
+  /** The live members with their addresses, this one included. */
+  get endpoints(): readonly Endpoint[] {
+    return this.#options.node().members();
   }
 
   get self(): ClusterMember {
@@ -114,12 +122,12 @@ export class Membership implements Members {
   }
 
   /** For what must never lag behind the membership, as a reader of {@link events} does. */
-  watch(watcher: Watcher): void {
+  watch(watcher: (change: MemberChange) => void): void {
     this.#watchers.push(watcher);
   }
 
   /** The sender of a message, which can arrive before the gossip about it. */
-  sender(peer: Peer): ClusterMember {
+  sender(peer: Endpoint): ClusterMember {
     return this.#roster.get(peer.name) ?? clusterMember(peer);
   }
 
@@ -137,11 +145,12 @@ export class Membership implements Members {
     if (hasFinished) this.#finished.add(id);
     this.#parting.add(id);
     this.#cachedRoster = undefined;
-    this.#notify('parting', id);
+    this.#notify({ type: 'parting', id });
   }
 
   onEvent(event: KvEvent): void {
     this.#cachedRoster = undefined;
+    if (event.type === 'accused' && event.accusation.claim === 'dead') this.pauses.declaredDead();
     if (!('member' in event) || event.member.name === this.id) return;
     const { member } = event;
     switch (event.type) {
@@ -152,11 +161,10 @@ export class Membership implements Members {
           { member: member.name, address: formatAddress(member.address) },
           'member joined',
         );
-        this.#notify('joined', member.name);
-        this.#events.publish({ type: 'join', member: clusterMember(member) });
+        this.#notify({ type: 'join', member: clusterMember(member) });
         return;
       case 'updated':
-        this.#events.publish({ type: 'update', member: clusterMember(member) });
+        this.#notify({ type: 'update', member: clusterMember(member) });
         return;
       case 'suspected':
       case 'refuted':
@@ -167,34 +175,34 @@ export class Membership implements Members {
         return;
       case 'died':
         if (this.#finished.has(member.name)) this.#left(member);
-        else this.#gone(member, this.#options.links().fate(member.name) ?? 'dead');
+        else this.#gone(member, this.#options.links().dialResult(member.name) ?? 'dead');
         return;
       default:
     }
   }
 
   /** The process of a member has ended or refuses connections. Gossip may have noticed before. */
-  onFate(member: Peer, fate: Fate): void {
+  onDialResult(member: Endpoint, dialResult: DialResult): void {
     const { detector, node } = this.#options;
-    if (this.#roster.get(member.name) === undefined) this.#gone(member, fate);
+    if (this.#roster.get(member.name) === undefined) this.#gone(member, dialResult);
     else if (detector === 'fast') node().kv.memberlist?.declareDead(member.name);
   }
 
   /** Messages of a member did not arrive. */
   onLost(from: ClusterMember, count: number, topic: string | undefined): void {
     this.#log.warn({ member: from.id, count, topic }, 'messages of a member may be lost', from.id);
-    this.#events.publish({ type: 'dropped', count, from, ...(topic !== undefined && { topic }) });
+    this.#notify({ type: 'dropped', count, from, ...(topic !== undefined && { topic }) });
   }
 
   /** A member that was declared dead has answered. */
-  onReturned(member: Peer): void {
+  onReturned(member: Endpoint): void {
     const { node, signal } = this.#options;
     const isMember = (): boolean => this.#roster.get(member.name) !== undefined;
     void rejoin(member, { node: node().kv, isMember, signal });
   }
 
   /** A process that gossip has not brought yet has connected. */
-  onStranger(peer: Peer): void {
+  onStranger(peer: Endpoint): void {
     const { node, signal } = this.#options;
     void catchUp(() => (this.get(peer.name) ? undefined : peer), { node: node().kv, signal });
   }
@@ -202,6 +210,7 @@ export class Membership implements Members {
   /** This member has joined. Those that joined at the same time may not know of it, nor it of them. */
   start(): void {
     const { node, runtime, signal } = this.#options;
+    this.pauses.start();
     const isOther = (member: Member): boolean => member.name !== this.id && hasMessages(member);
     const pick = () => runtime.random.shuffle(node().members().filter(isOther))[0];
     void catchUp(pick, { node: node().kv, signal });
@@ -216,27 +225,27 @@ export class Membership implements Members {
     return this.#cachedRoster;
   }
 
-  #notify(...change: Parameters<Watcher>): void {
-    for (const watcher of this.#watchers) watcher(...change);
+  #notify(change: MemberChange): void {
+    for (const watcher of this.#watchers) watcher(change);
+    if (change.type !== 'parting') this.#events.publish(change);
   }
 
   #left(member: Member): void {
     this.#options.runtime.log.info({ member: member.name }, 'member left');
     // Its announcement is queued behind its messages. If that has not arrived, they may not have either.
     if (hasMessages(member) && !this.#parting.has(member.name)) {
-      this.#events.publish({ type: 'dropped', count: 0, from: clusterMember(member) });
+      this.#notify({ type: 'dropped', count: 0, from: clusterMember(member) });
     }
     this.#gone(member, 'left');
   }
 
-  #gone(peer: Peer, how: LeaveReason | Fate): void {
+  #gone(peer: Endpoint, how: LeaveReason | DialResult): void {
     const reason = how === 'refused' ? 'dead' : how;
     this.#options.links().gone(peer.name, reason);
     this.#parting.delete(peer.name);
     this.#finished.delete(peer.name);
-    this.#notify('gone', peer.name);
     const member = clusterMember(peer);
-    this.#events.publish({
+    this.#notify({
       type: 'leave',
       member,
       reason,

@@ -6,7 +6,7 @@ import { Owners } from './rendezvous.ts';
 /** Length of the random part at the end of the id of our members: a dash and eight digits. */
 const SUFFIX_LENGTH = 9;
 
-/** The members that live, at one moment. */
+/** A snapshot of the live members. */
 export class Roster {
   /** Sorted by id. */
   readonly members: readonly ClusterMember[];

@@ -1,14 +1,14 @@
 import { onAbort, type Runtime } from '@ml/runtime';
 import { type Address, closeStream, DialError, type Stream, type Transport } from '@ml/transport';
-import type { Fate, Peer } from '../members/peer.ts';
+import type { DialResult, Endpoint } from '../members/endpoint.ts';
 import { FRAME, FrameReader, partsOf, valueFrame } from './frames.ts';
-import { type Greeting, greetingFrame } from './greeting.ts';
+import { type Handshake, handshakeFrame } from './handshake.ts';
 
-/** Time to connect, and time for the answer to the greeting. */
+/** Time to connect, and time for the answer to the handshake. */
 export const CONNECT_LIMIT_MS = 2000;
 
 export interface DialOptions {
-  readonly greeting: Greeting;
+  readonly handshake: Handshake;
   readonly to: Address;
   readonly transport: Pick<Transport, 'dial'>;
   readonly runtime: Runtime;
@@ -39,8 +39,8 @@ export class WrongMemberError extends TypeError {
 }
 
 /** Connects to a member, directly or through `relay`. @throws when the member does not answer */
-export async function dial(options: DialOptions, relay?: Peer): Promise<Dialled> {
-  const { greeting, transport, runtime, signal } = options;
+export async function dial(options: DialOptions, relay?: Endpoint): Promise<Dialled> {
+  const { handshake, transport, runtime, signal } = options;
   const timeoutMs = CONNECT_LIMIT_MS;
   const address = relay?.address ?? options.to;
   const stream = await transport.dial(address, { type: 'messages', timeoutMs, signal });
@@ -58,9 +58,9 @@ export async function dial(options: DialOptions, relay?: Peer): Promise<Dialled>
   };
   try {
     if (relay !== undefined) {
-      await exchange(valueFrame(FRAME.relay, [greeting.label, greeting.to]), relay.name);
+      await exchange(valueFrame(FRAME.relay, [handshake.label, handshake.to]), relay.name);
     }
-    const [, count] = await exchange(greetingFrame(greeting), greeting.to);
+    const [, count] = await exchange(handshakeFrame(handshake), handshake.to);
     return { stream, welcomes, acknowledges: count !== undefined, via: relay?.name };
   } catch (error) {
     close();
@@ -82,7 +82,7 @@ async function* welcomesOf(
 }
 
 /** A firewall that rejects looks like a closed port, so a refusal is proof only on loopback. */
-export function fateOf(error: unknown, host: string): Fate | undefined {
+export function dialResultOf(error: unknown, host: string): DialResult | undefined {
   if (error instanceof WrongMemberError) return 'ended';
   if (!(error instanceof DialError && error.reason === 'refused')) return undefined;
   return host === '::1' || host.startsWith('127.') ? 'ended' : 'refused';

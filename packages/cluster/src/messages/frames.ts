@@ -22,8 +22,8 @@ let slabUsed = SLAB_BYTES;
 
 /** What a connection for messages carries. The number is the type on the wire. */
 export const FRAME = {
-  /** The first frame of the one who dials: a {@link Greeting}. */
-  greeting: 1,
+  /** The first frame of the one who dials: a {@link Handshake}. */
+  handshake: 1,
   /** The answer to it and to a check, and the acknowledgement: the dialled member's id, and how many frames it has. */
   welcome: 2,
   /** A packet of the gossip protocol. */
@@ -42,11 +42,11 @@ export const FRAME = {
   resume: 9,
   /** How many messages were dropped at this place, and their topic. Empty if the frame only keeps a number. */
   lost: 10,
-  /** In place of a greeting: the cluster's label, and the member to relay this connection to. */
+  /** In place of a handshake: the cluster's label, and the member to relay this connection to. */
   relay: 11,
-  /** In place of a greeting: the cluster's label. The answer has the same type and holds the member's report. */
+  /** In place of a handshake: the cluster's label. The answer has the same type and holds the member's report. */
   inspect: 12,
-  /** From the dialled side: asks for a connection to send on. In place of a greeting on that one: label and sender. */
+  /** From the dialled side: asks for a connection to send on. In place of a handshake on that one: label and sender. */
   reverse: 13,
 } as const;
 

@@ -2,9 +2,9 @@ import type { Registerer } from '@ml/metrics';
 import { abortReason, MlError, type Runtime, sleep } from '@ml/runtime';
 import type { Transport } from '@ml/transport';
 import { ClusterOptionsError } from '../errors.ts';
+import type { DialResult, Endpoint } from '../members/endpoint.ts';
 import type { ClusterMember } from '../members/members.ts';
 import type { LeaveReason, Links, Membership } from '../members/membership.ts';
-import type { Fate, Peer } from '../members/peer.ts';
 import { MessageTransport } from './message-transport.ts';
 import type { MessageHandler, Messages, RequestOptions } from './messages.ts';
 import { Messenger } from './messenger.ts';
@@ -54,7 +54,7 @@ export class MessageService implements Messages, Links {
       self: () => members.peer,
       report: options.report,
       onFrame: (from, frame) => this.#messenger.receive(members.sender(from), frame),
-      onEnded: (member, fate) => members.onFate(member, fate),
+      onEnded: (member, dialResult) => members.onDialResult(member, dialResult),
       onReturned: (member) => members.onReturned(member),
       onStranger: (peer) => members.onStranger(peer),
       onDropped: (member, count) => this.#messenger.dropped(member.name, count),
@@ -117,13 +117,13 @@ export class MessageService implements Messages, Links {
     this.multicast(this.transport.peers, topic, data);
   }
 
-  connect(member: Peer): void {
+  connect(member: Endpoint): void {
     this.transport.connect(member);
     if (this.#leavesAt !== undefined) this.#messenger.send([member.name], LEAVING_TOPIC, undefined);
   }
 
-  fate(id: string): Fate | undefined {
-    return this.transport.fate(id);
+  dialResult(id: string): DialResult | undefined {
+    return this.transport.dialResult(id);
   }
 
   suspect(id: string, isSuspect: boolean): void {

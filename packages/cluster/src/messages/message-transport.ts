@@ -1,4 +1,4 @@
-import { LimitedLog, type Runtime, type Timer } from '@ml/runtime';
+import { BoundedMap, LimitedLog, type Runtime, type Timer } from '@ml/runtime';
 import {
   type Address,
   type DialOptions,
@@ -7,10 +7,10 @@ import {
   type Transport,
   type TransportHandler,
 } from '@ml/transport';
-import type { Fate, Peer } from '../members/peer.ts';
+import type { DialResult, Endpoint } from '../members/endpoint.ts';
 import { CHECK_INTERVAL_MS } from './connection.ts';
 import { bytesFrame, FRAME, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
-import { greetingOf } from './greeting.ts';
+import { handshakeOf } from './handshake.ts';
 import { Incoming } from './incoming.ts';
 import { Outgoing, type SendOutcome } from './outgoing.ts';
 import { type Receipt, Receiver, welcomeFrame } from './receiver.ts';
@@ -25,8 +25,8 @@ const MAX_PACKET_BYTES = 1024 * 1024;
 const SILENCE_LIMIT_MS = 3000;
 /** The same with `isGossipOnly`. Meanwhile gossip's own retransmissions and indirect probes make up for a broken link. */
 const GOSSIP_SILENCE_LIMIT_MS = 30_000;
-/** Time for the greeting. */
-const GREETING_LIMIT_MS = 5000;
+/** Time for the handshake. */
+const HANDSHAKE_LIMIT_MS = 5000;
 /** How long a connection is kept to somebody who is not a member yet, or not any more. */
 const STRANGER_LIMIT_MS = 30_000;
 /** Dead members that are dialled to find out whether their process has ended. More are forgotten, the oldest first. */
@@ -42,17 +42,17 @@ export interface MessageTransportOptions {
   /** Name of the cluster. */
   readonly label: string;
   /** This member. */
-  readonly self: () => Peer;
+  readonly self: () => Endpoint;
   /** Gets all frames but gossip packets. */
-  readonly onFrame: (from: Peer, frame: ReceivedFrame) => void;
+  readonly onFrame: (from: Endpoint, frame: ReceivedFrame) => void;
   /** The process of a member has ended or refuses connections. Repeated until gossip declares it dead. */
-  readonly onEnded: (member: Peer, fate: Fate) => void;
+  readonly onEnded: (member: Endpoint, dialResult: DialResult) => void;
   /** A member that gossip has declared dead can be reached again. */
-  readonly onReturned: (member: Peer) => void;
+  readonly onReturned: (member: Endpoint) => void;
   /** A process that is no member yet has connected. */
-  readonly onStranger?: (peer: Peer) => void;
+  readonly onStranger?: (peer: Endpoint) => void;
   /** So many messages waited for a member that is gone, and are dropped. */
-  readonly onDropped: (member: Peer, count: number) => void;
+  readonly onDropped: (member: Endpoint, count: number) => void;
   /**
    * No messages will be sent. Then nothing is relayed, and idle connections are left to TCP keepalive: checking them would
    * cost more CPU time than all probes. Default false.
@@ -64,7 +64,7 @@ export interface MessageTransportOptions {
 
 /** Another member with its connections. */
 interface Connected {
-  readonly peer: Peer;
+  readonly peer: Endpoint;
   readonly outgoing: Outgoing;
   incoming: Incoming | undefined;
   /** False if it has connected, but gossip does not know it yet. */
@@ -98,7 +98,7 @@ export class MessageTransport implements Transport {
   readonly #connected = new Map<string, Connected>();
   readonly #byAddress = new Map<string, Connected>();
   readonly #incoming = new Set<Incoming>();
-  readonly #receipts = new Map<string, Receipt>();
+  readonly #receipts = new BoundedMap<string, Receipt>(MAX_RECEIPTS);
   readonly #reversals: Reversals;
   #isClosed: boolean = false;
   #gossip: TransportHandler | undefined;
@@ -206,12 +206,12 @@ export class MessageTransport implements Transport {
   }
 
   /** What the last attempt to connect says about a member's process. */
-  fate(name: string): Fate | undefined {
-    return this.#connected.get(name)?.outgoing.fate;
+  dialResult(name: string): DialResult | undefined {
+    return this.#connected.get(name)?.outgoing.dialResult;
   }
 
   /** Gossip knows this member, and it takes messages. */
-  connect(peer: Peer): void {
+  connect(peer: Endpoint): void {
     const connected = this.#connect(peer);
     connected.isMember = true;
     connected.isSuspect = false;
@@ -248,7 +248,7 @@ export class MessageTransport implements Transport {
     connected.incoming?.closeAfter(STRANGER_LIMIT_MS);
   }
 
-  #connect(peer: Peer): Connected {
+  #connect(peer: Endpoint): Connected {
     const address = formatAddress(peer.address);
     const known = this.#connected.get(peer.name);
     const hasMoved = known?.outgoing.isDead && formatAddress(known.peer.address) !== address;
@@ -263,7 +263,7 @@ export class MessageTransport implements Transport {
     const connected: Connected = {
       peer,
       outgoing: new Outgoing({
-        greeting: { label, to: peer.name, from: self() },
+        handshake: { label, to: peer.name, from: self() },
         to: peer.address,
         transport: inner,
         runtime,
@@ -272,7 +272,7 @@ export class MessageTransport implements Transport {
         relays: () => (isGossipOnly ? [] : this.#reachable().map((each) => each.peer)),
         reverse: () => this.#reversals.ask(peer.name, connected.incoming?.stream),
         onReverse: () => void this.#dialBack(peer),
-        onFate: (fate) => this.#onFate(connected, fate),
+        onDialResult: (dialResult) => this.#onDialResult(connected, dialResult),
         onReturned: () => onReturned(peer),
         onDropped: (count) => onDropped(peer, count),
       }),
@@ -292,13 +292,13 @@ export class MessageTransport implements Transport {
     return [...this.#connected.values()].filter((each) => each.isMember && each.outgoing.isDirect);
   }
 
-  #onFate({ peer, isMember }: Connected, fate: Fate): void {
-    if (isMember) this.#options.onEnded(peer, fate);
+  #onDialResult({ peer, isMember }: Connected, dialResult: DialResult): void {
+    if (isMember) this.#options.onEnded(peer, dialResult);
     else this.forget(peer.name);
   }
 
   /** Never rejects. */
-  async #dialBack({ name, address }: Peer): Promise<void> {
+  async #dialBack({ name, address }: Endpoint): Promise<void> {
     const stream = await this.#reversals.open(this.#options.self().name, name, address);
     if (stream !== undefined) await this.#serve(stream);
   }
@@ -308,7 +308,7 @@ export class MessageTransport implements Transport {
     const { runtime } = this.#options;
     const incoming = new Incoming(stream, runtime);
     this.#incoming.add(incoming);
-    incoming.closeAfter(GREETING_LIMIT_MS);
+    incoming.closeAfter(HANDSHAKE_LIMIT_MS);
     let accepted: { readonly from: Connected; readonly receiver: Receiver } | undefined;
     const accept = async (frame: ReceivedFrame): Promise<void> => {
       if (frame.type === FRAME.relay) await this.#relay(incoming, frame);
@@ -340,9 +340,9 @@ export class MessageTransport implements Transport {
     if (isStranger && this.#connected.get(from.peer.name) === from) this.forget(from.peer.name);
   }
 
-  /** Answers a greeting. @throws when it is meant for somebody else */
+  /** Answers a handshake. @throws when it is meant for somebody else */
   async #accept(incoming: Incoming, frame: ReceivedFrame) {
-    const { label, to, from: peer, isNumbered } = greetingOf(frame);
+    const { label, to, from: peer, isNumbered } = handshakeOf(frame);
     const { runtime, label: ownLabel, onReturned } = this.#options;
     const { name: self } = this.#options.self();
     const { stream } = incoming;
@@ -374,10 +374,7 @@ export class MessageTransport implements Transport {
 
   #receiptOf(name: string): Receipt {
     const receipt = this.#receipts.get(name) ?? { session: undefined, count: 0 };
-    this.#receipts.delete(name);
     this.#receipts.set(name, receipt);
-    const [oldest] = this.#receipts.keys();
-    if (this.#receipts.size > MAX_RECEIPTS && oldest !== undefined) this.#receipts.delete(oldest);
     return receipt;
   }
 
@@ -403,7 +400,7 @@ export class MessageTransport implements Transport {
   }
 
   /** @param source the IP that the frame really came from: limits for each sender go by it */
-  #receive(from: Peer, frame: ReceivedFrame, source: string): void {
+  #receive(from: Endpoint, frame: ReceivedFrame, source: string): void {
     if (frame.type !== FRAME.packet) {
       this.#options.onFrame(from, frame);
       return;

@@ -1,4 +1,4 @@
-import { Deferred, errorMessage, LimitedLog, type Runtime } from '@ml/runtime';
+import { Deferred, errorMessage, LimitedLog, MlError, type Runtime } from '@ml/runtime';
 import { HandlerExistsError, MemberGoneError, QueueFullError, RemoteError } from '../errors.ts';
 import type { ClusterMember } from '../members/members.ts';
 import { DataWarnings } from './data-warnings.ts';
@@ -15,6 +15,8 @@ const MAX_REQUESTS = 10_000;
 /** Messages and requests that wait for a handler after the start. When more come, none waits any longer. */
 const MAX_AWAITING = 1000;
 const LOG_INTERVAL_MS = 60_000;
+/** Part of the wire format: a failure frame has no code, only this text. */
+const NO_HANDLER = 'has no handler for';
 
 export interface MessengerOptions {
   readonly runtime: Runtime;
@@ -248,7 +250,7 @@ export class Messenger {
     return this.#lateHandler(topic).then((late) => {
       if (late !== undefined) return late(data, from);
       throw new RemoteError(
-        `the member has no handler for ${JSON.stringify(topic)}; call handle() in all processes`,
+        `the member ${NO_HANDLER} ${JSON.stringify(topic)}; call handle() in all processes`,
       );
     });
   }
@@ -264,6 +266,11 @@ export class Messenger {
     await awaited.promise;
     return this.#handlers.get(topic);
   }
+}
+
+/** Whether a request has failed because the member has no handler for its topic. */
+export function isUnhandled(error: unknown): boolean {
+  return MlError.is(error, 'ML_CLUSTER_REMOTE') && error.message.includes(NO_HANDLER);
 }
 
 /**

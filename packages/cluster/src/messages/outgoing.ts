@@ -1,8 +1,8 @@
 import { Deferred, type LimitedLog, type Timer } from '@ml/runtime';
 import { closeStream, formatAddress, type Stream } from '@ml/transport';
-import type { Fate, Peer } from '../members/peer.ts';
+import type { DialResult, Endpoint } from '../members/endpoint.ts';
 import { Connection } from './connection.ts';
-import { type Dialled, type DialOptions, dial, fateOf } from './dial.ts';
+import { type Dialled, type DialOptions, dial, dialResultOf } from './dial.ts';
 import { FRAME, typeOf } from './frames.ts';
 import { SendQueue } from './send-queue.ts';
 
@@ -30,11 +30,11 @@ export interface OutgoingOptions extends Omit<DialOptions, 'signal'> {
   readonly log: LimitedLog;
   readonly isGossipOnly?: boolean | undefined;
   /** The members that can be asked to relay. */
-  readonly relays: () => readonly Peer[];
+  readonly relays: () => readonly Endpoint[];
   /** Asks the member itself to open a connection. */
   readonly reverse: () => Promise<Stream>;
-  /** {@link Outgoing.fate} is known. Repeated until the member is declared dead. */
-  readonly onFate: (fate: Fate) => void;
+  /** {@link Outgoing.dialResult} is known. Repeated until the member is declared dead. */
+  readonly onDialResult: (dialResult: DialResult) => void;
   /** The member answers, although gossip has declared it dead. */
   readonly onReturned: () => void;
   /** So many frames were queued for the member, and are dropped. */
@@ -58,7 +58,7 @@ export class Outgoing implements Disposable {
   #wasDirect: boolean = false;
   /** Whether it then was of a release that dials back. */
   #canReverse: boolean = false;
-  #fate: Fate | undefined;
+  #dialResult: DialResult | undefined;
   #isDead: boolean = false;
   #takesMessages: boolean = true;
   #hold: Timer | undefined;
@@ -95,8 +95,8 @@ export class Outgoing implements Disposable {
   }
 
   /** What the last attempt to connect says about the member's process. */
-  get fate(): Fate | undefined {
-    return this.#fate;
+  get dialResult(): DialResult | undefined {
+    return this.#dialResult;
   }
 
   get queuedBytes(): number {
@@ -118,7 +118,7 @@ export class Outgoing implements Disposable {
     this.#isDead = true;
     this.#connection?.[Symbol.dispose]();
     this.#queue.withdrawRequests();
-    if (this.#fate === undefined) this.#holdMessages();
+    if (this.#dialResult === undefined) this.#holdMessages();
     else this.#dropMessages();
     this.#wake.resolve();
   }
@@ -134,7 +134,7 @@ export class Outgoing implements Disposable {
   /** The member was heard from: queues for it again, and dials without delay. */
   expect(): void {
     if (!this.#isDead) return;
-    this.#fate = undefined;
+    this.#dialResult = undefined;
     this.#holdMessages();
     this.redial();
   }
@@ -196,28 +196,28 @@ export class Outgoing implements Disposable {
   }
 
   async #dialDirectly(): Promise<void> {
-    const { runtime, signal, to, onFate } = this.#options;
+    const { runtime, signal, to, onDialResult } = this.#options;
     try {
       using _headStart = runtime.timers.after(HEAD_START_MS, () => void this.#relay());
       this.#adopt(await dial(this.#options));
     } catch (err) {
       this.#failures += 1;
-      const fate = this.#wasDirect ? fateOf(err, to.host) : undefined;
-      if (fate !== 'ended') await this.#relay();
+      const dialResult = this.#wasDirect ? dialResultOf(err, to.host) : undefined;
+      if (dialResult !== 'ended') await this.#relay();
       if (signal.aborted || this.isDirect) return;
       if (this.#isHealthy) {
         const via = this.#connection?.via;
         const how =
-          via === this.#options.greeting.to
+          via === this.#options.handshake.to
             ? 'messages use one that it has opened'
             : 'another one relays messages';
         this.#warn(`no direct connection to a member: ${how}`, { via, err });
-      } else if (fate !== undefined) {
-        const isNews = fate !== this.#fate;
-        this.#fate = fate;
-        if (isNews || !this.#isDead) onFate(fate);
+      } else if (dialResult !== undefined) {
+        const isNews = dialResult !== this.#dialResult;
+        this.#dialResult = dialResult;
+        if (isNews || !this.#isDead) onDialResult(dialResult);
       } else if (!this.#isDead) {
-        this.#fate = undefined;
+        this.#dialResult = undefined;
         this.#warn('no connection for messages to a member', { err });
       }
     }
@@ -227,7 +227,7 @@ export class Outgoing implements Disposable {
   async #relay(): Promise<void> {
     const { runtime, relays, signal } = this.#options;
     if (this.#isHealthy || this.#isDead || signal.aborted) return;
-    const attempt = async (relay: Peer): Promise<void> =>
+    const attempt = async (relay: Endpoint): Promise<void> =>
       this.#adopt(await dial(this.#options, relay));
     this.#relaying ??= Promise.allSettled([
       ...runtime.random.shuffle(relays()).slice(0, RELAYS_AT_ONCE).map(attempt),
@@ -240,10 +240,10 @@ export class Outgoing implements Disposable {
 
   /** Only for a link that has worked: an address that was never reachable is a mistake, which must stay visible. */
   async #reverse(): Promise<void> {
-    const { reverse, greeting, isGossipOnly } = this.#options;
+    const { reverse, handshake, isGossipOnly } = this.#options;
     if (!this.#canReverse || isGossipOnly) return;
     const dialled = await dial({ ...this.#options, transport: { dial: reverse } });
-    this.#adopt({ ...dialled, via: greeting.to });
+    this.#adopt({ ...dialled, via: handshake.to });
   }
 
   /** Moves to a new connection if it is better than the current one. */
@@ -264,7 +264,7 @@ export class Outgoing implements Disposable {
       this.#canReverse = dialled.acknowledges;
       this.#failures = 0;
     }
-    this.#fate = undefined;
+    this.#dialResult = undefined;
     if (this.#isDead) this.#holdMessages();
     this.#connection?.[Symbol.dispose]();
     this.#connection = new Connection({
@@ -278,7 +278,7 @@ export class Outgoing implements Disposable {
   }
 
   #warn(message: string, more: object = {}): void {
-    const { log, greeting, to } = this.#options;
-    log.warn({ member: greeting.to, address: formatAddress(to), ...more }, message, greeting.to);
+    const { log, handshake, to } = this.#options;
+    log.warn({ member: handshake.to, address: formatAddress(to), ...more }, message, handshake.to);
   }
 }

@@ -35,7 +35,7 @@ export interface ReceiverOptions {
   readonly onFrame: (frame: ReceivedFrame) => void;
 }
 
-/** Takes the frames of one connection after its greeting: drops duplicates, and acknowledges. */
+/** Takes the frames of one connection after its handshake: drops duplicates, and acknowledges. */
 export class Receiver implements Disposable {
   readonly #options: ReceiverOptions;
   #session: number | undefined;

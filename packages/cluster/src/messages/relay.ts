@@ -12,7 +12,7 @@ interface RelayOptions {
 }
 
 /**
- * Connects `from` to a member that its sender cannot reach, and copies bytes both ways until one side closes. Greeting,
+ * Connects `from` to a member that its sender cannot reach, and copies bytes both ways until one side closes. Handshake,
  * numbering and acknowledgements stay between the two ends, so a relay that dies loses nothing.
  * @throws when the member cannot be reached
  */

@@ -42,3 +42,20 @@ test('after an old process has crashed, runs that it may have started are report
   await fleet.runtime.settle(fire('later'));
   expect(ran).toEqual(['later']);
 });
+
+test('a new process that reaches the old one late repeats none of its runs', async () => {
+  const fleet = new Fleet({ once: ({ name }) => (name === 'p1' ? undefined : {}) });
+  const [old] = await fleet.start(1);
+  old.cluster.handle('@ml/once', () => {});
+  const cut = fleet.isolate([old]);
+  const late = await fleet.start(1);
+  await fleet.wait(3);
+  const ran: string[] = [];
+  const answers = fleet.fire('early', () => ran.push('early'), late);
+  await fleet.wait(7);
+  cut[Symbol.dispose]();
+  await fleet.wait(20);
+  await fleet.stop([old]);
+  expect(await fleet.runtime.settle(answers)).toEqual([expect.any(NoMajorityError)]);
+  expect(ran).toEqual([]);
+});

@@ -1,7 +1,7 @@
 import { LwwMap } from '@ml/kv';
 import { memoryMetrics } from '@ml/metrics';
 import { describe, expect, test } from 'vitest';
-import { mirrorCodec } from '../../src/maps/replication/kv-mirror.ts';
+import { mirrorCodec } from '../../src/legacy/maps.ts';
 import { type Process, World, warningsOf } from '../support/world.ts';
 
 const LAN = { latencyMs: 2 };

@@ -1,8 +1,8 @@
-import type { Cluster } from '../../api.ts';
-import { Peers } from './peers.ts';
+import type { FeatureContext } from '../../peers/context.ts';
 import { type Message, TYPE } from './protocol.ts';
 import { Recovery } from './recovery.ts';
 import { Requests } from './requests.ts';
+import { Servers } from './servers.ts';
 
 const RESPONSES: ReadonlySet<number> = new Set([
   TYPE.fetchSocketsResponse,
@@ -30,17 +30,17 @@ type Receiver = (message: Message, from: string) => void;
 
 /** What the namespaces of one server share. It hands each message to its namespace, and answers for those that do not exist here. */
 export class Hub {
-  readonly peers: Peers;
+  readonly servers: Servers;
   readonly requests: Requests;
-  readonly #cluster: Cluster;
+  readonly #context: FeatureContext;
   readonly #namespaces = new Map<string, Receiver>();
   #server: SocketIoServer | undefined;
   #recovery: Recovery | undefined;
 
-  constructor(cluster: Cluster, topic: string) {
-    this.#cluster = cluster;
-    this.requests = new Requests(cluster.kv.runtime.timers);
-    this.peers = new Peers(cluster, topic, {
+  constructor(context: FeatureContext, topic: string) {
+    this.#context = context;
+    this.requests = new Requests(context.runtime.timers);
+    this.servers = new Servers(context, topic, {
       message: (message, from) => this.#receive(message, from),
       gone: (id, nsp) => this.requests.gone(id, nsp),
       lost: () => this.#recovery?.log.markLoss(),
@@ -65,22 +65,22 @@ export class Hub {
   add(server: SocketIoServer, nsp: string, receiver: Receiver): void {
     if (server !== this.#server) this.#serve(server);
     this.#namespaces.set(nsp, receiver);
-    this.peers.announce(nsp);
+    this.servers.bridge?.announce(nsp);
   }
 
   remove(nsp: string, receiver: Receiver): void {
     if (this.#namespaces.get(nsp) !== receiver) return;
     this.#namespaces.delete(nsp);
-    this.peers.publish({ type: TYPE.adapterClose, nsp });
+    this.servers.publish({ type: TYPE.adapterClose, nsp });
   }
 
   #serve(server: SocketIoServer): void {
-    const { peers, requests } = this;
-    const { runtime } = this.#cluster.kv;
+    const { servers, requests } = this;
+    const { runtime } = this.#context;
     const maxDisconnectionMs = server.opts?.connectionStateRecovery?.maxDisconnectionDuration;
     this.#server = server;
     this.#recovery = maxDisconnectionMs
-      ? new Recovery({ runtime, peers, requests, maxDisconnectionMs })
+      ? new Recovery({ runtime, servers, requests, maxDisconnectionMs })
       : undefined;
   }
 
@@ -95,7 +95,7 @@ export class Hub {
       const receiver = this.#namespaces.get(nsp);
       if (receiver !== undefined) receiver(message, from);
       else if (requestId !== undefined)
-        this.peers.send(from, { type: TYPE.absent, nsp, data: { requestId } });
+        this.servers.send(from, { type: TYPE.absent, nsp, data: { requestId } });
     }
   }
 }

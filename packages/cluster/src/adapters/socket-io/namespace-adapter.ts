@@ -48,13 +48,13 @@ export class NamespaceAdapter extends Adapter {
 
   /** A server counts even if it lacks this namespace so far. */
   override serverCount(): Promise<number> {
-    return Promise.resolve(1 + this.#hub.peers.of(this.#name).length);
+    return Promise.resolve(1 + this.#hub.servers.of(this.#name).length);
   }
 
   override broadcast(packet: Packet, opts: BroadcastOptions): void {
-    const { peers, recovery } = this.#hub;
+    const { servers, recovery } = this.#hub;
     const isLocal = opts.flags?.local === true;
-    const offset = peers.attempt(this.#name, () => {
+    const offset = servers.attempt(this.#name, () => {
       if (isLocal && recovery === undefined) return undefined;
       const message: Message = {
         type: TYPE.broadcast,
@@ -62,10 +62,10 @@ export class NamespaceAdapter extends Adapter {
         data: this.#broadcastData(packet, opts),
       };
       const recorded = recovery?.record(message, isLocal ? 'local' : 'shared') ?? message;
-      if (!isLocal) peers.publish(recorded);
+      if (!isLocal) servers.publish(recorded);
       return recorded.data?.offset;
     });
-    peers.attempt(this.#name, () => super.broadcast(withOffset(packet, offset), opts));
+    servers.attempt(this.#name, () => super.broadcast(withOffset(packet, offset), opts));
   }
 
   override broadcastWithAck(
@@ -75,7 +75,7 @@ export class NamespaceAdapter extends Adapter {
     onAck: Callback,
   ): void {
     // Socket.IO waits for one count from each server.
-    let uncounted = this.#hub.peers.of(this.#name).length;
+    let uncounted = this.#hub.servers.of(this.#name).length;
     const count = (clients: number): void => {
       uncounted -= 1;
       onCount(clients);
@@ -83,7 +83,7 @@ export class NamespaceAdapter extends Adapter {
     const onDone = (missing: number): void => {
       while (missing === 0 && uncounted > 0) count(0);
     };
-    this.#hub.peers.attempt(this.#name, () => {
+    this.#hub.servers.attempt(this.#name, () => {
       if (opts.flags?.local) onDone(0);
       else {
         this.#request(TYPE.broadcast, this.#broadcastData(packet, opts), {
@@ -126,7 +126,7 @@ export class NamespaceAdapter extends Adapter {
   override serverSideEmit(values: unknown[]): void {
     const ack = values.at(-1);
     if (typeof ack !== 'function') {
-      this.#hub.peers.publish({
+      this.#hub.servers.publish({
         type: TYPE.serverSideEmit,
         nsp: this.#name,
         data: { packet: values },
@@ -161,7 +161,7 @@ export class NamespaceAdapter extends Adapter {
 
   #publish(type: number, opts: BroadcastOptions, data: MessageData): void {
     if (opts.flags?.local) return;
-    this.#hub.peers.publish({ type, nsp: this.#name, data: { ...data, opts: audienceOf(opts) } });
+    this.#hub.servers.publish({ type, nsp: this.#name, data: { ...data, opts: audienceOf(opts) } });
   }
 
   #request(
@@ -169,18 +169,18 @@ export class NamespaceAdapter extends Adapter {
     data: MessageData,
     callbacks: Pick<Request, 'onResponse' | 'onDone' | 'onAck'>,
   ): void {
-    const { peers, requests } = this.#hub;
+    const { servers, requests } = this.#hub;
     const nsp = this.#name;
     const timeoutMs = data.opts?.flags?.timeout || DEFAULT_TIMEOUT_MS;
-    requests.open({ ...callbacks, nsp, timeoutMs, to: peers.of(nsp) }, (requestId) =>
-      peers.publish({ type, nsp, data: { ...data, requestId } }),
+    requests.open({ ...callbacks, nsp, timeoutMs, to: servers.of(nsp) }, (requestId) =>
+      servers.publish({ type, nsp, data: { ...data, requestId } }),
     );
   }
 
   #receive({ type, nsp, data = {} }: Message, from: string): void {
     const { requestId, rooms = [] } = data;
     const respond = (responseType: number, response: MessageData): void =>
-      this.#hub.peers.send(from, {
+      this.#hub.servers.send(from, {
         type: responseType,
         nsp,
         data: { ...response, ...(requestId && { requestId }) },
@@ -214,7 +214,7 @@ export class NamespaceAdapter extends Adapter {
   /** A custom parser may carry what JSON cannot, so it does the encoding between servers too. */
   #broadcastData(packet: Packet, options: BroadcastOptions): MessageData {
     const opts = audienceOf(options);
-    if (this.#parser === undefined || this.#hub.peers.hasOlder) return { packet, opts };
+    if (this.#parser === undefined || this.#hub.servers.bridge?.isActive) return { packet, opts };
     return {
       packet: { type: packet.type, id: packet.id },
       opts,

@@ -4,9 +4,9 @@ import { LRUCache } from 'lru-cache';
 import type { Session } from 'socket.io-adapter';
 import { copied, pack } from './json.ts';
 import { type Entry, PacketLog, type Position } from './packet-log.ts';
-import type { Peers } from './peers.ts';
 import { type Message, type Packet, TYPE } from './protocol.ts';
 import type { Requests } from './requests.ts';
+import type { Servers } from './servers.ts';
 
 /** The type of Socket.IO's packets that carry an event. */
 const EVENT = 2;
@@ -38,7 +38,7 @@ interface Missed {
 
 interface RecoveryOptions {
   readonly runtime: Runtime;
-  readonly peers: Peers;
+  readonly servers: Servers;
   readonly requests: Requests;
   readonly maxDisconnectionMs: number;
 }
@@ -89,7 +89,7 @@ export class Recovery {
       last: this.log.lastFor({ nsp, rooms: client.rooms }),
     };
     this.#keep(nsp, session, undefined);
-    this.#options.peers.publish({ type: TYPE.session, nsp, data: { session } });
+    this.#options.servers.publish({ type: TYPE.session, nsp, data: { session } });
   }
 
   receive({ type, nsp, data = {} }: Message, from: string): void {
@@ -98,7 +98,7 @@ export class Recovery {
     else {
       const entries = this.log.after(offset, { nsp, rooms });
       const packet = entries && { entries, position: this.log.position };
-      this.#options.peers.send(from, {
+      this.#options.servers.send(from, {
         type: TYPE.missedPacketsResponse,
         nsp,
         data: { requestId, packet },
@@ -139,8 +139,8 @@ export class Recovery {
   }
 
   #askHome({ nsp, home, rooms }: KnownSession, offset: string): Promise<Missed | undefined> {
-    const { peers, requests } = this.#options;
-    if (home === undefined || !peers.of(nsp).includes(home)) return Promise.resolve(undefined);
+    const { servers, requests } = this.#options;
+    if (home === undefined || !servers.of(nsp).includes(home)) return Promise.resolve(undefined);
     return new Promise((resolve) => {
       const request = {
         nsp,
@@ -151,7 +151,7 @@ export class Recovery {
         onDone: () => resolve(undefined),
       };
       requests.open(request, (requestId) => {
-        peers.send(home, { type: TYPE.missedPackets, nsp, data: { requestId, offset, rooms } });
+        servers.send(home, { type: TYPE.missedPackets, nsp, data: { requestId, offset, rooms } });
         return true;
       });
     });

@@ -1,8 +1,9 @@
 import { refuseUnknownOptions } from '@ml/runtime';
 import type { Adapter } from 'socket.io-adapter';
 import type { Cluster } from '../../api.ts';
-import { checkCluster, checkOptions, kindOf } from '../../arguments.ts';
+import { checkOptions, kindOf } from '../../arguments.ts';
 import { ClusterOptionsError } from '../../errors.ts';
+import { contextOf } from '../../peers/context.ts';
 import { Hub } from './hub.ts';
 import { type Namespace, NamespaceAdapter } from './namespace-adapter.ts';
 
@@ -30,22 +31,22 @@ export function socketIoAdapter(
   cluster: Cluster,
   options: SocketIoAdapterOptions = {},
 ): typeof Adapter {
-  checkCluster('socketIoAdapter', cluster);
+  const context = contextOf(cluster, 'socketIoAdapter');
   refuseUnknownOptions('socketIoAdapter', options, { name: true });
   checkOptions('socketIoAdapter', options);
   if (typeof options.name === 'object' || typeof options.name === 'function') {
     throw new ClusterOptionsError(`socketIoAdapter: name is ${kindOf(options.name)}; use a string`);
   }
   const topic = options.name === undefined ? TOPIC : `${TOPIC}/${options.name}`;
-  const hubs = [new Hub(cluster, topic)];
+  const hubs = [new Hub(context, topic)];
   const hubOf = ({ server }: Namespace): Hub => {
     const known = hubs.find((hub) => hub.serves(server)) ?? hubs.find((hub) => hub.isIdle);
     if (known !== undefined) return known;
-    cluster.kv.runtime.log.warn(
+    context.runtime.log.warn(
       {},
       "socketIoAdapter: several servers share an adapter, and are paired across processes in the order of their creation; give each its own, as in socketIoAdapter(cluster, { name: 'admin' })",
     );
-    const hub = new Hub(cluster, `${topic}#${hubs.length}`);
+    const hub = new Hub(context, `${topic}#${hubs.length}`);
     hubs.push(hub);
     return hub;
   };

@@ -1,15 +1,19 @@
-import type { Census } from './census.ts';
-import type { Context } from './context.ts';
-import { isProven, type Roll } from './document.ts';
+import { type Configuration, isProven } from '../../consensus/core/configuration.ts';
+import type { Time } from '../../consensus/core/context.ts';
+import type { Proposer, Round } from '../../consensus/core/document.ts';
+import type { PeerTable } from '../../consensus/core/peer-table.ts';
+import type { RunEvent } from './requests.ts';
 import {
   type Claim,
   interrupted,
   isActive,
   isComplete,
   keyOf,
+  REFUSALS,
   type Refusal,
   type Report,
   type Run,
+  type RunId,
   reported,
   supersedes,
 } from './run.ts';
@@ -19,37 +23,118 @@ import type { RunTable, TableChange } from './run-table.ts';
 const LEASE_MARGIN_MS = 1500;
 /** An interrupted run that nobody claims for this long is lost. */
 export const UNCLAIMED_MS = 60_000;
+const PRUNE_INTERVAL_MS = 10_000;
+const CROWDED_PRUNE_INTERVAL_MS = 1000;
+/** Claims in one entry, which bounds the size of a message and the length of a turn. */
+const MAX_BATCH = 2000;
 
-/** The leader's decisions about runs. They go into the table at once, and {@link take} returns them for replication. */
-export class Grants {
-  readonly #context: Context;
+/** From a member to the leader. */
+export interface Request {
+  readonly claims: readonly Claim[];
+  readonly reports: readonly Report[];
+}
+
+/** The leader's answer to claims that get no record. */
+export interface Reply {
+  readonly reason: Refusal;
+  readonly runs: readonly RunId[];
+}
+
+interface GrantsOptions {
+  readonly time: Time;
+  readonly peers: PeerTable;
+  readonly table: RunTable;
+  readonly reply: (to: string, reply: Reply) => void;
+  readonly emit: (event: RunEvent) => void;
+  /** These records are in the entry with this index. */
+  readonly onWritten: (runs: readonly Run[], index: number) => void;
+}
+
+/** The leader's decisions about runs. */
+export class Grants implements Proposer {
+  readonly #options: GrantsOptions;
   readonly #table: RunTable;
-  #written: Run[] = [];
+  /** The first claimant of each run. */
+  readonly #claims = new Map<string, { readonly from: string; readonly claim: Claim }>();
+  readonly #reports: { readonly from: string; readonly report: Report }[] = [];
+  readonly #written: Run[] = [];
   /** When each runner was last heard. A new leader starts every lease again. */
   #renewedAt = new Map<string, number>();
   /** Since when each interrupted run has had no claim. */
   #unclaimedAt = new Map<string, number>();
+  #prunedAt: number;
 
-  constructor(context: Context, table: RunTable) {
-    this.#context = context;
-    this.#table = table;
+  constructor(options: GrantsOptions) {
+    this.#options = options;
+    this.#table = options.table;
+    this.#prunedAt = options.time.now;
   }
 
-  /** The records that were written since the last call. */
-  take(): readonly Run[] {
-    const written = this.#written;
-    this.#written = [];
-    return written;
+  hear(runner: string): void {
+    if (this.#renewedAt.has(runner)) this.#renewedAt.set(runner, this.#options.time.now);
   }
 
-  renew(runner: string): void {
-    if (this.#renewedAt.has(runner)) this.#renewedAt.set(runner, this.#context.time.now);
+  receive(from: string, { claims, reports }: Request, isMember: boolean): void {
+    for (const report of reports) this.#reports.push({ from, report });
+    for (const claim of isMember ? claims : []) {
+      if (!this.#claims.has(keyOf(claim))) this.#claims.set(keyOf(claim), { from, claim });
+    }
+  }
+
+  hasRequests(id?: string): boolean {
+    if (id === undefined) return this.#reports.length + this.#claims.size > 0;
+    return this.#reports.some(({ from }) => from === id);
+  }
+
+  propose(round: Round): ReturnType<Proposer['propose']> {
+    const table = this.#table;
+    for (const { from, report } of this.#reports.splice(0)) this.#report(from, report);
+    if (round.isReview) this.#expire();
+    // The protocol has checked their shape.
+    const inherited = round.inherited as readonly TableChange[];
+    const floors = [...inherited.map((past) => this.#merge(past)), this.#prune()];
+    const pruned = floors.flatMap((each) => each.pruned);
+    const floor = Math.max(...floors.map((each) => each.floor));
+    const hasPruned = pruned.length > 0 || floor > table.floor;
+    table.apply({ runs: [], pruned, floor });
+    if (round.mayGrant) this.#decideClaims(round);
+    else this.#claims.clear();
+    const runs = this.#written.splice(0);
+    if (runs.length === 0 && !hasPruned) return undefined;
+    this.#options.onWritten(runs, round.index);
+    return { update: { runs, pruned, floor }, isAwaited: !runs.every(isComplete) };
+  }
+
+  #decideClaims({ configuration, isLeaving }: Round): void {
+    const decided = [];
+    for (const [key, { from, claim }] of this.#claims) {
+      if (decided.length === MAX_BATCH) break;
+      this.#claims.delete(key);
+      if (isLeaving(from)) continue;
+      decided.push({ from, claim, refusal: this.#claim(from, claim, configuration) });
+    }
+    for (const reason of REFUSALS) {
+      const refused = decided.filter(({ refusal }) => refusal === reason);
+      for (const to of new Set(refused.map(({ from }) => from))) {
+        const runs = refused.filter(({ from }) => from === to).map(({ claim }) => claim);
+        this.#options.reply(to, { reason, runs });
+      }
+    }
+  }
+
+  #prune(): TableChange {
+    const { now, unixMs } = this.#options.time;
+    const table = this.#table;
+    const intervalMs = table.isCrowded ? CROWDED_PRUNE_INTERVAL_MS : PRUNE_INTERVAL_MS;
+    if (now - this.#prunedAt < intervalMs) return { runs: [], pruned: [], floor: table.floor };
+    this.#prunedAt = now;
+    return table.prune(unixMs);
   }
 
   /** Grants a claim, refuses it, or leaves it unanswered, in which case the member repeats it. */
-  claim(runner: string, claim: Claim, roll: Roll): Refusal | undefined {
+  #claim(runner: string, claim: Claim, configuration: Configuration): Refusal | undefined {
     const { job, at, atMostOnce, maxAttempts, leaseMs } = claim;
-    const { unixMs } = this.#context.time;
+    const { unixMs } = this.#options.time;
     const known = this.#table.get(claim);
     if (known !== undefined) {
       if (known.state !== 'interrupted' || atMostOnce) return undefined;
@@ -61,7 +146,8 @@ export class Grants {
     }
     const refusal = this.#table.refusal(claim);
     if (refusal !== undefined) return refusal;
-    if (atMostOnce && !isProven(roll, at)) return roll.stage === 'proven' ? 'unproven' : undefined;
+    if (atMostOnce && !isProven(configuration, at))
+      return configuration.stage === 'proven' ? 'unproven' : undefined;
     if (this.#table.isFull) return undefined;
     const start = this.#overlaps(claim)
       ? ({ state: 'skipped', attempt: 0, endedAt: unixMs } as const)
@@ -70,15 +156,16 @@ export class Grants {
     return undefined;
   }
 
-  report(from: string, report: Report): void {
+  #report(from: string, report: Report): void {
     const run = this.#table.get(report);
-    const next = run && reported(run, from, report, this.#context.time.unixMs);
+    const next = run && reported(run, from, report, this.#options.time.unixMs);
     if (next !== undefined) this.#write(next);
   }
 
   /** Takes runs from runners that are gone, and gives up those that nobody wants. */
-  expire(census: Census): void {
-    const { now, unixMs } = this.#context.time;
+  #expire(): void {
+    const { peers } = this.#options;
+    const { now, unixMs } = this.#options.time;
     const renewedAt = new Map<string, number>();
     const unclaimedAt = new Map<string, number>();
     for (const run of [...this.#table.open]) {
@@ -87,9 +174,7 @@ export class Grants {
         renewedAt.set(run.runner, since);
         const hasExpired = now - since > run.leaseMs + LEASE_MARGIN_MS;
         // An `atMostOnce` run is not restarted, so nothing is gained by guessing early.
-        const isGone = run.atMostOnce
-          ? census.isDead(run.runner)
-          : census.isProbablyDead(run.runner);
+        const isGone = run.atMostOnce ? peers.isDead(run.runner) : peers.isProbablyDead(run.runner);
         if (hasExpired || isGone) this.#write(interrupted(run, unixMs));
       } else {
         const since = this.#unclaimedAt.get(keyOf(run)) ?? now;
@@ -102,11 +187,11 @@ export class Grants {
   }
 
   /** Adds the records that a new member brings from another group. Returns the floors to adopt. */
-  merge(past: TableChange): TableChange {
+  #merge(past: TableChange): TableChange {
     for (const theirs of past.runs) {
       const ours = this.#table.get(theirs);
       if (ours?.attempt === theirs.attempt && isDoubled(ours, theirs)) {
-        this.#context.emit({ type: 'doubled', run: ours, other: theirs.runner });
+        this.#options.emit({ type: 'doubled', run: ours, other: theirs.runner });
       }
       const isNews = ours ? supersedes(theirs, ours) : this.#table.refusal(theirs) === undefined;
       if (!isNews || this.#table.isFull) continue;
@@ -125,7 +210,7 @@ export class Grants {
     this.#table.put(run);
     this.#written.push(run);
     if (run.state === 'lost' || run.state === 'skipped') {
-      this.#context.emit({ type: 'dropped', run });
+      this.#options.emit({ type: 'dropped', run });
     }
   }
 }

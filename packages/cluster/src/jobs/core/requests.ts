@@ -1,4 +1,3 @@
-import type { RunEvent } from './context.ts';
 import {
   type Claim,
   isActive,
@@ -10,6 +9,22 @@ import {
   type RunId,
   reported,
 } from './run.ts';
+
+/** What the quorum or the store tells the process about runs. */
+export type RunEvent =
+  /** This process is to start the run. */
+  | { readonly type: 'granted'; readonly run: Run }
+  /** The durable record of a run, unless this process holds it. */
+  | { readonly type: 'recorded'; readonly run: Run }
+  /** A finished run from the history of a store. */
+  | { readonly type: 'seen'; readonly run: Run }
+  | { readonly type: 'refused'; readonly run: RunId; readonly reason: Refusal }
+  /** The lease of a run in this process could not be renewed. */
+  | { readonly type: 'expired'; readonly run: RunId }
+  /** This process has decided that a run is lost or skipped. Only one process gets the event. */
+  | { readonly type: 'dropped'; readonly run: Run }
+  /** Two groups have met, and each had started the run. */
+  | { readonly type: 'doubled'; readonly run: Run; readonly other: string };
 
 /**
  * What one process has asked of the quorum or the store, and which runs it holds. Requests stay here until a record answers

@@ -69,9 +69,6 @@ export interface Report extends RunId {
 export const REFUSALS = ['pruned', 'tooOld', 'unproven'] as const;
 export type Refusal = (typeof REFUSALS)[number];
 
-/** Clocks may differ by one second. The rest is margin. */
-export const CLOCK_SKEW_MS = 1500;
-
 /** Caches the last key: a run is looked up a dozen times in a row, and a new string would be hashed each time. */
 let latest = { job: '', at: 0, key: '0 ' };
 

@@ -64,6 +64,6 @@ function isHead(head: unknown): head is Head {
   if (!Array.isArray(head)) return false;
   const [map, key, stamp, ttlMs, leftMs]: unknown[] = head;
   const hasNames = typeof map === 'string' && typeof key === 'string';
-  // Unsafe integers pass: a write on top of the largest stamp would otherwise block its sender's outbox.
+  // Unsafe integers pass: a write on top of the largest stamp would otherwise block its sender's queue.
   return hasNames && [stamp, ttlMs, leftMs].every(Number.isInteger);
 }

@@ -2,7 +2,7 @@ import type { Runtime } from '@ml/runtime';
 import { Batch, decodeBatch, type EncodedBatch } from '../core/batch.ts';
 import { FAN_OUT } from '../core/hash-tree.ts';
 import type { Table } from '../core/table.ts';
-import type { Peer, Peers } from './peers.ts';
+import type { Link, Links } from './links.ts';
 import { countsOf, listOf, TOPIC } from './protocol.ts';
 
 /** Leaves that one request asks for. */
@@ -24,51 +24,51 @@ type Progress = readonly [complete: number, from: number];
 export class AntiEntropy {
   readonly #runtime: Runtime;
   readonly #table: Table;
-  readonly #peers: Peers;
+  readonly #links: Links;
   /** One pull runs at a time, so that the same items do not come from several peers. */
   #lastPull: Promise<unknown> = Promise.resolve();
 
-  constructor(runtime: Runtime, table: Table, peers: Peers) {
+  constructor(runtime: Runtime, table: Table, links: Links) {
     this.#runtime = runtime;
     this.#table = table;
-    this.#peers = peers;
+    this.#links = links;
     const { tree } = table;
-    peers.handle(TOPIC.root, () => tree.root);
-    peers.handle(TOPIC.branches, () => tree.branches());
-    peers.handle(TOPIC.leaves, (body) => countsOf(body, FAN_OUT).map((at) => tree.leavesOf(at)));
-    peers.handle(TOPIC.items, (body) => this.#itemsFor(body));
+    links.handle(TOPIC.root, () => tree.root);
+    links.handle(TOPIC.branches, () => tree.branches());
+    links.handle(TOPIC.leaves, (body) => countsOf(body, FAN_OUT).map((at) => tree.leavesOf(at)));
+    links.handle(TOPIC.items, (body) => this.#itemsFor(body));
   }
 
   /** True if this member now has all that the peer had. False if the peer is loading or did not answer. Never rejects. */
-  async sync(peer: Peer): Promise<boolean> {
+  async sync(link: Link): Promise<boolean> {
     try {
-      const root = await this.#peers.request(peer, TOPIC.root);
-      if (peer.phase === 'loading') return false;
-      if (root !== 0 && root !== this.#table.tree.root) await this.pull(peer);
+      const root = await this.#links.request(link, TOPIC.root);
+      if (link.phase === 'loading') return false;
+      if (root !== 0 && root !== this.#table.tree.root) await this.pull(link);
       return true;
     } catch (err) {
-      this.#runtime.log.debug({ member: peer.member.id, err }, 'comparing maps failed');
+      this.#runtime.log.debug({ member: link.peer.id, err }, 'comparing maps failed');
       return false;
     }
   }
 
-  /** Resolves when this member has all that the peer had at the call. @throws as `Peers.request` */
-  async pull(peer: Peer): Promise<void> {
+  /** Resolves when this member has all that the peer had at the call. @throws as `Links.request` */
+  async pull(link: Link): Promise<void> {
     const pull = this.#lastPull.then(async () => {
-      const gaps = await this.#gaps(peer);
+      const gaps = await this.#gaps(link);
       // Two requests in flight, so that the peer encodes one batch while this member merges another.
-      await Promise.all([this.#fill(peer, gaps), this.#fill(peer, gaps)]);
+      await Promise.all([this.#fill(link, gaps), this.#fill(link, gaps)]);
     });
     this.#lastPull = pull.catch((_rethrown) => {});
     await pull;
   }
 
-  async #gaps(peer: Peer): Promise<Gap[]> {
-    const theirs = countsOf(await this.#peers.request(peer, TOPIC.branches), FAN_OUT);
+  async #gaps(link: Link): Promise<Gap[]> {
+    const theirs = countsOf(await this.#links.request(link, TOPIC.branches), FAN_OUT);
     const ours = this.#table.tree.branches();
     const branches = theirs.flatMap((hash, at) => (hash === 0 || hash === ours[at] ? [] : [at]));
     if (branches.length === 0) return [];
-    const leaves = listOf(await this.#peers.request(peer, TOPIC.leaves, branches));
+    const leaves = listOf(await this.#links.request(link, TOPIC.leaves, branches));
     return branches.flatMap((branch, at) =>
       countsOf(leaves[at], FAN_OUT)
         .map((theirHash, offset) => ({ leaf: branch * FAN_OUT + offset, theirHash, from: 0 }))
@@ -76,7 +76,7 @@ export class AntiEntropy {
     );
   }
 
-  async #fill(peer: Peer, gaps: Gap[]): Promise<void> {
+  async #fill(link: Link, gaps: Gap[]): Promise<void> {
     const { tree } = this.#table;
     while (gaps.length > 0) {
       // Writes that were in flight during the comparison have closed some gaps.
@@ -86,7 +86,7 @@ export class AntiEntropy {
         const held = tree.contentsOf(leaf).slice(0, MAX_HASHES);
         return [leaf, from, ...held.map(({ hash }) => hash)];
       });
-      const [batch, progress] = listOf(await this.#peers.request(peer, TOPIC.items, wanted));
+      const [batch, progress] = listOf(await this.#links.request(link, TOPIC.items, wanted));
       for (const item of decodeBatch(batch, this.#runtime.clock.now())) this.#table.merge(item);
       const [complete = 0, from = 0] = countsOf(progress);
       const [next, ...later] = asked.slice(complete);

@@ -1,3 +1,6 @@
+/** Of this protocol. It is not sent: members of version 1 have no handler for its topics. */
+export const VERSION = 2;
+
 /** The requests by which members replicate maps. Each request and each answer is an {@link Envelope}. */
 export const TOPIC = {
   /** Answer: the root of the hash tree. */

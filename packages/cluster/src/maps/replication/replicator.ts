@@ -1,22 +1,20 @@
-import type { MemberlistKv } from '@ml/kv';
 import {
   LimitedLog,
   type Random,
   type Runtime,
-  sleep,
+  type Timer,
   timeoutSignal,
   untilAborted,
 } from '@ml/runtime';
-import type { Members } from '../../members/members.ts';
-import type { Messages } from '../../messages/messages.ts';
+import type { FeatureContext } from '../../peers/context.ts';
 import { decodeBatch } from '../core/batch.ts';
 import type { Entry, Table } from '../core/table.ts';
 import type { WriteClock } from '../core/write-clock.ts';
 import { AntiEntropy } from './anti-entropy.ts';
 import { catchUp } from './catch-up.ts';
+import type { Copy, MapsBridge, MapsBridgeTarget } from './copy.ts';
 import { handOver } from './handover.ts';
-import { KvMirror } from './kv-mirror.ts';
-import { type Peer, Peers } from './peers.ts';
+import { type Link, Links } from './links.ts';
 import { type Phase, TOPIC } from './protocol.ts';
 
 /** How often the root is compared with a random peer. */
@@ -29,75 +27,70 @@ const CALM_AFTER_MS = 10_000;
 const CALM_SYNC_INTERVAL_MS = 5000;
 /** The interval for an empty table, once the members have not changed for as long. Many programs use no map. */
 const EMPTY_SYNC_INTERVAL_MS = 60_000;
-/** A longer time between two ticks means a pause during which the others may have declared this member dead. */
-const PAUSE_MS = 1800;
 /** After this long, join addresses that have not answered count as failed. */
 const SEARCH_LIMIT_MS = 10_000;
 /** How long reads wait when a loaded member catches up again. */
 const RELOAD_LIMIT_MS = 5000;
-/**
- * How long a write gets to reach members of f3c18ef by gossip. They acknowledge only push/pulls, and one for each write
- * would overload them.
- */
-const LEGACY_GOSSIP_MS = 100;
+/** A member that was declared dead this recently may only be paused, and is worth waiting for. */
+const RECENTLY_MS = 60_000;
 const LOG_INTERVAL_MS = 60_000;
 
 export interface ReplicatorOptions {
-  readonly kv: MemberlistKv;
-  readonly members: Members;
-  readonly messages: Messages;
+  readonly context: FeatureContext;
   readonly table: Table;
   readonly clock: WriteClock;
   readonly tombstoneTtlMs: number;
-  /** Aborts when the cluster is closed. */
-  readonly signal: AbortSignal;
   /** Called whenever the member has caught up, before reads continue. */
   readonly onLoaded: () => void;
 }
 
 /** Keeps the table equal to those of the other members, from the first copy to the handover. */
 export class Replicator {
-  readonly mirror: KvMirror;
+  readonly bridge: MapsBridge | undefined;
   readonly #options: ReplicatorOptions;
   readonly #runtime: Runtime;
   readonly #random: Random;
   readonly #log: LimitedLog;
-  readonly #peers: Peers;
+  readonly #links: Links;
   readonly #antiEntropy: AntiEntropy;
-  /** Peers with a comparison in progress that nobody waits for. */
-  readonly #syncing = new Set<Peer>();
+  /** Links with a comparison in progress that nobody waits for. */
+  readonly #syncing = new Set<Link>();
   #stage: 'new' | 'loading' | 'loaded' = 'new';
   #loading: Promise<void> | undefined;
   #hasSearched: boolean = false;
   /** It found nobody at the start, and has met nobody since. */
   #isAlone: boolean = false;
   #isLeaving: boolean = false;
-  #ticker: Disposable | undefined;
-  #tickedAt = 0;
-  #syncedAt = 0;
+  #syncTimer: Timer | undefined;
 
   constructor(options: ReplicatorOptions) {
-    const { kv, table } = options;
-    const { runtime } = kv;
+    const { context, table, clock } = options;
+    const { runtime, members } = context;
     this.#options = options;
     this.#runtime = runtime;
     this.#random = runtime.random.fork('maps');
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
-    this.mirror = new KvMirror(options);
-    this.#peers = new Peers({
-      ...options,
-      runtime,
+    this.#links = new Links({
+      context,
+      clock,
       phase: () => this.#phase,
-      onAdded: (peer) => this.#onAdded(peer),
-      onLegacy: () => this.mirror.startExporting(),
-      onReunited: (peer, apartMs) => this.#onReunited(peer, apartMs),
+      onAdded: (link) => this.#onAdded(link),
+      onReunited: (link, apartMs) => this.#onReunited(link, apartMs),
     });
-    this.#antiEntropy = new AntiEntropy(runtime, table, this.#peers);
-    this.#peers.handle(TOPIC.push, (body) => {
+    const { peers } = this.#links;
+    this.bridge = peers.bridge<MapsBridgeTarget, MapsBridge>({ context, peers, table, clock });
+    this.#antiEntropy = new AntiEntropy(runtime, table, this.#links);
+    this.#links.handle(TOPIC.push, (body) => {
       for (const item of decodeBatch(body, runtime.clock.now())) table.merge(item);
     });
-    this.#peers.handle(TOPIC.handover, async (_body, from) => {
+    this.#links.handle(TOPIC.handover, async (_body, from) => {
       if (!this.#isLeaving) await this.#antiEntropy.pull(from);
+    });
+    peers.watch(() => this.#syncWithin(SYNC_INTERVAL_MS));
+    // The others have stopped waiting for this member, and may have acknowledged writes that it lacks.
+    members.pauses.watch((absence) => {
+      if (absence === 'paused') this.#reload();
+      else for (const link of this.#links) void this.#syncUnwatched(link);
     });
   }
 
@@ -108,14 +101,11 @@ export class Replicator {
 
   /** Call it when gossip has started. */
   start(): void {
-    const { kv, members } = this.#options;
-    const { clock, timers } = this.#runtime;
-    this.#peers.start();
-    this.mirror.start();
-    this.#tickedAt = clock.now();
-    this.#ticker = timers.every(SYNC_INTERVAL_MS, () => this.#tick());
+    const { kv, members } = this.#options.context;
+    this.#links.peers.start();
+    this.bridge?.start();
     // A start ends without another member only after it has tried every join address.
-    if (members.members.length <= 1 && this.#peers.all.length === 0) {
+    if (members.members.length <= 1 && this.#links.all.length === 0) {
       this.#hasSearched = true;
       this.#isAlone = true;
       this.#stage = 'loaded';
@@ -131,51 +121,43 @@ export class Replicator {
     this.#load(Number.POSITIVE_INFINITY);
   }
 
-  /** What a read at this time has to wait for, if anything. Never rejects. */
-  loading(now: number): Promise<void> | undefined {
-    if (now - this.#tickedAt > PAUSE_MS) {
-      this.#tickedAt = now;
-      this.#reload();
-    }
+  /** What a read has to wait for, if anything. Never rejects. */
+  loading(): Promise<void> | undefined {
+    this.#options.context.members.pauses.now();
     return this.#loading;
   }
 
   /** Sends a write of this member to all others. */
   push(entry: Entry): void {
-    for (const peer of this.#peers) peer.outbox.add(entry);
+    for (const link of this.#links) link.queue.add(entry);
   }
 
   /** Resolves when each member has acknowledged all writes so far, or is gone. Rejects only when the signal aborts. */
   async flush(signal: AbortSignal): Promise<void> {
-    const flushed = this.#peers.all.map(async (peer) => {
-      await peer.outbox.flush();
-      if (peer.phase === 'legacy') await sleep(this.#runtime, LEGACY_GOSSIP_MS, { signal });
-    });
+    const flushed = this.#links.all.map(({ queue }) => queue.flush());
     await untilAborted(Promise.all(flushed), signal, 'replicating a write');
+    if (this.bridge?.copies.length) await this.bridge.flush(signal);
   }
 
   /** Returns when a member that stays has all that this one holds, or there is none. Never rejects. */
   async handOver(limitMs: number): Promise<void> {
-    const { table, signal } = this.#options;
-    const runtime = this.#runtime;
+    const { table, context } = this.#options;
+    const { runtime, signal } = context;
+    const { lost } = this.#links.peers;
     this.#isLeaving = true;
     if (this.#stage === 'new') return;
-    this.mirror.update();
+    this.bridge?.update();
     if (table.isEmpty) return;
-    const what = 'handing over the maps';
-    using limit = timeoutSignal(runtime, { limitMs, what, signal });
+    using limit = timeoutSignal(runtime, { limitMs, what: 'handing over the maps', signal });
     const result = await handOver({
       runtime,
-      peers: this.#peers,
+      copies: () => this.#copies,
+      mayReturn: () => [...lost.values()].some(({ at }) => runtime.clock.now() - at <= RECENTLY_MS),
       signal: limit.signal,
-      handTo: async (peer) => {
-        if (peer.phase === 'legacy') await this.mirror.exchangeWith(peer.member.id);
-        else await this.#peers.request(peer, TOPIC.handover);
-      },
     });
     if (result === 'done') return;
     const items = table.sizes().reduce((sum, size) => sum + size.items, 0);
-    if (result === 'alone' && !this.#peers.hasLost()) {
+    if (result === 'alone' && lost.size === 0) {
       const level = items > 0 ? 'warn' : 'info';
       runtime.log[level]({ items }, 'the last member is leaving, and the maps are lost with it');
     } else {
@@ -187,101 +169,100 @@ export class Replicator {
   }
 
   close(): void {
-    this.#ticker?.[Symbol.dispose]();
-    this.#peers.close();
+    this.#syncTimer?.[Symbol.dispose]();
+    this.#links.close();
+  }
+
+  get #copies(): readonly Copy[] {
+    const copies = this.#links.all.map((link) => ({
+      id: link.peer.id,
+      phase: () => link.phase,
+      pull: () => this.#antiEntropy.sync(link),
+      handOver: () => this.#links.request(link, TOPIC.handover),
+    }));
+    return [...copies, ...(this.bridge?.copies ?? [])];
   }
 
   get #phase(): Phase {
     if (this.#isLeaving) return 'leaving';
     if (this.#stage === 'loaded') return 'loaded';
-    const hasSource = this.#peers.all.some(({ phase }) => phase === 'loaded');
+    const hasSource = this.#links.all.some(({ phase }) => phase === 'loaded');
     return this.#hasSearched && !hasSource ? 'waiting' : 'loading';
   }
 
-  #tick(): void {
-    const now = this.#runtime.clock.now();
-    const isLoading = this.loading(now) !== undefined;
-    this.#tickedAt = now;
-    if (now - this.#syncedAt < this.#syncGapMs(now - this.#peers.changedAt)) return;
-    const peers = this.#peers.all;
-    const current = peers.filter(({ phase }) => phase !== 'legacy');
-    if (peers.every(({ phase }) => phase !== 'legacy' && phase !== 'unknown')) this.mirror.drop();
-    if (isLoading || current.length === 0) return;
-    this.#syncedAt = now;
-    const peer = current[this.#random.int(current.length)];
-    if (peer !== undefined) void this.#syncUnwatched(peer);
+  /** Schedules the next comparison with a random peer, unless it comes soon enough. */
+  #syncWithin(ms: number): void {
+    const { clock, timers } = this.#runtime;
+    const isSoon = (this.#syncTimer?.deadline ?? Number.POSITIVE_INFINITY) <= clock.now() + ms;
+    if (isSoon || this.#options.context.signal.aborted) return;
+    this.#syncTimer?.[Symbol.dispose]();
+    this.#syncTimer = timers.after(ms, () => {
+      const links = this.#links.all;
+      this.#syncTimer = undefined;
+      const link = links.length > 0 ? links[this.#random.int(links.length)] : undefined;
+      if (link === undefined) return;
+      if (this.loading() === undefined) void this.#syncUnwatched(link);
+      this.#syncWithin(this.#syncIntervalMs(clock.now() - this.#links.peers.changedAt));
+    });
   }
 
-  #syncGapMs(calmMs: number): number {
-    if (calmMs <= CALM_AFTER_MS) return 0;
+  #syncIntervalMs(calmMs: number): number {
+    if (calmMs <= CALM_AFTER_MS) return SYNC_INTERVAL_MS;
     const isUnused = calmMs > EMPTY_SYNC_INTERVAL_MS && this.#options.table.isEmpty;
     return isUnused ? EMPTY_SYNC_INTERVAL_MS : CALM_SYNC_INTERVAL_MS;
   }
 
-  #onAdded(peer: Peer): void {
+  #onAdded(link: Link): void {
     if (this.#stage === 'new') return;
     // If this member was the one that could not find its cluster, all data is with the peer.
     if (this.#isAlone) this.#reload();
-    else void this.#syncUnwatched(peer);
+    else void this.#syncUnwatched(link);
     this.#isAlone = false;
   }
 
-  #onReunited({ member }: Peer, apartMs: number): void {
+  #onReunited({ peer }: Link, apartMs: number): void {
     const { tombstoneTtlMs } = this.#options;
     if (apartMs <= tombstoneTtlMs) return;
     this.#log.warn(
-      { member: member.id, apartMs: Math.round(apartMs), tombstoneTtlMs },
+      { member: peer.id, apartMs: Math.round(apartMs), tombstoneTtlMs },
       'members were apart for longer than deletes are remembered: deleted map items may return',
     );
   }
 
   #reload(): void {
-    const isNeeded = this.#loading === undefined && this.#peers.all.length > 0;
+    const isNeeded = this.#loading === undefined && this.#copies.length > 0;
     if (this.#stage === 'loaded' && isNeeded) this.#load(RELOAD_LIMIT_MS);
   }
 
   #load(limitMs: number): void {
-    const { signal } = this.#options;
-    const limit = timeoutSignal(this.#runtime, { limitMs, what: 'catching up', signal });
+    const { context, table, onLoaded } = this.#options;
+    const { runtime, signal } = context;
+    const limit = timeoutSignal(runtime, { limitMs, what: 'catching up', signal });
     const rounds = catchUp({
-      runtime: this.#runtime,
-      peers: this.#peers,
+      runtime,
+      copies: () => this.#copies,
       signal: limit.signal,
-      sync: (peer) => this.#sync(peer),
       hasSearched: () => this.#hasSearched,
-      isEmpty: () => this.#options.table.isEmpty,
+      isEmpty: () => table.isEmpty,
       wasLoaded: this.isLoaded,
     });
     const onEnd = (): void => {
       limit[Symbol.dispose]();
-      if (!this.isLoaded && this.#peers.hasLost() && this.#peers.all.length === 0) {
-        this.#runtime.log.warn({}, 'lost contact while catching up: the maps may be incomplete');
+      if (!this.isLoaded && this.#links.peers.lost.size > 0 && this.#copies.length === 0) {
+        runtime.log.warn({}, 'lost contact while catching up: the maps may be incomplete');
       }
-      this.mirror.update();
+      this.bridge?.update();
       this.#stage = 'loaded';
       this.#loading = undefined;
-      this.#options.onLoaded();
+      onLoaded();
     };
     this.#loading = untilAborted(rounds, limit.signal, 'catching up').then(onEnd, onEnd);
   }
 
-  async #syncUnwatched(peer: Peer): Promise<void> {
-    if (this.#syncing.has(peer)) return;
-    this.#syncing.add(peer);
-    await this.#sync(peer);
-    this.#syncing.delete(peer);
-  }
-
-  /** As `AntiEntropy.sync`, for a peer of either version. */
-  async #sync(peer: Peer): Promise<boolean> {
-    if (peer.phase !== 'legacy' && (await this.#antiEntropy.sync(peer))) return true;
-    if (peer.phase !== 'legacy') return false;
-    try {
-      await this.mirror.exchangeWith(peer.member.id);
-      return true;
-    } catch (err) {
-      this.#runtime.log.debug({ member: peer.member.id, err }, 'exchanging maps failed');
-      return false;
-    }
+  async #syncUnwatched(link: Link): Promise<void> {
+    if (this.#syncing.has(link)) return;
+    this.#syncing.add(link);
+    await this.#antiEntropy.sync(link);
+    this.#syncing.delete(link);
   }
 }

@@ -1,23 +1,24 @@
 // The rules for elections, replication and grants.
 import { describe, expect, test } from 'vitest';
-import { TICK_MS } from '../../../src/jobs/core/context.ts';
-import type { GroupBody } from '../../../src/jobs/core/messages.ts';
-import { isMessage } from '../../../src/jobs/core/messages.ts';
+import { TICK_MS } from '../../../src/consensus/core/context.ts';
+import type { GroupBody } from '../../../src/consensus/core/messages.ts';
+import { decoder, encode } from '../../../src/consensus/protocol.ts';
 import { RunTable } from '../../../src/jobs/core/run-table.ts';
-import { claim, EPOCH, run, Script, seat, snapshot } from './script.ts';
+import { PAYLOAD_CHECKS } from '../../../src/jobs/protocol.ts';
+import { claim, EPOCH, member, run, Script, snapshot } from './script.ts';
 
-const AT_5 = { term: 1, version: 5 };
-const poll = (isTrial: boolean, position = AT_5): GroupBody => ({
-  type: 'poll',
-  isTrial,
+const AT_5 = { term: 1, index: 5 };
+const requestVote = (isPreVote: boolean, position = AT_5): GroupBody => ({
+  type: 'requestVote',
+  isPreVote,
   position,
 });
-const grant = (settled: number, base = AT_5): GroupBody => {
-  const change = { runs: [run()], pruned: [], floor: 0 };
-  return { type: 'append', base, version: base.version + 1, change, settled, late: [] };
+const grant = (commitIndex: number, previous = AT_5): GroupBody => {
+  const entry = { payload: { runs: [run()], pruned: [], floor: 0 } };
+  return { type: 'append', previous, index: previous.index + 1, entry, commitIndex, late: [] };
 };
-const heartbeat = (version: number, late: string[] = []): GroupBody => {
-  return { type: 'append', base: { term: 1, version }, version, settled: version, late };
+const heartbeat = (index: number, late: string[] = []): GroupBody => {
+  return { type: 'append', previous: { term: 1, index }, index, commitIndex: index, late };
 };
 const votersOf = ({ members }: { members: readonly { id: string; voter: boolean }[] }): string =>
   members.flatMap(({ id, voter }) => (voter ? id : [])).join('');
@@ -25,42 +26,42 @@ const votersOf = ({ members }: { members: readonly { id: string; voter: boolean 
 describe('a follower', () => {
   test('votes once in a term', () => {
     const a = Script.following(snapshot('abc'));
-    a.hear('b', poll(false), { term: 2 });
-    a.hear('c', poll(false), { term: 2 });
+    a.hear('b', requestVote(false), { term: 2 });
+    a.hear('c', requestVote(false), { term: 2 });
     expect(a.sent('vote')).toHaveLength(1);
   });
 
   test('votes for no document that is older than its own', () => {
     const a = Script.following(snapshot('abc'));
-    a.hear('c', poll(false, { term: 1, version: 4 }), { term: 2 });
+    a.hear('c', requestVote(false, { term: 1, index: 4 }), { term: 2 });
     expect(a.sent('vote')).toEqual([]);
   });
 
   test('refuses a pre-vote while it hears its leader', () => {
     const a = Script.following(snapshot('abc'));
-    a.hear('c', poll(true));
+    a.hear('c', requestVote(true));
     expect(a.sent('vote')).toEqual([]);
     a.wait(1600);
-    a.hear('c', poll(true));
+    a.hear('c', requestVote(true));
     expect(a.sent('vote')).toHaveLength(1);
   });
 
   test('ignores the leader of an older term, and tells it the new one', () => {
     const a = Script.following(snapshot('abc'));
     a.call();
-    a.hear('c', poll(false), { term: 2 });
+    a.hear('c', requestVote(false), { term: 2 });
     a.hear('b', grant(6));
     expect(a.granted).toEqual([]);
-    expect(a.sent('ack')).toMatchObject([{ term: 2, version: -1 }]);
+    expect(a.sent('ack')).toMatchObject([{ term: 2, index: -1 }]);
   });
 
   test('applies no change after a gap', () => {
     const a = Script.following(snapshot('abc'));
-    a.hear('b', grant(7, { term: 1, version: 6 }));
-    expect(a.sent('ack')).toMatchObject([{ version: -1 }]);
+    a.hear('b', grant(7, { term: 1, index: 6 }));
+    expect(a.sent('ack')).toMatchObject([{ index: -1 }]);
   });
 
-  test('lets no delayed snapshot take back a version', () => {
+  test('lets no delayed snapshot take back an entry', () => {
     const a = Script.following(snapshot('abc'));
     a.hear('b', grant(5));
     a.hear('b', { type: 'snapshot', snapshot: snapshot('abc') });
@@ -80,7 +81,7 @@ describe('a follower', () => {
     const a = Script.following(snapshot('abc'));
     a.call();
     a.hear('b', grant(6));
-    a.step({ type: 'report', run: run(), outcome: 'succeeded' });
+    a.report('succeeded');
     a.call();
     expect(a.granted).toHaveLength(1);
   });
@@ -98,9 +99,9 @@ describe('a follower', () => {
     a.call();
     a.hear('b', grant(6));
     const ended = snapshot('abc', {}, [run({ state: 'succeeded', runner: 'c', attempt: 2 })]);
-    a.hear('b', { type: 'snapshot', snapshot: { ...ended, version: 8 } });
+    a.hear('b', { type: 'snapshot', snapshot: { ...ended, index: 8 } });
     a.hear('b', heartbeat(8));
-    a.step({ type: 'report', run: run(), outcome: 'interrupted' });
+    a.report('interrupted');
     a.take();
     a.wait(1100);
     expect(a.sent('request')).toEqual([]);
@@ -110,7 +111,7 @@ describe('a follower', () => {
     const a = Script.following(snapshot('abc'));
     a.hear('b', grant(6));
     expect(a.granted).toEqual([]);
-    expect(a.sent('request')).toMatchObject([{ reports: [{ outcome: 'unused' }] }]);
+    expect(a.sent('request')).toMatchObject([{ payload: { reports: [{ outcome: 'unused' }] } }]);
   });
 
   test('aborts its runs when the leader has not heard it for a lease', () => {
@@ -135,51 +136,51 @@ describe('a follower', () => {
     expect(a.has('expired')).toBe(true);
   });
 
-  test('starts a run when the leader says that its version has settled, but not after a gap', () => {
+  test('starts a run when the leader says that its entry is committed, but not after a gap', () => {
     const a = Script.following(snapshot('abc'));
     a.call();
     a.hear('b', grant(5));
-    a.hear('b', { type: 'settled', version: 7 });
+    a.hear('b', { type: 'commit', index: 7 });
     expect(a.granted).toEqual([]);
     a.take();
-    a.hear('b', { type: 'settled', version: 6 });
+    a.hear('b', { type: 'commit', index: 6 });
     expect(a.granted).toHaveLength(1);
     expect(a.sent('ack')).toEqual([]);
   });
 
-  test('takes no word of a new leader about the versions of an old one', () => {
+  test('takes no word of a new leader about the entries of an old one', () => {
     const a = Script.following(snapshot('abc'));
     a.call();
     a.hear('b', grant(5));
-    a.hear('c', { type: 'settled', version: 6 }, { term: 2 });
+    a.hear('c', { type: 'commit', index: 6 }, { term: 2 });
     expect(a.granted).toEqual([]);
   });
 
   test('counts no vote of a process that has since been in another group', () => {
     const a = Script.following(snapshot('abc'));
-    a.hear('b', { type: 'handover' });
-    a.hear('c', { type: 'vote', isTrial: false }, { term: 2, life: 3 });
+    a.hear('b', { type: 'timeoutNow' });
+    a.hear('c', { type: 'vote', isPreVote: false }, { term: 2, incarnation: 3 });
     expect(a.sent('append')).toEqual([]);
   });
 
   test('counts no pre-vote as a vote', () => {
     const a = Script.following(snapshot('abc'));
-    a.hear('b', { type: 'handover' });
-    a.hear('c', { type: 'vote', isTrial: true }, { term: 2 });
+    a.hear('b', { type: 'timeoutNow' });
+    a.hear('c', { type: 'vote', isPreVote: true }, { term: 2 });
     expect(a.sent('append')).toEqual([]);
   });
 });
 
 describe('a leader', () => {
   test('starts a run only when a majority of the voters holds the grant', () => {
-    const members = [...[...'abcde'].map((id) => seat(id)), seat('f', false)];
+    const members = [...[...'abcde'].map((id) => member(id)), member('f', false)];
     const a = Script.leading(snapshot('', { members }), 'bc');
     a.followers = 'bf';
     a.call();
     expect(a.granted).toEqual([]);
-    a.hear('c', { type: 'ack', version: 7 }, { life: 2 });
+    a.hear('c', { type: 'ack', index: 7 }, { incarnation: 2 });
     expect(a.granted).toEqual([]);
-    a.hear('c', { type: 'ack', version: 7 });
+    a.hear('c', { type: 'ack', index: 7 });
     expect(a.granted).toHaveLength(1);
   });
 
@@ -187,25 +188,25 @@ describe('a leader', () => {
     const a = Script.following(snapshot('abc'));
     a.call();
     a.hear('b', grant(5));
-    a.hear('b', { type: 'handover' });
-    a.hear('c', { type: 'vote', isTrial: false }, { term: 2 });
-    a.hear('c', { type: 'ack', version: 6 }, { term: 2 });
+    a.hear('b', { type: 'timeoutNow' });
+    a.hear('c', { type: 'vote', isPreVote: false }, { term: 2 });
+    a.hear('c', { type: 'ack', index: 6 }, { term: 2 });
     expect(a.granted).toEqual([]);
-    a.hear('c', { type: 'ack', version: 7 }, { term: 2 });
+    a.hear('c', { type: 'ack', index: 7 }, { term: 2 });
     expect(a.granted).toHaveLength(1);
   });
 
-  test('announces at once that a grant has settled, and leaves an outcome to the heartbeat', () => {
+  test('announces at once that a grant is committed, and leaves an outcome to the heartbeat', () => {
     const a = Script.leading(snapshot('abc'), 'bc');
     a.take();
     a.request('b', claim());
-    expect(a.sent('settled')).toMatchObject([{ version: 7 }]);
+    expect(a.sent('commit')).toMatchObject([{ index: 7 }]);
     a.take();
     const reports = [{ job: 'backup', at: EPOCH, attempt: 1, outcome: 'succeeded' } as const];
-    a.hear('b', { type: 'request', claims: [], reports });
+    a.hear('b', { type: 'request', payload: { claims: [], reports } });
     a.wait(TICK_MS);
-    expect(a.sent('settled')).toEqual([]);
-    expect(a.sent('append').at(-1)).toMatchObject({ version: 8, settled: 8 });
+    expect(a.sent('commit')).toEqual([]);
+    expect(a.sent('append').at(-1)).toMatchObject({ index: 8, commitIndex: 8 });
   });
 
   test('steps down without a majority', () => {
@@ -241,19 +242,19 @@ describe('a leader', () => {
     a.hear('d', { type: 'leave' });
     a.hear('e', { type: 'leave' });
     a.hear('c', { type: 'leave' });
-    expect(a.rolls.map(votersOf)).toEqual(['abce']);
+    expect(a.configurations.map(votersOf)).toEqual(['abce']);
     a.followers = 'bcde';
     a.wait(TICK_MS);
-    expect(a.rolls.map(votersOf)).toEqual(['abce', 'abe', 'ab']);
+    expect(a.configurations.map(votersOf)).toEqual(['abce', 'abe', 'ab']);
   });
 
   test('keeps a leaving voter while the rest could not commit without it', () => {
     const a = Script.leading(snapshot('abc'), 'b');
     a.wait(1500);
     a.hear('b', { type: 'leave' });
-    expect(a.rolls).toEqual([]);
+    expect(a.configurations).toEqual([]);
     a.wait(4000);
-    expect(a.rolls.map(votersOf)).toEqual(['ab']);
+    expect(a.configurations.map(votersOf)).toEqual(['ab']);
     expect(a.sent('release')).toHaveLength(1);
   });
 
@@ -265,15 +266,18 @@ describe('a leader', () => {
   });
 
   test('refuses a run whose record may have been pruned', () => {
-    const a = Script.leading({ ...snapshot('abc'), pruned: [claim()] }, 'bc');
+    const a = Script.leading(
+      { ...snapshot('abc'), payload: { runs: [], pruned: [claim()], floor: 0 } },
+      'bc',
+    );
     a.request('b', claim(), claim({ at: EPOCH - 1000 }));
     expect(a.written).toEqual([]);
-    expect(a.sent('refusal').map(({ reason }) => reason)).toEqual(['pruned', 'tooOld']);
+    expect(a.sent('reply').map(({ payload }) => payload.reason)).toEqual(['pruned', 'tooOld']);
   });
 
   test('leaves a run with a silent runner until its lease is over', () => {
     const a = Script.leading(snapshot('abc', {}, [run({ runner: 'c' })]), 'b');
-    a.step({ type: 'down', id: 'c', how: 'silent' });
+    a.step({ type: 'gone', id: 'c', how: 'silent' });
     a.wait(31_000);
     expect(a.written).toEqual([]);
     a.wait(1000);
@@ -282,7 +286,7 @@ describe('a leader', () => {
 
   test.each([{ attempt: 3 }, { atMostOnce: true }])('does not restart a run with %o', (more) => {
     const a = Script.leading(snapshot('abc', {}, [run({ runner: 'c', ...more })]), 'b');
-    a.step({ type: 'down', id: 'c', how: 'ended' });
+    a.step({ type: 'gone', id: 'c', how: 'ended' });
     a.request('b', claim());
     expect(a.written).toMatchObject([{ state: 'lost' }]);
   });
@@ -298,7 +302,7 @@ describe('a leader', () => {
     const second = run({ runner: 'c', attempt: 2, startedAt: EPOCH + 9000 });
     const a = Script.leading(snapshot('abc', {}, [second]), 'bc');
     for (const outcome of ['failed', 'interrupted', 'succeeded'] as const) {
-      a.hear('b', { type: 'request', claims: [], reports: [{ ...run(), outcome }] });
+      a.hear('b', { type: 'request', payload: { claims: [], reports: [{ ...run(), outcome }] } });
     }
     expect(a.written).toMatchObject([{ state: 'succeeded', runner: 'b', startedAt: EPOCH }]);
   });
@@ -308,7 +312,7 @@ describe('a leader', () => {
     a.followers = 'b';
     a.call();
     expect(a.granted).toEqual([]);
-    a.hear('c', { type: 'ack', version: 7 });
+    a.hear('c', { type: 'ack', index: 7 });
     expect(a.granted).toHaveLength(1);
   });
 });
@@ -329,16 +333,50 @@ test('the table stays bounded, and never admits a pruned run again', () => {
   expect(table.refusal({ job: 'job 1', at: EPOCH })).toBe('tooOld');
 });
 
-test('malformed messages are recognised', () => {
-  const valid = { ...grant(5), group: 'g', term: 1, life: 1 };
-  const change = { runs: [{ ...run(), state: 'asleep' }], pruned: [], floor: 0 };
-  expect(isMessage(valid)).toBe(true);
-  for (const data of [
+describe('the wire format', () => {
+  const decode = decoder(PAYLOAD_CHECKS);
+  const { configuration, payload } = snapshot('a', {}, [run()]);
+  const message = {
+    ...grant(5),
+    entry: { configuration, payload },
+    group: 'g',
+    term: 1,
+    incarnation: 1,
+  };
+  const members = [{ id: 'a', life: 1, address: 'a:7946', listed: true, voter: true }];
+  const roll = {
+    stage: 'proven',
+    parent: '',
+    members,
+    unproven: [],
+    established: true,
+    provenFrom: 0,
+  };
+  const change = { roll, runs: [run()], pruned: [], floor: 0 };
+  const base = { term: 1, version: 5 };
+  const wire = {
+    type: 'append',
+    group: 'g',
+    term: 1,
+    life: 1,
+    base,
+    version: 6,
+    change,
+    settled: 5,
+    late: [],
+  };
+
+  test('keeps the released names', () => {
+    expect(encode(message)).toEqual(wire);
+    expect(decode(wire)).toEqual(message);
+  });
+
+  test.each([
     undefined,
     { type: 'toString' },
-    { ...valid, term: '1' },
-    { ...valid, change },
-  ]) {
-    expect(isMessage(data)).toBe(false);
-  }
+    { ...wire, term: '1' },
+    { ...wire, change: { ...change, runs: [{ ...run(), state: 'asleep' }] } },
+  ])('refuses %j', (data) => {
+    expect(decode(data)).toBeUndefined();
+  });
 });

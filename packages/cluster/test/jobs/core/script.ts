@@ -1,10 +1,13 @@
 import { seededRandom } from '@ml/runtime';
-import type { Survey } from '../../../src/jobs/core/census.ts';
-import type { CoreOptions, Effect } from '../../../src/jobs/core/context.ts';
-import { type Input, JobsCore } from '../../../src/jobs/core/core.ts';
-import type { Member, Roll, Snapshot } from '../../../src/jobs/core/document.ts';
-import type { GroupBody, Message, MessageOf } from '../../../src/jobs/core/messages.ts';
+import type { Configuration, Member } from '../../../src/consensus/core/configuration.ts';
+import type { Input } from '../../../src/consensus/core/consensus.ts';
+import type { Effect } from '../../../src/consensus/core/context.ts';
+import type { Snapshot } from '../../../src/consensus/core/document.ts';
+import type { GroupBody, Message, MessageOf } from '../../../src/consensus/core/messages.ts';
+import { JobsCore, type JobsCoreOptions } from '../../../src/jobs/core/core.ts';
+import type { RunEvent } from '../../../src/jobs/core/requests.ts';
 import type { Claim, Run } from '../../../src/jobs/core/run.ts';
+import type { Occupant } from '../../../src/messages/identify.ts';
 
 export const EPOCH = 1_700_000_000_000;
 const GROUP = 'g';
@@ -14,8 +17,8 @@ export function addressOf(id: string): string {
   return `${id}:7946`;
 }
 
-export function seat(id: string, voter = true): Member {
-  return { id, life: 1, address: addressOf(id), listed: true, voter };
+export function member(id: string, voter = true): Member {
+  return { id, incarnation: 1, address: addressOf(id), listed: true, voter };
 }
 
 export function claim(more: Partial<Claim> = {}): Claim {
@@ -33,21 +36,26 @@ export function run(more: Partial<Run> = {}): Run {
   return { job: 'backup', at: EPOCH, ...TERMS, ...started, ...more };
 }
 
-/** Version 5 of term 1 of a proven group. */
+/** Index 5 of term 1 of a proven group. */
 export function snapshot(
   ids: string,
-  roll: Partial<Roll> = {},
+  configuration: Partial<Configuration> = {},
   runs: readonly Run[] = [],
 ): Snapshot {
-  const members = [...ids].map((id) => seat(id));
+  const members = [...ids].map((id) => member(id));
   const proven = {
     stage: 'proven',
     parent: '',
-    unproven: [],
+    outsiders: [],
     established: true,
     provenFrom: 0,
   } as const;
-  return { term: 1, version: 5, roll: { ...proven, members, ...roll }, runs, pruned: [], floor: 0 };
+  return {
+    term: 1,
+    index: 5,
+    configuration: { ...proven, members, ...configuration },
+    payload: { runs, pruned: [], floor: 0 },
+  };
 }
 
 /** The core of process `a`. The test plays all other processes, whose ids are single letters. */
@@ -58,27 +66,31 @@ export class Script {
   group: string = GROUP;
   /** Those that acknowledge whatever `a` appends. */
   followers = '';
-  /** Those among them that say that they can rest. */
-  resting = '';
+  /** Those among them that say that they can be quiescent. */
+  quiescent = '';
   /** Those that keep saying that they have no leader. */
   seekers = '';
   /** Whether they have never been in a group. */
   isColdStart = false;
   #now = 0;
-  #effects: Effect[] = [];
+  #runningMs = 0;
+  #effects: (Effect | RunEvent)[] = [];
 
-  constructor(peers: string, options: Partial<CoreOptions> = {}) {
+  constructor(peers: string, options: Partial<JobsCoreOptions> = {}) {
     const base = { id: 'a', address: addressOf('a'), voters: undefined, needsProof: false };
-    this.core = new JobsCore({ ...base, leaseMs: 30_000, random: seededRandom(1), ...options });
+    this.core = new JobsCore(
+      { ...base, leaseMs: 30_000, random: seededRandom(1), ...options },
+      this.#time,
+    );
     this.see(peers);
-    this.survey(`a${peers}`);
+    this.discover(`a${peers}`);
   }
 
   /** `a` as a follower of `b`, holding a document. */
-  static following(document: Snapshot, options: Partial<CoreOptions> = {}): Script {
-    const peers = document.roll.members.map(({ id }) => id).filter((id) => id !== 'a');
+  static following(document: Snapshot, options: Partial<JobsCoreOptions> = {}): Script {
+    const peers = document.configuration.members.map(({ id }) => id).filter((id) => id !== 'a');
     const script = new Script(peers.join(''), options);
-    script.hear('b', { type: 'beacon', stage: document.roll.stage, parent: '' });
+    script.hear('b', { type: 'beacon', stage: document.configuration.stage, parent: '' });
     script.hear('b', { type: 'snapshot', snapshot: document });
     script.take();
     return script;
@@ -88,14 +100,14 @@ export class Script {
   static leading(
     document: Snapshot,
     followers: string,
-    options: Partial<CoreOptions> = {},
+    options: Partial<JobsCoreOptions> = {},
   ): Script {
     const script = Script.following(document, options);
     script.followers = followers;
-    script.hear('b', { type: 'handover' });
+    script.hear('b', { type: 'timeoutNow' });
     script.term = 2;
-    for (const { id } of document.roll.members.slice(1)) {
-      script.hear(id, { type: 'vote', isTrial: false });
+    for (const { id } of document.configuration.members.slice(1)) {
+      script.hear(id, { type: 'vote', isPreVote: false });
     }
     return script;
   }
@@ -109,17 +121,17 @@ export class Script {
     return this.#effects.flatMap((effect) => (effect.type === 'granted' ? effect.run : []));
   }
 
-  /** The rolls that `a` has written. */
-  get rolls(): readonly Roll[] {
-    return this.sent('append').flatMap(({ change }) => change?.roll ?? []);
+  /** The configurations that `a` has written. */
+  get configurations(): readonly Configuration[] {
+    return this.sent('append').flatMap(({ entry }) => entry?.configuration ?? []);
   }
 
   /** The records that `a` has written. */
   get written(): readonly Run[] {
-    return this.sent('append').flatMap(({ change }) => change?.runs ?? []);
+    return this.sent('append').flatMap(({ entry }) => entry?.payload.runs ?? []);
   }
 
-  has(type: Effect['type']): boolean {
+  has(type: (Effect | RunEvent)['type']): boolean {
     return this.#effects.some((effect) => effect.type === type);
   }
 
@@ -138,45 +150,48 @@ export class Script {
 
   see(peers: string): void {
     const living = [...peers].map((id) => ({ id, address: addressOf(id) }));
-    const view = { peers: living, bystanders: [], predecessors: [], isUpgrading: false };
+    const view = { peers: living, bystanders: [], predecessors: [], isYielding: false };
     this.step({ type: 'view', view });
   }
 
-  survey(listed: string, answers: Record<string, ReturnType<Survey['answers']['get']>> = {}): void {
+  discover(listed: string, answers: Record<string, Occupant> = {}): void {
     const found = Object.entries(answers).flatMap(([id, answer]) =>
       answer ? [[addressOf(id), answer] as const] : [],
     );
     const sought = Object.keys(answers).map((id) => ({ id, address: addressOf(id) }));
-    const survey = { listed: [...listed].map(addressOf), answers: new Map(found), sought };
-    this.step({ type: 'survey', survey });
+    const round = { listed: [...listed].map(addressOf), answers: new Map(found), sought };
+    this.step({ type: 'discovery', round });
   }
 
-  hear(from: string, body: GroupBody, header: { term?: number; life?: number } = {}): void {
-    const message = { ...body, group: this.group, term: this.term, life: 1, ...header };
+  hear(from: string, body: GroupBody, header: { term?: number; incarnation?: number } = {}): void {
+    const message = { ...body, group: this.group, term: this.term, incarnation: 1, ...header };
     this.step({ type: 'message', from, message });
   }
 
   /** A member asks `a` for runs. */
   request(from: string, ...claims: Claim[]): void {
-    this.hear(from, { type: 'request', claims, reports: [] });
+    this.hear(from, { type: 'request', payload: { claims, reports: [] } });
   }
 
   /** The scheduler of `a` asks for a run. */
   call(more: Partial<Claim> = {}): void {
-    this.step({ type: 'claim', claim: claim(more) });
+    this.#run(() => this.core.claim(claim(more)));
     this.wait(50);
   }
 
   step(input: Input): void {
-    this.core.step({ now: this.#now, unixMs: this.unixMs }, input);
-    this.#flush();
+    this.#run(() => this.core.consensus.step(input));
+  }
+
+  report(outcome): void {
+    this.#run(() => this.core.report(run(), outcome));
   }
 
   wait(ms: number): void {
     for (let passed = 0; passed < ms; passed += 50) {
       this.jump(50);
       for (const from of this.#now % 300 === 0 ? this.seekers : '') {
-        const message = { type: 'seek', life: 1, hasDocument: !this.isColdStart } as const;
+        const message = { type: 'seek', incarnation: 1, hasDocument: !this.isColdStart } as const;
         this.step({ type: 'message', from, message });
       }
     }
@@ -185,6 +200,7 @@ export class Script {
   /** Lets time pass without running `a`. */
   pause(ms: number): void {
     this.#now += ms;
+    this.#runningMs += Math.min(ms, 500);
   }
 
   /** A pause after which a timer fires first. */
@@ -193,9 +209,20 @@ export class Script {
     this.#flush();
   }
 
+  get #time() {
+    return { now: this.#runningMs, monotonicMs: this.#now, unixMs: this.unixMs };
+  }
+
+  #run(call: () => void): void {
+    this.core.consensus.setTime(this.#time);
+    call();
+    this.#flush();
+  }
+
   #flush(): void {
-    const effects = this.core.flush({ now: this.#now, unixMs: this.unixMs });
-    this.#effects.push(...effects);
+    this.core.consensus.setTime(this.#time);
+    const effects = this.core.consensus.flush();
+    this.#effects.push(...effects, ...this.core.takeEvents());
     for (const effect of effects) {
       if (effect.type !== 'send') continue;
       const { to, message } = effect;
@@ -204,8 +231,8 @@ export class Script {
       for (const from of to.filter((id) => this.followers.includes(id))) {
         this.hear(from, {
           type: 'ack',
-          version: message.version,
-          canRest: this.resting.includes(from),
+          index: message.index,
+          canQuiesce: this.quiescent.includes(from),
         });
       }
     }

@@ -1,0 +1,151 @@
+import { type Outsider, type Peer, peersOf, STAGES } from './configuration.ts';
+import { type Context, TICK_MS } from './context.ts';
+import type { MessageOf } from './messages.ts';
+import { nameOf, type PeerTable, type Process } from './peer-table.ts';
+import type { Raft } from './raft.ts';
+import { outnumber } from './reconfiguration.ts';
+
+/** The conditions for a new group must hold this long, which gives an election or a beacon time to come first. */
+const CONFIRM_MS = 2000;
+/** How long a process that is alone waits to be found. Members retry the addresses in `join` every 10 s. */
+const ALONE_MS = 15_000;
+/** How long processes wait for others that could be alive behind a partition. */
+const RECOVERY_MS = 30_000;
+/** A process counts as a joiner for this long after it has said that it has no leader. */
+const JOINER_MS = 1500;
+const MAX_RANK = 10;
+
+/** A process that has no leader, and so would join a new group. */
+interface Joiner extends Peer {
+  readonly hasDocument: boolean;
+  readonly heardAt: number;
+}
+
+/**
+ * Decides when a process without a leader founds a group, and when it gives up its group for another. Raft leaves both to
+ * an operator.
+ *
+ * Founding needs no agreement. A new group grants nothing until enough processes have joined it, and of two that form
+ * together, one dissolves into the other.
+ */
+export class Bootstrap {
+  readonly #context: Context;
+  readonly #peers: PeerTable;
+  readonly #raft: Raft;
+  readonly #joiners = new Map<string, Joiner>();
+  #readySince: number | undefined;
+
+  constructor(context: Context, peers: PeerTable, raft: Raft) {
+    this.#context = context;
+    this.#peers = peers;
+    this.#raft = raft;
+  }
+
+  /** Who would be in a group that this process founded now. */
+  get members(): readonly Peer[] {
+    const { id, address } = this.#context.options;
+    const { incarnation } = this.#raft;
+    return [{ id, address, incarnation, listed: false }, ...this.#joiners.values()];
+  }
+
+  /** Who would be outside it. */
+  get outsiders(): readonly Outsider[] {
+    return this.#peers.outsiders(this.#known, this.members);
+  }
+
+  hear(id: string, { incarnation, hasDocument }: MessageOf<'seek'>): void {
+    const address = this.#peers.peers.find((peer) => peer.id === id)?.address;
+    if (address === undefined) return;
+    const heardAt = this.#context.time.now;
+    this.#joiners.set(id, { id, address, incarnation, listed: false, hasDocument, heardAt });
+  }
+
+  tick(): void {
+    const { time, options } = this.#context;
+    for (const [id, { heardAt }] of this.#joiners) {
+      if (time.now - heardAt > JOINER_MS || this.#peers.isDead(id)) this.#joiners.delete(id);
+    }
+    if (this.#raft.leaderId === undefined) this.#seek();
+    this.#readySince = this.#isReady() ? (this.#readySince ?? time.now) : undefined;
+    if (this.#readySince === undefined) return;
+    // The lowest id goes first, so that usually only one group forms.
+    const hasDocument = this.#raft.document !== undefined;
+    const rivals = [...this.#joiners.values()].filter((each) => each.hasDocument === hasDocument);
+    const rank = Math.min(rivals.filter(({ id }) => id < options.id).length, MAX_RANK);
+    if (time.now - this.#readySince >= CONFIRM_MS - TICK_MS + rank * TICK_MS) this.#found();
+  }
+
+  /** Whether to join the group of a beacon. */
+  prefers({ group, stage, parent }: MessageOf<'beacon'>): boolean {
+    const own = this.#raft;
+    if (own.group === '') return true;
+    const lead = STAGES.indexOf(stage) - STAGES.indexOf(own.stage);
+    if (lead > 0 || (lead === 0 && group < own.group)) return true;
+    // A group in the middle of an election is not given up for a lesser one.
+    const patienceMs = own.stage === 'proven' && stage !== 'proven' ? RECOVERY_MS : 2 * CONFIRM_MS;
+    if (own.leaderId !== undefined) return false;
+    return parent === own.group || own.leaderlessMs >= patienceMs - CONFIRM_MS;
+  }
+
+  /** The processes that a new group has to account for, besides the live peers and the listed addresses. */
+  get #known(): readonly Outsider[] {
+    const { document } = this.#raft;
+    const predecessors = outsidersOf(this.#peers.view.predecessors, false);
+    if (document !== undefined) return [...predecessors, ...peersOf(document.configuration)];
+    // A partition during a cold start: no configuration names the other side yet, but it may found a group too.
+    return [...outsidersOf(this.#peers.former, true), ...predecessors];
+  }
+
+  /** Asks the peers for a leader. */
+  #seek(): void {
+    const { incarnation, document } = this.#raft;
+    const to = this.#peers.peers.map(({ id }) => id);
+    const message = { type: 'seek', incarnation, hasDocument: document !== undefined } as const;
+    if (to.length > 0) this.#context.emit({ type: 'send', to, message });
+  }
+
+  #isReady(): boolean {
+    const peers = this.#peers;
+    const { document, leaderId, leaderlessMs } = this.#raft;
+    if (leaderId !== undefined || !peers.hasDiscovered || peers.view.isYielding) return false;
+    // A survivor of the old group knows better whom to outnumber.
+    if (!document && [...this.#joiners.values()].some((each) => each.hasDocument)) return false;
+    const { outsiders, members } = this;
+    // The old group could still come back, which a group that grants nothing would only prevent.
+    const isProven = document?.configuration.stage === 'proven';
+    if (this.#context.options.needsProof && isProven && outsiders.length > 0) return false;
+    if (!outnumber(this.#context, peers, members.length, outsiders)) return false;
+    return leaderlessMs >= this.#waitMs(outsiders) - CONFIRM_MS;
+  }
+
+  #waitMs(outsiders: readonly Outsider[]): number {
+    const { options } = this.#context;
+    const { voters } = options;
+    if (outsiders.some(({ id, wasOutnumbered }) => id !== '' && !wasOutnumbered))
+      return RECOVERY_MS;
+    if (this.#peers.unknownAmong(outsiders).length > 0)
+      return voters === 1 ? ALONE_MS : RECOVERY_MS;
+    if (this.#raft.document !== undefined || this.#joiners.size > 0 || voters === 1) return 0;
+    return this.#peers.listsOthers(options) && outsiders.length === 0 ? 0 : ALONE_MS;
+  }
+
+  #found(): void {
+    const { options, emit } = this.#context;
+    const { id, address, random } = options;
+    const { document, group: parent } = this.#raft;
+    const group = [...random.bytes(8)].map((byte) => byte.toString(16).padStart(2, '0')).join('');
+    const without = this.outsiders.filter(({ wasOutnumbered }) => !wasOutnumbered).map(nameOf);
+    this.#readySince = undefined;
+    this.#raft.found(group, (incarnation) => {
+      const members = [{ id, incarnation, address, listed: false, voter: true }];
+      const outsiders = this.#peers.outsiders(this.#known, members);
+      const established = document?.configuration.established ?? false;
+      return { stage: 'forming', parent, members, outsiders, established, provenFrom: 0 };
+    });
+    emit({ type: 'founded', without });
+  }
+}
+
+function outsidersOf(processes: readonly Process[], wasOutnumbered: boolean): Outsider[] {
+  return processes.map((process) => ({ incarnation: 0, listed: true, wasOutnumbered, ...process }));
+}

@@ -1,0 +1,75 @@
+/** A process that a group knows of. */
+export interface Peer {
+  /** The member id. Empty for an address from discovery at which no process is known. */
+  readonly id: string;
+  /** How often the process has changed groups. It forgets its vote each time, so each incarnation is a new Raft server. */
+  readonly incarnation: number;
+  readonly address: string;
+  /** Whether discovery has ever listed the address. */
+  readonly listed: boolean;
+}
+
+export interface Member extends Peer {
+  /** False for a learner, which gets all entries and counts in no majority. */
+  readonly voter: boolean;
+}
+
+/** A process that is not in this group, and could be in another. */
+export interface Outsider extends Peer {
+  /** A group has gone on without it, so a later bootstrap need not outnumber it again. */
+  readonly wasOutnumbered: boolean;
+}
+
+/**
+ * - `forming`: grants nothing until its members outnumber the outsiders that may be alive.
+ * - `running`: grants. So may another group, behind a partition.
+ * - `proven`: it has no outsiders, so no other group can be proven.
+ */
+export const STAGES = ['forming', 'running', 'proven'] as const;
+export type Stage = (typeof STAGES)[number];
+
+/** Raft's configuration, and what the group knows of its predecessors. It is small, and replicated whole. */
+export interface Configuration {
+  readonly stage: Stage;
+  /** The group that this one replaces. Empty at a cold start. */
+  readonly parent: string;
+  readonly members: readonly Member[];
+  readonly outsiders: readonly Outsider[];
+  /** Whether this group or an ancestor has had enough members to become proven. */
+  readonly established: boolean;
+  /** When the group became proven, plus a margin for clock skew. Unix milliseconds. */
+  readonly provenFrom: number;
+}
+
+/** Clocks may differ by one second. The rest is margin. */
+export const CLOCK_SKEW_MS = 1500;
+/** More voters would make commits slower, not safer. Further members are learners. */
+export const MAX_VOTERS = 7;
+/** Without the option `voters`, the first proven group needs a majority of this many processes. */
+export const DEFAULT_VOTERS = 3;
+
+export function majority(count: number): number {
+  return Math.floor(count / 2) + 1;
+}
+
+/** Whether more than half of the voters agree. */
+export function isQuorum(members: readonly Member[], agrees: (voter: Member) => boolean): boolean {
+  const voters = members.filter(({ voter }) => voter);
+  return voters.filter(agrees).length >= majority(voters.length);
+}
+
+/** How many members must hold an entry for it to commit, besides a majority of the voters. */
+export function minimumOf({ voters = 1 }: { readonly voters: number | undefined }): number {
+  return majority(voters);
+}
+
+/** Everyone whom a successor of this group has to account for. */
+export function peersOf({ members, outsiders }: Configuration): Outsider[] {
+  const former = members.map(({ voter: _, ...peer }) => ({ ...peer, wasOutnumbered: false }));
+  return [...former, ...outsiders];
+}
+
+/** Whether no other proven group can have existed at or after this time. */
+export function isProven({ stage, provenFrom }: Configuration, unixMs: number): boolean {
+  return stage === 'proven' && unixMs >= provenFrom;
+}

@@ -1,0 +1,274 @@
+import { assertNever } from '@ml/runtime';
+import { Bootstrap } from './bootstrap.ts';
+import { type Configuration, DEFAULT_VOTERS, majority, minimumOf } from './configuration.ts';
+import { type ConsensusOptions, type Context, type Effect, TICK_MS, type Time } from './context.ts';
+import type { Application, Payload } from './document.ts';
+import type { Message } from './messages.ts';
+import { type DiscoveryRound, nameOf, PeerTable, type Process, type View } from './peer-table.ts';
+import { Raft } from './raft.ts';
+
+/** Requests are repeated at this interval until the state answers them. */
+const REPEAT_MS = 1000;
+/** How long a process that leaves waits for its removal to commit. */
+const LEAVE_MS = 5000;
+/** How long `forget()` is repeated to the peers. */
+const ANNOUNCE_MS = 60_000;
+
+export type Input =
+  | { readonly type: 'message'; readonly from: string; readonly message: Message }
+  | { readonly type: 'view'; readonly view: View }
+  | { readonly type: 'discovery'; readonly round: DiscoveryRound }
+  /** Gossip has lost a member. Only `left` and `ended` are proof. */
+  | {
+      readonly type: 'gone';
+      readonly id: string;
+      readonly how: 'left' | 'ended' | 'refused' | 'silent';
+    }
+  | { readonly type: 'forget'; readonly name: string }
+  | { readonly type: 'leave' };
+
+/** Why nothing can be granted. `outsiders` holds names that `forget()` accepts. */
+export interface Shortfall {
+  readonly type: 'starting' | 'noQuorum' | 'tooFew' | 'notProven';
+  readonly present: number;
+  readonly needed: number;
+  readonly outsiders: readonly string[];
+}
+
+/** Where requests go. When any of it changes, they are repeated at once. */
+type Addressee = Pick<Raft, 'group' | 'term' | 'leaderId' | 'stage'> & {
+  readonly isMember: boolean;
+};
+
+/**
+ * Replicates an application's state among processes that come and go: see docs/design/consensus.md.
+ *
+ * It has no clock and no network. Call {@link setTime}, then {@link step} or the application, then {@link flush}.
+ */
+export class Consensus {
+  readonly options: ConsensusOptions;
+  readonly time: Time;
+  readonly peers: PeerTable;
+  readonly #context: Context;
+  readonly #application: Application;
+  readonly #raft: Raft;
+  readonly #bootstrap: Bootstrap;
+  /** When to stop repeating each forgotten name. */
+  readonly #announced = new Map<string, number>();
+  #effects: Effect[] = [];
+  #tickAt = 0;
+  #repeatAt = 0;
+  #sentTo: Addressee | undefined;
+  #leaveBy: number | undefined;
+  #hasLeft: boolean = false;
+
+  constructor(options: ConsensusOptions, time: Time, application: Application) {
+    this.options = options;
+    this.time = { ...time };
+    this.peers = new PeerTable(this.time);
+    this.#context = { options, time: this.time, emit: (effect) => void this.#effects.push(effect) };
+    this.#application = application;
+    this.#raft = new Raft(this.#context, this.peers, application);
+    this.#bootstrap = new Bootstrap(this.#context, this.peers, this.#raft);
+  }
+
+  /** Milliseconds until {@link flush} is due without input. */
+  get idleMs(): number {
+    const { campaignAt, idleUntil } = this.#raft;
+    const isIdle =
+      this.#application.isIdle && this.#announced.size === 0 && this.#leaveBy === undefined;
+    const tickAt = isIdle ? Math.max(this.#tickAt, idleUntil) : this.#tickAt;
+    return Math.min(tickAt, campaignAt, this.#requestsDueAt) - this.time.now;
+  }
+
+  /** The id of the group that this process is in or is joining. Empty before the first. */
+  get group(): string {
+    return this.#raft.group;
+  }
+
+  /** The index of the latest entry that the application has. */
+  get index(): number {
+    return this.#raft.document?.position.index ?? 0;
+  }
+
+  get configuration(): Configuration | undefined {
+    return this.#raft.document?.configuration;
+  }
+
+  /** The processes in the configuration that may be alive. They are worth dialling when gossip does not know them. */
+  get known(): readonly Process[] {
+    const { members = [], outsiders = [] } = this.configuration ?? {};
+    return [...members, ...outsiders].filter(({ id }) => !this.peers.isDead(id));
+  }
+
+  /** Whether this process has a leader, in a group that has formed. */
+  get isRunning(): boolean {
+    return this.#raft.leaderId !== undefined && this.#raft.stage !== 'forming';
+  }
+
+  get isProven(): boolean {
+    return this.#raft.stage === 'proven';
+  }
+
+  shortfall(needsProof: boolean): Shortfall | undefined {
+    const { configuration } = this;
+    const minimum = minimumOf(this.#context.options);
+    if (configuration === undefined || this.#raft.member === undefined || !this.isRunning) {
+      const present = this.#bootstrap.members.length;
+      const outsiders = this.#bootstrap.outsiders.map(nameOf);
+      const needed = Math.max(minimum, majority(present + outsiders.length));
+      if (outsiders.length > 0) return { type: 'noQuorum', present, needed, outsiders };
+      return { type: present < minimum ? 'tooFew' : 'starting', present, needed, outsiders };
+    }
+    const { members, stage } = configuration;
+    const present = members.length;
+    if (present >= minimum && (!needsProof || stage === 'proven')) return undefined;
+    const outsiders = this.peers.outsiders(configuration.outsiders, members).map(nameOf);
+    if (present >= minimum && outsiders.length > 0) {
+      return { type: 'notProven', present, needed: present + outsiders.length, outsiders };
+    }
+    const needed = majority(this.options.voters ?? DEFAULT_VOTERS);
+    return { type: 'tooFew', present, needed, outsiders: [] };
+  }
+
+  setTime(time: Time): void {
+    Object.assign(this.time, time);
+  }
+
+  /** Sends to the leader's application. Without a leader it is lost, and repeated later. */
+  request(payload: Payload): void {
+    const { leaderId } = this.#raft;
+    if (leaderId !== undefined) this.#raft.send([leaderId], { type: 'request', payload });
+  }
+
+  step(input: Input): void {
+    if (this.#hasLeft) return;
+    switch (input.type) {
+      case 'message':
+        this.#receive(input.from, input.message);
+        return;
+      case 'view':
+        this.peers.setView(input.view);
+        break;
+      case 'discovery':
+        this.peers.addRound(input.round);
+        break;
+      case 'gone':
+        if (input.how === 'left' || input.how === 'ended') this.peers.markDead(input.id);
+        if (input.how === 'refused') this.peers.markRefusing(input.id);
+        this.#raft.suspect(input.id);
+        break;
+      case 'forget':
+        this.#forget(input.name);
+        break;
+      case 'leave':
+        this.#leaveBy ??= this.time.now + LEAVE_MS;
+        this.#repeatAt = 0;
+        return;
+      default:
+        assertNever(input);
+    }
+    this.#raft.leader?.review();
+  }
+
+  /** Acts on the inputs so far and on the time. Returns the effects in the order in which to apply them. */
+  flush(): readonly Effect[] {
+    if (!this.#hasLeft) {
+      if (this.time.now >= this.#tickAt) this.#tick();
+      do {
+        this.#sendRequests();
+        this.#raft.advance();
+        if (this.#raft.commitIndex >= 0) this.#application.onCommit(this.#raft.commitIndex);
+      } while (this.#requestsDueAt <= this.time.now);
+      this.#leaveIfDone();
+    }
+    const effects = this.#effects;
+    this.#effects = [];
+    return effects;
+  }
+
+  get #requestsDueAt(): number {
+    return this.#hasNewAddressee ? this.time.now : this.#application.dueAt;
+  }
+
+  get #hasNewAddressee(): boolean {
+    const { group, term, leaderId, stage, member } = this.#raft;
+    const last = this.#sentTo;
+    return (
+      last?.group !== group ||
+      last.term !== term ||
+      last.leaderId !== leaderId ||
+      last.stage !== stage ||
+      last.isMember !== (member !== undefined)
+    );
+  }
+
+  #sendRequests(): void {
+    const { group, term, leaderId, stage, member } = this.#raft;
+    const repeats = this.time.now >= this.#repeatAt || this.#hasNewAddressee;
+    this.#application.sendRequests(repeats);
+    if (!repeats) return;
+    this.#repeatAt = this.time.now + REPEAT_MS;
+    this.#sentTo = { group, term, leaderId, stage, isMember: member !== undefined };
+    if (this.#leaveBy !== undefined && leaderId !== undefined) {
+      this.#raft.send([leaderId], { type: 'leave' });
+    }
+  }
+
+  #receive(from: string, message: Message): void {
+    const raft = this.#raft;
+    this.peers.markAlive(from);
+    switch (message.type) {
+      case 'seek':
+        this.#bootstrap.hear(from, message);
+        raft.leader?.beacon([from]);
+        return;
+      case 'bye':
+        this.step({ type: 'gone', id: from, how: 'left' });
+        return;
+      case 'forget':
+        for (const name of message.names) this.peers.forget(name);
+        return;
+      default:
+    }
+    if (message.group === raft.group) raft.receive(from, message);
+    else if (message.type === 'beacon' && this.#bootstrap.prefers(message)) {
+      raft.switchTo(from, message);
+    }
+  }
+
+  #forget(name: string): void {
+    const named = [...this.known, ...this.peers.view.predecessors].filter(
+      ({ id, address }) => id === name || address === name,
+    );
+    for (const each of [name, ...named.flatMap(({ id, address }) => [id, address])]) {
+      if (each === '') continue;
+      this.peers.forget(each);
+      this.#announced.set(each, this.time.now + ANNOUNCE_MS);
+    }
+  }
+
+  #tick(): void {
+    const { now } = this.time;
+    this.#tickAt = now + TICK_MS;
+    this.#raft.tick();
+    this.#bootstrap.tick();
+    for (const [name, until] of this.#announced) if (now > until) this.#announced.delete(name);
+    const names = [...this.#announced.keys()];
+    if (names.length > 0) this.#broadcast({ type: 'forget', names });
+  }
+
+  #leaveIfDone(): void {
+    if (this.#leaveBy === undefined) return;
+    const { group, leader, isReleased } = this.#raft;
+    const isLast = leader?.isLast ?? this.peers.peers.length === 0;
+    if (group !== '' && !isLast && !isReleased && this.time.now < this.#leaveBy) return;
+    this.#hasLeft = true;
+    this.#broadcast({ type: 'bye' });
+    this.#context.emit({ type: 'left' });
+  }
+
+  #broadcast(message: Message): void {
+    this.#context.emit({ type: 'send', to: this.peers.peers.map(({ id }) => id), message });
+  }
+}

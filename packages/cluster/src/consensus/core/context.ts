@@ -1,0 +1,43 @@
+import type { Random } from '@ml/runtime';
+import type { Message } from './messages.ts';
+
+/** The leader sends heartbeats, and everyone checks their timeouts, at this interval. */
+export const TICK_MS = 400;
+
+export interface ConsensusOptions {
+  readonly id: string;
+  readonly address: string;
+  /** The option `voters`, if the program has set it. */
+  readonly voters: number | undefined;
+  /** The application can use only a proven group, so no other is founded while a proven one may come back. */
+  readonly needsProof: boolean;
+  readonly random: Random;
+}
+
+export type Effect =
+  | {
+      readonly type: 'send';
+      readonly to: readonly string[];
+      readonly message: Message;
+      /** The core would notice its loss, so the transport need not watch it. */
+      readonly isRoutine?: boolean;
+    }
+  | { readonly type: 'founded'; readonly without: readonly string[] }
+  /** This process has left its group, and takes no more input. */
+  | { readonly type: 'left' };
+
+/** The clocks, in milliseconds. */
+export interface Time {
+  /** For timeouts. It stands still while this process is paused, or everyone else would seem silent afterwards. */
+  readonly now: number;
+  /** For the leases that this process holds, which end during a pause too. */
+  readonly monotonicMs: number;
+  readonly unixMs: number;
+}
+
+/** What the parts of the core share. */
+export interface Context {
+  readonly options: ConsensusOptions;
+  readonly time: Time;
+  readonly emit: (effect: Effect) => void;
+}

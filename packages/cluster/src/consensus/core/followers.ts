@@ -1,0 +1,258 @@
+import { isQuorum, MAX_VOTERS, type Member, majority, minimumOf } from './configuration.ts';
+import type { Context } from './context.ts';
+import {
+  type Application,
+  type Document,
+  type Entry,
+  type Position,
+  snapshotOf,
+} from './document.ts';
+import type { GroupBody, MessageOf } from './messages.ts';
+
+/** A member that has not answered for this long is late: its lease is not renewed and it is not relied on. */
+export const LATE_MS = 1000;
+/** A quiescent member gets a heartbeat after this silence. Shortly before, an entry serves as one. */
+const QUIESCENT_MS = 2000;
+const EARLY_MS = 500;
+const SNAPSHOT_INTERVAL_MS = 2000;
+
+/** What the leader of one term works on. */
+export interface Leadership {
+  readonly document: Document;
+  readonly application: Application;
+  readonly term: number;
+  readonly send: (to: readonly string[], body: GroupBody, isRoutine?: boolean) => void;
+}
+
+interface Follower {
+  member: Member;
+  /** The index that it has acknowledged in this term, or -1. */
+  matchIndex: number;
+  /** The last entry that it was sent. */
+  sent: Position;
+  /** The commit index that it was told last. */
+  commitIndex: number;
+  heardAt: number;
+  requestedAt: number;
+  snapshotAt: number;
+  canQuiesce: boolean;
+}
+
+/** Followers that get the same append. */
+interface Audience {
+  readonly previous: Position;
+  readonly isLate: boolean;
+  readonly isOneWay: boolean;
+  readonly ids: string[];
+}
+
+/**
+ * What a leader knows about the other members, and what it sends them.
+ *
+ * Most members of a large group are learners without a lease, and nothing waits for their answers. They are *quiescent*:
+ * they get several entries in one message after the commit, and answer every two seconds.
+ */
+export class Followers {
+  readonly #context: Context;
+  readonly #leadership: Leadership;
+  readonly #all = new Map<string, Follower>();
+  /** The entries that some follower was not sent yet, up to the latest. */
+  #backlog: Entry[] = [];
+
+  constructor(context: Context, leadership: Leadership) {
+    this.#context = context;
+    this.#leadership = leadership;
+    this.#track(leadership.document.position);
+  }
+
+  /** Whether a majority has answered just now, so that no other leader can be ending leases. */
+  get isConfirmed(): boolean {
+    const { members } = this.#leadership.document.configuration;
+    return isQuorum(members, (member) => this.silenceMs(member) <= LATE_MS);
+  }
+
+  /** 0 for the leader. */
+  silenceMs({ id }: Member): number {
+    const { now } = this.#context.time;
+    return now - (this.#all.get(id)?.heardAt ?? now);
+  }
+
+  matchIndexOf({ id }: Member): number {
+    return this.#all.get(id)?.matchIndex ?? this.#leadership.document.position.index;
+  }
+
+  /** Takes a message as a sign of life. False if its sender is no follower, or was one in another incarnation. */
+  hear(id: string, incarnation: number, isRequest: boolean): boolean {
+    const follower = this.#all.get(id);
+    if (follower?.member.incarnation !== incarnation) return false;
+    follower.heardAt = this.#context.time.now;
+    if (isRequest) follower.requestedAt = follower.heardAt;
+    return true;
+  }
+
+  /** True if the follower holds an entry of this term for the first time. */
+  acknowledge(id: string, { index, canQuiesce = false }: MessageOf<'ack'>): boolean {
+    const follower = this.#all.get(id);
+    if (follower === undefined) return false;
+    const isFirst = follower.matchIndex < 0 && index >= 0;
+    follower.matchIndex = Math.max(follower.matchIndex, index);
+    follower.canQuiesce = canQuiesce;
+    if (index < 0) this.#sendSnapshot(follower);
+    return isFirst;
+  }
+
+  /** Replicates the latest entry. */
+  publish(entry: Entry, commitIndex: number): void {
+    const { position } = this.#leadership.document;
+    this.#backlog.push(entry);
+    for (const follower of entry.configuration ? this.#track(position) : [])
+      this.#sendSnapshot(follower);
+    this.#append(commitIndex, (follower, isQuiet) => !isQuiet && follower.sent !== position);
+  }
+
+  heartbeat(commitIndex: number): void {
+    this.#append(commitIndex, ({ member }, isQuiet) => {
+      return !isQuiet || this.silenceMs(member) >= QUIESCENT_MS;
+    });
+  }
+
+  /** Sends quiescent followers the entries that they lack. */
+  catchUp(commitIndex: number): void {
+    const { position } = this.#leadership.document;
+    if (this.#backlog.length > 0) this.#append(commitIndex, ({ sent }) => sent !== position);
+  }
+
+  /** Tells the followers that do not know yet that the index `awaited` is committed. */
+  announce(commitIndex: number, awaited: number): void {
+    const ids: string[] = [];
+    for (const [id, follower] of this.#all) {
+      if (follower.commitIndex >= awaited || follower.sent.index < commitIndex) continue;
+      follower.commitIndex = commitIndex;
+      ids.push(id);
+    }
+    this.#leadership.send(ids, { type: 'commit', index: commitIndex }, true);
+  }
+
+  /** Follows the configuration. Returns the new followers. */
+  #track(sent: Position): Follower[] {
+    const { options, time } = this.#context;
+    const others = this.#leadership.document.configuration.members.filter(
+      ({ id }) => id !== options.id,
+    );
+    const before = new Map(this.#all);
+    const added: Follower[] = [];
+    this.#all.clear();
+    for (const member of others) {
+      const known = before.get(member.id);
+      const follower =
+        known?.member.incarnation === member.incarnation
+          ? known
+          : newFollower(member, sent, time.now);
+      if (follower !== known) added.push(follower);
+      follower.member = member;
+      this.#all.set(member.id, follower);
+    }
+    return added;
+  }
+
+  #sendSnapshot(follower: Follower): void {
+    const { now } = this.#context.time;
+    const { document, application, send } = this.#leadership;
+    if (now - follower.snapshotAt < SNAPSHOT_INTERVAL_MS) return;
+    follower.snapshotAt = now;
+    follower.sent = document.position;
+    follower.commitIndex = -1;
+    send([follower.member.id], { type: 'snapshot', snapshot: snapshotOf(document, application) });
+  }
+
+  /** Sends the chosen followers what they lack, which may be nothing. */
+  #append(commitIndex: number, isChosen: (follower: Follower, isQuiet: boolean) => boolean): void {
+    const { position } = this.#leadership.document;
+    const { isConfirmed } = this;
+    const isQuiescent = this.#quiescence();
+    const audiences: Audience[] = [];
+    let oldest = position.index;
+    for (const [id, follower] of this.#all) {
+      const isQuiet = isQuiescent(follower);
+      if (isChosen(follower, isQuiet)) {
+        const silenceMs = this.#context.time.now - follower.heardAt;
+        const isLate = !isConfirmed || silenceMs > LATE_MS + (isQuiet ? QUIESCENT_MS : 0);
+        const isOneWay = isQuiet && silenceMs < QUIESCENT_MS - EARLY_MS;
+        audienceOf(audiences, follower.sent, isLate, isOneWay).ids.push(id);
+        follower.sent = position;
+        follower.commitIndex = commitIndex;
+      }
+      oldest = Math.min(oldest, follower.sent.index);
+    }
+    for (const { previous, isLate, isOneWay, ids } of audiences) {
+      const entry = this.#entrySince(previous);
+      const body: GroupBody = {
+        type: 'append',
+        previous,
+        index: position.index,
+        commitIndex,
+        late: isLate ? ids : [],
+        ...(entry && { entry }),
+        ...(isOneWay && { isOneWay }),
+      };
+      this.#leadership.send(ids, body, !isLate);
+    }
+    this.#backlog = this.#since(oldest);
+  }
+
+  /** Nobody is quiescent while a voter is wanted, or while a commit needs more members than a majority of the voters. */
+  #quiescence(): (follower: Follower) => boolean {
+    const { document, application } = this.#leadership;
+    const voters = document.configuration.members.filter(({ voter }) => voter).length;
+    if (voters < MAX_VOTERS || minimumOf(this.#context.options) > majority(voters))
+      return () => false;
+    const leaseHolders = application.leaseHolders();
+    const { now } = this.#context.time;
+    return ({ canQuiesce, member, requestedAt }) =>
+      canQuiesce && !member.voter && now - requestedAt > LATE_MS && !leaseHolders.has(member.id);
+  }
+
+  #since(index: number): Entry[] {
+    const count = this.#leadership.document.position.index - index;
+    return this.#backlog.slice(this.#backlog.length - count);
+  }
+
+  /** One entry with the effect of all since `previous`. */
+  #entrySince(previous: Position): Entry | undefined {
+    const entries = this.#since(previous.index);
+    if (entries.length <= 1) return entries[0];
+    const { configuration } = this.#leadership.document;
+    return {
+      payload: this.#leadership.application.combine(entries.map(({ payload }) => payload)),
+      ...(entries.some((entry) => entry.configuration !== undefined) && { configuration }),
+    };
+  }
+}
+
+function newFollower(member: Member, sent: Position, now: number): Follower {
+  const never = Number.NEGATIVE_INFINITY;
+  return {
+    member,
+    matchIndex: -1,
+    sent,
+    commitIndex: -1,
+    heardAt: now,
+    requestedAt: never,
+    snapshotAt: never,
+    canQuiesce: false,
+  };
+}
+
+function audienceOf(
+  all: Audience[],
+  previous: Position,
+  isLate: boolean,
+  isOneWay: boolean,
+): Audience {
+  const known = all.find(
+    (each) => each.previous === previous && each.isLate === isLate && each.isOneWay === isOneWay,
+  );
+  const audience = known ?? { previous, isLate, isOneWay, ids: [] };
+  if (known === undefined) all.push(audience);
+  return audience;
+}

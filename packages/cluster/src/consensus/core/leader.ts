@@ -1,0 +1,241 @@
+import { type Configuration, isQuorum, type Member, minimumOf } from './configuration.ts';
+import type { Context } from './context.ts';
+import type { Entry, Proposer } from './document.ts';
+import { Followers, LATE_MS, type Leadership } from './followers.ts';
+import type { GroupMessage, MessageOf } from './messages.ts';
+import type { PeerTable } from './peer-table.ts';
+import { type Joiner, reconfigure } from './reconfiguration.ts';
+
+/** CheckQuorum: a leader that has not heard a majority for this long steps down. */
+const STEP_DOWN_MS = 3000;
+/** A member that is silent for this long is removed. It keeps its leases until they end. */
+const REMOVE_MS = 5000;
+const GATHER_MS = 2000;
+const TRANSFER_MS = 1000;
+
+/**
+ * Writes the entries of one term. Requests wait while an entry is in flight, and the next entry takes them all. So a change
+ * of voters always follows an entry of this term that a majority holds.
+ */
+export class Leader {
+  readonly #context: Context;
+  readonly #peers: PeerTable;
+  readonly #leadership: Leadership;
+  readonly #proposer: Proposer;
+  readonly #since: number;
+  readonly #followers: Followers;
+  readonly #joiners = new Map<string, Joiner>();
+  readonly #leavers = new Set<string>();
+  /** The latest entry that a majority of the voters holds. With the option `voters`, a commit can need more members. */
+  #majorityIndex = -1;
+  #commitIndex = -1;
+  /** The commit index that the members were last told. */
+  #announcedIndex = -1;
+  /** The latest entry whose commit a member may be waiting for. Of any other, the next heartbeat tells. */
+  #awaitedIndex = 0;
+  /** Whether members and leases have to be checked in the next entry. */
+  #needsReview: boolean = true;
+  #transfersUntil = 0;
+
+  constructor(context: Context, peers: PeerTable, leadership: Leadership) {
+    const { application, send } = leadership;
+    this.#context = context;
+    this.#peers = peers;
+    this.#leadership = leadership;
+    this.#proposer = application.lead((to, payload) => send([to], { type: 'reply', payload }));
+    this.#since = context.time.now;
+    this.#followers = new Followers(context, leadership);
+    // The no-op entry: what an earlier leader wrote counts as committed only once an entry of this term is.
+    this.#append({ payload: application.combine([]) }, true);
+  }
+
+  get commitIndex(): number {
+    return this.#commitIndex;
+  }
+
+  get isConfirmed(): boolean {
+    return this.#followers.isConfirmed;
+  }
+
+  get hasLostQuorum(): boolean {
+    return !isQuorum(this.#members, (member) => this.#followers.silenceMs(member) <= STEP_DOWN_MS);
+  }
+
+  /** Whether nobody is left to transfer leadership to. */
+  get isLast(): boolean {
+    return this.#members.length === 1 && this.#peers.peers.length === 0;
+  }
+
+  /** Takes a message of this term. The leader's own requests come the same way. */
+  receive(from: string, message: GroupMessage): void {
+    this.#proposer.hear(from);
+    const isMember =
+      from === this.#context.options.id ||
+      this.#followers.hear(from, message.incarnation, message.type === 'request');
+    switch (message.type) {
+      case 'ack':
+        if (isMember && this.#followers.acknowledge(from, message)) this.review();
+        return;
+      case 'join':
+        if (!isMember) this.#addJoiner(from, message);
+        return;
+      case 'request':
+        this.#proposer.receive(from, message.payload, isMember);
+        return;
+      case 'leave':
+        this.#leavers.add(from);
+        this.#joiners.delete(from);
+        this.review();
+        return;
+      default:
+    }
+  }
+
+  /** Something is new about the members. */
+  review(): void {
+    this.#needsReview = true;
+  }
+
+  tick(): void {
+    this.#proposer.hear(this.#context.options.id);
+    this.review();
+    this.#followers.heartbeat(this.#commitIndex);
+    this.beacon(this.#peers.peers.map(({ id }) => id));
+  }
+
+  /** Tells those of the processes that are not members about this group. */
+  beacon(ids: readonly string[]): void {
+    const { stage, parent, members } = this.#leadership.document.configuration;
+    const memberIds = new Set(members.map(({ id }) => id));
+    const strangers = ids.filter((id) => !memberIds.has(id));
+    this.#leadership.send(strangers, { type: 'beacon', stage, parent });
+  }
+
+  /** Commits and writes as far as it can. */
+  advance(): void {
+    while (this.#commit() && !this.#transferLeadership()) {
+      this.#release();
+      if (!this.#write()) break;
+    }
+    const awaited = Math.min(this.#commitIndex, this.#awaitedIndex);
+    if (this.#announcedIndex >= awaited) return;
+    this.#announcedIndex = this.#commitIndex;
+    this.#followers.announce(this.#commitIndex, awaited);
+  }
+
+  get #members(): readonly Member[] {
+    return this.#leadership.document.configuration.members;
+  }
+
+  #isResponsive(member: Member): boolean {
+    return this.#followers.silenceMs(member) <= LATE_MS && !this.#peers.isProbablyDead(member.id);
+  }
+
+  #addJoiner(id: string, { incarnation, address, past }: MessageOf<'join'>): void {
+    const isStale = this.#members.some((each) => each.id === id && each.incarnation > incarnation);
+    if (isStale || this.#peers.isDead(id)) return;
+    this.#joiners.set(id, { peer: { id, incarnation, address, listed: false }, past });
+    this.review();
+  }
+
+  /** Advances the commit index. Returns whether a majority holds the latest entry, so that another may follow. */
+  #commit(): boolean {
+    const { index } = this.#leadership.document.position;
+    if (this.#commitIndex === index) return true;
+    if (isQuorum(this.#members, (voter) => this.#followers.matchIndexOf(voter) === index)) {
+      this.#majorityIndex = index;
+    }
+    if (this.#majorityIndex === this.#commitIndex) return false;
+    const held = this.#members
+      .map((member) => this.#followers.matchIndexOf(member))
+      .sort((a, b) => b - a);
+    const heldByMinimum = held[minimumOf(this.#context.options) - 1] ?? -1;
+    this.#commitIndex = Math.max(this.#commitIndex, Math.min(this.#majorityIndex, heldByMinimum));
+    if (this.#commitIndex === this.#awaitedIndex) this.#followers.catchUp(this.#commitIndex);
+    return this.#majorityIndex === index;
+  }
+
+  /** A leader that leaves asks a voter to campaign, and writes nothing while it does. */
+  #transferLeadership(): boolean {
+    const { time, options } = this.#context;
+    if (time.now < this.#transfersUntil) return true;
+    if (!this.#leavers.has(options.id)) return false;
+    const successor = this.#members.find(
+      (member) =>
+        member.voter &&
+        !this.#leavers.has(member.id) &&
+        this.#isResponsive(member) &&
+        this.#followers.matchIndexOf(member) === this.#majorityIndex,
+    );
+    if (successor === undefined) return false;
+    this.#leadership.send([successor.id], { type: 'timeoutNow' });
+    this.#transfersUntil = time.now + TRANSFER_MS;
+    return true;
+  }
+
+  #release(): void {
+    for (const id of this.#leavers) {
+      if (this.#members.some((member) => member.id === id) || this.#proposer.hasRequests(id))
+        continue;
+      this.#leavers.delete(id);
+      this.#leadership.send([id], { type: 'release' });
+    }
+  }
+
+  /** Writes the next entry. False if there is nothing to write. */
+  #write(): boolean {
+    const isReview = this.#needsReview;
+    if (!isReview && !this.#proposer.hasRequests()) return false;
+    const { document, application } = this.#leadership;
+    const configuration = isReview
+      ? this.#reviewed(document.configuration)
+      : document.configuration;
+    const { members, stage } = configuration;
+    const admitted = [...this.#joiners.values()].filter(({ peer }) =>
+      members.some(({ id, incarnation }) => id === peer.id && incarnation === peer.incarnation),
+    );
+    const responsive = members.filter((member) => this.#isResponsive(member));
+    const proposal = this.#proposer.propose({
+      index: document.position.index + 1,
+      configuration,
+      inherited: admitted.flatMap(({ past }) => past?.payload ?? []),
+      isReview,
+      mayGrant: stage !== 'forming' && responsive.length >= minimumOf(this.#context.options),
+      isLeaving: (id) => this.#leavers.has(id),
+    });
+    const isReconfigured = configuration !== document.configuration;
+    if (!isReconfigured && proposal === undefined) return false;
+    const payload = proposal?.update ?? application.combine([]);
+    const entry = isReconfigured ? { payload, configuration } : { payload };
+    this.#append(entry, isReconfigured || proposal?.isAwaited === true);
+    for (const { peer } of admitted) this.#joiners.delete(peer.id);
+    return true;
+  }
+
+  /** Checks the members. Returns the same configuration if nothing changes. */
+  #reviewed(current: Configuration): Configuration {
+    const { time, options } = this.#context;
+    const next = reconfigure(this.#context, this.#peers, current, {
+      joiners: [...this.#joiners.values()],
+      isResponsive: (member) => this.#isResponsive(member),
+      isInSync: (member) => this.#followers.matchIndexOf(member) >= 0,
+      isUnwanted: (member) =>
+        member.id !== options.id &&
+        (this.#leavers.has(member.id) ||
+          this.#joiners.has(member.id) ||
+          this.#peers.isProbablyDead(member.id) ||
+          this.#followers.silenceMs(member) > REMOVE_MS),
+      isGathering: time.now - this.#since < GATHER_MS,
+    });
+    this.#needsReview = next !== current && JSON.stringify(next) !== JSON.stringify(current);
+    return this.#needsReview ? next : current;
+  }
+
+  #append(entry: Entry, isAwaited: boolean): void {
+    const { document, term } = this.#leadership;
+    document.position = { term, index: document.position.index + 1 };
+    document.configuration = entry.configuration ?? document.configuration;
+    if (isAwaited) this.#awaitedIndex = document.position.index;
+    this.#followers.publish(entry, this.#commitIndex);
+  }
+}

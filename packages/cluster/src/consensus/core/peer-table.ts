@@ -1,0 +1,218 @@
+import { BoundedMap } from '@ml/runtime';
+import type { Occupant } from '../../messages/identify.ts';
+import type { Outsider, Peer } from './configuration.ts';
+import type { Time } from './context.ts';
+
+/** A process and where it listens. */
+export interface Process {
+  readonly id: string;
+  readonly address: string;
+}
+
+/** The other members of the cluster, as gossip sees them. */
+export interface View {
+  /** Live members that run this consensus, or have not yet said that they do not. */
+  readonly peers: readonly Process[];
+  /** Live members that do not run it. */
+  readonly bystanders: readonly Process[];
+  /** Processes that made the same decisions under another protocol, and are not known to have ended. */
+  readonly predecessors: readonly Process[];
+  /** Whether such processes may still be deciding. No group is founded meanwhile. */
+  readonly isYielding: boolean;
+}
+
+export interface DiscoveryRound {
+  /** The addresses that `join` resolves to. The same array as in the last round means that they have not changed. */
+  readonly listed: readonly string[];
+  /** For each address that was dialled. */
+  readonly answers: ReadonlyMap<string, Occupant>;
+  /** The processes that were known, and not alive in gossip, before the dialling began. */
+  readonly sought: readonly Process[];
+}
+
+/** What a group knows about a process or a listed address. */
+export type PeerStatus =
+  /** It is in this group, in this or a later incarnation. */
+  | 'member'
+  /** It is alive, and does not run this consensus. */
+  | 'bystander'
+  /** There is proof that it has ended, or an operator has said so. */
+  | 'dead'
+  /** It refuses connections, discovery has dropped it, or a group has outnumbered it. It keeps a group from being proven. */
+  | 'presumedDead'
+  /** It may be in another group. It also counts against a bootstrap. */
+  | 'unknown';
+
+/** Ids of each kind that are remembered. */
+const MAX_IDS = 4096;
+/** An address can be reused, so `forget()` holds for it only this long. */
+const FORGET_ADDRESS_MS = 600_000;
+
+/** What this process knows about the others, from gossip, discovery and operators. */
+export class PeerTable {
+  readonly #time: Time;
+  #view: View = { peers: [], bystanders: [], predecessors: [], isYielding: false };
+  #round: DiscoveryRound | undefined;
+  readonly #dead = new BoundedMap<string, true>(MAX_IDS);
+  /** Marked dead by `forget()`, unconfirmed. */
+  readonly #forgottenIds = new BoundedMap<string, true>(MAX_IDS);
+  readonly #refusing = new BoundedMap<string, true>(MAX_IDS);
+  /** Processes whose address discovery has listed at some time. */
+  readonly #wasListed = new BoundedMap<string, true>(MAX_IDS);
+  readonly #former = new BoundedMap<string, Process>(MAX_IDS);
+  /** When each address was passed to `forget()`. */
+  readonly #forgottenAt = new Map<string, number>();
+
+  constructor(time: Time) {
+    this.#time = time;
+  }
+
+  get view(): View {
+    return this.#view;
+  }
+
+  get peers(): readonly Process[] {
+    return this.#view.peers.filter(({ id }) => !this.isDead(id));
+  }
+
+  /** Peers that gossip has lost. */
+  get former(): readonly Process[] {
+    return [...this.#former.values()];
+  }
+
+  /** False before the first round of discovery. */
+  get hasDiscovered(): boolean {
+    return this.#round !== undefined;
+  }
+
+  get listed(): readonly string[] {
+    return this.#round?.listed ?? [];
+  }
+
+  /** Whether discovery leads anywhere but back to this process. */
+  listsOthers(self: Process): boolean {
+    return this.listed.some((address) => !this.#isAt(self, address));
+  }
+
+  setView(view: View): void {
+    for (const peer of this.#view.peers) this.#former.set(peer.id, peer);
+    for (const { id } of [...view.peers, ...view.bystanders]) this.#former.delete(id);
+    this.#view = view;
+    this.#noteListed(view.peers);
+  }
+
+  addRound(round: DiscoveryRound): void {
+    const isNew = round.listed !== this.#round?.listed;
+    this.#round = round;
+    this.#noteListed(isNew ? [...this.#view.peers, ...round.sought] : round.sought);
+    for (const { id, address } of round.sought) {
+      const answer = round.answers.get(address);
+      const isReplaced = answer?.type === 'member' && answer.id !== id;
+      if (isReplaced || answer?.type === 'vacant') this.markDead(id);
+      else if (answer?.type === 'refused') this.markRefusing(id);
+      else this.#refusing.delete(id);
+    }
+  }
+
+  /** Records proof that a process has ended. */
+  markDead(id: string): void {
+    this.#dead.set(id, true);
+  }
+
+  /** The address of a process refuses connections. It has probably ended, but a firewall does the same. */
+  markRefusing(id: string): void {
+    this.#refusing.set(id, true);
+  }
+
+  /** A message from a process disproves a refusal, and `forget()`. */
+  markAlive(id: string): void {
+    this.#refusing.delete(id);
+    if (this.#forgottenIds.delete(id)) this.#dead.delete(id);
+  }
+
+  /** Marks an id or an address dead on an operator's word. */
+  forget(name: string): void {
+    const { now } = this.#time;
+    if (!this.isDead(name)) this.#forgottenIds.set(name, true);
+    this.markDead(name);
+    for (const [old, at] of this.#forgottenAt) {
+      if (now - at > FORGET_ADDRESS_MS) this.#forgottenAt.delete(old);
+    }
+    this.#forgottenAt.set(name, now);
+  }
+
+  isDead(id: string): boolean {
+    return this.#dead.has(id);
+  }
+
+  isProbablyDead(id: string): boolean {
+    return this.#dead.has(id) || this.#refusing.has(id);
+  }
+
+  statusOf(peer: Outsider, members: readonly Peer[]): PeerStatus {
+    const { id, address, incarnation, listed, wasOutnumbered } = peer;
+    const isIt = (other: Process): boolean =>
+      id === '' ? this.#isAt(other, address) : other.id === id;
+    const answer = this.#round?.answers.get(address)?.type;
+    if (members.some((each) => isIt(each) && each.incarnation >= incarnation)) return 'member';
+    if (this.#view.bystanders.some(isIt)) return 'bystander';
+    if (id === '' ? answer === 'vacant' || this.#isForgotten(address) : this.isDead(id))
+      return 'dead';
+    if (this.#view.peers.some((each) => each.id === id)) return 'unknown';
+    if (answer === 'refused') return 'presumedDead';
+    if (this.listed.includes(address)) return 'unknown';
+    return listed || wasOutnumbered || this.#refusing.has(id) ? 'presumedDead' : 'unknown';
+  }
+
+  /** Those of `known` that could be in another group, each in its latest incarnation. */
+  outsidersAmong(known: readonly Outsider[], members: readonly Peer[]): Outsider[] {
+    const latest = new Map<string, Outsider>();
+    for (const peer of known) {
+      const status = this.statusOf(peer, members);
+      if (status !== 'presumedDead' && status !== 'unknown') continue;
+      const other = latest.get(nameOf(peer));
+      if (peer.incarnation >= (other?.incarnation ?? 0)) latest.set(nameOf(peer), peer);
+    }
+    return [...latest.values()].map((peer) =>
+      this.#wasListed.has(peer.id) ? { ...peer, listed: true } : peer,
+    );
+  }
+
+  /** As {@link outsidersAmong}, with the live peers and the listed addresses that are not among the members. */
+  outsiders(known: readonly Outsider[], members: readonly Peer[]): Outsider[] {
+    const stranger = { incarnation: 0, listed: false, wasOutnumbered: false };
+    const peers = this.peers.map((peer) => ({ ...stranger, ...peer }));
+    const named = this.outsidersAmong([...peers, ...known], members);
+    const addresses = this.listed
+      .filter((address) => !named.some((peer) => this.#isAt(peer, address)))
+      .map((address) => ({ ...stranger, id: '', address, listed: true }));
+    return [...named, ...this.outsidersAmong(addresses, members)];
+  }
+
+  /** The outsiders that a new group has to outnumber. */
+  unknownAmong(outsiders: readonly Outsider[]): Outsider[] {
+    return outsiders.filter((peer) => this.statusOf(peer, []) === 'unknown');
+  }
+
+  #noteListed(processes: readonly Process[]): void {
+    for (const { id, address } of processes) {
+      if (this.listed.includes(address)) this.#wasListed.set(id, true);
+    }
+  }
+
+  #isForgotten(address: string): boolean {
+    const at = this.#forgottenAt.get(address);
+    return at !== undefined && this.#time.now - at <= FORGET_ADDRESS_MS;
+  }
+
+  /** A process can also answer at an address that it does not advertise, such as a virtual IP. */
+  #isAt(other: Process, address: string): boolean {
+    const answer = this.#round?.answers.get(address);
+    return answer?.type === 'member' ? answer.id === other.id : other.address === address;
+  }
+}
+
+/** What an operator passes to `forget()`. */
+export function nameOf({ id, address }: Process): string {
+  return id === '' ? address : id;
+}

@@ -1,0 +1,372 @@
+import { type Configuration, isQuorum, type Member, STAGES, type Stage } from './configuration.ts';
+import { type Context, TICK_MS } from './context.ts';
+import { type Application, compare, type Document, snapshotOf } from './document.ts';
+import { Leader } from './leader.ts';
+import type { GroupBody, GroupMessage, MessageOf } from './messages.ts';
+import type { PeerTable } from './peer-table.ts';
+
+const ELECTION_TIMEOUT_MS = 1200;
+/** How long a learner waits for the leader, since it may be quiescent. */
+const LEARNER_TIMEOUT_MS = 4000;
+/** After its timeout a voter waits a random time up to this before each campaign, so that voters rarely campaign together. */
+const CAMPAIGN_SPREAD_MS = 300;
+const CAMPAIGN_MS = 300;
+const JOIN_INTERVAL_MS = 1000;
+
+/** One Raft server, with a document in place of the log: terms, elections and following a leader. */
+export class Raft {
+  readonly #context: Context;
+  readonly #peers: PeerTable;
+  readonly #application: Application;
+  #incarnation = 0;
+  /** Empty until this process founds or joins a group. */
+  #group = '';
+  /** The stage of the group according to its leader's latest beacon. */
+  #announced: Stage = 'forming';
+  #term = 0;
+  #votedFor: string | undefined;
+  /** After a change of groups this is the old group's document, until the first snapshot. */
+  #document: Document | undefined;
+  /** Whether the group has committed the entry that adds this process, and with it the state that it brought. */
+  #isAdmitted: boolean = false;
+  /** Saves searching the configuration for each message. */
+  #cached: {
+    readonly configuration?: Configuration | undefined;
+    readonly member?: Member | undefined;
+  } = {};
+  #isReleased: boolean = false;
+  #leader: Leader | undefined;
+  #leaderId: string | undefined;
+  #leaderHeardAt: number;
+  #commitIndex = -1;
+  #campaign: { readonly isPreVote: boolean; readonly votes: Map<string, number> } | undefined;
+  #campaignAt: number = Number.POSITIVE_INFINITY;
+  #joinedAt: number = Number.NEGATIVE_INFINITY;
+
+  constructor(context: Context, peers: PeerTable, application: Application) {
+    this.#context = context;
+    this.#peers = peers;
+    this.#application = application;
+    this.#leaderHeardAt = context.time.now;
+  }
+
+  get incarnation(): number {
+    return this.#incarnation;
+  }
+
+  get group(): string {
+    return this.#group;
+  }
+
+  get term(): number {
+    return this.#term;
+  }
+
+  get document(): Document | undefined {
+    return this.#document;
+  }
+
+  /** Set while this process leads. */
+  get leader(): Leader | undefined {
+    return this.#leader;
+  }
+
+  get leaderId(): string | undefined {
+    return this.#leaderId;
+  }
+
+  get leaderlessMs(): number {
+    return this.#leaderId === undefined ? this.#context.time.now - this.#leaderHeardAt : 0;
+  }
+
+  get stage(): Stage {
+    const rank = (stage: Stage): number => STAGES.indexOf(stage);
+    const own = this.#own?.configuration.stage ?? 'forming';
+    return rank(own) > rank(this.#announced) ? own : this.#announced;
+  }
+
+  /** -1 until the leader has said what is committed. */
+  get commitIndex(): number {
+    return this.#leader?.commitIndex ?? this.#commitIndex;
+  }
+
+  /** Whether the group has committed the removal that this process asked for. */
+  get isReleased(): boolean {
+    return this.#isReleased;
+  }
+
+  get campaignAt(): number {
+    return this.#campaignAt;
+  }
+
+  /** Until then {@link tick} has nothing to do. */
+  get idleUntil(): number {
+    const isFollowing = this.#leaderId !== undefined && this.#leader === undefined;
+    return isFollowing ? this.#leaderHeardAt + this.#timeoutMs - TICK_MS : 0;
+  }
+
+  /** This process in the configuration of its group. */
+  get member(): Member | undefined {
+    const configuration = this.#own?.configuration;
+    if (configuration !== this.#cached.configuration) {
+      const { id } = this.#context.options;
+      this.#cached = {
+        configuration,
+        member: configuration?.members.find((each) => each.id === id),
+      };
+    }
+    const { member } = this.#cached;
+    return member?.incarnation === this.#incarnation ? member : undefined;
+  }
+
+  /** Starts a group with this process as its only voter. The application's state carries over. */
+  found(group: string, configuration: (incarnation: number) => Configuration): void {
+    this.#enter(group);
+    const position = this.#document?.position ?? { term: 0, index: 0 };
+    this.#document = { group, position, configuration: configuration(this.#incarnation) };
+    this.#term = position.term + 1;
+    this.#lead(this.#document);
+  }
+
+  /** Gives up the current group for good, and follows another. */
+  switchTo(from: string, beacon: MessageOf<'beacon'>): void {
+    this.#enter(beacon.group);
+    this.receive(from, beacon);
+  }
+
+  /** Takes a message of this process's group. */
+  receive(from: string, message: GroupMessage): void {
+    if (message.term > this.#term) this.#enterTerm(message.term);
+    if (message.term < this.#term) {
+      // The answer carries our term, which ends a stale leader or candidate.
+      if (message.type !== 'ack') this.send([from], { type: 'ack', index: -1 });
+      return;
+    }
+    switch (message.type) {
+      case 'beacon':
+        this.#announced = message.stage;
+        this.#follow(from);
+        this.#askToJoin(from);
+        return;
+      case 'append':
+        this.#follow(from);
+        this.#append(from, message);
+        return;
+      case 'commit':
+        this.#commit(message.index);
+        return;
+      case 'snapshot':
+        this.#follow(from);
+        this.#restore(from, message);
+        return;
+      case 'requestVote':
+        this.#vote(from, message);
+        return;
+      case 'vote':
+        if (this.#campaign?.isPreVote === message.isPreVote) this.#count(from, message.incarnation);
+        return;
+      case 'timeoutNow':
+        this.#startElection(false);
+        return;
+      case 'reply':
+        this.#application.onReply(message.payload);
+        return;
+      case 'release':
+        this.#isReleased = true;
+        return;
+      default:
+        this.#leader?.receive(from, message);
+    }
+  }
+
+  /** Gossip reports a process gone. If it leads, the election need not wait for the timeout. */
+  suspect(id: string): void {
+    if (id === this.#leaderId && this.#leader === undefined) this.#loseLeader();
+  }
+
+  tick(): void {
+    const { now } = this.#context.time;
+    if (this.#leader?.hasLostQuorum === true) this.#loseLeader();
+    if (this.#leader !== undefined) {
+      this.#leaderHeardAt = now;
+      if (this.#leader.isConfirmed) this.#application.onHeard();
+      this.#leader.tick();
+    } else if (this.#leaderId !== undefined && now - this.#leaderHeardAt > this.#timeoutMs) {
+      this.#loseLeader();
+    }
+  }
+
+  advance(): void {
+    if (this.#context.time.now >= this.#campaignAt) this.#startElection(true);
+    this.#leader?.advance();
+    if (this.commitIndex >= 0 && this.member !== undefined) this.#isAdmitted = true;
+  }
+
+  send(to: readonly string[], body: GroupBody, isRoutine = false): void {
+    const { options, emit } = this.#context;
+    const message = {
+      group: this.#group,
+      term: this.#term,
+      incarnation: this.#incarnation,
+      ...body,
+    };
+    const others = to.filter((id) => id !== options.id);
+    if (others.length > 0) emit({ type: 'send', to: others, message, isRoutine });
+    if (others.length < to.length) this.receive(options.id, message);
+  }
+
+  /** The document, if it belongs to the current group. */
+  get #own(): Document | undefined {
+    return this.#document?.group === this.#group ? this.#document : undefined;
+  }
+
+  get #isLearner(): boolean {
+    return this.member?.voter === false;
+  }
+
+  get #timeoutMs(): number {
+    return this.#isLearner ? LEARNER_TIMEOUT_MS : ELECTION_TIMEOUT_MS;
+  }
+
+  #enter(group: string): void {
+    this.#incarnation += 1;
+    this.#group = group;
+    this.#announced = 'forming';
+    this.#isAdmitted = false;
+    this.#joinedAt = Number.NEGATIVE_INFINITY;
+    this.#enterTerm(0);
+  }
+
+  #enterTerm(term: number): void {
+    this.#term = term;
+    this.#votedFor = undefined;
+    this.#loseLeader();
+    // Whoever began the term is campaigning or leading.
+    this.#campaignAt += CAMPAIGN_MS;
+  }
+
+  #loseLeader(): void {
+    const { time, options } = this.#context;
+    this.#leader = undefined;
+    this.#leaderId = undefined;
+    this.#commitIndex = -1;
+    this.#campaign = undefined;
+    this.#campaignAt = time.now + options.random.float() * CAMPAIGN_SPREAD_MS;
+  }
+
+  #follow(id: string): void {
+    this.#leaderId = id;
+    this.#leaderHeardAt = this.#context.time.now;
+    this.#campaign = undefined;
+    this.#campaignAt = Number.POSITIVE_INFINITY;
+  }
+
+  #askToJoin(leader: string): void {
+    const { time, options } = this.#context;
+    if (time.now - this.#joinedAt < JOIN_INTERVAL_MS) return;
+    this.#joinedAt = time.now;
+    const past = this.#isAdmitted ? undefined : this.#document;
+    this.send([leader], {
+      type: 'join',
+      address: options.address,
+      ...(past && { past: snapshotOf(past, this.#application) }),
+    });
+  }
+
+  #append(from: string, message: MessageOf<'append'>): void {
+    const { previous, index, entry, commitIndex, late, isOneWay = false } = message;
+    const document = this.#own;
+    if (document === undefined || compare(document.position, previous) !== 0) {
+      this.send([from], { type: 'ack', index: -1 });
+      if (this.member === undefined) this.#askToJoin(from);
+      return;
+    }
+    if (entry !== undefined) {
+      document.configuration = entry.configuration ?? document.configuration;
+      document.position = { term: this.#term, index };
+      this.#application.apply(entry.payload);
+    }
+    this.#commitIndex = commitIndex;
+    const isHeard = !late.includes(this.#context.options.id);
+    if (isHeard) this.#application.onHeard();
+    const ack = { type: 'ack', index, ...(this.#isLearner && { canQuiesce: true }) } as const;
+    if (!isOneWay) this.send([from], ack, isHeard);
+    if (this.member === undefined) this.#askToJoin(from);
+  }
+
+  /** After a gap it says nothing about the state here. */
+  #commit(index: number): void {
+    const position = this.#own?.position;
+    if (position?.term === this.#term && position.index >= index) this.#commitIndex = index;
+  }
+
+  #restore(from: string, { snapshot }: MessageOf<'snapshot'>): void {
+    // A delayed snapshot must not take back an entry that this process has acknowledged.
+    if (this.#own !== undefined && compare(snapshot, this.#own.position) < 0) return;
+    const { term, index, configuration, payload } = snapshot;
+    this.#document = { group: this.#group, position: { term, index }, configuration };
+    this.#application.restore(payload);
+    this.send([from], { type: 'ack', index });
+  }
+
+  #vote(from: string, { isPreVote, position }: MessageOf<'requestVote'>): void {
+    const document = this.#own;
+    if (document !== undefined && compare(position, document.position) < 0) return;
+    if (isPreVote) {
+      if (this.#leaderId !== undefined) return;
+    } else {
+      if (this.#votedFor !== undefined && this.#votedFor !== from) return;
+      this.#votedFor = from;
+    }
+    this.send([from], { type: 'vote', isPreVote });
+  }
+
+  #startElection(isPreVote: boolean): void {
+    const { time, options } = this.#context;
+    const document = this.#own;
+    this.#campaignAt = Number.POSITIVE_INFINITY;
+    if (document === undefined || this.member?.voter !== true) return;
+    if (!isPreVote) {
+      this.#enterTerm(this.#term + 1);
+      this.#votedFor = options.id;
+    }
+    this.#campaign = { isPreVote, votes: new Map() };
+    this.#campaignAt = time.now + CAMPAIGN_MS + options.random.float() * CAMPAIGN_SPREAD_MS;
+    const voters = document.configuration.members.filter(
+      ({ id, voter }) => voter && id !== options.id,
+    );
+    const request = { type: 'requestVote', isPreVote, position: document.position } as const;
+    this.send(
+      voters.map(({ id }) => id),
+      request,
+    );
+    this.#count(options.id, this.#incarnation);
+  }
+
+  #count(from: string, incarnation: number): void {
+    const document = this.#own;
+    if (document === undefined || this.#campaign === undefined) return;
+    const { isPreVote, votes } = this.#campaign;
+    votes.set(from, incarnation);
+    if (
+      !isQuorum(
+        document.configuration.members,
+        (voter) => votes.get(voter.id) === voter.incarnation,
+      )
+    )
+      return;
+    if (isPreVote) this.#startElection(false);
+    else this.#lead(document);
+  }
+
+  #lead(document: Document): void {
+    this.#follow(this.#context.options.id);
+    this.#leader = new Leader(this.#context, this.#peers, {
+      document,
+      term: this.#term,
+      send: (to, body, isRoutine) => this.send(to, body, isRoutine),
+      application: this.#application,
+    });
+    this.#leader.beacon(this.#peers.peers.map(({ id }) => id));
+  }
+}

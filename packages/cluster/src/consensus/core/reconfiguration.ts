@@ -1,0 +1,113 @@
+import {
+  CLOCK_SKEW_MS,
+  type Configuration,
+  DEFAULT_VOTERS,
+  isQuorum,
+  MAX_VOTERS,
+  type Member,
+  majority,
+  minimumOf,
+  type Outsider,
+  type Peer,
+  peersOf,
+} from './configuration.ts';
+import type { Context } from './context.ts';
+import type { Snapshot } from './document.ts';
+import type { PeerTable } from './peer-table.ts';
+
+/** A process that asks to become a member, with the document of the group that it has given up. */
+export interface Joiner {
+  readonly peer: Peer;
+  readonly past: Snapshot | undefined;
+}
+
+/** What the leader knows about its members. */
+export interface MemberHealth {
+  readonly joiners: readonly Joiner[];
+  /** It has answered within the last second. */
+  readonly isResponsive: (member: Member) => boolean;
+  /** It holds an entry of this term. */
+  readonly isInSync: (member: Member) => boolean;
+  /** It is leaving, probably dead or long silent. */
+  readonly isUnwanted: (member: Member) => boolean;
+  /** A new group waits a moment for the live peers, which may bring state. */
+  readonly isGathering: boolean;
+}
+
+/** Whether so many processes may go on without the outsiders. */
+export function outnumber(
+  { options }: Context,
+  peers: PeerTable,
+  count: number,
+  outsiders: readonly Outsider[],
+): boolean {
+  // With `voters: 1` the program says that one process is enough, whatever else `join` lists.
+  const unknown = peers
+    .unknownAmong(outsiders)
+    .filter(({ id }) => id !== '' || options.voters !== 1);
+  // Several groups can name an address and the processes that were there, of which one at most is alive.
+  const addresses = new Set(unknown.map(({ address }) => address));
+  return count > addresses.size && count >= minimumOf(options);
+}
+
+/** The configuration of the leader's next entry. At most one voter changes, so any two consecutive majorities overlap. */
+export function reconfigure(
+  context: Context,
+  peers: PeerTable,
+  current: Configuration,
+  health: MemberHealth,
+): Configuration {
+  const kept = withOneVoterChanged(
+    current.members.filter((member) => member.voter || !health.isUnwanted(member)),
+    health,
+  );
+  const admitted = health.joiners.filter(({ peer }) => !kept.some(({ id }) => id === peer.id));
+  const members = [...kept, ...admitted.map(({ peer }) => ({ ...peer, voter: false }))].map(
+    (member) =>
+      member.listed || !peers.listed.includes(member.address)
+        ? member
+        : { ...member, listed: true },
+  );
+  // A proven group takes on no outsiders: their groups cannot become proven without its members.
+  if (current.stage === 'proven') {
+    const isSame =
+      members.length === current.members.length &&
+      members.every((member, at) => member === current.members[at]);
+    return isSame ? current : { ...current, members };
+  }
+
+  const pasts = admitted.flatMap(({ past }) => past?.configuration ?? []);
+  const outsiders = peers.outsidersAmong(
+    [...current.outsiders, ...pasts.flatMap(peersOf)],
+    members,
+  );
+  const established =
+    [current, ...pasts].some((each) => each.established) ||
+    members.length >= majority(context.options.voters ?? DEFAULT_VOTERS);
+  const next = { ...current, members, outsiders, established };
+  const all = peers.outsiders(outsiders, members);
+  if (all.length === 0 && established && members.every(health.isResponsive)) {
+    return { ...next, stage: 'proven', provenFrom: context.time.unixMs + CLOCK_SKEW_MS };
+  }
+  if (current.stage === 'forming') {
+    const isLive = ({ id }: Outsider): boolean => peers.peers.some((peer) => peer.id === id);
+    if (health.isGathering && all.some(isLive)) return next;
+    if (!outnumber(context, peers, members.length, all)) return next;
+  }
+  const outnumbered = outsiders.map((peer) => ({ ...peer, wasOutnumbered: true }));
+  return { ...next, stage: 'running', outsiders: outnumbered };
+}
+
+function withOneVoterChanged(
+  members: readonly Member[],
+  { isResponsive, isInSync, isUnwanted }: MemberHealth,
+): readonly Member[] {
+  const voters = members.filter(({ voter }) => voter);
+  const removals = voters.filter(isUnwanted).map((gone) => members.filter((each) => each !== gone));
+  const learners = members.filter((each) => !each.voter && isInSync(each) && isResponsive(each));
+  const promotions = (voters.length < MAX_VOTERS ? learners.slice(0, 1) : []).map((learner) =>
+    members.map((each) => (each === learner ? { ...each, voter: true } : each)),
+  );
+  // A change takes effect when it is written, so one that the new voters cannot commit would stop the group.
+  return [...removals, ...promotions].find((next) => isQuorum(next, isResponsive)) ?? members;
+}

@@ -1,0 +1,37 @@
+import { formatAddress, parseAddress } from '@ml/transport';
+import { identify, type Occupant } from '../messages/identify.ts';
+import type { FeatureContext } from '../peers/context.ts';
+import type { DiscoveryRound, Process } from './core/peer-table.ts';
+
+const LOOKUP_LIMIT_MS = 5000;
+
+/**
+ * Finds out which addresses `join` stands for, and who is at those that gossip knows nothing about. Never rejects.
+ * @param known processes to look for. Undefined: dial nobody, as suits a group that needs no proof
+ */
+export async function discover(
+  context: FeatureContext,
+  known: readonly Process[] | undefined,
+): Promise<DiscoveryRound> {
+  const { members, messages, seeds, runtime, label, signal } = context;
+  const { addresses: listed } = await seeds.lookUp({ timeoutMs: LOOKUP_LIMIT_MS, signal });
+  const answers = new Map<string, Occupant>();
+  if (known === undefined) return { listed, answers, sought: [] };
+  const occupied = new Set(members.endpoints.map(({ address }) => formatAddress(address)));
+  const sought = known.filter(({ id }) => id !== '' && members.get(id) === undefined);
+  const addresses = new Set([
+    ...sought.map(({ address }) => address),
+    ...listed.filter((address) => !occupied.has(address)),
+  ]);
+  const dialling = [...addresses].map(async (address) => {
+    const to = parseAddress(address);
+    if (to === undefined) return;
+    const { transport } = messages;
+    answers.set(
+      address,
+      await identify({ to, from: members.peer, label, transport, runtime, signal }),
+    );
+  });
+  await Promise.all(dialling);
+  return { listed, answers, sought };
+}

@@ -1,0 +1,133 @@
+import { isRecord } from '@ml/runtime';
+import { type Check, finite, flag, integer, list, oneOf, optional, shape, text } from '../shape.ts';
+import { STAGES } from './core/configuration.ts';
+import type { Message } from './core/messages.ts';
+
+/** The checks of what an application puts into messages. */
+export interface PayloadChecks {
+  readonly update: Check;
+  readonly request: Check;
+  readonly reply: Check;
+}
+
+/** The fields that have another name on the wire. Those names are part of released formats. */
+const WIRE_FIELDS = {
+  incarnation: 'life',
+  configuration: 'roll',
+  index: 'version',
+  commitIndex: 'settled',
+  previous: 'base',
+  entry: 'change',
+  outsiders: 'unproven',
+  wasOutnumbered: 'writtenOff',
+  isPreVote: 'isTrial',
+  canQuiesce: 'canRest',
+};
+const SAME_FIELDS =
+  `type group term stage parent address past late isOneWay snapshot position hasDocument names
+  members id listed voter established provenFrom`.split(/\s+/);
+const WIRE_TYPES = {
+  requestVote: 'poll',
+  timeoutNow: 'handover',
+  commit: 'settled',
+  reply: 'refusal',
+};
+
+const toWireField = new Map(Object.entries(WIRE_FIELDS));
+const toWireType = new Map(Object.entries(WIRE_TYPES));
+const fromWireType = new Map([...toWireType].map(([type, wire]) => [wire, type]));
+const fromWireField = new Map([
+  ...SAME_FIELDS.map((name) => [name, name] as const),
+  ...[...toWireField].map(([name, wire]) => [wire, name] as const),
+]);
+
+const peer = { id: text, incarnation: integer, address: text, listed: flag };
+const configuration = shape({
+  stage: oneOf(STAGES),
+  parent: text,
+  members: list(shape({ ...peer, voter: flag })),
+  outsiders: list(shape({ ...peer, wasOutnumbered: flag })),
+  established: flag,
+  provenFrom: finite,
+});
+const position = { term: integer, index: integer };
+const header = { group: text, term: integer, incarnation: integer };
+
+/** On the wire, the fields of a `payload` stand beside those of the object that holds it. */
+export function encode(message: Message): unknown {
+  return toWire(message);
+}
+
+/** Returns a function that reads a message of another process, or gives `undefined` if it is malformed. */
+export function decoder({
+  update,
+  request,
+  reply,
+}: PayloadChecks): (data: unknown) => Message | undefined {
+  const snapshot = shape({ ...position, configuration, payload: update });
+  const checks: Readonly<Record<Message['type'], Check>> = {
+    beacon: shape({ ...header, stage: oneOf(STAGES), parent: text }),
+    join: shape({ ...header, address: text, past: optional(snapshot) }),
+    append: shape({
+      ...header,
+      previous: shape(position),
+      index: integer,
+      entry: optional(shape({ configuration: optional(configuration), payload: update })),
+      commitIndex: integer,
+      late: list(text),
+      isOneWay: optional(flag),
+    }),
+    commit: shape({ ...header, index: integer }),
+    snapshot: shape({ ...header, snapshot }),
+    ack: shape({ ...header, index: integer, canQuiesce: optional(flag) }),
+    requestVote: shape({ ...header, isPreVote: flag, position: shape(position) }),
+    vote: shape({ ...header, isPreVote: flag }),
+    timeoutNow: shape(header),
+    request: shape({ ...header, payload: request }),
+    reply: shape({ ...header, payload: reply }),
+    leave: shape(header),
+    release: shape(header),
+    seek: shape({ incarnation: integer, hasDocument: flag }),
+    bye: shape({}),
+    forget: shape({ names: list(text) }),
+  };
+  const byType = new Map<unknown, Check>(Object.entries(checks));
+  return (data) => {
+    const message = fromWire(data);
+    const isValid = isRecord(message) && byType.get(message['type'])?.(message) === true;
+    return isValid ? (message as unknown as Message) : undefined;
+  };
+}
+
+function toWire(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(toWire);
+  if (!isRecord(value)) return value;
+  const wire: Record<string, unknown> = {};
+  for (const name in value) {
+    const field = value[name];
+    if (name === 'payload') Object.assign(wire, field);
+    else if (name === 'type') wire[name] = toWireType.get(String(field)) ?? field;
+    else wire[toWireField.get(name) ?? name] = toWire(field);
+  }
+  return wire;
+}
+
+function fromWire(wire: unknown): unknown {
+  if (Array.isArray(wire)) return wire.map(fromWire);
+  if (!isRecord(wire)) return wire;
+  const value: Record<string, unknown> = {};
+  let payload: Record<string, unknown> | undefined;
+  for (const wireName in wire) {
+    const field = wire[wireName];
+    const name = fromWireField.get(wireName);
+    if (name === 'type' && typeof field === 'string')
+      value[name] = fromWireType.get(field) ?? field;
+    else if (name !== undefined) value[name] = fromWire(field);
+    else {
+      payload ??= {};
+      payload[wireName] = field;
+    }
+  }
+  if (payload !== undefined) value['payload'] = payload;
+  return value;
+}

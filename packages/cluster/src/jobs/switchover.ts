@@ -1,0 +1,191 @@
+import { isRecord, sleep } from '@ml/runtime';
+import { CLOCK_SKEW_MS } from '../consensus/core/configuration.ts';
+import type { Process } from '../consensus/core/peer-table.ts';
+import type { ClusterMember } from '../members/members.ts';
+import type { FeatureContext } from '../peers/context.ts';
+import { type Peer, type PeerChange, PeerSet } from '../peers/peer-set.ts';
+import type { RunId } from './core/run.ts';
+import { HANDSHAKE_TOPIC } from './protocol.ts';
+
+/** How long claims wait at the start for the members' answers. */
+const HANDSHAKE_MS = 2000;
+/** How long a silent rival is assumed to be still running jobs. */
+const SILENT_MS = 30_000;
+/** How long it keeps a new group from becoming proven. */
+const REMEMBER_MS = 600_000;
+
+/** How a member decides on runs. `older`: by the protocol of an earlier release. */
+export type Mode = 'quorum' | 'store' | 'older';
+
+/** What the bridge to an older protocol gets. */
+export interface JobsBridgeTarget {
+  readonly context: FeatureContext;
+  readonly switchover: Switchover;
+  /** An older process began this run and is gone. */
+  readonly onAbandoned: (run: RunId) => void;
+}
+
+/** Learns which runs older members have started, so that the others can start late instead of being lost. */
+export interface JobsBridge {
+  /** Fields of the handshake that make older members announce their runs. */
+  readonly hello: object;
+  hear(message: Readonly<Record<string, unknown>>, from: string): void;
+  isAnnounced(run: RunId): boolean;
+}
+
+/**
+ * Keeps a rolling deploy from starting a run twice while members decide in different ways. This process yields to *rivals*:
+ * a store to a quorum, so that a deploy can switch either way, and both to older members.
+ */
+export class Switchover {
+  readonly peers: PeerSet<Mode>;
+  readonly #context: FeatureContext;
+  readonly #mode: Mode;
+  readonly #bridge: JobsBridge | undefined;
+  readonly #watchers: (() => void)[] = [];
+  readonly #startedUnixMs: number;
+  #firstAnswerUnixMs: number | undefined;
+  #isStarting: boolean = true;
+  #rivals: readonly Peer<Mode>[] = [];
+  /** When a rival last ran jobs, as far as this process knows. */
+  #rivalSeenUnixMs = 0;
+  /** A rival may have started the runs that are due earlier. */
+  #unknownBeforeUnixMs = 0;
+
+  constructor(context: FeatureContext, mode: Mode, onAbandoned: JobsBridgeTarget['onAbandoned']) {
+    this.#context = context;
+    this.#mode = mode;
+    this.#startedUnixMs = context.runtime.clock.unixMs();
+    this.peers = new PeerSet(context, {
+      feature: 'jobs',
+      topic: HANDSHAKE_TOPIC,
+      hello: () => ({ mode, ...this.#bridge?.hello }),
+      versionOf: (answer) => this.#learn(answer),
+    });
+    this.peers.watch((change) => this.#onChange(change));
+    this.#bridge = this.peers.bridge<JobsBridgeTarget, JobsBridge>({
+      context,
+      switchover: this,
+      onAbandoned,
+    });
+  }
+
+  get isYielding(): boolean {
+    return this.#rivals.length > 0;
+  }
+
+  /** The older members that are not known to have ended. */
+  get predecessors(): readonly Process[] {
+    const older = this.#seenWithin(REMEMBER_MS).filter(({ version }) => version === 'older');
+    return older.map(({ id, address }) => ({ id, address }));
+  }
+
+  start(): void {
+    // It stays after a leave: without a handler, this process would seem never to have run jobs.
+    this.#context.messages.handle(HANDSHAKE_TOPIC, (data, from) => this.#answer(data, from));
+    this.#after(HANDSHAKE_MS, () => {
+      this.#isStarting = false;
+    });
+    this.peers.start();
+    this.#update();
+  }
+
+  /** The watcher is called whenever a verdict may have changed. */
+  watch(watcher: () => void): void {
+    this.#watchers.push(watcher);
+  }
+
+  /** Whether this process may claim a run. `theirs`: a rival runs it. `unknown`: one may have. */
+  verdict(run: RunId): 'ours' | 'wait' | 'theirs' | 'unknown' {
+    const isQuorums = this.#rivals.some(({ version }) => version === 'quorum');
+    if (isQuorums || this.#bridge?.isAnnounced(run)) return 'theirs';
+    if (this.#isStarting || this.isYielding) return 'wait';
+    return run.at < this.#unknownBeforeUnixMs ? 'unknown' : 'ours';
+  }
+
+  /** Until this time, by default now, a rival could start runs unnoticed. */
+  markUnobserved(unixMs: number = this.#context.runtime.clock.unixMs()): void {
+    this.#unknownBeforeUnixMs = Math.max(this.#unknownBeforeUnixMs, unixMs + CLOCK_SKEW_MS);
+  }
+
+  #onChange(change: PeerChange<Mode>): void {
+    const { peer } = change;
+    if (this.#isRival(peer) && change.type === 'added') this.markUnobserved();
+    if (this.#isRival(peer) && change.type === 'removed') {
+      const hasAnnouncedAll = peer.version === 'older' && change.how === 'left' && this.#bridge;
+      if (!hasAnnouncedAll) this.markUnobserved();
+      // It may run jobs behind a partition for a while.
+      this.#after(SILENT_MS, () => {
+        if (this.peers.lost.get(peer.id)?.peer === peer) this.markUnobserved();
+      });
+    }
+    this.#update();
+  }
+
+  #learn(answer: unknown): Mode {
+    const { mode, rivalSeenUnixMs } = isRecord(answer) ? answer : { mode: 0, rivalSeenUnixMs: 0 };
+    const theirs = modeOf(mode);
+    const unixMs = this.#context.runtime.clock.unixMs();
+    const soonAfter = (since: number): number => Math.min(unixMs, since + HANDSHAKE_MS);
+    this.#firstAnswerUnixMs ??= unixMs;
+    if (theirs === 'older') this.markUnobserved();
+    else if (theirs !== this.#mode) this.markUnobserved(soonAfter(this.#startedUnixMs));
+    else if (Number(rivalSeenUnixMs) > 0) {
+      // Once this process had reached the cluster, it saw the rivals for itself.
+      this.markUnobserved(Math.min(Number(rivalSeenUnixMs), soonAfter(this.#firstAnswerUnixMs)));
+    }
+    return theirs;
+  }
+
+  #answer(data: unknown, from: ClusterMember): unknown {
+    const { runtime, signal } = this.#context;
+    if (isRecord(data) && !signal.aborted) {
+      const theirs = modeOf(data['mode']);
+      if (theirs === 'older') this.#bridge?.hear(data, from.id);
+      if (this.peers.get(from.id) !== undefined) this.peers.admit(from, theirs);
+      this.#update();
+    }
+    const rivalSeenUnixMs = this.isYielding ? runtime.clock.unixMs() : this.#rivalSeenUnixMs;
+    return { mode: this.#mode, rivalSeenUnixMs };
+  }
+
+  #isRival({ version }: Peer<Mode>): boolean {
+    return version === 'older' || (version === 'quorum' && this.#mode === 'store');
+  }
+
+  /** The live peers, and those that were lost within this time. */
+  #seenWithin(ms: number): readonly Peer<Mode>[] {
+    const since = this.#context.runtime.clock.now() - ms;
+    const lost = [...this.peers.lost.values()].filter(({ at }) => at > since);
+    return [...this.peers.all, ...lost.map(({ peer }) => peer)];
+  }
+
+  #update(): void {
+    const { clock, log } = this.#context.runtime;
+    const wasYielding = this.isYielding;
+    this.#rivals = this.#seenWithin(SILENT_MS).filter((peer) => this.#isRival(peer));
+    if (this.peers.isComplete) this.#isStarting = false;
+    if (this.isYielding && !wasYielding) {
+      log.warn(
+        { member: this.#rivals[0]?.id },
+        'leaving jobs to members with an older release or without the store, until the last of them has gone',
+      );
+    }
+    if (wasYielding && !this.isYielding) this.#rivalSeenUnixMs = clock.unixMs();
+    for (const watcher of this.#watchers) watcher();
+  }
+
+  #after(ms: number, act: () => void): void {
+    const { runtime, signal } = this.#context;
+    const run = (): void => {
+      act();
+      this.#update();
+    };
+    // A timer can fire a fraction of a millisecond early.
+    sleep(runtime, ms + 1, { signal }).then(run, (_stopped) => {});
+  }
+}
+
+function modeOf(mode: unknown): Mode {
+  return mode === 'quorum' || mode === 'store' ? mode : 'older';
+}

@@ -1,0 +1,130 @@
+import type { ClusterMember } from '../../members/members.ts';
+import type { FeatureContext } from '../../peers/context.ts';
+import { type Peer, type PeerChange, PeerSet } from '../../peers/peer-set.ts';
+import type { WriteClock } from '../core/write-clock.ts';
+import { type Envelope, envelopeOf, type Phase, TOPIC, type Topic, VERSION } from './protocol.ts';
+import { PushQueue } from './push-queue.ts';
+
+/** A request that got lost is repeated soon; the limit grows for a link that needs longer. */
+const MIN_TIMEOUT_MS = 2000;
+const MAX_TIMEOUT_MS = 60_000;
+
+/** The state of replication with one peer. */
+export interface Link {
+  readonly peer: Peer<number>;
+  readonly queue: PushQueue;
+  /** What the peer said last. */
+  phase: Phase | 'unknown';
+  /** The current timeout for each kind of request. */
+  readonly timeoutsMs: Map<Topic, number>;
+  /** When the peer was declared dead, until it is heard again. */
+  lostAt: number | undefined;
+}
+
+export interface LinksOptions {
+  readonly context: FeatureContext;
+  readonly clock: WriteClock;
+  /** The phase of this member. */
+  readonly phase: () => Phase;
+  readonly onAdded: (link: Link) => void;
+  /** A member with a copy of its own was heard after `apartMs` without contact. */
+  readonly onReunited: (link: Link, apartMs: number) => void;
+}
+
+/** A link to each peer that replicates maps or may do so. Each request and answer carries its sender's phase and clock. */
+export class Links {
+  readonly peers: PeerSet<number>;
+  readonly #options: LinksOptions;
+  readonly #links = new Map<string, Link>();
+  /** When any member was last heard. */
+  #heardAt: number | undefined;
+
+  constructor(options: LinksOptions) {
+    this.#options = options;
+    this.peers = new PeerSet(options.context, {
+      feature: 'maps',
+      topic: TOPIC.root,
+      hello: () => this.#seal(),
+      versionOf: () => VERSION,
+    });
+    this.peers.watch((change) => this.#onChange(change));
+  }
+
+  get all(): Link[] {
+    return [...this.#links.values()];
+  }
+
+  [Symbol.iterator](): Iterator<Link> {
+    return this.#links.values();
+  }
+
+  /** Whoever asks gets a link at once, so that it gets every write that the answer lacks. */
+  handle(topic: Topic, answer: (body: unknown, from: Link) => unknown): void {
+    this.#options.context.messages.handle(topic, async (data, member) => {
+      const envelope = envelopeOf(data);
+      const link = this.#linkTo(member);
+      return this.#seal(await answer(this.#open(link, envelope), link));
+    });
+  }
+
+  /** @throws as `Cluster.request`, and {TypeError} for a malformed answer */
+  async request(link: Link, topic: Topic, body?: unknown): Promise<unknown> {
+    const { clock } = this.#options.context.runtime;
+    const timeoutMs = link.timeoutsMs.get(topic) ?? MIN_TIMEOUT_MS;
+    const sentAt = clock.now();
+    try {
+      const answer = await this.peers.request(link.peer, topic, this.#seal(body), { timeoutMs });
+      return this.#open(link, envelopeOf(answer));
+    } finally {
+      const nextMs = 2 * (clock.now() - sentAt);
+      link.timeoutsMs.set(topic, Math.min(MAX_TIMEOUT_MS, Math.max(MIN_TIMEOUT_MS, nextMs)));
+    }
+  }
+
+  close(): void {
+    for (const id of this.#links.keys()) this.#remove(id);
+  }
+
+  #linkTo(member: ClusterMember): Link {
+    this.peers.admit(member, VERSION);
+    const link = this.#links.get(member.id);
+    if (link === undefined) throw new RangeError('the maps of this member are closed');
+    return link;
+  }
+
+  #onChange({ type, peer }: PeerChange<number>): void {
+    const { context, onAdded } = this.#options;
+    if (type === 'removed' || peer.version === 'none') this.#remove(peer.id);
+    else if (!this.#links.has(peer.id) && !context.signal.aborted) {
+      const queue = new PushQueue(context.runtime, (batch) =>
+        this.request(link, TOPIC.push, batch.encode(context.runtime.clock.now())),
+      );
+      const lostAt = this.peers.lost.get(peer.id)?.at;
+      const link: Link = { peer, queue, phase: 'unknown', timeoutsMs: new Map(), lostAt };
+      this.#links.set(peer.id, link);
+      onAdded(link);
+    }
+  }
+
+  #remove(id: string): void {
+    this.#links.get(id)?.queue[Symbol.dispose]();
+    this.#links.delete(id);
+  }
+
+  #seal(body: unknown = 0): Envelope {
+    return [this.#options.phase(), this.#options.clock.read(), body];
+  }
+
+  #open(link: Link, [phase, writeClock, body]: Envelope): unknown {
+    const { context, clock, onReunited } = this.#options;
+    const lastContactAt = link.lostAt ?? this.#heardAt;
+    link.lostAt = undefined;
+    link.phase = phase;
+    clock.observe(writeClock);
+    this.#heardAt = context.runtime.clock.now();
+    if (phase === 'loaded' && lastContactAt !== undefined) {
+      onReunited(link, this.#heardAt - lastContactAt);
+    }
+    return body;
+  }
+}

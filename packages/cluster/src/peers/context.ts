@@ -1,0 +1,52 @@
+import type { Seeds } from '@ml/gossip/join';
+import type { AnyMergeable, Codec, MemberlistKv } from '@ml/kv';
+import type { Registerer } from '@ml/metrics';
+import type { Runtime } from '@ml/runtime';
+import { checkCluster } from '../arguments.ts';
+import { ClusterOptionsError } from '../errors.ts';
+import type { Membership } from '../members/membership.ts';
+import type { MessageService } from '../messages/message-service.ts';
+
+/** A registered symbol, so that each bundled copy of this package finds the same context. */
+const CONTEXT = Symbol.for('@ml/cluster/feature-context');
+
+/** What rolling upgrades from older wire versions need. */
+export interface Legacy {
+  /** Of the values that older members keep in the key-value store. */
+  readonly codecs?: readonly Codec<AnyMergeable>[];
+  /** By feature. See `PeerSet.bridge`. */
+  readonly bridges?: Readonly<Record<string, (target: never) => unknown>>;
+}
+
+/** What every feature is built on. */
+export interface FeatureContext {
+  readonly runtime: Runtime;
+  readonly metrics: Registerer;
+  /** Aborts when the feature is to stop. */
+  readonly signal: AbortSignal;
+  readonly label: string;
+  readonly kv: MemberlistKv;
+  /** What the option `join` resolves to. */
+  readonly seeds: Seeds;
+  readonly members: Membership;
+  readonly messages: MessageService;
+  readonly legacy: Legacy;
+}
+
+/** Lets {@link contextOf} find the context. It is kept on the KV store, because a wrapper of the cluster passes that on. */
+export function attachContext(context: FeatureContext): void {
+  Object.defineProperty(context.kv, CONTEXT, { value: context });
+}
+
+/** For adapters. @param where the function that needs it @throws {ClusterOptionsError} */
+export function contextOf<Context extends FeatureContext>(
+  cluster: { readonly kv: object },
+  where: string,
+): Context {
+  checkCluster(where, cluster);
+  const context: Context | undefined = Object(cluster.kv)[CONTEXT];
+  if (context !== undefined) return context;
+  throw new ClusterOptionsError(
+    `${where}: pass the result of await joinCluster(), from the same version of @ml/cluster`,
+  );
+}
