@@ -64,7 +64,8 @@ export class Driver {
   });
   #timer: Timer | undefined;
   #timerAt = 0;
-  #isPushPulling: boolean = false;
+  /** Addresses with which a scheduled push/pull is running. */
+  readonly #pushPulling = new Set<string>();
   /** Each turn asks, and Node 20 is slow to read `aborted`. */
   #isClosed: boolean = false;
 
@@ -180,7 +181,7 @@ export class Driver {
         transport.sendPacket(effect.to, effect.bytes);
         return;
       case 'pushPull':
-        void this.#pushPull(effect.to);
+        for (const to of effect.to) void this.#pushPull(to);
         return;
       case 'streamPing':
         void this.#pingOnStream(effect);
@@ -212,22 +213,21 @@ export class Driver {
     if (!this.closed) this.turn((now) => core.handleStreamPing(now, message.seqNo, answered));
   }
 
-  /** Exchanges states with one member after the other. Does nothing if the exchanges before have not ended. G-54 */
-  async #pushPull(peers: readonly Address[]): Promise<void> {
-    if (this.#isPushPulling) return;
-    this.#isPushPulling = true;
-    for (const to of peers) {
-      try {
-        await this.exchanges.pushPull(to, { join: false });
-      } catch (err) {
-        if (this.closed) return;
-        const { core, runtime } = this.#options;
-        const { log } = runtime;
-        core.handleFailedPushPull(to);
-        log.warn({ to: formatAddress(to), err }, 'a scheduled push/pull failed');
-      }
+  /** Exchanges states with a member, unless the previous exchange with it is still running. G-54 */
+  async #pushPull(to: Address): Promise<void> {
+    const peer = formatAddress(to);
+    if (this.#pushPulling.has(peer)) return;
+    this.#pushPulling.add(peer);
+    try {
+      await this.exchanges.pushPull(to, { join: false });
+    } catch (err) {
+      if (this.closed) return;
+      const { core, runtime } = this.#options;
+      core.handleFailedPushPull(to);
+      runtime.log.warn({ to: peer, err }, 'a scheduled push/pull failed');
+    } finally {
+      this.#pushPulling.delete(peer);
     }
-    this.#isPushPulling = false;
   }
 
   /**

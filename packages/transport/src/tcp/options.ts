@@ -16,7 +16,10 @@ export interface TcpTransportConfig extends TlsConfig {
   readonly packetDialTimeoutMs: number;
   /** Time to write a packet. 0: no limit. Default 5000. As -memberlist.packet-write-timeout in dskit. */
   readonly packetWriteTimeoutMs: number;
-  /** Packets that are sent concurrently, at least 1. Default 3. As -memberlist.max-concurrent-writes in dskit. */
+  /**
+   * Packets that are sent concurrently, at least 1. A peer that takes over 50 ms to accept one gets that many of its own, so
+   * it does not delay the others. Default 3. As -memberlist.max-concurrent-writes in dskit.
+   */
   readonly maxConcurrentWrites: number;
   /**
    * How long a packet waits for a free writer before it is dropped. 0 drops it immediately. Default 250. As

@@ -7,6 +7,7 @@ import type { TcpTransportMetrics } from './metrics.ts';
 import type { TcpTransportSettings } from './options.ts';
 import type { TcpSocket, TcpSockets } from './sockets.ts';
 import { encodePacket } from './wire.ts';
+import { Writers } from './writers.ts';
 
 /** Connections that have sent their packet and wait for the receiver to close them. */
 const MAX_LINGERING = 256;
@@ -23,15 +24,7 @@ export interface PacketSenderOptions {
   readonly sender: string;
 }
 
-interface Packet {
-  readonly to: Address;
-  readonly payload: Uint8Array;
-}
-
-/**
- * Sends each packet over a connection of its own, a few at the same time. Further packets wait in a short queue. Those
- * that wait too long are dropped, so that one dead member does not hold up gossip with the others. T-20 T-23
- */
+/** Sends each packet over a connection of its own, when {@link Writers} allows it. T-1 */
 export class PacketSender {
   readonly #settings: TcpTransportSettings;
   readonly #runtime: Runtime;
@@ -41,9 +34,7 @@ export class PacketSender {
   readonly #log: LimitedLog;
   readonly #sending = new Set<TcpSocket>();
   readonly #lingering = new Set<TcpSocket>();
-  /** Packets that wait, oldest first, each with the timer that drops it. */
-  readonly #queue = new Map<Packet, Timer>();
-  #queuedBytes = 0;
+  readonly #writers: Writers;
   #closed: boolean = false;
   #onIdle: (() => void) | undefined;
 
@@ -53,6 +44,7 @@ export class PacketSender {
     this.#metrics = options.metrics;
     this.#sockets = options.sockets;
     this.#sender = options.sender;
+    this.#writers = new Writers(options.settings, options.runtime);
     this.#log = new LimitedLog(options.runtime, { intervalMs: LOG_INTERVAL_MS });
   }
 
@@ -63,39 +55,29 @@ export class PacketSender {
 
   /** Packets that wait. */
   get waiting(): number {
-    return this.#queue.size;
+    return this.#writers.waiting;
   }
 
   send(to: Address, payload: Uint8Array): void {
-    const packet: Packet = { to, payload };
-    const { acquireWriterTimeoutMs, maxWaitingPackets, maxWaitingBytes } = this.#settings;
     if (this.#closed) {
       this.#metrics.packetsDropped.inc();
-    } else if (this.#hasFreeWriter()) {
-      this.#start(packet);
-    } else if (
-      acquireWriterTimeoutMs <= 0 ||
-      this.#queue.size >= maxWaitingPackets ||
-      this.#queuedBytes + payload.length > maxWaitingBytes
-    ) {
-      this.#drop(packet);
-    } else {
-      const timer = this.#runtime.timers.after(acquireWriterTimeoutMs, () => {
-        this.#unqueue(packet);
-        this.#drop(packet);
+    } else if (isDialable(to)) {
+      this.#writers.add({
+        peer: formatAddress(to),
+        bytes: payload.length,
+        start: (done) => this.#start(to, payload, done),
+        drop: () => this.#drop(to),
       });
-      this.#queue.set(packet, timer);
-      this.#queuedBytes += payload.length;
+    } else {
+      this.#countAttempt(payload);
+      this.#failed(to, 'invalid', 'the address is not an IP and a port');
     }
   }
 
   /** Drops the packets that wait. Gives those being sent some time to finish, then cuts their connections. T-29 */
   async close(): Promise<void> {
     this.#closed = true;
-    for (const packet of this.#queue.keys()) {
-      this.#unqueue(packet);
-      this.#drop(packet);
-    }
+    this.#writers.clear();
     if (this.#sending.size > 0) {
       await new Promise<void>((resolve) => {
         const limit = this.#runtime.timers.after(this.#settings.closeTimeoutMs, resolve);
@@ -108,17 +90,7 @@ export class PacketSender {
     for (const socket of [...this.#sending, ...this.#lingering]) socket.destroy();
   }
 
-  #hasFreeWriter(): boolean {
-    return this.#sending.size < Math.max(1, this.#settings.maxConcurrentWrites);
-  }
-
-  #unqueue(packet: Packet): void {
-    this.#queue.get(packet)?.[Symbol.dispose]();
-    this.#queue.delete(packet);
-    this.#queuedBytes -= packet.payload.length;
-  }
-
-  #drop({ to }: Packet): void {
+  #drop(to: Address): void {
     this.#metrics.packetsDropped.inc();
     if (!this.#settings.transportDebug) return;
     this.#runtime.log.debug(
@@ -127,15 +99,15 @@ export class PacketSender {
     );
   }
 
-  #start({ to, payload }: Packet): void {
+  #countAttempt(payload: Uint8Array): void {
+    this.#metrics.packetsSent.inc();
+    this.#metrics.packetsSentBytes.inc(payload.length);
+  }
+
+  #start(to: Address, payload: Uint8Array, done: () => void): void {
     const { packetDialTimeoutMs, packetWriteTimeoutMs } = this.#settings;
     const metrics = this.#metrics;
-    metrics.packetsSent.inc();
-    metrics.packetsSentBytes.inc(payload.length);
-    if (!isDialable(to)) {
-      this.#failed(to, 'invalid', 'the address is not an IP and a port');
-      return;
-    }
+    this.#countAttempt(payload);
     const socket = this.#sockets.dial(to);
     this.#sending.add(socket);
     let limit = this.#destroyAfter(socket, packetDialTimeoutMs);
@@ -151,7 +123,7 @@ export class PacketSender {
           sent = true;
           limit?.[Symbol.dispose]();
           limit = this.#linger(socket);
-          this.#finished(socket);
+          this.#finished(socket, done);
         });
       },
       onData: (chunk) => metrics.receivedBytes.inc(chunk.length),
@@ -160,7 +132,7 @@ export class PacketSender {
         this.#lingering.delete(socket);
         if (sent) return;
         this.#failed(to, failure?.reason ?? 'timeout', failure?.error.message ?? 'took too long');
-        this.#finished(socket);
+        this.#finished(socket, done);
       },
     });
     socket.resume();
@@ -184,13 +156,9 @@ export class PacketSender {
     return this.#destroyAfter(socket, lingerMs);
   }
 
-  #finished(socket: TcpSocket): void {
+  #finished(socket: TcpSocket, done: () => void): void {
     this.#sending.delete(socket);
-    for (const packet of this.#queue.keys()) {
-      if (!this.#hasFreeWriter()) break;
-      this.#unqueue(packet);
-      this.#start(packet);
-    }
+    done();
     if (this.#sending.size === 0) this.#onIdle?.();
   }
 

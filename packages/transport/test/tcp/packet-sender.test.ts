@@ -117,6 +117,73 @@ describe('sending packets', () => {
   });
 });
 
+// T-23
+describe('silent peers', () => {
+  const at = (port: number) => ({ host: '127.0.0.1', port });
+
+  async function withLivingPeer(options = {}) {
+    const member = await memoryMember(options);
+    const arrivals: number[] = [];
+    member.network.serve(9000, (socket) => {
+      arrivals.push(member.runtime.clock.now());
+      swallow(socket);
+    });
+    return { member, arrivals };
+  }
+
+  test.each([1, 3, 40])('%i of them cost a living peer no packet', async (count) => {
+    const { member, arrivals } = await withLivingPeer();
+    const ports = Array.from({ length: count }, (_, index) => 9001 + index);
+    for (const port of ports) member.network.silence(port);
+    const sentAt: number[] = [];
+    for (let round = 0; round < 30; round++) {
+      for (const port of ports) member.transport.sendPacket(at(port), one);
+      send(member, 1);
+      sentAt.push(member.runtime.clock.now());
+      await member.runtime.runFor(500);
+    }
+    expect(arrivals).toHaveLength(30);
+    const delays = arrivals.map((time, index) => time - sentAt[index]);
+    expect(Math.max(...delays)).toBeLessThan(260);
+    expect(Math.max(...delays.slice(5))).toBeLessThan(5);
+  });
+
+  test('one that accepts connections and never reads costs no packet either', async () => {
+    const { member, arrivals } = await withLivingPeer({ maxConcurrentWrites: 1 });
+    member.network.serve(9001, () => {});
+    for (let round = 0; round < 30; round++) {
+      member.transport.sendPacket(at(9001), one);
+      send(member, 1);
+      await member.runtime.runFor(200);
+    }
+    expect(arrivals).toHaveLength(30);
+  });
+
+  test.each([{ maxWaitingPackets: 10 }, { maxWaitingBytes: 10 }])(
+    'their packets make room in a queue with %j',
+    async (limit) => {
+      const { member, arrivals } = await withLivingPeer(limit);
+      member.network.silence(9001);
+      for (let packet = 0; packet < 100; packet++) member.transport.sendPacket(at(9001), one);
+      send(member, 4);
+      await member.runtime.runFor(100);
+      expect(arrivals).toHaveLength(4);
+      expect(member.count('ml_tcp_transport_busy_writers')).toBe(3);
+    },
+  );
+
+  test('responsive peers still share the writers', async () => {
+    const member = await memoryMember({ maxConcurrentWrites: 2 });
+    for (let port = 9000; port < 9010; port++) {
+      member.network.serve(port, swallow);
+      member.transport.sendPacket(at(port), one);
+    }
+    expect(member.count('ml_tcp_transport_busy_writers')).toBe(2);
+    await member.runtime.runFor(100);
+    expect(member.count('packets_sent_total')).toBe(10);
+  });
+});
+
 describe('closing', () => {
   test('finishes the packets that are being sent and drops those that wait', async () => {
     const member = await memoryMember({ maxConcurrentWrites: 1 });

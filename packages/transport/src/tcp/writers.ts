@@ -1,0 +1,225 @@
+import type { Runtime, Timer } from '@ml/runtime';
+import type { TcpTransportSettings } from './options.ts';
+
+/** A write that takes longer is stalled, and gives its writer back. */
+const STALL_MS = 50;
+/** Stalled writes to all peers together. Each holds a socket until its timeout. */
+const MAX_STALLED = 1024;
+/** Peers that are remembered as slow while nothing is sent to them. */
+const MAX_IDLE_PEERS = 4096;
+
+/** A packet that needs a writer. */
+export interface Write {
+  /** Names the destination. */
+  readonly peer: string;
+  readonly bytes: number;
+  /** Starts sending. `done` must be called once, later, whatever the outcome. */
+  start(done: () => void): void;
+  /** The packet got no writer. */
+  drop(): void;
+}
+
+interface Peer {
+  readonly name: string;
+  running: number;
+  /** Its waiting writes, oldest first. */
+  readonly waiting: Set<Waiting>;
+  waitingBytes: number;
+  /** Its latest write stalled. */
+  isSlow: boolean;
+}
+
+interface Waiting {
+  readonly write: Write;
+  readonly peer: Peer;
+  readonly since: number;
+  readonly deadline: Timer;
+}
+
+interface Running {
+  readonly peer: Peer;
+  readonly startedAt: number;
+}
+
+/**
+ * Decides when each packet is sent. Responsive peers share `maxConcurrentWrites` writers. A slow peer uses none of those:
+ * it has the same number to itself (a bulkhead), so it delays only its own packets. T-20 T-23
+ */
+export class Writers {
+  readonly #settings: TcpTransportSettings;
+  readonly #runtime: Runtime;
+  readonly #limit: number;
+  readonly #stallMs: number;
+  readonly #peers = new Map<string, Peer>();
+  /** Writes that hold a shared writer, oldest first. */
+  readonly #shared = new Set<Running>();
+  readonly #queue = new Set<Waiting>();
+  #running = 0;
+  #queuedBytes = 0;
+  #lastStallAt = Number.NEGATIVE_INFINITY;
+  #stallCheck: Timer | undefined;
+
+  constructor(settings: TcpTransportSettings, runtime: Runtime) {
+    const { maxConcurrentWrites, acquireWriterTimeoutMs: waitMs } = settings;
+    this.#settings = settings;
+    this.#runtime = runtime;
+    this.#limit = Math.max(1, maxConcurrentWrites);
+    this.#stallMs = waitMs > 0 ? Math.min(STALL_MS, Math.ceil(waitMs / 2)) : STALL_MS;
+  }
+
+  get waiting(): number {
+    return this.#queue.size;
+  }
+
+  /** Starts the write, queues it, or drops it. */
+  add(write: Write): void {
+    const { clock, timers } = this.#runtime;
+    const { acquireWriterTimeoutMs } = this.#settings;
+    if (this.#reclaimStalled()) this.#startWaiting();
+    const peer = this.#peerOf(write.peer);
+    if (this.#mayStart(peer)) {
+      this.#start(write, peer);
+    } else if (acquireWriterTimeoutMs > 0 && this.#makeRoom(write, peer)) {
+      const deadline = timers.after(acquireWriterTimeoutMs, () => this.#timedOut(waiting));
+      const waiting: Waiting = { write, peer, since: clock.now(), deadline };
+      this.#queue.add(waiting);
+      this.#queuedBytes += write.bytes;
+      peer.waiting.add(waiting);
+      peer.waitingBytes += write.bytes;
+      this.#watchForStalls();
+    } else {
+      write.drop();
+      this.#forgetIfIdle(peer);
+    }
+  }
+
+  /** Drops the writes that wait. */
+  clear(): void {
+    for (const waiting of this.#queue) this.#drop(waiting);
+    this.#watchForStalls();
+  }
+
+  #mayStart(peer: Peer): boolean {
+    if (peer.running >= this.#limit) return false;
+    return peer.isSlow ? this.#mayStall() : this.#shared.size < this.#limit;
+  }
+
+  #mayStall(): boolean {
+    return this.#running - this.#shared.size < MAX_STALLED;
+  }
+
+  #start(write: Write, peer: Peer, isShared: boolean = !peer.isSlow): void {
+    const { clock } = this.#runtime;
+    const running: Running = { peer, startedAt: clock.now() };
+    if (isShared) this.#shared.add(running);
+    this.#running += 1;
+    peer.running += 1;
+    write.start(() => {
+      this.#shared.delete(running);
+      this.#running -= 1;
+      peer.running -= 1;
+      peer.isSlow = clock.now() - running.startedAt >= this.#stallMs;
+      this.#startWaiting();
+      this.#forgetIfIdle(peer);
+    });
+  }
+
+  #startWaiting(): void {
+    for (const waiting of this.#queue) {
+      if (!this.#mayStart(waiting.peer)) continue;
+      this.#unqueue(waiting);
+      this.#start(waiting.write, waiting.peer);
+    }
+    this.#watchForStalls();
+  }
+
+  /** Takes the shared writers from stalled writes. Returns whether there were any. */
+  #reclaimStalled(): boolean {
+    const now = this.#runtime.clock.now();
+    const before = this.#shared.size;
+    for (const running of this.#shared) {
+      if (now < running.startedAt + this.#stallMs || !this.#mayStall()) break;
+      this.#shared.delete(running);
+      running.peer.isSlow = true;
+      this.#lastStallAt = now;
+    }
+    return this.#shared.size < before;
+  }
+
+  /** A timer runs only while packets wait. Otherwise the next packet finds the stalled writes. */
+  #watchForStalls(): void {
+    const [oldest] = this.#shared;
+    if (this.#queue.size === 0 || oldest === undefined || !this.#mayStall()) {
+      this.#stallCheck?.[Symbol.dispose]();
+      this.#stallCheck = undefined;
+      return;
+    }
+    const { clock, timers } = this.#runtime;
+    const inMs = Math.max(1, oldest.startedAt + this.#stallMs - clock.now());
+    this.#stallCheck ??= timers.after(inMs, () => {
+      this.#stallCheck = undefined;
+      this.#reclaimStalled();
+      this.#startWaiting();
+    });
+  }
+
+  /** When many peers fall silent at once, a packet can spend all its time behind their first writes. It is still sent. */
+  #timedOut(waiting: Waiting): void {
+    const { write, peer, since } = waiting;
+    if (this.#lastStallAt >= since && peer.running < this.#limit && this.#mayStall()) {
+      this.#unqueue(waiting);
+      this.#start(write, peer, false);
+    } else {
+      this.#drop(waiting);
+    }
+    this.#watchForStalls();
+  }
+
+  /** A full queue drops packets of the peer that has most in it. False if that is the peer of `write`. */
+  #makeRoom({ bytes }: Write, peer: Peer): boolean {
+    const { maxWaitingPackets, maxWaitingBytes } = this.#settings;
+    for (;;) {
+      const lacksBytes = this.#queuedBytes + bytes > maxWaitingBytes;
+      if (!lacksBytes && this.#queue.size < maxWaitingPackets) return true;
+      const usage = (of: Peer): number => (lacksBytes ? of.waitingBytes : of.waiting.size);
+      let most = usage(peer) + (lacksBytes ? bytes : 1);
+      let victim: Waiting | undefined;
+      for (const waiting of this.#queue) {
+        if (usage(waiting.peer) <= most) continue;
+        most = usage(waiting.peer);
+        victim = waiting;
+      }
+      if (victim === undefined) return false;
+      this.#drop(victim);
+    }
+  }
+
+  #drop(waiting: Waiting): void {
+    this.#unqueue(waiting);
+    waiting.write.drop();
+    this.#forgetIfIdle(waiting.peer);
+  }
+
+  #unqueue(waiting: Waiting): void {
+    const { write, peer, deadline } = waiting;
+    deadline[Symbol.dispose]();
+    this.#queue.delete(waiting);
+    this.#queuedBytes -= write.bytes;
+    peer.waiting.delete(waiting);
+    peer.waitingBytes -= write.bytes;
+  }
+
+  #peerOf(name: string): Peer {
+    let peer = this.#peers.get(name);
+    if (peer === undefined) {
+      peer = { name, running: 0, waiting: new Set(), waitingBytes: 0, isSlow: false };
+      this.#peers.set(name, peer);
+    }
+    return peer;
+  }
+
+  #forgetIfIdle(peer: Peer): void {
+    if (peer.running > 0 || peer.waiting.size > 0) return;
+    if (!peer.isSlow || this.#peers.size > MAX_IDLE_PEERS) this.#peers.delete(peer.name);
+  }
+}
