@@ -3,16 +3,18 @@ import { execPath } from 'node:process';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
 import type { Diagnosis } from '../apps/server/src/doctor/diagnosis.ts';
-import { BUILD_LIMIT_MS, serverMain } from './harness/build.ts';
+import { BUILD_LIMIT_MS, goBinary, serverMain } from './harness/build.ts';
 import { Certificates } from './harness/certificates.ts';
 import { Cleanup } from './harness/cleanup.ts';
 import { eventually } from './harness/eventually.ts';
 import { type Flags, flagArguments, ManagedProcess } from './harness/managed-process.ts';
 import { Namespace } from './harness/netns.ts';
 import { TsNode } from './harness/ts-node.ts';
+import { Host } from './hashicorp/host.ts';
 
 const LIMIT_MS = 90_000;
 const PROD: Flags = { 'memberlist.cluster-label': 'prod' };
+const AES_KEY = btoa('0123456789abcdef');
 /** Gossip ports. The HTTP port of a node is 3000 below. */
 const PORTS = { seed: 7946, bare: 7950, tls: 7951, island: 7952, dropped: 7953, closed: 7954 };
 
@@ -34,6 +36,7 @@ async function start(name: string, gossipPort: number, flags: Flags): Promise<Ts
 
 beforeAll(async () => {
   await serverMain();
+  await goBinary('hashicorp');
   namespace = cleanup.use(await Namespace.create());
   certificates = cleanup.use(await Certificates.create([namespace.address]));
   const records = [namespace.address, '127.0.0.9'].map((ip) => `--host-record=stale.test,${ip}`);
@@ -86,6 +89,13 @@ function join(entries: readonly string[], flags: Flags = {}): Promise<string> {
   return doctor('join', ...entries, ...flagArguments({ ...PROD, ...own, ...flags }));
 }
 
+async function joinHashicorp(label: string, keys: readonly string[]): Promise<string> {
+  await using host = await Host.start('go', namespace);
+  const port = nextPort++;
+  await host.run('add', { name: 'go', port, join: [], keys, label });
+  return await join([`127.0.0.1:${port}`]);
+}
+
 function compare(...gossipPorts: readonly number[]): Promise<string> {
   return doctor('cluster', `--url=${urlOf(PORTS.seed)}`, ...gossipPorts.map(urlOf));
 }
@@ -105,6 +115,10 @@ describe('doctor names the cause', { timeout: LIMIT_MS }, () => {
       () => join(seed(), { 'memberlist.cluster-label': 'test' }),
       /another cluster label/,
     ],
+    ["HashiCorp's network", () => joinHashicorp('', []), /HashiCorp's network \(UDP/],
+    ["HashiCorp's network with our label", () => joinHashicorp('prod', []), /\(UDP/],
+    ["HashiCorp's network with a key", () => joinHashicorp('', [AES_KEY]), /\(UDP/],
+    ["HashiCorp's network with both", () => joinHashicorp('prod', [AES_KEY]), /\(UDP/],
     ['no label there', () => join([at(PORTS.bare)]), /has no cluster label/],
     ['TLS only there', () => join([at(PORTS.tls)]), /wants TLS/],
     ['TLS only here', () => join(seed(), certificates.flags('member')), /this node uses TLS/],

@@ -273,16 +273,16 @@ describe('addresses that cannot be right', () => {
     const seed = await startGo(cleanup, { name: 'seed', bindAddress: '127.0.0.2' });
     const taken = seed.first.gossipAddress.split(':')[1] ?? '';
     const [bind, advertise, second] = await Promise.all([
-      runNode({ 'memberlist.bind-addr': 'localhost' }),
-      runNode({ 'memberlist.advertise-addr': 'localhost' }),
+      runNode({ 'memberlist.bind-addr': 'localhost:1' }),
+      runNode({ 'memberlist.advertise-addr': 'localhost:1' }),
       runNode({
         'memberlist.bind-addr': ['127.0.0.1', '127.0.0.2'],
         'memberlist.bind-port': taken,
       }),
     ]);
     expect([bind.code, advertise.code, second.code]).toEqual([1, 1, 1]);
-    expect(bind.output).toMatch(/bind address "localhost" is not an IP address/);
-    expect(advertise.output).toMatch(/advertise address "localhost" is not an IP address/);
+    expect(bind.output).toMatch(/bind address "localhost:1" is not an IP address/);
+    expect(advertise.output).toMatch(/advertise address "localhost:1" is not an IP address/);
     expect(second.output).toContain(
       `cannot listen on 127.0.0.2:${taken}: another process has the port`,
     );

@@ -9,6 +9,7 @@ const programs: readonly GoProgram[] = [
   'netprobe',
   'certs',
   'ringdiff',
+  'hashicorp',
 ];
 
 for (const commit of RELEASES) console.log(await builtRelease(commit));

@@ -88,9 +88,8 @@ export function holds({ go, ours, atMost, atLeast }: Row): boolean {
 }
 
 /** The rows as a Markdown table. */
-export function table(rows: readonly Row[]): string {
-  const head =
-    '| figure | unit | dskit: median (low – high) | ours | ours / dskit | claimed | |\n|---|---|---|---|---|---|---|';
+export function table(rows: readonly Row[], peer = 'dskit'): string {
+  const head = `| figure | unit | ${peer}: median (low – high) | ours | ours / ${peer} | claimed | |\n|---|---|---|---|---|---|---|`;
   return [head, ...rows.map(line)].join('\n');
 }
 
@@ -108,6 +107,7 @@ function claim({ atMost, atLeast }: Row): string {
 }
 
 function cell({ value, low, high }: Spread): string {
+  if (low === high) return figure(value);
   return `${figure(value)} (${figure(low)} – ${figure(high)})`;
 }
 
@@ -127,7 +127,7 @@ function middle<T>(rounds: readonly Pair<T>[], figureOf: (of: T) => number): Pai
 }
 
 /** A percentile of the samples of all rounds, and its range over the rounds. */
-function pooled<T>(
+export function pooled<T>(
   rounds: readonly Pair<T>[],
   samples: (of: T) => readonly number[],
   fraction: number,

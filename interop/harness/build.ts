@@ -11,8 +11,18 @@ import { BIN_DIR, BUILD_DIR, INTEROP_DIR, REPOSITORY_DIR } from './paths.ts';
 
 const run = promisify(execFile);
 
-/** Programs under `go/cmd`. `peer-current` is `peer`, built against the dskit of `go/current.mod`. */
-export type GoProgram = 'peer' | 'peer-current' | 'faultnet' | 'netprobe' | 'certs' | 'ringdiff';
+/**
+ * Programs under `go/cmd`. `peer-current` is `peer`, built against the dskit of `go/current.mod`. `hashicorp` is a
+ * module of its own, since the others replace memberlist by Grafana's fork.
+ */
+export type GoProgram =
+  | 'peer'
+  | 'peer-current'
+  | 'faultnet'
+  | 'netprobe'
+  | 'certs'
+  | 'ringdiff'
+  | 'hashicorp';
 
 /** Time limit for a `beforeAll` that builds: cold and beside other work it takes minutes. */
 export const BUILD_LIMIT_MS = 900_000;
@@ -102,7 +112,8 @@ async function build(program: GoProgram): Promise<string> {
     program === 'peer-current'
       ? ['-modfile=current.mod', '-tags=current', './cmd/peer']
       : [`./cmd/${program}`];
-  await go(['build', '-trimpath', '-o', path, ...source], {});
+  if (program === 'hashicorp') await go(['build', '-C', program, '-trimpath', '-o', path], {});
+  else await go(['build', '-trimpath', '-o', path, ...source], {});
   return path;
 }
 

@@ -4,7 +4,9 @@ import { fuzzMessages, messageSeeds } from '../../packages/cluster/fuzz/messages
 import { configSeeds, fuzzConfig } from '../../packages/config/fuzz/config.ts';
 import { dnsSeeds, fuzzDns } from '../../packages/dns-discovery/fuzz/dns.ts';
 import { fuzzCore } from '../../packages/gossip/fuzz/core.ts';
+import { encryptedSeeds, fuzzEncryption } from '../../packages/gossip/fuzz/encryption.ts';
 import { wireSeeds } from '../../packages/gossip/fuzz/seeds.ts';
+import { fuzzUdp } from '../../packages/gossip/fuzz/udp.ts';
 import { fuzzMessage } from '../../packages/gossip/fuzz/wire-message.ts';
 import { fuzzPacket } from '../../packages/gossip/fuzz/wire-packet.ts';
 import { fuzzStream } from '../../packages/gossip/fuzz/wire-stream.ts';
@@ -26,6 +28,8 @@ export const targets: Readonly<Record<string, FuzzTarget>> = {
   'gossip-packet': { run: fuzzPacket, seeds: wireSeeds },
   'gossip-stream': { run: fuzzStream, seeds: wireSeeds },
   'gossip-core': { run: fuzzCore },
+  'gossip-encryption': { run: fuzzEncryption, seeds: encryptedSeeds },
+  'gossip-udp': { run: fuzzUdp, seeds: encryptedSeeds },
   snappy: { run: fuzzSnappy, seeds: compressedSeeds },
   lzw: { run: fuzzLzw, seeds: compressedSeeds },
   'kv-pair': { run: fuzzPair, seeds: pairSeeds },

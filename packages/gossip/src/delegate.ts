@@ -19,6 +19,11 @@ export interface Delegate {
    * each packet that has room left. Call {@link Memberlist.wakeGossip} when there are new messages.
    */
   broadcasts(overheadBytes: number, maxBytes: number): readonly Uint8Array[];
+  /**
+   * Messages that are too long for any packet: above `packetBytes`. Called for each member that a round of gossip serves.
+   * Each is sent on a stream of its own, so return few. Default: none.
+   */
+  longBroadcasts?(packetBytes: number): readonly Uint8Array[];
   /** The full state of the application, for a push/pull. Empty: none. */
   localState(isJoin: boolean): Uint8Array;
   /** The full state of the application on another member. Not called if it is empty. */

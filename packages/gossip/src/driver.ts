@@ -11,6 +11,7 @@ import {
   timeoutSignal,
 } from '@ml/runtime';
 import { type Address, formatAddress, type Packet, type Transport } from '@ml/transport';
+import { WireError } from '@ml/wire';
 import { type GossipConfig, wireLimitsOf } from './config.ts';
 import type { Effect } from './core/context.ts';
 import type { GossipCore } from './core/core.ts';
@@ -21,12 +22,15 @@ import type { MemberEvent } from './events.ts';
 import { Exchanges } from './exchanges.ts';
 import type { GossipMetrics } from './metrics.ts';
 import { StreamServer } from './stream-server.ts';
+import { type Keyring, openPacket, sealPacket } from './wire/encryption.ts';
 import type { WireLimits } from './wire/index.ts';
 
 /** How many events can wait for one reader. */
 const EVENT_CAPACITY = 1024;
 /** Size of a packet, also after decompression, that costs next to no CPU time. */
 const SMALL_PACKET_BYTES = 64 * 1024;
+/** Streams with long broadcasts to one member. More are dropped, as packets would be. */
+const MAX_STREAMS_PER_PEER = 16;
 
 export interface DriverOptions {
   readonly name: string;
@@ -34,6 +38,7 @@ export interface DriverOptions {
   readonly config: GossipConfig;
   readonly runtime: Runtime;
   readonly transport: Transport;
+  readonly keyring?: Keyring | undefined;
   readonly metrics: GossipMetrics;
   /** For lines that other members can provoke. */
   readonly limitedLog: LimitedLog;
@@ -62,8 +67,12 @@ export class Driver {
     capacity: EVENT_CAPACITY,
     gap: (count) => ({ type: 'dropped', count }),
   });
+  /** Open streams with long broadcasts, by address. */
+  readonly #broadcastStreams = new Map<string, number>();
   #timer: Timer | undefined;
   #timerAt = 0;
+  /** A round of gossip sends the same packet to several members, and it is encrypted once. */
+  #lastSealed: { readonly plain: Uint8Array; readonly sealed: Uint8Array } | undefined;
   /** Addresses with which a scheduled push/pull is running. */
   readonly #pushPulling = new Set<string>();
   /** Each turn asks, and Node 20 is slow to read `aborted`. */
@@ -119,6 +128,7 @@ export class Driver {
       return run(runtime.clock.now());
     } finally {
       for (const effect of core.takeEffects()) this.#carryOut(effect);
+      this.#lastSealed = undefined;
       this.#setTimer();
     }
   }
@@ -160,7 +170,7 @@ export class Driver {
 
   #onPacket(packet: Packet): void {
     if (this.closed) return;
-    const { core, metrics, limitedLog } = this.#options;
+    const { metrics, limitedLog } = this.#options;
     const { bytes, from } = packet;
     metrics.packetBytesReceived.inc(bytes.length);
     const host = from.source ?? from.host;
@@ -169,16 +179,60 @@ export class Driver {
       metrics.rejected('cpu_limit');
       limitedLog.warn({ from: host }, CPU_LIMIT_TEXT);
     } else {
-      this.#cpu.run(host, () => this.turn((now) => core.handlePacket(now, packet, smallLimits)));
+      this.#cpu.run(host, () => this.#handlePacket(packet, smallLimits));
+    }
+  }
+
+  #handlePacket(packet: Packet, smallLimits: WireLimits | undefined): void {
+    const { core, config, keyring, metrics, limitedLog } = this.#options;
+    const { from, receivedAt } = packet;
+    let { bytes } = packet;
+    try {
+      if (keyring !== undefined) bytes = openPacket(bytes, config, keyring);
+    } catch (error) {
+      if (!(error instanceof WireError)) throw error;
+      metrics.rejected(error.reason);
+      const fields = { from: formatAddress(from), err: error.message };
+      limitedLog.warn(fields, 'ignored a packet that cannot be decrypted');
+      return;
+    }
+    this.turn((now) => core.handlePacket(now, { bytes, from, receivedAt }, smallLimits));
+  }
+
+  #sendPacket(to: Address, plain: Uint8Array): void {
+    const { transport, metrics, keyring, config } = this.#options;
+    if (keyring !== undefined && this.#lastSealed?.plain !== plain) {
+      this.#lastSealed = { plain, sealed: sealPacket(plain, config.label, keyring) };
+    }
+    const bytes = this.#lastSealed?.sealed ?? plain;
+    metrics.packetBytesSent.inc(bytes.length);
+    transport.sendPacket(to, bytes);
+  }
+
+  async #sendLongBroadcast(to: Address, payload: Uint8Array): Promise<void> {
+    const streams = this.#broadcastStreams;
+    const peer = formatAddress(to);
+    const open = streams.get(peer) ?? 0;
+    if (open >= MAX_STREAMS_PER_PEER) return;
+    streams.set(peer, open + 1);
+    try {
+      await this.exchanges.sendUser(to, payload);
+    } catch (err) {
+      this.#options.runtime.log.debug({ to: peer, err }, 'a long broadcast was not sent');
+    } finally {
+      const left = (streams.get(peer) ?? 0) - 1;
+      if (left > 0) streams.set(peer, left);
+      else streams.delete(peer);
     }
   }
 
   #carryOut(effect: Effect): void {
-    const { transport, metrics } = this.#options;
     switch (effect.type) {
       case 'packet':
-        metrics.packetBytesSent.inc(effect.bytes.length);
-        transport.sendPacket(effect.to, effect.bytes);
+        this.#sendPacket(effect.to, effect.bytes);
+        return;
+      case 'streamMessage':
+        void this.#sendLongBroadcast(effect.to, effect.payload);
         return;
       case 'pushPull':
         for (const to of effect.to) void this.#pushPull(to);

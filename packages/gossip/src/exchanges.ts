@@ -13,6 +13,7 @@ import type { CpuBudget } from './cpu-budget.ts';
 import { ExchangeError, MergeRefusedError, RemoteRefusalError } from './errors.ts';
 import type { GossipMetrics } from './metrics.ts';
 import { cutOnAbort, readMessage } from './stream-io.ts';
+import { type Keyring, sealStreamMessage } from './wire/encryption.ts';
 import {
   encodeStreamMessage,
   labelHeader,
@@ -21,9 +22,13 @@ import {
   type StreamMessage,
 } from './wire/index.ts';
 
-/** Members that want TLS or another label close the stream without an answer. */
-const SILENT_PEER_HINT =
-  '; compare the cluster label and the TLS settings or secret of both members';
+/** Members that want TLS, another label or the other network close the stream without an answer. */
+const SILENT_PEER_HINTS = {
+  dskit:
+    "; compare the cluster label and the TLS settings or secret of both members, or the peer may be on HashiCorp's network",
+  hashicorp:
+    "; compare the label of both members, or the peer may be on dskit's network (TCP only) and not on HashiCorp's",
+} as const;
 
 /** First byte of `HTTP/1.1 400 Bad Request`. No message of memberlist has this type. */
 const HTTP_BYTE = 0x48;
@@ -34,6 +39,7 @@ export interface ExchangeContext {
   readonly config: GossipConfig;
   readonly runtime: Runtime;
   readonly transport: Transport;
+  readonly keyring?: Keyring | undefined;
   readonly metrics: GossipMetrics;
   readonly cpu: CpuBudget;
   readonly limitedLog: LimitedLog;
@@ -110,8 +116,10 @@ export class Exchanges {
 
   /** Sends a message and reads the answer. */
   async #ask(stream: Stream, message: StreamMessage, peer: string): Promise<StreamMessage> {
-    const { config, metrics } = this.#context;
+    const { config, metrics, keyring, transport } = this.#context;
+    const silentPeerHint = SILENT_PEER_HINTS[transport.network ?? 'dskit'];
     const decoder = new StreamDecoder({
+      keyring,
       expectLabel: false,
       label: config.label,
       skipLabelCheck: config.skipLabelCheck,
@@ -135,14 +143,14 @@ export class Exchanges {
         const text = `${peer} is an HTTP port: join the gossip port instead, usually 7946`;
         throw new ExchangeError(text, { cause: error });
       }
-      const hint = error.reason === 'closed' ? SILENT_PEER_HINT : '';
+      const hint = error.reason === 'closed' ? silentPeerHint : '';
       throw new ExchangeError(`cannot read the answer of ${peer}: ${error.message}${hint}`, {
         cause: error,
       });
     } catch (cause) {
       // A member that closes before it has read everything cuts the stream.
       if (!(cause instanceof StreamError)) throw cause;
-      const hint = received === 0 ? SILENT_PEER_HINT : '';
+      const hint = received === 0 ? silentPeerHint : '';
       throw new ExchangeError(
         `the exchange with ${peer} was interrupted: ${cause.message}${hint}`,
         {
@@ -155,10 +163,7 @@ export class Exchanges {
   async #send(stream: Stream, message: StreamMessage): Promise<void> {
     const { config, metrics } = this.#context;
     const header = labelHeader(config.label);
-    const bytes = encodeStreamMessage(message, {
-      compress: config.compression,
-      algorithm: config.compressionAlgorithm,
-    });
+    const bytes = bytesOf(message, this.#context);
     if (header.length > 0) await stream.write(header);
     await stream.write(bytes);
     metrics.streamBytesSent.inc(bytes.length);
@@ -187,6 +192,12 @@ export class Exchanges {
       await closeStream(stream, log);
     }
   }
+}
+
+/** A message as this member writes it to a stream, without the label header. */
+export function bytesOf(message: StreamMessage, { config, keyring }: ExchangeContext): Uint8Array {
+  const options = { compress: config.compression, algorithm: config.compressionAlgorithm };
+  return sealStreamMessage(encodeStreamMessage(message, options), config.label, keyring);
 }
 
 /** A signal that aborts when the first of two does. `AbortSignal.any` would stay in memory as long as `closing`. */

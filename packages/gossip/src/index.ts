@@ -50,4 +50,5 @@ export type {
 } from './memberlist.ts';
 export { uniqueName } from './unique-name.ts';
 export type { CompressionAlgorithm } from './wire/compress.ts';
+export type { Keyring } from './wire/encryption.ts';
 export { decodeZoneMeta, type ZoneRouting } from './wire/zone-meta.ts';

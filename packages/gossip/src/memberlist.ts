@@ -8,11 +8,12 @@ import {
   warnUnknownOptions,
 } from '@ml/runtime';
 import { type Address, parseIp, type Transport } from '@ml/transport';
+import type { Memberlist, SpreadOptions } from './api.ts';
 import { checkGossipConfig, type GossipConfig } from './config.ts';
 import { GossipCore } from './core/core.ts';
 import type { MemberPool } from './core/identity.ts';
 import type { Delegates } from './delegate.ts';
-import { Driver } from './driver.ts';
+import { Driver, type WaitLimits } from './driver.ts';
 import {
   GossipConfigError,
   JoinAddressError,
@@ -22,11 +23,19 @@ import {
 } from './errors.ts';
 import type { Member, MemberEvent } from './events.ts';
 import { parseJoinAddress } from './join/address.ts';
+import { staggered } from './join/staggered.ts';
 import { createGossipMetrics, type GossipGauges, zoneRoutingMetrics } from './metrics.ts';
+import { ENCRYPTION_OVERHEAD_BYTES, type Keyring } from './wire/encryption.ts';
 import { DEFAULT_WIRE_LIMITS } from './wire/index.ts';
 
 /** Time between two log lines of one kind that other members can provoke. G-52 */
 const LOG_INTERVAL_MS = 10_000;
+/** As -memberlist.leave-timeout in dskit. */
+const SPREAD_TIMEOUT_MS = 20_000;
+/** With its headers, such a message still fits in the largest datagram. */
+const MAX_UDP_MESSAGE_BYTES = 65_000;
+
+export type { Memberlist, SpreadOptions };
 
 /** Resolves the IP addresses of a host name. */
 export type ResolveHost = (
@@ -44,6 +53,8 @@ export interface MemberlistOptions extends Delegates {
   readonly transport: Transport;
   /** For join addresses with a host name. All addresses that it returns are joined. */
   readonly resolveHost: ResolveHost;
+  /** Encrypts packets and streams, see `createKeyring`. Default: no encryption. */
+  readonly keyring?: Keyring | undefined;
   /** Default: no metrics. */
   readonly metrics?: Registerer;
   /**
@@ -55,115 +66,12 @@ export interface MemberlistOptions extends Delegates {
   readonly pool?: MemberPool;
 }
 
-/** How long to wait for other members. */
-export interface SpreadOptions {
-  /** In milliseconds; 0: without limit. */
-  readonly timeoutMs: number;
-  readonly signal?: AbortSignal;
-}
-
-/** A member of a cluster. Closing it without {@link Memberlist.leave} looks like a crash to the others. */
-export interface Memberlist extends AsyncDisposable {
-  /** This member as the others see it. */
-  readonly self: Member;
-  /** @deprecated Use {@link self}. */
-  readonly localNode: Member;
-  /** The local health score (Lifeguard §IV-A): 0 is best, `awarenessMaxMultiplier − 1` is worst. */
-  readonly healthScore: number;
-  /**
-   * False if this member can push/pull with others, but has received no packet from them for three probe intervals. They
-   * will declare it dead. The usual cause is a wrong advertised address. G-56
-   */
-  readonly isReachable: boolean;
-  /** Number of members that are alive or suspect, this one included. */
-  readonly memberCount: number;
-  /** Aborts when the memberlist is closed. */
-  readonly closed: AbortSignal;
-  /** Number of membership messages queued for gossip. */
-  readonly queuedBroadcasts: number;
-  /**
-   * The members that are alive or suspect, in no particular order. With `all` also those that are dead or have left. In
-   * a cluster of five, one that crashes is declared dead after 29 seconds on average with the preset `dskit`, and after
-   * 6 with `lan`.
-   */
-  members(options?: { readonly all?: boolean }): readonly Member[];
-  /** A member in any state, undefined if the name is not known. */
-  member(name: string): Member | undefined;
-  /**
-   * Does a push/pull with each address in turn. An address is `[name/]host[:port]`. Returns how many succeeded.
-   * @throws {JoinError} if there are addresses but none succeeded
-   */
-  join(addresses: readonly string[], options?: { readonly signal?: AbortSignal }): Promise<number>;
-  /**
-   * Broadcasts this member's leave; the others learn of it within a second. Waits for the broadcast to finish, unless
-   * there are no others or this is a second call. The member keeps answering until it is closed.
-   * @throws {TimeoutError} Some members may have learnt of the leave anyway.
-   */
-  leave(options: SpreadOptions): Promise<void>;
-  /**
-   * Gossips four times as often from now on. Call it before {@link leave} if other messages have to be sent first. It
-   * cannot be undone. G-55
-   */
-  hasten(): void;
-  /**
-   * Declares a member dead immediately, for a caller that knows its process has ended. If it is alive, it refutes that.
-   * Does nothing if the name is unknown or the member is already gone.
-   */
-  declareDead(name: string): void;
-  /**
-   * Reads this member's metadata from the delegate and broadcasts it. Waits as {@link leave} does. Does nothing after a
-   * leave.
-   * @throws {MetaTooLongError | TimeoutError}
-   */
-  updateMeta(options: SpreadOptions): Promise<void>;
-  /** @deprecated Use {@link updateMeta}. */
-  updateNode(options: SpreadOptions): Promise<void>;
-  /** Sends an application message in one packet, without a delivery guarantee. */
-  sendBestEffort(to: Member, bytes: Uint8Array): void;
-  /**
-   * Sends an application message over a stream.
-   * @throws {DialError | TimeoutError}
-   */
-  sendReliable(
-    to: Member,
-    bytes: Uint8Array,
-    options?: { readonly signal?: AbortSignal },
-  ): Promise<void>;
-  /** @deprecated Use `ping({ name, address })`. */
-  ping(
-    name: string,
-    address: Address,
-    options?: { readonly signal?: AbortSignal },
-  ): Promise<number>;
-  /**
-   * Returns the round-trip time in milliseconds. @throws {NoResponseError} if there is no answer within `probeTimeoutMs`
-   */
-  ping(
-    to: Pick<Member, 'name' | 'address'>,
-    options?: { readonly signal?: AbortSignal },
-  ): Promise<number>;
-  /**
-   * Membership events from now on. Up to 1024 are buffered; a slow reader gets one `dropped` event for those it missed.
-   * Ends when the memberlist is closed.
-   */
-  events(options?: { readonly signal?: AbortSignal }): AsyncIterableIterator<MemberEvent>;
-  /** Call it when the delegate has new messages to gossip. Allowed at any time, also during a call of a delegate. */
-  wakeGossip(): void;
-  /**
-   * Reports CPU time that the delegate spent on an IP's messages after its methods returned. It is charged to that IP's
-   * budget, see `limits.cpuPercentPerAddress`.
-   */
-  countWork(ip: string, ms: number): void;
-  /** Stops immediately, and closes the transport. */
-  close(): Promise<void>;
-}
-
 /**
  * Starts a member, alone in its cluster until {@link Memberlist.join}. When it rejects, the transport is not closed.
  * @throws {GossipConfigError | MetaTooLongError}
  */
 export async function createMemberlist(options: MemberlistOptions): Promise<Memberlist> {
-  const { name, transport, pool, onEvent } = options;
+  const { name, transport, pool, onEvent, keyring } = options;
   checkGossipConfig(options.config);
   // Copied so that the configs of all simulated members share one hidden class. On Node 20, the result of
   // `{ ...preset, label }` has its own, which makes every read of a setting slow.
@@ -185,7 +93,7 @@ export async function createMemberlist(options: MemberlistOptions): Promise<Memb
     address: transport.advertised,
     ip: transport.advertisedIp,
     config,
-    maxPacketBytes: transport.maxPacketBytes,
+    maxPacketBytes: transport.maxPacketBytes - (keyring ? ENCRYPTION_OVERHEAD_BYTES : 0),
     random: random.fork('memberlist'),
     log: limitedLog,
     metrics,
@@ -195,7 +103,7 @@ export async function createMemberlist(options: MemberlistOptions): Promise<Memb
   });
   gauges = core;
   const parts = { name, core, config, runtime, transport, metrics, limitedLog, onEvent, closer };
-  const driver = new Driver(parts);
+  const driver = new Driver({ keyring, ...parts });
   try {
     await driver.start();
   } catch (error) {
@@ -259,38 +167,44 @@ class OpenMemberlist implements Memberlist {
   ): Promise<number> {
     warnUnknownOptions('join', options, { signal: true }, this.#options.runtime.log);
     const { signal } = options;
-    const failures: Error[] = [];
-    const attempt = async <T>(work: () => Promise<T>): Promise<T | undefined> => {
-      this.#assertOpen('a join');
-      throwIfAborted(signal, 'a join');
-      try {
-        return await work();
-      } catch (error) {
-        throwIfAborted(signal, 'a join');
-        assert(error instanceof Error, 'only errors are thrown');
-        failures.push(error);
-        return undefined;
-      }
-    };
+    const { runtime } = this.#options;
+    const entries = addresses.map((text) => ({ text, failures: [] as Error[] }));
     let joined = 0;
-    for (const text of addresses) {
-      for (const to of (await attempt(() => this.#resolve(text, signal))) ?? []) {
-        await attempt(async () => {
+    const joinEntry = async ({ text, failures }: (typeof entries)[number]): Promise<void> => {
+      const attempt = async <T>(work: () => Promise<T>): Promise<T | undefined> => {
+        this.#assertOpen('a join');
+        throwIfAborted(signal, 'a join');
+        try {
+          return await work();
+        } catch (error) {
+          throwIfAborted(signal, 'a join');
+          assert(error instanceof Error, 'only errors are thrown');
+          failures.push(error);
+          return undefined;
+        }
+      };
+      const joinAddress = (to: Address): Promise<void> =>
+        attempt(async () => {
           await this.#driver.exchanges.pushPull(to, { join: true, signal });
           joined += 1;
         });
-      }
-    }
+      const found = await attempt(() => this.#resolve(text, signal));
+      await staggered(found ?? [], joinAddress, { runtime });
+    };
+    await staggered(entries, joinEntry, { runtime });
+    const failures = entries.flatMap((entry) => entry.failures);
     if (joined === 0 && failures.length > 0) throw new JoinError(failures);
     const [err] = failures;
     if (err !== undefined) {
-      const { log } = this.#options.runtime;
-      log.warn({ joined, failed: failures.length, err }, 'some addresses could not be joined');
+      runtime.log.warn(
+        { joined, failed: failures.length, err },
+        'some addresses could not be joined',
+      );
     }
     return joined;
   }
 
-  async leave(options: SpreadOptions): Promise<void> {
+  async leave(options: Partial<SpreadOptions> = {}): Promise<void> {
     warnUnknownOptions(
       'leave',
       options,
@@ -299,7 +213,11 @@ class OpenMemberlist implements Memberlist {
     );
     const what = 'leaving the cluster';
     this.#assertOpen(what);
-    await this.#driver.complete<void>(what, (now, done) => this.#core.leave(now, done), options);
+    await this.#driver.complete<void>(
+      what,
+      (now, done) => this.#core.leave(now, done),
+      waitOf(options),
+    );
   }
 
   hasten(): void {
@@ -312,7 +230,7 @@ class OpenMemberlist implements Memberlist {
     this.#driver.turn((now) => this.#core.declareDead(now, name));
   }
 
-  async updateMeta(options: SpreadOptions): Promise<void> {
+  async updateMeta(options: Partial<SpreadOptions> = {}): Promise<void> {
     warnUnknownOptions(
       'updateMeta',
       options,
@@ -321,15 +239,31 @@ class OpenMemberlist implements Memberlist {
     );
     const what = 'an update of the metadata';
     this.#assertOpen(what);
-    await this.#driver.complete<void>(what, (now, done) => this.#core.update(now, done), options);
+    await this.#driver.complete<void>(
+      what,
+      (now, done) => this.#core.update(now, done),
+      waitOf(options),
+    );
   }
 
-  updateNode(options: SpreadOptions): Promise<void> {
+  updateNode(options?: Partial<SpreadOptions>): Promise<void> {
     return this.updateMeta(options);
+  }
+
+  setKeys(keys: string | readonly string[]): void {
+    const { keyring } = this.#options;
+    if (keyring === undefined)
+      throw new GossipConfigError(["setKeys() needs network: 'hashicorp'"]);
+    keyring.set(keys);
   }
 
   sendBestEffort(to: Member, bytes: Uint8Array): void {
     this.#assertOpen('sending a message');
+    if (this.#options.transport.network === 'hashicorp' && bytes.length > MAX_UDP_MESSAGE_BYTES) {
+      throw new RangeError(
+        `the message has ${bytes.length} bytes, and a UDP packet takes ${MAX_UDP_MESSAGE_BYTES}: use sendReliable()`,
+      );
+    }
     this.#driver.turn((now) => this.#core.sendUserMessage(now, to, bytes));
   }
 
@@ -395,6 +329,10 @@ class OpenMemberlist implements Memberlist {
   #assertOpen(what: string): void {
     if (this.#driver.closed) throw new MemberlistClosedError(what);
   }
+}
+
+function waitOf({ timeoutMs, signal }: Partial<SpreadOptions>): WaitLimits {
+  return { timeoutMs: timeoutMs ?? (signal ? 0 : SPREAD_TIMEOUT_MS), signal };
 }
 
 function checkIdentity(name: string, transport: Transport): void {

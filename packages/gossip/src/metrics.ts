@@ -4,6 +4,7 @@ import type { MemberState } from './events.ts';
 /** Why something from another member was ignored. The decoder of messages has more reasons. */
 export type RejectReason =
   | 'wrong_place'
+  | 'wrong_network'
   | 'incarnation_zero'
   | 'incarnation_ceiling'
   | 'incarnation_jump'

@@ -12,11 +12,12 @@ import { keepJoined } from './join/keep-joined.ts';
 import { listenToJoin } from './join/node-listen.ts';
 import { Seeds, seedLookups } from './join/seeds.ts';
 import { joinFault } from './join/validate.ts';
+import { type NetworkOptions, networkKeysFault } from './keys.ts';
 import { createMemberlist, type Memberlist } from './memberlist.ts';
 import { uniqueName } from './unique-name.ts';
 
 /** Options of {@link joinMemberlist}. All are optional. */
-export interface JoinMemberlistOptions extends ListenOptions {
+export interface JoinMemberlistOptions extends ListenOptions, NetworkOptions {
   /** A human-readable name. A random suffix makes it unique: `web-1f0c9a2b`. Default: the host name. */
   readonly name?: string;
   /**
@@ -32,7 +33,7 @@ export interface JoinMemberlistOptions extends ListenOptions {
    * Receives what others send with `sendReliable` and `sendBestEffort`. It must not block. Default: messages are dropped.
    */
   readonly onMessage?: (bytes: Uint8Array, from: Sender) => void;
-  /** Settings that differ from `gossipPresets.lan`. With Go members, use their settings. */
+  /** Settings that differ from `gossipPresets.lan`, or another preset such as `gossipPresets.wan`. With Go members, use their settings. */
   readonly gossip?: Partial<Omit<GossipConfig, 'label'>>;
   /** `console`, or a logger such as pino. `false`: no log. Default: warnings and errors go to `console`. */
   readonly log?: LogOption;
@@ -45,6 +46,8 @@ export interface JoinMemberlistOptions extends ListenOptions {
 /** All options. The compiler makes sure that none is missing. */
 const OPTIONS: Readonly<Record<keyof JoinMemberlistOptions, true>> = {
   ...listenOptions,
+  network: true,
+  keys: true,
   name: true,
   join: true,
   label: true,
@@ -70,7 +73,7 @@ export async function joinMemberlist(options: JoinMemberlistOptions = {}): Promi
   check(options);
   const { name, label = '', log } = options;
   const runtime = nodeRuntime({ log: loggerOf(log) });
-  const { transport, resolver, join, metrics } = await listenToJoin(options, runtime);
+  const { transport, resolver, join, metrics, keyring } = await listenToJoin(options, runtime);
   const { dns, resolveHost } = seedLookups({ resolver, runtime });
   try {
     const config = { ...gossipPresets.lan, ...withoutUndefined(options.gossip ?? {}), label };
@@ -79,6 +82,7 @@ export async function joinMemberlist(options: JoinMemberlistOptions = {}): Promi
       config,
       runtime,
       transport,
+      keyring,
       delegate: delegateOf(options),
       resolveHost,
       metrics,
@@ -111,6 +115,7 @@ function check(options: JoinMemberlistOptions): void {
     unknownOption(options, Object.keys(OPTIONS)) ??
     unknownOption(options.gossip ?? {}, Object.keys(gossipPresets.lan)) ??
     listenFault(options) ??
+    networkKeysFault(options) ??
     joinFault(options.join);
   if (validationError !== undefined) throw new GossipConfigError([validationError]);
 }

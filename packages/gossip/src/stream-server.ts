@@ -3,11 +3,10 @@ import { closeStream, formatAddress, type Stream } from '@ml/transport';
 import { wireLimitsOf } from './config.ts';
 import { CPU_LIMIT_TEXT } from './cpu-budget.ts';
 import { ExchangeError } from './errors.ts';
-import type { ExchangeContext } from './exchanges.ts';
+import { bytesOf, type ExchangeContext } from './exchanges.ts';
 import type { RejectReason } from './metrics.ts';
 import { cutOnAbort, readMessage, type StreamResult } from './stream-io.ts';
 import {
-  encodeStreamMessage,
   type PushPull,
   StreamDecoder,
   type StreamMessage,
@@ -16,6 +15,10 @@ import {
 
 /** About how much memory a record of a push/pull takes. */
 const RECORD_BYTES = 300;
+/** The first bytes of connections on dskit's network. No stream of memberlist begins with one. T-1 T-49 */
+const DSKIT_TYPES: readonly (number | undefined)[] = [1, 2, 3];
+const WRONG_NETWORK =
+  "the peer is on dskit's network (TCP only), and this member on HashiCorp's: all members of a cluster need the same network";
 
 /** A stream is closed for a reason that is counted. */
 class StreamRefusal extends ExchangeError {
@@ -124,8 +127,9 @@ export class StreamServer {
   }
 
   async #read(stream: Stream): Promise<StreamResult> {
-    const { config, cpu } = this.#context;
+    const { config, cpu, keyring, transport } = this.#context;
     const decoder = new StreamDecoder({
+      keyring,
       expectLabel: true,
       label: config.label,
       skipLabelCheck: config.skipLabelCheck,
@@ -133,6 +137,9 @@ export class StreamServer {
     });
     let bytes = 0;
     const push = (chunk: Uint8Array): StreamProgress => {
+      if (bytes === 0 && transport.network === 'hashicorp' && DSKIT_TYPES.includes(chunk[0])) {
+        throw new StreamRefusal('wrong_network', WRONG_NETWORK);
+      }
       bytes += chunk.length;
       this.#bufferedBytes += chunk.length;
       if (this.#bufferedBytes > (config.limits.maxBufferedBytes ?? Infinity)) {
@@ -154,9 +161,8 @@ export class StreamServer {
   }
 
   async #write(stream: Stream, message: StreamMessage): Promise<void> {
-    const { config, metrics, cpu } = this.#context;
-    const options = { compress: config.compression, algorithm: config.compressionAlgorithm };
-    const bytes = cpu.run(stream.remote.host, () => encodeStreamMessage(message, options));
+    const { metrics, cpu } = this.#context;
+    const bytes = cpu.run(stream.remote.host, () => bytesOf(message, this.#context));
     await this.#inTime(stream, async () => {
       await stream.write(bytes);
       await stream.closeWrite();

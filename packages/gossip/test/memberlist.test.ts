@@ -376,3 +376,15 @@ test('a closed memberlist refuses new calls, ends those that wait, and can be cl
     MemberlistClosedError,
   );
 });
+
+// G-18
+test('silent addresses do not hold up the join of a living one', async () => {
+  await using cluster = new Cluster();
+  const [seed, joiner] = [await cluster.add('seed'), await cluster.add('joiner')];
+  const lost = [await cluster.add('lost-1'), await cluster.add('lost-2')];
+  for (const node of lost) cluster.crash(node);
+  const joining = joiner.memberlist.join([...lost.map(({ host }) => host), seed.host]);
+  await cluster.runFor(600);
+  expect(joiner.memberlist.member('seed')?.state).toBe('alive');
+  expect(await cluster.settled(joining)).toBe(1);
+});

@@ -155,7 +155,7 @@ export const memberlistKvSection: SectionOf<MemberlistKvConfig> = section({
     flag: 'memberlist.advertise-addr',
     yaml: 'advertise_addr',
     default: '',
-    help: 'IP address at which other members reach this node. Empty: detected automatically.',
+    help: 'IP address or host name at which other members reach this node. Empty: detected automatically.',
   }),
   advertisePort: option(int({ min: 0, max: 65_535 }), {
     flag: 'memberlist.advertise-port',

@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import type { Resolver } from '@ml/dns-discovery';
 import { type GossipConfig, gossipPresets } from '@ml/gossip';
 import { REJOIN_INTERVAL_MS, seedLookups } from '@ml/gossip/join';
-import { joinFault, listenToJoin } from '@ml/gossip/node';
+import { joinFault, listenToJoin, type NetworkOptions, networkKeysFault } from '@ml/gossip/node';
 import type { PromRegistry, Registerer } from '@ml/metrics';
 import { type LogOption, loggerOf, unknownOption, withoutUndefined } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
@@ -17,6 +17,7 @@ import { type MemberlistKvSettings, memberlistKvDefaults } from './gossip/option
 /** Options of {@link joinKv}. All are optional, with the defaults of {@link MemberlistKvSettings}. */
 export interface JoinKvOptions
   extends ListenOptions,
+    NetworkOptions,
     Partial<Omit<MemberlistKvSettings, 'join' | 'randomizeName'>> {
   /** A human-readable name. A random suffix makes it unique. Default: the host name. */
   readonly name?: string;
@@ -32,7 +33,7 @@ export interface JoinKvOptions
    * none.
    */
   readonly codecs?: readonly Codec<AnyMergeable>[];
-  /** Settings of the gossip protocol that differ from `gossipPresets.dskit`. Use the same on all members. */
+  /** Settings of the gossip protocol that differ from `gossipPresets.dskit`, or `lan` on HashiCorp's network. Use the same on all members. */
   readonly gossip?: Partial<Omit<GossipConfig, 'label'>>;
   /** `console`, or a logger such as pino. `false`: no log. Default: warnings and errors go to `console`. */
   readonly log?: LogOption;
@@ -45,6 +46,8 @@ export interface JoinKvOptions
 /** Options that {@link memberlistKvDefaults} does not have. The compiler makes sure that none is missing. */
 const OPTIONS: Readonly<Record<Exclude<keyof JoinKvOptions, keyof MemberlistKvSettings>, true>> = {
   ...listenOptions,
+  network: true,
+  keys: true,
   name: true,
   label: true,
   codecs: true,
@@ -66,7 +69,7 @@ export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv>
   check(options);
   const { name, label = '', codecs = [], log } = options;
   const runtime = nodeRuntime({ log: loggerOf(log) });
-  const { transport, resolver, join, metrics } = await listenToJoin(options, runtime);
+  const { transport, resolver, join, metrics, keyring } = await listenToJoin(options, runtime);
   try {
     return await createMemberlistKv({
       rejoinMissingIntervalMs: REJOIN_INTERVAL_MS,
@@ -77,6 +80,7 @@ export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv>
       gossip: { ...options.gossip, label },
       runtime,
       transport,
+      keyring,
       metrics,
       ...seedLookups({ resolver, runtime }),
     });
@@ -93,6 +97,7 @@ function check(options: JoinKvOptions): void {
     unknownOption(options, Object.keys({ ...OPTIONS, ...settings })) ??
     unknownOption(options.gossip ?? {}, Object.keys(gossipPresets.dskit)) ??
     listenFault(options) ??
+    networkKeysFault(options) ??
     joinFault(options.join);
   if (validationError !== undefined) throw new KvOptionsError(`joinKv: ${validationError}`);
 }

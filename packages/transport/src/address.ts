@@ -1,4 +1,4 @@
-import { canonicalIp, parseIp } from './ip.ts';
+import { canonicalIp, isIp } from './ip.ts';
 import type { Address } from './transport.ts';
 
 /** Formats an address as "10.0.0.1:7946", or "[2001:db8::1]:7946" for IPv6. As net.JoinHostPort in Go. */
@@ -20,5 +20,5 @@ export function parseAddress(text: string): Address | undefined {
 
 /** Whether a connection to the address can be tried: it is an IP and a port above 0. */
 export function isDialable({ host, port }: Address): boolean {
-  return parseIp(host) !== undefined && port > 0 && port <= 65_535;
+  return isIp(host) && port > 0 && port <= 65_535;
 }

@@ -76,7 +76,9 @@ function configuredIp({ advertiseAddress, advertisePort }: AdvertiseInput): Uint
   const ip = parseIp(advertiseAddress);
   if (ip !== undefined && isUnicast(ip) && advertisePort > 0) return ip;
   const fault =
-    ip === undefined ? 'is not an IP address' : `with port ${advertisePort} cannot be dialled`;
+    ip === undefined
+      ? 'is not an IP address or a host name'
+      : `with port ${advertisePort} cannot be dialled`;
   throw new AdvertiseError(
     `advertise address ${JSON.stringify(advertiseAddress)} ${fault}; set -memberlist.advertise-addr to an address at which other members reach this one, or leave it out`,
   );

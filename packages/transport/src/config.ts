@@ -21,7 +21,7 @@ export const tcpTransportSection: SectionOf<TcpTransportConfig> = section({
     flag: 'memberlist.bind-addr',
     yaml: 'bind_addr',
     default: defaults.bindAddresses,
-    help: 'IP address to listen on. May be given several times. Empty: all interfaces.',
+    help: 'IP address or host name to listen on. May be given several times. Empty: all interfaces.',
   }),
   bindPort: option(int({ min: 0, max: 65_535 }), {
     flag: 'memberlist.bind-port',

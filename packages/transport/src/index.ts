@@ -25,6 +25,7 @@ export type { TlsConfig } from './tcp/tls.ts';
 export type {
   Address,
   DialOptions,
+  Network,
   Packet,
   Sender,
   Stream,

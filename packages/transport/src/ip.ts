@@ -4,6 +4,7 @@
  */
 
 const MAPPED_PREFIX: readonly number[] = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff];
+const IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)\.){3}(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)$/;
 
 /** A CIDR block, such as 10.0.0.0/8. */
 export interface IpNetwork {
@@ -19,6 +20,11 @@ export interface IpNetwork {
 export function parseIp(text: string): Uint8Array | undefined {
   if (text.length > 45) return undefined;
   return text.includes(':') ? parseIpv6(text) : parseIpv4(text);
+}
+
+/** Whether {@link parseIp} accepts the text. For IPv4 it allocates nothing, as each packet asks. */
+export function isIp(text: string): boolean {
+  return IPV4.test(text) || parseIp(text) !== undefined;
 }
 
 /** Formats an IP address. Undefined if it does not have 4 or 16 bytes. */
@@ -69,14 +75,7 @@ export function networkContains(network: IpNetwork, ip: Uint8Array): boolean {
 }
 
 function parseIpv4(text: string): Uint8Array | undefined {
-  const parts = text.split('.');
-  if (parts.length !== 4) return undefined;
-  const bytes = new Uint8Array(4);
-  for (const [at, part] of parts.entries()) {
-    if (!/^(0|[1-9]\d{0,2})$/.test(part) || Number(part) > 255) return undefined;
-    bytes[at] = Number(part);
-  }
-  return bytes;
+  return IPV4.test(text) ? Uint8Array.from(text.split('.'), Number) : undefined;
 }
 
 function parseIpv6(text: string): Uint8Array | undefined {

@@ -1,10 +1,13 @@
-import { errorCode, unknownOption, warnUnknownOptions } from '@ml/runtime';
+import { unknownOption, warnUnknownOptions } from '@ml/runtime';
 import { parseAddress } from './address.ts';
+import { isPortInUse } from './bind.ts';
+import { BindError } from './errors.ts';
+import { isHostName } from './host-names.ts';
 import { parseIp } from './ip.ts';
-import { createTcpTransport } from './tcp/node-tcp-transport.ts';
+import { createTransport } from './tcp/node-tcp-transport.ts';
 import type { TcpTransportOptions } from './tcp/options.ts';
 import { secretFault } from './tcp/secret.ts';
-import type { Address, Transport } from './transport.ts';
+import type { Address, Network, Transport } from './transport.ts';
 
 /** The addresses that a process listens on and advertises, and how it secures connections. All are optional. */
 export interface ListenOptions {
@@ -13,11 +16,11 @@ export interface ListenOptions {
    * several members can run on one machine.
    */
   readonly port?: number;
-  /** IP to listen on. Default: all addresses of this machine. */
+  /** IP or host name to listen on. Default: all addresses of this machine. */
   readonly host?: string;
   /**
-   * Where other members reach this one, `10.0.0.1` or `10.0.0.1:7946`. Default: detected from `host`, `join` and the
-   * network interfaces. Set it behind NAT.
+   * Where other members reach this one, `10.0.0.1` or `10.0.0.1:7946`. A host name is resolved once, at the start.
+   * Default: detected from `host`, `join` and the network interfaces. Set it behind NAT.
    */
   readonly advertise?: string;
   /**
@@ -95,43 +98,56 @@ export function listenFault(options: ListenOptions): string | undefined {
   if (!Number.isInteger(port) || port < 0 || port > 65_535) {
     return `port is the ${typeof port} ${port}; use a number from 0 to 65535`;
   }
-  if (host !== undefined && parseIp(host) === undefined) {
-    return `host is ${JSON.stringify(host)}; use an IP of this machine`;
+  if (host !== undefined && !isHost(host)) {
+    return `host is ${JSON.stringify(host)}; use an IP or a host name of this machine`;
   }
   if (advertise !== undefined && addressOf(advertise, options.port ?? 7946) === undefined) {
-    return `advertise is ${JSON.stringify(advertise)}; use an IP, or an IP with a port; it needs one if port is 0`;
+    return `advertise is ${JSON.stringify(advertise)}; use an IP or a host name, with or without a port; it needs one if port is 0`;
   }
-  return secret === undefined ? undefined : secretFault(secret);
+  return networkFault(options) ?? (secret === undefined ? undefined : secretFault(secret));
+}
+
+/** Options of {@link listen}. */
+interface OpenOptions
+  extends ListenOptions,
+    Pick<TcpTransportOptions, 'runtime' | 'metrics' | 'seeds' | 'resolveHost'> {
+  /** `dskit`: TCP only. `hashicorp`: packets over UDP and streams over TCP, on one port, without TLS. Default `dskit`. */
+  readonly network?: Network | undefined;
 }
 
 /**
- * Opens dskit's TCP transport for a program. Check the options with {@link listenFault} before.
+ * Opens a transport for a program.
  * @throws {BindError} when the port is in use @throws {AdvertiseError} when there is no address that others could dial
  * @throws {TlsConfigError}
  */
-export async function listen(
-  options: ListenOptions & Pick<TcpTransportOptions, 'runtime' | 'metrics' | 'seeds'>,
-): Promise<Transport> {
+export async function listen(options: OpenOptions): Promise<Transport> {
+  const { runtime, metrics, resolveHost, network = 'dskit' } = options;
+  const wiring = { runtime: true, metrics: true, seeds: true, resolveHost: true } as const;
   warnUnknownOptions(
     'listen',
     options,
-    { ...listenOptions, runtime: true, metrics: true, seeds: true },
-    options.runtime.log,
+    { ...listenOptions, ...wiring, network: true },
+    runtime.log,
   );
-  const { runtime, metrics } = options;
+  const refusal = networkFault(options);
+  if (refusal !== undefined) throw new BindError(refusal);
+  // Released programs run with some faults, such as an unusable `advertise`. The others are thrown below.
+  const fault = listenFault(options);
+  if (fault !== undefined) runtime.log.warn({ fault }, 'an option of listen() is wrong');
   // One lookup serves all ports that are tried.
   let found: Promise<readonly string[]> | undefined;
   const seeds = async (): Promise<readonly string[]> => {
     found ??= options.seeds?.();
     return (await found) ?? [];
   };
-  const ports = options.port === undefined ? DEFAULT_PORTS : [options.port];
-  for (const port of ports) {
+  const ports = portsToTry(options.port);
+  for (const [attempt, port] of ports.entries()) {
     try {
-      return await createTcpTransport({ ...settingsOf(options, port), runtime, metrics, seeds });
+      const settings = { ...settingsOf(options, port), runtime, metrics, seeds, resolveHost };
+      return await createTransport(settings, network);
     } catch (error) {
       if (!(error instanceof Error)) throw error;
-      if (errorCode(error.cause) === 'EADDRINUSE' && port !== ports.at(-1)) continue;
+      if (isPortInUse(error) && attempt < ports.length - 1) continue;
       error.message = error.message.replace(
         /-(memberlist|cluster)\.[a-z-]+/g,
         (flag) => OPTION_OF_FLAG.get(flag) ?? flag,
@@ -140,6 +156,21 @@ export async function listen(
     }
   }
   throw new TypeError('there is at least one port');
+}
+
+function networkFault(options: ListenOptions & Pick<OpenOptions, 'network'>): string | undefined {
+  const { network = 'dskit', secret, tls } = options;
+  if (network !== 'dskit' && network !== 'hashicorp') {
+    return `network is ${JSON.stringify(network)}; use 'dskit' or 'hashicorp'`;
+  }
+  if (network === 'dskit' || (secret === undefined && !tls)) return undefined;
+  return `${tls ? 'tls' : 'secret'} needs dskit's network; HashiCorp's is encrypted with the option keys of joinMemberlist() or joinKv()`;
+}
+
+function portsToTry(port: number | undefined): readonly number[] {
+  if (port === undefined) return DEFAULT_PORTS;
+  // The system picks a port that is free for TCP. It may be taken for UDP.
+  return port === 0 ? DEFAULT_PORTS.map(() => 0) : [port];
 }
 
 function settingsOf(options: ListenOptions, port: number): Partial<TcpTransportOptions> {
@@ -162,8 +193,14 @@ function settingsOf(options: ListenOptions, port: number): Partial<TcpTransportO
   };
 }
 
-/** Undefined if the text is no address, or an IP without a port although any free port is taken. */
+/** Undefined if the text is no address, or has no port although any free port is taken. */
 function addressOf(advertise: string, port: number): Address | undefined {
-  if (parseIp(advertise) !== undefined && port > 0) return { host: advertise, port };
+  if (isHost(advertise) && port > 0) return { host: advertise, port };
+  const [, name = '', digits] = /^(.*):(\d{1,5})$/.exec(advertise) ?? [];
+  if (isHostName(name) && Number(digits) <= 65_535) return { host: name, port: Number(digits) };
   return parseAddress(advertise);
+}
+
+function isHost(text: string): boolean {
+  return parseIp(text) !== undefined || isHostName(text);
 }

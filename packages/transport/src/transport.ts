@@ -64,8 +64,17 @@ export interface DialOptions {
   readonly signal?: AbortSignal;
 }
 
+/**
+ * The two incompatible ways in which memberlist clusters use a port:
+ * - `dskit`: packets and streams over TCP, as in Grafana's Pyroscope, Mimir, Loki and Tempo.
+ * - `hashicorp`: packets over UDP and streams over TCP, as in hashicorp/memberlist. It has no streams of type `messages`.
+ */
+export type Network = 'dskit' | 'hashicorp';
+
 /** How members exchange packets and streams. `@ml/transport/conformance` tests an implementation. */
 export interface Transport extends AsyncDisposable {
+  /** Default `dskit`. */
+  readonly network?: Network;
   /** The address that other members dial. */
   readonly advertised: Address;
   /**
@@ -73,7 +82,7 @@ export interface Transport extends AsyncDisposable {
    * bytes, so they never change.
    */
   readonly advertisedIp: Uint8Array;
-  /** The largest packet that may be sent. For the TCP transport it is 10 MiB. */
+  /** The size up to which gossip fills a packet: 10 MiB over TCP, and 1400 bytes over UDP, which avoids fragmentation. */
   readonly maxPacketBytes: number;
   /** Starts to receive. Call it once. */
   listen(handler: TransportHandler): Promise<void>;

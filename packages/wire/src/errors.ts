@@ -21,6 +21,8 @@ export type WireReason =
   | 'too_many_faults'
   | 'too_large'
   | 'encrypted'
+  | 'not_encrypted'
+  | 'wrong_key'
   | 'bad_vsn'
   | 'bad_addr'
   | 'bad_name'

@@ -43,6 +43,8 @@ const OF_OBSERVERS =
   /^ring\.(prefix|heartbeat-timeout|partition-rings|observe|replication-factor|zone-awareness-enabled|excluded-zones)$/;
 /** Those of them that do not speak of a ring of our own: Pyroscope and Loki have the first two for their ingesters. */
 const OF_PRODUCTS = /^ring\.(prefix|heartbeat-timeout|partition-rings)$/;
+const EMPTY_SECRET_FILE =
+  '-secret.file is empty, perhaps from an unset variable: gossip is not secured by it. Give the path of a file, or remove the flag';
 
 export function readFlags(argv: readonly string[]): NodeFlags {
   const parsed = parseFlags(rootSection, argv);
@@ -147,6 +149,9 @@ export function readConfig(flags: NodeFlags, env: NodeJS.ProcessEnv, fetched?: s
     keys: options.flatMap(({ yamlPath }) => yamlPath ?? []),
   };
   const unusedFlags = [...flags.foreign.keys()].filter((flag) => !settings.usedFlags.has(flag));
+  const skipped = skippedOf(unusedFlags, unknownKeys, known, own);
+  const isSecretEmpty = explicit.includes('secret.file') && config.secret.file === '';
+  const warnings = [...skipped.warnings, ...(isSecretEmpty ? [EMPTY_SECRET_FILE] : [])];
   return {
     config: product ? beside(product, config, observes, ringOptions) : config,
     knowledge: {
@@ -154,7 +159,7 @@ export function readConfig(flags: NodeFlags, env: NodeJS.ProcessEnv, fetched?: s
       product,
       observesByDefault: observes && !isAskedFor,
     },
-    skipped: skippedOf(unusedFlags, unknownKeys, known, own),
+    skipped: { ...skipped, warnings },
     isPrinted: program.printConfig,
   };
 }

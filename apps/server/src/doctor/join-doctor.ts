@@ -168,8 +168,9 @@ export class JoinDoctor {
       case 'unreachable':
         return problems.unreachable(at);
       default: {
-        const service = this.#options.tls ? await identify(probe, to) : 'tls';
+        const service = this.#options.tls ? await identify(probe, to, this.#options.label) : 'tls';
         if (service === 'http') return problems.http(at);
+        if (service === 'plainGossip') return problems.plainGossip(at);
         return service === 'tls' ? tlsProblem(error.message) : this.#tlsProblems.tlsHere(at);
       }
     }
@@ -205,7 +206,7 @@ export class JoinDoctor {
     const guess = serviceOf(bytes);
     if (guess !== undefined && guess !== 'tls') return guess;
     // TLS can be that of an HTTPS port. Some of them say so to a request in plain text.
-    const service = await identify(this.#options.probe, to);
+    const service = await identify(this.#options.probe, to, this.#options.label);
     return service === 'silent' ? (guess ?? service) : service;
   }
 

@@ -48,8 +48,8 @@ export const problems = {
   ),
   plainGossip: problem(
     'plain-gossip',
-    (at) => `${at} is a memberlist with another transport, not that of dskit`,
-    'Join members of dskit or ml-server. Plain memberlist (Consul, Serf, Alertmanager) cannot be in one cluster with them.',
+    (at) => `${at} is a memberlist on HashiCorp's network (UDP and TCP), not on dskit's (TCP only)`,
+    "Join members of dskit or ml-server: Consul, Serf and other users of hashicorp/memberlist cannot share a cluster with them. A program can join this one with joinMemberlist({ network: 'hashicorp' }).",
   ),
   noLabelThere: problem(
     'other-label',
@@ -59,7 +59,7 @@ export const problems = {
   otherLabel: problem(
     'other-label',
     (at) => `${at} hangs up without an answer, as members with another cluster label do`,
-    'Give this node the -memberlist.cluster-label that the members there have.',
+    "Give this node the -memberlist.cluster-label that the members there have. With that label, the doctor can also tell whether they are on HashiCorp's network.",
   ),
   labelOrCertificate: problem(
     'other-label',

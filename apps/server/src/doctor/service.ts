@@ -1,4 +1,4 @@
-import { encodeStreamMessage, MESSAGE_CODE, type PushPull } from '@ml/gossip/wire';
+import { encodeStreamMessage, labelHeader, MESSAGE_CODE, type PushPull } from '@ml/gossip/wire';
 import type { Address } from '@ml/transport';
 
 /** Opens a connection, writes the bytes, and resolves to the first bytes of the answer; to none on a timeout. */
@@ -38,15 +38,22 @@ export function serviceOf(answer: Uint8Array): Service | undefined {
   const text = String.fromCharCode(...answer.subarray(0, 512));
   if ((answer[0] === 0x15 || answer[0] === 0x16) && answer[1] === 3) return 'tls';
   if (text.startsWith('HTTP/')) return GOSSIP_PORT.test(text) ? 'silent' : 'http';
+  // An encrypted error message, whose length has a zero as its first byte.
+  if (answer[0] === MESSAGE_CODE.encrypt && answer[1] === 0) return 'plainGossip';
   return answer.length === 0 ? undefined : 'foreign';
 }
 
 /** Greets a port in several protocols until it answers one. */
-export async function identify(probe: Probe, to: Address): Promise<Service> {
+export async function identify(probe: Probe, to: Address, label: string): Promise<Service> {
   // HTTP comes first: a port for HTTPS answers that in plain text, too.
   const http = serviceOf(await probe(to, HTTP_REQUEST));
   if (http !== undefined) return http;
   if (serviceOf(await probe(to, CLIENT_HELLO)) === 'tls') return 'tls';
-  const [type] = await probe(to, encodeStreamMessage(QUESTION, { compress: false }));
-  return type !== undefined && GOSSIP_TYPES.includes(type) ? 'plainGossip' : 'silent';
+  // On HashiCorp's network a stream has no first byte, and only one with the right label is answered.
+  const question = encodeStreamMessage(QUESTION, { compress: false });
+  for (const guess of new Set([label, ''])) {
+    const [type] = await probe(to, Uint8Array.of(...labelHeader(guess), ...question));
+    if (type !== undefined && GOSSIP_TYPES.includes(type)) return 'plainGossip';
+  }
+  return 'silent';
 }

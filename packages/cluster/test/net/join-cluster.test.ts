@@ -41,8 +41,8 @@ test('a mistake in the options is named, with the option that was meant', async 
   await expect(join({ prot: 7946 })).rejects.toThrow('unknown option "prot", did you mean "port"?');
   await expect(join({ kv: { maxKey: 1 } })).rejects.toThrow('did you mean "maxKeys"?');
   await expect(join({ detector: 'slow' })).rejects.toThrow('use "fast" or "grafana"');
-  await expect(join({ host: 'localhost' })).rejects.toThrow('use an IP of this machine');
-  await expect(join({ ...local, advertise: 'x' })).rejects.toThrow('advertise is "x"');
+  await expect(join({ host: 'localhost:1' })).rejects.toThrow('use an IP or a host name');
+  await expect(join({ ...local, advertise: 'x y' })).rejects.toThrow('advertise is "x y"');
   await expect(join({ port: '7946' })).rejects.toThrow('port is the string 7946; use a number');
   await expect(join({ log: true })).rejects.toThrow('use console');
   await expect(join({ tls: true })).rejects.toThrow('tls needs certPath, keyPath and caPath');

@@ -73,8 +73,11 @@ export class BroadcastQueue {
     this.#entries.push(entry);
   }
 
-  /** Messages for one packet. Each costs its length and `overheadBytes`, all together at most `limitBytes`. */
-  take(overheadBytes: number, limitBytes: number): Uint8Array[] {
+  /**
+   * Messages for one packet. Each costs its length and `overheadBytes`, all together at most `limitBytes`.
+   * Those shorter than `minBytes` stay queued.
+   */
+  take(overheadBytes: number, limitBytes: number, minBytes = 0): Uint8Array[] {
     if (this.size === 0) return [];
     this.#removeReplaced();
     const taken: Entry[] = [];
@@ -82,7 +85,7 @@ export class BroadcastQueue {
     for (const entry of this.#entries.sort(inSendOrder)) {
       if (free <= 0) break;
       const { length } = entry.broadcast.bytes;
-      if (length > free) continue;
+      if (length > free || length < minBytes) continue;
       free -= overheadBytes + length;
       entry.transmits += 1;
       taken.push(entry);

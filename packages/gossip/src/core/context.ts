@@ -15,6 +15,8 @@ import type { TimerTable } from './timer-table.ts';
 /** An action that the core asks its caller to perform after a turn. */
 export type Effect =
   | { readonly type: 'packet'; readonly to: Address; readonly bytes: Uint8Array }
+  /** Send an application message on a stream. */
+  | { readonly type: 'streamMessage'; readonly to: Address; readonly payload: Uint8Array }
   /** Exchange full states with these members. */
   | { readonly type: 'pushPull'; readonly to: readonly Address[] }
   /** Send the ping over a stream, wait for the answer until `deadline`, and call `handleStreamPing`. */

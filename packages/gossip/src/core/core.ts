@@ -4,6 +4,7 @@ import { type GossipConfig, wireLimitsOf } from '../config.ts';
 import type { Delegates } from '../delegate.ts';
 import type { Member, MemberState } from '../events.ts';
 import type { GossipMetrics } from '../metrics.ts';
+import { looksEncrypted } from '../wire/encryption.ts';
 import {
   type Ack,
   decodePacket,
@@ -33,6 +34,7 @@ const PROTOCOL_MIN = 1;
 const PROTOCOL_MAX = 5;
 /** A timer that is later than this means that the process was paused. */
 const PAUSE_MS = 200;
+const ENCRYPTED_HINT = 'it may be encrypted with a key that this member does not have';
 
 export interface GossipCoreOptions {
   readonly name: string;
@@ -106,8 +108,9 @@ export class GossipCore {
       });
       for (const { reason, message } of faults) {
         metrics.rejected(reason);
+        const hint = looksEncrypted(bytes, config) ? { hint: ENCRYPTED_HINT } : undefined;
         log.warn(
-          { from: formatAddress(from), err: message },
+          { from: formatAddress(from), err: message, ...hint },
           'ignored a bad packet or a part of it',
         );
       }

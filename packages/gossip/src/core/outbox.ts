@@ -20,7 +20,7 @@ export class Outbox {
   readonly #context: CoreContext;
   readonly #maxBytes: number;
   /**
-   * The packets that were sent last. In a round of gossip, several members often get the same ones. Compressing them
+   * The packets of broadcasts that were sent last. In a round, several members often get the same ones. Compressing them
    * again would cost most of the time.
    */
   #last: { parts: CompoundParts; checksum: boolean; packets: readonly Uint8Array[] } | undefined;
@@ -41,19 +41,42 @@ export class Outbox {
   /** Sends a packet of broadcasts. False if there are none. */
   sendBroadcasts(to: Identity): boolean {
     const parts = this.#takeBroadcasts(this.#maxBytes);
-    if (parts.messages.length + parts.payloads.length === 0) return false;
-    this.send(to.address, parts, { checksum: understands(to, 'checksum') });
+    const hasLong = this.#sendLongBroadcasts(to.address);
+    if (parts.messages.length + parts.payloads.length === 0) return hasLong;
+    const checksum = understands(to, 'checksum');
+    if (this.#last?.checksum !== checksum || !isSame(this.#last.parts, parts)) {
+      this.#last = { parts, checksum, packets: this.#build(parts, checksum) };
+    }
+    this.#emit(to.address, this.#last.packets);
     return true;
   }
 
   send(to: Address, parts: CompoundParts, { checksum }: { readonly checksum: boolean }): void {
+    this.#emit(to, this.#build(parts, checksum));
+  }
+
+  #build({ messages, payloads }: CompoundParts, crc: boolean): readonly Uint8Array[] {
     const { label, compression, compressionAlgorithm: algorithm } = this.#context.config;
-    if (this.#last?.checksum !== checksum || !isSame(this.#last.parts, parts)) {
-      const options = { label, compress: compression, algorithm, crc: checksum };
-      const packets = buildPackets(parts.messages, options, parts.payloads);
-      this.#last = { parts, checksum, packets };
-    }
-    for (const bytes of this.#last.packets) this.#context.emit({ type: 'packet', to, bytes });
+    return buildPackets(messages, { label, compress: compression, algorithm, crc }, payloads);
+  }
+
+  #emit(to: Address, packets: readonly Uint8Array[]): void {
+    for (const bytes of packets) this.#context.emit({ type: 'packet', to, bytes });
+  }
+
+  /** Application messages that fit in no packet go over streams. False if there are none. G-73 */
+  #sendLongBroadcasts(to: Address): boolean {
+    const { delegates, ask, emit } = this.#context;
+    const { delegate } = delegates;
+    if (delegate?.longBroadcasts === undefined) return false;
+    const packetBytes = this.#maxBytes - COMPOUND_PART_OVERHEAD - USER_PART_OVERHEAD;
+    const payloads = ask(
+      'longBroadcasts',
+      NONE,
+      () => delegate.longBroadcasts?.(packetBytes) ?? NONE,
+    );
+    for (const payload of payloads) emit({ type: 'streamMessage', to, payload });
+    return payloads.length > 0;
   }
 
   /** Messages about members, then those of the application if there is room left. */

@@ -11,6 +11,7 @@ import { retransmitLimit } from '../core/formulas.ts';
 import { JoinError } from '../errors.ts';
 import { ClusterJoinError, FastJoinError } from './errors.ts';
 import type { Seeds } from './seeds.ts';
+import { staggered } from './staggered.ts';
 
 /** Waits between two lookups of the join entries. K-35 */
 const DISCOVERY_BACKOFF = { minMs: 100, maxMs: 5000, maxRetries: 10 };
@@ -18,6 +19,8 @@ const DISCOVERY_BACKOFF = { minMs: 100, maxMs: 5000, maxRetries: 10 };
 const START_DNS_LIMIT_MS = 8000;
 /** After this many addresses the join entries are looked up again. K-37 */
 const ADDRESSES_PER_DISCOVERY = 100;
+/** The stream timeout of dskit. That of memberlist's presets is up to 30 s. */
+const SLOW_SEED_MS = 2000;
 
 /** Addresses without an answer that are remembered. */
 const MAX_FAILURES = 50;
@@ -48,6 +51,10 @@ export interface JoinerOptions {
   readonly abortIfFastJoinFails?: boolean;
   /** Whether a starting member need not contact any more, because others have contacted it, for example. Default: never. */
   readonly isEnough?: () => boolean;
+  /** Whether this member knows another. Default: unknown, so the start waits for every seed. */
+  readonly hasPeers?: () => boolean;
+  /** How long a starting member that has peers waits for the remaining seeds. Default 2000. */
+  readonly slowSeedMs?: number;
   /** Called when an attempt to join has failed. Default: logs a warning. */
   readonly onAttemptFailed?: (error: unknown) => void;
 }
@@ -89,7 +96,7 @@ export class Joiner {
   }
 
   /**
-   * Contacts a few members, so that this one starts with their data: in random order, one after the other, until as many
+   * Contacts a few members, so that this one starts with their data: in random order, until as many
    * have answered as a change is sent to, or {@link JoinerOptions.isEnough} says so. Returns how many answered; this member
    * itself can be one of them. K-37
    * @throws {FastJoinError} when fewer than `fastJoinMinNodes` answered K-63
@@ -106,10 +113,13 @@ export class Joiner {
     const errors: unknown[] = [];
     let reached = 0;
     const isOver = (): boolean => reached >= wanted || (needed <= 1 && isEnough?.() === true);
-    for (const address of runtime.random.shuffle(addresses)) {
-      if (isOver()) break;
-      reached += await this.#joinOne(address, errors, wait);
-    }
+    const contact = async (address: string): Promise<void> => {
+      const answered = await this.#joinOne(address, errors, wait);
+      reached += answered;
+    };
+    const { hasPeers, slowSeedMs: afterMs = SLOW_SEED_MS } = this.#options;
+    const giveUp = { afterMs, when: () => reached >= needed && hasPeers?.() === true };
+    await staggered(runtime.random.shuffle(addresses), contact, { runtime, isOver, giveUp });
     if (reached >= needed || isOver()) return reached;
     const tooFew = `only ${reached} of the required ${needed} members answered`;
     throw new FastJoinError(
@@ -129,10 +139,9 @@ export class Joiner {
       if (tried.size === 0 && next.length === 0) {
         throw new ClusterJoinError(nothingFound(failures), causes(failures));
       }
-      for (const address of next.slice(0, ADDRESSES_PER_DISCOVERY)) {
-        tried.add(address);
-        reached += await this.#joinOne(address, errors, wait);
-      }
+      const batch = next.slice(0, ADDRESSES_PER_DISCOVERY);
+      for (const address of batch) tried.add(address);
+      reached += await this.#joinEach(batch, errors, wait);
       if (next.length <= ADDRESSES_PER_DISCOVERY) break;
     }
     if (reached > 0) return reached;
@@ -161,8 +170,20 @@ export class Joiner {
 
   /** Contacts these addresses. Returns how many answered. */
   async join(addresses: readonly string[], wait: WaitOptions = {}): Promise<number> {
+    return await this.#joinEach(addresses, [], wait);
+  }
+
+  async #joinEach(
+    addresses: readonly string[],
+    errors: unknown[],
+    wait: WaitOptions,
+  ): Promise<number> {
     let reached = 0;
-    for (const address of addresses) reached += await this.#joinOne(address, [], wait);
+    const contact = async (address: string): Promise<void> => {
+      const answered = await this.#joinOne(address, errors, wait);
+      reached += answered;
+    };
+    await staggered(addresses, contact, { runtime: this.#options.runtime });
     return reached;
   }
 

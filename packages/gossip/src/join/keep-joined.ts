@@ -2,6 +2,7 @@ import { LimitedLog, type Runtime, timeoutSignal, untilAborted } from '@ml/runti
 import type { Memberlist } from '../memberlist.ts';
 import { JoinSchedule, REJOIN_INTERVAL_MS } from './schedule.ts';
 import type { Seeds } from './seeds.ts';
+import { ATTEMPT_DELAY_MS } from './staggered.ts';
 
 /** Time between two attempts, until a seed answers. */
 const RETRY_MS = 5000;
@@ -25,6 +26,8 @@ export async function keepJoined(
     signal: memberlist.closed,
     join: (addresses, wait) => memberlist.join(addresses, wait),
     members: () => memberlist.members(),
+    // No store waits for data.
+    slowSeedMs: ATTEMPT_DELAY_MS,
     minJoinBackoffMs: RETRY_MS,
     maxJoinBackoffMs: RETRY_MS,
     maxJoinRetries: 0,

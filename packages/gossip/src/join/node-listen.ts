@@ -2,15 +2,18 @@ import { joinEntries, type Resolver } from '@ml/dns-discovery';
 import { nodeResolver } from '@ml/dns-discovery/node';
 import { noMetrics, type PromRegistry, type Registerer, registererOf } from '@ml/metrics';
 import { type Runtime, splitOptions } from '@ml/runtime';
-import type { Transport } from '@ml/transport';
+import { formatAddress, isLoopback, parseIp, type Transport } from '@ml/transport';
 import { type ListenOptions, listen, listenOptions } from '@ml/transport/node';
+import type { NetworkOptions } from '../keys.ts';
+import { createKeyring } from '../node-keyring.ts';
+import type { Keyring } from '../wire/encryption.ts';
 import { seedIps, withSkippedPorts } from './advertise.ts';
 
 /** Without the option `port`, `listen` takes the first free one from here on. */
 const FIRST_PORT = 7946;
 
 /** The options that `joinMemberlist`, `joinKv` and `joinCluster` share. */
-interface JoinOptions extends ListenOptions {
+interface JoinOptions extends ListenOptions, NetworkOptions {
   readonly join?: string | readonly string[];
   readonly label?: string;
   readonly resolver?: Resolver;
@@ -29,17 +32,29 @@ export async function listenToJoin(
   readonly resolver: Resolver;
   readonly join: readonly string[];
   readonly metrics: Registerer;
+  /** Only on HashiCorp's network. */
+  readonly keyring?: Keyring | undefined;
 }> {
-  const { port, advertise, label, secret } = options;
+  const { port, advertise, label, secret, network, keys } = options;
+  const keyring = network === 'hashicorp' ? createKeyring(keys) : undefined;
   const metrics = registererOf(options.metrics || noMetrics, label);
   const resolver = options.resolver ?? nodeResolver({ random: runtime.random.fork('dns') });
   const entries = joinEntries([options.join ?? []].flat());
   const [listening] = splitOptions(options, listenOptions);
   const seeds = (): Promise<readonly string[]> => seedIps(entries, { runtime, resolver });
-  const transport = await listen({ ...listening, runtime, metrics, seeds });
-  // Only a label or a secret keeps this member out of another service's cluster on a port that nobody listed.
-  const mayWiden = port === undefined && advertise === undefined && Boolean(label || secret);
+  const resolveHost = (host: string): Promise<readonly string[]> =>
+    resolver.lookupAddresses(host, {});
+  const transport = await listen({ ...listening, network, runtime, metrics, seeds, resolveHost });
+  if (keyring?.acceptsPlaintext && !isLoopback(parseIp(options.host ?? '') ?? new Uint8Array())) {
+    runtime.log.warn(
+      { address: formatAddress(transport.advertised) },
+      'anybody who reaches the gossip port can read and write: give all members the option keys, without "plaintext"',
+    );
+  }
+  // Only a label, a secret or a key keeps this member out of another service's cluster on a port that nobody listed.
+  const mayWiden =
+    port === undefined && advertise === undefined && Boolean(label || secret || keys);
   const own = transport.advertised.port;
   const join = mayWiden ? withSkippedPorts(entries, { first: FIRST_PORT, own }) : entries;
-  return { transport, resolver, join, metrics };
+  return { transport, resolver, join, metrics, keyring };
 }

@@ -51,7 +51,7 @@ export class JoinSchedule {
 
   constructor(options: JoinScheduleOptions) {
     this.#options = options;
-    this.#joiner = new Joiner(options);
+    this.#joiner = new Joiner({ hasPeers: () => options.members().length > 1, ...options });
     // Programs need not wait for the background join: a failure is also logged.
     this.#joined.promise.catch(() => {});
     onAbort(options.signal, () => {

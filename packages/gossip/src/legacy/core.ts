@@ -256,7 +256,7 @@ export class GossipCore {
       if (effect.type === 'event') this.#tell(effect.event);
       else if (effect.type === 'pushPull')
         this.#effects.push(...effect.to.map((to) => ({ ...effect, to })));
-      else this.#effects.push(effect);
+      else if (effect.type !== 'streamMessage') this.#effects.push(effect);
     }
     this.#effects.push(...own);
   }

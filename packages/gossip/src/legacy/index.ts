@@ -118,6 +118,7 @@ const OPTIONS: OptionNames<MemberlistOptions> = {
   metrics: true,
   onEvent: true,
   pool: true,
+  keyring: true,
   delegate: true,
   conflict: true,
   alive: true,

@@ -2,6 +2,7 @@ import { warnUnknownOptions } from '@ml/runtime';
 import { WireError, type WireReason } from '@ml/wire';
 import { checkMessage, memberFault, wireError } from './check.ts';
 import { readCompressed } from './compress.ts';
+import { authenticatedLabel, type Keyring, openStreamMessage } from './encryption.ts';
 import { type LabelCheck, readLabel } from './label.ts';
 import { DEFAULT_WIRE_LIMITS, type WireLimits } from './limits.ts';
 import { MESSAGE_CODE, type PushPullRecord, type StreamMessage } from './message.ts';
@@ -25,6 +26,8 @@ export interface StreamDecoderOptions extends LabelCheck {
   readonly expectLabel: boolean;
   /** Default {@link DEFAULT_WIRE_LIMITS}. */
   readonly limits?: WireLimits;
+  /** Default: none, so encrypted messages are refused. */
+  readonly keyring?: Keyring | undefined;
 }
 
 /** What has arrived on a stream so far. */
@@ -69,6 +72,7 @@ export class StreamDecoder {
       label: true,
       skipLabelCheck: true,
       limits: true,
+      keyring: true,
     });
     this.options = options;
     this.limits = options.limits ?? DEFAULT_WIRE_LIMITS;
@@ -126,29 +130,49 @@ export class StreamDecoder {
     const { start } = this;
     if (start === undefined || start >= length) return MORE;
     const code = buffer[start] as number;
-    if (code === MESSAGE_CODE.encrypt) {
+    if (code === MESSAGE_CODE.encrypt) return this.decrypt(start);
+    if (this.options.keyring?.acceptsPlaintext === false) {
       this.reply = true;
-      throw new WireError('encrypted', 'stream: encrypted messages are not supported');
+      const text =
+        'stream: it is not encrypted, but this member has keys; give all members the keys';
+      throw new WireError('not_encrypted', text);
     }
-    if (code === MESSAGE_CODE.compress) return this.unpack(start + 1);
+    if (code === MESSAGE_CODE.compress) return this.unpack(buffer, start + 1, length);
     this.body ??= new BodyReader(code, start + 1, this.limits);
     return this.body.advance(buffer, length);
   }
 
+  /** Waits for the whole encrypted message, and reads the message in it. */
+  private decrypt(start: number): StreamProgress {
+    const { buffer, length, options } = this;
+    this.reply = true;
+    const label = authenticatedLabel(buffer.subarray(0, start), options);
+    const plain = openStreamMessage(buffer.subarray(start, length), label, options.keyring);
+    if (plain === undefined) return MORE;
+    if (plain[0] !== MESSAGE_CODE.compress) return this.whole(plain, 'encrypted');
+    const progress = this.unpack(plain, 1, plain.length);
+    if (progress.type !== 'more') return progress;
+    throw new WireError('truncated', 'stream: the encrypted message ends inside a value');
+  }
+
   /** Waits for the whole compress message, and reads the message in it. */
-  private unpack(start: number): StreamProgress {
-    const { buffer, length, limits } = this;
+  private unpack(bytes: Uint8Array, start: number, end: number): StreamProgress {
+    const { limits } = this;
     this.reply = true;
     this.packed ??= new ValueScanner(start, start + limits.maxCompressedBytes);
-    if (!this.packed.advance(buffer, length)) return MORE;
-    const reader = new MsgpackReader(buffer, start, this.packed.position);
-    const plain = readCompressed(reader, limits.maxStreamBytes);
-    if (plain.length === 0) throw new WireError('empty', 'stream: the compressed message is empty');
+    if (!this.packed.advance(bytes, end)) return MORE;
+    const reader = new MsgpackReader(bytes, start, this.packed.position);
+    return this.whole(readCompressed(reader, limits.maxStreamBytes), 'compressed');
+  }
+
+  /** Reads a message that was wrapped in another, and so is all there. */
+  private whole(plain: Uint8Array, wrapper: 'compressed' | 'encrypted'): StreamProgress {
+    if (plain.length === 0) throw new WireError('empty', `stream: the ${wrapper} message is empty`);
     this.reply = false;
-    const body = new BodyReader(plain[0] as number, 1, limits);
+    const body = new BodyReader(plain[0] as number, 1, this.limits);
     const progress = body.advance(plain, plain.length);
     if (progress.type !== 'more') return progress;
-    const text = `stream: the compressed message ends inside a value, after ${plain.length} bytes`;
+    const text = `stream: the ${wrapper} message ends inside a value, after ${plain.length} bytes`;
     throw new WireError('truncated', text);
   }
 }

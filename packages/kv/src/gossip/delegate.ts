@@ -85,6 +85,10 @@ export class KvDelegate implements Delegate, Disposable {
     return this.#options.store.broadcasts.take(overheadBytes, maxBytes);
   }
 
+  longBroadcasts(packetBytes: number): readonly Uint8Array[] {
+    return this.#closed ? [] : this.#options.store.broadcasts.takeLong(packetBytes);
+  }
+
   /** The full state for a push/pull. */
   localState(isJoin: boolean): Uint8Array {
     if (this.#closed) return new Uint8Array(0);
@@ -214,8 +218,9 @@ const PACKET_BUDGET_BYTES = 10 * 1024 * 1024;
 /** The header of a packet with several messages, the type of a user message, and the header of the label. */
 const PACKET_OVERHEAD_BYTES = 8;
 
-/** The longest change that fits in a packet. */
+/** The longest change that is gossiped. On HashiCorp's network, those that do not fit in a packet go over streams. */
 export function maxMessageBytes(transport: Transport, label: string): number {
-  const packet = Math.min(PACKET_BUDGET_BYTES, transport.maxPacketBytes);
+  const { network, maxPacketBytes } = transport;
+  const packet = Math.min(PACKET_BUDGET_BYTES, network === 'hashicorp' ? Infinity : maxPacketBytes);
   return packet - PACKET_OVERHEAD_BYTES - utf8Length(label);
 }

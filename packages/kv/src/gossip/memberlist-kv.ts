@@ -207,6 +207,11 @@ export class MemberlistKv implements AsyncDisposable {
     return new SharedCounter(this.client(counterCodec), key, this.#share);
   }
 
+  /** Replaces the encryption keys, as {@link Memberlist.setKeys}. */
+  setKeys(keys: string | readonly string[]): void {
+    this.#requireMemberlist().setKeys(keys);
+  }
+
   /** What the status page shows. */
   status(): KvStatus {
     return statusOf({
@@ -307,6 +312,7 @@ export class MemberlistKv implements AsyncDisposable {
         config: gossip,
         runtime: this.runtime,
         transport,
+        keyring: this.#options.keyring,
         delegate: this.#delegate,
         resolveHost,
         onEvent: (event) => this.#onEvent(event),

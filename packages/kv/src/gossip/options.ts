@@ -2,6 +2,7 @@ import type { DnsProvider } from '@ml/dns-discovery';
 import {
   type GossipConfig,
   gossipPresets,
+  type Keyring,
   type MemberEvent,
   type MemberPool,
   type PingDelegate,
@@ -184,9 +185,11 @@ export interface MemberlistKvOptions extends Partial<MemberlistKvSettings> {
    * it requests from the first contact on, and each unresponsive address takes 2 seconds. Default false, as in dskit.
    */
   readonly startAfterFirstAnswer?: boolean;
+  /** Encrypts packets and streams, see `createKeyring` of `@ml/gossip/node`. Default: no encryption. */
+  readonly keyring?: Keyring | undefined;
   /** Default: no metrics. */
   readonly metrics?: Registerer;
-  /** Settings of the gossip protocol that differ from `gossipPresets.dskit`. Use the same on all members. */
+  /** Settings of the gossip protocol that differ from `gossipPresets.dskit`, or `lan` on HashiCorp's network. Use the same on all members. */
   readonly gossip?: Partial<GossipConfig>;
   /** Shared between members in one process to intern the data about each member. Default: one of its own. */
   readonly pool?: MemberPool;
@@ -206,7 +209,8 @@ export type AllKvOptions = MemberlistKvOptions &
 
 /** @throws {KvOptionsError} */
 export function withDefaults(options: MemberlistKvOptions): AllKvOptions {
-  const gossip = { ...gossipPresets.dskit, ...withoutUndefined(options.gossip ?? {}) };
+  const preset = gossipPresets[options.transport.network === 'hashicorp' ? 'lan' : 'dskit'];
+  const gossip = { ...preset, ...withoutUndefined(options.gossip ?? {}) };
   const all = { ...memberlistKvDefaults, ...withoutUndefined(options), gossip };
   const { receivedQueueSize, perKeyQueueSize, propagationTracker: tracker } = all;
   const positive = {

@@ -101,6 +101,7 @@ const OPTIONS: OptionNames<MemberlistKvOptions> = {
   codecs: true,
   runtime: true,
   transport: true,
+  keyring: true,
   dns: true,
   resolveHost: true,
   onEvent: true,

@@ -22,7 +22,7 @@ test('a mistake in the options is named, with the option that was meant', async 
   );
   await expect(join({ join: [undefined] })).rejects.toThrow('joinKv: join needs strings');
   await expect(join({ join: 'http://a:7946' })).rejects.toThrow('it is a URL');
-  await expect(join({ host: 'localhost' })).rejects.toThrow('joinKv: host is "localhost"');
+  await expect(join({ host: 'a:1' })).rejects.toThrow('joinKv: host is "a:1"');
 });
 
 test('an option that is undefined has its default', async () => {
@@ -30,4 +30,28 @@ test('an option that is undefined has its default', async () => {
   await using kv = await joinKv({ ...local, ...nothing });
   await kv.counter('visits').add(1);
   expect(await kv.counter('visits').value()).toBe(1);
+});
+
+// G-73
+test("on HashiCorp's network, changes of any size are gossiped", async () => {
+  const [key, next] = ['0123456789abcdef', 'fedcba9876543210'].map(btoa);
+  const options = {
+    ...local,
+    network: 'hashicorp',
+    keys: [key, next],
+    label: 'é',
+    codecs: [flags],
+  };
+  // Without push/pulls, only gossip can bring them.
+  const gossip = { pushPullIntervalMs: 0, gossipIntervalMs: 5 };
+  await using a = await joinKv({ ...options, gossip });
+  await using b = await joinKv({ ...options, gossip, join: a.identity.addr });
+  await b.joined();
+  a.setKeys([next, key]);
+  const sizes = [1, 200_000, ...Array.from({ length: 150 }, (_, at) => 1220 + at)];
+  for (const size of sizes) {
+    await a.client(flags).cas(`k${size}`, () => new LwwMap().set('x', 'x'.repeat(size), 1));
+  }
+  await vi.waitFor(() => expect(b.keysOf(flags)).toHaveLength(sizes.length), 20_000);
+  expect((await b.client(flags).get('k200000'))?.get('x')).toHaveLength(200_000);
 });

@@ -119,7 +119,7 @@ export function pattern(length: number): Uint8Array {
   const block = Uint8Array.from({ length: 64 * 1024 }, (_, at) => (at ^ (at >> 8)) & 0xff);
   const bytes = new Uint8Array(length);
   for (let at = 0; at < length; at += block.length) {
-    bytes.set(block, at);
+    bytes.set(block.subarray(0, length - at), at);
     bytes[at] = at >> 16;
   }
   return bytes;

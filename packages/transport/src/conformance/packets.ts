@@ -32,10 +32,10 @@ export const packetCases: readonly ConformanceCase[] = [
     },
   },
   {
-    name: 'a packet of 5 MiB arrives whole',
+    name: 'a packet of the largest size, or of 5 MiB, arrives whole',
     async run(a, b, { settle }) {
       const inbox = await open(b);
-      const bytes = pattern(5 * 1024 * 1024);
+      const bytes = pattern(Math.min(a.maxPacketBytes, 5 * 1024 * 1024));
       a.sendPacket(b.advertised, bytes);
       expectBytes((await settle(inbox.packet())).bytes, bytes);
     },

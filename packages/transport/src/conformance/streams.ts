@@ -175,6 +175,11 @@ export const streamCases: readonly ConformanceCase[] = [
   {
     name: 'a stream for messages reaches only those who take messages',
     async run(a, b, { settle }) {
+      if (a.network === 'hashicorp') {
+        const dial = a.dial(b.advertised, { type: 'messages', timeoutMs: 5000 });
+        expect(reasonOf(await settle(failureOf(dial))) === 'invalid', 'it was not refused');
+        return;
+      }
       const taken = new Deferred<Stream>();
       const inbox = await open(a);
       await b.listen({

@@ -3,8 +3,8 @@ export type ForeignProtocol = 'http' | 'tls' | 'proxy' | 'ssh' | 'memberlist' | 
 
 const HTTP = /^((GET|HEAD|POST|PUT|DELETE|OPTIONS|PATCH|TRACE|CONNECT) |PRI \* HTTP\/2)/;
 const PROXY = /^(PROXY |\r\n\r\n\0\r\nQUIT\n)/;
-/** First bytes of memberlist's own streams: push/pull, compressed, encrypted, labelled. */
-const MEMBERLIST_TYPES = [6, 9, 10, 0xf4];
+/** First bytes of memberlist's own streams: push/pull, user message, compressed, encrypted, labelled. */
+const MEMBERLIST_TYPES = [6, 8, 9, 10, 0xf4];
 
 /** Guesses the protocol from the first bytes of a connection. Good enough for a hint in the log. */
 export function guessProtocol(bytes: Uint8Array): ForeignProtocol {
@@ -25,7 +25,7 @@ export const FOREIGN_HINTS: Readonly<Record<ForeignProtocol, string>> = {
     'a PROXY protocol header on the gossip port: turn it off in the load balancer, or let members connect to each other directly',
   ssh: 'an SSH client on the gossip port',
   memberlist:
-    'probably a memberlist without the TCP-only transport: all members of a cluster need the same transport',
+    "probably a memberlist on HashiCorp's network (UDP and TCP), while this member is on dskit's (TCP only): all members of a cluster need the same network",
   unknown: 'neither a packet nor a stream of the gossip protocol',
 };
 

@@ -1,7 +1,7 @@
 import { LimitedLog, type Runtime, type Timer } from '@ml/runtime';
 import { concatBytes, md5, sameBytes } from '@ml/wire';
 import { formatAddress, parseAddress } from '../address.ts';
-import type { Address, Sender, TransportHandler } from '../transport.ts';
+import type { Address, Network, Sender, TransportHandler } from '../transport.ts';
 import { FOREIGN_HINTS, guessProtocol, HTTP_ANSWER } from './foreign-protocol.ts';
 import type { InboundLimit, TcpTransportMetrics } from './metrics.ts';
 import type { TcpTransportSettings } from './options.ts';
@@ -32,10 +32,12 @@ interface Connection {
 
 /**
  * Receives what other members send. They open a connection for each packet and for each stream, and the first byte says
- * which of the two it is. {@link Inbound.start} says who gets them.
+ * which of the two it is. On HashiCorp's network every connection is a stream.
+ * {@link Inbound.start} says who gets them.
  */
 export class Inbound implements ListenerEvents {
   readonly #settings: TcpTransportSettings;
+  readonly #network: Network;
   readonly #runtime: Runtime;
   readonly #metrics: TcpTransportMetrics;
   readonly #log: LimitedLog;
@@ -51,7 +53,13 @@ export class Inbound implements ListenerEvents {
   #accepted = 0;
   #closed: boolean = false;
 
-  constructor(settings: TcpTransportSettings, runtime: Runtime, metrics: TcpTransportMetrics) {
+  constructor(
+    settings: TcpTransportSettings,
+    runtime: Runtime,
+    metrics: TcpTransportMetrics,
+    network: Network = 'dskit',
+  ) {
+    this.#network = network;
     this.#settings = settings;
     this.#runtime = runtime;
     this.#metrics = metrics;
@@ -134,6 +142,11 @@ export class Inbound implements ListenerEvents {
       held: { bytes: 0, cut: () => this.#cutPacket(connection, 'memory') },
     };
     this.#connections.add(connection);
+    if (this.#network === 'hashicorp') {
+      socket.attach({ onClose: (failure) => this.#closedBy(connection, failure) });
+      this.#receiveStream(connection, undefined);
+      return;
+    }
     socket.attach({
       onData: (chunk) => this.#receiveFirst(connection, chunk),
       onEnd: () => {
@@ -222,7 +235,7 @@ export class Inbound implements ListenerEvents {
     this.#deliver(remote, (handler) => handler.onPacket(packet));
   }
 
-  #receiveStream(connection: Connection, first: Uint8Array): void {
+  #receiveStream(connection: Connection, first: Uint8Array | undefined): void {
     const { socket } = connection;
     this.#metrics.incomingStreams.inc();
     if (this.#streams.gossip.size >= this.#settings.maxInboundStreams) {
@@ -235,7 +248,11 @@ export class Inbound implements ListenerEvents {
   }
 
   /** Makes a stream of a connection and hands it over. */
-  #open(connection: Connection, received: Uint8Array, type: 'gossip' | 'messages'): void {
+  #open(
+    connection: Connection,
+    received: Uint8Array | undefined,
+    type: 'gossip' | 'messages',
+  ): void {
     const { socket } = connection;
     const streams = this.#streams[type];
     this.#forget(connection);

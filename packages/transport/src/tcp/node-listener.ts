@@ -1,8 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { TLSSocket, Server as TlsServer } from 'node:tls';
-import { errorCode } from '@ml/runtime';
-import { formatAddress } from '../address.ts';
-import { BindError } from '../errors.ts';
+import { bindAnyFamily, bindError } from '../bind.ts';
 import { canonicalIp } from '../ip.ts';
 import type { Address } from '../transport.ts';
 import type { Security } from './node-security.ts';
@@ -34,7 +32,7 @@ export async function listen(
     if (handshakes === undefined) events.onSocket(new NodeTcpSocket(raw, remote));
     else handshakes.begin(raw, remote);
   });
-  await bind(server, at);
+  await bindAnyFamily(at, (address) => bindTo(server, address, at));
   server.on('error', (error) => events.onFailure(error, undefined));
   return {
     port: portOf(server) ?? at.port,
@@ -132,25 +130,9 @@ function rawOf(socket: TLSSocket): Socket {
   return (socket as TLSSocket & { readonly _parent: Socket })._parent;
 }
 
-/** On 0.0.0.0, accepts IPv6 connections too if this machine has IPv6, as Go does. T-14 */
-async function bind(server: Server, at: Address): Promise<void> {
-  if (at.host !== '0.0.0.0') {
-    await bindTo(server, at, at);
-    return;
-  }
-  try {
-    await bindTo(server, { host: '::', port: at.port }, at);
-  } catch (error) {
-    if (!(error instanceof BindError) || errorCode(error.cause) === 'EADDRINUSE') throw error;
-    await bindTo(server, at, at); // this machine has no IPv6
-  }
-}
-
 function bindTo(server: Server, at: Address, wanted: Address): Promise<void> {
   return new Promise((resolve, reject) => {
-    const onError = (cause: Error): void => {
-      reject(new BindError(bindText(wanted, errorCode(cause), cause.message), { cause }));
-    };
+    const onError = (cause: Error): void => reject(bindError(wanted, cause));
     server.once('error', onError);
     const options = { host: at.host, port: at.port, backlog: BACKLOG, ipv6Only: false };
     // Without `exclusive` the workers of node:cluster and PM2 would share one port, and connections would reach any of
@@ -160,20 +142,6 @@ function bindTo(server: Server, at: Address, wanted: Address): Promise<void> {
       resolve();
     });
   });
-}
-
-function bindText(at: Address, code: string | undefined, text: string): string {
-  const what = `cannot listen on ${formatAddress(at)}`;
-  switch (code) {
-    case 'EADDRINUSE':
-      return `${what}: another process has the port; stop it or set another -memberlist.bind-port`;
-    case 'EADDRNOTAVAIL':
-      return `${what}: this machine does not have that address; set -memberlist.bind-addr to one that it has`;
-    case 'EACCES':
-      return `${what}: not permitted; choose a -memberlist.bind-port from 1024 up`;
-    default:
-      return `${what}: ${text}`;
-  }
 }
 
 function remoteOf(socket: Socket): Address {

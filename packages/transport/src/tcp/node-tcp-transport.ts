@@ -1,12 +1,15 @@
+import { promises as dns } from 'node:dns';
 import { warnUnknownOptions } from '@ml/runtime';
 import { formatAddress } from '../address.ts';
 import { isWildcard } from '../advertise.ts';
 import { TlsConfigError } from '../errors.ts';
+import { resolveHostNames } from '../host-names.ts';
 import { isLoopback } from '../interfaces.ts';
 import { parseIp } from '../ip.ts';
 import { nodeInterfaces } from '../node-interfaces.ts';
 import { routeSeeds } from '../node-routes.ts';
-import type { Address, Transport } from '../transport.ts';
+import type { Address, Network, Transport } from '../transport.ts';
+import { bindUdp } from '../udp/node-udp-socket.ts';
 import { secretTls } from './node-secret-tls.ts';
 import type { Security } from './node-security.ts';
 import { nodeSockets } from './node-sockets.ts';
@@ -26,7 +29,7 @@ type Settings = TcpTransportOptions & TcpTransportSettings;
  * {@link Transport.listen}.
  *
  * @throws {TlsConfigError} if the secret, the TLS settings or the TLS files cannot be used.
- * @throws {BindError} if an address is not an IP or cannot be bound.
+ * @throws {BindError} if an address cannot be resolved or bound.
  * @throws {AdvertiseError} if there is no address that other members could dial.
  */
 export async function createTcpTransport(options: TcpTransportOptions): Promise<Transport> {
@@ -37,23 +40,41 @@ export async function createTcpTransport(options: TcpTransportOptions): Promise<
     secret: true,
     seeds: true,
     peersSupportSecret: true,
+    resolveHost: true,
   };
   const known = { ...tcpTransportDefaults, ...wiring };
   warnUnknownOptions('createTcpTransport', options, known, options.runtime.log);
-  const settings = { ...tcpTransportDefaults, ...options };
+  return await createTransport(options, 'dskit');
+}
+
+/** Opens a transport for either network. The caller makes sure that HashiCorp's gets no secret and no TLS settings. */
+export async function createTransport(
+  options: TcpTransportOptions,
+  network: Network,
+): Promise<Transport> {
+  const { interfaces = nodeInterfaces(), resolveHost = systemLookup, runtime } = options;
+  const given = { ...tcpTransportDefaults, ...options };
+  const addresses = await resolveHostNames(given, { resolveHost, interfaces, log: runtime.log });
+  const settings = { ...given, ...addresses };
   const isDetected =
     settings.advertiseAddress === '' && isWildcard(settings.bindAddresses[0] ?? '');
   const seeds = isDetected ? await routeSeeds((await options.seeds?.()) ?? []) : [];
   const security = await securityOf(settings);
   const transport = await openTcpTransport({
-    ...options,
+    ...settings,
     sockets: nodeSockets(security),
-    interfaces: options.interfaces ?? nodeInterfaces(),
+    datagrams: network === 'hashicorp' ? bindUdp : undefined,
+    interfaces,
     seeds,
   });
   warnOfIgnoredPort(settings, transport.advertised);
-  warnIfOpen(settings, security, transport.advertised);
+  // HashiCorp's network is encrypted by the gossip layer, which has its own warning.
+  if (network === 'dskit') warnIfOpen(settings, security, transport.advertised);
   return transport;
+}
+
+async function systemLookup(host: string): Promise<readonly string[]> {
+  return (await dns.lookup(host, { all: true })).map(({ address }) => address);
 }
 
 async function securityOf(settings: Settings): Promise<Security | undefined> {

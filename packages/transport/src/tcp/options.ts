@@ -5,7 +5,7 @@ import type { TlsConfig } from './tls.ts';
 
 /** Settings that dskit has too, with flags and YAML keys. {@link tcpTransportDefaults} holds the defaults. */
 export interface TcpTransportConfig extends TlsConfig {
-  /** IPs to listen on. Default: none, which means 0.0.0.0. As -memberlist.bind-addr in dskit. */
+  /** IPs or host names to listen on. Default: none, which means 0.0.0.0. As -memberlist.bind-addr in dskit. */
   readonly bindAddresses: readonly string[];
   /** Port to listen on. 0 picks a free one. Default 7946. As -memberlist.bind-port in dskit. */
   readonly bindPort: number;
@@ -35,7 +35,7 @@ export interface TcpTransportConfig extends TlsConfig {
 /** All settings of the TCP transport that have a default. */
 export interface TcpTransportSettings extends TcpTransportConfig {
   /**
-   * IP that other members dial. Default: empty, which means that it is detected from the bind address and the network
+   * IP or host name that other members dial. Default: empty, which means that it is detected from the bind address and the network
    * interfaces. As -memberlist.advertise-addr in dskit.
    */
   readonly advertiseAddress: string;
@@ -85,6 +85,8 @@ export interface TcpTransportOptions extends Partial<TcpTransportSettings> {
   readonly metrics?: Registerer | undefined;
   /** Network interfaces to find the advertised address in. Default: those of this machine. */
   readonly interfaces?: readonly NetworkInterface[];
+  /** Resolves host names among the bind and advertise addresses. Default: the system's resolver. */
+  readonly resolveHost?: ((host: string) => Promise<readonly string[]>) | undefined;
   /** Secures all connections with mutual TLS, in place of the `tls` settings. As `secret` of `listen`. T-50 */
   readonly secret?: string | readonly string[] | undefined;
   /** False beside members that cannot use a secret, such as Grafana's: warnings then suggest none. Default true. */

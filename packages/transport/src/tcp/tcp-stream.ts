@@ -14,7 +14,7 @@ const CLOSE_LIMIT_MS = 1000;
 export interface TcpStreamOptions {
   readonly socket: TcpSocket;
   /** Bytes that were read from the socket already. */
-  readonly received?: Uint8Array;
+  readonly received?: Uint8Array | undefined;
   readonly timers: Timers;
   readonly metrics: TcpTransportMetrics;
   /** Called when the reader keeps more memory, or less. It may close the stream. Default: nobody counts that. */

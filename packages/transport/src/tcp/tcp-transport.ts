@@ -5,7 +5,16 @@ import { type Advertised, chooseAdvertised, type Seed } from '../advertise.ts';
 import { BindError, DialError } from '../errors.ts';
 import type { NetworkInterface } from '../interfaces.ts';
 import { parseIp } from '../ip.ts';
-import type { Address, DialOptions, Stream, Transport, TransportHandler } from '../transport.ts';
+import type {
+  Address,
+  DialOptions,
+  Network,
+  Stream,
+  Transport,
+  TransportHandler,
+} from '../transport.ts';
+import type { BindDatagrams } from '../udp/sockets.ts';
+import { UdpPackets } from '../udp/udp-packets.ts';
 import { Inbound } from './inbound.ts';
 import {
   registerGauges,
@@ -19,8 +28,8 @@ import type { TcpListener, TcpSocket, TcpSockets } from './sockets.ts';
 import { TcpStream } from './tcp-stream.ts';
 import { MESSAGES_TYPE, STREAM_TYPE } from './wire.ts';
 
-/** As dskit tells its gossip layer. Real packets are far smaller. T-3 */
-const MAX_PACKET_BYTES = 10 * 1024 * 1024;
+/** As each reference tells its gossip layer. Real packets of dskit are far smaller. T-3 T-60 */
+const MAX_PACKET_BYTES = { dskit: 10 * 1024 * 1024, hashicorp: 1400 } as const;
 const PREFIXES = {
   gossip: Uint8Array.of(STREAM_TYPE),
   messages: Uint8Array.of(MESSAGES_TYPE),
@@ -31,20 +40,24 @@ export interface OpenTcpTransportOptions extends Omit<TcpTransportOptions, 'seed
   readonly sockets: TcpSockets;
   readonly interfaces: readonly NetworkInterface[];
   readonly seeds?: readonly Seed[];
+  /** With this, packets go over UDP and streams have no first byte: HashiCorp's network. */
+  readonly datagrams?: BindDatagrams | undefined;
 }
 
 /**
- * The TCP transport over the given sockets. It listens on all bind addresses, or on none if one of them fails.
+ * A transport over the given sockets. It listens on all bind addresses, or on none if one of them fails.
  *
  * @throws {BindError} if an address is no IP or cannot be listened on.
  * @throws {AdvertiseError} if there is no address that other members could dial.
  */
 export async function openTcpTransport(options: OpenTcpTransportOptions): Promise<Transport> {
-  const { runtime, sockets, interfaces } = options;
+  const { runtime, sockets, interfaces, datagrams } = options;
   const settings = { ...tcpTransportDefaults, ...options };
   const registerer = options.metrics ?? noMetrics;
   const metrics = tcpTransportMetrics(registerer);
-  const inbound = new Inbound(settings, runtime, metrics);
+  const udp = datagrams && new UdpPackets(settings, runtime, registerer);
+  const network = udp ? 'hashicorp' : 'dskit';
+  const inbound = new Inbound(settings, runtime, metrics, network);
   const listeners: TcpListener[] = [];
   try {
     const addresses = settings.bindAddresses.length > 0 ? settings.bindAddresses : ['0.0.0.0'];
@@ -52,7 +65,9 @@ export async function openTcpTransport(options: OpenTcpTransportOptions): Promis
     for (const host of addresses) {
       // If the first listener took a free port, the others use the same.
       const port = settings.bindPort || (listeners[0]?.port ?? 0);
-      listeners.push(await sockets.listen({ host, port }, inbound));
+      const listener = await sockets.listen({ host, port }, inbound);
+      listeners.push(listener);
+      if (datagrams) await udp?.bind(datagrams, { host, port: listener.port });
     }
     const advertised = chooseAdvertised({
       advertiseAddress: settings.advertiseAddress,
@@ -62,7 +77,9 @@ export async function openTcpTransport(options: OpenTcpTransportOptions): Promis
       interfaces,
       seeds: options.seeds ?? [],
     });
+    const sender = formatAddress(advertised.address);
     return new TcpTransport({
+      network,
       runtime,
       registerer,
       metrics,
@@ -70,17 +87,11 @@ export async function openTcpTransport(options: OpenTcpTransportOptions): Promis
       listeners,
       advertised,
       inbound,
-      packets: new PacketSender({
-        settings,
-        runtime,
-        metrics,
-        sockets,
-        sender: formatAddress(advertised.address),
-      }),
+      packets: udp ?? new PacketSender({ settings, runtime, metrics, sockets, sender }),
     });
   } catch (error) {
     inbound.close();
-    await Promise.all(listeners.map((listener) => listener.close()));
+    await Promise.all([udp?.close(), ...listeners.map((listener) => listener.close())]);
     sockets.close();
     throw error;
   }
@@ -89,11 +100,12 @@ export async function openTcpTransport(options: OpenTcpTransportOptions): Promis
 function checkBindAddress(host: string): void {
   if (parseIp(host) !== undefined) return;
   throw new BindError(
-    `bind address ${JSON.stringify(host)} is not an IP address; -memberlist.bind-addr takes no host names or interfaces`,
+    `bind address ${JSON.stringify(host)} is not an IP address or a host name; -memberlist.bind-addr takes no port`,
   );
 }
 
 interface Parts {
+  readonly network: Network;
   readonly runtime: Runtime;
   readonly registerer: Registerer;
   readonly metrics: TcpTransportMetrics;
@@ -101,13 +113,14 @@ interface Parts {
   readonly listeners: readonly TcpListener[];
   readonly advertised: Advertised;
   readonly inbound: Inbound;
-  readonly packets: PacketSender;
+  readonly packets: PacketSender | UdpPackets;
 }
 
 class TcpTransport implements Transport {
   readonly advertised: Address;
   readonly advertisedIp: Uint8Array;
-  readonly maxPacketBytes: number = MAX_PACKET_BYTES;
+  readonly network: Network;
+  readonly maxPacketBytes: number;
   readonly #parts: Parts;
   /** Streams that we opened. */
   readonly #streams = new Set<TcpStream>();
@@ -118,6 +131,8 @@ class TcpTransport implements Transport {
   constructor(parts: Parts) {
     const { registerer, advertised, inbound, packets } = parts;
     this.#parts = parts;
+    this.network = parts.network;
+    this.maxPacketBytes = MAX_PACKET_BYTES[parts.network];
     this.advertised = advertised.address;
     this.advertisedIp = advertised.ip;
     const gauges = (): TcpTransportGauges => ({
@@ -133,7 +148,9 @@ class TcpTransport implements Transport {
     if (this.#closed !== undefined) throw new BindError('the transport is closed');
     assert(!this.#listening, 'listen() was called twice');
     this.#listening = true;
-    this.#parts.inbound.start(handler);
+    const { inbound, packets } = this.#parts;
+    inbound.start(handler);
+    if (packets instanceof UdpPackets) packets.start(handler);
   }
 
   sendPacket(to: Address, bytes: Uint8Array): void {
@@ -175,6 +192,10 @@ class TcpTransport implements Transport {
     if (!isDialable(to)) {
       throw new DialError('invalid', `${JSON.stringify(target)} is not an IP and a port to dial`);
     }
+    const prefix = this.network === 'dskit' ? PREFIXES[type] : undefined;
+    if (prefix === undefined && type !== 'gossip') {
+      throw new DialError('invalid', `HashiCorp's network has no streams of type ${type}`);
+    }
     const opened = new Deferred<Stream>();
     const socket = sockets.dial(to);
     const giveUp = (error: unknown): void => {
@@ -194,7 +215,7 @@ class TcpTransport implements Transport {
       giveUp(new DialError('closed', 'the transport is closed')),
     );
     socket.attach({
-      onOpen: () => opened.resolve(this.#openStream(socket, PREFIXES[type])),
+      onOpen: () => opened.resolve(this.#openStream(socket, prefix)),
       onClose: (failure) => {
         const text =
           failure?.reason === 'refused'
@@ -210,10 +231,12 @@ class TcpTransport implements Transport {
     return await opened.promise;
   }
 
-  #openStream(socket: TcpSocket, prefix: Uint8Array): Stream {
+  #openStream(socket: TcpSocket, prefix: Uint8Array | undefined): Stream {
     const { runtime, metrics } = this.#parts;
-    metrics.sentBytes.inc(prefix.length);
-    socket.write(prefix, () => {});
+    if (prefix !== undefined) {
+      metrics.sentBytes.inc(prefix.length);
+      socket.write(prefix, () => {});
+    }
     const stream = new TcpStream({
       socket,
       timers: runtime.timers,

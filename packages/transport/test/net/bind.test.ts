@@ -65,11 +65,11 @@ describe('binding', () => {
     expect(member.transport.advertisedIp).toHaveLength(16);
   });
 
-  test('to a host name fails', async () => {
-    const options = { ...loopback, bindAddresses: ['localhost'] };
+  test('to a host name with a port fails', async () => {
+    const options = { ...loopback, bindAddresses: ['localhost:1'] };
     const opening = createTcpTransport({ ...options, runtime });
     await expect(opening).rejects.toThrow(BindError);
-    await expect(opening).rejects.toThrow(/"localhost".*bind-addr/);
+    await expect(opening).rejects.toThrow(/"localhost:1".*bind-addr/);
   });
 
   test('to a port in use fails and says what to do', async () => {

@@ -1,7 +1,7 @@
 import { nodeRuntime } from '@ml/runtime/node';
 import { describe, test } from 'vitest';
 import { transportConformance } from '../../src/conformance.ts';
-import { createTcpTransport } from '../../src/node.ts';
+import { createTcpTransport, listen } from '../../src/node.ts';
 import type { TcpTransportConfig } from '../../src/tcp/options.ts';
 import type { Transport } from '../../src/transport.ts';
 import { loopback, withTls } from '../helpers/options.ts';
@@ -22,6 +22,29 @@ describe.each([
       bytesToFillBuffers: 40 * 1024 * 1024,
       refused: await freePort(),
       pair: async () => [await open(options), await open(options)],
+    });
+  });
+});
+
+describe("HashiCorp's network", () => {
+  async function open(): Promise<Transport> {
+    return await listen({
+      network: 'hashicorp',
+      host: '127.0.0.1',
+      port: 0,
+      runtime: nodeRuntime(),
+    });
+  }
+
+  test.each(transportConformance)('$name', async ({ run }) => {
+    await using a = await open();
+    await using b = await open();
+    await run(a, b, {
+      settle: async (promise) => await promise,
+      rest,
+      bytesToFillBuffers: 40 * 1024 * 1024,
+      refused: await freePort(),
+      pair: async () => [await open(), await open()],
     });
   });
 });

@@ -1,0 +1,115 @@
+import type { Address } from '@ml/transport';
+import type { Member, MemberEvent } from './events.ts';
+
+/** How long to wait for other members. */
+export interface SpreadOptions {
+  /** In milliseconds; 0: without limit. Default: 20 s, or no limit with a `signal`. */
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal;
+}
+
+/** A member of a cluster. Closing it without {@link Memberlist.leave} looks like a crash to the others. */
+export interface Memberlist extends AsyncDisposable {
+  /** This member as the others see it. */
+  readonly self: Member;
+  /** @deprecated Use {@link self}. */
+  readonly localNode: Member;
+  /** The local health score (Lifeguard §IV-A): 0 is best, `awarenessMaxMultiplier − 1` is worst. */
+  readonly healthScore: number;
+  /**
+   * False if this member can push/pull with others, but has received no packet from them for three probe intervals. They
+   * will declare it dead. The usual cause is a wrong advertised address. G-56
+   */
+  readonly isReachable: boolean;
+  /** Number of members that are alive or suspect, this one included. */
+  readonly memberCount: number;
+  /** Aborts when the memberlist is closed. */
+  readonly closed: AbortSignal;
+  /** Number of membership messages queued for gossip. */
+  readonly queuedBroadcasts: number;
+  /**
+   * The members that are alive or suspect, in no particular order. With `all` also those that are dead or have left. In
+   * a cluster of five, one that crashes is declared dead after 29 seconds on average with the preset `dskit`, and after
+   * 6 with `lan`.
+   */
+  members(options?: { readonly all?: boolean }): readonly Member[];
+  /** A member in any state, undefined if the name is not known. */
+  member(name: string): Member | undefined;
+  /**
+   * Does a push/pull with each address in turn; one that is silent holds up the next for 250 ms.
+   * An address is `[name/]host[:port]`. Returns how many succeeded.
+   * @throws {JoinError} if there are addresses but none succeeded
+   */
+  join(addresses: readonly string[], options?: { readonly signal?: AbortSignal }): Promise<number>;
+  /**
+   * Broadcasts this member's leave; the others learn of it within a second. Waits for the broadcast to finish, unless
+   * there are no others or this is a second call. The member keeps answering until it is closed.
+   * @throws {TimeoutError} Some members may have learnt of the leave anyway.
+   */
+  leave(options?: Partial<SpreadOptions>): Promise<void>;
+  /**
+   * Gossips four times as often from now on. Call it before {@link leave} if other messages have to be sent first. It
+   * cannot be undone. G-55
+   */
+  hasten(): void;
+  /**
+   * Declares a member dead immediately, for a caller that knows its process has ended. If it is alive, it refutes that.
+   * Does nothing if the name is unknown or the member is already gone.
+   */
+  declareDead(name: string): void;
+  /**
+   * Reads this member's metadata from the delegate and broadcasts it. Waits as {@link leave} does. Does nothing after a
+   * leave.
+   * @throws {MetaTooLongError | TimeoutError}
+   */
+  updateMeta(options?: Partial<SpreadOptions>): Promise<void>;
+  /** @deprecated Use {@link updateMeta}. */
+  updateNode(options?: Partial<SpreadOptions>): Promise<void>;
+  /**
+   * Replaces the keys, given as the option `keys`. To rotate, set `[old, next]` on all members, then `[next, old]`, then
+   * `[next]`. To turn encryption on, write `'plaintext'` for `old`.
+   * @throws {GossipConfigError} if a key is invalid or the network is not HashiCorp's. The old keys stay in use.
+   */
+  setKeys(keys: string | readonly string[]): void;
+  /**
+   * Sends an application message in one packet, without a delivery guarantee. Over UDP, keep it below 1300 bytes.
+   * @throws {RangeError} above 65,000 bytes over UDP
+   */
+  sendBestEffort(to: Member, bytes: Uint8Array): void;
+  /**
+   * Sends an application message over a stream.
+   * @throws {DialError | TimeoutError}
+   */
+  sendReliable(
+    to: Member,
+    bytes: Uint8Array,
+    options?: { readonly signal?: AbortSignal },
+  ): Promise<void>;
+  /** @deprecated Use `ping({ name, address })`. */
+  ping(
+    name: string,
+    address: Address,
+    options?: { readonly signal?: AbortSignal },
+  ): Promise<number>;
+  /**
+   * Returns the round-trip time in milliseconds. @throws {NoResponseError} if there is no answer within `probeTimeoutMs`
+   */
+  ping(
+    to: Pick<Member, 'name' | 'address'>,
+    options?: { readonly signal?: AbortSignal },
+  ): Promise<number>;
+  /**
+   * Membership events from now on. Up to 1024 are buffered; a slow reader gets one `dropped` event for those it missed.
+   * Ends when the memberlist is closed.
+   */
+  events(options?: { readonly signal?: AbortSignal }): AsyncIterableIterator<MemberEvent>;
+  /** Call it when the delegate has new messages to gossip. Allowed at any time, also during a call of a delegate. */
+  wakeGossip(): void;
+  /**
+   * Reports CPU time that the delegate spent on an IP's messages after its methods returned. It is charged to that IP's
+   * budget, see `limits.cpuPercentPerAddress`.
+   */
+  countWork(ip: string, ms: number): void;
+  /** Stops immediately, and closes the transport. */
+  close(): Promise<void>;
+}

@@ -1,0 +1,62 @@
+import type { Network } from '@ml/transport';
+
+/** The entry of a list of keys that stands for "not encrypted", while a running cluster turns encryption on or off. */
+export const PLAINTEXT = 'plaintext';
+
+const KEY_BYTES: readonly number[] = [16, 24, 32];
+/** A packet that no key decrypts is tried with each. */
+const MAX_KEYS = 16;
+const ADVICE = 'generate one with `openssl rand -base64 32`';
+
+/** Which kind of memberlist cluster to join, and its encryption. */
+export interface NetworkOptions {
+  /**
+   * `dskit`: TCP only, as Grafana's products. `hashicorp`: UDP and TCP on one port, as hashicorp/memberlist. All members need
+   * the same. Default `dskit`.
+   */
+  readonly network?: Network | undefined;
+  /**
+   * Encrypts HashiCorp's network: AES keys of 16, 24 or 32 bytes in base64, as a list or with commas. The first is used for
+   * sending, and all for receiving. `setKeys()` changes them while the member runs. As `Keyring` in memberlist. Default:
+   * none, and anybody who reaches the port can read and write.
+   */
+  readonly keys?: string | readonly string[] | undefined;
+}
+
+/** The entries of the option `keys`. Commas and white space separate them too, for environment variables and files. */
+export function keyEntries(keys: string | readonly string[]): readonly string[] {
+  return [keys].flat().flatMap((text) => text.trim().split(/\s*,\s*|\s+/));
+}
+
+/** Why the option `keys` is unusable, without quoting a key. Undefined if it is usable. */
+export function keysFault(keys: unknown): string | undefined {
+  const given: readonly unknown[] = Array.isArray(keys) ? keys : [keys];
+  if (!given.every((entry) => typeof entry === 'string')) {
+    return `keys must be a list of base64 strings; ${ADVICE}`;
+  }
+  const entries = keyEntries(given);
+  if (entries.length === 0) return `keys is empty; ${ADVICE}, or write '${PLAINTEXT}' for none`;
+  if (entries.length > MAX_KEYS)
+    return `keys has ${entries.length} entries; the limit is ${MAX_KEYS}`;
+  for (const [at, entry] of entries.entries()) {
+    const fault = entry === PLAINTEXT ? undefined : keyFault(entry);
+    if (fault !== undefined) return `key ${at + 1} of ${entries.length} ${fault}; ${ADVICE}`;
+  }
+  return undefined;
+}
+
+function keyFault(key: string): string | undefined {
+  if (key === '') return 'is empty';
+  const digits = /^([\w+/-]+)={0,2}$/.exec(key)?.[1];
+  if (digits === undefined || digits.length % 4 === 1) return 'is not base64';
+  const bytes = Math.floor((digits.length * 3) / 4);
+  return KEY_BYTES.includes(bytes) ? undefined : `has ${bytes} bytes, but AES needs 16, 24 or 32`;
+}
+
+/** Why `keys` is unusable on the chosen network. Undefined if it is usable or absent. */
+export function networkKeysFault({ network, keys }: NetworkOptions): string | undefined {
+  if (keys === undefined) return undefined;
+  return network === 'hashicorp'
+    ? keysFault(keys)
+    : "keys needs network: 'hashicorp'; dskit's network is secured with secret or tls";
+}

@@ -1,0 +1,85 @@
+import { errorMessage, type Logger } from '@ml/runtime';
+import { isWildcard } from './advertise.ts';
+import { AdvertiseError, BindError } from './errors.ts';
+import { isLoopback, type NetworkInterface } from './interfaces.ts';
+import { canonicalIp, formatIp, parseIp } from './ip.ts';
+import type { TcpTransportSettings } from './tcp/options.ts';
+
+type Addresses = Pick<TcpTransportSettings, 'bindAddresses' | 'advertiseAddress'>;
+
+interface Lookup {
+  readonly resolveHost: (host: string) => Promise<readonly string[]>;
+  readonly interfaces: readonly NetworkInterface[];
+  readonly log: Logger;
+}
+
+/** The last label needs a letter, or a mistyped IP such as `10.0.1` would pass, and the system would complete it. */
+const HOST_NAME = /^(?:[\w-]{1,63}\.)*(?!\d+\.?$|0x)[\w-]{1,63}\.?$/;
+const MAX_NAME_LENGTH = 254;
+
+/** Whether the text is a DNS name, without a port. */
+export function isHostName(text: string): boolean {
+  return typeof text === 'string' && text.length <= MAX_NAME_LENGTH && HOST_NAME.test(text);
+}
+
+/**
+ * Replaces host names by IPs. Gossip carries only IPs, so this happens once, at the start. T-16
+ * @throws {BindError | AdvertiseError} if a name has no address
+ */
+export async function resolveHostNames(given: Addresses, lookup: Lookup): Promise<Addresses> {
+  const own = lookup.interfaces.flatMap(({ addresses }) =>
+    addresses.flatMap(({ ip }) => formatIp(ip) ?? []),
+  );
+  const bindAddresses: string[] = [];
+  for (const host of given.bindAddresses) {
+    const found = isHostName(host) ? await ipsOf(host, 'bind', lookup) : [host];
+    bindAddresses.push(found.find((ip) => own.includes(ip)) ?? found[0] ?? host);
+  }
+  const name = given.advertiseAddress;
+  if (!isHostName(name)) return { bindAddresses, advertiseAddress: name };
+  const found = await ipsOf(name, 'advertise', lookup);
+  const remote = found.filter((ip) => !isLocal(ip));
+  const ours =
+    found.find((ip) => bindAddresses.includes(ip)) ?? remote.find((ip) => own.includes(ip));
+  const ip = ours ?? remote[0] ?? found[0] ?? name;
+  const [bound = ''] = bindAddresses;
+  if (isLocal(ip) && name !== 'localhost' && (isWildcard(bound) || !isLocal(bound))) {
+    lookup.log.warn(
+      { name, ip },
+      'the name to advertise resolves to a loopback address here, which other machines cannot dial: advertise an IP',
+    );
+  } else if (ours === undefined && remote.filter(isIpv4).length > 1) {
+    lookup.log.warn(
+      { name, ip, found },
+      'the name to advertise has several addresses, and the first is used: advertise an IP or a name of this member alone',
+    );
+  }
+  return { bindAddresses, advertiseAddress: ip };
+}
+
+/** IPv4 first. */
+async function ipsOf(
+  name: string,
+  use: 'bind' | 'advertise',
+  { resolveHost }: Lookup,
+): Promise<readonly string[]> {
+  const refusal = (why: string, cause?: unknown): Error =>
+    new (use === 'bind' ? BindError : AdvertiseError)(
+      `${use} address ${JSON.stringify(name)} ${why}; set -memberlist.${use}-addr to an IP, or to a name that resolves on this machine`,
+      { cause },
+    );
+  const found = await resolveHost(name).catch((cause: unknown) => {
+    throw refusal(`cannot be resolved: ${errorMessage(cause)}`, cause);
+  });
+  const ips = found.flatMap((ip) => canonicalIp(ip) ?? []);
+  if (ips.length === 0) throw refusal('has no IP address');
+  return [...ips.filter(isIpv4), ...ips.filter((ip) => !isIpv4(ip))];
+}
+
+function isIpv4(ip: string): boolean {
+  return !ip.includes(':');
+}
+
+function isLocal(ip: string): boolean {
+  return isLoopback(parseIp(ip) ?? new Uint8Array());
+}

@@ -1,0 +1,126 @@
+import type { Counter, Registerer } from '@ml/metrics';
+import { Deferred, LimitedLog, type Runtime } from '@ml/runtime';
+import { formatAddress, isDialable } from '../address.ts';
+import type { Address, TransportHandler } from '../transport.ts';
+import type { BindDatagrams, DatagramEvents, DatagramSocket } from './sockets.ts';
+
+/** A problem with one peer is logged once in this time. T-27 */
+const LOG_INTERVAL_MS = 60_000;
+/** The payload of the largest IPv4 datagram. */
+const MAX_DATAGRAM_BYTES = 65_507;
+
+/** As in the settings of the TCP transport. */
+interface UdpSettings {
+  readonly maxWaitingPackets: number;
+  readonly closeTimeoutMs: number;
+}
+
+type CounterName = 'sent' | 'sentBytes' | 'received' | 'receivedBytes' | 'dropped' | 'errors';
+
+/** Sends and receives each packet as one UDP datagram, as HashiCorp's memberlist does. T-60 */
+export class UdpPackets implements DatagramEvents {
+  /** Packets never wait for each other. */
+  readonly waiting: number = 0;
+  readonly #settings: UdpSettings;
+  readonly #runtime: Runtime;
+  readonly #counters: Readonly<Record<CounterName, Counter>>;
+  readonly #log: LimitedLog;
+  readonly #sockets: DatagramSocket[] = [];
+  #handler: TransportHandler | undefined;
+  #sending = 0;
+  /** Set by {@link close}. Resolves when nothing is being sent. */
+  #idle: Deferred<void> | undefined;
+
+  constructor(settings: UdpSettings, runtime: Runtime, registerer: Registerer) {
+    this.#settings = settings;
+    this.#runtime = runtime;
+    this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
+    const counter = (name: string, help: string): Counter =>
+      registerer.counter({ name: `ml_udp_transport_${name}_total`, help });
+    this.#counters = {
+      sent: counter('packets_sent', 'Attempts to send a datagram.'),
+      sentBytes: counter('sent_bytes', 'Payload bytes of attempts to send a datagram.'),
+      received: counter('packets_received', 'Datagrams received.'),
+      receivedBytes: counter('received_bytes', 'Payload bytes of datagrams received.'),
+      dropped: counter('packets_dropped', 'Datagrams dropped because the send queue was full.'),
+      errors: counter('errors', 'Datagrams that could not be sent, received or handled.'),
+    };
+  }
+
+  /** Datagrams that the system has not taken yet. */
+  get sending(): number {
+    return this.#sending;
+  }
+
+  /** Binds one more address. @throws {BindError} */
+  async bind(bind: BindDatagrams, at: Address): Promise<void> {
+    this.#sockets.push(await bind(at, this));
+  }
+
+  /** Starts to receive. Datagrams that came earlier are lost. */
+  start(handler: TransportHandler): void {
+    this.#handler = handler;
+  }
+
+  send(to: Address, bytes: Uint8Array): void {
+    const counters = this.#counters;
+    if (this.#idle !== undefined || this.#sending >= this.#settings.maxWaitingPackets) {
+      counters.dropped.inc();
+      return;
+    }
+    counters.sent.inc();
+    counters.sentBytes.inc(bytes.length);
+    const socket = this.#sockets.find((one) => one.reaches(to.host));
+    if (!isDialable(to)) {
+      this.#failed(to, 'the address is not an IP and a port');
+    } else if (bytes.length > MAX_DATAGRAM_BYTES) {
+      this.#failed(to, `it has ${bytes.length} bytes, and UDP carries ${MAX_DATAGRAM_BYTES}`);
+    } else if (socket === undefined) {
+      this.#failed(to, 'this member listens on no address of that IP version');
+    } else {
+      this.#sending += 1;
+      socket.send(to, bytes, (error) => {
+        this.#sending -= 1;
+        if (error) this.#failed(to, error.message);
+        if (this.#sending === 0) this.#idle?.resolve();
+      });
+    }
+  }
+
+  onDatagram(bytes: Uint8Array, from: Address): void {
+    if (this.#idle !== undefined) return;
+    this.#counters.received.inc();
+    this.#counters.receivedBytes.inc(bytes.length);
+    try {
+      this.#handler?.onPacket({ bytes, from, receivedAt: this.#runtime.clock.now() });
+    } catch (err) {
+      this.#counters.errors.inc();
+      const fields = { remote: formatAddress(from), err };
+      this.#log.error(fields, 'the handler of a packet or stream threw an error');
+    }
+  }
+
+  onError(error: Error): void {
+    this.#counters.errors.inc();
+    this.#log.warn({ err: error.message }, 'could not receive a packet');
+  }
+
+  /** Gives the datagrams that are being sent some time, then closes the sockets. T-29 */
+  async close(): Promise<void> {
+    const idle = new Deferred<void>();
+    this.#idle = idle;
+    if (this.#sending > 0) {
+      using _limit = this.#runtime.timers.after(this.#settings.closeTimeoutMs, () =>
+        idle.resolve(),
+      );
+      await idle.promise;
+    }
+    await Promise.all(this.#sockets.map((socket) => socket.close()));
+  }
+
+  #failed(to: Address, err: string): void {
+    this.#counters.errors.inc();
+    const peer = formatAddress(to);
+    this.#log.warn({ to: peer, err }, 'could not send a packet', peer);
+  }
+}
