@@ -39,7 +39,7 @@ const FOLDER_LAYERS = {
     ['messages'],
     ['peers'],
     ['consensus'],
-    ['health', 'jobs', 'maps', 'sharded'],
+    ['health', 'jobs', 'locks', 'maps', 'pubsub', 'sharded'],
     ['stores'],
     ['api.ts'],
     ['node-joined-before.ts', 'open-cluster.ts'],

@@ -2,10 +2,11 @@ import type { MemberlistKv } from '@ml/kv';
 import type { ReadyOptions } from '@ml/runtime';
 import type { ClusterStatus } from './health/status.ts';
 import type { JobContext, Once, OnceOptions } from './jobs/types.ts';
+import type { Locks, LocksOptions } from './locks/types.ts';
 import type { ClusterMap } from './maps/cluster-map.ts';
 import type { LeaveOptions } from './members/leave-options.ts';
 import type { ClusterEvent, ClusterMember } from './members/members.ts';
-import type { MessageHandler, RequestOptions } from './messages/messages.ts';
+import type { MessageHandler, RequestOptions, Subscription } from './messages/messages.ts';
 import type { Topic, TopicSchema } from './messages/topic.ts';
 import type { ShutdownOptions } from './shutdown.ts';
 import type { StandardSchema } from './standard-schema.ts';
@@ -67,6 +68,19 @@ export interface Cluster extends AsyncDisposable {
   /** Sends a message to all other members, as {@link send} does. @throws {MessageDataError} */
   broadcast(topic: string, data: unknown): void;
   /**
+   * Adds a listener to a channel, and resolves when the other members know of it. A channel can have any number of
+   * listeners in any members. Its name has at most 1024 characters, and is unrelated to the topics of {@link handle}.
+   * @throws {ClusterOptionsError}
+   */
+  subscribe(channel: string, listener: MessageHandler): Promise<Subscription>;
+  /**
+   * Sends a message to all listeners of a channel, those of this member included. It travels only to members that
+   * subscribe. Order and loss are those of {@link send}. @throws {MessageDataError} @throws {ClusterOptionsError}
+   */
+  publish(channel: string, data: unknown): void;
+  /** The live members that have a listener on a channel, this one included. */
+  subscribers(channel: string): readonly ClusterMember[];
+  /**
    * A topic whose data is validated and typed by a schema of zod, valibot or another Standard Schema library. `answer` does
    * the same for the answers of requests.
    */
@@ -78,8 +92,8 @@ export interface Cluster extends AsyncDisposable {
 
   /**
    * The member that a key belongs to. All members agree on it once membership has converged. When a member joins or
-   * leaves, only its own keys move. In a partition, both sides have an owner: good for caches and for routing, not for
-   * locks.
+   * leaves, only its own keys move. In a partition, both sides have an owner: good for caches and for routing. For
+   * mutual exclusion use {@link locks}.
    */
   owner(key: string): ClusterMember;
   /** The owner, then the members that would take over the key, up to `count` in all. */
@@ -97,6 +111,8 @@ export interface Cluster extends AsyncDisposable {
    * lives as long as one member does.
    */
   map(name: string): ClusterMap<unknown>;
+  /** The same, with a type that nothing checks at run time. */
+  map<T>(name: string): ClusterMap<T>;
   /** The same, but a Standard Schema (zod, valibot, …) validates each value before it is written. */
   map<T>(name: string, schema: StandardSchema<T>): ClusterMap<T>;
 
@@ -108,6 +124,13 @@ export interface Cluster extends AsyncDisposable {
   once(options?: OnceOptions<[JobContext]>): Once;
   /** The same, for a `rerun` that takes no context. */
   once(options?: OnceOptions): Once;
+
+  /**
+   * Locks and leader election among the processes that call it. Call it right after `joinCluster()`, since they first have
+   * to form a quorum. Later calls return the same object.
+   * @throws {ClusterOptionsError} when an option is wrong, or differs from the first call's
+   */
+  locks(options?: LocksOptions): Locks;
 
   /**
    * Replaces this member's `meta` and gossips the change.
@@ -123,7 +146,7 @@ export interface Cluster extends AsyncDisposable {
   /** Whether this member is ready for traffic and the cluster is healthy, and if not, why. Cheap enough for every probe. */
   status(): ClusterStatus;
   /**
-   * Stops gracefully, within 25 seconds by default: reports not ready, waits for running jobs and for `drain`, then calls
+   * Stops gracefully, within 25 seconds by default: reports not ready, makes leaders step down, waits for running jobs and for `drain`, then calls
    * {@link leave} and {@link close}. Call it on SIGTERM and SIGINT. A second call waits for the first.
    * @throws {ClusterOptionsError} when an option is wrong; nothing else makes it reject
    */

@@ -1,4 +1,11 @@
-import { isRecord, LimitedLog, type Runtime, unknownOption } from '@ml/runtime';
+import {
+  isRecord,
+  LimitedLog,
+  type OptionRules,
+  type Runtime,
+  unknownOption,
+  validateOptions,
+} from '@ml/runtime';
 import { ClusterOptionsError } from './errors.ts';
 
 /** Names the type of a wrong argument, but not its value, which may be confidential. */
@@ -21,6 +28,12 @@ export function checkCluster(where: string, cluster: unknown): void {
 export function checkOptions(where: string, options: unknown): void {
   if (isRecord(options)) return;
   throw new ClusterOptionsError(`${where}: the options are ${kindOf(options)}; pass an object`);
+}
+
+/** @throws {ClusterOptionsError} */
+export function checkRules<T>(where: string, options: T, rules: OptionRules<T>): void {
+  const error = validateOptions(options, rules);
+  if (error !== undefined) throw new ClusterOptionsError(`${where}: ${error}`);
 }
 
 /** For functions of earlier releases, which got by with any other value as their options. @throws {ClusterOptionsError} */

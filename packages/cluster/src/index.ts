@@ -24,13 +24,24 @@ export {
 export type { ClusterStatus, StatusReason } from './health/status.ts';
 export { FireError, JobStoreError, NoMajorityError } from './jobs/errors.ts';
 export type { JobStore } from './jobs/store.ts';
-export type { DrainOptions, JobContext, JobRun, Once, OnceOptions } from './jobs/types.ts';
+export type {
+  DrainOptions,
+  EveryOptions,
+  JobContext,
+  JobRun,
+  JobSchedule,
+  Once,
+  OnceOptions,
+} from './jobs/types.ts';
+export type { LockStore } from './locks/arbiter.ts';
+export { LockError } from './locks/errors.ts';
+export type { Leadership, Lock, LockOptions, Locks, LocksOptions } from './locks/types.ts';
 export type { ClusterMap, MapChange, MapSetOptions, MapWriteOptions } from './maps/cluster-map.ts';
 export type { MapSettings } from './maps/settings.ts';
 export type { Detector } from './members/detector.ts';
 export type { LeaveOptions } from './members/leave-options.ts';
 export type { ClusterEvent, ClusterMember } from './members/members.ts';
-export type { MessageHandler, RequestOptions } from './messages/messages.ts';
+export type { MessageHandler, RequestOptions, Subscription } from './messages/messages.ts';
 export type { Topic, TopicSchema } from './messages/topic.ts';
 export { type JoinClusterOptions, joinCluster } from './node-join-cluster.ts';
 export type { ShutdownOptions } from './shutdown.ts';

@@ -16,6 +16,8 @@ import { type ClusterStatus, statusOf } from './health/status.ts';
 import { Jobs } from './jobs/jobs.ts';
 import type { AnyOnceOptions, Once } from './jobs/types.ts';
 import { LEGACY } from './legacy/index.ts';
+import { LockService } from './locks/locks.ts';
+import type { Locks, LocksOptions } from './locks/types.ts';
 import type { ClusterMap } from './maps/cluster-map.ts';
 import { MapHandle } from './maps/map-handle.ts';
 import { MapReplica } from './maps/replica.ts';
@@ -25,9 +27,10 @@ import { type LeaveOptions, leaveLimitMs } from './members/leave-options.ts';
 import type { ClusterEvent, ClusterMember } from './members/members.ts';
 import { Membership } from './members/membership.ts';
 import { MessageService } from './messages/message-service.ts';
-import type { MessageHandler, RequestOptions } from './messages/messages.ts';
+import type { MessageHandler, RequestOptions, Subscription } from './messages/messages.ts';
 import { type Topic, type TopicSchema, typedTopic } from './messages/topic.ts';
 import { attachContext, type FeatureContext, type Legacy } from './peers/context.ts';
+import { Channels } from './pubsub/channels.ts';
 import { type StoreContext, StoreHost } from './sharded/host.ts';
 import { checkShutdownOptions, type ShutdownOptions, shutDown } from './shutdown.ts';
 import { isStandardSchema, type StandardSchema } from './standard-schema.ts';
@@ -78,6 +81,9 @@ class OpenCluster implements Cluster {
   /** Aborts when the cluster is closed. */
   readonly #closed = new AbortController();
   readonly #jobs: Jobs;
+  readonly #channels: Channels;
+  readonly #context: FeatureContext;
+  #locks: LockService | undefined;
   readonly #warn: ArgumentWarnings;
   readonly #hasJoinList: boolean;
   #leaving: Promise<void> | undefined;
@@ -131,7 +137,9 @@ class OpenCluster implements Cluster {
       messages: this.#messages,
     };
     this.#maps = new MapReplica({ settings: mapSettings(maps), ...context });
+    this.#context = context;
     this.#jobs = new Jobs(context);
+    this.#channels = new Channels(context);
     this.#stores = new StoreHost(context);
     const storeContext: StoreContext = { stores: this.#stores, ...context };
     attachContext(storeContext);
@@ -197,6 +205,18 @@ class OpenCluster implements Cluster {
     this.#messages.broadcast(topic, data);
   }
 
+  subscribe(channel: string, listener: MessageHandler): Promise<Subscription> {
+    return this.#channels.subscribe(channel, listener);
+  }
+
+  publish(channel: string, data: unknown): void {
+    this.#channels.publish(channel, data);
+  }
+
+  subscribers(channel: string): readonly ClusterMember[] {
+    return this.#channels.subscribers(channel);
+  }
+
   topic<Input, Output, AnswerInput, Answer>(
     name: string,
     schema: TopicSchema<Input, Output>,
@@ -237,6 +257,14 @@ class OpenCluster implements Cluster {
     return this.#jobs.start(options);
   }
 
+  locks(options?: LocksOptions): Locks {
+    if (this.#locks === undefined) {
+      this.#locks = new LockService(this.#context, options ?? {});
+      if (this.#leaving !== undefined) void this.#locks.leave(0);
+    } else if (options !== undefined) this.#locks.checkSame(options);
+    return this.#locks;
+  }
+
   setMeta(meta: Readonly<Record<string, unknown>>): void {
     this.#warn.meta('setMeta', meta);
     this.#members.setMeta(meta);
@@ -257,6 +285,7 @@ class OpenCluster implements Cluster {
       members: this.members,
       brokenLinks: this.#messages.transport.brokenLinks,
       jobsBlocked: this.#jobs.blockedReason(),
+      locksBlocked: this.#locks?.blockedReason(),
     });
   }
 
@@ -267,7 +296,9 @@ class OpenCluster implements Cluster {
       shutDown(
         {
           runtime: this.kv.runtime,
-          drainJobs: async (timeoutMs) => await this.#jobs.once?.drain({ timeoutMs }),
+          drainJobs: async (timeoutMs) => {
+            await Promise.all([this.#jobs.once?.drain({ timeoutMs }), this.#locks?.drain()]);
+          },
           leave: (timeoutMs) => this.leave({ timeoutMs }),
           close: () => this.close(),
         },
@@ -312,6 +343,7 @@ class OpenCluster implements Cluster {
       if (lingerMs > 0) await sleep(this.kv.runtime, lingerMs, { signal }).catch((_closed) => {});
       await Promise.all([
         this.#jobs.leave(limitMs - lingerMs),
+        this.#locks?.leave(limitMs - lingerMs),
         this.#maps.handOver(handoverMs - lingerMs),
         this.#stores.handOver(handoverMs - lingerMs),
       ]);

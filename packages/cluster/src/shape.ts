@@ -28,3 +28,8 @@ export function shape(fields: Readonly<Record<string, Check>>): Check {
   const checks = Object.entries(fields);
   return (value) => isRecord(value) && checks.every(([name, check]) => check(value[name]));
 }
+
+/** Further elements are allowed, for later releases. */
+export function tuple(...elements: readonly Check[]): Check {
+  return (value) => Array.isArray(value) && elements.every((check, at) => check(value[at]));
+}

@@ -158,7 +158,7 @@ export class ConsensusDriver<Version> {
       // Messages to members that gossip has lost are not queued: they would arrive stale.
       const living = effect.to.filter((id) => members.get(id) !== undefined);
       try {
-        messages.multicast(living, topic, encode(effect.message), effect.isRoutine);
+        messages.multicast(living, topic, encode(effect.message), effect);
       } catch (err) {
         this.#log.error({ err }, `a message about ${name} could not be sent`);
       }

@@ -17,6 +17,7 @@ export interface StatusReason {
    * - `suspect`: another member does not answer.
    * - `broken-link`: there is no direct connection to a live member.
    * - `jobs`: no job can run, for example without a quorum.
+   * - `locks`: no lock can be granted.
    *
    * Later versions may add codes.
    */
@@ -47,6 +48,7 @@ export interface StatusFacts {
   readonly brokenLinks: readonly BrokenLink[];
   /** Why no job can run. */
   readonly jobsBlocked: string | undefined;
+  readonly locksBlocked: string | undefined;
 }
 
 export function statusOf(facts: StatusFacts): ClusterStatus {
@@ -77,7 +79,12 @@ function notReadyReason(facts: StatusFacts): StatusReason | undefined {
   return { code: 'loading', message: 'this member is still copying the maps from the others' };
 }
 
-function degradations({ members, brokenLinks, jobsBlocked }: StatusFacts): readonly StatusReason[] {
+function degradations({
+  members,
+  brokenLinks,
+  jobsBlocked,
+  locksBlocked,
+}: StatusFacts): readonly StatusReason[] {
   return [
     ...members
       .filter(({ state }) => state === 'suspect')
@@ -87,6 +94,7 @@ function degradations({ members, brokenLinks, jobsBlocked }: StatusFacts): reado
       message: `no direct connection to ${member}; messages ${routeOf(member, via)}`,
     })),
     ...(jobsBlocked === undefined ? [] : [{ code: 'jobs', message: jobsBlocked }]),
+    ...(locksBlocked === undefined ? [] : [{ code: 'locks', message: locksBlocked }]),
   ];
 }
 

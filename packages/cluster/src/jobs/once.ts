@@ -1,4 +1,4 @@
-import { AbortedError, onAbort } from '@ml/runtime';
+import { AbortedError, onAbort, sleep } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import { ArgumentWarnings } from '../arguments.ts';
 import { CLOCK_SKEW_MS } from '../consensus/core/configuration.ts';
@@ -10,16 +10,25 @@ import type { RunEvent } from './core/requests.ts';
 import type { RunId } from './core/run.ts';
 import { FireError } from './errors.ts';
 import type { Job } from './execution.ts';
-import { claimOf, DEFAULT_LEASE_MS, drainLimitMs } from './options.ts';
+import { Interval } from './interval.ts';
+import { checkEvery, claimOf, DEFAULT_LEASE_MS, drainLimitMs } from './options.ts';
 import { Quorum } from './quorum.ts';
 import { fieldsOf, historyOf, Reporter } from './reporter.ts';
 import { Runner } from './runner.ts';
 import { StoreClient } from './store-client.ts';
 import { Switchover } from './switchover.ts';
-import type { AnyOnceOptions, DrainOptions, JobRun, Once } from './types.ts';
+import type {
+  AnyOnceOptions,
+  DrainOptions,
+  EveryOptions,
+  JobRun,
+  JobSchedule,
+  Once,
+} from './types.ts';
 
 /** Calls for older runs are refused. */
 const MAX_AGE_MS = 60_000;
+const RETRY_MS = 1000;
 /** The keys of node-cron end with the due time, as `Date.toISOString` writes it. */
 const ISO_LENGTH = 24;
 /** What node-cron takes as the name of a task without one. It differs in each process. */
@@ -37,6 +46,7 @@ export class OnceService implements Once {
   readonly #callbacks: Callbacks;
   readonly #warnings: ArgumentWarnings;
   readonly #isClosed: () => boolean;
+  readonly #draining = new AbortController();
 
   /** @param isClosed whether the cluster is closed; the signal of `context` also fires after a leave */
   constructor(context: FeatureContext, options: AnyOnceOptions, isClosed: () => boolean) {
@@ -68,7 +78,10 @@ export class OnceService implements Once {
       reporter,
       callbacks,
     });
-    onAbort(signal, () => this.#runner.close());
+    onAbort(signal, () => {
+      this.#draining.abort();
+      this.#runner.close();
+    });
     switchover.start();
   }
 
@@ -89,6 +102,38 @@ export class OnceService implements Once {
     return execution !== undefined;
   }
 
+  every(job: string, intervalMs: number, run: Job, options: EveryOptions = {}): JobSchedule {
+    const { runtime } = this.#context;
+    checkEvery(intervalMs, options, this.#options);
+    this.#checkName(job);
+    if (typeof run !== 'function') throw new FireError(job, 'its third argument is not a function');
+    const start = async (id: RunId): Promise<void> => {
+      const execution = await this.#runner.call(id, run, false);
+      if (execution !== undefined) await this.#runner.execute(execution, run);
+    };
+    const interval = new Interval({
+      runtime,
+      name: job,
+      intervalMs,
+      run: async (at) => await start(this.#checked({ job, at })),
+    });
+    onAbort(this.#draining.signal, () => interval.stop());
+    const catchUp = async (at: number): Promise<void> => {
+      const { signal } = this.#draining;
+      let runs: readonly RunId[] | undefined;
+      while (runs === undefined) {
+        // The store logs its failures.
+        runs = await this.#arbiter
+          .history(job)
+          .catch(() => sleep(runtime, RETRY_MS, { signal }).then(() => undefined));
+      }
+      const isMissed = runs.length > 0 && runs.every((each) => each.at < at);
+      if (isMissed && interval.lastDue === at) await start({ job, at });
+    };
+    if (options.catchUp) interval.report(catchUp(interval.lastDue));
+    return interval;
+  }
+
   async shouldRun(key: string, ttlMs: number): Promise<boolean> {
     const id = this.#checked(runOf(key));
     if (UUID.test(id.job)) {
@@ -107,6 +152,7 @@ export class OnceService implements Once {
 
   async drain(options?: DrainOptions): Promise<void> {
     const limitMs = drainLimitMs(options);
+    this.#draining.abort();
     const abort = (): void => this.#runner.abortAll('the time limit of drain() has passed');
     using _limit = limitMs > 0 ? this.#context.runtime.timers.after(limitMs, abort) : undefined;
     await this.#runner.drain();
@@ -141,6 +187,7 @@ export class OnceService implements Once {
   }
 
   abort(): void {
+    this.#draining.abort();
     this.#runner.abortAll('the process is leaving the cluster');
   }
 
@@ -150,10 +197,8 @@ export class OnceService implements Once {
     await this.#arbiter.leave();
   }
 
-  /** @throws {FireError} @throws {AbortedError} */
-  #checked(id: RunId): RunId {
-    const { job, at } = id;
-    if (this.#isClosed()) throw new AbortedError(`a claim for ${job}`);
+  /** @throws {FireError} */
+  #checkName(job: string): void {
     if (typeof job !== 'string' || !job.isWellFormed()) {
       throw new FireError('a job', 'its name must be a well-formed string');
     }
@@ -162,6 +207,13 @@ export class OnceService implements Once {
         ? `its name has ${job.length} characters; at most ${MAX_TEXT_LENGTH} are possible`
         : this.#options.store?.checkName(job);
     if (problem !== undefined) throw new FireError(`${job.slice(0, 50)}…`, problem);
+  }
+
+  /** @throws {FireError} @throws {AbortedError} */
+  #checked(id: RunId): RunId {
+    const { job, at } = id;
+    if (this.#isClosed()) throw new AbortedError(`a claim for ${job}`);
+    this.#checkName(job);
     if (Number.isNaN(new Date(at).getTime())) {
       throw new FireError(job, 'it needs the time when it is due, as a Date');
     }

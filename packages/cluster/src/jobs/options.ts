@@ -3,15 +3,17 @@ import {
   type OptionRule,
   type OptionRules,
   optionRules,
-  validateOptions,
   warnUnknownOptions,
 } from '@ml/runtime';
+import { checkRules } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { Claim, RunId } from './core/run.ts';
-import type { AnyOnceOptions, DrainOptions } from './types.ts';
+import type { AnyOnceOptions, DrainOptions, EveryOptions } from './types.ts';
 
 export const DEFAULT_LEASE_MS = 30_000;
 const DEFAULT_MAX_ATTEMPTS = 3;
+/** The history, which `catchUp` reads, is kept for 35 days. */
+const MAX_INTERVAL_MS = 31 * 86_400_000;
 
 /** A single name and a falsy `rerun` have always worked, although the types rule them out. */
 const JOB_FILTER: OptionRule = [
@@ -37,7 +39,7 @@ const ONCE_RULES: OptionRules<AnyOnceOptions> = {
 
 /** @throws {ClusterOptionsError} */
 export function checkOnceOptions(options: AnyOnceOptions): void {
-  check('once', options, ONCE_RULES);
+  checkRules('once', options, ONCE_RULES);
   if (options.store !== undefined && options.voters !== undefined) {
     throw new ClusterOptionsError('once: a store needs no quorum, so leave out voters');
   }
@@ -49,7 +51,7 @@ export function drainLimitMs(options: DrainOptions | undefined): number {
   if (typeof options === 'string' || options === undefined) return 0;
   warnUnknownOptions('drain', options, { timeoutMs: true });
   const { timeoutMs = 0 } = isRecord(options) ? options : {};
-  check('drain', { timeoutMs }, { timeoutMs: optionRules.nonNegative });
+  checkRules('drain', { timeoutMs }, { timeoutMs: optionRules.nonNegative });
   return Number.isFinite(timeoutMs) ? Number(timeoutMs) : 0;
 }
 
@@ -61,7 +63,23 @@ export function claimOf(options: AnyOnceOptions, { job, at }: RunId): Claim {
   return { job, at, atMostOnce, noOverlap, maxAttempts, leaseMs };
 }
 
-function check<T>(where: string, options: T, rules: OptionRules<T>): void {
-  const error = validateOptions(options, rules);
-  if (error !== undefined) throw new ClusterOptionsError(`${where}: ${error}`);
+/** @throws {ClusterOptionsError} */
+export function checkEvery(
+  intervalMs: number,
+  options: EveryOptions,
+  { store }: AnyOnceOptions,
+): void {
+  checkRules(
+    'once.every',
+    { intervalMs: intervalMs ?? 0 },
+    { intervalMs: optionRules.integer(100, MAX_INTERVAL_MS) },
+  );
+  checkRules('once.every', options, {
+    catchUp: [(value) => typeof value === 'boolean', 'true or false'],
+  });
+  if (options.catchUp && store === undefined) {
+    throw new ClusterOptionsError(
+      'once.every: catchUp needs the option store of once(), which remembers the last run',
+    );
+  }
 }

@@ -83,6 +83,21 @@ export interface OnceOptions<Context extends [] | [JobContext] = []> {
 /** The options with either kind of `rerun`. */
 export type AnyOnceOptions = OnceOptions<[JobContext]>;
 
+/** Options of {@link Once.every}. */
+export interface EveryOptions {
+  /**
+   * At the start, makes up the latest run if no process was there for it. A job that has never run waits for its first
+   * due time. Needs a store. Default false.
+   */
+  readonly catchUp?: boolean;
+}
+
+/** The schedule of {@link Once.every} in this process. */
+export interface JobSchedule extends Disposable {
+  /** Claims no further runs. One that is in progress continues. */
+  stop(): void;
+}
+
 /** Options of {@link Once.drain}. */
 export interface DrainOptions {
   /** After this many milliseconds, aborts the signals of the running jobs and resolves. Default 0: no limit. */
@@ -115,6 +130,18 @@ export interface Once {
   ): Promise<boolean>;
   /** The same, for code that implements or wraps {@link Once} and passes no context. */
   run(job: string, due: Date, run: () => unknown): Promise<boolean>;
+  /**
+   * Runs a job in one process at each multiple of `intervalMs` since 1970: hourly runs are due on the hour, in UTC. Call it
+   * in every process. An error of the job is logged. The schedule ends when the process drains.
+   * @param intervalMs from 100 ms to 31 days
+   * @throws {ClusterOptionsError} @throws {FireError} when the name is invalid
+   */
+  every(
+    job: string,
+    intervalMs: number,
+    run: (context: JobContext) => unknown,
+    options?: EveryOptions,
+  ): JobSchedule;
   /**
    * For node-cron: whether the task of a key is to run here. Answers within 4 seconds; a run that is still undecided then
    * starts later through `rerun`.

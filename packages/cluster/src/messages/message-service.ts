@@ -6,7 +6,7 @@ import type { DialResult, Endpoint } from '../members/endpoint.ts';
 import type { ClusterMember } from '../members/members.ts';
 import type { LeaveReason, Links, Membership } from '../members/membership.ts';
 import { MessageTransport } from './message-transport.ts';
-import type { MessageHandler, Messages, RequestOptions } from './messages.ts';
+import type { MessageHandler, MulticastOptions, RequestOptions } from './messages.ts';
 import { Messenger } from './messenger.ts';
 import { messageMetrics } from './metrics.ts';
 import { describeRequest } from './pending-requests.ts';
@@ -36,7 +36,7 @@ interface MessageServiceOptions {
 }
 
 /** Delivers messages and requests: to this member's own handlers, or over the connection to another member. */
-export class MessageService implements Messages, Links {
+export class MessageService implements Links {
   /** The transport for gossip, which shares the connections. */
   readonly transport: MessageTransport;
   readonly #messenger: Messenger;
@@ -105,12 +105,14 @@ export class MessageService implements Messages, Links {
     return true;
   }
 
-  /**
-   * Sends to the other members with these ids, and encodes only once.
-   * @param isRoutine for a protocol with acknowledgements of its own: the message does not test the link
-   */
-  multicast(ids: readonly string[], topic: string, data: unknown, isRoutine = false): void {
-    this.#messenger.send(ids, topic, data, isRoutine);
+  /** Sends to the other members with these ids, and encodes only once. */
+  multicast(
+    ids: readonly string[],
+    topic: string,
+    data: unknown,
+    options?: MulticastOptions,
+  ): void {
+    this.#messenger.send(ids, topic, data, options);
   }
 
   broadcast(topic: string, data: unknown): void {

@@ -10,7 +10,21 @@ export interface RequestOptions {
 /** Called with each message or request of one topic. Its result is the response to a request. */
 export type MessageHandler = (data: unknown, from: ClusterMember) => unknown;
 
-/** What a feature needs to talk to other members. The public `Cluster` documents each part. */
+/** A listener of a channel. */
+export interface Subscription extends Disposable {
+  /** The listener gets no further message. Idempotent. */
+  unsubscribe(): void;
+}
+
+/** How a feature sends one message to several members. */
+export interface MulticastOptions {
+  /** For a protocol with acknowledgements of its own: the message does not test the link. */
+  readonly isRoutine?: boolean | undefined;
+  /** What warnings and `dropped` events name in place of the topic. */
+  readonly lossTopic?: string;
+}
+
+/** What a typed topic wraps. The public `Cluster` documents each part. */
 export interface Messages {
   handle(topic: string, handler: MessageHandler): Disposable;
   request(
@@ -21,4 +35,7 @@ export interface Messages {
   ): Promise<unknown>;
   send(to: ClusterMember, topic: string, data: unknown): boolean;
   broadcast(topic: string, data: unknown): void;
+  subscribe(channel: string, listener: MessageHandler): Promise<Subscription>;
+  publish(channel: string, data: unknown): void;
+  subscribers(channel: string): readonly ClusterMember[];
 }

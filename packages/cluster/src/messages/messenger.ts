@@ -3,7 +3,7 @@ import { HandlerExistsError, MemberGoneError, QueueFullError, RemoteError } from
 import type { ClusterMember } from '../members/members.ts';
 import { DataWarnings } from './data-warnings.ts';
 import { FRAME, messageFrame, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
-import type { MessageHandler, RequestOptions } from './messages.ts';
+import type { MessageHandler, MulticastOptions, RequestOptions } from './messages.ts';
 import type { MessageMetrics } from './metrics.ts';
 import type { SendOutcome } from './outgoing.ts';
 import { PendingRequests } from './pending-requests.ts';
@@ -84,10 +84,21 @@ export class Messenger {
   }
 
   /** Sends one message to each of `members`. Returns to how many. */
-  send(members: readonly string[], topic: string, data: unknown, isRoutine = false): number {
-    const frame = messageFrame(topic, data, isRoutine, this.#data.onLoss(topic));
+  send(
+    members: readonly string[],
+    topic: string,
+    data: unknown,
+    options?: MulticastOptions,
+  ): number {
+    const lossTopic = options?.lossTopic ?? topic;
+    const frame = messageFrame(
+      topic,
+      data,
+      options?.isRoutine === true,
+      this.#data.onLoss(lossTopic),
+    );
     let sent = 0;
-    for (const to of members) if (this.#send(to, frame, topic) === 'sent') sent += 1;
+    for (const to of members) if (this.#send(to, frame, lossTopic) === 'sent') sent += 1;
     return sent;
   }
 

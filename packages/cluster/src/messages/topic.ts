@@ -2,7 +2,7 @@ import { kindOf } from '../arguments.ts';
 import { MessageDataError } from '../errors.ts';
 import type { ClusterMember } from '../members/members.ts';
 import { isStandardSchema, type StandardSchema } from '../standard-schema.ts';
-import type { Messages, RequestOptions } from './messages.ts';
+import type { MessageHandler, Messages, RequestOptions, Subscription } from './messages.ts';
 
 /** A Standard Schema that accepts `Input` and gives `Output`. They differ if it has defaults or transforms. */
 export type TopicSchema<Input, Output = Input> = StandardSchema<Output> & {
@@ -13,7 +13,7 @@ export type TopicSchema<Input, Output = Input> = StandardSchema<Output> & {
  * A topic with types. Its methods are those of `Cluster`, without the topic's name.
  *
  * The receiver validates what arrives, and its handler gets the schema's output. The sender validates too, and throws a
- * `MessageDataError`; `send` and `broadcast` can do so only if the schema is synchronous.
+ * `MessageDataError`; `send`, `broadcast` and `publish` can do so only if the schema is synchronous.
  */
 export interface Topic<Input, Output = Input, AnswerInput = unknown, Answer = AnswerInput> {
   handle(
@@ -23,6 +23,9 @@ export interface Topic<Input, Output = Input, AnswerInput = unknown, Answer = An
   broadcast(data: Input): void;
   request(to: ClusterMember, data: Input, options?: RequestOptions): Promise<Answer>;
   ask(key: string, data: Input, options?: RequestOptions): Promise<Answer>;
+  subscribe(listener: (data: Output, from: ClusterMember) => unknown): Promise<Subscription>;
+  publish(data: Input): void;
+  subscribers(): readonly ClusterMember[];
 }
 
 interface TopicOptions<Output, Answer> {
@@ -57,19 +60,23 @@ export function typedTopic<Input, Output, AnswerInput, Answer>(
     // Without a schema for the answer, its type is `unknown`.
     return parseAnswer === undefined ? (answer as Answer) : await parseAnswer(answer);
   };
+  const parsing = (handler: (data: Output, from: ClusterMember) => unknown): MessageHandler => {
+    if (typeof handler !== 'function') {
+      throw new TypeError(`handle: the handler is ${kindOf(handler)}; use a function`);
+    }
+    const parse = inOrder(parseData);
+    return (data, from) => {
+      const parsed = parse(data);
+      return parsed instanceof Promise
+        ? parsed.then((value) => handler(value, from))
+        : handler(parsed, from);
+    };
+  };
   return {
-    handle: (handler) => {
-      if (typeof handler !== 'function') {
-        throw new TypeError(`handle: the handler is ${kindOf(handler)}; use a function`);
-      }
-      const parse = inOrder(parseData);
-      return messages.handle(name, (data, from) => {
-        const parsed = parse(data);
-        return parsed instanceof Promise
-          ? parsed.then((value) => handler(value, from))
-          : handler(parsed, from);
-      });
-    },
+    handle: (handler) => messages.handle(name, parsing(handler)),
+    subscribe: async (listener) => await messages.subscribe(name, parsing(listener)),
+    publish: (data) => messages.publish(name, check(data)),
+    subscribers: () => messages.subscribers(name),
     send: (to, data) => messages.send(to, name, check(data)),
     broadcast: (data) => messages.broadcast(name, check(data)),
     request: (to, data, limits) => request(() => to, data, limits),

@@ -1,7 +1,6 @@
 import { errorMessage, MlError } from '@ml/runtime';
 import { RemoteError } from '../errors.ts';
 import type { ClusterMember } from '../members/members.ts';
-import type { Messages } from '../messages/messages.ts';
 import type { StoreContext } from './host.ts';
 import { OwnerService } from './owner-service.ts';
 import type { ShardPeers } from './shard-peers.ts';
@@ -16,7 +15,7 @@ type Outcome =
 
 /** Work that several members want done at the same time, and that one of them does for all. */
 export class SharedWork {
-  readonly #messages: Messages;
+  readonly #messages: StoreContext['messages'];
   readonly #runTopic: string;
   readonly #service: OwnerService;
   /** Work that is being done somewhere, by its key. Kept by the owner of the key. */

@@ -1,0 +1,168 @@
+import type { Consensus } from '../../consensus/core/consensus.ts';
+import type { Proposer, Round } from '../../consensus/core/document.ts';
+import type { Epoch, LockTable, LockUpdate, Ticket } from './lock-table.ts';
+import type { Intent, Refusal, Reply, Request } from './messages.ts';
+
+/** A holder aborts when its lease ends. The leader waits this much longer, for timers and for clock drift. */
+const LEASE_MARGIN_MS = 1000;
+/** An entry takes no further request once it has this many operations, which bounds a message and a turn. */
+const MAX_BATCH = 2000;
+
+interface GrantsOptions {
+  readonly consensus: Pick<Consensus, 'group' | 'time' | 'peers'>;
+  readonly table: LockTable;
+  readonly leaseMs: number;
+  readonly reply: (to: string, reply: Reply) => void;
+  /** The update is in the table, and goes into the entry with this index. */
+  readonly onWritten: (update: LockUpdate, index: number) => void;
+}
+
+/** The leader's decisions about locks. */
+export class LockGrants implements Proposer {
+  readonly #options: GrantsOptions;
+  readonly #table: LockTable;
+  readonly #since: number;
+  readonly #inbox: { readonly from: string; readonly request: Request }[] = [];
+  /** When each member last sent a request. A new leader starts every lease again. */
+  readonly #renewedAt = new Map<string, number>();
+  /** The members that have declared their locks to this recovering group. */
+  readonly #declared = new Set<string>();
+  /** Locks that may have a waiter and no holder. */
+  readonly #vacant: Set<string>;
+  #operations: Ticket[] = [];
+
+  constructor(options: GrantsOptions) {
+    this.#options = options;
+    this.#table = options.table;
+    this.#since = options.consensus.time.now;
+    this.#vacant = new Set(options.table.names);
+  }
+
+  /** Only requests renew a lease: the holder counts from when it sent one. */
+  hear(): void {}
+
+  receive(from: string, request: Request, isMember: boolean): void {
+    if (isMember) this.#inbox.push({ from, request });
+  }
+
+  hasRequests(id?: string): boolean {
+    return this.#inbox.some(({ from }) => id === undefined || from === id);
+  }
+
+  propose(round: Round): ReturnType<Proposer['propose']> {
+    const { consensus, onWritten } = this.#options;
+    const before = this.#table.epoch;
+    // What a new group has inherited may be stale. Only holders know what they hold.
+    if (before[0] !== consensus.group) this.#table.setEpoch([consensus.group, true]);
+    const renewals = new Map<string, number>();
+    // A leader that cannot grant takes nothing, and so renews nothing. The members repeat their requests.
+    if (!round.mayGrant) this.#inbox.length = 0;
+    while (this.#operations.length < MAX_BATCH) {
+      const next = this.#inbox.shift();
+      if (next === undefined) break;
+      this.#take(next.from, next.request, round);
+      renewals.set(next.from, next.request.sequence);
+    }
+    if (round.isReview) this.#expire();
+    if (this.#table.epoch[1] && this.#hasRecovered(round))
+      this.#table.setEpoch([consensus.group, false]);
+    if (round.mayGrant && !this.#table.epoch[1]) this.#promote();
+
+    const operations = this.#operations;
+    const epoch: Epoch | undefined = this.#table.epoch === before ? undefined : this.#table.epoch;
+    if (operations.length + renewals.size === 0 && epoch === undefined) return undefined;
+    this.#operations = [];
+    const update: LockUpdate = { operations, renewals: [...renewals], ...(epoch && { epoch }) };
+    onWritten(update, round.index);
+    return { update, isAwaited: true };
+  }
+
+  #take(from: string, { intents, leaseMs, declaredIn }: Request, round: Round): void {
+    this.#renewedAt.set(from, this.#options.consensus.time.now);
+    const refusals: Refusal[] = [];
+    for (const intent of intents) {
+      const reason = this.#decide(from, intent, leaseMs, round);
+      if (reason !== undefined) refusals.push([reason, intent[2]]);
+    }
+    if (refusals.length > 0) this.#options.reply(from, { refusals });
+    if (declaredIn === this.#table.epoch[0]) this.#declared.add(from);
+  }
+
+  /** Writes an operation, refuses, or leaves the intent unanswered, in which case the member repeats it. */
+  #decide(
+    from: string,
+    [type, name, id]: Intent,
+    leaseMs: number,
+    round: Round,
+  ): Refusal[0] | undefined {
+    const table = this.#table;
+    const [, isRecovering] = table.epoch;
+    const known = table.ticket(from, id);
+    // The drop answers a release, so it is written even if there is nothing to drop.
+    if (type === 'release') this.#drop(known ?? ['drop', name, from, id, leaseMs]);
+    if (type === 'release' || known !== undefined) return undefined;
+    const queue = table.queue(name);
+    if (type === 'declare') {
+      if (!isRecovering || queue?.holder !== undefined) return 'taken';
+    } else {
+      if (isRecovering || round.isLeaving(from)) return undefined;
+      if (queue !== undefined && type === 'try') return 'taken';
+      if (table.isFull) return 'full';
+    }
+    this.#write([
+      type === 'declare' || queue === undefined ? 'grant' : 'wait',
+      name,
+      from,
+      id,
+      leaseMs,
+    ]);
+    return undefined;
+  }
+
+  /** Drops the tickets of members that are dead, or whose lease has ended. */
+  #expire(): void {
+    const { time, peers } = this.#options.consensus;
+    for (const [member, tickets] of this.#table.byMember) {
+      const [[, , , , leaseMs] = ['drop', '', '', 0, 0]] = tickets.values();
+      const silentMs = time.now - (this.#renewedAt.get(member) ?? this.#since);
+      if (silentMs <= leaseMs + LEASE_MARGIN_MS && !peers.isDead(member)) continue;
+      for (const ticket of tickets.values()) this.#drop(ticket);
+    }
+    for (const member of this.#renewedAt.keys()) {
+      if (!this.#table.byMember.has(member)) this.#renewedAt.delete(member);
+    }
+  }
+
+  /** Whether no holder from an earlier group can be unknown: all have declared their locks, or their leases have ended. */
+  #hasRecovered({ configuration, mayGrant }: Round): boolean {
+    const { consensus, leaseMs } = this.#options;
+    const { members, outsiders } = configuration;
+    if (!mayGrant) return false;
+    if (consensus.time.now - this.#since > leaseMs + LEASE_MARGIN_MS) return true;
+    const haveDeclared = members.every(({ id }) => this.#declared.has(id));
+    return haveDeclared && consensus.peers.outsiders(outsiders, members).length === 0;
+  }
+
+  #promote(): void {
+    for (const name of this.#vacant) {
+      const { holder, waiters = [] } = this.#table.queue(name) ?? {};
+      const [next] = waiters;
+      if (holder === undefined && next !== undefined) this.#write(withOperation('grant', next));
+    }
+    this.#vacant.clear();
+  }
+
+  #drop(ticket: Ticket): void {
+    this.#write(withOperation('drop', ticket));
+    if (ticket[0] === 'grant') this.#vacant.add(ticket[1]);
+  }
+
+  #write(ticket: Ticket): void {
+    this.#table.put(ticket);
+    this.#operations.push(ticket);
+  }
+}
+
+function withOperation(operation: Ticket[0], [, name, member, id, leaseMs]: Ticket): Ticket {
+  return [operation, name, member, id, leaseMs];
+}

@@ -1,0 +1,211 @@
+import type { Consensus } from '../../consensus/core/consensus.ts';
+import type { LockClaim, LockEvent } from '../arbiter.ts';
+import type { Ticket } from './lock-table.ts';
+import type { Intent, Refusal, Request } from './messages.ts';
+
+const MAX_INTENTS = 1000;
+/** The lease is renewed after this share of it. A grant is passed on only while as much of it is left. */
+const RENEW_SHARE = 0.2;
+
+interface Claim extends LockClaim {
+  /** `granted`: the table says so, and the lease has to be renewed first. */
+  state: 'wanted' | 'granted' | 'held' | 'releasing';
+}
+
+/**
+ * The claims of this process, under one lease. The lease counts from when a request was sent, and is extended when the
+ * leader's renewal commits. Every leader counts from later than that.
+ */
+export class Session {
+  readonly #consensus: Pick<Consensus, 'time' | 'request'>;
+  readonly #leaseMs: number;
+  readonly #claims = new Map<number, Claim>();
+  /** The claims that the committed table does not reflect. They are repeated until it does. */
+  readonly #unconfirmed = new Set<Claim>();
+  /** Those of them that were not sent yet. */
+  readonly #unsent = new Set<Claim>();
+  readonly #granted = new Set<Claim>();
+  /** When each request that may still renew the lease was sent, by sequence number. */
+  readonly #sentAt = new Map<number, number>();
+  #events: LockEvent[] = [];
+  #sequence = 0;
+  #lastSentAt: number = Number.NEGATIVE_INFINITY;
+  #validUntil: number = Number.NEGATIVE_INFINITY;
+  #hasExpired: boolean = true;
+  #isResendDue: boolean = false;
+
+  constructor(consensus: Pick<Consensus, 'time' | 'request'>, leaseMs: number) {
+    this.#consensus = consensus;
+    this.#leaseMs = leaseMs;
+  }
+
+  get isIdle(): boolean {
+    return this.#claims.size === 0;
+  }
+
+  get validUntil(): number {
+    return this.#validUntil;
+  }
+
+  get dueAt(): number {
+    return this.#unsent.size > 0 || this.#isResendDue
+      ? this.#consensus.time.now
+      : Number.POSITIVE_INFINITY;
+  }
+
+  takeEvents(): readonly LockEvent[] {
+    this.expire();
+    const events = this.#events;
+    this.#events = [];
+    return events;
+  }
+
+  acquire({ id, name, ifAvailable }: LockClaim): void {
+    const claim: Claim = { id, name, ifAvailable, state: 'wanted' };
+    this.#claims.set(id, claim);
+    this.#queue(claim);
+  }
+
+  release(id: number): void {
+    const claim = this.#claims.get(id);
+    if (claim === undefined) return;
+    // If a ticket for it is on its way, `observe` releases that.
+    if (claim.state === 'wanted' && this.#unconfirmed.has(claim)) this.#end(claim, 'released');
+    else this.#startRelease(claim);
+  }
+
+  refuse(id: number, reason: Refusal[0]): void {
+    const claim = this.#claims.get(id);
+    if (claim === undefined || !this.#unconfirmed.has(claim) || claim.state === 'releasing') return;
+    this.#end(claim, claim.state === 'held' ? 'lost' : reason);
+  }
+
+  /** The table may have been replaced. Returns the ids of all claims, for {@link observe}. */
+  doubt(): Iterable<number> {
+    for (const claim of this.#granted) claim.state = 'wanted';
+    this.#granted.clear();
+    for (const claim of this.#claims.values()) this.#unconfirmed.add(claim);
+    return this.#claims.keys();
+  }
+
+  /** Takes the committed state of a ticket of this process. */
+  observe(id: number, ticket: Ticket | undefined): void {
+    const claim = this.#claims.get(id);
+    if (claim === undefined) {
+      if (ticket === undefined) return;
+      this.acquire({ id, name: ticket[1], ifAvailable: false });
+      this.#startRelease(this.#claims.get(id));
+    } else if (claim.state === 'releasing') {
+      if (ticket === undefined) this.#end(claim, 'released');
+      else this.#queue(claim);
+    } else if (ticket === undefined) {
+      // A lock that is held is declared again. Only a recovering group accepts that.
+      if (this.#granted.delete(claim)) claim.state = 'wanted';
+      this.#queue(claim);
+    } else {
+      this.#unconfirmed.delete(claim);
+      this.#unsent.delete(claim);
+      if (ticket[0] !== 'grant' || claim.state !== 'wanted') return;
+      claim.state = 'granted';
+      this.#granted.add(claim);
+      this.#passOnGrants();
+    }
+  }
+
+  /** The leader's renewal of this request is committed. */
+  renew(sequence: number): void {
+    const sentAt = this.#sentAt.get(sequence);
+    if (sentAt === undefined) return;
+    // A lock that this group does not know must not live on its lease.
+    for (const { state } of this.#unconfirmed) if (state === 'held') return;
+    for (const earlier of this.#sentAt.keys()) {
+      if (earlier > sequence) break;
+      this.#sentAt.delete(earlier);
+    }
+    this.#validUntil = sentAt + this.#leaseMs;
+    this.#hasExpired = false;
+    this.#passOnGrants();
+  }
+
+  /** Gives up what is held, if the lease has ended. */
+  expire(): void {
+    if (this.#hasExpired || this.#consensus.time.monotonicMs < this.#validUntil) return;
+    this.#hasExpired = true;
+    for (const claim of this.#claims.values()) {
+      if (claim.state === 'releasing') this.#events.push({ type: 'released', id: claim.id });
+      if (claim.state !== 'held') continue;
+      this.#events.push({ type: 'lost', id: claim.id });
+      this.#startRelease(claim);
+    }
+  }
+
+  /** Makes the next {@link send} repeat all that is unconfirmed. */
+  resend(): void {
+    this.#isResendDue = true;
+  }
+
+  /** @param declaredIn the group that waits for this process to declare its locks */
+  send(isRepeat: boolean, declaredIn: string | undefined): void {
+    const now = this.#consensus.time.monotonicMs;
+    const repeats = isRepeat || this.#isResendDue;
+    const claims = repeats ? this.#unconfirmed : this.#unsent;
+    const isRenewalDue = !this.isIdle && now - this.#lastSentAt >= this.#leaseMs * RENEW_SHARE;
+    const declares = repeats && declaredIn !== undefined;
+    this.#isResendDue = false;
+    if (claims.size === 0 && !isRenewalDue && !declares && !(repeats && this.#granted.size > 0))
+      return;
+    const intents = Array.from(claims, intentOf);
+    this.#unsent.clear();
+    this.#lastSentAt = now;
+    for (const [sequence, sentAt] of this.#sentAt) {
+      if (now - sentAt < this.#leaseMs) break;
+      this.#sentAt.delete(sequence);
+    }
+    do {
+      this.#sequence += 1;
+      this.#sentAt.set(this.#sequence, now);
+      const request: Request = {
+        sequence: this.#sequence,
+        leaseMs: this.#leaseMs,
+        intents: intents.splice(0, MAX_INTENTS),
+      };
+      // A part can be lost, so only a request without open declarations says that there are none.
+      const isComplete = declares && ![...claims].some(({ state }) => state === 'held');
+      this.#consensus.request(isComplete ? { declaredIn, ...request } : request);
+    } while (intents.length > 0);
+  }
+
+  #passOnGrants(): void {
+    if (this.#validUntil - this.#consensus.time.monotonicMs < this.#leaseMs * RENEW_SHARE) return;
+    for (const claim of this.#granted) {
+      claim.state = 'held';
+      this.#events.push({ type: 'granted', id: claim.id });
+    }
+    this.#granted.clear();
+  }
+
+  #startRelease(claim: Claim | undefined): void {
+    if (claim === undefined || claim.state === 'releasing') return;
+    claim.state = 'releasing';
+    this.#granted.delete(claim);
+    this.#queue(claim);
+  }
+
+  #queue(claim: Claim): void {
+    this.#unconfirmed.add(claim);
+    this.#unsent.add(claim);
+  }
+
+  #end(claim: Claim, type: Exclude<LockEvent['type'], 'granted'>): void {
+    this.#claims.delete(claim.id);
+    this.#unconfirmed.delete(claim);
+    this.#unsent.delete(claim);
+    this.#events.push({ type, id: claim.id });
+  }
+}
+
+function intentOf({ state, ifAvailable, name, id }: Claim): Intent {
+  if (state === 'releasing') return ['release', name, id];
+  if (state === 'held') return ['declare', name, id];
+  return [ifAvailable ? 'try' : 'acquire', name, id];
+}

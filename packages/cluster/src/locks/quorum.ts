@@ -1,0 +1,83 @@
+import type { Shortfall } from '../consensus/core/consensus.ts';
+import { ConsensusDriver, selfOf, timeOf } from '../consensus/driver.ts';
+import { PeerSet } from '../peers/peer-set.ts';
+import type { ArbiterOptions, LockArbiter, LockClaim } from './arbiter.ts';
+import { LocksCore } from './core/core.ts';
+import { CONSENSUS_TOPIC, HANDSHAKE_TOPIC, PAYLOAD_CHECKS, VERSION } from './protocol.ts';
+
+const ADVICE: Readonly<Record<Shortfall['type'], string>> = {
+  starting: 'the processes are still finding each other, which takes 2 s, or 15 s for a single one',
+  noQuorum: 'restore the connection, or remove processes that are gone for good from join or DNS',
+  tooFew: 'start more processes, or set voters to how many there are',
+  notProven: '',
+};
+
+/** Decides on locks by consensus. The group is not that of jobs, so neither delays the other. */
+export class LockQuorum implements LockArbiter {
+  readonly #core: LocksCore;
+  readonly #driver: ConsensusDriver<number>;
+
+  constructor({ context, leaseMs, onEvent }: ArbiterOptions, voters: number | undefined) {
+    const random = context.runtime.random.fork('locks');
+    const core = new LocksCore(
+      { ...selfOf(context), voters, needsProof: false, leaseMs, random },
+      timeOf(context),
+    );
+    const peers = new PeerSet<number>(context, {
+      feature: 'locks',
+      topic: HANDSHAKE_TOPIC,
+      hello: () => VERSION,
+      versionOf: Number,
+    });
+    this.#core = core;
+    this.#driver = new ConsensusDriver({
+      context,
+      name: 'locks',
+      topic: CONSENSUS_TOPIC,
+      checks: PAYLOAD_CHECKS,
+      consensus: core.consensus,
+      peers,
+      version: VERSION,
+      wantsProof: false,
+      onFlush: () => {
+        for (const event of core.takeEvents()) onEvent(event);
+      },
+    });
+    context.messages.handle(HANDSHAKE_TOPIC, (version, from) => {
+      if (peers.get(from.id) !== undefined) peers.admit(from, Number(version));
+      return VERSION;
+    });
+    peers.start();
+    this.#driver.updateView();
+  }
+
+  acquire(claim: LockClaim): void {
+    this.#driver.run(() => this.#core.acquire(claim));
+  }
+
+  release(id: number): void {
+    this.#driver.run(() => this.#core.release(id));
+  }
+
+  validUntil(): number {
+    return this.#core.validUntil;
+  }
+
+  blockedReason(): string | undefined {
+    const shortfall = this.#core.consensus.shortfall(false);
+    if (shortfall === undefined) {
+      return this.#core.isRecovering
+        ? 'a new quorum waits one lease for earlier holders'
+        : undefined;
+    }
+    const { type, present, needed, outsiders } = shortfall;
+    if (type === 'starting') return ADVICE.starting;
+    const silent =
+      outsiders.length > 0 ? `, and no answer from ${outsiders.slice(0, 20).join(', ')}` : '';
+    return `${present} of ${needed} votes needed${silent}; ${ADVICE[type]}`;
+  }
+
+  leave(): Promise<void> {
+    return this.#driver.leave();
+  }
+}

@@ -1,0 +1,240 @@
+import { Deferred, LimitedLog, MlError, sleep } from '@ml/runtime';
+import { kindOf } from '../arguments.ts';
+import { ClusterOptionsError } from '../errors.ts';
+import type { ClusterMember } from '../members/members.ts';
+import type { MessageHandler, Subscription } from '../messages/messages.ts';
+import type { FeatureContext } from '../peers/context.ts';
+import { type Peer, type PeerChange, PeerSet } from '../peers/peer-set.ts';
+import { flag, list, MAX_TEXT_LENGTH, text, tuple } from '../shape.ts';
+
+const TOPIC = {
+  /** The handshake. The member sends all its channels, then answers. */
+  hello: '@ml/channels',
+  /** A {@link Change}. */
+  change: '@ml/channels/change',
+  /** A channel and data. */
+  publish: '@ml/channels/publish',
+} as const;
+const VERSION = 1;
+/** Every member keeps the names of all others' channels. */
+const MAX_CHANNELS = 1_000_000;
+const NAMES_PER_MESSAGE = 2000;
+const RETRY_MS = 100;
+const LOG_INTERVAL_MS = 60_000;
+
+/** `isReset`: the sender has no other channels. */
+type Change = readonly [isReset: boolean, added: readonly string[], removed: readonly string[]];
+const isChange = tuple(flag, list(text), list(text));
+
+/** Publish/subscribe. Each member tells the others which channels it listens to, and a message goes only to those. */
+export class Channels {
+  readonly #context: FeatureContext;
+  readonly #peers: PeerSet<number>;
+  readonly #log: LimitedLog;
+  readonly #listeners = new Map<string, readonly { readonly listener: MessageHandler }[]>();
+  /** By member. A lost member's stay, so that it gets its messages or hears of their loss. */
+  readonly #theirs = new Map<string, Set<string>>();
+  /** Members whose list may lack a channel. They get every message. */
+  readonly #unsure = new Set<string>();
+  /** The channels whose change the others have not been sent, and when they will know. */
+  #batch: { readonly names: Set<string>; readonly known: Deferred<void> } | undefined;
+  /** When the others know of all changes so far. */
+  #known: Promise<unknown> = Promise.resolve();
+  #subscribedAt: number = Number.NEGATIVE_INFINITY;
+  #isStarted: boolean = false;
+
+  constructor(context: FeatureContext) {
+    const { messages, members } = context;
+    this.#context = context;
+    this.#log = new LimitedLog(context.runtime, { intervalMs: LOG_INTERVAL_MS });
+    this.#peers = new PeerSet(context, {
+      feature: 'channels',
+      topic: TOPIC.hello,
+      hello: () => VERSION,
+      versionOf: Number,
+    });
+    this.#peers.watch((change) => this.#onPeer(change));
+    members.watch((change) => {
+      if (change.type !== 'dropped' || change.from === undefined || change.topic !== undefined)
+        return;
+      if (this.#peers.get(change.from.id) !== undefined) this.#unsure.add(change.from.id);
+      this.#peers.probe(change.from.id);
+    });
+    messages.handle(TOPIC.hello, (_version, from) => {
+      if (this.#isStarted) this.#peers.admit(from, VERSION);
+      for (const change of this.#all()) void this.#tell(from, change);
+      return VERSION;
+    });
+    messages.handle(TOPIC.change, (data, from) => {
+      if (isChange(data)) this.#onChange(data as Change, from);
+    });
+    messages.handle(TOPIC.publish, (data, from) =>
+      Array.isArray(data) ? this.#deliver(data[0], data[1], from) : undefined,
+    );
+  }
+
+  async subscribe(channel: string, listener: MessageHandler): Promise<Subscription> {
+    checkChannel('subscribe', channel);
+    if (typeof listener !== 'function') {
+      throw new ClusterOptionsError(
+        `subscribe: the listener is ${kindOf(listener)}; use a function`,
+      );
+    }
+    const others = this.#listeners.get(channel) ?? [];
+    if (others.length === 0 && this.#listeners.size >= MAX_CHANNELS) {
+      throw new ClusterOptionsError(
+        `subscribe: a process can listen to ${MAX_CHANNELS} channels; unsubscribe from some`,
+      );
+    }
+    const entry = { listener };
+    this.#listeners.set(channel, [...others, entry]);
+    this.#subscribedAt = this.#context.runtime.clock.now();
+    if (others.length === 0) this.#announce(channel);
+    const unsubscribe = (): void => {
+      const before = this.#listeners.get(channel) ?? [];
+      const rest = before.filter((each) => each !== entry);
+      if (rest.length > 0) this.#listeners.set(channel, rest);
+      else if (this.#listeners.delete(channel)) this.#announce(channel);
+    };
+    await this.#known;
+    return { unsubscribe, [Symbol.dispose]: unsubscribe };
+  }
+
+  publish(channel: string, data: unknown): void {
+    checkChannel('publish', channel);
+    const { messages, members } = this.#context;
+    this.#start();
+    const to = [...this.#unsure];
+    for (const [id, channels] of this.#theirs) {
+      if (channels.has(channel) && !this.#unsure.has(id)) to.push(id);
+    }
+    const message = data === undefined ? [channel] : [channel, data];
+    // Encoded even for nobody, so that bad data fails in the same way whoever listens.
+    messages.multicast(to, TOPIC.publish, message, { lossTopic: channel });
+    if (this.#listeners.has(channel)) messages.send(members.self, TOPIC.publish, message);
+  }
+
+  subscribers(channel: string): readonly ClusterMember[] {
+    checkChannel('subscribers', channel);
+    const { members, id: self } = this.#context.members;
+    return members.filter(({ id }) =>
+      (id === self ? this.#listeners : this.#theirs.get(id))?.has(channel),
+    );
+  }
+
+  /** A program without channels pays for no handshakes. */
+  #start(): void {
+    if (this.#isStarted) return;
+    this.#isStarted = true;
+    this.#peers.start();
+  }
+
+  #onPeer(change: PeerChange<number>): void {
+    const { peer, type } = change;
+    const { lost } = this.#peers;
+    if (type === 'identified' || type === 'removed') this.#unsure.delete(peer.id);
+    if (type === 'removed') {
+      for (const id of this.#theirs.keys()) {
+        if (this.#peers.get(id) === undefined && !lost.has(id)) this.#theirs.delete(id);
+      }
+    }
+    if (type !== 'added') return;
+    this.#unsure.add(peer.id);
+    const lostAt = lost.get(peer.id)?.at;
+    // It has not known of the channels that were added meanwhile.
+    if (lostAt !== undefined && this.#subscribedAt >= lostAt)
+      this.#context.members.onLost(peer.member, 0, undefined);
+    if (this.#subscribedAt === Number.NEGATIVE_INFINITY) return;
+    for (const each of this.#all()) void this.#tell(peer.member, each);
+  }
+
+  #onChange([isReset, added, removed]: Change, from: ClusterMember): void {
+    const channels = (isReset ? undefined : this.#theirs.get(from.id)) ?? new Set();
+    if (added.length === 0 && !this.#theirs.has(from.id)) return;
+    this.#start();
+    if (this.#peers.get(from.id) === undefined) this.#peers.admit(from, VERSION);
+    for (const name of added) if (channels.size < MAX_CHANNELS) channels.add(name);
+    for (const name of removed) channels.delete(name);
+    this.#theirs.set(from.id, channels);
+  }
+
+  /** All changes of one turn share their messages. */
+  #announce(channel: string): void {
+    this.#start();
+    if (this.#batch === undefined) {
+      const batch = { names: new Set<string>(), known: new Deferred<void>() };
+      this.#batch = batch;
+      this.#known = this.#known.then(() => batch.known.promise);
+      void Promise.resolve().then(async () => {
+        this.#batch = undefined;
+        const peers = this.#peers.all.filter(({ version }) => version !== 'none');
+        const changes = this.#changesOf([...batch.names], false);
+        await Promise.all(
+          peers.flatMap(({ member }) => changes.map((each) => this.#tell(member, each))),
+        );
+        batch.known.resolve();
+      });
+    }
+    this.#batch.names.add(channel);
+  }
+
+  #all(): readonly Change[] {
+    return this.#changesOf([...this.#listeners.keys()], true);
+  }
+
+  #changesOf(names: string[], isReset: boolean): readonly Change[] {
+    const changes: Change[] = [];
+    do {
+      const part = names.splice(-NAMES_PER_MESSAGE);
+      const isAdded = (name: string): boolean => this.#listeners.has(name);
+      changes.push([
+        isReset && changes.length === 0,
+        part.filter(isAdded),
+        part.filter((name) => !isAdded(name)),
+      ]);
+    } while (names.length > 0);
+    return changes;
+  }
+
+  /** Resolves when the member has the change, is gone, or knows no channels. Never rejects. */
+  async #tell(member: Peer<number>['member'], change: Change): Promise<void> {
+    const { messages, runtime, signal } = this.#context;
+    try {
+      await messages.request(member, TOPIC.change, change, { timeoutMs: 0 });
+    } catch (error) {
+      if (!MlError.is(error, 'ML_CLUSTER_QUEUE_FULL') || signal.aborted) return;
+      await sleep(runtime, RETRY_MS);
+      // Later changes may have overtaken this one, so it is made anew.
+      const [, added, removed] = change;
+      await Promise.all(
+        this.#changesOf([...added, ...removed], false).map((each) => this.#tell(member, each)),
+      );
+    }
+  }
+
+  #deliver(channel: string, data: unknown, from: ClusterMember): Promise<unknown> | undefined {
+    const fail = (err: unknown): void =>
+      this.#log.error({ member: from.id, channel, err }, 'the listener of a channel failed');
+    let running: Promise<unknown> | undefined;
+    for (const { listener } of this.#listeners.get(channel) ?? []) {
+      try {
+        const result = listener(data, from);
+        if (result instanceof Promise) running = Promise.all([running, result.catch(fail)]);
+      } catch (error) {
+        fail(error);
+      }
+    }
+    return running;
+  }
+}
+
+function checkChannel(method: string, channel: unknown): void {
+  if (typeof channel !== 'string') {
+    throw new ClusterOptionsError(`${method}: the channel is ${kindOf(channel)}; use a string`);
+  }
+  if (channel.length <= MAX_TEXT_LENGTH && channel.isWellFormed() && !channel.startsWith('\uFEFF'))
+    return;
+  throw new ClusterOptionsError(
+    `${method}: a channel's name has at most ${MAX_TEXT_LENGTH} characters of well-formed text`,
+  );
+}

@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest';
+import { Fleet } from './fleet.ts';
+
+function ticking(intervalMs: number, job = () => {}) {
+  const starts: number[] = [];
+  const run = () => {
+    starts.push(fleet.unixMs);
+    job();
+  };
+  const fleet = new Fleet({ onStart: ({ once }) => once.every('tick', intervalMs, run) });
+  return { fleet, starts };
+}
+
+test('each multiple of the interval runs once, through a deploy', async () => {
+  const { fleet, starts } = ticking(5000);
+  const old = await fleet.start(3);
+  await fleet.wait(22);
+  await fleet.start(2);
+  await fleet.stop(old);
+  await fleet.wait(40);
+  const dues = starts.map((at) => Math.floor(at / 5000));
+  expect(dues).toEqual(Array.from({ length: 12 }, (_, at) => dues[0] + at));
+  expect(fleet.logged.filter((line) => line.includes('lost'))).toEqual([]);
+});
+
+test('an error of the job is logged, and the schedule goes on', async () => {
+  const { fleet, starts } = ticking(5000, () => {
+    throw new RangeError('no database');
+  });
+  await fleet.start(2);
+  await fleet.wait(11);
+  expect([
+    starts.length,
+    fleet.logged.filter((line) => line === 'a job has failed').length,
+  ]).toEqual([2, 2]);
+});
+
+test('bad arguments are refused at once', async () => {
+  const [{ once }] = await new Fleet().start(1);
+  expect(() => once.every('tick', '5000', () => {})).toThrow('intervalMs');
+  expect(() => once.every('tick', 5000)).toThrow('not a function');
+  expect(() => once.every('tick', 5000, () => {}, { catchUp: true })).toThrow(
+    'needs the option store',
+  );
+});

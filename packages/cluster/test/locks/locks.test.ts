@@ -1,0 +1,197 @@
+import { Deferred } from '@ml/runtime';
+import { describe, expect, test } from 'vitest';
+import { Fleet } from '../jobs/fleet.ts';
+
+async function started(count = 3, options = {}) {
+  const fleet = new Fleet({
+    once: () => undefined,
+    onStart: ({ cluster }) => cluster.locks(options),
+  });
+  const processes = await fleet.start(count);
+  await fleet.wait(4);
+  const settle = (promise) => fleet.runtime.settle(promise);
+  return { fleet, processes, settle, locks: processes.map(({ cluster }) => cluster.locks()) };
+}
+
+/** The seconds until a promise settles. */
+async function secondsUntil(fleet, promise) {
+  const from = fleet.runtime.now;
+  await fleet.runtime.settle(promise);
+  return (fleet.runtime.now - from) / 1000;
+}
+
+test('callbacks take turns in order of arrival, and return their results', async () => {
+  const { fleet, processes, locks, settle } = await started();
+  const log: string[] = [];
+  const requests = [];
+  for (let turn = 0; turn < 9; turn++) {
+    const work = async () => {
+      log.push(`in ${turn}`);
+      await processes[turn % 3].sleep(0.3);
+      log.push(`out ${turn}`);
+      return turn;
+    };
+    requests.push(locks[turn % 3].request('order', work));
+    await fleet.wait(0.05);
+  }
+  const turns = await settle(Promise.all(requests));
+  expect(turns).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8]);
+  expect(log).toEqual(turns.flatMap((turn) => [`in ${turn}`, `out ${turn}`]));
+});
+
+test('ifAvailable gives null while the lock is held, and the lock after its release or an error', async () => {
+  const { locks, settle } = await started();
+  const held = await settle(locks[0].acquire('doc'));
+  expect(await settle(locks[1].request('doc', { ifAvailable: true }, (lock) => lock))).toBeNull();
+  await settle(held.release());
+  expect(held.signal.aborted).toBe(true);
+  await expect(
+    settle(locks[1].request('doc', () => Promise.reject(new RangeError()))),
+  ).rejects.toThrow(RangeError);
+  expect(await settle(locks[2].acquire('doc', { ifAvailable: true }))).toMatchObject({
+    name: 'doc',
+    token: undefined,
+  });
+});
+
+test('a waiter that times out or aborts never gets in the way', async () => {
+  const { locks, settle } = await started();
+  const held = await settle(locks[0].acquire('doc'));
+  const controller = new AbortController();
+  const aborted = locks[2].acquire('doc', { signal: controller.signal }).catch((error) => error);
+  await expect(settle(locks[1].acquire('doc', { timeoutMs: 500 }))).rejects.toMatchObject({
+    code: 'ML_TIMEOUT',
+  });
+  const hasty = locks[1].acquire('doc', { timeoutMs: 1 }).catch((error) => error.code);
+  controller.abort();
+  expect([(await aborted).code, await settle(hasty)]).toEqual(['ML_ABORTED', 'ML_TIMEOUT']);
+  await settle(held.release());
+  expect(await settle(locks[0].acquire('doc', { timeoutMs: 200 }))).toBeDefined();
+});
+
+describe.each([0, 1, 2])('the lock of process %i', (at) => {
+  async function contended() {
+    const all = await started();
+    const held = await all.settle(all.locks[at].acquire('doc'));
+    const next = all.locks[(at + 1) % 3].acquire('doc').then(() => held.signal.aborted);
+    return { ...all, holder: all.processes[at], held, next };
+  }
+
+  test('outlasts many leases, and the loss of another process', async () => {
+    const { fleet, processes, held } = await contended();
+    await fleet.wait(25);
+    processes[(at + 2) % 3].lose();
+    await fleet.wait(25);
+    expect(held.signal.aborted).toBe(false);
+  });
+
+  test('is free after the lease when its machine is lost', async () => {
+    const { fleet, holder, next } = await contended();
+    holder.lose();
+    expect(await secondsUntil(fleet, next)).toSatisfy((seconds) => seconds > 9 && seconds < 14);
+  });
+
+  test('is free at once when another process answers at its address', async () => {
+    const { fleet, holder, next } = await contended();
+    holder.kill();
+    await fleet.start([holder.host]);
+    expect(await secondsUntil(fleet, next)).toBeLessThan(2);
+  });
+
+  test('aborts before another gets it, when it is cut off', async () => {
+    const { fleet, holder, held, next, settle } = await contended();
+    const heard = new Deferred<number>();
+    held.signal.addEventListener('abort', () => heard.resolve(fleet.runtime.now));
+    fleet.isolate([holder]);
+    const [abortedAt, grantedAt] = await settle(
+      Promise.all([heard.promise, next.then(() => fleet.runtime.now)]),
+    );
+    expect(abortedAt).toBeLessThan(grantedAt);
+    expect(held.signal.reason.code).toBe('ML_CLUSTER_LOCK');
+  });
+
+  test('reads as aborted after a pause, before any timer has run', async () => {
+    const { holder, next, settle } = await contended();
+    holder.pause();
+    expect(await settle(next)).toBe(true);
+  });
+});
+
+test('a survivor declares its lock to the group that it founds or joins', async () => {
+  const { fleet, processes, locks, settle } = await started(5, { leaseMs: 120_000 });
+  const held = await settle(
+    Promise.all([locks[0].acquire('a'), locks[1].acquire('b'), locks[2].acquire('c')]),
+  );
+  for (const process of processes.slice(2)) process.lose();
+  const third = locks[0].acquire('c');
+  await fleet.wait(60);
+  expect(processes[0].cluster.status().reasons).toMatchObject([{ code: 'locks' }]);
+  expect(await secondsUntil(fleet, third)).toBeGreaterThan(60);
+  expect(held.slice(0, 2).map(({ signal }) => signal.aborted)).toEqual([false, false]);
+  expect(await settle(locks[0].acquire('b', { ifAvailable: true }))).toBeNull();
+});
+
+test('of two groups that merge, one keeps its holder', async () => {
+  const { fleet, processes, locks, settle } = await started();
+  const cut = fleet.isolate([processes[0]]);
+  fleet.shows = (asker, host) => (asker === processes[0].host) === (host === processes[0].host);
+  const both = await settle(Promise.all([locks[0].acquire('doc'), locks[1].acquire('doc')]));
+  cut[Symbol.dispose]();
+  fleet.shows = () => true;
+  await fleet.wait(30);
+  expect(both.map(({ signal }) => signal.aborted)).toEqual([true, false]);
+});
+
+test('with voters, a minority grants nothing, and the timeout says why', async () => {
+  const { fleet, processes, locks, settle } = await started(3, { voters: 3 });
+  fleet.isolate([processes[0]]);
+  fleet.shows = (asker, host) => asker === host;
+  await expect(settle(locks[0].acquire('doc', { timeoutMs: 90_000 }))).rejects.toThrow(
+    '1 of 2 votes needed',
+  );
+});
+
+test('a leader hands over at shutdown when its callback has settled, and after it throws', async () => {
+  const { fleet, processes, locks, settle } = await started();
+  const log: string[] = [];
+  const leaders = locks.map((each, at) =>
+    each.lead('poller', async ({ signal }) => {
+      log.push('start');
+      if (log.length === 1) throw new RangeError('no database');
+      await new Promise((resolve) => signal.addEventListener('abort', resolve));
+      await processes[at].sleep(2);
+      log.push('end');
+    }),
+  );
+  await fleet.wait(5);
+  const leading = () => leaders.flatMap(({ isLeader }, at) => (isLeader ? at : []));
+  expect(leading()).toHaveLength(1);
+  await settle(processes[leading()[0]].cluster.shutdown());
+  expect([log, leading().length]).toEqual([['start', 'start', 'end', 'start'], 1]);
+});
+
+test('leaving rejects the waiters and aborts the holders', async () => {
+  const { processes, locks, settle } = await started();
+  const held = await settle(locks[0].acquire('doc'));
+  const waiting = locks[0].acquire('doc').catch((error) => error.code);
+  await settle(processes[0].cluster.leave());
+  expect([await waiting, held.signal.aborted]).toEqual(['ML_ABORTED', true]);
+  expect(await settle(locks[1].acquire('doc', { timeoutMs: 1000 }))).toBeDefined();
+});
+
+test('members that never call locks() delay nothing', async () => {
+  const fleet = new Fleet({ once: () => undefined });
+  const [a] = await fleet.start(3);
+  expect(await secondsUntil(fleet, a.cluster.locks().acquire('doc'))).toBeLessThan(4);
+});
+
+test('bad arguments are refused with advice', async () => {
+  const { processes, locks } = await started(1);
+  await expect(locks[0].acquire(7)).rejects.toThrow('the name is a number');
+  await expect(locks[0].acquire('x'.repeat(1025))).rejects.toThrow('at most 1024');
+  await expect(locks[0].acquire('a', { timeout: 5 })).rejects.toThrow('did you mean "timeoutMs"');
+  await expect(locks[0].request('a', {})).rejects.toThrow('pass a function');
+  expect(() => processes[0].cluster.locks({ leaseMs: 5000 })).toThrow(
+    'called before with other options',
+  );
+});
