@@ -48,7 +48,7 @@ async function metricsPage(): Promise<string> {
 
 ## \`@ml/cluster\`
 
-\`joinCluster({ metrics })\` registers these in your prom-client registry, those of jobs when you call \`once()\`. It also
+\`joinCluster({ metrics })\` registers these in your prom-client registry, those of jobs and locks when you call \`once()\` or \`locks()\`. It also
 registers the gossip, transport and store metrics of the next table. \`job_name\` has at most 500 values; more jobs are summed as \`(other)\`.
 
 ${metricTable(ofCluster.filter(({ name }) => !shared.has(name)))}
@@ -72,6 +72,7 @@ async function clusterCatalog(): Promise<readonly CatalogEntry[]> {
   const metrics = catalog(noMetrics);
   const cluster = await joinCluster({ host: '127.0.0.1', port: 0, log: false, metrics });
   cluster.once();
+  cluster.locks();
   await cluster.close();
   return metrics.entries();
 }
