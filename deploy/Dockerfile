@@ -2,6 +2,8 @@
 #   docker build --file deploy/Dockerfile --tag ml-server:0.0.0 --build-arg ML_BUILD_REVISION=$(git rev-parse --short=12 HEAD) .
 # For the simulator, add --target sim and use the tag ml-sim:0.0.0. No registry has these images: push them to your own.
 FROM node:24.11.1-bookworm-slim AS base
+# The kernel drops a signal for process 1 until it has a handler. Under tini, Node is an ordinary process.
+RUN apt-get update && apt-get install --yes --no-install-recommends tini && rm -rf /var/lib/apt/lists/*
 
 FROM base AS build
 ARG ML_BUILD_REVISION
@@ -20,11 +22,11 @@ ARG ML_BUILD_REVISION
 ENV ML_BUILD_REVISION=$ML_BUILD_REVISION PATH=/app/bin:$PATH
 COPY --from=build /out/sim /app
 USER 1000
-ENTRYPOINT ["ml-sim"]
+ENTRYPOINT ["tini", "--", "ml-sim"]
 
 FROM base AS server
 ENV PATH=/app/bin:$PATH
 COPY --from=build /out/server /app
 USER 1000
 EXPOSE 4040 7946
-ENTRYPOINT ["ml-server"]
+ENTRYPOINT ["tini", "--", "ml-server"]

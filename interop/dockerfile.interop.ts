@@ -23,7 +23,9 @@ test('the steps of the Dockerfile make a server and a simulator that run without
       cwd: REPOSITORY_DIR,
     });
     const text = await readFile(join(REPOSITORY_DIR, 'deploy/Dockerfile'), 'utf8');
-    const steps = [...text.matchAll(/^RUN (.*)$/gm)].map(([, step = '']) => step);
+    const steps = [...text.slice(text.indexOf(' AS build')).matchAll(/^RUN (.*)$/gm)].map(
+      ([, step = '']) => step,
+    );
     const env = {
       ...process.env,
       ML_BUILD_REVISION: 'abc',
@@ -36,7 +38,7 @@ test('the steps of the Dockerfile make a server and a simulator that run without
     await rm(source, { recursive: true });
 
     const entryPoint = async (stage: string, ...args: readonly string[]): Promise<string> => {
-      const pattern = `AS ${stage}\\n.*?COPY --from=build /out/(\\S+) /app\\n.*?ENTRYPOINT \\["(.*?)"`;
+      const pattern = `AS ${stage}\\n.*?COPY --from=build /out/(\\S+) /app\\n.*?ENTRYPOINT \\["tini", "--", "(.*?)"`;
       const [, folder = '', program = ''] = new RegExp(pattern, 's').exec(text) ?? [];
       return (await run(join(out, folder, 'bin', program), args, { cwd: dir, env })).stdout;
     };

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { joinCluster } from '@ml/cluster';
 import { sessionStore } from '@ml/cluster/express-session';
 import express from 'express';
@@ -35,7 +34,7 @@ const server = app.listen(3000);
 
 for (const signal of ['SIGTERM', 'SIGINT']) {
   process.once(signal, async () => {
-    await cluster.shutdown({ drain: () => once(server.close(), 'close') });
+    await cluster.shutdown({ server });
     process.exit();
   });
 }

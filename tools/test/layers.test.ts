@@ -41,7 +41,7 @@ const FOLDER_LAYERS = {
     ['consensus'],
     ['health', 'jobs', 'locks', 'maps', 'pubsub', 'sharded'],
     ['stores'],
-    ['api.ts'],
+    ['api.ts', 'leave-sequence.ts'],
     ['node-joined-before.ts', 'open-cluster.ts'],
     ['node-join-cluster.ts'],
     ['adapters'],

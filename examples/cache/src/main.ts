@@ -29,7 +29,7 @@ const server = createServer(async (request, response) => {
 });
 for (const signal of ['SIGTERM', 'SIGINT']) {
   process.once(signal, async () => {
-    await cluster.shutdown({ drain: () => once(server.close(), 'close') });
+    await cluster.shutdown({ server });
     process.exit();
   });
 }

@@ -28,7 +28,7 @@ io.on('connection', (socket) => {
 
 for (const signal of ['SIGTERM', 'SIGINT']) {
   process.once(signal, async () => {
-    await cluster.shutdown({ drain: () => io.close() });
+    await cluster.shutdown({ server: io });
     process.exit();
   });
 }

@@ -1,3 +1,6 @@
+// First, so that the signal handlers are in place while the other modules load.
+import './stopping.ts';
+import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { joinCluster } from '@ml/cluster';
 import { socketIoAdapter } from '@ml/cluster/socket.io';
@@ -5,6 +8,7 @@ import cron from 'node-cron';
 import { register } from 'prom-client';
 import { Server } from 'socket.io';
 import { createApp } from './app.ts';
+import { stopping } from './stopping.ts';
 
 const {
   JOIN = '',
@@ -23,8 +27,12 @@ const cluster = await joinCluster({
   join: JOIN.split(',').filter(Boolean),
   secret: CLUSTER_SECRET,
   metrics: register,
+  signal: stopping,
   ...(CLUSTER_HOST && { host: CLUSTER_HOST }),
   ...(CLUSTER_PORT && { port: Number(CLUSTER_PORT) }),
+}).catch((error: unknown) => {
+  if (stopping.aborted) process.exit();
+  throw error;
 });
 
 // The job must be idempotent: if its process dies, another one starts it again through `rerun`.
@@ -43,16 +51,15 @@ io.on('connection', (socket) => {
   socket.on('say', (text: unknown) => io.emit('said', String(text)));
 });
 
-// Kubernetes and Docker send SIGTERM, PM2 sends SIGINT. Closing Socket.IO also closes the HTTP server.
-for (const signal of ['SIGTERM', 'SIGINT']) {
-  process.once(signal, async () => {
-    await cluster.shutdown({ drain: () => io.close() });
-    process.exit();
+try {
+  await cluster.ready({ timeoutMs: 0, signal: stopping });
+  server.listen(Number(PORT), () => {
+    console.log(`serving on port ${PORT} as member ${cluster.address}`);
+    process.send?.('ready');
   });
+  if (!stopping.aborted) await once(stopping, 'abort');
+} catch (error) {
+  if (!stopping.aborted) throw error;
 }
-
-await cluster.ready();
-server.listen(Number(PORT), () => {
-  console.log(`serving on port ${PORT} as member ${cluster.address}`);
-  process.send?.('ready');
-});
+await cluster.shutdown({ server: io });
+process.exit();

@@ -138,7 +138,8 @@ export interface Cluster extends AsyncDisposable {
    */
   setMeta(meta: Readonly<Record<string, unknown>>): void;
   /**
-   * Resolves when this member has joined its cluster.
+   * Resolves when this member has joined its cluster. While an address in `join` is silent and no established member has
+   * answered, that takes up to 45 seconds.
    * @throws {NotReadyInTimeError} after `timeoutMs`, by default a minute; the message says what is missing
    * @throws {KvClosedError} if it leaves or closes first
    */
@@ -146,14 +147,15 @@ export interface Cluster extends AsyncDisposable {
   /** Whether this member is ready for traffic and the cluster is healthy, and if not, why. Cheap enough for every probe. */
   status(): ClusterStatus;
   /**
-   * Stops gracefully, within 25 seconds by default: reports not ready, makes leaders step down, waits for running jobs and for `drain`, then calls
-   * {@link leave} and {@link close}. Call it on SIGTERM and SIGINT. A second call waits for the first.
+   * Stops gracefully, within 25 seconds by default: reports not ready, makes leaders step down, waits for running jobs,
+   * drains `server` and calls `drain`, then calls {@link leave} and {@link close}. Call it on SIGTERM and SIGINT. A second call waits for the first.
    * @throws {ClusterOptionsError} when an option is wrong; nothing else makes it reject
    */
   shutdown(options?: ShutdownOptions): Promise<void>;
   /**
    * Hands this member's keys, counters and cached values to the others. Waits for its running handlers and queued messages,
-   * and until a member that stays has all map items. Then tells the others that it leaves. The port stays open until
+   * and until a member that stays has all map items. The last member waits up to 15 seconds for replacements that DNS lists.
+   * Then tells the others that it leaves. The port stays open until
    * {@link close}. Never rejects; a second call waits for the first.
    */
   leave(options?: LeaveOptions): Promise<void>;

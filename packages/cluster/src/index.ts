@@ -43,6 +43,7 @@ export type { LeaveOptions } from './members/leave-options.ts';
 export type { ClusterEvent, ClusterMember } from './members/members.ts';
 export type { MessageHandler, RequestOptions, Subscription } from './messages/messages.ts';
 export type { Topic, TopicSchema } from './messages/topic.ts';
+export type { DrainableServer } from './node-drain-server.ts';
 export { type JoinClusterOptions, joinCluster } from './node-join-cluster.ts';
 export type { ShutdownOptions } from './shutdown.ts';
 export type { StandardSchema } from './standard-schema.ts';

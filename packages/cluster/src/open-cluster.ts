@@ -1,11 +1,16 @@
 import { REJOIN_INTERVAL_MS } from '@ml/gossip/join';
 import type { MemberlistKv } from '@ml/kv';
 import { noMetrics } from '@ml/metrics';
-import { type ReadyOptions, sleep, splitOptions, withoutUndefined } from '@ml/runtime';
+import { type ReadyOptions, splitOptions, untilReady, withoutUndefined } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import type { Cluster } from './api.ts';
 import { ArgumentWarnings } from './arguments.ts';
-import { type ClusterNode, type ClusterOptions, prepareCluster } from './base/cluster-node.ts';
+import {
+  type ClusterNode,
+  type ClusterOptions,
+  prepareCluster,
+  waitingFor,
+} from './base/cluster-node.ts';
 import {
   MAX_REPORTED_RUNS,
   type MemberReport,
@@ -15,6 +20,7 @@ import {
 import { type ClusterStatus, statusOf } from './health/status.ts';
 import { Jobs } from './jobs/jobs.ts';
 import type { AnyOnceOptions, Once } from './jobs/types.ts';
+import { LeaveSequence } from './leave-sequence.ts';
 import { LEGACY } from './legacy/index.ts';
 import { LockService } from './locks/locks.ts';
 import type { Locks, LocksOptions } from './locks/types.ts';
@@ -23,26 +29,20 @@ import { MapHandle } from './maps/map-handle.ts';
 import { MapReplica } from './maps/replica.ts';
 import { type MapSettings, mapSettings } from './maps/settings.ts';
 import { type Detector, detectors } from './members/detector.ts';
-import { type LeaveOptions, leaveLimitMs } from './members/leave-options.ts';
+import type { LeaveOptions } from './members/leave-options.ts';
 import type { ClusterEvent, ClusterMember } from './members/members.ts';
 import { Membership } from './members/membership.ts';
 import { MessageService } from './messages/message-service.ts';
 import type { MessageHandler, RequestOptions, Subscription } from './messages/messages.ts';
 import { type Topic, type TopicSchema, typedTopic } from './messages/topic.ts';
 import { attachContext, type FeatureContext, type Legacy } from './peers/context.ts';
+import { Search } from './peers/search.ts';
 import { Channels } from './pubsub/channels.ts';
 import { type StoreContext, StoreHost } from './sharded/host.ts';
 import { checkShutdownOptions, type ShutdownOptions, shutDown } from './shutdown.ts';
 import { isStandardSchema, type StandardSchema } from './standard-schema.ts';
 
 const WAIT_OPTIONS = ['timeoutMs', 'signal'];
-/**
- * How long a member waits before it hands over. The others may be leaving too, and replacements that start together can
- * meet each other first and reach the old members a few round trips later.
- */
-const LINGER_MS = 250;
-/** Leaving has to fit Kubernetes' default grace period of 30 s. */
-const HANDOVER_LIMIT_MS = 20_000;
 
 const legacy: Legacy = LEGACY;
 
@@ -85,7 +85,8 @@ class OpenCluster implements Cluster {
   readonly #context: FeatureContext;
   #locks: LockService | undefined;
   readonly #warn: ArgumentWarnings;
-  readonly #hasJoinList: boolean;
+  readonly #search: Search;
+  readonly #leaveSequence: LeaveSequence;
   #leaving: Promise<void> | undefined;
   #shutdown: Promise<void> | undefined;
 
@@ -96,7 +97,6 @@ class OpenCluster implements Cluster {
     const { signal } = this.#closed;
     this.#warn = new ArgumentWarnings(runtime);
     this.#warn.meta('joinCluster', meta);
-    this.#hasJoinList = (options.join ?? []).length > 0;
     this.#members = new Membership({
       runtime,
       detector,
@@ -136,13 +136,23 @@ class OpenCluster implements Cluster {
       members: this.#members,
       messages: this.#messages,
     };
-    this.#maps = new MapReplica({ settings: mapSettings(maps), ...context });
+    const search = new Search(context, () => this.#node.readiness().type === 'ready');
+    this.#search = search;
+    this.#maps = new MapReplica({ settings: mapSettings(maps), search, ...context });
     this.#context = context;
     this.#jobs = new Jobs(context);
     this.#channels = new Channels(context);
     this.#stores = new StoreHost(context);
     const storeContext: StoreContext = { stores: this.#stores, ...context };
     attachContext(storeContext);
+    this.#leaveSequence = new LeaveSequence({
+      context,
+      search,
+      jobs: this.#jobs,
+      locks: () => this.#locks,
+      maps: this.#maps,
+      stores: this.#stores,
+    });
     void this.kv.ended().then(() => {
       this.#closed.abort();
       this.#members.close();
@@ -154,6 +164,7 @@ class OpenCluster implements Cluster {
     await this.#node.start(options);
     this.#members.start();
     this.#messages.start();
+    this.#search.start();
     this.#maps.start();
   }
 
@@ -273,7 +284,7 @@ class OpenCluster implements Cluster {
   async ready(options?: ReadyOptions): Promise<void> {
     this.#warn.options('ready', options, WAIT_OPTIONS);
     const [known] = splitOptions(options ?? {}, { timeoutMs: true, signal: true });
-    await this.#node.ready(known);
+    await untilReady(this.kv.runtime, () => waitingFor(this.#node) ?? this.#search.doubt, known);
   }
 
   status(): ClusterStatus {
@@ -281,7 +292,8 @@ class OpenCluster implements Cluster {
       readiness: this.#node.readiness(),
       joinError: this.kv.isolation?.at(-1)?.error,
       isStopping: (this.#shutdown ?? this.#leaving) !== undefined,
-      areMapsLoaded: this.#maps.status().isLoaded,
+      doubt: this.#search.doubt,
+      areMapsLoaded: this.#maps.isComplete,
       members: this.members,
       brokenLinks: this.#messages.transport.brokenLinks,
       jobsBlocked: this.#jobs.blockedReason(),
@@ -309,7 +321,7 @@ class OpenCluster implements Cluster {
   }
 
   leave(options?: LeaveOptions): Promise<void> {
-    this.#leaving ??= this.#leave(options);
+    this.#leaving ??= this.#leaveSequence.run(options);
     return this.#leaving;
   }
 
@@ -330,29 +342,5 @@ class OpenCluster implements Cluster {
       jobs: this.#jobs.lastRuns().slice(0, MAX_REPORTED_RUNS).map(reportedRun),
       maps: this.#maps.status().maps,
     };
-  }
-
-  async #leave(options: LeaveOptions | undefined): Promise<void> {
-    const limitMs = leaveLimitMs(options, this.kv.runtime.log);
-    const handoverMs = options?.timeoutMs === undefined ? HANDOVER_LIMIT_MS : limitMs;
-    // With a join list, replacements can be on their way to a member that knows of nobody.
-    const lingerMs =
-      this.#hasJoinList || this.members.length > 1 ? Math.min(LINGER_MS, limitMs / 4) : 0;
-    const handOver = async (): Promise<void> => {
-      const { signal } = this.#closed;
-      if (lingerMs > 0) await sleep(this.kv.runtime, lingerMs, { signal }).catch((_closed) => {});
-      await Promise.all([
-        this.#jobs.leave(limitMs - lingerMs),
-        this.#locks?.leave(limitMs - lingerMs),
-        this.#maps.handOver(handoverMs - lingerMs),
-        this.#stores.handOver(handoverMs - lingerMs),
-      ]);
-    };
-    this.#jobs.abort();
-    await Promise.all([this.#messages.finish(limitMs), handOver()]);
-    await this.#maps.finish();
-    await this.#messages.farewell();
-    await this.#node.leave();
-    this.#messages.close();
   }
 }

@@ -8,6 +8,7 @@ import {
   validateOptions,
 } from '@ml/runtime';
 import { ClusterOptionsError } from './errors.ts';
+import { type DrainableServer, drainServer, httpServerOf } from './node-drain-server.ts';
 
 /** Kubernetes kills a pod 30 seconds after SIGTERM. */
 const DEFAULT_TIMEOUT_MS = 25_000;
@@ -23,7 +24,12 @@ export interface ShutdownOptions {
    */
   readonly timeoutMs?: number;
   /**
-   * Finishes the program's own work, for example by closing its HTTP server. It runs while jobs drain and the cluster
+   * The program's HTTP or HTTPS server, its Socket.IO server, or several. Requests in flight are answered, keep-alive
+   * clients are told to reconnect, and WebSockets are closed, all while the cluster still works.
+   */
+  readonly server?: DrainableServer | readonly DrainableServer[];
+  /**
+   * Finishes the program's other work, for example by stopping a queue consumer. It runs while jobs drain and the cluster
    * still works. `signal` aborts at its deadline. A failure is logged, and the shutdown continues.
    */
   readonly drain?: (signal: AbortSignal) => unknown;
@@ -44,6 +50,10 @@ export function checkShutdownOptions(given: ShutdownOptions | undefined): Shutdo
   const error = validateOptions(options, {
     timeoutMs: optionRules.nonNegative,
     drain: optionRules.function,
+    server: [
+      (value) => [value].flat().every(httpServerOf),
+      'a server of node:http, node:https or Socket.IO, as app.listen() returns it',
+    ],
   });
   if (error !== undefined) throw new ClusterOptionsError(`shutdown: ${error}`);
   return options;
@@ -52,7 +62,7 @@ export function checkShutdownOptions(given: ShutdownOptions | undefined): Shutdo
 /** Drains, leaves and closes, each within its share of the timeout. */
 export async function shutDown(steps: Steps, options: ShutdownOptions): Promise<void> {
   const { runtime } = steps;
-  const { timeoutMs = DEFAULT_TIMEOUT_MS, drain } = options;
+  const { timeoutMs = DEFAULT_TIMEOUT_MS, drain, server = [] } = options;
   const totalMs = timeoutMs || Number.POSITIVE_INFINITY;
   const endsAt = runtime.clock.now() + totalMs;
   /** The time that is left before a reserve, which is at most a third of it. 0: no limit. */
@@ -82,6 +92,11 @@ export async function shutDown(steps: Steps, options: ShutdownOptions): Promise<
   await Promise.all([
     step('draining jobs', drainMs, () => steps.drainJobs(drainMs)),
     drain && step('the drain function', drainMs, drain),
+    ...[server]
+      .flat()
+      .map((each) =>
+        step('draining the server', drainMs, (signal) => drainServer(each, { runtime, signal })),
+      ),
   ]);
   await step('leaving', timeBefore(0), () => steps.leave(timeBefore(GOODBYE_RESERVE_MS)));
   await step('closing', timeBefore(0), () => steps.close());

@@ -96,7 +96,7 @@ test('a failing drain function is logged, and a second call waits for the first'
   expect(warnings(a)).toMatchObject([{ message: 'a step of the shutdown failed' }]);
 });
 
-test.each([{ timeout: 5 }, { timeoutMs: -1 }, { timeoutMs: '5' }, { drain: 1 }])(
+test.each([{ timeout: 5 }, { timeoutMs: -1 }, { timeoutMs: '5' }, { drain: 1 }, { server: {} }])(
   'the options %j are refused, and the member goes on',
   async (options: object) => {
     const [a] = await new World().start(['a'], { join: [] });

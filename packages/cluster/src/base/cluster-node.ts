@@ -206,14 +206,7 @@ export class ClusterNode implements AsyncDisposable {
    * @throws {KvClosedError} if the member leaves, is closed or has failed
    */
   async ready(options?: ReadyOptions): Promise<void> {
-    const waitingFor = (): string | undefined => {
-      const readiness = this.readiness();
-      if (readiness.type === 'ready') return undefined;
-      if (readiness.stage !== 'failed' && readiness.stage !== 'stopping') return readiness.reason;
-      const { state } = this.kv;
-      throw new KvClosedError(state.type === 'failed' ? { cause: state.error } : {});
-    };
-    await untilReady(this.kv.runtime, waitingFor, options);
+    await untilReady(this.kv.runtime, () => waitingFor(this), options);
   }
 
   /**
@@ -233,4 +226,13 @@ export class ClusterNode implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
   }
+}
+
+/** What a member still needs to be ready. @throws {KvClosedError} if it never will be */
+export function waitingFor(node: ClusterNode): string | undefined {
+  const readiness = node.readiness();
+  if (readiness.type === 'ready') return undefined;
+  if (readiness.stage !== 'failed' && readiness.stage !== 'stopping') return readiness.reason;
+  const { state } = node.kv;
+  throw new KvClosedError(state.type === 'failed' ? { cause: state.error } : {});
 }

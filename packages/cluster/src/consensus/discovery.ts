@@ -14,9 +14,13 @@ export async function discover(
   known: readonly Process[] | undefined,
 ): Promise<DiscoveryRound> {
   const { members, messages, seeds, runtime, label, signal } = context;
-  const { addresses: listed } = await seeds.lookUp({ timeoutMs: LOOKUP_LIMIT_MS, signal });
+  const view = await seeds.lookUp({ timeoutMs: LOOKUP_LIMIT_MS, signal });
+  const { addresses: listed, failures, notFound } = view;
+  // A name for all replicas lists at least this one, so an empty answer is stale or wrong.
+  const isEmpty = listed.length === 0 && notFound.length > 0;
+  const failure = failures.length > 0 ? 'error' : isEmpty ? 'empty' : undefined;
   const answers = new Map<string, Occupant>();
-  if (known === undefined) return { listed, answers, sought: [] };
+  if (known === undefined) return { listed, failure, answers, sought: [] };
   const occupied = new Set(members.endpoints.map(({ address }) => formatAddress(address)));
   const sought = known.filter(({ id }) => id !== '' && members.get(id) === undefined);
   const addresses = new Set([
@@ -33,5 +37,5 @@ export async function discover(
     );
   });
   await Promise.all(dialling);
-  return { listed, answers, sought };
+  return { listed, failure, answers, sought };
 }

@@ -42,6 +42,8 @@ export interface StatusFacts {
   readonly readiness: JoinReadiness;
   /** Why the latest attempt to join a seed failed. */
   readonly joinError: string | undefined;
+  /** Why the members that it knows may not be its whole cluster. */
+  readonly doubt: string | undefined;
   readonly isStopping: boolean;
   readonly areMapsLoaded: boolean;
   readonly members: readonly ClusterMember[];
@@ -75,6 +77,7 @@ function notReadyReason(facts: StatusFacts): StatusReason | undefined {
     const cause = facts.joinError === undefined ? '' : `; last error: ${facts.joinError}`;
     return { code: 'joining', message: waiting.reason + cause };
   }
+  if (facts.doubt !== undefined) return { code: 'joining', message: facts.doubt };
   if (facts.areMapsLoaded) return undefined;
   return { code: 'loading', message: 'this member is still copying the maps from the others' };
 }

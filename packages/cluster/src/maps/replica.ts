@@ -11,6 +11,7 @@ import {
 } from '@ml/runtime';
 import { MapLimitError } from '../errors.ts';
 import type { FeatureContext } from '../peers/context.ts';
+import type { Search } from '../peers/search.ts';
 import { ChangeFeed } from './change-feed.ts';
 import type { MapWriteOptions } from './cluster-map.ts';
 import type { Item } from './core/item.ts';
@@ -35,6 +36,7 @@ const LOG_INTERVAL_MS = 60_000;
 type Place = Pick<Item, 'map' | 'key'>;
 
 export interface MapReplicaOptions extends FeatureContext {
+  readonly search: Search;
   readonly settings: MapSettings;
 }
 
@@ -74,6 +76,7 @@ export class MapReplica {
       clock: this.#clock,
       tombstoneTtlMs: settings.tombstoneTtlMs,
       onLoaded: () => this.#restampEarlyWrites(),
+      search: options.search,
       context: options,
     });
     onAbort(signal, () => {
@@ -87,6 +90,11 @@ export class MapReplica {
   start(): void {
     if (this.#options.signal.aborted) return;
     this.#replicator.start();
+  }
+
+  /** Whether it has the maps of all the members that it has found at its start. */
+  get isComplete(): boolean {
+    return this.#replicator.isComplete;
   }
 
   status(): MapsStatus {

@@ -31,6 +31,7 @@ type Receiver = (message: Message, from: string) => void;
 /** What the namespaces of one server share. It hands each message to its namespace, and answers for those that do not exist here. */
 export class Hub {
   readonly servers: Servers;
+  readonly timers: FeatureContext['runtime']['timers'];
   readonly requests: Requests;
   readonly #context: FeatureContext;
   readonly #namespaces = new Map<string, Receiver>();
@@ -39,7 +40,8 @@ export class Hub {
 
   constructor(context: FeatureContext, topic: string) {
     this.#context = context;
-    this.requests = new Requests(context.runtime.timers);
+    this.timers = context.runtime.timers;
+    this.requests = new Requests(this.timers);
     this.servers = new Servers(context, topic, {
       message: (message, from) => this.#receive(message, from),
       gone: (id, nsp) => this.requests.gone(id, nsp),

@@ -1,5 +1,6 @@
 import { TimeoutError } from '@ml/runtime';
 import { Adapter, type BroadcastOptions, type Session } from 'socket.io-adapter';
+import { DisconnectHandlers } from './disconnect-handlers.ts';
 import type { Hub, SocketIoServer } from './hub.ts';
 import { unpack } from './json.ts';
 import {
@@ -30,6 +31,7 @@ interface LocalSocket {
 export class NamespaceAdapter extends Adapter {
   readonly #hub: Hub;
   readonly #name: string;
+  readonly #disconnects: DisconnectHandlers;
   readonly #parser: NonNullable<SocketIoServer['opts']>['parser'];
   readonly #receiver = (message: Message, from: string): void => this.#receive(message, from);
 
@@ -38,12 +40,21 @@ export class NamespaceAdapter extends Adapter {
     super(namespace);
     this.#hub = hub;
     this.#name = namespace.name;
+    this.#disconnects = new DisconnectHandlers(hub.timers);
     this.#parser = namespace.server.opts?.parser;
     hub.add(namespace.server, this.#name, this.#receiver);
   }
 
-  override close(): void {
-    this.#hub.remove(this.#name, this.#receiver);
+  /** `io.close()` waits for it, and so for the disconnect handlers, whose broadcasts still reach the other servers. */
+  override close(): Promise<void> | void {
+    const remove = (): void => this.#hub.remove(this.#name, this.#receiver);
+    const running = this.#disconnects.settled();
+    return running === undefined ? remove() : running.then(remove);
+  }
+
+  override addAll(id: string, rooms: Set<string>): Promise<void> | void {
+    if (!this.sids.has(id)) this.#disconnects.watch(this.nsp.sockets?.get(id));
+    return super.addAll(id, rooms);
   }
 
   /** A server counts even if it lacks this namespace so far. */

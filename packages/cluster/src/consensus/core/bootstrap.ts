@@ -11,6 +11,8 @@ const CONFIRM_MS = 2000;
 const ALONE_MS = 15_000;
 /** How long processes wait for others that could be alive behind a partition. */
 const RECOVERY_MS = 30_000;
+/** How long a process that has never been in a group waits for DNS, which may hide a running one. */
+const LOOKUP_OUTAGE_MS = 120_000;
 /** A process counts as a joiner for this long after it has said that it has no leader. */
 const JOINER_MS = 1500;
 const MAX_RANK = 10;
@@ -121,6 +123,9 @@ export class Bootstrap {
   #waitMs(outsiders: readonly Outsider[]): number {
     const { options } = this.#context;
     const { voters } = options;
+    const { lookupFailure } = this.#peers;
+    const isBlind = lookupFailure === 'error' || (lookupFailure === 'empty' && voters !== 1);
+    if (isBlind && this.#raft.document === undefined) return LOOKUP_OUTAGE_MS;
     if (outsiders.some(({ id, wasOutnumbered }) => id !== '' && !wasOutnumbered))
       return RECOVERY_MS;
     if (this.#peers.unknownAmong(outsiders).length > 0)

@@ -24,6 +24,8 @@ export interface View {
 export interface DiscoveryRound {
   /** The addresses that `join` resolves to. The same array as in the last round means that they have not changed. */
   readonly listed: readonly string[];
+  /** A lookup failed, or no name has an address. Either way `listed` may lack running processes. */
+  readonly failure?: 'error' | 'empty' | undefined;
   /** For each address that was dialled. */
   readonly answers: ReadonlyMap<string, Occupant>;
   /** The processes that were known, and not alive in gossip, before the dialling began. */
@@ -83,6 +85,10 @@ export class PeerTable {
   /** False before the first round of discovery. */
   get hasDiscovered(): boolean {
     return this.#round !== undefined;
+  }
+
+  get lookupFailure(): DiscoveryRound['failure'] {
+    return this.#round?.failure;
   }
 
   get listed(): readonly string[] {

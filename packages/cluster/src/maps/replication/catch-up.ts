@@ -7,7 +7,7 @@ export interface CatchUpOptions {
   readonly runtime: Runtime;
   readonly copies: () => readonly Copy[];
   readonly signal: AbortSignal;
-  /** Whether all join addresses have been tried. */
+  /** Whether this member is sure to have met its cluster. */
   readonly hasSearched: () => boolean;
   readonly isEmpty: () => boolean;
   /** Whether the member was loaded before. Then newcomers wait for it, so it must not wait for them. */
@@ -17,21 +17,23 @@ export interface CatchUpOptions {
 /**
  * Pulls from every copy, in rounds, until one that is loaded has been among them, or it is certain that there is none.
  * Asking all of them, not one, also brings the writes that were acknowledged before their writer knew this member.
- * Rejects only when the signal aborts.
+ * Returns whether the search was over throughout the last round. Rejects only when the signal aborts.
  */
-export async function catchUp(options: CatchUpOptions): Promise<void> {
+export async function catchUp(options: CatchUpOptions): Promise<boolean> {
   const { runtime, copies, signal, hasSearched, isEmpty, wasLoaded } = options;
   for (;;) {
-    const wasSearched = hasSearched();
+    const hadSearched = hasSearched();
     const asked = copies();
     const results = await Promise.all(asked.map(({ pull }) => pull()));
+    // A member that died during the round can raise the doubt again.
+    const wasSearched = hadSearched && hasSearched();
     const pulled = asked.filter((_copy, at) => results[at]);
     const hasSource = pulled.some(({ phase }) => phase() === 'loaded');
     // An empty source may itself have started alone, while another join address leads to the data.
-    if (hasSource && (wasSearched || !isEmpty())) return;
+    if (hasSource && (wasSearched || !isEmpty())) return wasSearched;
     const isDone = (copy: Copy): boolean =>
       pulled.some(({ id }) => id === copy.id) || (wasLoaded && copy.phase() === 'loading');
-    if (wasSearched && copies().every(isDone)) return;
+    if (wasSearched && copies().every(isDone)) return true;
     await sleep(runtime, ROUND_INTERVAL_MS, { signal });
   }
 }

@@ -2,11 +2,13 @@ import {
   LimitedLog,
   type Random,
   type Runtime,
+  sleep,
   type Timer,
   timeoutSignal,
   untilAborted,
 } from '@ml/runtime';
 import type { FeatureContext } from '../../peers/context.ts';
+import type { Search } from '../../peers/search.ts';
 import { decodeBatch } from '../core/batch.ts';
 import type { Entry, Table } from '../core/table.ts';
 import type { WriteClock } from '../core/write-clock.ts';
@@ -27,8 +29,7 @@ const CALM_AFTER_MS = 10_000;
 const CALM_SYNC_INTERVAL_MS = 5000;
 /** The interval for an empty table, once the members have not changed for as long. Many programs use no map. */
 const EMPTY_SYNC_INTERVAL_MS = 60_000;
-/** After this long, join addresses that have not answered count as failed. */
-const SEARCH_LIMIT_MS = 10_000;
+const SEARCH_POLL_MS = 100;
 /** How long reads wait when a loaded member catches up again. */
 const RELOAD_LIMIT_MS = 5000;
 /** A member that was declared dead this recently may only be paused, and is worth waiting for. */
@@ -37,6 +38,7 @@ const LOG_INTERVAL_MS = 60_000;
 
 export interface ReplicatorOptions {
   readonly context: FeatureContext;
+  readonly search: Search;
   readonly table: Table;
   readonly clock: WriteClock;
   readonly tombstoneTtlMs: number;
@@ -57,7 +59,6 @@ export class Replicator {
   readonly #syncing = new Set<Link>();
   #stage: 'new' | 'loading' | 'loaded' = 'new';
   #loading: Promise<void> | undefined;
-  #hasSearched: boolean = false;
   /** It found nobody at the start, and has met nobody since. */
   #isAlone: boolean = false;
   #isLeaving: boolean = false;
@@ -99,31 +100,29 @@ export class Replicator {
     return this.#stage === 'loaded';
   }
 
+  /** Whether it has caught up after its search, or has nobody to catch up with. */
+  get isComplete(): boolean {
+    return this.#options.search.hasEnded || (this.isLoaded && this.#copies.length === 0);
+  }
+
   /** Call it when gossip has started. */
   start(): void {
-    const { kv, members } = this.#options.context;
+    const { members } = this.#options.context;
     this.#links.peers.start();
     this.bridge?.start();
-    // A start ends without another member only after it has tried every join address.
-    if (members.members.length <= 1 && this.#links.all.length === 0) {
-      this.#hasSearched = true;
-      this.#isAlone = true;
-      this.#stage = 'loaded';
-      return;
-    }
-    const limit = timeoutSignal(this.#runtime, { limitMs: SEARCH_LIMIT_MS, what: 'joining' });
-    const onSearched = (): void => {
-      limit[Symbol.dispose]();
-      this.#hasSearched = true;
-    };
-    kv.joined({ signal: limit.signal }).then(onSearched, onSearched);
-    this.#stage = 'loading';
-    this.#load(Number.POSITIVE_INFINITY);
+    // Reads do not wait for a member that may never come.
+    this.#isAlone = members.members.length <= 1 && this.#links.all.length === 0;
+    this.#stage = this.#isAlone ? 'loaded' : 'loading';
+    if (!this.#isAlone) this.#load(Number.POSITIVE_INFINITY);
+    // Only closing the cluster rejects it.
+    this.#complete().catch(() => {});
   }
 
   /** What a read has to wait for, if anything. Never rejects. */
   loading(): Promise<void> | undefined {
     this.#options.context.members.pauses.now();
+    const lacksCopy = this.isLoaded && !this.isComplete && this.#loading === undefined;
+    if (lacksCopy && this.#hasSearched) this.#load(Number.POSITIVE_INFINITY);
     return this.#loading;
   }
 
@@ -183,6 +182,10 @@ export class Replicator {
     return [...copies, ...(this.bridge?.copies ?? [])];
   }
 
+  get #hasSearched(): boolean {
+    return this.#options.search.doubt === undefined;
+  }
+
   get #phase(): Phase {
     if (this.#isLeaving) return 'leaving';
     if (this.#stage === 'loaded') return 'loaded';
@@ -229,13 +232,25 @@ export class Replicator {
     );
   }
 
+  /** Catches up again when the search is over, because the first copy may have come from another newcomer. */
+  async #complete(): Promise<void> {
+    const { search, context } = this.#options;
+    const { runtime, signal } = context;
+    while (!search.hasEnded && !signal.aborted) {
+      if (this.#loading !== undefined) await this.#loading;
+      else if (!this.#hasSearched) await sleep(runtime, SEARCH_POLL_MS, { signal });
+      else if (this.#copies.length === 0) search.end();
+      else this.#load(Number.POSITIVE_INFINITY);
+    }
+  }
+
   #reload(): void {
     const isNeeded = this.#loading === undefined && this.#copies.length > 0;
     if (this.#stage === 'loaded' && isNeeded) this.#load(RELOAD_LIMIT_MS);
   }
 
   #load(limitMs: number): void {
-    const { context, table, onLoaded } = this.#options;
+    const { context, table, search, onLoaded } = this.#options;
     const { runtime, signal } = context;
     const limit = timeoutSignal(runtime, { limitMs, what: 'catching up', signal });
     const rounds = catchUp({
@@ -246,8 +261,9 @@ export class Replicator {
       isEmpty: () => table.isEmpty,
       wasLoaded: this.isLoaded,
     });
-    const onEnd = (): void => {
+    const onEnd = (wasSearched: unknown): void => {
       limit[Symbol.dispose]();
+      if (wasSearched === true && !search.hasEnded) search.end();
       if (!this.isLoaded && this.#links.peers.lost.size > 0 && this.#copies.length === 0) {
         runtime.log.warn({}, 'lost contact while catching up: the maps may be incomplete');
       }

@@ -1,0 +1,136 @@
+import { isDynamic } from '@ml/dns-discovery';
+import { BoundedMap, sleep, timeoutSignal } from '@ml/runtime';
+import { formatAddress, parseAddress } from '@ml/transport';
+import type { Jobs } from './jobs/jobs.ts';
+import type { LockService } from './locks/locks.ts';
+import type { MapReplica } from './maps/replica.ts';
+import { type LeaveOptions, leaveLimitMs } from './members/leave-options.ts';
+import type { FeatureContext } from './peers/context.ts';
+import { joinIfMember, type Search } from './peers/search.ts';
+import type { StoreHost } from './sharded/host.ts';
+
+/**
+ * How long a member waits before it hands over. The others may be leaving too, and replacements that start together can
+ * meet each other first and reach the old members a few round trips later.
+ */
+const LINGER_MS = 250;
+/** Leaving has to fit Kubernetes' default grace period of 30 s. */
+const HANDOVER_LIMIT_MS = 20_000;
+/** The part of the handover's time that the last member spends waiting for a replacement. */
+const REPLACEMENT_SHARE = 0.75;
+const REPLACEMENT_LIMIT_MS = HANDOVER_LIMIT_MS * REPLACEMENT_SHARE;
+const LOOKUP_LIMIT_MS = 2000;
+const LOOKUP_INTERVAL_MS = 500;
+/** How long DNS may still list a member that is gone. */
+const STALE_DNS_MS = 60_000;
+const MAX_DEPARTED = 1024;
+
+interface LeaveParts {
+  readonly context: FeatureContext;
+  readonly search: Search;
+  readonly jobs: Jobs;
+  readonly locks: () => LockService | undefined;
+  readonly maps: MapReplica;
+  readonly stores: StoreHost;
+}
+
+/** The steps of a graceful leave: give up the keys, find a successor, hand over, say goodbye. */
+export class LeaveSequence {
+  readonly #parts: LeaveParts;
+  /** The address of each live member. */
+  readonly #addresses = new Map<string, string>();
+  /** When the member at an address went. */
+  readonly #departedAt = new BoundedMap<string, number>(MAX_DEPARTED);
+
+  constructor(parts: LeaveParts) {
+    const { members, runtime } = parts.context;
+    this.#parts = parts;
+    members.watch((change) => {
+      if (change.type === 'join') {
+        const joined = members.endpoints.find(({ name }) => name === change.member.id);
+        if (joined) this.#addresses.set(joined.name, formatAddress(joined.address));
+      } else if (change.type === 'leave') {
+        const address = this.#addresses.get(change.member.id);
+        this.#addresses.delete(change.member.id);
+        if (address !== undefined) this.#departedAt.set(address, runtime.clock.now());
+      }
+    });
+  }
+
+  /** Never rejects. */
+  async run(options: LeaveOptions | undefined): Promise<void> {
+    const { context, jobs, locks, maps, stores } = this.#parts;
+    const { runtime, messages, kv } = context;
+    const limitMs = leaveLimitMs(options, runtime.log);
+    const handoverMs = options?.timeoutMs === undefined ? HANDOVER_LIMIT_MS : limitMs;
+    const handOver = async (): Promise<void> => {
+      const startedAt = runtime.clock.now();
+      await this.#awaitSuccessor(limitMs, handoverMs).catch((_closedOrOutOfTime) => {});
+      const leftMs = Math.max(1, handoverMs - (runtime.clock.now() - startedAt));
+      await Promise.all([
+        jobs.leave(Math.min(limitMs, leftMs)),
+        locks()?.leave(Math.min(limitMs, leftMs)),
+        maps.handOver(leftMs),
+        stores.handOver(leftMs),
+      ]);
+    };
+    jobs.abort();
+    await Promise.all([messages.finish(limitMs), handOver()]);
+    await maps.finish();
+    await messages.farewell();
+    await kv.leave();
+    messages.close();
+  }
+
+  async #awaitSuccessor(limitMs: number, handoverMs: number): Promise<void> {
+    const { context, search, maps } = this.#parts;
+    const { runtime, members, seeds } = context;
+    // With a join list, replacements can be on their way to a member that knows of nobody.
+    if (seeds.entries.length === 0 && members.members.length <= 1) return;
+    const lingerMs = Math.min(LINGER_MS, limitMs / 4);
+    await sleep(runtime, lingerMs, { signal: context.signal });
+    const hasState = search.hasEnded || maps.status().maps.length > 0;
+    if (this.#hasSuccessor || !hasState) return;
+
+    using limit = timeoutSignal(runtime, {
+      limitMs: Math.min(REPLACEMENT_LIMIT_MS, handoverMs * REPLACEMENT_SHARE) - lingerMs,
+      what: 'waiting for a replacement',
+      signal: context.signal,
+    });
+    const { signal } = limit;
+    while (!this.#hasSuccessor) {
+      const addresses = await this.#replacements(signal);
+      if (addresses.length === 0) break;
+      // Their own lookups may no longer list this member.
+      const occupants = await Promise.all(
+        addresses.map((address) => joinIfMember({ ...context, signal }, address)),
+      );
+      const isSelf = occupants.every((each) => each.type === 'member' && each.id === members.id);
+      if (isSelf) return;
+      if (!this.#hasSuccessor) await sleep(runtime, LOOKUP_INTERVAL_MS, { signal });
+    }
+    // A program sets up its jobs and stores just after it has joined.
+    if (this.#hasSuccessor) await sleep(runtime, lingerMs, { signal });
+  }
+
+  get #hasSuccessor(): boolean {
+    const { members } = this.#parts.context;
+    return members.members.some(({ id }) => id !== members.id && members.isOwner(id));
+  }
+
+  /** The addresses that DNS lists and that no member has had lately. A fixed address says nothing about a process. */
+  async #replacements(signal: AbortSignal): Promise<readonly string[]> {
+    const { seeds, members, runtime } = this.#parts.context;
+    const { addresses } = await seeds.lookUp({ timeoutMs: LOOKUP_LIMIT_MS, signal });
+    const taken = new Set([formatAddress(members.peer.address), ...this.#addresses.values()]);
+    const hasDiscovery = seeds.entries.some(isDynamic);
+    return addresses.filter((address) => {
+      const host = parseAddress(address)?.host ?? '';
+      const isLoopback = host === '::1' || host.startsWith('127.');
+      const isFixed = seeds.entries.some((entry) => entry === host || entry.endsWith(address));
+      const goneMs = runtime.clock.now() - (this.#departedAt.get(address) ?? -Infinity);
+      if (isFixed || (isLoopback && !hasDiscovery)) return false;
+      return !taken.has(address) && goneMs > STALE_DNS_MS;
+    });
+  }
+}

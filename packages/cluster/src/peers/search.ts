@@ -1,0 +1,147 @@
+import { errorMessage, type Random, sleep } from '@ml/runtime';
+import { formatAddress, parseAddress } from '@ml/transport';
+import { identify, type Occupant } from '../messages/identify.ts';
+import { isUnhandled } from '../messages/messenger.ts';
+import type { FeatureContext } from './context.ts';
+
+/** Asks a member whether its own search has ended. */
+const TOPIC = '@ml/searched';
+/** Below the minute that `ready()` and reads wait by default, so that a dead address in `join` does not fail them. */
+const SEARCH_LIMIT_MS = 45_000;
+const LOOKUP_LIMIT_MS = 5000;
+const ROUND_INTERVAL_MS = 1000;
+/** Members that are asked in one round. */
+const MAX_ASKED = 3;
+
+/**
+ * Finds out whether a starting member has met its cluster. Knowing other members is not enough, since they may be
+ * newcomers too. It takes a member whose own search has ended, or an answer from every address that `join` resolves to.
+ */
+export class Search {
+  readonly #context: FeatureContext;
+  readonly #hasJoined: () => boolean;
+  readonly #random: Random;
+  #hasEnded: boolean = false;
+  #endsAt: number = Number.POSITIVE_INFINITY;
+  #lookupProblem: string | undefined = 'the join entries are being looked up';
+  #listed: readonly string[] = [];
+  /** Who was last found at the listed addresses that are not those of members. */
+  readonly #occupants = new Map<string, Occupant>();
+  /** Members whose search has ended. */
+  readonly #established = new Set<string>();
+  /** The addresses and ids whose answer is awaited. */
+  readonly #pending = new Set<string>();
+
+  /** @param hasJoined whether the member knows another, or has waited long enough to be the first */
+  constructor(context: FeatureContext, hasJoined: () => boolean) {
+    this.#context = context;
+    this.#hasJoined = hasJoined;
+    this.#random = context.runtime.random.fork('search');
+    context.messages.handle(TOPIC, () => this.#hasEnded);
+  }
+
+  get hasEnded(): boolean {
+    return this.#hasEnded;
+  }
+
+  /** Why the cluster may have members that this one has not met. It can return until {@link end} is called. */
+  get doubt(): string | undefined {
+    if (!this.#isRunning) return undefined;
+    if (!this.#hasJoined()) return 'no other member has answered yet';
+    const { members } = this.#context;
+    if ([...this.#established].some((id) => members.get(id) !== undefined)) return undefined;
+    const silent = this.#strangers.find((address) => !this.#hasAnswered(address));
+    if (silent === undefined) return this.#lookupProblem;
+    return `the join entries list ${silent}, which has not answered yet`;
+  }
+
+  /** Call it when gossip has started. */
+  start(): void {
+    this.#endsAt = this.#context.runtime.clock.now() + SEARCH_LIMIT_MS;
+    // Only closing the cluster rejects it.
+    this.#run().catch(() => {});
+  }
+
+  /** This member has all that the cluster holds. */
+  end(): void {
+    const { runtime } = this.#context;
+    this.#hasEnded = true;
+    if (runtime.clock.now() < this.#endsAt) return;
+    const addresses = this.#strangers.filter((address) => !this.#hasAnswered(address));
+    if (addresses.length === 0) return;
+    runtime.log.warn({ addresses }, 'starting without the join addresses that have not answered');
+  }
+
+  get #isRunning(): boolean {
+    const { runtime, seeds } = this.#context;
+    return !this.#hasEnded && seeds.entries.length > 0 && runtime.clock.now() < this.#endsAt;
+  }
+
+  /** The listed addresses that no member advertises. */
+  get #strangers(): readonly string[] {
+    const { endpoints } = this.#context.members;
+    const occupied = new Set(endpoints.map(({ address }) => formatAddress(address)));
+    return this.#listed.filter((address) => !occupied.has(address));
+  }
+
+  #hasAnswered(address: string): boolean {
+    const occupant = this.#occupants.get(address);
+    if (occupant?.type === 'member') return this.#context.members.get(occupant.id) !== undefined;
+    return occupant !== undefined && occupant.type !== 'silent';
+  }
+
+  async #run(): Promise<void> {
+    const { runtime, seeds, signal } = this.#context;
+    while (this.#isRunning) {
+      // A lookup can hang for seconds.
+      const slowLookup = runtime.timers.after(ROUND_INTERVAL_MS / 10, () => this.#askMembers());
+      const { addresses, failures } = await seeds.lookUp({ timeoutMs: LOOKUP_LIMIT_MS, signal });
+      slowLookup[Symbol.dispose]();
+      this.#listed = addresses;
+      this.#lookupProblem = failures[0] && errorMessage(failures[0]);
+      this.#askMembers();
+      if (this.doubt !== undefined) {
+        for (const address of this.#strangers) this.#once(address, () => this.#dial(address));
+      }
+      await sleep(runtime, ROUND_INTERVAL_MS, { signal });
+    }
+  }
+
+  #askMembers(): void {
+    if (this.doubt === undefined) return;
+    const { members, messages } = this.#context;
+    const others = members.members.filter(({ id }) => id !== members.id);
+    for (const member of this.#random.shuffle(others).slice(0, MAX_ASKED)) {
+      this.#once(member.id, async () => {
+        // Other software and earlier releases do not search.
+        const hasEnded =
+          !members.takesMessages(member.id) ||
+          (await messages.request(member, TOPIC, undefined).catch(isUnhandled));
+        if (hasEnded === true) this.#established.add(member.id);
+      });
+    }
+  }
+
+  async #dial(address: string): Promise<void> {
+    this.#occupants.set(address, await joinIfMember(this.#context, address));
+  }
+
+  #once(key: string, ask: () => Promise<void>): void {
+    if (this.#pending.has(key)) return;
+    this.#pending.add(key);
+    void ask().finally(() => this.#pending.delete(key));
+  }
+}
+
+/** Dials an address, and joins the member there if gossip has not brought it yet. Never rejects. */
+export async function joinIfMember(context: FeatureContext, address: string): Promise<Occupant> {
+  const { members, messages, kv, label, runtime, signal } = context;
+  const to = parseAddress(address);
+  if (to === undefined) return { type: 'vacant' };
+  const { transport } = messages;
+  const occupant = await identify({ to, from: members.peer, label, transport, runtime, signal });
+  if (occupant.type === 'member' && members.get(occupant.id) === undefined) {
+    await kv.memberlist?.join([address], { signal }).catch((_triedAgainNextRound) => {});
+  }
+  return occupant;
+}
