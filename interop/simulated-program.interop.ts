@@ -1,11 +1,12 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { execPath } from 'node:process';
+import { execPath, kill } from 'node:process';
 import { simulate } from '@ml/sim/test';
 import { expect, onTestFinished, test } from 'vitest';
 
 import { codeBlocks } from '../tools/code-blocks.ts';
 import { eventually } from './harness/eventually.ts';
+import { FRAMEWORKS_DIR, installFrameworks } from './harness/frameworks.ts';
 import { ManagedProcess } from './harness/managed-process.ts';
 import { BUILD_DIR, FROM_SOURCE, REPOSITORY_DIR } from './harness/paths.ts';
 import { freePort } from './harness/ports.ts';
@@ -94,6 +95,10 @@ test('the guide finds its bug as it says, and its fix holds', async () => {
   mkdirSync(BUILD_DIR, { recursive: true });
   const cwd = mkdtempSync(join(BUILD_DIR, 'guide-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
+  await installFrameworks();
+  mkdirSync(join(cwd, 'node_modules'));
+  symlinkSync(join(FRAMEWORKS_DIR, 'node_modules/pg-mem'), join(cwd, 'node_modules/pg-mem'));
+  const main = join(REPOSITORY_DIR, 'apps/sim/src/main.ts');
   const node = async (...args: string[]) => {
     const options = { name: 'the guide', command: execPath, args: [...FROM_SOURCE, ...args], cwd };
     await using child = await ManagedProcess.start(options);
@@ -117,13 +122,46 @@ test('the guide finds its bug as it says, and its fix holds', async () => {
       expect(output).toMatch(story);
       ran++;
     }
-    if (text.startsWith('npx ml-sim')) {
-      const main = join(REPOSITORY_DIR, 'apps/sim/src/main.ts');
+    if (text.startsWith('npx ml-sim run orders')) {
+      const args = (text.match(/'[^']*'|\S+/g) ?? [])
+        .slice(2)
+        .map((arg) => arg.replaceAll("'", ''));
+      expect(await node(main, ...args)).toMatchObject({ code: 0 });
+      const source = readFileSync(join(cwd, 'orders.mjs'), 'utf8');
+      writeFileSync(join(cwd, 'orders.mjs'), source.replace('if (draining)', 'if (false)'));
+      const finding = expect.stringContaining('waits for a keep-alive connection');
+      expect(await node(main, ...args)).toEqual({ code: 1, output: finding });
+      ran++;
+    }
+    if (text.startsWith('npx ml-sim run billing')) {
       expect(await node('--test', 'billing.test.mjs')).toMatchObject({ code: 0 });
       expect(await node(main, ...text.trim().split(' ').slice(2))).toMatchObject({ code: 0 });
       expect(readFileSync(join(cwd, 'billing.sim.html'), 'utf8')).toContain('charged 2024');
       ran++;
     }
   }
-  expect(ran).toBe(2);
+  expect(ran).toBe(3);
 }, 400_000);
+
+test('ml-sim ends on SIGTERM as process 1 of a container', async () => {
+  const main = join(REPOSITORY_DIR, 'apps/sim/src/main.ts');
+  await using container = await ManagedProcess.start({
+    name: 'ml-sim',
+    command: 'unshare',
+    args: [
+      '--pid',
+      '--fork',
+      '--kill-child',
+      execPath,
+      ...FROM_SOURCE,
+      main,
+      'run',
+      'big-cluster',
+      '--set=duration=100h',
+    ],
+  });
+  await container.line(/^SEED/, 120_000);
+  const { pid } = container;
+  kill(Number(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8')), 'SIGTERM');
+  expect(await container.endWithin(30_000)).toMatchObject({ code: 143 });
+}, 180_000);

@@ -133,6 +133,14 @@ function faultRows() {
   return rows.map(({ marks }, index) => row('fault', index === 0 ? 'Faults' : '', marks));
 }
 
+function requestRows() {
+  if (run.requests === undefined) return [];
+  const marks = run.requests
+    .filter(isVisible)
+    .map(({ type, text, fromMs, toMs }) => mark(`request ${type}`, text, fromMs, toMs));
+  return [row('requests', 'Requests', marks)];
+}
+
 /** A tick for the lines of each lane, at most one of a level in every three pixels. */
 function logTicks() {
   const slots = byId('overlay').clientWidth / 3;
@@ -173,7 +181,12 @@ function laneRow({ name, spans }, ticks) {
 function drawLanes() {
   const ticks = logTicks();
   const lanes = run.lanes.map((lane) => laneRow(lane, ticks.get(lane.name)?.values() ?? []));
-  byId('lanes').replaceChildren(...failures.map(failureRow), ...faultRows(), ...lanes);
+  byId('lanes').replaceChildren(
+    ...failures.map(failureRow),
+    ...faultRows(),
+    ...requestRows(),
+    ...lanes,
+  );
   byId('lanes').classList.toggle('dense', lanes.length > 24);
 }
 
@@ -190,6 +203,13 @@ function drawLegend() {
     ...(spans.some(({ crash }) => crash !== undefined) ? [item('crash', 'crashed')] : []),
     item('start', 'start'),
     item('hit', 'under a fault'),
+    ...(run.requests === undefined
+      ? []
+      : [
+          item('request failed', 'failed requests'),
+          item('request slow', 'slow requests'),
+          item('request excused', 'either, excused by a fault'),
+        ]),
     item('tick info', 'log line'),
     item('tick warn', 'warning'),
     item('tick error', 'error'),

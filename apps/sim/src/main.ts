@@ -1,9 +1,12 @@
 import { stderr, stdout } from 'node:process';
 import { endWithReader } from '@ml/runtime/node';
-import { runCli } from './cli/cli.ts';
+import { endOnSignalsAsInit } from './node-signals.ts';
 
+endOnSignalsAsInit();
 endWithReader(stdout);
 let interrupted: AbortSignal | undefined;
+// Loading takes long enough for a signal to arrive meanwhile.
+const { runCli } = await import('./cli/cli.ts');
 
 process.exitCode = await runCli(process.argv.slice(2), {
   env: process.env,

@@ -3,7 +3,7 @@ import type { FlagTable } from './flags.ts';
 /** The exit code that shells give a process that Ctrl-C has ended. */
 export const INTERRUPTED = 130;
 
-/** The surroundings of a command. */
+/** The environment and output of a command. */
 export interface CommandContext {
   readonly env: NodeJS.ProcessEnv;
   /** Fires at the first Ctrl-C. A command that never reads it is ended by Ctrl-C at once. */
@@ -23,6 +23,8 @@ export interface Command {
   readonly summary: string;
   /** Lines that say more. */
   readonly details?: readonly string[];
+  /** For a command that only writes this project's own benchmark pages. It works, but `ml-sim --help` leaves it out. */
+  readonly isHidden?: boolean;
   readonly flags: FlagTable;
   /** Runs it and returns the exit code. @throws {SimUsageError} for a usage error */
   run(argv: readonly string[], context: CommandContext): Promise<number>;

@@ -19,6 +19,7 @@ const flagTable: FlagTable = {
 /** `ml-sim docs`: writes the site's pages about the built-in scenarios. */
 export const docsCommand: Command = {
   name: 'docs',
+  isHidden: true,
   args: '[scenario…]',
   summary: 'Run the built-in scenarios, and write a page for each',
   details: ['With names it runs only these, and does not write the index.'],

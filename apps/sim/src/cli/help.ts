@@ -5,11 +5,13 @@ const WIDTH = 80;
 
 /** The help of `ml-sim`: a line for each command. */
 export function helpText(commands: readonly Command[]): string {
-  const lines = commands.map(({ name, args, summary }) => [`${name} ${args}`.trimEnd(), summary]);
+  const lines = commands
+    .filter(({ isHidden }) => !isHidden)
+    .map(({ name, args, summary }) => [`${name} ${args}`.trimEnd(), summary]);
   return [
     'Usage: ml-sim <command>',
     '',
-    'Runs whole clusters in virtual time, with the code of ml-server.',
+    'Runs whole clusters in virtual time: of your own program, or of ml-server.',
     '',
     ...columns(lines),
     '',

@@ -29,6 +29,7 @@ const flagTable: FlagTable = {
 /** `ml-sim lifeguard`: compares Lifeguard and its parts with SWIM. */
 export const lifeguardCommand: Command = {
   name: 'lifeguard',
+  isHidden: true,
   args: '',
   summary: 'Repeat the experiment of the Lifeguard paper',
   flags: flagTable,

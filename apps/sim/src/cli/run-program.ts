@@ -3,29 +3,42 @@ import { pathToFileURL } from 'node:url';
 import { errorMessage } from '@ml/runtime';
 import { SimUsageError } from '../errors.ts';
 import { FILE_VERSIONS } from '../file-version.ts';
-import { jsonText, seconds } from '../format.ts';
+import { counted, jsonText, seconds } from '../format.ts';
 import { programHtml } from '../report/program-html.ts';
 import { shellWord } from '../shell-word.ts';
-import { type CheckedRun, type FinalCheck, runAndCheck } from '../swarm/program/checks.ts';
+import {
+  type CheckedRun,
+  type FinalCheck,
+  type RunPlan,
+  runAndCheck,
+} from '../swarm/program/checks.ts';
 import { Explorer, parseReplay, replayText } from '../swarm/program/explore.ts';
 import { defaultLife, live, stepLines } from '../swarm/program/life.ts';
-import { programPath } from '../world/program/node-bundle.ts';
+import { programPath } from '../world/program/modules/node-program.ts';
 import { MAX_REPLICAS, type SimulateOptions } from '../world/program/options.ts';
+import type { TrafficRecord } from '../world/program/record.ts';
+import { firstDifference } from '../world/program/simulation.ts';
 import type { CommandContext } from './command.ts';
 import type { Flags, FlagTable } from './flags.ts';
 import { writeOutput } from './output.ts';
+import { trafficArguments, trafficFlags } from './traffic-arguments.ts';
 
 const SETTLE_MS = 30_000;
 
 /** The flags of `ml-sim run` that only a program takes. */
 export const programFlags: FlagTable = {
+  ...trafficFlags,
   env: { value: 'NAME=VALUE', repeatable: true, help: 'Program: set an environment variable.' },
   replace: {
     value: 'MODULE=FILE',
     repeatable: true,
     help: 'Program: replace a module with a fake that all replicas share.',
   },
-  file: { value: 'PATH', repeatable: true, help: 'Program: let it read this file or folder.' },
+  file: {
+    value: 'PATH',
+    repeatable: true,
+    help: 'Program: let it read this file or folder outside its project.',
+  },
   hostname: {
     value: 'NAME',
     repeatable: true,
@@ -33,6 +46,11 @@ export const programFlags: FlagTable = {
   },
   'start-at': { value: 'TIME', help: 'Program: the wall clock, such as 2025-03-01T02:59:00Z.' },
   'allow-crashes': { help: 'Program: restart a replica that crashes, instead of failing.' },
+  'allow-refusals': { help: 'Program: only warn of calls that the simulation has refused.' },
+  repeat: {
+    help: 'Program: run twice, and name the first difference. --seeds does that for its first seed.',
+  },
+  'no-repeat': { help: 'Program: with --seeds, do not run the first seed twice.' },
   check: {
     value: 'FILE',
     help: 'Program: a module whose default export gets the simulation at the end, and throws if something is wrong.',
@@ -47,7 +65,7 @@ export const programFlags: FlagTable = {
   },
 };
 
-/** `ml-sim run app.mjs`: puts a program through production life. Returns the exit code. */
+/** `ml-sim run app.mjs`: puts a program through deploys and faults. Returns the exit code. */
 export async function runProgram(
   program: string,
   flags: Flags,
@@ -57,31 +75,40 @@ export async function runProgram(
     throw new SimUsageError('--set is for a scenario; configure a program with --env');
   }
   const options = simulateOptions(program, flags);
-  const own = await ownChecks(flags.text('check'));
-  const found =
-    (flags.text('seeds') ?? flags.text('replay')) === undefined
-      ? await runDefault(options, own)
-      : await runRandom(options, own, flags, context);
-  const { sim, checks } = found.run;
+  const plan = {
+    traffic: trafficArguments(flags),
+    allowsRefusals: flags.has('allow-refusals'),
+    own: await ownChecks(flags.text('check')),
+  };
+  const isRandom = (flags.text('seeds') ?? flags.text('replay')) !== undefined;
+  if (flags.has('no-repeat') && (flags.has('repeat') || flags.text('seeds') === undefined)) {
+    throw new SimUsageError('--no-repeat belongs with --seeds, and without --repeat');
+  }
+  const found = isRandom
+    ? await runRandom({ options, plan }, flags, context)
+    : await runDefault({ options, plan }, flags.has('repeat'));
+  const { sim, checks, warnings } = found.run;
   const record = sim.record();
-  const command = ['ml-sim', 'run', program, ...repeated(flags), found.flag]
+  const command = ['ml-sim', 'run', program, ...repeated(flags), ...found.flags]
     .map(shellWord)
     .join(' ');
   const html = flags.text('html') ?? `${parse(program).name}.sim.html`;
-  writeOutput('html', html, programHtml(record, checks, command));
+  writeOutput('html', html, programHtml(record, checks, { command, warnings }));
   const json = flags.text('json');
   const passed = checks.every(({ held }) => held);
   if (json !== undefined) {
-    const report = { version: FILE_VERSIONS.report, passed, checks, ...record };
+    const report = { version: FILE_VERSIONS.report, passed, checks, warnings, ...record };
     writeOutput('json', json, `${jsonText(report, 2)}\n`);
   }
+  const indented = (text: string): string => text.replaceAll('\n', '\n      ');
   const lines = [
     `${record.program}, seed ${record.seed}, ${seconds(record.endMs)} of virtual time`,
+    ...warnings.map((text) => `WARN  ${indented(text)}`),
     ...stepLines(sim).map((line) => `  ${line}`),
+    ...(record.traffic === undefined ? [] : [trafficLine(record.traffic)]),
     ...checks.map(({ text, held, detail }) =>
-      held ? `ok    ${text}` : `FAIL  ${text}${detail === undefined ? '' : `\n      ${detail}`}`,
+      held ? `ok    ${text}` : `FAIL  ${indented([text, detail ?? []].flat().join('\n'))}`,
     ),
-    ...(own.length > 0 ? [] : ["Nothing checked the program's own results: add --check FILE."]),
     `report ${html}`,
     `replay ${command}`,
     `trace sha256 ${record.traceSha256}`,
@@ -91,52 +118,85 @@ export async function runProgram(
   return passed ? 0 : 1;
 }
 
-/** A run, and the flag that selects it. */
+function trafficLine({ sent, requests, readinessProbe = 'an open port' }: TrafficRecord): string {
+  const which = requests.length > 3 ? `${requests.length} kinds` : requests.join(', ');
+  return `sent ${counted(sent, 'request')} (${which}); readiness probe: ${readinessProbe}`;
+}
+
+/** What every run of one command line has in common. */
+interface Setup {
+  readonly options: SimulateOptions;
+  readonly plan: RunPlan;
+}
+
+/** A run, and the flags that select it. */
 interface Found {
   readonly run: CheckedRun;
-  readonly flag: string;
+  readonly flags: readonly string[];
 }
 
-async function runDefault(options: SimulateOptions, own: readonly FinalCheck[]): Promise<Found> {
-  const run = await runAndCheck(
-    options,
-    async (sim) => {
-      await sim.advance(SETTLE_MS);
-      await live(sim, defaultLife(sim), 0);
-    },
-    own,
-  );
-  return { run, flag: `--seed=${options.seed}` };
+async function runDefault({ options, plan }: Setup, repeats: boolean): Promise<Found> {
+  const once = (): Promise<CheckedRun> =>
+    runAndCheck(
+      { ...options, tracePayloads: repeats },
+      async (sim) => {
+        await sim.advance(SETTLE_MS);
+        await live(sim, defaultLife(sim), 0);
+      },
+      plan,
+    );
+  const flags = [`--seed=${options.seed}`, ...(repeats ? ['--repeat'] : [])];
+  const run = await once();
+  if (!repeats) return { run, flags };
+  return { run: withRepeat(run, firstDifference(run.sim, (await once()).sim)), flags };
 }
 
-/** The shrunk failure, or else the last life that was tried. */
+/** The shrunk failure, or else the last schedule that was tried. */
 async function runRandom(
-  options: SimulateOptions,
-  own: readonly FinalCheck[],
+  { options, plan }: Setup,
   flags: Flags,
   context: CommandContext,
 ): Promise<Found> {
-  const replay = flags.text('replay');
-  if (replay !== undefined && (flags.text('seeds') ?? flags.text('seed')) !== undefined) {
+  const text = flags.text('replay');
+  if (text !== undefined && (flags.text('seeds') ?? flags.text('seed')) !== undefined) {
     throw new SimUsageError('--replay names its seed: leave out --seed and --seeds');
   }
+  const replay = text === undefined ? undefined : parseReplay('--replay', text);
   const showsProgress = context.showsProgress || flags.has('progress');
   const seeds = flags.number('seeds', { least: 1, most: 1e6 }) ?? 1;
   const runs: CheckedRun[] = [];
   const explorer = new Explorer({ seeds, firstSeed: options.seed ?? 1 }, async (trial) => {
     if (showsProgress) context.stderr(`\r\u001b[Kseed ${trial.seed}`);
-    const run = await runAndCheck({ ...options, seed: trial.seed }, trial.live, own);
+    const run = await runAndCheck({ ...options, seed: trial.seed }, trial.live, plan);
     runs[0] = run;
     const failed = run.checks.find(({ held }) => !held);
-    if (failed !== undefined) throw new Error(failed.detail ?? failed.text);
+    if (failed !== undefined) throw new Error(`${failed.text}: ${failed.detail}`);
   });
-  const chosen = replay === undefined ? await explorer.search() : parseReplay('--replay', replay);
-  if (chosen !== undefined) await explorer.run(chosen);
+  const repeats = replay === undefined ? !flags.has('no-repeat') : flags.has('repeat');
+  const first = replay ?? explorer.whole(explorer.seeds[0] ?? 1);
+  const { difference, found } = repeats
+    ? await explorer.runTwice(first)
+    : { found: await explorer.run(first) };
+  const isOver = replay !== undefined || difference !== undefined;
+  const failure = isOver ? first : await explorer.searchAfterFirst(found);
+  if (!isOver && failure !== undefined) await explorer.run(failure);
   if (showsProgress) context.stderr('\r\u001b[K');
-  if (chosen === undefined) context.stdout(`All ${seeds} seeds passed. The last one:\n`);
-  const { seed, kept } = chosen ?? explorer.whole(explorer.seeds.at(-1) ?? 1);
+  if (failure === undefined) context.stdout(`All ${seeds} seeds passed. The last one:\n`);
+  const flag = `--replay=${replayText(failure ?? explorer.whole(explorer.seeds.at(-1) ?? 1))}`;
   // The property has run at least once.
-  return { run: runs[0] as CheckedRun, flag: `--replay=${replayText({ seed, kept })}` };
+  const run = runs[0] as CheckedRun;
+  if (!repeats || (!isOver && failure !== undefined)) return { run, flags: [flag] };
+  return { run: withRepeat(run, difference), flags: [flag, '--repeat'] };
+}
+
+function withRepeat(run: CheckedRun, difference: string | undefined): CheckedRun {
+  const check = {
+    text: 'a second run of a seed is the same, byte for byte',
+    held: difference === undefined,
+    atMs: run.sim.now,
+    ...(difference !== undefined && { detail: difference }),
+  };
+  return { ...run, checks: [...run.checks, check] };
 }
 
 function simulateOptions(program: string, flags: Flags): SimulateOptions {
@@ -176,9 +236,9 @@ async function ownChecks(file: string | undefined): Promise<readonly FinalCheck[
 
 /** The flags that a replay needs again. */
 function repeated(flags: Flags): readonly string[] {
-  const names = ['nodes', 'env', 'replace', 'file', 'hostname', 'start-at', 'check'];
-  return [
-    ...names.flatMap((name) => flags.texts(name).map((value) => `--${name}=${value}`)),
-    ...(flags.has('allow-crashes') ? ['--allow-crashes'] : []),
-  ];
+  const selecting = ['seeds', 'replay', 'repeat', 'no-repeat'];
+  const names = ['nodes', ...Object.keys(programFlags)].filter((name) => !selecting.includes(name));
+  return names.flatMap((name) =>
+    flags.has(name) ? [`--${name}`] : flags.texts(name).map((value) => `--${name}=${value}`),
+  );
 }

@@ -8,7 +8,7 @@ import { scenarioFile } from '../scenario/node-files.ts';
 import type { Progress } from '../scenario/result.ts';
 import { runScenario, timelineLines } from '../scenario/run.ts';
 import { inspectScenario, type Scenario, type ScenarioOverrides } from '../scenario/scenario.ts';
-import { isProgramFile } from '../world/program/node-bundle.ts';
+import { isProgramFile } from '../world/program/modules/node-program.ts';
 import { type Command, type CommandContext, INTERRUPTED } from './command.ts';
 import { Flags, type FlagTable } from './flags.ts';
 import { commit } from './node-commit.ts';
@@ -38,7 +38,7 @@ export const runCommand: Command = {
   args: '<scenario> | <program>',
   summary: 'Run a scenario, or your own program',
   details: [
-    'A JavaScript or TypeScript program goes through deploys, scaling and faults on 3 replicas, and gets the report NAME.sim.html.',
+    'A JavaScript or TypeScript program goes through deploys, scaling and faults on 3 replicas while a load balancer sends it requests, and gets the report NAME.sim.html.',
     'Exit codes: 0 no assertion failed, 1 one did, 2 invalid command line or file, 130 interrupted by Ctrl-C (the reports then cover the part that ran).',
   ],
   flags: flagTable,

@@ -20,6 +20,7 @@ const flagTable: FlagTable = {
 /** `ml-sim theory`: compares the formulas of the papers with measurements. */
 export const theoryCommand: Command = {
   name: 'theory',
+  isHidden: true,
   args: '',
   summary: 'Compare failure detection and gossip with formulas',
   flags: flagTable,

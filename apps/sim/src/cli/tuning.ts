@@ -21,6 +21,7 @@ const flagTable: FlagTable = {
 /** `ml-sim tuning`: writes bench/results/tuning.md. */
 export const tuningCommand: Command = {
   name: 'tuning',
+  isHidden: true,
   args: '',
   summary: 'Measure the four gossip settings, and write bench/results/tuning.md',
   flags: flagTable,

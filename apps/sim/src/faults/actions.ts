@@ -4,6 +4,7 @@ import { forgetInstance } from '@ml/ring/lifecycle';
 import { MlError, type Random } from '@ml/runtime';
 import type { SimCluster } from '../world/cluster.ts';
 import type { SimNode } from '../world/member.ts';
+import { restartBackoffMs } from '../world/restart-backoff.ts';
 import { selectNodes } from './select.ts';
 import type { Action, Selector } from './timeline.ts';
 
@@ -86,6 +87,17 @@ export class Actions {
       node.start();
     } else if (update !== undefined) {
       this.#progress.later(this.#rollingUpdate(update));
+    } else if (action.replace_machine !== undefined) {
+      const { nodes, after = 5000 } = action.replace_machine;
+      for (const node of this.#eligible(nodes, isAny))
+        this.#progress.later(this.#replace(node, after));
+    } else if (action.crash_loop !== undefined) {
+      const { nodes, crashes = 3, up_for: upMs = 5000 } = action.crash_loop;
+      for (const node of this.#eligible(nodes, isRunning)) {
+        this.#progress.later(this.#crashLoop(node, crashes, upMs));
+      }
+    } else if (action.blue_green !== undefined) {
+      this.#progress.later(this.#blueGreen(action.blue_green.overlap ?? 10_000));
     } else if (scale !== undefined) {
       this.#scale(scale, this.#random.fork(`scale ${index}`));
     } else if (config !== undefined) {
@@ -192,10 +204,39 @@ export class Actions {
       if (update.config !== undefined) configure(node, update.config);
       cluster.restart(node.name, { address: update.address });
       this.#progress.changed();
-      await new Promise<void>((resolve) => {
-        cluster.runtime.timers.after(update.pause, resolve);
-      });
+      await this.#sleep(update.pause);
     }
+  }
+
+  async #replace(node: SimNode, afterMs: number): Promise<void> {
+    if (isRunning(node)) node.kill();
+    await this.#sleep(afterMs);
+    this.#startLike(node);
+  }
+
+  async #crashLoop(node: SimNode, crashes: number, upMs: number): Promise<void> {
+    for (let crash = 0; crash < crashes; crash++) {
+      if (crash > 0) await this.#sleep(upMs);
+      if (isRunning(node)) node.kill();
+      await this.#sleep(restartBackoffMs(crash));
+      started(node);
+    }
+  }
+
+  async #blueGreen(overlapMs: number): Promise<void> {
+    const old = this.#eligible(['all'], isUp);
+    for (const node of old) this.#startLike(node);
+    await this.#sleep(overlapMs);
+    await Promise.all(old.filter(isUp).map((node) => node.stop()));
+  }
+
+  /** Starts a node with a new name and address, in the zone and cluster of another. */
+  #startLike({ spec: { zone, cluster } }: SimNode): void {
+    this.#context.add({ zone, cluster }).start();
+  }
+
+  #sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => void this.#context.cluster.runtime.timers.after(ms, resolve));
   }
 }
 

@@ -3,6 +3,7 @@ import { SimUsageError } from '../errors.ts';
 import { seconds } from '../format.ts';
 import type { SimNode } from '../world/member.ts';
 import { Actions, type FaultContext, isDown } from './actions.ts';
+import { forServers } from './aliases.ts';
 import { type Condition, Conditions } from './conditions.ts';
 import { described } from './describe.ts';
 import type { TimelineEntry } from './timeline.ts';
@@ -169,10 +170,11 @@ export class Faults {
       cluster.runtime.timers.after(entry.for ?? 0, () => this.#close(occurrence));
       return;
     }
-    const condition = this.#conditions.begin(entry);
+    const action = forServers(entry);
+    const condition = this.#conditions.begin(action);
     occurrence.condition = condition;
     occurrence.missed = condition?.misses(this.#running());
-    const undo = condition?.end ?? this.#actions.begin(index, entry);
+    const undo = condition?.end ?? this.#actions.begin(index, action);
     this.#changed();
     const lasting = entry.for ?? (entry.restart === undefined ? undefined : 0);
     if (lasting !== undefined && undo !== undefined) this.#endAfter(lasting, occurrence, undo);

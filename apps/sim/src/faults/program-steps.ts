@@ -1,5 +1,7 @@
 import * as z from 'zod';
 import { duration } from '../values.ts';
+import { DNS_FAULTS, type DnsFault } from '../world/dns.ts';
+import { FAKE_FAULTS, type FakeFault } from '../world/program/fakes.ts';
 import { type Selector, selector } from './selector-text.ts';
 
 /** Environment variables as a scenario writes them. */
@@ -13,13 +15,16 @@ interface Release {
   readonly grace?: number | undefined;
 }
 
-/** The entries of a timeline that only a scenario with a `program` can have. Durations in milliseconds. */
+/** The entries of a timeline that an orchestrator carries out, and those that break a link, DNS or a fake. Durations in milliseconds. */
 export interface ProgramAction {
   readonly deploy?:
     | (Release & {
         readonly surge?: number | undefined;
         readonly pause?: number | undefined;
         readonly in_place?: boolean | undefined;
+        readonly nodes?: Selector | undefined;
+        readonly graceful?: boolean | undefined;
+        readonly config?: Readonly<Record<string, unknown>> | undefined;
       })
     | undefined;
   readonly blue_green?: (Release & { readonly overlap?: number | undefined }) | undefined;
@@ -34,7 +39,15 @@ export interface ProgramAction {
       }
     | undefined;
   readonly break_link?: { readonly from: Selector; readonly to: Selector } | undefined;
-  readonly break_dns?: 'stale' | 'partial' | 'down' | undefined;
+  readonly break_dns?: DnsFault | 'down' | undefined;
+  readonly break_fake?:
+    | {
+        readonly name: string;
+        readonly fault: FakeFault;
+        readonly nodes?: Selector | undefined;
+        readonly delay?: number | undefined;
+      }
+    | undefined;
 }
 
 /** Reads {@link EnvText}. */
@@ -63,9 +76,12 @@ export const programActionKeys: {
       surge: z.int().min(0).max(200).optional(),
       pause: duration.optional(),
       in_place: z.boolean().optional(),
+      nodes: selector.optional(),
+      graceful: z.boolean().optional(),
+      config: z.record(z.string(), z.unknown()).optional(),
     })
     .optional()
-    .meta({ description: 'A rolling deploy of the program.' }),
+    .meta({ description: 'A rolling deploy.' }),
   blue_green: z
     .strictObject({ ...release, overlap: duration.optional() })
     .optional()
@@ -82,12 +98,22 @@ export const programActionKeys: {
     })
     .optional()
     .meta({ description: 'Kill replicas repeatedly, with a growing backoff.' }),
-  break_link: z
-    .strictObject({ from: selector, to: selector })
-    .optional()
-    .meta({ description: 'Break the link between replicas in both directions.' }),
+  break_link: z.strictObject({ from: selector, to: selector }).optional().meta({
+    description: 'Break the link between nodes: in both directions, unless "mode" is one-way.',
+  }),
   break_dns: z
-    .enum(['stale', 'partial', 'down'])
+    .enum(['down', 'partial', ...DNS_FAULTS])
     .optional()
-    .meta({ description: 'Break the DNS of a program.' }),
+    .meta({ description: 'Break DNS for all nodes.' }),
+  break_fake: z
+    .strictObject({
+      name: z.string(),
+      fault: z.enum(FAKE_FAULTS),
+      nodes: selector.optional(),
+      delay: duration.optional(),
+    })
+    .optional()
+    .meta({
+      description: 'Make a fake of a program slow, down or unreachable, for all replicas or some.',
+    }),
 };

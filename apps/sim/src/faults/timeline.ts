@@ -70,8 +70,8 @@ export interface TimelineEntry extends Action {
   readonly for?: number | undefined;
   readonly every?: number | undefined;
   readonly times?: number | undefined;
-  /** How a `partition` or a `break_link` treats the connections of a program. */
-  readonly mode?: 'drop' | 'reject' | undefined;
+  /** How a `partition` or a `break_link` treats connections. */
+  readonly mode?: 'drop' | 'reject' | 'one-way' | undefined;
 }
 
 /** A block of ml-server's configuration. It is checked later, with everything that it is laid over. */
@@ -132,7 +132,7 @@ const actionKeys = {
       description: 'Change all links, those of some nodes, or those between two zones.',
     }),
   dns: z
-    .strictObject({ fault: z.enum(DNS_FAULTS), nodes: selector.optional() })
+    .strictObject({ fault: z.enum([...DNS_FAULTS, 'partial']), nodes: selector.optional() })
     .optional()
     .meta({ description: 'Make DNS fail for all or some nodes.' }),
   ip_reuse: z
@@ -192,9 +192,9 @@ export const timelineEntry: z.ZodType<TimelineEntry, unknown> = z
       description: 'Repeat it after this time, for a link that flaps for example.',
     }),
     times: count.min(1).optional().meta({ description: 'How many times in all, with "every".' }),
-    mode: z.enum(['drop', 'reject']).optional().meta({
+    mode: z.enum(['drop', 'reject', 'one-way']).optional().meta({
       description:
-        'For a program: whether a partition or broken link drops packets or resets connections.',
+        'Whether a partition or broken link drops packets or, for a program, resets connections. A link can also break one way.',
     }),
     ...actionKeys,
     ...programActionKeys,

@@ -20,11 +20,13 @@ export function reportHtml(report: Report): string {
     checks,
     faults: around(report.faults, MOST.faults, ({ fromMs }) => fromMs > focusMs),
     lanes: shownLanes(report),
+    requests: report.requests,
     log: around(report.log, MOST.lines, ({ atMs }) => atMs > focusMs).map(shortened),
     charts: report.charts,
   };
   return pageHtml(report.title, [
     headline(report, checks),
+    ...(report.warnings?.length ? [warningsHtml(report.warnings)] : []),
     ...(checks.length > 0 ? [checksHtml(checks)] : []),
     '<div class="pair">',
     timelineHtml(report, timeline),
@@ -42,7 +44,7 @@ function headline(report: Report, checks: readonly ReportCheck[]): string {
   const [tone, sentence] = verdictOf(report, checks);
   const facts = [
     `${durationText(endMs)} of virtual time`,
-    counted(lanes.length, 'node'),
+    ...(report.facts ?? [counted(lanes.length, 'node')]),
     `seed ${seed}`,
   ];
   return `<section class="headline"><h1 class="${tone}">${escapeHtml(sentence)}</h1>
@@ -51,7 +53,7 @@ ${command === undefined ? '' : `<pre aria-label="Command that repeats this run">
 }
 
 function verdictOf(
-  { interrupted, endMs }: Report,
+  { interrupted, endMs, warnings = [] }: Report,
   checks: readonly ReportCheck[],
 ): readonly [tone: string, sentence: string] {
   const failed = checks.filter(({ held }) => !held).length;
@@ -63,7 +65,14 @@ function verdictOf(
     ];
   if (checks.length === 0) return ['warn', 'Nothing was checked: there are no assertions'];
   if (failed > 0) return ['bad', `${failed} of ${all} failed`];
-  return ['ok', checks.length === 1 ? 'The assertion held' : `All ${all} held`];
+  const held = checks.length === 1 ? 'The assertion held' : `All ${all} held`;
+  if (warnings.length === 0) return ['ok', held];
+  return ['warn', `${held}, with ${counted(warnings.length, 'warning')}`];
+}
+
+function warningsHtml(warnings: readonly string[]): string {
+  const rows = warnings.map((text) => `<li>${escapeHtml(text)}</li>`);
+  return `<section class="card"><h2>Warnings, and what was not checked</h2><ul class="warnings">${rows.join('')}</ul></section>`;
 }
 
 function checksHtml(checks: readonly ReportCheck[]): string {
@@ -82,7 +91,7 @@ function timelineHtml(report: Report, { lanes, faults }: Timeline): string {
   return `<section class="card" id="timeline"><div class="sticky"><div class="bar"><h2>Timeline <span id="range" class="mute" role="status"></span></h2>
 <div class="buttons">${button('earlier', 'Earlier', '‹')}${button('later', 'Later', '›')}${button('zoom-out', 'Zoom out', '−')}${button('zoom-in', 'Zoom in', '+')}${button('zoom-all', 'Show all of the run', 'All')}</div></div>
 <div id="axis"></div></div><div id="width"></div>
-<div id="tracks"><div id="grid"></div><div id="lanes" role="img" aria-label="The life of each node, with faults and failed assertions. The log lists the same events."></div>
+<div id="tracks"><div id="grid"></div><div id="lanes" role="img" aria-label="The processes of each node, with faults and failed assertions. The log lists the same events."></div>
 <div id="charts"></div><div id="overlay"><div id="moment" hidden></div><div id="pointer" hidden></div><div id="selection" hidden></div></div></div>
 <p id="legend"></p><p class="note">Drag across the timeline to zoom. Click a lane to read the log at that moment.
 ${leftOut(report.lanes.length - lanes.length, 'more node')} ${leftOut(report.faults.length - faults.length, 'more fault')}</p>

@@ -11,7 +11,7 @@ export interface ReportCheck {
   readonly period?: readonly [fromMs: number, toMs: number];
 }
 
-/** A fault or a step of production life. It is an instant if both times are equal. */
+/** A fault or a step such as a deploy. It is an instant if both times are equal. */
 interface ReportFault {
   readonly label: string;
   readonly fromMs: number;
@@ -46,6 +46,14 @@ export interface ReportLine {
   readonly text: string;
 }
 
+/** Requests with the same outcome, in one stretch of time. */
+export interface RequestMark {
+  readonly type: 'failed' | 'slow' | 'excused';
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly text: string;
+}
+
 /** Lines over the same `x`. */
 export interface Chart {
   readonly title: string;
@@ -67,6 +75,8 @@ export interface Timeline {
   readonly checks: readonly ReportCheck[];
   readonly faults: readonly ReportFault[];
   readonly lanes: readonly Lane[];
+  /** Undefined if no traffic was sent. */
+  readonly requests?: readonly RequestMark[] | undefined;
   /** Oldest first. */
   readonly log: readonly ReportLine[];
   /** Charts on the time axis. */
@@ -77,6 +87,10 @@ export interface Timeline {
 export interface Report extends Timeline {
   readonly title: string;
   readonly description: string;
+  /** What was not checked, and what is suspicious. */
+  readonly warnings?: readonly string[];
+  /** Facts under the headline. Default: the number of lanes, as nodes. */
+  readonly facts?: readonly string[];
   readonly interrupted: boolean;
   readonly seed: number;
   readonly traceSha256: string;

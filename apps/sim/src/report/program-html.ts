@@ -1,7 +1,13 @@
 import { stripVTControlCharacters } from 'node:util';
-import type { Life, ProgramRecord } from '../world/program/record.ts';
+import { counted } from '../format.ts';
+import type {
+  Life,
+  ProgramRecord,
+  RequestProblem,
+  TrafficRecord,
+} from '../world/program/record.ts';
 import { reportHtml } from './html.ts';
-import type { Report, Span } from './model.ts';
+import type { Report, RequestMark, Span } from './model.ts';
 
 /** A property of a program, and whether it held. */
 export interface ProgramCheck {
@@ -15,7 +21,10 @@ export interface ProgramCheck {
 export function programHtml(
   record: ProgramRecord,
   checks: readonly ProgramCheck[],
-  command?: string,
+  {
+    command,
+    warnings = [],
+  }: { readonly command?: string; readonly warnings?: readonly string[] } = {},
 ): string {
   return reportHtml({
     ...programParts(record),
@@ -23,6 +32,7 @@ export function programHtml(
     description: `The replicas of ${record.program} on a simulated network. Their clocks start at ${new Date(record.startUnixMs).toISOString()}.`,
     interrupted: false,
     command,
+    warnings,
     checks: checks.map(({ detail = '', ...check }) => ({ ...check, found: detail })),
     charts: [],
     tables: [],
@@ -32,8 +42,21 @@ export function programHtml(
 /** The parts of a report that the record of a program fills. */
 export function programParts(
   record: ProgramRecord,
-): Pick<Report, 'seed' | 'endMs' | 'traceSha256' | 'faults' | 'lanes' | 'log' | 'droppedLines'> {
-  const { seed, endMs, traceSha256, lives } = record;
+): Pick<
+  Report,
+  | 'seed'
+  | 'endMs'
+  | 'traceSha256'
+  | 'faults'
+  | 'lanes'
+  | 'log'
+  | 'droppedLines'
+  | 'facts'
+  | 'requests'
+> {
+  const { seed, endMs, traceSha256, lives, traffic } = record;
+  const requests = traffic && requestMarks(traffic);
+  const atEnd = lives.filter((life) => life.endMs === undefined).length;
   const spans = new Map<string, Span[]>();
   for (const life of lives)
     spans.set(life.replica, [...(spans.get(life.replica) ?? []), ...spansOf(life, endMs)]);
@@ -50,6 +73,9 @@ export function programParts(
     ...record.logs.map(({ atMs, replica, stream, text }) =>
       line(atMs, replica, stripVTControlCharacters(text), stream === 'stderr'),
     ),
+    ...(requests ?? []).map(({ type, fromMs, replica, text }) =>
+      line(fromMs, replica, `== ${text}`, type !== 'excused'),
+    ),
     ...lives.flatMap(({ replica, endMs: atMs, end }) =>
       atMs === undefined ? [] : [line(atMs, replica, `== ended: ${end}`, isCrash(end))],
     ),
@@ -59,12 +85,43 @@ export function programParts(
     endMs,
     traceSha256,
     faults,
+    requests,
+    facts: [
+      `${counted(atEnd, 'replica')} at the end`,
+      ...(traffic ? [counted(traffic.sent, 'request')] : []),
+    ],
     lanes: [...spans].map(([name, own]) => ({ name, spans: own })),
     log: [...faults.map(({ fromMs, label }) => line(fromMs, '', label)), ...log].sort(
       (a, b) => a.atMs - b.atMs,
     ),
     droppedLines: record.droppedLogs,
   };
+}
+
+/** Problems of one kind on one replica become one mark, unless more than this lies between them. */
+const MARK_GAP_MS = 2000;
+
+function requestMarks({
+  problems,
+}: TrafficRecord): readonly (RequestMark & { readonly replica: string })[] {
+  const groups: RequestProblem[][] = [];
+  const latest = new Map<string, RequestProblem[]>();
+  for (const problem of problems.toSorted((a, b) => a.atMs - b.atMs)) {
+    const key = `${problem.replica} ${problem.type} ${problem.excused}`;
+    const group = latest.get(key);
+    if (group !== undefined && problem.atMs - (group.at(-1)?.atMs ?? 0) <= MARK_GAP_MS)
+      group.push(problem);
+    else latest.set(key, groups[groups.push([problem]) - 1] ?? []);
+  }
+  return groups.flatMap(([first, ...others]) => {
+    if (first === undefined) return [];
+    const { atMs, tookMs } = others.at(-1) ?? first;
+    const more = others.length > 0 ? `, and ${others.length} more` : '';
+    const text =
+      `${first.text}${more}. ${first.excused ? 'A fault excuses that.' : first.cause}`.trim();
+    const type = first.excused ? 'excused' : first.type;
+    return [{ type, fromMs: first.atMs, toMs: atMs + tookMs, replica: first.replica, text }];
+  });
 }
 
 function line(atMs: number, lane: string, text: string, warns = false): Report['log'][number] {

@@ -6,6 +6,7 @@ import { eventText } from './event-text.ts';
 import { reportHtml } from './html.ts';
 import type { Chart, Lane, Report, ReportCheck, ReportLine, Span, Table } from './model.ts';
 import { programParts } from './program-html.ts';
+import { programWarnings } from './program-warnings.ts';
 
 const MAX_NODE_ROWS = 500;
 
@@ -38,7 +39,13 @@ export function runHtml(result: RunResult, command?: string): string {
   if (result.program === undefined) return reportHtml(report);
   const parts = programParts(result.program);
   const steps = [...parts.faults, ...report.faults].sort((a, b) => a.fromMs - b.fromMs);
-  return reportHtml({ ...report, ...parts, faults: steps, tables: [] });
+  return reportHtml({
+    ...report,
+    ...parts,
+    faults: steps,
+    tables: [],
+    warnings: programWarnings(result.program),
+  });
 }
 
 /** The events that an assertion such as `deaths == 0` forbids. */

@@ -1,6 +1,7 @@
 import type { HistogramSummary } from '../checks/histogram.ts';
 import { seconds } from '../format.ts';
 import type { RunResult } from '../scenario/result.ts';
+import { programWarnings } from './program-warnings.ts';
 
 /** The result of a run, for a terminal. The last line is `trace sha256` and 64 hexadecimal digits. */
 export function summaryText(result: RunResult): string {
@@ -11,6 +12,8 @@ export function summaryText(result: RunResult): string {
       ? `${result.executedEvents} events`
       : `${result.program.logs.length + result.program.droppedLogs} lines of output`;
   const lines = [
+    // Warnings quote the program, whose escape sequences are not for this terminal.
+    ...programWarnings(result.program).map((text) => `WARN   ${text.replace(/\p{Cc}/gu, ' ')}`),
     `virtual time ${seconds(findings.endMs)}, ${events}, ${nodes.length} nodes (${last?.live ?? 0} live at the end)`,
     ...(result.program === undefined ? [totalsLine(findings.totals)] : []),
     ...distributionLine('propagation to one node', findings.propagation),

@@ -44,7 +44,8 @@ function lastingProblem(verb: string, ms: number | undefined): string | undefine
 }
 
 function effectProblem(entry: TimelineEntry, scenario: ScenarioText): string | undefined {
-  const { link, scale, slow_cpu: slow, clock_skew: skew, dns, forget } = entry;
+  const { link, scale, slow_cpu: slow, clock_skew: skew, forget } = entry;
+  const dns = entry.dns ?? entry.break_dns;
   // A zero is a change if it undoes another entry.
   const alone = (key: keyof TimelineEntry): boolean =>
     !scenario.timeline.some(

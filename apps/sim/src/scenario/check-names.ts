@@ -81,7 +81,13 @@ function selectorsOf(entry: TimelineEntry): readonly NamedAt[] {
   for (const key of ['restart', 'slow_cpu', 'clock_skew', 'link', 'dns', 'config'] as const) {
     list([key, 'nodes'], entry[key]?.nodes);
   }
-  for (const key of ['rolling_update', 'replace_machine', 'crash_loop'] as const)
+  for (const key of [
+    'rolling_update',
+    'deploy',
+    'replace_machine',
+    'crash_loop',
+    'break_fake',
+  ] as const)
     list([key, 'nodes'], entry[key]?.nodes);
   for (const [at, group] of (entry.partition ?? []).entries()) list(['partition', at], group);
   for (const key of ['block', 'break_link'] as const) {
@@ -121,24 +127,17 @@ function missing(what: string, name: string, known: readonly string[]): string {
 }
 
 /** All nodes that a scenario has at any time: those it begins with, and those that its timeline adds. */
-function knownNodes({ nodes: groups, timeline }: ScenarioText): readonly Place[] {
+function knownNodes({ nodes: groups, timeline, program }: ScenarioText): readonly Place[] {
   const nodes: Place[] = [];
   for (const { count, name, zone = '', cluster = DEFAULT_CLUSTER } of groups) {
     for (let n = 0; n < count; n++)
       nodes.push({ name: nameOf(name, count, n, nodes.length), zone, cluster });
   }
-  // How many machines a deploy adds depends on the program, so any name of a replica can come to exist.
-  if (
-    timeline.some(
-      (entry) => (entry.deploy ?? entry.blue_green ?? entry.replace_machine) !== undefined,
-    )
-  ) {
-    return Array.from({ length: LIMITS.nodesEver }, (_, n) => ({
-      name: `node-${n}`,
-      zone: '',
-      cluster: DEFAULT_CLUSTER,
-    }));
-  }
+  const addsMachines = timeline.some(
+    (entry) =>
+      (entry.blue_green ?? entry.replace_machine) !== undefined ||
+      (program !== undefined && (entry.deploy ?? entry.rolling_update) !== undefined),
+  );
   const steps = timeline
     .filter(({ scale, ip_reuse: reuse }) => (scale ?? reuse) !== undefined)
     .flatMap(({ at, every = 0, times = 1, ...action }) =>
@@ -151,6 +150,10 @@ function knownNodes({ nodes: groups, timeline }: ScenarioText): readonly Place[]
     if (reuse === undefined) continue;
     const old = nodes.find(({ name }) => name === reuse.of);
     nodes.push({ name: reuse.name, zone, cluster: reuse.cluster ?? old?.cluster ?? cluster });
+  }
+  // How many machines these entries add is known only in the run, so any number can come to exist.
+  while (addsMachines && nodes.length < LIMITS.nodesEver) {
+    nodes.push({ name: `node-${nodes.length}`, zone: '', cluster: DEFAULT_CLUSTER });
   }
   return nodes;
 }

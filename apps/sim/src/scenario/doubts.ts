@@ -57,8 +57,12 @@ function whyNoHeal({ timeline, duration }: ScenarioText): string | undefined {
   if (faults.length === 0) return 'the timeline has no fault';
   const endless = faults.find(({ at, every = 0, times = 1, for: lasting, ...entry }) =>
     lasting === undefined
-      ? (entry.partition ?? entry.block ?? entry.dns ?? entry.break_link ?? entry.break_dns) !==
-        undefined
+      ? (entry.partition ??
+          entry.block ??
+          entry.dns ??
+          entry.break_link ??
+          entry.break_dns ??
+          entry.break_fake) !== undefined
       : at + (times - 1) * every + lasting > duration,
   );
   return endless && `"${described(endless)}" does not end within the run`;

@@ -178,6 +178,7 @@ function checkedConfig(name: string, text: ScenarioText): SimConfig {
       [`timeline.${index}.config.set`, entry.config?.set] as const,
       [`timeline.${index}.ip_reuse.config`, entry.ip_reuse?.config] as const,
       [`timeline.${index}.rolling_update.config`, entry.rolling_update?.config] as const,
+      [`timeline.${index}.deploy.config`, entry.deploy?.config] as const,
     ]),
   ];
   const faults: ScenarioFault[] = [];
@@ -344,6 +345,12 @@ function configPaths(document: Document): readonly (readonly (string | number)[]
   return [
     ['config'],
     ...listed('nodes', ['config']),
-    ...listed('timeline', ['config', 'set'], ['ip_reuse', 'config'], ['rolling_update', 'config']),
+    ...listed(
+      'timeline',
+      ['config', 'set'],
+      ['ip_reuse', 'config'],
+      ['rolling_update', 'config'],
+      ['deploy', 'config'],
+    ),
   ];
 }

@@ -1,6 +1,7 @@
 export { ProgramError, SimUsageError } from '../errors.ts';
 export type { Property, SearchOptions, Trial } from '../swarm/program/explore.ts';
 export type { Verb } from '../swarm/program/life.ts';
+export type { FakeFault } from '../world/program/fakes.ts';
 export type {
   BlueGreenOptions,
   DeployOptions,
@@ -8,15 +9,30 @@ export type {
   ReplicaRef,
   StopOptions,
 } from '../world/program/fleet.ts';
+export type {
+  FakeFaultOptions,
+  LastingFault,
+  LinkOptions,
+  Replicas,
+} from '../world/program/lasting-faults.ts';
 export type { DnsFault } from '../world/program/name-service.ts';
 export type { Duration, Env, SimulateOptions } from '../world/program/options.ts';
-export type { Fault, Life, LogLine, ProgramRecord } from '../world/program/record.ts';
+export type {
+  Fault,
+  Life,
+  LogLine,
+  ProgramRecord,
+  Refusal,
+  RequestProblem,
+  TrafficRecord,
+} from '../world/program/record.ts';
 export type { Replica } from '../world/program/replica.ts';
 export type { FetchOptions } from '../world/program/requests.ts';
 export {
-  type LastingFault,
-  type LinkOptions,
+  firstDifference,
   type Simulation,
   simulate,
+  type Traffic,
 } from '../world/program/simulation.ts';
+export type { TrafficOptions, TrafficRequest } from '../world/program/traffic/options.ts';
 export { PropertyError, search } from './node-search.ts';

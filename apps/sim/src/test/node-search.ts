@@ -1,7 +1,7 @@
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { errorMessage, MlError } from '@ml/runtime';
-import { SimUsageError } from '../errors.ts';
+import { ProgramError, SimUsageError } from '../errors.ts';
 import { shellWord } from '../shell-word.ts';
 import {
   type Counterexample,
@@ -49,19 +49,41 @@ export class PropertyError extends MlError<'ML_SIM_PROPERTY'> {
 /**
  * Checks a property against random schedules of deploys and faults, one for each seed. With the environment variable
  * `ML_SIM_REPLAY`, it runs only the schedule that a failure has printed.
- * @throws {PropertyError} for the first seed that fails, shrunk until no step can be left out
+ * @throws {PropertyError} for the first seed that fails, shrunk until no step can be left out; or if the first seed runs
+ * differently a second time
  * @throws {SimUsageError} for a wrong option, or a property that never calls `live`
  */
 export async function search(options: SearchOptions, property: Property): Promise<void> {
   const command = testCommand();
-  checkOptions('search', options, { seeds: 0, firstSeed: 0, steps: 0, verbs: 0, settle: 0 });
+  checkOptions('search', options, {
+    seeds: 0,
+    firstSeed: 0,
+    steps: 0,
+    verbs: 0,
+    settle: 0,
+    repeat: 0,
+  });
   if (typeof property !== 'function') {
     throw new SimUsageError('search takes options and then the property, a function');
   }
   const explorer = new Explorer(options, property);
   const replay = process.env[REPLAY];
-  const found = await (replay ? explorer.run(parseReplay(REPLAY, replay)) : explorer.search());
+  const found = await (replay
+    ? explorer.run(parseReplay(REPLAY, replay))
+    : firstFailure(explorer, options.repeat ?? true));
   if (found !== undefined) throw new PropertyError(found, command);
+}
+
+async function firstFailure(
+  explorer: Explorer,
+  repeats: boolean,
+): Promise<Counterexample | undefined> {
+  const first = explorer.whole(explorer.seeds[0] ?? 1);
+  if (!repeats) return await explorer.searchAfterFirst(await explorer.run(first));
+  const { found, difference, sim } = await explorer.runTwice(first);
+  if (difference === undefined) return await explorer.searchAfterFirst(found);
+  const text = `One seed has two outcomes, so no failure could be replayed; ${difference}\nLook for state that outlives a run, or a generated key. To search anyway, set repeat: false.`;
+  return { ...first, sim, error: new ProgramError(text, { cause: found?.error }) };
 }
 
 /** The command that runs the file from which {@link search} is being called. */

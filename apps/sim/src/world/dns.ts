@@ -2,15 +2,15 @@ import type { Resolver, SrvRecord } from '@ml/dns-discovery';
 import { StaticResolver } from '@ml/dns-discovery/testing';
 import type { Random } from '@ml/runtime';
 
-/** All values of {@link DnsFault}. */
+/** The DNS faults that the swarm draws. Their order decides what a seed draws. */
 export const DNS_FAULTS = ['outage', 'hang', 'empty', 'stale', 'selfOnly', 'wrongPort'] as const;
 
 /**
  * What is wrong with the DNS for a node. `outage`: it answers SERVFAIL. `hang`: it does not answer. `empty`: it has no
  * records. `stale`: its records stay as they are now. `selfOnly`: it has only the node's own record. `wrongPort`: its SRV
- * records name port 4040, where nobody gossips.
+ * records name port 4040, where nobody gossips. `partial`: it has the node's own record and about half of the others.
  */
-export type DnsFault = (typeof DNS_FAULTS)[number];
+export type DnsFault = (typeof DNS_FAULTS)[number] | 'partial';
 
 /** Where the DNS says that a node gossips. */
 export interface DnsRecord {
@@ -168,6 +168,15 @@ export class SimResolver implements Resolver {
           records.filter((record) => record.node === node),
         );
         break;
+      case 'partial': {
+        const own = records.findIndex((record) => record.node === node);
+        publish(
+          view,
+          cluster,
+          records.filter((_, at) => (at - own) % 2 === 0),
+        );
+        break;
+      }
       case 'wrongPort':
         publish(
           view,

@@ -23,6 +23,12 @@ test('a program goes through the default life, and gets its reports', async () =
 
 test.each([
   ['process.on("SIGTERM", () => {});', 'FAIL  every replica exits within its grace period'],
+  ['process.on("SIGTERM", () => process.exit(1));', 'and ended with exit 1'],
+  ['await fetch("https://flags.invalid/").catch(() => {});', 'fetch() of https://flags.invalid'],
+  [
+    '(await import("node:net")).connect(5432).on("error", () => {});',
+    'localhost:5432 reaches no simulated server',
+  ],
   ['throw new Error("no \\u001b[2Jconfig");', 'node-0 crashed: Error: no  [2Jconfig'],
 ])('what is wrong with any program fails the run: %s', async (source, message) => {
   const { code, out } = await run(program(source));
@@ -45,6 +51,9 @@ test('a search shrinks what --check finds, and prints a command that gives the s
 
 test.each([
   [['--env=PORT'], '--env takes NAME=VALUE'],
+  [['--request=orders'], 'is not a path'],
+  [['--requests=package.json'], 'write a list'],
+  [['--request=/', '--no-traffic'], 'cannot be combined'],
   [['--set=a=b'], '--set is for a scenario'],
   [['--replay=x'], 'such as 17:2,5'],
   [['--replay=1:2', '--seeds=3'], 'leave out --seed and --seeds'],
@@ -58,4 +67,22 @@ test.each([
 test("a scenario refuses a program's flags", async () => {
   const { code, err } = await mlSim(['run', 'steady', '--seeds=3']);
   expect([code, err]).toEqual([2, expect.stringContaining('--seeds is for a program')]);
+});
+
+test('an allowed refusal heads both reports, and a named request needs a server', async () => {
+  const file = program('await fetch("https://flags.invalid/").catch(() => {});');
+  const { code, out } = await run(file, '--allow-refusals');
+  expect([code, out.split('\n')[1]]).toEqual([
+    0,
+    expect.stringMatching(/^WARN {2}Refused .*flags.invalid/),
+  ]);
+  expect(readFileSync(beside(file, 'report.html'), 'utf8')).toMatch(
+    /<h1 class="warn">.*flags.invalid.*the program has no HTTP server.*Assertions/s,
+  );
+  expect(await run(file, '--allow-refusals', '--request=/')).toMatchObject({ code: 1 });
+});
+
+test('commands for our own benchmark pages work, but are not listed', async () => {
+  expect((await mlSim(['--help'])).out).not.toMatch(/^ {2}(theory|lifeguard|tuning|docs)/m);
+  expect(await mlSim(['theory', '--help'])).toMatchObject({ code: 0 });
 });

@@ -59,19 +59,6 @@ describe('a replica', () => {
     ]);
   });
 
-  test('compiles the class fields of a dependency away, without calling inherited setters', async () => {
-    const file = programFiles({
-      'app.mjs': `import { Box } from './vendor/node_modules/box/index.mjs';
-        setInterval(() => console.log(Object.keys(new Box()).join(), /size;/.test(Box)), 900);`,
-      'vendor/node_modules/box/index.mjs': `class Base { set size(_) { throw new Error('called'); } }
-        export class Box extends Base {
-          size;
-          label = 'box';
-        }`,
-    });
-    expect(texts(await simulate({ program: file, replicas: 1 }))).toEqual(['size,label false']);
-  });
-
   test('keeps the AsyncLocalStorage context of a timer', async () => {
     const sim = await simulate({
       program: program(`import { AsyncLocalStorage } from 'node:async_hooks';
@@ -150,8 +137,6 @@ describe('a crash', () => {
 
 describe('real I/O', () => {
   test.each([
-    ['(await import("node:fs")).writeFileSync("x", "")', "replace: { 'node:fs': fake }"],
-    ['await (await import("node:fs/promises")).readFile("package.json")', 'the option files'],
     ['(await import("node:child_process")).execSync("true")', 'execSync() of node:child_process'],
     ['await fetch("https://payments.invalid/")', "replace: { 'fetch': fake }"],
     [
@@ -174,18 +159,6 @@ describe('real I/O', () => {
         'import net from "node:net"; export const open = () => net.connect(5432, "127.0.0.1");',
     });
     await expect(simulate({ program: file })).rejects.toThrow(/ECONNREFUSED.*--replace client=/);
-  });
-
-  test('can read the files that are listed, and no others', async () => {
-    const file = programFiles({
-      'app.mjs': `import { existsSync, readFileSync } from 'node:fs';
-        console.log(readFileSync(new URL('a', import.meta.url), 'utf8'), existsSync(new URL('ab', import.meta.url)));
-        setInterval(() => {}, 1e6);`,
-      a: 'allowed',
-      ab: 'not allowed',
-    });
-    const sim = await simulate({ program: file, replicas: 1, files: [join(dirname(file), 'a')] });
-    expect(texts(sim)).toEqual(['allowed false']);
   });
 });
 

@@ -46,8 +46,8 @@ test('a property that holds is tried with every seed, on every kind of step', as
     labels.push(...sim.record().faults.map(({ label }) => label.split(' ')[0] ?? ''));
     expect(sim.record().faults.filter(({ endMs }) => endMs === undefined)).toEqual([]);
   });
-  expect(seeds).toEqual(Array.from({ length: 15 }, (_, at) => 5 + at));
-  expect(new Set(labels).size).toBe(10);
+  expect(seeds).toEqual([5, ...Array.from({ length: 15 }, (_, at) => 5 + at)]);
+  expect(new Set(labels).size).toBe(11);
 });
 
 test('a property that lives through nothing, or returns false, does not pass', async () => {
@@ -59,4 +59,35 @@ test('a property that lives through nothing, or returns false, does not pass', a
     return false;
   });
   expect(found.message).toContain('fails without any fault');
+});
+
+test('a seed that runs differently a second time is named, down to the byte', async () => {
+  let runs = 0;
+  const file = program(`import net from 'node:net';
+    net.createServer((socket) => socket.on('error', () => {}).resume()).listen(9);
+    setTimeout(() => net.connect(9).end('token ' + process.env.RUN), 5000);`);
+  const property: Property = async ({ seed, live }) =>
+    live(await simulate({ program: file, seed, replicas: 1, env: { RUN: `${++runs}` } }));
+  await expect(search({ seeds: 1, verbs: ['clockSkew'], steps: 1 }, property)).rejects.toThrow(
+    /first: +at \S+ node-0 sends to 127.0.0.1:9 "token 1"\n +second: .*"token 2"/,
+  );
+  await search({ seeds: 1, verbs: ['stepClock'], steps: 1, repeat: false }, property);
+  expect(runs).toBe(3);
+});
+
+test('a replay of release 5e3f288d has the same steps', async () => {
+  vi.stubEnv('ML_SIM_REPLAY', '2:1,2,3,4,5,6');
+  const file = program('');
+  const found = await search({}, async ({ seed, live }) => {
+    await live(await simulate({ program: file, seed }));
+    return false;
+  }).catch((error) => error);
+  expect(found.steps).toEqual([
+    'at 1.22s: scale to 1, for 500ms',
+    'at 2.72s: scale to 2',
+    'at 7.72s: replace the machine of node-3, for 5s',
+    'at 27.72s: partition node-4 (reject), for 15s',
+    'at 43.72s: replace the machine of node-0, for 5s',
+    'at 49.72s: scale to 5, for 203ms',
+  ]);
 });

@@ -86,6 +86,21 @@ describe('machines and processes', () => {
     expect(ticks).toHaveLength(1);
   });
 
+  test('a slow CPU serves requests one after the other, also after a restart', async () => {
+    const sim = await service();
+    const tookMs = async (): Promise<number> => {
+      const from = sim.now;
+      await Promise.all([1, 2, 3].map(() => sim.fetch('/', { replica: 'node-0' })));
+      return sim.now - from;
+    };
+    const slow = sim.slowCpu('node-0', { turn: '100ms' });
+    await sim.restart('node-0');
+    expect(await tookMs()).toBeGreaterThan(600);
+    slow.heal();
+    await sim.advance('1s');
+    expect(await tookMs()).toBeLessThan(10);
+  });
+
   test('a clock step moves one wall clock', async () => {
     const sim = await service();
     sim.stepClock('node-1', '-90s');

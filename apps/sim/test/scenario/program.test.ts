@@ -79,7 +79,7 @@ test('a fault that hits no replica ends the run', { timeout: 60_000 }, async () 
 
 test.each([
   ['network: {loss: 1%}', 'network: this key is for ml-server'],
-  ['timeline: [{at: 1s, rolling_update: {}}]', 'write deploy'],
+  ['timeline: [{at: 1s, rolling_update: {graceful: false}}]', 'are for ml-server'],
   ['timeline: [{at: 1s, deploy: {program: v2.mjs}}]', 'there is no file'],
   ['timeline: [{at: 1s, scale: {add: 200}}]', 'the limit is 200'],
   ['timeline: [{at: 1s, kill: all, mode: reject}]', 'mode belongs to'],
@@ -89,11 +89,12 @@ test.each([
   expect(() => read(rest)).toThrow(message);
 });
 
-test.each(['env: {A: b}', 'timeline: [{at: 1s, deploy: {}}]', 'assert: [log lines /a/ == 0]'])(
-  'a scenario of ml-server refuses %s',
-  (rest) => {
-    expect(() => readScenario('test', `description: x\nnodes: 3\nduration: 9s\n${rest}`)).toThrow(
-      'needs a scenario with "program"',
-    );
-  },
-);
+test.each([
+  'env: {A: b}',
+  'timeline: [{at: 1s, deploy: {surge: 1}}]',
+  'assert: [log lines /a/ == 0]',
+])('a scenario of ml-server refuses %s', (rest) => {
+  expect(() => readScenario('test', `description: x\nnodes: 3\nduration: 9s\n${rest}`)).toThrow(
+    'needs a scenario with "program"',
+  );
+});

@@ -1,6 +1,6 @@
 import { compileAssertion } from '../../checks/assertion.ts';
+import { PROGRAM_DNS_FAULTS } from '../../faults/aliases.ts';
 import { verbOf } from '../../faults/describe.ts';
-import { programActionKeys } from '../../faults/program-steps.ts';
 import type { TimelineEntry } from '../../faults/timeline.ts';
 import { isFile, pathFrom } from '../node-files.ts';
 import type { Problem } from '../problem.ts';
@@ -19,12 +19,8 @@ const PROGRAM_KEYS: readonly string[] = [
 
 /** The entries that only ml-server can have, and what a program has instead. */
 const SERVER_VERBS: Readonly<Record<string, string>> = {
-  resume: 'give the pause a "for"',
-  slow_cpu: 'pause blocks the event loop',
-  link: 'write break_link or block',
-  dns: 'write break_dns',
+  link: 'write break_link or slow_cpu',
   ip_reuse: 'write replace_machine',
-  rolling_update: 'write deploy',
   config: 'write deploy with another env',
   forget: 'it has no ring page',
 };
@@ -90,26 +86,40 @@ function isPlainCount({ nodes }: ScenarioText): boolean {
 }
 
 function serverEntryProblem(entry: TimelineEntry): string | undefined {
-  const [verb] = verbOf(entry);
-  const word = verb in programActionKeys ? verb : entry.mode && 'mode';
-  return word && `${word} needs a scenario with "program"`;
+  const { deploy, blue_green: blueGreen, break_fake: fake, mode } = entry;
+  const { program, env, grace } = deploy ?? blueGreen ?? {};
+  const forPrograms = { program, env, grace, surge: deploy?.surge || undefined, break_fake: fake };
+  const [word] = Object.entries(forPrograms).find(([, value]) => value !== undefined) ?? [];
+  if (word !== undefined) return `${word} needs a scenario with "program"`;
+  return mode === 'reject'
+    ? 'mode needs a scenario with "program" to be reject'
+    : modeProblem(entry);
+}
+
+function modeProblem({ mode, partition, break_link: link }: TimelineEntry): string | undefined {
+  if (mode === undefined || link !== undefined) return undefined;
+  if (mode === 'one-way') return 'mode one-way belongs to break_link';
+  return partition === undefined ? 'mode belongs to partition or break_link' : undefined;
 }
 
 function programEntryProblem(entry: TimelineEntry): string | undefined {
   const [verb] = verbOf(entry);
-  const { restart, scale, pause, mode, partition, break_link: link } = entry;
+  const { restart, scale, dns, break_dns: dnsFault = dns?.fault } = entry;
   if (verb in SERVER_VERBS)
     return `${verb} is for ml-server, not for a program: ${SERVER_VERBS[verb]}`;
-  if (pause !== undefined && entry.for === undefined)
-    return 'say with "for" how long the event loop is blocked';
+  const { nodes = ['all'], graceful = true, config } = entry.deploy ?? entry.rolling_update ?? {};
+  if (nodes.join() !== 'all' || !graceful || config !== undefined)
+    return 'nodes, graceful and config are for ml-server: a program is deployed whole, with another env';
+  if (dns?.nodes !== undefined)
+    return 'the DNS of a program breaks for all replicas: leave out nodes';
+  if (dnsFault !== undefined && PROGRAM_DNS_FAULTS[dnsFault] === undefined)
+    return `${dnsFault} is for ml-server, not for a program: write down, stale or partial`;
   if (restart?.address === 'new' || restart?.disk === 'lost')
     return 'for a new address or disk, write replace_machine';
   if ((scale?.zone ?? scale?.cluster) !== undefined) return 'a program has no zones or clusters';
   if (scale !== undefined && scale.add > 0 && scale.remove > 0)
     return 'write add or remove, not both';
-  return mode !== undefined && (partition ?? link) === undefined
-    ? 'mode belongs to partition or break_link'
-    : undefined;
+  return modeProblem(entry);
 }
 
 function filesOf({

@@ -1,10 +1,12 @@
 import { type Random, withoutUndefined } from '@ml/runtime';
 import { SimUsageError } from '../../errors.ts';
+import { forPrograms, PROGRAM_DNS_FAULTS } from '../../faults/aliases.ts';
 import { drawCount, drawProblem, type Place, parseSelector } from '../../faults/select.ts';
 import { type Draw, sidesOf } from '../../faults/sides.ts';
 import type { Selector, TimelineEntry } from '../../faults/timeline.ts';
+import type { LastingFault } from '../../world/program/lasting-faults.ts';
 import type { Replica } from '../../world/program/replica.ts';
-import type { LastingFault, Simulation } from '../../world/program/simulation.ts';
+import type { Simulation } from '../../world/program/simulation.ts';
 
 /** An entry of the timeline that has begun. */
 export interface Step {
@@ -14,6 +16,8 @@ export interface Step {
   readonly undo?: () => unknown;
   /** Whether it is in force until it is undone. */
   readonly lasts?: boolean;
+  /** Whether another entry has ended it. */
+  readonly isOver?: () => boolean;
 }
 
 /** Translates the entries of a timeline into the verbs of a {@link Simulation}. */
@@ -21,6 +25,8 @@ export class Steps {
   readonly #sim: Simulation;
   readonly #random: Random;
   readonly #pathOf: (file: string) => string;
+  /** The pauses that a `resume` can end. */
+  readonly #pauses = new Map<LastingFault, Replica>();
 
   constructor(sim: Simulation, random: Random, pathOf: (file: string) => string) {
     this.#sim = sim;
@@ -29,13 +35,20 @@ export class Steps {
   }
 
   /** @throws {SimUsageError} if the entry affects no replica */
-  begin(entry: TimelineEntry): Step {
-    return this.#onProcesses(entry) ?? this.#onNetwork(entry) ?? this.#onFleet(entry);
+  begin(written: TimelineEntry): Step {
+    const entry = forPrograms(written);
+    return (
+      this.#onProcesses(entry) ??
+      this.#onCpus(entry) ??
+      this.#onFake(entry) ??
+      this.#onNetwork(entry) ??
+      this.#onFleet(entry)
+    );
   }
 
   #onProcesses(entry: TimelineEntry): Step | undefined {
     const sim = this.#sim;
-    const { kill, stop, start, restart, pause, clock_skew: skew, crash_loop: loop } = entry;
+    const { kill, stop, start, restart, clock_skew: skew, crash_loop: loop } = entry;
     const each = (texts: Selector, verb: (replica: Replica) => unknown, pool = sim.replicas) => {
       const replicas = this.#select(texts, pool);
       return { replicas, work: Promise.all(replicas.map(verb)) };
@@ -56,19 +69,17 @@ export class Steps {
       return { work, undo: () => work.then(() => startAgain(replicas)) };
     }
     if (start !== undefined) return each(start, (replica) => sim.start(replica), this.#down());
-    if (pause !== undefined)
-      return each(pause, (replica) => sim.blockEventLoop(replica, entry.for ?? 0));
     if (skew !== undefined) {
       const { replicas } = each(
         skew.nodes,
-        (replica) => sim.stepClock(replica, skew.by),
+        (replica) => sim.clockSkew(replica, skew.by),
         sim.machines,
       );
       return {
         undo: () =>
           sim.machines
             .filter((each) => replicas.includes(each))
-            .map((each) => sim.stepClock(each, -skew.by)),
+            .map((each) => sim.clockSkew(each, -skew.by)),
       };
     }
     return (
@@ -79,23 +90,54 @@ export class Steps {
     );
   }
 
+  #onCpus({ pause, resume, slow_cpu: slow }: TimelineEntry): Step | undefined {
+    const sim = this.#sim;
+    if (slow !== undefined) {
+      return lasting([sim.slowCpu(this.#select(slow.nodes, sim.machines), { turn: slow.turn })]);
+    }
+    if (pause !== undefined) {
+      const paused = this.#select(pause, sim.replicas).map((replica) => {
+        const fault = sim.pauseUntilHealed(replica);
+        this.#pauses.set(fault, replica);
+        return fault;
+      });
+      return {
+        ...lasting(paused),
+        isOver: () => paused.every((each) => !this.#pauses.get(each)?.blocked),
+      };
+    }
+    if (resume === undefined) return undefined;
+    const resumed = this.#select(
+      resume,
+      sim.replicas.filter(({ blocked }) => blocked),
+    );
+    for (const [fault, replica] of this.#pauses) if (resumed.includes(replica)) fault.heal();
+    return {};
+  }
+
+  #onFake({ break_fake: fake }: TimelineEntry): Step | undefined {
+    if (fake === undefined) return undefined;
+    const sim = this.#sim;
+    const name = fake.name.startsWith('.') ? this.#pathOf(fake.name) : fake.name;
+    const replicas = fake.nodes && this.#select(fake.nodes, sim.machines);
+    return lasting([sim.breakFake(name, fake.fault, given({ replicas, delay: fake.delay }))]);
+  }
+
   #onNetwork({
     partition,
-    block,
     break_link: link,
     break_dns: dns,
     mode = 'drop',
   }: TimelineEntry): Step | undefined {
     const sim = this.#sim;
-    if (dns !== undefined) return lasting([sim.breakDns(dns)]);
-    const ends = block ?? link;
-    const groups = partition ?? (ends && [ends.from, ends.to]);
+    if (dns !== undefined) return lasting([sim.breakDns(PROGRAM_DNS_FAULTS[dns] ?? 'down')]);
+    const groups = partition ?? (link && [link.from, link.to]);
     if (groups === undefined) return undefined;
     const sides = this.#sides(groups);
     const rest = groups.findIndex((texts) => texts.includes('rest'));
-    const options = { mode: block === undefined ? mode : 'one-way' } as const;
+    const options = { mode };
     // A partition from the rest also covers the replicas that start later.
-    if (rest >= 0 && (block === undefined || rest === 1)) {
+    if (rest >= 0 && (mode !== 'one-way' || rest === 1)) {
       return lasting(
         sides.filter((_, side) => side !== rest).map((side) => sim.partition(side, options)),
       );
@@ -112,8 +154,8 @@ export class Steps {
     const file = (deploy ?? blueGreen)?.program;
     const program = file && this.#pathOf(file);
     if (deploy !== undefined) {
-      const { in_place: inPlace, ...options } = deploy;
-      return { work: sim.deploy(given({ ...options, inPlace, program })) };
+      const { in_place: inPlace, surge, pause, grace, env } = deploy;
+      return { work: sim.deploy(given({ surge, pause, grace, env, inPlace, program })) };
     }
     if (blueGreen !== undefined) return { work: sim.blueGreen(given({ ...blueGreen, program })) };
     if (scale !== undefined)

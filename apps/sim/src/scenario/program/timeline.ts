@@ -4,7 +4,7 @@ import { described } from '../../faults/describe.ts';
 import type { FaultRecord } from '../../faults/faults.ts';
 import type { TimelineEntry } from '../../faults/timeline.ts';
 import { seconds } from '../../format.ts';
-import type { Steps } from './steps.ts';
+import type { Step, Steps } from './steps.ts';
 
 interface Due {
   readonly atMs: number;
@@ -20,7 +20,7 @@ export class ProgramTimeline {
   /** The latest first. */
   readonly #due: Due[];
   /** An element for each thing that must end before the cluster has healed. */
-  readonly #open = new Set<{ readonly entry: TimelineEntry }>();
+  readonly #open = new Set<{ readonly entry: TimelineEntry; readonly isOver?: Step['isOver'] }>();
   #lastChangeMs: number | undefined;
   #failure: unknown;
 
@@ -48,7 +48,7 @@ export class ProgramTimeline {
   /** Why there has been no heal; undefined if there has. */
   get unhealed(): string | undefined {
     if (this.#lastChangeMs === undefined) return 'the timeline has no fault';
-    const [open] = this.#open;
+    const open = [...this.#open].find(({ isOver }) => !isOver?.());
     return open && `"${described(open.entry)}" lasted until the end of the run`;
   }
 
@@ -76,9 +76,9 @@ export class ProgramTimeline {
     const track = (work: () => unknown): void =>
       void this.#track(entry, `timeline.${index} (${seconds(fromMs)} ${described(entry)})`, work);
     track(() => {
-      const { work, undo, lasts } = this.#steps.begin(entry);
+      const { work, undo, lasts, isOver } = this.#steps.begin(entry);
       const lastingMs = entry.for ?? (entry.restart && 0);
-      const inForce = { entry };
+      const inForce = { entry, isOver };
       if (lasts === true || lastingMs !== undefined) this.#open.add(inForce);
       if (lastingMs === undefined) return work;
       const atMs = fromMs + lastingMs;

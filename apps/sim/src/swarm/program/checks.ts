@@ -1,8 +1,12 @@
 import { errorMessage, MlError } from '@ml/runtime';
-import { seconds } from '../../format.ts';
+import { counted, seconds } from '../../format.ts';
 import type { ProgramCheck } from '../../report/program-html.ts';
+import { refusalText, shutdownErrors } from '../../report/program-warnings.ts';
 import type { SimulateOptions } from '../../world/program/options.ts';
+import type { ProgramRecord } from '../../world/program/record.ts';
 import { prepareSimulation, type Simulation } from '../../world/program/simulation.ts';
+import { trafficFailure } from '../../world/program/traffic/clients.ts';
+import type { TrafficOptions } from '../../world/program/traffic/options.ts';
 
 /** A check at the end of a run. It throws, or returns false, if something is wrong. */
 export interface FinalCheck {
@@ -10,53 +14,154 @@ export interface FinalCheck {
   run(sim: Simulation): unknown;
 }
 
-/** A program's run through a production life. */
+/** What a run sends and checks, besides the invariants of every program. */
+export interface RunPlan {
+  /** Undefined for no traffic. */
+  readonly traffic: TrafficOptions | undefined;
+  readonly allowsRefusals: boolean;
+  readonly own: readonly FinalCheck[];
+}
+
+/** A program's run through a fault schedule. */
 export interface CheckedRun {
   readonly sim: Simulation;
   readonly checks: readonly ProgramCheck[];
+  /** What the run did not check, and what is suspicious but fails no check. */
+  readonly warnings: readonly string[];
 }
 
+/** How long a program can take to open its HTTP port. */
+const LISTEN_MS = 30_000;
+const POLL_MS = 100;
+
 /**
- * Starts a program, puts it through `life`, and checks the invariants of every program, then `own`.
+ * Starts a program, sends it traffic during `schedule`, and checks the invariants of every program, then the plan's own.
  * @throws {SimUsageError} for a wrong option, or a program that does not compile
  */
 export async function runAndCheck(
   options: SimulateOptions,
-  life: (sim: Simulation) => Promise<void>,
-  own: readonly FinalCheck[],
+  schedule: (sim: Simulation) => Promise<void>,
+  plan: RunPlan,
 ): Promise<CheckedRun> {
   const { sim, started } = await prepareSimulation(options);
   const runs = await check(sim, {
     text: options.allowCrashes ? 'the program starts' : 'no replica crashes or exits by itself',
-    run: () => started.then(() => life(sim)),
+    run: () => started.then(() => withTraffic(sim, plan.traffic, () => schedule(sim))),
   });
-  const checks = [runs];
-  if (!runs.held) return { sim, checks };
   const joins = sim.replicas.some(({ members }) => members !== undefined);
-  const stops = sim.record().lives.some(({ stoppingMs }) => stoppingMs !== undefined);
-  for (const each of [...(stops ? [SHUTS_DOWN] : []), ...(joins ? [CONVERGES] : []), ...own]) {
+  const record = sim.record();
+  const stops = record.lives.some(({ stoppingMs }) => stoppingMs !== undefined);
+  const isNamed = plan.traffic?.requests !== undefined;
+  const afterwards = [
+    ...(stops ? [SHUTS_DOWN, EXITS_CLEANLY] : []),
+    ...(joins ? [CONVERGES] : []),
+    ...(isNamed ? [SERVES] : []),
+    ...plan.own,
+  ];
+  const checks = [runs];
+  for (const each of [
+    ...(plan.allowsRefusals ? [] : [NOTHING_REFUSED]),
+    ...(runs.held ? afterwards : []),
+  ]) {
     checks.push(await check(sim, each));
   }
-  return { sim, checks };
+  const allowed = record.refusals?.filter(
+    ({ severity }) => plan.allowsRefusals || severity === 'warning',
+  );
+  const warnings = [...(allowed ?? []).map(refusalText), ...unchecked(record, plan, runs.held)];
+  return { sim, checks, warnings };
 }
+
+async function withTraffic(
+  sim: Simulation,
+  options: TrafficOptions | undefined,
+  work: () => Promise<void>,
+): Promise<void> {
+  if (options === undefined) return await work();
+  for (const endMs = sim.now + LISTEN_MS; !sim.servesHttp && sim.now < endMs; )
+    await sim.advance(POLL_MS);
+  if (!sim.servesHttp) return await work();
+  const traffic = await sim.traffic(options);
+  await work();
+  await traffic.stop().catch(async (error: unknown) => {
+    // Failed requests are a check of their own. After a crash, time cannot advance.
+    if (!MlError.is(error, 'ML_SIM_PROGRAM')) throw error;
+    await sim.advance(0);
+  });
+}
+
+function unchecked(
+  { traffic }: ProgramRecord,
+  plan: RunPlan,
+  isComplete: boolean,
+): readonly string[] {
+  if (!isComplete) return ['The run ended early, so nothing else was checked.'];
+  const lines: string[] = [];
+  if (plan.traffic === undefined) lines.push('No request was sent, because of --no-traffic.');
+  else if (traffic === undefined)
+    lines.push('No request was sent: the program has no HTTP server.');
+  else if (!traffic.named) {
+    const failure = trafficFailure(traffic);
+    if (failure !== undefined) lines.push(`GET / was sent to try the program, and ${failure}`);
+    lines.push("Nothing checked that requests succeed: name one, as in --request 'GET /orders'.");
+  } else if (traffic.excused > 0) {
+    lines.push(
+      `Not checked: ${counted(traffic.excused, 'request')} that failed or came late during a crash or another fault, or within 30s after it.`,
+    );
+  }
+  if (plan.own.length === 0)
+    lines.push("Nothing checked the program's own results: add --check FILE.");
+  return lines;
+}
+
+const NOTHING_REFUSED: FinalCheck = {
+  text: 'the simulation refuses no call',
+  run(sim) {
+    const refused = sim.record().refusals?.filter(({ severity }) => severity === 'error') ?? [];
+    if (refused.length === 0) return;
+    const way = 'If the program does not need these calls, add --allow-refusals.';
+    throw new Error([...refused.map(refusalText), way].join('\n'));
+  },
+};
 
 const SHUTS_DOWN: FinalCheck = {
   text: 'every replica exits within its grace period',
   run(sim) {
-    const { lives, faults } = sim.record();
+    const { lives, faults, traffic } = sim.record();
     for (const { replica, stoppingMs, endMs = 0, end } of lives) {
       if (stoppingMs === undefined || end !== 'SIGKILL') continue;
       const wasHit = faults.some(
         (fault) =>
-          fault.replicas.includes(replica) &&
+          (fault.replicas.includes(replica) ||
+            (fault.replicas.length === 0 && fault.label.startsWith('fake '))) &&
           fault.startMs < endMs &&
           (fault.endMs ?? endMs) > stoppingMs,
       );
       if (wasHit) continue;
+      const advice = traffic?.heldOpen.includes(replica)
+        ? 'server.close() waits for a keep-alive connection that is still in use; answer with "Connection: close" while draining'
+        : 'close its servers, keep-alive connections, timers and cluster, or call process.exit()';
       throw new Error(
-        `${replica} got SIGTERM at ${seconds(stoppingMs)} and still ran ${seconds(endMs - stoppingMs)} later: close its servers, timers and cluster, or call process.exit()`,
+        `${replica} got SIGTERM at ${seconds(stoppingMs)} and still ran ${seconds(endMs - stoppingMs)} later: ${advice}`,
       );
     }
+  },
+};
+
+const EXITS_CLEANLY: FinalCheck = {
+  text: 'no shutdown ends with an error',
+  run(sim) {
+    const text = shutdownErrors(sim.record());
+    if (text !== undefined) throw new Error(text);
+  },
+};
+
+const SERVES: FinalCheck = {
+  text: 'every request succeeds in time, apart from during faults',
+  run(sim) {
+    const { traffic } = sim.record();
+    const failure = traffic ? trafficFailure(traffic) : 'no replica listens for HTTP';
+    if (failure !== undefined) throw new Error(failure);
   },
 };
 

@@ -1,8 +1,8 @@
-import { errorMessage, MlError, seededRandom } from '@ml/runtime';
+import { errorMessage, MlError } from '@ml/runtime';
 import { SimUsageError } from '../../errors.ts';
 import { type Duration, integer, milliseconds, oneOf } from '../../world/program/options.ts';
-import type { Simulation } from '../../world/program/simulation.ts';
-import { live, randomLife, VERBS, type Verb, verbsFor } from './life.ts';
+import { firstDifference, type Simulation, tracePayloads } from '../../world/program/simulation.ts';
+import { drawSchedule, extraSteps, live, VERB_NAMES, type Verb } from './life.ts';
 
 /** What a property gets for one run. */
 export interface Trial {
@@ -23,10 +23,12 @@ export interface SearchOptions {
   readonly firstSeed?: number;
   /** Steps in each fault schedule, from 1 to 100. Default 6. */
   readonly steps?: number;
-  /** Default: all that suit the program's peer discovery. */
+  /** Default: all that suit the program. A third more steps are then added, with slow CPUs and faults of fakes. */
   readonly verbs?: readonly Verb[];
   /** Time to recover after the last fault. Default `30s`. */
   readonly settle?: Duration;
+  /** Runs the first seed twice, and fails if anything that the replicas send, write or log differs. Default true. */
+  readonly repeat?: boolean;
 }
 
 /** One run of a search: a seed, and the positions of the steps that are taken, from 1. */
@@ -57,7 +59,7 @@ export function parseReplay(what: string, text: string): Replay {
   );
 }
 
-/** Runs a property over random production lives, and shrinks a failure. */
+/** Runs a property over random fault schedules, and shrinks a failure. */
 export class Explorer {
   readonly seeds: readonly number[];
   readonly #property: Property;
@@ -72,29 +74,42 @@ export class Explorer {
     this.seeds = Array.from({ length }, (_, at) => first + at);
     this.#property = property;
     this.#steps = integer('steps', options.steps ?? 6, 1, 100);
-    this.#verbs = options.verbs?.map((verb) => oneOf('a verb', verb, VERBS));
+    this.#verbs = options.verbs?.map((verb) => oneOf('a verb', verb, VERB_NAMES));
     if (this.#verbs?.length === 0)
       throw new SimUsageError('verbs is empty, so nothing would happen');
     this.#settleMs = milliseconds('settle', options.settle ?? '30s');
   }
 
-  /** A seed's life with all its steps. */
+  /** A seed's schedule with all its steps. */
   whole(seed: number): Replay {
-    return { seed, kept: Array.from({ length: this.#steps }, (_, at) => at + 1) };
+    const length = this.#steps + (this.#verbs === undefined ? extraSteps(this.#steps) : 0);
+    return { seed, kept: Array.from({ length }, (_, at) => at + 1) };
   }
 
-  /** The first seed that fails, with so few steps that none can be left out. */
-  async search(): Promise<Counterexample | undefined> {
-    for (const seed of this.seeds) {
-      const found = await this.run(this.whole(seed));
-      if (found !== undefined) return await this.#shrink(found);
-    }
-    return undefined;
+  /** The first seed that fails, with so few steps that none can be left out. `first` is the outcome of the first seed. */
+  async searchAfterFirst(first: Counterexample | undefined): Promise<Counterexample | undefined> {
+    let found = first;
+    for (const seed of this.seeds.slice(1)) found ??= await this.run(this.whole(seed));
+    return found && (await this.#shrink(found));
   }
 
   /** @throws {SimUsageError} for a mistake in the property itself, which no seed is to blame for */
   async run(replay: Replay): Promise<Counterexample | undefined> {
-    const { seed, kept } = replay;
+    return (await this.#attempt(replay, false)).found;
+  }
+
+  /** As {@link run}, and describes where a second run first differs. A shrunk failure replays only if none does. */
+  async runTwice(replay: Replay): Promise<{
+    found: Counterexample | undefined;
+    difference?: string | undefined;
+    sim?: Simulation | undefined;
+  }> {
+    const { sim, found } = await this.#attempt(replay, true);
+    const second = (await this.#attempt(replay, true)).sim;
+    return { found, sim, difference: sim && second && firstDifference(sim, second) };
+  }
+
+  async #attempt({ seed, kept }: Replay, traces: boolean) {
     let sim: Simulation | undefined;
     let lived = false;
     const trial: Trial = {
@@ -102,27 +117,25 @@ export class Explorer {
       live: async (given) => {
         if (sim !== undefined) throw new SimUsageError('live() was called twice in one run');
         sim = given;
-        const verbs = this.#verbs ?? verbsFor(sim);
-        const wanted = { verbs, steps: this.#steps, replicas: Math.max(sim.size, 1) };
-        const steps = randomLife(seededRandom(seed).fork('life'), wanted);
-        await live(
-          sim,
-          steps.filter((_, at) => kept.includes(at + 1)),
-          this.#settleMs,
-        );
+        if (traces) tracePayloads(sim);
+        const steps = drawSchedule(sim, seed, { verbs: this.#verbs, steps: this.#steps });
+        const taken = steps.filter(({ number }) => kept.includes(number));
+        await live(sim, taken, this.#settleMs);
         lived = true;
       },
     };
+    const failure = (error: unknown) => ({ sim, found: { seed, kept, error, sim } });
     let result: unknown;
     try {
       result = await this.#property(trial);
     } catch (error) {
       if (MlError.is(error, 'ML_SIM_USAGE')) throw error;
-      return { ...replay, error, sim };
+      return failure(error);
     }
     if (!lived) throw new SimUsageError('the property checked nothing: it must await live(sim)');
-    if (result !== false) return undefined;
-    return { ...replay, error: new Error('the property returned false'), sim };
+    return result === false
+      ? failure(new Error('the property returned false'))
+      : { sim, found: undefined };
   }
 
   /** Leaves out runs of steps, long ones first, as delta debugging does. */

@@ -1,25 +1,40 @@
-import { assertNever, type Random } from '@ml/runtime';
+import { assertNever, type Random, seededRandom } from '@ml/runtime';
 import { SimUsageError } from '../../errors.ts';
 import { seconds } from '../../format.ts';
+import type { FakeFault } from '../../world/program/fakes.ts';
+import type { LastingFault, LinkOptions } from '../../world/program/lasting-faults.ts';
 import type { DnsFault } from '../../world/program/name-service.ts';
-import type { LinkOptions, Simulation } from '../../world/program/simulation.ts';
+import type { Simulation } from '../../world/program/simulation.ts';
 
-/** The verbs that a random production life is made of. */
-export const VERBS = [
+/** The verbs of every random schedule. Their order decides what a seed draws, and so what a stored replay means. */
+const VERBS = [
   'deploy',
   'blueGreen',
   'scale',
   'replaceMachine',
   'crashLoop',
-  'blockEventLoop',
+  'pause',
   'partition',
   'breakLink',
-  'stepClock',
+  'clockSkew',
   'breakDns',
 ] as const;
+/** These are drawn as extra steps, from random numbers of their own, so that replays of earlier releases keep their steps. */
+const EXTRA_VERBS = ['slowCpu', 'breakFake'] as const;
+const ALIASES = { blockEventLoop: 'pause', stepClock: 'clockSkew' } as const;
 
-/** A kind of step in a random fault schedule. */
-export type Verb = (typeof VERBS)[number];
+type CurrentVerb = (typeof VERBS | typeof EXTRA_VERBS)[number];
+
+/** A kind of step in a random fault schedule. `blockEventLoop` and `stepClock` are earlier names of `pause` and `clockSkew`. */
+export type Verb = CurrentVerb | keyof typeof ALIASES;
+
+/** Every {@link Verb}. */
+export const VERB_NAMES: readonly Verb[] = [
+  ...VERBS,
+  ...EXTRA_VERBS,
+  'blockEventLoop',
+  'stepClock',
+];
 
 type Mode = NonNullable<LinkOptions['mode']>;
 
@@ -32,7 +47,7 @@ type Action =
   | { readonly verb: 'blueGreen' }
   | { readonly verb: 'scale'; readonly to: number }
   | { readonly verb: 'replaceMachine' | 'crashLoop'; readonly at: number }
-  | { readonly verb: 'blockEventLoop'; readonly at: number; readonly forMs: number }
+  | { readonly verb: 'pause'; readonly at: number; readonly forMs: number }
   | {
       readonly verb: 'partition' | 'breakLink';
       readonly at: number;
@@ -41,9 +56,23 @@ type Action =
       readonly forMs: number;
     }
   | {
-      readonly verb: 'stepClock';
+      readonly verb: 'clockSkew';
       readonly at: number;
       readonly byMs: number;
+      readonly forMs: number;
+    }
+  | {
+      readonly verb: 'slowCpu';
+      readonly at: number;
+      readonly turnMs: number;
+      readonly forMs: number;
+    }
+  | {
+      readonly verb: 'breakFake';
+      readonly at: number;
+      /** How many replicas it affects; 0 for all. */
+      readonly size: number;
+      readonly fault: FakeFault;
       readonly forMs: number;
     }
   | { readonly verb: 'breakDns'; readonly fault: DnsFault; readonly forMs: number };
@@ -55,11 +84,16 @@ export type Step = Action & { readonly thenMs: number };
 const FAULT_MS = [2000, 5000, 15_000, 15_000, 45_000, 45_000, 400_000];
 const PAUSE_MS = [1000, 5000, 15_000];
 const CLOCK_STEP_MS = [-3_600_000, -90_000, -2000, 2000, 90_000, 3_600_000];
+const TURN_MS = [5, 20, 100];
 const MODES: readonly Mode[] = ['drop', 'reject', 'one-way'];
 
 /** The verbs that make sense for a program: new machines never find fixed addresses again, and DNS may not be in use. */
-export function verbsFor({ discovery }: Simulation): readonly Verb[] {
-  return VERBS.filter((verb) => {
+function suitable(
+  verbs: readonly CurrentVerb[],
+  { discovery, fakes }: Simulation,
+): readonly CurrentVerb[] {
+  return verbs.filter((verb) => {
+    if (verb === 'breakFake') return fakes.length > 0;
     if (verb === 'breakDns') return discovery.dns;
     return !discovery.fixed || (verb !== 'blueGreen' && verb !== 'replaceMachine');
   });
@@ -74,20 +108,57 @@ export function defaultLife(sim: Simulation): readonly Step[] {
     { verb: 'scale', to: replicas + 2, thenMs },
     { verb: 'scale', to: replicas, thenMs },
     { verb: 'crashLoop', at: 0, thenMs },
-    { verb: 'blockEventLoop', at: 1, forMs: 10_000, thenMs },
+    { verb: 'pause', at: 1, forMs: 10_000, thenMs },
+    { verb: 'slowCpu', at: 2, turnMs: 20, forMs: 10_000, thenMs },
     { verb: 'partition', at: 0, size: 1, mode: 'drop', forMs: 30_000, thenMs: 60_000 },
     { verb: 'breakDns', fault: 'down', forMs: 15_000, thenMs },
     { verb: 'replaceMachine', at: 0, thenMs },
     { verb: 'blueGreen', thenMs },
   ];
-  const verbs = verbsFor(sim);
+  const verbs = suitable([...VERBS, ...EXTRA_VERBS], sim);
   return steps.filter(({ verb }) => verbs.includes(verb));
 }
 
-/** Random steps. Each life uses a random subset of the verbs, which finds more than always using all (swarm testing). */
-export function randomLife(
+/** How many steps a schedule of the default verbs has beyond those that were asked for. */
+export function extraSteps(steps: number): number {
+  return Math.ceil(steps / 3);
+}
+
+/** The schedule of a seed. Each step has the number by which a replay names it. */
+export function drawSchedule(
+  sim: Simulation,
+  seed: number,
+  { verbs, steps }: { readonly verbs: readonly Verb[] | undefined; readonly steps: number },
+): readonly (Step & { readonly number: number })[] {
+  const replicas = Math.max(sim.size, 1);
+  const chosen = verbs?.map((verb) =>
+    verb === 'blockEventLoop' || verb === 'stepClock' ? ALIASES[verb] : verb,
+  );
+  if (chosen?.includes('breakFake') && sim.fakes.length === 0) {
+    throw new SimUsageError('the verb breakFake needs a fake in the option replace');
+  }
+  const wanted = { verbs: chosen ?? suitable(VERBS, sim), steps, replicas };
+  const schedule = randomLife(seededRandom(seed).fork('life'), wanted).map((step, at) => ({
+    number: at + 1,
+    ...step,
+  }));
+  if (chosen !== undefined) return schedule;
+  const random = seededRandom(seed).fork('extra steps');
+  const extra = { verbs: suitable(EXTRA_VERBS, sim), steps: extraSteps(steps), replicas };
+  for (const step of randomLife(random, extra)) {
+    schedule.splice(random.int(schedule.length + 1), 0, { number: schedule.length + 1, ...step });
+  }
+  return schedule;
+}
+
+/** Random steps. Each schedule uses a random subset of the verbs, which finds more than always using all (swarm testing). */
+function randomLife(
   random: Random,
-  wanted: { readonly verbs: readonly Verb[]; readonly steps: number; readonly replicas: number },
+  wanted: {
+    readonly verbs: readonly CurrentVerb[];
+    readonly steps: number;
+    readonly replicas: number;
+  },
 ): readonly Step[] {
   const verbs = random.shuffle(wanted.verbs).slice(0, 1 + random.int(wanted.verbs.length));
   return Array.from({ length: wanted.steps }, () => {
@@ -126,7 +197,7 @@ export function stepLines(sim: Simulation): readonly string[] {
   });
 }
 
-function randomAction(random: Random, verb: Verb, replicas: number): Action {
+function randomAction(random: Random, verb: CurrentVerb, replicas: number): Action {
   const at = random.int(1000);
   const forMs = pick(random, FAULT_MS);
   switch (verb) {
@@ -139,13 +210,23 @@ function randomAction(random: Random, verb: Verb, replicas: number): Action {
     case 'replaceMachine':
     case 'crashLoop':
       return { verb, at };
-    case 'blockEventLoop':
+    case 'pause':
       return { verb, at, forMs };
     case 'partition':
     case 'breakLink':
       return { verb, at, forMs, size: 1 + random.int(replicas), mode: pick(random, MODES) };
-    case 'stepClock':
+    case 'clockSkew':
       return { verb, at, forMs, byMs: pick(random, CLOCK_STEP_MS) };
+    case 'slowCpu':
+      return { verb, at, forMs, turnMs: pick(random, TURN_MS) };
+    case 'breakFake':
+      return {
+        verb,
+        at,
+        forMs,
+        size: random.int(2) * random.int(replicas),
+        fault: pick(random, ['slow', 'down', 'down', 'partition']),
+      };
     case 'breakDns':
       return { verb, forMs, fault: pick(random, ['stale', 'partial', 'down']) };
     default:
@@ -168,8 +249,8 @@ async function take(sim: Simulation, step: Step): Promise<void> {
       return await sim.replaceMachine(first);
     case 'crashLoop':
       return await sim.crashLoop(first);
-    case 'blockEventLoop':
-      return await sim.blockEventLoop(first, step.forMs);
+    case 'pause':
+      return await sim.pause(first, step.forMs);
     case 'partition':
     case 'breakLink': {
       if (others.length === 0) return;
@@ -179,22 +260,30 @@ async function take(sim: Simulation, step: Step): Promise<void> {
         step.verb === 'partition'
           ? sim.partition([first, ...others.slice(0, count)], { mode })
           : sim.breakLink(first, others.slice(count, count + 1), { mode });
-      await sim.advance(step.forMs);
-      return fault.heal();
+      return await healAfter(sim, fault, step.forMs);
     }
-    case 'stepClock':
-      sim.stepClock(first, step.byMs);
+    case 'clockSkew':
+      sim.clockSkew(first, step.byMs);
       await sim.advance(step.forMs);
-      if (sim.replica(first).state !== 'down') sim.stepClock(first, -step.byMs);
+      if (sim.replica(first).state !== 'down') sim.clockSkew(first, -step.byMs);
       return;
-    case 'breakDns': {
-      const fault = sim.breakDns(step.fault);
-      await sim.advance(step.forMs);
-      return fault.heal();
+    case 'breakDns':
+      return await healAfter(sim, sim.breakDns(step.fault), step.forMs);
+    case 'slowCpu':
+      return await healAfter(sim, sim.slowCpu(first, { turn: step.turnMs }), step.forMs);
+    case 'breakFake': {
+      const name = sim.fakes[step.at % sim.fakes.length] ?? '';
+      const options = step.size === 0 ? {} : { replicas: [first, ...others].slice(0, step.size) };
+      return await healAfter(sim, sim.breakFake(name, step.fault, options), step.forMs);
     }
     default:
       return assertNever(step);
   }
+}
+
+async function healAfter(sim: Simulation, fault: LastingFault, ms: number): Promise<void> {
+  await sim.advance(ms);
+  fault.heal();
 }
 
 function pick<const T>(random: Random, items: readonly T[]): T {

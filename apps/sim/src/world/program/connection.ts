@@ -62,6 +62,10 @@ export class Endpoint {
     return this.#peer.local;
   }
 
+  get hasUnread(): boolean {
+    return this.#unreadBytes > 0;
+  }
+
   /** Makes one connection of two ends. */
   pair(peer: Endpoint): void {
     this.#peer = peer;

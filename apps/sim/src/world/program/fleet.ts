@@ -9,6 +9,7 @@ import {
   milliseconds,
 } from './options.ts';
 import { type Release, type Replica, SupervisedReplica } from './replica.ts';
+import type { LoadBalancer } from './traffic/load-balancer.ts';
 import type { World } from './world.ts';
 
 /** A replica, or its name. */
@@ -87,6 +88,19 @@ export class Fleet {
     await Promise.all(started);
   }
 
+  /** Makes a load balancer decide which replicas are ready. Resolves when the running ones are. */
+  async putBehind(balancer: LoadBalancer): Promise<void> {
+    const [first] = this.running;
+    if (this.#world.balancer !== undefined) throw new SimUsageError('traffic is flowing already');
+    if (first === undefined) throw new SimUsageError('traffic needs a running replica');
+    const { sources } = this.#release.program;
+    if (balancer.probePath === undefined) {
+      await balancer.findProbe(first.process, (path) => sources.hasLiteral(path));
+    }
+    this.#world.balancer = balancer;
+    await Promise.all(this.running.map((replica) => replica.addTo(balancer)));
+  }
+
   async deploy(options: DeployOptions): Promise<void> {
     const known = { program: 0, env: 0, grace: 0, surge: 0, pause: 0, inPlace: 0 };
     checkOptions('deploy', options, known);
@@ -99,7 +113,9 @@ export class Fleet {
     );
     const pauseMs = milliseconds('pause', options.pause ?? '5s');
     const graceMs = graceOf(options);
-    await this.#rollOut(inPlace ? 'deploy in place' : 'rolling deploy', options, async (old) => {
+    // Nobody can serve while the only replica restarts.
+    const release = { isGraceful: surge > 0 || this.running.length > 1, ...options };
+    await this.#rollOut(inPlace ? 'deploy in place' : 'rolling deploy', release, async (old) => {
       while (old.length > 0) {
         const batch = old.splice(0, Math.max(surge, 1)).filter(({ removed }) => !removed);
         const [first] = batch;
@@ -138,7 +154,7 @@ export class Fleet {
     if (this.#busy === undefined && to === present.length) {
       throw new SimUsageError(`scale(${to}) changes nothing: there are ${to} replicas`);
     }
-    await this.#alone(`scale to ${to}`, () =>
+    await this.#alone(`scale to ${to}`, to > 0, () =>
       to > present.length
         ? this.add(to - present.length)
         : this.#retire(present.slice(to), graceMs),
@@ -152,31 +168,28 @@ export class Fleet {
 
   async #rollOut(
     kind: string,
-    { program, env = this.#release.env }: ReleaseOptions,
+    {
+      program,
+      env = this.#release.env,
+      isGraceful = true,
+    }: ReleaseOptions & { isGraceful?: boolean },
     replace: (old: SupervisedReplica[]) => Promise<void>,
   ): Promise<void> {
     if (this.#present.length === 0) throw new SimUsageError(`a ${kind} needs a replica to replace`);
     const label = program === undefined ? kind : `${kind} of ${basename(String(program))}`;
-    await this.#alone(label, async () => {
-      const bundle = program === undefined ? this.#release.bundle : await this.#bundle(program);
-      this.#release = { bundle, env };
+    await this.#alone(label, isGraceful, async () => {
+      const next = program === undefined ? this.#release.program : this.#world.open(program);
+      this.#release = { program: next, env };
       await replace(this.#present);
     });
   }
 
-  /** Bundling takes 1 ms of virtual time, however long it really takes. */
-  async #bundle(program: string | URL): Promise<Release['bundle']> {
-    const bundle = this.#world.bundle(program);
-    await this.#world.scheduler.sleep(1);
-    return await bundle;
-  }
-
-  async #alone(label: string, work: () => Promise<void>): Promise<void> {
+  async #alone(label: string, isGraceful: boolean, work: () => Promise<void>): Promise<void> {
     if (this.#busy !== undefined) {
       throw new SimUsageError(`"${label}" cannot begin before "${this.#busy}" has ended`);
     }
     this.#busy = label;
-    const end = this.#world.journal.begin(label);
+    const end = this.#world.journal.begin(label, [], { isGraceful });
     try {
       await work();
     } finally {

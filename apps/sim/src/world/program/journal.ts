@@ -1,13 +1,23 @@
 import { Sha256 } from '../node-sha256.ts';
 import type { Network } from './network.ts';
 import type { Scheduler } from './node-scheduler.ts';
-import type { Fault, Life, LogLine } from './record.ts';
+import { PayloadTrace } from './payload-trace.ts';
+import type { Fault, Life, LogLine, Refusal } from './record.ts';
+
+/** How long after a fault a cluster may still fail requests. */
+const RECOVERY_MS = 30_000;
+const MAX_REFUSALS = 100;
 
 /** Writes down what happens in a run. Of the log it keeps the newest lines. */
 export class Journal {
   readonly lives: Life[] = [];
   readonly faults: Fault[] = [];
   readonly listeners: Set<(line: LogLine) => void> = new Set();
+  /** Undefined until {@link tracePayloads}. */
+  payloads: PayloadTrace | undefined;
+  /** By text. One with `unless` turns out to be none if that becomes true. */
+  readonly #refusals = new Map<string, { refusal: Refusal; unless: (() => boolean) | undefined }>();
+  readonly #disruptions: Fault[] = [];
   readonly #scheduler: Scheduler;
   readonly #network: Network;
   readonly #keepLogs: number;
@@ -35,11 +45,38 @@ export class Journal {
     return this.#hash.hex();
   }
 
+  get refusals(): readonly Refusal[] {
+    const all = [...this.#refusals.values()];
+    return all.filter(({ unless }) => !unless?.()).map(({ refusal }) => ({ ...refusal }));
+  }
+
+  /** Records a call that the simulation could not carry out. */
+  refuse(
+    replica: string,
+    text: string,
+    { severity = 'error', unless }: { severity?: Refusal['severity']; unless?: () => boolean },
+  ): void {
+    const known = this.#refusals.get(text);
+    if (known !== undefined) known.refusal.count++;
+    else if (this.#refusals.size < MAX_REFUSALS || this.refusals.length < MAX_REFUSALS) {
+      const refusal = { text, severity, replica, atMs: this.#scheduler.now, count: 1 };
+      this.#refusals.set(text, { refusal, unless });
+    }
+  }
+
+  /** Starts the trace with payloads. It begins with the log so far. */
+  tracePayloads(): void {
+    if (this.payloads !== undefined) return;
+    this.payloads = new PayloadTrace(() => this.#scheduler.now);
+    for (const { replica, text } of this.logs) this.payloads.add(`${replica} has logged`, text);
+  }
+
   log(replica: string, stream: LogLine['stream'], text: string): void {
     const line = { atMs: this.#scheduler.now, replica, stream, text };
     this.#logs[this.#logCount++ % this.#keepLogs] = line;
     // Indented lines are stack frames and inspected objects, whose layout differs between versions of Node.
-    if (!text.startsWith(' ')) this.trace(`${replica} ${text}`);
+    if (!text.startsWith(' ')) this.#addToHash(`${replica} ${text}`);
+    this.payloads?.add(`${replica} logs`, text);
     try {
       for (const listener of this.listeners) listener(line);
     } catch (error) {
@@ -47,18 +84,33 @@ export class Journal {
     }
   }
 
-  /** Records a fault that lasts until the result is called. */
-  begin(label: string, replicas: readonly string[] = []): () => void {
+  /** Records a step that lasts until the result is called. During a graceful one, no request needs to fail. */
+  begin(
+    label: string,
+    replicas: readonly string[] = [],
+    { isGraceful = false }: { readonly isGraceful?: boolean } = {},
+  ): () => void {
     const fault: Fault = { label, replicas, startMs: this.#scheduler.now };
     this.faults.push(fault);
+    if (!isGraceful) this.#disruptions.push(fault);
     this.trace(label);
     return () => {
       fault.endMs ??= this.#scheduler.now;
     };
   }
 
-  /** Adds an event to the hash. */
+  /** Whether a fault was in force, or the cluster was recovering from one, between then and now. */
+  wasDisruptedSince(sinceMs: number): boolean {
+    return this.#disruptions.some(({ endMs = sinceMs }) => endMs + RECOVERY_MS >= sinceMs);
+  }
+
+  /** Adds an event to the hash, and to the trace with payloads. */
   trace(text: string): void {
+    this.#addToHash(text);
+    this.payloads?.add(text);
+  }
+
+  #addToHash(text: string): void {
     this.#hash.update(Buffer.from(`${this.#scheduler.now} ${this.#network.flights} ${text}\n`));
   }
 }

@@ -36,6 +36,11 @@ export class NameService {
     this.#services.add(canonical(name));
   }
 
+  /** Whether a name is that of a service or a replica, running or not. */
+  isKnown(name: string): boolean {
+    return this.#services.has(canonical(name)) || /^node-\d+$/.test(name);
+  }
+
   setListed(machine: Machine, listed: boolean): void {
     if (listed) this.#listed.add(machine);
     else this.#listed.delete(machine);

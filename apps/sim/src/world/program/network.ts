@@ -46,6 +46,7 @@ export class Network {
   readonly #listeners = new Map<string, Listener>();
   readonly #addresses = new Set<string>();
   readonly #rules = new Set<Rule>();
+  readonly #everListened = new Set<number>();
   #portCount = 0;
   /** How often a latency was drawn: a fingerprint of all traffic so far. */
   #flights = 0;
@@ -100,11 +101,17 @@ export class Network {
     const key = `${own}:${port}`;
     if (this.#listeners.has(key)) return 'EADDRINUSE';
     this.#listeners.set(key, listener);
+    this.#everListened.add(port);
     const unwatch = owner.onEnd(() => this.#listeners.delete(key));
     return () => {
       unwatch();
       if (this.#listeners.get(key) === listener) this.#listeners.delete(key);
     };
+  }
+
+  /** Whether any process has listened at this port so far. */
+  hasListened(port: number): boolean {
+    return this.#everListened.has(port);
   }
 
   /** The HTTP servers of a process, oldest first. */
@@ -131,7 +138,11 @@ export class Network {
   }
 
   /** Opens a connection to a listener, wherever it is bound. */
-  connect(owner: SimProcess, listener: Listener, dial: Pick<Dial, 'to' | 'done'>): void {
+  connect(
+    owner: SimProcess,
+    listener: Listener,
+    dial: Pick<Dial, 'to'> & { done(endpoint: Endpoint): void },
+  ): void {
     const path: Path = {
       passage: () => this.#passage(owner.name, listener.owner.name),
       latencyMs: () => this.#latencyMs(),

@@ -1,9 +1,8 @@
-import { createRequire } from 'node:module';
 import { runInThisContext } from 'node:vm';
 
 /**
- * The globals of Node's main realm, in which programs run. Jest runs this module in another realm, whose `Error` a program
- * would not recognise and whose `process` is a copy.
+ * The globals of Node's main realm, in which Node's own modules run. Jest runs this module in another realm, whose `process`
+ * is a copy.
  */
 export const realm: typeof globalThis = runInThisContext('globalThis');
 
@@ -14,7 +13,11 @@ export function systemError(code: string, message: string, fields: object = {}):
 
 const PURE =
   /^(assert|async_hooks|buffer|constants|diagnostics_channel|events|path|punycode|querystring|readline|stream|string_decoder|url|util|v8|vm)(\/|$)/;
-const load = createRequire(import.meta.url);
+
+/** Node's own `require`, also under Jest. It loads the compilers and the file system only when a program needs them. */
+export const realRequire: NodeJS.Require = realm.process
+  .getBuiltinModule('node:module')
+  .createRequire(import.meta.url);
 
 /** Whether a module of Node neither does I/O nor tells the time, so that programs get the real one. */
 export function isPureModule(name: string): boolean {
@@ -23,5 +26,5 @@ export function isPureModule(name: string): boolean {
 
 /** A real module of Node. */
 export function realModule(name: string): Record<string, unknown> {
-  return load(`node:${name}`);
+  return realRequire(`node:${name}`);
 }

@@ -2,8 +2,9 @@ import { Deferred, type Random, type Timer } from '@ml/runtime';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { realm } from './node-realm.ts';
 
-/** Whoever answers for the code that runs during an event. */
+/** The process that gets the uncaught errors and the output of an event. */
 export interface Owner {
+  readonly console: Console | undefined;
   uncaught(error: unknown, origin: 'uncaughtException' | 'unhandledRejection'): void;
 }
 
@@ -91,9 +92,10 @@ export class Scheduler {
     if (this.#failure !== undefined) return Promise.reject(this.#failure.error);
     const failed = new Deferred<never>();
     this.#waiting.add(failed);
+    if (!this.#pumping) void this.#pump();
     const outcome = (async () => await work())();
     const result = new Promise<T>((resolve, reject) => {
-      // In an event of its own, so that no process answers for what the caller does next.
+      // In an event of its own, so that no process gets the errors of what the caller does next.
       const finish = (): void =>
         void this.after(0, () => {
           if (this.#failure !== undefined) return;
@@ -107,7 +109,6 @@ export class Scheduler {
         reject(error);
       });
     });
-    if (!this.#pumping) void this.#pump();
     return result;
   }
 
@@ -134,8 +135,8 @@ export class Scheduler {
 }
 
 /**
- * Sets the time zone, and routes uncaught errors to their simulated process before a test runner sees them. Both belong to
- * the real process, so they are put back when no simulation runs.
+ * Sets the time zone, routes uncaught errors to their simulated process before a test runner sees them, and replaces
+ * `Blob.prototype.stream`. These belong to the real process, so they are put back when no simulation runs.
  */
 function takeOver(timeZone: string): void {
   const real = realm.process;
@@ -150,11 +151,26 @@ function takeOver(timeZone: string): void {
       return true;
     };
     Object.assign(real, { emit: routed });
+    const { stream } = realm.Blob.prototype;
+    Object.assign(realm.Blob.prototype, { stream: streamOfBlob });
     release = () => {
+      Object.assign(realm.Blob.prototype, { stream });
       Object.assign(real, { emit });
       if (TZ === undefined) Reflect.deleteProperty(real.env, 'TZ');
       else Object.assign(real.env, { TZ });
     };
   }
   Object.assign(real.env, { TZ: timeZone });
+}
+
+/** Since Node 24 the real one waits for real immediates, which virtual time would overtake. */
+function streamOfBlob(this: Blob): ReadableStream<Uint8Array> {
+  return new realm.ReadableStream({
+    type: 'bytes',
+    pull: async (controller) => {
+      if (this.size > 0) controller.enqueue(new realm.Uint8Array(await this.arrayBuffer()));
+      controller.close();
+      controller.byobRequest?.respond(0);
+    },
+  });
 }

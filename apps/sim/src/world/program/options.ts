@@ -34,7 +34,7 @@ export interface SimulateOptions {
   readonly startAt?: Date | string;
   /** The local time zone of all replicas, such as `Europe/Berlin`. Default `UTC`. */
   readonly timeZone?: string;
-  /** Real files and folders that the program may read. Default: none. */
+  /** Real files and folders that the program can read, besides its project and the working directory. */
   readonly files?: readonly string[];
   /** DNS names that list all replicas, besides those in the `join` option of `joinCluster()`. */
   readonly hostnames?: readonly string[];
@@ -42,6 +42,8 @@ export interface SimulateOptions {
   readonly allowCrashes?: boolean;
   /** How many of the newest log lines are kept. Default 100,000. */
   readonly keepLogs?: number;
+  /** Keeps every byte that replicas send, write or log, for `firstDifference()`. Default false. */
+  readonly tracePayloads?: boolean;
 }
 
 /** The most replicas that a simulation can be asked for. */

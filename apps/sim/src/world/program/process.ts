@@ -35,7 +35,7 @@ export class SimProcess implements Owner {
   readonly scheduler: Scheduler;
   readonly name: string;
   readonly pid: number;
-  readonly env: Record<string, string>;
+  readonly env: Record<string, string | undefined>;
   readonly random: Random;
   readonly startedAt: number;
   readonly unixMs: () => number;
@@ -43,12 +43,17 @@ export class SimProcess implements Owner {
   readonly events: EventEmitter & { exitCode?: number } = new EventEmitter();
   machine: Machine;
   ending: Ending | undefined;
+  console: Console | undefined;
+  /** The CPU time that each timer and I/O callback takes. */
+  turnMs = 0;
   /** Whether {@link inContext} has an effect. It costs time, so it waits until a program needs it. */
   keepsContext: boolean = false;
   readonly #print: ProcessOptions['print'];
   readonly #onEnd = new Set<(ending: Ending) => void>();
   /** What became due while the event loop was blocked. Node runs timers before I/O. */
   readonly #held = { timers: [] as (() => void)[], io: [] as (() => void)[] };
+  /** What waits for a slow CPU. */
+  readonly #backlog: (() => void)[] = [];
   #blocks = 0;
   #refs = 0;
   #exiting: boolean = false;
@@ -75,6 +80,19 @@ export class SimProcess implements Owner {
 
   /** Runs code of the program, now or when its event loop is free. An event may enter one process only. */
   run(code: () => void, phase: 'timers' | 'io' = 'io'): void {
+    if (this.turnMs === 0 && this.#backlog.length === 0) this.#runNow(code, phase);
+    else if (this.#backlog.push(() => this.#runNow(code, phase)) === 1) this.#takeTurn();
+  }
+
+  #takeTurn(): void {
+    this.scheduler.after(this.turnMs, () => {
+      const next = this.#backlog.shift();
+      if (this.#backlog.length > 0) this.#takeTurn();
+      next?.();
+    });
+  }
+
+  #runNow(code: () => void, phase: 'timers' | 'io'): void {
     if (this.ending !== undefined) return;
     if (this.#blocks > 0) {
       this.#held[phase].push(code);
@@ -204,6 +222,7 @@ export class SimProcess implements Owner {
     this.ending = ending;
     this.#held.timers.length = 0;
     this.#held.io.length = 0;
+    this.#backlog.length = 0;
     for (const listener of [...this.#onEnd]) listener(ending);
     this.#onEnd.clear();
   }

@@ -31,6 +31,52 @@ export interface LogLine {
   readonly text: string;
 }
 
+/** A call that the simulation could not carry out, whether or not the program caught the error. */
+export interface Refusal {
+  readonly text: string;
+  /** A `warning` is for what programs often try and can do without: a native addon, or a file outside the project. */
+  readonly severity: 'error' | 'warning';
+  /** Where and when it first happened. */
+  readonly replica: string;
+  readonly atMs: number;
+  count: number;
+}
+
+/** A request that failed or was slow. */
+export interface RequestProblem {
+  readonly type: 'failed' | 'slow';
+  /** When it was sent. */
+  readonly atMs: number;
+  readonly tookMs: number;
+  /** Empty if no replica was ready. */
+  readonly replica: string;
+  readonly text: string;
+  /** The likely reason; empty if there is none to give. */
+  readonly cause: string;
+  /** Whether it overlapped a crash or another fault, or the 30 s after one. Deploys and scaling excuse nothing. */
+  readonly excused: boolean;
+}
+
+/** What the clients of the load balancer saw. */
+export interface TrafficRecord {
+  /** Such as `GET /orders`. */
+  readonly requests: readonly string[];
+  /** Whether the user chose the requests. */
+  readonly named: boolean;
+  /** Absent if an open port counted as ready. */
+  readonly readinessProbe?: string;
+  readonly slowMs: number;
+  readonly sent: number;
+  /** Without the excused ones, as `slow` is. */
+  readonly failed: number;
+  readonly slow: number;
+  readonly excused: number;
+  /** The first 5,000 that are excused, and as many that are not. */
+  readonly problems: readonly RequestProblem[];
+  /** The replicas that had closed their port, and still served a keep-alive connection 10 s after SIGTERM. */
+  readonly heldOpen: readonly string[];
+}
+
 /** Everything that happened in a run. The same program, seed and steps give the same record. */
 export interface ProgramRecord {
   readonly program: string;
@@ -44,4 +90,8 @@ export interface ProgramRecord {
   readonly logs: readonly LogLine[];
   /** The number of lines before the first of `logs`. */
   readonly droppedLogs: number;
+  /** Absent in records of earlier releases. */
+  readonly refusals?: readonly Refusal[];
+  /** Absent if no traffic was sent. */
+  readonly traffic?: TrafficRecord;
 }

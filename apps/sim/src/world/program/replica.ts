@@ -4,11 +4,13 @@ import type { Cluster } from '@ml/cluster';
 import { Deferred } from '@ml/runtime';
 import { ProgramError, SimUsageError } from '../../errors.ts';
 import { seconds } from '../../format.ts';
-import type { Bundle } from './node-bundle.ts';
+import type { Program } from './modules/node-program.ts';
+import { moveToRealm } from './node-context.ts';
 import { realm } from './node-realm.ts';
 import type { Env } from './options.ts';
 import type { Ending, Machine, SimProcess } from './process.ts';
 import type { Life } from './record.ts';
+import type { LoadBalancer } from './traffic/load-balancer.ts';
 import type { World } from './world.ts';
 
 /** One copy of the program, on a machine of its own. It keeps its name and address when its process restarts. */
@@ -34,7 +36,7 @@ export interface Replica {
 
 /** A version of the program, as a deploy rolls it out. */
 export interface Release {
-  readonly bundle: Bundle;
+  readonly program: Program;
   readonly env: Env;
 }
 
@@ -52,6 +54,9 @@ interface Run {
 const RESTART_MS = 1000;
 const PROBE_MS = 100;
 const READY_LIMIT_MS = 300_000;
+const MAX_EXTENSIONS = 2;
+/** From the deletion of a pod until its SIGTERM. */
+const SIGNAL_DELAY_MS = 50;
 const CALL_LIMIT_MS = 600_000;
 const QUOTED_LINES = 5;
 
@@ -61,6 +66,8 @@ export class SupervisedReplica implements Replica {
   release: Release;
   /** How far its wall clock is ahead. */
   skewMs = 0;
+  /** The CPU time of a turn of the event loop, for each fault that slows its machine. */
+  readonly #slowdowns = new Set<{ readonly turnMs: number }>();
   readonly #world: World;
   readonly #index: number;
   readonly #machine: Machine;
@@ -112,6 +119,11 @@ export class SupervisedReplica implements Replica {
     return this.#current.owner;
   }
 
+  /** Its process with the record of it. @throws {SimUsageError} while it is down */
+  get process(): { readonly owner: SimProcess; readonly life: Life } {
+    return this.#current;
+  }
+
   call<Result>(name: string, ...args: readonly unknown[]): Promise<Result> {
     const { scheduler } = this.#world;
     return scheduler.drive(async () => {
@@ -128,7 +140,7 @@ export class SupervisedReplica implements Replica {
         owner.complete(0, () => {
           invoke().then(
             (result) => answer.resolve(result),
-            (error: unknown) => answer.reject(error),
+            (error: unknown) => answer.reject(moveToRealm(error, realm)),
           );
         });
       });
@@ -139,15 +151,15 @@ export class SupervisedReplica implements Replica {
   /** Starts a process. Resolves when it is ready: its top level has run, it listens for HTTP, or its cluster is ready. */
   async start(): Promise<void> {
     const world = this.#world;
-    const { scheduler } = world;
     const run = this.#spawn();
     const { owner, life } = run;
+    const { balancer } = world;
     const onReady = (): void => {
-      life.readyMs ??= scheduler.now;
-      run.ready.resolve();
+      if (balancer === undefined) this.#markReady(run);
     };
+    balancer?.add(run, () => this.#markReady(run));
     world.launch(owner, {
-      bundle: this.release.bundle,
+      program: this.release.program,
       onHttpListening: onReady,
       joining: (options) => world.prepareJoin(owner, options),
       joined(cluster) {
@@ -165,22 +177,71 @@ export class SupervisedReplica implements Replica {
         onReady();
       },
     });
-    using _limit = scheduler.after(READY_LIMIT_MS, () =>
-      this.#fail('was not ready after 5 minutes: its top level still awaits something'),
-    );
-    await run.ready.promise;
+    await this.#untilReady(run.ready.promise);
+  }
+
+  /** Puts its running process behind a new load balancer. Resolves when it is an endpoint. */
+  async addTo(balancer: LoadBalancer): Promise<void> {
+    const run = this.#current;
+    const added = new Deferred<void>();
+    run.owner.onEnd(() => added.resolve());
+    balancer.add(run, () => {
+      this.#markReady(run);
+      added.resolve();
+    });
+    await this.#untilReady(added.promise);
+  }
+
+  #markReady({ life, ready }: Run): void {
+    life.readyMs ??= this.#world.scheduler.now;
+    ready.resolve();
+  }
+
+  /** The time limit starts again while a fault may be what delays it. */
+  async #untilReady(ready: Promise<void>): Promise<void> {
+    const { scheduler, journal, balancer } = this.#world;
+    const expire = (): void => {
+      const probe = balancer?.probePath;
+      const unready =
+        probe === undefined ? 'it listens at no HTTP port' : `${probe} does not succeed`;
+      const why = balancer === undefined ? 'its top level still awaits something' : unready;
+      if (extensions-- > 0 && journal.wasDisruptedSince(scheduler.now)) {
+        limit = scheduler.after(READY_LIMIT_MS, expire);
+      } else this.#fail(`was not ready after 5 minutes: ${why}`);
+    };
+    let extensions = MAX_EXTENSIONS;
+    let limit = scheduler.after(READY_LIMIT_MS, expire);
+    await ready;
+    limit[Symbol.dispose]();
   }
 
   /** Sends SIGTERM, and SIGKILL after the grace period. Resolves when the process has ended. */
   async stop(graceMs: number): Promise<void> {
     this.#restart?.[Symbol.dispose]();
     if (this.#run === undefined) return;
-    const { scheduler } = this.#world;
+    const { scheduler, balancer } = this.#world;
     const { owner, life, ended } = this.#run;
     using _limit = scheduler.after(graceMs, () => owner.signal('SIGKILL'));
     life.stoppingMs ??= scheduler.now;
-    owner.signal('SIGTERM');
+    balancer?.terminate(owner);
+    if (balancer === undefined) owner.signal('SIGTERM');
+    else scheduler.after(SIGNAL_DELAY_MS, () => owner.signal('SIGTERM'));
     await ended.promise;
+  }
+
+  /** Slows its machine until the result is called. */
+  slowDown(turnMs: number): () => void {
+    const slowdown = { turnMs };
+    this.#slowdowns.add(slowdown);
+    this.#applySlowdowns();
+    return () => {
+      this.#slowdowns.delete(slowdown);
+      this.#applySlowdowns();
+    };
+  }
+
+  #applySlowdowns(): void {
+    if (this.#run !== undefined) this.#run.owner.turnMs = [...this.#slowdowns].at(-1)?.turnMs ?? 0;
   }
 
   /** Takes the machine away. A process that still runs vanishes without closing its connections. */
@@ -189,6 +250,7 @@ export class SupervisedReplica implements Replica {
     this.#removed = true;
     this.#restart?.[Symbol.dispose]();
     this.#run?.owner.end({ type: 'lost' });
+    this.#world.removeDisk(this.name);
     if (this.#machine !== sharedMachine) network.removeMachine(this.#machine);
   }
 
@@ -201,7 +263,7 @@ export class SupervisedReplica implements Replica {
     const world = this.#world;
     const { scheduler, journal } = world;
     const { name, address } = this;
-    const { bundle, env } = this.release;
+    const { program, env } = this.release;
     const given = typeof env === 'function' ? env({ name, address, index: this.#index }) : env;
     const owner = world.spawn(
       {
@@ -210,9 +272,14 @@ export class SupervisedReplica implements Replica {
         env: Object.fromEntries(Object.entries(given).map(([key, value]) => [key, String(value)])),
         unixMs: () => Math.floor(world.startUnixMs + scheduler.now + this.skewMs),
       },
-      bundle.stacks,
+      program.stacks,
     );
-    const life = { replica: name, address, program: basename(bundle.path), startMs: scheduler.now };
+    const life = {
+      replica: name,
+      address,
+      program: basename(program.path),
+      startMs: scheduler.now,
+    };
     const run: Run = {
       owner,
       life,
@@ -223,13 +290,14 @@ export class SupervisedReplica implements Replica {
     journal.lives.push(life);
     journal.trace(`${name} starts`);
     world.names.setListed(this.#machine, true);
-    owner.onEnd((ending) => this.#onEnd(run, ending, bundle));
+    owner.onEnd((ending) => this.#onEnd(run, ending, program));
     this.#restart?.[Symbol.dispose]();
     this.#run = run;
+    this.#applySlowdowns();
     return run;
   }
 
-  #onEnd({ life, ready, ended }: Run, ending: Ending, { stacks }: Bundle): void {
+  #onEnd({ life, ready, ended }: Run, ending: Ending, { stacks }: Program): void {
     const { scheduler, journal, names, allowsCrashes } = this.#world;
     this.#run = undefined;
     life.endMs = scheduler.now;

@@ -1,6 +1,5 @@
-import { Deferred } from '@ml/runtime';
 import { ProgramError, SimUsageError } from '../../errors.ts';
-import { exchange } from './builtins/http.ts';
+import { exchange, type Route } from './builtins/fetch.ts';
 import { SimSocket } from './builtins/socket.ts';
 import type { Fleet, ReplicaRef } from './fleet.ts';
 import type { Listener } from './network.ts';
@@ -11,6 +10,8 @@ import type { World } from './world.ts';
 
 /** An HTTP request from the test. */
 export interface FetchOptions extends Pick<RequestInit, 'method' | 'headers' | 'body'> {
+  /** Default `manual`: the test sees the redirect itself. */
+  readonly redirect?: 'manual' | 'follow' | 'error';
   /** Default: the ready replicas take turns, as behind a load balancer. */
   readonly replica?: ReplicaRef;
   /** Default: the port of the replica's first HTTP server. */
@@ -34,13 +35,13 @@ export class Requests {
   }
 
   async send(path: string, options: FetchOptions): Promise<Response> {
-    const known = { method: 0, headers: 0, body: 0, replica: 0, port: 0, timeout: 0 };
+    const known = { method: 0, headers: 0, body: 0, redirect: 0, replica: 0, port: 0, timeout: 0 };
     checkOptions('fetch', options, known);
     const { replica, port, timeout = '30s', ...init } = options;
     if (!String(path).startsWith('/')) {
       throw new SimUsageError(`fetch takes a path such as "/health", not ${JSON.stringify(path)}`);
     }
-    const { scheduler, network, client } = this.#world;
+    const { scheduler, client } = this.#world;
     const timeoutMs = milliseconds('timeout', timeout, 1);
     const controller = new realm.AbortController();
     using _limit = scheduler.after(timeoutMs, () =>
@@ -55,19 +56,24 @@ export class Requests {
       }
       listener = this.#pick(replica, port);
     }
-    const to = { address: listener.owner.machine.address, port: listener.port };
-    const request = new realm.Request(`http://${to.address}:${to.port}${path}`, init);
-    const socket = new Deferred<SimSocket>();
-    network.connect(client.owner, listener, {
-      to,
-      done(endpoint) {
-        const opened = new SimSocket(client);
-        if (typeof endpoint !== 'string') opened.open(endpoint);
-        socket.resolve(opened);
-      },
+    const first = listener;
+    const origin = `http://${first.owner.machine.address}:${first.port}`;
+    const request = new realm.Request(`${origin}${path}`, { redirect: 'manual', ...init });
+    const routeTo = (url: URL): Route => {
+      const socket = new SimSocket(client);
+      if (url.origin === new URL(origin).origin) socket.connectTo(first);
+      else socket.connect({ host: url.hostname, port: url.port || 80 });
+      // Node's types want a net.Socket, but its documentation allows any Duplex.
+      return { createConnection: () => socket } as unknown as Route;
+    };
+    const response = await exchange(client, request, { routeTo, signal: controller.signal });
+    // Time stands still between the test's calls, so the whole body has to arrive now.
+    const whole = new realm.Response(response.body && (await response.arrayBuffer()), response);
+    const { url, redirected } = response;
+    return Object.defineProperties(whole, {
+      url: { value: url },
+      redirected: { value: redirected },
     });
-    const opened = await socket.promise;
-    return await exchange(request, () => opened, controller.signal);
   }
 
   #pick(ref: ReplicaRef | undefined, port: number | undefined): Listener | undefined {

@@ -1,7 +1,10 @@
 import { basename } from 'node:path';
+import { emitWarning } from 'node:process';
 import { types } from 'node:util';
 import { ProgramError, SimUsageError } from '../../errors.ts';
 import { seconds } from '../../format.ts';
+import { restartBackoffMs } from '../restart-backoff.ts';
+import type { FakeFault } from './fakes.ts';
 import {
   type BlueGreenOptions,
   type DeployOptions,
@@ -10,40 +13,43 @@ import {
   type ReplicaRef,
   type StopOptions,
 } from './fleet.ts';
+import type { Journal } from './journal.ts';
+import {
+  type FakeFaultOptions,
+  type LastingFault,
+  LastingFaults,
+  type LinkOptions,
+  type Replicas,
+} from './lasting-faults.ts';
 import type { DnsFault } from './name-service.ts';
-import type { Rule } from './network.ts';
 import {
   checkOptions,
   type Duration,
   integer,
   MAX_REPLICAS,
   milliseconds,
-  oneOf,
   type SimulateOptions,
 } from './options.ts';
 import type { LogLine, ProgramRecord } from './record.ts';
 import type { Replica } from './replica.ts';
 import { type FetchOptions, Requests } from './requests.ts';
+import { Clients, trafficFailure } from './traffic/clients.ts';
+import { planTraffic, type TrafficOptions } from './traffic/options.ts';
 import { World } from './world.ts';
 
-/** How a network fault treats connections. */
-export interface LinkOptions {
-  /**
-   * `drop`: packets vanish, so connections hang. `reject`: a firewall refuses and resets them. `one-way`: connections that
-   * the first side opens hang, while those of the other side work. Default `drop`.
-   */
-  readonly mode?: 'drop' | 'reject' | 'one-way';
-}
-
-/** A fault that lasts until it is healed. */
-export interface LastingFault {
-  heal(): void;
+/** Clients that send requests through a load balancer. */
+export interface Traffic {
+  /** Waits for the requests in flight. @throws {ProgramError} if a named request failed or was slow outside a fault */
+  stop(): Promise<void>;
 }
 
 /** Time for the replicas to find each other before the test continues. */
 const SETTLE_MS = 1000;
 const POLL_MS = 100;
-const RESTART_BACKOFF_MS = { first: 1000, most: 30_000 };
+/** Not a member of the class, whose type is public. */
+const journals = new WeakMap<Simulation, Journal>();
+/** The refusals that this real process has warned of. */
+const warned = new Set<string>();
 
 /**
  * Starts replicas of a program in virtual time. Resolves 1 s after all are ready. It holds no real resource, so there is
@@ -53,6 +59,7 @@ const RESTART_BACKOFF_MS = { first: 1000, most: 30_000 };
  */
 export async function simulate(options: SimulateOptions): Promise<Simulation> {
   const { sim, started } = await prepareSimulation(options);
+  sim.warnsOfRefusals = true;
   await started;
   return sim;
 }
@@ -63,18 +70,24 @@ export async function prepareSimulation(
 ): Promise<{ readonly sim: Simulation; readonly started: Promise<void> }> {
   checkOptions('simulate', options, {
     ...{ program: 0, replicas: 0, seed: 0, env: 0, replace: 0, startAt: 0, timeZone: 0 },
-    ...{ files: 0, hostnames: 0, allowCrashes: 0, keepLogs: 0 },
+    ...{ files: 0, hostnames: 0, allowCrashes: 0, keepLogs: 0, tracePayloads: 0 },
   });
   if (!options.program) throw new SimUsageError('simulate: program is missing; name its file');
   const count = integer('replicas', options.replicas ?? 3, 1, MAX_REPLICAS);
   const world = new World(options);
-  const bundle = await world.load(options);
-  const fleet = new Fleet(world, { bundle, env: options.env ?? {} });
-  const started = world.scheduler.drive(async () => {
+  const program = await world.load(options);
+  const fleet = new Fleet(world, { program, env: options.env ?? {} });
+  const sim = new Simulation(world, fleet, basename(program.path));
+  const started = sim.whileTimePasses(async () => {
     await fleet.add(count);
     await world.scheduler.sleep(SETTLE_MS);
+    try {
+      world.checkFakesAreUsed(program);
+    } catch (error) {
+      world.scheduler.fail(error);
+    }
   });
-  return { sim: new Simulation(world, fleet, basename(bundle.path)), started };
+  return { sim, started };
 }
 
 /**
@@ -83,17 +96,22 @@ export async function prepareSimulation(
  * reject with a {@link ProgramError}.
  */
 export class Simulation {
+  /** @internal Whether refused calls become warnings of the real process. */
+  warnsOfRefusals: boolean = false;
   readonly #world: World;
   readonly #fleet: Fleet;
   readonly #requests: Requests;
   readonly #program: string;
-  readonly #faults = new Set<LastingFault>();
+  readonly #faults: LastingFaults;
+  #clients: Clients | undefined;
 
   /** @internal Use {@link simulate}. */
   constructor(world: World, fleet: Fleet, program: string) {
+    journals.set(this, world.journal);
     this.#world = world;
     this.#fleet = fleet;
     this.#program = program;
+    this.#faults = new LastingFaults(world, fleet);
     this.#requests = new Requests(world, fleet);
   }
 
@@ -120,6 +138,23 @@ export class Simulation {
   /** @internal The replicas that have a machine, running or not. */
   get machines(): readonly Replica[] {
     return this.#fleet.all.filter(({ removed }) => !removed);
+  }
+
+  /** @internal The keys of `replace`. */
+  get fakes(): readonly string[] {
+    return this.#world.fakes.map(({ name }) => name);
+  }
+
+  /** @internal Whether a running replica has an HTTP server. */
+  get servesHttp(): boolean {
+    return this.#fleet.running.some(
+      ({ owner }) => this.#world.network.httpListeners(owner).length > 0,
+    );
+  }
+
+  /** @internal */
+  whileTimePasses(work: () => Promise<void>): Promise<void> {
+    return this.#drive(work);
   }
 
   /** The replica of that name, running or not. */
@@ -174,6 +209,26 @@ export class Simulation {
     return this.#drive(() => this.#requests.send(path, options));
   }
 
+  /**
+   * Sends requests through a load balancer that behaves as a Kubernetes Service does, until `stop()`. Meanwhile a replica is
+   * ready when its readiness probe succeeds. Resolves when the running replicas are.
+   */
+  traffic(options: TrafficOptions = {}): Promise<Traffic> {
+    return this.#drive(async () => {
+      const plan = planTraffic(options);
+      const clients = new Clients(this.#world.client, plan);
+      await this.#fleet.putBehind(clients.balancer);
+      this.#clients = clients;
+      const stop = async (): Promise<void> => {
+        this.#world.balancer = undefined;
+        await clients.stop();
+        const failure = clients.record.named ? trafficFailure(clients.record) : undefined;
+        if (failure !== undefined) throw new ProgramError(failure);
+      };
+      return { stop: () => this.#drive(stop) };
+    });
+  }
+
   /** The lines that replicas wrote, or those that contain `filter`. @throws {SimUsageError} if more than `keepLogs` were written */
   logs(filter: string | RegExp = ''): readonly LogLine[] {
     if (typeof filter !== 'string' && !types.isRegExp(filter)) {
@@ -210,6 +265,8 @@ export class Simulation {
       faults: journal.faults.map((fault) => ({ ...fault })),
       logs: journal.logs,
       droppedLogs: journal.droppedLogs,
+      refusals: journal.refusals,
+      ...(this.#clients && { traffic: this.#clients.record }),
     };
   }
 
@@ -259,7 +316,9 @@ export class Simulation {
       checkOptions('stop', options, { grace: 0 });
       const graceMs = graceOf(options);
       const found = this.#fleet.find(replica);
-      const end = this.#world.journal.begin(`stop ${found.owner.name}`, [found.name]);
+      const end = this.#world.journal.begin(`stop ${found.owner.name}`, [found.name], {
+        isGraceful: true,
+      });
       await found.stop(graceMs);
       end();
     });
@@ -276,6 +335,12 @@ export class Simulation {
     });
   }
 
+  /** Sends SIGKILL, and starts a new process on the same machine. */
+  async restart(replica: ReplicaRef): Promise<void> {
+    this.kill(replica);
+    await this.start(replica);
+  }
+
   /** Kills a replica `times` times (3), each after it has run for `upFor` (`5s`). Restarts back off from 1 s to 30 s. */
   crashLoop(
     replica: ReplicaRef,
@@ -290,119 +355,106 @@ export class Simulation {
       for (let crash = 0; crash < times; crash++) {
         if (crash > 0) await this.#sleep(upMs);
         if (found.state !== 'down') found.owner.signal('SIGKILL');
-        await this.#sleep(Math.min(RESTART_BACKOFF_MS.first * 2 ** crash, RESTART_BACKOFF_MS.most));
+        await this.#sleep(restartBackoffMs(crash));
         if (found.state === 'down' && !found.removed) await found.start();
       }
       end();
     });
   }
 
-  /** No timer, I/O callback or signal handler of the replica runs for this long. */
-  blockEventLoop(replica: ReplicaRef, duration: Duration): Promise<void> {
+  /** No timer, I/O callback or signal handler of the replica runs for this long, as in a long garbage collection. */
+  pause(replica: ReplicaRef, duration: Duration): Promise<void> {
     return this.#drive(async () => {
       const ms = milliseconds('the duration', duration, 1);
-      const { owner } = this.#fleet.find(replica);
-      const end = this.#world.journal.begin(`block the event loop of ${owner.name}`, [owner.name]);
-      const unblock = owner.block();
+      const fault = this.#faults.pause(replica);
       await this.#sleep(ms);
-      unblock();
-      end();
+      fault.heal();
     });
   }
 
+  /** The earlier name of {@link pause}. */
+  blockEventLoop(replica: ReplicaRef, duration: Duration): Promise<void> {
+    return this.pause(replica, duration);
+  }
+
+  /** @internal Pauses a replica until the result is healed. */
+  pauseUntilHealed(replica: ReplicaRef): LastingFault {
+    return this.#faults.pause(replica);
+  }
+
+  /** Makes each timer and I/O callback on these machines take `turn` of CPU time, by default `20ms`. */
+  slowCpu(replicas: Replicas, options: { readonly turn?: Duration } = {}): LastingFault {
+    return this.#faults.slowCpu(replicas, options);
+  }
+
   /** Separates some replicas from all others, including those that start later. */
-  partition(group: ReplicaRef | readonly ReplicaRef[], options: LinkOptions = {}): LastingFault {
-    const inside = this.#names('partition', group);
-    if (this.#fleet.all.every(({ name, removed }) => removed || inside.includes(name))) {
-      throw new SimUsageError('partition separates nobody: the group has all replicas');
-    }
-    const crosses = (from: string, to: string): boolean =>
-      inside.includes(from) && !inside.includes(to);
-    return this.#cut(`partition ${inside.join(', ')}`, inside, crosses, options);
+  partition(group: Replicas, options: LinkOptions = {}): LastingFault {
+    return this.#faults.partition(group, options);
   }
 
   /** Breaks the link between two replicas, or between two groups. All other links work. */
-  breakLink(
-    from: ReplicaRef | readonly ReplicaRef[],
-    to: ReplicaRef | readonly ReplicaRef[],
-    options: LinkOptions = {},
-  ): LastingFault {
-    const [near, far] = [this.#names('breakLink', from), this.#names('breakLink', to)];
-    const both = near.find((name) => far.includes(name));
-    if (both !== undefined) throw new SimUsageError(`breakLink has ${both} on both sides`);
-    const crosses = (a: string, b: string): boolean => near.includes(a) && far.includes(b);
-    const label = `break the link from ${near.join(', ')} to ${far.join(', ')}`;
-    return this.#cut(label, [...near, ...far], crosses, options);
+  breakLink(from: Replicas, to: Replicas, options: LinkOptions = {}): LastingFault {
+    return this.#faults.breakLink(from, to, options);
   }
 
   /** Steps a replica's wall clock forward, or back if `by` is negative. Its timers are not affected. */
+  clockSkew(replica: ReplicaRef, by: Duration): void {
+    this.#faults.clockSkew(replica, by);
+  }
+
+  /** The earlier name of {@link clockSkew}. */
   stepClock(replica: ReplicaRef, by: Duration): void {
-    const ms = milliseconds('the step', by, Number.NEGATIVE_INFINITY);
-    if (ms === 0) throw new SimUsageError('stepClock by 0 changes nothing');
-    const [name = ''] = this.#names('stepClock', replica);
-    this.#fleet.find(name).skewMs += ms;
-    const step = `${ms < 0 ? 'back' : 'forward'} by ${seconds(Math.abs(ms))}`;
-    this.#world.journal.begin(`step the clock of ${name} ${step}`, [name])();
+    this.clockSkew(replica, by);
   }
 
   /** `stale`: records stay as they are now. `partial`: each replica sees about half. `down`: queries fail after 5 s. */
   breakDns(fault: DnsFault): LastingFault {
-    oneOf('the DNS fault', fault, ['stale', 'partial', 'down']);
-    const { names } = this.#world;
-    if (!names.hasServices) {
-      throw new SimUsageError('breakDns hits nobody: the program joins through no DNS name');
-    }
-    return this.#lasting(`DNS is ${fault}`, [], names.addFault(fault));
+    return this.#faults.breakDns(fault);
   }
 
-  /** Ends all partitions, broken links and DNS faults. */
+  /** Makes the fake with this key in `replace` slow, down or unreachable, for all replicas or some. */
+  breakFake(name: string, fault: FakeFault, options: FakeFaultOptions = {}): LastingFault {
+    return this.#faults.breakFake(name, fault, options);
+  }
+
+  /** Ends all faults that return a {@link LastingFault}. */
   heal(): void {
-    for (const fault of this.#faults) fault.heal();
+    this.#faults.heal();
   }
 
   #drive<T>(work: () => T | Promise<T>): Promise<T> {
-    return this.#world.scheduler.drive(work);
+    return this.#world.scheduler.drive(async () => {
+      const result = await work();
+      this.#warnOfRefusals();
+      return result;
+    });
+  }
+
+  /** A test has no report, so a refusal that the program swallows would go unseen. */
+  #warnOfRefusals(): void {
+    for (const { replica, text } of this.warnsOfRefusals ? this.#world.journal.refusals : []) {
+      if (warned.has(text)) continue;
+      warned.add(text);
+      emitWarning(`${this.#program} on ${replica}: ${text}`, { code: 'ML_SIM_REFUSED' });
+    }
   }
 
   #sleep(ms: number): Promise<void> {
     return this.#world.scheduler.sleep(ms);
   }
+}
 
-  #names(verb: string, refs: ReplicaRef | readonly ReplicaRef[]): readonly string[] {
-    const replicas = [refs].flat().map((ref) => this.#fleet.find(ref));
-    if (replicas.every(({ removed }) => removed)) {
-      throw new SimUsageError(`${verb} hits nobody: name a replica whose machine exists`);
-    }
-    return replicas.map(({ name }) => name);
-  }
+/**
+ * Compares two runs that had `tracePayloads`. Describes the first event in which they differ; undefined if none does.
+ * @throws {SimUsageError} if one has no trace
+ */
+export function firstDifference(first: Simulation, second: Simulation): string | undefined {
+  const [a, b] = [first, second].map((sim) => journals.get(sim)?.payloads);
+  if (a !== undefined && b !== undefined) return a.firstDifference(b);
+  throw new SimUsageError('firstDifference needs two simulations with tracePayloads: true');
+}
 
-  #cut(
-    label: string,
-    replicas: readonly string[],
-    crosses: (from: string, to: string) => boolean,
-    options: LinkOptions,
-  ): LastingFault {
-    checkOptions('a network fault', options, { mode: 0 });
-    const mode = oneOf('mode', options.mode ?? 'drop', ['drop', 'reject', 'one-way']);
-    const client = this.#world.client.owner.name;
-    const rule: Rule = (from, to) => {
-      const isCut = crosses(from, to) || (mode !== 'one-way' && crosses(to, from));
-      if (!isCut || from === client) return 'open';
-      return mode === 'reject' ? 'reject' : 'drop';
-    };
-    return this.#lasting(`${label} (${mode})`, replicas, this.#world.network.addRule(rule));
-  }
-
-  #lasting(label: string, replicas: readonly string[], undo: () => void): LastingFault {
-    const end = this.#world.journal.begin(label, replicas);
-    const fault = {
-      heal: (): void => {
-        this.#faults.delete(fault);
-        undo();
-        end();
-      },
-    };
-    this.#faults.add(fault);
-    return fault;
-  }
+/** Turns on `tracePayloads` in a simulation that has started. */
+export function tracePayloads(sim: Simulation): void {
+  journals.get(sim)?.tracePayloads();
 }

@@ -3,23 +3,38 @@ import { resolve } from 'node:path';
 import { joinEntries } from '@ml/dns-discovery';
 import { isRecord } from '@ml/runtime';
 import { ProgramError, SimUsageError } from '../../errors.ts';
+import { Disk } from './builtins/disk/node-disk.ts';
+import { visibleRoots } from './builtins/disk/node-roots.ts';
 import { environment } from './builtins/environment.ts';
 import type { Host } from './builtins/host.ts';
+import { FakeView } from './fake-view.ts';
+import { Fake } from './fakes.ts';
 import { Journal } from './journal.ts';
+import type { Namespace } from './modules/bindings.ts';
+import { openProgram, type Program, programPath } from './modules/node-program.ts';
 import { NameService } from './name-service.ts';
 import { isLoopback, Network } from './network.ts';
-import { type Bundle, bundleProgram, type Hooks, programPath } from './node-bundle.ts';
 import { Scheduler } from './node-scheduler.ts';
 import { integer, type SimulateOptions } from './options.ts';
 import { type Machine, type ProcessOptions, SimProcess } from './process.ts';
+import type { LoadBalancer } from './traffic/load-balancer.ts';
 
-/** How a process is connected to whoever watches it. */
-export interface Launch extends Hooks {
-  readonly bundle: Bundle;
+/** A program to run, and the callbacks of its supervisor. */
+export interface Launch {
+  readonly program: Program;
+  /** Gets the exports of the program when its top level has run. */
+  loaded(exports: Namespace): void;
+  /** Gets the options of `joinCluster()` before it runs, and its result after. */
+  joining(options: unknown): void;
+  joined(cluster: unknown): void;
   onHttpListening(): void;
 }
 
+/** The modules that `NODE_OPTIONS` loads before a program. */
+const PRELOAD = /(?:^|\s)(?:-r|--require|--import)[= ]+(?:"([^"]+)"|(\S+))/g;
 const DEFAULT_START = '2024-01-01T00:00:00Z';
+/** The name of the processes that run fake files. */
+const FAKE = 'fake';
 const MAX_LINE_LENGTH = 65_536;
 
 /** What the replicas of one simulation share: time, network, DNS, fakes and the journal. */
@@ -37,9 +52,14 @@ export class World {
   sharedMachine: Machine | undefined;
   /** Whether the program joins through fixed addresses, which new machines would not have. */
   hasFixedSeeds: boolean = false;
+  /** Decides when replicas are ready, while traffic flows. */
+  balancer: LoadBalancer | undefined;
   readonly #timeZone: string;
   readonly #files: readonly string[];
-  readonly #replacements = new Map<string, unknown>();
+  /** By the name of a module, or the real path of a file. */
+  readonly #fakes = new Map<string, Fake>();
+  /** By replica. */
+  readonly #disks = new Map<string, Disk>();
   #lastPid = 99;
 
   /** @throws {SimUsageError} */
@@ -54,40 +74,49 @@ export class World {
     this.network = new Network(this.scheduler);
     this.names = new NameService(this.network);
     this.journal = new Journal(this.scheduler, this.network, integer('keepLogs', keepLogs, 1, 1e7));
+    if (options.tracePayloads) this.journal.tracePayloads();
     for (const name of options.hostnames ?? []) this.names.addService(name);
     this.client = this.#hostOf(this.#outsider('the test'), undefined);
   }
 
-  /** Loads the fakes, and bundles the first program. @throws {SimUsageError} if it imports one of them nowhere */
-  async load(options: SimulateOptions): Promise<Bundle> {
-    const fakes = Object.entries(options.replace ?? {}).map(([name, fake]) => {
-      const key = /^[./]/.test(name) ? programPath(name) : name.replace(/^node:/, '');
-      return { name, key, fake };
-    });
-    const loaded = new Map<string, unknown>();
-    for (const { key, fake } of fakes) {
-      const isFile = typeof fake === 'string' || fake instanceof URL;
-      const path = isFile ? programPath(fake) : undefined;
-      if (path !== undefined && !loaded.has(path)) loaded.set(path, await this.#loadFake(path));
-      this.#replacements.set(key, path === undefined ? fake : loaded.get(path));
-    }
-    const bundle = await this.bundle(options.program);
-    const unused = fakes.find(({ key }) => key !== 'fetch' && !bundle.replaced.has(key));
-    if (unused === undefined) return bundle;
-    throw new SimUsageError(`replace names "${unused.name}", which ${bundle.path} never imports`);
+  get fakes(): readonly Fake[] {
+    return [...this.#fakes.values()];
   }
 
-  /** Time is paused meanwhile. @throws {SimUsageError} */
-  bundle(program: string | URL): Promise<Bundle> {
-    const bundle = bundleProgram(programPath(program), [...this.#replacements.keys()]);
-    this.scheduler.holdFor(bundle);
-    return bundle;
+  /** Loads the fakes, and compiles the first program. @throws {SimUsageError} */
+  async load(options: SimulateOptions): Promise<Program> {
+    const loaded = new Map<string, unknown>();
+    for (const [name, fake] of Object.entries(options.replace ?? {})) {
+      const key = /^[./]/.test(name) ? programPath(name) : name.replace(/^node:/, '');
+      const path = typeof fake === 'string' || fake instanceof URL ? programPath(fake) : undefined;
+      if (path !== undefined && !loaded.has(path)) loaded.set(path, await this.#loadFake(path));
+      const exports = path === undefined ? fake : loaded.get(path);
+      this.#fakes.set(key, new Fake(name, exports, this.scheduler));
+    }
+    return this.open(options.program);
+  }
+
+  /** @throws {SimUsageError} if a fake has not been imported yet, and the source gives no sign that it will be */
+  checkFakesAreUsed({ path, sources }: Program): void {
+    for (const [key, { name, isImported }] of this.#fakes) {
+      if (isImported || sources.mentions(path, key)) continue;
+      throw new SimUsageError(`replace names "${name}", which ${path} never imports`);
+    }
+  }
+
+  /** @throws {SimUsageError} */
+  open(program: string | URL): Program {
+    return openProgram(programPath(program), [...this.#fakes.keys()]);
+  }
+
+  removeDisk(replica: string): void {
+    this.#disks.delete(replica);
   }
 
   /** A process whose output goes to the journal, line by line. `stacks` says how to read its stack traces. */
   spawn(
     options: Pick<ProcessOptions, 'name' | 'machine' | 'env' | 'unixMs'>,
-    stacks?: Bundle['stacks'],
+    stacks?: Program['stacks'],
   ): SimProcess {
     const partial = { stdout: '', stderr: '' };
     const log = (stream: 'stdout' | 'stderr', line: string): void => {
@@ -115,15 +144,28 @@ export class World {
   }
 
   /** Runs a program in a process. */
-  launch(
-    owner: SimProcess,
-    launch: Launch,
-    replacements: ReadonlyMap<string, unknown> = this.#replacements,
-  ): void {
+  launch(owner: SimProcess, launch: Launch): void {
+    const views = new Map<string, FakeView>();
+    const fake = (key: string): unknown => {
+      // The loader asks only for keys that exist.
+      const found = this.#fakes.get(key) as Fake;
+      const view = views.get(key) ?? new FakeView(owner, found, this.journal);
+      views.set(key, view);
+      found.isImported = true;
+      return view.of(found.exports);
+    };
+    const options = [...(owner.env['NODE_OPTIONS'] ?? '').matchAll(PRELOAD)];
+    const preload = options.map(([, quoted, plain = '']) => quoted ?? plain);
     owner.complete(0, () => {
-      launch.bundle
-        .run(environment(this.#hostOf(owner, launch), replacements), launch)
-        .catch((error: unknown) => owner.uncaught(error, 'uncaughtException'));
+      const loader = environment(this.#hostOf(owner, launch), launch.program, {
+        fake,
+        hasFake: (key) => owner.name !== FAKE && this.#fakes.has(key),
+        observeCluster: (exports) => observed(exports, launch),
+      });
+      loader.run(launch.program.path, preload).then(
+        ({ exports }) => launch.loaded(exports),
+        (error: unknown) => owner.uncaught(error, 'uncaughtException'),
+      );
     });
   }
 
@@ -146,19 +188,27 @@ export class World {
   }
 
   #hostOf(owner: SimProcess, launch: Launch | undefined): Host {
+    let disk: Disk | undefined;
     return {
       owner,
       network: this.network,
       names: this.names,
-      files: this.#files,
-      program: launch?.bundle.path ?? '',
-      caller: () => launch?.bundle.stacks.caller(),
+      journal: this.journal,
+      program: launch?.program.path ?? '',
+      disk: () => {
+        disk ??=
+          this.#disks.get(owner.name) ??
+          new Disk(visibleRoots(launch?.program, this.#files), this.startUnixMs);
+        if (owner.ending === undefined) this.#disks.set(owner.name, disk);
+        return disk;
+      },
+      caller: () => launch?.program.stacks.caller() ?? { dependency: undefined, isOurs: true },
       onHttpListening: () => launch?.onHttpListening(),
     };
   }
 
   /** A process that is no replica and never ends. */
-  #outsider(name: string, stacks?: Bundle['stacks']): SimProcess {
+  #outsider(name: string, stacks?: Program['stacks']): SimProcess {
     const unixMs = (): number => Math.floor(this.startUnixMs + this.scheduler.now);
     const machine = { name, address: '192.0.2.1' };
     const owner = this.spawn({ name, machine, env: {}, unixMs }, stacks);
@@ -171,14 +221,25 @@ export class World {
   }
 
   async #loadFake(path: string): Promise<unknown> {
-    const bundle = await bundleProgram(path, []);
-    const owner = this.#outsider('fake', bundle.stacks);
+    const program = openProgram(path, []);
+    const owner = this.#outsider(FAKE, program.stacks);
     const ignore = (): void => {};
     const hooks = { joining: ignore, joined: ignore, onHttpListening: ignore };
     return await this.scheduler.drive(
-      () => new Promise((loaded) => this.launch(owner, { bundle, loaded, ...hooks }, new Map())),
+      () => new Promise((loaded) => this.launch(owner, { program, loaded, ...hooks })),
     );
   }
+}
+
+/** The program's own `@ml/cluster`, of whatever release. The simulator only watches it join. */
+function observed(exports: Namespace, launch: Launch): Namespace {
+  async function joinCluster(...args: unknown[]): Promise<unknown> {
+    launch.joining(args[0]);
+    const cluster = await Reflect.apply(Object(exports['joinCluster']), undefined, args);
+    launch.joined(cluster);
+    return cluster;
+  }
+  return { ...exports, joinCluster };
 }
 
 function unixMsOf(startAt: Date | string): number {

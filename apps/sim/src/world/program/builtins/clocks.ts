@@ -1,6 +1,6 @@
+import { type Global, setGlobals } from '../node-context.ts';
 import { realm } from '../node-realm.ts';
 import type { SimProcess } from '../process.ts';
-import type { Exports } from './host.ts';
 
 // Taken now, because a test may install fake timers later.
 const { Date: RealDate, Intl: RealIntl, AbortSignal: RealAbortSignal } = realm;
@@ -16,46 +16,35 @@ interface SharedFormat {
 /** Formats are slow to create and never change, so processes share them. */
 const formats = new Map<string, SharedFormat>();
 
-/** The globals that tell the time, on the clocks of a process. */
-export function clocks(
-  owner: SimProcess,
-): Record<'Date' | 'Intl' | 'performance' | 'AbortSignal', unknown> {
-  return {
-    Date: dateClass(owner),
-    Intl: overriding(RealIntl, { DateTimeFormat: formatClass(owner) }),
-    performance: {
-      timeOrigin: owner.unixMs(),
-      now: () => owner.scheduler.now - owner.startedAt,
-      mark() {},
-      measure() {},
-      clearMarks() {},
-      clearMeasures() {},
-      eventLoopUtilization: () => ({ idle: 0, active: 0, utilization: 0 }),
-    },
+/** Sets the globals that tell the time to the clocks of a process. */
+export function installClocks(owner: SimProcess, global: Global): void {
+  Object.assign(global.Intl, { DateTimeFormat: formatClass(owner) });
+  setGlobals(global, {
+    Date: dateClass(owner, global.Date),
     AbortSignal: new Proxy(RealAbortSignal, {
       get: (real, key) =>
         key === 'timeout' ? (ms: number) => timeoutSignal(owner, ms) : Reflect.get(real, key),
     }),
-  };
+  });
 }
 
-/** A copy of a namespace such as `Math`, with some members of its own. */
-export function overriding(real: object, own: Exports): Exports {
-  const members = Object.getOwnPropertyNames(real).map((key) => [key, Reflect.get(real, key)]);
-  return { ...Object.fromEntries(members), ...own };
-}
-
-function dateClass({ unixMs }: SimProcess): unknown {
+/** A `Date` that reads the time from `unixMs`. */
+export function dateClass({ unixMs }: Pick<SimProcess, 'unixMs'>, Base: DateConstructor): unknown {
   function SimDate(...args: unknown[]): unknown {
-    if (new.target === undefined) return new RealDate(unixMs()).toString();
+    if (new.target === undefined) return new Base(unixMs()).toString();
     if (new.target === SimDate && args.length <= 1) {
       // The real constructor converts whatever it gets.
-      return new RealDate(args.length === 0 ? unixMs() : (args[0] as number));
+      return new Base(args.length === 0 ? unixMs() : (args[0] as number));
     }
-    const target = new.target === SimDate ? RealDate : new.target;
-    return Reflect.construct(RealDate, args.length > 0 ? args : [unixMs()], target);
+    const target = new.target === SimDate ? Base : new.target;
+    return Reflect.construct(Base, args.length > 0 ? args : [unixMs()], target);
   }
-  const { prototype, parse, UTC } = RealDate;
+  const { prototype, parse, UTC } = Base;
+  if (Base !== RealDate) prototype.constructor = SimDate;
+  Object.defineProperties(SimDate, {
+    name: { value: 'Date' },
+    [Symbol.hasInstance]: { value: Base[Symbol.hasInstance] },
+  });
   return Object.assign(SimDate, { prototype, parse, UTC, now: unixMs });
 }
 

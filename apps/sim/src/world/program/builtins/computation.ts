@@ -10,6 +10,8 @@ const POOLED_CRYPTO = [
   'verify',
   'generateKey',
   'generateKeyPair',
+  'generatePrime',
+  'checkPrime',
 ];
 
 /** `node:crypto` with seeded random numbers. Generated keys stay random. */
@@ -48,6 +50,7 @@ export function cryptoModule(owner: SimProcess): Exports {
     ...webcrypto,
     webcrypto,
     randomBytes: either((size: number) => fill(Buffer.alloc(size))),
+    pseudoRandomBytes: either((size: number) => fill(Buffer.alloc(size))),
     randomFill: either(fill),
     randomFillSync: fill,
     randomInt: either((first: number, second?: number) => {

@@ -5,7 +5,7 @@ import { isRecord } from '@ml/runtime';
 import { systemError } from '../node-realm.ts';
 import type { Machine } from '../process.ts';
 import { callbackOf, type Exports, type Host } from './host.ts';
-import { refusing, replaceHint } from './refusal.ts';
+import { refusal, refusing, replaceHint } from './refusal.ts';
 
 /** The port in SRV records: the default of `joinCluster()`. */
 const SRV_PORT = 7946;
@@ -25,6 +25,11 @@ export function dnsModule(host: Host): Exports {
   const { owner, names } = host;
   const query = (name: string): Promise<readonly Machine[]> =>
     new Promise((resolve, reject) => {
+      const isForeign = isIP(name) === 0 && name !== 'localhost' && !names.isKnown(name);
+      if (isForeign && !host.caller().isOurs) {
+        const { message } = lookupError('ENOTFOUND', name, host.caller().dependency);
+        host.journal.refuse(owner.name, message, { unless: () => names.isKnown(name) });
+      }
       const { afterMs, machines } =
         isIP(name) === 0
           ? names.resolve(owner, name)
@@ -40,15 +45,31 @@ export function dnsModule(host: Host): Exports {
   const resolve4 = async (name: string) => (await query(name)).map(({ address }) => address);
   const queries = {
     resolve4,
+    resolve(name: string, type = 'A'): Promise<unknown> {
+      if (type === 'A') return resolve4(name);
+      if (type === 'AAAA' || type === 'SRV')
+        return queries[type === 'SRV' ? 'resolveSrv' : 'resolve6'](name);
+      throw refusal(host, 'node:dns', `a query for ${type} records`);
+    },
     resolve6: (name: string) =>
       query(name).then(() => Promise.reject(systemError('ENODATA', `queryAaaa ENODATA ${name}`))),
     resolveSrv: async (service: string) =>
       (await query(service)).map(({ name }) => ({ name, port: SRV_PORT, priority: 0, weight: 1 })),
   };
   const withCallbacks = Object.fromEntries(
-    Object.entries(queries).map(([name, ask]) => [name, callbackify<string, unknown>(ask)]),
+    Object.entries(queries).map(([name, ask]) => [
+      name,
+      callbackify((hostname: string, ...options: unknown[]) =>
+        Reflect.apply(ask, null, [hostname, ...options]),
+      ),
+    ]),
   );
-  const settings = { setServers() {}, getServers: () => [], setDefaultResultOrder() {} };
+  const settings = {
+    setServers() {},
+    getServers: () => [],
+    setDefaultResultOrder() {},
+    getDefaultResultOrder: () => 'verbatim',
+  };
   const resolverOf = (methods: object) =>
     function Resolver(this: object) {
       Object.assign(this, methods, settings, { cancel() {} });

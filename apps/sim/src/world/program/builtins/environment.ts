@@ -1,106 +1,146 @@
 import { Console } from 'node:console';
-import { isBuiltin } from 'node:module';
-import type { Bundle } from '../node-bundle.ts';
-import { isPureModule, realModule, realm, systemError } from '../node-realm.ts';
-import { SharedView } from '../replacements.ts';
-import { clocks, overriding } from './clocks.ts';
+import { EventEmitter } from 'node:events';
+import type { Namespace } from '../modules/bindings.ts';
+import { Loader } from '../modules/loader.ts';
+import type { Program } from '../modules/node-program.ts';
+import { createRealm, type Global, setGlobals } from '../node-context.ts';
+import { isPureModule, realModule } from '../node-realm.ts';
+import { installClocks } from './clocks.ts';
 import { cryptoModule } from './computation.ts';
+import { fsModule } from './disk/fs.ts';
 import { dnsModule } from './dns.ts';
+import { fetchOf } from './fetch.ts';
 import type { Exports, Host } from './host.ts';
-import { fetchOf, httpModule } from './http.ts';
-import { dgramModule, fsModule, osModule } from './machine.ts';
+import { httpModule } from './http.ts';
+import {
+  assertModule,
+  asyncHooksModule,
+  channelsModule,
+  utilModule,
+  vmModule,
+} from './isolation.ts';
+import { dgramModule, osModule } from './machine.ts';
 import { netModule } from './net.ts';
+import { perfHooksModule, v8Module } from './performance.ts';
 import { processObject } from './process-object.ts';
-import { refusal, refuse, refusing, replaceHint } from './refusal.ts';
+import { refuse, refuseAddon, refusing } from './refusal.ts';
 import { SimTimers } from './timers.ts';
 import { tlsModule } from './tls.ts';
+import { webGlobals } from './web.ts';
 import { zlibModule } from './zlib.ts';
 
-type Globals = Parameters<Bundle['run']>[0];
+/** What a process loads besides files and Node's modules. */
+export interface Imports {
+  hasFake(key: string): boolean;
+  fake(key: string): unknown;
+  observeCluster(exports: Namespace): Namespace;
+}
 
-/** The globals of a process. Their `require` loads the stand-ins for Node's modules, and the replacements. */
-export function environment(host: Host, replacements: ReadonlyMap<string, unknown>): Globals {
+/** Creates the realm of a process, with its globals and the stand-ins for Node's modules. Returns its loader. */
+export function environment(host: Host, program: Program, imports: Imports): Loader {
   const { owner } = host;
-  const timers = new SimTimers(owner);
-  const shared = new SharedView(owner);
-  const loaded = new Map<string, Exports>();
-  const standIns: Readonly<Record<string, () => object>> = {
-    console: () => globals.console,
-    crypto: () => cryptoModule(owner),
-    dgram: () => dgramModule(host),
-    dns: () => dnsModule(host),
-    fs: () => fsModule(host),
-    http: () => httpModule(host),
-    // Packages create their agents when they load, and may never use them.
-    https: () => ({
-      ...refusing(host, 'https', realModule('https')),
-      Agent: builtin('http')['Agent'],
-    }),
-    module: () => ({
-      ...refusing(host, 'module', realModule('module')),
-      createRequire: () => load,
-    }),
-    net: () => netModule(host),
-    os: () => osModule(host),
-    perf_hooks: () => ({ ...realModule('perf_hooks'), performance: globals.performance }),
-    process: () => globals.process,
-    timers: () => timers.module(),
-    tls: () => tlsModule(host),
-    tty: () => ({ ...refusing(host, 'tty', realModule('tty')), isatty: () => false }),
-    worker_threads: () => ({
-      ...refusing(host, 'worker_threads', realModule('worker_threads')),
-      isMainThread: true,
-    }),
-    zlib: () => zlibModule(host),
-  };
-
-  function builtin(name: string): Exports {
-    if (name === 'async_hooks') owner.keepsContext = true;
-    if (isPureModule(name)) return realModule(name);
-    const [parent = '', part] = name.split('/');
-    const module =
-      loaded.get(parent) ?? standIns[parent]?.() ?? refusing(host, parent, realModule(parent));
-    // Every module is an object with named members.
-    loaded.set(parent, module as Exports);
-    return (part === undefined ? module : Reflect.get(module, part)) as Exports;
-  }
-
-  function load(specifier: string): unknown {
-    const name = specifier.replace(/^node:/, '');
-    if (replacements.has(name)) return shared.of(replacements.get(name));
-    if (isBuiltin(`node:${name}`)) return builtin(name);
-    if (name.endsWith('.node')) throw refusal(host, name, `the native addon ${name}`);
-    throw systemError(
-      'MODULE_NOT_FOUND',
-      `Cannot find module '${name}': a simulation has only the modules that the source names in a string literal. Import it that way, or ${replaceHint(host.caller() ?? name)}`,
-    );
-  }
-
-  const process = processObject(host, load);
-  const random = owner.random.fork('Math');
-  const { promises: _, ...timerGlobals } = builtin('timers');
+  const global = createRealm();
+  const builtin = (name: string): Exports => modules(name);
+  const loader = new Loader({
+    ...{ global, builtin, sources: program.sources, shared: program.shared },
+    ...{ fake: imports.fake, observeCluster: imports.observeCluster },
+    loadAddon: (path) => refuseAddon(host, path),
+  });
+  const modules = builtinModules(host, global, loader);
+  const process = processObject(host, (name) =>
+    imports.hasFake(name) ? imports.fake(name) : builtin(name),
+  );
   const { stdout, stderr } = process;
-  const globals = {
-    ...timerGlobals,
-    ...clocks(owner),
-    process,
-    require: load,
-    console: Object.assign(new Console({ stdout, stderr, colorMode: false }), { Console }),
+  owner.console = Object.assign(new Console({ stdout, stderr, colorMode: false }), { Console });
+  const { promises: _, ...timers } = builtin('timers');
+  const { performance, PerformanceObserver } = builtin('perf_hooks');
+  const random = owner.random.fork('Math');
+  global.Math.random = () => random.float();
+  installClocks(owner, global);
+  setGlobals(global, {
+    ...{ process, performance, PerformanceObserver, console: owner.console },
+    ...timers,
+    ...webGlobals(owner, global),
     crypto: builtin('crypto')['webcrypto'],
-    fetch: replacements.has('fetch') ? fakeFetch(load('fetch')) : fetchOf(host),
-    Math: overriding(realm.Math, { random: () => random.float() }),
-    // Polyfills add to it.
-    Reflect: overriding(realm.Reflect, {}),
+    fetch: imports.hasFake('fetch')
+      ? fakeFetch(imports.fake('fetch'))
+      : fetchOf(host, global, builtin),
     WebSocket: refuse(host, 'ws', 'the global WebSocket'),
     EventSource: refuse(host, 'eventsource', 'the global EventSource'),
     BroadcastChannel: refuse(host, 'node:worker_threads', 'BroadcastChannel'),
-  };
-  const global = new Proxy(globals, {
-    get: (own, key) => Reflect.get(key in own ? own : realm, key),
-    has: (own, key) => key in own || key in realm,
   });
-  // TypeScript does not know the names of the timer functions here.
-  return Object.assign(globals, { global, globalThis: global }) as unknown as Globals;
+  return loader;
+}
+
+/** Node's modules as one process sees them, each created when it is first asked for. */
+function builtinModules(host: Host, global: Global, loader: Loader): (name: string) => Exports {
+  const { owner } = host;
+  const refused = (name: string): Exports => refusing(host, name, realModule(name));
+  const globals = (...names: string[]): Exports =>
+    Object.fromEntries(names.map((name) => [name, Reflect.get(global, name)]));
+  const standIns: Readonly<Record<string, () => unknown>> = {
+    assert: () => assertModule(global),
+    async_hooks: () => asyncHooksModule(owner),
+    cluster: () => {
+      const { fork, setupPrimary, setupMaster, disconnect } = refused('cluster');
+      const state = { isPrimary: true, isMaster: true, isWorker: false, workers: {}, settings: {} };
+      return Object.assign(new EventEmitter(), state, {
+        fork,
+        setupPrimary,
+        setupMaster,
+        disconnect,
+      });
+    },
+    console: () => owner.console,
+    crypto: () => cryptoModule(owner),
+    dgram: () => dgramModule(host),
+    diagnostics_channel: () => channelsModule(owner),
+    dns: () => dnsModule(host),
+    fs: () => fsModule(host),
+    http: () => httpModule(host, builtin('net')),
+    // Packages create their agents when they load, and may never use them.
+    https: () => ({ ...refused('https'), Agent: builtin('http')['Agent'] }),
+    inspector: () => ({ ...refused('inspector'), url() {} }),
+    module: () => {
+      const { Module } = loader.commonJs;
+      return Object.assign(Module, { ...refused('module'), ...Module });
+    },
+    net: () => netModule(host),
+    os: () => osModule(host),
+    perf_hooks: () => perfHooksModule(owner),
+    process: () => owner.events,
+    'stream/web': () => ({
+      ...realModule('stream/web'),
+      ...globals('CompressionStream', 'DecompressionStream'),
+    }),
+    timers: () => new SimTimers(owner).module(),
+    tls: () => tlsModule(host),
+    tty: () => ({ ...refused('tty'), isatty: () => false }),
+    util: () => utilModule(global),
+    v8: v8Module,
+    vm: () => vmModule(global),
+    worker_threads: () => ({
+      ...refused('worker_threads'),
+      ...globals('MessageChannel'),
+      ...{ isMainThread: true, parentPort: null, workerData: null, threadId: 0 },
+      ...{ markAsUncloneable() {}, markAsUntransferable() {}, getEnvironmentData() {} },
+    }),
+    zlib: () => zlibModule(host),
+  };
+  const create = (name: string): unknown => {
+    if (Object.hasOwn(standIns, name)) return standIns[name]?.();
+    const [parent = '', part] = name.split('/');
+    if (part !== undefined && Object.hasOwn(standIns, parent)) return builtin(parent)[part];
+    return isPureModule(name) ? realModule(name) : refused(name);
+  };
+  const loaded = new Map<string, Exports>();
+  function builtin(name: string): Exports {
+    // Every module is an object with named members.
+    const module = loaded.get(name) ?? (create(name) as Exports);
+    loaded.set(name, module);
+    return module;
+  }
+  return builtin;
 }
 
 /** The function itself, or the default export of a file. */

@@ -1,16 +1,12 @@
 import realDgram from 'node:dgram';
 import { EventEmitter } from 'node:events';
-import realFs from 'node:fs';
 import realOs from 'node:os';
-import { resolve, sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { callbackify } from 'node:util';
 import { isLoopback } from '../network.ts';
-import { type Callback, callbackOf, type Exports, type Host } from './host.ts';
-import { refusal, refuse, refusing } from './refusal.ts';
+import { TEMPORARY } from './disk/node-disk.ts';
+import { callbackOf, type Exports, type Host } from './host.ts';
+import { refuse, refusing } from './refusal.ts';
 
 const MEMORY_BYTES = 8 * 2 ** 30;
-const READS = ['readFile', 'readdir', 'stat', 'lstat', 'access', 'realpath'];
 
 /** `node:os` of a Linux machine with two cores and one network interface. */
 export function osModule({ owner }: Host): Exports {
@@ -27,6 +23,7 @@ export function osModule({ owner }: Host): Exports {
   const times = { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 };
   return {
     ...realOs,
+    tmpdir: () => owner.env['TMPDIR'] ?? TEMPORARY,
     hostname: () => owner.machine.name,
     networkInterfaces: () => ({
       lo: inet('127.0.0.1', 8, true),
@@ -68,42 +65,4 @@ export function dgramModule(host: Host): Exports {
     });
   };
   return { ...refusing(host, 'dgram', realDgram), createSocket };
-}
-
-/** `node:fs`. It reads the files that the simulation allows, and writes to standard output and error. */
-export function fsModule(host: Host): Exports {
-  const { owner, files } = host;
-  const pathOf = (file: unknown): string =>
-    file instanceof URL ? fileURLToPath(file) : resolve(String(file));
-  const isAllowed = (file: unknown): boolean =>
-    files.some((allowed) => `${pathOf(file)}${sep}`.startsWith(`${allowed}${sep}`));
-  const module = refusing(host, 'fs', realFs);
-  const promises = refusing(host, 'fs/promises', realFs.promises);
-  for (const name of READS) {
-    const read: Callback = (file, options) => {
-      if (isAllowed(file)) return Reflect.get(realFs, `${name}Sync`)(file, options);
-      const more = 'allow reading it with the option files or --file, or ';
-      throw refusal(host, 'node:fs', `${name}(${JSON.stringify(String(file))}) of node:fs`, more);
-    };
-    const later = (...args: unknown[]) => owner.receive((async () => read(...args))());
-    Object.assign(module, { [`${name}Sync`]: read, [name]: callbackify(later) });
-    promises[name] = later;
-  }
-  // Loggers such as pino write to the descriptors directly.
-  const writeSync = (descriptor: number, data: string | Buffer): number => {
-    if (descriptor !== 1 && descriptor !== 2) throw refusal(host, 'node:fs', 'write() of node:fs');
-    owner.print(descriptor === 1 ? 'stdout' : 'stderr', String(data));
-    return Buffer.byteLength(data);
-  };
-  return {
-    ...module,
-    promises,
-    existsSync: (file: string) => isAllowed(file) && realFs.existsSync(file),
-    writeSync,
-    write(descriptor: number, data: string | Buffer, ...args: unknown[]) {
-      const bytes = writeSync(descriptor, data);
-      owner.complete(0, () => callbackOf(args)?.(null, bytes));
-    },
-    fsyncSync() {},
-  };
 }

@@ -29,7 +29,7 @@ export function netModule(host: Host): Exports {
     }
   }
   const connect = (...args: unknown[]): SimSocket =>
-    new SimSocket(host, addressOptions(args)).connect(...args);
+    new Socket(addressOptions(args)).connect(...args);
   return {
     ...realNet,
     Socket,

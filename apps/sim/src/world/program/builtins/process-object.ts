@@ -1,10 +1,13 @@
+import { isBuiltin } from 'node:module';
 import { Readable, Writable } from 'node:stream';
+import { parseEnv } from 'node:util';
 import { realm } from '../node-realm.ts';
 import type { Callback, Host } from './host.ts';
-import { refusal, refuse } from './refusal.ts';
+import { refusal, refuse, refuseAddon } from './refusal.ts';
 
 /** Facts about the runtime that a simulated process shares with the real one. */
 const SHARED = [
+  'allowedNodeEnvironmentFlags',
   'arch',
   'config',
   'execPath',
@@ -21,6 +24,9 @@ const MEMORY = {
   external: 0,
   arrayBuffers: 0,
 };
+const IDS = ['getuid', 'geteuid', 'getgid', 'getegid'];
+const USER_ID = 1000;
+const USAGE = Object.keys(realm.process.resourceUsage());
 const { nextTick, cwd } = realm.process;
 
 /** The global `process`, as far as the simulator reads it. */
@@ -56,14 +62,32 @@ export function processObject(host: Host, load: (name: string) => unknown): Proc
       ppid: 1,
       title: 'node',
       env: owner.env,
-      argv: ['node', host.program],
+      argv: [realm.process.execPath, host.program],
+      argv0: 'node',
       execArgv: [],
       stdin: Readable.from([]),
       stdout: output('stdout', 1),
       stderr: output('stderr', 2),
       cwd,
       chdir: refuse(host, 'node:process', 'process.chdir()'),
-      getBuiltinModule: load,
+      dlopen: (_module: unknown, path: string) => refuseAddon(host, path),
+      getBuiltinModule: (name: string) =>
+        isBuiltin(name) ? load(name.replace(/^node:/, '')) : undefined,
+      loadEnvFile(path = '.env') {
+        const text = Reflect.get(Object(load('fs')), 'readFileSync')(path, 'utf8');
+        for (const [name, value] of Object.entries(parseEnv(text))) owner.env[name] ??= `${value}`;
+      },
+      ...Object.fromEntries(IDS.map((name) => [name, () => USER_ID])),
+      // Old packages read this internal when they load.
+      binding: (name: string) =>
+        name === 'constants' ? Reflect.get(realm.process, 'binding')(name) : {},
+      umask: () => 0o22,
+      setSourceMapsEnabled() {},
+      hasUncaughtExceptionCaptureCallback: () => false,
+      getActiveResourcesInfo: () => [],
+      constrainedMemory: () => 0,
+      availableMemory: () => 2 ** 32,
+      resourceUsage: () => Object.fromEntries(USAGE.map((name) => [name, 0])),
       nextTick: (run: Callback, ...args: unknown[]) =>
         nextTick(() => owner.guard(() => run(...args))),
       hrtime: Object.assign(hrtime, { bigint: nanoseconds }),

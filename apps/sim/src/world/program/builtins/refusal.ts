@@ -1,19 +1,37 @@
+import { basename } from 'node:path';
 import { systemError } from '../node-realm.ts';
 import type { Exports, Host } from './host.ts';
+
+/** What the modules are for that no simulation can run. */
+const FEATURES: Readonly<Record<string, string>> = {
+  child_process: 'child processes',
+  cluster: 'child processes',
+  dgram: 'UDP',
+  http2: 'HTTP/2',
+  https: 'HTTPS',
+  worker_threads: 'worker threads',
+};
 
 /** How to replace a module, for error messages. */
 export function replaceHint(module: string): string {
   return `give the simulation a fake with the option replace: { '${module}': fake }, or --replace ${module}=fake.mjs`;
 }
 
-/** The error for real I/O, which virtual time would not wait for. */
-export function refusal(host: Host, module: string, what: string, more = ''): Error {
-  const caller = host.caller();
-  const by = caller === undefined ? '' : `, called by the package ${caller},`;
-  return systemError(
-    'ML_SIM_REFUSED',
-    `${what}${by} is real I/O, which a simulation does not allow: ${more}${replaceHint(caller ?? module)}`,
-  );
+/** The error for what a simulation cannot do. It is also recorded, because the program may swallow it. */
+export function refusal(
+  host: Host,
+  module: string,
+  what: string,
+  severity: 'error' | 'warning' = 'error',
+): Error {
+  const { dependency } = host.caller();
+  const by = dependency === undefined ? '' : `, called by the package ${dependency},`;
+  const feature = FEATURES[module.replace(/^node:/, '')];
+  const why =
+    feature === undefined ? 'is not simulated' : `needs ${feature}, which a simulation refuses`;
+  const text = `${what}${by} ${why}: ${replaceHint(dependency ?? module)}`;
+  host.journal.refuse(host.owner.name, text, { severity });
+  return systemError('ML_SIM_REFUSED', text);
 }
 
 /** A function that throws when it is called. Importing it is harmless, and many packages import more than they use. */
@@ -33,4 +51,9 @@ export function refusing(host: Host, name: string, real: object): Exports {
       return [key, key === 'promises' ? refusing(host, `${name}/promises`, value) : value];
     }),
   );
+}
+
+/** Only a warning, because packages that survive it fall back on JavaScript. @throws always */
+export function refuseAddon(host: Host, path: string): never {
+  throw refusal(host, path, `the native addon ${basename(path)}`, 'warning');
 }

@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { Duplex } from 'node:stream';
 import { isRecord, type Timer } from '@ml/runtime';
 import type { Endpoint } from '../connection.ts';
-import { isWildcard } from '../network.ts';
+import { isLoopback, isWildcard, type Listener } from '../network.ts';
 import { realm, systemError } from '../node-realm.ts';
 import { KeepAlive } from '../process.ts';
 import { lookupError } from './dns.ts';
@@ -84,30 +84,47 @@ export class SimSocket extends Duplex {
     return this.writable ? 'writeOnly' : 'closed';
   }
 
+  /** Whether the other process has yet to read something that was written. */
+  get hasUnread(): boolean {
+    return this.#endpoint?.hasUnread ?? false;
+  }
+
   address(): object {
     return this.#endpoint === undefined ? {} : { ...this.#endpoint.local, family: 'IPv4' };
   }
 
   connect(...args: unknown[]): this {
-    const { host = 'localhost', port, path, timeout } = addressOptions(args);
+    const { port, path, timeout, ...options } = addressOptions(args);
+    const host = options.host || 'localhost';
     if (path) throw refusal(this.#host, 'node:net', `a connection to the socket ${path}`);
     const { owner, names, network } = this.#host;
     const callback = callbackOf(args);
     if (callback !== undefined) this.once('connect', callback);
-    if (timeout !== undefined) this.setTimeout(timeout);
+    if (timeout) this.setTimeout(timeout);
     this.connecting = true;
     this.#alive.setActive(true);
     // Whoever dials anything but a replica probably wants a server that needs a fake.
     const caller = network.isMachine(host) ? undefined : this.#host.caller();
+    if (caller?.isOurs === false) this.#recordIfUnreachable(host, Number(port), caller.dependency);
     if (isIP(host) !== 0) {
-      this.#dial(isWildcard(host) ? '127.0.0.1' : host, Number(port), caller);
+      this.#dial(isWildcard(host) ? '127.0.0.1' : host, Number(port), caller?.dependency);
       return this;
     }
     const { afterMs, machines } = names.resolve(owner, host);
     owner.complete(afterMs, () => {
-      if (typeof machines === 'string') this.destroy(lookupError(machines, host, caller));
-      else this.#dial(machines[0]?.address ?? '', Number(port), caller);
+      if (typeof machines === 'string')
+        this.destroy(lookupError(machines, host, caller?.dependency));
+      else this.#dial(machines[0]?.address ?? '', Number(port), caller?.dependency);
     });
+    return this;
+  }
+
+  /** Connects to a listener wherever it is bound, as the test's clients do. */
+  connectTo(listener: Listener): this {
+    const { owner, network } = this.#host;
+    const to = { address: listener.owner.machine.address, port: listener.port };
+    this.connecting = true;
+    network.connect(owner, listener, { to, done: (endpoint) => this.#onConnected(endpoint) });
     return this;
   }
 
@@ -189,6 +206,7 @@ export class SimSocket extends Duplex {
     }
     this.bytesWritten += chunk.length;
     this.#touch();
+    this.#host.journal.payloads?.add(this.#sends, chunk);
     // A copy, because the writer may reuse its buffer.
     this.#endpoint.write(Buffer.from(chunk), done);
   }
@@ -211,6 +229,21 @@ export class SimSocket extends Duplex {
     realm.process.nextTick(() => this.#host.owner.guard(() => this.emit('close', error !== null)));
   }
 
+  get #sends(): string {
+    return `${this.#host.owner.name} sends to ${this.remoteAddress}:${this.remotePort}`;
+  }
+
+  /** A client that retries forever would hide that its server is not part of the simulation. */
+  #recordIfUnreachable(name: string, port: number, dependency: string | undefined): void {
+    const { owner, network, names, journal } = this.#host;
+    const isLocal = name === 'localhost' || isLoopback(name) || isWildcard(name);
+    const isReachable = (): boolean => (isLocal ? network.hasListened(port) : names.isKnown(name));
+    if (isReachable()) return;
+    const by = dependency === undefined ? '' : ` by the package ${dependency}`;
+    const text = `a connection to ${name}:${port}${by} reaches no simulated server: ${replaceHint(dependency ?? 'name-of-its-client')}`;
+    journal.refuse(owner.name, text, { unless: isReachable });
+  }
+
   #dial(address: string, port: number, caller: string | undefined): void {
     this.#host.network.dial(this.#host.owner, {
       to: { address, port },
@@ -225,15 +258,19 @@ export class SimSocket extends Duplex {
           this.destroy(
             systemError(outcome, `connect ${outcome} ${address}:${port}${hint}`, fields),
           );
-        } else if (this.destroyed) {
-          outcome.close();
-        } else {
-          this.open(outcome);
-          this.emit('connect');
-          this.emit('ready');
-        }
+        } else this.#onConnected(outcome);
       }),
     });
+  }
+
+  #onConnected(endpoint: Endpoint): void {
+    if (this.destroyed) {
+      endpoint.close();
+      return;
+    }
+    this.open(endpoint);
+    this.emit('connect');
+    this.emit('ready');
   }
 
   /** Restarts the idle timeout. */

@@ -5,7 +5,7 @@ import { isRecord } from '@ml/runtime';
 import { systemError } from '../node-realm.ts';
 import { callbackOf, type Exports, type Host } from './host.ts';
 import { makeServer } from './net.ts';
-import { refusal, refusing } from './refusal.ts';
+import { refusal, refuse, refusing } from './refusal.ts';
 import { addressOptions, type ConnectOptions, SimSocket } from './socket.ts';
 
 type Pem = string | Buffer | readonly (string | Buffer)[];
@@ -52,12 +52,26 @@ export function tlsModule(host: Host): Exports {
       this.#options = { ...this.#options, ...options };
     }
   }
+  // http2-wrapper, which got imports, creates one around a stream only to get at a class inside it.
+  class TLSSocket extends SimSocket {
+    readonly _handle = { _parentWrap: new SimSocket(host) };
+    override _write = refuse(host, 'node:tls', 'TLS over an open socket');
+
+    constructor() {
+      super(host);
+    }
+
+    static override [Symbol.hasInstance](value: unknown): boolean {
+      return value instanceof SimSocket && 'encrypted' in value;
+    }
+  }
   const { checkServerIdentity, getCiphers } = realTls;
   return {
     ...refusing(host, 'tls', realTls),
     checkServerIdentity,
     getCiphers,
     Server,
+    TLSSocket,
     createServer: (...args: unknown[]) => new Server(...args),
     createSecureContext(options: realTls.SecureContextOptions = {}) {
       realTls.createSecureContext(options); // throws if the key does not fit

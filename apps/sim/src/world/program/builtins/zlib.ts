@@ -11,20 +11,38 @@ export function zlibModule(host: Host): Exports {
   const synchronous = names.filter((name) => name.endsWith('Sync'));
   const streams = names
     .filter((name) => name.startsWith('create'))
-    .map((name) => [
-      name,
-      (options: unknown) => new CodecStream(host.owner, Reflect.get(realZlib, name)(options)),
-    ]);
+    .map((name) => name.slice('create'.length))
+    .flatMap((name) => {
+      class Codec extends CodecStream {
+        constructor(options: unknown) {
+          super(host.owner, Reflect.get(realZlib, `create${name}`)(options));
+        }
+      }
+      const create = (options: unknown): Transform => new Codec(options);
+      // Node's classes also work without `new`.
+      const callable = new Proxy(Codec, { apply: (_, _self, [options]) => create(options) });
+      return [
+        [name, callable],
+        [`create${name}`, create],
+      ];
+    });
   return {
     ...refusing(host, 'zlib', realZlib),
+    constants: realZlib.constants,
     ...Object.fromEntries(synchronous.map((name) => [name, Reflect.get(realZlib, name)])),
     ...Object.fromEntries(streams),
+    crc32: realZlib.crc32,
     ...pooled(
       host.owner,
       realZlib,
       synchronous.map((name) => name.slice(0, -'Sync'.length)),
     ),
   };
+}
+
+/** A stream such as `Gunzip`. */
+export function codecStream(owner: SimProcess, name: string, options?: unknown): Transform {
+  return new CodecStream(owner, Reflect.get(realZlib, `create${name}`)(options));
 }
 
 /** Wraps a real zlib stream, which runs in Node's thread pool, so that the output of each write arrives in virtual time. */

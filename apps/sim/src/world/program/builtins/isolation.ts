@@ -1,0 +1,114 @@
+// Modules of Node that do no I/O, but whose real versions would leak from one simulated process into another.
+import realAssert from 'node:assert';
+import realAsyncHooks from 'node:async_hooks';
+import realChannels from 'node:diagnostics_channel';
+import realUtil from 'node:util';
+import realVm from 'node:vm';
+import { type Global, moveToRealm } from '../node-context.ts';
+import type { SimProcess } from '../process.ts';
+import type { Callback, Exports } from './host.ts';
+
+const STRICT_COMPARISONS = ['deepStrictEqual', 'notDeepStrictEqual'];
+const CHANNEL_EVENTS = ['start', 'end', 'asyncStart', 'asyncEnd', 'error'];
+/** The channels that Node's HTTP module publishes to, whichever process is running. */
+const BUILT_IN_CHANNEL = /^http\.(client|server)\./;
+
+let processCount = 0;
+
+/** `node:async_hooks`. Each enabled storage slows every promise of the real process, so it is disabled when its process ends. */
+export function asyncHooksModule(owner: SimProcess): Exports {
+  owner.keepsContext = true;
+  class AsyncLocalStorage<T> extends realAsyncHooks.AsyncLocalStorage<T> {
+    constructor(...args: []) {
+      super(...args);
+      owner.onEnd(() => this.disable());
+    }
+  }
+  const createHook = (callbacks: Record<string, Callback>): realAsyncHooks.AsyncHook => {
+    const own = Object.entries(callbacks).map(([name, run]) => [name, onlyInside(owner, run)]);
+    const hook = realAsyncHooks.createHook(Object.fromEntries(own));
+    owner.onEnd(() => hook.disable());
+    return hook;
+  };
+  return { ...realAsyncHooks, AsyncLocalStorage, createHook };
+}
+
+/** `node:diagnostics_channel`, whose subscribers hear only their own process. */
+export function channelsModule(owner: SimProcess): Exports {
+  const prefix = `process ${++processCount} `;
+  const channels = new Map<string | symbol, realChannels.Channel>();
+  const channel = (name: string | symbol): realChannels.Channel => {
+    const known = channels.get(name);
+    if (known !== undefined) return known;
+    const own = realChannels.channel(typeof name === 'string' ? prefix + name : name);
+    channels.set(name, own);
+    if (BUILT_IN_CHANNEL.test(String(name))) {
+      const forward = onlyInside(owner, (message) => own.publish(message));
+      realChannels.subscribe(name, forward);
+      owner.onEnd(() => realChannels.unsubscribe(name, forward));
+    }
+    return own;
+  };
+  const eventsOf = (name: string) =>
+    Object.fromEntries(CHANNEL_EVENTS.map((event) => [event, channel(`tracing:${name}:${event}`)]));
+  return {
+    ...realChannels,
+    channel,
+    hasSubscribers: (name: string) => channel(name).hasSubscribers,
+    subscribe: (name: string, listener: Callback) => channel(name).subscribe(listener),
+    unsubscribe: (name: string, listener: Callback) => channel(name).unsubscribe(listener),
+    tracingChannel: (name: unknown) =>
+      Reflect.apply(realChannels.tracingChannel, null, [
+        typeof name === 'string' ? eventsOf(name) : name,
+      ]),
+  };
+}
+
+/** `node:util`, which must not read the real command line. */
+export function utilModule(global: Global): Exports {
+  return {
+    ...realUtil,
+    isDeepStrictEqual: comparing(realUtil.isDeepStrictEqual, global),
+    parseArgs: (config?: realUtil.ParseArgsConfig) =>
+      realUtil.parseArgs({ args: global.process.argv.slice(2), ...config }),
+  };
+}
+
+/** `node:assert`, for which an object from one of Node's modules equals one of the program. */
+export function assertModule(global: Global): unknown {
+  const copyOf = (real: object, names: readonly string[]) =>
+    Object.assign(
+      (...args: unknown[]) => Reflect.apply(realAssert.ok, null, args),
+      real,
+      Object.fromEntries(names.map((name) => [name, comparing(Reflect.get(real, name), global)])),
+    );
+  const strict = copyOf(realAssert.strict, [...STRICT_COMPARISONS, 'deepEqual', 'notDeepEqual']);
+  return Object.assign(copyOf(realAssert, STRICT_COMPARISONS), {
+    strict: Object.assign(strict, { strict }),
+  });
+}
+
+/** `node:vm`, for which "this context" is that of the process. */
+export function vmModule(global: Global): Exports {
+  class Script extends realVm.Script {
+    override runInThisContext(options?: realVm.RunningScriptOptions): unknown {
+      return this.runInContext(global, options);
+    }
+  }
+  return {
+    ...realVm,
+    Script,
+    runInThisContext: (code: string, options?: string) =>
+      realVm.runInContext(code, global, options),
+    compileFunction: (code: string, parameters?: string[], options?: object) =>
+      realVm.compileFunction(code, parameters, { parsingContext: global, ...options }),
+  };
+}
+
+function comparing(compare: (a: unknown, b: unknown) => unknown, global: Global): Callback {
+  return (...args) => Reflect.apply(compare, null, moveToRealm(args, global));
+}
+
+function onlyInside(owner: SimProcess, run: Callback): Callback {
+  return (...args) => owner.scheduler.isInside(owner) && run(...args);
+}

@@ -1,0 +1,167 @@
+import { SimUsageError } from '../../errors.ts';
+import { seconds } from '../../format.ts';
+import { FAKE_FAULTS, type FakeFault } from './fakes.ts';
+import type { Fleet, ReplicaRef } from './fleet.ts';
+import type { DnsFault } from './name-service.ts';
+import type { Rule } from './network.ts';
+import { checkOptions, type Duration, milliseconds, oneOf } from './options.ts';
+import type { World } from './world.ts';
+
+/** One replica or several. */
+export type Replicas = ReplicaRef | readonly ReplicaRef[];
+
+/** How a network fault treats connections. */
+export interface LinkOptions {
+  /**
+   * `drop`: packets vanish, so connections hang. `reject`: a firewall refuses and resets them. `one-way`: connections that
+   * the first side opens hang, while those of the other side work. Default `drop`.
+   */
+  readonly mode?: 'drop' | 'reject' | 'one-way';
+}
+
+/** A fault that lasts until it is healed. */
+export interface LastingFault {
+  heal(): void;
+}
+
+/** Whom a fault of a fake affects, and how much. */
+export interface FakeFaultOptions {
+  /** Default: all, including those that start later. */
+  readonly replicas?: Replicas;
+  /** For `slow`: how much later each answer comes. Default `2s`. */
+  readonly delay?: Duration;
+}
+
+/** The faults of networks, CPUs, clocks, DNS and fakes. `Simulation` describes each. */
+export class LastingFaults {
+  readonly #world: World;
+  readonly #fleet: Fleet;
+  readonly #active = new Set<LastingFault>();
+
+  constructor(world: World, fleet: Fleet) {
+    this.#world = world;
+    this.#fleet = fleet;
+  }
+
+  /** It ends by itself, so {@link heal} leaves it alone. */
+  pause(replica: ReplicaRef): LastingFault {
+    const { owner } = this.#fleet.find(replica);
+    const fault = this.#begin(`block the event loop of ${owner.name}`, [owner.name], owner.block());
+    this.#active.delete(fault);
+    return fault;
+  }
+
+  slowCpu(replicas: Replicas, options: { readonly turn?: Duration }): LastingFault {
+    checkOptions('slowCpu', options, { turn: 0 });
+    const turnMs = milliseconds('turn', options.turn ?? '20ms', 0.001);
+    const names = this.#names('slowCpu', replicas);
+    const undos = names.map((name) => this.#fleet.find(name).slowDown(turnMs));
+    return this.#begin(`slow CPU on ${names.join(', ')} (${turnMs}ms a turn)`, names, () => {
+      for (const undo of undos) undo();
+    });
+  }
+
+  partition(group: Replicas, options: LinkOptions): LastingFault {
+    const inside = this.#names('partition', group);
+    if (this.#fleet.all.every(({ name, removed }) => removed || inside.includes(name))) {
+      throw new SimUsageError('partition separates nobody: the group has all replicas');
+    }
+    const crosses = (from: string, to: string): boolean =>
+      inside.includes(from) && !inside.includes(to);
+    return this.#cut(`partition ${inside.join(', ')}`, inside, crosses, options);
+  }
+
+  breakLink(from: Replicas, to: Replicas, options: LinkOptions): LastingFault {
+    const [near, far] = [this.#names('breakLink', from), this.#names('breakLink', to)];
+    const both = near.find((name) => far.includes(name));
+    if (both !== undefined) throw new SimUsageError(`breakLink has ${both} on both sides`);
+    const crosses = (a: string, b: string): boolean => near.includes(a) && far.includes(b);
+    const label = `break the link from ${near.join(', ')} to ${far.join(', ')}`;
+    return this.#cut(label, [...near, ...far], crosses, options);
+  }
+
+  clockSkew(replica: ReplicaRef, by: Duration): void {
+    const ms = milliseconds('the step', by, Number.NEGATIVE_INFINITY);
+    if (ms === 0) throw new SimUsageError('a clock skew of 0 changes nothing');
+    const [name = ''] = this.#names('clockSkew', replica);
+    this.#fleet.find(name).skewMs += ms;
+    const step = `${ms < 0 ? 'back' : 'forward'} by ${seconds(Math.abs(ms))}`;
+    this.#world.journal.begin(`step the clock of ${name} ${step}`, [name])();
+  }
+
+  breakDns(fault: DnsFault): LastingFault {
+    oneOf('the DNS fault', fault, ['stale', 'partial', 'down']);
+    const { names } = this.#world;
+    if (!names.hasServices) {
+      throw new SimUsageError('breakDns hits nobody: the program joins through no DNS name');
+    }
+    return this.#begin(`DNS is ${fault}`, [], names.addFault(fault));
+  }
+
+  breakFake(name: string, type: FakeFault, options: FakeFaultOptions): LastingFault {
+    checkOptions('breakFake', options, { replicas: 0, delay: 0 });
+    oneOf('the fault of a fake', type, FAKE_FAULTS);
+    const { fakes } = this.#world;
+    const fake = fakes.find((each) => each.name === name);
+    if (fake === undefined) {
+      const known = fakes.map((each) => each.name).join(', ') || 'none';
+      throw new SimUsageError(`there is no fake ${name}; the option replace has ${known}`);
+    }
+    if (type !== 'slow' && options.delay !== undefined) {
+      throw new SimUsageError(`delay is for a slow fake, not for the fault ${type}`);
+    }
+    const delayMs = type === 'slow' ? milliseconds('delay', options.delay ?? '2s', 1) : 0;
+    const replicas =
+      options.replicas === undefined ? undefined : this.#names('breakFake', options.replicas);
+    const state = { slow: `slow by ${seconds(delayMs)}`, down: 'down', partition: 'unreachable' }[
+      type
+    ];
+    const label = `fake ${name} is ${state}${replicas ? ` for ${replicas.join(', ')}` : ''}`;
+    return this.#begin(label, replicas ?? [], fake.addFault({ type, replicas, delayMs }));
+  }
+
+  heal(): void {
+    for (const fault of this.#active) fault.heal();
+  }
+
+  #names(verb: string, refs: Replicas): readonly string[] {
+    const replicas = [refs].flat().map((ref) => this.#fleet.find(ref));
+    if (replicas.every(({ removed }) => removed)) {
+      throw new SimUsageError(`${verb} hits nobody: name a replica whose machine exists`);
+    }
+    return replicas.map(({ name }) => name);
+  }
+
+  #cut(
+    label: string,
+    replicas: readonly string[],
+    crosses: (from: string, to: string) => boolean,
+    options: LinkOptions,
+  ): LastingFault {
+    checkOptions('a network fault', options, { mode: 0 });
+    const mode = oneOf('mode', options.mode ?? 'drop', ['drop', 'reject', 'one-way']);
+    const client = this.#world.client.owner.name;
+    const rule: Rule = (from, to) => {
+      const isCut = crosses(from, to) || (mode !== 'one-way' && crosses(to, from));
+      if (!isCut || from === client) return 'open';
+      return mode === 'reject' ? 'reject' : 'drop';
+    };
+    return this.#begin(`${label} (${mode})`, replicas, this.#world.network.addRule(rule));
+  }
+
+  #begin(label: string, replicas: readonly string[], undo: () => void): LastingFault {
+    const end = this.#world.journal.begin(label, replicas);
+    let isHealed = false;
+    const fault = {
+      heal: (): void => {
+        if (isHealed) return;
+        isHealed = true;
+        this.#active.delete(fault);
+        undo();
+        end();
+      },
+    };
+    this.#active.add(fault);
+    return fault;
+  }
+}

@@ -1,0 +1,97 @@
+import { existsSync, realpathSync } from 'node:fs';
+import { dirname, extname, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { errorMessage } from '@ml/runtime';
+import { SimUsageError } from '../../../errors.ts';
+import { createRealm, setGlobals } from '../node-context.ts';
+import { realModule } from '../node-realm.ts';
+import { currentOwner } from '../node-scheduler.ts';
+import { Loader } from './loader.ts';
+import { forgetPackages, packageOf } from './node-packages.ts';
+import { Sources } from './node-sources.ts';
+import { forgetTsconfigs } from './node-typescript.ts';
+import { Stacks } from './stacks.ts';
+
+/** A program, ready to be loaded by any number of processes. */
+export interface Program {
+  readonly path: string;
+  /** The folder of its `package.json`, or else its own. */
+  readonly root: string;
+  readonly sources: Sources;
+  readonly stacks: Stacks;
+  /** Loads the stateless code of our packages, once for all processes. */
+  readonly shared: Loader;
+}
+
+const EXTENSIONS = ['.js', '.mjs', '.cjs', '.ts', '.mts', '.cts'];
+const MAX_CACHED = 8;
+const cache = new Map<string, Program>();
+
+/** Whether a file name is that of a JavaScript or TypeScript program. */
+export function isProgramFile(name: string): boolean {
+  return EXTENSIONS.includes(extname(name));
+}
+
+/** The real path of a program. @throws {SimUsageError} if there is no such program */
+export function programPath(file: string | URL): string {
+  const text = String(file);
+  const path = text.startsWith('file:') ? fileURLToPath(text) : resolve(text);
+  if (!isProgramFile(path)) {
+    const endings = EXTENSIONS.join(', ');
+    throw new SimUsageError(`${path} is not a program: name a file that ends in one of ${endings}`);
+  }
+  if (!existsSync(path)) {
+    throw new SimUsageError(
+      `there is no file ${path}; paths are relative to the working directory`,
+    );
+  }
+  return realpathSync(path);
+}
+
+/**
+ * Compiles a program and its static imports. The rest is compiled when a process first loads it.
+ * @param fakes names of modules, and real paths of files
+ * @throws {SimUsageError} if it does not compile
+ */
+export function openProgram(path: string, fakes: readonly string[]): Program {
+  const key = JSON.stringify([path, fakes]);
+  const cached = cache.get(key);
+  if (cached?.sources.isFresh()) return cached;
+  forgetPackages();
+  forgetTsconfigs();
+  const sources = new Sources(fakes);
+  try {
+    sources.check(path);
+  } catch (cause) {
+    throw new SimUsageError(`${path} does not compile: ${errorMessage(cause)}`, { cause });
+  }
+  const program = {
+    path,
+    root: packageOf(path)?.folder ?? dirname(path),
+    sources,
+    stacks: new Stacks(sources, dirname(path)),
+    shared: sharedLoader(sources),
+  };
+  if (cache.size >= MAX_CACHED) cache.clear();
+  cache.set(key, program);
+  return program;
+}
+
+function sharedLoader(sources: Sources): Loader {
+  const global = createRealm();
+  // The default logger is shared code, and writes to the console of whichever process is running.
+  const console = Object.fromEntries(
+    (['debug', 'info', 'log', 'warn', 'error'] as const).map((level) => [
+      level,
+      (...args: unknown[]) => currentOwner()?.console?.[level](...args),
+    ]),
+  );
+  setGlobals(global, { console });
+  const unexpected = (name: string): never => {
+    throw new TypeError(`shared code cannot load ${name}`);
+  };
+  return new Loader({
+    ...{ global, sources, shared: undefined, builtin: realModule },
+    ...{ fake: unexpected, loadAddon: unexpected, observeCluster: (exports) => exports },
+  });
+}

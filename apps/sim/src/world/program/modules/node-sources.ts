@@ -1,0 +1,185 @@
+import { isBuiltin } from 'node:module';
+import { dirname, extname } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type * as Oxc from 'oxc-resolver';
+import { isPureModule, realRequire as require, systemError } from '../node-realm.ts';
+import { type Compiled, compileFile, versionOf } from './node-compile.ts';
+import { dependencyOf, isOurs, OUR_PACKAGES } from './node-packages.ts';
+import { aliasesOf } from './node-typescript.ts';
+
+/** How a module is asked for. */
+export type RequestKind = 'import' | 'require';
+
+/** What a specifier names. `id` is a key of `replace`, the name of a module of Node, or a real path. */
+export interface Resolved {
+  readonly type: 'fake' | 'builtin' | 'file';
+  readonly id: string;
+}
+
+/** Stateless dependencies of our packages. Shared code gets a copy of its own. */
+const OUR_CODECS = /^(@msgpack\/|@?protobufjs\b|long$)/;
+/** The lint rules keep clocks, randomness and I/O in files with such a name. `node-socket` only wraps what it is given. */
+const NODE_EDGE = /[/\\]node-(?!socket\.)[^/\\]+$/;
+const AMBIENT = /\b(set(Timeout|Interval|Immediate)|Date\.now|performance\.now|Math\.random)\(/;
+const LITERAL_REQUEST = /\b(?:require|import)\s*\(\s*['"`]([^'"`\n]+)['"`]/g;
+
+/** The files of one program: how specifiers resolve, and the compiled code. The loaders of all its processes use it. */
+export class Sources {
+  readonly #fakes: readonly string[];
+  readonly #resolvers: Readonly<Record<RequestKind, Oxc.ResolverFactory>>;
+  readonly #resolved = new Map<string, Resolved>();
+  readonly #files = new Map<string, Compiled>();
+  readonly #shared = new Map<string, boolean>();
+
+  /** @param fakes names of modules, and real paths of files */
+  constructor(fakes: readonly string[]) {
+    this.#fakes = fakes;
+    this.#resolvers = { import: resolverFor('import'), require: resolverFor('require') };
+  }
+
+  /** The files that were compiled so far. */
+  get files(): ReadonlyMap<string, Compiled> {
+    return this.#files;
+  }
+
+  /** Whether the program's own files are as they were when they were compiled. */
+  isFresh(): boolean {
+    this.#resolvers.import.clearCache();
+    this.#resolvers.require.clearCache();
+    return [...this.#files.values()].every(
+      ({ path, version }) => dependencyOf(path) !== undefined || versionOf(path) === version,
+    );
+  }
+
+  /** @throws {SyntaxError} */
+  compiled(path: string): Compiled {
+    const file = this.#files.get(path) ?? compileFile(path);
+    this.#files.set(path, file);
+    return file;
+  }
+
+  /** @throws an error with the code that Node has for a missing module */
+  resolve(specifier: string, importer: string, kind: RequestKind): Resolved {
+    const key = `${kind} ${specifier}\0${importer}`;
+    const known = this.#resolved.get(key) ?? this.#lookUp(specifier, importer, kind);
+    this.#resolved.set(key, known);
+    return known;
+  }
+
+  /**
+   * Whether all processes share one instance of a file: stateless code of our own packages. V8 optimises each instance of a
+   * function separately, so protocol code that every process evaluates again runs several times slower.
+   */
+  isShared(path: string): boolean {
+    const known = this.#shared.get(path);
+    if (known !== undefined) return known;
+    this.#shared.set(path, false);
+    if (!isOurs(path) || NODE_EDGE.test(path) || !isCode(path)) return false;
+    const { shape, source } = this.compiled(path);
+    if (shape === undefined || AMBIENT.test(source)) return false;
+    const isShared = shape.requests.every((specifier) => {
+      const { type, id } = this.resolve(specifier, path, 'import');
+      if (type === 'builtin') return isPureModule(id) && id !== 'async_hooks';
+      return type === 'file' && (OUR_CODECS.test(specifier) || this.isShared(id));
+    });
+    this.#shared.set(path, isShared);
+    return isShared;
+  }
+
+  /** Compiles a file and all that it imports statically, as Node does before it runs any. @throws if that fails */
+  check(entry: string): void {
+    const reached = new Set([entry]);
+    for (const path of reached) {
+      for (const specifier of this.compiled(path).shape?.requests ?? []) {
+        const { type, id } = this.resolve(specifier, path, 'import');
+        if (type === 'file' && isCode(id)) reached.add(id);
+      }
+    }
+  }
+
+  /** Whether a file that the program can reach imports a fake, or has its name in a string for a computed `require`. */
+  mentions(entry: string, fake: string): boolean {
+    const reached = new Set([entry, ...this.#files.keys()]);
+    for (const path of reached) {
+      const { source = '', shape } = attempt(() => this.compiled(path)) ?? {};
+      if (quotes(source, fake)) return true;
+      const literals = [...source.matchAll(LITERAL_REQUEST)].map(([, specifier = '']) => specifier);
+      for (const specifier of [...(shape?.requests ?? []), ...literals]) {
+        const found = attempt(() => this.resolve(specifier, path, shape ? 'import' : 'require'));
+        if (found?.id === fake) return true;
+        if (found?.type === 'file' && isCode(found.id)) reached.add(found.id);
+      }
+    }
+    return false;
+  }
+
+  /** Whether one of the program's own files has this string. */
+  hasLiteral(text: string): boolean {
+    const own = [...this.#files.values()].filter(
+      ({ path }) => !dependencyOf(path) && !isOurs(path),
+    );
+    return own.some(({ source }) => quotes(source, text));
+  }
+
+  #lookUp(specifier: string, importer: string, kind: RequestKind): Resolved {
+    const name = specifier.replace(/^node:/, '');
+    if (this.#fakes.includes(name)) return { type: 'fake', id: name };
+    if (isBuiltin(specifier)) return { type: 'builtin', id: name };
+    const request = specifier.startsWith('file:') ? fileURLToPath(specifier) : specifier;
+    // Our packages load as ES modules either way, because only those are shared.
+    const first = OUR_PACKAGES.test(request) ? 'import' : kind;
+    const find = (text: string, as: RequestKind = first): string | undefined =>
+      this.#resolvers[as].sync(dirname(importer), text).path;
+    const isTypeScript = /\.[cm]?tsx?$/.test(importer);
+    const isBare = !/^[./]/.test(request) && !isOurs(importer);
+    const aliases = isBare && isTypeScript ? aliasesOf(request, importer) : [];
+    const path =
+      aliases.map((alias) => find(alias)).find((found) => found !== undefined) ??
+      find(request) ??
+      (isTypeScript ? find(request, 'import') : undefined);
+    if (path === undefined) {
+      const code = kind === 'import' ? 'ERR_MODULE_NOT_FOUND' : 'MODULE_NOT_FOUND';
+      const from =
+        kind === 'import' ? ` imported from ${importer}` : `\nRequire stack:\n- ${importer}`;
+      throw systemError(code, `Cannot find module '${specifier}'${from}`, {
+        requireStack: [importer],
+      });
+    }
+    const id = path.replace(/\?[^/\\]*$/, '');
+    return { type: this.#fakes.includes(id) ? 'fake' : 'file', id };
+  }
+}
+
+/** Whether a file is JavaScript or TypeScript, as far as its name tells. */
+export function isCode(path: string): boolean {
+  return !['.json', '.node'].includes(extname(path));
+}
+
+/** Node's algorithm, with what TypeScript adds: an extension can be left out, and `.js` can stand for `.ts`. */
+function resolverFor(kind: RequestKind): Oxc.ResolverFactory {
+  const { ResolverFactory }: typeof Oxc = require('oxc-resolver');
+  // A simulator that runs from its sources is in the repository, where the packages may not be built.
+  const source = import.meta.url.endsWith('.ts') ? ['@ml/source'] : [];
+  return new ResolverFactory({
+    conditionNames: [kind, 'node', 'module-sync', ...source],
+    extensions: ['.js', '.json', '.node', '.ts', '.tsx', '.jsx', '.mjs', '.cjs'],
+    extensionAlias: {
+      '.js': ['.js', '.ts', '.tsx', '.js/index.js', '.js.js'],
+      '.mjs': ['.mjs', '.mts'],
+      '.cjs': ['.cjs', '.cts'],
+    },
+  });
+}
+
+function quotes(source: string, text: string): boolean {
+  return ['"', "'", '`'].some((quote) => source.includes(`${quote}${text}${quote}`));
+}
+
+/** For files that the program may never load, whose errors are therefore not the program's. */
+function attempt<T>(work: () => T): T | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}

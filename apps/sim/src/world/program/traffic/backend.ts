@@ -1,0 +1,100 @@
+import realHttp from 'node:http';
+import type { Timer } from '@ml/runtime';
+import { seconds } from '../../../format.ts';
+import type { Host } from '../builtins/host.ts';
+import { SimSocket } from '../builtins/socket.ts';
+import type { Listener } from '../network.ts';
+import { systemError } from '../node-realm.ts';
+import type { SimProcess } from '../process.ts';
+import type { Life } from '../record.ts';
+import type { PlannedRequest } from './options.ts';
+
+/** A status, or why there is none. */
+export type Outcome =
+  | { readonly status: number; readonly error?: undefined }
+  | { readonly error: string; readonly canRetry: boolean };
+
+const IDEMPOTENT = ['GET', 'HEAD', 'OPTIONS', 'TRACE'];
+const REFUSAL_MS = 1;
+
+/** One process of a replica, as the load balancer sees it. */
+export class Backend {
+  readonly owner: SimProcess;
+  readonly life: Life;
+  /** Whether new connections go to it. */
+  isEndpoint: boolean = false;
+  /** The requests that it has answered well. */
+  readonly served: Set<PlannedRequest> = new Set();
+  /** Makes its keep-alive client send now; undefined while it has no such client. */
+  wake: (() => void) | undefined;
+  readonly #client: Host;
+  readonly #port: number | undefined;
+  readonly #agent = new realHttp.Agent({ keepAlive: true, maxSockets: 1 });
+
+  constructor(
+    { owner, life }: Pick<Backend, 'owner' | 'life'>,
+    client: Host,
+    port: number | undefined,
+  ) {
+    this.owner = owner;
+    this.life = life;
+    this.#client = client;
+    this.#port = port;
+    Object.assign(this.#agent, { createConnection: () => this.#connect() });
+  }
+
+  get listener(): Listener | undefined {
+    const all = this.#client.network.httpListeners(this.owner);
+    return all.find(({ port }) => (this.#port ?? port) === port);
+  }
+
+  /** Whether its keep-alive connection is open and idle. */
+  get isConnected(): boolean {
+    return Object.values(this.#agent.freeSockets).some((all) =>
+      all?.some(({ writable }) => writable),
+    );
+  }
+
+  disconnect(): void {
+    this.#agent.destroy();
+  }
+
+  /** Sends a request on the keep-alive connection or on a new one, and reads the whole response. */
+  send(request: PlannedRequest, how: { keepAlive: boolean; timeoutMs: number }): Promise<Outcome> {
+    const { method, path, headers, body } = request;
+    const route = how.keepAlive
+      ? { agent: this.#agent }
+      : { createConnection: () => this.#connect() };
+    const host = this.owner.machine.address;
+    // Node's types want a net.Socket, but its documentation allows any Duplex.
+    const options = { host, method, path, headers, ...route } as realHttp.RequestOptions;
+    let limit: Timer;
+    return new Promise<Outcome>((resolve) => {
+      const outgoing = realHttp.request(options, (response) => {
+        response.on('end', () => resolve({ status: response.statusCode ?? 0 })).resume();
+        response.on('error', () => resolve({ error: 'an incomplete response', canRetry: false }));
+      });
+      limit = this.#client.owner.timer(how.timeoutMs, () => {
+        resolve({ error: `no response within ${seconds(how.timeoutMs)}`, canRetry: false });
+        outgoing.destroy();
+      });
+      outgoing.on('error', ({ code = 'an error' }: NodeJS.ErrnoException) => {
+        // No server can avoid closing an idle connection just as a request is sent. Go's client and nginx retry those too.
+        const isHarmless = IDEMPOTENT.includes(method) || Object(outgoing.socket).hasUnread;
+        resolve({ error: code, canRetry: outgoing.reusedSocket && isHarmless });
+      });
+      outgoing.end(body);
+    }).finally(() => limit[Symbol.dispose]());
+  }
+
+  #connect(): SimSocket {
+    const { listener } = this;
+    const { owner } = this.#client;
+    const socket = new SimSocket(this.#client);
+    if (listener !== undefined) socket.connectTo(listener);
+    else if (this.owner.ending?.type !== 'lost') {
+      owner.timer(REFUSAL_MS, () => socket.destroy(systemError('ECONNREFUSED', 'nobody listens')));
+    }
+    return socket;
+  }
+}

@@ -1,0 +1,20 @@
+import { join } from 'node:path';
+
+import { MachineLock } from './machine-lock.ts';
+import { INTEROP_DIR } from './paths.ts';
+import { PNPM, runCommand } from './run-command.ts';
+
+/** Programs on other people's libraries. It is outside the workspace, so that `npm test` does not install those. */
+export const FRAMEWORKS_DIR: string = join(INTEROP_DIR, 'frameworks');
+
+/** Installs the locked libraries. To change them, run `pnpm add` there with the first two flags. */
+export async function installFrameworks(): Promise<void> {
+  await using _lock = await MachineLock.take('frameworks');
+  const flags = [
+    '--ignore-workspace',
+    '--ignore-pnpmfile',
+    '--frozen-lockfile',
+    '--prefer-offline',
+  ];
+  await runCommand([...PNPM, 'install', ...flags], FRAMEWORKS_DIR);
+}
