@@ -1,0 +1,16 @@
+import { readFileSync } from 'node:fs';
+
+const { exports } = JSON.parse(readFileSync('package.json', 'utf8'));
+const sources = Object.values(exports).map((files) => files['@ml/source']);
+
+// The rolldown configuration of the package in the working directory. Node's import time grows with the number of files, so
+// the package ships as a few chunks, which its entry points share.
+export default {
+  input: Object.fromEntries(
+    sources.map((file) => [file.slice('./src/'.length, -'.ts'.length), file]),
+  ),
+  external: /^(@ml\/|node:)/,
+  tsconfig: 'tsconfig.build.json',
+  transform: { target: 'es2023' },
+  output: { dir: 'dist', cleanDir: true, sourcemap: true, sourcemapExcludeSources: true },
+};
