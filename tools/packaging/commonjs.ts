@@ -79,14 +79,14 @@ function importMeta(dist: string): Plugin {
   };
 }
 
-/** Inlined code must ship with its license. */
+/** Inlined code must ship with its license. If a path had that word in it, pnpm would leave out ours. */
 function copyLicenses(modules: readonly string[], cjs: string): void {
   const folders = modules.flatMap(
     (id) => /^.*[/\\]node_modules[/\\](?:@[^/\\]+.)?[^/\\]+/.exec(id) ?? [],
   );
   for (const folder of new Set(folders)) {
     for (const file of readdirSync(folder).filter((name) => /^licen[cs]e/i.test(name))) {
-      cpSync(join(folder, file), join(cjs, 'licenses', basename(folder), file));
+      cpSync(join(folder, file), join(cjs, 'third-party', `${basename(folder)}.txt`));
     }
   }
 }

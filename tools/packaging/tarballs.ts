@@ -1,9 +1,10 @@
 import { execSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 
 import { buildCommonJs } from './commonjs.ts';
-import { type Manifest, packagesOf, ROOT } from './workspace.ts';
+import { editReadme, standaloneReadme } from './readme-links.ts';
+import { type Manifest, packagesOf, ROOT, readManifest } from './workspace.ts';
 
 /** Where `npm run pack` writes the tarballs. */
 export const PACKS: string = join(ROOT, 'packs');
@@ -28,4 +29,9 @@ export async function pack({ portable }: { readonly portable: boolean }): Promis
       encoding: 'utf8',
     },
   );
+  const host = readManifest(ROOT).repository?.url.replace(/^git\+|\.git$/g, '');
+  for (const { folder, manifest } of packagesOf(ROOT)) {
+    const path = relative(ROOT, folder).replaceAll('\\', '/');
+    editReadme(tarballOf(manifest), (markdown) => standaloneReadme(markdown, path, host));
+  }
 }
