@@ -613,6 +613,9 @@ importers:
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -716,12 +719,6 @@ importers:
       '@ml/runtime':
         specifier: workspace:^
         version: link:../runtime
-      yaml:
-        specifier: 2.9.1
-        version: 2.9.1
-      zod:
-        specifier: 'catalog:'
-        version: 4.6.7
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -729,12 +726,21 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      rolldown:
+        specifier: 1.2.19
+        version: 1.2.19
       typescript:
         specifier: 'catalog:'
         version: 7.0.2
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
 
   packages/dns-discovery:
     dependencies:
@@ -900,10 +906,10 @@ importers:
   packages/runtime:
     dependencies:
       '@ml/config':
-        specifier: workspace:^
+        specifier: workspace:>=0.0.0
         version: link:../config
       '@ml/wire':
-        specifier: workspace:^
+        specifier: workspace:>=0.0.0
         version: link:../wire
     devDependencies:
       '@types/node':
@@ -933,15 +939,6 @@ importers:
       '@ml/wire':
         specifier: workspace:^
         version: link:../wire
-      '@peculiar/asn1-schema':
-        specifier: 3.1.1
-        version: 3.1.1(asn1js@4.1.0)
-      '@peculiar/asn1-x509':
-        specifier: 3.1.1
-        version: 3.1.1(@peculiar/asn1-schema@3.1.1(asn1js@4.1.0))(asn1js@4.1.0)
-      asn1js:
-        specifier: 4.1.0
-        version: 4.1.0
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -964,9 +961,6 @@ importers:
       '@ml/runtime':
         specifier: workspace:^
         version: link:../runtime
-      protobufjs:
-        specifier: 'catalog:'
-        version: 8.8.1
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -974,6 +968,9 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      protobufjs:
+        specifier: 'catalog:'
+        version: 8.8.1
       typescript:
         specifier: 'catalog:'
         version: 7.0.2
@@ -2188,23 +2185,6 @@ packages:
     cpu: [x64]
     os: [win32]
 
-  '@peculiar/asn1-schema@3.1.1':
-    resolution: {integrity: sha512-VNGkl1UooawbnXXjz73CdQ0r33IjPibjEGMzBaY21iHx9k7QDqg8tsRFUs05iyKDtrlll+/wYlr3e54Iqs1dNA==}
-    engines: {node: ^20.19.0 || >=22.12.0}
-    peerDependencies:
-      asn1js: ^4.0.0
-
-  '@peculiar/asn1-x509@3.1.1':
-    resolution: {integrity: sha512-aYlvNB0598KpFqMmlW/KfAMf7dk5kDvNMoJ3WUkX7xN62v5Zb95r3fduckNqOrtcNqdhir5fbdSYuTt0Q2DuaQ==}
-    engines: {node: ^20.19.0 || >=22.12.0}
-    peerDependencies:
-      '@peculiar/asn1-schema': ^3.1.1
-      asn1js: ^4.0.0
-
-  '@peculiar/utils@4.1.1':
-    resolution: {integrity: sha512-Iw+pcp/fKEmKFhM3GCBXWBnfI/KvgZiAnquogvkQf+ExvrVSaj6H0Exa3nU0LgyNRpgnOFyFFpm4T2jAcvbJ0Q==}
-    engines: {node: ^20.19.0 || >=22.12.0}
-
   '@pinojs/redact@0.4.0':
     resolution: {integrity: sha512-k2ENnmBugE/rzQfEcdWHcCY+/FM3VLzH9cYEsbdsoqrvzAKRhUZeRNhAZvB8OitQJ1TBed3yqWtdjzS6wJKBwg==}
 
@@ -3063,10 +3043,6 @@ packages:
   array-union@2.1.0:
     resolution: {integrity: sha512-HGyxoOTYUyCM6stUe6EJgnd4EoewAI7zMdfqO+kGjnlZmBDz/cR5pf8r/cR4Wq60sL/p0IkcjUEEPwS3GFrIyw==}
     engines: {node: '>=8'}
-
-  asn1js@4.1.0:
-    resolution: {integrity: sha512-kcL7adqQpfp+n+18Hh43X5bmN97JSULs26OpJSycfQA6pWXxxPUgMZc+SqfmB3im32zno+u2qxCd7fTJxVai+A==}
-    engines: {node: ^20.19.0 || >=22.12.0}
 
   assertion-error@2.0.1:
     resolution: {integrity: sha512-Izi8RQcffqCeNVgFigKli1ssklIbpHnCYc6AknXGYoB6grJqyeby7jv12JUQgmTAnIDnbck1uxksT4dzN3PWBA==}
@@ -6193,19 +6169,6 @@ snapshots:
   '@oxc-transform/binding-win32-x64-msvc@0.158.0':
     optional: true
 
-  '@peculiar/asn1-schema@3.1.1(asn1js@4.1.0)':
-    dependencies:
-      '@peculiar/utils': 4.1.1
-      asn1js: 4.1.0
-
-  '@peculiar/asn1-x509@3.1.1(@peculiar/asn1-schema@3.1.1(asn1js@4.1.0))(asn1js@4.1.0)':
-    dependencies:
-      '@peculiar/asn1-schema': 3.1.1(asn1js@4.1.0)
-      '@peculiar/utils': 4.1.1
-      asn1js: 4.1.0
-
-  '@peculiar/utils@4.1.1': {}
-
   '@pinojs/redact@0.4.0': {}
 
   '@pm2/blessed@0.1.81': {}
@@ -6939,10 +6902,6 @@ snapshots:
   argparse@2.0.1: {}
 
   array-union@2.1.0: {}
-
-  asn1js@4.1.0:
-    dependencies:
-      '@peculiar/utils': 4.1.1
 
   assertion-error@2.0.1: {}
 

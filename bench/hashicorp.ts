@@ -12,9 +12,9 @@ import { type Figures, measure } from './hashicorp/measure.ts';
 const { values: flags } = parseArgs({
   options: {
     members: { type: 'string', default: '20,50' },
-    seconds: { type: 'string', default: '30' },
-    updates: { type: 'string', default: '30' },
-    crashes: { type: 'string', default: '12' },
+    seconds: { type: 'string', default: '60' },
+    updates: { type: 'string', default: '60' },
+    crashes: { type: 'string', default: '30' },
   },
 });
 
@@ -61,8 +61,8 @@ const go = (...args: string[]): string =>
 const text = `# Beside hashicorp/memberlist
 
 Each cluster is one process in a network namespace of its own, with the LAN preset and AES-256. All clusters run at the same time.
-After a warm-up they are idle for ${options.idleMs / 1000} s. Then one member a second changes its metadata, ${options.updates} times. Then
-${options.crashes} members close their sockets without a leave, one every 5 s, and each is replaced. Bytes are what the loopback carried,
+After a warm-up, one member a second changes its metadata, ${options.updates} times. Then they are idle for ${options.idleMs / 1000} s. Then
+${options.crashes} members close their sockets without a leave, one every 2.5 s, and each is replaced. Bytes are what the loopback carried,
 headers included. CPU time is that of all threads.
 
 - machine: ${availableParallelism()} × ${cpus()[0]?.model.trim()}, load average ${loadavg()[0]?.toFixed(1)} at the end

@@ -46,6 +46,8 @@ async function metricsPage(): Promise<string> {
   return `${NOTE}
 # Metrics
 
+Under prom-client's \`AggregatorRegistry\`, the values of all workers are summed, unless the type says \`min\` or \`max\`.
+
 ## \`@ml/cluster\`
 
 \`joinCluster({ metrics })\` registers these in your prom-client registry, those of jobs and locks when you call \`once()\` or \`locks()\`. It also
@@ -78,9 +80,9 @@ async function clusterCatalog(): Promise<readonly CatalogEntry[]> {
 }
 
 function metricTable(entries: readonly CatalogEntry[]): string {
-  const rows = entries.map(({ name, type, labels, help }) => {
+  const rows = entries.map(({ name, type, labels, help, aggregator }) => {
     const shownLabels = labels.map((label) => `\`${label}\``).join(', ');
-    return `| \`${name}\` | ${type} | ${shownLabels} | ${help.replaceAll('|', '\\|')} |`;
+    return `| \`${name}\` | ${type}${aggregator ? `, ${aggregator}` : ''} | ${shownLabels} | ${help.replaceAll('|', '\\|')} |`;
   });
   return ['| name | type | labels | meaning |', '|---|---|---|---|', ...rows].join('\n');
 }

@@ -8,11 +8,10 @@ import type { HostEvent } from '../../interop/hashicorp/protocol.ts';
 
 const KEYS = [randomBytes(32).toString('base64')];
 const FIRST_PORT = 7000;
-const WARM_UP_UPDATES = 25;
+const WARM_UP_UPDATES = 30;
 const UPDATE_INTERVAL_MS = 1000;
-const CRASH_INTERVAL_MS = 5000;
-/** Without the condition `@ml/source`, so that the packages' builds run. */
-const FROM_BUILDS = ['--import', import.meta.resolve('tsx')];
+const CRASH_AGE = 4;
+const CRASH_INTERVAL_MS = 2500;
 
 /** Per member and second. */
 interface Load {
@@ -42,15 +41,16 @@ export async function measure(options: Options): Promise<{ go: Figures; ours: Fi
 
 async function measureSide(side: 'go' | 'ours', options: Options): Promise<Figures> {
   await using namespace = await Namespace.create();
-  await using host = await Host.start(side, namespace, FROM_BUILDS);
+  await using host = await Host.start(side, namespace, 'builds');
   const cluster = new Cluster(host);
   for (let index = 0; index < options.members; index++) await cluster.add();
   await cluster.update(WARM_UP_UPDATES);
-  await delay(5000);
   await cluster.converged();
-  const [idle] = await cluster.loadDuring(() => delay(options.idleMs));
   const [busy, updates] = await cluster.loadDuring(() => cluster.update(options.updates));
   const disseminationMs = await cluster.timesUntilAllKnow(updates);
+  // By now every member has had its first push/pull, whose time differs between the sides.
+  await delay(2000);
+  const [idle] = await cluster.loadDuring(() => delay(options.idleMs));
   const detectionMs = await cluster.timesUntilAllKnow(await cluster.crash(options.crashes));
   return { idle, busy, disseminationMs, detectionMs };
 }
@@ -102,11 +102,11 @@ class Cluster {
     return changes;
   }
 
-  /** Replaces the oldest members. */
+  /** Replaces members that joined a few turns ago, so that the older ones witness every crash. */
   async crash(count: number): Promise<readonly Change[]> {
     const changes: Change[] = [];
     for (let at = 0; at < count; at++) {
-      const name = this.#live.shift()?.name ?? '';
+      const name = this.#live.splice(-CRASH_AGE, 1)[0]?.name ?? '';
       changes.push(this.#change(name, name));
       await this.#host.run('kill', { name });
       await this.add();

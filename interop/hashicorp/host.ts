@@ -1,11 +1,16 @@
 import { join } from 'node:path';
 
+import { buildSync } from 'esbuild';
+
 import { goBinary } from '../harness/build.ts';
 import { HarnessError } from '../harness/errors.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
 import type { Namespace } from '../harness/netns.ts';
-import { FROM_SOURCE } from '../harness/paths.ts';
+import { BUILD_DIR, FROM_SOURCE } from '../harness/paths.ts';
 import type { Commands } from './protocol.ts';
+
+const PROGRAM = join(import.meta.dirname, 'host-program.ts');
+let isCompiled = false;
 
 /** A process with members on HashiCorp's network: ours, or those of hashicorp/memberlist. */
 export class Host implements AsyncDisposable {
@@ -17,16 +22,16 @@ export class Host implements AsyncDisposable {
     this.#url = url;
   }
 
-  /** @param nodeArgs how Node loads our packages. Default: from their sources. */
+  /** @param from where our packages are loaded from. Builds run without a loader, which would slow them down. */
   static async start(
     side: 'ours' | 'go',
     namespace: Namespace,
-    nodeArgs: readonly string[] = FROM_SOURCE,
+    from: 'sources' | 'builds' = 'sources',
   ): Promise<Host> {
     const [command = '', ...args] =
       side === 'go'
         ? [await goBinary('hashicorp')]
-        : [process.execPath, ...nodeArgs, join(import.meta.dirname, 'host-program.ts')];
+        : [process.execPath, ...(from === 'sources' ? [...FROM_SOURCE, PROGRAM] : [compiled()])];
     const child = await ManagedProcess.start({
       name: side,
       command,
@@ -56,4 +61,12 @@ export class Host implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.process.kill();
   }
+}
+
+function compiled(): string {
+  const outfile = join(BUILD_DIR, 'hashicorp-host.mjs');
+  // Once, because another host may be loading it.
+  if (!isCompiled) buildSync({ entryPoints: [PROGRAM], outfile, format: 'esm' });
+  isCompiled = true;
+  return outfile;
 }

@@ -31,6 +31,7 @@ const FOLDER_LAYERS = {
     ['lifecycle'],
     ['partition', 'defaults.ts'],
     ['fixed-ring.ts', 'join-ring.ts'],
+    ['flags.ts'],
   ],
   'packages/cluster': [
     ['.'],

@@ -9,8 +9,8 @@ interface Manifest {
   readonly exports: Readonly<Record<string, { readonly '@ml/source': string }>>;
 }
 
-/** The packages from outside this repository that are loaded with a module of ours. Imports of types load nothing. */
-function loadedWith(entry: string): ReadonlySet<string> {
+/** Our files, and the packages from outside this repository, that are loaded with a module of ours. Imports of types load nothing. */
+function loadedWith(entry: string): { outside: ReadonlySet<string>; files: readonly string[] } {
   const files = new Set([sourceOf(entry)]);
   const outside = new Set<string>();
   for (const file of files) {
@@ -23,7 +23,7 @@ function loadedWith(entry: string): ReadonlySet<string> {
       else if (!spec.startsWith('node:')) outside.add(spec);
     }
   }
-  return outside;
+  return { outside, files: [...files] };
 }
 
 /** The source file of `@ml/kv` or `@ml/kv/wire`. */
@@ -35,5 +35,21 @@ function sourceOf(spec: string): string {
 }
 
 test('a program that joins a cluster loads no server, no logger and no metrics library', () => {
-  expect(loadedWith('@ml/cluster')).toEqual(new Set(['@msgpack/msgpack', 'protobufjs/minimal.js']));
+  expect(loadedWith('@ml/cluster').outside).toEqual(new Set(['@msgpack/msgpack']));
 });
+
+test('ringOf loads no networking and no other library', () => {
+  const { outside, files } = loadedWith('@ml/ring');
+  expect(files.filter((file) => /packages\/(gossip|transport|dns-discovery)\//.test(file))).toEqual(
+    [],
+  );
+  expect(outside).toEqual(new Set());
+});
+
+test.each(['config', 'dns-discovery', 'gossip', 'kv', 'metrics', 'ring', 'transport', 'wire'])(
+  '@ml/%s installs only packages of ours',
+  (name) => {
+    const { dependencies } = JSON.parse(readFileSync(join(packages, name, 'package.json'), 'utf8'));
+    expect(Object.keys(dependencies).filter((one) => !one.startsWith('@ml/'))).toEqual([]);
+  },
+);

@@ -1,3 +1,5 @@
+// biome-ignore lint/suspicious/noTsIgnore: for the published declarations, where it is an error only without yaml
+/** @ts-ignore yaml is inlined, so its types are `any` for programs that do not install it. */
 import { type Document, isScalar, visit } from 'yaml';
 
 /** A YAML syntax error. */

@@ -14,6 +14,7 @@ export function registerDnsMetrics(
 ): DnsMetrics {
   registerer.gauge({
     name: 'dns_provider_results',
+    aggregator: 'max',
     help: 'Addresses of each entry: those of its last lookup, or earlier ones that are kept.',
     labels: ['addr'],
     collect: results,

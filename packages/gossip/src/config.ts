@@ -1,8 +1,8 @@
 import { parseNetwork } from '@ml/transport';
+import { MAX_ZONE_BYTES, type ZoneRouting } from '@ml/wire';
 import { GossipConfigError } from './errors.ts';
 import type { CompressionAlgorithm } from './wire/compress.ts';
 import { DEFAULT_WIRE_LIMITS, type WireLimits } from './wire/limits.ts';
-import { MAX_ZONE_BYTES, type ZoneRouting } from './wire/zone-meta.ts';
 
 /** The parts of Lifeguard (arXiv 1707.00788). All are on by default, and can be switched off for experiments. */
 export interface LifeguardConfig {

@@ -1,3 +1,4 @@
+export { decodeZoneMeta, type ZoneRouting } from '@ml/wire';
 export type { GossipLimits, LifeguardConfig } from './config.ts';
 export { type Broadcast, BroadcastQueue } from './core/broadcast-queue.ts';
 export { retransmitLimit } from './core/formulas.ts';
@@ -51,4 +52,3 @@ export type {
 export { uniqueName } from './unique-name.ts';
 export type { CompressionAlgorithm } from './wire/compress.ts';
 export type { Keyring } from './wire/encryption.ts';
-export { decodeZoneMeta, type ZoneRouting } from './wire/zone-meta.ts';

@@ -166,6 +166,7 @@ function registerGauges(
 ): void {
   metrics.gauge({
     name: 'ml_memberlist_health_score',
+    aggregator: 'max',
     help: 'Lifeguard health score of this member; 0 is healthy.',
     collect: (gauge) => gauge.set(gauges()?.healthScore ?? 0),
     signal,
@@ -178,6 +179,7 @@ function registerGauges(
   });
   metrics.gauge({
     name: 'ml_memberlist_node_instances',
+    aggregator: 'max',
     help: 'Members by state.',
     labels: ['node_state'],
     collect: (gauge: Gauge<'node_state'>) => {

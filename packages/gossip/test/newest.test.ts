@@ -1,6 +1,13 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { concatBytes, encodeUtf8, lzwEncode } from '@ml/wire';
+import {
+  concatBytes,
+  decodeZoneMeta,
+  encodeUtf8,
+  encodeZoneMeta,
+  lzwEncode,
+  type ZoneRouting,
+} from '@ml/wire';
 import { describe, expect, test } from 'vitest';
 import { checkGossipConfig, type GossipConfig, gossipPresets } from '../src/config.ts';
 import type { Delegate } from '../src/delegate.ts';
@@ -9,7 +16,6 @@ import { compressIfShorter, readCompressed, wrap } from '../src/wire/compress.ts
 import { type Alive, buildPackets, encodeMessage, type PushPull } from '../src/wire/index.ts';
 import { MsgpackReader } from '../src/wire/msgpack-reader.ts';
 import { encodeStreamMessage } from '../src/wire/stream.ts';
-import { decodeZoneMeta, encodeZoneMeta, type ZoneRouting } from '../src/wire/zone-meta.ts';
 import { alive, Harness, VERSIONS } from './core/harness.ts';
 import { fromHex, toHex } from './vectors/load.ts';
 

@@ -1,4 +1,4 @@
-import type { Counter, Gauge, Registerer } from '@ml/metrics';
+import type { Aggregator, Counter, Gauge, Registerer } from '@ml/metrics';
 import type { QueueName } from './store/broadcasts.ts';
 
 /** Why a pair of a peer was refused. */
@@ -71,8 +71,14 @@ export interface KvMetricsOptions {
 export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): KvMetrics {
   const counter = (name: string, help: string): Counter =>
     registerer.counter({ name: PREFIX + name, help });
-  const gauge = (name: string, help: string, read: () => number): void => {
-    registerer.gauge({ name: PREFIX + name, help, signal, collect: (g) => g.set(read()) });
+  const gauge = (name: string, help: string, read: () => number, aggregator?: Aggregator): void => {
+    registerer.gauge({
+      name: PREFIX + name,
+      help,
+      aggregator,
+      signal,
+      collect: (g) => g.set(read()),
+    });
   };
   registerer.gauge({
     name: `${PREFIX}messages_in_broadcast_queue`,
@@ -89,19 +95,23 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
     'Size of the changes queued for gossip.',
     figures.queuedBytes,
   );
-  gauge('kv_store_count', 'Keys in the store, deleted ones included.', figures.keys);
+  gauge('kv_store_count', 'Keys in the store, deleted ones included.', figures.keys, 'max');
   gauge(
     'cluster_members_count',
     'Members that are alive or suspect, this one included.',
     figures.members,
+    // The worker that sees fewest is the one to alert on.
+    'min',
   );
   gauge(
     'cluster_node_health_score',
     'Lifeguard health score of this member; 0 is healthy.',
     figures.healthScore,
+    'max',
   );
   registerer.gauge({
     name: 'ml_cluster_isolated',
+    aggregator: 'max',
     help: '1 if this member has seeds but no peers, else 0.',
     signal,
     collect: (g) => g.set(figures.isolated()),
@@ -136,6 +146,7 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
     casFailures: counter('cas_failure_total', 'Compare-and-swap operations that failed.'),
     tombstones: registerer.gauge({
       name: `${PREFIX}kv_store_value_tombstones`,
+      aggregator: 'max',
       help: 'Tombstones in the value of a key.',
       labels: ['key'],
     }),
@@ -151,6 +162,7 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
     }),
     pendingKeyNotifications: registerer.gauge({
       name: `${PREFIX}pending_key_notifications`,
+      aggregator: 'max',
       help: 'Number of changed keys in the latest notification of watchers.',
     }),
     evictedKeys: registerer.counter({

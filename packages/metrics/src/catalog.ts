@@ -1,4 +1,4 @@
-import type { Registerer } from './registerer.ts';
+import type { Aggregator, GaugeSpec, Registerer } from './registerer.ts';
 
 /** A metric that was registered. */
 export interface CatalogEntry {
@@ -6,6 +6,8 @@ export interface CatalogEntry {
   readonly type: 'counter' | 'gauge' | 'histogram';
   readonly labels: readonly string[];
   readonly help: string;
+  /** Of a gauge that names one. */
+  readonly aggregator?: Aggregator;
 }
 
 /** A registerer that lists the metrics that were registered through it. */
@@ -17,12 +19,9 @@ export interface Catalog extends Registerer {
 /** Registers everything in `inner` and keeps a list of it, for the metrics page of the docs and for tests. */
 export function catalog(inner: Registerer): Catalog {
   const entries = new Map<string, CatalogEntry>();
-  const note = (
-    type: CatalogEntry['type'],
-    spec: { readonly name: string; readonly help: string; readonly labels?: readonly string[] },
-  ): void => {
-    const { name, help, labels = [] } = spec;
-    entries.set(name, { name, type, labels: [...labels], help });
+  const note = (type: CatalogEntry['type'], spec: Omit<GaugeSpec<string>, 'collect'>): void => {
+    const { name, help, labels = [], aggregator } = spec;
+    entries.set(name, { name, type, labels: [...labels], help, ...(aggregator && { aggregator }) });
   };
   return {
     counter: (spec) => {

@@ -1,4 +1,4 @@
-import type { Counter, Gauge, Histogram, Labels } from './registerer.ts';
+import type { Aggregator, Counter, Gauge, Histogram, Labels } from './registerer.ts';
 import { checkAmount, checkLabels, type Registration } from './same-spec.ts';
 
 /** Marks a collector, also for other copies of this package in the same process. */
@@ -30,11 +30,12 @@ export class Collector {
   name: string;
   readonly help: string;
   readonly type: Registration['type'];
-  readonly aggregator: string = 'sum';
+  readonly aggregator: Aggregator;
   readonly spec: Registration;
   readonly #byCluster = new Map<string, SeriesSet>();
 
-  constructor(spec: Registration, help: string) {
+  constructor(spec: Registration, help: string, aggregator: Aggregator = 'sum') {
+    this.aggregator = aggregator;
     this.name = spec.name;
     this.help = help;
     this.type = spec.type;

@@ -13,6 +13,7 @@ export {
   withMetricPrefix as withPrefix,
 } from './prefix.ts';
 export type {
+  Aggregator,
   Counter,
   Gauge,
   GaugeSpec,

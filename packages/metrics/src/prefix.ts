@@ -19,10 +19,11 @@ export function withMetricPrefix(
   return {
     counter: (spec) => wrapCounter(inner.counter(lower(spec)), constLabels),
     gauge: (spec) => {
-      const { collect, signal } = spec;
+      const { collect, signal, aggregator } = spec;
       const series = new Map<string, Labels<string>>();
       const gauge = inner.gauge<string>({
         ...lower(spec),
+        aggregator,
         ...(signal && { signal }),
         ...(collect && { collect: (below) => collect(wrapGauge(below, constLabels, series)) }),
       });

@@ -33,8 +33,16 @@ export interface MetricSpec<L extends string> {
   readonly labels?: readonly L[];
 }
 
+/** How prom-client's `AggregatorRegistry` combines the values of several workers. */
+export type Aggregator = 'sum' | 'max' | 'min' | 'average' | 'first' | 'omit';
+
 /** A gauge can also be set at the moment of a scrape. */
 export interface GaugeSpec<L extends string> extends MetricSpec<L> {
+  /**
+   * `sum` suits what each process has of its own, such as connections. For what all processes report alike, such as the
+   * number of members or a timestamp, use `max` or `min`, whichever alerts need. Default `sum`, as for counters and histograms.
+   */
+  readonly aggregator?: Aggregator | undefined;
   /** Called at each scrape to set the gauge. Must not throw. */
   readonly collect?: (gauge: Gauge<L>) => void;
   /**

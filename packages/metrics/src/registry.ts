@@ -1,7 +1,7 @@
 import { isRecord, onAbort } from '@ml/runtime';
 import { Collector } from './collector.ts';
 import { MetricError } from './errors.ts';
-import type { Registerer } from './registerer.ts';
+import type { Aggregator, Registerer } from './registerer.ts';
 import { checkNames, checkSame, type Registration } from './same-spec.ts';
 
 /** Where a registerer keeps its registry, also for other copies of this package. */
@@ -36,15 +36,15 @@ function isRegistry(value: unknown): value is PromRegistry {
 
 /** All state is in the registry, so `registry.clear()` forgets it. */
 function registryRegisterer(registry: PromRegistry, cluster: string): Registerer {
-  const register = (spec: Registration, help: string) =>
-    collectorOf(registry, spec, help).of(cluster);
+  const register = (spec: Registration, help: string, aggregator?: Aggregator) =>
+    collectorOf(registry, spec, { help, aggregator }).of(cluster);
   const registerer: Registerer = {
     counter: ({ name, help, labels = [] }) =>
       register({ name, type: 'counter', labels }, help).handle(),
     histogram: ({ name, help, labels = [], buckets }) =>
       register({ name, type: 'histogram', labels, buckets }, help).handle(),
-    gauge: ({ name, help, labels = [], collect, signal }) => {
-      const set = register({ name, type: 'gauge', labels }, help);
+    gauge: ({ name, help, labels = [], collect, signal, aggregator }) => {
+      const set = register({ name, type: 'gauge', labels }, help, aggregator);
       const gauge = set.handle();
       if (collect !== undefined) {
         const run = (): void => collect(gauge);
@@ -57,11 +57,15 @@ function registryRegisterer(registry: PromRegistry, cluster: string): Registerer
   return Object.defineProperty(registerer, REGISTRY, { value: registry });
 }
 
-function collectorOf(registry: PromRegistry, spec: Registration, help: string): Collector {
+function collectorOf(
+  registry: PromRegistry,
+  spec: Registration,
+  { help, aggregator }: { readonly help: string; readonly aggregator: Aggregator | undefined },
+): Collector {
   checkNames(spec);
   const known = registry.getSingleMetric(spec.name);
   if (known === undefined) {
-    const collector = new Collector(spec, help);
+    const collector = new Collector(spec, help, aggregator);
     // prom-client types the parameter as one of its own classes, but needs only what a Collector has.
     registry.registerMetric(collector as never);
     return collector;

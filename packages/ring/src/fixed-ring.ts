@@ -1,6 +1,7 @@
 import { seededRandom, unknownOption, withoutUndefined } from '@ml/runtime';
 import { encodeUtf8, md5 } from '@ml/wire';
 import { RING_DEFAULTS } from './defaults.ts';
+import { IdDetector } from './id-detector.ts';
 import { randomTokenGenerator } from './lifecycle/token-generator.ts';
 import { RingOptionsError } from './lookup/errors.ts';
 import { Write } from './lookup/operation.ts';
@@ -9,7 +10,7 @@ import { RingView } from './lookup/view.ts';
 import { RingDesc } from './model/desc.ts';
 import { InstanceDesc } from './model/instance.ts';
 import { Tokens } from './model/tokens.ts';
-import { ownerOf, placeOf } from './owner.ts';
+import { ownerOf, placeOf, type RingKey } from './owner.ts';
 import { type ReadRing, ViewReader } from './read-ring.ts';
 
 /** An instance of a {@link FixedRing}. */
@@ -48,15 +49,15 @@ const INSTANCE_FIELDS: Readonly<Record<keyof FixedInstance, true>> = {
 export interface FixedRing extends ReadRing {
   /**
    * The instance that a key belongs to.
-   * @param key any string, or a uint32 to use as the position on the ring
+   * @param key any string, `{ id }` for a numeric id, or a uint32 to use as the position on the ring
    * @throws {EmptyRingError} when there are no instances @throws {RingOptionsError} for any other key
    */
-  owner(key: string | number): InstanceDesc;
+  owner(key: RingKey): InstanceDesc;
   /**
    * The instances that hold a key, the owner first: as many as the replication factor, or fewer if there are not enough.
    * @throws as {@link owner}
    */
-  owners(key: string | number): readonly InstanceDesc[];
+  owners(key: RingKey): readonly InstanceDesc[];
 }
 
 /**
@@ -106,6 +107,9 @@ function instanceOf(given: string | FixedInstance, numTokens: number): InstanceD
   return InstanceDesc.of({ id, addr, zone, tokens });
 }
 
+/** One for all fixed rings, since a program builds a new one whenever its list changes. */
+const ids = new IdDetector();
+
 /** No heartbeat is looked at, so the time does not matter. */
 const NO_CLOCK = { now: () => 0, unixMs: () => 0 };
 
@@ -114,11 +118,11 @@ class StaticRing extends ViewReader implements FixedRing {
     super(() => view, NO_CLOCK);
   }
 
-  owner(key: string | number): InstanceDesc {
-    return ownerOf(this, key, ignoreUnhealthyStrategy);
+  owner(key: RingKey): InstanceDesc {
+    return ownerOf(this, placeOf(key, ids), ignoreUnhealthyStrategy);
   }
 
-  owners(key: string | number): readonly InstanceDesc[] {
-    return this.get(placeOf(key), Write).instances;
+  owners(key: RingKey): readonly InstanceDesc[] {
+    return this.get(placeOf(key, ids), Write).instances;
   }
 }

@@ -32,6 +32,7 @@ export { createRingCodec, type RingCodecOptions, ringCodec } from './model/codec
 export { InstanceDesc } from './model/instance.ts';
 export type { InstanceState } from './model/instance-state.ts';
 export { hashKey } from './model/key.ts';
+export type { RingKey } from './owner.ts';
 export type { InstanceCounts, ReadRing } from './read-ring.ts';
 export type {
   Ring,

@@ -14,6 +14,7 @@ import {
 } from '@ml/runtime';
 import { JOIN_DEFAULTS } from './defaults.ts';
 import { type ForeignRingError, ForeignRingGuard } from './foreign.ts';
+import { IdDetector } from './id-detector.ts';
 import { createAutoForget } from './lifecycle/auto-forget.ts';
 import { createBasicLifecycler } from './lifecycle/basic.ts';
 import { type ClassicLifecyclerOptions, createClassicLifecycler } from './lifecycle/classic.ts';
@@ -28,7 +29,7 @@ import {
 import { ringCodec } from './model/codec.ts';
 import type { RingDesc } from './model/desc.ts';
 import type { InstanceDesc } from './model/instance.ts';
-import { ownerOf } from './owner.ts';
+import { ownerOf, placeOf, type RingKey } from './owner.ts';
 import { createRing, type Ring, type RingConfig } from './ring.ts';
 
 /** Whether a program is an instance of the ring, or only reads it. */
@@ -123,11 +124,11 @@ export interface JoinedRing extends AsyncDisposable {
    * The instance that a key belongs to now: the first healthy one that follows the key on the ring. All processes that
    * see the same ring name the same one. After a crash a key has a new owner within 15 seconds, with the defaults. In a
    * partition, both sides have an owner: good for caches and for routing, not for locks.
-   * @param key any string, or a uint32 to use as the position on the ring
+   * @param key any string, `{ id }` for a numeric id, or a uint32 to use as the position on the ring
    * @throws {EmptyRingError} before the first instance has joined @throws {TooFewHealthyInstancesError} while nobody is
    * healthy, or fewer replicas than a `strategy` of your own asks for @throws {RingOptionsError} for any other key
    */
-  owner(key: string | number): InstanceDesc;
+  owner(key: RingKey): InstanceDesc;
   /**
    * What the ring is still waiting for, in one sentence; `undefined` when it is ready. A member is ready when it is
    * ACTIVE, and with a `classic` lifecycler when the ring is healthy too. An observer is ready when it sees an instance.
@@ -222,6 +223,7 @@ class FollowedRing implements JoinedRing {
   readonly ring: Ring;
   readonly lifecycler: Lifecycler | undefined;
   readonly #runtime: Runtime;
+  readonly #ids: IdDetector;
   readonly #strategy: ReplicationStrategy;
   readonly #closed = new AbortController();
   #refusal: ForeignRingError | undefined;
@@ -235,10 +237,11 @@ class FollowedRing implements JoinedRing {
     this.lifecycler = lifecycler;
     this.#runtime = runtime;
     this.#strategy = strategy;
+    this.#ids = new IdDetector(runtime.log);
   }
 
-  owner(key: string | number): InstanceDesc {
-    return ownerOf(this.ring, key, this.#strategy);
+  owner(key: RingKey): InstanceDesc {
+    return ownerOf(this.ring, placeOf(key, this.#ids), this.#strategy);
   }
 
   async leaveBecause(refusal: ForeignRingError): Promise<void> {

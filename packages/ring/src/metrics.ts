@@ -24,6 +24,7 @@ export function registerRingMetrics(options: RingMetricsOptions): void {
   const metrics = withMetricPrefix(options.metrics ?? noMetrics, '', { name: options.name });
   metrics.gauge({
     name: 'ring_members',
+    aggregator: 'max',
     help: 'Instances of the ring by state. An instance whose heartbeat is too old counts as Unhealthy only.',
     labels: ['state'],
     signal,
@@ -36,6 +37,7 @@ export function registerRingMetrics(options: RingMetricsOptions): void {
   });
   metrics.gauge({
     name: 'ring_oldest_member_timestamp',
+    aggregator: 'min',
     help: 'Oldest heartbeat of the instances in a state, in Unix seconds. 0 if there are none.',
     labels: ['state'],
     signal,
@@ -48,18 +50,21 @@ export function registerRingMetrics(options: RingMetricsOptions): void {
   });
   metrics.gauge({
     name: 'ring_tokens_total',
+    aggregator: 'max',
     help: 'Tokens in the ring.',
     signal,
     collect: (gauge) => gauge.set(view().topology.tokens.length),
   });
   metrics.gauge({
     name: 'ml_ring_heartbeats_ahead',
+    aggregator: 'max',
     help: 'Instances whose heartbeat is further in the future than the ring allows: their clocks are skewed.',
     signal,
     collect: (gauge) => gauge.set(view().aheadOf(options.nowUnixMs()).length),
   });
   metrics.gauge({
     name: 'ring_zone_members',
+    aggregator: 'max',
     help: 'Instances of a zone-aware ring by zone and state.',
     labels: ['zone', 'state'],
     signal,

@@ -1,22 +1,29 @@
+import { isRecord } from '@ml/runtime';
+import type { IdDetector } from './id-detector.ts';
 import { RingOptionsError, TooFewHealthyInstancesError } from './lookup/errors.ts';
 import { Write } from './lookup/operation.ts';
 import type { ReplicationStrategy } from './lookup/replication-strategy.ts';
 import type { InstanceDesc } from './model/instance.ts';
 import { hashKey } from './model/key.ts';
-import { TOKEN_SPACE } from './model/tokens.ts';
+import { isUint32, TOKEN_SPACE } from './model/tokens.ts';
 import type { ReadRing } from './read-ring.ts';
 
 /**
- * The first healthy replica of a key. If all its replicas are dead, the first healthy instance that follows them, unless
+ * What to find the owner of: any string, `{ id }` for a numeric id (the same as its decimal string), or a uint32 to use as
+ * the position on the ring. A bare number is not hashed, so do not pass an id that way.
+ */
+export type RingKey = string | number | { readonly id: string | number | bigint };
+
+/**
+ * The first healthy replica of a position. If all its replicas are dead, the first healthy instance that follows them, unless
  * the strategy asks for a number of healthy replicas.
- * @throws {RingOptionsError | EmptyRingError | TooFewHealthyInstancesError}
+ * @throws {EmptyRingError | TooFewHealthyInstancesError}
  */
 export function ownerOf(
   ring: ReadRing,
-  key: string | number,
+  place: number,
   { canExpand }: ReplicationStrategy,
 ): InstanceDesc {
-  const place = placeOf(key);
   const first = (replicationFactor: number): InstanceDesc => {
     const [owner] = ring.get(place, Write, { replicationFactor }).instances;
     if (owner !== undefined) return owner;
@@ -36,10 +43,16 @@ export function ownerOf(
 }
 
 /** Where a key is on the ring. @throws {RingOptionsError} */
-export function placeOf(key: unknown): number {
+export function placeOf(key: RingKey, ids: IdDetector): number {
   if (typeof key === 'string') return hashKey(key);
-  if (typeof key === 'number' && Number.isInteger(key) && key >= 0 && key < TOKEN_SPACE) return key;
+  if (isUint32(key)) {
+    ids.add(key);
+    return key;
+  }
+  const id: unknown = isRecord(key) ? key.id : undefined;
+  if (typeof id === 'string' || typeof id === 'bigint' || Number.isFinite(id))
+    return hashKey(`${id}`);
   throw new RingOptionsError(
-    `a key must be a string or an integer from 0 to ${TOKEN_SPACE - 1}, not ${typeof key === 'number' ? key : typeof key}`,
+    `a key must be a string or an integer from 0 to ${TOKEN_SPACE - 1}, not ${typeof key === 'number' ? key : typeof key}; pass an id as { id }, with a number, a bigint or a string`,
   );
 }

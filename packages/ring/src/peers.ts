@@ -1,5 +1,5 @@
-import { decodeZoneMeta, type Member } from '@ml/gossip';
-import { decodeUtf8 } from '@ml/wire';
+import type { Member } from '@ml/gossip';
+import { decodeUtf8, decodeZoneMeta } from '@ml/wire';
 
 /** A gossip member, as far as it tells who wrote a ring's entries. */
 export interface Peer {

@@ -1,4 +1,5 @@
 const strictDecoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+const MAX_SHORT_BYTES = 64;
 
 /** Orders strings by their UTF-8 bytes, as Go does. JavaScript's `<` puts characters beyond U+FFFF elsewhere. */
 export function compareUtf8(a: string, b: string): number {
@@ -32,7 +33,13 @@ export function utf8Length(text: string): number {
 /** `text` in UTF-8. The inverse of {@link decodeUtf8}. */
 export function encodeUtf8(text: string): Uint8Array {
   const bytes = new Uint8Array(utf8Length(text));
-  let at = 0;
+  writeUtf8(text, bytes, 0);
+  return bytes;
+}
+
+/** Writes `text` into `bytes`, which must have room for it. Returns where it ends. */
+export function writeUtf8(text: string, bytes: Uint8Array, start: number): number {
+  let at = start;
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);
     if (unit < 0x80) {
@@ -55,7 +62,7 @@ export function encodeUtf8(text: string): Uint8Array {
       bytes[at++] = 0x80 | (point & 0x3f);
     }
   }
-  return bytes;
+  return at;
 }
 
 /**
@@ -68,6 +75,18 @@ export function decodeUtf8(bytes: Uint8Array): string {
   } catch (_notUtf8) {
     return decodeEscaped(bytes);
   }
+}
+
+/** As {@link decodeUtf8}, for a part of `bytes`. Short ASCII, as in most names, avoids the call of a TextDecoder. */
+export function decodeUtf8Range(bytes: Uint8Array, start: number, end: number): string {
+  if (end - start > MAX_SHORT_BYTES) return decodeUtf8(bytes.subarray(start, end));
+  const codes = new Array<number>(end - start);
+  for (let i = start; i < end; i++) {
+    const byte = bytes[i] as number;
+    if (byte > 0x7f) return decodeUtf8(bytes.subarray(start, end));
+    codes[i - start] = byte;
+  }
+  return String.fromCharCode(...codes);
 }
 
 /** Whether the bytes from `start` to `end` are the same as `text`, and all of them are ASCII. */

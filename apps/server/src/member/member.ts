@@ -125,6 +125,7 @@ export class ClusterMember implements AsyncDisposable {
     metrics
       .gauge({
         name: 'ml_build_info',
+        aggregator: 'max',
         help: '1, with the version of this node.',
         labels: ['version'],
       })
@@ -132,6 +133,7 @@ export class ClusterMember implements AsyncDisposable {
       .set(1);
     metrics.gauge({
       name: 'ml_cluster_servers',
+      aggregator: 'max',
       help: 'Members that run ml-server, this one included. Those of other programs do not count.',
       signal: this.#closer.signal,
       collect: (gauge) => {

@@ -39,6 +39,7 @@ export class Reporter {
     };
     this.#lastSuccess = metrics.gauge({
       name: 'ml_cluster_job_last_success_timestamp_seconds',
+      aggregator: 'max',
       help: 'When a run last succeeded in any process. Every node-cron task that ends counts, since node-cron reports no outcome.',
       labels,
     });

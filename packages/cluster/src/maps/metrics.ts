@@ -38,6 +38,7 @@ export function mapMetrics({ metrics, settings, status, signal }: MapMetricsOpti
   };
   metrics.gauge({
     name: 'ml_cluster_map_items',
+    aggregator: 'max',
     help: `Items in a map. ${OTHER_HELP}`,
     labels: ['map'],
     collect: perMap('items'),
@@ -45,6 +46,7 @@ export function mapMetrics({ metrics, settings, status, signal }: MapMetricsOpti
   });
   metrics.gauge({
     name: 'ml_cluster_map_bytes',
+    aggregator: 'max',
     help: `Size of the keys and JSON values of a map. ${OTHER_HELP}`,
     labels: ['map'],
     collect: perMap('bytes'),
@@ -52,18 +54,21 @@ export function mapMetrics({ metrics, settings, status, signal }: MapMetricsOpti
   });
   metrics.gauge({
     name: 'ml_cluster_map_tombstones',
+    aggregator: 'max',
     help: 'Tombstones of deleted and expired map items.',
     collect: (gauge) => gauge.set(status().tombstones),
     signal,
   });
   metrics.gauge({
     name: 'ml_cluster_map_loaded',
+    aggregator: 'min',
     help: '1 once this member has caught up on the maps.',
     collect: (gauge) => gauge.set(Number(status().isLoaded)),
     signal,
   });
   const limits = metrics.gauge({
     name: 'ml_cluster_map_limit',
+    aggregator: 'max',
     help: 'The configured limits of maps, by option name.',
     labels: ['limit'],
   });

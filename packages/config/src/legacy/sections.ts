@@ -1,4 +1,6 @@
 import { assert, isRecord } from '@ml/runtime';
+// biome-ignore lint/suspicious/noTsIgnore: for the published declarations, where it is an error only without zod
+/** @ts-ignore zod is inlined, so its types are `any` for programs that do not install it. */
 import * as z from 'zod';
 import { put } from '../load.ts';
 import * as reference from '../reference.ts';

@@ -6,7 +6,7 @@ import {
   parseIp,
   parseNetwork,
 } from '@ml/transport';
-import { concatBytes, sameBytes } from '@ml/wire';
+import { concatBytes, encodeZoneMeta, sameBytes } from '@ml/wire';
 import { MetaTooLongError } from '../errors.ts';
 import type { Accusation, Member, MemberEvent, SuspicionReason } from '../events.ts';
 import {
@@ -16,7 +16,6 @@ import {
   encodeMessage,
   type Suspect,
 } from '../wire/index.ts';
-import { encodeZoneMeta } from '../wire/zone-meta.ts';
 import type { CoreContext } from './context.ts';
 import { identityOf, isAt, isSame, memberOf } from './identity.ts';
 import type { MemberEntry } from './member-table.ts';

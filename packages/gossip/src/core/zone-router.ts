@@ -1,4 +1,4 @@
-import { decodeZoneMeta, type ZoneRouting } from '../wire/zone-meta.ts';
+import { decodeZoneMeta, type ZoneRouting } from '@ml/wire';
 import type { CoreContext } from './context.ts';
 import type { Identity } from './identity.ts';
 import type { MemberEntry } from './member-table.ts';

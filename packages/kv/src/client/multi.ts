@@ -87,11 +87,13 @@ class MultiClient<T> implements MultiKv<T> {
     this.#mirrorEnabled = options.mirrorEnabled ?? false;
     this.#primaryGauge = metrics.gauge({
       name: 'multikv_primary_store',
+      aggregator: 'max',
       help: '1 for the primary store, 0 for the other one.',
       labels: ['store'],
     });
     this.#mirrorGauge = metrics.gauge({
       name: 'multikv_mirror_enabled',
+      aggregator: 'max',
       help: '1 if writes are also sent to the other store, else 0.',
     });
     this.#mirrorWrites = metrics.counter({

@@ -1,5 +1,5 @@
 import type { SectionOf } from '@ml/config';
-import { type RingFlags, ringSection } from '../config.ts';
+import { type RingFlags, ringSection } from '../flags.ts';
 import type { LifecyclerConfig } from '../lifecycle/types.ts';
 import type { RingConfig } from '../ring.ts';
 import type { BasicLifecyclerConfig } from './basic-lifecycler.ts';

@@ -59,6 +59,7 @@ function instanceMetrics(options: InstanceOptions, figures: InstanceFigures): Re
   const metrics = withMetricPrefix(options.metrics ?? noMetrics, '', { name: options.name });
   metrics.gauge({
     name: 'lifecycler_read_only',
+    aggregator: 'max',
     help: 'Whether the instance is read-only: 1 if so, else 0.',
     signal: figures.signal,
     collect: (gauge) => gauge.set(figures.readOnly() ? 1 : 0),

@@ -1,4 +1,4 @@
-import { KeyDeletedError } from '@ml/kv';
+import { KeyDeletedError } from '@ml/kv/clients';
 import { sleep, type Timer, warnUnknownOptions } from '@ml/runtime';
 import { RingOptionsError } from '../lookup/errors.ts';
 import { RingDesc } from '../model/desc.ts';

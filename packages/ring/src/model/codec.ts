@@ -1,4 +1,5 @@
-import { type Codec, CodecError } from '@ml/kv';
+import type { Codec } from '@ml/kv';
+import { CodecError } from '@ml/kv/clients';
 import { MlError, warnUnknownOptions } from '@ml/runtime';
 import { ProtobufReader, ProtobufWriter, snappyDecode, snappyEncode } from '@ml/wire';
 import { isRingBlock } from '../options.ts';

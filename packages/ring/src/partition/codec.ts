@@ -1,4 +1,5 @@
-import { type Codec, CodecError } from '@ml/kv';
+import type { Codec } from '@ml/kv';
+import { CodecError } from '@ml/kv/clients';
 import { MlError } from '@ml/runtime';
 import { ProtobufReader, ProtobufWriter, snappyDecode, snappyEncode, WireError } from '@ml/wire';
 import { Tokens } from '../model/tokens.ts';

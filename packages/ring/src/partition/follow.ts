@@ -74,6 +74,7 @@ function registerMetrics(
 ): void {
   withMetricPrefix(metrics, '', { name }).gauge({
     name: 'partition_ring_partitions',
+    aggregator: 'max',
     help: 'Partitions of the partition ring by state.',
     labels: ['state'],
     signal,

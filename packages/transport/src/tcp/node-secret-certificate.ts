@@ -1,12 +1,31 @@
 import { createPrivateKey, createPublicKey, hkdfSync, sign, X509Certificate } from 'node:crypto';
-import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
-import * as x509 from '@peculiar/asn1-x509';
 
 const HKDF_INFO = 'ml cluster tls v1';
 /** What precedes the 32 bytes of an Ed25519 private key in PKCS #8 (RFC 8410, section 7). */
 const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
-const ED25519 = '1.3.101.112';
-const COMMON_NAME = '2.5.4.3';
+
+/** Tags of DER. The last three are specific to their place in a certificate (RFC 5280). */
+const TAG = {
+  integer: 0x02,
+  bitString: 0x03,
+  octetString: 0x04,
+  oid: 0x06,
+  utf8String: 0x0c,
+  utcTime: 0x17,
+  generalizedTime: 0x18,
+  sequence: 0x30,
+  set: 0x31,
+  dnsName: 0x82,
+  version: 0xa0,
+  extensions: 0xa3,
+} as const;
+
+/** Object identifiers, encoded: 1.3.101.112, 2.5.4.3 and 2.5.29.17. */
+const ED25519 = [0x2b, 0x65, 0x70];
+const COMMON_NAME = [0x55, 0x04, 0x03];
+const SUBJECT_ALT_NAME = [0x55, 0x1d, 0x11];
+const VERSION_3 = [2];
+const SERIAL_NUMBER = [1];
 
 /** A private key and its self-signed certificate, as PEM. */
 export interface Identity {
@@ -20,40 +39,45 @@ export interface Identity {
  */
 export function deriveIdentity(secret: string, serverName: string): Identity {
   const seed = Buffer.from(hkdfSync('sha256', secret, '', HKDF_INFO, 32));
-  const der = Buffer.concat([PKCS8_PREFIX, seed]);
-  const key = createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
+  const pkcs8 = Buffer.concat([PKCS8_PREFIX, seed]);
+  const key = createPrivateKey({ key: pkcs8, format: 'der', type: 'pkcs8' });
   const spki = createPublicKey(key).export({ format: 'der', type: 'spki' });
+  const algorithm = sequence(der('oid', ED25519));
   // OpenSSL looks up a trusted certificate by its subject, so each secret needs its own.
-  const subject = nameOf(spki.subarray(-32).toString('hex'));
-  const signatureAlgorithm = new x509.AlgorithmIdentifier({ algorithm: ED25519 });
-  const altNames = new x509.SubjectAlternativeName([new x509.GeneralName({ dNSName: serverName })]);
-  const tbsCertificate = new x509.TBSCertificate({
-    version: x509.Version.v3,
-    serialNumber: Uint8Array.of(1).buffer,
-    signature: signatureAlgorithm,
-    issuer: subject,
-    subject,
-    // Any clock will do, even one that was never set.
-    validity: new x509.Validity({ notBefore: new Date(0), notAfter: new Date('2200-01-01') }),
-    subjectPublicKeyInfo: AsnConvert.parse(spki, x509.SubjectPublicKeyInfo),
-    extensions: new x509.Extensions([
-      new x509.Extension({
-        extnID: x509.id_ce_subjectAltName,
-        extnValue: new OctetString(AsnConvert.serialize(altNames)),
-      }),
-    ]),
-  });
-  const signature = sign(null, Buffer.from(AsnConvert.serialize(tbsCertificate)), key);
-  const signatureValue = Uint8Array.from(signature).buffer;
-  const cert = new x509.Certificate({ tbsCertificate, signatureAlgorithm, signatureValue });
+  const commonName = der('utf8String', spki.subarray(-32).toString('hex'));
+  const name = sequence(der('set', sequence(der('oid', COMMON_NAME), commonName)));
+  // Any clock will do, even one that was never set.
+  const validity = sequence(
+    der('utcTime', '700101000000Z'),
+    der('generalizedTime', '22000101000000Z'),
+  );
+  const altNames = der('octetString', sequence(der('dnsName', serverName)));
+  const toBeSigned = sequence(
+    der('version', der('integer', VERSION_3)),
+    der('integer', SERIAL_NUMBER),
+    algorithm,
+    name,
+    validity,
+    name,
+    spki,
+    der('extensions', sequence(sequence(der('oid', SUBJECT_ALT_NAME), altNames))),
+  );
+  const signature = der('bitString', [0, ...sign(null, toBeSigned, key)]);
   return {
     key: key.export({ format: 'pem', type: 'pkcs8' }).toString(),
-    cert: new X509Certificate(Buffer.from(AsnConvert.serialize(cert))).toString(),
+    cert: new X509Certificate(sequence(toBeSigned, algorithm, signature)).toString(),
   };
 }
 
-function nameOf(commonName: string): x509.Name {
-  const value = new x509.AttributeValue({ utf8String: commonName });
-  const attribute = new x509.AttributeTypeAndValue({ type: COMMON_NAME, value });
-  return new x509.Name([new x509.RelativeDistinguishedName([attribute])]);
+function sequence(...parts: readonly Buffer[]): Buffer {
+  return der('sequence', Buffer.concat(parts));
+}
+
+/** One DER value, for contents below 64 KiB. */
+function der(tag: keyof typeof TAG, content: Buffer | string | readonly number[]): Buffer {
+  const bytes = Buffer.from(content);
+  const { length } = bytes;
+  const digits = length > 0xff ? [length >> 8, length & 0xff] : [length];
+  const header = length < 0x80 ? digits : [0x80 | digits.length, ...digits];
+  return Buffer.concat([Uint8Array.of(TAG[tag], ...header), bytes]);
 }

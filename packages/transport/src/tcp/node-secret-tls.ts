@@ -1,5 +1,6 @@
 import { createSecureContext, createServer } from 'node:tls';
 import { assert } from '@ml/runtime';
+import { deriveIdentity } from './node-secret-certificate.ts';
 import type { Security } from './node-security.ts';
 import { PLAINTEXT } from './secret.ts';
 import { explainTlsFailure, SECRET_ADVICE } from './tls-failure.ts';
@@ -11,9 +12,7 @@ const SERVER_NAME = 'member.invalid';
  * Mutual TLS 1.3 with certificates derived from shared secrets. A member presents the first entry and trusts all of them.
  * T-50
  */
-export async function secretTls(entries: readonly string[]): Promise<Security> {
-  // Imported here, so that programs without a secret never load the ASN.1 library.
-  const { deriveIdentity } = await import('./node-secret-certificate.ts');
+export function secretTls(entries: readonly string[]): Security {
   const identities = entries
     .filter((entry) => entry !== PLAINTEXT)
     .map((secret) => deriveIdentity(secret, SERVER_NAME));

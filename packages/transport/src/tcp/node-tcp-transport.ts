@@ -59,7 +59,7 @@ export async function createTransport(
   const isDetected =
     settings.advertiseAddress === '' && isWildcard(settings.bindAddresses[0] ?? '');
   const seeds = isDetected ? await routeSeeds((await options.seeds?.()) ?? []) : [];
-  const security = await securityOf(settings);
+  const security = securityOf(settings);
   const transport = await openTcpTransport({
     ...settings,
     sockets: nodeSockets(security),
@@ -77,7 +77,7 @@ async function systemLookup(host: string): Promise<readonly string[]> {
   return (await dns.lookup(host, { all: true })).map(({ address }) => address);
 }
 
-async function securityOf(settings: Settings): Promise<Security | undefined> {
+function securityOf(settings: Settings): Security | undefined {
   const { secret, tlsEnabled, requireClientCertificate, tlsAllowedNames } = settings;
   if (!tlsEnabled && (requireClientCertificate || tlsAllowedNames.length > 0)) {
     throw new TlsConfigError(
@@ -90,7 +90,7 @@ async function securityOf(settings: Settings): Promise<Security | undefined> {
       ? 'a secret and the -memberlist.tls-* settings exclude each other; use one of them'
       : secretFault(secret);
   if (fault !== undefined) throw new TlsConfigError(fault);
-  return await secretTls(secretEntries(secret));
+  return secretTls(secretEntries(secret));
 }
 
 /** T-11 */

@@ -83,6 +83,7 @@ export class NodeTls implements Security {
     });
     metrics.gauge({
       name: 'ml_tcp_transport_tls_certificate_expiry_timestamp_seconds',
+      aggregator: 'min',
       help: 'When the certificate in use expires, in Unix seconds.',
       collect: (gauge) => gauge.set(expiryUnixS(this.#certificates.cert)),
       signal: this.#end.signal,

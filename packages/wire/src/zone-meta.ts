@@ -1,4 +1,5 @@
-import { concatBytes, decodeUtf8, encodeUtf8 } from '@ml/wire';
+import { concatBytes } from './bytes.ts';
+import { decodeUtf8, encodeUtf8 } from './utf8.ts';
 
 /** The longest zone name that a member may announce. Longer ones are accepted from others. */
 export const MAX_ZONE_BYTES = 16;

@@ -1,0 +1,267 @@
+import {
+  bool,
+  durationMs,
+  int,
+  oneOf,
+  option,
+  type SectionOf,
+  section,
+  string,
+  stringList,
+} from '@ml/config/declare';
+import { RING_DEFAULTS as defaults } from './defaults.ts';
+import type { JoinRingOptions, LifecyclerKind, RingMode } from './join-ring.ts';
+import type { LifecyclerConfig } from './lifecycle/types.ts';
+import { MAX_HEARTBEAT_AHEAD_MS } from './lookup/freshness.ts';
+import { quorumStrategy, type ReplicationStrategy } from './lookup/replication-strategy.ts';
+import { DEFAULT_MAX_INSTANCES } from './model/codec.ts';
+import type { RingConfig } from './ring.ts';
+
+/** The values of the `-ring.*` flags and of the `ring` block in YAML. */
+export interface RingFlags
+  extends Omit<RingConfig & LifecyclerConfig, 'maxHeartbeatAheadMs' | 'maxHeartbeatBehindMs'> {
+  /** Names the ring in logs, metrics and pages. */
+  readonly name: string;
+  /** Prepended to {@link key} in the KV store. */
+  readonly prefix: string;
+  readonly key: string;
+  readonly mode: RingMode;
+  /** Full keys of further rings to read. */
+  readonly observe: readonly string[];
+  readonly lifecycler: LifecyclerKind;
+  /** Whether to be a member of a ring whose instances belong to another service. */
+  readonly joinForeign: boolean;
+  /** Empty: the host name. */
+  readonly instanceId: string;
+  /** Empty: the first usable address of {@link instanceInterfaceNames}. */
+  readonly instanceAddr: string;
+  /** 0: the program's HTTP port. */
+  readonly instancePort: number;
+  /** Empty: the interfaces with private addresses. */
+  readonly instanceInterfaceNames: readonly string[];
+  readonly instanceEnableIpv6: boolean;
+  readonly instanceAvailabilityZone: string;
+  /** Empty: tokens are not persisted. */
+  readonly tokensFilePath: string;
+  /** Whether to store, relay and show partition rings. */
+  readonly partitionRings: boolean;
+  /** As {@link RingCodecOptions.maxInstances}. */
+  readonly maxInstances: number;
+}
+
+const advanced = { category: 'advanced' } as const;
+
+/** The `-ring.*` flags and the `ring` block of a YAML file. R-50 */
+export const ringSection: SectionOf<RingFlags> = section({
+  name: option(string(), {
+    flag: 'ring.name',
+    default: 'ml',
+    help: 'Name of the ring in logs, metrics and pages.',
+  }),
+  prefix: option(string(), {
+    flag: 'ring.prefix',
+    default: 'collectors/',
+    ...advanced,
+    help: "Prefix of the ring's key in the KV store. It should end with a slash.",
+  }),
+  key: option(string(), {
+    flag: 'ring.key',
+    default: 'ml-ring',
+    help: 'Key of the ring in the KV store. All members of a ring use the same prefix and key.',
+  }),
+  mode: option(oneOf('member', 'observer'), {
+    flag: 'ring.mode',
+    default: 'member',
+    help: 'member: take tokens and own keys. observer: read the ring without being in it.',
+  }),
+  joinForeign: option(bool(), {
+    flag: 'ring.join-foreign',
+    default: false,
+    ...advanced,
+    help: "Be a member of the ring even if it is one of Pyroscope's, Mimir's, Loki's or Tempo's and in use. They will send requests that this program cannot answer.",
+  }),
+  observe: option(stringList({ splitCommas: true }), {
+    flag: 'ring.observe',
+    default: [],
+    help: "Key of another ring to read, with its prefix. May be given several times. The first one is an observer's own ring.",
+  }),
+  replicationFactor: option(int({ min: 1, max: 1000 }), {
+    flag: 'ring.replication-factor',
+    default: defaults.replicationFactor,
+    help: 'How many instances hold each key.',
+  }),
+  zoneAwarenessEnabled: option(bool(), {
+    flag: 'ring.zone-awareness-enabled',
+    default: defaults.zoneAwarenessEnabled,
+    help: 'Place the replicas of a key in different availability zones.',
+  }),
+  maxInstances: option(int({ min: 1 }), {
+    flag: 'limits.ring-instances',
+    default: DEFAULT_MAX_INSTANCES,
+    ...advanced,
+    help: 'Maximum number of instances in a ring. Further ones from other members are ignored.',
+  }),
+  excludedZones: option(stringList({ splitCommas: true }), {
+    flag: 'ring.excluded-zones',
+    default: defaults.excludedZones,
+    ...advanced,
+    help: 'Zones whose instances are ignored, separated by commas.',
+  }),
+  heartbeatTimeoutMs: option(durationMs({ min: 0 }), {
+    flag: 'ring.heartbeat-timeout',
+    default: defaults.heartbeatTimeoutMs,
+    ...advanced,
+    help: 'An instance whose last heartbeat is older is unhealthy. 0 disables the check.',
+  }),
+  instanceId: option(string(), {
+    flag: 'ring.instance-id',
+    default: '',
+    defaultText: '<hostname>',
+    help: 'Name of this instance, unique in the ring.',
+  }),
+  instanceAddr: option(string(), {
+    flag: 'ring.instance-addr',
+    default: '',
+    ...advanced,
+    help: 'IP address to advertise in the ring. Default: a specific HTTP listen address, else that of a named network interface, else the one that gossip advertises.',
+  }),
+  instancePort: option(int({ min: 0, max: 65535 }), {
+    flag: 'ring.instance-port',
+    default: 0,
+    ...advanced,
+    help: 'Port to advertise in the ring. 0: the HTTP port.',
+  }),
+  instanceInterfaceNames: option(stringList({ splitCommas: true }), {
+    flag: 'ring.instance-interface-names',
+    default: [],
+    defaultText: '[<private network interfaces>]',
+    help: 'Network interface whose address is advertised in the ring. Repeatable.',
+  }),
+  instanceEnableIpv6: option(bool(), {
+    flag: 'ring.instance-enable-ipv6',
+    default: false,
+    ...advanced,
+    help: 'Use an IPv6 address if there is no suitable IPv4 address.',
+  }),
+  instanceAvailabilityZone: option(string(), {
+    flag: 'ring.instance-availability-zone',
+    default: '',
+    help: 'Availability zone of this instance.',
+  }),
+  lifecycler: option(oneOf('classic', 'basic'), {
+    flag: 'ring.lifecycler',
+    default: 'classic',
+    ...advanced,
+    help: 'classic: the instance is PENDING until it has tokens, and ready when the whole ring is healthy. basic: it is ACTIVE and ready at once.',
+  }),
+  numTokens: option(int({ min: 0, max: 1_000_000 }), {
+    flag: 'ring.num-tokens',
+    default: defaults.numTokens,
+    ...advanced,
+    help: 'How many tokens this instance takes. More tokens spread the keys more evenly.',
+  }),
+  heartbeatPeriodMs: option(durationMs({ min: 0 }), {
+    flag: 'ring.heartbeat-period',
+    default: defaults.heartbeatPeriodMs,
+    ...advanced,
+    help: 'Time between heartbeats. 0: none.',
+  }),
+  joinAfterMs: option(durationMs({ min: 0 }), {
+    flag: 'ring.join-after',
+    default: defaults.joinAfterMs,
+    ...advanced,
+    help: 'Time to wait before the instance takes tokens.',
+  }),
+  observePeriodMs: option(durationMs({ min: 0 }), {
+    flag: 'ring.observe-period',
+    default: defaults.observePeriodMs,
+    ...advanced,
+    help: 'How long the instance must keep all its new tokens before it is ACTIVE. 0: no wait.',
+  }),
+  minReadyDurationMs: option(durationMs({ min: 0 }), {
+    flag: 'ring.min-ready-duration',
+    default: defaults.minReadyDurationMs,
+    ...advanced,
+    help: 'How long the ring must have been healthy before the instance is ready.',
+  }),
+  finalSleepMs: option(durationMs({ min: 0 }), {
+    flag: 'ring.final-sleep',
+    default: defaults.finalSleepMs,
+    ...advanced,
+    help: 'How long the instance stays LEAVING before it is removed from the ring.',
+  }),
+  tokensFilePath: option(string(), {
+    flag: 'ring.tokens-file-path',
+    default: '',
+    help: 'File that persists the tokens across restarts. Empty: none.',
+  }),
+  unregisterOnShutdown: option(bool(), {
+    flag: 'ring.unregister-on-shutdown',
+    default: defaults.unregisterOnShutdown,
+    ...advanced,
+    help: 'Remove the instance from the ring on shutdown.',
+  }),
+  readinessCheckRingHealth: option(bool(), {
+    flag: 'ring.readiness-check-ring-health',
+    default: defaults.readinessCheckRingHealth,
+    ...advanced,
+    help: 'Be ready only when all instances of the ring are healthy, not just this one.',
+  }),
+  partitionRings: option(bool(), {
+    flag: 'ring.partition-rings',
+    default: true,
+    ...advanced,
+    help: 'Merge, relay and show the partition rings of Mimir, Loki and Tempo. This has no effect in a cluster where nobody writes one.',
+  }),
+});
+
+/** The full key of the ring, from `-ring.prefix` and `-ring.key`. */
+export function ringKeyOf(flags: RingFlags): string {
+  return flags.prefix + flags.key;
+}
+
+/** A ring's name in pages and metrics: its key without `-ring.prefix`, as in Grafana's products. S-14 */
+export function shortRingName({ prefix }: RingFlags, key: string): string {
+  if (key === `${prefix}ring`) return 'ingester';
+  return key.startsWith(prefix) && key !== prefix ? key.slice(prefix.length) : key;
+}
+
+/** The part of {@link JoinRingOptions} that comes from flags. */
+export interface RingChoice
+  extends Pick<JoinRingOptions, 'name' | 'mode' | 'lifecycler' | 'joinForeign'> {
+  readonly key: string;
+  readonly config: RingFlags & RingConfig;
+  readonly strategy: ReplicationStrategy;
+}
+
+/** Where the defaults of `joinRing()` differ from dskit's. R-52 */
+function asReference(flags: RingFlags): Pick<RingChoice, 'config' | 'strategy' | 'joinForeign'> {
+  const maxHeartbeatBehindMs = Number.POSITIVE_INFINITY;
+  return {
+    config: { ...flags, maxHeartbeatAheadMs: MAX_HEARTBEAT_AHEAD_MS, maxHeartbeatBehindMs },
+    strategy: quorumStrategy,
+    joinForeign: flags.joinForeign,
+  };
+}
+
+/** The ring that a program joins; for an observer the first that `-ring.observe` names, if any. S-40 */
+export function ownRingOf(flags: RingFlags): RingChoice {
+  const { name, mode, lifecycler, observe } = flags;
+  const [first] = observe;
+  if (mode === 'observer' && first !== undefined) {
+    return { name: shortRingName(flags, first), key: first, mode, ...asReference(flags) };
+  }
+  return { name, key: ringKeyOf(flags), mode, lifecycler, ...asReference(flags) };
+}
+
+/** The further rings that `-ring.observe` names. */
+export function observedRingsOf(flags: RingFlags): readonly RingChoice[] {
+  const own = ownRingOf(flags);
+  const keys = [...new Set(flags.observe)].filter((key) => key !== own.key);
+  return keys.map((key) => ({
+    name: shortRingName(flags, key),
+    key,
+    mode: 'observer',
+    ...asReference(flags),
+  }));
+}
