@@ -10,6 +10,7 @@ import { listen } from '@ml/transport/node';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 
 import { SimCluster, type SimMember } from '../apps/server/test/support/cluster.ts';
+import { many, ProductCluster, pyroscope } from '../apps/server/test/support/product-cluster.ts';
 import { Cleanup } from './harness/cleanup.ts';
 import { Scrapes } from './harness/scrapes.ts';
 
@@ -28,7 +29,7 @@ const CONFIG = {
 };
 
 /** Four nodes in virtual time, and what Prometheus scrapes from them. */
-interface Scene {
+interface Setup {
   readonly cluster: SimCluster;
   readonly members: readonly [SimMember, SimMember, SimMember, SimMember];
   /** The nodes by the name of their target; undefined for one that does not answer. */
@@ -39,7 +40,7 @@ interface Trouble {
   readonly when: string;
   /** All alerts that fire. */
   readonly alerts: readonly string[];
-  readonly breakIt: (scene: Scene) => void | Promise<void>;
+  readonly breakIt: (setup: Setup) => void | Promise<void>;
 }
 
 const troubles: readonly Trouble[] = [
@@ -53,7 +54,7 @@ const troubles: readonly Trouble[] = [
   },
   {
     when: 'a machine has failed, and its node is no longer scraped',
-    alerts: ['MlRingInstanceUnhealthy'],
+    alerts: ['MlRingInstanceUnhealthy', 'MlWritesFail'],
     breakIt: ({ cluster, members: [, , , d], targets }) => {
       cluster.network.kill(d.ip);
       targets.delete('d');
@@ -61,14 +62,14 @@ const troubles: readonly Trouble[] = [
   },
   {
     when: 'a node is cut off',
-    alerts: ['MlNodeIsolated', 'MlRingInstanceUnhealthy'],
+    alerts: ['MlNodeIsolated', 'MlRingInstanceUnhealthy', 'MlWritesFail'],
     breakIt: ({ cluster, members: [a, b, c, d] }) => {
       cluster.network.partition([a.ip, b.ip, c.ip], [d.ip]);
     },
   },
   {
     when: 'two halves of one size do not reach each other',
-    alerts: ['MlClusterSplit', 'MlRingInstanceUnhealthy'],
+    alerts: ['MlClusterSplit', 'MlRingInstanceUnhealthy', 'MlWritesFail'],
     breakIt: ({ cluster, members: [a, b, c, d] }) => {
       cluster.network.partition([a.ip, b.ip], [c.ip, d.ip]);
     },
@@ -147,6 +148,43 @@ const troubles: readonly Trouble[] = [
   },
 ];
 
+/** Trouble in a product's ring of four ingesters, which one observer reports. */
+interface ProductTrouble {
+  readonly when: string;
+  /** Undefined: the observer has no configuration. */
+  readonly yaml: string | undefined;
+  readonly alerts: readonly string[];
+  readonly crashed: number;
+}
+
+const productTroubles: readonly ProductTrouble[] = [
+  { when: 'all ingesters run', yaml: pyroscope(), crashed: 0, alerts: [] },
+  {
+    when: 'one ingester is down',
+    yaml: pyroscope(),
+    crashed: 1,
+    alerts: ['MlNoSpareInstance', 'MlRingInstanceUnhealthy'],
+  },
+  {
+    when: 'two ingesters are down',
+    yaml: pyroscope(),
+    crashed: 2,
+    alerts: ['MlWritesFail', 'MlQueriesFail', 'MlNoSpareInstance', 'MlRingInstanceUnhealthy'],
+  },
+  {
+    when: 'two are down, with assumed settings',
+    yaml: undefined,
+    crashed: 2,
+    alerts: ['MlVerdictUnknown', 'MlRingInstanceUnhealthy'],
+  },
+  {
+    when: 'all are down, with assumed settings',
+    yaml: undefined,
+    crashed: 4,
+    alerts: ['MlWritesFail', 'MlQueriesFail', 'MlVerdictUnknown', 'MlRingInstanceUnhealthy'],
+  },
+];
+
 let cleanup = new Cleanup();
 let dir: string;
 
@@ -180,9 +218,18 @@ async function expectFiring(
   const add = (name: string): SimMember => cluster.add(name, { config: CONFIG });
   const members = [add('a'), add('b'), add('c'), add('d')] as const;
   await cluster.start();
-  const targets: Scene['targets'] = new Map(
+  const targets: Setup['targets'] = new Map(
     members.map((member) => [member.config.ring.instanceId, member]),
   );
+  await expectAlerts(alerts, { cluster, targets }, () => breakIt({ cluster, members, targets }));
+}
+
+/** Scrapes the targets before and after `breakIt`, and has promtool evaluate the rules on that. */
+async function expectAlerts(
+  alerts: readonly string[],
+  { cluster, targets }: Pick<Setup, 'cluster' | 'targets'>,
+  breakIt: () => void | Promise<void>,
+): Promise<void> {
   const scrapes = new Scrapes('ml-server');
   const watch = async (ms: number): Promise<void> => {
     for (let passed = 0; passed < ms; passed += SCRAPE_MS) {
@@ -191,7 +238,7 @@ async function expectFiring(
     }
   };
   await watch(HEALTHY_MS);
-  await breakIt({ cluster, members, targets });
+  await breakIt();
   await watch(BROKEN_MS);
 
   const unit = {
@@ -213,7 +260,7 @@ async function expectFiring(
 
 test('promtool accepts the rules, and each has a test', async () => {
   const { stdout } = await run('promtool', ['check', 'rules', rules]);
-  const alerts = new Set(troubles.flatMap((trouble) => trouble.alerts));
+  const alerts = new Set([...troubles, ...productTroubles].flatMap((trouble) => trouble.alerts));
   expect(stdout).toContain(`${alerts.size} rules found`);
 });
 
@@ -224,3 +271,16 @@ test('no alert fires in a healthy cluster', async () => {
 test.for(troubles)('$alerts.0 fires when $when', async ({ alerts, breakIt }) => {
   await expectFiring(alerts, breakIt);
 });
+
+test.for(productTroubles)(
+  'an observer raises $alerts when $when',
+  async ({ yaml, crashed, alerts }) => {
+    await using cluster = await ProductCluster.open(yaml);
+    await cluster.start(many('ingester', 4));
+    await cluster.observe();
+    const targets = new Map([['observer', cluster.observer]]);
+    await expectAlerts(alerts, { cluster: cluster.sim, targets }, () => {
+      for (const { id } of many('ingester', crashed)) cluster.crash(id);
+    });
+  },
+);

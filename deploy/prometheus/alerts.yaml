@@ -4,6 +4,57 @@
 groups:
   - name: ml-server
     rules:
+      # The verdict alerts take the best view: a node that is cut off, or has a wrong clock, sees failures that are not there.
+      # A verdict that rests on assumed settings counts only if no setting could change it.
+      - alert: MlWritesFail
+        expr: |
+          min by (job, name) (
+            ml_ring_failing_writes_ratio and ml_ring_main
+              unless (ml_ring_settings_assumed == 1 unless ml_ring_outage == 1)
+              unless on (job, instance) ml_cluster_isolated == 1
+          ) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the writes to the ring {{ $labels.name }} fail"
+          runbook_url: docs/guides/runbooks.md#mlwritesfail
+
+      - alert: MlQueriesFail
+        expr: |
+          min by (job, name) (
+            ml_ring_failing_queries
+              unless (ml_ring_settings_assumed == 1 unless ml_ring_outage == 1)
+              unless on (job, instance) ml_cluster_isolated == 1
+          ) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Queries fail, because too few instances of the ring {{ $labels.name }} can answer"
+          runbook_url: docs/guides/runbooks.md#mlqueriesfail
+
+      # A ring that has had no spare instance all day, as with replication factor 1, is built that way.
+      - alert: MlNoSpareInstance
+        expr: |
+          max by (job, name) (ml_ring_spare_instances and ml_ring_main unless ml_ring_settings_assumed == 1) == 0
+            and max by (job, name) (max_over_time(ml_ring_spare_instances[1d])) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The ring {{ $labels.name }} cannot lose another instance"
+          runbook_url: docs/guides/runbooks.md#mlnospareinstance
+
+      - alert: MlVerdictUnknown
+        expr: group by (job, name) (ml_ring_main) unless group by (job, name) (ml_ring_settings_assumed == 0)
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "No node can tell whether requests to the ring {{ $labels.name }} work"
+          runbook_url: docs/guides/runbooks.md#mlverdictunknown
+
       - alert: MlNodeDown
         expr: up{job=~"ml-server.*"} == 0
         for: 2m

@@ -17,12 +17,14 @@ import { readAdminToken } from './http/admin-token.ts';
 import type { ConfigView, HttpContext } from './http/context.ts';
 import type { ChangePolicy } from './http/guard.ts';
 import { type ListenOptions, listen } from './http/listen.ts';
+import { nodeAskReady } from './http/node-ask-ready.ts';
 import type { Playground } from './http/playground.ts';
 import { httpServer } from './http/server.ts';
 import { instanceAddress } from './member/instance-address.ts';
 import { ClusterMember, type ClusterMemberOptions } from './member/member.ts';
 import { transportOptions } from './member/node-network.ts';
 import { buildInfo } from './member/version.ts';
+import { monitorVerdicts } from './verdicts/monitor.ts';
 import { ClusterWatch } from './watch/cluster-watch.ts';
 
 /** What a {@link Server} is made of. */
@@ -103,11 +105,14 @@ async function open(options: ServerOptions, closer: Closer): Promise<Server> {
       ...network,
     }),
   );
+  const watch = new ClusterWatch(member, options.knowledge);
+  monitorVerdicts(watch, member.metrics);
   const context: HttpContext = {
     clock: runtime.clock,
     log,
     member,
-    watch: new ClusterWatch(member, options.knowledge),
+    watch,
+    askReady: nodeAskReady(),
     metrics: async () => await exposition(registry),
     config: (view) => configText(shown, view),
     build,

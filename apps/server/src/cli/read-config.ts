@@ -158,6 +158,8 @@ export function readConfig(flags: NodeFlags, env: NodeJS.ProcessEnv, fetched?: s
       explicit: new Set(ringOptions),
       product,
       observesByDefault: observes && !isAskedFor,
+      followsData: (observes || config.ring.mode === 'observer') && !namesRing(config, ringOptions),
+      httpPort: program.productHttpPort || undefined,
     },
     skipped: { ...skipped, warnings },
     isPrinted: program.printConfig,
@@ -173,14 +175,19 @@ function beside(
 ): ServerConfig {
   const { ring } = config;
   if (observes || ring.mode === 'observer') {
-    const isChosen = ring.observe.length > 0 || explicit.includes('ring.key');
-    const observe = isChosen ? ring.observe : rings.slice(0, 1).map(({ key }) => key);
+    const observe = namesRing(config, explicit)
+      ? ring.observe
+      : rings.slice(0, 1).map(({ key }) => key);
     return { ...config, ring: { ...ring, mode: 'observer', observe } };
   }
   const taken = rings.find(({ key }) => key === ringKeyOf(ring));
   if (taken === undefined || ring.joinForeign) return config;
   const message = `-ring.key names ${taken.key}, the ${taken.facts.name} ring of ${facts.title}: a member would get requests that it cannot answer. Use another key or -ring.mode=observer, or insist with -ring.join-foreign`;
   throw new ConfigError([{ source: 'check', flag: 'ring.key', message }]);
+}
+
+function namesRing({ ring }: ServerConfig, explicit: readonly string[]): boolean {
+  return ring.observe.length > 0 || explicit.includes('ring.key');
 }
 
 function unrecognised(text: string): never {

@@ -1,4 +1,4 @@
-import { bool, mount, oneOf, option, type SectionOf, section, string } from '@ml/config';
+import { bool, int, mount, oneOf, option, type SectionOf, section, string } from '@ml/config';
 import { type ServerConfig, serverSection } from '../config/server-config.ts';
 import { PRODUCT_NAMES, type ProductName } from '../products/facts.ts';
 
@@ -11,6 +11,7 @@ interface ProgramConfig {
   readonly productName: 'auto' | ProductName;
   readonly productBearerTokenFile: string;
   readonly productTenant: string;
+  readonly productHttpPort: number;
   readonly help: boolean;
   readonly helpAll: boolean;
   readonly version: boolean;
@@ -61,6 +62,13 @@ const programSection: SectionOf<ProgramConfig> = section({
     default: '',
     category: 'advanced',
     help: 'Tenant that is sent to the URL of -product.config, in the header X-Scope-OrgID.',
+  }),
+  productHttpPort: option(int({ min: 0, max: 65535 }), {
+    flag: 'product.http-port',
+    yaml: false,
+    default: 0,
+    category: 'advanced',
+    help: 'Port at which the restart gate asks /ready of the instances. 0: the port in the config of the product.',
   }),
   help: option(bool(), {
     flag: 'help',

@@ -40,6 +40,10 @@ function logConfig({ config, knowledge: { product }, skipped }: RunCommand, log:
   const except = product?.hasConfig ? { except: "the settings of the product's rings" } : {};
   if (keys.length > 0) log.info({ keys: keys.join(', '), ...except }, 'ignored unknown keys');
   for (const detail of warnings) log.warn({ detail }, 'a setting has no effect');
+  if (ownRingOf(config.ring).mode === 'observer' && config.memberlist.joinMembers.length === 0) {
+    const fix = 'set -memberlist.join, or give -product.config the URL of a distributor';
+    log.warn({ fix }, 'this observer has no address to join, so it sees only members that join it');
+  }
   if (product === undefined) return;
   const { mode, key } = ownRingOf(config.ring);
   log.info({ product: product.facts.name, mode, ring: key }, 'judging rings as the product does');

@@ -9,6 +9,10 @@ export interface RingKnowledge {
   readonly product?: Product | undefined;
   /** Setting a `-ring.*` option would turn this observer into a member, so no verdict suggests one. */
   readonly observesByDefault?: boolean;
+  /** No option names a ring, so the main ring is the one that takes the product's data. */
+  readonly followsData?: boolean;
+  /** `-product.http-port`, if it is set. */
+  readonly httpPort?: number | undefined;
 }
 
 /** For a configuration made in code: an option counts as set if it differs from its default. */

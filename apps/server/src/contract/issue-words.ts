@@ -17,6 +17,8 @@ export function issueTitle({ kind, ids, zone }: Issue): {
       return { subject, predicate: isOne ? 'sends no heartbeat' : 'send no heartbeats' };
     case 'suspected':
       return { subject, predicate: isOne ? 'is suspected' : 'are suspected' };
+    case 'unconfirmed':
+      return { subject, predicate: isOne ? 'is unconfirmed' : 'are unconfirmed' };
     case 'alone':
       return { subject: '', predicate: 'Nobody answers at the addresses to join' };
     case 'unreachable':
@@ -49,6 +51,8 @@ export function issueCause({ kind, ids, detail }: Issue): string {
       return 'Gossip knows no members of their names.';
     case 'suspected':
       return 'They do not answer gossip. Live ones can still refute the suspicion.';
+    case 'unconfirmed':
+      return 'Gossip knows no members of their names, and this node has seen no recent heartbeat of theirs arrive.';
     case 'alone':
     case 'unreachable':
     case 'address':
@@ -73,6 +77,8 @@ export function issueAdvice({ kind, ids }: Issue): string {
       return `Check whether ${isOne ? 'its process still runs' : 'their processes still run'}. Forget ${isOne ? 'it' : 'them'} only if not.`;
     case 'suspected':
       return 'Wait, and restart nothing else until this is decided.';
+    case 'unconfirmed':
+      return 'Wait for the next heartbeat, and restart nothing else until then.';
     case 'alone':
       return 'Check the addresses, and whether a firewall or another cluster label keeps them apart.';
     case 'unreachable':

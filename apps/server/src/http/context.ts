@@ -1,6 +1,7 @@
 import type { Clock, Logger } from '@ml/runtime';
 import type { ClusterMember } from '../member/member.ts';
 import type { BuildInfo } from '../member/version.ts';
+import type { AskReady } from '../verdicts/readiness.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import type { NavLink } from './html/layout.ts';
 import type { Playground } from './playground.ts';
@@ -20,6 +21,10 @@ export interface HttpContext {
   metrics(): Promise<{ readonly contentType: string; readonly body: string }>;
   /** The configuration as YAML, with secrets hidden. */
   config(view: ConfigView): string;
+  /** Asks `/ready` of an instance, for the restart gate. */
+  readonly askReady: AskReady;
+  /** If this listener takes no changes: the URL of the one that does. */
+  readonly changesOnlyAt?: string | undefined;
   readonly build: BuildInfo;
   /** Only in the local cluster of `ml-server dev`. */
   readonly playground?: Playground | undefined;

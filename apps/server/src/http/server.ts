@@ -21,7 +21,8 @@ import { ringRoutes } from './routes/ring.ts';
 import { servicesRoutes } from './routes/services.ts';
 
 /** A server with all pages and APIs of a member. It does not listen yet. */
-export function httpServer(context: HttpContext, changes: ChangePolicy): FastifyInstance {
+export function httpServer(given: HttpContext, changes: ChangePolicy): FastifyInstance {
+  const context = { ...given, changesOnlyAt: changes.onlyAt };
   const app = baseServer();
   acceptForms(app);
   guardChanges(app, changes);
@@ -57,6 +58,6 @@ export function httpServer(context: HttpContext, changes: ChangePolicy): Fastify
   ]) {
     routes(app, context);
   }
-  consoleRoutes(app, { playground: context.playground });
+  consoleRoutes(app, { playground: context.playground, changesOnlyAt: changes.onlyAt });
   return app;
 }

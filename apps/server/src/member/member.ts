@@ -153,6 +153,10 @@ export class ClusterMember implements AsyncDisposable {
     return this.#options.config.ring;
   }
 
+  get memberlistFlags(): ServerConfig['memberlist'] {
+    return this.#options.config.memberlist;
+  }
+
   /**
    * The ring that this member is about, once it has started. For an observer that is the first ring of `-ring.observe`,
    * if there is one. S-40

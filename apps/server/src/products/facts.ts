@@ -1,4 +1,4 @@
-import type { RingOperation, RingStrategy } from '../contract/schema/cluster.ts';
+import type { GossipSettings, RingOperation, RingStrategy } from '../contract/schema/cluster.ts';
 import type { KeyHash } from '../contract/schema/owners.ts';
 
 export const PRODUCT_NAMES = ['pyroscope', 'mimir', 'loki', 'tempo'] as const;
@@ -46,6 +46,14 @@ export interface RingFacts {
   /** With this replication factor the strategy is `any`. */
   readonly anyAtFactor?: number;
   readonly hash?: KeyHash | undefined;
+  /** The product's data goes through this ring. Several have it if the configuration leaves the architecture open. */
+  readonly takesData?: boolean;
+  /** A write tries one instance after another, and works while any is healthy. */
+  readonly writesToAny?: boolean;
+  /** Series are stored with other labels than they are hashed with, as in Pyroscope. */
+  readonly rewritesLabels?: boolean;
+  /** An instance's address in the ring has its HTTP port, not its gRPC port. */
+  readonly hasHttpAddress?: boolean;
   /** Queries ask the whole ring, or one owner of each partition. Absent: no query depends on this ring as a whole. */
   readonly reads?: ReadStates | undefined;
   /** The key, with its prefix, of the partition ring whose owners these instances are. */
@@ -83,6 +91,10 @@ export interface ProductFacts {
   readonly marks: readonly string[];
   /** The route of its running configuration. */
   readonly configRoute: string;
+  /** The default of `server.http_listen_port`. */
+  readonly httpPort: number;
+  /** Its gossip defaults, where they differ from dskit's. */
+  readonly gossip?: Partial<GossipSettings>;
   /** The tenant of all data when multi-tenancy is off, and the settings that each turn it on. */
   readonly tenancy: {
     readonly tenant: string;

@@ -30,10 +30,12 @@ export const loki: ProductFacts = {
   title: 'Loki',
   marks: ['schema_config', 'storage_config', 'limits_config', 'pattern_ingester', 'common.ring'],
   configRoute: '/config',
+  httpPort: 3100,
   tenancy: { tenant: 'fake', places: [{ yaml: 'auth_enabled', flag: 'auth.enabled' }], isOn: true },
   rings: (settings) => [
     ring('ingester', INGESTERS, {
       key: 'ring',
+      takesData: true,
       factor: 3,
       periodMs: 5000,
       hash: 'tenant-labels',

@@ -32,6 +32,7 @@ export const mimir: ProductFacts = {
     'ingester.ring',
   ],
   configRoute: '/config',
+  httpPort: 8080,
   tenancy: {
     tenant: 'anonymous',
     places: [{ yaml: 'multitenancy_enabled', flag: 'auth.multitenancy-enabled' }],
@@ -40,6 +41,7 @@ export const mimir: ProductFacts = {
   rings: (settings) => [
     ring('ingester', flat('ingester.ring', 'ingester.ring.', 'factor', 'zones', 'excludedZones'), {
       key: 'ring',
+      takesData: true,
       factor: 3,
       hash: 'mimir-series',
       reads: ['ACTIVE', 'PENDING'],

@@ -1,4 +1,5 @@
-import type { SettingSource } from '../contract/schema/cluster.ts';
+import { parseDuration } from '@ml/config';
+import type { GossipSettings, SettingSource } from '../contract/schema/cluster.ts';
 import type { ProductFacts, ProductName, RingFacts, SettingName } from './facts.ts';
 import { loki } from './loki.ts';
 import { mimir } from './mimir.ts';
@@ -40,6 +41,15 @@ export interface ProductRing {
   readonly shardSize: Sourced<number> | undefined;
 }
 
+/** Where the processes of a product serve HTTP. */
+export interface HttpEndpoint {
+  readonly scheme: 'http' | 'https';
+  /** Undefined: the port of each instance's address in the ring. */
+  readonly port: number | undefined;
+  /** Before every route; empty if there is none. */
+  readonly pathPrefix: string;
+}
+
 /** The product that runs in the cluster. */
 export interface Product {
   readonly facts: ProductFacts;
@@ -49,6 +59,8 @@ export interface Product {
   readonly onlyTenant: string | undefined;
   /** The ring that takes the data first. */
   readonly rings: readonly ProductRing[];
+  readonly http: HttpEndpoint;
+  readonly gossip: GossipSettings;
 }
 
 /** The product with the most marks in a parsed file. Undefined if none has any, or two have as many. */
@@ -70,6 +82,39 @@ export function productOf(facts: ProductFacts, given: ProductSettings | undefine
     hasConfig: given !== undefined,
     onlyTenant: isShared ? undefined : (settings.text(NO_AUTH_TENANT) ?? tenant),
     rings: facts.rings(settings).map((ring) => ringOf(facts, ring, settings)),
+    http: httpOf(facts, settings),
+    gossip: gossipOf(facts, settings),
+  };
+}
+
+/** Read from YAML alone: the flags of these names are this node's own. */
+function httpOf({ httpPort }: ProductFacts, settings: ProductSettings): HttpEndpoint {
+  const block = settings.below({ yaml: 'server' });
+  const hasTls = ['cert_file', 'cert'].some((key) => block.get(`http_tls_config.${key}`));
+  const prefix = block.get('http_path_prefix') ?? '';
+  return {
+    scheme: hasTls ? 'https' : 'http',
+    // Only the restart gate needs the port, so an unreadable one does not keep the node from starting.
+    port: Number(block.get('http_listen_port')) || httpPort,
+    pathPrefix: prefix.replace(/^\/*/, '/').replace(/\/$/, ''),
+  };
+}
+
+function gossipOf({ gossip }: ProductFacts, settings: ProductSettings): GossipSettings {
+  const defaults = {
+    intervalMs: 200,
+    nodes: 3,
+    pushPullMs: 30_000,
+    retransmitFactor: 4,
+    ...gossip,
+  };
+  const block = settings.below({ yaml: 'memberlist' });
+  const durationMs = (key: string): number | undefined => parseDuration(block.get(key) ?? '');
+  return {
+    intervalMs: durationMs('gossip_interval') ?? defaults.intervalMs,
+    nodes: Number(block.get('gossip_nodes')) || defaults.nodes,
+    pushPullMs: durationMs('pull_push_interval') ?? defaults.pushPullMs,
+    retransmitFactor: Number(block.get('retransmit_factor')) || defaults.retransmitFactor,
   };
 }
 

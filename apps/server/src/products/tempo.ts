@@ -22,6 +22,8 @@ export const tempo: ProductFacts = {
     'distributor.receivers',
   ],
   configRoute: '/status/config',
+  httpPort: 3200,
+  gossip: { intervalMs: 1000, nodes: 2, retransmitFactor: 2 },
   tenancy: {
     tenant: 'single-tenant',
     places: [
@@ -39,6 +41,9 @@ export const tempo: ProductFacts = {
       });
     const prefix = settings.text({ yaml: 'live_store.partition_ring.kvstore.prefix' });
     const liveStores = plain('live-store', 'live_store', {
+      // With target all, the live-store's rings stay in memory.
+      takesData:
+        settings.text({ yaml: 'target', flag: 'target' }) !== 'all' && !settings.has('ingester'),
       hash: 'trace-id',
       reads: READ,
       partitions: `${prefix ?? 'collectors/'}livestore-partitions`,
@@ -77,6 +82,7 @@ function ingesters(settings: Settings): RingFacts {
     key: settings.text({ yaml: 'ingester.override_ring_key' }) || 'ring',
     periodMs: 5000,
     timeoutMs: 300_000,
+    takesData: !isVersion3(settings),
     operation: isExtending ? 'Write' : 'WriteNoExtend',
     strategy: 'quorum',
     anyAtFactor: 2,

@@ -1,5 +1,4 @@
-import { isPartitioned } from './restart.ts';
-import type { ClusterSnapshot } from './snapshot.ts';
+import { type ClusterSnapshot, isPartitioned } from './snapshot.ts';
 
 /** Why an instance may be alive, in one sentence. Undefined if it is safe to forget, or not in the ring. */
 export function forgetBlockedReason(snapshot: ClusterSnapshot, id: string): string | undefined {

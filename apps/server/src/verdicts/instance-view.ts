@@ -24,6 +24,7 @@ export function instanceViews(snapshot: ClusterSnapshot): readonly InstanceView[
       readOnly: instance.readOnly,
     },
     gossip: memberOf(snapshot, instance.id),
+    evidence: snapshot.evidence.get(instance.id),
     holds: shareOf(holds(instance.id)),
     lostIfDown: shareOf(lostWithout(instance.id)),
     safeToRestart: safe.has(instance.id),

@@ -22,6 +22,7 @@ const ORDER = [
   'silent',
   'stuck',
   'suspected',
+  'unconfirmed',
   'drift',
 ] as const;
 
@@ -75,8 +76,14 @@ function instanceIssue(snapshot: ClusterSnapshot, position: number): Issue | und
   if (isAssumed && member?.state === 'alive') return undefined;
   const common = { ids: [id], zone, confirmedBy: member?.confirmedBy ?? [] };
   if (member === undefined) {
+    const lastHeartbeat = Math.min(unixMs, heartbeatUnixS * 1000);
+    if (snapshot.evidence.get(id) === 'unconfirmed') {
+      const detail =
+        'Gossip knows no member of its name, and this node has seen no recent heartbeat of it arrive.';
+      return { ...common, kind: 'unconfirmed', since: lastHeartbeat, detail };
+    }
     const detail = 'Gossip knows no member of its name.';
-    return { ...common, kind: 'silent', since: silentSince, detail };
+    return { ...common, kind: 'silent', since: isFresh ? lastHeartbeat : silentSince, detail };
   }
   if (member.state === 'alive') {
     const detail = 'Gossip still reaches it: its process runs.';

@@ -1,6 +1,7 @@
 import type { InstanceDesc } from '@ml/ring';
 import type { RingInspection } from '@ml/ring/page';
 import type { PartitionRing } from '@ml/ring/partition';
+import type { PartitionView } from '../contract/schema/cluster.ts';
 import type { ReadStates } from '../products/facts.ts';
 import type { RingRules } from '../watch/ring-rules.ts';
 
@@ -14,7 +15,7 @@ export interface ReplicationSnapshot {
 }
 
 /** Names the instances that are down although their heartbeats are still recent. */
-type IsDown = (id: string) => boolean;
+export type IsDown = (id: string) => boolean;
 
 /** Shares of all keys, from 0 to 1. All 0 in a ring without keys. */
 export interface KeyVerdict {
@@ -44,7 +45,55 @@ export function judgeKeys(ring: ReplicationSnapshot, isDown: IsDown): KeyVerdict
 /** Whether queries work. Undefined if none depends on this ring, or its partition ring is missing. */
 export function judgeQueries(ring: ReplicationSnapshot, isDown: IsDown): boolean | undefined {
   const { reads } = ring.rules;
-  return reads && queriesOf(ring, reads, isDown)?.([]);
+  const margin = reads && queriesOf(ring, reads, isDown)?.([]);
+  return margin === undefined ? undefined : margin >= 0;
+}
+
+/** The share of writes that fail. Undefined if none depends on this ring, or they go to Kafka. */
+export function judgeWrites(ring: ReplicationSnapshot, isDown: IsDown): number | undefined {
+  const { rules, partitions } = ring;
+  if (rules.writesToAny === true) return Number(healthyOf(ring, isDown).length === 0);
+  if (rules.strategy.value !== 'list') return judgeKeys(ring, isDown).keys[0];
+  // Distributors pick an active partition before they write to Kafka.
+  return partitions?.activePartitionIds.length === 0 ? 1 : undefined;
+}
+
+/** How many more instances can be lost, whichever they are, with all writes and queries working. */
+export function judgeSpare(ring: ReplicationSnapshot, isDown: IsDown): number {
+  const { reads, strategy } = ring.rules;
+  const margins = [
+    healthyOf(ring, isDown).length - 1,
+    ...(strategy.value === 'list' ? [] : [keyMargin(ring, isDown)]),
+    ...[(reads && queriesOf(ring, reads, isDown)?.([])) ?? []].flat(),
+  ];
+  return Math.max(0, Math.min(...margins));
+}
+
+/** The fewest healthy replicas that any key has beyond those it needs. */
+function keyMargin(ring: ReplicationSnapshot, isDown: IsDown): number {
+  const writers = writersOf(ring);
+  const { lost, atQuorum, lostWithout } = writers.keyHealth(ring.unixMs, isDown);
+  if (lost > 0 || lostWithout.some((share) => share > 0)) return 0;
+  let margin = ring.rules.factor.value - writers.needed;
+  if (margin <= 1 || (atQuorum === 0 && writers.instances.every(({ state }) => state === 'ACTIVE')))
+    return margin;
+  const down = writers.instances.map(({ id }) => isDown(id));
+  for (const token of writers.tokenOwners.tokens) {
+    const { needed, positions } = writers.writersOf(token, ring.unixMs);
+    margin = Math.min(margin, positions.filter((at) => !down[at]).length - needed);
+    if (margin <= 1) break;
+  }
+  return margin;
+}
+
+/** The instances that are ACTIVE, within the heartbeat timeout and not down. */
+export function healthyOf(
+  { inspection, unixMs }: ReplicationSnapshot,
+  isDown: IsDown,
+): readonly InstanceDesc[] {
+  return inspection.instances.filter(
+    ({ id }, at) => inspection.isWritable(at, unixMs) && !isDown(id),
+  );
 }
 
 /** The instances and zones that can each restart now, one at a time. */
@@ -53,10 +102,7 @@ export function judgeRestarts(
   isDown: IsDown,
 ): { readonly instances: ReadonlySet<string>; readonly zones: readonly string[] } {
   const { inspection, unixMs, rules } = ring;
-  const { instances } = inspection;
-  const healthy = instances.filter(
-    ({ id }, at) => inspection.isWritable(at, unixMs) && !isDown(id),
-  );
+  const healthy = healthyOf(ring, isDown);
   const isList = rules.strategy.value === 'list';
   const writers = writersOf(ring);
   const safety = isList ? undefined : writers.restartSafety(unixMs, isDown, rules.drains);
@@ -64,7 +110,7 @@ export function judgeRestarts(
   const reads = rules.reads?.filter((state) => state !== 'LEAVING');
   const queries = reads && queriesOf(ring, reads, isDown);
   const canStop = (ids: readonly string[]): boolean =>
-    ids.length < healthy.length && (reads === undefined || queries?.(ids) === true);
+    ids.length < healthy.length && (reads === undefined || (queries?.(ids) ?? -1) >= 0);
   const safe = new Set(
     healthy
       .map(({ id }) => id)
@@ -86,67 +132,97 @@ function writersOf({ inspection, rules }: ReplicationSnapshot): RingInspection {
   return rules.shardSize === undefined ? inspection : inspection.shard('', 0);
 }
 
-/** Tells whether queries work with some more instances stopped. */
-type Queries = (stopped: readonly string[]) => boolean;
+/** With some more instances stopped: how many further ones queries tolerate, whichever they are. Below 0 if they fail. */
+type QueryMargin = (stopped: readonly string[]) => number;
 
 function queriesOf(
   ring: ReplicationSnapshot,
   reads: ReadStates,
   isDown: IsDown,
-): Queries | undefined {
-  const { inspection, unixMs, rules, partitions } = ring;
+): QueryMargin | undefined {
+  const { inspection, rules, partitions } = ring;
   if (inspection.instances.length === 0) return undefined;
-  const states: readonly string[] = reads;
-  const answering = new Set(
+  const answering = answeringOf(ring, reads, isDown);
+  if (rules.partitions === undefined) return instanceQueries(ring, answering);
+  return partitions && partitionQueries(ring, answering);
+}
+
+function answeringOf(
+  { inspection, unixMs }: ReplicationSnapshot,
+  reads: readonly string[],
+  isDown: IsDown,
+): ReadonlySet<string> {
+  return new Set(
     inspection.instances
-      .filter(({ state }, at) => states.includes(state) && inspection.isFresh(at, unixMs))
+      .filter(({ state }, at) => reads.includes(state) && inspection.isFresh(at, unixMs))
       .map(({ id }) => id)
       .filter((id) => !isDown(id)),
   );
-  if (rules.partitions === undefined) return instanceQueries(ring, answering);
-  return partitions && partitionQueries(ring, partitions, answering);
+}
+
+/** The partitions that the ring's instances own. Undefined if this node has no such partition ring. */
+export function judgePartitions(
+  ring: ReplicationSnapshot,
+  isDown: IsDown,
+): readonly PartitionView[] | undefined {
+  return ring.partitions && partitionViews(ring, answeringOf(ring, ring.rules.reads ?? [], isDown));
+}
+
+function partitionViews(
+  ring: ReplicationSnapshot,
+  answering: ReadonlySet<string>,
+): readonly PartitionView[] {
+  const { partitions, inspection, rules } = ring;
+  if (partitions === undefined) return [];
+  return partitions.partitions.map(({ id, state, stateUnixS }) => ({
+    id,
+    state,
+    queried:
+      state === 'Pending'
+        ? rules.lookbackMs === undefined
+        : state === 'Active' || isInLookback(ring, stateUnixS),
+    owners: partitions.ownersOf(id).map((owner) => ({
+      id: owner,
+      zone: inspection.desc.get(owner)?.zone,
+      healthy: answering.has(owner),
+    })),
+  }));
 }
 
 /** As `GetReplicationSetsForOperation` of dskit: each partition that is read needs one owner. */
-function partitionQueries(
-  ring: ReplicationSnapshot,
-  partitions: PartitionRing,
-  answering: ReadonlySet<string>,
-): Queries {
-  const owners = partitions.partitions
-    .filter(({ state, stateUnixS }) =>
-      state === 'Pending'
-        ? ring.rules.lookbackMs === undefined
-        : state === 'Active' || isInLookback(ring, stateUnixS),
-    )
-    .map(({ id }) => partitions.ownersOf(id).filter((owner) => answering.has(owner)));
-  return (stopped) =>
-    owners.length > 0 && owners.every((ids) => ids.some((id) => !stopped.includes(id)));
+function partitionQueries(ring: ReplicationSnapshot, answering: ReadonlySet<string>): QueryMargin {
+  const queried = partitionViews(ring, answering).filter((partition) => partition.queried);
+  return (stopped) => {
+    const left = queried.map(
+      ({ owners }) => owners.filter(({ id, healthy }) => healthy && !stopped.includes(id)).length,
+    );
+    return left.length === 0 ? -1 : Math.min(...left) - 1;
+  };
 }
 
 /** As `GetReplicationSetForOperation` of dskit. */
-function instanceQueries(ring: ReplicationSnapshot, answering: ReadonlySet<string>): Queries {
+function instanceQueries(ring: ReplicationSnapshot, answering: ReadonlySet<string>): QueryMargin {
   const { inspection, rules } = ring;
   const asked = inspection.instances.filter(
     ({ readOnly, readOnlyUpdatedUnixS: since }) =>
       !readOnly || since <= 0 || isInLookback(ring, since),
   );
-  if (asked.every(({ tokens }) => tokens.size === 0)) return () => false;
+  if (asked.every(({ tokens }) => tokens.size === 0)) return () => -1;
   const down = asked.filter(({ id }) => !answering.has(id));
-  const byId = new Map(asked.map((one) => [one.id, one]));
+  const up = new Map(asked.filter(({ id }) => answering.has(id)).map((one) => [one.id, one]));
   const failed = (stopped: readonly string[]): readonly InstanceDesc[] => [
     ...down,
-    ...stopped.flatMap((id) => byId.get(id) ?? []),
+    ...stopped.flatMap((id) => up.get(id) ?? []),
   ];
   const zonesOf = (instances: readonly InstanceDesc[]): number =>
     new Set(instances.map(({ zone }) => zone)).size;
   const factor = rules.factor.value;
   if (rules.zones.value) {
     const tolerated = Math.floor(Math.min(zonesOf(asked), factor) / 2);
-    return (stopped) => zonesOf(failed(stopped)) <= tolerated;
+    return (stopped) => tolerated - zonesOf(failed(stopped));
   }
   const required = Math.max(asked.length, factor) - Math.floor(factor / 2);
-  return (stopped) => asked.length - failed(stopped).length >= required;
+  return (stopped) => asked.length - failed(stopped).length - required;
 }
 
 /** Whether queriers still read from a partition or instance that has taken no writes since `sinceUnixS`. */

@@ -63,6 +63,31 @@ function streamText(text: string): string {
   return labels ? `{${labels.map(([name, quoted]) => `${name}=${quoted}`).join(', ')}}` : text;
 }
 
+/** Labels that Pyroscope's ingesters add after the distributor has hashed a series. */
+const ADDED_BY_INGESTERS = /^__(profile_type|type|unit|period_type|period_unit|service_name)__$/;
+
+/**
+ * A Pyroscope series as its distributor hashes it, from the labels that a query shows. `__delta__` is hashed but never
+ * stored. `/ingest` and OTLP set it to false, and leave a label that tells; other clients may set it too.
+ */
+export function pyroscopeSeries(text: string): { readonly key: string; readonly note?: string } {
+  const given = text.includes('{') ? labelsOf(text) : undefined;
+  if (given === undefined) return { key: text };
+  const labels = new Map(given.filter(([name]) => !ADDED_BY_INGESTERS.test(name)));
+  // A selector begins with the profile type, whose first part is the name.
+  const type = labels.get('__name__') ?? new Map(given).get('__profile_type__');
+  if (type !== undefined) labels.set('__name__', type.replace(/:.*"$/s, '"'));
+  const isStated = /[{,]\s*__delta__\s*=/.test(text);
+  const isSet = labels.has('pyroscope_spy') || labels.has('__otel__');
+  if (!isStated && isSet) labels.set('__delta__', '"false"');
+  const key = `{${[...labels].map(([name, quoted]) => `${name}=${quoted}`).join(', ')}}`;
+  if (isStated) return { key };
+  const note = isSet
+    ? 'Assumed: the series was sent with __delta__="false", as /ingest and OTLP do. Pyroscope hashes that label but does not store it. If it had none, add __delta__="".'
+    : 'Assumed: the series was sent without __delta__. Pyroscope hashes that label but does not store it. If it came through /ingest or OTLP, or from an agent that sends deltas, add __delta__="false".';
+  return { key, note };
+}
+
 /** `a1b2`. */
 function seriesText(text: string): string {
   try {

@@ -8,7 +8,7 @@ import type {
   OwnersView,
 } from '../contract/schema/owners.ts';
 import type { ReplicationSnapshot } from './judgement.ts';
-import { type KeyFormat, keyPlace, noTenant } from './key-place.ts';
+import { type KeyFormat, keyPlace, noTenant, pyroscopeSeries } from './key-place.ts';
 import { assumptionText, settingsOf } from './settings-view.ts';
 
 type Question = Pick<OwnersRequest, 'hash' | 'tenant' | 'shardSize'>;
@@ -20,7 +20,8 @@ export function ownersOf(
   { key, ...question }: Question & { readonly key: string },
 ): OwnersView {
   const { format, inspection, partitions, assumed } = lookupOf(name, ring, question);
-  const token = keyPlace(key, format);
+  const { key: hashed, note } = hashedOf(key, ring, format);
+  const token = keyPlace(hashed, format);
   const { hash } = format;
   if (partitions !== undefined) {
     const { partition, owners } = partitionOf(ring, partitions, token);
@@ -35,7 +36,7 @@ export function ownersOf(
     if (step.skipped !== undefined) return { id, token: step.token, skipped: step.skipped };
     return { id, token: step.token, replica: ++replica, healthy: step.healthy };
   });
-  return { ring: name, token, hash, assumed, needed, healthy, walk };
+  return { ring: name, token, hash, assumed, note, needed, healthy, walk };
 }
 
 /** The answer of `/owners` for many keys. @throws {ProblemError} */
@@ -56,7 +57,7 @@ export function ownersOfMany(
     return places[position] ?? 0;
   };
   const owners = request.keys.map((key) => {
-    const token = keyPlace(key, format);
+    const token = keyPlace(typeof key === 'string' ? hashedOf(key, ring, format).key : key, format);
     if (partitions !== undefined) {
       const healthy = partitionOf(ring, partitions, token).owners.filter((one) => one.healthy);
       return healthy.map(({ id }) => placeOf(inspection.desc.positionOf(id)));
@@ -65,6 +66,14 @@ export function ownersOfMany(
     return positions.length < needed ? [] : positions.map(placeOf);
   });
   return { ring: name, ids, owners, assumed };
+}
+
+function hashedOf(
+  key: string,
+  { rules }: ReplicationSnapshot,
+  { hash }: KeyFormat,
+): ReturnType<typeof pyroscopeSeries> {
+  return rules.rewritesLabels === true && hash === 'tenant-labels' ? pyroscopeSeries(key) : { key };
 }
 
 /** Where and how the keys of a question are looked up. */

@@ -2,28 +2,22 @@ import { toldRing } from '../member/shared-settings.ts';
 import { sharedAddresses } from './issues.ts';
 import { judgeRestarts } from './judgement.ts';
 import { assumptionsOf } from './settings-view.ts';
-import type { ClusterSnapshot } from './snapshot.ts';
+import { type ClusterSnapshot, isPartitioned } from './snapshot.ts';
 
 /** What can restart now. With `unknown`, which says why this node cannot tell, nothing is listed. */
 export type Restarts = ReturnType<typeof judgeRestarts> & { readonly unknown?: string };
 
-/** Suspected instances count as down. */
+/** Suspected and unconfirmed instances count as down. */
 export function restartsOf(snapshot: ClusterSnapshot): Restarts {
-  const doubt = unknownReasonOf(snapshot);
-  if (doubt !== undefined) return { instances: new Set(), zones: [], unknown: doubt };
+  const unknown = unknownReasonOf(snapshot);
+  if (unknown !== undefined) return { instances: new Set(), zones: [], unknown };
   const restarts = judgeRestarts(snapshot.judged, snapshot.mayBeDown);
   if (restarts.instances.size === 0 || !isPartitioned(snapshot)) return restarts;
   return { instances: new Set(), zones: [], unknown: 'this node is partitioned from the others' };
 }
 
-/** Whether this node has lost the others, so that its view may be stale. */
-export function isPartitioned({ watch, observed }: ClusterSnapshot): boolean {
-  const readiness = watch.cluster.readiness();
-  const isUnreachable = readiness.type !== 'ready' && readiness.stage === 'reach';
-  return observed.isNow && (watch.cluster.kv.isolation !== undefined || isUnreachable);
-}
-
-function unknownReasonOf(snapshot: ClusterSnapshot): string | undefined {
+/** Why this node cannot tell what is safe to restart, apart from being partitioned. */
+export function unknownReasonOf(snapshot: ClusterSnapshot): string | undefined {
   const { ring, observed, members, judged } = snapshot;
   const { rules } = ring;
   const { instances } = observed.inspection;

@@ -1,3 +1,5 @@
+import type { InstanceDesc } from '@ml/ring';
+import type { InstanceView } from '../contract/schema/instances.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import {
   type MemberSnapshot,
@@ -6,6 +8,9 @@ import {
 } from '../watch/member-snapshots.ts';
 import type { RingSnapshot, RingWatch } from '../watch/ring-watch.ts';
 import type { ReplicationSnapshot } from './judgement.ts';
+
+/** The time that gossip may take to deliver a heartbeat, by Pyroscope's criterion for a healthy cluster. */
+const PROPAGATION_MS = 15_000;
 
 /** A snapshot of a ring and of the gossip members: the input of most verdicts. */
 export interface ClusterSnapshot {
@@ -16,14 +21,16 @@ export interface ClusterSnapshot {
   /** All members of the cluster. */
   readonly everyone: readonly MemberSnapshot[];
   readonly members: MembersByInstance;
-  /** Whether gossip says that the member of an instance is gone. Heartbeats show it only after their timeout. */
+  /** For an instance with a heartbeat within the timeout but no member: what is missing to count it as alive. */
+  readonly evidence: ReadonlyMap<string, NonNullable<InstanceView['evidence']>>;
+  /** Whether an instance's member is gone, or it is overdue. The ring shows that only after the heartbeat timeout. */
   readonly isDown: (id: string) => boolean;
-  /** Whether gossip says that it is gone, or suspects it. */
+  /** Whether it is down, suspected or unconfirmed. */
   readonly mayBeDown: (id: string) => boolean;
 }
 
 /** The members of the cluster at a point in time. Undefined: now. */
-function membersAt(watch: ClusterWatch, atUnixMs?: number): readonly MemberSnapshot[] {
+export function membersAt(watch: ClusterWatch, atUnixMs?: number): readonly MemberSnapshot[] {
   return memberSnapshots(watch.members, watch.cluster.journal.entries(), atUnixMs);
 }
 
@@ -53,11 +60,13 @@ export function snapshotOf(
     { key: ring.key, instances: inspection.instances },
     (position) => inspection.isFresh(position, unixMs),
   );
+  const evidence = missingEvidence(ring, observed, members);
   const isDown = (id: string): boolean => {
     const state = members.get(id)?.state;
-    return state === 'dead' || state === 'left';
+    return state === 'dead' || state === 'left' || evidence.get(id) === 'overdue';
   };
-  const mayBeDown = (id: string): boolean => isDown(id) || members.get(id)?.state === 'suspect';
+  const mayBeDown = (id: string): boolean =>
+    isDown(id) || evidence.has(id) || members.get(id)?.state === 'suspect';
   return {
     watch,
     ring,
@@ -65,9 +74,44 @@ export function snapshotOf(
     judged: replicationOf(watch, ring, observed),
     everyone,
     members,
+    evidence,
     isDown,
     mayBeDown,
   };
+}
+
+/** A stored heartbeat proves only that an instance was alive then. It may have crashed before this node started. */
+function missingEvidence(
+  ring: RingWatch,
+  { inspection, unixMs, isNow }: RingSnapshot,
+  members: MembersByInstance,
+): ClusterSnapshot['evidence'] {
+  const missing = new Map<string, 'unconfirmed' | 'overdue'>();
+  if (!isNow) return missing;
+  for (const [at, instance] of inspection.instances.entries()) {
+    if (members.get(instance.id) !== undefined || !inspection.isFresh(at, unixMs)) continue;
+    const { ms, sawHeartbeat } = ring.silenceOf(instance, unixMs);
+    if (isOverdue(ring, instance, unixMs)) missing.set(instance.id, 'overdue');
+    else if (!sawHeartbeat || ms > ring.rules.periodMs.value + PROPAGATION_MS) {
+      missing.set(instance.id, 'unconfirmed');
+    }
+  }
+  return missing;
+}
+
+/** Whether two heartbeats in a row have not arrived while this node watched. False if the period is only a guess. */
+export function isOverdue(ring: RingWatch, instance: InstanceDesc, unixMs: number): boolean {
+  const { value: periodMs, source } = ring.rules.periodMs;
+  if (periodMs <= 0 || source === 'assumed' || source === 'product-default') return false;
+  const longestMs = Math.max(periodMs, ring.heartbeats.periodMs ?? 0);
+  return ring.silenceOf(instance, unixMs).ms > 2 * longestMs + PROPAGATION_MS;
+}
+
+/** Whether this node has lost the others, so that its view may be stale. */
+export function isPartitioned({ watch, observed }: ClusterSnapshot): boolean {
+  const readiness = watch.cluster.readiness();
+  const isUnreachable = readiness.type !== 'ready' && readiness.stage === 'reach';
+  return observed.isNow && (watch.cluster.kv.isolation !== undefined || isUnreachable);
 }
 
 /** Whether the instance at `position` takes writes: it is ACTIVE, sends heartbeats, and its member is not gone. */

@@ -6,6 +6,7 @@ import { RingInspection } from '@ml/ring/page';
 import { PartitionRing, PartitionRingDesc, partitionRingCodec } from '@ml/ring/partition';
 import type { Timer } from '@ml/runtime';
 import { knowledgeOf, type RingKnowledge } from '../config/ring-knowledge.ts';
+import type { GossipSettings } from '../contract/schema/cluster.ts';
 import type { ClusterMember, MemberObserver } from '../member/member.ts';
 import { withoutSuffix } from '../member/member-name.ts';
 import type { RoundTrips } from '../member/round-trips.ts';
@@ -41,6 +42,8 @@ export class ClusterWatch implements MemberObserver {
   readonly #gone = new Map<string, Member>();
   #timer: Timer | undefined;
   #nextSampleMs = 0;
+  /** The key of the ring in which the product's data was first seen to go. */
+  #dataKey: string | undefined;
 
   constructor(member: ClusterMember, knowledge: RingKnowledge = knowledgeOf(member.ringFlags)) {
     this.#knowledge = knowledge;
@@ -70,9 +73,39 @@ export class ClusterWatch implements MemberObserver {
     return [...known, ...[...this.#gone.values()].filter(({ name }) => !names.has(name))];
   }
 
-  /** The ring of this node first. */
+  /** The main ring first: that of this node, or the one that takes the product's data. */
   get rings(): readonly RingWatch[] {
-    return [...this.#rings.values()];
+    const all = [...this.#rings.values()];
+    const main = this.#knowledge.followsData === true ? this.dataRing : undefined;
+    return main === undefined ? all : [main, ...all.filter((ring) => ring !== main)];
+  }
+
+  /** The ring that takes the product's data. Undefined without a product, or if it does not gossip that ring. */
+  get dataRing(): RingWatch | undefined {
+    return this.#rings.get(this.#dataKey ?? this.#dataKeys()[0] ?? '');
+  }
+
+  /** The gossip settings of the product, or else of this node. */
+  get gossip(): GossipSettings {
+    const own = this.#member.memberlistFlags;
+    return (
+      this.#knowledge.product?.gossip ?? {
+        intervalMs: own.gossipIntervalMs,
+        nodes: own.gossipNodes,
+        pushPullMs: own.pushPullIntervalMs,
+        retransmitFactor: own.retransmitFactor,
+      }
+    );
+  }
+
+  /** An observer with no address to join, which no member has joined either. */
+  get lacksSeeds(): boolean {
+    const { ringFlags, memberlistFlags } = this.#member;
+    return (
+      ringFlags.mode === 'observer' &&
+      memberlistFlags.joinMembers.length === 0 &&
+      this.members.length < 2
+    );
   }
 
   /** Polls the rings from now on, until it is disposed. */
@@ -86,7 +119,7 @@ export class ClusterWatch implements MemberObserver {
     for (const gauges of this.#measured.values()) gauges.abort();
   }
 
-  /** A ring by its name or key. Default: the ring of this node. */
+  /** A ring by its name or key. Default: the main ring. */
   ring(name?: string): RingWatch | undefined {
     if (name === undefined) return this.rings[0];
     const find = () => ringNamed(this.rings, this.#member.ringFlags, name);
@@ -139,8 +172,33 @@ export class ClusterWatch implements MemberObserver {
       const silent = this.#recordSilence(ring, unixMs);
       if (isSampled) sample(ring, silent, unixMs);
     }
+    this.#findData(unixMs);
     for (const listener of this.#listeners) listener();
     for (const ring of this.#rings.values()) ring.heartbeats.clearRecent();
+  }
+
+  /** The keys of the rings that may take the data: several if the configuration leaves the architecture open. */
+  #dataKeys(): readonly string[] {
+    return (this.#knowledge.product?.rings ?? [])
+      .filter(
+        ({ facts, store = 'memberlist' }) =>
+          facts.takesData && ['memberlist', 'multi'].includes(store),
+      )
+      .map(({ key }) => key);
+  }
+
+  /** The choice is final, so that losing all instances of that ring shows as an outage. */
+  #findData(unixMs: number): void {
+    if (this.#dataKey !== undefined) return;
+    const keys = this.#dataKeys();
+    const isUnwatched = (key: string): boolean =>
+      !this.#rings.has(key) && ringIn(this.cluster.kv, key).size > 0;
+    if (keys.some(isUnwatched)) this.#findRings();
+    const inspections = keys.map((key) => this.#rings.get(key)?.now(unixMs).inspection);
+    const live = inspections.findIndex((ring) =>
+      ring?.instances.some((_, at) => ring.isFresh(at, unixMs)),
+    );
+    this.#dataKey = keys[live] ?? keys[inspections.findIndex((ring) => ring?.instances.length)];
   }
 
   #rememberGone(): void {

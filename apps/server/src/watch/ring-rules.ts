@@ -5,6 +5,7 @@ import type { KeyHash } from '../contract/schema/owners.ts';
 import type { ToldRing } from '../member/shared-settings.ts';
 import { READ, type ReadStates } from '../products/facts.ts';
 import {
+  type HttpEndpoint,
   PRODUCTS,
   type Product,
   type ProductRing,
@@ -33,6 +34,14 @@ export interface RingRules {
   /** How long queriers still ask what takes no more writes. Undefined: they ask everything. */
   readonly lookbackMs?: number | undefined;
   readonly onlyTenant?: string | undefined;
+  /** A write tries one instance after another, and works while any is healthy. */
+  readonly writesToAny?: boolean | undefined;
+  /** Series are stored with other labels than they are hashed with. */
+  readonly rewritesLabels?: boolean | undefined;
+  /** Where its instances serve `/ready`. Undefined: unknown. */
+  readonly http?: HttpEndpoint | undefined;
+  /** An instance's address in the ring has its HTTP port. */
+  readonly hasHttpAddress?: boolean | undefined;
   /** Whether a restarting instance stays in the ring as LEAVING for a while. */
   readonly drains: boolean;
 }
@@ -52,6 +61,9 @@ const LONGEST_TIMEOUT_MS = 600_000;
 /** Mimir's chart allows five heartbeats in a timeout. */
 const PERIODS_IN_TIMEOUT = 5;
 
+/** An ml-server advertises its HTTP address in the ring. */
+const ADVERTISED_HTTP: HttpEndpoint = { scheme: 'http', port: undefined, pathPrefix: '' };
+
 const DEFAULT_RINGS: readonly ProductRing[] = Object.values(PRODUCTS).flatMap(
   (facts) => productOf(facts, undefined).rings,
 );
@@ -60,7 +72,7 @@ const DEFAULT_RINGS: readonly ProductRing[] = Object.values(PRODUCTS).flatMap(
 export function rulesOf(
   key: string,
   flags: RingFlags,
-  { explicit, product, observesByDefault }: RingKnowledge,
+  { explicit, product, observesByDefault, httpPort }: RingKnowledge,
   evidence: Evidence,
 ): RingRules {
   const isOwn = key === ownRingOf(flags).key;
@@ -94,6 +106,8 @@ export function rulesOf(
   return {
     ...rules,
     factor,
+    http:
+      httpPort === undefined ? rules.http : { ...(rules.http ?? ADVERTISED_HTTP), port: httpPort },
     strategy: strategyAt(factor.value, rules, key, known),
     zones: settle(rules.zones, 'ring.zone-awareness-enabled', flags.zoneAwarenessEnabled),
     excludedZones: settle(rules.excludedZones, 'ring.excluded-zones', flags.excludedZones),
@@ -144,6 +158,10 @@ function productRules(product: Product, ring: ProductRing, evidence: Evidence): 
     partitions: facts.partitions,
     lookbackMs: facts.lookbackMs,
     onlyTenant: product.onlyTenant,
+    writesToAny: facts.writesToAny,
+    rewritesLabels: facts.rewritesLabels,
+    http: product.http,
+    hasHttpAddress: facts.hasHttpAddress,
     drains: true,
   };
 }
@@ -173,6 +191,7 @@ function unknownProductRules(key: string, evidence: Evidence): RingRules | undef
     // The most lenient of the products' reads: what fails under it fails in all.
     reads: rings.every(({ facts }) => facts.reads) ? READ : undefined,
     partitions: exact.length === 1 ? first.facts.partitions : undefined,
+    writesToAny: rings.every(({ facts }) => facts.writesToAny),
     drains: true,
   };
 }
@@ -188,6 +207,7 @@ function ourRules(flags: RingFlags, isMember: boolean, evidence: Evidence): Ring
     operation: ours('Write' as const),
     strategy: ours('quorum' as const),
     hash: ours('fnv1a-32' as const),
+    http: isMember || evidence.told.length > 0 ? ADVERTISED_HTTP : undefined,
     drains: flags.finalSleepMs > 0 || !flags.unregisterOnShutdown,
   };
   if (isMember) {

@@ -1,4 +1,4 @@
-import { RingDesc } from '@ml/ring/model';
+import { type InstanceDesc, RingDesc } from '@ml/ring/model';
 import { RingHistory, RingInspection } from '@ml/ring/page';
 import { OPERATIONS, STRATEGIES } from '../contract/operations.ts';
 import { Heartbeats } from './heartbeats.ts';
@@ -13,6 +13,22 @@ export interface RingSnapshot {
   /** Differs whenever the tokens, their owners or the list of instances do. */
   readonly version: string;
 }
+
+/** A period in which requests fail. */
+export interface Failure {
+  readonly sinceUnixMs: number;
+  /** False: they already failed when this node first saw the ring. */
+  readonly sawStart: boolean;
+}
+
+/** An instance that has unregistered or was forgotten. */
+export interface Departure {
+  readonly id: string;
+  readonly unixMs: number;
+}
+
+/** Departures that are remembered. */
+const MAX_DEPARTURES = 1000;
 
 export interface RingWatchOptions {
   readonly name: string;
@@ -32,7 +48,12 @@ export class RingWatch {
   readonly isJoined: boolean;
   readonly heartbeats: Heartbeats = new Heartbeats();
   readonly series: Series = new Series();
+  /** Set by the verdict monitor. `none`: requests work. Undefined: not judged yet. */
+  failure: Failure | 'none' | undefined;
   readonly #options: RingWatchOptions;
+  /** When this node first saw each instance, by id. */
+  readonly #firstSeen = new Map<string, number>();
+  readonly #departed = new Map<string, number>();
   readonly #history: RingHistory;
   /** Distinguishes versions of this process from those of an earlier one. */
   readonly #epoch: string;
@@ -66,6 +87,32 @@ export class RingWatch {
     return this.#rules;
   }
 
+  get hasHadInstances(): boolean {
+    return this.#hasStarted;
+  }
+
+  /** The instances that this node saw leave and that have not returned. */
+  get departures(): readonly Departure[] {
+    return [...this.#departed].map(([id, unixMs]) => ({ id, unixMs }));
+  }
+
+  /**
+   * For how long this node has watched an instance without a new heartbeat, and whether it has seen one that was sent
+   * meanwhile. A first newer heartbeat can be an old one that the seed had missed.
+   */
+  silenceOf(
+    { id, heartbeatUnixS }: InstanceDesc,
+    unixMs: number,
+  ): { readonly ms: number; readonly sawHeartbeat: boolean } {
+    const firstSeen = this.#firstSeen.get(id) ?? unixMs;
+    const arrivals = this.heartbeats.arrivalsOf(id);
+    const isNew = arrivals.length > 1 || (heartbeatUnixS + 1) * 1000 > firstSeen;
+    return {
+      ms: unixMs - (arrivals.at(-1) ?? firstSeen),
+      sawHeartbeat: arrivals.length > 0 && isNew,
+    };
+  }
+
   /** The ring as the store has it, with the instances of excluded zones. */
   get stored(): RingDesc {
     return this.#seen;
@@ -97,11 +144,23 @@ export class RingWatch {
     for (const [position, instance] of after.instances.entries()) {
       if (before.instances[position] === instance) continue;
       const old = before.desc.get(instance.id);
+      if (old === undefined) {
+        this.#firstSeen.set(instance.id, unixMs);
+        this.#departed.delete(instance.id);
+      }
       if (old === undefined || old.heartbeatUnixS >= instance.heartbeatUnixS) continue;
       this.heartbeats.add(old, instance, unixMs, instance.id === ownId);
     }
     if (before.topologyVersion === this.#now.topologyVersion) return;
-    for (const { id } of before.instances) if (!after.has(id)) this.heartbeats.delete(id);
+    for (const { id } of before.instances) if (!after.has(id)) this.#depart(id, unixMs);
+  }
+
+  #depart(id: string, unixMs: number): void {
+    this.heartbeats.delete(id);
+    this.#firstSeen.delete(id);
+    this.#departed.set(id, unixMs);
+    const [oldest = ''] = this.#departed.keys();
+    if (this.#departed.size > MAX_DEPARTURES) this.#departed.delete(oldest);
   }
 
   now(unixMs: number): RingSnapshot {
@@ -135,7 +194,7 @@ export class RingWatch {
   }
 }
 
-/** A ring as its rules see it. @internal Exported for the comparison with dskit. */
+/** A ring as its rules see it. */
 export function inspect(desc: RingDesc, rules: RingRules, unixMs: number): RingInspection {
   const options = {
     replicationFactor: rules.factor.value,

@@ -2,6 +2,7 @@ import type { MemberlistKv } from '@ml/kv';
 import { ringCodec } from '@ml/ring';
 import { ownRingOf, type RingFlags, shortRingName } from '@ml/ring/config';
 import { RingDesc } from '@ml/ring/model';
+import type { Departure } from './ring-watch.ts';
 
 /** A ring that pages and the API can show. */
 export interface KnownRing {
@@ -43,4 +44,13 @@ export function ringIn(kv: Pick<MemberlistKv, 'entry'>, key: string): RingDesc {
   return deleted === false && value instanceof RingDesc
     ? value.removeTombstones(undefined).value
     : RingDesc.empty;
+}
+
+/** The instances that have left, for as long as the store keeps their tombstones: five minutes by default. */
+export function tombstonesIn(kv: Pick<MemberlistKv, 'entry'>, key: string): readonly Departure[] {
+  const { value } = kv.entry(key) ?? {};
+  const instances = value instanceof RingDesc ? value.instances : [];
+  return instances
+    .filter(({ state }) => state === 'LEFT')
+    .map(({ id, heartbeatUnixS }) => ({ id, unixMs: heartbeatUnixS * 1000 }));
 }

@@ -187,6 +187,7 @@ test('the OpenAPI document describes every path', async () => {
       '/instances/{id}',
       '/tokens',
       '/owners',
+      '/safe-to-restart',
       '/forget',
       '/journal',
       '/series',

@@ -109,6 +109,8 @@ describe("with a product's configuration", () => {
     await cluster.during(
       node.kv.client(partitionRingCodec).cas('collectors/livestore-partitions', () => partitions),
     );
+    await put([{}, { ageS: 900 }, {}], 'collectors/live-store');
+    // The second heartbeat shows that i-2 is alive.
     const view = await put([{}, { ageS: 900 }, {}], 'collectors/live-store');
     expect(view).toMatchObject({ queries: 'work', safeToRestart: { instances: 1 } });
     expect(await ask('/instances/i-0')).toMatchObject({ safeToRestart: false });
@@ -139,7 +141,10 @@ describe("with a product's configuration", () => {
     await using cluster = new SimCluster();
     const { put, ask } = await observe(cluster, MIMIR);
     const view = await put([{}, { id: 'x\u001b[2J\n\u009by', addr: '10.8.0.0:9095' }, {}]);
-    expect(view).toMatchObject({ issues: [{ kind: 'address' }], safeToRestart: { instances: 0 } });
+    expect(view).toMatchObject({
+      issues: [{ kind: 'address' }, { kind: 'unconfirmed' }],
+      safeToRestart: { instances: 0 },
+    });
     const text = ringText(view, await ask('/instances'));
     expect(text).toContain('x\\u001b[2J\\u000a\\u009by');
     expect(text.replaceAll('\n', '')).not.toMatch(/\p{Cc}/u);
@@ -151,7 +156,11 @@ describe('without settings', () => {
     await using cluster = new SimCluster();
     const { put } = await observe(cluster);
     const view = await put([{ ageS: 110 }, { ageS: 110 }]);
-    expect(view).toMatchObject({ healthy: 2, issues: [], safeToRestart: { instances: 0 } });
+    expect(view).toMatchObject({
+      healthy: 2,
+      issues: [{ kind: 'unconfirmed', ids: ['i-1'] }],
+      safeToRestart: { instances: 0 },
+    });
     expect(view.assumed).toBe(
       'Assumed: replication factor 1, heartbeat timeout 10m. To settle them, start this node with -product.config, or with -ring.replication-factor -ring.heartbeat-timeout.',
     );

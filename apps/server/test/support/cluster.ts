@@ -9,6 +9,7 @@ import { SimNetwork } from '@ml/transport/sim';
 import type { RingKnowledge } from '../../src/config/ring-knowledge.ts';
 import { type ServerConfig, serverSection } from '../../src/config/server-config.ts';
 import { ClusterMember, type ClusterMemberOptions } from '../../src/member/member.ts';
+import { monitorVerdicts } from '../../src/verdicts/monitor.ts';
 import { ClusterWatch } from '../../src/watch/cluster-watch.ts';
 
 export class SimMember {
@@ -29,6 +30,7 @@ export class SimMember {
   ) {
     this.member = member;
     this.watch = new ClusterWatch(member, knowledge);
+    monitorVerdicts(this.watch, member.metrics);
     this.config = config;
     this.metrics = metrics;
     this.ip = ip;

@@ -7,6 +7,8 @@ import { nodeRuntime } from '@ml/runtime/node';
 import { createTcpTransport } from '@ml/transport/node';
 import { type ServerConfig, serverSection } from '../../src/config/server-config.ts';
 import { ClusterMember } from '../../src/member/member.ts';
+import { monitorVerdicts } from '../../src/verdicts/monitor.ts';
+import { ClusterWatch } from '../../src/watch/cluster-watch.ts';
 
 const certificates = new URL('../../../../packages/transport/test/fixtures/tls/', import.meta.url);
 const file = (name: string) => fileURLToPath(new URL(name, certificates));
@@ -35,6 +37,7 @@ export async function metricCatalog(): Promise<readonly CatalogEntry[]> {
       metrics,
       version: '1.2.3',
     });
+    monitorVerdicts(new ClusterWatch(member), member.metrics);
     await member.start({ address: { host: '127.0.0.1', port: 4040 } });
   }
   return metrics.entries();

@@ -13,12 +13,17 @@ export const host: string = 'node.test:4040';
 export function pagesOf(
   { member, watch, config }: SimMember,
   cluster: SimCluster,
+  {
+    askReady = async () => 200,
+    onlyAt,
+  }: { askReady?: HttpContext['askReady']; onlyAt?: string } = {},
 ): FastifyInstance {
   const context: HttpContext = {
     clock: cluster.runtime.clock,
     log: silentLogger,
     member,
     watch,
+    askReady,
     metrics: async () => ({ contentType: 'text/plain', body: '# metrics\n'.repeat(200) }),
     config: (view) =>
       view === 'defaults'
@@ -26,7 +31,7 @@ export function pagesOf(
         : renderYaml(serverSection, config, { show: view === 'diff' ? 'changed' : 'all' }),
     build: { version: '1.2.3', revision: 'abc', branch: 'main', nodeVersion: 'v20' },
   };
-  return httpServer(context, { allowedHosts: ['node.test'] });
+  return httpServer(context, { allowedHosts: ['node.test'], onlyAt });
 }
 
 /** Pages of a running node `a` beside a node `b<script>`. */

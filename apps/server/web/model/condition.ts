@@ -15,14 +15,14 @@ const TONES: Readonly<Record<Condition, Tone>> = {
 };
 
 /** What is needed to determine the condition of an instance. */
-export type Conditioned = Pick<InstanceView, 'ring' | 'gossip'>;
+export type Conditioned = Pick<InstanceView, 'ring' | 'gossip' | 'evidence'>;
 
-export function conditionOf({ ring, gossip }: Conditioned): Condition {
+export function conditionOf({ ring, gossip, evidence }: Conditioned): Condition {
   // Gossip notices a dead process long before its last heartbeat is too old.
   if (gossip?.state === 'dead' || gossip?.state === 'left') return 'gone';
-  if (!ring.healthy) return 'silent';
+  if (!ring.healthy || evidence === 'overdue') return 'silent';
   if (ring.state !== 'ACTIVE') return 'moving';
-  return gossip?.state === 'suspect' ? 'suspected' : 'active';
+  return gossip?.state === 'suspect' || evidence === 'unconfirmed' ? 'suspected' : 'active';
 }
 
 export function toneOf(instance: Conditioned): Tone {
@@ -43,7 +43,7 @@ export function conditionWord(instance: Conditioned): string {
     case 'active':
       return 'Active';
     case 'suspected':
-      return 'Suspected';
+      return instance.evidence === undefined ? 'Suspected' : 'Unconfirmed';
     case 'moving':
       return STATE_WORDS[instance.ring.state] ?? instance.ring.state;
     case 'silent':

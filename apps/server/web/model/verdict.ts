@@ -16,14 +16,27 @@ export interface Verdict {
 
 type Judged = Pick<
   ClusterView,
-  'self' | 'ring' | 'total' | 'healthy' | 'keys' | 'issues' | 'queries' | 'assumed'
+  | 'self'
+  | 'ring'
+  | 'total'
+  | 'healthy'
+  | 'keys'
+  | 'issues'
+  | 'queries'
+  | 'assumed'
+  | 'outage'
+  | 'blind'
+  | 'failingWrites'
+  | 'partitions'
+  | 'causes'
+  | 'ifDown'
 >;
 
 /** The answer to "does anything fail?". It speaks of keys: instances that are down may or may not matter. */
 export function verdictOf(cluster: Judged): Verdict {
   const { total, healthy, assumed, issues } = cluster;
   const verdict = judge(cluster);
-  if (assumed === undefined || isPartitioned(issues)) return verdict;
+  if (assumed === undefined || isPartitioned(issues) || cluster.outage === true) return verdict;
   const headline = `${share(healthy, total)} ${healthy === 1 ? 'looks' : 'look'} healthy; the rest is assumed`;
   const detail = `If the assumptions hold: ${verdict.headline}.`;
   return { tone: verdict.tone === 'ok' ? 'move' : 'warn', word: 'Assumed', headline, detail };
@@ -32,7 +45,7 @@ export function verdictOf(cluster: Judged): Verdict {
 function judge(cluster: Judged): Verdict {
   const { self, ring, total, healthy, keys, issues } = cluster;
   const [lost, enough, all] = keys;
-  const suspected = issues.filter(({ kind }) => kind === 'suspected').flatMap(({ ids }) => ids);
+  const suspected = issues.filter(isDoubt).flatMap(({ ids }) => ids);
   const down = troublesOf(issues).reduce((sum, { ids }) => sum + ids.length, 0) - suspected.length;
   const moving = Math.max(0, total - healthy - down);
   if (isPartitioned(issues)) {
@@ -42,13 +55,23 @@ function judge(cluster: Judged): Verdict {
     const detail = 'What you see is only what this node knows. The others may be fine.';
     return { tone: 'bad', word: 'Partitioned', headline, detail };
   }
+  if (cluster.blind === true) {
+    const detail = 'It cannot tell whether requests work.';
+    return {
+      tone: 'warn',
+      word: 'Not joined',
+      headline: `${self} has seen no other member`,
+      detail,
+    };
+  }
+  if (cluster.outage === true) return outageVerdict(cluster);
   if (total === 0) {
     const detail = 'Instances show up here as soon as they register.';
     return { tone: 'move', word: 'Empty', headline: 'This ring has no instances', detail };
   }
   const trouble = ringTrouble(cluster);
   if (trouble !== undefined) return trouble;
-  if (ring.strategy === 'list') return listVerdict(cluster);
+  if (ring.strategy === 'list') return listVerdict(cluster, suspected);
   if (lost + enough + all === 0) {
     const headline = 'This ring has members but no keys';
     const detail = `${count(total, 'instance')} registered, none with tokens. Nothing can be written yet.`;
@@ -67,7 +90,7 @@ function judge(cluster: Judged): Verdict {
     return { tone: 'bad', word: 'Failing', headline, detail };
   }
   if (down > 0) {
-    const headline = `${share(down, total)} ${isAre(down)} down, every key still works`;
+    const headline = `${share(down, total)} ${isAre(down)} down${wouldFail(cluster) ? ', and more may be' : ', every key still works'}`;
     return { tone: 'warn', word: 'Degraded', headline, detail: '' };
   }
   if (suspected.length > 0) {
@@ -76,7 +99,7 @@ function judge(cluster: Judged): Verdict {
     return {
       tone: 'warn',
       word: 'Unsure',
-      headline: `${who} may be down, every key works`,
+      headline: `${who} may be down${wouldFail(cluster) ? '' : ', every key works'}`,
       detail: '',
     };
   }
@@ -125,15 +148,61 @@ function ringTrouble(cluster: Judged): Verdict | undefined {
   };
 }
 
+function outageVerdict({ failingWrites, queries, total, ring }: Judged): Verdict {
+  const failing = [
+    ...(failingWrites ? ['writes'] : []),
+    ...(queries === 'fail' ? ['queries'] : []),
+  ];
+  const headline =
+    failing.length > 0 ? `All ${list(failing)} fail` : 'No process of this ring runs';
+  const state = total === 0 ? `The ring ${ring.name} is empty.` : `${share(0, total)} can serve.`;
+  const kafka = ring.partitions !== undefined && !failingWrites ? ' Writes go to Kafka.' : '';
+  return { tone: 'bad', word: 'Outage', headline, detail: state + kafka };
+}
+
 /** For a ring that places no keys. */
-function listVerdict({ total, healthy, queries }: Judged): Verdict {
-  const detail =
-    queries === 'work'
-      ? 'Every partition has a healthy owner.'
-      : 'This ring only lists processes; it places no keys.';
+function listVerdict(cluster: Judged, suspected: readonly string[]): Verdict {
+  const { total, healthy, ring, partitions, failingWrites } = cluster;
+  if (failingWrites) {
+    const detail = ring.writesToAny ? `${share(healthy, total)} ${isAre(healthy)} healthy.` : '';
+    return { tone: 'bad', word: 'Failing', headline: 'All writes fail', detail };
+  }
+  if (ring.partitions !== undefined && partitions === undefined) {
+    const detail = `This node has not received ${ring.partitions}, so it cannot tell whether queries work.`;
+    return { tone: 'warn', word: 'Unsure', headline: 'The partitions are unknown', detail };
+  }
+  const detail = ring.writesToAny
+    ? 'Writes work: any one healthy instance can take them.'
+    : partitions === undefined
+      ? 'This ring only lists processes; it places no keys.'
+      : 'Queries work: every partition has a healthy owner. Writes go to Kafka, and are not judged.';
   const headline = `${share(healthy, total)} ${isAre(healthy)} healthy`;
-  if (healthy === total) return { tone: 'ok', word: 'Healthy', headline, detail };
-  return { tone: healthy === 0 ? 'bad' : 'warn', word: 'Degraded', headline, detail };
+  if (healthy < total)
+    return { tone: healthy === 0 ? 'bad' : 'warn', word: 'Degraded', headline, detail };
+  if (suspected.length > 0) {
+    return {
+      tone: 'warn',
+      word: 'Unsure',
+      headline: `${share(suspected.length, total)} may be down`,
+      detail: '',
+    };
+  }
+  // An owner that has unregistered leaves no unhealthy instance behind.
+  const owners = (partitions ?? [])
+    .filter((one) => one.queried)
+    .map((one) => one.owners.filter((owner) => owner.healthy).length);
+  const short = owners.filter((healthy) => healthy < Math.max(...owners)).length;
+  if (short === 0) return { tone: 'ok', word: 'Healthy', headline, detail };
+  const lacking = `${short} of ${count(owners.length, 'partition')} ${short === 1 ? 'lacks' : 'lack'} an owner`;
+  return { tone: 'warn', word: 'Degraded', headline: lacking, detail };
+}
+
+function isDoubt({ kind }: Issue): boolean {
+  return kind === 'suspected' || kind === 'unconfirmed';
+}
+
+function wouldFail({ ifDown }: Judged): boolean {
+  return (ifDown?.failingWrites ?? 0) > 0 || ifDown?.queries === 'fail';
 }
 
 /** All is healthy, but a key has fewer replicas than configured: each needs an instance or a zone of its own. */
@@ -184,8 +253,8 @@ export function safeWords(
         : `${instances} of the healthy instances (the page of each says whether it is one)`;
     return `${which}, one at a time. Requests depend on each of the others.`;
   }
-  if (keys[0] > 0 || queries === 'fail') return 'only what is down.';
-  const isDown = troublesOf(issues).some(({ kind }) => kind !== 'suspected');
+  if (keys[0] > 0 || queries === 'fail' || healthy === 0) return 'only what is down.';
+  const isDown = troublesOf(issues).some((issue) => !isDoubt(issue));
   return `${isDown ? 'only what is down' : 'nothing'}. One more instance down ${hasZones && otherwiseLost > 0 ? 'would stop writes for some keys' : loss}.`;
 }
 

@@ -1,14 +1,15 @@
 import type { JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect } from 'preact/hooks';
 import { issueAdvice, issueCause, issueTitle } from '../../src/contract/issue-words.ts';
-import type { Issue } from '../../src/contract/schema/cluster.ts';
+import type { Cause, Issue } from '../../src/contract/schema/cluster.ts';
 import { instanceLink, linkTo } from '../address.ts';
 import { live } from '../data/live.ts';
 import { rangeOf } from '../model/journal.ts';
 import { ownNetwork } from '../model/network.ts';
 import { Ago } from './ago.tsx';
-import { ForgetDialog } from './forget-dialog.tsx';
+import { ForgetButton } from './forget-button.tsx';
 import { Icon } from './icon.tsx';
+import { withFlags } from './settings.tsx';
 
 /** Something that needs attention: what, since when, who reported it, and what to do. */
 export function IssueRow({
@@ -22,13 +23,12 @@ export function IssueRow({
   /** Whether the page is about this instance, so that no link leads to it. */
   readonly isHere?: boolean;
 }): JSX.Element {
-  const [isForgetting, forget] = useState(false);
   // When the issue is resolved, the row disappears from under the pointer.
   useEffect(() => () => onPoint?.([]), []);
   const { subject, predicate } = issueTitle(issue);
   const { ids, accuser, confirmedBy, tried = [] } = issue;
   const [first = ''] = ids;
-  const tone = ['drift', 'suspected'].includes(issue.kind) ? 'warn' : 'bad';
+  const tone = ['drift', 'suspected', 'unconfirmed'].includes(issue.kind) ? 'warn' : 'bad';
   const network =
     issue.kind === 'drift' ? undefined : ownNetwork(ids, live.snapshot.value?.instances ?? []);
   const href = ids.length === 1 ? instanceLink(first) : linkTo('members', { f: 'bad' });
@@ -47,7 +47,8 @@ export function IssueRow({
             ))}{' '}
           {predicate}{' '}
           <span>
-            for <Ago since={issue.since} />
+            {issue.kind === 'unconfirmed' ? 'with a heartbeat age of' : 'for'}{' '}
+            <Ago since={issue.since} />
           </span>
         </h3>
         <p>
@@ -90,11 +91,7 @@ export function IssueRow({
       </div>
       {!isHere && (
         <div class="row">
-          {(issue.kind === 'gone' || issue.kind === 'silent') && (
-            <button type="button" class="button" onClick={() => forget(true)}>
-              Forget…
-            </button>
-          )}
+          {(issue.kind === 'gone' || issue.kind === 'silent') && <ForgetButton ids={ids} />}
           {issue.kind === 'stuck' && (
             <a class="button" href={href}>
               Open
@@ -102,7 +99,27 @@ export function IssueRow({
           )}
         </div>
       )}
-      {isForgetting && <ForgetDialog ids={ids} onClose={() => forget(false)} />}
+    </article>
+  );
+}
+
+/** Why requests fail, and what to do. */
+export function CauseRow({
+  cause: { kind, cause, fix, ids },
+}: {
+  readonly cause: Cause;
+}): JSX.Element {
+  const tone = kind === 'forget' ? 'warn' : 'bad';
+  return (
+    <article class="issue">
+      <Icon name={tone} colour={tone} />
+      <div>
+        <h3>{cause}</h3>
+        <p>
+          <b>{withFlags(fix)}</b>
+        </p>
+      </div>
+      <div class="row">{ids !== undefined && <ForgetButton ids={ids} />}</div>
     </article>
   );
 }

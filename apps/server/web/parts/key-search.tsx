@@ -111,6 +111,7 @@ export function KeySearch(props: KeySearchProps): JSX.Element {
         <div aria-live="polite">
           <Answer owners={owners} zoneAware={snapshot.cluster.ring.zoneAware} />
           <Assumed text={owners.assumed} />
+          <Assumed text={owners.note} />
           {drawn !== undefined && owners.partition === undefined && (
             <CloseUp owners={owners} drawn={drawn} instances={snapshot.instances} />
           )}

@@ -31,7 +31,7 @@ export function Assumed({ text }: { readonly text: string | undefined }): JSX.El
 }
 
 /** Keeps each flag on one line: a browser would break it after its dash. */
-function withFlags(text: string): readonly (string | JSX.Element)[] {
+export function withFlags(text: string): readonly (string | JSX.Element)[] {
   return text.split(/(?<= )(-[\w.-]*\w)/).map((part, at) =>
     at % 2 === 0 ? (
       part

@@ -10,6 +10,7 @@ import { useAnswer } from '../data/use-answer.ts';
 import { Heartbeats } from '../drawings/heartbeats.tsx';
 import { Ring } from '../drawings/ring.tsx';
 import type { RingOrder } from '../drawings/ring-geometry.ts';
+import { RoleDrawing } from '../drawings/role-drawing.tsx';
 import { useWidth } from '../drawings/use-width.ts';
 import { conditionWord, toneOf } from '../model/condition.ts';
 import { percent } from '../model/format.ts';
@@ -17,7 +18,7 @@ import { linesOf } from '../model/journal.ts';
 import { excessWords, loadsOf } from '../model/load.ts';
 import { Ago } from '../parts/ago.tsx';
 import { EventRow } from '../parts/event-row.tsx';
-import { ForgetDialog } from '../parts/forget-dialog.tsx';
+import { ForgetButton } from '../parts/forget-button.tsx';
 import { IssueRow } from '../parts/issue-row.tsx';
 import { Pill } from '../parts/pill.tsx';
 import { RingOrderChoice } from '../parts/ring-order-choice.tsx';
@@ -74,7 +75,6 @@ function Unknown({ id }: { readonly id: string }): JSX.Element {
 }
 
 function Title({ instance }: InstanceProps): JSX.Element {
-  const [isForgetting, forget] = useState(false);
   const { id } = instance;
   return (
     <div class="row spread wrap">
@@ -91,11 +91,8 @@ function Title({ instance }: InstanceProps): JSX.Element {
         <a class="button" href={linkTo('what-if', { do: 'remove', i: id })}>
           What if it goes?
         </a>
-        <button type="button" class="button" onClick={() => forget(true)}>
-          Forget…
-        </button>
+        <ForgetButton ids={[id]} />
       </div>
-      {isForgetting && <ForgetDialog ids={[id]} onClose={() => forget(false)} />}
     </div>
   );
 }
@@ -225,6 +222,16 @@ function HoldsCard({ instance, snapshot }: InstanceProps & ViewProps): JSX.Eleme
   const isChosen = useMemo(() => (other: string) => other === id, [id]);
   const load = loadsOf(instances, cluster.ring.zoneAware).find((one) => one.id === id);
   const digits = instances.length > 100 ? 2 : 1;
+  if (cluster.ring.strategy === 'list') {
+    return (
+      <div class="card pad">
+        <RoleDrawing snapshot={snapshot} size={RING_SIZE} pointed={[id]} />
+        <p class="small mute">
+          {instance.safeToRestart === true ? 'It is' : 'It is not known to be'} safe to restart now.
+        </p>
+      </div>
+    );
+  }
   return (
     <div class="card pad">
       <div ref={box} class="drawing">

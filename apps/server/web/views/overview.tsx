@@ -2,13 +2,16 @@ import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import type { ClusterView } from '../../src/contract/schema/cluster.ts';
 import { zonesOf } from '../../src/verdicts/plan/ring-plan.ts';
+import { ifDownWords } from '../../src/verdicts/ring-words.ts';
 import { goTo, instanceLink, linkTo } from '../address.ts';
 import { live } from '../data/live.ts';
 import { liveRing, tonesOf, wordsOf } from '../data/ring-plan.ts';
 import { LoadPlot } from '../drawings/load-plot.tsx';
 import { Ring } from '../drawings/ring.tsx';
+import { RoleDrawing } from '../drawings/role-drawing.tsx';
 import { useWidth } from '../drawings/use-width.ts';
-import { clock } from '../model/format.ts';
+import type { Tone } from '../model/condition.ts';
+import { clock, keyShare } from '../model/format.ts';
 import { lastTrouble, linesOf, withoutRolling } from '../model/journal.ts';
 import { loadsOf } from '../model/load.ts';
 import { safeWords, troublesOf, type Verdict, verdictOf } from '../model/verdict.ts';
@@ -16,7 +19,8 @@ import { Ago } from '../parts/ago.tsx';
 import { CoverageBar } from '../parts/coverage-bar.tsx';
 import { EventRow } from '../parts/event-row.tsx';
 import { Icon } from '../parts/icon.tsx';
-import { IssueRow } from '../parts/issue-row.tsx';
+import { CauseRow, IssueRow } from '../parts/issue-row.tsx';
+import { Partitions } from '../parts/partitions.tsx';
 import { Pill } from '../parts/pill.tsx';
 import { Playground } from '../parts/playground.tsx';
 import { Assumed, Settings } from '../parts/settings.tsx';
@@ -33,30 +37,38 @@ export function Overview({ snapshot }: ViewProps): JSX.Element {
   const drawn = liveRing.value;
   const toneOf = useMemo(() => tonesOf(instances), [instances]);
   const loads = useMemo(() => loadsOf(instances, cluster.ring.zoneAware), [instances, cluster]);
+  const placesKeys = cluster.ring.strategy !== 'list';
   return (
     <div class="grid">
       <Playground self={cluster.self} />
       <section class="card hero">
         <Answer snapshot={snapshot} onPoint={point} />
         <div class="picture">
-          <Drawing snapshot={snapshot} pointed={pointed} />
+          {placesKeys ? (
+            <Drawing snapshot={snapshot} pointed={pointed} />
+          ) : (
+            <RoleDrawing snapshot={snapshot} size={RING_SIZE} pointed={pointed} />
+          )}
           <OtherRings cluster={cluster} />
         </div>
       </section>
+      <Partitions snapshot={snapshot} />
       <Settings ring={cluster.ring} />
       <LastHour ring={cluster.ring} instances={instances} />
-      <section class="grid two">
-        <div class="card">
-          <div class="card-head">
-            <h2>Is the load even?</h2>
-            <a class="small mute link" href={linkTo('ring')}>
-              Ring
-            </a>
+      <section class={placesKeys ? 'grid two' : 'grid'}>
+        {placesKeys && (
+          <div class="card">
+            <div class="card-head">
+              <h2>Is the load even?</h2>
+              <a class="small mute link" href={linkTo('ring')}>
+                Ring
+              </a>
+            </div>
+            <div class="pad">
+              <LoadPlot loads={loads} zones={drawn ? zonesOf(drawn.plan) : []} toneOf={toneOf} />
+            </div>
           </div>
-          <div class="pad">
-            <LoadPlot loads={loads} zones={drawn ? zonesOf(drawn.plan) : []} toneOf={toneOf} />
-          </div>
-        </div>
+        )}
         <LatestEvents />
       </section>
     </div>
@@ -70,7 +82,8 @@ function Answer({
   readonly onPoint: (ids: readonly string[]) => void;
 }): JSX.Element {
   const verdict = verdictOf(cluster);
-  const { ring, issues, keys } = cluster;
+  const { ring, issues, keys, causes = [] } = cluster;
+  const ifDown = ifDownWords(cluster, keyShare);
   const hasKeys = keys.some((share) => share > 0);
   return (
     <div class="answer">
@@ -80,6 +93,7 @@ function Answer({
       </div>
       <h1>{verdict.headline}</h1>
       {verdict.detail !== '' && <p class="mute">{verdict.detail}</p>}
+      {ifDown !== undefined && <p class="safe assumed">{ifDown}</p>}
       <Assumed text={cluster.assumed} />
       {hasKeys && <CoverageBar keys={keys} rf={ring.rf} needed={ring.needed} />}
       {(hasKeys || (ring.strategy === 'list' && cluster.total > 0)) && (
@@ -87,6 +101,9 @@ function Answer({
           <b>Safe to restart now:</b> {safeWords(cluster, instances)}
         </p>
       )}
+      {causes.map((cause) => (
+        <CauseRow key={cause.cause} cause={cause} />
+      ))}
       {issues.map((issue) => (
         <IssueRow key={`${issue.kind} ${issue.ids[0]}`} issue={issue} onPoint={onPoint} />
       ))}
@@ -96,18 +113,23 @@ function Answer({
 }
 
 function Since({
-  cluster: { self, issues },
+  cluster: { self, issues, failingSince },
   verdict,
 }: {
   readonly cluster: ClusterView;
   readonly verdict: Verdict;
 }): JSX.Element {
-  const since = Math.min(...troublesOf(issues).map((issue) => issue.since));
+  const firstIssue = Math.min(...troublesOf(issues).map((issue) => issue.since));
+  // The first issue can be much older than the failure.
+  const since = ['Failing', 'Outage'].includes(verdict.word)
+    ? (failingSince?.t ?? Number.NaN)
+    : firstIssue;
+  const orEarlier = since === failingSince?.t && failingSince.orEarlier ? ' or earlier' : '';
   return (
     <span class="small mute">
       {verdict.tone !== 'ok' && Number.isFinite(since) && (
         <>
-          since {clock(since)} UTC, <Ago since={since} />,{' '}
+          since {clock(since)} UTC{orEarlier}, <Ago since={since} />,{' '}
         </>
       )}
       as {self} sees it
@@ -180,27 +202,33 @@ function OtherRings({ cluster }: { readonly cluster: ClusterView }): JSX.Element
   if (others.length + cluster.partitionRings.length === 0) return null;
   return (
     <ul class="other-rings" aria-label="Other rings">
-      {others.map(({ name, total, healthy }) => (
+      {others.map(({ name, total, healthy, failing }) => (
         <li key={name}>
           <a href={linkTo('', { ring: name })}>
-            <Icon
-              name={healthy === total ? 'check' : 'bad'}
-              colour={healthy === total ? 'ok' : 'bad'}
+            <ToneIcon
+              tone={failing ? 'bad' : total === 0 ? 'move' : healthy < total ? 'warn' : 'ok'}
             />
             {name} {healthy === total ? total : `${healthy} of ${total}`}
           </a>
         </li>
       ))}
-      {cluster.partitionRings.map(({ key, partitions, active }) => (
+      {cluster.partitionRings.map(({ key, partitions, active, unreadable }) => (
         <li key={key}>
           <a href={linkTo('store', { k: key })}>
-            <Icon name={active === partitions ? 'check' : 'move'} colour="mute" />
-            {key}: {active} of {partitions} partitions active
+            <ToneIcon tone={unreadable ? 'bad' : unreadable === 0 && active > 0 ? 'ok' : 'move'} />
+            {key}:{' '}
+            {unreadable
+              ? `${unreadable} of ${partitions} without a healthy owner`
+              : `${active} of ${partitions} partitions active`}
           </a>
         </li>
       ))}
     </ul>
   );
+}
+
+function ToneIcon({ tone }: { readonly tone: Tone }): JSX.Element {
+  return <Icon name={tone === 'ok' ? 'check' : tone} colour={tone} />;
 }
 
 function LatestEvents(): JSX.Element {

@@ -10,15 +10,18 @@ import { LoadPlot } from '../drawings/load-plot.tsx';
 import { Ring } from '../drawings/ring.tsx';
 import type { RingOrder } from '../drawings/ring-geometry.ts';
 import type { KeyMark } from '../drawings/ring-marks.tsx';
+import { RoleDrawing } from '../drawings/role-drawing.tsx';
 import { useWidth } from '../drawings/use-width.ts';
 import { grouped, hex, percent } from '../model/format.ts';
 import { loadsOf } from '../model/load.ts';
 import { TOKEN_SPACE } from '../model/tracks.ts';
 import { KeySearch } from '../parts/key-search.tsx';
+import { Partitions } from '../parts/partitions.tsx';
 import { RingOrderChoice } from '../parts/ring-order-choice.tsx';
 import type { ViewProps } from './view.ts';
 
 const RING_SIZE = 620;
+const ROLE_RING_SIZE = 440;
 
 /** Who holds a key, in which order, who was skipped and why; and whether the load is even. */
 export function RingPage({ snapshot }: ViewProps): JSX.Element {
@@ -36,6 +39,36 @@ export function RingPage({ snapshot }: ViewProps): JSX.Element {
       return [];
     return lostKeys(drawn.plan, (id) => healthy.has(id));
   }, [drawn, instances]);
+  const search = (
+    <KeySearch
+      key={key}
+      text={key}
+      owners={owners}
+      problem={problem}
+      drawn={drawn}
+      lostAt={lost[Math.floor(lost.length / 2)]}
+      snapshot={snapshot}
+    />
+  );
+  if (cluster.ring.strategy === 'list') {
+    const hasKeys = cluster.partitions !== undefined;
+    return (
+      <div class="grid">
+        <h1 class="unseen">Ring</h1>
+        <section class={hasKeys ? 'grid aside-right' : 'grid'}>
+          <div class="card pad">
+            <RoleDrawing
+              snapshot={snapshot}
+              size={ROLE_RING_SIZE}
+              pointed={owners?.walk.map(({ id }) => id) ?? []}
+            />
+          </div>
+          {hasKeys && search}
+        </section>
+        <Partitions snapshot={snapshot} />
+      </div>
+    );
+  }
   return (
     <section class="grid aside-right">
       <h1 class="unseen">Ring</h1>
@@ -47,15 +80,7 @@ export function RingPage({ snapshot }: ViewProps): JSX.Element {
         )}
       </div>
       <div class="grid aside">
-        <KeySearch
-          key={key}
-          text={key}
-          owners={owners}
-          problem={problem}
-          drawn={drawn}
-          lostAt={lost[Math.floor(lost.length / 2)]}
-          snapshot={snapshot}
-        />
+        {search}
         <div class="card">
           <div class="card-head">
             <h2>Is the load even?</h2>

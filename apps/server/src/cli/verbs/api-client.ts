@@ -4,7 +4,15 @@ import type { Problem } from '../../contract/schema/common.ts';
 import { errorText } from '../../member/logger.ts';
 
 /** The node refused a request, or did not answer. The message says what to do. */
-export class ApiError extends Error {}
+export class ApiError extends Error {
+  /** The node's refusal. Undefined if it did not answer, or is no ml-server. */
+  readonly problem: Problem | undefined;
+
+  constructor(message: string, options?: ErrorOptions & { readonly problem?: Problem }) {
+    super(message, options);
+    this.problem = options?.problem;
+  }
+}
 
 export interface ApiClientOptions {
   /** Where the pages of a node are. `http://` may be missing. */
@@ -77,7 +85,7 @@ export class ApiClient {
       );
     }
     if (answer.ok) return answer;
-    throw new ApiError(await refusal(answer, shown));
+    throw await refusal(answer, shown);
   }
 }
 
@@ -97,10 +105,13 @@ async function jsonOf<T>(answer: Response): Promise<T> {
   }
 }
 
-async function refusal(answer: Response, url: string): Promise<string> {
+async function refusal(answer: Response, url: string): Promise<ApiError> {
   if (answer.headers.get('content-type') !== 'application/problem+json') {
-    return `${printable(url)} answers ${answer.status} and has no such API: is it ml-server?`;
+    return new ApiError(
+      `${printable(url)} answers ${answer.status} and has no such API: is it ml-server?`,
+    );
   }
-  const { title, detail, next }: Problem = JSON.parse(await answer.text());
-  return [`${title}: ${detail}`, `${next}`].map(printable).join('\n');
+  const problem: Problem = JSON.parse(await answer.text());
+  const { title, detail, next } = problem;
+  return new ApiError([`${title}: ${detail}`, `${next}`].map(printable).join('\n'), { problem });
 }

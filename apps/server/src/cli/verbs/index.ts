@@ -6,6 +6,7 @@ import { kvDelete, kvGet, kvList, kvWatch } from './kv.ts';
 import { members } from './members.ts';
 import { ringForget, ringOwner, ringShow } from './ring.ts';
 import { ringPlan } from './ring-plan.ts';
+import { ringWait } from './ring-wait.ts';
 import { top } from './top.ts';
 import { type ParsedVerb, parseVerb, type Verb, verbHelp } from './verb.ts';
 
@@ -14,6 +15,7 @@ const verbs: readonly Verb[] = [
   ringShow,
   ringOwner,
   ringPlan,
+  ringWait,
   ringForget,
   kvList,
   kvGet,

@@ -1,10 +1,10 @@
 import { parseDuration } from '@ml/config';
 import { issueAdvice, issueCause, issueLine } from '../../contract/issue-words.ts';
-import type { ClusterView, Issue } from '../../contract/schema/cluster.ts';
+import type { ClusterView, Issue, PartitionView } from '../../contract/schema/cluster.ts';
 import type { ForgetRequest, Forgotten, InstanceView } from '../../contract/schema/instances.ts';
 import type { OwnersView } from '../../contract/schema/owners.ts';
-import { relative } from '../../contract/time.ts';
-import { queryFailure, sourceWords } from '../../verdicts/ring-words.ts';
+import { relative, rfc3339 } from '../../contract/time.ts';
+import { ifDownWords, queryFailure, sourceWords, unreadable } from '../../verdicts/ring-words.ts';
 import { json, lines, percent, table } from './text.ts';
 import { exitCodes, usageError, type Verb } from './verb.ts';
 
@@ -17,19 +17,25 @@ export const ringShow: Verb = {
     const cluster = await api.get<ClusterView>('/cluster', { ring });
     const instances = await api.get<readonly InstanceView[]>('/instances', { ring });
     terminal.write(options.json ? json({ cluster, instances }) : ringText(cluster, instances));
-    const fails = cluster.keys[0] > 0 || cluster.queries === 'fail';
-    return fails && cluster.assumed === undefined ? exitCodes.keysLost : exitCodes.done;
+    const { keys, failingWrites = keys[0], queries, outage, assumed } = cluster;
+    const fails = failingWrites > 0 || queries === 'fail';
+    if (outage === true || (fails && assumed === undefined)) return exitCodes.keysLost;
+    return cluster.blind === true ? exitCodes.unknown : exitCodes.done;
   },
 };
 
 /** The verdict, what needs attention, the settings, then the instances with the unhealthy ones first. */
 export function ringText(cluster: ClusterView, instances: readonly InstanceView[]): string {
   const { now, ring, total, healthy, assumed, issues } = cluster;
-  const troubles = issues.flatMap((issue) => issueLines(issue, now));
+  const troubles = [
+    ...(cluster.causes ?? []).flatMap(({ cause, fix }) => [`! ${cause}`, `  ${fix}`]),
+    ...issues.flatMap((issue) => issueLines(issue, now)),
+  ];
   if (total === 0) {
     const others = cluster.rings.filter(({ key }) => key !== ring.key).map(({ name }) => name);
     return lines([
       `Ring ${ring.name} has no instances: its key ${ring.key} is empty or missing on ${cluster.self}.`,
+      ...(cluster.outage === true ? serviceLines(cluster) : []),
       others.length === 0
         ? 'This node knows no other ring.'
         : `Other rings, for --ring: ${others.join(', ')}.`,
@@ -49,11 +55,12 @@ export function ringText(cluster: ClusterView, instances: readonly InstanceView[
       one.healthy ? one.ring.state : `${one.ring.state}, not healthy`,
       relative(one.ring.heartbeat, now),
       percent(one.holds),
-      one.gossip?.state ?? 'unknown',
+      one.gossip?.state ?? one.evidence ?? 'unknown',
       one.addr,
     ]);
+  const doubted = cluster.ifDown?.ids.length ?? 0;
   const verdict = lines([
-    `Ring ${ring.name}: ${healthy} of ${total} instances are healthy.`,
+    `Ring ${ring.name}: ${healthy} of ${total} instances are healthy${doubted > 0 ? `, but ${doubted} may be down` : ''}.`,
     ...(assumed === undefined ? [] : [assumed]),
     ...serviceLines(cluster),
     `Safe to restart now: ${safeText(cluster, instances)}.`,
@@ -61,6 +68,7 @@ export function ringText(cluster: ClusterView, instances: readonly InstanceView[
   ]);
   return [
     verdict,
+    ...(cluster.partitions === undefined ? [] : [partitionTable(cluster.partitions)]),
     ...(settings.length > 0 ? [table([['SETTING', 'VALUE', 'SOURCE'], ...settings])] : []),
     table([['INSTANCE', 'ZONE', 'STATE', 'HEARTBEAT', 'HOLDS', 'GOSSIP', 'ADDRESS'], ...rows]),
   ].join('\n');
@@ -68,20 +76,45 @@ export function ringText(cluster: ClusterView, instances: readonly InstanceView[
 
 /** Whether writes and queries work. */
 function serviceLines(cluster: ClusterView): readonly string[] {
-  const { ring, keys, queries, assumed } = cluster;
-  const [lost, enough, all] = keys;
-  const hedge = assumed === undefined ? '' : ', if the assumptions hold';
-  const writes =
-    ring.strategy === 'list'
-      ? ring.partitions === undefined
-        ? 'Keys: this ring places none.'
-        : 'Writes: they go to Kafka, and are not judged.'
-      : `Keys${hedge}: ${percent(all)} have all replicas, ${percent(enough)} have enough, ${percent(lost)} cannot be written.`;
-  if (queries === undefined) return [writes];
+  const { queries, assumed, outage, failingSince: since, now } = cluster;
+  const hedge = assumed === undefined || outage === true ? '' : ', if the assumptions hold';
   return [
-    writes,
-    `Queries${hedge}: ${queries === 'work' ? 'work' : `fail, because ${queryFailure(cluster)}`}.`,
-  ];
+    writesLine(cluster, hedge),
+    queries &&
+      `Queries${hedge}: ${queries === 'work' ? 'work' : `fail, because ${queryFailure(cluster)}`}.`,
+    since &&
+      `Failing since ${rfc3339(since.t - (since.t % 1000))} (${relative(since.t, now)})${since.orEarlier ? ' or earlier' : ''}${hedge}.`,
+    ifDownWords(cluster, percent),
+  ].filter((line) => line !== undefined);
+}
+
+function writesLine(
+  { ring, keys, failingWrites, total, outage }: ClusterView,
+  hedge: string,
+): string {
+  const [lost, enough, all] = keys;
+  if (failingWrites === 1 && (ring.strategy === 'list' || lost < 1 || total === 0))
+    return `Writes${hedge}: all fail.`;
+  if (ring.strategy !== 'list') {
+    return `Keys${hedge}: ${percent(all)} have all replicas, ${percent(enough)} have enough, ${percent(lost)} cannot be written.`;
+  }
+  if (ring.writesToAny === true)
+    return `Writes${hedge}: work. Any one healthy instance can take them.`;
+  if (ring.partitions !== undefined) return 'Writes: they go to Kafka, and are not judged.';
+  return outage === true ? 'No process of this ring runs.' : 'Keys: this ring places none.';
+}
+
+/** The partitions without a healthy owner first. */
+function partitionTable(partitions: readonly PartitionView[]): string {
+  const broken = new Set(unreadable(partitions));
+  const rows = partitions
+    .toSorted((a, b) => Number(broken.has(b)) - Number(broken.has(a)))
+    .map(({ id, state, owners }) => [
+      `${id}`,
+      state,
+      owners.map((one) => (one.healthy ? one.id : `${one.id} (not healthy)`)).join(', ') || 'none',
+    ]);
+  return table([['PARTITION', 'STATE', 'OWNERS'], ...rows]);
 }
 
 /** Instances that are named if only some are safe. */
@@ -126,7 +159,7 @@ export const ringOwner: Verb = {
       tenant,
       shardSize,
     });
-    const { token, needed, healthy, walk, partition, assumed } = found;
+    const { token, needed, healthy, walk, partition, assumed, note } = found;
     const rows = walk.map((step) =>
       'replica' in step
         ? [
@@ -140,7 +173,7 @@ export const ringOwner: Verb = {
     const verdict = `It ${healthy < needed ? 'cannot' : 'can'} be ${partition === undefined ? 'written' : `read from partition ${partition}`}`;
     const text = lines([
       `The key is at ${hex(token)}. ${verdict}: healthy replicas ${healthy}, needed ${needed}.`,
-      ...(assumed === undefined ? [] : [assumed]),
+      ...[assumed, note].filter((line) => line !== undefined),
       '',
     ]);
     const header = ['REPLICA', 'INSTANCE', 'TOKEN', ''];

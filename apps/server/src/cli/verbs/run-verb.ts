@@ -33,6 +33,8 @@ export async function runVerb({ verb, args, options }: ParsedVerb): Promise<numb
 function terminalUntil(signal: AbortSignal): Terminal {
   return {
     write: (text) => void stdout.write(text),
+    warn: (text) => void process.stderr.write(text),
+    now: () => performance.now(),
     rows: stdout.isTTY ? stdout.rows : undefined,
     wait: async (ms) => {
       try {

@@ -10,8 +10,10 @@ export const exitCodes = {
   failed: 1,
   /** The command line is wrong. */
   usage: 2,
-  /** Only of `ring show` and `ring plan`: some keys cannot be written, or queries fail. */
+  /** Writes or queries fail, or would fail. */
   keysLost: 3,
+  /** The node cannot tell whether they do. */
+  unknown: 4,
 } as const;
 
 /** Where a verb writes to. */
@@ -19,6 +21,10 @@ export interface Terminal {
   write(text: string): void;
   /** Lines that fit on the screen; undefined if it is no screen. */
   readonly rows: number | undefined;
+  /** Writes progress, apart from the result. */
+  warn(text: string): void;
+  /** Monotonic milliseconds. */
+  now(): number;
   /** Waits. False if the program is to end. */
   wait(ms: number): Promise<boolean>;
 }
@@ -61,6 +67,22 @@ const ownOptions = {
     type: 'string',
     value: '<time>',
     help: 'All without a heartbeat for that long, such as 1h.',
+  },
+  'safe-to-restart': {
+    type: 'string',
+    value: '<name>',
+    help: 'The instance or zone to restart. Required.',
+  },
+  timeout: {
+    type: 'string',
+    value: '<time>',
+    help: 'How long to wait. Default 10m; 0s asks once.',
+  },
+  'skip-ready': { type: 'boolean', help: 'Judge by gossip alone, without asking /ready.' },
+  'returns-within': {
+    type: 'string',
+    value: '<time>',
+    help: 'Wait so long for one that has left. Default 5m.',
   },
   force: { type: 'boolean', help: 'Even if the instance may be alive or the key is in use.' },
   hash: {
@@ -133,6 +155,7 @@ export function verbHelp(verb: Verb): string {
     const option: VerbOption = allOptions[name];
     return [`--${name}${option.value ? `=${option.value}` : ''}`, option.help];
   });
+  const width = Math.max(20, ...lines.map(([left = '']) => left.length + 1));
   return [
     `Usage: ml-server ${verb.name} ${verb.args}`.trimEnd(),
     '',
@@ -140,10 +163,11 @@ export function verbHelp(verb: Verb): string {
     '',
     ...(verb.details ?? []).map((line) => `  ${line}`),
     ...(verb.details === undefined ? [] : ['']),
-    ...lines.map(([left = '', right = '']) => `  ${left.padEnd(20)} ${right}`),
+    ...lines.map(([left = '', right = '']) => `  ${left.padEnd(width)} ${right}`),
     '',
     'Exit codes: 0 done, 1 refused or no answer, 2 usage error,',
-    '3 writes or queries fail (only ring show and ring plan).',
+    '3 writes or queries fail or would fail (ring show, plan and wait),',
+    '4 the node cannot tell (ring show and wait).',
     '',
   ].join('\n');
 }

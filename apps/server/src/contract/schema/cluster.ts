@@ -9,6 +9,7 @@ const ringSummarySchema = z
     key: z.string().describe('Its key in the store.'),
     total: count.describe('Instances.'),
     healthy: count.describe('Those that accept writes, as in Instance.'),
+    failing: z.boolean().optional().describe('Whether requests that depend on it fail.'),
   })
   .meta({ id: 'RingSummary' });
 export type RingSummary = Described<typeof ringSummarySchema>;
@@ -66,9 +67,19 @@ const triedAddressSchema = z.object({ address: z.string(), error: z.string() });
 const issueSchema = z
   .object({
     kind: z
-      .enum(['gone', 'stuck', 'silent', 'suspected', 'alone', 'unreachable', 'drift', 'address'])
+      .enum([
+        'gone',
+        'stuck',
+        'silent',
+        'suspected',
+        'unconfirmed',
+        'alone',
+        'unreachable',
+        'drift',
+        'address',
+      ])
       .describe(
-        'gone: no heartbeat, and gossip says dead or left. stuck: no heartbeat, but gossip reaches it. silent: no heartbeat, and gossip knows no member of that name. suspected: it sent a heartbeat recently, but does not answer gossip now. alone: this node sees no other member, though it has addresses to join. unreachable: no other member can reach this node. drift: the settings of nodes differ; only ml-server nodes announce theirs. address: live instances share an address.',
+        'gone: no heartbeat, and gossip says dead or left. stuck: no heartbeat, but gossip reaches it. silent: no heartbeat, and gossip knows no member of that name. suspected: it sent a heartbeat recently, but does not answer gossip now. unconfirmed: gossip knows no member of that name, and this node has seen no recent heartbeat arrive. alone: this node sees no other member, though it has addresses to join. unreachable: no other member can reach this node. drift: the settings of nodes differ; only ml-server nodes announce theirs. address: live instances share an address.',
       ),
     ids: z.array(z.string()).describe('Instances with the same problem since the same time.'),
     zone: z.string().optional().describe('Their zone, if they are all in one.'),
@@ -83,6 +94,44 @@ const issueSchema = z
   })
   .meta({ id: 'Issue' });
 export type Issue = Described<typeof issueSchema>;
+
+const gossipSchema = z
+  .object({
+    intervalMs: z.number(),
+    nodes: z.number(),
+    pushPullMs: z.number(),
+    retransmitFactor: z.number(),
+  })
+  .describe("The gossip settings in the product's configuration, or else those of this node.");
+export type GossipSettings = Described<typeof gossipSchema>;
+
+const queriesSchema = z.enum(['work', 'fail']).optional();
+
+const causeSchema = z
+  .object({
+    kind: z.enum(['no-seeds', 'outage', 'few-instances', 'few-zones', 'partitions', 'forget']),
+    cause: z.string().describe('One sentence.'),
+    fix: z.string().describe('What to do.'),
+    ids: z.array(z.string()).optional().describe('For forget: the instances to forget.'),
+  })
+  .meta({ id: 'Cause' });
+export type Cause = Described<typeof causeSchema>;
+
+const partitionSchema = z
+  .object({
+    id: z.int(),
+    state: z.string().describe('Active, Pending or Inactive. Only active partitions take writes.'),
+    queried: z.boolean().describe('Whether queries need one of its owners.'),
+    owners: z.array(
+      z.object({
+        id: z.string(),
+        zone: z.string().optional().describe('Absent if the instance is not in its ring.'),
+        healthy: z.boolean().describe('Whether it answers queries.'),
+      }),
+    ),
+  })
+  .meta({ id: 'Partition' });
+export type PartitionView = Described<typeof partitionSchema>;
 
 export const clusterSchema = z
   .object({
@@ -104,15 +153,24 @@ export const clusterSchema = z
       operation: operationSchema.optional(),
       strategy: strategySchema.optional(),
       partitions: z.string().optional().describe('Key of the partition ring that it owns.'),
+      writesToAny: z.boolean().optional().describe('Writes work while any instance is healthy.'),
       settings: z.array(settingSchema).optional().describe('What it is judged by, with sources.'),
       version: z.string().describe('Changes with the tokens; the ETag of /tokens without quotes.'),
     }),
-    rings: z
-      .array(ringSummarySchema)
-      .describe('All rings in the store, the one of this node first.'),
+    rings: z.array(ringSummarySchema).describe('All rings in the store, the main ring first.'),
     partitionRings: z.array(
-      z.object({ key: z.string(), partitions: count, active: count.describe('Those in use.') }),
+      z.object({
+        key: z.string(),
+        partitions: count,
+        active: count.describe('Those in use.'),
+        unreadable: count.optional().describe('Those that are queried and have no healthy owner.'),
+      }),
     ),
+    partitions: z
+      .array(partitionSchema)
+      .optional()
+      .describe('Those that its instances own, by id.'),
+    gossip: gossipSchema.optional(),
     total: count.describe('Instances of the ring.'),
     healthy: count,
     keys: z
@@ -120,10 +178,37 @@ export const clusterSchema = z
       .describe(
         'Shares of the keys: too few healthy replicas to write, enough but not all, all. All 0 if no instance has tokens, or the strategy is list.',
       ),
-    queries: z
-      .enum(['work', 'fail'])
+    failingWrites: share
       .optional()
-      .describe('For a ring that queries depend on: whether enough of its instances can be read.'),
+      .describe('Absent if writes do not depend on this ring, or go to Kafka.'),
+    queries: queriesSchema.describe(
+      'For a ring that queries depend on: whether enough of its instances can be read.',
+    ),
+    outage: z.boolean().optional().describe('No instance can serve, whatever the settings are.'),
+    blind: z
+      .boolean()
+      .optional()
+      .describe('This observer has never seen another member, so it cannot judge.'),
+    failingSince: z
+      .object({
+        t: unixMs,
+        orEarlier: z
+          .boolean()
+          .describe('Requests already failed when this node first saw the ring.'),
+      })
+      .optional()
+      .describe('When requests began to fail. Only in an answer about now.'),
+    ifDown: z
+      .object({ ids: z.array(z.string()), failingWrites: share.optional(), queries: queriesSchema })
+      .optional()
+      .describe('The verdict if the suspected and unconfirmed instances are down.'),
+    spare: count
+      .optional()
+      .describe('How many more instances can be lost, whichever they are, before requests fail.'),
+    causes: z
+      .array(causeSchema)
+      .optional()
+      .describe('Why requests fail, beyond the issues of single instances.'),
     assumed,
     safeToRestart: z.object({
       zones: z

@@ -30,7 +30,7 @@ export const instanceSchema = z
     healthy: z
       .boolean()
       .describe(
-        'It accepts writes: it is ACTIVE, its heartbeat is within the timeout, and its member is not dead or left. The ring itself goes by the heartbeat alone.',
+        'It accepts writes: it is ACTIVE, its heartbeat is within the timeout, and it is neither dead or left in gossip nor overdue. The ring itself goes by the heartbeat alone.',
       ),
     ring: z.object({
       state: z.enum(['ACTIVE', 'LEAVING', 'PENDING', 'JOINING', 'LEFT', 'UNKNOWN']),
@@ -42,6 +42,12 @@ export const instanceSchema = z
     gossip: memberSchema
       .optional()
       .describe('Its member of the cluster. Absent if gossip knows none of that name.'),
+    evidence: z
+      .enum(['unconfirmed', 'overdue'])
+      .optional()
+      .describe(
+        'For one with a heartbeat within the timeout but no member. unconfirmed: this node has seen no recent heartbeat arrive. overdue: two were missed while it watched, so the instance counts as down.',
+      ),
     holds: share.describe('The keys that have a replica here.'),
     lostIfDown: share.describe('Keys that could not be written any more if it went down now.'),
     safeToRestart: z.boolean().optional().describe('Whether it may restart now, alone.'),

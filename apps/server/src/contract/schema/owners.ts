@@ -36,6 +36,7 @@ export const ownersSchema = z
     hash: keyHashSchema.optional(),
     partition: count.optional().describe('In a partition ring; walk then lists its owners.'),
     assumed,
+    note: z.string().optional().describe('What was assumed about the key, and how to settle it.'),
     needed: count.describe('Healthy replicas that a write needs.'),
     healthy: count,
     walk: z.array(stepSchema).describe('The instances along the ring, up to the last replica.'),

@@ -100,9 +100,10 @@ class RingFeed {
 }
 
 /** What is worth an event when it changes. */
-function fingerprintOf({ healthy, ring, gossip, mayBeAlive }: InstanceView): string {
+function fingerprintOf({ healthy, ring, gossip, evidence, mayBeAlive }: InstanceView): string {
   return [
     healthy,
+    evidence,
     mayBeAlive === undefined,
     ring.state,
     ring.healthy,

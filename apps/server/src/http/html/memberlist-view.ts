@@ -3,13 +3,13 @@ import { formatAddress } from '@ml/transport';
 import { byteSize, clockTime, relative, rfc3339 } from '../../contract/time.ts';
 import { type Html, html } from './html.ts';
 import { stateCell } from './state.ts';
-import { table } from './table.ts';
+import { type Column, table } from './table.ts';
 
 /** The newest messages that the page lists, for each direction. The JSON has all of them. */
 const MAX_MESSAGES = 100;
 
-/** The page `/memberlist`. */
-export function memberlistView(status: KvStatus): Html {
+/** The page `/memberlist`. A read-only page has no buttons. */
+export function memberlistView(status: KvStatus, isReadOnly = false): Html {
   return html`<p class="soft">${status.members.length} live members. Health score ${status.healthScore} (0 is best). Current time: ${rfc3339(status.nowUnixMs)}</p>
 ${status.isolated && html`<p class="error" role="alert">This node sees no other member, although it has members to join. /ready says what it waits for.</p>`}
 <h2>Members</h2>
@@ -30,9 +30,9 @@ ${table(
   status.members,
 )}
 <h2>Keys</h2>
-${status.store.length === 0 ? html`<p>The store is empty.</p>` : keyTable(status)}
+${status.store.length === 0 ? html`<p>The store is empty.</p>` : keyTable(status, isReadOnly)}
 <h2>Messages</h2>
-${messages(status)}`;
+${messages(status, isReadOnly)}`;
 }
 
 /** Asks for the name of a key that is about to be deleted. */
@@ -42,7 +42,13 @@ export function deleteKeyView(key: string): Html {
 <p><label>Type its name to delete it: <input name="confirm" autocomplete="off" required></label> <button>Delete</button></p></form>`;
 }
 
-function keyTable({ store, nowUnixMs }: KvStatus): Html {
+function keyTable({ store, nowUnixMs }: KvStatus, isReadOnly: boolean): Html {
+  const actions: Column<KvStatus['store'][number]> = {
+    name: 'Actions',
+    cell: ({ key, deleted }) =>
+      !deleted &&
+      html`<button name="deleteKey" value="${key}" aria-label="Delete ${key}">Delete</button>`,
+  };
   const keys = table(
     'Keys of the replicated store',
     [
@@ -57,12 +63,7 @@ function keyTable({ store, nowUnixMs }: KvStatus): Html {
           changedUnixMs !== undefined && relative(changedUnixMs, nowUnixMs),
       },
       { name: 'Value', cell: ({ key }) => valueLinks(key) },
-      {
-        name: 'Actions',
-        cell: ({ key, deleted }) =>
-          !deleted &&
-          html`<button name="deleteKey" value="${key}" aria-label="Delete ${key}">Delete</button>`,
-      },
+      ...(isReadOnly ? [] : [actions]),
     ],
     store,
   );
@@ -78,11 +79,11 @@ function formatLinks(query: string): Html {
   return html`<a href="?${query}&amp;format=json">json</a> <a href="?${query}&amp;format=json-pretty">json-pretty</a> <a href="?${query}&amp;format=struct">struct</a>`;
 }
 
-function messages(status: KvStatus): Html {
+function messages(status: KvStatus, isReadOnly: boolean): Html {
   if (status.messageHistoryBufferBytes <= 0) {
     return html`<p>Messages are not kept. Set <code>-memberlist.message-history-buffer-bytes</code> above 0 to see them here.</p>`;
   }
-  return html`<form method="post"><p>The newest messages, at most ${byteSize(status.messageHistoryBufferBytes)} each way. <button name="deleteMessages" value="true">Delete all messages</button></p></form>
+  return html`<form method="post"><p>The newest messages, at most ${byteSize(status.messageHistoryBufferBytes)} each way. ${!isReadOnly && html`<button name="deleteMessages" value="true">Delete all messages</button>`}</p></form>
 ${messageTable('Received messages', status.receivedMessages)}
 ${messageTable('Sent messages', status.sentMessages)}`;
 }

@@ -16,6 +16,8 @@ export interface RingView {
   readonly showTokens: boolean;
   /** What a crash means for the keys of the ring, if this member knows its settings. */
   readonly afterCrash?: string | undefined;
+  /** If this listener takes no changes: the URL of the one that does. */
+  readonly changesOnlyAt?: string | undefined;
 }
 
 /** The page of a ring. */
@@ -64,7 +66,7 @@ function ringSlices(rows: readonly InstanceStatus[]): DonutSlice[] {
   }));
 }
 
-function instances({ rows, nowUnixMs }: RingView): Html {
+function instances({ rows, nowUnixMs, changesOnlyAt }: RingView): Html {
   const isZoned = rows.some(({ instance }) => instance.zone !== '');
   const zone: Column<InstanceStatus> = {
     name: 'Availability zone',
@@ -91,13 +93,17 @@ function instances({ rows, nowUnixMs }: RingView): Html {
       css: 'number',
       cell: ({ ownershipPercent }) => percentText(ownershipPercent),
     },
-    {
-      name: 'Actions',
-      cell: ({ instance: { id } }) =>
-        html`<button name="forget" value="${id}" aria-label="Forget ${id}">Forget</button>`,
-    },
   ];
-  return html`<form method="post">${table('Instances by id', columns, rows)}</form>
+  if (changesOnlyAt !== undefined) {
+    return html`${table('Instances by id', columns, rows)}
+<p class="soft">This port is read-only. To forget an instance, use <code>${changesOnlyAt}</code>.</p>`;
+  }
+  const actions: Column<InstanceStatus> = {
+    name: 'Actions',
+    cell: ({ instance: { id } }) =>
+      html`<button name="forget" value="${id}" aria-label="Forget ${id}">Forget</button>`,
+  };
+  return html`<form method="post">${table('Instances by id', [...columns, actions], rows)}</form>
 <p class="soft">Forget removes an instance from the ring. An instance that still runs comes back with its next heartbeat.</p>`;
 }
 

@@ -3,6 +3,7 @@ import { extname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { parameter } from '../form.ts';
+import { html } from '../html/html.ts';
 import { sendJson, sendText } from '../page.ts';
 import type { Playground } from '../playground.ts';
 import { linkedBelow } from '../prefix.ts';
@@ -37,6 +38,8 @@ export interface ConsoleOptions {
   readonly playground?: Playground | undefined;
   /** Whether it shows a `joinCluster` cluster. */
   readonly isService?: boolean;
+  /** If this listener takes no changes: the URL of the one that does. */
+  readonly changesOnlyAt?: string | undefined;
 }
 
 /**
@@ -45,13 +48,15 @@ export interface ConsoleOptions {
  */
 export function consoleRoutes(
   app: FastifyInstance,
-  { folder = FOLDER, playground, isService = false }: ConsoleOptions = {},
+  { folder = FOLDER, playground, isService = false, changesOnlyAt }: ConsoleOptions = {},
 ): void {
   const files = readFiles(folder);
   const document = files.get('index.html');
   if (playground !== undefined) playgroundRoutes(app, playground);
-  // They tell the script which page to show, and whether it may ask for the nodes of the playground.
-  const marks = `${isService ? ' data-service' : ''}${playground ? ' data-playground' : ''}`;
+  // They tell the script which page to show, whether it may ask for the nodes of the playground, and offer changes.
+  const readOnly =
+    changesOnlyAt === undefined ? '' : html` data-changes-at="${changesOnlyAt}"`.text;
+  const marks = `${isService ? ' data-service' : ''}${playground ? ' data-playground' : ''}${readOnly}`;
   app.get('/', async (_request, reply) => {
     await reply.redirect(document === undefined ? '/admin' : '/ui/');
   });
@@ -69,12 +74,12 @@ export function consoleRoutes(
         return await sendText(reply, 404, text);
       }
       const page = relativeTo(request.url, document.toString());
-      const html = page.replace('<html', `<html${marks}`);
+      const marked = page.replace('<html', () => `<html${marks}`);
       await reply
         .type('text/html; charset=utf-8')
         .header('content-security-policy', CONTENT_SECURITY_POLICY)
         .header('cache-control', 'no-cache')
-        .send(html);
+        .send(marked);
     });
   }
 }

@@ -31,7 +31,7 @@ export function memberlistRoutes(app: FastifyInstance, context: HttpContext): vo
     }
     if (wantsJson(request.headers.accept))
       return await sendJson(reply, memberlistJson(kv.status()));
-    const body = memberlistView(kv.status());
+    const body = memberlistView(kv.status(), context.changesOnlyAt !== undefined);
     return await sendPage(request, reply, { title: 'Memberlist', body, live: true });
   });
   app.post('/memberlist', async (request, reply) => {

@@ -71,7 +71,15 @@ async function show(
   const rings = knownRings(context.member.cluster.kv, context.member.ringFlags);
   const others = rings.filter((other) => other.key !== key);
   const body = [
-    ringView({ name, key, nowUnixMs, rows, showTokens, afterCrash: ownNote(context, ring) }),
+    ringView({
+      name,
+      key,
+      nowUnixMs,
+      rows,
+      showTokens,
+      afterCrash: ownNote(context, ring),
+      changesOnlyAt: context.changesOnlyAt,
+    }),
     others.length > 0 &&
       html`<p>Other rings: ${others.map((other) => html`<a href="/ring/${encodeURIComponent(other.name)}">${other.name}</a> `)}</p>`,
   ];

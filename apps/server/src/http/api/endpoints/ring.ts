@@ -15,10 +15,12 @@ import {
   ownersRequestSchema,
   ownersSchema,
 } from '../../../contract/schema/owners.ts';
+import { safeToRestartSchema } from '../../../contract/schema/restart.ts';
 import { clusterView } from '../../../verdicts/cluster-view.ts';
 import { instanceDetails, instanceViews } from '../../../verdicts/instance-view.ts';
 import { memberViews } from '../../../verdicts/member-view.ts';
 import { ownersOf, ownersOfMany } from '../../../verdicts/owners-view.ts';
+import { checkRestart } from '../../../verdicts/restart-gate.ts';
 import { replicationOf, snapshotOf } from '../../../verdicts/snapshot.ts';
 import { tokensBytes } from '../../../verdicts/tokens-view.ts';
 import { type Endpoint, endpoint } from '../endpoint.ts';
@@ -131,6 +133,37 @@ const ownersOfManyKeys = endpoint({
   },
 });
 
+const safeToRestart = endpoint({
+  method: 'GET',
+  path: '/safe-to-restart',
+  summary: 'Whether an instance or a zone may restart now. Only status 200 means yes',
+  query: z.object({
+    ring,
+    target: z.string().min(1).describe('The id of an instance, or else a zone.'),
+    skipReady: z
+      .stringbool()
+      .optional()
+      .describe('true: judge by gossip alone, without asking /ready.'),
+    returnsWithinMs: z.coerce
+      .number()
+      .min(0)
+      .optional()
+      .describe(
+        'How long an instance that has left the ring is waited for. Default: five minutes.',
+      ),
+  }),
+  answer: safeToRestartSchema,
+  run: async ({ watch, context, query, reply }) => {
+    const shown = ringOf(watch, query.ring);
+    reply.header('cache-control', 'no-store');
+    const now = () => {
+      watch.see(shown.key);
+      return snapshotOf(watch, shown, nowOf(watch, shown));
+    };
+    return await checkRestart(now, query, context.askReady);
+  },
+});
+
 const forgetting = endpoint({
   method: 'POST',
   path: '/forget',
@@ -151,5 +184,6 @@ export const ringEndpoints: readonly Endpoint[] = [
   tokens,
   owners,
   ownersOfManyKeys,
+  safeToRestart,
   forgetting,
 ];

@@ -1,0 +1,90 @@
+import { parseDuration } from '@ml/config';
+import type { SafeToRestart } from '../../contract/schema/restart.ts';
+import { named } from '../../verdicts/ring-words.ts';
+import { ApiError } from './api-client.ts';
+import { json, lines } from './text.ts';
+import { exitCodes, usageError, type Verb } from './verb.ts';
+
+const POLL_MS = 2000;
+const DEFAULT_TIMEOUT = '10m';
+
+export const ringWait: Verb = {
+  name: 'ring wait',
+  args: '',
+  summary: 'Wait until an instance or zone may restart',
+  details: [
+    'ml-server ring wait --safe-to-restart ingester-3 && restart ingester-3',
+    '',
+    'Exits with 0 once all writes and queries work without it, and the other',
+    'instances answer /ready. Call it after the previous instance has stopped.',
+  ],
+  options: ['safe-to-restart', 'timeout', 'skip-ready', 'returns-within'],
+  run: async ({ api, terminal, options }) => {
+    const { ring, 'safe-to-restart': target, 'returns-within': returnsWithin } = options;
+    if (!target) throw usageError(ringWait, 'name an instance or a zone with --safe-to-restart');
+    const timeout = options.timeout ?? DEFAULT_TIMEOUT;
+    const deadline = terminal.now() + durationOf('timeout', timeout);
+    const query = {
+      ring,
+      target,
+      skipReady: options['skip-ready'] ? 'true' : undefined,
+      returnsWithinMs:
+        returnsWithin === undefined ? undefined : `${durationOf('returns-within', returnsWithin)}`,
+    };
+    let said = '';
+    for (;;) {
+      const answer = await api.get<SafeToRestart>('/safe-to-restart', query).catch(refusalOf);
+      if (!(answer instanceof ApiError)) {
+        terminal.write(options.json ? json(answer) : safeText(answer));
+        return exitCodes.done;
+      }
+      if (answer.message !== said) terminal.warn(`${answer.message}\n`);
+      said = answer.message;
+      const leftMs = deadline - terminal.now();
+      const isFinal = leftMs <= 0 || isMistake(answer);
+      if (!isFinal && (await terminal.wait(Math.min(POLL_MS, leftMs)))) continue;
+      if (options.json && answer.problem !== undefined) terminal.write(json(answer.problem));
+      if (!isMistake(answer)) {
+        terminal.warn(
+          lines([
+            `${isFinal ? `Gave up after ${timeout}` : 'Interrupted'}: do not restart ${target}.`,
+          ]),
+        );
+      }
+      return exitCodeOf(answer);
+    }
+  },
+};
+
+function refusalOf(error: unknown): ApiError {
+  if (error instanceof ApiError) return error;
+  throw error;
+}
+
+/** Waiting does not help. A node that does not answer may be restarting, and one that has just started lacks its rings. */
+function isMistake({ problem }: ApiError): boolean {
+  return problem !== undefined && problem.status < 409 && problem.title !== 'No such ring';
+}
+
+function exitCodeOf({ problem }: ApiError): number {
+  if (problem?.status === 409) return exitCodes.keysLost;
+  return problem?.status === 503 ? exitCodes.unknown : exitCodes.failed;
+}
+
+function safeText({ ids, ready }: SafeToRestart): string {
+  const basis =
+    ready === undefined
+      ? 'By gossip alone: /ready was not asked.'
+      : `Other instances that are ready: ${ready}.`;
+  return lines([`Safe to restart: ${named(ids)}. ${basis}`]);
+}
+
+/** @throws {ConfigError} */
+function durationOf(option: string, text: string): number {
+  const ms = parseDuration(text);
+  if (ms !== undefined && ms >= 0) return ms;
+  throw usageError(
+    ringWait,
+    `--${option} takes a duration such as 10m, not ${JSON.stringify(text)}`,
+  );
+}

@@ -1,0 +1,114 @@
+import type { Registerer } from '@ml/metrics';
+import type { ClusterWatch } from '../watch/cluster-watch.ts';
+import { availabilityOf, fails, isBlind } from './availability.ts';
+import { judgeSpare } from './judgement.ts';
+import { assumptionsOf } from './settings-view.ts';
+import { type ClusterSnapshot, isHealthy, membersAt, snapshotOf } from './snapshot.ts';
+
+/** The main ring is judged at every poll, the others at every fifth. */
+const OTHER_RINGS_EVERY = 5;
+
+/** A gauge with one series for each ring that it applies to. */
+interface VerdictGauge {
+  readonly name: string;
+  readonly help: string;
+  readonly of: (snapshot: ClusterSnapshot) => number | boolean | undefined;
+}
+
+const GAUGES: readonly VerdictGauge[] = [
+  {
+    name: 'ml_ring_failing_writes_ratio',
+    help: 'Share of the writes to a ring that fail, from 0 to 1. Absent for a ring that takes none, and for writes to Kafka.',
+    of: (snapshot) => availabilityOf(snapshot, snapshot.isDown).failingWrites,
+  },
+  {
+    name: 'ml_ring_failing_queries',
+    help: '1 if queries fail because too few instances of a ring can answer, else 0. Absent if no query depends on it.',
+    of: (snapshot) => {
+      const { queries } = availabilityOf(snapshot, snapshot.isDown);
+      return queries && queries === 'fail';
+    },
+  },
+  {
+    name: 'ml_ring_outage',
+    help: '1 if no instance of a ring can serve, or the ring that takes the data is empty, else 0. It rests on no assumed setting.',
+    of: (snapshot) => availabilityOf(snapshot, snapshot.isDown).outage,
+  },
+  {
+    name: 'ml_ring_spare_instances',
+    help: 'How many more instances of a ring can be lost, whichever they are, before writes or queries fail. Suspected and unconfirmed ones count as lost.',
+    of: ({ judged, mayBeDown }) => judgeSpare(judged, mayBeDown),
+  },
+  {
+    name: 'ml_ring_settings_assumed',
+    help: '1 if the verdicts on a ring rest on an assumed setting, else 0.',
+    of: (snapshot) => assumptionsOf(snapshot).length > 0,
+  },
+];
+
+/** Judges the rings as they are polled: records when requests begin to fail, and exports the verdicts as gauges. */
+export function monitorVerdicts(watch: ClusterWatch, metrics: Registerer): void {
+  let polls = 0;
+  /** One scrape collects several gauges. */
+  let scraped: readonly ClusterSnapshot[] | undefined;
+  watch.onPoll(() => {
+    scraped = undefined;
+    const count = polls++ % OTHER_RINGS_EVERY === 0 ? undefined : 1;
+    for (const snapshot of snapshotsOf(watch, count)) recordFailure(snapshot);
+  });
+  const register = (
+    { of, ...spec }: VerdictGauge,
+    isKnown: (snapshot: ClusterSnapshot) => boolean,
+  ): void => {
+    metrics.gauge({
+      ...spec,
+      labels: ['name'],
+      collect: (gauge) => {
+        gauge.reset();
+        scraped ??= snapshotsOf(watch);
+        const names = new Set<string>();
+        for (const snapshot of scraped) {
+          const { name, key } = snapshot.ring;
+          const value = isKnown(snapshot) ? of(snapshot) : undefined;
+          if (value !== undefined)
+            gauge.labels({ name: names.has(name) ? key : name }).set(Number(value));
+          names.add(name);
+        }
+      },
+    });
+  };
+  for (const gauge of GAUGES) register(gauge, (snapshot) => !isBlind(snapshot));
+  const main: VerdictGauge = {
+    name: 'ml_ring_main',
+    help: "1 for the main ring: that of this node, or the one that takes the product's data. An observer that has seen no other member has no verdicts beside it.",
+    of: ({ ring }) => ring === watch.ring() || ring === watch.dataRing || undefined,
+  };
+  register(main, () => true);
+}
+
+/** The first `count` rings now. Default: all. */
+function snapshotsOf(watch: ClusterWatch, count?: number): readonly ClusterSnapshot[] {
+  const unixMs = watch.cluster.kv.runtime.clock.unixMs();
+  const everyone = membersAt(watch);
+  return watch.rings
+    .slice(0, count)
+    .map((ring) => snapshotOf(watch, ring, ring.now(unixMs), everyone));
+}
+
+/** Requests fail from the crash on, so a failure begins with the suspicion that is later confirmed. */
+function recordFailure(snapshot: ClusterSnapshot): void {
+  const { ring, observed, mayBeDown } = snapshot;
+  const { inspection, unixMs } = observed;
+  if (!fails(availabilityOf(snapshot, mayBeDown))) {
+    ring.failure = inspection.instances.length > 0 ? 'none' : undefined;
+  } else if (ring.failure === 'none') {
+    ring.failure = { sinceUnixMs: unixMs, sawStart: true };
+  } else if (ring.failure === undefined) {
+    // Each instance that is down now was down when its next heartbeat was due.
+    const due = inspection.instances
+      .filter(({ id }, at) => mayBeDown(id) || !isHealthy(snapshot, at))
+      .map(({ heartbeatUnixS }) => heartbeatUnixS * 1000 + ring.rules.periodMs.value);
+    const sinceUnixMs = due.length > 0 ? Math.min(unixMs, Math.max(...due)) : unixMs;
+    ring.failure = { sinceUnixMs, sawStart: false };
+  }
+}

@@ -1,0 +1,55 @@
+import type { InstanceDesc } from '@ml/ring';
+import { groupBy } from '../contract/group-by.ts';
+import type { RingRules } from '../watch/ring-rules.ts';
+import type { ClusterSnapshot } from './snapshot.ts';
+
+/** Sends a GET request. Resolves to the status, or to why there is none. Never rejects. */
+export type AskReady = (url: string) => Promise<number | string>;
+
+/** What an instance's `/ready` says. `text` continues a sentence that begins with its name. */
+export type Readiness =
+  | { readonly type: 'ready' }
+  | { readonly type: 'notReady' | 'unknown'; readonly text: string };
+
+/** A host name or an IP, and a port. Addresses come from gossip, so one must not smuggle a path into the URL. */
+const ADDRESS = /^([\w.-]+|\[[\da-f:.]+\]):(\d{1,5})$/i;
+
+/** Asks `/ready` of some instances of a ring, all at once. */
+export async function askReadiness(
+  { ring: { rules }, observed }: ClusterSnapshot,
+  instances: readonly InstanceDesc[],
+  askReady: AskReady,
+): Promise<ReadonlyMap<string, Readiness>> {
+  const byUrl = groupBy(observed.inspection.instances, (one) => urlOf(one, rules, false) ?? '');
+  const readinessOf = async (instance: InstanceDesc): Promise<Readiness> => {
+    const configured = urlOf(instance, rules, false);
+    if (configured === undefined) return { type: 'unknown', text: 'has no known HTTP address' };
+    // Instances on one host cannot all have the configured port, and one must not answer for another.
+    const isShared = (byUrl.get(configured)?.length ?? 0) > 1;
+    const url =
+      isShared && rules.hasHttpAddress === true ? urlOf(instance, rules, true) : configured;
+    if (url === undefined || (isShared && rules.hasHttpAddress !== true)) {
+      return { type: 'unknown', text: `shares ${configured} with another instance` };
+    }
+    const answer = await askReady(url);
+    if (answer === 200) return { type: 'ready' };
+    if (typeof answer === 'string')
+      return { type: 'unknown', text: `does not answer at ${url} (${answer})` };
+    return answer >= 500
+      ? { type: 'notReady', text: `is not ready (status ${answer})` }
+      : { type: 'unknown', text: `answers ${url} with status ${answer}` };
+  };
+  return new Map(
+    await Promise.all(instances.map(async (one) => [one.id, await readinessOf(one)] as const)),
+  );
+}
+
+function urlOf(
+  { addr }: InstanceDesc,
+  { http }: RingRules,
+  atOwnPort: boolean,
+): string | undefined {
+  const [, host, ownPort] = ADDRESS.exec(addr) ?? [];
+  if (http === undefined || host === undefined) return undefined;
+  return `${http.scheme}://${host}:${atOwnPort ? ownPort : (http.port ?? ownPort)}${http.pathPrefix}/ready`;
+}

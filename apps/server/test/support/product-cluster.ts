@@ -1,0 +1,292 @@
+import { clusterOptions } from '@ml/cluster/config';
+import { type Cluster, prepareCluster } from '@ml/cluster/core';
+import { resolveConfig } from '@ml/config';
+import { ringCodec } from '@ml/ring';
+import { InstanceDesc, RingDesc, Tokens } from '@ml/ring/model';
+import { PartitionRingDesc, partitionRingCodec } from '@ml/ring/partition';
+import { seededRandom } from '@ml/runtime';
+import type { FastifyInstance } from 'fastify';
+import { readConfig, readFlags } from '../../src/cli/read-config.ts';
+import { ApiClient } from '../../src/cli/verbs/api-client.ts';
+import { readVerb } from '../../src/cli/verbs/index.ts';
+import { serverSection } from '../../src/config/server-config.ts';
+import { type ClusterView, clusterSchema } from '../../src/contract/schema/cluster.ts';
+import { SimCluster, type SimMember } from './cluster.ts';
+import { pagesOf } from './pages.ts';
+
+const HEARTBEAT_MS = 5000;
+const MEMBERLIST = { gossipIntervalMs: 500, compressionEnabled: false };
+
+/** A member that announces nothing about itself, as those of a product. */
+interface StandIn {
+  readonly ip: string;
+  readonly cluster: Cluster;
+}
+
+/** A stand-in for one process of a product. */
+export interface Process {
+  readonly node: StandIn;
+  /** What it last wrote to the ring. Undefined: it is not registered. */
+  entry: InstanceDesc | undefined;
+  isRunning: boolean;
+  /** What its `/ready` says while it runs. */
+  isReady: boolean;
+}
+
+/** Stand-ins for the instances of one ring of a product, and an observer, in virtual time. */
+export class ProductCluster implements AsyncDisposable {
+  readonly sim: SimCluster = new SimCluster();
+  readonly processes: Map<string, Process> = new Map();
+  /** The URLs that the restart gate has asked. */
+  readonly asked: string[] = [];
+  readonly key: string;
+  readonly #yaml: string | undefined;
+  readonly #standIns: Cluster[] = [];
+  readonly #seed: StandIn;
+  #observer: { readonly node: SimMember; readonly app: FastifyInstance } | undefined;
+
+  /** @param yaml the running configuration. Undefined: the observer knows no product. */
+  private constructor(yaml: string | undefined, key: string) {
+    this.#yaml = yaml;
+    this.key = key;
+    this.#seed = this.#standIn('distributor');
+    this.sim.list(this.#seed.ip);
+  }
+
+  static async open(yaml: string | undefined, key = 'collectors/ring'): Promise<ProductCluster> {
+    const cluster = new ProductCluster(yaml, key);
+    await cluster.sim.during(cluster.#seed.cluster.start());
+    return cluster;
+  }
+
+  get observer(): SimMember {
+    if (this.#observer === undefined) throw new TypeError('no observer was started');
+    return this.#observer.node;
+  }
+
+  get app(): FastifyInstance {
+    if (this.#observer === undefined) throw new TypeError('no observer was started');
+    return this.#observer.app;
+  }
+
+  /** Starts an observer in place of the former one. */
+  async observe({
+    flags = [],
+    onlyAt,
+  }: {
+    flags?: readonly string[];
+    onlyAt?: string;
+  } = {}): Promise<void> {
+    if (this.#observer !== undefined) this.#kill(this.observer.ip, this.observer.member);
+    const source =
+      this.#yaml === undefined
+        ? ['-ring.mode=observer', `-ring.observe=${this.key}`]
+        : ['-product.config=http://distributor'];
+    const { config, knowledge } = readConfig(readFlags([...source, ...flags]), {}, this.#yaml);
+    const node = this.sim.add(`observer-${this.sim.members.length}`, {
+      config: { memberlist: MEMBERLIST, ring: config.ring },
+      knowledge,
+      listed: false,
+    });
+    const askReady = async (url: string) => {
+      this.asked.push(url);
+      const found = [...this.processes.values()].find(
+        (one) => one.node.ip === new URL(url).hostname,
+      );
+      return found?.isRunning ? (found.isReady ? 200 : 503) : 'ECONNREFUSED';
+    };
+    this.#observer = {
+      node,
+      app: pagesOf(node, this.sim, { askReady, ...(onlyAt && { onlyAt }) }),
+    };
+    await this.sim.during(node.start());
+  }
+
+  /** Starts a process that gossips, and has not registered yet. */
+  async launch(id: string): Promise<Process> {
+    const node = this.#standIn(id);
+    const process: Process = { node, entry: undefined, isRunning: true, isReady: false };
+    this.processes.set(id, process);
+    await this.sim.during(node.cluster.start());
+    const timer = this.sim.runtime.timers.every(HEARTBEAT_MS, () => {
+      if (!process.isRunning) timer[Symbol.dispose]();
+      else if (process.entry !== undefined) void this.write(id, {});
+    });
+    return process;
+  }
+
+  /** Starts ready instances. They have the same tokens in each run. */
+  async start(instances: readonly { id: string; zone?: string; tokens?: number }[]): Promise<void> {
+    for (const { id, zone = '', tokens = 16 } of instances) {
+      const random = seededRandom(1).fork(id);
+      const process = await this.launch(id);
+      process.isReady = true;
+      const own = Tokens.of(Array.from({ length: tokens }, () => random.int(2 ** 32)));
+      await this.sim.during(this.write(id, { zone, tokens: own, state: 'ACTIVE' }));
+    }
+  }
+
+  /** Registers an instance, or changes its entry. A change within the second of the last one is gossiped with the next heartbeat. */
+  async write(id: string, change: Parameters<InstanceDesc['with']>[0]): Promise<void> {
+    const process = this.process(id);
+    const heartbeatUnixS = Math.floor(this.sim.runtime.clock.unixMs() / 1000);
+    const entry = (process.entry ?? InstanceDesc.of({ id })).with({
+      ...change,
+      addr: `${process.node.ip}:9095`,
+      heartbeatUnixS,
+    });
+    process.entry = entry;
+    await process.node.cluster.kv
+      .client(ringCodec)
+      .cas(this.key, (desc = RingDesc.empty) =>
+        desc.get(id)?.heartbeatUnixS === heartbeatUnixS ? undefined : desc.set(entry),
+      )
+      .catch((error) => {
+        if (process.isRunning) throw error;
+      });
+  }
+
+  /** Each instance owns the partition whose number ends its name. */
+  async partition(key: string, count: number): Promise<void> {
+    const now = this.sim.runtime.clock.unixMs();
+    let desc = PartitionRingDesc.empty;
+    for (let id = 0; id < count; id++) desc = desc.addPartition(id, 'Active', now);
+    for (const id of this.processes.keys())
+      desc = desc.setOwner(id, Number(/\d+$/.exec(id)?.[0]), now);
+    await this.sim.during(this.#seed.cluster.kv.client(partitionRingCodec).cas(key, () => desc));
+  }
+
+  crash(id: string): void {
+    const process = this.process(id);
+    process.isRunning = false;
+    this.#kill(process.node.ip, process.node.cluster);
+  }
+
+  /** Stops a process gracefully. */
+  async stop(id: string, { unregisters }: { unregisters: boolean }): Promise<void> {
+    const process = this.process(id);
+    process.isReady = false;
+    await this.sim.during(this.write(id, { state: 'LEAVING' }));
+    await this.runFor(1000);
+    if (unregisters) {
+      process.entry = undefined;
+      await this.sim.during(
+        process.node.cluster.kv
+          .client(ringCodec)
+          .cas(this.key, (desc) => desc?.filter((one) => one.id !== id)),
+      );
+    } else await this.sim.during(this.write(id, {}));
+    process.isRunning = false;
+    await this.sim.during(process.node.cluster.leave());
+    this.#kill(process.node.ip, process.node.cluster);
+  }
+
+  process(id: string): Process {
+    const process = this.processes.get(id);
+    if (process === undefined) throw new TypeError(`there is no process ${id}`);
+    return process;
+  }
+
+  async runFor(ms: number): Promise<void> {
+    await this.sim.runtime.runFor(ms);
+  }
+
+  async view(ring = ''): Promise<ClusterView> {
+    return clusterSchema.parse((await this.app.inject(`/api/v1/cluster?ring=${ring}`)).json());
+  }
+
+  /** Runs a command line of ml-server against the observer. `wait` replaces letting the time pass. */
+  async cli(
+    line: string | readonly string[],
+    wait = (ms: number) => this.runFor(ms),
+  ): Promise<{ code: number; text: string }> {
+    const parsed = readVerb(typeof line === 'string' ? line.split(' ') : line);
+    if (typeof parsed !== 'object') throw new TypeError(`${line} is no verb`);
+    const fetch = async (url: string | URL | Request) => {
+      const answer = await this.app.inject(String(url).replace('http://node', ''));
+      const headers = { 'content-type': String(answer.headers['content-type']) };
+      return new Response(answer.body, { status: answer.statusCode, headers });
+    };
+    let text = '';
+    const write = (more: string) => {
+      text += more;
+    };
+    const terminal = {
+      write,
+      warn: write,
+      rows: undefined,
+      now: () => this.sim.runtime.now,
+      wait: async (ms: number) => {
+        await wait(ms);
+        return true;
+      },
+    };
+    const code = await parsed.verb.run({
+      ...parsed,
+      api: new ApiClient({ url: 'http://node', fetch }),
+      terminal,
+    });
+    return { code, text };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const process of this.processes.values()) process.isRunning = false;
+    await this.sim.during(Promise.all(this.#standIns.map((one) => one[Symbol.asyncDispose]())));
+    await this.sim[Symbol.asyncDispose]();
+  }
+
+  #standIn(id: string): StandIn {
+    const number = this.#standIns.length + 1;
+    // A suffix as dskit's, so that a restarted process is a new member.
+    const nodeName = `${id}-${number.toString(16).padStart(8, '0')}`;
+    const memberlist = {
+      ...MEMBERLIST,
+      nodeName,
+      randomizeNodeName: false,
+      joinMembers: ['dnssrv+members.test'],
+    };
+    const ip = `10.1.${number >> 8}.${number & 255}`;
+    const cluster = prepareCluster({
+      ...clusterOptions(resolveConfig(serverSection, { memberlist }), id),
+      codecs: [ringCodec, partitionRingCodec],
+      runtime: this.sim.runtime.node(nodeName),
+      transport: this.sim.network.transport({ host: ip, port: 7946 }),
+      resolver: this.sim.zone,
+    });
+    this.#standIns.push(cluster);
+    return { ip, cluster };
+  }
+
+  #kill(ip: string, member: AsyncDisposable): void {
+    this.sim.network.kill(ip);
+    void member[Symbol.asyncDispose]();
+  }
+}
+
+/** `count` instances named `<role>-0` and up, spread over some zones. */
+export function many(role: string, count: number, zones = 0): { id: string; zone: string }[] {
+  return Array.from({ length: count }, (_, i) => ({
+    id: `${role}-${i}`,
+    zone: zones === 0 ? '' : `zone-${i % zones}`,
+  }));
+}
+
+/** A running configuration of Pyroscope's classic architecture. */
+export function pyroscope(ring = ''): string {
+  return `pyroscopedb: {}\nlimits: { write_path: '' }\ningester:\n  lifecycler:\n    heartbeat_period: 5s\n    ring: { replication_factor: 3, ${ring} }`;
+}
+
+export const PYROSCOPE_V2 = 'metastore: {}\nlimits: { write_path: segment-writer }';
+export const TEMPO_3 = 'live_store: {}\nserver: { http_listen_port: 3201 }';
+
+/** The live-stores of Tempo 3 in two zones. */
+export async function tempo3(partitions: number): Promise<ProductCluster> {
+  const cluster = await ProductCluster.open(TEMPO_3, 'collectors/live-store');
+  for (const zone of ['zone-a', 'zone-b']) {
+    await cluster.start(
+      many(`live-store-${zone}`, partitions).map(({ id }) => ({ id, zone, tokens: 0 })),
+    );
+  }
+  await cluster.partition('collectors/livestore-partitions', partitions);
+  return cluster;
+}
