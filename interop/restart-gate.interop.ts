@@ -8,8 +8,9 @@ import { BUILD_LIMIT_MS, goBinary } from './harness/build.ts';
 import { RingOracle } from './harness/ring-oracle.ts';
 import { LIMIT_MS, mask, seed } from './harness/verdict-states.ts';
 
-/** `ML_GATE_CLUSTERS=200` for a long run; `ML_VERDICT_SEED` draws others. */
+/** `ML_GATE_CLUSTERS=200` for a long run; `ML_VERDICT_SEED` draws others; `ML_GATE_FIRST` skips to one that failed. */
 const CLUSTERS = Number(process.env['ML_GATE_CLUSTERS'] ?? 10);
+const FIRST = Number(process.env['ML_GATE_FIRST'] ?? 0);
 const PARTITIONS = 'collectors/livestore-partitions';
 
 /** A ring as the product's source asks it, written down apart from the server's tables. */
@@ -74,7 +75,7 @@ afterAll(async () => {
 test('the gate opens for no restart that dskit says would fail, and lets a healthy cluster roll', {
   timeout: 4 * LIMIT_MS,
 }, async () => {
-  for (let i = 0; i < CLUSTERS; i++) {
+  for (let i = FIRST; i < FIRST + CLUSTERS; i++) {
     const use = USES[i % USES.length] ?? expect.fail();
     await new Rollout(
       use,

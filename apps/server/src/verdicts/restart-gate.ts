@@ -14,6 +14,8 @@ import { type ClusterSnapshot, isOverdue, isPartitioned } from './snapshot.ts';
 
 /** As long as dskit keeps a tombstone, so that a restarted observer gives the same answer. */
 const RETURNS_WITHIN_MS = 300_000;
+/** With more instances out of a ring that extends, the gate stays closed: each combination builds a ring. */
+const MAX_COMBINED = 4;
 
 /** A question to the restart gate. */
 export interface RestartRequest {
@@ -180,38 +182,35 @@ function failureOf(
 ): string | undefined {
   const { judged } = snapshot;
   const isDown: IsDown = (id) => ids.has(id) || isOut(id);
-  const writesFail =
-    (judgeWrites(judged, isDown) ?? 0) > 0 || failsWhileLeaving(snapshot, ids, isOut);
+  const writesFail = (judgeWrites(judged, isDown) ?? 0) > 0 || failsWhileLeaving(snapshot, isDown);
   if (judgeQueries(judged, isDown) === false) return writesFail ? 'Writes and queries' : 'Queries';
   if (writesFail) return 'Writes';
   return healthyOf(judged, isDown).length === 0 ? 'All requests' : undefined;
 }
 
 /**
- * Some operations take one more replica for an instance that leaves or joins, which raises the quorum. The worst case
- * has all or only one of the restarting instances in such a state, and the unready ones in it or not.
+ * Some operations take one more replica for an instance that leaves or joins, which raises the quorum, and that replica
+ * may be down too. Each instance that serves nothing may or may not be in such a state, so all combinations are tried.
  */
-function failsWhileLeaving(
-  { judged }: ClusterSnapshot,
-  ids: ReadonlySet<string>,
-  isOut: IsDown,
-): boolean {
+function failsWhileLeaving({ judged }: ClusterSnapshot, isDown: IsDown): boolean {
   const { rules, inspection, unixMs } = judged;
   if (!rules.drains || rules.operation.value !== 'Write' || rules.strategy.value !== 'quorum')
     return false;
-  const isDown: IsDown = (id) => ids.has(id) || isOut(id);
-  const failsWith = (isLeaving: IsDown): boolean => {
-    const instances = inspection.instances.map((one) =>
-      isLeaving(one.id) ? one.with({ state: 'LEAVING' }) : one,
+  const down = inspection.instances.filter(({ id }) => isDown(id));
+  if (down.length > MAX_COMBINED) return true;
+  const up = inspection.instances.filter(({ id }) => !isDown(id));
+  for (let leaving = 0; leaving < 2 ** down.length; leaving++) {
+    const changed = down.map((one, at) =>
+      one.with({ state: (leaving >> at) & 1 ? 'LEAVING' : 'ACTIVE' }),
     );
-    const then = { ...judged, inspection: inspect(RingDesc.of(instances), rules, unixMs) };
-    return (judgeWrites(then, isDown) ?? 0) > 0;
-  };
-  return (
-    failsWith((id) => ids.has(id)) ||
-    (inspection.instances.some(({ id }) => isOut(id)) && failsWith(isDown)) ||
-    (ids.size > 1 && [...ids].some((only) => failsWith((id) => id === only)))
-  );
+    if (changed.every(({ state }, at) => state === down[at]?.state)) continue;
+    const then = {
+      ...judged,
+      inspection: inspect(RingDesc.of([...up, ...changed]), rules, unixMs),
+    };
+    if ((judgeWrites(then, isDown) ?? 0) > 0) return true;
+  }
+  return false;
 }
 
 function notSafe(detail: string, next: string): ProblemError {

@@ -71,3 +71,9 @@ export function ifDownWords(
   const outcome = failing.length > 0 ? `${failing.join(' and ')} fail` : 'no request fails';
   return `If ${named(ids)} ${ids.length === 1 ? 'is' : 'are'} down, ${outcome}.`;
 }
+
+/** The limit of "safe to restart" in a product's ring. Undefined if nothing is called safe. */
+export function replayCaveat({ ring, safeToRestart }: Pick<ClusterView, 'ring' | 'safeToRestart'>): string | undefined {
+  if (ring.product === undefined || safeToRestart.instances === 0) return undefined;
+  return 'Gossip does not show whether a restarted instance still replays its data: ml-server ring wait checks that.';
+}

@@ -98,7 +98,8 @@ export function KeySearch(props: KeySearchProps): JSX.Element {
             )}
           </div>
           <p class="small mute hint">
-            Type a key as your clients send it, or a token. Or click anywhere on the ring.
+            Type a key as your clients send it, or a token.
+            {snapshot.cluster.partitions === undefined && ' Or click anywhere on the ring.'}
           </p>
         </>
       )}

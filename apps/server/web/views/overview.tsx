@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import type { ClusterView } from '../../src/contract/schema/cluster.ts';
 import { zonesOf } from '../../src/verdicts/plan/ring-plan.ts';
-import { ifDownWords } from '../../src/verdicts/ring-words.ts';
+import { ifDownWords, replayCaveat } from '../../src/verdicts/ring-words.ts';
 import { goTo, instanceLink, linkTo } from '../address.ts';
 import { live } from '../data/live.ts';
 import { liveRing, tonesOf, wordsOf } from '../data/ring-plan.ts';
@@ -98,7 +98,7 @@ function Answer({
       {hasKeys && <CoverageBar keys={keys} rf={ring.rf} needed={ring.needed} />}
       {(hasKeys || (ring.strategy === 'list' && cluster.total > 0)) && (
         <p class="safe">
-          <b>Safe to restart now:</b> {safeWords(cluster, instances)}
+          <b>Safe to restart now:</b> {safeWords(cluster, instances)} {replayCaveat(cluster)}
         </p>
       )}
       {causes.map((cause) => (
