@@ -3,11 +3,14 @@ import { seconds } from '../format.ts';
 import { adviceText } from '../studies/advise/advice-text.ts';
 import { choose, failures, type Limits, recommendedOf } from '../studies/advise/choose.ts';
 import { areDefault, flagsOf, yamlOf } from '../studies/advise/knobs.ts';
-import { measureSettings, type SeriesResult } from '../studies/advise/measure-settings.ts';
+import type { SeriesResult } from '../studies/advise/measure-settings.ts';
+import { modelMeasure } from '../studies/advise/model-settings.ts';
 import { type Plan, planFor } from '../studies/advise/plan.ts';
 import { search } from '../studies/advise/search.ts';
 import { type AdviseArguments, adviseArguments, adviseFlags } from './advise-arguments.ts';
 import type { Command } from './command.ts';
+import { Flags } from './flags.ts';
+import { knownCluster } from './node-advise-sources.ts';
 import { commit } from './node-commit.ts';
 import { writeOutput } from './output.ts';
 
@@ -17,29 +20,23 @@ export const adviseCommand: Command = {
   args: '',
   summary: 'Recommend gossip settings for a cluster like yours',
   details: [
-    'Measures it with different values of -memberlist.gossip-interval, gossip-nodes, pullpush-interval and retransmit-factor. Every setting is screened, then the best are measured with more seeds and compared with the defaults. With 50 nodes this takes several minutes.',
+    "Runs a model of heartbeat gossip, starting from the current values of -memberlist.gossip-interval, gossip-nodes, pullpush-interval and retransmit-factor. It judges by Pyroscope's criterion: the oldest heartbeat stays below one period plus 15 s. Flags win over --observer and --product-config.",
     'Exit codes: 0 there is a recommendation, 1 no setting meets the limits or it was interrupted, 2 invalid command line.',
   ],
   flags: adviseFlags,
   run: async (argv, context) => {
-    const given = adviseArguments(argv);
-    const plan = planFor(given.conditions.nodes, given.seeds);
+    const flags = new Flags('advise', argv, adviseFlags);
+    const given = adviseArguments(flags, await knownCluster(flags));
+    const { conditions, current } = given;
+    const plan = planFor(conditions, current, given.seeds);
     const revision = commit(context.env);
     context.stdout(headText(given, plan, revision));
     const limits: Limits = {
       bytesS: given.budgetS,
-      heartbeatPeriodMs: given.conditions.heartbeatPeriodMs,
+      heartbeatPeriodMs: conditions.heartbeatPeriodMs,
+      current,
     };
-    const result = await search(plan, limits, (settings, seeds) =>
-      measureSettings(
-        { conditions: given.conditions, settings, seeds, periods: plan.periods },
-        {
-          workers: given.workers,
-          signal: context.signal,
-          progress: context.showsProgress ? context.stderr : undefined,
-        },
-      ),
-    );
+    const result = await search(plan, limits, modelMeasure(conditions, plan, context.signal));
     if (given.json !== undefined) {
       writeOutput('json', given.json, jsonText({ given, result, limits, revision }));
     }
@@ -50,20 +47,29 @@ export const adviseCommand: Command = {
   },
 };
 
-function headText({ conditions, budgetS }: AdviseArguments, plan: Plan, revision: string): string {
+/** The largest cluster in bench/results/advise.md. */
+const VALIDATED_NODES = 100;
+
+function headText(
+  { conditions, budgetS, current, notes }: AdviseArguments,
+  plan: Plan,
+  revision: string,
+): string {
   const { nodes, zones, rttMs, zoneRttMs, loss, heartbeatPeriodMs, tokens, grafana } = conditions;
   const between = zones > 1 ? ` in ${zones} zones, ${seconds1(zoneRttMs)} between them` : '';
   const budget = budgetS === undefined ? 'none' : `${budgetS / 1000} kB/s per node`;
   const finalists =
     plan.finalSeeds > plan.seeds
-      ? `, then ${plan.finalSeeds} seeds for the best and the defaults`
+      ? `, then ${plan.finalSeeds} seeds for the current and the advised ones`
       : '';
   const lines = [
     `commit ${revision}`,
-    `cluster: ${nodes} nodes of ${grafana ? 'Pyroscope, Mimir or Loki' : 'ml-server'}${between}, round trip ${seconds1(rttMs)}, loss ${Number((loss * 100).toFixed(4))} %, a heartbeat every ${seconds(heartbeatPeriodMs)}, ${tokens} tokens`,
+    `cluster: ${nodes} nodes of ${grafana ? 'a Grafana product' : 'ml-server'}${between}, round trip ${seconds1(rttMs)}, loss ${Number((loss * 100).toFixed(4))} %, a heartbeat every ${seconds(heartbeatPeriodMs)}, ${tokens} tokens`,
+    `current: ${flagsOf(current).join(' ')}`,
     `budget: ${budget}`,
-    `runs: ${plan.settings.length} settings, ${plan.seeds} seed${plan.seeds === 1 ? '' : 's'} each${finalists}, ${plan.periods} heartbeat periods measured`,
-    ...(plan.reduced === '' ? [] : [`reduced: ${plan.reduced}`]),
+    `runs: ${plan.settings.length} settings, ${plan.seeds} seed${plan.seeds === 1 ? '' : 's'} each${finalists}, ${seconds(plan.durationMs)} of gossip in each`,
+    `model: these figures come from a model of a healthy cluster with enough CPU. It was validated against the full simulator up to ${VALIDATED_NODES} members, and against real dskit at 50${nodes > VALIDATED_NODES ? `; at ${nodes} it extrapolates` : ''}`,
+    ...notes.map((note) => `note: ${note}`),
     '',
   ];
   return `${lines.join('\n')}\n`;
@@ -94,7 +100,9 @@ function jsonText(found: {
       version: FILE_VERSIONS.report,
       commit: revision,
       complete: result.complete,
+      model: { validatedNodes: VALIDATED_NODES },
       conditions: given.conditions,
+      current: given.current,
       budgetBytesS: given.budgetS,
       rows: result.rows.map((row) => ({
         ...row,

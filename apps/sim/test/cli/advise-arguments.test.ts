@@ -1,11 +1,17 @@
 import { describe, expect, test } from 'vitest';
-import { adviseArguments } from '../../src/cli/advise-arguments.ts';
+import { adviseArguments, adviseFlags } from '../../src/cli/advise-arguments.ts';
+import { Flags } from '../../src/cli/flags.ts';
+import type { KnownCluster } from '../../src/studies/advise/known-cluster.ts';
+import { productCluster } from '../../src/studies/advise/product-config.ts';
+
+const read = (argv: readonly string[], known?: KnownCluster) =>
+  adviseArguments(new Flags('advise', argv, adviseFlags), known);
 
 describe('the arguments of advise', () => {
   test('are read with their units, and have defaults', () => {
     const given =
       '--nodes 50 --zones 3 --rtt 1ms --zone-rtt 2500us --loss 0.1% --bandwidth 50kB/s --heartbeat-period 5s --tokens 64 --seeds 2 --workers 1 --json out.json';
-    expect(adviseArguments(given.split(' '))).toEqual({
+    expect(read(given.split(' '))).toEqual({
       conditions: {
         nodes: 50,
         zones: 3,
@@ -18,24 +24,25 @@ describe('the arguments of advise', () => {
       },
       budgetS: 50_000,
       seeds: 2,
-      workers: 1,
+      current: ['200ms', '3', '30s', '4'],
+      notes: [expect.stringContaining('--workers has no effect')],
       json: 'out.json',
     });
-    const few = adviseArguments(['--nodes=5']);
+    const few = read(['--nodes=5']);
     expect(few.conditions).toMatchObject({
       zones: 1,
       loss: 0,
       heartbeatPeriodMs: 15_000,
       tokens: 128,
     });
-    expect(adviseArguments(['--nodes=5', '--grafana']).conditions.grafana).toBe(true);
+    expect(read(['--nodes=5', '--grafana']).conditions.grafana).toBe(true);
     expect(few).toMatchObject({ budgetS: undefined, seeds: undefined });
   });
 
   test.each([
     [[], /advise needs --nodes/],
-    [['--nodes', '1'], /--nodes takes an integer from 2 to 500, not "1"/],
-    [['--nodes', '501'], /--nodes takes an integer from 2 to 500/],
+    [['--nodes', '1'], /--nodes takes an integer from 2 to 2000, not "1"/],
+    [['--nodes', '2001'], /--nodes takes an integer from 2 to 2000/],
     [['--nodes', '5', '--zones', '6'], /--zones takes an integer from 1 to 5, not "6"/],
     [['--nodes', '5', '--zone-rtt', '1ms'], /--zone-rtt .* give --zones too/],
     [['--nodes', '5', '--rtt', '3'], /--rtt takes a duration .* not "3"/],
@@ -50,8 +57,48 @@ describe('the arguments of advise', () => {
       ['--nodes', '5', '--heartbeet-period', '9s'],
       /no flag "--heartbeet-period": did you mean --heartbeat-period\?/,
     ],
-    [['5'], /advise takes flags only, but got "5"/],
+    [['5'], /advise takes flags only/],
   ])('%j is refused with a reason', (argv, message) => {
-    expect(() => adviseArguments(argv)).toThrow(message);
+    expect(() => read(argv)).toThrow(message);
+  });
+});
+
+describe("a product's configuration", () => {
+  test.each([
+    ['GET /status/config\n---\nlive_store: {}', '1s 2 30s 2', 5000, 0],
+    [
+      'metastore: {}\nlimits: { write_path: segment-writer }\nmemberlist: { pull_push_interval: 1m0s }',
+      '200ms 3 1m 4',
+      5000,
+      4,
+    ],
+    [
+      'a: &a { heartbeat_period: 2m }\ningester: { ring: { <<: *a, num_tokens: 512 } }\nmemberlist:',
+      '200ms 3 30s 4',
+      120_000,
+      512,
+    ],
+    [
+      'schema_config:\ncommon: { ring: { heartbeat_period: 15s } }\nmemberlist: { gossip_nodes: 5 }',
+      '200ms 5 30s 4',
+      15_000,
+      128,
+    ],
+  ])(
+    '%j gives the current settings and the heartbeats',
+    (yaml, current, heartbeatPeriodMs, tokens) => {
+      expect(read(['--nodes=9'], productCluster(yaml))).toMatchObject({
+        current: current.split(' '),
+        conditions: { heartbeatPeriodMs, tokens, grafana: true },
+      });
+    },
+  );
+
+  test('gives way to flags, and is refused where it cannot be modelled', () => {
+    const known = productCluster('memberlist: { gossip_interval: 0s }');
+    expect(() => read(['--nodes=9'], known)).toThrow('give --gossip-interval');
+    expect(read(['--nodes=9', '--gossip-interval=1s'], known).current[0]).toBe('1s');
+    expect(() => productCluster('memberlist: { gossip_nodes: $N }')).toThrow('gossip_nodes: "$N"');
+    expect(() => productCluster('kind: ConfigMap')).toThrow('no memberlist block');
   });
 });

@@ -2,7 +2,7 @@ import { loadConfig } from '@ml/config';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { adviceText } from '../../src/studies/advise/advice-text.ts';
-import { choose, type Limits, shownRows } from '../../src/studies/advise/choose.ts';
+import { choose, type Limits } from '../../src/studies/advise/choose.ts';
 import { cpuShare, wireBytesS } from '../../src/studies/advise/cpu-model.ts';
 import {
   DEFAULT_SETTINGS,
@@ -19,7 +19,7 @@ import { simSection } from '../../src/world/config.ts';
 
 const FAST = settingsWith({ gossip_interval: '100ms' });
 const CHEAP = settingsWith({ retransmit_factor: '2' });
-const LIMITS: Limits = { bytesS: 10_000, heartbeatPeriodMs: 15_000 };
+const LIMITS: Limits = { bytesS: 10_000, heartbeatPeriodMs: 15_000, current: DEFAULT_SETTINGS };
 
 function row(settings: Settings, change: Partial<Measured> = {}): Measured {
   return {
@@ -39,79 +39,53 @@ function row(settings: Settings, change: Partial<Measured> = {}): Measured {
 }
 
 describe('the advice', () => {
-  test('keeps the defaults when nothing within the budget is better by more than a fifth', () => {
-    const rows = [row(DEFAULT_SETTINGS), row(FAST, { p99Ms: 405 })];
-    expect(choose(rows, LIMITS)).toMatchObject({ type: 'keep' });
+  test('keeps settings that meet the criterion, and mentions a much faster one within the budget', () => {
+    const rows = [row(DEFAULT_SETTINGS), row(FAST, { p99Ms: 250, bytesS: 9000 })];
     const text = adviceText(rows, LIMITS);
+    expect(text).toContain('keep the current settings: they meet the criterion and the budget');
     expect(text).toContain(
-      'the defaults are right: nothing within the budget has a p99 that is better by more than 20 %',
+      'sooner: -memberlist.gossip-interval=100ms gives p99 250ms instead of 500ms',
     );
-    expect(text).toContain('-memberlist.gossip-interval=200ms -memberlist.gossip-nodes=3');
+    expect(text).toContain(
+      'expected: oldest heartbeat 15.7s (limit 30s), p99 500ms, 8.0 kB/s per node',
+    );
+    expect(text).toContain(flagsOf(DEFAULT_SETTINGS).join(' '));
+    expect(choose(rows, { ...LIMITS, bytesS: 8500 })).toMatchObject({ faster: undefined });
   });
 
-  test('recommends what is better by more than a fifth, and says what it costs', () => {
-    const rows = [row(DEFAULT_SETTINGS), row(FAST, { p99Ms: 250, bytesS: 9000, cpu: 0.004 })];
-    expect(choose(rows, LIMITS)).toMatchObject({ type: 'change', to: { settings: FAST } });
-    expect(adviceText(rows, LIMITS)).toContain(
-      'take this: p99 250ms instead of 500ms, 9.0 kB/s instead of 8.0 kB/s per node, 0.40 % instead of 0.30 % of a core',
-    );
-    expect(adviceText(rows, LIMITS)).toContain(
-      'the oldest heartbeat was 15.7s; gossip missed 0.000 % of all deliveries',
-    );
+  test('allows one period plus 15 s', () => {
+    const typeAt = (oldestMs: number, heartbeatPeriodMs: number) =>
+      choose([row(DEFAULT_SETTINGS, { oldestMs })], { ...LIMITS, heartbeatPeriodMs })?.type;
+    expect([typeAt(29_900, 15_000), typeAt(30_700, 15_000)]).toEqual(['keep', 'none']);
+    expect([typeAt(19_000, 5000), typeAt(140_000, 120_000)]).toEqual(['keep', 'none']);
   });
 
-  test('does not recommend what is over the budget, however fast it is', () => {
-    const rows = [row(DEFAULT_SETTINGS), row(FAST, { p99Ms: 50, bytesS: 10_001 })];
-    expect(choose(rows, LIMITS)).toMatchObject({ type: 'keep' });
-    expect(choose(rows, { ...LIMITS, bytesS: undefined })).toMatchObject({ type: 'change' });
-  });
-
-  test('takes the cheapest of settings that performed the same', () => {
+  test('replaces failing settings by the cheapest that misses no heartbeat', () => {
     const rows = [
+      row(CHEAP, { oldestMs: 31_000, bytesS: 4000, missed: 0.02 }),
+      row(settingsWith({ retransmit_factor: '3' }), { bytesS: 6000, missed: 0.001 }),
+      row(FAST, { bytesS: 9000 }),
       row(DEFAULT_SETTINGS),
-      row(settingsWith({ gossip_interval: '50ms' }), { p99Ms: 200, bytesS: 9500 }),
-      row(FAST, { p99Ms: 215, bytesS: 8100 }),
     ];
-    expect(choose(rows, LIMITS)).toMatchObject({ type: 'change', to: { settings: FAST } });
-  });
-
-  test('replaces defaults that break a limit when other settings keep it', () => {
-    const rows = [row(DEFAULT_SETTINGS, { bytesS: 12_000 }), row(CHEAP, { p99Ms: 900 })];
-    expect(choose(rows, LIMITS)).toMatchObject({ type: 'change', to: { settings: CHEAP } });
-    expect(adviceText(rows, LIMITS)).toContain(
-      'the defaults fail on bandwidth: 12.0 kB/s per node is 20 % over the 10.0 kB/s of the budget',
+    const limits = { ...LIMITS, current: CHEAP };
+    expect(choose(rows, limits)).toMatchObject({
+      type: 'change',
+      to: { settings: DEFAULT_SETTINGS },
+    });
+    expect(adviceText(rows, limits)).toContain(
+      'the current settings fail on heartbeat age: 31s is not below 30s',
     );
   });
 
-  test('names the broken limit and the cheapest setting when no setting keeps all limits', () => {
+  test('names the broken limit and the closest setting when none keeps all limits', () => {
     const rows = [row(DEFAULT_SETTINGS, { bytesS: 30_000 }), row(CHEAP, { bytesS: 15_000 })];
-    expect(choose(rows, LIMITS)).toMatchObject({ type: 'none', least: { settings: CHEAP } });
     const text = adviceText(rows, LIMITS);
     expect(text).toContain('bandwidth: 15.0 kB/s per node is 50 % over the 10.0 kB/s');
-    expect(text).toContain('the least that it costs is 15.0 kB/s per node');
     expect(text).toContain(flagsOf(CHEAP).join(' '));
   });
 
-  test('counts false deaths and two missed heartbeats in a row as failures, but not one missed heartbeat', () => {
-    const oldest = (oldestMs: number) => [row(DEFAULT_SETTINGS, { oldestMs })];
-    expect(choose(oldest(30_700), LIMITS)).toMatchObject({ type: 'keep' });
-    expect(choose(oldest(45_000), LIMITS)).toMatchObject({ type: 'none' });
-    expect(adviceText(oldest(45_000), LIMITS)).toContain('heartbeat age: 45s is more than 35s');
-    expect(choose([row(DEFAULT_SETTINGS, { falseDeaths: 1 })], LIMITS)).toMatchObject({
-      type: 'none',
-    });
-  });
-
-  test('cannot be given before the defaults were measured', () => {
-    expect(choose([row(FAST)], LIMITS)).toBeUndefined();
+  test('cannot be given before the current settings were measured', () => {
     expect(adviceText([row(FAST)], LIMITS)).toContain('no recommendation');
-  });
-
-  test('shows the defaults even when another setting beats them', () => {
-    const better = row(FAST, { p99Ms: 1, bytesS: 1, cpu: 0, oldestMs: 1 });
-    const beaten = row(CHEAP);
-    const defaults = row(DEFAULT_SETTINGS);
-    expect(shownRows([defaults, beaten, better])).toEqual([defaults, better]);
   });
 });
 
@@ -124,30 +98,23 @@ describe('noise', () => {
     });
   const defaults = seeded(DEFAULT_SETTINGS, [500, 400, 600]);
 
-  test('a gain that only some seeds show is no reason for a change', () => {
-    const rows = [defaults, seeded(FAST, [100, 450, 500])];
-    expect(choose(rows, LIMITS)).toMatchObject({ type: 'keep' });
-    expect(adviceText(rows, LIMITS)).toMatch(
-      /^keep the defaults: .*\n.* over 3 seeds .* within noise$/m,
-    );
-  });
-
-  test('a gain in every seed is one', () => {
-    // The logarithms of 0.5, 0.55 and 0.45 have the mean −0.6965 and the standard error 0.0580; t is 4.303.
-    expect(adviceText([defaults, seeded(FAST, [250, 220, 270])], LIMITS)).toContain(
-      '−50 % over 3 seeds (95 % confidence interval −61 % to −36 %), which is more than noise',
-    );
+  test('a gain is mentioned only if every seed shows it', () => {
+    const fasterWith = (p99s: readonly number[]) => choose([defaults, seeded(FAST, p99s)], LIMITS);
+    expect(fasterWith([100, 450, 500])).toMatchObject({ faster: undefined });
+    expect(fasterWith([250, 220, 270])).toMatchObject({ faster: { settings: FAST } });
   });
 
   test('a setting that was lucky in the screening gives way to the next', async () => {
-    const p99s = new Map([
-      [DEFAULT_SETTINGS, [500, 500, 500]],
-      [CHEAP, [100, 900, 900]],
-      [FAST, [250, 260, 240]],
+    const ages = new Map([
+      [DEFAULT_SETTINGS, [31_000, 31_000, 31_000]],
+      [CHEAP, [16_000, 31_000, 16_000]],
+      [FAST, [16_000, 16_000, 16_000]],
     ]);
-    const plan = { settings: [...p99s.keys()], seeds: 1, finalSeeds: 3, periods: 1, reduced: '' };
+    const plan = { settings: [...ages.keys()], seeds: 1, finalSeeds: 3 };
     const { rows } = await search(plan, LIMITS, async (settings, seeds) => ({
-      rows: settings.map((each) => seeded(each, p99s.get(each)?.slice(0, seeds) ?? [])),
+      rows: settings.map((each) =>
+        row(each, { seeds, oldestMs: Math.max(...(ages.get(each) ?? []).slice(0, seeds)) }),
+      ),
       complete: true,
     }));
     expect(choose(rows, LIMITS)).toMatchObject({
@@ -155,16 +122,10 @@ describe('noise', () => {
       to: { settings: FAST, seeds: 3 },
     });
   });
-
-  test.each([2, 50, 500])('the advice for %d nodes rests on at least three seeds', (nodes) => {
-    expect(planFor(nodes).finalSeeds).toBeGreaterThanOrEqual(3);
-  });
 });
 
 describe('what is pasted', () => {
-  const settings = fc.tuple(
-    ...KNOBS.map(({ ladder, sooner, cheaper }) => fc.constantFrom(...ladder, sooner, cheaper)),
-  );
+  const settings = fc.tuple(...KNOBS.map(({ ladder }) => fc.constantFrom(...ladder)));
 
   test('is accepted by ml-server, and means the same as flags and as YAML', () => {
     fc.assert(
@@ -195,28 +156,18 @@ describe('what is pasted', () => {
   });
 });
 
-describe('the plan', () => {
-  test('tries the defaults first, and no setting twice', () => {
-    for (const nodes of [2, 20, 50, 100, 400]) {
-      const { settings } = planFor(nodes);
-      expect(settings[0]).toEqual(DEFAULT_SETTINGS);
-      expect(new Set(settings.map((each) => each.join(' '))).size).toBe(settings.length);
-    }
-  });
-
-  test('has fewer runs for bigger clusters, and says so', () => {
-    const runs = [10, 20, 50, 100, 400].map((nodes) => {
-      const { settings, seeds, periods } = planFor(nodes);
-      return settings.length * seeds * periods;
-    });
-    expect(runs).toEqual(runs.toSorted((a, b) => b - a));
-    expect(planFor(20).reduced).toBe('');
-    expect(planFor(50).reduced).toMatch(/^more than 25 nodes: 13 settings are tried, not 17$/);
-    expect(planFor(100).reduced).toMatch(/^more than 60 nodes/);
-    expect(planFor(400).reduced).toMatch(/^more than 150 nodes/);
-    expect(planFor(400, 7).seeds).toBe(7);
-  });
-});
+test.each([2, 50, 1000])(
+  'the plan for %d nodes starts from the current settings, with three seeds or more',
+  (nodes) => {
+    const network = { zones: 1, rttMs: 1, zoneRttMs: 1, loss: 0 };
+    const conditions = { nodes, heartbeatPeriodMs: 15_000, tokens: 128, grafana: true, ...network };
+    const { settings, finalSeeds } = planFor(conditions, CHEAP);
+    expect(settings[0]).toEqual(CHEAP);
+    expect(settings).toContainEqual(DEFAULT_SETTINGS);
+    expect(new Set(settings.map((each) => each.join())).size).toBe(settings.length);
+    expect(finalSeeds).toBeGreaterThanOrEqual(3);
+  },
+);
 
 test('the cost model is within a fifth of the measured processes', () => {
   const rates = (packets: number, bytes: number) => ({

@@ -6,38 +6,41 @@ import {
   failures,
   kilobytes,
   type Limits,
+  oldestAllowedMs,
   recommendedOf,
   shownRows,
-  WORTH_A_CHANGE,
 } from './choose.ts';
-import { changeText, compared, isNoise } from './compare.ts';
-import { CPU_MODEL } from './cpu-model.ts';
 import { areDefault, flagsOf, KNOBS, nameOf, yamlOf } from './knobs.ts';
-import { type Measured, missedText } from './measure.ts';
+import type { Measured } from './measure.ts';
 
 /** The recommendation as text: a table of the settings, what to do, and flags and YAML to paste. */
 export function adviceText(rows: readonly Measured[], limits: Limits): string {
   const advice = choose(rows, limits);
-  const table = tableOf(rows, limits, advice);
+  if (advice === undefined) return 'no recommendation: the current settings were not measured\n';
+  const recommended = recommendedOf(advice);
   const lines = [
-    table,
-    `shown: settings that no other beats in p99, oldest heartbeat, bytes and CPU, and the defaults; ${rows.length} were measured`,
-    `bytes are sent by a node, headers included; CPU is modelled: ${CPU_MODEL}`,
+    tableOf(rows, limits, advice),
+    `shown: the settings that no other of the ${rows.length} beats in p99, oldest heartbeat, bytes and CPU`,
+    'bytes are those that a node sends, with TCP and IP headers; CPU is a share of one core',
     '',
-    ...(advice === undefined
-      ? ['no recommendation: the defaults were not measured']
-      : adviceLines(advice, limits)),
+    ...adviceLines(advice, limits),
+    `expected: oldest heartbeat ${seconds(recommended.oldestMs)} (limit ${seconds(oldestAllowedMs(limits))}), p99 ${seconds(recommended.p99Ms)}, ${kilobytes(recommended.bytesS)} per node`,
+    ...(recommended.seeds < 3 ? ['this rests on fewer than three seeds, and may be noise'] : []),
+    '',
+    'flags:',
+    `  ${flagsOf(recommended.settings).join(' ')}`,
+    '',
+    'YAML:',
+    yamlOf(recommended.settings).trimEnd(),
   ];
   return `${lines.join('\n')}\n`;
 }
 
-function tableOf(rows: readonly Measured[], limits: Limits, advice: Advice | undefined): string {
-  const recommended = advice === undefined ? undefined : recommendedOf(advice);
-  const shown = [...shownRows(rows)];
-  if (recommended !== undefined && !shown.includes(recommended)) shown.push(recommended);
+function tableOf(rows: readonly Measured[], limits: Limits, advice: Advice): string {
+  const knobs = KNOBS.map(({ yamlPath }) => nameOf(yamlPath));
   const head = [
     '',
-    ...KNOBS.map(({ yamlPath }) => nameOf(yamlPath)),
+    ...knobs,
     'p50',
     'p99',
     'oldest heartbeat',
@@ -46,10 +49,10 @@ function tableOf(rows: readonly Measured[], limits: Limits, advice: Advice | und
     'seeds',
     'notes',
   ];
-  const body = shown
+  const body = shownRows(rows, advice)
     .toSorted((a, b) => a.bytesS - b.bytesS || a.p99Ms - b.p99Ms)
     .map((row) => [
-      row === recommended ? '>' : '',
+      row === recommendedOf(advice) ? '>' : '',
       ...row.settings,
       seconds(row.p50Ms),
       seconds(row.p99Ms),
@@ -57,76 +60,38 @@ function tableOf(rows: readonly Measured[], limits: Limits, advice: Advice | und
       kilobytes(row.bytesS),
       `${(row.cpu * 100).toFixed(2)} %`,
       String(row.seeds),
-      notesOf(row, limits).join(', '),
+      [
+        ...(row === advice.current ? ['current'] : []),
+        ...(areDefault(row.settings) ? ['defaults'] : []),
+        ...(row.overflows ? ['queues overflow'] : []),
+        ...failures(row, limits).map((text) => `not: ${text.split(':', 1)[0]}`),
+      ].join(', '),
     ]);
   return textTable([head, ...body]);
 }
 
-function notesOf(row: Measured, limits: Limits): readonly string[] {
-  const broken = failures(row, limits).map((text) => text.split(':', 1)[0] ?? text);
-  return [
-    ...(areDefault(row.settings) ? ['defaults'] : []),
-    ...broken.map((what) => `not: ${what}`),
-  ];
-}
-
 function adviceLines(advice: Advice, limits: Limits): readonly string[] {
-  const within = limits.bytesS === undefined ? '' : ' within the budget';
+  const { current } = advice;
+  const broken = failures(current, limits).map((text) => `the current settings fail on ${text}`);
+  const change = (row: Measured): string => {
+    const flags = flagsOf(row.settings).filter((flag) => !flagsOf(current.settings).includes(flag));
+    return `${flags.join(' ')} gives p99 ${seconds(row.p99Ms)} instead of ${seconds(current.p99Ms)}, for ${kilobytes(row.bytesS)} instead of ${kilobytes(current.bytesS)} per node`;
+  };
   switch (advice.type) {
     case 'keep':
       return [
-        advice.best.p99Ms < advice.defaults.p99Ms * (1 - WORTH_A_CHANGE)
-          ? `keep the defaults: the best setting${within} is not reliably better${bestText(advice)}; more --seeds may tell`
-          : `the defaults are right: nothing${within} has a p99 that is better by more than ${WORTH_A_CHANGE * 100} %${bestText(advice)}`,
-        ...(advice.best === advice.defaults ? [] : [noiseText(advice.best, advice.defaults)]),
-        ...pasteLines(advice.defaults),
+        `keep the current settings: they meet the criterion${limits.bytesS === undefined ? '' : ' and the budget'}`,
+        ...(advice.faster === undefined
+          ? []
+          : [`if you need changes sooner: ${change(advice.faster)}`]),
       ];
-    case 'change': {
-      const { to, defaults } = advice;
-      const broken = failures(defaults, limits);
-      const instead = (text: (row: Measured) => string): string =>
-        text(to) === text(defaults) ? text(to) : `${text(to)} instead of ${text(defaults)}`;
-      return [
-        ...broken.map((text) => `the defaults fail on ${text}`),
-        `take this: p99 ${instead(({ p99Ms }) => seconds(p99Ms))}, ${instead(({ bytesS }) => kilobytes(bytesS))} per node, ${instead(({ cpu }) => `${(cpu * 100).toFixed(2)} %`)} of a core`,
-        `the oldest heartbeat was ${instead(({ oldestMs }) => seconds(oldestMs))}; gossip missed ${instead(missedText)} of all deliveries`,
-        noiseText(to, defaults),
-        ...pasteLines(to),
-      ];
-    }
+    case 'change':
+      return [...broken, `change them: ${change(advice.to)}`];
     default:
       return [
-        'no measured setting meets the limits; the closest one breaks these:',
-        ...advice.failing.map((text) => `  ${text}`),
-        `the least that it costs is ${kilobytes(advice.least.bytesS)} per node, with`,
-        ...pasteLines(advice.least),
-        'a longer heartbeat period or fewer tokens cost less than any of these settings',
+        'no setting that was tried meets the limits; the closest one, below, breaks these:',
+        ...failures(advice.least, limits).map((text) => `  ${text}`),
+        'a longer heartbeat period or fewer tokens save more bytes than any of these settings',
       ];
   }
-}
-
-function noiseText(row: Measured, defaults: Measured): string {
-  const comparison = compared(row, defaults);
-  const { ratio, interval, seeds } = comparison;
-  const change = `p99 against the defaults: ${changeText(ratio)}`;
-  if (interval === undefined)
-    return `${change} in one seed, which may be noise: give --seeds 3 or more`;
-  const range = `95 % confidence interval ${interval.map(changeText).join(' to ')}`;
-  return `${change} over ${seeds} seeds (${range}), which is ${isNoise(comparison) ? 'within' : 'more than'} noise`;
-}
-
-function bestText({ defaults, best }: Extract<Advice, { type: 'keep' }>): string {
-  if (best === defaults) return '';
-  return ` (the best: ${seconds(best.p99Ms)}, the defaults: ${seconds(defaults.p99Ms)})`;
-}
-
-function pasteLines({ settings }: Measured): readonly string[] {
-  return [
-    '',
-    'flags:',
-    `  ${flagsOf(settings).join(' ')}`,
-    '',
-    'YAML:',
-    yamlOf(settings).trimEnd(),
-  ];
 }

@@ -17,6 +17,17 @@ export interface Conditions {
   readonly tokens: number;
   /** Whether the nodes spread changes as Pyroscope, Mimir and Loki do: later, and to random members. */
   readonly grafana: boolean;
+  /** Instances of the measured ring. Only the model reads it. Default: one on each node. */
+  readonly instances?: number | undefined;
+  /** Further rings, whose heartbeats share the packets. Only the model reads it. Default: none. */
+  readonly otherRings?: readonly RingLoad[] | undefined;
+}
+
+/** The heartbeats of one ring. */
+export interface RingLoad {
+  readonly instances: number;
+  readonly heartbeatPeriodMs: number;
+  readonly tokens: number;
 }
 
 /** Time for the cluster to settle after the last node has started. */

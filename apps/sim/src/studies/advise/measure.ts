@@ -1,4 +1,5 @@
 import { mean } from '../../mean.ts';
+import type { HeartbeatFigures } from '../sweep/heartbeat-watch.ts';
 import type { CellResult } from '../sweep/node-cell-pool.ts';
 import { cpuShare, wireBytesS } from './cpu-model.ts';
 import type { Settings } from './knobs.ts';
@@ -18,7 +19,10 @@ export interface Measured {
   readonly bytesS: number;
   /** Fraction of a core that a node takes, see {@link cpuShare}. */
   readonly cpu: number;
+  /** 0 in the model, which has no failure detection. */
   readonly falseDeaths: number;
+  /** Only in the model: packets and messages that did not fit a queue or a packet. */
+  readonly overflows?: number;
   /** The p99 of each seed, in their order, to compare settings seed by seed. */
   readonly p99BySeed: readonly number[];
 }
@@ -33,6 +37,15 @@ export function measuredOf(
     .map(({ outcome }) => outcome);
   const figures = outcomes.flatMap(({ heartbeats }) => heartbeats ?? []);
   if (figures.length === 0) return undefined;
+  const falseDeaths = outcomes.reduce((sum, each) => sum + each.falseDeaths, 0);
+  return { ...summarize(settings, figures), falseDeaths };
+}
+
+/** Sums up the figures of a setting, one for each seed. */
+export function summarize(
+  settings: Settings,
+  figures: readonly Omit<HeartbeatFigures, 'missing'>[],
+): Measured {
   const pairs = figures.reduce((sum, { propagation }) => sum + propagation.count, 0);
   const late = figures.reduce((sum, each) => sum + each.late, 0);
   return {
@@ -45,7 +58,7 @@ export function measuredOf(
     missed: pairs === 0 ? 0 : late / pairs,
     bytesS: mean(figures.map(({ rates }) => wireBytesS(rates))),
     cpu: mean(figures.map(({ rates }) => cpuShare(rates))),
-    falseDeaths: outcomes.reduce((sum, each) => sum + each.falseDeaths, 0),
+    falseDeaths: 0,
     p99BySeed: figures.map(({ propagation }) => propagation.p99),
   };
 }

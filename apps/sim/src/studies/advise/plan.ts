@@ -1,77 +1,85 @@
-import { DEFAULT_SETTINGS, KNOBS, nameOf, type Settings, settingsWith } from './knobs.ts';
+import type { HeartbeatWindow } from '../sweep/heartbeat-watch.ts';
+import { PROPAGATION_MS } from './choose.ts';
+import type { Conditions } from './conditions.ts';
+import {
+  DEFAULT_SETTINGS,
+  type Settings,
+  type SettingValues,
+  settingsOf,
+  valuesOf,
+} from './knobs.ts';
 
 /** What to measure for a recommendation. */
 export interface Plan {
+  /** The current ones first. */
   readonly settings: readonly Settings[];
   /** Seeds with which every setting is screened. */
   readonly seeds: number;
-  /** Seeds with which the defaults and the best settings are measured. */
+  /** Seeds with which the current and the best settings are measured. */
   readonly finalSeeds: number;
-  /** Number of heartbeat periods to measure in each run. */
-  readonly periods: number;
-  /** What is left out because the cluster is large; empty for a small one. */
-  readonly reduced: string;
+  readonly window: HeartbeatWindow;
+  readonly durationMs: number;
 }
 
-/** Up to this number of nodes, all settings are measured. */
-const WIDE_NODES = 25;
-/** Up to this number of nodes, fewer combinations are measured. */
-const MIDDLE_NODES = 60;
-/** Up to this number of nodes, each knob is changed alone in both directions; in larger clusters only in one. */
-const NARROW_NODES = 150;
-/** Larger clusters take too long. Measure one of this size, and scale the bytes by the number of nodes. */
-export const MAX_NODES = 500;
-/** Number of heartbeats to measure for each setting. Small clusters get more seeds for that. */
-const HEARTBEATS_WANTED = 100;
-const PERIODS = 3;
-const MAX_SEEDS = 5;
+/** The model's time and memory grow with the square of the members. */
+export const MAX_NODES = 2000;
+/** Up to this number of nodes, runs are so short that every setting gets all seeds. */
+const SMALL_NODES = 150;
 /** With fewer seeds, hardly any gain stands out of the noise. */
 const MIN_FINAL_SEEDS = 3;
+const SMALL_SEEDS = 5;
+/** The queues have filled by then. */
+const WARM_UP_MS = 3000;
+/** A run measures about this many deliveries, within the limits of its window. */
+const DELIVERIES = 300_000;
+const MAX_WINDOW_MS = 60_000;
+const MIN_WINDOW_MS = 5000;
 
-/** Promising combinations. */
-const CORNERS: readonly Settings[] = [
-  settingsWith({ gossip_interval: '100ms', retransmit_factor: '2', pull_push_interval: '10s' }),
-  settingsWith({ gossip_interval: '100ms', gossip_nodes: '5' }),
-  settingsWith({ gossip_interval: '500ms', pull_push_interval: '1m' }),
-  settingsWith({ gossip_interval: '100ms', retransmit_factor: '6' }),
-];
-
-const WIDE_CORNERS: readonly Settings[] = [
-  settingsWith({ gossip_interval: '100ms', gossip_nodes: '5', retransmit_factor: '6' }),
-  settingsWith({ gossip_interval: '50ms', gossip_nodes: '5' }),
-  settingsWith({ gossip_interval: '500ms', retransmit_factor: '2', pull_push_interval: '10s' }),
-  settingsWith({ gossip_interval: '100ms', pull_push_interval: '10s' }),
-];
-
-/** The plan for a number of nodes. With `seeds`, every setting is measured with that many. */
-export function planFor(nodes: number, seeds?: number): Plan {
-  const usual = Math.ceil(HEARTBEATS_WANTED / (nodes * PERIODS));
-  const own = {
-    seeds: seeds ?? Math.max(1, Math.min(MAX_SEEDS, usual)),
-    finalSeeds: seeds ?? (nodes <= MIDDLE_NODES ? MAX_SEEDS : MIN_FINAL_SEEDS),
+/** The plan for a cluster. With `seeds`, every setting is measured with that many. */
+export function planFor(conditions: Conditions, current: Settings, seeds?: number): Plan {
+  const { nodes, instances = nodes, heartbeatPeriodMs } = conditions;
+  const isSmall = nodes <= SMALL_NODES;
+  const wantedMs = Math.ceil((DELIVERIES * heartbeatPeriodMs) / (nodes * instances) / 1000) * 1000;
+  const longestMs = isSmall ? Math.max(MAX_WINDOW_MS, heartbeatPeriodMs) : MAX_WINDOW_MS;
+  const untilMs = WARM_UP_MS + Math.max(MIN_WINDOW_MS, Math.min(longestMs, wantedMs));
+  return {
+    settings: candidates(current),
+    seeds: seeds ?? (isSmall ? SMALL_SEEDS : 1),
+    finalSeeds: seeds ?? (isSmall ? SMALL_SEEDS : MIN_FINAL_SEEDS),
+    window: { fromMs: WARM_UP_MS, untilMs },
+    // Long enough for the last measured heartbeat to break the criterion.
+    durationMs: untilMs + PROPAGATION_MS + 1000,
   };
-  if (nodes <= WIDE_NODES) {
-    const settings = [...star(), ...CORNERS, ...WIDE_CORNERS];
-    return { settings, ...own, periods: PERIODS, reduced: '' };
-  }
-  if (nodes <= MIDDLE_NODES) {
-    const settings = [...star(), ...CORNERS];
-    const reduced = `more than ${WIDE_NODES} nodes: ${settings.length} settings are tried, not ${settings.length + WIDE_CORNERS.length}`;
-    return { settings, ...own, periods: PERIODS, reduced };
-  }
-  const narrow = nodes > NARROW_NODES;
-  const settings = narrow ? [DEFAULT_SETTINGS, ...moves('sooner')] : star();
-  const reduced = narrow
-    ? `more than ${NARROW_NODES} nodes: each knob is moved alone and one way, and two heartbeat periods are measured`
-    : `more than ${MIDDLE_NODES} nodes: each knob is moved alone, and two heartbeat periods are measured`;
-  return { settings, ...own, periods: 2, reduced };
 }
 
-/** The defaults, and each knob changed alone in both directions. */
-function star(): readonly Settings[] {
-  return [DEFAULT_SETTINGS, ...moves('sooner'), ...moves('cheaper')];
-}
-
-function moves(direction: 'sooner' | 'cheaper'): readonly Settings[] {
-  return KNOBS.map((knob) => settingsWith({ [nameOf(knob.yamlPath)]: knob[direction] }));
+/** The current settings, each knob moved both ways, the defaults, and the most reliable and the cheapest combination. */
+function candidates(current: Settings): readonly Settings[] {
+  const now = valuesOf(current);
+  const factor = now.retransmitFactor;
+  const faster = { intervalMs: Math.max(10, Math.round(now.intervalMs / 2)) };
+  const slower = { intervalMs: Math.round(now.intervalMs * 2.5) };
+  const repairs = {
+    pushPullMs: Math.max(1000, Math.round((now.pushPullMs || 90_000) / 3000) * 1000),
+  };
+  const fewer = { retransmitFactor: Math.max(1, factor - 1) };
+  const fewest = { retransmitFactor: Math.max(1, Math.floor(factor / 2)) };
+  const changes: readonly Partial<SettingValues>[] = [
+    faster,
+    slower,
+    { fanout: now.fanout + 2 },
+    { fanout: Math.max(1, now.fanout - 1) },
+    repairs,
+    { pushPullMs: now.pushPullMs * 2 },
+    { retransmitFactor: factor + 2 },
+    fewer,
+    { ...fewest, ...repairs },
+    { ...fewest, ...slower },
+    { ...faster, ...repairs, retransmitFactor: factor + 4 },
+  ];
+  const all = [
+    current,
+    ...changes.map((change) => settingsOf({ ...now, ...change })),
+    DEFAULT_SETTINGS,
+  ];
+  return all.filter((one, at) => all.findIndex((other) => other.join() === one.join()) === at);
 }

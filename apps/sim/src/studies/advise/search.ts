@@ -7,10 +7,14 @@ import type { Plan } from './plan.ts';
 export type Measure = (settings: readonly Settings[], seeds: number) => Promise<SeriesResult>;
 
 /**
- * Screens all settings of a plan with few seeds, then measures the defaults and the leader with more. A leader that was
+ * Screens all settings of a plan with few seeds, then measures the current settings and the leader with more. A leader that was
  * only lucky falls back, and the next one gets its turn, until the advice rests on confirmed settings alone.
  */
-export async function search(plan: Plan, limits: Limits, measure: Measure): Promise<SeriesResult> {
+export async function search(
+  plan: Pick<Plan, 'settings' | 'seeds' | 'finalSeeds'>,
+  limits: Limits,
+  measure: Measure,
+): Promise<SeriesResult> {
   let { rows, complete } = await measure(plan.settings, plan.seeds);
   const confirmed = new Set<Settings>();
   while (complete && plan.finalSeeds > plan.seeds) {

@@ -1,0 +1,147 @@
+import { parseDuration } from '@ml/config';
+import { errorMessage, isRecord } from '@ml/runtime';
+import { parseDocument } from 'yaml';
+import { SimUsageError } from '../../errors.ts';
+import type { SettingValues } from './knobs.ts';
+import type { KnownCluster } from './known-cluster.ts';
+
+/** The ring that takes a product's data, in one of its architectures. */
+interface Architecture {
+  readonly title: string;
+  /** YAML paths, any of which identifies it. */
+  readonly marks: readonly string[];
+  /** The blocks that may hold `heartbeat_period` and `num_tokens`. The first wins. */
+  readonly blocks: readonly string[];
+  readonly periodMs: number;
+  readonly tokens: number;
+  /** Where its defaults differ from dskit's. */
+  readonly gossip?: Partial<SettingValues>;
+}
+
+const TEMPO_GOSSIP = { intervalMs: 1000, fanout: 2, retransmitFactor: 2 };
+const INGESTERS = { blocks: ['ingester.lifecycler'], periodMs: 5000, tokens: 128 };
+const TEMPO_2: Architecture = {
+  ...INGESTERS,
+  title: 'Tempo 2',
+  marks: ['metrics_generator', 'usage_report', 'storage.trace', 'distributor.receivers'],
+  gossip: TEMPO_GOSSIP,
+};
+const TEMPO_3: Architecture = {
+  title: 'Tempo 3',
+  marks: ['live_store', 'backend_worker', 'backend_scheduler', 'ingest'],
+  blocks: ['live_store.ring'],
+  periodMs: 5000,
+  tokens: 0,
+  gossip: TEMPO_GOSSIP,
+};
+const PYROSCOPE: Architecture = {
+  ...INGESTERS,
+  title: 'Pyroscope',
+  marks: ['pyroscopedb', 'self_profiling', 'segment_writer', 'metastore', 'architecture_storage'],
+};
+const PYROSCOPE_V2: Architecture = {
+  ...PYROSCOPE,
+  title: 'Pyroscope v2',
+  blocks: ['segment_writer.lifecycler'],
+  tokens: 4,
+};
+const UNKNOWN: Architecture = { ...INGESTERS, title: 'an unknown Grafana product', marks: [] };
+const ARCHITECTURES: readonly Architecture[] = [
+  PYROSCOPE,
+  {
+    ...INGESTERS,
+    title: 'Loki',
+    marks: ['schema_config', 'storage_config', 'limits_config', 'pattern_ingester', 'common.ring'],
+    blocks: ['ingester.lifecycler', 'common.ring'],
+  },
+  {
+    title: 'Mimir',
+    marks: ['blocks_storage', 'ingest_storage', 'alertmanager', 'ruler_storage', 'ingester.ring'],
+    blocks: ['ingester.ring'],
+    periodMs: 15_000,
+    tokens: 128,
+  },
+  TEMPO_3,
+  TEMPO_2,
+];
+
+/** Reads the gossip settings and the heartbeats of the main ring from a product's YAML. @throws {SimUsageError} */
+export function productCluster(text: string): KnownCluster {
+  const tree = treeOf(text);
+  const at = (path: string): unknown =>
+    path.split('.').reduce<unknown>((node, key) => (isRecord(node) ? node[key] : undefined), tree);
+  const read = (
+    paths: readonly string[],
+    parse: (text: string) => number | undefined,
+  ): number | undefined => {
+    const path = paths.find((one) => !/^(|null|~)$/.test(String(at(one) ?? '')));
+    if (path === undefined) return undefined;
+    const value = parse(String(at(path)));
+    if (value !== undefined && value >= 0) return value;
+    throw new SimUsageError(
+      `--product-config has ${path}: ${JSON.stringify(at(path))}, which advise cannot read. If it is a variable, give the URL of the running configuration`,
+    );
+  };
+  const architecture = architectureOf(at);
+  const { title, blocks, periodMs, tokens, gossip } = architecture ?? UNKNOWN;
+  const inRing = (key: string): readonly string[] => blocks.map((block) => `${block}.${key}`);
+  const count = (value: string): number | undefined =>
+    /^\d+$/.test(value) ? Number(value) : undefined;
+  const settings = {
+    intervalMs: read(['memberlist.gossip_interval'], parseDuration),
+    fanout: read(['memberlist.gossip_nodes'], count),
+    pushPullMs: read(['memberlist.pull_push_interval'], parseDuration),
+    retransmitFactor: read(['memberlist.retransmit_factor'], count),
+  };
+  if (architecture === undefined && at('memberlist') === undefined) {
+    throw new SimUsageError(
+      '--product-config has no memberlist block and no key of Pyroscope, Mimir, Loki or Tempo. For Kubernetes manifests, give the URL of a distributor or use --observer',
+    );
+  }
+  return {
+    conditions: {
+      grafana: true,
+      heartbeatPeriodMs: read(inRing('heartbeat_period'), parseDuration) ?? periodMs,
+      tokens: read(inRing('num_tokens'), count) ?? tokens,
+    },
+    settings: {
+      ...gossip,
+      ...Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)),
+    },
+    notes: [
+      `read as the configuration of ${title}; each node counts as one instance of its main ring`,
+      ...(gossip === TEMPO_GOSSIP ? ['Tempo has no flags for these settings: use the YAML'] : []),
+    ],
+  };
+}
+
+function architectureOf(at: (path: string) => unknown): Architecture | undefined {
+  const has = (path: string): boolean => at(path) !== undefined;
+  const found = ARCHITECTURES.find(({ marks }) => marks.some(has));
+  if (found === PYROSCOPE && at('limits.write_path') === 'segment-writer') return PYROSCOPE_V2;
+  return found === TEMPO_3 && has('ingester') ? TEMPO_2 : found;
+}
+
+/** Every scalar stays a string. */
+function treeOf(text: string): unknown {
+  // Tempo's route repeats the request in its first line, and templates often end in a separator.
+  const yaml = text
+    .replace(/^GET \/status\/config.*/, '')
+    .trimEnd()
+    .replace(/\n---$/, '');
+  const document = parseDocument(yaml, {
+    schema: 'failsafe',
+    merge: true,
+    uniqueKeys: false,
+    logLevel: 'error',
+  });
+  try {
+    const [error] = document.errors;
+    if (error !== undefined) throw error;
+    return document.toJS({ maxAliasCount: 10_000 });
+  } catch (cause) {
+    throw new SimUsageError(
+      `--product-config is not one YAML document: ${errorMessage(cause).split('\n', 1)[0]}`,
+    );
+  }
+}
