@@ -284,3 +284,20 @@ test.for(productTroubles)(
     });
   },
 );
+
+test('MlStoreFull fires for one burst of rejections, whose series is new', async () => {
+  const series = 'ml_kv_rejected_pairs_total{job="ml-server",instance="a",reason="too_many_keys"}';
+  const firingAt = (time: string, value: number) => ({
+    expr: 'count(ALERTS{alertname="MlStoreFull",alertstate="firing"}) or vector(0)',
+    eval_time: time,
+    exp_samples: [{ labels: '{}', value }],
+  });
+  const unit = {
+    interval: '1m',
+    input_series: [{ series, values: '_x10 7x30' }],
+    promql_expr_test: [firingAt('12m', 1), firingAt('30m', 0)],
+  };
+  const file = join(dir, 'test.json');
+  await writeFile(file, JSON.stringify({ rule_files: [rules], tests: [unit] }));
+  await run('promtool', ['test', 'rules', file]);
+});

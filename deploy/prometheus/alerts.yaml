@@ -156,9 +156,13 @@ groups:
           runbook_url: docs/guides/runbooks.md#mlnameconflict
 
       - alert: MlStoreFull
+        # The series of rejections appears only with the first one, which increase() does not see.
         expr: >-
           increase(ml_kv_evicted_keys_total[10m]) > 0
           or on (job, instance) increase(ml_kv_rejected_pairs_total{reason="too_many_keys"}[10m]) > 0
+          or on (job, instance) (
+            ml_kv_rejected_pairs_total{reason="too_many_keys"} > 0 unless ml_kv_rejected_pairs_total offset 10m
+          )
         labels:
           severity: critical
         annotations:
