@@ -73,7 +73,10 @@ export function ifDownWords(
 }
 
 /** The limit of "safe to restart" in a product's ring. Undefined if nothing is called safe. */
-export function replayCaveat({ ring, safeToRestart }: Pick<ClusterView, 'ring' | 'safeToRestart'>): string | undefined {
+export function replayCaveat({
+  ring,
+  safeToRestart,
+}: Pick<ClusterView, 'ring' | 'safeToRestart'>): string | undefined {
   if (ring.product === undefined || safeToRestart.instances === 0) return undefined;
   return 'Gossip does not show whether a restarted instance still replays its data: ml-server ring wait checks that.';
 }

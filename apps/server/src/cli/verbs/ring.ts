@@ -4,7 +4,13 @@ import type { ClusterView, Issue, PartitionView } from '../../contract/schema/cl
 import type { ForgetRequest, Forgotten, InstanceView } from '../../contract/schema/instances.ts';
 import type { OwnersView } from '../../contract/schema/owners.ts';
 import { relative, rfc3339 } from '../../contract/time.ts';
-import { ifDownWords, queryFailure, replayCaveat, sourceWords, unreadable } from '../../verdicts/ring-words.ts';
+import {
+  ifDownWords,
+  queryFailure,
+  replayCaveat,
+  sourceWords,
+  unreadable,
+} from '../../verdicts/ring-words.ts';
 import { json, lines, percent, table } from './text.ts';
 import { exitCodes, usageError, type Verb } from './verb.ts';
 
