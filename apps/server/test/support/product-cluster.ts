@@ -277,7 +277,7 @@ export function pyroscope(ring = ''): string {
 }
 
 export const PYROSCOPE_V2 = 'metastore: {}\nlimits: { write_path: segment-writer }';
-export const TEMPO_3 = 'live_store: {}\nserver: { http_listen_port: 3201 }';
+const TEMPO_3 = 'live_store: {}\nserver: { http_listen_port: 3201 }';
 
 /** The live-stores of Tempo 3 in two zones. */
 export async function tempo3(partitions: number): Promise<ProductCluster> {

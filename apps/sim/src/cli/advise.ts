@@ -34,6 +34,7 @@ export const adviseCommand: Command = {
     const limits: Limits = {
       bytesS: given.budgetS,
       heartbeatPeriodMs: conditions.heartbeatPeriodMs,
+      nodes: conditions.nodes,
       current,
     };
     const result = await search(plan, limits, modelMeasure(conditions, plan, context.signal));

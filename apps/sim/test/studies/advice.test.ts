@@ -19,7 +19,12 @@ import { simSection } from '../../src/world/config.ts';
 
 const FAST = settingsWith({ gossip_interval: '100ms' });
 const CHEAP = settingsWith({ retransmit_factor: '2' });
-const LIMITS: Limits = { bytesS: 10_000, heartbeatPeriodMs: 15_000, current: DEFAULT_SETTINGS };
+const LIMITS: Limits = {
+  bytesS: 10_000,
+  heartbeatPeriodMs: 15_000,
+  nodes: 50,
+  current: DEFAULT_SETTINGS,
+};
 
 function row(settings: Settings, change: Partial<Measured> = {}): Measured {
   return {
@@ -104,11 +109,13 @@ describe('noise', () => {
     expect(fasterWith([250, 220, 270])).toMatchObject({ faster: { settings: FAST } });
   });
 
-  test('a setting that was lucky in the screening gives way to the next', async () => {
+  test('a setting that was lucky gives way to one that sends a heartbeat more often', async () => {
+    const withFactor = (factor: number) => settingsWith({ retransmit_factor: `${factor}` });
     const ages = new Map([
-      [DEFAULT_SETTINGS, [31_000, 31_000, 31_000]],
-      [CHEAP, [16_000, 31_000, 16_000]],
+      [DEFAULT_SETTINGS, [31_000, 16_000, 16_000]],
       [FAST, [16_000, 16_000, 16_000]],
+      [withFactor(5), [16_000, 31_000, 16_000]],
+      [withFactor(6), [16_000, 16_000, 16_000]],
     ]);
     const plan = { settings: [...ages.keys()], seeds: 1, finalSeeds: 3 };
     const { rows } = await search(plan, LIMITS, async (settings, seeds) => ({
@@ -119,7 +126,7 @@ describe('noise', () => {
     }));
     expect(choose(rows, LIMITS)).toMatchObject({
       type: 'change',
-      to: { settings: FAST, seeds: 3 },
+      to: { settings: withFactor(6), seeds: 3 },
     });
   });
 });

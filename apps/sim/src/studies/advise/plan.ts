@@ -33,6 +33,8 @@ const WARM_UP_MS = 3000;
 /** A run measures about this many deliveries, within the limits of its window. */
 const DELIVERIES = 300_000;
 const MAX_WINDOW_MS = 60_000;
+/** Small clusters get a longer window, so that rare misses show. */
+const MEMBER_SECONDS = 6000;
 const MIN_WINDOW_MS = 5000;
 
 /** The plan for a cluster. With `seeds`, every setting is measured with that many. */
@@ -40,7 +42,7 @@ export function planFor(conditions: Conditions, current: Settings, seeds?: numbe
   const { nodes, instances = nodes, heartbeatPeriodMs } = conditions;
   const isSmall = nodes <= SMALL_NODES;
   const wantedMs = Math.ceil((DELIVERIES * heartbeatPeriodMs) / (nodes * instances) / 1000) * 1000;
-  const longestMs = isSmall ? Math.max(MAX_WINDOW_MS, heartbeatPeriodMs) : MAX_WINDOW_MS;
+  const longestMs = Math.max(MAX_WINDOW_MS, 1000 * Math.round(MEMBER_SECONDS / nodes));
   const untilMs = WARM_UP_MS + Math.max(MIN_WINDOW_MS, Math.min(longestMs, wantedMs));
   return {
     settings: candidates(current),
@@ -52,7 +54,7 @@ export function planFor(conditions: Conditions, current: Settings, seeds?: numbe
   };
 }
 
-/** The current settings, each knob moved both ways, the defaults, and the most reliable and the cheapest combination. */
+/** The current settings, each knob moved alone, the defaults, and the most reliable and the cheapest combination. */
 function candidates(current: Settings): readonly Settings[] {
   const now = valuesOf(current);
   const factor = now.retransmitFactor;
@@ -65,11 +67,10 @@ function candidates(current: Settings): readonly Settings[] {
   const fewest = { retransmitFactor: Math.max(1, Math.floor(factor / 2)) };
   const changes: readonly Partial<SettingValues>[] = [
     faster,
-    slower,
     { fanout: now.fanout + 2 },
-    { fanout: Math.max(1, now.fanout - 1) },
     repairs,
     { pushPullMs: now.pushPullMs * 2 },
+    { retransmitFactor: factor + 1 },
     { retransmitFactor: factor + 2 },
     fewer,
     { ...fewest, ...repairs },

@@ -1,7 +1,7 @@
 import { seededRandom } from '@ml/runtime';
 import type { HeartbeatFigures, HeartbeatWindow } from '../../sweep/heartbeat-watch.ts';
 import type { Conditions } from '../conditions.ts';
-import { type Settings, valuesOf } from '../knobs.ts';
+import { type Settings, scaledPushPullMs, valuesOf } from '../knobs.ts';
 import { EventQueue } from './event-queue.ts';
 import { Heartbeats } from './heartbeats.ts';
 import { ModelNetwork, type Uniform } from './network.ts';
@@ -75,13 +75,12 @@ class GossipModel {
   constructor(run: ModelRun) {
     const { conditions, settings, seed, window } = run;
     const { nodes } = conditions;
-    const { intervalMs, fanout, pushPullMs, retransmitFactor } = valuesOf(settings);
+    const { intervalMs, fanout, retransmitFactor } = valuesOf(settings);
     const random = seededRandom(seed);
     this.#run = run;
     this.#members = nodes;
     this.#intervalMs = intervalMs;
-    // G-9
-    this.#pushPullMs = pushPullMs * (nodes <= 32 ? 1 : Math.ceil(Math.log2(nodes / 32)) + 1);
+    this.#pushPullMs = scaledPushPullMs(settings, nodes);
     this.#uniform = () => random.float();
     this.#heartbeats = new Heartbeats(conditions, window, this.#uniform);
     // G-16

@@ -1,5 +1,5 @@
 /** Messages that a member queues for gossip. It drops those sent most often beyond that. A power of two. K-23 */
-export const QUEUE_SIZE = 4096;
+const QUEUE_SIZE = 4096;
 
 /**
  * The broadcast queue of every member. All messages go into every packet and are sent equally often, so a queue is a FIFO
