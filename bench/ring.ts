@@ -31,11 +31,11 @@ const claims: readonly Claim[] = [
   ...floors('ring.tokenVisible', [5, 3]),
   ...floors('kv.cas', [4, 20]),
   ...floors('ring.decodeMergeNothingNew', [4, 8]),
-  ...floors('ring.decode', [0.8, 0.8]),
+  ...floors('ring.decode', [1.2, 1.2]),
   ...floors('ring.encode', [0.8, 0.8]),
   ...floors('ring.mergeHeartbeat', [0.8, 0.8]),
   ...floors('ring.mergeToken', [0.8, 0.8]),
-  ...floors('kv.applyMessage', [0.8, 0.8]),
+  ...floors('kv.applyMessage', [1.2, 1.2]),
 ];
 
 /** How long a turn of the event loop may take while a ring changes, in milliseconds. */

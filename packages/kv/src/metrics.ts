@@ -116,6 +116,14 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
     signal,
     collect: (g) => g.set(figures.isolated()),
   });
+  const rejectedPairs = registerer.counter({
+    name: 'ml_kv_rejected_pairs_total',
+    help: 'Values from peers that were refused, by how they arrived and why. With the reason bad_items, only some items were refused.',
+    labels: ['via', 'reason'],
+  });
+  // increase() misses the first burst of a series that did not exist before, and an alert watches these.
+  for (const via of ['gossip', 'push_pull'])
+    rejectedPairs.labels({ via, reason: 'too_many_keys' }).inc(0);
   return {
     receivedBroadcasts: counter('received_broadcasts_total', 'Gossip messages received.'),
     receivedBroadcastsBytes: counter(
@@ -169,10 +177,6 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
       name: 'ml_kv_evicted_keys_total',
       help: 'Keys that were evicted from the full store because their sender was over its budget.',
     }),
-    rejectedPairs: registerer.counter({
-      name: 'ml_kv_rejected_pairs_total',
-      help: 'Values from peers that were refused, by how they arrived and why. With the reason bad_items, only some items were refused.',
-      labels: ['via', 'reason'],
-    }),
+    rejectedPairs,
   };
 }

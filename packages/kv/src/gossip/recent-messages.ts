@@ -20,9 +20,13 @@ export class RecentMessages {
     if (bytes.length > MAX_MESSAGE_BYTES) return;
     const now = this.#clock.now();
     const messages = this.#messages;
-    messages.unshift({ bytes: new Uint8Array(bytes), expiresAt: now + LIFETIME_MS });
-    while (messages.length > MAX_MESSAGES || (messages.at(-1)?.expiresAt ?? now) < now)
-      messages.pop();
+    // The memory of the oldest is reused: an allocation costs as much as merging a heartbeat.
+    const spare = messages.length >= MAX_MESSAGES ? messages.pop()?.bytes.buffer : undefined;
+    const fits = spare !== undefined && spare.byteLength >= bytes.length;
+    const copy = new Uint8Array(fits ? spare : new ArrayBuffer(bytes.length), 0, bytes.length);
+    copy.set(bytes);
+    messages.unshift({ bytes: copy, expiresAt: now + LIFETIME_MS });
+    while ((messages.at(-1)?.expiresAt ?? now) < now) messages.pop();
   }
 
   has(bytes: Uint8Array): boolean {

@@ -91,20 +91,35 @@ class ChangeBroadcast implements Broadcast {
   readonly #key: string;
   readonly #version: number;
   readonly #items: readonly string[];
-  readonly #known: ReadonlySet<string>;
+  /** A Bloom filter of the items. Each new change is compared with all queued ones, and this settles nearly all of those. */
+  readonly #filter: number;
+  #known: ReadonlySet<string> | undefined;
 
   constructor({ key, bytes, version, items }: Message) {
     this.bytes = bytes;
     this.#key = key;
     this.#version = version;
     this.#items = items;
-    this.#known = new Set(items);
+    this.#filter = items.reduce((filter, item) => filter | bitsOf(item), 0);
   }
 
   invalidates(older: Broadcast): boolean {
     if (!(older instanceof ChangeBroadcast)) return false;
+    if ((older.#filter & ~this.#filter) !== 0) return false;
     if (older.#key !== this.#key || older.#version > this.#version) return false;
+    this.#known ??= new Set(this.#items);
     for (const item of older.#items) if (!this.#known.has(item)) return false;
     return true;
   }
+}
+
+/** Three of 30 bits, chosen by the FNV-1a hash of the name. */
+function bitsOf(item: string): number {
+  let hash = 0x811c9dc5;
+  for (let at = 0; at < item.length; at++) hash = Math.imul(hash ^ item.charCodeAt(at), 0x01000193);
+  return (
+    (1 << ((hash & 0x3ff) % 30)) |
+    (1 << (((hash >>> 10) & 0x3ff) % 30)) |
+    (1 << ((hash >>> 20) % 30))
+  );
 }

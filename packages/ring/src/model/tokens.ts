@@ -90,8 +90,11 @@ export function isUint32(value: unknown): value is number {
 }
 
 function isAscending(values: Uint32Array): boolean {
+  let previous = values[0] as number;
   for (let i = 1; i < values.length; i++) {
-    if ((values[i] ?? 0) <= (values[i - 1] ?? 0)) return false;
+    const value = values[i] as number;
+    if (value <= previous) return false;
+    previous = value;
   }
   return true;
 }
