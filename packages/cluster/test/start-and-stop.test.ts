@@ -108,3 +108,12 @@ test('the last member does not wait for one that has left, and not for ever for 
   expect(await stopMs()).toBeLessThan(1000);
   expect(await stopMs('10.0.0.3')).toSatisfy((ms) => ms > 14_000 && ms < 16_000);
 });
+
+test('a member that joins itself before and after a silent address does not take itself for unreachable', async () => {
+  const world = new World();
+  world.network.partition(['10.0.0.1'], ['10.0.0.9']);
+  const { options } = dns('10.0.0.1', '10.0.0.9');
+  const [a] = await world.start(['a'], { ...options, gossip: { streamTimeoutMs: 10_000 } });
+  await world.runtime.runFor(45_000);
+  expect(a.cluster.status()).toMatchObject({ ready: true });
+});

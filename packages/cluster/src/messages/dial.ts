@@ -13,6 +13,8 @@ export interface DialOptions {
   readonly transport: Pick<Transport, 'dial'>;
   readonly runtime: Runtime;
   readonly signal: AbortSignal;
+  /** Default {@link CONNECT_LIMIT_MS}. */
+  readonly timeoutMs?: number;
   /** The member asks to be dialled once more, because it cannot dial. */
   readonly onReverse?: () => void;
 }
@@ -40,8 +42,7 @@ export class WrongMemberError extends TypeError {
 
 /** Connects to a member, directly or through `relay`. @throws when the member does not answer */
 export async function dial(options: DialOptions, relay?: Endpoint): Promise<Dialled> {
-  const { handshake, transport, runtime, signal } = options;
-  const timeoutMs = CONNECT_LIMIT_MS;
+  const { handshake, transport, runtime, signal, timeoutMs = CONNECT_LIMIT_MS } = options;
   const address = relay?.address ?? options.to;
   const stream = await transport.dial(address, { type: 'messages', timeoutMs, signal });
   const close = (): void => void closeStream(stream, runtime.log);

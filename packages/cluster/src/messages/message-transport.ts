@@ -26,7 +26,7 @@ const SILENCE_LIMIT_MS = 3000;
 /** The same with `isGossipOnly`. Meanwhile gossip's own retransmissions and indirect probes make up for a broken link. */
 const GOSSIP_SILENCE_LIMIT_MS = 30_000;
 /** Time for the handshake. */
-const HANDSHAKE_LIMIT_MS = 5000;
+const HANDSHAKE_LIMIT_MS = 10_000;
 /** How long a connection is kept to somebody who is not a member yet, or not any more. */
 const STRANGER_LIMIT_MS = 30_000;
 /** Dead members that are dialled to find out whether their process has ended. More are forgotten, the oldest first. */
@@ -75,6 +75,8 @@ interface Connected {
   heardAt: number | undefined;
   /** When the first gossip packet since then was sent to it. */
   silentSince: number | undefined;
+  /** When the next gossip packet may take a connection of its own. */
+  aloneFrom: number;
 }
 
 /** A live member that this one cannot reach directly. */
@@ -144,16 +146,23 @@ export class MessageTransport implements Transport {
     const connection = connected?.outgoing.connection;
     if (
       connected === undefined ||
-      connection === undefined ||
-      connection.backlogBytes > MAX_WAITING_BEFORE_PACKET ||
+      (connection?.backlogBytes ?? 0) > MAX_WAITING_BEFORE_PACKET ||
       bytes.length > MAX_PACKET_BYTES
     ) {
       this.#options.inner.sendPacket(to, bytes);
       return;
     }
+    if (connection === undefined) {
+      // A connection of its own would be no faster than the first attempt to connect.
+      const isWorthIt = this.#options.isGossipOnly || connected.outgoing.isBroken;
+      if (isWorthIt && this.#maySendAlone(connected)) this.#options.inner.sendPacket(to, bytes);
+      else connected.outgoing.holdPacket(bytesFrame(FRAME.packet, bytes));
+      return;
+    }
     connection.sendUnnumbered(bytesFrame(FRAME.packet, bytes));
     // A suspect gets it twice: the lasting connection may hang, and a new one may take too long to refute in time.
-    if (connected.isSuspect) this.#options.inner.sendPacket(to, bytes);
+    if (connected.isSuspect && this.#maySendAlone(connected))
+      this.#options.inner.sendPacket(to, bytes);
     const now = this.#options.runtime.clock.now();
     connected.silentSince ??= now;
     const limitMs = this.#options.isGossipOnly ? GOSSIP_SILENCE_LIMIT_MS : SILENCE_LIMIT_MS;
@@ -281,10 +290,20 @@ export class MessageTransport implements Transport {
       isSuspect: false,
       heardAt: undefined,
       silentSince: undefined,
+      aloneFrom: 0,
     };
     this.#connected.set(peer.name, connected);
     this.#byAddress.set(address, connected);
     return connected;
+  }
+
+  /** Rations the packets that take a connection of their own to one a second, or fewer for a slow member: each costs a TLS handshake. */
+  #maySendAlone(connected: Connected): boolean {
+    const { runtime, isGossipOnly } = this.#options;
+    const now = runtime.clock.now();
+    if (!isGossipOnly && now < connected.aloneFrom) return false;
+    connected.aloneFrom = now + connected.outgoing.timeoutMs / 2;
+    return true;
   }
 
   /** The members that answer on a direct connection. */

@@ -2,7 +2,7 @@ import { Deferred, type LimitedLog, type Timer } from '@ml/runtime';
 import { closeStream, formatAddress, type Stream } from '@ml/transport';
 import type { DialResult, Endpoint } from '../members/endpoint.ts';
 import { Connection } from './connection.ts';
-import { type Dialled, type DialOptions, dial, dialResultOf } from './dial.ts';
+import { CONNECT_LIMIT_MS, type Dialled, type DialOptions, dial, dialResultOf } from './dial.ts';
 import { FRAME, typeOf } from './frames.ts';
 import { SendQueue } from './send-queue.ts';
 
@@ -17,11 +17,17 @@ const MAX_RETRY_MS = 1000;
 const MAX_RELAYED_RETRY_MS = 5000;
 /** The limit for a member that gossip has declared dead. */
 const MAX_DEAD_RETRY_MS = 30_000;
-/** How long a direct attempt runs before relays are tried as well, and how many are tried at once. */
-const HEAD_START_MS = 500;
+/**
+ * The timeout doubles up to this while attempts time out. A member that is short of CPU time answers late, and would spend
+ * all of it on handshakes that the dialler has given up.
+ */
+const MAX_CONNECT_LIMIT_MS = 8000;
+/** The part of its timeout that a direct attempt runs before relays are tried as well, and how many are tried at once. */
+const HEAD_START = 0.25;
 const RELAYS_AT_ONCE = 2;
 /** How long messages are queued for a member that was declared dead. It may only be paused. */
 const HOLD_MS = 60_000;
+const MAX_HELD_PACKETS = 16;
 
 /** `gone`: there is no such member. `full`: its queue is. */
 export type SendOutcome = 'sent' | 'gone' | 'full';
@@ -50,10 +56,12 @@ export class Outgoing implements Disposable {
   readonly #closing = new AbortController();
   readonly #queue = new SendQueue();
   readonly #session: number;
+  readonly #heldPackets: { readonly frame: Uint8Array; readonly at: number }[] = [];
   #connection: Connection | undefined;
   #relaying: Promise<void> | undefined;
   #wake = new Deferred<void>();
   #failures = 0;
+  #timeoutMs: number = CONNECT_LIMIT_MS;
   /** Whether the member has ever answered at its address. Until then the address may simply be wrong. */
   #wasDirect: boolean = false;
   /** Whether it then was of a release that dials back. */
@@ -99,6 +107,11 @@ export class Outgoing implements Disposable {
     return this.#dialResult;
   }
 
+  /** The timeout of the next attempt to connect. */
+  get timeoutMs(): number {
+    return this.#isDead ? CONNECT_LIMIT_MS : this.#timeoutMs;
+  }
+
   get queuedBytes(): number {
     return this.#queue.bytes;
   }
@@ -111,6 +124,12 @@ export class Outgoing implements Disposable {
     if (!this.#queue.push(frame, topic)) return 'full';
     this.#connection?.flush();
     return 'sent';
+  }
+
+  /** Keeps the latest gossip packets for the next connection. */
+  holdPacket(frame: Uint8Array): void {
+    this.#heldPackets.push({ frame, at: this.#options.runtime.clock.now() });
+    if (this.#heldPackets.length > MAX_HELD_PACKETS) this.#heldPackets.shift();
   }
 
   /** Gossip has declared the member dead. Dialling continues, to find out whether it returns or has ended. */
@@ -197,10 +216,17 @@ export class Outgoing implements Disposable {
 
   async #dialDirectly(): Promise<void> {
     const { runtime, signal, to, onDialResult } = this.#options;
+    const { timeoutMs } = this;
+    const startedAt = runtime.clock.now();
     try {
-      using _headStart = runtime.timers.after(HEAD_START_MS, () => void this.#relay());
-      this.#adopt(await dial(this.#options));
+      using _headStart = runtime.timers.after(timeoutMs * HEAD_START, () => void this.#relay());
+      this.#adopt(await dial({ ...this.#options, timeoutMs }));
+      const isQuick = runtime.clock.now() - startedAt < CONNECT_LIMIT_MS * HEAD_START;
+      if (isQuick) this.#timeoutMs = CONNECT_LIMIT_MS;
     } catch (err) {
+      if (runtime.clock.now() - startedAt >= timeoutMs - 1) {
+        this.#timeoutMs = Math.min(2 * this.#timeoutMs, MAX_CONNECT_LIMIT_MS);
+      }
       this.#failures += 1;
       const dialResult = this.#wasDirect ? dialResultOf(err, to.host) : undefined;
       if (dialResult !== 'ended') await this.#relay();
@@ -228,7 +254,7 @@ export class Outgoing implements Disposable {
     const { runtime, relays, signal } = this.#options;
     if (this.#isHealthy || this.#isDead || signal.aborted) return;
     const attempt = async (relay: Endpoint): Promise<void> =>
-      this.#adopt(await dial(this.#options, relay));
+      this.#adopt(await dial({ ...this.#options, timeoutMs: this.timeoutMs }, relay));
     this.#relaying ??= Promise.allSettled([
       ...runtime.random.shuffle(relays()).slice(0, RELAYS_AT_ONCE).map(attempt),
       this.#reverse(),
@@ -274,6 +300,9 @@ export class Outgoing implements Disposable {
       runtime,
       onTrouble: () => this.#wake.resolve(),
     });
+    for (const { frame, at } of this.#heldPackets.splice(0)) {
+      if (runtime.clock.now() - at < CONNECT_LIMIT_MS) this.#connection.sendUnnumbered(frame);
+    }
     if (this.#isDead) onReturned();
   }
 

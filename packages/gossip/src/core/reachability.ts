@@ -27,14 +27,14 @@ export class Reachability {
 
   /** A packet has arrived. Our own come back if another member advertises the same address, and prove nothing. */
   heard(from: Address): void {
-    const { address } = this.#context.self;
-    if (from.host === address.host && from.port === address.port) return;
+    if (this.#isOwn(from)) return;
     this.#silence = undefined;
     this.#isReachable = true;
   }
 
-  /** A push/pull that this member started has worked. */
+  /** A push/pull that this member started has worked. One with itself brings no packets. */
   exchanged(now: number, peer: Address): void {
+    if (this.#isOwn(peer)) return;
     this.#silence ??= { since: now, peer };
     if (!this.#isSilent(now)) return;
     this.#isReachable = false;
@@ -57,6 +57,11 @@ export class Reachability {
   unanswered(now: number): void {
     if (this.#silence === undefined || !this.#isReachable || !this.#isSilent(now)) return;
     this.#context.emit({ type: 'pushPull', to: [this.#silence.peer] });
+  }
+
+  #isOwn({ host, port }: Address): boolean {
+    const { address } = this.#context.self;
+    return host === address.host && port === address.port;
   }
 
   #isSilent(now: number): boolean {
