@@ -47,6 +47,20 @@ spec:
     spec:
       # 5 s of preStop, and up to 25 s of shutdown().
       terminationGracePeriodSeconds: 35
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      # State lives in memory, so one lost node must not take all pods.
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app: shop
       containers:
         - name: shop
           image: shop:1
@@ -66,11 +80,29 @@ spec:
               path: /ready
               port: http
             periodSeconds: 2
+            timeoutSeconds: 5
+          # The port opens when the pod has found its cluster, which takes as long as a DNS outage lasts.
+          startupProbe:
+            tcpSocket:
+              port: http
+            periodSeconds: 1
+            failureThreshold: 300
           # Liveness must not depend on the cluster, or a partition would restart every pod.
           livenessProbe:
             tcpSocket:
               port: http
-            initialDelaySeconds: 70
+          # No CPU limit: it would slow the start down, and stall the requests of other pods that wait for this one.
+          resources:
+            requests:
+              cpu: 100m
+              memory: 256Mi
+            limits:
+              memory: 512Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: ["ALL"]
           lifecycle:
             # Load balancers learn of the termination only after it has begun.
             preStop:
