@@ -10,6 +10,8 @@ const KEEP_ALIVE_GRACE_MS = 2000;
 /** How long WebSockets get to close after the server has stopped listening. */
 const UPGRADE_GRACE_MS = 1000;
 const POLL_MS = 50;
+/** The symbol under which a server lists the parsers of its connections. */
+const PARSERS = 'http.server.connections';
 
 /** A server of `node:http` or `node:https`, or a Socket.IO server that is attached to one. */
 export type DrainableServer =
@@ -55,7 +57,7 @@ export async function drainServer(
   await whileConnected(UPGRADE_GRACE_MS, closeIdle);
   await whileConnected(Number.POSITIVE_INFINITY, () => {
     closeIdle();
-    for (const socket of socketsOf(server)) if (!hasRequest(socket)) socket.destroy();
+    for (const socket of socketsWithoutRequest(server)) socket.destroy();
   });
   await closing;
 }
@@ -71,7 +73,20 @@ function socketsOf(server: Server): readonly Socket[] {
   return handles.filter((handle) => handle.server === server);
 }
 
-/** False for a socket that was upgraded, which takes its parser away, and for one that has never sent a byte. */
-function hasRequest(socket: Socket): boolean {
-  return Object(socket).parser !== null && socket.bytesRead > 0;
+/**
+ * The sockets that were upgraded or have never sent a byte, which `closeIdleConnections()` leaves open. None if this
+ * runtime does not keep its HTTP parsers where Node does.
+ */
+function socketsWithoutRequest(server: Server): readonly Socket[] {
+  const key = Object.getOwnPropertySymbols(server).find(
+    ({ description }) => description === PARSERS,
+  );
+  const parsers: readonly { readonly socket?: Socket }[] | undefined =
+    key && Object(server)[key]?.all?.();
+  if (parsers === undefined) return [];
+  // Under TLS the handle belongs to the TCP socket below.
+  const busy = new Set(
+    parsers.flatMap(({ socket }) => (socket?.bytesRead ? [socket, Object(socket)._parent] : [])),
+  );
+  return socketsOf(server).filter((socket) => !busy.has(socket));
 }

@@ -1,18 +1,24 @@
 import { once } from 'node:events';
 import { Agent, createServer, get } from 'node:http';
+import https from 'node:https';
 import { connect } from 'node:net';
+import tls from 'node:tls';
 import { Server } from 'socket.io';
 import { io as client } from 'socket.io-client';
 import { describe, test } from 'vitest';
+import { deriveIdentity } from '../../../transport/src/tcp/node-secret-certificate.ts';
 import { socketIoAdapter } from '../../src/adapters/socket-io/socket-io.ts';
 import { joinCluster } from '../../src/index.ts';
 
-async function serve(listener?) {
+async function serve(listener?, identity?) {
   const warnings = [];
   const note = (...line) => warnings.push(line);
   const log = { debug() {}, info() {}, warn: note, error: note };
   const cluster = await joinCluster({ host: '127.0.0.1', port: 0, log });
-  const server = createServer(listener).listen(0, '127.0.0.1');
+  const server = (identity ? https.createServer(identity) : createServer(listener)).listen(
+    0,
+    '127.0.0.1',
+  );
   await once(server, 'listening');
   return { cluster, server, warnings, port: server.address().port };
 }
@@ -40,23 +46,30 @@ describe.concurrent('a shutdown', () => {
     expect(JSON.stringify(warnings)).not.toContain('shutdown');
   });
 
-  test('closes upgraded and unused connections, and answers a slow request', async ({ expect }) => {
-    const { cluster, server, port, warnings } = await serve();
-    const unused = connect(port, '127.0.0.1').resume();
-    const upgraded = connect(port, '127.0.0.1').resume();
-    upgraded.write(
-      'GET / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n',
-    );
-    await once(server, 'upgrade');
-    const answer = request({ port, agent: new Agent({ keepAlive: true }) });
-    const [, response] = await once(server, 'request');
-    const stopped = cluster.shutdown({ server: [server] });
-    await Promise.all([once(unused, 'close'), once(upgraded, 'close')]);
-    response.end();
-    expect((await answer).statusCode).toBe(200);
-    await stopped;
-    expect(warnings).toEqual([]);
-  });
+  test.for(['http', 'https'])(
+    'closes upgraded and unused %s connections, and answers a slow request',
+    async (protocol, { expect }) => {
+      const isTls = protocol === 'https';
+      const identity = deriveIdentity('any', 'shop.invalid');
+      const { cluster, server, port, warnings } = await serve(undefined, isTls && identity);
+      const to = { host: '127.0.0.1', port, ca: identity.cert, servername: 'shop.invalid' };
+      const open = () => (isTls ? tls.connect(to) : connect(to)).resume();
+      const [unused, upgraded] = [open(), open()];
+      upgraded.write(
+        'GET / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n',
+      );
+      await once(server, 'upgrade');
+      const agent = new (isTls ? https.Agent : Agent)({ keepAlive: true });
+      const answer = request({ ...to, protocol: `${protocol}:`, agent });
+      const [, response] = await once(server, 'request');
+      const stopped = cluster.shutdown({ server: [server] });
+      await Promise.all([once(unused, 'close'), once(upgraded, 'close')]);
+      response.end();
+      expect((await answer).statusCode).toBe(200);
+      await stopped;
+      expect(warnings).toEqual([]);
+    },
+  );
 
   test('cuts an endless response at its deadline', async ({ expect }) => {
     const { cluster, server, port } = await serve((_request, response) => response.write('a'));
