@@ -41,7 +41,7 @@ const RUN_BY_A_TEST: readonly (readonly [page: RegExp, languages: string, test: 
 
 /** Commands that CI cannot run, with the words in which their page admits that. */
 const NOT_RUN: readonly (readonly [command: RegExp, admission: string])[] = [
-  [/^kubectl /, 'It runs neither Kubernetes nor the products.'],
+  [/^kubectl /, 'It does not run the products, or these commands as written.'],
   [/^ml-sim advise /, 'does not run this command'],
 ];
 
