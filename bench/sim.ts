@@ -67,7 +67,7 @@ if (values.quick) {
   });
 } else {
   const isChosen = ({ name }: { readonly name: string }): boolean => name.includes(values.only);
-  let missed = benchPrograms(PROGRAM_TASKS.filter(isChosen));
+  let missed = await benchPrograms(PROGRAM_TASKS.filter(isChosen));
   for (const task of tasks.filter(isChosen)) await runTask(task);
   if (tasks.some(isChosen) && !values.profile) {
     const runs = [...usual, ...large]

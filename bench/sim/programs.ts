@@ -1,7 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
+import { REPOSITORY_DIR } from '../../interop/harness/paths.ts';
+import { builtRelease } from '../../interop/harness/releases.ts';
 
 /** A run of the node-cron example. */
 export interface ProgramTask {
@@ -11,6 +13,8 @@ export interface ProgramTask {
   readonly virtualS: number;
   /** In virtual seconds per CPU second. */
   readonly target: number;
+  /** Whether {@link BASELINE} runs it too. */
+  readonly isPaired: boolean;
 }
 
 /** What a run cost after its warm-up. */
@@ -22,25 +26,33 @@ export interface ProgramCost {
   readonly peakBytes: number;
 }
 
+/** The last release that bundled a program, and ran all its processes in one realm. */
+const BASELINE = '5e3f288d';
+const LEAST_RATIO = 0.8;
+const ROUNDS = 3;
 const MIB = 2 ** 20;
 /** The heap after a full collection varies by this much without a leak. */
 const HELD_NOISE = 1.1;
 
 /** The day begins after an hour, when the records of past runs have reached their full size. */
 export const PROGRAM_TASKS: readonly ProgramTask[] = [
-  { name: 'program-5', replicas: 5, warmUpS: 600, virtualS: 3600, target: 300 },
-  { name: 'program-50', replicas: 50, warmUpS: 120, virtualS: 600, target: 30 },
-  { name: 'program-day', replicas: 5, warmUpS: 3600, virtualS: 86_400, target: 300 },
+  { name: 'program-5', replicas: 5, warmUpS: 600, virtualS: 3600, target: 300, isPaired: true },
+  { name: 'program-50', replicas: 50, warmUpS: 120, virtualS: 600, target: 30, isPaired: true },
+  { name: 'program-day', replicas: 5, warmUpS: 3600, virtualS: 86_400, target: 300, isPaired: false },
 ];
 
 /** Runs the tasks, and writes `bench/results/sim-program.md` if that was all of them. Returns how many missed a target. */
-export function benchPrograms(tasks: readonly ProgramTask[]): number {
+export async function benchPrograms(tasks: readonly ProgramTask[]): Promise<number> {
+  const baseline = tasks.some(({ isPaired }) => isPaired) ? await builtRelease(BASELINE) : '';
   const rows = tasks.map((task) => {
     const { name, replicas, virtualS, target } = task;
-    const { runs, cpuS, heldBefore, heldAfter, peakBytes } = measure(task);
+    const { cost, ratios } = measureBeside(task, baseline);
+    const { runs, cpuS, heldBefore, heldAfter, peakBytes } = cost;
+    const [least, median, most] = ratios.map((ratio) => ratio.toFixed(2));
     const speed = virtualS / cpuS;
     const missed = [
       ...(speed < target ? ['speed'] : []),
+      ...((ratios[1] ?? 1) < LEAST_RATIO ? ['ratio'] : []),
       ...(peakBytes > 1024 * MIB ? ['peak'] : []),
       ...(name === 'program-day' && heldAfter > heldBefore * HELD_NOISE ? ['growth'] : []),
       ...(Math.abs(runs - virtualS) > 1 ? ['job runs'] : []),
@@ -52,6 +64,7 @@ export function benchPrograms(tasks: readonly ProgramTask[]): number {
       runs,
       speed.toFixed(0),
       target,
+      median === undefined ? '' : `${median} (${least} to ${most})`,
       held,
       Math.ceil(peakBytes / MIB),
     ];
@@ -66,9 +79,10 @@ export function benchPrograms(tasks: readonly ProgramTask[]): number {
     'The program is the node-cron example, with one job run each second. Each row is one process, with seed 1, measured after a',
     'warm-up. CPU time includes the garbage collector and the compiler. Held memory is what remains after a full collection. The',
     'peak must stay within 1 GiB, and held memory must not grow over the day.',
+    `A row with a ratio is the median of ${ROUNDS} rounds, each right after release ${BASELINE}. The ratio must be at least ${LEAST_RATIO}.`,
     '',
-    '| replicas | virtual s | job runs | virtual s per CPU s | target | held, MiB | peak, MiB | targets missed |',
-    '|---|---|---|---|---|---|---|---|',
+    `| replicas | virtual s | job runs | virtual s per CPU s | target | ratio to ${BASELINE} | held, MiB | peak, MiB | targets missed |`,
+    '|---|---|---|---|---|---|---|---|---|',
     ...rows.map(({ text }) => text),
   ];
   if (tasks.length === PROGRAM_TASKS.length) {
@@ -77,8 +91,20 @@ export function benchPrograms(tasks: readonly ProgramTask[]): number {
   return rows.filter(({ missed }) => missed.length > 0).length;
 }
 
-function measure(task: ProgramTask): ProgramCost {
-  const script = fileURLToPath(new URL('measure-program.ts', import.meta.url));
+/** The cost of the median round, and the speed of each round over the baseline's, in ascending order. */
+function measureBeside(task: ProgramTask, baseline: string) {
+  if (!task.isPaired) return { cost: measure(task, REPOSITORY_DIR), ratios: [] };
+  const rounds = Array.from({ length: ROUNDS }, () => {
+    const before = measure(task, baseline);
+    const cost = measure(task, REPOSITORY_DIR);
+    return { cost, ratio: before.cpuS / cost.cpuS };
+  }).sort((a, b) => a.ratio - b.ratio);
+  // There are three rounds.
+  return { cost: rounds[1]?.cost as ProgramCost, ratios: rounds.map(({ ratio }) => ratio) };
+}
+
+function measure(task: ProgramTask, checkout: string): ProgramCost {
+  const script = join(checkout, 'bench/sim/measure-program.ts');
   const args = [
     '--expose-gc',
     '--import',
