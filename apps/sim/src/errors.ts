@@ -23,13 +23,13 @@ export class ScenarioError extends MlError<'ML_SIM_SCENARIO'> {
   readonly faults: readonly ScenarioFault[];
 
   constructor(name: string, faults: readonly ScenarioFault[], options?: ErrorOptions) {
-    super('ML_SIM_SCENARIO', faults.map((fault) => faultText(name, fault)).join('\n'), options);
+    super('ML_SIM_SCENARIO', faults.map((fault) => problemText(name, fault)).join('\n'), options);
     this.faults = faults;
   }
 }
 
-/** A fault as `file:line:column: path: message`. */
-export function faultText(name: string, { line, column, path, message }: ScenarioFault): string {
+/** A validation error as `file:line:column: path: message`. */
+export function problemText(name: string, { line, column, path, message }: ScenarioFault): string {
   const place = line === undefined ? name : `${name}:${line}:${column ?? 1}`;
   return path === '' ? `${place}: ${message}` : `${place}: ${path}: ${message}`;
 }

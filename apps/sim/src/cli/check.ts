@@ -32,11 +32,11 @@ export const checkCommand: Command = {
 function check(path: string, overrides: ScenarioOverrides, context: CommandContext): boolean {
   try {
     const { source, yaml } = scenarioFile(path);
-    const { hopeless, warnings } = inspectScenario(source, yaml, overrides);
+    const { unsatisfiable, warnings } = inspectScenario(source, yaml, overrides);
     for (const line of warnings) context.stderr(`warning: ${line}\n`);
-    for (const line of hopeless) context.stderr(`${line}\n`);
-    if (hopeless.length === 0) context.stdout(`${source} is valid\n`);
-    return hopeless.length === 0;
+    for (const line of unsatisfiable) context.stderr(`${line}\n`);
+    if (unsatisfiable.length === 0) context.stdout(`${source} is valid\n`);
+    return unsatisfiable.length === 0;
   } catch (error) {
     if (!(error instanceof ScenarioError || error instanceof SimUsageError)) throw error;
     context.stderr(`${error.message}\n`);

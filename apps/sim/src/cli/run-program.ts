@@ -13,7 +13,7 @@ import {
   runAndCheck,
 } from '../swarm/program/checks.ts';
 import { Explorer, parseReplay, replayText } from '../swarm/program/explore.ts';
-import { defaultLife, live, stepLines } from '../swarm/program/life.ts';
+import { defaultSchedule, live, stepLines } from '../swarm/program/schedule.ts';
 import { programPath } from '../world/program/modules/node-program.ts';
 import { MAX_REPLICAS, type SimulateOptions } from '../world/program/options.ts';
 import type { TrafficRecord } from '../world/program/record.ts';
@@ -141,7 +141,7 @@ async function runDefault({ options, plan }: Setup, repeats: boolean): Promise<F
       { ...options, tracePayloads: repeats },
       async (sim) => {
         await sim.advance(SETTLE_MS);
-        await live(sim, defaultLife(sim), 0);
+        await live(sim, defaultSchedule(sim), 0);
       },
       plan,
     );

@@ -55,11 +55,11 @@ export const runCommand: Command = {
     const file = scenarioFile(given.scenario);
     const {
       scenario: read,
-      hopeless,
+      unsatisfiable,
       warnings,
     } = inspectScenario(file.source, file.yaml, given.overrides);
     const scenario = { ...read, name: file.name };
-    for (const line of [...hopeless, ...warnings]) context.stderr(`warning: ${line}\n`);
+    for (const line of [...unsatisfiable, ...warnings]) context.stderr(`warning: ${line}\n`);
     context.stdout(headText(scenario, given, commit(context.env)));
     const started = wallMs();
     const showsProgress = context.showsProgress || given.progress;

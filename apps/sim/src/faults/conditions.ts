@@ -30,7 +30,7 @@ export class Conditions {
 
   constructor(selection: Omit<Selection, 'eligible'>) {
     this.#cluster = selection.cluster;
-    // Lots are not drawn among nodes that have crashed or left.
+    // Random selectors skip nodes that have crashed or left.
     this.#selection = {
       ...selection,
       eligible: ({ state }) => state !== 'down' && state !== 'failed',

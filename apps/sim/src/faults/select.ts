@@ -50,7 +50,7 @@ export function selectNodes(texts: readonly string[], selection: Selection): rea
   return selection.cluster.nodes.filter((node) => found.has(node));
 }
 
-/** Whether a selector stands for a node. Those that draw lots stand for none. */
+/** Whether a selector stands for a node. Random selectors stand for none. */
 export function matcherOf(selector: Selector): (node: Place) => boolean {
   switch (selector.type) {
     case 'all':

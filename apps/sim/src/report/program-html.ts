@@ -56,10 +56,10 @@ export function programParts(
 > {
   const { seed, endMs, traceSha256, lives, traffic } = record;
   const requests = traffic && requestMarks(traffic);
-  const atEnd = lives.filter((life) => life.endMs === undefined).length;
+  const atEnd = lives.filter((lifetime) => lifetime.endMs === undefined).length;
   const spans = new Map<string, Span[]>();
-  for (const life of lives)
-    spans.set(life.replica, [...(spans.get(life.replica) ?? []), ...spansOf(life, endMs)]);
+  for (const lifetime of lives)
+    spans.set(lifetime.replica, [...(spans.get(lifetime.replica) ?? []), ...spansOf(lifetime, endMs)]);
   const faults = record.faults.map(({ label, replicas, startMs, endMs: toMs = endMs }) => ({
     label,
     fromMs: startMs,
@@ -128,7 +128,7 @@ function line(atMs: number, lane: string, text: string, warns = false): Report['
   return { atMs, lane, text, level: warns ? 'warn' : 'info' };
 }
 
-function spansOf(life: Life, runEndMs: number): readonly Span[] {
+function spansOf(lifetime: Life, runEndMs: number): readonly Span[] {
   const {
     program: group,
     startMs,
@@ -136,7 +136,7 @@ function spansOf(life: Life, runEndMs: number): readonly Span[] {
     stoppingMs = endMs,
     readyMs = stoppingMs,
     end,
-  } = life;
+  } = lifetime;
   const upMs = Math.min(readyMs, stoppingMs);
   const spans: readonly Span[] = [
     { state: 'starting', fromMs: startMs, toMs: upMs, group },

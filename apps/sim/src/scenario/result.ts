@@ -28,7 +28,7 @@ export interface RunScenarioOptions {
   readonly checkPlain?: boolean;
 }
 
-/** A change in the life of a node, and its state afterwards. */
+/** A lifecycle event of a node, and its state afterwards. */
 export interface NodeChange {
   readonly atMs: number;
   readonly what: Extract<SimEvent, { type: 'node' }>['what'];
@@ -69,7 +69,7 @@ export interface RunResult {
   /** Of those, the last ones before each failed assertion and before the end. */
   readonly laterEvents?: readonly KeptEvent[];
   readonly nodes: readonly NodeResult[];
-  /** The lives, faults and output of a `program`. The figures about gossip, rings and traffic are then 0. */
+  /** The process lifetimes, faults and output of a `program`. The figures about gossip, rings and traffic are then 0. */
   readonly program?: ProgramRecord;
   readonly executedEvents: number;
   readonly traceRecords: number;

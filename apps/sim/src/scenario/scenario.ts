@@ -3,7 +3,7 @@ import { errorMessage, isRecord, warnUnknownOptions } from '@ml/runtime';
 import { type Document, isMap, isNode, LineCounter, type Node, parse, parseDocument } from 'yaml';
 import type * as z from 'zod';
 import { type Assertion, parseAssertion } from '../checks/assertion.ts';
-import { faultText, ScenarioError, type ScenarioFault, SimUsageError } from '../errors.ts';
+import { problemText, ScenarioError, type ScenarioFault, SimUsageError } from '../errors.ts';
 import { versionProblem } from '../file-version.ts';
 import { type SimConfig, simSection } from '../world/config.ts';
 import { type NodeConfig, withNested } from '../world/first-release.ts';
@@ -12,7 +12,7 @@ import { idleEntries } from './check-effects.ts';
 import { emptySides, unknownNames } from './check-names.ts';
 import { lateEntries } from './check-times.ts';
 import { CONFIG_BLOCKS, type ConfigTree, configOf, withValue } from './config-tree.ts';
-import { hopelessAssertions, warnings } from './doubts.ts';
+import { unsatisfiableAssertions, warnings } from './warnings.ts';
 import { beyondLimits, LIMITS } from './limits.ts';
 import type { Problem } from './problem.ts';
 import { programProblems } from './program/check.ts';
@@ -45,7 +45,7 @@ export interface Scenario {
 export interface Inspection {
   readonly scenario: Scenario;
   /** Assertions that will fail whatever the cluster does. */
-  readonly hopeless: readonly string[];
+  readonly unsatisfiable: readonly string[];
   readonly warnings: readonly string[];
 }
 
@@ -75,11 +75,11 @@ export function inspectScenario(
     const unknown = unknownNames(text);
     return [...(unknown.length > 0 ? unknown : emptySides(text)), ...idleEntries(text)];
   });
-  const line = (problem: Problem): string => faultText(name, placed(problem));
+  const line = (problem: Problem): string => problemText(name, placed(problem));
   const { text } = scenario;
   return {
     scenario,
-    hopeless: hopelessAssertions(text).map(line),
+    unsatisfiable: unsatisfiableAssertions(text).map(line),
     warnings: warnings(text).map(line),
   };
 }
@@ -91,8 +91,8 @@ export function readPlanScenario(name: string, plan: object): Scenario {
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
     // The lines and columns are those of the string above, not of the user's file.
-    const faults = error.faults.map(({ path, message }) => ({ path: `plan.${path}`, message }));
-    throw new ScenarioError(name, faults, { cause: error });
+    const errors = error.faults.map(({ path, message }) => ({ path: `plan.${path}`, message }));
+    throw new ScenarioError(name, errors, { cause: error });
   }
 }
 
@@ -108,12 +108,12 @@ function read(
   const document = parseDocument(yaml, { lineCounter: lines, prettyErrors: false });
   const places = new Places(document, lines);
   if (document.errors.length > 0) {
-    const faults = syntaxFaults(document).map(({ offset, message }) => ({
+    const errors = syntaxFaults(document).map(({ offset, message }) => ({
       ...places.at(offset),
       path: '',
       message,
     }));
-    throw new ScenarioError(name, faults);
+    throw new ScenarioError(name, errors);
   }
   const given = contentOf(name, document);
   if (!isRecord(given)) {
@@ -131,10 +131,10 @@ function read(
   }
   const tree = overridden(present, overrides);
   const parsed = scenarioSchema.safeParse(tree);
-  const faults = parsed.success
+  const errors = parsed.success
     ? []
-    : parsed.error.issues.flatMap(inEntries).map((issue) => faultOf(issue, places));
-  faults.push(...configFaults(yaml, document, lines));
+    : parsed.error.issues.flatMap(inEntries).map((issue) => problemOf(issue, places));
+  errors.push(...configProblems(yaml, document, lines));
   const placed = ({ path, message }: Problem): ScenarioFault => ({
     ...places.of(path),
     path: path.map(String).join('.'),
@@ -147,9 +147,9 @@ function read(
       oversized.length > 0
         ? oversized
         : [...problemsOf(parsed.data, Object.keys(tree)), ...lateEntries(parsed.data)];
-    faults.push(...problems.map(placed));
+    errors.push(...problems.map(placed));
   }
-  if (!parsed.success || faults.length > 0) throw new ScenarioError(name, faults);
+  if (!parsed.success || errors.length > 0) throw new ScenarioError(name, errors);
   const scenario = {
     name,
     source: name,
@@ -181,7 +181,7 @@ function checkedConfig(name: string, text: ScenarioText): SimConfig {
       [`timeline.${index}.deploy.config`, entry.deploy?.config] as const,
     ]),
   ];
-  const faults: ScenarioFault[] = [];
+  const errors: ScenarioFault[] = [];
   for (const [path, tree] of patches) {
     if (tree === undefined) continue;
     try {
@@ -190,10 +190,10 @@ function checkedConfig(name: string, text: ScenarioText): SimConfig {
       if (!(error instanceof ConfigError)) throw error;
       // These places are in the merged text, which the user does not know.
       const messages = error.faults.map(({ message }) => message.replace(PLACE, ''));
-      faults.push(...messages.map((message) => ({ path, message })));
+      errors.push(...messages.map((message) => ({ path, message })));
     }
   }
-  if (faults.length > 0) throw new ScenarioError(name, faults);
+  if (errors.length > 0) throw new ScenarioError(name, errors);
   return configOf(text.config);
 }
 
@@ -269,7 +269,7 @@ function inEntries(issue: z.core.$ZodIssue): readonly z.core.$ZodIssue[] {
     : inside.map((one) => ({ ...one, path: [...issue.path, ...one.path] }));
 }
 
-function faultOf(issue: z.core.$ZodIssue, places: Places): ScenarioFault {
+function problemOf(issue: z.core.$ZodIssue, places: Places): ScenarioFault {
   const path = issue.path.map(String).join('.');
   if (issue.code === 'unrecognized_keys') {
     const [first = ''] = issue.keys;
@@ -303,12 +303,12 @@ function messageOf(issue: z.core.$ZodIssue): string {
 }
 
 /** Checks each block of ml-server options by itself, so that errors get their place in the file. */
-function configFaults(
+function configProblems(
   yaml: string,
   document: Document,
   lines: LineCounter,
 ): readonly ScenarioFault[] {
-  const faults: ScenarioFault[] = [];
+  const errors: ScenarioFault[] = [];
   for (const path of configPaths(document)) {
     const node: unknown = document.getIn(path, true);
     if (!isMap(node) || node.range === undefined || node.range === null) continue;
@@ -320,18 +320,18 @@ function configFaults(
       loadConfig(simSection, { yaml: block });
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
-      for (const fault of error.faults) {
-        const message = fault.message.replace(PLACE, '');
-        faults.push({
-          line: fault.line ?? line,
-          column: fault.column,
+      for (const each of error.faults) {
+        const message = each.message.replace(PLACE, '');
+        errors.push({
+          line: each.line ?? line,
+          column: each.column,
           path: path.join('.'),
           message,
         });
       }
     }
   }
-  return faults;
+  return errors;
 }
 
 function configPaths(document: Document): readonly (readonly (string | number)[])[] {

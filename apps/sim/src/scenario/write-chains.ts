@@ -1,6 +1,6 @@
 /** The accepted writes of one item by one process. */
 interface Chain {
-  readonly life: number;
+  readonly generation: number;
   /** The times of the states that these writes have replaced. */
   readonly replaced: Set<number>;
 }
@@ -24,12 +24,12 @@ export class WriteChains {
   }
 
   /**
-   * Counts an accepted write. `life`: the number of the process that wrote it. `replaced`: the time of the state that
+   * Counts an accepted write. `generation`: the number of the process that wrote it. `replaced`: the time of the state that
    * it replaced.
    */
-  accepted(item: string, life: number, replaced: number): void {
+  accepted(item: string, generation: number, replaced: number): void {
     const known = this.#chains.get(item);
-    const chain = known?.life === life ? known : { life, replaced: new Set<number>() };
+    const chain = known?.generation === generation ? known : { generation, replaced: new Set<number>() };
     this.#chains.set(item, chain);
     if (chain.replaced.has(replaced)) this.#lost += 1;
     chain.replaced.add(replaced);

@@ -10,7 +10,7 @@ const KEY = 'sim/ledger';
 
 interface Accepted {
   readonly writer: SimNode;
-  readonly life: number;
+  readonly generation: number;
   readonly item: string;
 }
 
@@ -38,7 +38,7 @@ export class WriteLedger implements Writes {
 
   accepted(): readonly { readonly cluster: string; readonly item: string }[] {
     const lasting = this.#accepted.filter(
-      ({ writer, life }) => writer.live && writer.lives === life,
+      ({ writer, generation }) => writer.live && writer.lives === generation,
     );
     return lasting.map(({ writer, item }) => ({ cluster: writer.spec.cluster, item }));
   }
@@ -51,7 +51,7 @@ export class WriteLedger implements Writes {
   async #write(writer: SimNode): Promise<void> {
     this.#sequence += 1;
     const item = `${writer.name}/${this.#sequence}`;
-    const life = writer.lives;
+    const generation = writer.lives;
     const nowUnixMs = writer.runtime?.clock.unixMs() ?? this.#cluster.runtime.clock.unixMs();
     try {
       const client = writer.kv?.client(ledgerCodec);
@@ -59,7 +59,7 @@ export class WriteLedger implements Writes {
       await client.cas(KEY, (current) =>
         (current ?? new LwwMap<unknown>()).set(item, true, nowUnixMs),
       );
-      this.#accepted.push({ writer, life, item });
+      this.#accepted.push({ writer, generation, item });
     } catch (error) {
       // The write was not accepted. The store has logged the reason.
       if (!(error instanceof Error)) throw error;

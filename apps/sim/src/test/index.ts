@@ -1,6 +1,6 @@
 export { ProgramError, SimUsageError } from '../errors.ts';
 export type { Property, SearchOptions, Trial } from '../swarm/program/explore.ts';
-export type { Verb } from '../swarm/program/life.ts';
+export type { Verb } from '../swarm/program/schedule.ts';
 export type { FakeFault } from '../world/program/fakes.ts';
 export type {
   BlueGreenOptions,

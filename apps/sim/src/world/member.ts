@@ -34,7 +34,7 @@ export class SimNode {
   #spec: SimNodeSpec;
   #ip: string;
   #state: NodeState = 'new';
-  #life: SimProcess | undefined;
+  #process: SimProcess | undefined;
   #networkPause: Disposable | undefined;
   #clockSkewMs = 0;
   #turnMs = 0;
@@ -92,32 +92,32 @@ export class SimNode {
 
   /** Its name in the cluster, with a random suffix if the configuration wants one. */
   get memberName(): string {
-    return this.#life?.memberName ?? this.name;
+    return this.#process?.memberName ?? this.name;
   }
 
   /** Its view of the members; undefined while it does not gossip. */
   get memberlist(): Memberlist | undefined {
-    return this.#life?.alive === true ? this.#life.memberlist : undefined;
+    return this.#process?.alive === true ? this.#process.memberlist : undefined;
   }
 
   /** Its store; undefined while it is down, and in mode `membership`. */
   get kv(): MemberlistKv | undefined {
-    return this.#life?.alive === true ? this.#life.kv : undefined;
+    return this.#process?.alive === true ? this.#process.kv : undefined;
   }
 
   /** Its ring; undefined until it has joined it, and in mode `membership`. */
   get ring(): Ring | undefined {
-    return this.#life?.alive === true ? this.#life.ring : undefined;
+    return this.#process?.alive === true ? this.#process.ring : undefined;
   }
 
   /** @deprecated Use {@link kv}, {@link ring} and the event `ready`. */
   get node(): RunningNode | undefined {
-    return this.#life?.alive === true ? this.#life.node : undefined;
+    return this.#process?.alive === true ? this.#process.node : undefined;
   }
 
   /** The runtime of its last process; undefined before the first start. */
   get runtime(): VirtualNode | undefined {
-    return this.#life?.runtime;
+    return this.#process?.runtime;
   }
 
   /** Changes the node's options from its next start on. */
@@ -134,38 +134,38 @@ export class SimNode {
   start(): void {
     this.#require('start', ['new', 'down', 'failed']);
     const world = this.#world;
-    const life = this.#newLife();
-    this.#life = life;
+    const child = this.#newProcess();
+    this.#process = child;
     this.#lives += 1;
     this.#state = 'starting';
     this.#startedAtMs = world.runtime.now;
     this.#event('starting');
     const { cluster, listed } = this.#spec;
     if (listed) world.dns.list(cluster, { node: this.name, ip: this.#ip, port: GOSSIP_PORT });
-    life.start().then(
-      () => this.#started(life),
-      (error: unknown) => this.#failed(life, error),
+    child.start().then(
+      () => this.#started(child),
+      (error: unknown) => this.#failed(child, error),
     );
   }
 
   /** Leaves the ring and the cluster, then ends the process. That takes virtual time, unless it is killed meanwhile. */
   async stop(): Promise<void> {
     this.#require('stop', ['up', 'starting']);
-    const life = this.#life;
-    if (life === undefined) return;
+    const child = this.#process;
+    if (child === undefined) return;
     this.#state = 'leaving';
     this.#reachableSinceMs = Number.POSITIVE_INFINITY;
     this.#event('leaving');
     this.#world.dns.unlist(this.#spec.cluster, this.name);
-    if (await life.stop()) this.#down('stopped');
+    if (await child.stop()) this.#down('stopped');
   }
 
   /** Ends the process as kill -9 or a power failure does. The DNS still lists the node. */
   kill(): void {
     this.#require('kill', ['up', 'starting', 'paused', 'leaving']);
-    const life = this.#life;
-    if (life === undefined) return;
-    life.kill(() => {
+    const child = this.#process;
+    if (child === undefined) return;
+    child.kill(() => {
       this.#networkPause?.[Symbol.dispose]();
       this.#networkPause = undefined;
       this.#world.network.kill(this.#ip);
@@ -183,7 +183,7 @@ export class SimNode {
   pause(): void {
     this.#require('pause', ['up', 'starting']);
     this.#networkPause = this.#world.network.pause(this.#ip);
-    this.#life?.runtime.pause();
+    this.#process?.runtime.pause();
     this.#state = 'paused';
     this.#reachableSinceMs = Number.POSITIVE_INFINITY;
     this.#event('paused');
@@ -192,8 +192,8 @@ export class SimNode {
   /** Ends a pause. Timers that were due meanwhile run now. */
   resume(): void {
     this.#require('resume', ['paused']);
-    this.#state = this.#life?.started === true ? 'up' : 'starting';
-    this.#life?.runtime.resume();
+    this.#state = this.#process?.started === true ? 'up' : 'starting';
+    this.#process?.runtime.resume();
     this.#networkPause?.[Symbol.dispose]();
     this.#networkPause = undefined;
     this.#reachableSinceMs = this.#world.runtime.now;
@@ -203,14 +203,14 @@ export class SimNode {
   /** Sets the CPU time of each packet, stream and timer, in virtual milliseconds. Restarts keep it. */
   setTurnMs(ms: number): void {
     this.#turnMs = ms;
-    if (this.#life !== undefined) this.#life.cpu.turnMs = ms;
+    if (this.#process !== undefined) this.#process.cpu.turnMs = ms;
   }
 
   /** Holds back all messages to and from the node, while its timers run. Disposing delivers them. */
   stall(): Disposable {
     this.#require('stall', ['up']);
     const inbound = this.#world.network.pause(this.#ip);
-    const stall = this.#life?.stall;
+    const stall = this.#process?.stall;
     stall?.begin();
     return {
       [Symbol.dispose]: () => {
@@ -223,7 +223,7 @@ export class SimNode {
   /** Sets how far its wall clock is ahead, in milliseconds. The clock jumps at once, and restarts keep it. */
   setClockSkewMs(ms: number): void {
     this.#clockSkewMs = ms;
-    this.#life?.runtime.setSkewMs(ms);
+    this.#process?.runtime.setSkewMs(ms);
   }
 
   /** Loses the disk, which keeps ring tokens over restarts. */
@@ -242,7 +242,7 @@ export class SimNode {
     if (this.#cuts === 0 && this.live) this.#reachableSinceMs = this.#world.runtime.now;
   }
 
-  #newLife(): SimProcess {
+  #newProcess(): SimProcess {
     return new SimProcess({
       world: this.#world,
       spec: this.#spec,
@@ -257,19 +257,19 @@ export class SimNode {
     });
   }
 
-  #started(life: SimProcess): void {
-    if (!life.alive || this.#life !== life) return;
+  #started(child: SimProcess): void {
+    if (!child.alive || this.#process !== child) return;
     if (this.#state === 'starting') this.#state = 'up';
     if (this.#state === 'up') this.#reachableSinceMs = this.#world.runtime.now;
     this.#event('started');
-    void life.ready().then((ready) => {
-      if (ready && life.alive) this.#event('ready');
+    void child.ready().then((ready) => {
+      if (ready && child.alive) this.#event('ready');
     });
   }
 
-  #failed(life: SimProcess, error: unknown): void {
-    if (!life.alive || this.#life !== life) return;
-    life.end();
+  #failed(child: SimProcess, error: unknown): void {
+    if (!child.alive || this.#process !== child) return;
+    child.end();
     this.#startedAtMs = Number.POSITIVE_INFINITY;
     this.#state = 'failed';
     this.#event('failed', errorMessage(error));

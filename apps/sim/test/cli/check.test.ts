@@ -38,7 +38,7 @@ test.each([
     'does not end within the run',
   ],
 ])('check refuses an assertion that cannot hold: %s', async (rest, reason) => {
-  expect(await mlSim(['check', file('hopeless.yaml', rest)])).toMatchObject({
+  expect(await mlSim(['check', file('unsatisfiable.yaml', rest)])).toMatchObject({
     code: 2,
     err: expect.stringContaining(reason),
   });

@@ -8,7 +8,7 @@ const beside = (file: string, name: string): string => join(dirname(file), name)
 const run = (file: string, ...flags: string[]) =>
   mlSim(['run', file, `--html=${beside(file, 'report.html')}`, ...flags]);
 
-test('a program goes through the default life, and gets its reports', async () => {
+test('a program goes through the default schedule, and gets its reports', async () => {
   const file = program(`${SERVICE} console.log(process.env.GREETING);`);
   const json = beside(file, 'report.json');
   const { code, out } = await run(file, '--env=GREETING=a=<b>', `--json=${json}`);

@@ -11,7 +11,7 @@ interface ClusterPromise {
 
 const USERS = Array.from({ length: 8 }, (_, at) => `user-${at}`);
 
-/** What must hold through any production life, by name. */
+/** What must hold through any fault schedule, by name. */
 export const PROMISES: Readonly<Record<string, ClusterPromise>> = {
   'jobs go on after machines are replaced': {
     options: {

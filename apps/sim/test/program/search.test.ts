@@ -4,7 +4,7 @@ import { program } from './program.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
 
-/** Fails when a life has both a crash loop and a blue/green deploy. */
+/** Fails when a schedule has both a crash loop and a blue/green deploy. */
 function needsTwoSteps(): Property {
   const file = program('');
   return async ({ seed, live }) => {

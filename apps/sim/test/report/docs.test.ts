@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { KeptEvent } from '../../src/checks/findings.ts';
-import { story } from '../../src/report/story.ts';
+import { eventSummary } from '../../src/report/event-summary.ts';
 import { builtInNames, scenarioFile } from '../../src/scenario/node-files.ts';
 import { mlSim } from '../ml-sim.ts';
 
@@ -50,7 +50,7 @@ describe('the pages about the scenarios', () => {
   });
 });
 
-describe('a story', () => {
+describe('a summary of events', () => {
   const dead = (atMs: number, node: string, wrong = false): KeptEvent => ({
     event: { type: 'died', atMs, node, member: 'x', by: undefined, suspectMs: 0 },
     wrong,
@@ -58,17 +58,17 @@ describe('a story', () => {
 
   test('joins what several nodes report at about the same time into one line', () => {
     const nodes = ['a', 'b', 'c', 'd', 'e'];
-    expect(story(nodes.map((node, index) => dead(1000 + 400 * index, node, index === 2)))).toEqual([
+    expect(eventSummary(nodes.map((node, index) => dead(1000 + 400 * index, node, index === 2)))).toEqual([
       '       1s  x is dead (wrongly), say a, b, c and 2 more (until 2.6s)',
     ]);
-    expect(story([dead(1000, 'a'), dead(9000, 'b')])).toEqual([
+    expect(eventSummary([dead(1000, 'a'), dead(9000, 'b')])).toEqual([
       '       1s  x is dead, says a',
       '       9s  x is dead, says b',
     ]);
   });
 
   test('leaves out its middle when it is long', () => {
-    const lines = story(Array.from({ length: 100 }, (_, index) => dead(index * 6000, 'a')));
+    const lines = eventSummary(Array.from({ length: 100 }, (_, index) => dead(index * 6000, 'a')));
     expect(lines.length).toBe(61);
     expect(lines[45]).toBe('           … 40 more …');
     expect(lines.at(-1)).toContain('594s');

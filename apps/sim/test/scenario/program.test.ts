@@ -34,7 +34,7 @@ assert:
   expect((await run(rest)).traceSha256).toBe(result.traceSha256);
 });
 
-test('the timeline has every verb of production life', { timeout: 60_000 }, async () => {
+test('the timeline has every verb', { timeout: 60_000 }, async () => {
   const result = await run(`
 env: {VERSION: 1}
 timeline:

@@ -17,11 +17,11 @@ export function nothingResurrects({ gone }: Departures): Check {
     during: ({ nodes }) => {
       for (const { name, lives, ring } of nodes) {
         if (ring === undefined) continue;
-        const life = `${name} ${lives}`;
-        const before = missing.get(life) ?? new Set<string>();
+        const processKey = `${name} ${lives}`;
+        const before = missing.get(processKey) ?? new Set<string>();
         const visible = new Set(ring.instances.map(({ id }) => id));
         const back = [...before].find((id) => gone.has(id) && visible.has(id));
-        missing.set(life, new Set([...gone].filter((id) => !visible.has(id))));
+        missing.set(processKey, new Set([...gone].filter((id) => !visible.has(id))));
         if (back !== undefined) return `${back}, which has left, is back in the ring of ${name}`;
       }
       return undefined;

@@ -40,7 +40,7 @@ export async function crashOnce(
   return { suspectMs: suspectMs - crashedAtMs, deadMs: deadMs - crashedAtMs };
 }
 
-/** Number of rounds from a crash until somebody probes the crashed member, when the rounds of all members coincide. */
+/** Number of rounds from a crash until a member probes the crashed member, when the rounds of all members coincide. */
 export async function synchronousProbePeriods(members: number, seed: number): Promise<number> {
   const gossip = gossipPresets.lan;
   const { probeIntervalMs } = gossip;

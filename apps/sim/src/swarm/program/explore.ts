@@ -2,7 +2,7 @@ import { errorMessage, MlError } from '@ml/runtime';
 import { SimUsageError } from '../../errors.ts';
 import { type Duration, integer, milliseconds, oneOf } from '../../world/program/options.ts';
 import { firstDifference, type Simulation, tracePayloads } from '../../world/program/simulation.ts';
-import { drawSchedule, extraSteps, live, VERB_NAMES, type Verb } from './life.ts';
+import { drawSchedule, extraSteps, live, VERB_NAMES, type Verb } from './schedule.ts';
 
 /** What a property gets for one run. */
 export interface Trial {

@@ -7,11 +7,11 @@ export interface SocketAddress {
 }
 
 /** What happens to a packet between two processes. */
-export type Passage = 'open' | 'drop' | 'reject';
+export type LinkState = 'open' | 'drop' | 'reject';
 
 /** What lies between the two ends of a connection. */
 export interface Path {
-  passage(): Passage;
+  linkState(): LinkState;
   latencyMs(): number;
 }
 
@@ -123,16 +123,16 @@ export class Endpoint {
     const { scheduler } = this.#owner;
     const peer = this.#peer;
     if (this.#owner.ending?.type === 'lost') return;
-    const passage = peer.#owner.ending?.type === 'lost' ? 'drop' : this.#path.passage();
-    if (passage === 'drop' && this.#retries < MAX_RETRIES) {
+    const linkState = peer.#owner.ending?.type === 'lost' ? 'drop' : this.#path.linkState();
+    if (linkState === 'drop' && this.#retries < MAX_RETRIES) {
       const waitMs = Math.min(FIRST_RETRY_MS * 2 ** this.#retries++, MAX_RETRY_MS);
       scheduler.after(waitMs, this.#transmit);
       return;
     }
-    if (passage !== 'open' || peer.#closed) {
+    if (linkState !== 'open' || peer.#closed) {
       const hadData = this.#outbox.splice(0).some(({ segment }) => typeof segment !== 'string');
-      if (this.#closed || (passage === 'open' && !hadData)) return;
-      this.#inbox.push(passage === 'drop' ? 'ETIMEDOUT' : 'ECONNRESET');
+      if (this.#closed || (linkState === 'open' && !hadData)) return;
+      this.#inbox.push(linkState === 'drop' ? 'ETIMEDOUT' : 'ECONNRESET');
       this.#owner.run(this.#read);
       return;
     }

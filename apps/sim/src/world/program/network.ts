@@ -1,10 +1,10 @@
 import type { Random } from '@ml/runtime';
-import { Endpoint, type Passage, type Path, type SocketAddress } from './connection.ts';
+import { Endpoint, type LinkState, type Path, type SocketAddress } from './connection.ts';
 import type { Scheduler } from './node-scheduler.ts';
 import type { Machine, SimProcess } from './process.ts';
 
 /** A network fault: what happens to the connections that one replica opens to another. */
-export type Rule = (dialer: string, target: string) => Passage;
+export type Rule = (dialer: string, target: string) => LinkState;
 
 /** A port at which a process accepts connections. */
 export interface Listener extends SocketAddress {
@@ -127,10 +127,10 @@ export class Network {
       const bound = machine && this.#listeners.get(`${machine.address}:${port}`);
       const listener = bound && hears(bound, address) ? bound : undefined;
       const target = listener?.owner.name ?? machine?.name;
-      const passage = target === undefined ? 'drop' : this.#passage(owner.name, target);
+      const linkState = target === undefined ? 'drop' : this.#linkState(owner.name, target);
       const waitMs = 1000 * 2 ** attempt;
-      if (passage === 'open' && listener !== undefined) this.connect(owner, listener, dial);
-      else if (passage !== 'drop')
+      if (linkState === 'open' && listener !== undefined) this.connect(owner, listener, dial);
+      else if (linkState !== 'drop')
         owner.complete(this.#latencyMs(), () => dial.done('ECONNREFUSED'));
       else if (attempt === SYN_RETRIES) owner.timer(waitMs, () => dial.done('ETIMEDOUT'));
       else this.#scheduler.after(waitMs, () => this.dial(owner, dial, attempt + 1));
@@ -144,7 +144,7 @@ export class Network {
     dial: Pick<Dial, 'to'> & { done(endpoint: Endpoint): void },
   ): void {
     const path: Path = {
-      passage: () => this.#passage(owner.name, listener.owner.name),
+      linkState: () => this.#linkState(owner.name, listener.owner.name),
       latencyMs: () => this.#latencyMs(),
     };
     const source = isLoopback(dial.to.address) ? dial.to.address : owner.machine.address;
@@ -155,11 +155,11 @@ export class Network {
     owner.complete(this.#latencyMs(), () => dial.done(near));
   }
 
-  #passage(dialer: string, target: string): Passage {
+  #linkState(dialer: string, target: string): LinkState {
     if (this.#rules.size === 0 || dialer === target) return 'open';
     for (const rule of this.#rules) {
-      const passage = rule(dialer, target);
-      if (passage !== 'open') return passage;
+      const linkState = rule(dialer, target);
+      if (linkState !== 'open') return linkState;
     }
     return 'open';
   }

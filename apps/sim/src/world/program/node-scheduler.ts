@@ -26,7 +26,7 @@ export function currentOwner(): Owner | undefined {
   return current;
 }
 
-/** Virtual time that passes while somebody waits in {@link Scheduler.drive}. */
+/** Virtual time that passes while a caller waits in {@link Scheduler.drive}. */
 export class Scheduler {
   readonly random: Random;
   readonly #runtime: VirtualRuntime;

@@ -83,7 +83,7 @@ export interface ProgramRecord {
   readonly seed: number;
   readonly startUnixMs: number;
   readonly endMs: number;
-  /** A hash over lives, faults, log lines and the amount of traffic, each with its time. */
+  /** A hash over process lifetimes, faults, log lines and the amount of traffic, each with its time. */
   readonly traceSha256: string;
   readonly lives: readonly Readonly<Life>[];
   readonly faults: readonly Readonly<Fault>[];

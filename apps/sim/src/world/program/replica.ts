@@ -43,7 +43,7 @@ export interface Release {
 /** One process of a replica. */
 interface Run {
   readonly owner: SimProcess;
-  readonly life: Life;
+  readonly lifetime: Life;
   readonly exports: Deferred<Readonly<Record<string, unknown>>>;
   /** Also resolves when the process ends first. */
   readonly ready: Deferred<void>;
@@ -89,7 +89,7 @@ export class SupervisedReplica implements Replica {
 
   get state(): Replica['state'] {
     if (this.#run === undefined) return 'down';
-    return this.#run.life.stoppingMs === undefined ? 'running' : 'stopping';
+    return this.#run.lifetime.stoppingMs === undefined ? 'running' : 'stopping';
   }
 
   get blocked(): boolean {
@@ -106,7 +106,7 @@ export class SupervisedReplica implements Replica {
 
   /** Whether a load balancer would send it requests. */
   get ready(): boolean {
-    return this.state === 'running' && this.#run?.life.readyMs !== undefined;
+    return this.state === 'running' && this.#run?.lifetime.readyMs !== undefined;
   }
 
   /** Whether its machine is gone for good. */
@@ -120,7 +120,7 @@ export class SupervisedReplica implements Replica {
   }
 
   /** Its process with the record of it. @throws {SimUsageError} while it is down */
-  get process(): { readonly owner: SimProcess; readonly life: Life } {
+  get process(): { readonly owner: SimProcess; readonly lifetime: Life } {
     return this.#current;
   }
 
@@ -152,7 +152,7 @@ export class SupervisedReplica implements Replica {
   async start(): Promise<void> {
     const world = this.#world;
     const run = this.#spawn();
-    const { owner, life } = run;
+    const { owner, lifetime } = run;
     const { balancer } = world;
     const onReady = (): void => {
       if (balancer === undefined) this.#markReady(run);
@@ -166,7 +166,7 @@ export class SupervisedReplica implements Replica {
         run.cluster ??= cluster as Cluster; // what joinCluster() returns
         // Waiting with `ready()` would keep the process alive.
         const probe = (): void => {
-          if (life.readyMs !== undefined) return;
+          if (lifetime.readyMs !== undefined) return;
           if (isJoined(cluster as Cluster)) onReady();
           else owner.timer(PROBE_MS, probe);
         };
@@ -192,8 +192,8 @@ export class SupervisedReplica implements Replica {
     await this.#untilReady(added.promise);
   }
 
-  #markReady({ life, ready }: Run): void {
-    life.readyMs ??= this.#world.scheduler.now;
+  #markReady({ lifetime, ready }: Run): void {
+    lifetime.readyMs ??= this.#world.scheduler.now;
     ready.resolve();
   }
 
@@ -220,9 +220,9 @@ export class SupervisedReplica implements Replica {
     this.#restart?.[Symbol.dispose]();
     if (this.#run === undefined) return;
     const { scheduler, balancer } = this.#world;
-    const { owner, life, ended } = this.#run;
+    const { owner, lifetime, ended } = this.#run;
     using _limit = scheduler.after(graceMs, () => owner.signal('SIGKILL'));
-    life.stoppingMs ??= scheduler.now;
+    lifetime.stoppingMs ??= scheduler.now;
     balancer?.terminate(owner);
     if (balancer === undefined) owner.signal('SIGTERM');
     else scheduler.after(SIGNAL_DELAY_MS, () => owner.signal('SIGTERM'));
@@ -274,7 +274,7 @@ export class SupervisedReplica implements Replica {
       },
       program.stacks,
     );
-    const life = {
+    const lifetime = {
       replica: name,
       address,
       program: basename(program.path),
@@ -282,12 +282,12 @@ export class SupervisedReplica implements Replica {
     };
     const run: Run = {
       owner,
-      life,
+      lifetime,
       exports: new Deferred(),
       ready: new Deferred(),
       ended: new Deferred(),
     };
-    journal.lives.push(life);
+    journal.lives.push(lifetime);
     journal.trace(`${name} starts`);
     world.names.setListed(this.#machine, true);
     owner.onEnd((ending) => this.#onEnd(run, ending, program));
@@ -297,16 +297,16 @@ export class SupervisedReplica implements Replica {
     return run;
   }
 
-  #onEnd({ life, ready, ended }: Run, ending: Ending, { stacks }: Program): void {
+  #onEnd({ lifetime, ready, ended }: Run, ending: Ending, { stacks }: Program): void {
     const { scheduler, journal, names, allowsCrashes } = this.#world;
     this.#run = undefined;
-    life.endMs = scheduler.now;
-    life.end = endText(ending);
-    journal.trace(`${this.name} ${life.end}`);
+    lifetime.endMs = scheduler.now;
+    lifetime.end = endText(ending);
+    journal.trace(`${this.name} ${lifetime.end}`);
     names.setListed(this.#machine, false);
     ready.resolve();
     ended.resolve();
-    const isAskedFor = life.stoppingMs !== undefined;
+    const isAskedFor = lifetime.stoppingMs !== undefined;
     if (ending.type === 'uncaught') {
       const text = stacks.mapText(inspect(ending.error));
       if (!allowsCrashes) this.#fail(`crashed: ${text}`, false);

@@ -125,7 +125,7 @@ export class Simulation {
     return this.#fleet.running;
   }
 
-  /** @internal How the program finds its peers, which decides what production life it can have. */
+  /** @internal How the program finds its peers, which decides which faults suit it. */
   get discovery(): { readonly dns: boolean; readonly fixed: boolean } {
     return { dns: this.#world.names.hasServices, fixed: this.#world.hasFixedSeeds };
   }

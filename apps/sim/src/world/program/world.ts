@@ -76,7 +76,7 @@ export class World {
     this.journal = new Journal(this.scheduler, this.network, integer('keepLogs', keepLogs, 1, 1e7));
     if (options.tracePayloads) this.journal.tracePayloads();
     for (const name of options.hostnames ?? []) this.names.addService(name);
-    this.client = this.#hostOf(this.#outsider('the test'), undefined);
+    this.client = this.#hostOf(this.#spawnExternal('the test'), undefined);
   }
 
   get fakes(): readonly Fake[] {
@@ -208,7 +208,7 @@ export class World {
   }
 
   /** A process that is no replica and never ends. */
-  #outsider(name: string, stacks?: Program['stacks']): SimProcess {
+  #spawnExternal(name: string, stacks?: Program['stacks']): SimProcess {
     const unixMs = (): number => Math.floor(this.startUnixMs + this.scheduler.now);
     const machine = { name, address: '192.0.2.1' };
     const owner = this.spawn({ name, machine, env: {}, unixMs }, stacks);
@@ -222,7 +222,7 @@ export class World {
 
   async #loadFake(path: string): Promise<unknown> {
     const program = openProgram(path, []);
-    const owner = this.#outsider(FAKE, program.stacks);
+    const owner = this.#spawnExternal(FAKE, program.stacks);
     const ignore = (): void => {};
     const hooks = { joining: ignore, joined: ignore, onHttpListening: ignore };
     return await this.scheduler.drive(

@@ -103,7 +103,7 @@ export class SimSocket extends Duplex {
     if (timeout) this.setTimeout(timeout);
     this.connecting = true;
     this.#alive.setActive(true);
-    // Whoever dials anything but a replica probably wants a server that needs a fake.
+    // A connection to anything but a replica is probably to a server that needs a fake.
     const caller = network.isMachine(host) ? undefined : this.#host.caller();
     if (caller?.isOurs === false) this.#recordIfUnreachable(host, Number(port), caller.dependency);
     if (isIP(host) !== 0) {

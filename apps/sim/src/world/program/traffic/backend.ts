@@ -20,7 +20,7 @@ const REFUSAL_MS = 1;
 /** One process of a replica, as the load balancer sees it. */
 export class Backend {
   readonly owner: SimProcess;
-  readonly life: Life;
+  readonly lifetime: Life;
   /** Whether new connections go to it. */
   isEndpoint: boolean = false;
   /** The requests that it has answered well. */
@@ -32,12 +32,12 @@ export class Backend {
   readonly #agent = new realHttp.Agent({ keepAlive: true, maxSockets: 1 });
 
   constructor(
-    { owner, life }: Pick<Backend, 'owner' | 'life'>,
+    { owner, lifetime }: Pick<Backend, 'owner' | 'life'>,
     client: Host,
     port: number | undefined,
   ) {
     this.owner = owner;
-    this.life = life;
+    this.lifetime = lifetime;
     this.#client = client;
     this.#port = port;
     Object.assign(this.#agent, { createConnection: () => this.#connect() });

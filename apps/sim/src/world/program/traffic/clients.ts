@@ -74,13 +74,13 @@ export class Clients {
   }
 
   async #keepAlive(backend: Backend): Promise<void> {
-    const { life, owner } = backend;
+    const { lifetime, owner } = backend;
     backend.wake = () => {};
     while (!this.balancer.isStopped && (backend.isEndpoint || backend.isConnected)) {
       await this.#request(backend, true);
-      const isStopping = life.stoppingMs !== undefined && owner.ending === undefined;
-      const isLate = isStopping && this.#now > (life.stoppingMs ?? 0) + TIMEOUT_MS;
-      if (isLate && backend.listener === undefined) this.#heldOpen.add(life.replica);
+      const isStopping = lifetime.stoppingMs !== undefined && owner.ending === undefined;
+      const isLate = isStopping && this.#now > (lifetime.stoppingMs ?? 0) + TIMEOUT_MS;
+      if (isLate && backend.listener === undefined) this.#heldOpen.add(lifetime.replica);
       await new Promise<void>((resolve) => {
         backend.wake = resolve;
         // Without jitter, the program's timers would meet the same phase of a request in every shutdown.
@@ -120,10 +120,10 @@ export class Clients {
     if (kept > MAX_PROBLEMS) return;
     const got = outcome.error ?? `status ${outcome.status}`;
     const problem = {
-      ...{ atMs, tookMs, excused, replica: backend?.life.replica ?? '' },
+      ...{ atMs, tookMs, excused, replica: backend?.lifetime.replica ?? '' },
       type,
       text: `${request.label} ${hasFailed ? `got ${got}` : `took ${seconds(tookMs)}`}`,
-      cause: backend && this.#succeeded.has(request) ? shutdownCause(backend.life) : '',
+      cause: backend && this.#succeeded.has(request) ? shutdownCause(backend.lifetime) : '',
     } as const;
     this.#problems.push(problem);
     if (backend === undefined || backend.served.has(request) || problem.cause !== '') return;

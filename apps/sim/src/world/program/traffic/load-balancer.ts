@@ -47,7 +47,7 @@ export class LoadBalancer {
    * @param isInSource tells routes apart in a program that answers every path
    */
   async findProbe(
-    process: { owner: SimProcess; life: Life },
+    process: { owner: SimProcess; lifetime: Life },
     isInSource: (path: string) => boolean,
   ): Promise<void> {
     const backend = new Backend(process, this.#client, this.#port);
@@ -62,7 +62,7 @@ export class LoadBalancer {
   }
 
   /** Probes a process until it ends. Calls `onReady` whenever it becomes an endpoint. */
-  add(process: { owner: SimProcess; life: Life }, onReady: () => void): void {
+  add(process: { owner: SimProcess; lifetime: Life }, onReady: () => void): void {
     const backend = new Backend(process, this.#client, this.#port);
     const { owner } = backend;
     this.backends.set(owner, backend);
@@ -86,9 +86,9 @@ export class LoadBalancer {
   }
 
   async #probe(backend: Backend, onReady: () => void): Promise<void> {
-    const { owner, life } = backend;
-    const isOver = (): boolean => owner.ending !== undefined || life.stoppingMs !== undefined;
-    for (let failures = 0; !isOver() && (!this.isStopped || life.readyMs === undefined); ) {
+    const { owner, lifetime } = backend;
+    const isOver = (): boolean => owner.ending !== undefined || lifetime.stoppingMs !== undefined;
+    for (let failures = 0; !isOver() && (!this.isStopped || lifetime.readyMs === undefined); ) {
       const isReady = await this.#isReady(backend);
       failures = isReady ? 0 : failures + 1;
       if (failures === PROBE.failures && backend.isEndpoint) this.#remove(backend);
@@ -98,7 +98,7 @@ export class LoadBalancer {
         onReady();
       }
       await owner.scheduler.sleep(
-        life.readyMs === undefined ? PROBE.startingEveryMs : PROBE.everyMs,
+        lifetime.readyMs === undefined ? PROBE.startingEveryMs : PROBE.everyMs,
       );
     }
   }

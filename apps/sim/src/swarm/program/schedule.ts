@@ -100,7 +100,7 @@ function suitable(
 }
 
 /** A little of everything, in an order that is easy to read in a report. */
-export function defaultLife(sim: Simulation): readonly Step[] {
+export function defaultSchedule(sim: Simulation): readonly Step[] {
   const replicas = sim.replicas.length;
   const thenMs = 30_000;
   const steps: readonly Step[] = [
@@ -138,21 +138,21 @@ export function drawSchedule(
     throw new SimUsageError('the verb breakFake needs a fake in the option replace');
   }
   const wanted = { verbs: chosen ?? suitable(VERBS, sim), steps, replicas };
-  const schedule = randomLife(seededRandom(seed).fork('life'), wanted).map((step, at) => ({
+  const schedule = randomSchedule(seededRandom(seed).fork('life'), wanted).map((step, at) => ({
     number: at + 1,
     ...step,
   }));
   if (chosen !== undefined) return schedule;
   const random = seededRandom(seed).fork('extra steps');
   const extra = { verbs: suitable(EXTRA_VERBS, sim), steps: extraSteps(steps), replicas };
-  for (const step of randomLife(random, extra)) {
+  for (const step of randomSchedule(random, extra)) {
     schedule.splice(random.int(schedule.length + 1), 0, { number: schedule.length + 1, ...step });
   }
   return schedule;
 }
 
 /** Random steps. Each schedule uses a random subset of the verbs, which finds more than always using all (swarm testing). */
-function randomLife(
+function randomSchedule(
   random: Random,
   wanted: {
     readonly verbs: readonly CurrentVerb[];
@@ -181,7 +181,7 @@ export async function live(
     const taken = take(sim, step);
     if ('forMs' in step) lasting.push(taken);
     else await taken;
-    // Whoever awaits the list below hears of a failure.
+    // Promise.all below reports a failure.
     taken.catch(() => {});
     await sim.advance(step.thenMs);
   }

@@ -5,7 +5,7 @@ import type { Problem } from './problem.ts';
 import type { ScenarioText } from './schema.ts';
 
 /** The assertions that fail whatever the cluster does, because they have nothing to measure. */
-export function hopelessAssertions(scenario: ScenarioText): readonly Problem[] {
+export function unsatisfiableAssertions(scenario: ScenarioText): readonly Problem[] {
   return scenario.assert.flatMap((text, index) => {
     const assertion = compileAssertion(text);
     const reason = lackOfData(assertion, scenario) ?? lackOfTime(assertion, scenario);
@@ -15,7 +15,7 @@ export function hopelessAssertions(scenario: ScenarioText): readonly Problem[] {
   });
 }
 
-/** What runs, but probably not as its author meant it. */
+/** Parts of a scenario that are valid, but probably mistakes. */
 export function warnings(scenario: ScenarioText): readonly Problem[] {
   const idle = scenario.workload && whyNoWrites(scenario);
   return [

@@ -2,7 +2,7 @@ import type { KeptEvent } from '../checks/findings.ts';
 import { jsonText, seconds } from '../format.ts';
 import type { SimEvent } from '../world/events.ts';
 
-/** Number of lines in a story. Of a longer one the middle is left out. */
+/** Number of lines in a summary of events. Of a longer one the middle is left out. */
 const MAX_LINES = 60;
 const MAX_LAST_LINES = 15;
 /** Longest time between two equal events in one line. */
@@ -23,7 +23,7 @@ interface Group {
  * A short list of what happened. Events that several nodes have within a few seconds share a line. Log lines below level
  * warn are left out.
  */
-export function story(events: readonly KeptEvent[]): readonly string[] {
+export function eventSummary(events: readonly KeptEvent[]): readonly string[] {
   const groups: Group[] = [];
   const latest = new Map<string, Group>();
   for (const { event, wrong } of events) {
