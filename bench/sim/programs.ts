@@ -38,7 +38,14 @@ const HELD_NOISE = 1.1;
 export const PROGRAM_TASKS: readonly ProgramTask[] = [
   { name: 'program-5', replicas: 5, warmUpS: 600, virtualS: 3600, target: 300, isPaired: true },
   { name: 'program-50', replicas: 50, warmUpS: 120, virtualS: 600, target: 30, isPaired: true },
-  { name: 'program-day', replicas: 5, warmUpS: 3600, virtualS: 86_400, target: 300, isPaired: false },
+  {
+    name: 'program-day',
+    replicas: 5,
+    warmUpS: 3600,
+    virtualS: 86_400,
+    target: 300,
+    isPaired: false,
+  },
 ];
 
 /** Runs the tasks, and writes `bench/results/sim-program.md` if that was all of them. Returns how many missed a target. */

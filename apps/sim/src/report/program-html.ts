@@ -59,7 +59,10 @@ export function programParts(
   const atEnd = lives.filter((lifetime) => lifetime.endMs === undefined).length;
   const spans = new Map<string, Span[]>();
   for (const lifetime of lives)
-    spans.set(lifetime.replica, [...(spans.get(lifetime.replica) ?? []), ...spansOf(lifetime, endMs)]);
+    spans.set(lifetime.replica, [
+      ...(spans.get(lifetime.replica) ?? []),
+      ...spansOf(lifetime, endMs),
+    ]);
   const faults = record.faults.map(({ label, replicas, startMs, endMs: toMs = endMs }) => ({
     label,
     fromMs: startMs,

@@ -2,9 +2,9 @@ import { seconds } from '../format.ts';
 import type { ScenarioFile } from '../scenario/node-files.ts';
 import type { RunResult } from '../scenario/result.ts';
 import type { ScenarioText } from '../scenario/schema.ts';
+import { eventSummary } from './event-summary.ts';
 import { type PlotOptions, plotSvg } from './plot.ts';
 import { heartbeatPlot, membersPlot, propagationPlot, suspicionsPlot } from './run-plots.ts';
-import { eventSummary } from './event-summary.ts';
 import { markdownTable } from './table.ts';
 
 const WRITTEN = '<!-- Written by `ml-sim docs`. Do not edit. -->';
@@ -83,7 +83,11 @@ function resultParts(result: RunResult, charts: readonly Chart[]): readonly stri
     markdownTable([['assertion', 'found', 'verdict'], ...verdicts], 'left'),
     ...charts.map(([path, { title }]) => `![${title}](${path})`),
     '## What happened',
-    fenced('text', [...eventSummary(result.events), ...dropped, `trace sha256 ${result.traceSha256}`]),
+    fenced('text', [
+      ...eventSummary(result.events),
+      ...dropped,
+      `trace sha256 ${result.traceSha256}`,
+    ]),
   ];
 }
 

@@ -12,11 +12,11 @@ import { idleEntries } from './check-effects.ts';
 import { emptySides, unknownNames } from './check-names.ts';
 import { lateEntries } from './check-times.ts';
 import { CONFIG_BLOCKS, type ConfigTree, configOf, withValue } from './config-tree.ts';
-import { unsatisfiableAssertions, warnings } from './warnings.ts';
 import { beyondLimits, LIMITS } from './limits.ts';
 import type { Problem } from './problem.ts';
 import { programProblems } from './program/check.ts';
 import { type ScenarioText, scenarioSchema } from './schema.ts';
+import { unsatisfiableAssertions, warnings } from './warnings.ts';
 
 /** Changes to a scenario from the command line. */
 export interface ScenarioOverrides {

@@ -29,7 +29,8 @@ export class WriteChains {
    */
   accepted(item: string, generation: number, replaced: number): void {
     const known = this.#chains.get(item);
-    const chain = known?.generation === generation ? known : { generation, replaced: new Set<number>() };
+    const chain =
+      known?.generation === generation ? known : { generation, replaced: new Set<number>() };
     this.#chains.set(item, chain);
     if (chain.replaced.has(replaced)) this.#lost += 1;
     chain.replaced.add(replaced);

@@ -1,3 +1,4 @@
+import { hasSubscribers } from 'node:diagnostics_channel';
 import { afterEach, expect, test, vi } from 'vitest';
 import { type Property, PropertyError, search, simulate } from '../../src/test/index.ts';
 import { program } from './program.ts';
@@ -90,4 +91,14 @@ test('a replay of release 5e3f288d has the same steps', async () => {
     'at 43.72s: replace the machine of node-0, for 5s',
     'at 49.72s: scale to 5, for 203ms',
   ]);
+});
+
+test('a search leaves nothing of its programs registered in the real process', async () => {
+  const file = program(`import { subscribe } from 'node:diagnostics_channel';
+    subscribe('http.server.request.start', () => {});`);
+  await search({ seeds: 1, steps: 1 }, async ({ seed, live }) => {
+    await live(await simulate({ program: file, seed }));
+    expect(hasSubscribers('http.server.request.start')).toBe(true);
+  });
+  expect(hasSubscribers('http.server.request.start')).toBe(false);
 });

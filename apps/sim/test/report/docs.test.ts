@@ -58,9 +58,9 @@ describe('a summary of events', () => {
 
   test('joins what several nodes report at about the same time into one line', () => {
     const nodes = ['a', 'b', 'c', 'd', 'e'];
-    expect(eventSummary(nodes.map((node, index) => dead(1000 + 400 * index, node, index === 2)))).toEqual([
-      '       1s  x is dead (wrongly), say a, b, c and 2 more (until 2.6s)',
-    ]);
+    expect(
+      eventSummary(nodes.map((node, index) => dead(1000 + 400 * index, node, index === 2))),
+    ).toEqual(['       1s  x is dead (wrongly), say a, b, c and 2 more (until 2.6s)']);
     expect(eventSummary([dead(1000, 'a'), dead(9000, 'b')])).toEqual([
       '       1s  x is dead, says a',
       '       9s  x is dead, says b',

@@ -1,7 +1,12 @@
 import { errorMessage, MlError } from '@ml/runtime';
 import { SimUsageError } from '../../errors.ts';
 import { type Duration, integer, milliseconds, oneOf } from '../../world/program/options.ts';
-import { firstDifference, type Simulation, tracePayloads } from '../../world/program/simulation.ts';
+import {
+  firstDifference,
+  release,
+  type Simulation,
+  tracePayloads,
+} from '../../world/program/simulation.ts';
 import { drawSchedule, extraSteps, live, VERB_NAMES, type Verb } from './schedule.ts';
 
 /** What a property gets for one run. */
@@ -131,6 +136,8 @@ export class Explorer {
     } catch (error) {
       if (MlError.is(error, 'ML_SIM_USAGE')) throw error;
       return failure(error);
+    } finally {
+      if (sim !== undefined) release(sim);
     }
     if (!lived) throw new SimUsageError('the property checked nothing: it must await live(sim)');
     return result === false

@@ -48,6 +48,8 @@ export class SimProcess implements Owner {
   turnMs = 0;
   /** Whether {@link inContext} has an effect. It costs time, so it waits until a program needs it. */
   keepsContext: boolean = false;
+  /** Undoes what the process has registered in the real one, which would keep its whole simulation in memory. */
+  readonly cleanups: (() => void)[] = [];
   readonly #print: ProcessOptions['print'];
   readonly #onEnd = new Set<(ending: Ending) => void>();
   /** What became due while the event loop was blocked. Node runs timers before I/O. */
@@ -225,6 +227,12 @@ export class SimProcess implements Owner {
     this.#backlog.length = 0;
     for (const listener of [...this.#onEnd]) listener(ending);
     this.#onEnd.clear();
+    this.release();
+  }
+
+  /** Runs the {@link cleanups}: when the process ends, or when its simulation is over. */
+  release(): void {
+    for (const cleanup of this.cleanups.splice(0)) cleanup();
   }
 }
 

@@ -13,7 +13,6 @@ import {
   type ReplicaRef,
   type StopOptions,
 } from './fleet.ts';
-import type { Journal } from './journal.ts';
 import {
   type FakeFaultOptions,
   type LastingFault,
@@ -47,7 +46,7 @@ export interface Traffic {
 const SETTLE_MS = 1000;
 const POLL_MS = 100;
 /** Not a member of the class, whose type is public. */
-const journals = new WeakMap<Simulation, Journal>();
+const worlds = new WeakMap<Simulation, World>();
 /** The refusals that this real process has warned of. */
 const warned = new Set<string>();
 
@@ -107,7 +106,7 @@ export class Simulation {
 
   /** @internal Use {@link simulate}. */
   constructor(world: World, fleet: Fleet, program: string) {
-    journals.set(this, world.journal);
+    worlds.set(this, world);
     this.#world = world;
     this.#fleet = fleet;
     this.#program = program;
@@ -449,12 +448,17 @@ export class Simulation {
  * @throws {SimUsageError} if one has no trace
  */
 export function firstDifference(first: Simulation, second: Simulation): string | undefined {
-  const [a, b] = [first, second].map((sim) => journals.get(sim)?.payloads);
+  const [a, b] = [first, second].map((sim) => worlds.get(sim)?.journal.payloads);
   if (a !== undefined && b !== undefined) return a.firstDifference(b);
   throw new SimUsageError('firstDifference needs two simulations with tracePayloads: true');
 }
 
 /** Turns on `tracePayloads` in a simulation that has started. */
 export function tracePayloads(sim: Simulation): void {
-  journals.get(sim)?.tracePayloads();
+  worlds.get(sim)?.journal.tracePayloads();
+}
+
+/** For a search, which runs many simulations: this one will not advance again. */
+export function release(sim: Simulation): void {
+  worlds.get(sim)?.release();
 }

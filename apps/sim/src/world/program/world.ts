@@ -60,6 +60,7 @@ export class World {
   readonly #fakes = new Map<string, Fake>();
   /** By replica. */
   readonly #disks = new Map<string, Disk>();
+  readonly #running = new Set<SimProcess>();
   #lastPid = 99;
 
   /** @throws {SimUsageError} */
@@ -109,6 +110,11 @@ export class World {
     return openProgram(programPath(program), [...this.#fakes.keys()]);
   }
 
+  /** Lets the garbage collector have a simulation that is over. */
+  release(): void {
+    for (const owner of this.#running) owner.release();
+  }
+
   removeDisk(replica: string): void {
     this.#disks.delete(replica);
   }
@@ -135,7 +141,9 @@ export class World {
         for (const line of lines) log(stream, line);
       },
     });
+    this.#running.add(owner);
     owner.onEnd(() => {
+      this.#running.delete(owner);
       for (const stream of ['stdout', 'stderr'] as const) {
         if (partial[stream] !== '') log(stream, partial[stream]);
       }

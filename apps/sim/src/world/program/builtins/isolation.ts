@@ -21,13 +21,13 @@ export function asyncHooksModule(owner: SimProcess): Exports {
   class AsyncLocalStorage<T> extends realAsyncHooks.AsyncLocalStorage<T> {
     constructor(...args: []) {
       super(...args);
-      owner.onEnd(() => this.disable());
+      owner.cleanups.push(() => this.disable());
     }
   }
   const createHook = (callbacks: Record<string, Callback>): realAsyncHooks.AsyncHook => {
     const own = Object.entries(callbacks).map(([name, run]) => [name, onlyInside(owner, run)]);
     const hook = realAsyncHooks.createHook(Object.fromEntries(own));
-    owner.onEnd(() => hook.disable());
+    owner.cleanups.push(() => hook.disable());
     return hook;
   };
   return { ...realAsyncHooks, AsyncLocalStorage, createHook };
@@ -42,10 +42,19 @@ export function channelsModule(owner: SimProcess): Exports {
     if (known !== undefined) return known;
     const own = realChannels.channel(typeof name === 'string' ? prefix + name : name);
     channels.set(name, own);
+    // Node keeps a channel for as long as it has a subscriber.
+    own.subscribe = (listener) => {
+      // Node's method can change the prototype, and then call itself again.
+      const { subscribe } = own;
+      Reflect.deleteProperty(own, 'subscribe');
+      own.subscribe(listener);
+      own.subscribe = subscribe;
+      owner.cleanups.push(() => own.unsubscribe(listener));
+    };
     if (BUILT_IN_CHANNEL.test(String(name))) {
       const forward = onlyInside(owner, (message) => own.publish(message));
       realChannels.subscribe(name, forward);
-      owner.onEnd(() => realChannels.unsubscribe(name, forward));
+      owner.cleanups.push(() => realChannels.unsubscribe(name, forward));
     }
     return own;
   };

@@ -32,7 +32,7 @@ export class Backend {
   readonly #agent = new realHttp.Agent({ keepAlive: true, maxSockets: 1 });
 
   constructor(
-    { owner, lifetime }: Pick<Backend, 'owner' | 'life'>,
+    { owner, lifetime }: Pick<Backend, 'owner' | 'lifetime'>,
     client: Host,
     port: number | undefined,
   ) {
