@@ -12,5 +12,15 @@ export default {
   external: /^(@ml\/|node:)/,
   tsconfig: 'tsconfig.build.json',
   transform: { target: 'es2023' },
-  output: { dir: 'dist', cleanDir: true, sourcemap: true, sourcemapExcludeSources: true },
+  output: {
+    dir: 'dist',
+    cleanDir: true,
+    sourcemap: true,
+    sourcemapExcludeSources: true,
+    // The simulator evaluates `node.js` for each process, and this class is hot. Beside the other timers, all share it.
+    codeSplitting: {
+      includeDependenciesRecursively: false,
+      groups: [{ name: 'timers', test: /(deadline|repeating)-timer\.ts$/ }],
+    },
+  },
 };

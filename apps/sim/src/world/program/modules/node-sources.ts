@@ -19,7 +19,7 @@ export interface Resolved {
 /** Stateless dependencies of our packages. Shared code gets a copy of its own. */
 const OUR_CODECS = /^(@msgpack\/|@?protobufjs\b|long$)/;
 /** The lint rules keep clocks, randomness and I/O in files with such a name. `node-socket` only wraps what it is given. */
-const NODE_EDGE = /[/\\]node-(?!socket\.)[^/\\]+$/;
+const NODE_EDGE = /[/\\]node[-.](?!socket\.)[^/\\]+$/;
 const AMBIENT = /\b(set(Timeout|Interval|Immediate)|Date\.now|performance\.now|Math\.random)\(/;
 const LITERAL_REQUEST = /\b(?:require|import)\s*\(\s*['"`]([^'"`\n]+)['"`]/g;
 
