@@ -40,7 +40,9 @@ async function startReplica(
   cluster.handle('echo', (data) => data);
   const store = version.keyvStore(cluster);
   const cache = new Keyv({ store, namespace: 'prices', throwOnErrors: true });
-  return { cluster, news, store, cache, limit: version.rateLimitStore(cluster) };
+  const lasting = version.rateLimitStore(cluster, { name: 'lasting' });
+  lasting.init({ windowMs: 86_400_000 } as never);
+  return { cluster, news, store, cache, lasting, limit: version.rateLimitStore(cluster) };
 }
 
 /** Each replica in turn sends, counts and writes, and all the others must see it. */
@@ -80,6 +82,13 @@ test.for(CLUSTER_RELEASES)(
     const world = new VirtualRuntime({ seed: 1 });
     const network = new SimNetwork({ runtime: world, mode: 'tcp' });
     const replicas: Replica[] = [];
+    let hits = 0;
+    /** One counter for each key lasts through all steps. */
+    const expectNoHitLost = async (): Promise<void> => {
+      hits += 1;
+      const counts = await Promise.all(KEYS.map((key) => replicas[0]?.lasting.increment(key)));
+      expect(counts.map((count) => count?.totalHits)).toEqual(KEYS.map(() => hits));
+    };
     const story = async (): Promise<void> => {
       for (const [at, version] of [old, current, old]
         .flatMap((each) => [each, each, each])
@@ -88,6 +97,8 @@ test.for(CLUSTER_RELEASES)(
         replicas.push(await startReplica(version, { world, network }, `10.0.0.${at + 1}`, join));
         await sleep(world, 1000);
         await expectOneCluster(world, replicas);
+        // The first of them has no handover.
+        if (commit !== 'f3c18ef') await expectNoHitLost();
         const oldest = replicas.length > 3 ? replicas.shift() : undefined;
         await oldest?.cluster.leave();
         await oldest?.cluster.close();

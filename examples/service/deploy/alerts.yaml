@@ -19,3 +19,13 @@ groups:
         expr: increase(ml_cluster_job_lost_total{job="shop"}[15m]) > 0
         annotations:
           summary: A run of {{ $labels.job_name }} was lost. The replica's log says why.
+      - alert: SharedStateNearlyFull
+        expr: ml_cluster_memory_bytes{job="shop",kind="kept"} > ignoring (kind) 0.75 * ml_cluster_memory_max_bytes{job="shop"}
+        for: 5m
+        annotations:
+          summary: The maps of {{ $labels.instance }} will soon refuse writes. Delete items, or raise the heap limit.
+      - alert: ClocksDisagree
+        expr: max by (job, member) (abs(ml_cluster_clock_skew_seconds{job="shop"})) > 5
+        for: 5m
+        annotations:
+          summary: The clock of {{ $labels.member }} differs from that of another replica. Check NTP.

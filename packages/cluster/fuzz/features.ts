@@ -1,10 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { assert, MlError, type Random } from '@ml/runtime';
+import { rateLimitStore } from '../src/adapters/rate-limit.ts';
 import type { Cluster } from '../src/api.ts';
 import { TOPIC } from '../src/maps/replication/protocol.ts';
 import { MessageService } from '../src/messages/message-service.ts';
-import { Cache } from '../src/sharded/cache.ts';
-import { Counters } from '../src/sharded/counters.ts';
 import { hostOf } from '../src/sharded/host.ts';
 import { type Process, World } from '../test/support/world.ts';
 import { mutated, pick } from './mutate-value.ts';
@@ -44,32 +43,38 @@ export async function fuzzMaps(_input: Uint8Array, random: Random): Promise<void
   assert(isDeepStrictEqual(ours, theirs), 'the members have the same items');
 }
 
-/** After any messages about rate limits and caches, their results are well-formed. */
+/** After any messages about rate limits and sharded maps, their results are well-formed. */
 export async function fuzzStores(_input: Uint8Array, random: Random): Promise<void> {
-  await replay(/keyv|limit/, random, (cluster) => {
-    const host = hostOf(cluster, 'fuzzStores');
-    const counters = new Counters(host, 'limit', STORE_BYTES);
-    const cache = new Cache(host, STORE_BYTES);
+  await replay(/sharded|limit/, random, (cluster) => {
+    const limit = rateLimitStore(cluster, { maxBytes: STORE_BYTES });
+    const map = cluster.shardedMap('map', { maxBytes: STORE_BYTES });
     return async () => {
       for (const key of KEYS) {
-        const [hits, leftMs] = await counters.increment(key, 60_000);
-        assert(hits > 0 && Number.isInteger(hits), `${hits} is a number of hits`);
-        assert(leftMs >= 0, `${leftMs} is the rest of a window`);
-        await cache.get('space', key);
-        await (await cache.lease('space', key))({ key }, 60_000);
+        const { totalHits } = await limit.increment(key);
+        assert(Number.isFinite(totalHits), `${totalHits} is a number of hits`);
+        await map.delete(key);
+        await map.fill(key, () => ({ key }), { ttlMs: 60_000 });
+        await map.set(key, { key }, { ifAbsent: true });
       }
-      await cache.keys('space');
+      await map.take('a');
+      await limit.resetAll?.();
     };
   });
 }
 
-/** No message about jobs makes a member throw. It may stall them: the quorum trusts its members. */
+/** No message about jobs, locks or channels makes a member throw. It may stall them: the quorum trusts its members. */
 export async function fuzzJobs(_input: Uint8Array, random: Random): Promise<void> {
-  await replay(/^@ml\/(jobs|once)/, random, (cluster) => {
+  await replay(/^@ml\/(jobs|once|locks|channels)/, random, (cluster) => {
     const once = cluster.once();
     return async () => {
       const second = Math.floor(cluster.kv.runtime.clock.unixMs() / 1000);
       once.run('job', new Date(second * 1000), () => {}).catch(ignoreOurs);
+      cluster
+        .locks()
+        .request('lock', { timeoutMs: 1000 }, () => {})
+        .catch(ignoreOurs);
+      await cluster.subscribe('channel', () => {});
+      cluster.publish('channel', second);
       await once.history();
     };
   });
@@ -146,5 +151,5 @@ function record(cluster: Cluster, topics: RegExp): Sent[] {
 
 /** A refusal or a timeout is a valid outcome. */
 function ignoreOurs(error: unknown): void {
-  if (!(MlError.is(error) && error.code.startsWith('ML_CLUSTER_'))) throw error;
+  if (!(MlError.is(error) && /^ML_(CLUSTER_|TIMEOUT)/.test(error.code))) throw error;
 }

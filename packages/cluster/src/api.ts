@@ -8,6 +8,7 @@ import type { LeaveOptions } from './members/leave-options.ts';
 import type { ClusterEvent, ClusterMember } from './members/members.ts';
 import type { MessageHandler, RequestOptions, Subscription } from './messages/messages.ts';
 import type { Topic, TopicSchema } from './messages/topic.ts';
+import type { ShardedMap, ShardedMapOptions } from './sharded/types.ts';
 import type { ShutdownOptions } from './shutdown.ts';
 import type { StandardSchema } from './standard-schema.ts';
 
@@ -60,13 +61,18 @@ export interface Cluster extends AsyncDisposable {
   ): Promise<unknown>;
   /**
    * Sends a message and never waits. Messages to one member arrive in order, each at most once, also across reconnects and
-   * pauses. A message to this member goes to its own handler. False if it was dropped: 16 MiB are queued for the member, or
+   * pauses. A message to this member goes to its own handler. False if it was dropped: the member's queue is full, or
    * it has left, crashed or been unreachable for a minute. A live receiver then gets a `dropped` event.
    * @throws {MessageDataError}
    */
   send(to: ClusterMember, topic: string, data: unknown): boolean;
   /** Sends a message to all other members, as {@link send} does. @throws {MessageDataError} */
   broadcast(topic: string, data: unknown): void;
+  /**
+   * Resolves when every live member has received all that was sent to it so far. Await it between the parts of a burst
+   * that could exceed `memory.maxQueueBytes`. @throws {TimeoutError} after `timeoutMs`, by default 30 s
+   */
+  flush(options?: RequestOptions): Promise<void>;
   /**
    * Adds a listener to a channel, and resolves when the other members know of it. A channel can have any number of
    * listeners in any members. Its name has at most 1024 characters, and is unrelated to the topics of {@link handle}.
@@ -115,6 +121,12 @@ export interface Cluster extends AsyncDisposable {
   map<T>(name: string): ClusterMap<T>;
   /** The same, but a Standard Schema (zod, valibot, …) validates each value before it is written. */
   map<T>(name: string, schema: StandardSchema<T>): ClusterMap<T>;
+
+  /**
+   * A map with atomic operations, whose keys are spread over the processes that call it with this name. Call it right after
+   * `joinCluster()`. @throws {ClusterOptionsError}
+   */
+  shardedMap<T = unknown>(name: string, options?: ShardedMapOptions<T>): ShardedMap<T>;
 
   /**
    * Starts each scheduled run of a job in one process. An interrupted run starts again in another, unless `atMostOnce` is

@@ -1,12 +1,27 @@
 import {
   isRecord,
   LimitedLog,
+  type OptionRule,
   type OptionRules,
   type Runtime,
   unknownOption,
   validateOptions,
 } from '@ml/runtime';
 import { ClusterOptionsError } from './errors.ts';
+
+/** About 9,000 years, so that sums of such times stay safe integers. */
+export const MAX_TTL_MS: number = 2 ** 48;
+
+export const TTL_RULE: OptionRule = [
+  (value) => typeof value === 'number' && value > 0 && value <= MAX_TTL_MS,
+  `a number above 0 and up to ${MAX_TTL_MS}`,
+];
+
+export const SIGNAL_RULE: OptionRule = [
+  (value) => typeof Object(value).addEventListener === 'function',
+  'an AbortSignal',
+];
+export const FLAG_RULE: OptionRule = [(value) => typeof value === 'boolean', 'true or false'];
 
 /** Names the type of a wrong argument, but not its value, which may be confidential. */
 export function kindOf(value: unknown): string {
@@ -88,4 +103,12 @@ export class ArgumentWarnings {
     if (typeof timeoutMs === 'number' && timeoutMs >= 0) return;
     this.#log.warn({ timeoutMs }, `${method}: timeoutMs must be a non-negative number`);
   }
+}
+
+/** The option `maxBytes` of the function `where`. @throws {ClusterOptionsError} */
+export function checkMaxBytes(where: string, maxBytes: number): number {
+  if (Number.isSafeInteger(maxBytes) && maxBytes > 0) return maxBytes;
+  throw new ClusterOptionsError(
+    `${where}: maxBytes must be a positive integer, but is ${JSON.stringify(maxBytes)}`,
+  );
 }

@@ -35,7 +35,7 @@ export class RemoteError extends MlError<'ML_CLUSTER_REMOTE'> {
 }
 
 /**
- * The member's send queue has reached 16 MiB, because it reads slowly or not at all. The request was not sent. Retry later.
+ * The member's send queue is full (option `memory`), because it reads slowly or not at all. The request was not sent. Retry later.
  */
 export class QueueFullError extends MlError<'ML_CLUSTER_QUEUE_FULL'> {
   constructor(id: string) {
@@ -57,9 +57,15 @@ export class MapValueError extends MlError<'ML_CLUSTER_MAP_VALUE'> {
   }
 }
 
-/** A write would exceed a limit of the option `maps`; the message names it. Nothing was written, and nothing stored is lost. */
+/** A write would exceed a limit of a map, or the memory budget; the message names it. Nothing was written, and nothing stored is lost. */
 export class MapLimitError extends MlError<'ML_CLUSTER_MAP_LIMIT'> {
   constructor(message: string) {
     super('ML_CLUSTER_MAP_LIMIT', message);
   }
+}
+
+/** Shortens a key or a name for an error message. */
+export function quoted(text: string): string {
+  const maxLength = 100;
+  return JSON.stringify(text.length > maxLength ? `${text.slice(0, maxLength)}…` : text);
 }

@@ -24,6 +24,8 @@ import { checkOptions, kindOf, refuseNull } from './arguments.ts';
 import { ClusterOptionsError } from './errors.ts';
 import type { MapSettings } from './maps/settings.ts';
 import { type Detector, detectors } from './members/detector.ts';
+import type { MemorySettings } from './memory.ts';
+import { withDefaultBudget } from './node-heap.ts';
 import { warnIfJoinedBefore } from './node-joined-before.ts';
 import { openCluster } from './open-cluster.ts';
 
@@ -54,6 +56,8 @@ export interface JoinClusterOptions extends ListenOptions {
   readonly codecs?: readonly Codec<AnyMergeable>[];
   /** Limits of maps that differ from their defaults. */
   readonly maps?: Partial<MapSettings>;
+  /** The memory budget. Default: a share of the heap limit. */
+  readonly memory?: Partial<MemorySettings>;
   /** Settings of the key-value store that differ from their defaults. */
   readonly kv?: Partial<Omit<MemberlistKvSettings, 'join' | 'randomizeName'>>;
   /** Settings of the gossip protocol that differ from those of `detector`. Use the same on all members. */
@@ -76,6 +80,7 @@ const OPTIONS: Readonly<Record<keyof JoinClusterOptions, true>> = {
   signal: true,
   codecs: true,
   maps: true,
+  memory: true,
   kv: true,
   gossip: true,
   resolver: true,
@@ -120,6 +125,7 @@ async function start(options: JoinClusterOptions, runtime: Runtime): Promise<Clu
     return await openCluster({
       ...others,
       ...kv,
+      memory: withDefaultBudget(options.memory),
       name: name || hostname(),
       runtime,
       ...network,

@@ -1,16 +1,24 @@
 import { REJOIN_INTERVAL_MS } from '@ml/gossip/join';
 import type { MemberlistKv } from '@ml/kv';
 import { noMetrics } from '@ml/metrics';
-import { type ReadyOptions, splitOptions, untilReady, withoutUndefined } from '@ml/runtime';
+import {
+  optionRules,
+  type ReadyOptions,
+  splitOptions,
+  untilReady,
+  withoutUndefined,
+} from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import type { Cluster } from './api.ts';
-import { ArgumentWarnings } from './arguments.ts';
+import { ArgumentWarnings, checkRules, SIGNAL_RULE } from './arguments.ts';
 import {
   type ClusterNode,
   type ClusterOptions,
   prepareCluster,
   waitingFor,
 } from './base/cluster-node.ts';
+import { Clocks } from './health/clocks.ts';
+import { memoryProblem, registerMemoryMetrics } from './health/memory.ts';
 import {
   MAX_REPORTED_RUNS,
   type MemberReport,
@@ -32,6 +40,7 @@ import { type Detector, detectors } from './members/detector.ts';
 import type { LeaveOptions } from './members/leave-options.ts';
 import type { ClusterEvent, ClusterMember } from './members/members.ts';
 import { Membership } from './members/membership.ts';
+import { MemoryBudget, type MemorySettings } from './memory.ts';
 import { MessageService } from './messages/message-service.ts';
 import type { MessageHandler, RequestOptions, Subscription } from './messages/messages.ts';
 import { type Topic, type TopicSchema, typedTopic } from './messages/topic.ts';
@@ -39,6 +48,8 @@ import { attachContext, type FeatureContext, type Legacy } from './peers/context
 import { Search } from './peers/search.ts';
 import { Channels } from './pubsub/channels.ts';
 import { type StoreContext, StoreHost } from './sharded/host.ts';
+import { shardedMap } from './sharded/sharded-map.ts';
+import type { ShardedMap, ShardedMapOptions } from './sharded/types.ts';
 import { checkShutdownOptions, type ShutdownOptions, shutDown } from './shutdown.ts';
 import { isStandardSchema, type StandardSchema } from './standard-schema.ts';
 
@@ -57,6 +68,8 @@ export interface OpenClusterOptions
   readonly detector?: Detector;
   /** Limits of maps that differ from their defaults. */
   readonly maps?: Partial<MapSettings>;
+  /** Default: no limit, and 16 MiB for each send queue. */
+  readonly memory?: Partial<MemorySettings>;
   /** Aborts startup. */
   readonly signal?: AbortSignal;
 }
@@ -82,7 +95,8 @@ class OpenCluster implements Cluster {
   readonly #closed = new AbortController();
   readonly #jobs: Jobs;
   readonly #channels: Channels;
-  readonly #context: FeatureContext;
+  readonly #clocks: Clocks;
+  readonly #context: StoreContext;
   #locks: LockService | undefined;
   readonly #warn: ArgumentWarnings;
   readonly #search: Search;
@@ -91,7 +105,16 @@ class OpenCluster implements Cluster {
   #shutdown: Promise<void> | undefined;
 
   constructor(options: OpenClusterOptions) {
-    const { detector = 'fast', meta = {}, label, gossip: given, maps, ...base } = options;
+    const {
+      detector = 'fast',
+      meta = {},
+      label,
+      gossip: given,
+      maps,
+      memory: limits,
+      ...base
+    } = options;
+    const memory = new MemoryBudget(limits);
     const gossip = { ...given, ...(label !== undefined && { label }) };
     const { runtime, transport, metrics = noMetrics } = base;
     const { signal } = this.#closed;
@@ -112,6 +135,7 @@ class OpenCluster implements Cluster {
       signal,
       label: gossip.label ?? '',
       members: this.#members,
+      maxQueueBytes: memory.settings.maxQueueBytes,
       report: () => this.#report(),
     });
     this.#node = prepareCluster({
@@ -130,6 +154,7 @@ class OpenCluster implements Cluster {
       metrics,
       signal,
       legacy,
+      memory,
       label: gossip.label ?? '',
       kv: this.kv,
       seeds: this.#node.seeds,
@@ -139,12 +164,13 @@ class OpenCluster implements Cluster {
     const search = new Search(context, () => this.#node.readiness().type === 'ready');
     this.#search = search;
     this.#maps = new MapReplica({ settings: mapSettings(maps), search, ...context });
-    this.#context = context;
     this.#jobs = new Jobs(context);
     this.#channels = new Channels(context);
+    this.#clocks = new Clocks(context);
+    registerMemoryMetrics(context);
     this.#stores = new StoreHost(context);
-    const storeContext: StoreContext = { stores: this.#stores, ...context };
-    attachContext(storeContext);
+    this.#context = { stores: this.#stores, ...context };
+    attachContext(this.#context);
     this.#leaveSequence = new LeaveSequence({
       context,
       search,
@@ -166,6 +192,7 @@ class OpenCluster implements Cluster {
     this.#messages.start();
     this.#search.start();
     this.#maps.start();
+    this.#clocks.start();
   }
 
   get kv(): MemberlistKv {
@@ -216,6 +243,12 @@ class OpenCluster implements Cluster {
     this.#messages.broadcast(topic, data);
   }
 
+  async flush(options?: RequestOptions): Promise<void> {
+    if (options !== undefined)
+      checkRules('flush', options, { timeoutMs: optionRules.nonNegative, signal: SIGNAL_RULE });
+    await this.#messages.flush(options);
+  }
+
   subscribe(channel: string, listener: MessageHandler): Promise<Subscription> {
     return this.#channels.subscribe(channel, listener);
   }
@@ -264,6 +297,10 @@ class OpenCluster implements Cluster {
     return new MapHandle(this.#maps, name, schema, this.#warn);
   }
 
+  shardedMap<T>(name: string, options?: ShardedMapOptions<T>): ShardedMap<T> {
+    return shardedMap(this.#context, name, options);
+  }
+
   once(options: AnyOnceOptions = {}): Once {
     return this.#jobs.start(options);
   }
@@ -296,8 +333,13 @@ class OpenCluster implements Cluster {
       areMapsLoaded: this.#maps.isComplete,
       members: this.members,
       brokenLinks: this.#messages.transport.brokenLinks,
-      jobsBlocked: this.#jobs.blockedReason(),
-      locksBlocked: this.#locks?.blockedReason(),
+      features: {
+        jobs: this.#jobs.blockedReason(),
+        locks: this.#locks?.blockedReason(),
+        backups: this.#stores.backupProblem,
+        memory: memoryProblem(this.#context),
+        clock: this.#clocks.problem,
+      },
     });
   }
 

@@ -20,3 +20,11 @@ interface SchemaIssue {
 export function isStandardSchema(value: unknown): boolean {
   return typeof Object(value)['~standard']?.validate === 'function';
 }
+
+export function describeIssues(issues: readonly SchemaIssue[]): string {
+  const texts = issues.map(({ message, path = [] }) => {
+    const at = path.map((part) => String(typeof part === 'object' ? part.key : part)).join('.');
+    return at === '' ? message : `${at}: ${message}`;
+  });
+  return texts.join('; ');
+}

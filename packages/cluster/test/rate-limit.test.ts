@@ -45,7 +45,7 @@ test('a hit can be taken back, and a client can start again', async () => {
   expect(await now()).toBeUndefined();
 });
 
-test('when the owner of a client is killed, another process counts on, from 0', async () => {
+test('when the owner of a client is killed, its backup counts on', async () => {
   const world = new World();
   const processes = await world.start(['a', 'b', 'c']);
   const stores = processes.map(({ cluster }) => rateLimitStore(cluster));
@@ -54,8 +54,9 @@ test('when the owner of a client is killed, another process counts on, from 0', 
   const hit = () => world.runtime.settle(Promise.resolve(other?.increment('ann')));
   await hit();
   expect(await hit()).toMatchObject({ totalHits: 2 });
+  await world.runtime.runFor(100);
   processes[ownerAt]?.kill();
-  expect(await hit()).toMatchObject({ totalHits: 1 });
+  expect(await hit()).toMatchObject({ totalHits: 3 });
 });
 
 test('a process that has left does not wait for others: it reports an error at once', async () => {
@@ -203,7 +204,7 @@ test('a full store logs and counts the live counters that it evicts, and frees e
   const metrics = memoryMetrics();
   const [{ cluster, log }] = await world.start(['a'], { metrics });
   const labels = { store: 'rate-limit/default' };
-  await hitAll(world, rateLimitStore(cluster, { maxBytes: 50 * 159 }));
+  await hitAll(world, rateLimitStore(cluster, { maxBytes: 50 * 309 }));
   expect(metrics.value('ml_cluster_store_entries', labels)).toBe(50);
   expect(metrics.value('ml_cluster_store_evictions_total', labels)).toBe(10);
   expect(log.lines.filter(({ message }) => message.includes('raise maxBytes'))).toHaveLength(1);

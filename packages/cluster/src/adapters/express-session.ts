@@ -1,10 +1,9 @@
 import { optionRules, validateOptions } from '@ml/runtime';
 import expressSession, { type SessionData } from 'express-session';
 import type { Cluster } from '../api.ts';
-import { checkCluster, checkOptions } from '../arguments.ts';
+import { checkCluster, checkOptions, MAX_TTL_MS, TTL_RULE } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { ClusterMap } from '../maps/cluster-map.ts';
-import { MAX_TTL_MS, TTL_RULE } from '../maps/settings.ts';
 
 const DAY_MS = 24 * 3_600_000;
 /** How long the other side of a partition may continue using a session that was destroyed. */
@@ -112,7 +111,7 @@ class ClusterSessions extends expressSession.Store {
     const ttlMs = this.#ttlOf(session);
     if (await this.#destroyed.has(id)) {
       if (wasStored) return;
-      await this.#destroyed.delete(id);
+      await this.#destroyed.delete(id, REPLICATED);
     }
     if (ttlMs > 0) await this.#sessions.set(id, data, { ttlMs, ...REPLICATED });
     else await this.#sessions.delete(id, REPLICATED);
@@ -125,9 +124,10 @@ class ClusterSessions extends expressSession.Store {
   async #destroy(id: string): Promise<void> {
     const maxAgeMs = (await this.#sessions.get(id))?.cookie?.originalMaxAge ?? 0;
     const ttlMs = Math.min(MAX_TTL_MS, Math.max(maxAgeMs, this.#ttlMs) + PARTITION_MS);
-    await this.#sessions.delete(id);
-    // A member receives writes in their order, so this waits for the delete too.
-    await this.#destroyed.set(id, true, { ttlMs, ...REPLICATED });
+    await Promise.all([
+      this.#sessions.delete(id, REPLICATED),
+      this.#destroyed.set(id, true, { ttlMs, ...REPLICATED }),
+    ]);
   }
 
   async #all(): Promise<(readonly [id: string, session: SessionData])[]> {

@@ -1,14 +1,13 @@
 import { MlError, warnUnknownOptions } from '@ml/runtime';
 import type { Keyv, KeyvStoreAdapter } from 'keyv';
 import type { Cluster } from '../api.ts';
-import { ArgumentWarnings, kindOf, refuseNull } from '../arguments.ts';
-import { ClusterOptionsError } from '../errors.ts';
-import { Cache, type LeasedSet } from '../sharded/cache.ts';
+import { ArgumentWarnings, checkMaxBytes, kindOf, refuseNull } from '../arguments.ts';
+import { ClusterOptionsError, MessageDataError } from '../errors.ts';
+import { type LeasedSet, ShardedClient, wireKey } from '../sharded/client.ts';
 import { hostOf } from '../sharded/host.ts';
-import { maxBytesOf, wireKey } from '../sharded/sharded-store.ts';
+import { keyOf, namespacedId } from '../sharded/namespaces.ts';
 
-/** How often `fill` waits for another process whose value is not stored, before it loads one for itself alone. */
-const SHARED_ATTEMPTS = 3;
+const DEFAULT_MAX_BYTES = 64 * 1024 * 1024;
 /** A registered symbol, because a `Keyv` can hold the store of another bundled copy of this package. */
 const LEASED = Symbol.for('@ml/cluster/keyv/leased');
 
@@ -36,7 +35,7 @@ export interface ClusterStore extends KeyvStoreAdapter {
 
 /**
  * A store for Keyv that needs no server. Each value lives in the memory of one process, the owner of its key, and moves
- * when processes join or leave. A crash loses that process's values, and a partition all of them. Use it for caches, not
+ * when processes join or leave. A crash loses that process's values, and a partition with writes all of them. Use it for caches, not
  * for data.
  *
  * Call it right after `joinCluster`, in all processes that use such caches. Processes that do not call it hold no values.
@@ -55,11 +54,14 @@ export function keyvStore(cluster: Cluster, options: KeyvStoreOptions = {}): Clu
   refuseNull(where, options);
   const { log } = host.runtime;
   warnUnknownOptions(where, options, { maxBytes: true }, log);
-  const maxBytes = maxBytesOf(where, options.maxBytes);
-  const cache = host.stores.singleton('keyv', () => new Cache(host, maxBytes));
-  if (options.maxBytes !== undefined && maxBytes !== cache.maxBytes) {
+  const maxBytes = checkMaxBytes(where, options.maxBytes ?? DEFAULT_MAX_BYTES);
+  const cache = host.stores.singleton(
+    'keyv',
+    () => new ShardedClient(host, { name: 'keyv', maxBytes, backups: 0, evicts: true, keyOf }),
+  );
+  if (options.maxBytes !== undefined && maxBytes !== cache.store.options.maxBytes) {
     log.warn(
-      { maxBytes, inForce: cache.maxBytes },
+      { maxBytes, inForce: cache.store.options.maxBytes },
       'keyvStore: maxBytes has no effect here; give it to the first call in this process',
     );
   }
@@ -69,13 +71,13 @@ export function keyvStore(cluster: Cluster, options: KeyvStoreOptions = {}): Clu
 class Store implements ClusterStore {
   /** Keyv iterates only over stores whose dialect it knows. */
   readonly opts = { dialect: 'redis', url: '' };
-  readonly #cache: Cache;
+  readonly #cache: ShardedClient;
   readonly #warnings: ArgumentWarnings;
   /** Each namespace that was ever set, since several `Keyv` may share this store. The longest first. */
   #namespaces: readonly string[] = [];
   #namespace: string | undefined;
 
-  constructor(cache: Cache, warnings: ArgumentWarnings) {
+  constructor(cache: ShardedClient, warnings: ArgumentWarnings) {
     this.#warnings = warnings;
     this.#cache = cache;
   }
@@ -93,31 +95,39 @@ class Store implements ClusterStore {
 
   async get<T>(key: string): Promise<T | undefined> {
     // Keyv gets back what it has stored.
-    return (await this.#cache.get(...this.#locate(key))) as T | undefined;
+    return (await this.#cache.get(this.#idOf(key))) as T | undefined;
   }
 
   async set(key: string, value: unknown, ttl?: number): Promise<boolean> {
-    await this.#cache.set(...this.#locate(key), value, ttl);
-    return true;
+    const id = this.#idOf(key);
+    try {
+      return await this.#cache.set(id, value, ttlOf(ttl));
+    } catch (error) {
+      if (!MlError.is(error) || !error.code.startsWith('ML_CLUSTER_MAP_')) throw error;
+      // The value that it should replace must not be served.
+      await this.#cache.delete(id);
+      throw new MessageDataError(error.message, { cause: error });
+    }
   }
 
   async delete(key: string): Promise<boolean> {
-    return await this.#cache.delete(...this.#locate(key));
+    return await this.#cache.delete(this.#idOf(key));
   }
 
   async has(key: string): Promise<boolean> {
-    return await this.#cache.has(...this.#locate(key));
+    return await this.#cache.has(this.#idOf(key));
   }
 
   async clear(): Promise<void> {
-    await this.#cache.clear(this.#namespace ?? '');
+    await this.#cache.store.askAll(['drop', namespacedId(this.#namespace ?? '', '')]);
   }
 
   async *iterator<T>(
     namespace: string | undefined = this.#namespace,
   ): AsyncGenerator<Array<string | Awaited<T> | undefined>, void> {
-    for (const key of await this.#cache.keys(namespace ?? '')) {
-      const value = await this.#cache.get(namespace ?? '', key);
+    const lists = await this.#cache.store.askAll(['ids', namespacedId(namespace ?? '', '')]);
+    for (const key of new Set(lists.flat().map((id) => keyOf(String(id))))) {
+      const value = await this.#cache.get(namespacedId(namespace ?? '', key));
       if (value !== undefined) yield [key, value as Awaited<T>];
     }
   }
@@ -136,35 +146,31 @@ class Store implements ClusterStore {
     if (typeof (ttlMs ?? 0) !== 'number') {
       this.#warnings.wrong('fill: ttlMs', ttlMs, 'pass milliseconds as a number');
     }
-    let own: { readonly value: T } | undefined;
-    const load = async (): Promise<void> => {
+    const load = async (): Promise<T> => {
       const leasing = withLease(cache);
       // Another process may have stored it just before.
       const late = await leasing.get<T>(key);
-      own = { value: late === undefined ? await make() : late };
-      if (late === undefined) await leasing.set(key, own.value, ttlMs);
+      if (late !== undefined) return late;
+      const made = await make();
+      await leasing.set(key, made, ttlMs);
+      return made;
     };
-    for (let attempt = 0; ; attempt += 1) {
-      const found = await cache.get<T>(key);
-      if (found !== undefined) return found;
-      if (attempt === SHARED_ATTEMPTS) return await make();
-      await this.#cache.work.run(JSON.stringify([cache.namespace, key]), load);
-      if (own !== undefined) return own.value;
-    }
+    const steps = { read: () => cache.get<T>(key), load, make: async () => await make() };
+    // It is undefined only if `make` has returned that.
+    return (await this.#cache.fill(JSON.stringify([cache.namespace, key]), steps)) as T;
   }
 
   /** A store for one `fill`. Its `get` takes a lease, and its `set` stores only while that is valid. */
   [LEASED](): KeyvStoreAdapter {
     let setIfValid: LeasedSet | undefined;
     const lease = async (key: string): Promise<void> => {
-      setIfValid = await this.#cache.lease(...this.#locate(key));
+      setIfValid = await this.#cache.lease(this.#idOf(key));
     };
     return {
       opts: {},
       on: () => this,
       get: async (key) => await lease(key).then(() => this.get(key)),
-      set: async (_key, value, ttl) =>
-        (await setIfValid?.(value, ttl).catch(unlessTooLarge)) ?? false,
+      set: async (_key, value, ttl) => (await setIfValid?.(value, ttlOf(ttl))) ?? false,
       // Keyv deletes a value that it finds expired, which voids the lease.
       delete: async (key) => {
         const existed = await this.delete(key);
@@ -175,11 +181,10 @@ class Store implements ClusterStore {
     };
   }
 
-  /** The namespace of a key, and the key as it is sent. */
-  #locate(given: unknown): readonly [namespace: string, key: string] {
+  #idOf(given: unknown): string {
     const key = wireKey(given);
     const prefixed = this.#namespaces.find((namespace) => key.startsWith(`${namespace}:`));
-    return [prefixed ?? this.#namespace ?? '', key];
+    return namespacedId(prefixed ?? this.#namespace ?? '', key);
   }
 }
 
@@ -194,8 +199,7 @@ function withLease(cache: Keyv): Keyv {
   return leasing;
 }
 
-/** A value that cannot be cached is still the result of its `fill`. */
-function unlessTooLarge(error: unknown): false {
-  if (MlError.is(error, 'ML_CLUSTER_MESSAGE_DATA')) return false;
-  throw error;
+/** As Keyv's other stores: whatever is no number is no expiry, and a negative TTL has passed. */
+function ttlOf(ttl: unknown): number {
+  return Number(ttl) < 0 ? Number.MIN_VALUE : Number(ttl) || 0;
 }

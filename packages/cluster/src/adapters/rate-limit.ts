@@ -1,26 +1,28 @@
 import { MlError, warnUnknownOptions } from '@ml/runtime';
 import type { ClientRateLimitInfo, Options, Store } from 'express-rate-limit';
 import type { Cluster } from '../api.ts';
-import { refuseNull } from '../arguments.ts';
+import { checkMaxBytes, refuseNull } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
-import { type Count, Counters } from '../sharded/counters.ts';
+import { ShardedClient, wireKey } from '../sharded/client.ts';
+import type { Count } from '../sharded/core/operations.ts';
 import { hostOf, type StoreContext } from '../sharded/host.ts';
-import { maxBytesOf, wireKey } from '../sharded/sharded-store.ts';
+
+const DEFAULT_MAX_BYTES = 256 * 1024 * 1024;
 
 /** Options of {@link rateLimitStore}. */
 export interface RateLimitStoreOptions {
   /** A unique name for each limit, the same in all processes. Default: `default`. */
   readonly name?: string;
   /**
-   * Memory for the counters that this process holds, at 150 bytes plus the key for each. Beyond it, the least recently used
-   * are evicted, which is logged and counted. Default 64 MiB, about 400,000 counters.
+   * Memory for the counters and backups that this process holds, at 300 bytes plus the key for each. Beyond it, the least recently used
+   * are evicted, which is logged and counted. Default 256 MiB, about 850,000 counters.
    */
   readonly maxBytes?: number;
 }
 
 /**
  * A store for express-rate-limit that counts over all processes and needs no server. Each counter lives in the memory of
- * one process, the owner of its key, and moves when processes join or leave. A crash loses that process's counters only.
+ * one process, the owner of its key, with a backup in another. A crash loses at most the last 100 ms of hits.
  *
  * Call it right after `joinCluster`, in all processes that have the limit. Processes that do not call it hold no counters:
  *
@@ -37,9 +39,9 @@ export function rateLimitStore(cluster: Cluster, options: RateLimitStoreOptions 
   const host = hostOf(cluster, where);
   refuseNull(where, options);
   warnUnknownOptions(where, options, { name: true, maxBytes: true }, host.runtime.log);
-  const { name = 'default' } = options;
+  const { name = 'default', maxBytes = DEFAULT_MAX_BYTES } = options;
   try {
-    return new RateLimitStore(host, name, maxBytesOf(where, options.maxBytes));
+    return new RateLimitStore(host, name, checkMaxBytes(where, maxBytes));
   } catch (error) {
     if (!MlError.is(error, 'ML_CLUSTER_HANDLER_EXISTS')) throw error;
     throw new ClusterOptionsError(
@@ -53,26 +55,32 @@ class RateLimitStore implements Store {
   /** express-rate-limit takes it to tell apart the counters of one client. */
   readonly prefix: string;
   readonly #host: StoreContext;
-  readonly #counters: Counters;
+  readonly #counters: ShardedClient;
   #windowMs = 60_000;
 
   constructor(host: StoreContext, name: string, maxBytes: number) {
     this.prefix = `${name}:`;
     this.#host = host;
-    this.#counters = new Counters(host, `rate-limit/${name}`, maxBytes);
+    this.#counters = new ShardedClient(host, {
+      name: `rate-limit/${name}`,
+      maxBytes,
+      backups: 1,
+      evicts: true,
+    });
   }
 
   init({ windowMs }: Options): void {
-    this.#windowMs = windowMs;
+    // 0 would mean no expiry here, and means an empty window there.
+    this.#windowMs = Number(windowMs) > 0 ? Number(windowMs) : Number.MIN_VALUE;
   }
 
   async get(key: string): Promise<ClientRateLimitInfo | undefined> {
-    const count = await this.#counters.get(wireKey(key));
+    const count = await this.#counters.count(wireKey(key));
     return count && this.#info(count);
   }
 
   async increment(key: string): Promise<ClientRateLimitInfo> {
-    return this.#info(await this.#counters.increment(wireKey(key), this.#windowMs));
+    return this.#info(await this.#counters.increment(wireKey(key), 1, this.#windowMs));
   }
 
   async decrement(key: string): Promise<void> {
@@ -80,11 +88,11 @@ class RateLimitStore implements Store {
   }
 
   async resetKey(key: string): Promise<void> {
-    await this.#counters.reset(wireKey(key));
+    await this.#counters.delete(wireKey(key));
   }
 
   async resetAll(): Promise<void> {
-    await this.#counters.resetAll();
+    await this.#counters.store.clear();
   }
 
   #info([totalHits, leftMs]: Count): ClientRateLimitInfo {

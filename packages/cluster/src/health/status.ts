@@ -18,6 +18,9 @@ export interface StatusReason {
    * - `broken-link`: there is no direct connection to a live member.
    * - `jobs`: no job can run, for example without a quorum.
    * - `locks`: no lock can be granted.
+   * - `backups`: a crash could now lose keys of a sharded map or a rate limit.
+   * - `memory`: the maps are full, or nearly.
+   * - `clock`: the wall clocks of two members disagree.
    *
    * Later versions may add codes.
    */
@@ -48,9 +51,8 @@ export interface StatusFacts {
   readonly areMapsLoaded: boolean;
   readonly members: readonly ClusterMember[];
   readonly brokenLinks: readonly BrokenLink[];
-  /** Why no job can run. */
-  readonly jobsBlocked: string | undefined;
-  readonly locksBlocked: string | undefined;
+  /** What is wrong with each feature, by the code of its reason. */
+  readonly features: Readonly<Record<string, string | undefined>>;
 }
 
 export function statusOf(facts: StatusFacts): ClusterStatus {
@@ -82,12 +84,7 @@ function notReadyReason(facts: StatusFacts): StatusReason | undefined {
   return { code: 'loading', message: 'this member is still copying the maps from the others' };
 }
 
-function degradations({
-  members,
-  brokenLinks,
-  jobsBlocked,
-  locksBlocked,
-}: StatusFacts): readonly StatusReason[] {
+function degradations({ members, brokenLinks, features }: StatusFacts): readonly StatusReason[] {
   return [
     ...members
       .filter(({ state }) => state === 'suspect')
@@ -96,8 +93,9 @@ function degradations({
       code: 'broken-link',
       message: `no direct connection to ${member}; messages ${routeOf(member, via)}`,
     })),
-    ...(jobsBlocked === undefined ? [] : [{ code: 'jobs', message: jobsBlocked }]),
-    ...(locksBlocked === undefined ? [] : [{ code: 'locks', message: locksBlocked }]),
+    ...Object.entries(features).flatMap(([code, message]) =>
+      message === undefined ? [] : [{ code, message }],
+    ),
   ];
 }
 

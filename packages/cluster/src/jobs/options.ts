@@ -5,7 +5,7 @@ import {
   optionRules,
   warnUnknownOptions,
 } from '@ml/runtime';
-import { checkRules } from '../arguments.ts';
+import { checkRules, FLAG_RULE } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { Claim, RunId } from './core/run.ts';
 import type { AnyOnceOptions, DrainOptions, EveryOptions } from './types.ts';
@@ -71,11 +71,11 @@ export function checkEvery(
 ): void {
   checkRules(
     'once.every',
-    { intervalMs: intervalMs ?? 0 },
+    { intervalMs: intervalMs || 0 },
     { intervalMs: optionRules.integer(100, MAX_INTERVAL_MS) },
   );
   checkRules('once.every', options, {
-    catchUp: [(value) => typeof value === 'boolean', 'true or false'],
+    catchUp: FLAG_RULE,
   });
   if (options.catchUp && store === undefined) {
     throw new ClusterOptionsError(

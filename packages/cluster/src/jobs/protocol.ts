@@ -1,5 +1,5 @@
 import type { PayloadChecks } from '../consensus/protocol.ts';
-import { finite, flag, integer, list, oneOf, optional, shape, text } from '../shape.ts';
+import { finite, flag, integer, list, oneOf, optional, shape, text, tuple } from '../shape.ts';
 import { FINAL_STATES, OPEN_STATES, OUTCOMES, REFUSALS } from './core/run.ts';
 
 /** The messages of the jobs' consensus. The name holds the version of the protocol. */
@@ -20,7 +20,12 @@ const run = shape({
 });
 
 export const PAYLOAD_CHECKS: PayloadChecks = {
-  update: shape({ runs: list(run), pruned: list(shape(runId)), floor: integer }),
+  update: shape({
+    runs: list(run),
+    pruned: list(shape({ ...runId, from: optional(integer) })),
+    floor: integer,
+    floors: optional(list(tuple(integer, integer))),
+  }),
   request: shape({
     claims: list(shape({ ...runId, ...terms, noOverlap: flag })),
     reports: list(

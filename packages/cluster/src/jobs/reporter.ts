@@ -1,5 +1,6 @@
 import type { Counter, Gauge } from '@ml/metrics';
-import { LimitedLog, type Logger } from '@ml/runtime';
+import { type Clock, LimitedLog, type Logger } from '@ml/runtime';
+import { CLOCK_SKEW_MS } from '../consensus/core/configuration.ts';
 import type { FeatureContext } from '../peers/context.ts';
 import { isComplete, isSuccess, type Run, type RunId } from './core/run.ts';
 import { HISTORY_RUNS } from './core/run-table.ts';
@@ -15,6 +16,7 @@ type Label = 'job_name';
 /** Logs and counts what happens to runs. */
 export class Reporter {
   readonly #log: Logger;
+  readonly #clock: Clock;
   readonly #limitedLog: LimitedLog;
   readonly #counters: Readonly<Record<'runs' | 'failures' | 'skipped' | 'lost', Counter<Label>>>;
   readonly #lastSuccess: Gauge<Label>;
@@ -27,6 +29,7 @@ export class Reporter {
     const counter = (name: string, help: string): Counter<Label> =>
       metrics.counter({ name, help, labels });
     this.#log = runtime.log;
+    this.#clock = runtime.clock;
     this.#limitedLog = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
     this.#counters = {
       runs: counter('ml_cluster_job_runs_total', 'Attempts that this process has started.'),
@@ -90,7 +93,10 @@ export class Reporter {
   see({ job, state, endedAt }: Run): void {
     if (!isSuccess(state)) return;
     const name = this.#labelOf(job);
-    if (endedAt <= (this.#names.get(name) ?? 0)) return;
+    // A success in the future, by a wrong clock, would keep alerts from firing.
+    const latestUnixMs = this.#clock.unixMs() + CLOCK_SKEW_MS;
+    const last = this.#names.get(name) ?? 0;
+    if (endedAt > latestUnixMs || (endedAt <= last && last <= latestUnixMs)) return;
     this.#names.set(name, endedAt);
     this.#lastSuccess.labels({ job_name: name }).set(endedAt / 1000);
   }

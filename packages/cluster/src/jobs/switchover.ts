@@ -100,6 +100,9 @@ export class Switchover {
     const isQuorums = this.#rivals.some(({ version }) => version === 'quorum');
     if (isQuorums || this.#bridge?.isAnnounced(run)) return 'theirs';
     if (this.#isStarting || this.isYielding) return 'wait';
+    // The bound is in the future only after the clock was set back.
+    const latestUnixMs = this.#context.runtime.clock.unixMs() + CLOCK_SKEW_MS;
+    this.#unknownBeforeUnixMs = Math.min(this.#unknownBeforeUnixMs, latestUnixMs);
     return run.at < this.#unknownBeforeUnixMs ? 'unknown' : 'ours';
   }
 

@@ -1,10 +1,10 @@
 import type { Legacy } from '../peers/context.ts';
 import { jobsBridge } from './jobs.ts';
 import { KvMirror, mirrorCodec } from './maps.ts';
-import { shardedBridge } from './sharded.ts';
+import { shardedBridge } from './sharded-bridge.ts';
 import { SocketIoBridge } from './socket-io.ts';
 
-/** Rolling upgrades from release f3c18ef. */
+/** Rolling upgrades from releases f3c18ef and 5e3f288d. */
 export const LEGACY: Legacy = {
   codecs: [mirrorCodec],
   bridges: {

@@ -61,8 +61,8 @@ export class KvMirror implements MapsBridge {
     this.#watch().catch((_closed) => {});
   }
 
-  async flush(signal: AbortSignal): Promise<void> {
-    await sleep(this.#options.runtime, GOSSIP_MS, { signal });
+  flush(): Promise<void> | undefined {
+    return this.copies.length > 0 ? sleep(this.#options.runtime, GOSSIP_MS) : undefined;
   }
 
   refusal(map: string, bytes: number): string | undefined {

@@ -10,7 +10,7 @@ import {
   TimeoutError,
   throwIfAborted,
 } from '@ml/runtime';
-import { checkRules, kindOf } from '../arguments.ts';
+import { checkRules, FLAG_RULE, kindOf, SIGNAL_RULE } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { FeatureContext } from '../peers/context.ts';
 import { MAX_TEXT_LENGTH } from '../shape.ts';
@@ -38,9 +38,9 @@ const RULES: OptionRules<LocksOptions> = {
   ],
 };
 const WAIT_RULES: OptionRules<LockOptions> = {
-  ifAvailable: [(value) => typeof value === 'boolean', 'true or false'],
+  ifAvailable: FLAG_RULE,
   timeoutMs: optionRules.nonNegative,
-  signal: [(value) => typeof Object(value).addEventListener === 'function', 'an AbortSignal'],
+  signal: SIGNAL_RULE,
 };
 
 interface Waiter {

@@ -43,13 +43,13 @@ export interface ClusterMap<T> {
   /**
    * Stores a value, and replaces the TTL that the item had.
    * @throws {MapValueError} when it does not fit the schema, or cannot be written as JSON
-   * @throws {MapLimitError} when the item or the map would be too large
+   * @throws {MapLimitError} when the item or the map would be too large, or the memory budget is used up
    * @throws {TimeoutError} when `waitForReplicas` is set and a member has not acknowledged in time
    */
   set(key: string, value: T, options?: MapSetOptions): Promise<void>;
   /**
    * Makes an item expire `ttlMs` from now. False if there is no such item. Unlike reading and setting it again, this
-   * loses to a later `set` or `delete` that has not arrived yet.
+   * never undoes a concurrent `set` or `delete`.
    */
   touch(key: string, ttlMs: number): Promise<boolean>;
   /**

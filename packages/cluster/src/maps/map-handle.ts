@@ -1,10 +1,9 @@
 import { isRecord, throwIfAborted, validateOptions, warnUnknownOptions } from '@ml/runtime';
-import type { ArgumentWarnings } from '../arguments.ts';
+import { type ArgumentWarnings, TTL_RULE } from '../arguments.ts';
 import { ClusterOptionsError, MapValueError } from '../errors.ts';
 import { isStandardSchema, type StandardSchema } from '../standard-schema.ts';
 import type { ClusterMap, MapChange, MapSetOptions, MapWriteOptions } from './cluster-map.ts';
 import type { MapReplica } from './replica.ts';
-import { TTL_RULE } from './settings.ts';
 import { toJson } from './values.ts';
 
 const WRITE_OPTIONS: readonly (keyof MapWriteOptions)[] = [
@@ -65,7 +64,7 @@ export class MapHandle<T> implements ClusterMap<T> {
     const target = { map: this.#name, key: String(key), schema: this.#schema };
     const json = toJson(value, target, (loss) => this.#warnings.lossyValue(this.#name, loss));
     this.#replica.set(target, typeof json === 'string' ? json : await json, ttlMs);
-    if (options?.waitForReplicas) await this.#replica.replicated(options);
+    if (options?.waitForReplicas) await this.#replica.replicated(this.#name, options);
   }
 
   async touch(key: string, ttlMs: number): Promise<boolean> {
@@ -79,7 +78,7 @@ export class MapHandle<T> implements ClusterMap<T> {
     if (options !== undefined) this.#checkWrite('delete', options, WRITE_OPTIONS);
     if (!isKey(key)) return;
     this.#replica.delete({ map: this.#name, key: String(key) });
-    if (options?.waitForReplicas) await this.#replica.replicated(options);
+    if (options?.waitForReplicas) await this.#replica.replicated(this.#name, options);
   }
 
   async entries(): Promise<ReadonlyMap<string, T>> {

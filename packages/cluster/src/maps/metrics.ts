@@ -81,6 +81,7 @@ export function mapMetrics({ metrics, settings, status, signal }: MapMetricsOpti
     limits.labels({ limit }).set(settings[limit]);
     refused.labels({ limit }).inc(0);
   }
+  refused.labels({ limit: 'memory' }).inc(0);
   const droppedTombstones = metrics.counter({
     name: 'ml_cluster_map_tombstones_dropped_total',
     help: 'Tombstones dropped early to stay within maxTombstoneBytes. A partition can undo those deletes.',

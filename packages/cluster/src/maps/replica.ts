@@ -1,5 +1,6 @@
 import { KvClosedError } from '@ml/kv';
 import {
+  Deferred,
   LimitedLog,
   NotReadyInTimeError,
   onAbort,
@@ -9,18 +10,17 @@ import {
   timeoutSignal,
   untilAborted,
 } from '@ml/runtime';
-import { MapLimitError } from '../errors.ts';
+import { MapLimitError, quoted } from '../errors.ts';
+import type { WriteClock } from '../members/write-clock.ts';
 import type { FeatureContext } from '../peers/context.ts';
 import type { Search } from '../peers/search.ts';
 import { ChangeFeed } from './change-feed.ts';
 import type { MapWriteOptions } from './cluster-map.ts';
 import type { Item } from './core/item.ts';
-import { bytesOf, type Entry, Table } from './core/table.ts';
-import { WriteClock } from './core/write-clock.ts';
+import { bytesOf, type Entry, heapOf, Table } from './core/table.ts';
 import { type MapMetrics, type MapsStatus, mapMetrics } from './metrics.ts';
 import { Replicator } from './replication/replicator.ts';
 import type { MapSettings } from './settings.ts';
-import { quoted } from './values.ts';
 
 /** Longer than the failure detector needs for a lost machine. */
 const REPLICATION_TIMEOUT_MS = 10_000;
@@ -31,6 +31,8 @@ const SWEEP_INTERVAL_MS = 1000;
 const SWEEP_LIMIT = 2000;
 /** In UTF-16 code units. With every one escaped, the largest item still fits a message. */
 const MAX_KEY_LENGTH = 65_536;
+/** The share of the memory budget that tombstones can take. */
+const TOMBSTONE_SHARE = 1 / 4;
 const LOG_INTERVAL_MS = 60_000;
 
 type Place = Pick<Item, 'map' | 'key'>;
@@ -56,14 +58,19 @@ export class MapReplica {
   #hasLeft: boolean = false;
 
   constructor(options: MapReplicaOptions) {
-    const { kv, settings, signal } = options;
+    const { kv, settings, memory, signal } = options;
     this.#options = options;
     this.#runtime = kv.runtime;
     this.#log = new LimitedLog(kv.runtime, { intervalMs: LOG_INTERVAL_MS });
     this.#metrics = mapMetrics({ ...options, status: () => this.status() });
-    this.#clock = new WriteClock(kv.runtime.clock);
+    this.#clock = options.members.writeClock;
     this.#table = new Table({
-      ...settings,
+      tombstoneTtlMs: settings.tombstoneTtlMs,
+      maxTombstoneBytes: Math.min(
+        settings.maxTombstoneBytes,
+        memory.settings.maxBytes * TOMBSTONE_SHARE,
+      ),
+      hasRoom: (bytes) => memory.hasRoomToReplicate(bytes) || this.#onOverflow(),
       onChange: (entry, hadValue) => {
         if (hadValue || entry.json !== undefined) this.feed.publish(entry);
         this.#replicator.bridge?.changed(entry);
@@ -71,6 +78,7 @@ export class MapReplica {
       },
       onDropped: () => this.#onTombstoneDropped(),
     });
+    memory.add(() => this.#table.heapBytes, false);
     this.#replicator = new Replicator({
       table: this.#table,
       clock: this.#clock,
@@ -115,7 +123,9 @@ export class MapReplica {
   async finish(): Promise<void> {
     using limit = timeoutSignal(this.#runtime, { limitMs: FINISH_LIMIT_MS, what: 'leaving' });
     if (!this.#table.isEmpty)
-      await this.#replicator.flush(limit.signal).catch((_othersPullTheRest) => {});
+      await untilAborted(this.#replicator.flush(), limit.signal, 'leaving').catch(
+        (_othersPullTheRest) => {},
+      );
     this.#hasLeft = true;
   }
 
@@ -161,27 +171,33 @@ export class MapReplica {
     this.#write(this.#table.tombstone(place, this.#nextStamp(place), this.#runtime.clock.now()));
   }
 
-  /** The new version has the lowest stamp that replaces the current one, so that any later write beats it. */
+  /** The new version keeps the stamp, so that any other write beats it. */
   touch(map: string, key: string, leftMs: number): boolean {
     const entry = this.#live(map, key);
     if (entry === undefined) return false;
     const endsAt = this.#runtime.clock.now() + leftMs;
     // Counted from the original write, so that of two concurrent touches the one that ends later wins.
     const totalMs = entry.ttlMs > 0 ? entry.ttlMs + endsAt - entry.endsAt : leftMs;
-    const ttlMs = Math.max(1, Math.round(totalMs));
-    this.#write({ map, key, stamp: entry.stamp + 1, json: entry.json, ttlMs, endsAt });
+    const ttlMs = Math.max(entry.ttlMs + 1, Math.round(totalMs));
+    this.#write({ map, key, stamp: entry.stamp, json: entry.json, ttlMs, endsAt });
     return true;
   }
 
-  /** Resolves when every other member has all writes so far, or is gone. @throws {TimeoutError} @throws {KvClosedError} */
-  async replicated(options: MapWriteOptions): Promise<void> {
+  /** Resolves when every other member has all writes to a map so far, or is gone. @throws {TimeoutError} @throws {KvClosedError} */
+  async replicated(map: string, options: MapWriteOptions): Promise<void> {
     const { timeoutMs: limitMs = REPLICATION_TIMEOUT_MS, signal } = options;
     const what = 'waiting for the other members to acknowledge a write';
-    using limit = timeoutSignal(this.#runtime, { limitMs, what, signal });
     // Until it has caught up, a member does not know whom to wait for.
-    const loading = this.#replicator.loading();
-    if (loading !== undefined) await untilAborted(loading, limit.signal, what);
-    await this.#replicator.flush(limit.signal);
+    const flush = (): Promise<unknown> => this.#replicator.flush(map);
+    const flushed = this.#replicator.loading()?.then(flush) ?? flush();
+    // No `timeoutSignal`: an AbortController costs as much as the rest of a write.
+    const result = new Deferred<unknown>();
+    void flushed.then((done) => result.resolve(done));
+    const isLimited = limitMs > 0 && Number.isFinite(limitMs);
+    using _limit = isLimited
+      ? this.#runtime.timers.after(limitMs, () => result.reject(new TimeoutError(what, limitMs)))
+      : undefined;
+    await (signal === undefined ? result.promise : untilAborted(result.promise, signal, what));
     // To a member that is on its way out, the others look gone.
     if (this.#options.kv.state.type !== 'running') throw new KvClosedError();
   }
@@ -249,7 +265,8 @@ export class MapReplica {
   /** A write that does not grow its map is accepted even when the map is over a limit. */
   #checkLimits(place: Place, json: string): void {
     const { map, key } = place;
-    const { maxItemBytes, maxMapBytes, maxMapItems } = this.#options.settings;
+    const { settings, memory } = this.#options;
+    const { maxItemBytes, maxMapBytes, maxMapItems } = settings;
     if (!hasValidNames(place)) {
       const reason = `a key or a map's name has at most ${MAX_KEY_LENGTH} characters`;
       throw this.#refusal(place, 'key', reason);
@@ -261,7 +278,12 @@ export class MapReplica {
     }
     // Expired items must not count, but only a full map is worth a long turn.
     const before = this.#table.sizeOf(map);
-    if (before.items >= maxMapItems || before.bytes + bytes > maxMapBytes) {
+    const heapBytes = heapOf({ key, json }, bytes);
+    if (
+      before.items >= maxMapItems ||
+      before.bytes + bytes > maxMapBytes ||
+      memory.refusal(heapBytes)
+    ) {
       this.#table.sweep(this.#runtime.clock.now());
     }
     const old = this.#table.get(map, key);
@@ -275,6 +297,8 @@ export class MapReplica {
       const reason = `it would take ${size.bytes + growth} bytes, and maps.maxMapBytes is ${maxMapBytes}; delete items or raise the limit`;
       throw this.#refusal(place, 'maxMapBytes', reason);
     }
+    const shortage = memory.refusal(heapBytes - (old === undefined ? 0 : heapOf(old, old.bytes)));
+    if (shortage !== undefined) throw this.#refusal(place, 'memory', shortage);
     const reason = growth > 0 ? this.#replicator.bridge?.refusal(map, growth) : undefined;
     if (reason !== undefined) throw this.#refusal(place, 'upgrade', reason);
   }
@@ -284,12 +308,21 @@ export class MapReplica {
     return new MapLimitError(`${quoted(key)} was not written to the map ${quoted(map)}: ${reason}`);
   }
 
+  /** The sides of a partition have filled their maps, or other members have more heap. Anti-entropy retries. */
+  #onOverflow(): false {
+    this.#log.error(
+      { maxBytes: this.#options.memory.settings.maxBytes },
+      "no memory for other members' map items, so reads here miss them: delete items, or raise the heap limit",
+    );
+    return false;
+  }
+
   #onTombstoneDropped(): void {
     const { maxTombstoneBytes } = this.#options.settings;
     this.#metrics.droppedTombstones.inc();
     this.#log.warn(
       { maxTombstoneBytes },
-      'forgetting the oldest map deletes early, so a partition can undo them: raise maps.maxTombstoneBytes',
+      'forgetting the oldest map deletes early, so a partition can undo them: raise maps.maxTombstoneBytes or the heap limit',
     );
   }
 }

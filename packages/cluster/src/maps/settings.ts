@@ -1,11 +1,5 @@
-import {
-  type OptionRule,
-  type OptionRules,
-  optionRules,
-  validateOptions,
-  withoutUndefined,
-} from '@ml/runtime';
-import { ClusterOptionsError } from '../errors.ts';
+import { type OptionRules, optionRules, withoutUndefined } from '@ml/runtime';
+import { checkRules, MAX_TTL_MS } from '../arguments.ts';
 
 const MIB = 1024 * 1024;
 /** An item has to fit one message of 16 MiB. */
@@ -25,8 +19,8 @@ export interface MapSettings {
   /** How long a tombstone is kept, and so the longest partition that cannot undo a delete. Default 25 hours. */
   readonly tombstoneTtlMs: number;
   /**
-   * Memory for the tombstones of all maps; each counts its key and 256 bytes. Beyond it the oldest are dropped, with a
-   * warning. Default 256 MiB, at most 1 GiB.
+   * Memory for the tombstones of all maps; each counts its key and 256 bytes. Beyond it, or beyond a quarter of
+   * `memory.maxBytes`, the map with the most drops its oldest, with a warning. Default 256 MiB, at most 1 GiB.
    */
   readonly maxTombstoneBytes: number;
   /** How long a read waits for a new member to catch up before it rejects. Default 30 s. */
@@ -43,14 +37,6 @@ const DEFAULTS: MapSettings = {
   loadTimeoutMs: 30_000,
 };
 
-/** About 9,000 years, so that sums of such times stay safe integers. */
-export const MAX_TTL_MS: number = 2 ** 48;
-
-export const TTL_RULE: OptionRule = [
-  (value) => typeof value === 'number' && value > 0 && value <= MAX_TTL_MS,
-  `a number above 0 and up to ${MAX_TTL_MS}`,
-];
-
 const RULES: OptionRules<MapSettings> = {
   maxItemBytes: optionRules.integer(1, MAX_ITEM_BYTES),
   maxMapBytes: optionRules.integer(1, MAX_TTL_MS),
@@ -62,7 +48,6 @@ const RULES: OptionRules<MapSettings> = {
 
 /** @throws {ClusterOptionsError} */
 export function mapSettings(given: Partial<MapSettings> = {}): MapSettings {
-  const error = validateOptions(given, RULES);
-  if (error !== undefined) throw new ClusterOptionsError(`the option maps: ${error}`);
+  checkRules('the option maps', given, RULES);
   return { ...DEFAULTS, ...withoutUndefined(given) };
 }

@@ -1,6 +1,6 @@
 import { errorMessage } from '@ml/runtime';
-import { MapValueError } from '../errors.ts';
-import type { StandardSchema } from '../standard-schema.ts';
+import { MapValueError, quoted } from '../errors.ts';
+import { describeIssues, type StandardSchema } from '../standard-schema.ts';
 
 type Validate<T> = StandardSchema<T>['~standard']['validate'];
 type Result<T> = Awaited<ReturnType<Validate<T>>>;
@@ -26,7 +26,7 @@ type Effect = 'kept' | 'changed' | 'emptied';
 export function toJson<T>(value: T, target: Target<T>, warn: Warn): string | Promise<string> {
   const { schema } = target;
   return then(schema?.['~standard'].validate(value) ?? { value }, (result) => {
-    if (result.issues !== undefined) throw refusal(target, describe(result.issues));
+    if (result.issues !== undefined) throw refusal(target, describeIssues(result.issues));
     const json = stringify(result.value, target);
     const effect = effectOf(result.value);
     if (effect === 'emptied') {
@@ -41,16 +41,10 @@ async function checkStored<T>(json: string, schema: StandardSchema<T>, warn: War
   const problem = 'it is stored as JSON, and does not fit the schema when read back';
   try {
     const { issues } = await schema['~standard'].validate(JSON.parse(json));
-    if (issues !== undefined) warn(`${problem}: ${describe(issues)}`);
+    if (issues !== undefined) warn(`${problem}: ${describeIssues(issues)}`);
   } catch (error) {
     warn(`${problem}: ${errorMessage(error)}`);
   }
-}
-
-/** Shortens a key or a name for an error message. */
-export function quoted(text: string): string {
-  const maxLength = 100;
-  return JSON.stringify(text.length > maxLength ? `${text.slice(0, maxLength)}…` : text);
 }
 
 function then<T>(
@@ -58,14 +52,6 @@ function then<T>(
   next: (result: Result<T>) => string | Promise<string>,
 ): string | Promise<string> {
   return 'then' in result ? result.then(next) : next(result);
-}
-
-function describe(issues: NonNullable<Result<unknown>['issues']>): string {
-  const texts = issues.map(({ message, path = [] }) => {
-    const at = path.map((part) => String(typeof part === 'object' ? part.key : part)).join('.');
-    return at === '' ? message : `${at}: ${message}`;
-  });
-  return texts.join('; ');
 }
 
 function stringify<T>(value: T, target: Target<T>): string {

@@ -11,6 +11,7 @@ import { encodeMemberData } from './member-data.ts';
 import type { ClusterEvent, ClusterMember } from './members.ts';
 import { PauseDetector } from './pauses.ts';
 import { clusterMember, hasMessages, Roster } from './roster.ts';
+import { WriteClock } from './write-clock.ts';
 
 /** How many events can wait for one reader. */
 const EVENT_CAPACITY = 1024;
@@ -44,6 +45,8 @@ interface MembershipOptions {
 /** Turns what gossip and the connections report into the members, owners and events that a program sees. */
 export class Membership {
   readonly pauses: PauseDetector;
+  /** The messages of maps keep it in step with the other members'. */
+  readonly writeClock: WriteClock;
   readonly #options: MembershipOptions;
   readonly #log: LimitedLog;
   readonly #events = new EventReaders<ClusterEvent>({
@@ -64,6 +67,7 @@ export class Membership {
     this.#options = options;
     this.#log = new LimitedLog(options.runtime, { intervalMs: LOG_INTERVAL_MS });
     this.#meta = encodeMemberData(options.meta, options.runtime.log);
+    this.writeClock = new WriteClock(options.runtime.clock);
     this.pauses = new PauseDetector(options.runtime, options.signal);
   }
 

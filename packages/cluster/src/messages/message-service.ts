@@ -1,5 +1,5 @@
 import type { Registerer } from '@ml/metrics';
-import { abortReason, MlError, type Runtime, sleep } from '@ml/runtime';
+import { abortReason, MlError, type Runtime, sleep, TimeoutError, untilAborted } from '@ml/runtime';
 import type { Transport } from '@ml/transport';
 import { ClusterOptionsError } from '../errors.ts';
 import type { DialResult, Endpoint } from '../members/endpoint.ts';
@@ -20,6 +20,9 @@ const FINISH_POLL_MS = 10;
 const LEAVING_TOPIC = '@ml/leaving';
 /** The data of its last message on that topic, which gets a little time even after the deadline. */
 const FAREWELL = 'farewell';
+/** It has no handler: the refusal comes after all earlier messages too. */
+const FLUSH_TOPIC = '@ml/flush';
+const FLUSH_LIMIT_MS = 30_000;
 const MIN_FAREWELL_MS = 250;
 const LEAVING_EARLY = 'leaving before all work is done: give leave() a longer timeoutMs';
 
@@ -29,6 +32,7 @@ interface MessageServiceOptions {
   readonly label: string;
   readonly members: Membership;
   readonly metrics: Registerer;
+  readonly maxQueueBytes: number;
   /** What an observer is told. */
   readonly report: () => unknown;
   /** Aborts when the cluster is closed. */
@@ -53,6 +57,7 @@ export class MessageService implements Links {
       label,
       self: () => members.peer,
       report: options.report,
+      maxQueueBytes: options.maxQueueBytes,
       onFrame: (from, frame) => this.#messenger.receive(members.sender(from), frame),
       onEnded: (member, dialResult) => members.onDialResult(member, dialResult),
       onReturned: (member) => members.onReturned(member),
@@ -119,6 +124,19 @@ export class MessageService implements Links {
     this.multicast(this.transport.peers, topic, data);
   }
 
+  /** Resolves when each member has all that was sent to it so far, or is gone. @throws {TimeoutError} */
+  async flush({ timeoutMs = FLUSH_LIMIT_MS, signal }: RequestOptions = {}): Promise<void> {
+    const what = 'waiting for the other members to read their messages';
+    const limitMs = timeoutMs || Number.POSITIVE_INFINITY;
+    const unconfirmed = await untilAborted(
+      this.#askAll(FLUSH_TOPIC, undefined, limitMs),
+      signal,
+      what,
+    );
+    if (unconfirmed.length > 0)
+      throw new TimeoutError(`${what} (${unconfirmed.join(', ')})`, limitMs);
+  }
+
   connect(member: Endpoint): void {
     this.transport.connect(member);
     if (this.#leavesAt !== undefined) this.#messenger.send([member.name], LEAVING_TOPIC, undefined);
@@ -145,7 +163,7 @@ export class MessageService implements Links {
     this.#leavesAt = endsAt;
     members.part(members.id);
     // Messages of one member arrive in order: after its answer, no request about a key of ours comes from it.
-    await this.#tellAll(undefined, Math.min(limitMs, ANNOUNCE_LIMIT_MS));
+    await this.#askAll(LEAVING_TOPIC, undefined, Math.min(limitMs, ANNOUNCE_LIMIT_MS));
     this.#messenger.drain();
     while (this.#messenger.running > 0 && !signal.aborted) {
       if (runtime.clock.now() >= endsAt) {
@@ -163,7 +181,11 @@ export class MessageService implements Links {
   async farewell(): Promise<void> {
     const { clock, log } = this.#options.runtime;
     const leftMs = (this.#leavesAt ?? 0) - clock.now();
-    const unconfirmed = await this.#tellAll(FAREWELL, Math.max(leftMs, MIN_FAREWELL_MS));
+    const unconfirmed = await this.#askAll(
+      LEAVING_TOPIC,
+      FAREWELL,
+      Math.max(leftMs, MIN_FAREWELL_MS),
+    );
     if (unconfirmed.length > 0) log.warn({ unconfirmed }, LEAVING_EARLY);
   }
 
@@ -172,13 +194,13 @@ export class MessageService implements Links {
   }
 
   /** Returns the live members that have not answered in time. */
-  async #tellAll(data: unknown, limitMs: number): Promise<readonly string[]> {
+  async #askAll(topic: string, data: unknown, limitMs: number): Promise<readonly string[]> {
     const { runtime } = this.#options;
     const endsAt = runtime.clock.now() + limitMs;
     const tell = async (id: string): Promise<readonly string[]> => {
       for (let timeoutMs = limitMs; timeoutMs > 0; timeoutMs = endsAt - runtime.clock.now()) {
         try {
-          await this.#messenger.request(id, LEAVING_TOPIC, data, { timeoutMs });
+          await this.#messenger.request(id, topic, data, { timeoutMs });
           return [];
         } catch (error) {
           if (MlError.is(error, 'ML_TIMEOUT')) break;

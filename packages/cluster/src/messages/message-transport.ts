@@ -58,6 +58,8 @@ export interface MessageTransportOptions {
    * cost more CPU time than all probes. Default false.
    */
   readonly isGossipOnly?: boolean;
+  /** For the queues of all members together. */
+  readonly maxQueueBytes?: number;
   /** What an observer is told. Default: observers are turned away. */
   readonly report?: () => unknown;
 }
@@ -278,6 +280,7 @@ export class MessageTransport implements Transport {
         runtime,
         log: this.#log,
         isGossipOnly,
+        hasRoom: (bytes) => this.waitingBytes + bytes <= (this.#options.maxQueueBytes ?? 0),
         relays: () => (isGossipOnly ? [] : this.#reachable().map((each) => each.peer)),
         reverse: () => this.#reversals.ask(peer.name, connected.incoming?.stream),
         onReverse: () => void this.#dialBack(peer),

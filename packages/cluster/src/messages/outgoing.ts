@@ -35,6 +35,8 @@ export type SendOutcome = 'sent' | 'gone' | 'full';
 export interface OutgoingOptions extends Omit<DialOptions, 'signal'> {
   readonly log: LimitedLog;
   readonly isGossipOnly?: boolean | undefined;
+  /** As for `SendQueue`. */
+  readonly hasRoom: (bytes: number) => boolean;
   /** The members that can be asked to relay. */
   readonly relays: () => readonly Endpoint[];
   /** Asks the member itself to open a connection. */
@@ -54,7 +56,7 @@ export interface OutgoingOptions extends Omit<DialOptions, 'signal'> {
 export class Outgoing implements Disposable {
   readonly #options: OutgoingOptions & DialOptions;
   readonly #closing = new AbortController();
-  readonly #queue = new SendQueue();
+  readonly #queue: SendQueue;
   readonly #session: number;
   readonly #heldPackets: { readonly frame: Uint8Array; readonly at: number }[] = [];
   #connection: Connection | undefined;
@@ -73,6 +75,7 @@ export class Outgoing implements Disposable {
 
   constructor(options: OutgoingOptions) {
     this.#options = { ...options, signal: this.#closing.signal };
+    this.#queue = new SendQueue(options.hasRoom);
     this.#session = options.runtime.random.int(2 ** 31);
     void this.#keepConnected();
   }

@@ -1,7 +1,6 @@
+import { MIN_QUEUE_BYTES } from '../memory.ts';
 import { detached, FRAME, HEAD_BYTES, isRoutine, typeOf, valueFrame, weightOf } from './frames.ts';
 
-/** What can wait to be written to one member. More is dropped. */
-const MAX_BYTES = 16 * 1024 * 1024;
 /** Writing pauses while this much is written and not acknowledged. */
 const WINDOW_BYTES = 16 * 1024 * 1024;
 /** Behind a longer queue, a frame may stay for long. */
@@ -33,6 +32,13 @@ export class SendQueue {
   /** Dropped messages that the member has not been told of, by topic. */
   readonly #lost = new Map<string | undefined, number>();
 
+  readonly #hasRoom: (bytes: number) => boolean;
+
+  /** @param hasRoom whether the budget of all queues allows this one to grow beyond its own share */
+  constructor(hasRoom: (bytes: number) => boolean = () => false) {
+    this.#hasRoom = hasRoom;
+  }
+
   /** How many frames the member has acknowledged. */
   get acknowledged(): number {
     return this.#acknowledged;
@@ -54,7 +60,8 @@ export class SendQueue {
   /** False if the queue is full. The member is then told of the loss if the frame is a message, which has a `topic`. */
   push(frame: Uint8Array, topic?: string): boolean {
     // A frame of any size fits once all others are on their way.
-    if (this.#unsentBytes > 0 && this.#unsentBytes + weightOf(frame) > MAX_BYTES) {
+    const isLong = this.#unsentBytes > 0 && this.#unsentBytes + weightOf(frame) > MIN_QUEUE_BYTES;
+    if (isLong && !this.#hasRoom(weightOf(frame))) {
       if (topic !== undefined) this.#noteLoss(topic, 1);
       return false;
     }

@@ -1,7 +1,7 @@
 import { kindOf } from '../arguments.ts';
 import { MessageDataError } from '../errors.ts';
 import type { ClusterMember } from '../members/members.ts';
-import { isStandardSchema, type StandardSchema } from '../standard-schema.ts';
+import { describeIssues, isStandardSchema, type StandardSchema } from '../standard-schema.ts';
 import type { MessageHandler, Messages, RequestOptions, Subscription } from './messages.ts';
 
 /** A Standard Schema that accepts `Input` and gives `Output`. They differ if it has defaults or transforms. */
@@ -94,11 +94,7 @@ function parser<T>(schema: StandardSchema<T>, what: string): Parse<T> {
     result: Awaited<ReturnType<StandardSchema<T>['~standard']['validate']>>,
   ): T => {
     if (result.issues === undefined) return result.value;
-    const issues = result.issues.map(({ message, path = [] }) => {
-      const keys = path.map((part) => String(typeof part === 'object' ? part.key : part));
-      return keys.length > 0 ? `${keys.join('.')}: ${message}` : message;
-    });
-    throw new MessageDataError(`${what} does not fit its schema: ${issues.join('; ')}`);
+    throw new MessageDataError(`${what} does not fit its schema: ${describeIssues(result.issues)}`);
   };
   return (value) => {
     const result = schema['~standard'].validate(value);

@@ -5,6 +5,7 @@ import type { Runtime } from '@ml/runtime';
 import { checkCluster } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { Membership } from '../members/membership.ts';
+import type { MemoryBudget } from '../memory.ts';
 import type { MessageService } from '../messages/message-service.ts';
 
 /** A registered symbol, so that each bundled copy of this package finds the same context. */
@@ -30,6 +31,7 @@ export interface FeatureContext {
   readonly seeds: Seeds;
   readonly members: Membership;
   readonly messages: MessageService;
+  readonly memory: MemoryBudget;
   readonly legacy: Legacy;
 }
 

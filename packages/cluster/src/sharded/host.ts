@@ -11,6 +11,8 @@ export interface HostedStore {
   readonly usage: { readonly entries: number; readonly bytes: number; readonly maxBytes: number };
   /** False while it has entries that a leaving member should hand over. */
   readonly isHandedOver: boolean;
+  /** Whether a crash could now lose entries that should have a backup. */
+  readonly lacksBackups: boolean;
 }
 
 /** What a sharded store is built on. */
@@ -18,7 +20,7 @@ export interface StoreContext extends FeatureContext {
   readonly stores: StoreHost;
 }
 
-/** What the rate limits and caches of one member have in common. */
+/** What the sharded maps, rate limits and caches of one member have in common. */
 export class StoreHost {
   readonly #context: FeatureContext;
   readonly #stores: HostedStore[] = [];
@@ -42,14 +44,14 @@ export class StoreHost {
     };
     gauge(
       'ml_cluster_store_entries',
-      'Counters or cached values that this member holds.',
+      'Keys of a sharded map, rate limit or cache that this member holds, backups included.',
       'entries',
     );
-    gauge('ml_cluster_store_bytes', 'Estimated memory of the counters or cached values.', 'bytes');
+    gauge('ml_cluster_store_bytes', 'Estimated memory of those keys.', 'bytes');
     gauge('ml_cluster_store_max_bytes', 'The limit of ml_cluster_store_bytes.', 'maxBytes');
     this.#evictions = metrics.counter({
       name: 'ml_cluster_store_evictions_total',
-      help: 'Counters or cached values that were evicted before they expired, because the store was full.',
+      help: 'Keys that were evicted before they expired, because the store was full.',
       labels: ['store'],
     });
   }
@@ -66,12 +68,17 @@ export class StoreHost {
       if (runtime.clock.now() >= endsAt) {
         runtime.log.warn(
           { stores, limitMs },
-          'leaving with counters or cached values that no other member has taken',
+          'leaving with keys of sharded maps, rate limits or caches that no other member has taken',
         );
         return;
       }
       await sleep(runtime, HANDOVER_POLL_MS);
     }
+  }
+
+  get backupProblem(): string | undefined {
+    const names = this.#stores.filter(({ lacksBackups }) => lacksBackups).map(({ name }) => name);
+    return names.length > 0 ? `the backups of ${names.join(', ')} are not in sync` : undefined;
   }
 
   add(store: HostedStore): void {

@@ -1,107 +1,123 @@
 import { LimitedLog } from '@ml/runtime';
-import { ClusterOptionsError } from '../errors.ts';
-import { Handover } from './handover.ts';
+import type { ClusterMember } from '../members/members.ts';
+import { Backups } from './backups.ts';
+import { Batches } from './batches.ts';
+import { isStamp, isTombstone } from './core/entry.ts';
+import { isCounting, type Operation, Operations } from './core/operations.ts';
+import { Table } from './core/table.ts';
+import { type Entries, Handover } from './handover.ts';
 import type { HostedStore, StoreContext } from './host.ts';
-import { type AskOptions, OwnerService, REFUSED, type Reply, Retries } from './owner-service.ts';
+import { REFUSED, type Reply, type StoreOperation, topicsOf, VERSION } from './protocol.ts';
+import { untilServed } from './retries.ts';
 import { ShardPeers } from './shard-peers.ts';
-import { type Entry, Table } from './table.ts';
+import { SharedWork } from './shared-work.ts';
 
-const DEFAULT_MAX_BYTES = 64 * 1024 * 1024;
-/** Entries that merge are served after this long even if the members have not settled. What arrives later is merged. */
-const PATIENCE_MS = 10_000;
 const LOG_INTERVAL_MS = 600_000;
 
-export interface ShardedStoreOptions<V> {
-  readonly host: StoreContext;
+export interface ShardedStoreOptions {
   /** For metrics and logs. The same in all members. */
   readonly name: string;
   readonly maxBytes: number;
-  /** For requests and answers that are all small. */
-  readonly isBatched?: boolean;
-  readonly sizeOf: (value: V, id: string) => number;
-  /** Checks a value that another member hands over. Default: any will do. */
-  readonly isValue?: (value: unknown) => boolean;
-  /** The id of the entry that a request is about, and the key of an id. Default: id and key are the same. */
-  readonly ids?: {
-    readonly idOf: (key: string, request: readonly unknown[]) => string;
-    readonly keyOf: (id: string) => string;
-  };
-  /** Reads or changes an entry of this member. Must not throw. */
-  readonly answer: (id: string, request: readonly unknown[], now: number) => unknown;
-  /** Does this member's part of {@link ShardedStore.askAll}. Must not throw. */
-  readonly answerAll: (request: unknown, now: number) => unknown;
-  /**
-   * Adds to an entry what another member has recorded for the same id, as on the other side of a partition. Without it,
-   * a member that has missed writes drops all its entries.
-   */
-  readonly merge?: (here: Entry<V>, arrived: Entry<V>) => void;
+  readonly backups: number;
+  /** An evicted write cannot hide an older value, so such a store also drops its values when it may have missed writes. */
+  readonly evicts: boolean;
+  /** The part of an id that decides its owner. Default: all of it. */
+  readonly keyOf?: (id: string) => string;
 }
 
-/** What the bridge to an older protocol gets. */
+/** What the bridge to older protocols gets. */
 export interface ShardedBridgeTarget {
-  readonly host: StoreContext;
-  readonly store: Pick<ShardedStore<unknown>, 'topic' | 'peers' | 'forget' | 'merges'>;
+  readonly context: StoreContext;
+  readonly store: ShardedStore;
 }
 
-/** Adds members that speak an older protocol as passive owners. */
+/** Translates between this protocol and older ones. */
 export interface ShardedBridge {
-  /** Lets them clear and list a cache. */
-  serveCache(answerAll: (action: string, keyPrefix: string) => unknown): void;
-  /** Clears or lists their part of a cache. */
-  askAll(action: string, keyPrefix: string): Promise<readonly unknown[]>;
+  /** Answers a request on the topic of the handshake. Undefined if it is a probe. */
+  serve(data: unknown, from: ClusterMember): unknown;
+  ask(to: ClusterMember, id: string, operation: Operation): Promise<Reply>;
+  askAll(to: ClusterMember, digest: number, operation: StoreOperation): Promise<Reply>;
+  handOver(to: ClusterMember, digest: number, entries: Entries): Promise<unknown>;
+  /** The id, or the prefix of ids, under which this member keeps an entry while older members are there. */
+  localId(id: string): string;
+  localPrefix(prefix: string): string;
 }
 
 /**
- * Values that live in the memory of the owner of their key, and nowhere else. They move when a member joins or leaves, and
- * are lost when their owner crashes.
+ * Entries that live at the owner of their key, which orders the operations on them, and at its backups. They move when a
+ * member joins or leaves. See docs/design/sharded-maps.md.
  */
-export class ShardedStore<V> implements HostedStore {
+export class ShardedStore implements HostedStore {
   readonly name: string;
   readonly topic: string;
-  /** The entries that this member holds. */
-  readonly table: Table<V>;
+  readonly options: ShardedStoreOptions;
+  readonly table: Table;
   readonly peers: ShardPeers;
-  readonly bridge: ShardedBridge | undefined;
-  readonly #options: ShardedStoreOptions<V>;
-  readonly #service: OwnerService;
-  readonly #handover: Handover<V>;
-  readonly #allTopic: string;
-  #epoch = 0;
+  readonly handover: Handover;
+  readonly work: SharedWork;
+  readonly #context: StoreContext;
+  readonly #keyOf: (id: string) => string;
+  readonly #operations: Operations;
+  readonly #backups: Backups;
+  readonly #batches: Batches;
+  readonly #bridge: ShardedBridge | undefined;
+  /** Set by the operation that is being applied. */
+  #awaitedId: string | undefined;
   #digest = 0;
+  #backupCount: number;
 
-  /** @throws {HandlerExistsError} when this member has such values */
-  constructor(options: ShardedStoreOptions<V>) {
-    const { host, name, merge, isValue } = options;
+  /** @throws {HandlerExistsError} when this member has a store of that name */
+  constructor(context: StoreContext, options: ShardedStoreOptions) {
+    const { members, messages } = context;
+    const { name, backups, evicts, keyOf = String } = options;
     const topic = `@ml/${name}`;
-    this.#options = options;
+    const topics = topicsOf(topic);
+    messages.handle(
+      topic,
+      (data, from) => this.#bridge?.serve(data, from) ?? peers.onProbe(from.id),
+    );
+    const table = tableOf(context, options);
+    const onApart = (apart: 'served' | 'wrote'): void => this.#onApart(apart);
+    const peers = new ShardPeers({
+      context,
+      topic,
+      backups,
+      table,
+      onChange: () => this.#onChange(),
+      onApart,
+    });
+    const parts = { context, topic, peers, table, keyOf };
     this.name = name;
     this.topic = topic;
-    const table = loudTable(options);
+    this.options = options;
     this.table = table;
-    const peers = new ShardPeers({
-      host,
-      topic,
-      onChange: () => this.#onChange(),
-      onMissedWrites: () => {
-        this.forget();
-        this.#handover.isDiscarding = merge === undefined;
-      },
-      onTick: (now) => table.expire(now),
-    });
     this.peers = peers;
-    this.#service = new OwnerService({
-      host,
-      peers,
-      topic,
-      isBatched: options.isBatched ?? false,
-      reply: (key, request, _from, now) => this.#reply(key, request, now),
+    this.#context = context;
+    this.#keyOf = keyOf;
+    this.#backupCount = backups;
+    this.#backups = new Backups(parts);
+    this.#operations = new Operations({
+      self: members.id,
+      table,
+      clock: members.writeClock,
+      onChange: (id, isAwaited) => this.#onWrite(id, isAwaited),
     });
-    const keyOf = options.ids?.keyOf ?? String;
-    this.#handover = new Handover({ host, topic, peers, table, keyOf, isValue, merge });
-    this.#allTopic = `@ml/store/all ${topic}`;
-    host.messages.handle(this.#allTopic, (data) => this.#replyToAll(data));
-    this.bridge = peers.set.bridge<ShardedBridgeTarget, ShardedBridge>({ host, store: this });
-    host.stores.add(this);
+    this.#batches = new Batches(context, topics.operations, (...call) => this.serve(...call));
+    this.handover = new Handover({
+      backups: this.#backups,
+      isCache: evicts,
+      sendToOlder: (id, digest, entries) => {
+        const member = this.#isOlder(id) ? members.get(id) : undefined;
+        return member && this.#bridge?.handOver(member, digest, entries);
+      },
+      ...parts,
+    });
+    this.work = new SharedWork(context, peers, topics.fill);
+    messages.handle(topics.all, (data) =>
+      Array.isArray(data) ? this.serveAll(data[0], data[1]) : REFUSED,
+    );
+    this.#bridge = peers.set.bridge<ShardedBridgeTarget, ShardedBridge>({ context, store: this });
+    context.stores.add(this);
     peers.start();
   }
 
@@ -109,128 +125,174 @@ export class ShardedStore<V> implements HostedStore {
     return this.table.usage;
   }
 
-  get merges(): boolean {
-    return this.#options.merge !== undefined;
-  }
-
   get isHandedOver(): boolean {
-    const isEmpty = this.usage.entries === 0 && !this.#handover.isRunning;
-    return isEmpty || this.peers.rebalance.isClean;
+    return (
+      (this.table.isEmpty && !this.handover.isRunning) || this.peers.rebalance.progress === 'synced'
+    );
   }
 
-  /** Changes whenever another member may have served keys of this one. */
-  get epoch(): number {
-    return this.#epoch;
+  get lacksBackups(): boolean {
+    const { rebalance, view } = this.peers;
+    const isSynced = rebalance.isSynced && rebalance.backups === this.options.backups;
+    return this.options.backups > 0 && view.members.length > 1 && !isSynced && !this.table.isEmpty;
   }
 
-  /** What `answer` returns at the owner of the key. @throws as {@link OwnerService.ask} */
-  ask<T>(key: string, request: readonly unknown[], options?: AskOptions): Promise<T> {
-    return this.#service.ask<T>(key, request, options);
+  /** The result of an operation at the owner of its key. @throws as {@link untilServed} */
+  ask<T>(id: string, operation: Operation): Promise<T> {
+    const { members } = this.#context;
+    return untilServed<T>(this.#context, this.topic, (isOverdue) => {
+      const owner = this.peers.view.owners.first(this.#keyOf(id))?.id;
+      if (owner === members.id) return this.serve(id, operation, owner, isOverdue);
+      const member = owner === undefined ? undefined : members.get(owner);
+      if (member === undefined) return REFUSED;
+      if (this.#isOlder(member.id)) return this.#bridge?.ask(member, id, operation);
+      return isOverdue
+        ? this.#batches.requestAlone(member, id, operation, true)
+        : this.#batches.request(member, id, operation);
+    });
   }
 
-  /**
-   * What `answerAll` returns at each member that is not passive, while no entry is on its way. A member can be
-   * asked more than once. @throws as {@link OwnerService.ask}
-   */
-  async askAll(request: unknown): Promise<readonly unknown[]> {
-    const { host } = this.#options;
-    const retries = new Retries(host, this.topic);
-    for (;;) {
-      const { view, rebalance } = this.peers;
-      const asked = view.members.filter((id) => !rebalance.passive.has(id));
-      const askOne = async (id: string): Promise<unknown> => {
-        const member = host.members.get(id);
-        return (
-          member && (await host.messages.request(member, this.#allTopic, [view.digest, request]))
-        );
+  /** The result at each member, while no entry is on its way. A member can be asked more than once. @throws as {@link ask} */
+  askAll(operation: StoreOperation): Promise<readonly unknown[]> {
+    const { members, messages } = this.#context;
+    return untilServed(this.#context, this.topic, async () => {
+      const { digest, members: ids } = this.peers.view;
+      const askOne = (id: string): unknown => {
+        const member = members.get(id);
+        if (member === undefined) return REFUSED;
+        if (this.#isOlder(id)) return this.#bridge?.askAll(member, digest, operation);
+        return messages.request(member, topicsOf(this.topic).all, [digest, operation]);
       };
-      let failure: unknown;
-      try {
-        const replies = await Promise.all(asked.map(askOne));
-        const answers = replies.flatMap((reply) => (Array.isArray(reply) ? reply : []));
-        if (answers.length === asked.length) return answers;
-      } catch (error) {
-        failure = error;
-      }
-      await retries.wait(failure);
-    }
+      const answers = (await Promise.all(ids.map(askOne))).flatMap((reply) =>
+        Array.isArray(reply) ? reply : [],
+      );
+      return answers.length === ids.length ? [answers] : REFUSED;
+    });
   }
 
-  /** Records that this member has taken a write, which members in another partition have missed. */
-  wrote(): void {
-    if (this.peers.rebalance.isUsed) return;
-    this.peers.rebalance.use();
-    this.peers.update();
+  /** Deletes all that was written before the call. @throws as {@link ask} */
+  async clear(): Promise<void> {
+    const stamps = await this.askAll(['stamp']);
+    await this.askAll(['clear', Math.max(...stamps.map(Number))]);
   }
 
-  #reply(key: string, request: unknown, now: number): Reply {
-    const { ids, answer, merge } = this.#options;
+  /** Applies an operation, if this member owns its key and has the latest entry. */
+  serve(
+    given: string,
+    operation: Operation,
+    from: string,
+    isOverdue: boolean,
+  ): Reply | Promise<Reply> {
     const { peers, table } = this;
-    const parts = Array.isArray(request) ? request : [];
-    const id = ids?.idOf(key, parts) ?? key;
+    const self = this.#context.members.id;
+    const now = peers.now();
+    const key = this.#keyOf(given);
+    if (peers.view.owners.first(key)?.id !== self || (from !== self && !peers.admits(from)))
+      return REFUSED;
+    const id = this.#bridge?.localId(given) ?? given;
+    const isHere = (): boolean => table.peek(id, now) !== undefined;
+    // Hits that are still on their way will be added.
     const mayServe =
-      peers.rebalance.isSure(key, () => table.get(id, now) !== undefined) ||
-      (merge !== undefined && peers.unsettledMs(now) > PATIENCE_MS);
-    return mayServe ? [answer(id, parts, now)] : REFUSED;
+      (isOverdue && isCounting(operation) && !peers.isStarting) ||
+      peers.rebalance.isSure(key, isHere, isOverdue ? from : undefined);
+    if (!mayServe) return REFUSED;
+    const reply: Reply = [this.#operations.apply(id, operation, now)];
+    const awaitedId = this.#awaitedId;
+    if (awaitedId === undefined) return reply;
+    this.#awaitedId = undefined;
+    return new Promise((resolve) =>
+      this.#backups.push(awaitedId, (isConfirmed) => resolve(isConfirmed ? reply : REFUSED)),
+    );
   }
 
-  #replyToAll(data: unknown): Reply {
-    const { peers } = this;
+  /** Does this member's part of {@link askAll}. */
+  serveAll(digest: unknown, operation: unknown): Reply {
+    const { peers, table } = this;
     const now = peers.now();
-    const [digest, request]: readonly unknown[] = Array.isArray(data) ? data : [];
-    const isStill = peers.rebalance.isSettled && digest === peers.view.digest;
-    return isStill ? [this.#options.answerAll(request, now)] : REFUSED;
+    const [type, argument]: readonly unknown[] = Array.isArray(operation) ? operation : [];
+    if (!peers.rebalance.isSettled || digest !== peers.view.digest) return REFUSED;
+    if (type === 'stamp')
+      return [Math.max(table.latestStamp, this.#context.members.writeClock.read())];
+    const prefix =
+      type === 'clear' ? '' : (this.#bridge?.localPrefix(String(argument)) ?? String(argument));
+    const ids = type === 'clear' ? [] : table.ids().filter((id) => id.startsWith(prefix));
+    if (type === 'ids')
+      return [ids.filter((id) => !isTombstone(table.peek(id, now) ?? table.tombstone(0, now)))];
+    if (type === 'clear' && isStamp(argument)) table.clear(argument, now);
+    if (type === 'drop') for (const id of ids) table.drop(id);
+    this.#operations.voidLeases(prefix);
+    if (peers.rebalance.use()) peers.update();
+    return [[]];
+  }
+
+  /** Drops the cached values: they may have been deleted or replaced elsewhere. */
+  forget(): void {
+    const { table, peers } = this;
+    if (!this.options.evicts) return;
+    const now = peers.now();
+    for (const id of table.ids()) if (table.peek(id, now)?.value !== undefined) table.drop(id);
+    this.#operations.voidLeases('');
+    this.handover.discard();
+  }
+
+  #isOlder(id: string): boolean {
+    return Number(this.peers.set.get(id)?.version) < VERSION;
+  }
+
+  #onWrite(id: string, isAwaited: boolean): void {
+    if (this.peers.rebalance.use()) this.peers.update();
+    if (!this.#backups.isNeeded) return;
+    if (isAwaited) this.#awaitedId = id;
+    else this.#backups.push(id);
+  }
+
+  #onApart(apart: 'served' | 'wrote'): void {
+    this.#backups.refuseWaiters();
+    this.table.dropReceipts(Number.POSITIVE_INFINITY);
+    this.#operations.voidLeases('');
+    if (apart === 'served') return;
+    this.forget();
+    this.handover.isDiscarding = this.options.evicts;
   }
 
   #onChange(): void {
-    const { digest } = this.peers.view;
-    if (digest !== this.#digest) this.#epoch += 1;
-    this.#digest = digest;
-    if (this.peers.rebalance.isSettled) this.#handover.isDiscarding = false;
-    this.#handover.start();
+    const { rebalance, view } = this.peers;
+    if (view.digest !== this.#digest) this.#operations.voidLeases('');
+    this.#digest = view.digest;
+    if (rebalance.backups === 0 && this.#backupCount > 0) this.#dropBackups();
+    this.#backupCount = rebalance.backups;
+    if (rebalance.isSynced) this.handover.isDiscarding = false;
+    this.handover.start();
   }
 
-  /** Drops the entries, unless they merge: they may have been deleted or replaced elsewhere. */
-  forget(): void {
-    if (this.merges) return;
-    this.#epoch += 1;
-    this.table.clear();
-    this.#handover.discard();
+  /** A member without backups has come, and expects each entry to exist once. */
+  #dropBackups(): void {
+    const { settledView } = this.peers.rebalance;
+    if (settledView === undefined) return;
+    for (const id of this.table.ids()) {
+      if (settledView.owners.first(this.#keyOf(id))?.id !== this.#context.members.id)
+        this.table.drop(id);
+    }
   }
 }
 
-/**
- * A key as its owner will read it. Programs in JavaScript pass numbers too. A lone surrogate or a leading byte order mark
- * would not survive UTF-8, so they are escaped.
- */
-export function wireKey(key: unknown): string {
-  const text = String(key);
-  if (!/[\uD800-\uFEFF]/.test(text)) return text;
-  return text.replace(/^\uFEFF|\p{Surrogate}/gu, (unit) => `\uFFFD${unit.charCodeAt(0)}`);
-}
-
-/** The option `maxBytes` of the function `where`. @throws {ClusterOptionsError} */
-export function maxBytesOf(where: string, maxBytes: number = DEFAULT_MAX_BYTES): number {
-  if (Number.isSafeInteger(maxBytes) && maxBytes > 0) return maxBytes;
-  throw new ClusterOptionsError(
-    `${where}: maxBytes must be a positive integer, but is ${JSON.stringify(maxBytes)}`,
-  );
-}
-
-/** A table that counts and logs evictions of entries that had not expired. */
-function loudTable<V>({ host, name, maxBytes, sizeOf }: ShardedStoreOptions<V>): Table<V> {
-  const log = new LimitedLog(host.runtime, { intervalMs: LOG_INTERVAL_MS });
-  const evictions = host.stores.evictions(name);
+/** A table that counts and logs its evictions. */
+function tableOf({ runtime, stores, memory }: StoreContext, options: ShardedStoreOptions): Table {
+  const { name, maxBytes, evicts, backups } = options;
+  const log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
+  const evictions = stores.evictions(name);
+  const onEvicted = (): void => {
+    evictions.inc();
+    log.warn(
+      { store: name, maxBytes, memory: memory.settings.maxBytes },
+      'a store is full and evicts its least recently used entries: raise maxBytes or the heap limit, or add members',
+    );
+  };
   return new Table({
     maxBytes,
-    sizeOf,
-    onEvicted: ({ expiresAt }) => {
-      if (expiresAt <= host.runtime.clock.now()) return;
-      evictions.inc();
-      log.warn(
-        { store: name, maxBytes },
-        'a store is full and evicts its least recently used entries: raise maxBytes or add members',
-      );
-    },
+    memory,
+    evicts,
+    keepsTombstones: !evicts || backups > 0,
+    onEvicted,
   });
 }

@@ -1,8 +1,9 @@
 import { errorMessage, MlError } from '@ml/runtime';
 import { RemoteError } from '../errors.ts';
 import type { ClusterMember } from '../members/members.ts';
-import type { StoreContext } from './host.ts';
-import { OwnerService } from './owner-service.ts';
+import type { FeatureContext } from '../peers/context.ts';
+import { REFUSED, type Reply } from './protocol.ts';
+import { untilServed } from './retries.ts';
 import type { ShardPeers } from './shard-peers.ts';
 
 /** How long one piece of work can take. */
@@ -15,9 +16,10 @@ type Outcome =
 
 /** Work that several members want done at the same time, and that one of them does for all. */
 export class SharedWork {
-  readonly #messages: StoreContext['messages'];
+  readonly #context: FeatureContext;
+  readonly #peers: ShardPeers;
+  readonly #topic: string;
   readonly #runTopic: string;
-  readonly #service: OwnerService;
   /** Work that is being done somewhere, by its key. Kept by the owner of the key. */
   readonly #underWay = new Map<string, Promise<Outcome>>();
   /** Work that this member wants done, by number. */
@@ -25,21 +27,23 @@ export class SharedWork {
   #lastNumber = 0;
 
   /** @throws {HandlerExistsError} when this member has such work */
-  constructor(host: StoreContext, peers: ShardPeers, topic: string) {
-    this.#messages = host.messages;
+  constructor(context: FeatureContext, peers: ShardPeers, topic: string) {
+    const { messages, members } = context;
+    this.#context = context;
+    this.#peers = peers;
+    this.#topic = topic;
     this.#runTopic = `${topic}/run`;
-    host.messages.handle(this.#runTopic, (number) => this.#wanted.get(Number(number))?.());
-    this.#service = new OwnerService({
-      host,
-      peers,
-      topic,
-      reply: async (key, number, from) => [await this.#join(key, number, from)],
+    messages.handle(this.#runTopic, (number) => this.#wanted.get(Number(number))?.());
+    messages.handle(topic, (data, from) => {
+      const [key, number]: readonly unknown[] = Array.isArray(data) ? data : [];
+      const isMine = typeof key === 'string' && peers.view.owners.first(key)?.id === members.id;
+      return isMine ? this.#join(key, number, from) : REFUSED;
     });
   }
 
   /**
    * Runs `work`, or waits for the member that is doing the same. If that one dies, another one starts again.
-   * @throws what `work` throws; when it ran in another member, as a {@link RemoteError} @throws as {@link OwnerService.ask}
+   * @throws what `work` throws; when it ran in another member, as a {@link RemoteError} @throws as {@link untilServed}
    */
   async run(key: string, work: () => Promise<void>): Promise<void> {
     this.#lastNumber += 1;
@@ -51,8 +55,9 @@ export class SharedWork {
     });
     try {
       for (;;) {
-        const limits = { timeoutMs: WORK_LIMIT_MS };
-        const outcome = await this.#service.ask<Outcome>(key, number, limits);
+        const outcome = await untilServed<Outcome>(this.#context, this.#topic, () =>
+          this.#ask(key, number),
+        );
         if (running !== undefined) return await running;
         if (outcome.type === 'done') return;
         if (outcome.type === 'failed') throw new RemoteError(outcome.reason);
@@ -66,20 +71,30 @@ export class SharedWork {
     }
   }
 
+  #ask(key: string, number: number): unknown {
+    const { members, messages } = this.#context;
+    const owner = members.get(this.#peers.view.owners.first(key)?.id ?? '');
+    return (
+      owner && messages.request(owner, this.#topic, [key, number], { timeoutMs: WORK_LIMIT_MS })
+    );
+  }
+
   /** Lets a member do the work, unless another one is at it, and waits until it is done. */
-  async #join(key: string, number: unknown, from: ClusterMember): Promise<Outcome> {
+  async #join(key: string, number: unknown, from: ClusterMember): Promise<Reply> {
     let outcome = this.#underWay.get(key);
     if (outcome === undefined) {
       outcome = this.#runAt(from, number).finally(() => this.#underWay.delete(key));
       this.#underWay.set(key, outcome);
     }
-    return await outcome;
+    return [await outcome];
   }
 
   /** Never rejects. */
   async #runAt(member: ClusterMember, number: unknown): Promise<Outcome> {
     try {
-      await this.#messages.request(member, this.#runTopic, number, { timeoutMs: WORK_LIMIT_MS });
+      await this.#context.messages.request(member, this.#runTopic, number, {
+        timeoutMs: WORK_LIMIT_MS,
+      });
       return { type: 'done' };
     } catch (error) {
       if (MlError.is(error, 'ML_CLUSTER_MEMBER_GONE')) return { type: 'gone' };

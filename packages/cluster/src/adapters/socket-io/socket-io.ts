@@ -23,8 +23,8 @@ export interface SocketIoAdapterOptions {
  * const io = new Server(httpServer, { adapter: socketIoAdapter(cluster) });
  * ```
  *
- * Packets between two processes arrive in order, at most once. A slow process never delays the others: up to 16 MiB are
- * queued for it, then packets to it are dropped. A payload that cannot be serialised is logged, not thrown.
+ * Packets between two processes arrive in order, at most once. A slow process never delays the others: up to
+ * `memory.maxQueueBytes` are queued, then packets to it are dropped. A payload that cannot be serialised is logged, not thrown.
  * @throws {HandlerExistsError} when this process has an adapter of that name
  */
 export function socketIoAdapter(

@@ -11,6 +11,7 @@ const STEP_DOWN_MS = 3000;
 /** A member that is silent for this long is removed. It keeps its leases until they end. */
 const REMOVE_MS = 5000;
 const GATHER_MS = 2000;
+const SEASONED_MS = 45_000;
 const TRANSFER_MS = 1000;
 
 /**
@@ -36,6 +37,8 @@ export class Leader {
   /** Whether members and leases have to be checked in the next entry. */
   #needsReview: boolean = true;
   #transfersUntil = 0;
+  /** The group has been proven since this time, or longer. */
+  #provenAt: number;
 
   constructor(context: Context, peers: PeerTable, leadership: Leadership) {
     const { application, send } = leadership;
@@ -44,6 +47,7 @@ export class Leader {
     this.#leadership = leadership;
     this.#proposer = application.lead((to, payload) => send([to], { type: 'reply', payload }));
     this.#since = context.time.now;
+    this.#provenAt = context.time.now;
     this.#followers = new Followers(context, leadership);
     // The no-op entry: what an earlier leader wrote counts as committed only once an entry of this term is.
     this.#append({ payload: application.combine([]) }, true);
@@ -226,7 +230,9 @@ export class Leader {
           this.#peers.isProbablyDead(member.id) ||
           this.#followers.silenceMs(member) > REMOVE_MS),
       isGathering: time.now - this.#since < GATHER_MS,
+      isSeasoned: time.now - this.#provenAt > SEASONED_MS,
     });
+    if (current.stage !== 'proven') this.#provenAt = time.now;
     this.#needsReview = next !== current && JSON.stringify(next) !== JSON.stringify(current);
     return this.#needsReview ? next : current;
   }

@@ -32,6 +32,8 @@ export interface MemberHealth {
   readonly isUnwanted: (member: Member) => boolean;
   /** A new group waits a moment for the live peers, which may bring state. */
   readonly isGathering: boolean;
+  /** The group has been proven for so long that no request from before is still open. */
+  readonly isSeasoned: boolean;
 }
 
 /** Whether so many processes may go on without the outsiders. */
@@ -73,6 +75,10 @@ export function reconfigure(
     const isSame =
       members.length === current.members.length &&
       members.every((member, at) => member === current.members[at]);
+    // A leader whose clock was ahead must not keep the group from granting until that time has come.
+    const provenFrom = context.time.unixMs + CLOCK_SKEW_MS;
+    if (health.isSeasoned && current.provenFrom > provenFrom + CLOCK_SKEW_MS)
+      return { ...current, members, provenFrom };
     return isSame ? current : { ...current, members };
   }
 

@@ -96,9 +96,9 @@ export class JobsCore implements Application {
   combine(changes: readonly TableChange[]): TableChange {
     const table = this.#table;
     return {
+      ...table.unchanged,
       runs: changes.flatMap(({ runs }) => runs).filter((run) => table.get(run) === run),
       pruned: changes.flatMap(({ pruned }) => pruned),
-      floor: table.floor,
     };
   }
 

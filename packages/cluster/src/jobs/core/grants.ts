@@ -92,17 +92,15 @@ export class Grants implements Proposer {
     if (round.isReview) this.#expire();
     // The protocol has checked their shape.
     const inherited = round.inherited as readonly TableChange[];
-    const floors = [...inherited.map((past) => this.#merge(past)), this.#prune()];
-    const pruned = floors.flatMap((each) => each.pruned);
-    const floor = Math.max(...floors.map((each) => each.floor));
-    const hasPruned = pruned.length > 0 || floor > table.floor;
-    table.apply({ runs: [], pruned, floor });
+    const prunings = [...inherited.map((past) => this.#merge(past)), this.#prune()];
+    const pruned = prunings.flatMap((each) => each.pruned);
+    const hasPruned = prunings.map((each) => table.apply(each)).includes(true);
     if (round.mayGrant) this.#decideClaims(round);
     else this.#claims.clear();
     const runs = this.#written.splice(0);
     if (runs.length === 0 && !hasPruned) return undefined;
     this.#options.onWritten(runs, round.index);
-    return { update: { runs, pruned, floor }, isAwaited: !runs.every(isComplete) };
+    return { update: { ...table.unchanged, runs, pruned }, isAwaited: !runs.every(isComplete) };
   }
 
   #decideClaims({ configuration, isLeaving }: Round): void {
@@ -126,7 +124,7 @@ export class Grants implements Proposer {
     const { now, unixMs } = this.#options.time;
     const table = this.#table;
     const intervalMs = table.isCrowded ? CROWDED_PRUNE_INTERVAL_MS : PRUNE_INTERVAL_MS;
-    if (now - this.#prunedAt < intervalMs) return { runs: [], pruned: [], floor: table.floor };
+    if (now - this.#prunedAt < intervalMs) return table.unchanged;
     this.#prunedAt = now;
     return table.prune(unixMs);
   }
@@ -186,7 +184,7 @@ export class Grants implements Proposer {
     this.#unclaimedAt = unclaimedAt;
   }
 
-  /** Adds the records that a new member brings from another group. Returns the floors to adopt. */
+  /** Adds the records that a new member brings from another group. Returns what that group has pruned. */
   #merge(past: TableChange): TableChange {
     for (const theirs of past.runs) {
       const ours = this.#table.get(theirs);
@@ -199,7 +197,7 @@ export class Grants implements Proposer {
       this.#written.push(theirs);
     }
     const pruned = past.pruned.filter((id) => this.#table.get(id) === undefined);
-    return { runs: [], pruned, floor: past.floor };
+    return { ...past, runs: [], pruned };
   }
 
   #overlaps({ job, noOverlap }: Claim): boolean {

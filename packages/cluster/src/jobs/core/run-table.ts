@@ -1,4 +1,5 @@
 import { encodeUtf8 } from '@ml/wire';
+import { covers, endOf, type Range, withRange } from './ranges.ts';
 import { isOpen, type Refusal, type Run, type RunId } from './run.ts';
 
 /** Finished runs that each job keeps as its history, and for how long. */
@@ -17,27 +18,28 @@ const RECORD_BYTES = 140;
 /** An update of the table. A snapshot is the update of an empty table. */
 export interface TableChange {
   readonly runs: readonly Run[];
-  /** Finished runs to forget. Each raises the floor of its job. */
-  readonly pruned: readonly RunId[];
-  /** The floor of all jobs. */
+  /** Finished runs to forget: all of a job from `from`, or from 1970, to `at`. */
+  readonly pruned: readonly (RunId & { readonly from?: number })[];
+  /** The end of what is forgotten of jobs that have no records left. */
   readonly floor: number;
+  /** All of that. Release 5e3f288d knows only `floor`, which then stands for the time from 1970. */
+  readonly floors?: readonly Range[];
 }
 
 interface Job {
   readonly nameBytes: number;
   readonly runs: Map<number, Run>;
-  /** The latest due time that was pruned. */
-  floor: number;
+  pruned: readonly Range[];
 }
 
 /**
- * The records of recent runs. A floor remembers what was pruned: a run due at or below it can never start, so forgetting
+ * The records of recent runs. Ranges remember what was pruned: a run due in one can never start, so forgetting
  * a record cannot double a run.
  */
 export class RunTable {
   readonly #jobs = new Map<string, Job>();
   readonly #open = new Set<Run>();
-  #floor = 0;
+  #floors: readonly Range[] = [];
   #size = 0;
   #bytes = 0;
 
@@ -46,8 +48,9 @@ export class RunTable {
     return this.#open;
   }
 
-  get floor(): number {
-    return this.#floor;
+  /** An update that changes nothing. */
+  get unchanged(): TableChange {
+    return { runs: [], pruned: [], floor: endOf(this.#floors), floors: this.#floors };
   }
 
   get isCrowded(): boolean {
@@ -70,9 +73,9 @@ export class RunTable {
 
   /** Why a run without a record cannot get one. */
   refusal({ job, at }: RunId): Refusal | undefined {
-    const floor = this.#jobs.get(job)?.floor ?? 0;
-    if (at === floor) return 'pruned';
-    return at <= Math.max(floor, this.#floor) ? 'tooOld' : undefined;
+    const pruned = this.#jobs.get(job)?.pruned ?? [];
+    if (pruned.some(([, to]) => to === at)) return 'pruned';
+    return covers(pruned, at) || covers(this.#floors, at) ? 'tooOld' : undefined;
   }
 
   put(run: Run): void {
@@ -84,36 +87,43 @@ export class RunTable {
     if (isOpen(run)) this.#open.add(run);
   }
 
-  apply({ runs, pruned, floor }: TableChange): void {
-    for (const { job: name, at } of pruned) {
+  /** Returns whether it has pruned anything. */
+  apply({ runs, pruned, floor, floors = floor > 0 ? [[0, floor]] : [] }: TableChange): boolean {
+    for (const { job: name, at, from = 0 } of pruned) {
       const job = this.#job(name);
-      job.floor = Math.max(job.floor, at);
+      this.#bytes -= floorBytes(job);
+      job.pruned = withRange(job.pruned, [from, at]);
+      this.#bytes += floorBytes(job);
       this.#remove(job, at);
     }
     for (const run of runs) this.put(run);
-    if (floor <= this.#floor) return;
-    this.#floor = floor;
+    const added = floors.filter((range) => !isWithin(this.#floors, range));
+    if (added.length === 0) return pruned.length > 0;
+    this.#floors = added.reduce(withRange, this.#floors);
     for (const [name, job] of this.#jobs) {
-      if (job.runs.size > 0 || job.floor > floor) continue;
+      if (job.runs.size > 0 || !job.pruned.every((range) => isWithin(this.#floors, range)))
+        continue;
       this.#jobs.delete(name);
       this.#bytes -= floorBytes(job);
     }
+    return true;
   }
 
   snapshot(): TableChange {
-    const pruned = [...this.#jobs]
-      .filter(([, { floor }]) => floor > this.#floor)
-      .map(([job, { floor }]) => ({ job, at: floor }));
-    return { runs: this.list(), pruned, floor: this.#floor };
+    const pruned = [...this.#jobs].flatMap(([job, { pruned }]) =>
+      pruned.map(([from, at]) => ({ job, from, at })),
+    );
+    return { ...this.unchanged, runs: this.list(), pruned };
   }
 
   /** The update that forgets what is no longer needed. */
   prune(unixMs: number): TableChange {
     const pruned: Run[] = [];
     const spare: { readonly run: Run; readonly rank: number }[] = [];
-    let floor = this.#floor;
+    let floors = this.#floors;
     for (const job of this.#jobs.values()) {
-      if (job.runs.size === 0 && job.floor < unixMs - RETAIN_MS) floor = Math.max(floor, job.floor);
+      if (job.runs.size === 0 && endOf(job.pruned) < unixMs - RETAIN_MS)
+        floors = job.pruned.reduce(withRange, floors);
       const newestFirst = [...job.runs.values()].filter((run) => !isOpen(run));
       newestFirst.sort((a, b) => b.at - a.at);
       newestFirst.forEach((run, rank) => {
@@ -127,13 +137,18 @@ export class RunTable {
       spare.sort((a, b) => b.rank - a.rank || a.run.at - b.run.at);
       for (const { run } of spare.slice(0, excess)) pruned.push(run);
     }
-    return { runs: [], pruned: pruned.map(({ job, at }) => ({ job, at })), floor };
+    return {
+      runs: [],
+      pruned: pruned.map(({ job, at }) => ({ job, from: at, at })),
+      floor: endOf(floors),
+      floors,
+    };
   }
 
   #job(name: string): Job {
     let job = this.#jobs.get(name);
     if (job === undefined) {
-      job = { nameBytes: encodeUtf8(name).length, runs: new Map(), floor: 0 };
+      job = { nameBytes: encodeUtf8(name).length, runs: new Map(), pruned: [] };
       this.#jobs.set(name, job);
       this.#bytes += floorBytes(job);
     }
@@ -150,10 +165,14 @@ export class RunTable {
   }
 }
 
+function isWithin(ranges: readonly Range[], [from, to]: Range): boolean {
+  return ranges.some((range) => range[0] <= from && to <= range[1]);
+}
+
 function bytesOf(job: Job, run: Run): number {
   return RECORD_BYTES + job.nameBytes + run.runner.length;
 }
 
 function floorBytes(job: Job): number {
-  return job.nameBytes + 20;
+  return (job.nameBytes + 40) * Math.max(1, job.pruned.length);
 }

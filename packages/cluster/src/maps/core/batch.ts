@@ -52,7 +52,7 @@ export function decodeBatch(data: unknown, now: number): Item[] {
     const value: unknown = values[at];
     if (!isHead(head) || typeof value !== 'string') throw new TypeError('not a map item');
     const [map, key, stamp, ttlMs, leftMs] = head;
-    if (value === '') return { map, key, stamp, json: undefined, ttlMs: 0, endsAt: now + leftMs };
+    if (value === '') return { map, key, stamp, json: undefined, ttlMs, endsAt: now + leftMs };
     // Stored, a malformed value would make every read of its map fail.
     JSON.parse(value);
     const endsAt = ttlMs > 0 ? now + leftMs : Number.POSITIVE_INFINITY;

@@ -6,7 +6,7 @@ export interface Item {
   readonly stamp: number;
   /** The value; `undefined` in a tombstone. */
   readonly json: string | undefined;
-  /** The TTL that the value was written with; 0 if it has none, and in a tombstone. */
+  /** The TTL that the value was written with; 0 if it has none, and after a delete. A `touch` raises it, and the tombstone of an expiry keeps it. */
   readonly ttlMs: number;
   /** When the value expires or the tombstone is purged, by this member's monotonic clock. Infinity: never. */
   readonly endsAt: number;
@@ -17,14 +17,21 @@ export const HASH_RANGE: number = 2 ** 52;
 const WORD = 2 ** 32;
 
 /**
- * Last write wins. Ties are broken as in `LwwMap`, so that members of version 1 agree: the tombstone wins, then the larger
+ * Last write wins. Ties are broken as in `LwwMap`, so that members of version 1 agree: a delete wins, then the larger
  * JSON text. The TTL comes last, because their copy of an item has none.
  */
 export function supersedes(theirs: Item, ours: Item): boolean {
   if (theirs.stamp !== ours.stamp) return theirs.stamp > ours.stamp;
-  if (theirs.json === ours.json) return theirs.ttlMs > ours.ttlMs;
-  if (ours.json === undefined) return false;
-  return theirs.json === undefined || theirs.json > ours.json;
+  if (theirs.json !== undefined && ours.json !== undefined) {
+    return theirs.json === ours.json ? theirs.ttlMs > ours.ttlMs : theirs.json > ours.json;
+  }
+  return rankOf(theirs) > rankOf(ours);
+}
+
+/** An expiry ends the version that has expired, but not one that a `touch` has extended meanwhile. */
+function rankOf({ json, ttlMs }: Item): number {
+  if (json !== undefined) return ttlMs;
+  return ttlMs === 0 ? Number.POSITIVE_INFINITY : ttlMs + 0.5;
 }
 
 /** The same for all versions of a key, on all members. Part of the wire format. */

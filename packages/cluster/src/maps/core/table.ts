@@ -1,10 +1,11 @@
 import { utf8Length } from '@ml/wire';
+import { heapBytesOf } from '../../memory.ts';
 import { type Hashed, HashTree, LEAVES } from './hash-tree.ts';
-import { Heap } from './heap.ts';
+import { Heap, type HeapOrder } from './heap.ts';
 import { hashOfKey, hashOfVersion, type Item, supersedes } from './item.ts';
 
-/** What a tombstone counts beside its key: about its size on the heap. */
-const TOMBSTONE_BYTES = 256;
+/** The heap that a value or a tombstone takes beside its text. */
+const ROW_BYTES = 256;
 
 /** The current version of a key. The object stays the same while the key is in the table; its fields change. */
 export interface Entry extends Item, Hashed {
@@ -27,6 +28,8 @@ export interface TableOptions {
   readonly onChange: (entry: Entry, hadValue: boolean) => void;
   /** Called when a tombstone was dropped before its time, to stay within `maxTombstoneBytes`. */
   readonly onDropped: () => void;
+  /** Whether an item that takes so much more heap can be stored. Default: always. */
+  readonly hasRoom?: (heapBytes: number) => boolean;
 }
 
 type Row = { -readonly [Field in keyof Entry]: Entry[Field] } & {
@@ -37,9 +40,21 @@ type Row = { -readonly [Field in keyof Entry]: Entry[Field] } & {
 interface Shelf {
   readonly name: string;
   readonly rows: Map<string, Row>;
+  readonly tombstones: Heap<Row>;
   items: number;
   bytes: number;
+  tombstoneBytes: number;
+  slot: number;
 }
+
+/** In an order that all members share: if they dropped different ones, they would exchange them forever. */
+const OLDEST_FIRST: HeapOrder<Row> = {
+  isBefore: (one, other) => (one.stamp - other.stamp || one.hash - other.hash) < 0,
+  slotOf: (row) => row.tombstoneSlot,
+  setSlot: (row, slot) => {
+    row.tombstoneSlot = slot;
+  },
+};
 
 /** This member's copy of all maps. Merging is idempotent, commutative and associative. */
 export class Table {
@@ -53,14 +68,19 @@ export class Table {
       row.deadlineSlot = slot;
     },
   });
-  /** In an order that all members share: if they dropped different ones, they would exchange them forever. */
-  readonly #tombstones = new Heap<Row>({
-    isBefore: (one, other) => (one.stamp - other.stamp || one.hash - other.hash) < 0,
-    slotOf: (row) => row.tombstoneSlot,
-    setSlot: (row, slot) => {
-      row.tombstoneSlot = slot;
+  /** The map with the most tombstones gives one up, so that churn in one costs no other its own. */
+  readonly #byTombstones = new Heap<Shelf>({
+    isBefore: (one, other) =>
+      one.tombstoneBytes === other.tombstoneBytes
+        ? one.name < other.name
+        : one.tombstoneBytes > other.tombstoneBytes,
+    slotOf: (shelf) => shelf.slot,
+    setSlot: (shelf, slot) => {
+      shelf.slot = slot;
     },
   });
+  #tombstones = 0;
+  #heapBytes = 0;
   #tombstoneBytes = 0;
 
   constructor(options: TableOptions) {
@@ -73,7 +93,12 @@ export class Table {
   }
 
   get tombstones(): number {
-    return this.#tombstones.size;
+    return this.#tombstones;
+  }
+
+  /** An estimate, for values and tombstones. */
+  get heapBytes(): number {
+    return this.#heapBytes;
   }
 
   /** Can be a tombstone, or a value that has expired since the last {@link sweep}. */
@@ -98,9 +123,12 @@ export class Table {
 
   /** Stores an item if it supersedes the current version. Returns the entry if so. */
   merge(item: Item): Entry | undefined {
-    const shelf = this.#shelves.get(item.map) ?? this.#addShelf(item.map);
-    const known = shelf.rows.get(item.key);
+    const known = this.#shelves.get(item.map)?.rows.get(item.key);
     if (known !== undefined && !supersedes(item, known)) return undefined;
+    const bytes = bytesOf(item);
+    const growth = heapOf(item, bytes) - (known === undefined ? 0 : heapOf(known, known.bytes));
+    if (item.json !== undefined && this.#options.hasRoom?.(growth) === false) return undefined;
+    const shelf = this.#shelves.get(item.map) ?? this.#addShelf(item.map);
     const hadValue = known?.json !== undefined;
     if (known !== undefined) this.#unlink(known, shelf);
     const row = known ?? addRow(shelf, item.key);
@@ -109,7 +137,7 @@ export class Table {
     row.json = item.json;
     row.ttlMs = item.ttlMs;
     row.endsAt = item.endsAt;
-    row.bytes = bytesOf(item);
+    row.bytes = bytes;
     row.leaf = keyHash & (LEAVES - 1);
     row.hash = hashOfVersion(item, keyHash);
     this.#link(row, shelf);
@@ -128,25 +156,39 @@ export class Table {
       if (due === undefined || due.endsAt > now) return true;
       if (done >= limit) return false;
       if (due.json === undefined) this.#remove(due);
-      else this.merge(this.tombstone(due, due.stamp, due.endsAt));
+      else this.merge(this.tombstone(due, due.stamp, due.endsAt, due.ttlMs));
     }
   }
 
-  /** The tombstone of a key that was deleted at `deletedAt`, by the monotonic clock. */
-  tombstone({ map, key }: Pick<Item, 'map' | 'key'>, stamp: number, deletedAt: number): Item {
+  /** The tombstone of a key that was deleted, or has expired after `ttlMs`, at `deletedAt` by the monotonic clock. */
+  tombstone(
+    { map, key }: Pick<Item, 'map' | 'key'>,
+    stamp: number,
+    deletedAt: number,
+    ttlMs = 0,
+  ): Item {
     const endsAt = deletedAt + this.#options.tombstoneTtlMs;
-    return { map, key, stamp, json: undefined, ttlMs: 0, endsAt };
+    return { map, key, stamp, json: undefined, ttlMs, endsAt };
   }
 
   #addShelf(name: string): Shelf {
-    const shelf: Shelf = { name, rows: new Map(), items: 0, bytes: 0 };
+    const shelf: Shelf = {
+      name,
+      rows: new Map(),
+      tombstones: new Heap(OLDEST_FIRST),
+      items: 0,
+      bytes: 0,
+      tombstoneBytes: 0,
+      slot: 0,
+    };
     this.#shelves.set(name, shelf);
+    this.#byTombstones.add(shelf);
     return shelf;
   }
 
   #limitTombstones(): void {
     while (this.#tombstoneBytes > this.#options.maxTombstoneBytes) {
-      const oldest = this.#tombstones.first;
+      const oldest = this.#byTombstones.first?.tombstones.first;
       if (oldest === undefined) return;
       this.#remove(oldest);
       this.#options.onDropped();
@@ -158,26 +200,33 @@ export class Table {
     if (shelf === undefined) return;
     this.#unlink(row, shelf);
     shelf.rows.delete(row.key);
-    if (shelf.rows.size === 0) this.#shelves.delete(shelf.name);
+    if (shelf.rows.size > 0) return;
+    this.#shelves.delete(shelf.name);
+    this.#byTombstones.remove(shelf);
   }
 
   #link(row: Row, shelf: Shelf): void {
     this.tree.add(row);
     if (Number.isFinite(row.endsAt)) this.#deadlines.add(row);
-    if (row.json === undefined) this.#tombstones.add(row);
+    if (row.json === undefined) shelf.tombstones.add(row);
     this.#count(row, shelf, 1);
   }
 
   #unlink(row: Row, shelf: Shelf): void {
     this.tree.remove(row);
     if (Number.isFinite(row.endsAt)) this.#deadlines.remove(row);
-    if (row.json === undefined) this.#tombstones.remove(row);
+    if (row.json === undefined) shelf.tombstones.remove(row);
     this.#count(row, shelf, -1);
   }
 
   #count(row: Row, shelf: Shelf, sign: 1 | -1): void {
+    this.#heapBytes += sign * heapOf(row, row.bytes);
     if (row.json === undefined) {
-      this.#tombstoneBytes += sign * (row.bytes + TOMBSTONE_BYTES);
+      this.#tombstones += sign;
+      this.#tombstoneBytes += sign * (row.bytes + ROW_BYTES);
+      this.#byTombstones.remove(shelf);
+      shelf.tombstoneBytes += sign * (row.bytes + ROW_BYTES);
+      this.#byTombstones.add(shelf);
       return;
     }
     shelf.items += sign;
@@ -188,6 +237,11 @@ export class Table {
 /** The size of key and value in UTF-8. */
 export function bytesOf({ key, json = '' }: Pick<Item, 'key' | 'json'>): number {
   return utf8Length(key) + utf8Length(json);
+}
+
+/** The heap that an item of so many UTF-8 bytes takes. */
+export function heapOf({ key, json = '' }: Pick<Item, 'key' | 'json'>, bytes: number): number {
+  return ROW_BYTES + heapBytesOf(key.length + json.length, bytes);
 }
 
 function addRow(shelf: Shelf, key: string): Row {

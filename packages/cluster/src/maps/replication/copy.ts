@@ -1,7 +1,7 @@
+import type { WriteClock } from '../../members/write-clock.ts';
 import type { FeatureContext } from '../../peers/context.ts';
 import type { PeerSet } from '../../peers/peer-set.ts';
 import type { Entry, Table } from '../core/table.ts';
-import type { WriteClock } from '../core/write-clock.ts';
 import type { Phase } from './protocol.ts';
 
 /** Another copy of the maps, as catching up and handing over see it. */
@@ -30,7 +30,7 @@ export interface MapsBridge {
   update(): void;
   changed(entry: Entry): void;
   /** Gives the latest writes time to arrive. */
-  flush(signal: AbortSignal): Promise<void>;
+  flush(): Promise<void> | undefined;
   /** Why the older members could not hold a map that grows by so many bytes. */
   refusal(map: string, bytes: number): string | undefined;
 }

@@ -1,7 +1,7 @@
 import type { ClusterMember } from '../../members/members.ts';
+import type { WriteClock } from '../../members/write-clock.ts';
 import type { FeatureContext } from '../../peers/context.ts';
 import { type Peer, type PeerChange, PeerSet } from '../../peers/peer-set.ts';
-import type { WriteClock } from '../core/write-clock.ts';
 import { type Envelope, envelopeOf, type Phase, TOPIC, type Topic, VERSION } from './protocol.ts';
 import { PushQueue } from './push-queue.ts';
 

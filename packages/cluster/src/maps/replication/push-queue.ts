@@ -4,21 +4,29 @@ import type { Entry } from '../core/table.ts';
 
 const RETRY_MS = 100;
 
+/** The unacknowledged writes of one map. */
+interface Lane {
+  readonly map: string;
+  readonly waiting: Set<Entry>;
+  /** In the order of their `count`. */
+  barriers: { readonly count: number; readonly passed: Deferred<void> }[];
+  added: number;
+  acknowledged: number;
+}
+
 /**
  * The writes of this member that one peer has not acknowledged. One batch is in flight at a time, and is repeated until
- * it is acknowledged. A key waits at most once, so a slow peer costs bounded memory and no write is dropped.
+ * it is acknowledged. A key waits at most once, so a slow peer costs bounded memory and no write is dropped. The maps take
+ * turns, so an import into one delays a write to another by two batches at most.
  */
 export class PushQueue implements Disposable {
   readonly #runtime: Runtime;
   readonly #send: (batch: Batch) => Promise<unknown>;
-  readonly #closed = new AbortController();
-  readonly #waiting = new Set<Entry>();
-  /** In the order of their `count`. */
-  #barriers: { readonly count: number; readonly passed: Deferred<void> }[] = [];
-  #added = 0;
-  #acknowledged = 0;
+  /** The next turn is the first one's. */
+  readonly #lanes = new Map<string, Lane>();
   #timer: Disposable | undefined;
   #isSending: boolean = false;
+  #isClosed: boolean = false;
 
   constructor(runtime: Runtime, send: (batch: Batch) => Promise<unknown>) {
     this.#runtime = runtime;
@@ -27,26 +35,35 @@ export class PushQueue implements Disposable {
 
   /** The entry leaves in a later turn of the event loop, together with all others written until then. */
   add(entry: Entry): void {
-    if (this.#closed.signal.aborted || this.#waiting.has(entry)) return;
-    this.#waiting.add(entry);
-    this.#added += 1;
+    if (this.#isClosed) return;
+    const { map } = entry;
+    let lane = this.#lanes.get(map);
+    if (lane === undefined) {
+      lane = { map, waiting: new Set(), barriers: [], added: 0, acknowledged: 0 };
+      this.#lanes.set(map, lane);
+    }
+    if (lane.waiting.has(entry)) return;
+    lane.waiting.add(entry);
+    lane.added += 1;
     if (!this.#isSending) this.#timer ??= this.#runtime.timers.after(0, () => void this.#drain());
   }
 
-  /** Sends at once. Resolves when all that was added so far is acknowledged, or the queue is disposed. */
-  async flush(): Promise<void> {
-    if (this.#closed.signal.aborted || this.#acknowledged === this.#added) return;
+  /** Sends at once. Resolves when all that was added so far, to one map or to any, is acknowledged, or the queue is disposed. */
+  flush(map?: string): Promise<unknown> | undefined {
+    if (map === undefined)
+      return Promise.all([...this.#lanes.keys()].map((each) => this.flush(each)));
+    const lane = this.#lanes.get(map);
+    if (lane === undefined) return undefined;
     const passed = new Deferred<void>();
-    this.#barriers.push({ count: this.#added, passed });
+    lane.barriers.push({ count: lane.added, passed });
     void this.#drain();
-    await passed.promise;
+    return passed.promise;
   }
 
   [Symbol.dispose](): void {
-    this.#closed.abort();
+    this.#isClosed = true;
     this.#timer?.[Symbol.dispose]();
-    this.#waiting.clear();
-    this.#pass(Number.POSITIVE_INFINITY);
+    for (const lane of this.#lanes.values()) this.#acknowledge(lane, Number.POSITIVE_INFINITY);
   }
 
   /** Never rejects. */
@@ -55,34 +72,49 @@ export class PushQueue implements Disposable {
     this.#isSending = true;
     this.#timer?.[Symbol.dispose]();
     this.#timer = undefined;
-    while (this.#waiting.size > 0) {
+    while (this.#lanes.size > 0) {
       const batch = new Batch();
-      for (const entry of this.#waiting) {
-        if (!batch.add(entry)) break;
-        this.#waiting.delete(entry);
-      }
+      const taken = this.#fill(batch);
       await this.#deliver(batch);
-      this.#acknowledged += batch.size;
-      this.#pass(this.#acknowledged);
+      for (const [lane, count] of taken) this.#acknowledge(lane, count);
     }
     this.#isSending = false;
   }
 
+  /** Returns how many entries it has taken of each lane. */
+  #fill(batch: Batch): readonly (readonly [Lane, number])[] {
+    const taken: [Lane, number][] = [];
+    for (const lane of this.#lanes.values()) {
+      const before = batch.size;
+      for (const entry of lane.waiting) {
+        if (!batch.add(entry)) break;
+        lane.waiting.delete(entry);
+      }
+      if (batch.size > before) taken.push([lane, batch.size - before]);
+      if (lane.waiting.size > 0) break;
+    }
+    return taken;
+  }
+
   async #deliver(batch: Batch): Promise<void> {
-    const { signal } = this.#closed;
-    while (!signal.aborted) {
+    while (!this.#isClosed) {
       try {
         await this.#send(batch);
         return;
       } catch (err) {
         this.#runtime.log.debug({ err }, 'map writes were not acknowledged');
-        await sleep(this.#runtime, RETRY_MS, { signal }).catch((_closed) => {});
+        if (!this.#isClosed) await sleep(this.#runtime, RETRY_MS);
       }
     }
   }
 
-  #pass(acknowledged: number): void {
-    for (const { count, passed } of this.#barriers) if (count <= acknowledged) passed.resolve();
-    this.#barriers = this.#barriers.filter(({ count }) => count > acknowledged);
+  /** A lane that has more goes to the end. */
+  #acknowledge(lane: Lane, count: number): void {
+    lane.acknowledged += count;
+    for (const barrier of lane.barriers)
+      if (barrier.count <= lane.acknowledged) barrier.passed.resolve();
+    lane.barriers = lane.barriers.filter((barrier) => barrier.count > lane.acknowledged);
+    this.#lanes.delete(lane.map);
+    if (lane.acknowledged < lane.added) this.#lanes.set(lane.map, lane);
   }
 }

@@ -7,11 +7,11 @@ import {
   timeoutSignal,
   untilAborted,
 } from '@ml/runtime';
+import type { WriteClock } from '../../members/write-clock.ts';
 import type { FeatureContext } from '../../peers/context.ts';
 import type { Search } from '../../peers/search.ts';
 import { decodeBatch } from '../core/batch.ts';
 import type { Entry, Table } from '../core/table.ts';
-import type { WriteClock } from '../core/write-clock.ts';
 import { AntiEntropy } from './anti-entropy.ts';
 import { catchUp } from './catch-up.ts';
 import type { Copy, MapsBridge, MapsBridgeTarget } from './copy.ts';
@@ -131,11 +131,11 @@ export class Replicator {
     for (const link of this.#links) link.queue.add(entry);
   }
 
-  /** Resolves when each member has acknowledged all writes so far, or is gone. Rejects only when the signal aborts. */
-  async flush(signal: AbortSignal): Promise<void> {
-    const flushed = this.#links.all.map(({ queue }) => queue.flush());
-    await untilAborted(Promise.all(flushed), signal, 'replicating a write');
-    if (this.bridge?.copies.length) await this.bridge.flush(signal);
+  /** Resolves when each member has acknowledged all writes so far, to one map or to any, or is gone. Never rejects. */
+  flush(map?: string): Promise<unknown> {
+    const flushed = Promise.all(this.#links.all.map(({ queue }) => queue.flush(map)));
+    const { bridge } = this;
+    return bridge === undefined ? flushed : flushed.then(() => bridge.flush());
   }
 
   /** Returns when a member that stays has all that this one holds, or there is none. Never rejects. */

@@ -329,7 +329,7 @@ test('the table stays bounded, and never admits a pruned run again', () => {
   expect(table.list()).toHaveLength(10_000);
   const later = EPOCH + 40 * 86_400_000;
   for (let round = 0; round < 2; round++) table.apply(table.prune(later));
-  expect(table.snapshot()).toEqual({ runs: [], pruned: [], floor: EPOCH + 59_000 });
+  expect(table.snapshot()).toMatchObject({ runs: [], pruned: [], floor: EPOCH + 59_000 });
   expect(table.refusal({ job: 'job 1', at: EPOCH })).toBe('tooOld');
 });
 

@@ -1,0 +1,48 @@
+import { MlError, sleep } from '@ml/runtime';
+import { MemberGoneError, RemoteError } from '../errors.ts';
+import type { FeatureContext } from '../peers/context.ts';
+
+/** Backoff between attempts while keys move, and for how long to try: longer than it takes to detect a lost machine. */
+const MIN_RETRY_MS = 2;
+const MAX_RETRY_MS = 50;
+const RETRY_LIMIT_MS = 12_000;
+/** Handing over a full store takes a second or two, so after this long a member is slow. */
+const OVERDUE_MS = 3000;
+
+/**
+ * Repeats an attempt until it gives a `Reply` that is no refusal, and returns that answer. Its type is trusted: the owner
+ * runs the same program.
+ * @throws what the attempt throws, unless a member was gone @throws {RemoteError} when the members do not settle in 12 s
+ */
+export async function untilServed<T>(
+  { runtime, members }: FeatureContext,
+  topic: string,
+  attempt: (isOverdue: boolean) => unknown,
+): Promise<T> {
+  let since: number | undefined;
+  let waitedMs = 0;
+  for (let backoffMs = MIN_RETRY_MS; ; backoffMs = Math.min(2 * backoffMs, MAX_RETRY_MS)) {
+    let failure: unknown;
+    try {
+      // After leaving, what this member stores would be seen by nobody else.
+      const hasLeft = !members.isRunning && members.members.some(({ id }) => id !== members.id);
+      const pending = hasLeft ? undefined : attempt(waitedMs >= OVERDUE_MS);
+      const reply = pending instanceof Promise ? await pending : pending;
+      // Nothing arrives from other members as null.
+      if (Array.isArray(reply) && reply.length > 0) return reply[0] ?? undefined;
+    } catch (error) {
+      if (!MlError.is(error, 'ML_CLUSTER_MEMBER_GONE')) throw error;
+      failure = error;
+    }
+    if (!members.isRunning) throw failure ?? new MemberGoneError(members.id, topic);
+    if (waitedMs >= RETRY_LIMIT_MS) {
+      throw new RemoteError(
+        `the members have not agreed on the owners for ${JSON.stringify(topic)} in ${RETRY_LIMIT_MS} ms; check that they can all reach each other`,
+        { cause: failure },
+      );
+    }
+    since ??= runtime.clock.now();
+    await sleep(runtime, backoffMs);
+    waitedMs = runtime.clock.now() - since;
+  }
+}

@@ -1,0 +1,162 @@
+import { type OptionRules, optionRules } from '@ml/runtime';
+import { checkRules, FLAG_RULE, kindOf, TTL_RULE } from '../arguments.ts';
+import { ClusterOptionsError, MapValueError, quoted } from '../errors.ts';
+import { describeIssues, isStandardSchema, type StandardSchema } from '../standard-schema.ts';
+import { ShardedClient, wireKey } from './client.ts';
+import type { StoreContext } from './host.ts';
+import type { ShardedMap, ShardedMapOptions, ShardedWriteOptions } from './types.ts';
+
+const DEFAULT_MAX_BYTES = 256 * 1024 * 1024;
+const MAX_NAME_LENGTH = 200;
+
+const RULES: OptionRules<ShardedMapOptions> = {
+  schema: [isStandardSchema, "a Standard Schema, such as zod's"],
+  backups: optionRules.integer(0, 4),
+  maxBytes: optionRules.integer(1, Number.MAX_SAFE_INTEGER),
+  evict: FLAG_RULE,
+};
+const FILL_RULES = { ttlMs: TTL_RULE };
+const SET_RULES = { ttlMs: TTL_RULE, ifAbsent: FLAG_RULE };
+const INCREMENT_RULES = { ttlMs: TTL_RULE, by: [Number.isFinite, 'a finite number'] } as const;
+
+/** The handles of one name share a store. @throws {ClusterOptionsError} */
+export function shardedMap<T>(
+  context: StoreContext,
+  name: string,
+  given: ShardedMapOptions<T> | undefined,
+): ShardedMap<T> {
+  if (typeof name !== 'string' || name.length > MAX_NAME_LENGTH || !name.isWellFormed()) {
+    throw new ClusterOptionsError(
+      `shardedMap: the name is ${kindOf(name)}; use a string of up to ${MAX_NAME_LENGTH} characters`,
+    );
+  }
+  if (given !== undefined) checkRules('shardedMap', given, RULES);
+  const { schema, backups = 1, maxBytes = DEFAULT_MAX_BYTES, evict: evicts = false } = given ?? {};
+  // Escaped, so that no name is a topic of another store.
+  const options = { name: `sharded/${encodeURIComponent(name)}`, backups, maxBytes, evicts };
+  const client = context.stores.singleton(options.name, () => new ShardedClient(context, options));
+  const first = client.store.options;
+  const differs = (wanted: unknown, inForce: unknown): boolean => (wanted ?? inForce) !== inForce;
+  if (
+    differs(given?.backups, first.backups) ||
+    differs(given?.maxBytes, first.maxBytes) ||
+    differs(given?.evict, first.evicts)
+  ) {
+    throw new ClusterOptionsError(
+      `shardedMap: ${quoted(name)} was opened before with other options; give them to the first call`,
+    );
+  }
+  return new ShardedHandle(client, name, schema);
+}
+
+/** A sharded map as a program sees it: checks arguments and values. */
+class ShardedHandle<T> implements ShardedMap<T> {
+  readonly #client: ShardedClient;
+  readonly #name: string;
+  readonly #schema: StandardSchema<T> | undefined;
+
+  constructor(client: ShardedClient, name: string, schema: StandardSchema<T> | undefined) {
+    this.#client = client;
+    this.#name = name;
+    this.#schema = schema;
+  }
+
+  async get(key: string): Promise<T | undefined> {
+    // The map gives back what it was given.
+    return (await this.#client.get(idOf(key))) as T | undefined;
+  }
+
+  async has(key: string): Promise<boolean> {
+    return await this.#client.has(idOf(key));
+  }
+
+  async set(
+    key: string,
+    value: T,
+    options: Parameters<ShardedMap<T>['set']>[2] = {},
+  ): Promise<boolean> {
+    checkRules('shardedMap.set', options, SET_RULES);
+    const id = idOf(key);
+    const valid = this.#validated(id, value);
+    return await this.#client.set(
+      id,
+      valid instanceof Promise ? await valid : valid,
+      options.ttlMs ?? 0,
+      options.ifAbsent,
+    );
+  }
+
+  async take(key: string): Promise<T | undefined> {
+    return (await this.#client.take(idOf(key))) as T | undefined;
+  }
+
+  async delete(key: string): Promise<boolean> {
+    return await this.#client.delete(idOf(key));
+  }
+
+  async increment(
+    key: string,
+    options?: Parameters<ShardedMap<T>['increment']>[1],
+  ): ReturnType<ShardedMap<T>['increment']> {
+    if (options !== undefined) checkRules('shardedMap.increment', options, INCREMENT_RULES);
+    const [value, ttlMs] = await this.#client.increment(
+      idOf(key),
+      options?.by ?? 1,
+      options?.ttlMs ?? 0,
+    );
+    return { value, ttlMs };
+  }
+
+  async fill(
+    key: string,
+    load: () => T | Promise<T>,
+    options: ShardedWriteOptions = {},
+  ): Promise<T> {
+    checkRules('shardedMap.fill', options, FILL_RULES);
+    if (typeof load !== 'function')
+      throw new ClusterOptionsError(`shardedMap.fill: load is ${kindOf(load)}; pass a function`);
+    const id = idOf(key);
+    const read = (): Promise<T | undefined> => this.get(key);
+    const make = async (): Promise<T | undefined> => {
+      const made = await load();
+      return made === undefined ? made : await this.#validated(id, made);
+    };
+    const loadOnce = async (): Promise<T | undefined> => {
+      const setIfValid = await this.#client.lease(id);
+      // Another process may have stored it just before.
+      const late = await read();
+      if (late !== undefined) return late;
+      const made = await make();
+      if (made !== undefined) await setIfValid(made, options.ttlMs ?? 0);
+      return made;
+    };
+    // It is undefined only if `load` has returned that.
+    return (await this.#client.fill(id, { read, make, load: loadOnce })) as T;
+  }
+
+  async clear(): Promise<void> {
+    await this.#client.store.clear();
+  }
+
+  /** A promise only if the schema is asynchronous, so that other writes keep the order of their calls. */
+  #validated(id: string, value: T): T | Promise<T> {
+    const refusal = (reason: string): Error =>
+      new MapValueError(
+        `the value of ${quoted(id)} does not fit the map ${quoted(this.#name)}: ${reason}`,
+      );
+    const unwrap = (result: Awaited<ReturnType<StandardSchema<T>['~standard']['validate']>>): T => {
+      if (result.issues !== undefined) throw refusal(describeIssues(result.issues));
+      if (result.value === undefined) throw refusal('it is undefined; use null, or delete()');
+      return result.value;
+    };
+    const result = this.#schema?.['~standard'].validate(value) ?? { value };
+    return 'then' in result ? Promise.resolve(result).then(unwrap) : unwrap(result);
+  }
+}
+
+/** Numeric ids count as their strings. Anything else would make all such callers share one key. */
+function idOf(key: unknown): string {
+  if (typeof key === 'string' || typeof key === 'number' || typeof key === 'bigint')
+    return wireKey(key);
+  throw new MapValueError(`the key is ${kindOf(key)}; use a string`);
+}
