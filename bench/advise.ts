@@ -27,6 +27,8 @@ const DSKIT_NODES = 50;
 const { values: flags } = parseArgs({
   options: {
     keep: { type: 'string' },
+    /** Leaves out the rows for which the kept runs are incomplete. */
+    'kept-only': { type: 'boolean', default: false },
     'seeds-20': { type: 'string', default: '9' },
     'seeds-100': { type: 'string', default: '3' },
   },
@@ -108,7 +110,7 @@ async function simulatorRow(
   conditions: Conditions,
   settings: Settings,
   seeds: number,
-): Promise<Row> {
+): Promise<Row | undefined> {
   const { nodes, grafana, loss } = conditions;
   const { yaml, window } = clusterScenario(conditions, PERIODS);
   const runs: Figures[] = [];
@@ -122,6 +124,7 @@ async function simulatorRow(
       heartbeats: window,
     };
     const key = [nodes, grafana, loss, settings.join(), seed].join(' ');
+    if (flags['kept-only'] && !kept.has(key)) return undefined;
     runs.push(await once(key, async () => (await runCell(cell))?.heartbeats));
   }
   return {
@@ -197,7 +200,7 @@ function table(title: string, rows: readonly Row[]): string {
 }
 
 async function simulatorRows(grafana: boolean): Promise<readonly Row[]> {
-  const rows: Row[] = [];
+  const rows: (Row | undefined)[] = [];
   for (const nodes of [20, 100] as const) {
     for (const loss of [0, 0.02]) {
       for (const settings of SETTINGS) {
@@ -211,7 +214,7 @@ async function simulatorRows(grafana: boolean): Promise<readonly Row[]> {
       }
     }
   }
-  return rows;
+  return rows.filter((row) => row !== undefined);
 }
 
 const dskit: Row = {
@@ -226,7 +229,7 @@ Each cell is reference / model in milliseconds, and the model's error. Errors ab
 time until another member has a heartbeat, as means over the seeds; the oldest heartbeat is the median over them. Every
 member has 128 tokens and a heartbeat every 15 s, and two periods are measured.
 
-The full simulator has ${flags['seeds-20']} seeds at 20 members and ${flags['seeds-100']} at 100; the model has 33 and 3. Real dskit runs once, with all nodes
+The full simulator has ${flags['seeds-20']} seeds at 20 members and ${flags['seeds-100']} at 100; the model has 33 and 3. ${products.length + servers.length} of the ${8 * SETTINGS.length} cases were run. Real dskit runs once, with all nodes
 in one process and one heartbeat at a time; its oldest heartbeat is the period plus the longest delay.
 
 At 1,000 members the model runs, in CPU time, at ${speedOf(15_000)}, and at ${speedOf(5000)}.

@@ -50,6 +50,8 @@ export const adviseCommand: Command = {
 
 /** The largest cluster in bench/results/advise.md. */
 const VALIDATED_NODES = 100;
+const ML_SERVER_CAVEAT =
+  'note: for ml-server only the heartbeat age matches the full simulator; p99 can be 30 % too low, and p50 more';
 
 function headText(
   { conditions, budgetS, current, notes }: AdviseArguments,
@@ -70,6 +72,7 @@ function headText(
     `budget: ${budget}`,
     `runs: ${plan.settings.length} settings, ${plan.seeds} seed${plan.seeds === 1 ? '' : 's'} each${finalists}, ${seconds(plan.durationMs)} of gossip in each`,
     `model: these figures come from a model of a healthy cluster with enough CPU. It was validated against the full simulator up to ${VALIDATED_NODES} members, and against real dskit at 50${nodes > VALIDATED_NODES ? `; at ${nodes} it extrapolates` : ''}`,
+    ...(grafana ? [] : [ML_SERVER_CAVEAT]),
     ...notes.map((note) => `note: ${note}`),
     '',
   ];
