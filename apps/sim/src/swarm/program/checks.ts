@@ -12,6 +12,8 @@ import type { TrafficOptions } from '../../world/program/traffic/options.ts';
 export interface FinalCheck {
   readonly text: string;
   run(sim: Simulation): unknown;
+  /** When it first went wrong, for the report. Default: at the end. */
+  failedAtMs?(record: ProgramRecord): number | undefined;
 }
 
 /** What a run sends and checks, besides the invariants of every program. */
@@ -116,6 +118,7 @@ function unchecked(
 
 const NOTHING_REFUSED: FinalCheck = {
   text: 'the simulation refuses no call',
+  failedAtMs: ({ refusals }) => refusals?.find(({ severity }) => severity === 'error')?.atMs,
   run(sim) {
     const refused = sim.record().refusals?.filter(({ severity }) => severity === 'error') ?? [];
     if (refused.length === 0) return;
@@ -158,6 +161,7 @@ const EXITS_CLEANLY: FinalCheck = {
 
 const SERVES: FinalCheck = {
   text: 'every request succeeds in time, apart from during faults',
+  failedAtMs: ({ traffic }) => traffic?.problems.find(({ excused }) => !excused)?.atMs,
   run(sim) {
     const { traffic } = sim.record();
     const failure = traffic ? trafficFailure(traffic) : 'no replica listens for HTTP';
@@ -179,11 +183,15 @@ const CONVERGES: FinalCheck = {
   },
 };
 
-async function check(sim: Simulation, { text, run }: FinalCheck): Promise<ProgramCheck> {
+async function check(
+  sim: Simulation,
+  { text, run, failedAtMs }: FinalCheck,
+): Promise<ProgramCheck> {
   try {
     return { text, held: (await run(sim)) !== false, atMs: sim.now };
   } catch (error) {
     if (MlError.is(error, 'ML_SIM_USAGE')) throw error;
-    return { text, held: false, atMs: sim.now, detail: errorMessage(error) };
+    const atMs = failedAtMs?.(sim.record()) ?? sim.now;
+    return { text, held: false, atMs, detail: errorMessage(error) };
   }
 }
