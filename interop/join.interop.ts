@@ -268,7 +268,7 @@ describe('addresses that cannot be right', () => {
     expect(output).toMatch(/no name to look up in "dnssrv\+"/);
   });
 
-  test.concurrent('a host name to bind or to advertise, and a port in use on the second address, are refused', async () => {
+  test.concurrent('a port in the name to bind or advertise, and a port in use on the second address, are refused', async () => {
     await using cleanup = new Cleanup();
     const seed = await startGo(cleanup, { name: 'seed', bindAddress: '127.0.0.2' });
     const taken = seed.first.gossipAddress.split(':')[1] ?? '';
