@@ -1,5 +1,6 @@
 /** Runs the programs of which the guides show excerpts. */
 import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execPath } from 'node:process';
 import { simulate } from '@ml/sim/test';
@@ -8,6 +9,9 @@ import { expect, test } from 'vitest';
 import { ManagedProcess } from './harness/managed-process.ts';
 import { FROM_SOURCE, INTEROP_DIR } from './harness/paths.ts';
 import { Postgres } from './harness/postgres.ts';
+import { runCommand } from './harness/run-command.ts';
+import { scratchFolder } from './harness/scratch.ts';
+import { nodeBinary } from './harness/sqlite.ts';
 
 const env = { CLUSTER_SECRET: createHash('sha256').update('manual').digest('hex') };
 const program = (name: string) => join(INTEROP_DIR, 'manual', name);
@@ -35,6 +39,21 @@ test('PostgreSQL lets one of two replicas upload', async () => {
   const { host = '', user = '' } = postgres.pool().options;
   const output = await outputOf('postgres.mjs', { PGHOST: host, PGUSER: user });
   expect(output).toEqual([expect.stringMatching(/^upload false \d+$/)]);
+});
+
+test('a role with only the documented grants uses all three stores', async () => {
+  await using postgres = await Postgres.create();
+  const admin = postgres.pool();
+  const ddl = readFileSync(join(INTEROP_DIR, '../docs/reference/postgres.sql'), 'utf8');
+  await admin.query(`CREATE ROLE shop LOGIN; ${ddl}`);
+  const database = { PGHOST: admin.options.host ?? '', PGUSER: 'shop', PGDATABASE: 'postgres' };
+  expect(await outputOf('postgres-store.mjs', database)).toEqual(['report', 'token 1']);
+});
+
+test('a map outlives its process in SQLite', async () => {
+  const [node, folder] = [await nodeBinary(24), scratchFolder()];
+  const run = () => runCommand([node, program('starts.mjs')], folder);
+  expect([await run(), await run()]).toEqual(['1\n', '2\n']);
 });
 
 test('the service shares a map and a session, and shuts down', async () => {

@@ -15,6 +15,7 @@ import { Namespace } from './harness/netns.ts';
 import { INTEROP_DIR, REPOSITORY_DIR } from './harness/paths.ts';
 import { runCommand } from './harness/run-command.ts';
 import { scratchFolder } from './harness/scratch.ts';
+import { nodeBinary } from './harness/sqlite.ts';
 import { createLan } from './production/hosts.ts';
 import { Traffic, wrongRuns } from './production/traffic.ts';
 
@@ -55,6 +56,7 @@ test('on three hosts, deploys, scaling and a secret rotation lose nothing', LIMI
   );
   const dns = cleanup.use(await CoreDns.start({ namespace: lan, records }));
   const all = [];
+  const [command, DATA_FILE] = [await nodeBinary(24), join(scratchFolder(), 'cluster.db')];
   const list = () =>
     dns.patchRecords({
       shop: all.filter(({ gone }) => !gone).map(({ at }) => `SRV 0 1 ${7000 + at} host-${at % 3}`),
@@ -74,12 +76,13 @@ test('on three hosts, deploys, scaling and a secret rotation lose nothing', LIMI
         ...ENV,
         PORT,
         CLUSTER_PORT,
+        DATA_FILE,
         CLUSTER_SECRET: secret,
         JOIN: `dnssrv+shop.${ZONE}`,
       };
       const args = [join(EXAMPLE, 'dist/service.mjs')];
       replica.child = cleanup.use(
-        await ManagedProcess.start({ name: PORT, command: process.execPath, args, env, namespace }),
+        await ManagedProcess.start({ name: PORT, command, args, env, namespace }),
       );
       expect(await replica.child.line(/^serving/, 70_000)).toContain(
         `${lanAddress}:${CLUSTER_PORT}`,

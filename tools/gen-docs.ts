@@ -11,6 +11,7 @@ import { argv, exit } from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { rootSection } from '../apps/server/src/cli/root-section.ts';
 import { metricCatalog } from '../apps/server/test/support/metric-catalog.ts';
+import { postgresStore } from '../packages/cluster/src/adapters/postgres.ts';
 import { joinCluster } from '../packages/cluster/src/index.ts';
 import { renderReference } from '../packages/config/src/index.ts';
 import { type CatalogEntry, catalog, noMetrics } from '../packages/metrics/src/index.ts';
@@ -50,7 +51,8 @@ Under prom-client's \`AggregatorRegistry\`, the values of all workers are summed
 
 ## \`@ml/cluster\`
 
-\`joinCluster({ metrics })\` registers these in your prom-client registry, those of jobs and locks when you call \`once()\` or \`locks()\`. It also
+\`joinCluster({ metrics })\` registers these in your prom-client registry, those of jobs and locks when you call \`once()\` or \`locks()\`, and
+\`ml_cluster_persist_*\` with that option. It also
 registers the gossip, transport and store metrics of the next table. \`job_name\` has at most 500 values; more jobs are summed as \`(other)\`.
 
 ${metricTable(ofCluster.filter(({ name }) => !shared.has(name)))}
@@ -72,7 +74,9 @@ ${metricTable(ofServer)}
 /** The metrics of a real member on loopback. */
 async function clusterCatalog(): Promise<readonly CatalogEntry[]> {
   const metrics = catalog(noMetrics);
-  const cluster = await joinCluster({ host: '127.0.0.1', port: 0, log: false, metrics });
+  // A database that is down has the same metrics.
+  const persist = postgresStore({ query: () => Promise.reject(new TypeError('down')) });
+  const cluster = await joinCluster({ host: '127.0.0.1', port: 0, log: false, metrics, persist });
   cluster.once();
   cluster.locks();
   await cluster.close();

@@ -61,14 +61,17 @@ export class Postgres implements AsyncDisposable {
     await this.#server?.ended;
   }
 
-  /** Starts PgBouncer in transaction mode on a machine of a fault network, and returns its URL. */
-  async bouncer({ address, namespace }: FaultSite): Promise<string> {
+  /** Starts PgBouncer in transaction mode at an address, such as a machine's in a fault network, and returns its URL. */
+  async bouncer(
+    { address, namespace }: Pick<FaultSite, 'address'> & Partial<FaultSite>,
+    port: number = BOUNCER_PORT,
+  ): Promise<string> {
     const settings = [
       '[databases]',
       `postgres = host=${this.#folder} user=postgres`,
       '[pgbouncer]',
       `listen_addr = ${address}`,
-      `listen_port = ${BOUNCER_PORT}`,
+      `listen_port = ${port}`,
       'unix_socket_dir =',
       'auth_type = any',
       'pool_mode = transaction',
@@ -80,7 +83,7 @@ export class Postgres implements AsyncDisposable {
     await writeFile(join(this.#folder, 'pgbouncer.ini'), settings.join('\n'));
     const bouncer = await this.#spawn('/usr/sbin/pgbouncer', ['pgbouncer.ini'], namespace);
     await this.#cleanup.use(bouncer).line(/process up/);
-    return `postgres://postgres@${address}:${BOUNCER_PORT}/postgres`;
+    return `postgres://postgres@${address}:${port}/postgres`;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -3,17 +3,19 @@ import { writeFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
 import { errorMessage } from '@ml/runtime';
+import { deleteAllPods } from './all-pods.ts';
 import { SCENARIOS } from './scenarios.ts';
 import { SERVER_CHECKS } from './servers.ts';
 import { type Outcome, Shop } from './shop.ts';
 
 const LOG_TAIL = 60;
+const CHECKS = { ...SERVER_CHECKS, 'all-pods': deleteAllPods };
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { cpu: { type: 'string' } },
 });
-const known = [...Object.keys(SCENARIOS), ...Object.keys(SERVER_CHECKS)];
+const known = [...Object.keys(SCENARIOS), ...Object.keys(CHECKS)];
 const names = positionals.length > 0 ? positionals : known;
 const unknown = names.find((name) => !known.includes(name));
 if (unknown !== undefined) {
@@ -50,8 +52,8 @@ async function runScenarios(): Promise<void> {
 }
 
 await runScenarios();
-// These send no traffic, so they cannot disturb each other.
-const checks = Object.entries(SERVER_CHECKS).filter(([name]) => names.includes(name));
+// These measure no latency, so they can run side by side.
+const checks = Object.entries(CHECKS).filter(([name]) => names.includes(name));
 await Promise.all(
   checks.map(([name, check]) =>
     check().then(

@@ -29,3 +29,8 @@ groups:
         for: 5m
         annotations:
           summary: The clock of {{ $labels.member }} differs from that of another replica. Check NTP.
+      - alert: MapsAreNotSaved
+        expr: ml_cluster_persist_up{job="shop"} == 0 or ml_cluster_persist_lag_seconds{job="shop"} > 10
+        for: 1m
+        annotations:
+          summary: The store of maps fails or lags at {{ $labels.instance }}, so logins can fail. Its /ready says why.

@@ -8,6 +8,9 @@ services:
       JOIN: dns+shop:7946
       CLUSTER_SECRET: ${CLUSTER_SECRET:?make one with openssl rand -hex 32}
       SESSION_SECRET: ${SESSION_SECRET:?make one with openssl rand -hex 32}
+      DATA_FILE: /data/cluster.db
+    volumes:
+      - data:/data
     # The gossip port stays unpublished.
     ports:
       - 127.0.0.1:3000-3002:3000
@@ -23,3 +26,5 @@ services:
         ]
       interval: 5s
       start_period: 60s
+volumes:
+  data:

@@ -1,5 +1,6 @@
 # kubectl create secret generic shop \
 #   --from-literal=CLUSTER_SECRET=$(openssl rand -hex 32) --from-literal=SESSION_SECRET=$(openssl rand -hex 32)
+# Add DATABASE_URL=postgres://…, so that sessions outlive all pods.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,7 +1,8 @@
 // First, so that the signal handlers are in place while the other modules load.
 import './stopping.ts';
 import { once } from 'node:events';
-import { joinCluster } from '@ml/cluster';
+import { type JoinClusterOptions, joinCluster } from '@ml/cluster';
+import { postgresStore } from '@ml/cluster/postgres';
 import { socketIoAdapter } from '@ml/cluster/socket.io';
 import cron from 'node-cron';
 import { register } from 'prom-client';
@@ -21,10 +22,19 @@ if (!CLUSTER_SECRET || !SESSION_SECRET) {
   throw new TypeError('set CLUSTER_SECRET and SESSION_SECRET, each from: openssl rand -hex 32');
 }
 
+/** Sessions outlive all replicas in PostgreSQL, or on one machine in a SQLite file. */
+async function store(): Promise<JoinClusterOptions['persist']> {
+  const { DATABASE_URL, DATA_FILE } = process.env;
+  if (!DATABASE_URL) return DATA_FILE;
+  const { default: pg } = await import('pg');
+  return postgresStore(new pg.Pool({ connectionString: DATABASE_URL }));
+}
+
 const cluster = await joinCluster({
   label: 'shop',
   join: JOIN.split(',').filter(Boolean),
   secret: CLUSTER_SECRET,
+  persist: await store(),
   metrics: register,
   signal: stopping,
   ...(CLUSTER_HOST && { host: CLUSTER_HOST }),

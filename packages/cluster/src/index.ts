@@ -37,6 +37,8 @@ export type { LockStore } from './locks/arbiter.ts';
 export { LockError } from './locks/errors.ts';
 export type { Leadership, Lock, LockOptions, Locks, LocksOptions } from './locks/types.ts';
 export type { ClusterMap, MapChange, MapSetOptions, MapWriteOptions } from './maps/cluster-map.ts';
+export type { PersistOptions } from './maps/persistence/options.ts';
+export { type MapStore, PersistError } from './maps/persistence/store.ts';
 export type { MapSettings } from './maps/settings.ts';
 export type { Detector } from './members/detector.ts';
 export type { LeaveOptions } from './members/leave-options.ts';

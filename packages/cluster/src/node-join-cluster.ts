@@ -18,16 +18,19 @@ import {
   unknownOption,
 } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
-import { type ListenOptions, listenFault, listenOptions } from '@ml/transport/node';
+import { type ListenOptions, listenFault, listenOptions, secretEntries } from '@ml/transport/node';
 import type { Cluster } from './api.ts';
 import { checkOptions, kindOf, refuseNull } from './arguments.ts';
 import { ClusterOptionsError } from './errors.ts';
+import type { PersistOptions } from './maps/persistence/options.ts';
+import type { MapStore } from './maps/persistence/store.ts';
 import type { MapSettings } from './maps/settings.ts';
 import { type Detector, detectors } from './members/detector.ts';
 import type { MemorySettings } from './memory.ts';
 import { withDefaultBudget } from './node-heap.ts';
 import { warnIfJoinedBefore } from './node-joined-before.ts';
-import { openCluster } from './open-cluster.ts';
+import { type OpenClusterOptions, openCluster } from './open-cluster.ts';
+import { sqliteStore } from './stores/node-sqlite.ts';
 
 /** Options of {@link joinCluster}. All are optional. */
 export interface JoinClusterOptions extends ListenOptions {
@@ -56,6 +59,11 @@ export interface JoinClusterOptions extends ListenOptions {
   readonly codecs?: readonly Codec<AnyMergeable>[];
   /** Limits of maps that differ from their defaults. */
   readonly maps?: Partial<MapSettings>;
+  /**
+   * Keeps the maps, and so sessions, in a database, so that they outlive all replicas: the path of a SQLite file for one
+   * machine, or `postgresStore(pool)`. Default: they are in memory only.
+   */
+  readonly persist?: string | MapStore | PersistOptions | undefined;
   /** The memory budget. Default: a share of the heap limit. */
   readonly memory?: Partial<MemorySettings>;
   /** Settings of the key-value store that differ from their defaults. */
@@ -81,6 +89,7 @@ const OPTIONS: Readonly<Record<keyof JoinClusterOptions, true>> = {
   codecs: true,
   maps: true,
   memory: true,
+  persist: true,
   kv: true,
   gossip: true,
   resolver: true,
@@ -96,6 +105,7 @@ const OPTIONS: Readonly<Record<keyof JoinClusterOptions, true>> = {
  * @throws {BindError} when the port is in use
  * @throws {AdvertiseError} when there is no address that others could dial @throws {TlsConfigError}
  * @throws {FastJoinError} when nobody answers and `kv.abortIfFastJoinFails` is set
+ * @throws {PersistError} when the database of `persist` is damaged, too new, or was written with another secret
  * @throws {GossipConfigError} @throws {MetricError} @throws {AbortedError} when `signal` aborts
  */
 export async function joinCluster(options: JoinClusterOptions = {}): Promise<Cluster> {
@@ -118,7 +128,7 @@ function withStringNames(options: JoinClusterOptions, log: Logger): JoinClusterO
 }
 
 async function start(options: JoinClusterOptions, runtime: Runtime): Promise<Cluster> {
-  const { name, join: _join, label, log: _log, kv, gossip, ...rest } = options;
+  const { name, join: _join, label, log: _log, kv, gossip, persist, ...rest } = options;
   const [_listening, others] = splitOptions(rest, listenOptions);
   const network = await listenToJoin(options, runtime);
   try {
@@ -126,6 +136,7 @@ async function start(options: JoinClusterOptions, runtime: Runtime): Promise<Clu
       ...others,
       ...kv,
       memory: withDefaultBudget(options.memory),
+      ...(persist !== undefined && { persist: persistOf(persist, options.secret) }),
       name: name || hostname(),
       runtime,
       ...network,
@@ -135,6 +146,26 @@ async function start(options: JoinClusterOptions, runtime: Runtime): Promise<Clu
     await network.transport[Symbol.asyncDispose]();
     throw error;
   }
+}
+
+/** The long form of the option. What is wrong in it is left for `openCluster` to refuse. */
+function persistOf(
+  given: string | MapStore | PersistOptions,
+  secret: JoinClusterOptions['secret'],
+): NonNullable<OpenClusterOptions['persist']> {
+  const isShort = typeof given !== 'object' || 'openMaps' in Object(given);
+  const options = (isShort ? { store: given } : { ...given }) as PersistOptions;
+  const { store } = options;
+  if (typeof store === 'string' && /^$|^:memory:$|^\w+:\/\//.test(store)) {
+    throw new ClusterOptionsError(
+      'joinCluster: persist is no path of a file; for a database server use postgresStore(pool) from @ml/cluster/postgres',
+    );
+  }
+  return {
+    ...options,
+    store: typeof store === 'string' ? sqliteStore(store) : store,
+    secrets: secret === undefined ? [] : secretEntries(secret),
+  };
 }
 
 /** @throws {ClusterOptionsError} */

@@ -34,6 +34,8 @@ import { LockService } from './locks/locks.ts';
 import type { Locks, LocksOptions } from './locks/types.ts';
 import type { ClusterMap } from './maps/cluster-map.ts';
 import { MapHandle } from './maps/map-handle.ts';
+import type { PersistOptions } from './maps/persistence/options.ts';
+import type { MapStore } from './maps/persistence/store.ts';
 import { MapReplica } from './maps/replica.ts';
 import { type MapSettings, mapSettings } from './maps/settings.ts';
 import { type Detector, detectors } from './members/detector.ts';
@@ -70,6 +72,8 @@ export interface OpenClusterOptions
   readonly maps?: Partial<MapSettings>;
   /** Default: no limit, and 16 MiB for each send queue. */
   readonly memory?: Partial<MemorySettings>;
+  /** A database for the maps, and the secrets that seal them. Default: none. */
+  readonly persist?: PersistOptions<MapStore> & { readonly secrets?: readonly string[] };
   /** Aborts startup. */
   readonly signal?: AbortSignal;
 }
@@ -112,6 +116,7 @@ class OpenCluster implements Cluster {
       gossip: given,
       maps,
       memory: limits,
+      persist: persistence,
       ...base
     } = options;
     const memory = new MemoryBudget(limits);
@@ -163,7 +168,10 @@ class OpenCluster implements Cluster {
     };
     const search = new Search(context, () => this.#node.readiness().type === 'ready');
     this.#search = search;
-    this.#maps = new MapReplica({ settings: mapSettings(maps), search, ...context });
+    const { secrets = [], ...rest } = persistence ?? {};
+    const persist = persistence && { store: persistence.store, ...rest };
+    const settings = mapSettings(maps);
+    this.#maps = new MapReplica({ settings, search, persist, secrets, ...context });
     this.#jobs = new Jobs(context);
     this.#channels = new Channels(context);
     this.#clocks = new Clocks(context);
@@ -187,6 +195,7 @@ class OpenCluster implements Cluster {
   }
 
   async start(options: { readonly signal?: AbortSignal }): Promise<void> {
+    await this.#maps.persistence?.open(options.signal);
     await this.#node.start(options);
     this.#members.start();
     this.#messages.start();
@@ -321,7 +330,9 @@ class OpenCluster implements Cluster {
   async ready(options?: ReadyOptions): Promise<void> {
     this.#warn.options('ready', options, WAIT_OPTIONS);
     const [known] = splitOptions(options ?? {}, { timeoutMs: true, signal: true });
-    await untilReady(this.kv.runtime, () => waitingFor(this.#node) ?? this.#search.doubt, known);
+    const waiting = (): string | undefined =>
+      waitingFor(this.#node) ?? this.#search.doubt ?? this.#maps.persistence?.waitingFor();
+    await untilReady(this.kv.runtime, waiting, known);
   }
 
   status(): ClusterStatus {
@@ -336,6 +347,7 @@ class OpenCluster implements Cluster {
       features: {
         jobs: this.#jobs.blockedReason(),
         locks: this.#locks?.blockedReason(),
+        store: this.#maps.persistence?.problem,
         backups: this.#stores.backupProblem,
         memory: memoryProblem(this.#context),
         clock: this.#clocks.problem,
@@ -368,6 +380,7 @@ class OpenCluster implements Cluster {
   }
 
   async close(): Promise<void> {
+    if (this.#maps.persistence !== undefined) await this.#maps.persistence.stop();
     await this.#node.close();
   }
 

@@ -1,3 +1,4 @@
+import { onAbort } from '@ml/runtime';
 import type { Counter, Gauge, Histogram, Registerer } from './registerer.ts';
 import { checkAmount, checkLabels, checkNames, checkSame, type Registration } from './same-spec.ts';
 import { sorted } from './sorted.ts';
@@ -52,7 +53,7 @@ export function memoryMetrics(): MemoryMetrics {
       if (collect && signal?.aborted !== true) {
         const run = (): void => collect(gauge);
         metric.collects.add(run);
-        signal?.addEventListener('abort', () => metric.collects.delete(run), { once: true });
+        onAbort(signal, () => metric.collects.delete(run));
       }
       return gauge;
     },

@@ -9,7 +9,7 @@ export interface StatusReason {
    *
    * - `joining`: it has not found its cluster yet.
    * - `unreachable`: no other member can reach its advertised address.
-   * - `loading`: it has not copied the maps yet.
+   * - `loading`: it has not copied or loaded the maps yet.
    * - `stopping`: it is shutting down, or has stopped.
    *
    * These leave it ready, because restarting it or taking its traffic away would not help:
@@ -19,6 +19,7 @@ export interface StatusReason {
    * - `jobs`: no job can run, for example without a quorum.
    * - `locks`: no lock can be granted.
    * - `backups`: a crash could now lose keys of a sharded map or a rate limit.
+   * - `store`: the database of the option `persist` has failed, or is behind.
    * - `memory`: the maps are full, or nearly.
    * - `clock`: the wall clocks of two members disagree.
    *
@@ -81,7 +82,8 @@ function notReadyReason(facts: StatusFacts): StatusReason | undefined {
   }
   if (facts.doubt !== undefined) return { code: 'joining', message: facts.doubt };
   if (facts.areMapsLoaded) return undefined;
-  return { code: 'loading', message: 'this member is still copying the maps from the others' };
+  const message = facts.features['store'] ?? 'this member is still copying the maps';
+  return { code: 'loading', message };
 }
 
 function degradations({ members, brokenLinks, features }: StatusFacts): readonly StatusReason[] {

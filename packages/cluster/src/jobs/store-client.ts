@@ -74,6 +74,7 @@ export class StoreClient implements Arbiter {
       polling[Symbol.dispose]();
       this.#retry?.[Symbol.dispose]();
       this.#left?.resolve();
+      void store.close?.();
     });
     this.#wake();
   }

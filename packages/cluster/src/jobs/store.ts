@@ -32,4 +32,6 @@ export interface JobStore {
   history(scope: Scope, job: string | undefined): Promise<readonly Run[]>;
   /** Deletes old records. */
   prune(scope: Scope): Promise<void>;
+  /** Ends its connection. A later call opens another. */
+  close?(): Promise<void>;
 }

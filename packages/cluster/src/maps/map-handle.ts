@@ -46,6 +46,11 @@ export class MapHandle<T> implements ClusterMap<T> {
     return isKey(key) && this.#replica.get(this.#name, String(key)) !== undefined;
   }
 
+  /** For adapters: the time that a key has left, once it was read. 0 if it has no value. */
+  leftMs(key: string): number {
+    return this.#replica.leftMs(this.#name, key);
+  }
+
   async size(): Promise<number> {
     const loading = this.#replica.loading();
     if (loading !== undefined) await loading;

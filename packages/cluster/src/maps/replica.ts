@@ -19,6 +19,9 @@ import type { MapWriteOptions } from './cluster-map.ts';
 import type { Item } from './core/item.ts';
 import { bytesOf, type Entry, heapOf, Table } from './core/table.ts';
 import { type MapMetrics, type MapsStatus, mapMetrics } from './metrics.ts';
+import type { PersistOptions } from './persistence/options.ts';
+import { Persistence } from './persistence/persistence.ts';
+import type { MapStore } from './persistence/store.ts';
 import { Replicator } from './replication/replicator.ts';
 import type { MapSettings } from './settings.ts';
 
@@ -40,11 +43,14 @@ type Place = Pick<Item, 'map' | 'key'>;
 export interface MapReplicaOptions extends FeatureContext {
   readonly search: Search;
   readonly settings: MapSettings;
+  readonly persist: PersistOptions<MapStore> | undefined;
+  readonly secrets: readonly string[];
 }
 
 /** This member's replica of all maps: stamps writes, enforces the limits and expires items. Values are JSON text. */
 export class MapReplica {
   readonly feed: ChangeFeed = new ChangeFeed();
+  readonly persistence: Persistence | undefined;
   readonly #options: MapReplicaOptions;
   readonly #runtime: Runtime;
   readonly #log: LimitedLog;
@@ -55,10 +61,11 @@ export class MapReplica {
   /** The last write of each key since the start, until the member has caught up, with the clock's offset at the time. */
   readonly #earlyWrites = new Map<Entry, { readonly item: Item; readonly offsetMs: number }>();
   #sweeper: Disposable | undefined;
+  #isWriting: boolean = false;
   #hasLeft: boolean = false;
 
   constructor(options: MapReplicaOptions) {
-    const { kv, settings, memory, signal } = options;
+    const { kv, settings, memory, persist, signal } = options;
     this.#options = options;
     this.#runtime = kv.runtime;
     this.#log = new LimitedLog(kv.runtime, { intervalMs: LOG_INTERVAL_MS });
@@ -71,8 +78,9 @@ export class MapReplica {
         memory.settings.maxBytes * TOMBSTONE_SHARE,
       ),
       hasRoom: (bytes) => memory.hasRoomToReplicate(bytes) || this.#onOverflow(),
-      onChange: (entry, hadValue) => {
-        if (hadValue || entry.json !== undefined) this.feed.publish(entry);
+      onChange: (entry, oldJson, oldStamp) => {
+        if (!this.#isWriting) this.persistence?.merged(entry, oldJson, oldStamp);
+        if (oldJson !== undefined || entry.json !== undefined) this.feed.publish(entry);
         this.#replicator.bridge?.changed(entry);
         if (this.#sweeper === undefined) this.#sweepAfter(SWEEP_INTERVAL_MS);
       },
@@ -87,6 +95,18 @@ export class MapReplica {
       search: options.search,
       context: options,
     });
+    this.persistence =
+      persist &&
+      new Persistence({
+        context: options,
+        persist,
+        secrets: options.secrets,
+        table: this.#table,
+        tombstoneTtlMs: settings.tombstoneTtlMs,
+        caughtUp: () => this.#replicator.loading(),
+        pull: (id) => this.#replicator.pull(id),
+        onRestored: () => this.#restampEarlyWrites(),
+      });
     onAbort(signal, () => {
       this.#sweeper?.[Symbol.dispose]();
       this.#replicator.close();
@@ -98,17 +118,18 @@ export class MapReplica {
   start(): void {
     if (this.#options.signal.aborted) return;
     this.#replicator.start();
+    this.persistence?.start();
   }
 
   /** Whether it has the maps of all the members that it has found at its start. */
   get isComplete(): boolean {
-    return this.#replicator.isComplete;
+    return this.#replicator.isComplete && this.persistence?.isRestored !== false;
   }
 
   status(): MapsStatus {
     const maps = this.#table.sizes().filter(({ items }) => items > 0);
     return {
-      isLoaded: this.#replicator.isLoaded,
+      isLoaded: this.#isLoaded,
       maps: maps.sort((one, other) => other.bytes - one.bytes),
       tombstones: this.#table.tombstones,
     };
@@ -116,7 +137,8 @@ export class MapReplica {
 
   /** Returns when a member that stays has all that this one holds, or the time is up. Never rejects. */
   async handOver(limitMs: number): Promise<void> {
-    await this.#replicator.handOver(limitMs);
+    const isSaved = this.persistence?.finish(limitMs);
+    await Promise.all([isSaved, this.#replicator.handOver(limitMs, isSaved)]);
   }
 
   /** Sends the writes that came during the handover. Never rejects. */
@@ -126,6 +148,7 @@ export class MapReplica {
       await untilAborted(this.#replicator.flush(), limit.signal, 'leaving').catch(
         (_othersPullTheRest) => {},
       );
+    await this.persistence?.stop();
     this.#hasLeft = true;
   }
 
@@ -135,12 +158,17 @@ export class MapReplica {
    */
   loading(options?: ReadyOptions): Promise<void> | undefined {
     this.#checkOpen();
-    const loading = this.#replicator.loading();
+    const loading = this.#loading();
     return loading && this.#waitFor(loading, options);
   }
 
   get(map: string, key: string): string | undefined {
     return this.#live(map, key)?.json;
+  }
+
+  leftMs(map: string, key: string): number {
+    const entry = this.#live(map, key);
+    return entry === undefined ? 0 : entry.endsAt - this.#runtime.clock.now();
   }
 
   size(map: string): number {
@@ -186,13 +214,17 @@ export class MapReplica {
   /** Resolves when every other member has all writes to a map so far, or is gone. @throws {TimeoutError} @throws {KvClosedError} */
   async replicated(map: string, options: MapWriteOptions): Promise<void> {
     const { timeoutMs: limitMs = REPLICATION_TIMEOUT_MS, signal } = options;
-    const what = 'waiting for the other members to acknowledge a write';
+    const what = `waiting for the other members${this.persistence ? ' and the store' : ''} to acknowledge a write`;
     // Until it has caught up, a member does not know whom to wait for.
-    const flush = (): Promise<unknown> => this.#replicator.flush(map);
-    const flushed = this.#replicator.loading()?.then(flush) ?? flush();
+    const flush = (): Promise<unknown> =>
+      Promise.all([this.#replicator.flush(map), this.persistence?.saved(map)]);
+    const flushed = this.#loading()?.then(flush) ?? flush();
     // No `timeoutSignal`: an AbortController costs as much as the rest of a write.
     const result = new Deferred<unknown>();
-    void flushed.then((done) => result.resolve(done));
+    flushed.then(
+      (done) => result.resolve(done),
+      (error: unknown) => result.reject(error),
+    );
     const isLimited = limitMs > 0 && Number.isFinite(limitMs);
     using _limit = isLimited
       ? this.#runtime.timers.after(limitMs, () => result.reject(new TimeoutError(what, limitMs)))
@@ -200,6 +232,15 @@ export class MapReplica {
     await (signal === undefined ? result.promise : untilAborted(result.promise, signal, what));
     // To a member that is on its way out, the others look gone.
     if (this.#options.kv.state.type !== 'running') throw new KvClosedError();
+  }
+
+  get #isLoaded(): boolean {
+    return this.#replicator.isLoaded && this.persistence?.isRestored !== false;
+  }
+
+  #loading(): Promise<void> | undefined {
+    const loading = this.#replicator.loading();
+    return this.persistence?.restoring ?? loading;
   }
 
   #live(map: string, key: string): Entry | undefined {
@@ -213,10 +254,13 @@ export class MapReplica {
   }
 
   #write(item: Item): void {
+    this.#isWriting = true;
     const entry = this.#table.merge(item);
+    this.#isWriting = false;
     if (entry === undefined) return;
     this.#replicator.push(entry);
-    if (!this.#replicator.isLoaded) {
+    this.persistence?.written(entry);
+    if (!this.#isLoaded) {
       this.#earlyWrites.set(entry, { item, offsetMs: this.#clock.offsetMs });
     }
     if (this.#hasLeft) {
@@ -226,6 +270,7 @@ export class MapReplica {
 
   /** If this machine's clock is behind, its first writes were stamped too early, and would lose to older ones. */
   #restampEarlyWrites(): void {
+    if (!this.#isLoaded) return;
     for (const { item, offsetMs } of this.#earlyWrites.values()) {
       this.#write({ ...item, stamp: item.stamp + Math.floor(this.#clock.offsetMs - offsetMs) });
     }
@@ -250,7 +295,8 @@ export class MapReplica {
       await untilAborted(loading, limit.signal, what);
     } catch (cause) {
       if (signal?.aborted === true || !(cause instanceof TimeoutError)) throw cause;
-      const reason = `this member has not caught up on the maps within ${limitMs} ms; read again, or raise maps.loadTimeoutMs`;
+      const advice = this.persistence?.problem ?? 'read again, or raise maps.loadTimeoutMs';
+      const reason = `this member has not caught up on the maps within ${limitMs} ms; ${advice}`;
       throw new NotReadyInTimeError(reason, { cause });
     }
     this.#checkOpen();

@@ -1,20 +1,10 @@
 import { UNCLAIMED_MS } from '../jobs/core/grants.ts';
 import { HISTORY_MS, HISTORY_RUNS } from '../jobs/core/run-table.ts';
+import type { Schema } from './database.ts';
 
-/** Kept in the comment of the table. */
-export const SCHEMA_VERSION = 1;
-export const SCHEMA_COMMENT = 'ml-jobs schema';
+type Statement = 'insert' | 'skip' | 'retake' | 'renew' | 'report' | 'sweep' | 'history' | 'prune';
 
-type Statement =
-  | 'create'
-  | 'insert'
-  | 'skip'
-  | 'retake'
-  | 'renew'
-  | 'report'
-  | 'sweep'
-  | 'history'
-  | 'prune';
+export type JobStatements = Readonly<Record<Statement, string>>;
 
 const NOW = 'clock_timestamp()';
 const ACTIVE = "r.state IN ('running', 'overdue')";
@@ -31,15 +21,27 @@ const CLAIMS = `
       x(job text, "at" bigint, "atMostOnce" bool, "noOverlap" bool, "maxAttempts" int, "leaseMs" int)
   )`;
 
+/** @param table a quoted identifier */
+export function jobSchema(table: string, indexPrefix: string): Schema {
+  const create = [
+    `CREATE TABLE ${table} (
+      label text, job text, due timestamptz, PRIMARY KEY (label, job, due),
+      state text NOT NULL, runner text NOT NULL, attempt int NOT NULL, token bigserial,
+      at_most_once bool NOT NULL, no_overlap bool NOT NULL, max_attempts int NOT NULL, lease_ms int NOT NULL,
+      started timestamptz NOT NULL DEFAULT ${NOW}, ended timestamptz, expires timestamptz NOT NULL
+    )`,
+    `CREATE UNIQUE INDEX "${indexPrefix}_no_overlap" ON ${table} (label, job) WHERE state = 'running' AND no_overlap`,
+    `CREATE INDEX "${indexPrefix}_open" ON ${table} (label) WHERE state IN ('running', 'overdue', 'interrupted')`,
+  ];
+  return { name: 'ml-jobs schema', version: 1, table, create };
+}
+
 /**
  * The statements for one table. Each is its own transaction and leaves no state in the session, so they work through a
  * transaction pooler.
  * @param table a quoted identifier
  */
-export function statements(
-  table: string,
-  indexPrefix: string,
-): Readonly<Record<Statement, string>> {
+export function jobStatements(table: string): JobStatements {
   const insert = (state: string, attempt: number, ended: string, where: string): string => `
     WITH ${CLAIMS}
     INSERT INTO ${table} AS r
@@ -56,21 +58,6 @@ export function statements(
     `CASE WHEN r.at_most_once OR ${attempt} >= r.max_attempts THEN 'lost' ELSE 'interrupted' END`;
 
   return {
-    create: `
-      DO $$ BEGIN
-        PERFORM pg_advisory_xact_lock(hashtext('ml-jobs'), 0);
-        CREATE TABLE ${table} (
-          label text, job text, due timestamptz, PRIMARY KEY (label, job, due),
-          state text NOT NULL, runner text NOT NULL, attempt int NOT NULL, token bigserial,
-          at_most_once bool NOT NULL, no_overlap bool NOT NULL, max_attempts int NOT NULL, lease_ms int NOT NULL,
-          started timestamptz NOT NULL DEFAULT ${NOW}, ended timestamptz, expires timestamptz NOT NULL
-        );
-        CREATE UNIQUE INDEX "${indexPrefix}_no_overlap" ON ${table} (label, job) WHERE state = 'running' AND no_overlap;
-        CREATE INDEX "${indexPrefix}_open" ON ${table} (label) WHERE state IN ('running', 'overdue', 'interrupted');
-        COMMENT ON TABLE ${table} IS '${SCHEMA_COMMENT} ${SCHEMA_VERSION}';
-      EXCEPTION WHEN duplicate_table THEN NULL;
-      END $$`,
-
     // The primary key admits one claim for each run, and the unique index one running run for each `noOverlap` job.
     insert: insert('running', 1, 'NULL', 'true'),
     skip: insert('skipped', 0, NOW, '"noOverlap"'),

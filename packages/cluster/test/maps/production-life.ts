@@ -2,6 +2,7 @@ import { StaticResolver } from '@ml/dns-discovery/testing';
 import { type Random, seededRandom, sleep } from '@ml/runtime';
 import type { ClusterMap } from '../../src/index.ts';
 import { type Process, World } from '../support/world.ts';
+import { MemoryStore } from './memory-store.ts';
 import { Model, type Write } from './model.ts';
 
 const KEYS = 40;
@@ -14,6 +15,9 @@ const GOSSIP_MS = 10;
 const CONVERGE_MS = 4000;
 /** Time to find each other after a fault. */
 const REUNITE_MS = 90_000;
+/** The model's name for the database, as a holder of writes. */
+const STORE = 'store';
+const SKEWS_MS = [3_600_000, 86_400_000, 365 * 86_400_000];
 
 export interface Outcome {
   readonly problems: readonly string[];
@@ -29,9 +33,12 @@ interface Member extends Process {
   isFrozen: boolean;
 }
 
-/** Deploys, scaling, crashes, partitions, pauses and clock steps in a random order, while all members write. */
-export async function liveThrough(seed: number): Promise<Outcome> {
-  const life = new Life(seed);
+/**
+ * Deploys, scaling, crashes, partitions, pauses, slow members and clock steps in a random order, while all members write.
+ * With a store, also its outages and restarts of all members.
+ */
+export async function liveThrough(seed: number, hasStore = false): Promise<Outcome> {
+  const life = new Life(seed, hasStore);
   return await life.world.runtime.settle(life.run(), { limitMs: 3_600_000 });
 }
 
@@ -39,6 +46,7 @@ class Life {
   readonly world: World;
   readonly #random: Random;
   readonly #dns: StaticResolver;
+  readonly #store: MemoryStore | undefined;
   readonly #model = new Model();
   readonly #problems: string[] = [];
   /** Those that take requests. */
@@ -51,8 +59,9 @@ class Life {
   #acknowledged = 0;
   #isWriting: boolean = true;
 
-  constructor(seed: number) {
+  constructor(seed: number, hasStore: boolean) {
     this.world = new World(seed, { latencyMs: [0.2, 4] });
+    this.#store = hasStore ? new MemoryStore(this.world.runtime) : undefined;
     this.#random = seededRandom(seed);
     this.#dns = new StaticResolver({ random: this.#random.fork('dns') });
   }
@@ -75,8 +84,14 @@ class Life {
       () => this.#partition(),
       () => this.#pause(),
       () => this.#pick(this.#members).setSkewMs(-this.#random.int(3_600_000)),
+      () => this.#stepClock(),
+      () => this.#slowDown(),
       () => this.#calm(),
     ];
+    if (this.#store !== undefined) {
+      const [restart, outage] = [() => this.#restartAll(), () => this.#outage()];
+      events.push(restart, restart, outage, outage);
+    }
     for (let count = 0; count < EVENTS; count += 1) {
       await this.#pick(events)();
       await this.#sleep(this.#random.int(3000));
@@ -84,6 +99,7 @@ class Life {
     this.#isWriting = false;
     await writing;
     await this.#calm();
+    if (this.#store !== undefined) await this.#restartAll();
     await this.#sleep(MAX_TTL_MS);
     return await this.#judge();
   }
@@ -130,6 +146,7 @@ class Life {
     } catch (_notAcknowledged) {
       return;
     }
+    if (options.waitForReplicas && this.#store) write.holders.push([STORE]);
     if (options.waitForReplicas && writer.departures === departures) {
       await this.#onAcknowledged(key, write, known);
     }
@@ -157,7 +174,13 @@ class Life {
     this.#hosts += 1;
     const host = `10.0.0.${this.#hosts}`;
     this.#dns.setAddresses('shop', [host, ...this.#members.map((member) => member.host)]);
-    const options = { join: ['dns+shop:7946'], resolver: this.#dns };
+    const store = this.#store;
+    const options = {
+      join: ['dns+shop:7946'],
+      resolver: this.#dns,
+      maps: { loadTimeoutMs: REUNITE_MS },
+      ...(store && { persist: { store } }),
+    };
     const process = await this.world.startOne('web', options, host);
     const member = { ...process, map: process.cluster.map('m'), departures: 0, isFrozen: false };
     void countDepartures(member);
@@ -216,6 +239,52 @@ class Life {
     this.#publishAddresses();
   }
 
+  async #restartAll(): Promise<void> {
+    for (const victim of this.#members.splice(0)) {
+      victim.kill();
+      this.#model.crashed(victim.host);
+    }
+    await this.#sleep(this.#random.int(5000));
+    const fresh = await Promise.all([this.#launch(), this.#launch(), this.#launch()]);
+    this.#dns.setAddresses(
+      'shop',
+      fresh.map(({ host }) => host),
+    );
+    await Promise.all(fresh.map((member) => this.#admit(member, true)));
+  }
+
+  #outage(): void {
+    const store = this.#store;
+    if (store === undefined || store.isDown) return;
+    store.isDown = true;
+    this.#until(this.#pick([500, 4000, 20_000]), () => {
+      store.isDown = false;
+    });
+  }
+
+  /** While members are apart, the order of writes is that of their clocks, which the model does not know. */
+  async #stepClock(): Promise<void> {
+    await this.#calm();
+    const member = this.#pick(this.#members);
+    member.setSkewMs(this.#pick(SKEWS_MS));
+    await member.cluster.map('ballast').set('clock', 1, { waitForReplicas: true });
+    await this.#sleep(5000);
+    member.setSkewMs(0);
+  }
+
+  /** Its event loop is blocked in slices. */
+  async #slowDown(): Promise<void> {
+    const member = this.#pick(this.#members);
+    for (let slices = member.isFrozen ? 0 : 8; slices > 0; slices -= 1) {
+      member.isFrozen = true;
+      const frozen = member.freeze();
+      await this.#sleep(300 + this.#random.int(900));
+      frozen[Symbol.dispose]();
+      member.isFrozen = false;
+      await this.#sleep(20);
+    }
+  }
+
   #partition(): void {
     const hosts = this.#random.shuffle(this.#members.map(({ host }) => host));
     const one = hosts.splice(0, 1 + this.#random.int(Math.ceil(hosts.length / 2)));
@@ -256,7 +325,7 @@ class Life {
     const upTo = this.#lastWrite;
     await this.#sleep(CONVERGE_MS);
     const hosts = this.#members.map(({ host }) => host);
-    this.#model.converged(hosts, upTo);
+    this.#model.converged(this.#store ? [STORE, ...hosts] : hosts, upTo);
     this.#convergedUpTo = upTo;
   }
 

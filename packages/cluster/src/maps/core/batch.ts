@@ -30,6 +30,10 @@ export class Batch {
     return true;
   }
 
+  get items(): readonly Item[] {
+    return this.#items;
+  }
+
   get size(): number {
     return this.#items.length;
   }

@@ -29,7 +29,7 @@ export function supersedes(theirs: Item, ours: Item): boolean {
 }
 
 /** An expiry ends the version that has expired, but not one that a `touch` has extended meanwhile. */
-function rankOf({ json, ttlMs }: Item): number {
+export function rankOf({ json, ttlMs }: Pick<Item, 'json' | 'ttlMs'>): number {
   if (json !== undefined) return ttlMs;
   return ttlMs === 0 ? Number.POSITIVE_INFINITY : ttlMs + 0.5;
 }

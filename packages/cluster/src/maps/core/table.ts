@@ -5,7 +5,7 @@ import { Heap, type HeapOrder } from './heap.ts';
 import { hashOfKey, hashOfVersion, type Item, supersedes } from './item.ts';
 
 /** The heap that a value or a tombstone takes beside its text. */
-const ROW_BYTES = 256;
+export const ROW_BYTES = 256;
 
 /** The current version of a key. The object stays the same while the key is in the table; its fields change. */
 export interface Entry extends Item, Hashed {
@@ -25,7 +25,7 @@ export interface TableOptions {
   readonly tombstoneTtlMs: number;
   readonly maxTombstoneBytes: number;
   /** Called after each change of a key, except when its tombstone is purged. */
-  readonly onChange: (entry: Entry, hadValue: boolean) => void;
+  readonly onChange: (entry: Entry, oldJson: string | undefined, oldStamp: number) => void;
   /** Called when a tombstone was dropped before its time, to stay within `maxTombstoneBytes`. */
   readonly onDropped: () => void;
   /** Whether an item that takes so much more heap can be stored. Default: always. */
@@ -79,6 +79,7 @@ export class Table {
       shelf.slot = slot;
     },
   });
+  #size = 0;
   #tombstones = 0;
   #heapBytes = 0;
   #tombstoneBytes = 0;
@@ -90,6 +91,11 @@ export class Table {
   /** Whether it holds neither values nor tombstones. */
   get isEmpty(): boolean {
     return this.#shelves.size === 0;
+  }
+
+  /** Values and tombstones. */
+  get size(): number {
+    return this.#size;
   }
 
   get tombstones(): number {
@@ -129,9 +135,9 @@ export class Table {
     const growth = heapOf(item, bytes) - (known === undefined ? 0 : heapOf(known, known.bytes));
     if (item.json !== undefined && this.#options.hasRoom?.(growth) === false) return undefined;
     const shelf = this.#shelves.get(item.map) ?? this.#addShelf(item.map);
-    const hadValue = known?.json !== undefined;
     if (known !== undefined) this.#unlink(known, shelf);
     const row = known ?? addRow(shelf, item.key);
+    const { json: oldJson, stamp: oldStamp } = row;
     const keyHash = hashOfKey(item);
     row.stamp = item.stamp;
     row.json = item.json;
@@ -141,7 +147,7 @@ export class Table {
     row.leaf = keyHash & (LEAVES - 1);
     row.hash = hashOfVersion(item, keyHash);
     this.#link(row, shelf);
-    this.#options.onChange(row, hadValue);
+    this.#options.onChange(row, oldJson, oldStamp);
     this.#limitTombstones();
     return row;
   }
@@ -220,6 +226,7 @@ export class Table {
   }
 
   #count(row: Row, shelf: Shelf, sign: 1 | -1): void {
+    this.#size += sign;
     this.#heapBytes += sign * heapOf(row, row.bytes);
     if (row.json === undefined) {
       this.#tombstones += sign;

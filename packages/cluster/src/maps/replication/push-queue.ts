@@ -24,13 +24,22 @@ export class PushQueue implements Disposable {
   readonly #send: (batch: Batch) => Promise<unknown>;
   /** The next turn is the first one's. */
   readonly #lanes = new Map<string, Lane>();
+  readonly #delayMs: number;
+  #size = 0;
   #timer: Disposable | undefined;
   #isSending: boolean = false;
   #isClosed: boolean = false;
 
-  constructor(runtime: Runtime, send: (batch: Batch) => Promise<unknown>) {
+  /** @param delayMs how long writes are collected when nobody waits for them */
+  constructor(runtime: Runtime, send: (batch: Batch) => Promise<unknown>, delayMs = 0) {
     this.#runtime = runtime;
     this.#send = send;
+    this.#delayMs = delayMs;
+  }
+
+  /** The entries that wait or are in flight. */
+  get size(): number {
+    return this.#size;
   }
 
   /** The entry leaves in a later turn of the event loop, together with all others written until then. */
@@ -45,7 +54,9 @@ export class PushQueue implements Disposable {
     if (lane.waiting.has(entry)) return;
     lane.waiting.add(entry);
     lane.added += 1;
-    if (!this.#isSending) this.#timer ??= this.#runtime.timers.after(0, () => void this.#drain());
+    this.#size += 1;
+    if (!this.#isSending)
+      this.#timer ??= this.#runtime.timers.after(this.#delayMs, () => void this.#drain());
   }
 
   /** Sends at once. Resolves when all that was added so far, to one map or to any, is acknowledged, or the queue is disposed. */
@@ -111,6 +122,7 @@ export class PushQueue implements Disposable {
   /** A lane that has more goes to the end. */
   #acknowledge(lane: Lane, count: number): void {
     lane.acknowledged += count;
+    this.#size = Math.max(0, this.#size - count);
     for (const barrier of lane.barriers)
       if (barrier.count <= lane.acknowledged) barrier.passed.resolve();
     lane.barriers = lane.barriers.filter((barrier) => barrier.count > lane.acknowledged);

@@ -126,6 +126,11 @@ export class Replicator {
     return this.#loading;
   }
 
+  /** Copies what one member has. False if that has failed. */
+  async pull(id: string): Promise<boolean> {
+    return (await this.#copies.find((copy) => copy.id === id)?.pull()) === true;
+  }
+
   /** Sends a write of this member to all others. */
   push(entry: Entry): void {
     for (const link of this.#links) link.queue.add(entry);
@@ -138,8 +143,11 @@ export class Replicator {
     return bridge === undefined ? flushed : flushed.then(() => bridge.flush());
   }
 
-  /** Returns when a member that stays has all that this one holds, or there is none. Never rejects. */
-  async handOver(limitMs: number): Promise<void> {
+  /**
+   * Returns when a member that stays has all that this one holds, or there is none. Never rejects.
+   * @param isSaved whether a store has the maps
+   */
+  async handOver(limitMs: number, isSaved: Promise<boolean> | undefined): Promise<void> {
     const { table, context } = this.#options;
     const { runtime, signal } = context;
     const { lost } = this.#links.peers;
@@ -154,7 +162,7 @@ export class Replicator {
       mayReturn: () => [...lost.values()].some(({ at }) => runtime.clock.now() - at <= RECENTLY_MS),
       signal: limit.signal,
     });
-    if (result === 'done') return;
+    if (result === 'done' || (await isSaved)) return;
     const items = table.sizes().reduce((sum, size) => sum + size.items, 0);
     if (result === 'alone' && lost.size === 0) {
       const level = items > 0 ? 'warn' : 'info';

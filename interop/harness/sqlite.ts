@@ -1,0 +1,26 @@
+import { existsSync } from 'node:fs';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { MachineLock } from './machine-lock.ts';
+import { BUILD_DIR } from './paths.ts';
+import { runCommand } from './run-command.ts';
+
+/** The newest Node of a major version. From 22 on it has `node:sqlite`. */
+export async function nodeBinary(major: number): Promise<string> {
+  const argv = ['npx', '--yes', '--prefer-offline', '-p', `node@${major}`, '--', 'node'];
+  await mkdir(BUILD_DIR, { recursive: true });
+  return (await runCommand([...argv, '--print', 'process.execPath'], BUILD_DIR)).trim();
+}
+
+/** A folder in which programs find better-sqlite3. Without optimisation it compiles in a fraction of the time. */
+export async function sqliteDriverDir(): Promise<string> {
+  const folder = join(BUILD_DIR, 'sqlite');
+  await mkdir(folder, { recursive: true });
+  await using _lock = await MachineLock.take(folder);
+  if (existsSync(join(folder, 'node_modules/better-sqlite3/build/Release/better_sqlite3.node')))
+    return folder;
+  await writeFile(join(folder, 'package.json'), '{ "private": true }');
+  const flags = ['CFLAGS=-O0', 'CXXFLAGS=-O0'];
+  await runCommand(['env', ...flags, 'npm', 'install', 'better-sqlite3@12'], folder);
+  return folder;
+}

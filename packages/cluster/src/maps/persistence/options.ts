@@ -1,0 +1,34 @@
+import type { OptionRules } from '@ml/runtime';
+import { checkRules } from '../../arguments.ts';
+import { ClusterOptionsError } from '../../errors.ts';
+import type { MapStore } from './store.ts';
+
+/** The long form of the option `persist`. Give all processes the same. */
+export interface PersistOptions<Store = string | MapStore> {
+  /** The path of a SQLite file, or `postgresStore(pool)`. */
+  readonly store: Store;
+  /** Names of maps that stay in memory only. Default: none. */
+  readonly exclude?: readonly string[];
+  /**
+   * What a write with `waitForReplicas`, such as a login, does while the database is unreachable: `reject` with a
+   * `PersistError`, or `continue` with the replicas alone. Default `reject`.
+   */
+  readonly onOutage?: 'reject' | 'continue';
+}
+
+const WANTED = 'the path of a SQLite file, or postgresStore(pool) from @ml/cluster/postgres';
+const RULES: OptionRules<PersistOptions<MapStore>> = {
+  store: [(value) => typeof Object(value).openMaps === 'function', WANTED],
+  exclude: [
+    (value) => Array.isArray(value) && value.every((name) => typeof name === 'string'),
+    'an array of map names',
+  ],
+  onOutage: [(value) => value === 'reject' || value === 'continue', '"reject" or "continue"'],
+};
+
+/** @throws {ClusterOptionsError} */
+export function checkPersist(options: PersistOptions<MapStore>): void {
+  if (Object(options).store === undefined)
+    throw new ClusterOptionsError(`the option persist has no store; use ${WANTED}`);
+  checkRules('the option persist', options, RULES);
+}
