@@ -62,6 +62,12 @@ test('nobody waits for answers of a process that has left, whatever it still sen
   await b?.adapter.close();
 });
 
+test('a request ends when a server closes that owes its answer', async () => {
+  const { world, servers } = await twoServers();
+  servers[1].on('count', () => servers[1].of('/').adapter.close());
+  expect(await world.runtime.settle(servers[0].serverSideEmitWithAck('count'))).toEqual([]);
+});
+
 async function twoServers(options = {}) {
   const world = new World();
   const processes = await world.start(['a', 'b']);

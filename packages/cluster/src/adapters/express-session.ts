@@ -1,13 +1,22 @@
-import { optionRules, validateOptions } from '@ml/runtime';
+import { LimitedLog, MlError, optionRules, validateOptions } from '@ml/runtime';
 import expressSession, { type SessionData } from 'express-session';
 import type { Cluster } from '../api.ts';
 import { checkCluster, checkOptions, MAX_TTL_MS, TTL_RULE } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { ClusterMap } from '../maps/cluster-map.ts';
+import type { MapHandle } from '../maps/map-handle.ts';
+import { Revocations } from './session-revocations.ts';
 
 const DAY_MS = 24 * 3_600_000;
 /** How long the other side of a partition may continue using a session that was destroyed. */
 const PARTITION_MS = 25 * 3_600_000;
+/** A request leaves the expiry as it is if that would move by less than this share of the lifetime, and this time. */
+const TOUCH_SHARE = 0.01;
+const MAX_TOUCH_MS = 10_000;
+/** Less than this between the expiry of an item and of its cookie is only latency. */
+const MIN_DRIFT_MS = 20;
+const MAX_DATE_MS = 8.64e15;
+const LOG_INTERVAL_MS = 60_000;
 const REPLICATED = { waitForReplicas: true } as const;
 
 /** Options of {@link sessionStore}. */
@@ -16,14 +25,19 @@ export interface SessionStoreOptions {
   readonly name?: string;
   /** How long a session whose cookie has no `maxAge` lives after its last request, in milliseconds. Default 1 day. */
   readonly ttlMs?: number;
+  /** The id of a session's user, such as `(session) => session.userId`. `destroyUser` needs it. */
+  readonly userOf?: (session: SessionData) => string | number | undefined;
 }
 
 /** A store with all optional methods of express-session. */
 export type SessionStore = expressSession.Store &
-  Required<Pick<expressSession.Store, 'all' | 'length' | 'clear' | 'touch'>>;
+  Required<Pick<expressSession.Store, 'all' | 'length' | 'clear' | 'touch'>> & {
+    /** Ends all sessions of a user, as after a password change. @throws {ClusterOptionsError} without the option `userOf` */
+    destroyUser(user: string | number): Promise<void>;
+  };
 
 /**
- * A store for express-session that keeps all sessions in every member:
+ * A store for express-session and `@fastify/session` that keeps all sessions in every member:
  *
  * ```js
  * app.use(session({ secret, resave: false, saveUninitialized: false, store: sessionStore(cluster) }));
@@ -36,25 +50,33 @@ export type SessionStore = expressSession.Store &
 export function sessionStore(cluster: Cluster, options: SessionStoreOptions = {}): SessionStore {
   checkCluster('sessionStore', cluster);
   checkOptions('sessionStore', options);
-  const error = validateOptions(options, { name: optionRules.string, ttlMs: TTL_RULE });
+  const error = validateOptions(options, {
+    name: optionRules.string,
+    ttlMs: TTL_RULE,
+    userOf: optionRules.function,
+  });
   if (error !== undefined) throw new ClusterOptionsError(`sessionStore: ${error}`);
-  const { name = 'express-session', ttlMs = DAY_MS } = options;
-  return new ClusterSessions(cluster, name, ttlMs);
+  return new ClusterSessions(cluster, options);
 }
 
 type Callback<T> = (error: unknown, result?: T) => void;
 
 class ClusterSessions extends expressSession.Store {
   readonly #cluster: Cluster;
-  readonly #sessions: ClusterMap<SessionData>;
+  readonly #log: LimitedLog;
+  readonly #sessions: ClusterMap<SessionData> & Partial<Pick<MapHandle<unknown>, 'leftMs'>>;
+  readonly #revocations: Revocations | undefined;
   /** A tombstone would lose to a later save. These entries hide the session whatever is saved. */
   readonly #destroyed: ClusterMap<unknown>;
   readonly #ttlMs: number;
   /** Session objects that were in the store before. Any other one starts a new session, even under a destroyed id. */
   readonly #stored = new WeakSet<object>();
 
-  constructor(cluster: Cluster, name: string, ttlMs: number) {
+  constructor(cluster: Cluster, options: SessionStoreOptions) {
     super();
+    const { name = 'express-session', ttlMs = DAY_MS, userOf } = options;
+    this.#log = new LimitedLog(cluster.kv.runtime, { intervalMs: LOG_INTERVAL_MS });
+    this.#revocations = userOf && new Revocations(cluster, name, userOf);
     this.#cluster = cluster;
     // Only this store writes the map.
     this.#sessions = cluster.map(name) as ClusterMap<SessionData>;
@@ -99,34 +121,70 @@ class ClusterSessions extends expressSession.Store {
     this.#answer(this.#clear(), callback);
   }
 
+  async destroyUser(user: string | number): Promise<void> {
+    if (this.#revocations === undefined)
+      throw new ClusterOptionsError('destroyUser: give sessionStore the option userOf');
+    await this.#revocations.revoke(user);
+  }
+
   async #get(id: string): Promise<SessionData | null> {
-    return (await this.#destroyed.has(id)) ? null : ((await this.#sessions.get(id)) ?? null);
+    const session = (await this.#destroyed.has(id)) ? undefined : await this.#sessions.get(id);
+    if (session === undefined || (await this.#revocations?.admit(session)) === false) return null;
+    // A touch moves the expiry of the item, but not that of the cookie in it.
+    const { cookie }: { cookie?: { expires?: unknown } } = session;
+    if (typeof cookie?.expires !== 'string') return session;
+    const endsAt = this.#cluster.kv.runtime.clock.unixMs() + (this.#sessions.leftMs?.(id) ?? 0);
+    if (endsAt > Date.parse(cookie.expires) + MIN_DRIFT_MS && endsAt < MAX_DATE_MS)
+      cookie.expires = new Date(endsAt).toISOString();
+    return session;
   }
 
   async #set(id: string, session: SessionData): Promise<void> {
-    const wasStored = this.#stored.has(session);
+    // `@fastify/session` has a class of its own, and saves after every request.
+    const { isModified, sessionId } = session as { isModified?: unknown; sessionId?: unknown };
+    const isFastify = typeof isModified === 'function' && sessionId === id;
+    const wasStored = isFastify || this.#stored.has(session);
     if (session instanceof expressSession.Session) this.#stored.add(session);
     // As other stores do: now, and by the plain rules of JSON.
     const data: SessionData = JSON.parse(JSON.stringify(session));
     const ttlMs = this.#ttlOf(session);
+    const isUnchanged = isFastify && !isModified.call(session);
     if (await this.#destroyed.has(id)) {
       if (wasStored) return;
       await this.#destroyed.delete(id, REPLICATED);
     }
+    const old = isUnchanged || this.#revocations ? await this.#sessions.get(id) : undefined;
+    if (
+      isUnchanged &&
+      ttlMs > 0 &&
+      old &&
+      old.cookie?.originalMaxAge === data.cookie?.originalMaxAge
+    )
+      return await this.#touch(id, session);
+    await this.#revocations?.stamp(data, old);
     if (ttlMs > 0) await this.#sessions.set(id, data, { ttlMs, ...REPLICATED });
     else await this.#sessions.delete(id, REPLICATED);
   }
 
   async #touch(id: string, session: SessionData): Promise<void> {
-    await this.#sessions.touch(id, Math.max(1, this.#ttlOf(session)));
+    const ttlMs = Math.max(1, this.#ttlOf(session));
+    const shiftMs = Math.abs(ttlMs - (this.#sessions.leftMs?.(id) ?? 0));
+    if (shiftMs >= Math.min(MAX_TOUCH_MS, ttlMs * TOUCH_SHARE))
+      await this.#sessions.touch(id, ttlMs);
   }
 
   async #destroy(id: string): Promise<void> {
-    const maxAgeMs = (await this.#sessions.get(id))?.cookie?.originalMaxAge ?? 0;
+    const session = await this.#sessions.get(id);
+    const maxAgeMs = session?.cookie?.originalMaxAge ?? 0;
     const ttlMs = Math.min(MAX_TTL_MS, Math.max(maxAgeMs, this.#ttlMs) + PARTITION_MS);
+    const onFull = (err: unknown): void => {
+      if (!MlError.is(err, 'ML_CLUSTER_MAP_LIMIT')) throw err;
+      this.#log.warn({ err }, 'no room to remember a logout: a slower request could undo it');
+    };
     await Promise.all([
       this.#sessions.delete(id, REPLICATED),
-      this.#destroyed.set(id, true, { ttlMs, ...REPLICATED }),
+      // A login regenerates a session that was never saved.
+      session && this.#destroyed.set(id, true, { ttlMs, ...REPLICATED }).catch(onFull),
     ]);
   }
 
@@ -135,7 +193,12 @@ class ClusterSessions extends expressSession.Store {
       this.#sessions.entries(),
       this.#destroyed.entries(),
     ]);
-    return [...sessions].filter(([id]) => !destroyed.has(id));
+    const live: (readonly [string, SessionData])[] = [];
+    for (const [id, session] of sessions) {
+      if (!destroyed.has(id) && (await this.#revocations?.admit(session)) !== false)
+        live.push([id, session]);
+    }
+    return live;
   }
 
   async #clear(): Promise<void> {
@@ -144,8 +207,12 @@ class ClusterSessions extends expressSession.Store {
     while (all.length > 0) await Promise.all(all.splice(-1000).map(([id]) => this.#destroy(id)));
   }
 
-  #ttlOf({ cookie }: Partial<SessionData>): number {
+  #ttlOf(session: Partial<SessionData>): number {
+    const { cookie } = session;
     if (!cookie?.expires) return this.#ttlMs;
+    // express-session renews the cookie only as the response ends, which is after an explicit `save()`.
+    if (session instanceof expressSession.Session && Number(cookie.originalMaxAge) > 0)
+      return Math.min(MAX_TTL_MS, Number(cookie.originalMaxAge));
     const { clock } = this.#cluster.kv.runtime;
     const leftMs = cookie.maxAge ?? new Date(cookie.expires).getTime() - clock.unixMs();
     return Number.isNaN(leftMs) ? this.#ttlMs : Math.min(MAX_TTL_MS, leftMs);

@@ -1,4 +1,4 @@
-import { MlError, warnUnknownOptions } from '@ml/runtime';
+import { MlError, type Runtime, warnUnknownOptions } from '@ml/runtime';
 import type { Keyv, KeyvStoreAdapter } from 'keyv';
 import type { Cluster } from '../api.ts';
 import { ArgumentWarnings, checkMaxBytes, kindOf, refuseNull } from '../arguments.ts';
@@ -65,21 +65,38 @@ export function keyvStore(cluster: Cluster, options: KeyvStoreOptions = {}): Clu
       'keyvStore: maxBytes has no effect here; give it to the first call in this process',
     );
   }
-  return new Store(cache, new ArgumentWarnings(host.runtime));
+  return new Store(cache, host.runtime);
 }
 
 class Store implements ClusterStore {
   /** Keyv iterates only over stores whose dialect it knows. */
   readonly opts = { dialect: 'redis', url: '' };
   readonly #cache: ShardedClient;
+  readonly #runtime: Runtime;
   readonly #warnings: ArgumentWarnings;
   /** Each namespace that was ever set, since several `Keyv` may share this store. The longest first. */
   #namespaces: readonly string[] = [];
   #namespace: string | undefined;
 
-  constructor(cache: ShardedClient, warnings: ArgumentWarnings) {
-    this.#warnings = warnings;
+  constructor(cache: ShardedClient, runtime: Runtime) {
+    this.#runtime = runtime;
+    this.#warnings = new ArgumentWarnings(runtime);
     this.#cache = cache;
+  }
+
+  /**
+   * Only Keyv 6 reads this, and does so first. It leaves namespaces to a store only if that has the batch methods, which
+   * Keyv 5 would call under another contract.
+   */
+  get capabilities(): undefined {
+    Object.assign(this, {
+      hasMany: async (keys: string[]) => await Promise.all(keys.map((key) => this.has(key))),
+      deleteMany: async (keys: string[]) => await Promise.all(keys.map((key) => this.delete(key))),
+      getMany: async (keys: string[]) => await Promise.all(keys.map((key) => this.get(key))),
+      setMany: async (entries: { key: string; value: unknown; ttl?: number }[]) =>
+        await Promise.all(entries.map(({ key, value, ttl }) => this.set(key, value, ttl))),
+    });
+    return undefined;
   }
 
   /** Set by Keyv. */
@@ -161,16 +178,19 @@ class Store implements ClusterStore {
   }
 
   /** A store for one `fill`. Its `get` takes a lease, and its `set` stores only while that is valid. */
-  [LEASED](): KeyvStoreAdapter {
+  [LEASED](takesExpiry = false): KeyvStoreAdapter {
     let setIfValid: LeasedSet | undefined;
     const lease = async (key: string): Promise<void> => {
       setIfValid = await this.#cache.lease(this.#idOf(key));
     };
+    const leftMs = (time: unknown): number =>
+      ttlOf(takesExpiry && time ? Number(time) - this.#runtime.clock.unixMs() || -1 : time);
     return {
+      ...(takesExpiry && { capabilities: { expires: true } }),
       opts: {},
       on: () => this,
       get: async (key) => await lease(key).then(() => this.get(key)),
-      set: async (_key, value, ttl) => (await setIfValid?.(value, ttlOf(ttl))) ?? false,
+      set: async (_key, value, time) => (await setIfValid?.(value, leftMs(time))) ?? false,
       // Keyv deletes a value that it finds expired, which voids the lease.
       delete: async (key) => {
         const existed = await this.delete(key);
@@ -190,8 +210,9 @@ class Store implements ClusterStore {
 
 /** `cache` with its serialisation, hooks and statistics, but on a leased store. Other stores have no leases. */
 function withLease(cache: Keyv): Keyv {
-  const store: Partial<Store> = cache.store;
-  const leased = store[LEASED]?.();
+  // Keyv 6 wraps the store, and gives its own stores an expiry in place of a TTL.
+  const { store }: { store: Partial<Store> & { store?: Partial<Store> } } = cache;
+  const leased = store[LEASED]?.() ?? store.store?.[LEASED]?.(true);
   if (leased === undefined) return cache;
   const leasing: Keyv = Object.create(cache);
   leasing.opts = { ...cache.opts };

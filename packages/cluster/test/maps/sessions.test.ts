@@ -17,6 +17,7 @@ function storeOf(world: World, { cluster }: Process, options?: SessionStoreOptio
     load: run(promisify(store.load.bind(store))),
     set: run(promisify(store.set.bind(store))),
     touch: run(promisify(store.touch.bind(store))),
+    destroyUser: run(store.destroyUser.bind(store)),
     destroy: run(promisify(store.destroy.bind(store))),
   };
 }
@@ -72,4 +73,64 @@ test('errors reach the callback, and wrong options are refused', async () => {
   await expect(storeOf(world, a).set('id', ANN)).rejects.toThrow('maps.maxItemBytes is 10');
   expect(() => sessionStore(a.cluster, { ttlMs: 0 })).toThrow('ttlMs is 0');
   expect(() => sessionStore(a.cluster, { ttl: 1 } as object)).toThrow('unknown option "ttl"');
+});
+
+test('a session that was only touched has a current cookie, and survives an explicit save', async () => {
+  const world = new World();
+  const store = storeOf(world, (await world.start(['a']))[0]);
+  const renewed = () => ({
+    cookie: { originalMaxAge: 6000, expires: new Date(world.runtime.clock.unixMs() + 6000) },
+  });
+  await store.set('id', renewed());
+  for (const _ of [1, 2]) {
+    await world.runtime.runFor(4000);
+    await store.touch('id', renewed());
+  }
+  const session = await store.get('id');
+  expect(session.cookie.expires).toBe(renewed().cookie.expires.toISOString());
+  await store.set('id', session);
+  expect(await store.get('id')).not.toBeNull();
+});
+
+test('requests in quick succession are no writes', async () => {
+  const world = new World();
+  const [a] = await world.start(['a', 'b']);
+  const store = storeOf(world, a);
+  await store.set('id', ANN);
+  const changes = a.cluster.map('express-session').changes();
+  await world.runtime.runFor(1000);
+  await store.touch('id', ANN);
+  await store.destroy('id');
+  expect((await changes.next()).value).toMatchObject({ type: 'delete' });
+});
+
+test('logins leave no record, and logouts work when there is no room for theirs', async () => {
+  const world = new World();
+  const [a] = await world.start(['a'], { maps: { maxMapItems: 2 } });
+  const store = storeOf(world, a);
+  await store.destroy('never saved');
+  expect(await a.cluster.map('express-session:destroyed').size()).toBe(0);
+  for (const id of ['1', '2', '3']) {
+    await store.set(id, ANN);
+    await store.destroy(id);
+    expect(await store.get(id)).toBeNull();
+  }
+});
+
+test('destroyUser ends the sessions of one user for good, and lets that user log in again', async () => {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b']);
+  const [one, other] = [a, b].map((each) => storeOf(world, each, { userOf: ({ user }) => user }));
+  const bob = { ...ANN, user: 'bob' };
+  await storeOf(world, a).set('older', ANN);
+  await one.set('phone', ANN);
+  await one.set('bob', bob);
+  const slower = await other.load('phone');
+  await one.destroyUser('ann');
+  await other.set('phone', slower);
+  await other.set('new', ANN);
+  const sessions = [];
+  for (const id of ['older', 'phone', 'bob', 'new']) sessions.push(await one.get(id));
+  expect(sessions).toEqual([null, null, bob, ANN]);
+  await expect(storeOf(world, a).destroyUser('ann')).rejects.toThrow('userOf');
 });

@@ -24,6 +24,15 @@ test('a Trailer field on a request without a body is harmless', async () => {
   expect(await pair.exchange([GET, 'Trailer: x-sum'])).toContain(pair.owner.cluster.self.id);
 });
 
+test('the owner sees the client as the first member saw it', async () => {
+  pair.serve = ({ socket, headers }, response) =>
+    response.end(`<${Object.hasOwn(socket, 'remoteAddress')} ${headers['x-forwarded-for']}>`);
+  expect(await pair.exchange([GET, 'X-Forwarded-For: 198.51.100.1'])).toContain(
+    '<true 198.51.100.1>',
+  );
+  expect(await pair.exchange([GET])).toContain('<true undefined>');
+});
+
 test('trailers travel both ways', async () => {
   pair.serve = async (request, response) => {
     const body = await text(request);

@@ -55,6 +55,34 @@ export function forwardedFields(request: IncomingMessage): Fields {
   };
 }
 
+/**
+ * Makes a forwarded request look as it did at the member that forwarded it: takes that member's peer off the end of
+ * `X-Forwarded-For`, and reports it as the socket's `remoteAddress`. Returns what resets the socket for its next request.
+ */
+export function restoreClient(request: IncomingMessage): () => void {
+  const { socket, headers } = request;
+  const hops = String(headers['x-forwarded-for'] ?? '').split(', ');
+  const value = hops.pop();
+  removeField(request, 'x-forwarded-for');
+  if (hops.length > 0) {
+    const earlier = hops.join(', ');
+    headers['x-forwarded-for'] = earlier;
+    Object.assign(request.headersDistinct ?? {}, { 'x-forwarded-for': [earlier] });
+    request.rawHeaders.push('x-forwarded-for', earlier);
+  }
+  if (value) Object.defineProperty(socket, 'remoteAddress', { value, configurable: true });
+  return () => Reflect.deleteProperty(socket, 'remoteAddress');
+}
+
+export function removeField(request: IncomingMessage, name: string): void {
+  // Node derives these two from the raw fields on first use, so they go first.
+  delete request.headers[name];
+  delete request.headersDistinct?.[name];
+  request.rawHeaders = pairs(request.rawHeaders)
+    .filter(([field]) => field.toLowerCase() !== name)
+    .flat();
+}
+
 /** How many routers a request says it has passed. */
 export function hopsOf({ headers }: IncomingMessage): number {
   return tokens(headers.via).filter((hop) => hop.endsWith(` ${PSEUDONYM}`)).length;

@@ -1,10 +1,10 @@
 import { Buffer } from 'node:buffer';
 import { randomBytes, timingSafeEqual } from 'node:crypto';
-import type { IncomingMessage } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { MlError } from '@ml/runtime';
 import type { Cluster } from '../../api.ts';
 import type { ClusterMember } from '../../members/members.ts';
-import { type Fields, pairs } from './node-fields.ts';
+import { type Fields, removeField, restoreClient } from './node-fields.ts';
 
 /** Names the member that forwarded a request. */
 const SENDER = 'x-ml-forwarded-by';
@@ -38,17 +38,22 @@ export class Marks {
     return { [SENDER]: self.id, [PROOF]: await this.#tokenOf(self) };
   }
 
-  /** Whether a member forwarded the request. Removes the token, so that no handler can echo it, and a false sender. */
-  async verify(request: IncomingMessage): Promise<boolean> {
+  /** Whether a member forwarded the request. If so, restores its client. Removes the token, so that no handler can echo it. */
+  async verify(request: IncomingMessage, response?: ServerResponse): Promise<boolean> {
     if (verified.has(request)) return true;
     const { [SENDER]: id, [PROOF]: proof } = request.headers;
     if (id === undefined && proof === undefined) return false;
     removeField(request, PROOF);
     const sender = this.#cluster.members.find((member) => member.id === id);
     const token = sender && (await this.#tokenOf(sender));
-    if (token && isSame(token, String(proof))) verified.add(request);
-    else removeField(request, SENDER);
-    return verified.has(request);
+    if (!token || !isSame(token, String(proof))) {
+      removeField(request, SENDER);
+      return false;
+    }
+    verified.add(request);
+    const reset = restoreClient(request);
+    response?.once('finish', reset);
+    return true;
   }
 
   forget(id: string): void {
@@ -73,13 +78,4 @@ export class Marks {
 function isSame(token: string, proof: string): boolean {
   const [wanted, given] = [Buffer.from(token), Buffer.from(proof)];
   return wanted.length === given.length && timingSafeEqual(wanted, given);
-}
-
-function removeField(request: IncomingMessage, name: string): void {
-  // Node derives these two from the raw fields on first use, so they go first.
-  delete request.headers[name];
-  delete request.headersDistinct?.[name];
-  request.rawHeaders = pairs(request.rawHeaders)
-    .filter(([field]) => field.toLowerCase() !== name)
-    .flat();
 }

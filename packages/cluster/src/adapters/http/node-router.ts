@@ -52,7 +52,7 @@ export interface OwnerRouter {
  * server.on('upgrade', router.upgrade((request, socket, head) => sockets.handleUpgrade(request, socket, head, onSocket)));
  * ```
  *
- * Between members, requests use plain HTTP, even with a `secret`, and carry the client's address in `X-Forwarded-For`.
+ * Between members, requests use plain HTTP, even with a `secret`. After the router, `req.ip` is what it was on arrival.
  * The member that gets a forwarded request handles it, so just after a membership change that can be the previous owner.
  * @throws {ClusterOptionsError}
  */
@@ -101,7 +101,7 @@ class Router {
 
   /** True if this process is to handle the request. Rejects only for a mistake of the program. */
   async route(request: IncomingMessage, response: ServerResponse): Promise<boolean> {
-    const key = await this.#foreignKey(request);
+    const key = await this.#foreignKey(request, response);
     if (key === undefined) return true;
     if (request.readableDidRead) {
       throw new ClusterOptionsError('ownerRouter: mount its middleware before any body parser');
@@ -146,8 +146,11 @@ class Router {
   }
 
   /** The key of a request that another process has to handle. */
-  async #foreignKey(request: IncomingMessage): Promise<string | undefined> {
-    if (await this.#marks.verify(request)) return undefined;
+  async #foreignKey(
+    request: IncomingMessage,
+    response?: ServerResponse,
+  ): Promise<string | undefined> {
+    if (await this.#marks.verify(request, response)) return undefined;
     // `URLSearchParams.get` returns null for a missing key.
     const key = this.#key(request) ?? undefined;
     return key === undefined || this.#ownerOf(key) === undefined ? undefined : key;

@@ -163,7 +163,8 @@ export class Servers {
       this.#peers.admit(sender, VERSION);
       return TYPE.hello;
     }
-    if (message.type !== TYPE.adapterClose) this.#listener.message(message, sender.id);
+    if (message.type === TYPE.adapterClose) this.#listener.gone(sender.id, message.nsp);
+    else this.#listener.message(message, sender.id);
     return undefined;
   }
 }
