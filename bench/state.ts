@@ -1,89 +1,20 @@
 /**
- * Maps and rate limits on three processes, beside Redis in the same run: `npx tsx bench/state.ts [part ...]`. Needs a build
- * and `redis-server`. The parts are maps, limits, idle and scale; only a run of all of them writes the results page.
+ * Maps, rate limits, locks and channels on three processes, beside Redis in the same run: `npx tsx bench/state.ts [part ...]`. Needs a build,
+ * `redis-server` and PostgreSQL. The parts are maps, limits, locks, channels, idle, scale and persistence; only a run of all of them writes the results page.
  */
-import { type ChildProcess, fork } from 'node:child_process';
-import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { spread } from './lib/pair.ts';
 import { startRedis } from './lib/redis.ts';
 import { type Figure, printFigures, writeFigures } from './lib/report.ts';
-import { compileWorkers, workerFile } from './lib/workers.ts';
+import { compileWorkers } from './lib/workers.ts';
+import { beside, Fleet, HUGE, LARGE, medians, ROUNDS, SMALL } from './state/fleet.ts';
+import { persistence } from './state/persistence.ts';
 import type { StateRequest } from './workers/state.ts';
 
-const PROCESSES = 3;
-const ROUNDS = 7;
-const SMALL = 1000;
-const LARGE = 100_000;
-const HUGE = 1_000_000;
 const ITEM_BYTES = 112;
 const IDLE_MS = 60_000;
 
-/** Member processes of one cluster. */
-class Fleet implements Disposable {
-  readonly #children: ChildProcess[] = [];
-  readonly #addresses: string[] = [];
-
-  static async start(): Promise<Fleet> {
-    const fleet = new Fleet();
-    while (fleet.#children.length < PROCESSES) await fleet.add();
-    await fleet.askAll({ run: 'members', count: PROCESSES });
-    // Members take keys for the rate limit once they have announced it.
-    await sleep(2000);
-    return fleet;
-  }
-
-  async add(): Promise<void> {
-    const args = [redis.address, ...this.#addresses];
-    const child = fork(workerFile('state'), args, { execArgv: ['--expose-gc'] });
-    child.once('exit', (code) => {
-      if (code) throw new TypeError('a member has failed');
-    });
-    this.#children.push(child);
-    const [address] = await once(child, 'message');
-    this.#addresses.push(address);
-  }
-
-  async ask(request: StateRequest, at: number = 0): Promise<number> {
-    const child = this.#children.at(at);
-    if (child === undefined) throw new RangeError(`there is no process ${at}`);
-    child.send(request);
-    const [answer] = await once(child, 'message');
-    return answer;
-  }
-
-  askAll(request: StateRequest): Promise<number[]> {
-    return Promise.all(this.#children.map((_child, at) => this.ask(request, at)));
-  }
-
-  [Symbol.dispose](): void {
-    for (const child of this.#children) child.kill('SIGKILL');
-  }
-}
-
-/** The median time of each request, in alternating rounds. The first round warms up. */
-async function medians(fleet: Fleet, requests: readonly StateRequest[]): Promise<number[]> {
-  const samples = requests.map((): number[] => []);
-  for (let round = 0; round <= ROUNDS; round += 1) {
-    for (const [at, request] of requests.entries()) samples[at]?.push(await fleet.ask(request));
-  }
-  return samples.map((list) => spread(list.slice(1)).median);
-}
-
-function beside(
-  what: string,
-  [ours = 0, theirs = 0]: readonly number[],
-  atLeast: number,
-): Figure[] {
-  return [
-    { what: `${what}: ours`, unit: 'µs', value: ours },
-    { what: `${what}: Redis`, unit: 'µs', value: theirs },
-    { what: `${what}: our rate ÷ Redis's`, unit: '×', value: theirs / ours, atLeast },
-  ];
-}
-
 async function maps(): Promise<Figure[]> {
-  using fleet = await Fleet.start();
+  using fleet = await Fleet.start(redis.address);
   await fleet.ask({ run: 'set', size: LARGE, count: LARGE });
   await fleet.ask({ run: 'hset', size: LARGE, count: LARGE, inFlight: 64 });
   const [set = 0, hset = 0, small = 0, replicated = 0, ...reads] = await medians(fleet, [
@@ -97,27 +28,70 @@ async function maps(): Promise<Figure[]> {
   return [
     ...beside('`set`, `HSET`', [set, hset], 2),
     { what: '`set`: time at 100,000 ÷ at 1,000 items', unit: '×', value: set / small, atMost: 2 },
-    { what: '`set` with `waitForReplicas`', unit: 'µs', value: replicated },
+    ...beside('`set` with `waitForReplicas`, `HSET`', [replicated, hset], 0.25),
     ...beside('`get`, `HGET`', reads, 20),
   ];
 }
 
 async function limits(): Promise<Figure[]> {
-  using fleet = await Fleet.start();
+  using fleet = await Fleet.start(redis.address);
   const pair = (count: number, inFlight: number): Promise<number[]> =>
     medians(fleet, [
       { run: 'increment', size: SMALL, count, inFlight },
       { run: 'incr', size: SMALL, count, inFlight },
     ]);
   return [
-    ...beside('`increment`, `INCR`', await pair(5000, 1), 0.8),
+    ...beside('`increment`, `INCR`', await pair(5000, 1), 0.7),
     ...beside('the same, 64 in flight', await pair(40_000, 64), 0.5),
   ];
 }
 
+/** From the slowest member, which is a follower. */
+async function locks(): Promise<Figure[]> {
+  using fleet = await Fleet.start(redis.address);
+  await fleet.askAll({ run: 'locks' });
+  const times = await fleet.askAll({ run: 'lock', size: SMALL, count: 300 });
+  const at = times.indexOf(Math.max(...times));
+  const pair = (count: number, inFlight: number): Promise<number[]> =>
+    medians(
+      fleet,
+      (['lock', 'setNx'] as const).map((run) => ({ run, size: LARGE, count, inFlight })),
+      at,
+    );
+  const figures = [
+    ...beside('a lock and its release, `SET NX` and a script', await pair(500, 1), 0.15),
+    ...beside('the same, 64 in flight', await pair(5000, 64), 0.3),
+  ];
+  const value = await growth(fleet, { run: 'lock', size: LARGE, count: LARGE, inFlight: 64 });
+  return [...figures, { what: 'heap left by each of 100,000 locks', unit: 'B', value, atMost: 10 }];
+}
+
+async function channels(): Promise<Figure[]> {
+  using fleet = await Fleet.start(redis.address);
+  const times = await medians(fleet, [
+    { run: 'publish', size: SMALL, count: 20_000 },
+    { run: 'redisPublish', size: SMALL, count: 20_000, inFlight: 1000 },
+  ]);
+  const subscribe = (size: number): Promise<number> =>
+    growth(fleet, { run: 'subscribe', size, count: size, inFlight: 1000 });
+  return [
+    ...beside('`publish` of 100 B, `PUBLISH`, 1,000 in flight', times, 1.5),
+    { what: 'heap for each of 10,000 subscriptions', unit: 'B', value: await subscribe(10_000) },
+    { what: 'heap for each of 100,000 more', unit: 'B', value: await subscribe(LARGE) },
+  ];
+}
+
+/** The heap that each operation leaves behind, in the member with the most. */
+async function growth(fleet: Fleet, request: StateRequest & { count: number }): Promise<number> {
+  const before = await fleet.askAll({ run: 'heapBytes' });
+  await fleet.ask(request);
+  const after = await fleet.askAll({ run: 'heapBytes' });
+  return Math.max(...after.map((bytes, at) => bytes - (before[at] ?? 0))) / request.count;
+}
+
 async function idle(): Promise<Figure[]> {
-  using empty = await Fleet.start();
-  using full = await Fleet.start();
+  using empty = await Fleet.start(redis.address);
+  using full = await Fleet.start(redis.address);
   await full.ask({ run: 'set', size: LARGE, count: LARGE });
   async function kbPerMinute(fleet: Fleet): Promise<number> {
     const sent = async () => (await fleet.askAll({ run: 'sentBytes' })).reduce((a, b) => a + b);
@@ -134,7 +108,7 @@ async function idle(): Promise<Figure[]> {
 
 /** Fills a map in a fresh cluster, and then starts a fourth member. */
 async function grow(size: number) {
-  using fleet = await Fleet.start();
+  using fleet = await Fleet.start(redis.address);
   await fleet.ask({ run: 'set', size: SMALL, count: 20_000 });
   const before = await fleet.askAll({ run: 'heapBytes' });
   const setUs = await fleet.ask({ run: 'set', size, count: size });
@@ -169,7 +143,7 @@ async function scale(): Promise<Figure[]> {
   ];
 }
 
-const PARTS = new Map(Object.entries({ maps, limits, idle, scale }));
+const PARTS = new Map(Object.entries({ maps, limits, locks, channels, idle, scale, persistence }));
 const chosen = process.argv.slice(2);
 const parts = (chosen.length > 0 ? chosen : [...PARTS.keys()]).map((name) => {
   const part = PARTS.get(name);
@@ -183,9 +157,10 @@ const figures: Figure[] = [];
 for (const part of parts) figures.push(...(await part()));
 redis.stop();
 const notes = [
-  'Three member processes and one Redis on loopback. Maps hold 100,000 values of 100 bytes unless a row says otherwise.',
+  'Three member processes with a secret and one Redis on loopback. Maps hold 100,000 values of 100 bytes unless a row says otherwise.',
   `Operations are awaited one by one; times are wall-clock medians of ${ROUNDS} alternating rounds. \`get\` is local. \`set\` includes`,
   "replication, because every 1,000th waits for both other members. Redis's times include its round trip.",
+  'With a store, Redis has `appendfsync always`, and both databases sync each commit too.',
 ];
 if (chosen.length > 0) printFigures(figures);
 else {

@@ -9,10 +9,15 @@ interface Redis {
   stop(): void;
 }
 
-/** Starts `redis-server` without persistence on a free loopback port. It ends with this process. */
-export async function startRedis(): Promise<Redis> {
+/**
+ * Starts `redis-server` on a free loopback port. It ends with this process.
+ * @param folder where it appends each write, with an fsync. Default: no persistence
+ */
+export async function startRedis(folder?: string): Promise<Redis> {
   const port = await freePort();
-  const args = ['--bind', '127.0.0.1', '--port', `${port}`, '--save', '', '--appendonly', 'no'];
+  const args = ['--bind', '127.0.0.1', '--port', `${port}`, '--save', ''];
+  if (folder !== undefined)
+    args.push('--dir', folder, '--appendonly', 'yes', '--appendfsync', 'always');
   const redis = spawn('redis-server', args);
   const stop = (): void => void redis.kill();
   process.once('exit', stop);

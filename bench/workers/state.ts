@@ -4,10 +4,32 @@ import type { Socket } from 'node:net';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { joinCluster } from '@ml/cluster';
+import { postgresStore } from '@ml/cluster/postgres';
 import { rateLimitStore } from '@ml/cluster/rate-limit';
+import pg from 'pg';
 import { createClient } from 'redis';
 
-export type Operation = 'set' | 'setReplicated' | 'hset' | 'get' | 'hget' | 'increment' | 'incr';
+export type Operation =
+  | 'set'
+  | 'setReplicated'
+  | 'hset'
+  | 'get'
+  | 'hget'
+  | 'increment'
+  | 'incr'
+  | 'lock'
+  | 'setNx'
+  | 'publish'
+  | 'redisPublish'
+  | 'subscribe';
+
+/** The argument of this program. */
+export interface StateOptions {
+  readonly redis: string;
+  readonly join: readonly string[];
+  /** A path, or the URL of PostgreSQL. */
+  readonly persist: string | undefined;
+}
 
 /** Each is answered with one number. */
 export type StateRequest =
@@ -20,6 +42,8 @@ export type StateRequest =
     }
   /** Waits until there are so many members. */
   | { readonly run: 'members'; readonly count: number }
+  /** Starts locks, and waits until one is granted. */
+  | { readonly run: 'locks' }
   /** Reads the map of `size` items. Milliseconds since before `joinCluster`. */
   | { readonly run: 'catchUp'; readonly size: number }
   /** Milliseconds of the longest event-loop turn since the last such request. */
@@ -28,6 +52,10 @@ export type StateRequest =
 
 /** After so many sets the writer waits for the others, so that their time includes replication. */
 const SETS_PER_WAIT = 1000;
+const SECRET = '5f1c9a0be27d4c83a6e1907bd3f24c58';
+const TEXT = 'x'.repeat(100);
+const RELEASE =
+  "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end";
 
 // Keys have 12 characters, and values 100 as JSON.
 const keyOf = (at: number): string => `item-${String(at).padStart(7, '0')}`;
@@ -38,12 +66,23 @@ for (const channel of ['net.client.socket', 'net.server.socket']) {
   subscribe(channel, (message) => sockets.add((message as { socket: Socket }).socket));
 }
 
-const [redisAddress, ...join] = process.argv.slice(2);
-const redis = await createClient({ url: `redis://${redisAddress}` }).connect();
+const { redis: address, join, persist }: StateOptions = JSON.parse(process.argv[2] ?? '');
+const redis = await createClient({ url: `redis://${address}` }).connect();
+const subscriber = await redis.duplicate().connect();
 const turns = monitorEventLoopDelay({ resolution: 1 });
 turns.enable();
 const startedAt = performance.now();
-const cluster = await joinCluster({ host: '127.0.0.1', port: 0, join });
+const cluster = await joinCluster({
+  host: '127.0.0.1',
+  port: 0,
+  join,
+  secret: SECRET,
+  persist: persist?.startsWith('postgres:')
+    ? postgresStore(new pg.Pool({ connectionString: persist }))
+    : persist,
+});
+await cluster.subscribe('news', () => {});
+await subscriber.subscribe('news', () => {});
 const limit = rateLimitStore(cluster);
 await limit.init?.({ windowMs: 3_600_000 } as Parameters<NonNullable<typeof limit.init>>[0]);
 
@@ -56,6 +95,8 @@ async function answer(request: StateRequest): Promise<number> {
     case 'members':
       while (cluster.members.length !== request.count) await sleep(10);
       return request.count;
+    case 'locks':
+      return await cluster.locks().request('first', () => 0);
     case 'catchUp': {
       const size = await cluster.map(`map-${request.size}`).size();
       if (size !== request.size) throw new RangeError(`the first read found ${size} items`);
@@ -81,6 +122,7 @@ async function measure(request: Extract<StateRequest, { run: Operation }>): Prom
   const { run, size, count, inFlight = 1 } = request;
   const name = `map-${size}`;
   const map = cluster.map(name);
+  let started = 0;
   const operations: Record<Operation, (at: number) => unknown> = {
     set: (at) => map.set(keyOf(at), itemOf(at)),
     setReplicated: (at) => map.set(keyOf(at), itemOf(at), { waitForReplicas: true }),
@@ -89,9 +131,19 @@ async function measure(request: Extract<StateRequest, { run: Operation }>): Prom
     hget: async (at) => JSON.parse((await redis.hGet(name, keyOf(at))) ?? ''),
     increment: (at) => limit.increment(keyOf(at)),
     incr: (at) => redis.incr(keyOf(at)),
+    lock: (at) => cluster.locks().request(keyOf(at), () => {}),
+    setNx: async (at) => {
+      await redis.set(`lock ${at}`, TEXT, { NX: true, PX: 10_000 });
+      await redis.eval(RELEASE, { keys: [`lock ${at}`], arguments: [TEXT] });
+    },
+    publish: async () => {
+      cluster.publish('news', TEXT);
+      if (started % SETS_PER_WAIT === 0) await cluster.flush();
+    },
+    redisPublish: () => redis.publish('news', TEXT),
+    subscribe: (at) => cluster.subscribe(`${size} ${at}`, () => {}),
   };
   const operation = operations[run];
-  let started = 0;
   async function lane(): Promise<void> {
     while (started < count) {
       started += 1;
