@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { tryFaults, tryGracefulChanges } from './trial.ts';
+import { tryFaults, tryGracefulChanges, tryHardConditions } from './trial.ts';
 
 // A sample. sweep.ts runs 2,000 seeds of each kind.
 const SEEDS = [1, 2, 3, 4, 5];
@@ -13,6 +13,11 @@ describe.each(['dns', 'static'] as const)('with %s discovery', (discovery) => {
 
   test.each(SEEDS)('faults double no atMostOnce run, and jobs recover, seed %i', async (seed) => {
     const { problems, story } = await tryFaults(seed, discovery);
+    expect(problems, story.join('\n')).toEqual([]);
+  });
+
+  test.each(SEEDS)('jobs recover from wrong clocks and slow members, seed %i', async (seed) => {
+    const { problems, story } = await tryHardConditions(seed, discovery);
     expect(problems, story.join('\n')).toEqual([]);
   });
 });

@@ -2,7 +2,7 @@
 //   npx tsx --conditions=@ml/source packages/cluster/test/jobs/sweep.ts [--seeds 2000] [--from 1] [--only faults/dns]
 import process from 'node:process';
 import { parseArgs } from 'node:util';
-import { tryFaults, tryGracefulChanges } from './trial.ts';
+import { tryFaults, tryGracefulChanges, tryHardConditions } from './trial.ts';
 
 const { values } = parseArgs({
   options: {
@@ -13,7 +13,9 @@ const { values } = parseArgs({
 });
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
-for (const [kind, attempt] of Object.entries({ graceful: tryGracefulChanges, faults: tryFaults })) {
+const KINDS = { graceful: tryGracefulChanges, faults: tryFaults, conditions: tryHardConditions };
+
+for (const [kind, attempt] of Object.entries(KINDS)) {
   for (const discovery of ['dns', 'static'] as const) {
     const name = `${kind}/${discovery}`;
     if (!name.includes(values.only)) continue;

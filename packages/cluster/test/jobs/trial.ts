@@ -1,4 +1,5 @@
 import { type Random, seededRandom } from '@ml/runtime';
+import { Interval } from '../../src/jobs/interval.ts';
 import { Fleet, type FleetOptions, hostOf, type Process } from './fleet.ts';
 
 export type Discovery = 'dns' | 'static';
@@ -254,4 +255,56 @@ export async function tryFaults(seed: number, discovery: Discovery): Promise<Res
   if (recoveryS >= 60) problems.push('default jobs did not recover within 60 s');
   const started = trial.runs('strict', ...span).filter(({ starts }) => starts.length > 0);
   return { problems, story: trial.story, runs: started.length, recoveryS };
+}
+
+/** Clocks that are up to a year off, slow members and deploys. Within a minute of the last, each run starts once. */
+export async function tryHardConditions(seed: number, discovery: Discovery): Promise<Result> {
+  const starts = new Map<string, number>();
+  const schedule = ({ node, once }: Process): unknown =>
+    ['plain', 'strict'].map((name) => {
+      const count = (key: string) => () => starts.set(key, (starts.get(key) ?? 0) + 1);
+      const run = (due: number) => once.run(name, new Date(due), count(`${name} ${due}`));
+      return new Interval({ runtime: node, name, intervalMs: 2000, run });
+    });
+  const hosts = [1, 2, 3].map(hostOf);
+  const trial = new Trial(seed, {
+    onStart: schedule,
+    ...(discovery === 'static' && { staticHosts: hosts }),
+  });
+  const { fleet, random } = trial;
+  await fleet.start(hosts);
+  await fleet.wait(random.float() * 15);
+  for (let step = 0; step < 4; step++) {
+    const victims = trial.some(fleet.living, trial.between(1, 3));
+    const [first] = victims;
+    const skewMs = (random.int(2) ? 1 : -1) * (random.int(2) ? 1 : 365) * 86_400_000;
+    const faults = {
+      [`clock off by ${skewMs} ms`]: () => victims.map(({ node }) => node.setSkewMs(skewMs)),
+      'clock right': () => victims.map(({ node }) => node.setSkewMs(0)),
+      replace: () => fleet.stop([first]).then(() => fleet.start([first.host])),
+      slow: async () => {
+        for (let slices = 8; slices > 0; slices--) {
+          first.pause();
+          await fleet.wait(random.float() * 1.5);
+          first.resume();
+          await fleet.wait(0.02);
+        }
+      },
+    };
+    for (const [name, inflict] of trial.some(Object.entries(faults), 1)) {
+      trial.tell(name, victims);
+      await inflict();
+    }
+    await fleet.wait(random.float() * 20);
+  }
+  for (const { node } of fleet.living) node.setSkewMs(0);
+  await fleet.wait(60);
+  const from = Math.ceil(fleet.unixMs / 2000) * 2000;
+  await fleet.wait(10);
+  const wanted = [0, 2000, 4000].flatMap((ms) => [`plain ${from + ms}`, `strict ${from + ms}`]);
+  const problems = [
+    ...wanted.filter((key) => starts.get(key) !== 1),
+    ...[...starts].flatMap(([key, count]) => (key.startsWith('strict') && count > 1 ? key : [])),
+  ].map((key) => `${key} started ${starts.get(key) ?? 0} times`);
+  return { problems, story: trial.story, runs: starts.size, recoveryS: 0 };
 }
