@@ -752,6 +752,12 @@ importers:
       prom-client:
         specifier: 15.1.3
         version: 15.1.3
+      rate-limiter-flexible:
+        specifier: 11.7.1
+        version: 11.7.1
+      rate-limiter-flexible-5:
+        specifier: npm:rate-limiter-flexible@5.0.0
+        version: rate-limiter-flexible@5.0.0
       socket.io:
         specifier: 4.8.4
         version: 4.8.4
@@ -4556,6 +4562,12 @@ packages:
     engines: {node: '>= 16'}
     peerDependencies:
       express-rate-limit: '>= 6'
+
+  rate-limiter-flexible@11.7.1:
+    resolution: {integrity: sha512-zp5+SxZD4ySSRsvwSslTlKzm1JWywbNxUc0pmMitJ8hwldf2Dasz64wU1juzhujLUNWODHLSnYzVVVSQBEVwTw==}
+
+  rate-limiter-flexible@5.0.0:
+    resolution: {integrity: sha512-ivCyLBwPtR5IRrz+aZnztVwX16ZK3iAjdlW21I/vjHq56at5Zb8eIefDzODg8R7hwPOHpBtb6Pj9Zdmn0nRb8g==}
 
   raw-body@3.0.2:
     resolution: {integrity: sha512-K5zQjDllxWkf7Z5xJdV0/B0WTNqx6vxG70zJE4N0kBs4LovmEYWJzQGxC9bS9RAKu3bgM40lrd5zoLJ12MQ5BA==}
@@ -8616,6 +8628,10 @@ snapshots:
   rate-limit-redis@4.2.2(express-rate-limit@8.7.6(express@5.3.0)):
     dependencies:
       express-rate-limit: 8.7.6(express@5.3.0)
+
+  rate-limiter-flexible@11.7.1: {}
+
+  rate-limiter-flexible@5.0.0: {}
 
   raw-body@3.0.2:
     dependencies:

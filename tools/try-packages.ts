@@ -31,6 +31,7 @@ const LIBRARIES = [
   'express-session',
   'keyv',
   'node-cron',
+  'rate-limiter-flexible',
   'socket.io',
   'socket.io-adapter',
   'zod',
