@@ -57,7 +57,7 @@ export default defineConfig({
       section(
         'Your service',
         'docs/guides',
-        'production redis jobs locks shared-state persistence postgres sharded-maps rate-limits-and-caches messages socket-io route-requests',
+        'production redis jobs locks shared-state persistence postgres sharded-maps rate-limits-and-caches messages socket-io route-requests libraries',
       ),
       section(
         'Operate',

@@ -7,14 +7,18 @@ import { PNPM, runCommand } from './run-command.ts';
 /** Programs on other people's libraries. It is outside the workspace, so that `npm test` does not install those. */
 export const FRAMEWORKS_DIR: string = join(INTEROP_DIR, 'frameworks');
 
-/** Installs the locked libraries. To change them, run `pnpm add` there with the first two flags. */
-export async function installFrameworks(): Promise<void> {
-  await using _lock = await MachineLock.take('frameworks');
+export function installFrameworks(): Promise<void> {
+  return installProject('frameworks');
+}
+
+/** Installs a folder of `interop/` from its own lockfile. To change that, run `pnpm add` there with the first two flags. */
+export async function installProject(folder: string): Promise<void> {
+  await using _lock = await MachineLock.take(folder);
   const flags = [
     '--ignore-workspace',
     '--ignore-pnpmfile',
     '--frozen-lockfile',
     '--prefer-offline',
   ];
-  await runCommand([...PNPM, 'install', ...flags], FRAMEWORKS_DIR);
+  await runCommand([...PNPM, 'install', ...flags], join(INTEROP_DIR, folder));
 }
