@@ -1,3 +1,4 @@
+import type { Counter } from '@ml/metrics';
 import { Deferred, errorMessage, LimitedLog, sleep } from '@ml/runtime';
 import type { FeatureContext } from '../../peers/context.ts';
 import type { Batch } from '../core/batch.ts';
@@ -28,12 +29,12 @@ export class Writer {
   readonly queue: PushQueue;
   readonly #options: WriterOptions;
   readonly #log: LimitedLog;
+  readonly #errors: Counter;
   readonly #started = new Deferred<void>();
   /** The stamps at which a key had two values. */
   readonly #ties = new WeakMap<Entry, number>();
   readonly #onFailure = new Set<(error: unknown) => void>();
   #failure: { readonly error: unknown } | undefined;
-  #failures = 0;
   #generation: Generation | undefined;
   /** One save at a time, so that generations are comparable. */
   #saving: Promise<unknown> = Promise.resolve();
@@ -44,8 +45,12 @@ export class Writer {
   #isTidying: boolean = false;
 
   constructor(options: WriterOptions) {
-    const { runtime } = options.context;
+    const { runtime, metrics } = options.context;
     this.#options = options;
+    this.#errors = metrics.counter({
+      name: 'ml_cluster_persist_errors_total',
+      help: 'Queries to the store of maps that have failed.',
+    });
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
     this.queue = new PushQueue(runtime, (batch) => this.#send(batch), DELAY_MS);
   }
@@ -53,10 +58,6 @@ export class Writer {
   /** The error of the last query, if that has failed. */
   get failure(): { readonly error: unknown } | undefined {
     return this.#failure;
-  }
-
-  get failures(): number {
-    return this.#failures;
   }
 
   get lagMs(): number {
@@ -98,7 +99,7 @@ export class Writer {
       return result;
     } catch (error) {
       this.#failure = { error };
-      this.#failures += 1;
+      this.#errors.inc();
       if (!signal.aborted)
         this.#log.error({ reason: errorMessage(error) }, 'the store of maps has failed');
       for (const listener of this.#onFailure) listener(error);
