@@ -22,7 +22,10 @@ const [kind, ...addresses] = process.argv.slice(2);
 
 async function stores(): Promise<readonly [session.Store, Store, member: string]> {
   if (kind === 'redis') {
-    const client = await createClient({ url: `redis://${addresses[0]}` }).connect();
+    const client = await createClient({ url: `redis://${addresses[0]}` })
+      // Redis ends first.
+      .on('error', () => process.exit())
+      .connect();
     const limits = new RedisLimits({
       sendCommand: (...words: string[]) => client.sendCommand(words),
     });
