@@ -1,4 +1,5 @@
 import { errorMessage, MlError } from '@ml/runtime';
+import { packageVersion } from '../node-version.ts';
 import type { CommandContext } from './command.ts';
 import { COMMANDS } from './commands.ts';
 import { commandHelp, helpText } from './help.ts';
@@ -9,6 +10,10 @@ export async function runCli(argv: readonly string[], context: CommandContext): 
   const [name, ...rest] = argv.map((argument) => argument.replace(/^[–—]-?/, '--'));
   if (name === 'help' || name === '--help' || name === '-h' || name === '-help') {
     context.stdout(helpText(COMMANDS));
+    return 0;
+  }
+  if (name === '--version' || name === '-version') {
+    context.stdout(`ml-sim, version ${packageVersion()}\n`);
     return 0;
   }
   const command = COMMANDS.find((each) => each.name === name);

@@ -16,6 +16,7 @@ export function helpText(commands: readonly Command[]): string {
     ...columns(lines),
     '',
     'ml-sim <command> --help shows the flags of a command.',
+    'ml-sim --version shows the version.',
     '',
   ].join('\n');
 }

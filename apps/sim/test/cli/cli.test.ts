@@ -1,3 +1,4 @@
+import { createRequire } from 'node:module';
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../src/cli/commands.ts';
 import { builtInNames } from '../../src/scenario/node-files.ts';
@@ -57,6 +58,14 @@ describe('ml-sim', () => {
     const { code, err } = await mlSim(argv);
     expect(code).toBe(2);
     expect(err).toMatch(message);
+  });
+
+  test('--version prints the version of the package', async () => {
+    const { version } = createRequire(import.meta.url)('../../package.json');
+    expect(await mlSim(['--version'])).toMatchObject({
+      code: 0,
+      out: `ml-sim, version ${version}\n`,
+    });
   });
 
   test('help lists the commands, and the help of a command its flags, within 80 columns', async () => {
