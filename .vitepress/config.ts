@@ -48,6 +48,7 @@ export default defineConfig({
     outline: [2, 3],
     docFooter: { prev: false, next: false },
     nav: [
+      { text: 'Tutorial', link: '/docs/guides/tutorial' },
       { text: 'Your service', link: '/docs/guides/production' },
       { text: 'Operate', link: '/docs/guides/observe' },
       { text: 'Simulate', link: '/docs/guides/test-your-program' },
@@ -57,7 +58,7 @@ export default defineConfig({
       section(
         'Your service',
         'docs/guides',
-        'production redis jobs locks shared-state persistence postgres sharded-maps rate-limits-and-caches messages socket-io route-requests libraries',
+        'tutorial production redis jobs locks shared-state persistence postgres sharded-maps rate-limits-and-caches messages socket-io route-requests libraries',
       ),
       section(
         'Operate',
