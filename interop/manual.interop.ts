@@ -24,11 +24,14 @@ async function outputOf(name: string, more: Record<string, string> = {}) {
   return child.lines();
 }
 
-test.for(['node-cron.mjs', 'croner.mjs', 'nest.mts'])('%s backs up once', async (name) => {
-  const sim = await simulate({ program: program(name), env, startAt: '2024-01-01T02:59:45Z' });
-  await sim.advance('30s');
-  expect(sim.logs().filter(({ text }) => text === 'backup')).toHaveLength(1);
-});
+test.for(['every.mjs', 'node-cron.mjs', 'croner.mjs', 'nest.mts'])(
+  '%s backs up once',
+  async (name) => {
+    const sim = await simulate({ program: program(name), env, startAt: '2024-01-01T02:59:45Z' });
+    await sim.advance('30s');
+    expect(sim.logs().filter(({ text }) => text === 'backup')).toHaveLength(1);
+  },
+);
 
 test('bree backs up once', async () => {
   expect(await outputOf('bree.mjs')).toEqual(['backup']);
@@ -78,4 +81,23 @@ test('the router brings a room to one replica', async () => {
   }
   expect(sim.replicas.filter(({ memberId = '' }) => answers.has(memberId))).toHaveLength(1);
   expect(answers.size).toBe(1);
+});
+
+test('Socket.IO brings what a client says to a client of another replica', async () => {
+  const sim = await simulate({ program: program('socket-io.mjs'), env });
+  await sim.until(() => sim.replicas.every(({ members }) => members?.length === 3));
+  // Clients of Engine.IO's polling transport.
+  async function connect(replica: string) {
+    const path = '/socket.io/?EIO=4&transport=polling';
+    const { sid } = JSON.parse((await (await sim.fetch(path, { replica })).text()).slice(1));
+    const read = async () => (await sim.fetch(`${path}&sid=${sid}`, { replica })).text();
+    const write = (body: string) =>
+      sim.fetch(`${path}&sid=${sid}`, { replica, method: 'POST', body });
+    await write('40');
+    await read();
+    return { read, write };
+  }
+  const [ann, bob] = [await connect('node-0'), await connect('node-1')];
+  await ann.write('42["say","hello"]');
+  expect(await bob.read()).toBe('42["said","hello"]');
 });

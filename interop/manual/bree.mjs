@@ -1,4 +1,4 @@
-import events from 'node:events';
+import { once } from 'node:events';
 import { joinCluster } from '@ml/cluster';
 import Bree from 'bree';
 
@@ -8,16 +8,16 @@ const thisMinute = () => now;
 
 async function replica(join) {
   const cluster = await joinCluster({ host: '127.0.0.1', port: 0, join, log: false });
-  const once = cluster.once({ voters: 2 });
+  const jobs = cluster.once({ voters: 2 });
 
   class ClusterBree extends Bree {
     async run(name) {
       const run = async () => {
         await super.run(name);
         // Hold the run until the worker thread has ended.
-        while (this.workers.has(name)) await events.once(this, 'worker deleted');
+        while (this.workers.has(name)) await once(this, 'worker deleted');
       };
-      await once.run(name, thisMinute(), run).catch(console.error);
+      await jobs.run(name, thisMinute(), run).catch(console.error);
     }
   }
 

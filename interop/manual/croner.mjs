@@ -1,10 +1,10 @@
 import { joinCluster } from '@ml/cluster';
 import { Cron } from 'croner';
 
-const once = (await joinCluster({ join: 'dns+shop:7946' })).once();
+const jobs = (await joinCluster({ join: 'dns+shop:7946' })).once();
 const backUp = () => console.log('backup');
 
 new Cron('0 3 * * *', { catch: console.error }, async (self) => {
   const [due] = self.previousRuns(1, new Date(Date.now() + 50));
-  await once.run('backup', due, backUp);
+  await jobs.run('backup', due, backUp);
 });

@@ -3,7 +3,7 @@ import { Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { Cron, ScheduleModule } from '@nestjs/schedule';
 
-const once = (await joinCluster({ join: 'dns+shop:7946' })).once();
+const jobs = (await joinCluster({ join: 'dns+shop:7946' })).once();
 const backUp = () => console.log('backup');
 
 const thisMinute = () => new Date(Math.floor((Date.now() + 50) / 60_000) * 60_000);
@@ -11,7 +11,7 @@ const thisMinute = () => new Date(Math.floor((Date.now() + 50) / 60_000) * 60_00
 class Backups {
   @Cron('0 3 * * *')
   nightly() {
-    return once.run('backup', thisMinute(), backUp);
+    return jobs.run('backup', thisMinute(), backUp);
   }
 }
 

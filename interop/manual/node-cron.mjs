@@ -5,7 +5,7 @@ const secret = process.env.CLUSTER_SECRET;
 const backUp = () => console.log('backup');
 
 const cluster = await joinCluster({ label: 'shop', join: 'dns+shop:7946', secret });
-const once = cluster.once({ rerun: (_job, date) => backUp({ date }) });
+const jobs = cluster.once({ rerun: backUp });
 
-cron.setRunCoordinator(once); // node-cron
+cron.setRunCoordinator(jobs);
 cron.schedule('0 3 * * *', backUp, { name: 'backup', distributed: true });

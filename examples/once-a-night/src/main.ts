@@ -14,11 +14,11 @@ const cluster = await joinCluster({
 });
 console.log(`listens at ${cluster.address}`);
 
-const once = cluster.once({
+const jobs = cluster.once({
   // Starts a run that was interrupted in another process, or that had to wait for a quorum.
   rerun: (_job, date) => backUp({ date }),
 });
-cron.setRunCoordinator(once);
+cron.setRunCoordinator(jobs);
 cron.schedule(SCHEDULE, backUp, { name: 'backup', distributed: true });
 
 for (const signal of ['SIGTERM', 'SIGINT']) {
