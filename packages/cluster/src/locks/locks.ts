@@ -180,7 +180,7 @@ export class LockService implements Locks {
     if (options !== undefined) checkRules('locks', options, WAIT_RULES);
     const { ifAvailable = false, timeoutMs = 0, signal } = options ?? {};
     const what = (): string => `waiting for the lock ${JSON.stringify(name)}`;
-    if (this.#isStopped) throw new AbortedError(what());
+    if (this.#isStopped) throw new AbortedError(`${what()}, after this process began to leave,`);
     if (signal !== undefined) throwIfAborted(signal, what());
     this.#lastId += 1;
     const id = this.#lastId;
