@@ -4,6 +4,8 @@ packages:
   - interop
   - bench
   - examples/*
+  # Next.js is large, so that example has a lockfile of its own.
+  - "!examples/nextjs"
 catalog:
   "@types/node": ^20.19.0
   fast-check: 4.10.2

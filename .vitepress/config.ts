@@ -75,7 +75,7 @@ export default defineConfig({
         ...section(
           'Examples',
           'examples',
-          'service/README once-a-night/README chat/README cache/README sharded-counter/README leader-per-key/README',
+          'service/README fastify/README hono/README nestjs/README nextjs/README once-a-night/README chat/README cache/README sharded-counter/README leader-per-key/README',
         ),
         collapsed: true,
       },

@@ -66,8 +66,9 @@ test('no command of the console guide and no example is left out', () => {
   const examples = readdirSync(join(REPOSITORY_DIR, 'examples')).filter((name) =>
     existsSync(join(REPOSITORY_DIR, 'examples', name, 'README.md')),
   );
-  // production.interop.ts runs the service.
-  expect(new Set(examples)).toEqual(new Set([...Object.keys(EXAMPLES), 'service']));
+  // production.interop.ts runs the service, and framework-examples.interop.ts the frameworks.
+  const others = ['service', 'fastify', 'hono', 'nestjs', 'nextjs'];
+  expect(new Set(examples)).toEqual(new Set([...Object.keys(EXAMPLES), ...others]));
 });
 
 // The first test mostly waits, so the others run beside it.

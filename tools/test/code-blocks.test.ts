@@ -37,6 +37,7 @@ const RUN_BY_A_TEST: readonly (readonly [page: RegExp, languages: string, test: 
   [/^docs\/guides\/write-a-scenario\.md$/, 'yaml', 'apps/sim/test/scenario/guide.simulation.ts'],
   [/^docs\/guides\/configure-memberlist\.md$/, 'js sh yaml promql', 'interop/configure.interop.ts'],
   [/^examples\/service\//, 'sh', 'interop/production.interop.ts'],
+  [/^examples\/(fastify|hono|nestjs|nextjs)\//, 'sh', 'interop/framework-examples.interop.ts'],
   [/^examples\/(?!service)[^/]+\/README\.md$/, 'sh', 'interop/commands.interop.ts'],
 ];
 

@@ -1,0 +1,9 @@
+import { join } from 'node:path';
+
+export default {
+  cacheHandler: join(import.meta.dirname, 'cache-handler.js'),
+  // No second cache in each process, which other replicas could not invalidate.
+  cacheMaxMemorySize: 0,
+  // Only because this folder lies inside another project.
+  turbopack: { root: import.meta.dirname },
+};
