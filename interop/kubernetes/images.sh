@@ -5,6 +5,7 @@ set -euo pipefail
 here=$(dirname "$(realpath "$0")")
 repository=$(realpath "$here/../..")
 state=${ML_KUBERNETES_DIR:-${TMPDIR:-/tmp}/ml-kubernetes}
+version=$(node --print "require(process.argv[1]).version" "$repository/package.json")
 node_version=$(sed -nE 's/^FROM node:([0-9.]+)-.*/\1/p' "$repository/deploy/Dockerfile")
 
 # Buildah's mounts end with this script.
@@ -83,7 +84,7 @@ server_image() (
   npm_install "$repository"/packs/ml-server-*.tgz
   ln -s ../node_modules/.bin/ml-server bin/ml-server
   awk '/^FROM / { keep = / AS (base|server)$/ } keep' "$repository/deploy/Dockerfile" |
-    sed 's#^COPY --from=build /out/server#COPY .#' | image ml-server:0.0.0 .
+    sed 's#^COPY --from=build /out/server#COPY .#' | image "ml-server:$version" .
 )
 
 product_image() {

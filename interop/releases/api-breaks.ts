@@ -91,7 +91,7 @@ function typeBreaks(checker: ts.TypeChecker, kept: readonly Export[]): readonly 
   });
 }
 
-/** Loads both versions. Default resolution would merge them, since their packages have the same names and versions. */
+/** Loads both versions. Default resolution merges packages that have the same name and version. */
 function load(released: Api, current: Api): ts.Program {
   const host = ts.createCompilerHost(OPTIONS);
   host.jsDocParsingMode = ts.JSDocParsingMode.ParseNone;
