@@ -549,9 +549,9 @@ importers:
 
   examples/quick-start:
     dependencies:
-      '@ml/cluster':
+      '@ml/kv':
         specifier: workspace:*
-        version: link:../../packages/cluster
+        version: link:../../packages/kv
       '@ml/ring':
         specifier: workspace:*
         version: link:../../packages/ring

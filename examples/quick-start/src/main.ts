@@ -1,13 +1,14 @@
-import { joinCluster } from '@ml/cluster';
+import { joinKv } from '@ml/kv/node';
 import { joinRing, ringCodec } from '@ml/ring';
 
 const listen = { host: '127.0.0.1', port: 0 };
-const cluster = await joinCluster({ name: 'worker-1', codecs: [ringCodec], ...listen });
+const kv = await joinKv({ name: 'worker-1', codecs: [ringCodec], ...listen });
 
 // A ring divides keys among the processes that have joined it.
-const workers = await joinRing({ kv: cluster.kv, name: 'workers' });
+const workers = await joinRing({ kv, name: 'workers' });
 await workers.ready();
 console.log(`customer-42 belongs to ${workers.owner('customer-42').id}`);
 
 await workers.close();
-await cluster.shutdown();
+await kv.leave();
+await kv.close();
