@@ -46,8 +46,8 @@ export async function tryHistory(seed: number) {
     const announced = new Set<string>();
     cluster.shardedMap('keys');
     void (async () => {
-      for await (const { type, member } of cluster.events())
-        if (type === 'dropped') announced.add(member.id);
+      for await (const { type, from } of cluster.events())
+        if (type === 'dropped') announced.add(from?.id);
     })();
     await cluster.subscribe('news', (number, { id }) => {
       received += 1;

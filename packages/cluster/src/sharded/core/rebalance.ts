@@ -154,8 +154,9 @@ export class Rebalance {
   /** Another member has the store. */
   meet(id: string): void {
     if (this.#peers.has(id)) return;
-    const served = this.#isEstablished ? 'served' : 'nothing';
-    const apart = this.#writesHeard > (this.#dropped.get(id) ?? 0) ? 'wrote' : served;
+    const served = this.#writesHeard > (this.#dropped.get(id) ?? 0) ? 'wrote' : 'served';
+    // A newcomer meets the members one by one, and has done nothing without the later ones.
+    const apart = this.#isEstablished ? served : 'nothing';
     this.#peers.set(id, { nonce: this.#newNonce(), apart, heard: undefined, told: undefined });
   }
 
