@@ -26,7 +26,9 @@ if (!CLUSTER_SECRET || !SESSION_SECRET) {
 async function store(): Promise<JoinClusterOptions['persist']> {
   const { DATABASE_URL, DATA_FILE } = process.env;
   if (!DATABASE_URL) return DATA_FILE;
-  const { default: pg } = await import('pg');
+  const { default: pg } = await import('pg').catch((cause: unknown) => {
+    throw new TypeError('DATABASE_URL needs the package pg', { cause });
+  });
   return postgresStore(new pg.Pool({ connectionString: DATABASE_URL }));
 }
 
