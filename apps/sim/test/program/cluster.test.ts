@@ -94,3 +94,23 @@ test('the last replica warns that the maps are lost, and logs() refuses what is 
   expect(sim.logs('the maps are lost')).toHaveLength(1);
   expect(() => sim.logs({ replica: 'node-0' } as never)).toThrow('takes a string or a RegExp');
 });
+
+test.each([
+  ["'./data/cluster.db'", 'a file'],
+  ['{ store: postgresStore({ query() {} }) }', 'PostgreSQL'],
+])('with persist: %s, a map outlives all replicas, as in %s', async (persist) => {
+  const sim = await simulate({
+    program: program(`import { joinCluster } from '@ml/cluster';
+      import { postgresStore } from '@ml/cluster/postgres';
+      const map = (await joinCluster({ join: 'dns+shop:7946', persist: ${persist} })).map('m');
+      export const set = (key, ttlMs) => map.set(key, 1, { ttlMs, waitForReplicas: true });
+      export const keys = async () => [...(await map.entries()).keys()];`),
+    replicas: 2,
+  });
+  await sim.replica('node-0').call('set', 'short', 5000);
+  await sim.replica('node-0').call('set', 'long', 600_000);
+  for (const name of ['node-0', 'node-1']) sim.kill(name);
+  await sim.advance('10s');
+  await Promise.all(['node-0', 'node-1'].map((name) => sim.start(name)));
+  expect(await sim.replica('node-0').call('keys')).toEqual(['long']);
+});

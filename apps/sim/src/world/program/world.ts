@@ -10,6 +10,7 @@ import type { Host } from './builtins/host.ts';
 import { FakeView } from './fake-view.ts';
 import { Fake } from './fakes.ts';
 import { Journal } from './journal.ts';
+import { MapStores } from './map-stores.ts';
 import type { Namespace } from './modules/bindings.ts';
 import { openProgram, type Program, programPath } from './modules/node-program.ts';
 import { NameService } from './name-service.ts';
@@ -60,6 +61,7 @@ export class World {
   readonly #fakes = new Map<string, Fake>();
   /** By replica. */
   readonly #disks = new Map<string, Disk>();
+  readonly #mapStores = new MapStores();
   readonly #running = new Set<SimProcess>();
   #lastPid = 99;
 
@@ -168,7 +170,8 @@ export class World {
       const loader = environment(this.#hostOf(owner, launch), launch.program, {
         fake,
         hasFake: (key) => owner.name !== FAKE && this.#fakes.has(key),
-        observeCluster: (exports) => observed(exports, launch),
+        observeCluster: (exports) =>
+          observed(exports, launch, (given) => this.#mapStores.replaceIn(given, owner)),
       });
       loader.run(launch.program.path, preload).then(
         ({ exports }) => launch.loaded(exports),
@@ -239,11 +242,19 @@ export class World {
   }
 }
 
-/** The program's own `@ml/cluster`, of whatever release. The simulator only watches it join. */
-function observed(exports: Namespace, launch: Launch): Namespace {
+/** The program's own `@ml/cluster`, of whatever release. The simulator watches it join, and replaces its database. */
+function observed(
+  exports: Namespace,
+  launch: Launch,
+  withStore: (options: unknown) => unknown,
+): Namespace {
   async function joinCluster(...args: unknown[]): Promise<unknown> {
     launch.joining(args[0]);
-    const cluster = await Reflect.apply(Object(exports['joinCluster']), undefined, args);
+    const cluster = await Reflect.apply(
+      Object(exports['joinCluster']),
+      undefined,
+      args.map(withStore),
+    );
     launch.joined(cluster);
     return cluster;
   }
