@@ -1,7 +1,12 @@
 import { assert, type Random } from '@ml/runtime';
 import { concatBytes, sameBytes, WireError } from '@ml/wire';
 import { createKeyring } from '../src/node-keyring.ts';
-import { openPacket, sealPacket, sealStreamMessage } from '../src/wire/encryption.ts';
+import {
+  ENCRYPTION_OVERHEAD_BYTES,
+  openPacket,
+  sealPacket,
+  sealStreamMessage,
+} from '../src/wire/encryption.ts';
 import { DEFAULT_WIRE_LIMITS, labelHeader, StreamDecoder } from '../src/wire/index.ts';
 import { fromHex, vectors } from '../test/vectors/load.ts';
 import { wireSeeds } from './seeds.ts';
@@ -15,6 +20,14 @@ const recorded = vectors('encrypted/').map(({ hex }) => fromHex(hex));
 const keyring = createKeyring(recordedKeys);
 const check = { label: '', skipLabelCheck: true };
 const limits = { ...DEFAULT_WIRE_LIMITS, maxStreamBytes: 1 << 20, maxRecords: 1000 };
+/** Some hostile messages were encrypted with one of the keys too. */
+const genuine = [
+  ...recorded,
+  ...vectors('hostile/')
+    .filter(({ name }) => name.includes('-enc-'))
+    .map(({ hex }) => fromHex(hex))
+    .filter(({ length }) => length >= ENCRYPTION_OVERHEAD_BYTES),
+];
 
 /** Encrypted messages of real members, and as many plain ones. */
 export const encryptedSeeds: readonly Uint8Array[] = wireSeeds.flatMap((plain, at) => [
@@ -28,7 +41,7 @@ export const encryptedSeeds: readonly Uint8Array[] = wireSeeds.flatMap((plain, a
  */
 export function fuzzEncryption(input: Uint8Array, random: Random): void {
   const tagOf = (bytes: Uint8Array): Buffer => Buffer.from(bytes.subarray(-16));
-  const isReplay = recorded.some((bytes) => Buffer.from(input).includes(tagOf(bytes)));
+  const isReplay = genuine.some((bytes) => Buffer.from(input).includes(tagOf(bytes)));
   assert(isReplay || opened(input) === undefined, 'a forged packet is refused');
   assert(readStream(input, random) === 'failed' || isReplay, 'a forged stream is refused');
 

@@ -57,7 +57,7 @@ const RULES: Readonly<Record<string, readonly (readonly [string, string, string]
     ['founders reach the minimum', 'count >= minimumOf(options)', 'true'],
     ['proven needs no outsiders', 'all.length === 0 &&', ''],
     ['proven needs two at a cold start', '&& established &&', '&&'],
-    ['proven from now on', 'context.time.unixMs + CLOCK_SKEW_MS', '0'],
+    ['proven from now on', 'provenFrom: context.time.unixMs + CLOCK_SKEW_MS', 'provenFrom: 0'],
     ['companions are outsiders', '...pasts.flatMap(peersOf)', ''],
   ],
   'consensus/core/peer-table.ts': [

@@ -5,7 +5,7 @@ import { createTcpTransport, listen, listenFault } from '../../src/node.ts';
 
 const RECORDS = {
   'one.test': ['2001:db8::1', '192.0.2.1'],
-  'many.test': ['192.0.2.1', '192.0.2.2'],
+  'many.test': ['203.0.113.201', '203.0.113.202'],
   'mine.test': ['192.0.2.1', '127.0.0.1'],
 };
 
