@@ -41,7 +41,7 @@ export class SqlMapDatabase implements MapDatabase {
     const key = id === this.#key.id ? this.#key : DataKey.unwrap(copies, [...secrets, NO_SECRET]);
     if (key === undefined) {
       throw new PersistError(
-        `the stored maps of the label ${JSON.stringify(label)} were written with another secret; add that one to the option secret, as in [new, old]`,
+        `the stored maps of the label ${JSON.stringify(label)} were written with another secret than this process has; add that one to the option secret, as in [new, old]`,
       );
     }
     this.#key = key;

@@ -86,7 +86,11 @@ function adviceLines(advice: Advice, limits: Limits): readonly string[] {
           : [`if you need changes sooner: ${change(advice.faster)}`]),
       ];
     case 'change':
-      return [...broken, `change them: ${change(advice.to)}`];
+      return [
+        ...broken,
+        `change them: ${change(advice.to)}`,
+        `the oldest heartbeat is then ${seconds(advice.to.oldestMs)} instead of ${seconds(current.oldestMs)}`,
+      ];
     default:
       return [
         'no setting that was tried meets the limits; the closest one, below, breaks these:',
