@@ -50,7 +50,11 @@ export class Backups {
   constructor(parts: ShardParts) {
     this.#parts = parts;
     this.#topic = topicsOf(parts.topic).backup;
-    parts.context.messages.handle(this.#topic, (data, from) => this.#accept(data, from));
+    parts.context.messages.handle(this.#topic, (data, from) => {
+      const isAccepted = this.#accept(data, from);
+      if (!isAccepted && parts.peers.rebalance.isSynced) parts.peers.reconcile(from.id);
+      return isAccepted;
+    });
   }
 
   get isNeeded(): boolean {

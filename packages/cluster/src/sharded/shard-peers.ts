@@ -92,6 +92,12 @@ export class ShardPeers {
     return [VERSION];
   }
 
+  /** Exchanges statuses with a member that acts on another view. */
+  reconcile(id: string): void {
+    this.rebalance.repeat(id);
+    this.update(true);
+  }
+
   /** Recomputes the rebalance state and sends it to peers. */
   update(wantsReply = false): void {
     const { context, table, onChange } = this.#options;
@@ -122,7 +128,9 @@ export class ShardPeers {
     const apart = this.rebalance.hear(id, data as unknown as Status);
     if (apart !== 'nothing') onApart(apart);
     if (wantsReply === true) this.rebalance.repeat(id);
-    this.set.admit(from, Math.max(2, Number(version) || 2));
+    // A process cannot go back to an older protocol.
+    const known = Number(this.set.get(id)?.version) || 2;
+    this.set.admit(from, Math.max(2, known, Number(version) || 2));
     this.update();
   }
 
