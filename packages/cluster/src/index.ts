@@ -11,6 +11,7 @@ export {
 export { AdvertiseError, BindError, TlsConfigError } from '@ml/transport';
 export type { ClusterTls } from '@ml/transport/node';
 export type { Cluster } from './api.ts';
+export type { DrainableServer } from './drainable-server.ts';
 export {
   ClusterOptionsError,
   HandlerExistsError,
@@ -46,7 +47,6 @@ export type { ClusterEvent, ClusterMember } from './members/members.ts';
 export type { MemorySettings } from './memory.ts';
 export type { MessageHandler, RequestOptions, Subscription } from './messages/messages.ts';
 export type { Topic, TopicSchema } from './messages/topic.ts';
-export type { DrainableServer } from './node-drain-server.ts';
 export { type JoinClusterOptions, joinCluster } from './node-join-cluster.ts';
 export type { ShardedMap, ShardedMapOptions, ShardedWriteOptions } from './sharded/types.ts';
 export type { ShutdownOptions } from './shutdown.ts';

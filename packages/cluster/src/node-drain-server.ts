@@ -1,6 +1,7 @@
 import type { Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { isRecord, onAbort, type Runtime, sleep } from '@ml/runtime';
+import type { DrainableServer } from './drainable-server.ts';
 
 /**
  * How long keep-alive clients get to send another request, whose response tells them to reconnect. Closing an idle
@@ -12,11 +13,6 @@ const UPGRADE_GRACE_MS = 1000;
 const POLL_MS = 50;
 /** The symbol under which a server lists the parsers of its connections. */
 const PARSERS = 'http.server.connections';
-
-/** A server of `node:http` or `node:https`, or a Socket.IO server that is attached to one. */
-export type DrainableServer =
-  | { close(): unknown; closeIdleConnections(): void }
-  | { close(): unknown; readonly httpServer: unknown };
 
 /** The HTTP server itself, or that of Socket.IO. Undefined for anything else. */
 export function httpServerOf(given: unknown): Server | undefined {

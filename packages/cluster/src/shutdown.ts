@@ -7,8 +7,9 @@ import {
   untilAborted,
   validateOptions,
 } from '@ml/runtime';
+import type { DrainableServer } from './drainable-server.ts';
 import { ClusterOptionsError } from './errors.ts';
-import { type DrainableServer, drainServer, httpServerOf } from './node-drain-server.ts';
+import { drainServer, httpServerOf } from './node-drain-server.ts';
 
 /** Kubernetes kills a pod 30 seconds after SIGTERM. */
 const DEFAULT_TIMEOUT_MS = 25_000;
