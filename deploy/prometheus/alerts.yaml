@@ -171,7 +171,8 @@ groups:
 
       # A node that sees nobody misses all answers. It has its own alert.
       - alert: MlNodeSlow
-        expr: ml_memberlist_health_score >= 3 unless on (job, instance) ml_cluster_isolated == 1
+        # A node that is isolated only now and then would otherwise raise neither alert.
+        expr: ml_memberlist_health_score >= 3 unless on (job, instance) min_over_time(ml_cluster_isolated[5m]) == 1
         for: 10m
         labels:
           severity: warning
