@@ -46,6 +46,7 @@ export class Switchover {
   readonly #startedUnixMs: number;
   #firstAnswerUnixMs: number | undefined;
   #isStarting: boolean = true;
+  #hasClaimed: boolean = false;
   #rivals: readonly Peer<Mode>[] = [];
   /** When a rival last ran jobs, as far as this process knows. */
   #rivalSeenUnixMs = 0;
@@ -103,7 +104,9 @@ export class Switchover {
     // The bound is in the future only after the clock was set back.
     const latestUnixMs = this.#context.runtime.clock.unixMs() + CLOCK_SKEW_MS;
     this.#unknownBeforeUnixMs = Math.min(this.#unknownBeforeUnixMs, latestUnixMs);
-    return run.at < this.#unknownBeforeUnixMs ? 'unknown' : 'ours';
+    if (run.at < this.#unknownBeforeUnixMs) return 'unknown';
+    this.#hasClaimed = true;
+    return 'ours';
   }
 
   /** Until this time, by default now, a rival could start runs unnoticed. */
@@ -126,14 +129,19 @@ export class Switchover {
   }
 
   #learn(answer: unknown): Mode {
-    const { mode, rivalSeenUnixMs } = isRecord(answer) ? answer : { mode: 0, rivalSeenUnixMs: 0 };
+    const { mode, rivalSeenUnixMs, hasRunNothing }: Readonly<Record<string, unknown>> = isRecord(
+      answer,
+    )
+      ? answer
+      : {};
     const theirs = modeOf(mode);
     const unixMs = this.#context.runtime.clock.unixMs();
     const soonAfter = (since: number): number => Math.min(unixMs, since + HANDSHAKE_MS);
     this.#firstAnswerUnixMs ??= unixMs;
     if (theirs === 'older') this.markUnobserved();
-    else if (theirs !== this.#mode) this.markUnobserved(soonAfter(this.#startedUnixMs));
-    else if (Number(rivalSeenUnixMs) > 0) {
+    else if (theirs !== this.#mode) {
+      if (hasRunNothing !== true) this.markUnobserved(soonAfter(this.#startedUnixMs));
+    } else if (Number(rivalSeenUnixMs) > 0) {
       // Once this process had reached the cluster, it saw the rivals for itself.
       this.markUnobserved(Math.min(Number(rivalSeenUnixMs), soonAfter(this.#firstAnswerUnixMs)));
     }
@@ -149,7 +157,8 @@ export class Switchover {
       this.#update();
     }
     const rivalSeenUnixMs = this.isYielding ? runtime.clock.unixMs() : this.#rivalSeenUnixMs;
-    return { mode: this.#mode, rivalSeenUnixMs };
+    const hasRunNothing = this.isYielding && !this.#hasClaimed;
+    return { mode: this.#mode, rivalSeenUnixMs, hasRunNothing };
   }
 
   #isRival({ version }: Peer<Mode>): boolean {
