@@ -54,7 +54,7 @@ test('through PgBouncer and a crash of the database, there is one holder and tok
 });
 
 test('a holder that loses the database aborts before the next one gets the lock', async () => {
-  let isCut = false;
+  let isCut: boolean = false;
   const cuttable = { query: (config) => (isCut ? new Promise(() => {}) : admin.query(config)) };
   const one = await member('cut', { pool: cuttable as pg.Pool, leaseMs: 4000 });
   const other = await member('cut', { leaseMs: 4000 });

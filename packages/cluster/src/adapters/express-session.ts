@@ -154,12 +154,7 @@ class ClusterSessions extends expressSession.Store {
       await this.#destroyed.delete(id, REPLICATED);
     }
     const old = isUnchanged || this.#revocations ? await this.#sessions.get(id) : undefined;
-    if (
-      isUnchanged &&
-      ttlMs > 0 &&
-      old &&
-      old.cookie?.originalMaxAge === data.cookie?.originalMaxAge
-    )
+    if (isUnchanged && ttlMs > 0 && old && maxAgeOf(old) === maxAgeOf(data))
       return await this.#touch(id, session);
     await this.#revocations?.stamp(data, old);
     if (ttlMs > 0) await this.#sessions.set(id, data, { ttlMs, ...REPLICATED });
@@ -175,7 +170,7 @@ class ClusterSessions extends expressSession.Store {
 
   async #destroy(id: string): Promise<void> {
     const session = await this.#sessions.get(id);
-    const maxAgeMs = session?.cookie?.originalMaxAge ?? 0;
+    const maxAgeMs = maxAgeOf(session ?? {});
     const ttlMs = Math.min(MAX_TTL_MS, Math.max(maxAgeMs, this.#ttlMs) + PARTITION_MS);
     const onFull = (err: unknown): void => {
       if (!MlError.is(err, 'ML_CLUSTER_MAP_LIMIT')) throw err;
@@ -225,4 +220,9 @@ class ClusterSessions extends expressSession.Store {
       (err: unknown) => (callback ? callback(err) : log.error({ err }, 'the session store failed')),
     );
   }
+}
+
+/** 0 if the cookie has none. A program can also save a session without a cookie. */
+function maxAgeOf({ cookie }: Partial<SessionData>): number {
+  return cookie?.originalMaxAge ?? 0;
 }
