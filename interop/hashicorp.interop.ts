@@ -14,9 +14,9 @@ const FIRST_PORT = 7000;
 const [OLD_KEY, NEXT_KEY] = [32, 16].map((bytes) => randomBytes(bytes).toString('base64'));
 /** Longer than two push/pull intervals, which repair what gossip has missed. */
 const withinMs = 100_000;
-/** All that either side may log: what a member says of a peer that is gone or cut off. */
+/** All that either side may log: what a member says of a peer that is gone or cut off, or as it is shut down itself. */
 const EXPECTED_LINES =
-  /Suspect \S+ has failed|Marking \S+ as failed|Refuting a suspect|Was able to connect to .* over TCP|answers on streams but not to packets|connection refused|nobody listens there|member (is suspect|died)|no packet reaches/;
+  /Suspect \S+ has failed|Marking \S+ as failed|Refuting a suspect|had no answer from this node in time|use of closed network connection|Was able to connect to .* over TCP|answers on streams but not to packets|connection refused|nobody listens there|member (is suspect|died)|no packet reaches/;
 
 let namespace: Namespace;
 let ours: Host;
