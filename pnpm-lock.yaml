@@ -424,9 +424,6 @@ importers:
       '@ml/cluster':
         specifier: workspace:*
         version: link:../../packages/cluster
-      express-session:
-        specifier: 1.19.0
-        version: 1.19.0
       fastify:
         specifier: ^5.12.8
         version: 5.12.8

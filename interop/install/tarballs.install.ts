@@ -13,6 +13,9 @@ import { tarball, userProject } from './user-project.ts';
 const registry = (await runCommand(['npm', 'config', 'get', 'registry'], REPOSITORY_DIR)).trim();
 const cluster = tarball('packages/cluster');
 
+/** What an ES module bundle needs for CommonJS libraries. */
+const DEFINE_REQUIRE = `const require = (await import('node:module')).createRequire(import.meta.url);`;
+
 /** Yarn 4 does not read npm's configuration. */
 const YARNRC = {
   npmRegistryServer: registry,
@@ -59,6 +62,43 @@ test('esbuild bundles one copy, in both module formats', async () => {
     });
     expect(await run('node', outfile), format).toBe('Hello Ada\n');
   }
+});
+
+test('Fastify and Hono need neither casts nor the packages of Express, which are used where installed', async () => {
+  const { folder, run } = userProject();
+  const libraries = [
+    'fastify@5',
+    '@fastify/cookie@11',
+    '@fastify/session@11',
+    'hono-rate-limiter@0.5',
+  ];
+  await run('npm', 'install', cluster, '@types/node@20', ...libraries);
+  const tsc = join(REPOSITORY_DIR, 'node_modules/typescript/bin/tsc');
+  const flags = [
+    '--strict',
+    '--exactOptionalPropertyTypes',
+    '--module',
+    'nodenext',
+    '--types',
+    'node',
+  ];
+  const compile = () => run('node', tsc, ...flags, 'fastify-session.mts');
+  const bundled = async (file: string, extension: string) => {
+    const outfile = join(scratchFolder(), `bundle.${extension}`);
+    const format = extension === 'cjs' ? 'cjs' : 'esm';
+    const banner = { js: format === 'esm' ? DEFINE_REQUIRE : '' };
+    const entryPoints = [join(folder, file)];
+    await build({ entryPoints, outfile, format, banner, bundle: true, platform: 'node' });
+    return outfile;
+  };
+  await compile();
+  for (const file of ['fastify-session.mjs', await bundled('fastify-session.mjs', 'mjs')])
+    expect(await run('node', file)).toBe('ann\nnobody\n');
+
+  await run('npm', 'install', 'express-session@1', '@types/express-session@1');
+  await compile();
+  for (const file of ['express-session.cjs', await bundled('express-session.cjs', 'cjs')])
+    expect(await run('node', file)).toBe('true\n');
 });
 
 test('Jest loads every subpath with its default setup', async () => {

@@ -1,6 +1,6 @@
 import cookie from '@fastify/cookie';
 import rateLimit from '@fastify/rate-limit';
-import session, { type SessionStore } from '@fastify/session';
+import session from '@fastify/session';
 import { joinCluster } from '@ml/cluster';
 import { sessionStore } from '@ml/cluster/express-session';
 import Fastify from 'fastify';
@@ -30,8 +30,7 @@ await app.register(rateLimit, { global: false, store: limitStore(cluster) });
 await app.register(cookie);
 await app.register(session, {
   secret: SESSION_SECRET,
-  // Under `exactOptionalPropertyTypes`, the two libraries' cookie types differ.
-  store: sessionStore(cluster) as unknown as SessionStore,
+  store: sessionStore(cluster),
   saveUninitialized: false,
   cookie: { secure: 'auto', sameSite: 'lax', maxAge: 3_600_000 },
 });

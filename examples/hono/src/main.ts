@@ -4,7 +4,7 @@ import { getConnInfo } from '@hono/node-server/conninfo';
 import { joinCluster } from '@ml/cluster';
 import { rateLimitStore } from '@ml/cluster/rate-limit';
 import { Hono } from 'hono';
-import { rateLimiter, type Store } from 'hono-rate-limiter';
+import { rateLimiter } from 'hono-rate-limiter';
 import { type Session, sessionMiddleware } from 'hono-sessions';
 import { loadPrice } from './load-price.ts';
 import { sessionStore } from './session-store.ts';
@@ -25,8 +25,7 @@ const limit = rateLimiter({
   windowMs: 60_000,
   limit: 5,
   keyGenerator: (c) => getConnInfo(c).remote.address ?? '',
-  // The store is typed for express-rate-limit, whose `init` declares other options. It reads only `windowMs`.
-  store: rateLimitStore(cluster) as unknown as Store,
+  store: rateLimitStore(cluster),
 });
 // It stores a session for each request without a cookie, so only the routes that need one get it.
 const session = sessionMiddleware({

@@ -1,11 +1,13 @@
 import { LimitedLog, MlError, optionRules, validateOptions } from '@ml/runtime';
-import expressSession, { type SessionData } from 'express-session';
+import type { Session, SessionData, Store } from 'express-session';
 import type { Cluster } from '../api.ts';
 import { checkCluster, checkOptions, MAX_TTL_MS, TTL_RULE } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { ClusterMap } from '../maps/cluster-map.ts';
 import type { MapHandle } from '../maps/map-handle.ts';
+import { expressSession } from './node-session-classes.ts';
 import { Revocations } from './session-revocations.ts';
+import type { DefaultSession, ExpressSessionStore, SessionMethods } from './store-types.ts';
 
 const DAY_MS = 24 * 3_600_000;
 /** How long the other side of a partition may continue using a session that was destroyed. */
@@ -20,21 +22,17 @@ const LOG_INTERVAL_MS = 60_000;
 const REPLICATED = { waitForReplicas: true } as const;
 
 /** Options of {@link sessionStore}. */
-export interface SessionStoreOptions {
+export interface SessionStoreOptions<Data = DefaultSession> {
   /** The map that holds the sessions. Destroyed sessions are listed in `<name>:destroyed`. Default `express-session`. */
   readonly name?: string;
   /** How long a session whose cookie has no `maxAge` lives after its last request, in milliseconds. Default 1 day. */
   readonly ttlMs?: number;
   /** The id of a session's user, such as `(session) => session.userId`. `destroyUser` needs it. */
-  readonly userOf?: (session: SessionData) => string | number | undefined;
+  readonly userOf?: (session: Data) => string | number | undefined;
 }
 
-/** A store with all optional methods of express-session. */
-export type SessionStore = expressSession.Store &
-  Required<Pick<expressSession.Store, 'all' | 'length' | 'clear' | 'touch'>> & {
-    /** Ends all sessions of a user, as after a password change. @throws {ClusterOptionsError} without the option `userOf` */
-    destroyUser(user: string | number): Promise<void>;
-  };
+/** A store with all optional methods of express-session. `Data` is the type of another library's session. */
+export type SessionStore<Data = DefaultSession> = ExpressSessionStore & SessionMethods<Data>;
 
 /**
  * A store for express-session and `@fastify/session` that keeps all sessions in every member:
@@ -47,7 +45,10 @@ export type SessionStore = expressSession.Store &
  * final: a slower request, or one on the other side of a partition, cannot save the session again.
  * @throws {ClusterOptionsError}
  */
-export function sessionStore(cluster: Cluster, options: SessionStoreOptions = {}): SessionStore {
+export function sessionStore<Data = DefaultSession>(
+  cluster: Cluster,
+  options: SessionStoreOptions<Data> = {},
+): SessionStore<Data> {
   checkCluster('sessionStore', cluster);
   checkOptions('sessionStore', options);
   const error = validateOptions(options, {
@@ -56,7 +57,8 @@ export function sessionStore(cluster: Cluster, options: SessionStoreOptions = {}
     userOf: optionRules.function,
   });
   if (error !== undefined) throw new ClusterOptionsError(`sessionStore: ${error}`);
-  return new ClusterSessions(cluster, options);
+  // Of a session, the store reads only the cookie, if there is one.
+  return new ClusterSessions(cluster, options as SessionStoreOptions) as SessionStore<Data>;
 }
 
 type Callback<T> = (error: unknown, result?: T) => void;
@@ -84,9 +86,7 @@ class ClusterSessions extends expressSession.Store {
     this.#ttlMs = ttlMs;
   }
 
-  override createSession(
-    ...args: Parameters<expressSession.Store['createSession']>
-  ): expressSession.Session & SessionData {
+  override createSession(...args: Parameters<Store['createSession']>): Session & SessionData {
     const session = super.createSession(...args);
     this.#stored.add(session);
     return session;

@@ -1,11 +1,11 @@
 import { MlError, warnUnknownOptions } from '@ml/runtime';
-import type { ClientRateLimitInfo, Options, Store } from 'express-rate-limit';
 import type { Cluster } from '../api.ts';
 import { checkMaxBytes, refuseNull } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import { ShardedClient, wireKey } from '../sharded/client.ts';
 import type { Count } from '../sharded/core/operations.ts';
 import { hostOf, type StoreContext } from '../sharded/host.ts';
+import type { ClientRateLimitInfo, LimitMethods, LimitStore } from './store-types.ts';
 
 const DEFAULT_MAX_BYTES = 256 * 1024 * 1024;
 
@@ -21,7 +21,7 @@ export interface RateLimitStoreOptions {
 }
 
 /**
- * A store for express-rate-limit that counts over all processes and needs no server. Each counter lives in the memory of
+ * A store for express-rate-limit and hono-rate-limiter that counts over all processes. Each counter lives in the memory of
  * one process, the owner of its key, with a backup in another. A crash loses at most the last 100 ms of hits.
  *
  * Call it right after `joinCluster`, in all processes that have the limit. Processes that do not call it hold no counters:
@@ -34,7 +34,7 @@ export interface RateLimitStoreOptions {
  * reports the error, or lets the request pass with `passOnStoreError`.
  * @throws {ClusterOptionsError} when this process has a limit of that name, or an option is invalid
  */
-export function rateLimitStore(cluster: Cluster, options: RateLimitStoreOptions = {}): Store {
+export function rateLimitStore(cluster: Cluster, options: RateLimitStoreOptions = {}): LimitStore {
   const where = 'rateLimitStore';
   const host = hostOf(cluster, where);
   refuseNull(where, options);
@@ -50,7 +50,7 @@ export function rateLimitStore(cluster: Cluster, options: RateLimitStoreOptions 
   }
 }
 
-class RateLimitStore implements Store {
+class RateLimitStore implements LimitMethods {
   readonly localKeys = false;
   /** express-rate-limit takes it to tell apart the counters of one client. */
   readonly prefix: string;
@@ -69,7 +69,7 @@ class RateLimitStore implements Store {
     });
   }
 
-  init({ windowMs }: Options): void {
+  init({ windowMs }: { readonly windowMs: number }): void {
     // 0 would mean no expiry here, and means an empty window there.
     this.#windowMs = Number(windowMs) > 0 ? Number(windowMs) : Number.MIN_VALUE;
   }
