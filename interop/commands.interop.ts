@@ -23,8 +23,9 @@ import { BUILD_DIR, REPOSITORY_DIR } from './harness/paths.ts';
 import { Terminals } from './harness/terminals.ts';
 
 const read = (page: string) => readFileSync(join(REPOSITORY_DIR, page), 'utf8');
-const firstBlock = (page: string, language: string) =>
-  codeBlocks(read(page)).find((block) => block.language === language)?.code ?? '';
+const blocksOf = (page: string, language: string) =>
+  codeBlocks(read(page)).flatMap((block) => (block.language === language ? [block.code] : []));
+const firstBlock = (page: string, language: string) => blocksOf(page, language)[0] ?? '';
 const soon = (what: string, terminals: Terminals, check: () => unknown) =>
   eventually(check, { what, withinMs: 120_000, everyMs: 500, detail: () => terminals.output() });
 
@@ -75,12 +76,12 @@ test('no command of the console guide and no example is left out', () => {
 describe.concurrent('as written', { timeout: 400_000 }, () => {
   test('operate.md leads from an empty folder to a cluster with TLS', async () => {
     await using terminals = await Terminals.in(project);
-    const script = codeBlocks(read('docs/guides/operate.md')).map(({ code }) => code);
+    const script = blocksOf('docs/guides/operate.md', 'sh');
     // At normal priority, because its commands wait for a minute at most.
     const output = await terminals.run(['set -u', ...script].join('\n'), 0);
     expect(output).toMatch(/^ml-server, version \S+ \(branch: .*, revision: [0-9a-f]{12}\)$/m);
     expect(output.match(/^node-\d\S* +alive/gm)).toHaveLength(3);
-    expect(output).toContain('3 of 3 instances are healthy');
+    for (const shown of blocksOf('docs/guides/operate.md', 'text')) expect(output).toContain(shown);
     expect(output).toContain('Forgotten here, spreading: node-3');
   });
 
@@ -89,8 +90,22 @@ describe.concurrent('as written', { timeout: 400_000 }, () => {
     for (const command of [...simulations, ...commandsOf(read(SCENARIO_GUIDE))]) {
       await terminals.run(command);
     }
+    // The measured values change with the protocol.
+    const withoutValues = (text: string) => text.replace(/ {2}\(.*\)$/gm, '');
+    for (const shown of blocksOf(SCENARIO_GUIDE, 'text')) {
+      expect(withoutValues(terminals.output())).toContain(withoutValues(shown));
+    }
     const reports = readdirSync(project).filter((file) => file.endsWith('.html'));
     expect(reports).toEqual(['backup.sim.html', 'zone.html']);
+  });
+
+  test('the first two members of configure-memberlist.md find each other', async () => {
+    await using terminals = await Terminals.in(project);
+    const commands = firstBlock('docs/guides/configure-memberlist.md', 'sh').trim().split('\n');
+    for (const command of commands) await terminals.start(command);
+    await soon('two members', terminals, async () =>
+      expect((await terminals.run('npx ml-server members')).match(/ alive /g)).toHaveLength(2),
+    );
   });
 
   test('npm start serves a console', async () => {

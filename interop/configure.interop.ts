@@ -18,7 +18,8 @@ import { BUILD_DIR, REPOSITORY_DIR } from './harness/paths.ts';
 import { Prometheus } from './harness/prometheus.ts';
 
 const page = readFileSync(join(REPOSITORY_DIR, 'docs/guides/configure-memberlist.md'), 'utf8');
-const blocks = codeBlocks(page);
+// commands.interop.ts runs the first block, which starts two members on loopback.
+const blocks = codeBlocks(page).slice(1);
 const service = blocks.find(({ code }) => code.includes('kind: Service'));
 const query = blocks.find(({ language }) => language === 'promql');
 const examples = blocks.flatMap(({ language, code, line }, at) => {

@@ -31,7 +31,8 @@ const PAGES = [
 const RUN_BY_A_TEST: readonly (readonly [page: RegExp, languages: string, test: string])[] = [
   // Its `npm install` lines have placeholders: interop/install runs them with real paths.
   [/^README\.md$/, 'sh', 'interop/commands.interop.ts'],
-  [/^docs\/guides\/(console|operate|write-a-scenario)\.md$/, 'sh', 'interop/commands.interop.ts'],
+  [/^docs\/guides\/console\.md$/, 'sh', 'interop/commands.interop.ts'],
+  [/^docs\/guides\/(operate|write-a-scenario)\.md$/, 'sh text', 'interop/commands.interop.ts'],
   [/^docs\/guides\/test-your-program\.md$/, 'js sh text', 'interop/simulated-program.interop.ts'],
   [/^docs\/guides\/tutorial\.md$/, 'js sh text', 'interop/tutorial.interop.ts'],
   [/^docs\/guides\/write-a-scenario\.md$/, 'yaml', 'apps/sim/test/scenario/guide.simulation.ts'],
@@ -41,11 +42,14 @@ const RUN_BY_A_TEST: readonly (readonly [page: RegExp, languages: string, test: 
   [/^examples\/(?!service)[^/]+\/README\.md$/, 'sh', 'interop/commands.interop.ts'],
 ];
 
-/** Commands that CI cannot run, with the words in which their page admits that. */
-const NOT_RUN: readonly (readonly [command: RegExp, admission: string])[] = [
-  [/^kubectl /, 'It does not run the products, or these commands as written.'],
-  [/^ml-sim advise /, 'does not run this command'],
+/** Commands that CI cannot run, the pages that may have them, and the words in which CONTRIBUTING.md admits that. */
+const NOT_RUN: readonly (readonly [command: RegExp, page: RegExp, admission: string])[] = [
+  [/^(kubectl|docker) /, /\/(observe|restart)\.md$/, '`docker` and `kubectl` commands as written'],
+  [/^ml-sim advise /, /\/tuning\.md$/, "the guide's commands as written"],
 ];
+
+/** Lines of a script that start no program. */
+const SHELL_SYNTAX = /^(set -e|for \w+ in [\w -]+; do|done)$/;
 
 /** Programs that a test runs, and of which the manual may show excerpts. */
 const PROGRAMS = [
@@ -94,12 +98,15 @@ function isCiScript(command: string): boolean {
   return CI_SCRIPTS.includes(scriptOf(command)) || (parts.length > 0 && parts.every(isCiScript));
 }
 
-/** @throws when nothing runs the command, unless its page says so */
-function checkCommand(text: string, command: string): void {
-  if (installedBy(command).length > 0 || isCiScript(command)) return;
-  const [, admission] = NOT_RUN.find(([pattern]) => pattern.test(command)) ?? [];
+/** @throws when nothing runs the command, unless CONTRIBUTING.md says so */
+function checkCommand(page: string, command: string): void {
+  if (SHELL_SYNTAX.test(command) || installedBy(command).length > 0 || isCiScript(command)) return;
+  const [, , admission] =
+    NOT_RUN.find(([pattern, pages]) => pattern.test(command) && pages.test(page)) ?? [];
   if (admission === undefined) throw new TypeError(`nothing runs: ${command}`);
-  if (!text.includes(admission)) throw new TypeError(`the page must say: ${admission}`);
+  if (!read('CONTRIBUTING.md').includes(admission)) {
+    throw new TypeError(`CONTRIBUTING.md must say: ${admission}`);
+  }
   checkArguments(command);
 }
 
@@ -113,7 +120,7 @@ function check(page: string, block: CodeBlock): void {
   // A diagram.
   if (language === '' && page.startsWith('docs/design/')) return;
   if (language === 'sh') {
-    for (const command of linesOf(block)) checkCommand(read(page), command);
+    for (const command of linesOf(block)) checkCommand(page, command.trim());
   } else if (!PROGRAMS.some((program) => isExcerpt(code, program))) {
     throw new TypeError('make it a complete program, or an excerpt of one in interop/manual');
   }
@@ -121,7 +128,7 @@ function check(page: string, block: CodeBlock): void {
 
 const BLOCKS = PAGES.flatMap((page) => codeBlocks(read(page)).map((block) => ({ page, block })));
 
-test('every code block of the manual runs in CI, or its page says that it does not', () => {
+test('every code block of the manual runs in CI, or CONTRIBUTING.md says that it does not', () => {
   const fences = PAGES.flatMap((page) => read(page).match(/^[ >]*(```|~~~)/gm) ?? []);
   expect(BLOCKS).toHaveLength(fences.length / 2);
   for (const { page, block } of BLOCKS) {
