@@ -60,7 +60,9 @@ test('a map outlives its process in SQLite', async () => {
 });
 
 test('the service shares a map and a session, and shuts down', async () => {
-  const sim = await simulate({ program: program('service.mjs'), env });
+  const secrets = { ...env, SESSION_SECRET: 'cookies' };
+  const sim = await simulate({ program: program('service.mjs'), env: secrets });
+  expect(await (await sim.fetch('/ready')).json()).toMatchObject({ ready: true });
   await sim.replica('node-0').call('logIn', 'abc');
   const first = await sim.fetch('/', { replica: 'node-0' });
   await sim.stop('node-0');

@@ -23,13 +23,25 @@ export async function userOf(token) {
   return login?.user;
 }
 
-const secret = 'signs the cookies';
 const app = express();
-app.use(session({ secret, resave: false, saveUninitialized: false, store: sessionStore(cluster) }));
+app.get('/ready', (_request, response) => {
+  const status = cluster.status();
+  response.status(status.ready ? 200 : 503).json(status);
+});
+app.use(
+  session({
+    secret: process.env.SESSION_SECRET, // signs the cookies
+    resave: false,
+    saveUninitialized: false,
+    store: sessionStore(cluster),
+  }),
+);
 app.get('/', (request, response) => {
   request.session.visits = (request.session.visits ?? 0) + 1;
   response.json(request.session.visits);
 });
+
+await cluster.ready();
 const server = app.listen(3000);
 
 for (const signal of ['SIGTERM', 'SIGINT']) {
