@@ -50,24 +50,46 @@ function flagsOf([zone, role, kind]: Seat): Flags {
   };
 }
 
-async function startZoned(cleanup: Cleanup, software: 'mixed' | 'go') {
-  const zones = cleanup.use(await Zones.create());
-  const optionsOf = (seat: Seat) => ({
+interface Zoned {
+  readonly zones: Zones;
+  readonly cluster: MixedCluster;
+}
+
+function optionsOf(seat: Seat, zones: Zones) {
+  return {
     name: nameOf(seat),
     namespace: zones.namespaces[seat[0]],
     program: seat[2] === 'v1.18' ? ('peer' as const) : ('peer-current' as const),
     flags: flagsOf(seat),
-  });
-  const [seed, ...others] = SEATS as readonly [Seat, ...Seat[]];
+  };
+}
+
+async function startSeed(cleanup: Cleanup, seed: Seat, zones: Zones): Promise<Zoned> {
+  const go = [optionsOf(seed, zones)] as const;
   const flags = { 'ring.heartbeat-period': '2s' };
-  const cluster = cleanup.use(await MixedCluster.start({ go: [optionsOf(seed)], ts: [], flags }));
+  return { zones, cluster: cleanup.use(await MixedCluster.start({ go, ts: [], flags })) };
+}
+
+/**
+ * Starts both clusters seat by seat, so that they have the same age and their heartbeats the same phases. A member's start
+ * sets its phase, and heartbeats that coincide share packets: Go members that start within a second, as they do in a
+ * cluster of their own, send about 15% fewer bytes than those that start apart.
+ */
+async function startBoth(cleanup: Cleanup): Promise<{ mixed: Zoned; allGo: Zoned }> {
+  const [seed, ...others] = SEATS as readonly [Seat, ...Seat[]];
+  const mixedZones = cleanup.use(await Zones.create());
+  const goZones = cleanup.use(await Zones.create());
+  const mixed = await startSeed(cleanup, seed, mixedZones);
+  const allGo = await startSeed(cleanup, seed, goZones);
   for (const [index, seat] of others.entries()) {
-    const { program, ...options } = optionsOf(seat);
-    if (software === 'go' || seat[2] !== 'ours') await cluster.addGo({ ...options, program });
-    else await cluster.addTs({ ...options, gossipPort: 7946 + index, httpPort: 8080 + index });
+    const { program, ...options } = optionsOf(seat, mixedZones);
+    const ports = { gossipPort: 7946 + index, httpPort: 8080 + index };
+    if (seat[2] === 'ours') await mixed.cluster.addTs({ ...options, ...ports });
+    else await mixed.cluster.addGo({ ...options, program });
+    await allGo.cluster.addGo(optionsOf(seat, goZones));
   }
-  await seeSameView(cluster, 0);
-  return { zones, cluster };
+  await Promise.all([seeSameView(mixed.cluster, 0), seeSameView(allGo.cluster, 0)]);
+  return { mixed, allGo };
 }
 
 /** Waits until all have the same members and the same ring, with no heartbeat from before `sinceUnixS`. */
@@ -94,8 +116,8 @@ async function metric(node: MixedNode, name: string): Promise<number> {
 
 test.concurrent('both versions of dskit and ours share three zones, with no more traffic between them than Go alone', async () => {
   await using cleanup = new Cleanup();
-  const allGo = await startZoned(cleanup, 'go');
-  const { cluster, zones } = await startZoned(cleanup, 'mixed');
+  const { mixed, allGo } = await startBoth(cleanup);
+  const { cluster, zones } = mixed;
   const routed = cluster.nodes.filter(({ name }) => !name.endsWith('v1.18'));
   const skipped = () => Promise.all(routed.map((node) => metric(node, SKIPPED)));
   const crossed = () => Promise.all([zones.crossedBytes(), allGo.zones.crossedBytes()]);
@@ -105,11 +127,11 @@ test.concurrent('both versions of dskit and ours share three zones, with no more
   await sleep(WINDOW_MS);
   const [ours, go] = await crossed();
   const ratio = (ours - oursBefore) / (go - goBefore);
-  console.log(
-    `bytes between zones: ${ours - oursBefore} mixed, ${go - goBefore} all Go, ratio ${ratio.toFixed(2)}`,
-  );
-  expect(ratio).toBeLessThanOrEqual(1.1);
-  expect(await skipped()).toEqual(skippedBefore);
+  const figures = `bytes between zones: ${ours - oursBefore} mixed, ${go - goBefore} all Go, ratio ${ratio.toFixed(2)}`;
+  console.log(figures);
+  // A suspected bridge suspends routing, which would explain a high ratio.
+  expect(await skipped(), 'rounds without zone-aware routing').toEqual(skippedBefore);
+  expect(ratio, figures).toBeLessThanOrEqual(1.1);
 
   await seeSameView(cluster, Math.floor(Date.now() / 1000));
   for (const node of cluster.nodes) {
