@@ -8,9 +8,11 @@ import type { Arbiter } from './arbiter.ts';
 import { Callbacks } from './callbacks.ts';
 import type { RunEvent } from './core/requests.ts';
 import type { RunId } from './core/run.ts';
+import { CronWatcher } from './cron-watcher.ts';
 import { FireError } from './errors.ts';
 import type { Job } from './execution.ts';
 import { Interval } from './interval.ts';
+import { callingTasks } from './node-cron-tasks.ts';
 import { checkEvery, claimOf, DEFAULT_LEASE_MS, drainLimitMs } from './options.ts';
 import { Quorum } from './quorum.ts';
 import { fieldsOf, historyOf, Reporter } from './reporter.ts';
@@ -44,6 +46,7 @@ export class OnceService implements Once {
   readonly #arbiter: Arbiter;
   readonly #runner: Runner;
   readonly #callbacks: Callbacks;
+  readonly #cron: CronWatcher;
   readonly #warnings: ArgumentWarnings;
   readonly #isClosed: () => boolean;
   readonly #draining = new AbortController();
@@ -78,6 +81,7 @@ export class OnceService implements Once {
       reporter,
       callbacks,
     });
+    this.#cron = new CronWatcher(runtime.clock, this.#runner);
     onAbort(signal, () => {
       this.#draining.abort();
       this.#runner.close();
@@ -102,14 +106,21 @@ export class OnceService implements Once {
     return execution !== undefined;
   }
 
-  every(job: string, intervalMs: number, run: Job, options: EveryOptions = {}): JobSchedule {
+  every(
+    job: string,
+    intervalMs: number,
+    run: Parameters<Once['every']>[2],
+    options: EveryOptions = {},
+  ): JobSchedule {
     const { runtime } = this.#context;
     checkEvery(intervalMs, options, this.#options);
     this.#checkName(job);
     if (typeof run !== 'function') throw new FireError(job, 'its third argument is not a function');
     const start = async (id: RunId): Promise<void> => {
-      const execution = await this.#runner.call(id, run, false);
-      if (execution !== undefined) await this.#runner.execute(execution, run);
+      // Not a copy of the context, which would read its signal.
+      const withDue: Job = (context) => run(Object.assign(context, { due: new Date(id.at) }));
+      const execution = await this.#runner.call(id, withDue, false);
+      if (execution !== undefined) await this.#runner.execute(execution, withDue);
     };
     const interval = new Interval({
       runtime,
@@ -139,15 +150,22 @@ export class OnceService implements Once {
     if (UUID.test(id.job)) {
       throw new FireError('a task', 'it needs the option `name`, the same in all processes');
     }
+    // Before the first `await`, while node-cron is on the stack.
+    const tasks = callingTasks(id.job).catch((err: unknown) => {
+      this.#context.runtime.log.debug({ job: id.job, err }, 'could not find the node-cron task');
+      return [];
+    });
     const execution = await this.#runner.call(id, this.#callbacks.rerun(id.job, id.at), true);
-    if (execution !== undefined && ttlMs > 0 && Number.isFinite(ttlMs)) {
+    if (execution === undefined) return false;
+    if (ttlMs > 0 && Number.isFinite(ttlMs)) {
       this.#runner.limit(execution, ttlMs, ttlMs !== NODE_CRON_LEASE_MS);
     }
-    return execution !== undefined;
+    this.#cron.watch(id, await tasks);
+    return true;
   }
 
   onComplete(key: string): void {
-    this.#runner.end(runOf(key), 'finished');
+    this.#cron.complete(runOf(key));
   }
 
   async drain(options?: DrainOptions): Promise<void> {

@@ -115,18 +115,35 @@ export class Runner {
     else if (entry.isInterrupted) this.#takeOver(entry);
   }
 
-  /** Warns if a node-cron task outlasts its lease. If `releases`, it then holds neither a drain nor `noOverlap`. */
+  /** Warns if a node-cron task outlasts its lease. If `releases`, its run is then released. */
   limit({ run }: Execution, ttlMs: number, releases: boolean): void {
     const entry = this.#entries.get(keyOf(run));
     if (entry === undefined) return;
     this.#after(entry, ttlMs, () => {
       const fields = { ...fieldsOf(run), ttlMs };
       this.#parts.runtime.log.warn(fields, 'a node-cron task has outlasted its distributedLease');
-      if (!releases) return;
-      this.#parts.arbiter.report(run, 'overdue');
-      this.#idle(entry);
-      this.#after(entry, OVERDUE_MS, () => this.end(run, 'lost'));
+      if (releases) this.release(run);
     });
+  }
+
+  /** A node-cron task may never end. From now on its run holds neither a drain nor `noOverlap`. */
+  release(id: RunId): void {
+    const entry = this.#entries.get(keyOf(id));
+    if (entry?.execution === undefined) return;
+    const { run } = entry.execution;
+    this.#parts.arbiter.report(run, 'overdue');
+    this.#idle(entry);
+    this.#after(entry, OVERDUE_MS, () => this.end(run, 'lost'));
+  }
+
+  /** node-cron has dropped a run. Only another process may start it again: here its task has stopped. */
+  abandon(id: RunId): void {
+    const entry = this.#entries.get(keyOf(id));
+    if (entry?.execution === undefined) return;
+    const { log } = this.#parts.runtime;
+    log.warn(fieldsOf(id), 'a node-cron task has stopped before the end of its run');
+    entry.start = undefined;
+    this.end(id, 'interrupted');
   }
 
   /** Calls that were made before are still decided: this process may be the only one that has them. */

@@ -134,12 +134,13 @@ export interface Once {
    * Runs a job in one process at each multiple of `intervalMs` since 1970: hourly runs are due on the hour, in UTC. Call it
    * in every process. An error of the job is logged. The schedule ends when the process drains.
    * @param intervalMs from 100 ms to 31 days
+   * @param run gets `due`, the scheduled time. It is the same for each attempt, so it can serve as an idempotency key.
    * @throws {ClusterOptionsError} @throws {FireError} when the name is invalid
    */
   every(
     job: string,
     intervalMs: number,
-    run: (context: JobContext) => unknown,
+    run: (context: JobContext & { readonly due: Date }) => unknown,
     options?: EveryOptions,
   ): JobSchedule;
   /**

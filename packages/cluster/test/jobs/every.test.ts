@@ -23,6 +23,24 @@ test('each multiple of the interval runs once, through a deploy', async () => {
   expect(fleet.logged.filter((line) => line.includes('lost'))).toEqual([]);
 });
 
+test('a run knows when it was due, also when another process takes it over', async () => {
+  const seen = [];
+  const fleet = new Fleet({
+    onStart: (process) =>
+      process.once.every('tick', 60_000, ({ due, attempt }) => {
+        seen.push([due, attempt]);
+        if (attempt === 1) process.kill();
+      }),
+  });
+  await fleet.start(3);
+  const due = new Date((Math.floor(fleet.unixMs / 60_000) + 1) * 60_000);
+  await fleet.wait((due - fleet.unixMs) / 1000 + 50);
+  expect(seen).toEqual([
+    [due, 1],
+    [due, 2],
+  ]);
+});
+
 test('an error of the job is logged, and the schedule goes on', async () => {
   const { fleet, starts } = ticking(5000, () => {
     throw new RangeError('no database');

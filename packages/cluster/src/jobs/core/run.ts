@@ -14,7 +14,7 @@ export interface Claim extends RunId {
 }
 
 /**
- * - `overdue`: still running, but past the lease that node-cron gave it, so it no longer counts for `noOverlap`.
+ * - `overdue`: a node-cron task that is past its lease or may have been cancelled, so it no longer counts for `noOverlap`.
  * - `interrupted`: its runner is gone, and another process may claim it.
  */
 export const OPEN_STATES = ['running', 'overdue', 'interrupted'] as const;

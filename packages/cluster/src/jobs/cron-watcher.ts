@@ -1,0 +1,104 @@
+import type { Clock } from '@ml/runtime';
+import { keyOf, type RunId } from './core/run.ts';
+import type { Child, CronTask, TaskEvent } from './node-cron-tasks.ts';
+import type { Runner } from './runner.ts';
+
+/** A run of a background task that has not been reported as complete. */
+interface BackgroundRun extends RunId {
+  readonly child: Child;
+  /** The child does not say when its random delay ends. */
+  delayEndsBy: number;
+  /** node-cron can kill the child between the end of a task and `onComplete`. */
+  hasEnded: boolean;
+}
+
+/**
+ * Ends the runs for which node-cron never calls `onComplete`: the task was stopped during its random delay, or the child
+ * process of a background task is gone.
+ */
+export class CronWatcher {
+  readonly #clock: Clock;
+  readonly #runner: Runner;
+  /** Tasks and children that have our listeners. */
+  readonly #watched = new WeakSet<CronTask | Child>();
+  readonly #background = new Map<string, BackgroundRun>();
+
+  constructor(clock: Clock, runner: Runner) {
+    this.#clock = clock;
+    this.#runner = runner;
+  }
+
+  /** Call it before node-cron learns of the grant. @param tasks those with the name of the job */
+  watch(id: RunId, tasks: readonly CronTask[]): void {
+    for (const task of tasks.filter((each) => this.#isNew(each))) {
+      if ('forkProcess' in task) this.#watchBackground(task);
+      else if ('jitterTimeout' in Object(task.runner)) this.#watchInline(task);
+    }
+    if (tasks.length === 0 || !tasks.every((task) => 'forkProcess' in task)) return;
+    const child = tasks.find(({ forkProcess }) => forkProcess?.connected)?.forkProcess;
+    if (child === undefined) {
+      this.#runner.abandon(id);
+      return;
+    }
+    const run = { child, delayEndsBy: Number.POSITIVE_INFINITY, hasEnded: false, ...id };
+    this.#background.set(keyOf(id), run);
+    if (this.#isNew(child)) child.on('disconnect', () => this.#onDisconnect(child));
+  }
+
+  complete(id: RunId): void {
+    this.#background.delete(keyOf(id));
+    this.#runner.end(id, 'finished');
+  }
+
+  /** `stop()` cancels the delay of the task's latest execution only. */
+  #watchInline(task: CronTask): void {
+    let latest: TaskEvent | undefined;
+    task.on('execution:started', (event) => {
+      if (event.execution?.reason === 'scheduled') latest = event;
+    });
+    task.on('task:stopped', () => {
+      if (latest && !latest.execution?.startedAt) this.#runner.abandon(idOf(task, latest));
+      latest = undefined;
+    });
+  }
+
+  #watchBackground(task: CronTask): void {
+    const runOf = (event: TaskEvent): BackgroundRun | undefined =>
+      this.#background.get(keyOf(idOf(task, event)));
+    task.on('execution:started', (event) => {
+      const run = runOf(event);
+      if (run) run.delayEndsBy = this.#clock.now() + (task.options?.maxRandomDelay ?? 0);
+    });
+    for (const name of ['execution:finished', 'execution:failed']) {
+      task.on(name, (event) => {
+        const run = runOf(event);
+        if (run) run.hasEnded = true;
+      });
+    }
+    task.on('task:stopped', () => {
+      if (!task.options?.maxRandomDelay) return;
+      // Such a run is either cancelled or going on, so it is neither waited for nor started again.
+      for (const run of this.#background.values())
+        if (run.job === task.name && this.#clock.now() < run.delayEndsBy) this.#runner.release(run);
+    });
+  }
+
+  #onDisconnect(child: Child): void {
+    for (const [key, run] of this.#background) {
+      if (run.child !== child) continue;
+      this.#background.delete(key);
+      if (run.hasEnded) this.#runner.end(run, 'finished');
+      else this.#runner.abandon(run);
+    }
+  }
+
+  #isNew(emitter: CronTask | Child): boolean {
+    const isNew = !this.#watched.has(emitter);
+    this.#watched.add(emitter);
+    return isNew;
+  }
+}
+
+function idOf({ name }: CronTask, { date }: TaskEvent): RunId {
+  return { job: name, at: Number(date) };
+}

@@ -1,0 +1,64 @@
+import { fileURLToPath, pathToFileURL } from 'node:url';
+
+/** A file of node-cron: its `dist` folder, and the extension that tells the ES module from the CommonJS build. */
+const NODE_CRON_FILE = /^(.*[/\\]node-cron[/\\]dist[/\\]).*(\.c?js)$/;
+/** Enough to see past a program's wrappers of the coordinator. */
+const STACK_DEPTH = 10;
+
+/** The process of a background task. */
+export interface Child {
+  readonly connected: boolean;
+  on(event: 'disconnect', listener: () => void): void;
+}
+
+export interface TaskEvent {
+  /** When the execution is due. */
+  readonly date: Date;
+  /** Of an inline task, it gets `startedAt` when the random delay ends. */
+  readonly execution?: { readonly reason: string; readonly startedAt?: Date };
+}
+
+/** A task of node-cron 4.4 to 4.6. The optional fields are its internals: if they go, no run is taken for abandoned. */
+export interface CronTask {
+  readonly name: string;
+  /** Of an inline task. It has a field `jitterTimeout` since 4.6, where `stop()` began to clear that timer. */
+  readonly runner?: object;
+  /** Of a background task. */
+  readonly forkProcess?: Child;
+  readonly options?: { readonly maxRandomDelay?: number };
+  on(event: string, listener: (event: TaskEvent) => void): void;
+}
+
+/**
+ * The tasks of that name in the node-cron that is calling. node-cron does not pass the task to its coordinator, and a
+ * process can hold several copies of the package, so the call stack has to say which. None if it is bundled.
+ */
+export async function callingTasks(name: string): Promise<readonly CronTask[]> {
+  const [, folder, extension] =
+    callers()
+      .map((file) => NODE_CRON_FILE.exec(file))
+      .find(Boolean) ?? [];
+  if (folder === undefined) return [];
+  const entry = `${folder}node-cron${extension}`;
+  const path = entry.startsWith('file:') ? fileURLToPath(entry) : entry;
+  // In our CommonJS build this is a `require`, which takes no URL.
+  const cron = await load(pathToFileURL(path).href).catch(() => load(path));
+  return [...cron.getTasks().values()].filter((task) => task.name === name);
+}
+
+function load(specifier: string): Promise<{ getTasks(): ReadonlyMap<string, CronTask> }> {
+  return import(/* webpackIgnore: true */ /* @vite-ignore */ specifier);
+}
+
+/** The files on the call stack. The text of a stack would name their sources if source maps are on. */
+function callers(): readonly string[] {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  try {
+    Error.stackTraceLimit = STACK_DEPTH;
+    Error.prepareStackTrace = (_error, sites) => sites.map((site) => site.getFileName() ?? '');
+    const files: unknown = new Error().stack;
+    return Array.isArray(files) ? files : [];
+  } finally {
+    Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  }
+}
