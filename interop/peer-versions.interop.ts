@@ -1,13 +1,20 @@
-// The adapters with the oldest and the newest version that each peer range admits. Other tests use those in between.
+// The adapters with the oldest and the newest version that we support. Other tests use those in between.
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import fastifyCookie from '@fastify/cookie';
+import limit11 from '@fastify/rate-limit';
+import limit10 from '@fastify/rate-limit-10';
 import fastifySession from '@fastify/session';
 import { joinCluster } from '@ml/cluster';
 import { sessionStore } from '@ml/cluster/express-session';
+import { fastifyRateLimitStore } from '@ml/cluster/fastify-rate-limit';
 import { keyvStore } from '@ml/cluster/keyv';
+import { throttlerStorage } from '@ml/cluster/nestjs-throttler';
 import { postgresStore } from '@ml/cluster/postgres';
 import { rateLimitStore } from '@ml/cluster/rate-limit';
+import { Reflector } from '@nestjs/core';
+import throttler68 from '@nestjs/throttler';
+import throttler60 from '@nestjs/throttler-6.0';
 import express from 'express';
 import { rateLimit } from 'express-rate-limit-7';
 import session from 'express-session-1.18';
@@ -110,6 +117,88 @@ test('under @fastify/session a slower request undoes neither a change nor a logo
     await get(here, '/slow');
     expect(await get(here, '/me')).toBe(user);
   }
+});
+
+/** Two replicas of an app. Each request goes to the other one, and gives its status and the seconds until its limit resets. */
+async function limitedApp(plugin, options, routes = (_app) => {}) {
+  const apps = [];
+  for (const cluster of await pair()) {
+    const app = Fastify();
+    const store = fastifyRateLimitStore(cluster);
+    await app.register(plugin, { max: 1, timeWindow: 60_000, store, ...options });
+    routes(app.get('/', async () => ''));
+    apps.push(app);
+  }
+  return async (url = '/') => {
+    const { statusCode, headers, body } = await apps.reverse()[0].inject(url);
+    return { status: statusCode, resetS: Number(headers['x-ratelimit-reset']), body };
+  };
+}
+
+describe.each([
+  ['10.0', limit10],
+  ['11', limit11],
+])('@fastify/rate-limit %s', (_version, plugin) => {
+  test('counts each limit apart, over all replicas', async () => {
+    const get = await limitedApp(plugin, {}, (app) => {
+      app.get('/own', { config: { rateLimit: { max: 1 } } }, async () => '');
+      for (const max of [1, 2]) {
+        const options = { config: { rateLimit: false }, onRequest: app.rateLimit({ max }) };
+        app.get(`/manual/${max}`, options, async () => '');
+      }
+    });
+    const paths = ['/', '/own', '/manual/1', '/manual/2'];
+    const statuses = [];
+    for (const path of [...paths, ...paths]) statuses.push((await get(path)).status);
+    expect(statuses).toEqual([200, 200, 200, 200, 429, 429, 429, 200]);
+  });
+
+  test('continueExceeding starts the window again', async () => {
+    let timeWindow = 60_000;
+    const get = await limitedApp(plugin, { continueExceeding: true, timeWindow: () => timeWindow });
+    await get();
+    timeWindow = 100;
+    expect(await get()).toMatchObject({ status: 429, resetS: 1 });
+    await expect.poll(get, { interval: 200, timeout: 20_000 }).toMatchObject({ status: 200 });
+  });
+});
+
+test('@fastify/rate-limit 11 backs off exponentially, reads without a hit, and refunds', async () => {
+  const get = await limitedApp(limit11, { exponentialBackoff: true }, (app) => {
+    const check = app.createRateLimit({ max: 5 });
+    const calls = { hit: {}, read: { increment: false }, refund: { refund: true } };
+    app.get('/:call', { config: { rateLimit: false } }, async (request) => {
+      return (await check(request, calls[request.params.call])).remaining;
+    });
+  });
+  const seen = [];
+  for (const _ of [1, 2, 3, 4]) seen.push((await get()).resetS);
+  for (const call of ['read', 'hit', 'read', 'refund', 'refund', 'hit'])
+    seen.push(Number((await get(`/${call}`)).body));
+  expect(seen).toEqual([60, 60, 120, 240, 5, 4, 4, 5, 5, 4]);
+});
+
+test.each([
+  ['6.0', throttler60],
+  ['6.8', throttler68],
+])('@nestjs/throttler %s blocks for blockDuration', async (_version, { ThrottlerGuard }) => {
+  const headers = {};
+  const context = {
+    getClass: () => Object,
+    getHandler: () => pair,
+    switchToHttp: () => ({
+      getRequest: () => ({ ip: '127.0.0.1', headers: {} }),
+      getResponse: () => ({ header: (name, value) => Object.assign(headers, { [name]: value }) }),
+    }),
+  };
+  const throttlers = [{ ttl: 60_000, limit: 1, blockDuration: 900_000 }];
+  const [here, there] = (await pair()).map(
+    (cluster) => new ThrottlerGuard(throttlers, throttlerStorage(cluster), new Reflector()),
+  );
+  await Promise.all([here.onModuleInit(), there.onModuleInit()]);
+  expect(await here.canActivate(context)).toBe(true);
+  await expect(there.canActivate(context)).rejects.toThrow('Too Many Requests');
+  expect(headers).toMatchObject({ 'X-RateLimit-Reset': 60, 'Retry-After': 900 });
 });
 
 test('pg 8.0 holds jobs, locks and maps', async () => {

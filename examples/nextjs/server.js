@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { joinCluster } from '@ml/cluster';
+import { shareCache } from '@ml/cluster/next';
 import next from 'next';
 
 const { PORT = '3000', JOIN = '127.0.0.1:7946', CLUSTER_SECRET } = process.env;
@@ -17,15 +18,11 @@ const cluster = await joinCluster({
   join: JOIN,
   secret: CLUSTER_SECRET,
 });
+shareCache(cluster, { buildId });
 // Next.js bundles the routes apart from this file, so they find the maps through a global.
 globalThis.shop = {
   sessions: cluster.map('sessions'),
   hits: cluster.shardedMap('hits', { evict: true }),
-  cache: {
-    buildId,
-    entries: cluster.shardedMap('next:entries', { evict: true, backups: 0 }),
-    revalidated: cluster.map('next:revalidated'),
-  },
 };
 cluster.once().every('report', 5000, () => console.log(`report at ${new Date().toISOString()}`));
 

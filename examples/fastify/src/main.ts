@@ -3,8 +3,8 @@ import rateLimit from '@fastify/rate-limit';
 import session from '@fastify/session';
 import { joinCluster } from '@ml/cluster';
 import { sessionStore } from '@ml/cluster/express-session';
+import { fastifyRateLimitStore } from '@ml/cluster/fastify-rate-limit';
 import Fastify from 'fastify';
-import { limitStore } from './limit-store.ts';
 import { loadPrice } from './load-price.ts';
 
 declare module 'fastify' {
@@ -26,7 +26,7 @@ const prices = cluster.shardedMap<number>('prices', { evict: true, backups: 0 })
 cluster.once().every('report', 5000, () => console.log(`report at ${new Date().toISOString()}`));
 
 const app = Fastify();
-await app.register(rateLimit, { global: false, store: limitStore(cluster) });
+await app.register(rateLimit, { global: false, store: fastifyRateLimitStore(cluster) });
 await app.register(cookie);
 await app.register(session, {
   secret: SESSION_SECRET,

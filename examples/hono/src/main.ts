@@ -2,12 +2,13 @@ import type { Server } from 'node:http';
 import { serve } from '@hono/node-server';
 import { getConnInfo } from '@hono/node-server/conninfo';
 import { joinCluster } from '@ml/cluster';
+import { sessionStore } from '@ml/cluster/express-session';
 import { rateLimitStore } from '@ml/cluster/rate-limit';
 import { Hono } from 'hono';
 import { rateLimiter } from 'hono-rate-limiter';
 import { type Session, sessionMiddleware } from 'hono-sessions';
 import { loadPrice } from './load-price.ts';
-import { sessionStore } from './session-store.ts';
+import { forHono } from './session-store.ts';
 
 const { PORT = '3000', JOIN = '127.0.0.1:7946', CLUSTER_SECRET } = process.env;
 const { SESSION_SECRET = 'for this example only: set SESSION_SECRET' } = process.env;
@@ -29,7 +30,7 @@ const limit = rateLimiter({
 });
 // It stores a session for each request without a cookie, so only the routes that need one get it.
 const session = sessionMiddleware({
-  store: sessionStore(cluster, 3_600_000),
+  store: forHono(sessionStore(cluster, { ttlMs: 3_600_000 })),
   encryptionKey: SESSION_SECRET,
   expireAfterSeconds: 3600,
   cookieOptions: { httpOnly: true, sameSite: 'Lax', path: '/' },

@@ -1,12 +1,12 @@
 import 'reflect-metadata';
 import { joinCluster } from '@ml/cluster';
 import { sessionStore } from '@ml/cluster/express-session';
+import { throttlerStorage } from '@ml/cluster/nestjs-throttler';
 import { Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { ThrottlerModule } from '@nestjs/throttler';
 import session from 'express-session';
 import { PRICES, ShopController } from './shop-controller.ts';
-import { throttlerStorage } from './throttler-storage.ts';
 
 const { PORT = '3000', JOIN = '127.0.0.1:7946', CLUSTER_SECRET } = process.env;
 const { SESSION_SECRET = 'for this example only: set SESSION_SECRET' } = process.env;

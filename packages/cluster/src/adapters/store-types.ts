@@ -7,7 +7,7 @@ import type { Store as ExpressLimitStore } from 'express-rate-limit';
 import type { Store as ExpressStore, SessionData } from 'express-session';
 
 /** `Then`, unless `Imported` comes from a package that is not installed, which makes it `any`. */
-type IfInstalled<Imported, Then> = symbol extends keyof Imported ? unknown : Then;
+type IfInstalled<Imported, Then, Else = unknown> = symbol extends keyof Imported ? Else : Then;
 
 /** The session of express-session. */
 export type DefaultSession = SessionData;
@@ -15,8 +15,16 @@ export type DefaultSession = SessionData;
 /** A store with all optional methods of express-session. */
 export type ExpressSessionStore = IfInstalled<
   ExpressStore,
-  ExpressStore & Required<Pick<ExpressStore, 'all' | 'length' | 'clear' | 'touch'>>
+  ExpressStore & Required<Pick<ExpressStore, keyof OptionalMethods>>,
+  OptionalMethods
 >;
+
+interface OptionalMethods {
+  all(callback: (error: Failure, sessions?: Record<string, DefaultSession>) => void): void;
+  length(callback: (error: Failure, length?: number) => void): void;
+  clear(callback?: (error?: Failure) => void): void;
+  touch(id: string, session: DefaultSession, callback?: (error?: Failure) => void): void;
+}
 
 // biome-ignore lint/suspicious/noExplicitAny: as the session libraries declare their errors
 type Failure = any;
@@ -27,7 +35,11 @@ export interface SessionMethods<Session> {
     id: string,
     callback: (error: Failure, session?: Stored | null) => void,
   ): void;
-  set(id: string, session: object, callback?: (error?: Failure) => void): void;
+  set(
+    id: string,
+    session: Session | { readonly cookie: object },
+    callback?: (error?: Failure) => void,
+  ): void;
   destroy(id: string, callback?: (error?: Failure) => void): void;
   /** Ends all sessions of a user, as after a password change. @throws {ClusterOptionsError} without the option `userOf` */
   destroyUser(user: string | number): Promise<void>;
