@@ -26,8 +26,8 @@ test(
       faultMs: [2000, 8000],
     });
     expect(result.acceptedWrites).toBeGreaterThan(100);
-    expect(result.lost).toEqual([]);
-    expect(result.wrongDeaths).toEqual([]);
+    expect(result.lost, `after ${result.faults.join(', ')}: ${result.lost.join('; ')}`).toEqual([]);
+    expect(result.wrongDeaths, result.wrongDeaths.join('; ')).toEqual([]);
     expect(result.agreedAfterMs).toBeLessThan(AGREEMENT_LIMIT_MS);
   },
   LIMIT_MS,

@@ -13,7 +13,7 @@ import { SmallDisk } from './small-disk.ts';
 const GOSSIP_PORT = 7946;
 /** Each member writes this many items, one after the other, again and again. */
 const ITEMS_PER_MEMBER = 20;
-/** What a member accepted this short before a kill may be lost with it. */
+/** What a member of ours accepted this short before a kill may be lost with it. */
 const LOST_WITH_A_KILL_MS = 1000;
 
 /** One place in the cluster, whose member can be killed and started again. */
@@ -44,7 +44,7 @@ export class ChaosMember {
     } catch (_killedOrFrozen) {
       return false;
     }
-    if (running !== this.running) return false;
+    if (running.process.end !== undefined) return false;
     const atMs = performance.now();
     this.#recent = this.#recent.filter((write) => atMs - write.atMs < LOST_WITH_A_KILL_MS);
     this.#recent.push({ atMs, id, before: this.accepted.get(id) ?? 0 });
@@ -52,14 +52,27 @@ export class ChaosMember {
     return true;
   }
 
-  /** Kills the process, as `kill -9` does. */
-  async kill(): Promise<void> {
+  /** Kills the process, as `kill -9` does, and gives up the writes that may be lost with it. */
+  async kill(members: readonly ChaosMember[]): Promise<void> {
     const killedAtMs = performance.now();
     await this.running.process.kill();
     for (const { atMs, id, before } of this.#recent.reverse()) {
       if (killedAtMs - atMs < LOST_WITH_A_KILL_MS) this.accepted.set(id, before);
     }
     this.#recent = [];
+    if (this.kind === 'go') await this.#keepOnlyHeldBy(members.filter((other) => other !== this));
+  }
+
+  /**
+   * No time bounds what a Go member takes with it: on a slow network dskit drops packets that wait for one of its three
+   * writers, and some writes take seconds to reach anybody. What has reached a survivor must stay.
+   */
+  async #keepOnlyHeldBy(survivors: readonly ChaosMember[]): Promise<void> {
+    const views = await Promise.all(survivors.map(({ running }) => running.view()));
+    for (const [id, version] of this.accepted) {
+      const held = Math.max(...views.map(({ items }) => items[id] ?? 0));
+      this.accepted.set(id, Math.min(version, held));
+    }
   }
 
   async start(): Promise<void> {

@@ -25,14 +25,14 @@ export const faults: Readonly<Record<string, Fault>> = {
   },
   'process killed': async (cluster, ms) => {
     const member = cluster.pick();
-    await member.kill();
+    await member.kill(cluster.members);
     await delay(ms);
     await member.start();
   },
   'process killed, and its disk full at the restart': async (cluster, ms) => {
     const member = cluster.pick();
     await member.disk.fill();
-    await member.kill();
+    await member.kill(cluster.members);
     await member.start();
     await delay(ms);
     await member.disk.free();
