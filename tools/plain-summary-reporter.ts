@@ -2,7 +2,8 @@ import type { Reporter, TestModule } from 'vitest/node';
 
 /**
  * Prints one closing line, `N passed, N failed` and what was skipped, also when a test file cannot be loaded. Before it, each
- * test that passed only on a retry gets a line with its first error.
+ * test that passed only on a retry gets a line with its first error, and below it the rest of that error's message, which
+ * is printed nowhere else.
  */
 export default class PlainSummaryReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[]): void {
@@ -14,7 +15,7 @@ export default class PlainSummaryReporter implements Reporter {
       for (const test of module.children.allTests()) {
         const { state, errors } = test.result();
         if (test.diagnostic()?.flaky === true) {
-          const [reason] = (errors?.[0]?.message ?? '').split('\n');
+          const reason = (errors?.[0]?.message ?? '').replaceAll('\n', '\n    ');
           flaky += `flaky: ${module.relativeModuleId} > ${test.fullName}: ${reason}\n`;
         }
         if (state === 'passed') passed += 1;
