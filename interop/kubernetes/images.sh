@@ -44,8 +44,12 @@ node_image() {
   buildah inspect --type image "$name" >/dev/null 2>&1 && return
   micromamba create --yes --quiet --prefix "$work/node" --channel conda-forge "nodejs=$node_version"
   mkdir "$work/base"
+  local mirror
+  # shellcheck disable=SC2016 # apt expands it
+  mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' 'Release: bookworm' 'Component: main' | sed -n 1p)
+  [ -n "$mirror" ] || { echo "apt's sources have no mirror of Debian 12 (bookworm)" >&2 && exit 2; }
   mmdebstrap --quiet --variant=apt --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/locale/*' \
-    bookworm "$work/base/debian.tar" 'deb http://deb.debian.org/debian bookworm main'
+    bookworm "$work/base/debian.tar" "deb ${mirror%/} bookworm main"
   tar --create --file "$work/base/node.tar" --directory "$work/node" --exclude='*.a' --exclude=node_modules bin/node lib
   image "$name" "$work/base" <<END
 FROM scratch
