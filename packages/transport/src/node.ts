@@ -7,4 +7,4 @@ export {
   listenFault,
   listenOptions,
 } from './node-listen.ts';
-export { secretEntries } from './tcp/secret.ts';
+export { PLAINTEXT, secretEntries } from './tcp/secret.ts';

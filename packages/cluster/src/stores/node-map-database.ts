@@ -1,3 +1,4 @@
+import { PLAINTEXT } from '@ml/transport/node';
 import { rankOf } from '../maps/core/item.ts';
 import {
   type Generation,
@@ -9,9 +10,6 @@ import {
 import type { Database } from './database.ts';
 import { DELETE_RANK, type MapStatements, PRUNE_LIMIT } from './map-statements.ts';
 import { DataKey } from './node-data-key.ts';
-
-/** Stands in for the secret of an open cluster, as it does in a list of secrets. */
-const NO_SECRET = 'plaintext';
 
 type Row = readonly [id: string, stamp: number, rank: number, leftMs: number | null, data: string];
 
@@ -28,7 +26,7 @@ export class SqlMapDatabase implements MapDatabase {
     this.#database = database;
     this.#sql = sql;
     this.#options = options;
-    this.#secrets = options.secrets.length > 0 ? options.secrets : [NO_SECRET];
+    this.#secrets = options.secrets.length > 0 ? options.secrets : [PLAINTEXT];
   }
 
   async open(): ReturnType<MapDatabase['open']> {
@@ -38,7 +36,7 @@ export class SqlMapDatabase implements MapDatabase {
     const [row = ''] = await this.#database.transaction(this.#sql.open, offer());
     const [id = '', copies = '', idleMs] = row.split(' ');
     // Setting the first secret needs no rotation: the stored key is in the clear.
-    const key = id === this.#key.id ? this.#key : DataKey.unwrap(copies, [...secrets, NO_SECRET]);
+    const key = id === this.#key.id ? this.#key : DataKey.unwrap(copies, [...secrets, PLAINTEXT]);
     if (key === undefined) {
       throw new PersistError(
         `the stored maps of the label ${JSON.stringify(label)} were written with another secret than this process has; add that one to the option secret, as in [new, old]`,

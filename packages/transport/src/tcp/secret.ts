@@ -1,4 +1,7 @@
-/** The entry of a list of secrets that stands for "no secret", while an open cluster moves to one. */
+/**
+ * The entry of a list of secrets that stands for "no secret", while an open cluster moves to one. An open cluster's stored maps
+ * are sealed with it, so it is part of their format.
+ */
 export const PLAINTEXT = 'plaintext';
 
 /** 128 bits in hexadecimal. Any client gets the public key, and can test guesses offline. */
