@@ -15,3 +15,4 @@ export type { MemberReport, ReportedMember, ReportedRun } from './health/report.
 export type { Cluster } from './legacy/cluster.ts';
 export { prepareConnectedCluster } from './messages/gossip-connections.ts';
 export { type OpenClusterOptions, openCluster } from './open-cluster.ts';
+export { type MemoryMaps, memoryMapDatabase } from './stores/memory-map-database.ts';

@@ -174,7 +174,10 @@ test('after a clock was a year ahead, new writes beat the stored ones, even befo
   await map.set('a', 'new');
   store.isDown = false;
   await wait(3);
-  expect([await map.get('a'), store.contents.rows.get('m/a')?.item.json]).toEqual(['new', '"new"']);
+  expect([await map.get('a'), store.contents.rows.get('["m","a"]')?.item.json]).toEqual([
+    'new',
+    '"new"',
+  ]);
 });
 
 test('stored maps beyond the memory budget fail the start, and stay stored', async () => {
