@@ -28,10 +28,10 @@ export type {
 } from '../world/program/record.ts';
 export type { Replica } from '../world/program/replica.ts';
 export type { FetchOptions } from '../world/program/requests.ts';
+export { simulate } from '../world/program/simulate.ts';
 export {
   firstDifference,
   type Simulation,
-  simulate,
   type Traffic,
 } from '../world/program/simulation.ts';
 export type { TrafficOptions, TrafficRequest } from '../world/program/traffic/options.ts';

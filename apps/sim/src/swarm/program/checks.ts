@@ -4,7 +4,8 @@ import type { ProgramCheck } from '../../report/program-html.ts';
 import { refusalText, shutdownErrors } from '../../report/program-warnings.ts';
 import type { SimulateOptions } from '../../world/program/options.ts';
 import type { ProgramRecord } from '../../world/program/record.ts';
-import { prepareSimulation, type Simulation } from '../../world/program/simulation.ts';
+import { prepareSimulation } from '../../world/program/simulate.ts';
+import type { Simulation } from '../../world/program/simulation.ts';
 import { trafficFailure } from '../../world/program/traffic/clients.ts';
 import type { TrafficOptions } from '../../world/program/traffic/options.ts';
 

@@ -1,18 +1,9 @@
-import { basename } from 'node:path';
 import { emitWarning } from 'node:process';
 import { types } from 'node:util';
 import { ProgramError, SimUsageError } from '../../errors.ts';
 import { seconds } from '../../format.ts';
-import { restartBackoffMs } from '../restart-backoff.ts';
 import type { FakeFault } from './fakes.ts';
-import {
-  type BlueGreenOptions,
-  type DeployOptions,
-  Fleet,
-  graceOf,
-  type ReplicaRef,
-  type StopOptions,
-} from './fleet.ts';
+import type { BlueGreenOptions, DeployOptions, Fleet, ReplicaRef, StopOptions } from './fleet.ts';
 import {
   type FakeFaultOptions,
   type LastingFault,
@@ -21,20 +12,14 @@ import {
   type Replicas,
 } from './lasting-faults.ts';
 import type { DnsFault } from './name-service.ts';
-import {
-  checkOptions,
-  type Duration,
-  integer,
-  MAX_REPLICAS,
-  milliseconds,
-  type SimulateOptions,
-} from './options.ts';
+import { checkOptions, type Duration, milliseconds } from './options.ts';
 import type { LogLine, ProgramRecord } from './record.ts';
 import type { Replica } from './replica.ts';
+import { ReplicaControl } from './replica-control.ts';
 import { type FetchOptions, Requests } from './requests.ts';
 import { Clients, trafficFailure } from './traffic/clients.ts';
 import { planTraffic, type TrafficOptions } from './traffic/options.ts';
-import { World } from './world.ts';
+import type { World } from './world.ts';
 
 /** Clients that send requests through a load balancer. */
 export interface Traffic {
@@ -42,52 +27,11 @@ export interface Traffic {
   stop(): Promise<void>;
 }
 
-/** Time for the replicas to find each other before the test continues. */
-const SETTLE_MS = 1000;
 const POLL_MS = 100;
 /** Not a member of the class, whose type is public. */
 const worlds = new WeakMap<Simulation, World>();
 /** The refusals that this real process has warned of. */
 const warned = new Set<string>();
-
-/**
- * Starts replicas of a program in virtual time. Resolves 1 s after all are ready. It holds no real resource, so there is
- * nothing to close.
- * @throws {SimUsageError} for a wrong option, or a program that does not compile
- * @throws {ProgramError} when a replica crashes
- */
-export async function simulate(options: SimulateOptions): Promise<Simulation> {
-  const { sim, started } = await prepareSimulation(options);
-  sim.warnsOfRefusals = true;
-  await started;
-  return sim;
-}
-
-/** {@link simulate} for a caller that wants the record of a failed start too. */
-export async function prepareSimulation(
-  options: SimulateOptions,
-): Promise<{ readonly sim: Simulation; readonly started: Promise<void> }> {
-  checkOptions('simulate', options, {
-    ...{ program: 0, replicas: 0, seed: 0, env: 0, replace: 0, startAt: 0, timeZone: 0 },
-    ...{ files: 0, hostnames: 0, allowCrashes: 0, keepLogs: 0, tracePayloads: 0 },
-  });
-  if (!options.program) throw new SimUsageError('simulate: program is missing; name its file');
-  const count = integer('replicas', options.replicas ?? 3, 1, MAX_REPLICAS);
-  const world = new World(options);
-  const program = await world.load(options);
-  const fleet = new Fleet(world, { program, env: options.env ?? {} });
-  const sim = new Simulation(world, fleet, basename(program.path));
-  const started = sim.whileTimePasses(async () => {
-    await fleet.add(count);
-    await world.scheduler.sleep(SETTLE_MS);
-    try {
-      world.checkFakesAreUsed(program);
-    } catch (error) {
-      world.scheduler.fail(error);
-    }
-  });
-  return { sim, started };
-}
 
 /**
  * Replicas of a program in virtual time. Time passes only while a method that returns a promise is pending, and several can
@@ -102,6 +46,7 @@ export class Simulation {
   readonly #requests: Requests;
   readonly #program: string;
   readonly #faults: LastingFaults;
+  readonly #control: ReplicaControl;
   #clients: Clients | undefined;
 
   /** @internal Use {@link simulate}. */
@@ -111,6 +56,7 @@ export class Simulation {
     this.#fleet = fleet;
     this.#program = program;
     this.#faults = new LastingFaults(world, fleet);
+    this.#control = new ReplicaControl(world, fleet);
     this.#requests = new Requests(world, fleet);
   }
 
@@ -289,49 +235,22 @@ export class Simulation {
    * address starts.
    */
   replaceMachine(replica: ReplicaRef, options: { readonly after?: Duration } = {}): Promise<void> {
-    return this.#drive(async () => {
-      checkOptions('replaceMachine', options, { after: 0 });
-      const afterMs = milliseconds('after', options.after ?? '5s');
-      const lost = this.#fleet.find(replica);
-      if (lost.removed) throw new SimUsageError(`the machine of ${lost.name} is gone already`);
-      const end = this.#world.journal.begin(`replace the machine of ${lost.name}`, [lost.name]);
-      lost.remove();
-      await this.#sleep(afterMs);
-      await this.#fleet.add(1);
-      end();
-    });
+    return this.#drive(() => this.#control.replaceMachine(replica, options));
   }
 
   /** Sends SIGKILL. The replica stays down until {@link start}. */
   kill(replica: ReplicaRef): void {
-    const { owner } = this.#fleet.find(replica);
-    this.#world.journal.begin(`kill ${owner.name}`, [owner.name])();
-    owner.signal('SIGKILL');
+    this.#control.kill(replica);
   }
 
   /** Sends SIGTERM, and SIGKILL after the grace period. The replica stays down until {@link start}. */
   stop(replica: ReplicaRef, options: StopOptions = {}): Promise<void> {
-    return this.#drive(async () => {
-      checkOptions('stop', options, { grace: 0 });
-      const graceMs = graceOf(options);
-      const found = this.#fleet.find(replica);
-      const end = this.#world.journal.begin(`stop ${found.owner.name}`, [found.name], {
-        isGraceful: true,
-      });
-      await found.stop(graceMs);
-      end();
-    });
+    return this.#drive(() => this.#control.stop(replica, options));
   }
 
   /** Starts a replica that is down, and waits until it is ready. */
   start(replica: ReplicaRef): Promise<void> {
-    return this.#drive(async () => {
-      const found = this.#fleet.find(replica);
-      if (found.removed) throw new SimUsageError(`the machine of ${found.name} is gone`);
-      if (found.state !== 'down')
-        throw new SimUsageError(`${found.name} is ${found.state} already`);
-      await found.start();
-    });
+    return this.#drive(() => this.#control.start(replica));
   }
 
   /** Sends SIGKILL, and starts a new process on the same machine. */
@@ -345,20 +264,7 @@ export class Simulation {
     replica: ReplicaRef,
     options: { readonly times?: number; readonly upFor?: Duration } = {},
   ): Promise<void> {
-    return this.#drive(async () => {
-      checkOptions('crashLoop', options, { times: 0, upFor: 0 });
-      const times = integer('times', options.times ?? 3, 1, 1000);
-      const upMs = milliseconds('upFor', options.upFor ?? '5s');
-      const found = this.#fleet.find(replica);
-      const end = this.#world.journal.begin(`crash loop of ${found.owner.name}`, [found.name]);
-      for (let crash = 0; crash < times; crash++) {
-        if (crash > 0) await this.#sleep(upMs);
-        if (found.state !== 'down') found.owner.signal('SIGKILL');
-        await this.#sleep(restartBackoffMs(crash));
-        if (found.state === 'down' && !found.removed) await found.start();
-      }
-      end();
-    });
+    return this.#drive(() => this.#control.crashLoop(replica, options));
   }
 
   /** No timer, I/O callback or signal handler of the replica runs for this long, as in a long garbage collection. */

@@ -1,0 +1,48 @@
+import { basename } from 'node:path';
+import { SimUsageError } from '../../errors.ts';
+import { Fleet } from './fleet.ts';
+import { checkOptions, integer, MAX_REPLICAS, type SimulateOptions } from './options.ts';
+import { Simulation } from './simulation.ts';
+import { World } from './world.ts';
+
+/** Time for the replicas to find each other before the test continues. */
+const SETTLE_MS = 1000;
+
+/**
+ * Starts replicas of a program in virtual time. Resolves 1 s after all are ready. It holds no real resource, so there is
+ * nothing to close.
+ * @throws {SimUsageError} for a wrong option, or a program that does not compile
+ * @throws {ProgramError} when a replica crashes
+ */
+export async function simulate(options: SimulateOptions): Promise<Simulation> {
+  const { sim, started } = await prepareSimulation(options);
+  sim.warnsOfRefusals = true;
+  await started;
+  return sim;
+}
+
+/** {@link simulate} for a caller that wants the record of a failed start too. */
+export async function prepareSimulation(
+  options: SimulateOptions,
+): Promise<{ readonly sim: Simulation; readonly started: Promise<void> }> {
+  checkOptions('simulate', options, {
+    ...{ program: 0, replicas: 0, seed: 0, env: 0, replace: 0, startAt: 0, timeZone: 0 },
+    ...{ files: 0, hostnames: 0, allowCrashes: 0, keepLogs: 0, tracePayloads: 0 },
+  });
+  if (!options.program) throw new SimUsageError('simulate: program is missing; name its file');
+  const count = integer('replicas', options.replicas ?? 3, 1, MAX_REPLICAS);
+  const world = new World(options);
+  const program = await world.load(options);
+  const fleet = new Fleet(world, { program, env: options.env ?? {} });
+  const sim = new Simulation(world, fleet, basename(program.path));
+  const started = sim.whileTimePasses(async () => {
+    await fleet.add(count);
+    await world.scheduler.sleep(SETTLE_MS);
+    try {
+      world.checkFakesAreUsed(program);
+    } catch (error) {
+      world.scheduler.fail(error);
+    }
+  });
+  return { sim, started };
+}
