@@ -60,7 +60,11 @@ describe('joining by address', () => {
         `${b.first.gossipAddress}, c/${c.first.gossipAddress}`,
         d.first.gossipAddress,
       ],
+      // The fast join meets all, so the full join tells each of all others. By default it stops at four addresses, and
+      // the fifth depends on gossip, which can miss a member until its next push/pull.
+      flags: { 'memberlist.abort-if-fast-join-fails-min-nodes': 5, 'log.level': 'debug' },
     });
+    await ours.process.line(/msg="reached members at startup" reached=5/);
     expect(d.first.gossipAddress).toMatch(/^\[::1\]:\d+$/);
     await ours.process.line(/msg="joined the cluster" reached=5/);
     await seeEachOther([a.first, b.first, c.first, d.first, ours]);
