@@ -130,3 +130,23 @@ test('waiting for a cluster that nobody answers from ends after a minute, and na
   await runtime.runFor(60_000);
   await Promise.all([ready, soon, now]);
 });
+
+test.each([
+  ['is silent', true, 45_000],
+  ['refuses', false, 15_000],
+])('a member whose other seed %s counts as the first in time', async (_how, isSilent, limitMs) => {
+  const { runtime, network, add } = world();
+  const lone = add('lone', ['10.0.0.1:7946', '10.0.0.2:7946']);
+  await using _other = network.transport({ host: '10.0.0.2', port: 1 });
+  if (isSilent) network.partition(['10.0.0.1'], ['10.0.0.2']);
+  const starting = lone.start();
+  await runtime.runFor(limitMs - 1000);
+  await starting;
+  expect(lone.readiness()).toMatchObject({
+    stage: 'join',
+    reason: expect.stringContaining(isSilent ? '10.0.0.2:7946, which has not answered' : 'only'),
+  });
+  await runtime.runFor(1000);
+  expect(lone.readiness()).toEqual({ type: 'ready' });
+  await lone.close();
+});

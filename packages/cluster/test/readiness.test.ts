@@ -63,6 +63,28 @@ test.each<[string, Partial<JoinFacts>, string]>([
     'join: the join entries lead to this node only; waiting 1 s for others before it counts as the first',
   ],
   [
+    'only itself, and a silent address that DNS no longer lists',
+    {
+      progress: { type: 'answered', count: 1 },
+      resolution: { ...resolution, addresses: ['10.0.0.1:1'] },
+      failures: [{ address: '10.0.0.2:1', error: 'no answer', isSilent: true }],
+      upMs: 15_000,
+    },
+    'ready',
+  ],
+  [
+    'only itself, and a failing lookup',
+    {
+      progress: { type: 'answered', count: 1 },
+      resolution: {
+        ...resolution,
+        failures: [new DnsLookupError('dns+a:1', new TypeError('SERVFAIL'))],
+      },
+      upMs: 15_000,
+    },
+    'join: cannot look up "dns+a:1": SERVFAIL; waiting 30 s for others before it counts as the first',
+  ],
+  [
     'only itself for long enough',
     { entries: ['h:1'], progress: { type: 'answered', count: 1 }, upMs: 15_000 },
     'ready',

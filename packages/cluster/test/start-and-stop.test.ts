@@ -34,7 +34,9 @@ test.each([[['a']], [['a', 'b']]])(
     for (const cluster of newcomers) {
       expect(cluster.status().reasons[0]).toEqual({
         code: 'joining',
-        message: 'the join entries list 10.0.0.1:7946, which has not answered yet',
+        message: expect.stringMatching(
+          /^the join entries list 10.0.0.1:7946, which has not answered yet/,
+        ),
       });
     }
     blocked[Symbol.dispose]();

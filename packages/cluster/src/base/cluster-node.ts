@@ -190,6 +190,7 @@ export class ClusterNode implements AsyncDisposable {
           entries: this.seeds.entries,
           progress: this.#progress,
           resolution: this.kv.seeds.resolution,
+          failures: this.kv.isolation,
           members: memberlist?.memberCount ?? 1,
           unreachableAt:
             memberlist?.isReachable === false ? formatAddress(this.address) : undefined,

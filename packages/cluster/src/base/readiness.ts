@@ -1,4 +1,5 @@
 import type { Resolution } from '@ml/dns-discovery';
+import type { JoinFailure } from '@ml/gossip/join';
 import { errorMessage } from '@ml/runtime';
 
 /** The first step of joining that a member has not completed. */
@@ -35,6 +36,8 @@ export interface JoinFacts {
   readonly progress: JoinProgress;
   /** The latest answer of DNS discovery; `undefined` before the first. */
   readonly resolution: Resolution | undefined;
+  /** The addresses whose last join failed. */
+  readonly failures?: readonly JoinFailure[] | undefined;
   /** Members that are alive or suspect, this one included. */
   readonly members: number;
   /** The address that this member advertises, if no other member can reach it there. */
@@ -49,6 +52,12 @@ export interface JoinFacts {
  */
 const FIRST_MEMBER_GRACE_MS = 15_000;
 
+/**
+ * How long a listed address that is silent, or a failed lookup, counts as a sign of other members. Below the minute that
+ * `ready()` and reads wait by default, so that a dead address in `join` does not fail them.
+ */
+export const SEARCH_LIMIT_MS = 45_000;
+
 /** How many addresses or problems a reason lists. */
 const MAX_LISTED = 5;
 
@@ -61,9 +70,10 @@ export function joinReadiness(facts: JoinFacts): JoinReadiness {
   }
   if (entries.length === 0 || members > 1) return { type: 'ready' };
   if (progress.type === 'answered' && progress.count > 0) {
-    if (upMs >= FIRST_MEMBER_GRACE_MS) return { type: 'ready' };
-    const leftS = Math.ceil((FIRST_MEMBER_GRACE_MS - upMs) / 1000);
-    const reason = `the join entries lead to this node only; waiting ${leftS} s for others before it counts as the first`;
+    const doubt = doubtOf(facts);
+    const leftMs = (doubt === undefined ? FIRST_MEMBER_GRACE_MS : SEARCH_LIMIT_MS) - upMs;
+    if (leftMs <= 0) return { type: 'ready' };
+    const reason = `${doubt ?? 'the join entries lead to this node only'}; waiting ${Math.ceil(leftMs / 1000)} s for others before it counts as the first`;
     return { type: 'waiting', stage: 'join', reason };
   }
   const plain = entries.filter((entry) => !entry.includes('+'));
@@ -73,6 +83,15 @@ export function joinReadiness(facts: JoinFacts): JoinReadiness {
   const gaveUp = progress.type === 'failed' ? ` (${errorMessage(progress.error)})` : '';
   const reason = `no member has answered yet at ${listed}${gaveUp}`;
   return { type: 'waiting', stage: 'join', reason };
+}
+
+/** Why a member that has reached only itself may not be alone. */
+function doubtOf({ failures = [], resolution }: JoinFacts): string | undefined {
+  const silent = failures.find(
+    ({ address, isSilent }) => isSilent && resolution?.addresses.includes(address),
+  );
+  if (silent === undefined) return resolution?.failures[0]?.message;
+  return `the join entries list ${silent.address}, which has not answered yet`;
 }
 
 function dnsReason(resolution: Resolution | undefined): string {

@@ -1,13 +1,12 @@
 import { errorMessage, type Random, sleep } from '@ml/runtime';
 import { formatAddress, parseAddress } from '@ml/transport';
+import { SEARCH_LIMIT_MS } from '../base/readiness.ts';
 import { identify, type Occupant } from '../messages/identify.ts';
 import { isUnhandled } from '../messages/messenger.ts';
 import type { FeatureContext } from './context.ts';
 
 /** Asks a member whether its own search has ended. */
 const TOPIC = '@ml/searched';
-/** Below the minute that `ready()` and reads wait by default, so that a dead address in `join` does not fail them. */
-const SEARCH_LIMIT_MS = 45_000;
 const LOOKUP_LIMIT_MS = 5000;
 const ROUND_INTERVAL_MS = 1000;
 /** Members that are asked in one round. */

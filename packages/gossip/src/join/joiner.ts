@@ -4,9 +4,11 @@ import {
   BoundedMap,
   errorMessage,
   type Runtime,
+  TimeoutError,
   throwIfAborted,
   timeoutSignal,
 } from '@ml/runtime';
+import { DialError } from '@ml/transport';
 import { retransmitLimit } from '../core/formulas.ts';
 import { JoinError } from '../errors.ts';
 import { ClusterJoinError, FastJoinError } from './errors.ts';
@@ -30,6 +32,8 @@ export interface JoinFailure {
   readonly address: string;
   /** What went wrong, in one sentence. */
   readonly error: string;
+  /** Set if it neither answered nor refused, so a member that is slow or cut off may be there. */
+  readonly isSilent?: true;
 }
 
 export interface JoinerOptions {
@@ -67,7 +71,7 @@ interface WaitOptions {
 export class Joiner {
   readonly #options: JoinerOptions;
   /** The last error of each address. */
-  readonly #failures = new BoundedMap<string, string>(MAX_FAILURES);
+  readonly #failures = new BoundedMap<string, JoinFailure>(MAX_FAILURES);
 
   constructor(options: JoinerOptions) {
     this.#options = options;
@@ -80,7 +84,7 @@ export class Joiner {
 
   /** The addresses whose last attempt failed, with the newest error of each. */
   get failures(): readonly JoinFailure[] {
-    return Array.from(this.#failures, ([address, error]) => ({ address, error }));
+    return Array.from(this.#failures, ([_address, failure]) => failure);
   }
 
   /** Looks up the join entries. While a lookup fails, it is tried again, up to ten times. K-35 */
@@ -235,11 +239,18 @@ export class Joiner {
       // Only one address was asked, so its own error says all.
       const [error = thrown] = thrown instanceof JoinError ? thrown.failures : [];
       errors.push(error);
-      this.#failures.set(address, errorMessage(error));
+      this.#failures.set(address, failureOf(address, error));
       runtime.log.debug({ address, err: error }, 'address did not answer a join');
       return 0;
     }
   }
+}
+
+function failureOf(address: string, error: unknown): JoinFailure {
+  const isSilent =
+    error instanceof TimeoutError ||
+    (error instanceof DialError && ['timeout', 'unreachable'].includes(error.reason));
+  return { address, error: errorMessage(error), ...(isSilent && { isSilent }) };
 }
 
 function nothingFound(failures: readonly Error[]): string {
