@@ -814,9 +814,6 @@ importers:
       '@ml/wire':
         specifier: workspace:^
         version: link:../wire
-      '@msgpack/msgpack':
-        specifier: 3.1.3
-        version: 3.1.3
       lru-cache:
         specifier: 11.5.3
         version: 11.5.3
@@ -827,6 +824,9 @@ importers:
       '@keyv/test-suite':
         specifier: 2.1.2
         version: 2.1.2(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(keyv@5.6.0)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
+      '@msgpack/msgpack':
+        specifier: 3.1.3
+        version: 3.1.3
       '@types/express':
         specifier: 5.0.6
         version: 5.0.6

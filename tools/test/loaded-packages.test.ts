@@ -35,7 +35,7 @@ function sourceOf(spec: string): string {
 }
 
 test('a program that joins a cluster loads no server, no logger and no metrics library', () => {
-  expect(loadedWith('@ml/cluster').outside).toEqual(new Set(['@msgpack/msgpack', 'lru-cache']));
+  expect(loadedWith('@ml/cluster').outside).toEqual(new Set(['lru-cache']));
 });
 
 test('ringOf loads no networking and no other library', () => {

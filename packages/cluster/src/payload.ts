@@ -1,15 +1,16 @@
-import { Buffer } from 'node:buffer';
 import { types } from 'node:util';
-import { ValueScanner } from '@ml/gossip/wire';
 import { errorMessage } from '@ml/runtime';
-import { Decoder, Encoder } from '@msgpack/msgpack';
 import { MessageDataError } from './errors.ts';
+import { Writer } from './msgpack/writer.ts';
 
-/** The deepest nesting that the encoder accepts. */
+export { readValue as decodeValue } from './msgpack/reader.ts';
+
 const MAX_DEPTH = 100;
+/** A writer that has grown beyond this is not kept. */
+const MAX_KEPT_BYTES = 1024 * 1024;
 
-const encoder = new Encoder({ ignoreUndefined: true });
-const decoder = new Decoder();
+/** Undefined while it is in use: a `toJSON` method or a getter can send a message too. */
+let idleWriter: Writer | undefined;
 
 /** Is told of each part of a value that does not survive encoding: `an instance of Map arrives as {}`. */
 export type OnLoss = (loss: string) => void;
@@ -24,82 +25,74 @@ export function encodeValue(
   onLoss: OnLoss = refuse,
   allocate: (length: number) => Uint8Array = (length) => new Uint8Array(length),
 ): Uint8Array {
-  let packed: Uint8Array;
+  const writer = idleWriter ?? new Writer();
+  idleWriter = undefined;
   try {
-    packed = encoder.encodeSharedRef(sendable(value, 0, onLoss));
+    write(writer, serializable(value, 0), 0, onLoss);
   } catch (error) {
     const reason = errorMessage(error);
     throw new MessageDataError(`the data cannot be sent: ${reason}`, { cause: error });
   }
-  const bytes = allocate(head.length + packed.length);
+  const bytes = allocate(head.length + writer.length);
   bytes.set(head);
-  bytes.set(packed, head.length);
+  writer.moveTo(bytes, head.length);
+  if (bytes.length <= MAX_KEPT_BYTES) idleWriter = writer;
   return bytes;
 }
 
-/**
- * Reads a value of another process. It is a copy, so that a program which keeps a part of it does not keep all that came
- * with it. The value is scanned first: a few bytes could announce an array that fills the memory.
- * @throws {Error} when the bytes are no value
- */
-export function decodeValue(bytes: Uint8Array): unknown {
-  const isComplete = new ValueScanner(0, bytes.length).advance(bytes, bytes.length);
-  if (!isComplete) throw new RangeError('the value is truncated');
-  return decoder.decode(Buffer.from(bytes));
-}
-
-/**
- * Applies `toJSON`, and reports what the encoder would lose silently. Copies only the parts that change.
- * @throws {TypeError}
- */
-function sendable(value: unknown, depth: number, onLoss: OnLoss): unknown {
+/** Applies `toJSON`, except that of a date or a `Buffer`. */
+function serializable(value: unknown, depth: number): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (depth > MAX_DEPTH) {
     throw new TypeError(`it is circular, or nested more than ${MAX_DEPTH} levels deep`);
   }
-  if (ArrayBuffer.isView(value)) return value;
-  if ('toJSON' in value && typeof value.toJSON === 'function') {
-    if (types.isDate(value)) return sendableDate(value, onLoss);
-    const json: unknown = value.toJSON();
-    if (json !== value) return sendable(json, depth + 1, onLoss);
-  }
-  if (!Array.isArray(value)) return sendableObject(value as Record<string, unknown>, depth, onLoss);
-  let copy: unknown[] | undefined;
-  for (let at = 0; at < value.length; at += 1) {
-    const item: unknown = value[at];
-    const sent = typeof item === 'object' ? sendable(item, depth + 1, onLoss) : item;
-    if (Object.is(sent, item)) continue;
-    copy ??= [...value];
-    copy[at] = sent;
-  }
-  return copy ?? value;
+  const { toJSON }: { toJSON?: unknown } = value;
+  if (typeof toJSON !== 'function' || ArrayBuffer.isView(value) || types.isDate(value))
+    return value;
+  const json: unknown = toJSON.call(value);
+  return json === value ? value : serializable(json, depth + 1);
 }
 
-function sendableDate(date: Date, onLoss: OnLoss): Date {
-  if (Number.isNaN(date.getTime())) onLoss('an invalid Date arrives as 1970');
-  // The encoder does not recognise a Date of another realm, as under Jest.
-  return new Date(date.getTime());
+/** @throws {TypeError} */
+function write(writer: Writer, value: unknown, depth: number, onLoss: OnLoss): void {
+  if (typeof value === 'string') writer.string(value);
+  else if (typeof value === 'number') writer.number(value);
+  else if (typeof value === 'boolean') writer.boolean(value);
+  else if (value === undefined || value === null) writer.nil();
+  else if (typeof value !== 'object') throw new TypeError(`it holds a ${typeof value}`);
+  else if (Array.isArray(value)) {
+    const { length } = value;
+    writer.array(length);
+    for (let at = 0; at < length; at += 1)
+      write(writer, serializable(value[at], depth + 1), depth + 1, onLoss);
+  } else if (isPlain(value)) writeFields(writer, value, depth, onLoss);
+  else writeInstance(writer, value, depth, onLoss);
 }
 
-function sendableObject(value: Record<string, unknown>, depth: number, onLoss: OnLoss): unknown {
-  const keys = Object.keys(value);
-  if (!isPlain(value)) {
-    if (types.isAnyArrayBuffer(value)) return new Uint8Array(value);
-    if (hasHiddenData(value, keys)) {
+function writeInstance(writer: Writer, value: object, depth: number, onLoss: OnLoss): void {
+  if (ArrayBuffer.isView(value)) writer.binary(value);
+  else if (types.isAnyArrayBuffer(value)) writer.binary(new Uint8Array(value));
+  else if (types.isDate(value)) {
+    if (Number.isNaN(value.getTime())) onLoss('an invalid Date arrives as 1970');
+    writer.timestamp(value.getTime() || 0);
+  } else {
+    if (hasHiddenData(value))
       onLoss(`an instance of ${value.constructor?.name} arrives without its contents`);
-    }
+    writeFields(writer, value, depth, onLoss);
   }
-  let copy: Record<string, unknown> | undefined;
-  for (const key of keys) {
-    // Receivers refuse it, because setting it can change the prototype of an object.
+}
+
+/** As in JSON, a field that is undefined is left out. */
+function writeFields(writer: Writer, value: object, depth: number, onLoss: OnLoss): void {
+  const parts: unknown[] = [];
+  for (const key of Object.keys(value)) {
+    // Receivers refuse it.
     if (key === '__proto__') throw new TypeError('The key __proto__ is not allowed');
-    const field = value[key];
-    const sent = sendable(field, depth + 1, onLoss);
-    if (Object.is(sent, field)) continue;
-    copy ??= { ...value };
-    copy[key] = sent;
+    const field = serializable((value as Record<string, unknown>)[key], depth + 1);
+    if (field !== undefined) parts.push(key, field);
   }
-  return copy ?? value;
+  writer.map(parts.length / 2);
+  for (const part of parts) write(writer, part, depth + 1, onLoss);
 }
 
 /** Compares prototypes by depth, because under Jest plain objects come from another realm. */
@@ -112,10 +105,10 @@ function isPlain(value: object): boolean {
   );
 }
 
-/** Whether an instance keeps data outside its enumerable properties, which are all that the encoder writes. */
-function hasHiddenData(value: object, keys: readonly string[]): boolean {
+/** Whether an instance keeps data outside its enumerable properties, which are all that is written. */
+function hasHiddenData(value: object): boolean {
   if (types.isMap(value) || types.isSet(value)) return value.size > 0;
-  return keys.length === 0 || types.isNativeError(value);
+  return Object.keys(value).length === 0 || types.isNativeError(value);
 }
 
 function refuse(loss: string): never {

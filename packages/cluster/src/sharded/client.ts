@@ -178,7 +178,7 @@ export function fromStored(stored: unknown): unknown {
 
 /**
  * A key as its owner will read it. Programs in JavaScript pass numbers too. A lone surrogate or a leading byte order mark
- * would not survive UTF-8, so they are escaped.
+ * would not survive the UTF-8 of older members, so they are escaped.
  */
 export function wireKey(key: unknown): string {
   const text = String(key);
