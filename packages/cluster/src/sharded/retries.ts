@@ -1,4 +1,4 @@
-import { MlError, sleep } from '@ml/runtime';
+import { MlError, type Runtime, sleep, TimeoutError } from '@ml/runtime';
 import { MemberGoneError, RemoteError } from '../errors.ts';
 import type { FeatureContext } from '../peers/context.ts';
 
@@ -45,4 +45,21 @@ export async function untilServed<T>(
     await sleep(runtime, backoffMs);
     waitedMs = runtime.clock.now() - since;
   }
+}
+
+/** Limits a write at its own owner, as the timeout of a request does for other callers. @throws {TimeoutError} */
+export function untilBackedUp<T>(
+  { timers }: Runtime,
+  topic: string,
+  reply: Promise<T>,
+): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const limit = timers.after(RETRY_LIMIT_MS, () =>
+      reject(new TimeoutError(`waiting for a backup of ${JSON.stringify(topic)}`, RETRY_LIMIT_MS)),
+    );
+    void reply.then((result) => {
+      limit[Symbol.dispose]();
+      resolve(result);
+    });
+  });
 }

@@ -8,7 +8,7 @@ import { Table } from './core/table.ts';
 import { type Entries, Handover } from './handover.ts';
 import type { HostedStore, StoreContext } from './host.ts';
 import { REFUSED, type Reply, type StoreOperation, topicsOf, VERSION } from './protocol.ts';
-import { untilServed } from './retries.ts';
+import { untilBackedUp, untilServed } from './retries.ts';
 import { ShardPeers } from './shard-peers.ts';
 import { SharedWork } from './shared-work.ts';
 
@@ -139,10 +139,13 @@ export class ShardedStore implements HostedStore {
 
   /** The result of an operation at the owner of its key. @throws as {@link untilServed} */
   ask<T>(id: string, operation: Operation): Promise<T> {
-    const { members } = this.#context;
+    const { members, runtime } = this.#context;
     return untilServed<T>(this.#context, this.topic, (isOverdue) => {
       const owner = this.peers.view.owners.first(this.#keyOf(id))?.id;
-      if (owner === members.id) return this.serve(id, operation, owner, isOverdue);
+      if (owner === members.id) {
+        const reply = this.serve(id, operation, owner, isOverdue);
+        return reply instanceof Promise ? untilBackedUp(runtime, this.topic, reply) : reply;
+      }
       const member = owner === undefined ? undefined : members.get(owner);
       if (member === undefined) return REFUSED;
       if (this.#isOlder(member.id)) return this.#bridge?.ask(member, id, operation);

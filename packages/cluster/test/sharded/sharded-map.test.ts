@@ -1,6 +1,7 @@
 import { Deferred } from '@ml/runtime';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
+import { hostOf } from '../../src/sharded/host.ts';
 import { World } from '../support/world.ts';
 
 const KEYS = Array.from({ length: 30 }, (_, at) => `key-${at}`);
@@ -88,6 +89,20 @@ test('a take whose owner crashes before it answers still gets the value', async 
     for (const value of await settle(taking)) outcomes.add(value);
   }
   expect([...outcomes]).toEqual([1]);
+});
+
+test('a write at its own owner gives up when a live backup does not confirm it', async () => {
+  const { world, processes, maps, settle } = await opened(['a', 'b']);
+  const { messages } = hostOf(processes[0].cluster, 'test');
+  const request = messages.request.bind(messages);
+  messages.request = async (to, topic, ...rest) =>
+    topic.startsWith('@ml/store/backup') ? false : await request(to, topic, ...rest);
+  const failures = [];
+  for (const key of KEYS) maps[0].set(key, 1).catch(({ message }) => failures.push(message));
+  await world.runtime.runFor(12_100);
+  expect(failures[0]).toContain('waiting for a backup');
+  messages.request = request;
+  expect(await settle(Promise.all(KEYS.map((key) => maps[0].set(key, 2))))).toEqual(all(true));
 });
 
 test('after a partition, deletes and clears hold, and the hits since the split are added', async () => {
