@@ -51,7 +51,11 @@ export function mapStatements(
   const lastSave = `(SELECT max(saved) FROM ${writers} WHERE label = $1)`;
   // After a restore, the database can have another key than the one that sealed these rows.
   const hasKey = `EXISTS (SELECT 1 FROM ${keys} WHERE label = $1 AND id = $2)`;
-  const live = `label = $1 AND id > $2 AND (expires IS NULL OR expires > ${now})`;
+  const live = `(expires IS NULL OR expires > ${now})`;
+  // Without statistics, PostgreSQL would take `label = $1` for rare, and sort all remaining rows for each page.
+  const page = `
+    SELECT label, id, octet_length(data) AS size FROM ${items} WHERE (label, id) > ($1, $2) AND ${live}
+    ORDER BY label, id LIMIT ${PAGE_ROWS}`;
   const create = [
     `CREATE TABLE ${items} (
       label text${binary}, id text${binary}, stamp bigint NOT NULL, rank bigint NOT NULL, expires bigint,
@@ -71,11 +75,9 @@ export function mapStatements(
     rewrap: `UPDATE ${keys} SET copies = $3 WHERE label = $1 AND id = $2`,
     load: `
       SELECT id || ' ' || coalesce(expires - ${now}, -1) || ' ' || data AS run FROM ${items}
-      WHERE ${live} AND id <= (
+      WHERE label = $1 AND id > $2 AND ${live} AND id <= (
         SELECT max(id) FROM (
-          SELECT id, sum(size) OVER (ORDER BY id) - size AS preceding_bytes FROM (
-            SELECT id, octet_length(data) AS size FROM ${items} WHERE ${live} ORDER BY id LIMIT ${PAGE_ROWS}
-          ) page
+          SELECT id, sum(size) OVER (ORDER BY id) - size AS preceding_bytes FROM (${page}) page WHERE label = $1
         ) sums WHERE preceding_bytes < ${PAGE_BYTES})
       ORDER BY id`,
     save: [
