@@ -1,6 +1,5 @@
 import { KvClosedError } from '@ml/kv';
 import {
-  Deferred,
   LimitedLog,
   NotReadyInTimeError,
   onAbort,
@@ -14,6 +13,7 @@ import { MapLimitError, quoted } from '../errors.ts';
 import type { WriteClock } from '../members/write-clock.ts';
 import type { FeatureContext } from '../peers/context.ts';
 import type { Search } from '../peers/search.ts';
+import { Acknowledgements } from './acknowledgements.ts';
 import { ChangeFeed } from './change-feed.ts';
 import type { MapWriteOptions } from './cluster-map.ts';
 import type { Item } from './core/item.ts';
@@ -25,8 +25,6 @@ import type { MapStore } from './persistence/store.ts';
 import { Replicator } from './replication/replicator.ts';
 import type { MapSettings } from './settings.ts';
 
-/** Longer than the failure detector needs for a lost machine. */
-const REPLICATION_TIMEOUT_MS = 10_000;
 /** How long leaving waits for the slowest member to acknowledge the last writes. */
 const FINISH_LIMIT_MS = 1000;
 const SWEEP_INTERVAL_MS = 1000;
@@ -58,6 +56,7 @@ export class MapReplica {
   readonly #clock: WriteClock;
   readonly #table: Table;
   readonly #replicator: Replicator;
+  readonly #acknowledgements: Acknowledgements;
   /** The last write of each key since the start, until the member has caught up, with the clock's offset at the time. */
   readonly #earlyWrites = new Map<Entry, { readonly item: Item; readonly offsetMs: number }>();
   #sweeper: Disposable | undefined;
@@ -107,6 +106,12 @@ export class MapReplica {
         pull: (id) => this.#replicator.pull(id),
         onRestored: () => this.#restampEarlyWrites(),
       });
+    this.#acknowledgements = new Acknowledgements({
+      runtime: kv.runtime,
+      turnEnd: options.messages.turnEnd,
+      what: `waiting for the other members${persist ? ' and the store' : ''} to acknowledge a write`,
+      flush: (map) => this.#flush(map),
+    });
     onAbort(signal, () => {
       this.#sweeper?.[Symbol.dispose]();
       this.#replicator.close();
@@ -213,25 +218,18 @@ export class MapReplica {
 
   /** Resolves when every other member has all writes to a map so far, or is gone. @throws {TimeoutError} @throws {KvClosedError} */
   async replicated(map: string, options: MapWriteOptions): Promise<void> {
-    const { timeoutMs: limitMs = REPLICATION_TIMEOUT_MS, signal } = options;
-    const what = `waiting for the other members${this.persistence ? ' and the store' : ''} to acknowledge a write`;
-    // Until it has caught up, a member does not know whom to wait for.
-    const flush = (): Promise<unknown> =>
-      Promise.all([this.#replicator.flush(map), this.persistence?.saved(map)]);
-    const flushed = this.#loading()?.then(flush) ?? flush();
-    // No `timeoutSignal`: an AbortController costs as much as the rest of a write.
-    const result = new Deferred<unknown>();
-    flushed.then(
-      (done) => result.resolve(done),
-      (error: unknown) => result.reject(error),
-    );
-    const isLimited = limitMs > 0 && Number.isFinite(limitMs);
-    using _limit = isLimited
-      ? this.#runtime.timers.after(limitMs, () => result.reject(new TimeoutError(what, limitMs)))
-      : undefined;
-    await (signal === undefined ? result.promise : untilAborted(result.promise, signal, what));
+    await this.#acknowledgements.of(map, options);
     // To a member that is on its way out, the others look gone.
     if (this.#options.kv.state.type !== 'running') throw new KvClosedError();
+  }
+
+  #flush(map: string): Promise<unknown> {
+    const flush = (): Promise<unknown> => {
+      const replicated = this.#replicator.flush(map);
+      return this.persistence ? Promise.all([replicated, this.persistence.saved(map)]) : replicated;
+    };
+    // Until it has caught up, a member does not know whom to wait for.
+    return this.#loading()?.then(flush) ?? flush();
   }
 
   get #isLoaded(): boolean {

@@ -10,6 +10,7 @@ import type { MessageHandler, MulticastOptions, RequestOptions } from './message
 import { Messenger } from './messenger.ts';
 import { messageMetrics } from './metrics.ts';
 import { describeRequest } from './pending-requests.ts';
+import { TurnEnd } from './turn-end.ts';
 
 /** How long messages wait for a handler that is set after the start. */
 const HANDLER_LIMIT_MS = 2000;
@@ -43,6 +44,7 @@ interface MessageServiceOptions {
 export class MessageService implements Links {
   /** The transport for gossip, which shares the connections. */
   readonly transport: MessageTransport;
+  readonly turnEnd: TurnEnd;
   readonly #messenger: Messenger;
   readonly #options: MessageServiceOptions;
   /** The deadline of a leave that has begun. */
@@ -51,6 +53,7 @@ export class MessageService implements Links {
   constructor(options: MessageServiceOptions) {
     const { runtime, label, members, metrics, signal } = options;
     this.#options = options;
+    this.turnEnd = new TurnEnd(runtime.timers);
     this.transport = new MessageTransport({
       inner: options.transport,
       runtime,

@@ -83,7 +83,7 @@ export class Batches {
 
   #begin(to: ClusterMember): Batch {
     if (this.#open.size === 0) {
-      this.#context.runtime.timers.after(0, () => {
+      this.#context.messages.turnEnd.add(() => {
         for (const [member, batch] of this.#open) this.#send(member, batch);
       });
     }

@@ -48,6 +48,11 @@ export class HashTree<T extends Hashed> {
     this.#sum(element.leaf, element.hash);
   }
 
+  /** Call it before the element takes its new hash. */
+  rehash(element: T, hash: number): void {
+    this.#sum(element.leaf, plus(hash, HASH_RANGE - element.hash));
+  }
+
   remove(element: T): void {
     this.#contents.get(element.leaf)?.delete(element);
     this.#sum(element.leaf, HASH_RANGE - element.hash);

@@ -136,16 +136,17 @@ export class Table {
     if (item.json !== undefined && this.#options.hasRoom?.(growth) === false) return undefined;
     const shelf = this.#shelves.get(item.map) ?? this.#addShelf(item.map);
     if (known !== undefined) this.#unlink(known, shelf);
-    const row = known ?? addRow(shelf, item.key);
-    const { json: oldJson, stamp: oldStamp } = row;
     const keyHash = hashOfKey(item);
+    const row = known ?? this.#addRow(shelf, item.key, keyHash);
+    const { json: oldJson, stamp: oldStamp } = row;
+    const hash = hashOfVersion(item, keyHash);
+    this.tree.rehash(row, hash);
     row.stamp = item.stamp;
     row.json = item.json;
     row.ttlMs = item.ttlMs;
     row.endsAt = item.endsAt;
     row.bytes = bytes;
-    row.leaf = keyHash & (LEAVES - 1);
-    row.hash = hashOfVersion(item, keyHash);
+    row.hash = hash;
     this.#link(row, shelf);
     this.#options.onChange(row, oldJson, oldStamp);
     this.#limitTombstones();
@@ -192,6 +193,13 @@ export class Table {
     return shelf;
   }
 
+  #addRow(shelf: Shelf, key: string, keyHash: number): Row {
+    const row = emptyRow(shelf.name, key, keyHash & (LEAVES - 1));
+    shelf.rows.set(key, row);
+    this.tree.add(row);
+    return row;
+  }
+
   #limitTombstones(): void {
     while (this.#tombstoneBytes > this.#options.maxTombstoneBytes) {
       const oldest = this.#byTombstones.first?.tombstones.first;
@@ -205,6 +213,7 @@ export class Table {
     const shelf = this.#shelves.get(row.map);
     if (shelf === undefined) return;
     this.#unlink(row, shelf);
+    this.tree.remove(row);
     shelf.rows.delete(row.key);
     if (shelf.rows.size > 0) return;
     this.#shelves.delete(shelf.name);
@@ -212,14 +221,12 @@ export class Table {
   }
 
   #link(row: Row, shelf: Shelf): void {
-    this.tree.add(row);
     if (Number.isFinite(row.endsAt)) this.#deadlines.add(row);
     if (row.json === undefined) shelf.tombstones.add(row);
     this.#count(row, shelf, 1);
   }
 
   #unlink(row: Row, shelf: Shelf): void {
-    this.tree.remove(row);
     if (Number.isFinite(row.endsAt)) this.#deadlines.remove(row);
     if (row.json === undefined) shelf.tombstones.remove(row);
     this.#count(row, shelf, -1);
@@ -251,20 +258,18 @@ export function heapOf({ key, json = '' }: Pick<Item, 'key' | 'json'>, bytes: nu
   return ROW_BYTES + heapBytesOf(key.length + json.length, bytes);
 }
 
-function addRow(shelf: Shelf, key: string): Row {
-  const row: Row = {
-    map: shelf.name,
+function emptyRow(map: string, key: string, leaf: number): Row {
+  return {
+    map,
     key,
     stamp: 0,
     json: undefined,
     ttlMs: 0,
     endsAt: 0,
     bytes: 0,
-    leaf: 0,
+    leaf,
     hash: 0,
     deadlineSlot: 0,
     tombstoneSlot: 0,
   };
-  shelf.rows.set(key, row);
-  return row;
 }

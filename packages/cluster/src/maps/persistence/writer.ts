@@ -52,7 +52,11 @@ export class Writer {
       help: 'Queries to the store of maps that have failed.',
     });
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
-    this.queue = new PushQueue(runtime, (batch) => this.#send(batch), DELAY_MS);
+    this.queue = new PushQueue(
+      runtime,
+      (batch) => this.#send(batch),
+      (drain) => runtime.timers.after(DELAY_MS, drain),
+    );
   }
 
   /** The error of the last query, if that has failed. */

@@ -60,10 +60,11 @@ export class Links {
 
   /** Whoever asks gets a link at once, so that it gets every write that the answer lacks. */
   handle(topic: Topic, answer: (body: unknown, from: Link) => unknown): void {
-    this.#options.context.messages.handle(topic, async (data, member) => {
+    this.#options.context.messages.handle(topic, (data, member) => {
       const envelope = envelopeOf(data);
       const link = this.#linkTo(member);
-      return this.#seal(await answer(this.#open(link, envelope), link));
+      const body = answer(this.#open(link, envelope), link);
+      return body instanceof Promise ? body.then((each) => this.#seal(each)) : this.#seal(body);
     });
   }
 
@@ -96,8 +97,10 @@ export class Links {
     const { context, onAdded } = this.#options;
     if (type === 'removed' || peer.version === 'none') this.#remove(peer.id);
     else if (!this.#links.has(peer.id) && !context.signal.aborted) {
-      const queue = new PushQueue(context.runtime, (batch) =>
-        this.request(link, TOPIC.push, batch.encode(context.runtime.clock.now())),
+      const queue = new PushQueue(
+        context.runtime,
+        (batch) => this.request(link, TOPIC.push, batch.encode(context.runtime.clock.now())),
+        (drain) => context.messages.turnEnd.add(drain),
       );
       const lostAt = this.peers.lost.get(peer.id)?.at;
       const link: Link = { peer, queue, phase: 'unknown', timeoutsMs: new Map(), lostAt };

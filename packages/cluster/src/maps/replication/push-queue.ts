@@ -4,6 +4,9 @@ import type { Entry } from '../core/table.ts';
 
 const RETRY_MS = 100;
 
+/** Calls `drain` when writes that nobody waits for have been collected for long enough. */
+export type Schedule = (drain: () => void) => Disposable;
+
 /** The unacknowledged writes of one map. */
 interface Lane {
   readonly map: string;
@@ -24,17 +27,16 @@ export class PushQueue implements Disposable {
   readonly #send: (batch: Batch) => Promise<unknown>;
   /** The next turn is the first one's. */
   readonly #lanes = new Map<string, Lane>();
-  readonly #delayMs: number;
+  readonly #schedule: Schedule;
   #size = 0;
-  #timer: Disposable | undefined;
+  #scheduled: Disposable | undefined;
   #isSending: boolean = false;
   #isClosed: boolean = false;
 
-  /** @param delayMs how long writes are collected when nobody waits for them */
-  constructor(runtime: Runtime, send: (batch: Batch) => Promise<unknown>, delayMs = 0) {
+  constructor(runtime: Runtime, send: (batch: Batch) => Promise<unknown>, schedule: Schedule) {
     this.#runtime = runtime;
     this.#send = send;
-    this.#delayMs = delayMs;
+    this.#schedule = schedule;
   }
 
   /** The entries that wait or are in flight. */
@@ -42,7 +44,7 @@ export class PushQueue implements Disposable {
     return this.#size;
   }
 
-  /** The entry leaves in a later turn of the event loop, together with all others written until then. */
+  /** The entry leaves as scheduled, together with all others written until then. */
   add(entry: Entry): void {
     if (this.#isClosed) return;
     const { map } = entry;
@@ -55,8 +57,7 @@ export class PushQueue implements Disposable {
     lane.waiting.add(entry);
     lane.added += 1;
     this.#size += 1;
-    if (!this.#isSending)
-      this.#timer ??= this.#runtime.timers.after(this.#delayMs, () => void this.#drain());
+    if (!this.#isSending) this.#scheduled ??= this.#schedule(() => void this.#drain());
   }
 
   /** Sends at once. Resolves when all that was added so far, to one map or to any, is acknowledged, or the queue is disposed. */
@@ -73,7 +74,7 @@ export class PushQueue implements Disposable {
 
   [Symbol.dispose](): void {
     this.#isClosed = true;
-    this.#timer?.[Symbol.dispose]();
+    this.#scheduled?.[Symbol.dispose]();
     for (const lane of this.#lanes.values()) this.#acknowledge(lane, Number.POSITIVE_INFINITY);
   }
 
@@ -81,8 +82,8 @@ export class PushQueue implements Disposable {
   async #drain(): Promise<void> {
     if (this.#isSending) return;
     this.#isSending = true;
-    this.#timer?.[Symbol.dispose]();
-    this.#timer = undefined;
+    this.#scheduled?.[Symbol.dispose]();
+    this.#scheduled = undefined;
     while (this.#lanes.size > 0) {
       const batch = new Batch();
       const taken = this.#fill(batch);
