@@ -23,11 +23,11 @@ export class Incoming implements Disposable {
 
   /**
    * Reads frames until the connection is closed. Closes it when `onFrame` fails. Never rejects.
-   * @param onPart called when a part of a frame has arrived
+   * @param onChunk called after the frames of each chunk, with whether a part of another one has arrived
    */
   async read(
     onFrame: (frame: ReceivedFrame) => Promise<void> | undefined,
-    onPart?: () => void,
+    onChunk?: (hasPart: boolean) => void,
   ): Promise<void> {
     const reader = new FrameReader();
     let buffered = 0;
@@ -40,7 +40,7 @@ export class Incoming implements Disposable {
         }
         if (reader.buffered !== buffered) this.stream.hold?.(reader.buffered - buffered);
         buffered = reader.buffered;
-        if (buffered > 0) onPart?.();
+        onChunk?.(buffered > 0);
       }
     } catch (err) {
       const fields = { remote: formatAddress(this.stream.remote), err };

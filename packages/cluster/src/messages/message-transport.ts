@@ -73,7 +73,7 @@ interface Connected {
   isMember: boolean;
   /** Gossip accuses it: it may be that only this connection hangs. */
   isSuspect: boolean;
-  /** When its last frame arrived. */
+  /** When its last bytes arrived. */
   heardAt: number | undefined;
   /** When the first gossip packet since then was sent to it. */
   silentSince: number | undefined;
@@ -343,12 +343,15 @@ export class MessageTransport implements Transport {
     await incoming.read(
       (frame) => {
         if (accepted === undefined) return accept(frame);
-        accepted.from.heardAt = runtime.clock.now();
-        accepted.from.silentSince = undefined;
         accepted.receiver.take(frame);
         return undefined;
       },
-      () => accepted?.receiver.answerSoon(),
+      (hasPart) => {
+        if (accepted === undefined) return;
+        accepted.from.heardAt = runtime.clock.now();
+        accepted.from.silentSince = undefined;
+        if (hasPart) accepted.receiver.answerSoon();
+      },
     );
     this.#incoming.delete(incoming);
     if (accepted === undefined) return;

@@ -22,6 +22,8 @@ export interface MulticastOptions {
   readonly isRoutine?: boolean | undefined;
   /** What warnings and `dropped` events name in place of the topic. */
   readonly lossTopic?: string;
+  /** This member, if it gets the message too: soon, but not within the call. */
+  readonly self?: ClusterMember | undefined;
 }
 
 /** What a typed topic wraps. The public `Cluster` documents each part. */

@@ -2,7 +2,7 @@ import { Deferred, errorMessage, LimitedLog, MlError, type Runtime } from '@ml/r
 import { HandlerExistsError, MemberGoneError, QueueFullError, RemoteError } from '../errors.ts';
 import type { ClusterMember } from '../members/members.ts';
 import { DataWarnings } from './data-warnings.ts';
-import { FRAME, messageFrame, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
+import { bodyOf, FRAME, messageFrame, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
 import type { MessageHandler, MulticastOptions, RequestOptions } from './messages.ts';
 import type { MessageMetrics } from './metrics.ts';
 import type { SendOutcome } from './outgoing.ts';
@@ -97,6 +97,11 @@ export class Messenger {
       options?.isRoutine === true,
       this.#data.onLoss(lossTopic),
     );
+    if (options?.self !== undefined) {
+      // Strings arrive as they are, and cannot change meanwhile.
+      const copy = isListOfStrings(data) ? data.slice() : partsOf(bodyOf(frame))[1];
+      this.#takeSoon(options.self, topic, copy);
+    }
     let sent = 0;
     for (const to of members) if (this.#send(to, frame, lossTopic) === 'sent') sent += 1;
     return sent;
@@ -104,8 +109,7 @@ export class Messenger {
 
   /** A message of this member to itself. Its handler runs soon, but not within this call. */
   sendOwn(self: ClusterMember, topic: string, data: unknown): void {
-    const copy = this.#data.copyOf(topic, data);
-    void Promise.resolve().then(() => this.#take(self, topic, copy));
+    this.#takeSoon(self, topic, this.#data.copyOf(topic, data));
   }
 
   /** @throws synchronously if the request cannot be sent */
@@ -178,7 +182,7 @@ export class Messenger {
     const [first, second, third] = values;
     switch (type) {
       case FRAME.message:
-        if (typeof first === 'string') void this.#take(from, first, second);
+        if (typeof first === 'string') this.#take(from, first, second);
         return;
       case FRAME.request:
         if (typeof first !== 'number' || typeof second !== 'string') return;
@@ -205,23 +209,46 @@ export class Messenger {
     return this.#lastNumber;
   }
 
-  /** Handles a message. Never rejects. */
-  async #take(from: ClusterMember, topic: string, data: unknown): Promise<void> {
-    const handler = this.#handlers.get(topic) ?? (await this.#lateHandler(topic));
-    if (handler === undefined) {
-      if (isOptional(topic)) return;
+  #takeSoon(self: ClusterMember, topic: string, data: unknown): void {
+    void Promise.resolve().then(() => this.#take(self, topic, data));
+  }
+
+  /** Handles a message. Not an async function: its promise would be a measurable part of a small message. */
+  #take(from: ClusterMember, topic: string, data: unknown): void {
+    const handler = this.#handlers.get(topic);
+    if (handler !== undefined) this.#run(handler, from, topic, data);
+    else void this.#takeLate(from, topic, data);
+  }
+
+  /** Never rejects. */
+  async #takeLate(from: ClusterMember, topic: string, data: unknown): Promise<void> {
+    const handler = await this.#lateHandler(topic);
+    if (handler !== undefined) this.#run(handler, from, topic, data);
+    else if (!isOptional(topic))
       this.#log.warn({ member: from.id, topic }, 'ignored a message without a handler', topic);
-      return;
-    }
+  }
+
+  #run(handler: MessageHandler, from: ClusterMember, topic: string, data: unknown): void {
     const counted = this.#isDraining ? 0 : 1;
     this.#runningOthers += counted;
     try {
       const result = handler(data, from);
-      if (isThenable(result)) await result;
+      if (isThenable(result)) {
+        void Promise.resolve(result)
+          .catch((err: unknown) => this.#logFailure(from, topic, err))
+          .then(() => {
+            this.#runningOthers -= counted;
+          });
+        return;
+      }
     } catch (err) {
-      this.#log.error({ member: from.id, topic, err }, 'the handler of a message failed', topic);
+      this.#logFailure(from, topic, err);
     }
     this.#runningOthers -= counted;
+  }
+
+  #logFailure(from: ClusterMember, topic: string, err: unknown): void {
+    this.#log.error({ member: from.id, topic, err }, 'the handler of a message failed', topic);
   }
 
   /** Handles a request. Never rejects. */
@@ -291,6 +318,10 @@ export function isUnhandled(error: unknown): boolean {
 function isOptional(topic: string): boolean {
   // A JavaScript caller can send itself a topic of any type.
   return String(topic).startsWith('@ml/');
+}
+
+function isListOfStrings(value: unknown): value is readonly string[] {
+  return Array.isArray(value) && value.every((item) => typeof item === 'string');
 }
 
 function isThenable(value: unknown): value is PromiseLike<unknown> {

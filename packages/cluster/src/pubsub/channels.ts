@@ -12,8 +12,8 @@ const TOPIC = {
   hello: '@ml/channels',
   /** A {@link Change}. */
   change: '@ml/channels/change',
-  /** A channel and data. */
-  publish: '@ml/channels/publish',
+  /** A channel and data. Short, because each message carries it. */
+  publish: '@ml/pub',
 } as const;
 const VERSION = 1;
 /** Every member keeps the names of all others' channels. */
@@ -104,14 +104,14 @@ export class Channels {
     checkChannel('publish', channel);
     const { messages, members } = this.#context;
     this.#start();
-    const to = [...this.#unsure];
+    const to = this.#unsure.size > 0 ? [...this.#unsure] : [];
     for (const [id, channels] of this.#theirs) {
       if (channels.has(channel) && !this.#unsure.has(id)) to.push(id);
     }
     const message = data === undefined ? [channel] : [channel, data];
+    const self = this.#listeners.has(channel) ? members.self : undefined;
     // Encoded even for nobody, so that bad data fails in the same way whoever listens.
-    messages.multicast(to, TOPIC.publish, message, { lossTopic: channel });
-    if (this.#listeners.has(channel)) messages.send(members.self, TOPIC.publish, message);
+    messages.multicast(to, TOPIC.publish, message, { lossTopic: channel, self });
   }
 
   subscribers(channel: string): readonly ClusterMember[] {
