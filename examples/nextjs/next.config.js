@@ -4,6 +4,6 @@ export default {
   cacheHandler: join(import.meta.dirname, 'cache-handler.js'),
   // No second cache in each process, which other replicas could not invalidate.
   cacheMaxMemorySize: 0,
-  // Only because this folder lies inside another project.
-  turbopack: { root: import.meta.dirname },
+  // Only because `@ml/cluster` is linked from the project around this folder.
+  turbopack: { root: join(import.meta.dirname, '../..') },
 };
