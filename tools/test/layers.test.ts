@@ -34,6 +34,7 @@ const FOLDER_LAYERS = {
     ['flags.ts'],
   ],
   'packages/cluster': [
+    ['msgpack'],
     ['.'],
     ['base'],
     ['members'],
