@@ -9,22 +9,15 @@ import {
 } from '@ml/transport';
 import type { DialResult, Endpoint } from '../members/endpoint.ts';
 import { CHECK_INTERVAL_MS } from './connection.ts';
-import { bytesFrame, FRAME, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
+import { FRAME, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
 import { handshakeOf } from './handshake.ts';
 import { Incoming } from './incoming.ts';
 import { Outgoing, type SendOutcome } from './outgoing.ts';
+import { PeerLink } from './peer-link.ts';
 import { type Receipt, Receiver, welcomeFrame } from './receiver.ts';
 import { relay } from './relay.ts';
 import { Reversals } from './reverse.ts';
 
-/** While more than this waits for a member, gossip packets take connections of their own. */
-const MAX_WAITING_BEFORE_PACKET = 64 * 1024;
-/** Larger gossip packets take connections of their own. */
-const MAX_PACKET_BYTES = 1024 * 1024;
-/** A link is checked when nothing has come back for this long after a gossip packet. */
-const SILENCE_LIMIT_MS = 3000;
-/** The same with `isGossipOnly`. Meanwhile gossip's own retransmissions and indirect probes make up for a broken link. */
-const GOSSIP_SILENCE_LIMIT_MS = 30_000;
 /** Time for the handshake. */
 const HANDSHAKE_LIMIT_MS = 10_000;
 /** How long a connection is kept to somebody who is not a member yet, or not any more. */
@@ -64,23 +57,6 @@ export interface MessageTransportOptions {
   readonly report?: () => unknown;
 }
 
-/** Another member with its connections. */
-interface Connected {
-  readonly peer: Endpoint;
-  readonly outgoing: Outgoing;
-  incoming: Incoming | undefined;
-  /** False if it has connected, but gossip does not know it yet. */
-  isMember: boolean;
-  /** Gossip accuses it: it may be that only this connection hangs. */
-  isSuspect: boolean;
-  /** When its last bytes arrived. */
-  heardAt: number | undefined;
-  /** When the first gossip packet since then was sent to it. */
-  silentSince: number | undefined;
-  /** When the next gossip packet may take a connection of its own. */
-  aloneFrom: number;
-}
-
 /** A live member that this one cannot reach directly. */
 export interface BrokenLink {
   readonly member: string;
@@ -99,8 +75,8 @@ export interface BrokenLink {
 export class MessageTransport implements Transport {
   readonly #options: MessageTransportOptions;
   readonly #log: LimitedLog;
-  readonly #connected = new Map<string, Connected>();
-  readonly #byAddress = new Map<string, Connected>();
+  readonly #links = new Map<string, PeerLink>();
+  readonly #byAddress = new Map<string, PeerLink>();
   readonly #incoming = new Set<Incoming>();
   readonly #receipts = new BoundedMap<string, Receipt>(MAX_RECEIPTS);
   readonly #reversals: Reversals;
@@ -139,38 +115,13 @@ export class MessageTransport implements Transport {
     if (isGossipOnly || this.#isClosed) return;
     this.#checks = runtime.timers.every(CHECK_INTERVAL_MS, () => {
       const now = runtime.clock.now();
-      for (const { outgoing } of this.#connected.values()) outgoing.connection?.checkRegularly(now);
+      for (const { outgoing } of this.#links.values()) outgoing.connection?.checkRegularly(now);
     });
   }
 
   sendPacket(to: Address, bytes: Uint8Array): void {
-    const connected = this.#byAddress.get(formatAddress(to));
-    const connection = connected?.outgoing.connection;
-    if (
-      connected === undefined ||
-      (connection?.backlogBytes ?? 0) > MAX_WAITING_BEFORE_PACKET ||
-      bytes.length > MAX_PACKET_BYTES
-    ) {
-      this.#options.inner.sendPacket(to, bytes);
-      return;
-    }
-    if (connection === undefined) {
-      // A connection of its own would be no faster than the first attempt to connect.
-      const isWorthIt = this.#options.isGossipOnly || connected.outgoing.isBroken;
-      if (isWorthIt && this.#maySendAlone(connected)) this.#options.inner.sendPacket(to, bytes);
-      else connected.outgoing.holdPacket(bytesFrame(FRAME.packet, bytes));
-      return;
-    }
-    connection.sendUnnumbered(bytesFrame(FRAME.packet, bytes));
-    // A suspect gets it twice: the lasting connection may hang, and a new one may take too long to refute in time.
-    if (connected.isSuspect && this.#maySendAlone(connected))
-      this.#options.inner.sendPacket(to, bytes);
-    const now = this.#options.runtime.clock.now();
-    connected.silentSince ??= now;
-    const limitMs = this.#options.isGossipOnly ? GOSSIP_SILENCE_LIMIT_MS : SILENCE_LIMIT_MS;
-    if (now - connected.silentSince < limitMs) return;
-    connected.silentSince = undefined;
-    connection.check();
+    const isCarried = this.#byAddress.get(formatAddress(to))?.carry(bytes);
+    if (isCarried !== true) this.#options.inner.sendPacket(to, bytes);
   }
 
   async dial(to: Address, options: DialOptions): Promise<Stream> {
@@ -180,7 +131,7 @@ export class MessageTransport implements Transport {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isClosed = true;
     this.#checks?.[Symbol.dispose]();
-    for (const name of [...this.#connected.keys()]) this.forget(name);
+    for (const name of [...this.#links.keys()]) this.forget(name);
     for (const incoming of this.#incoming) incoming[Symbol.dispose]();
     await this.#options.inner[Symbol.asyncDispose]();
   }
@@ -192,14 +143,13 @@ export class MessageTransport implements Transport {
   /** The names of the members that take messages, including those that were declared dead a moment ago. */
   get peers(): readonly string[] {
     const names: string[] = [];
-    for (const [name, { outgoing }] of this.#connected)
-      if (outgoing.takesMessages) names.push(name);
+    for (const [name, { outgoing }] of this.#links) if (outgoing.takesMessages) names.push(name);
     return names;
   }
 
   /** The live members that this one cannot reach directly. */
   get brokenLinks(): readonly BrokenLink[] {
-    return [...this.#connected.values()]
+    return [...this.#links.values()]
       .filter(({ isMember, outgoing }) => isMember && outgoing.isBroken)
       .map(({ peer, outgoing }) => ({ member: peer.name, via: outgoing.connection?.via }));
   }
@@ -207,61 +157,61 @@ export class MessageTransport implements Transport {
   /** What is queued for all members together, in bytes. */
   get waitingBytes(): number {
     let bytes = 0;
-    for (const { outgoing } of this.#connected.values()) bytes += outgoing.queuedBytes;
+    for (const { outgoing } of this.#links.values()) bytes += outgoing.queuedBytes;
     return bytes;
   }
 
   /** Sends a frame to a member. `topic`: that of a message, for the report if it is dropped. */
   send(name: string, frame: Uint8Array, topic?: string): SendOutcome {
-    return this.#connected.get(name)?.outgoing.send(frame, topic) ?? 'gone';
+    return this.#links.get(name)?.outgoing.send(frame, topic) ?? 'gone';
   }
 
   /** What the last attempt to connect says about a member's process. */
   dialResult(name: string): DialResult | undefined {
-    return this.#connected.get(name)?.outgoing.dialResult;
+    return this.#links.get(name)?.outgoing.dialResult;
   }
 
   /** Gossip knows this member, and it takes messages. */
   connect(peer: Endpoint): void {
-    const connected = this.#connect(peer);
-    connected.isMember = true;
-    connected.isSuspect = false;
-    connected.outgoing.revive();
-    connected.incoming?.closeAfter(undefined);
+    const link = this.#connect(peer);
+    link.isMember = true;
+    link.isSuspect = false;
+    link.outgoing.revive();
+    link.incoming?.closeAfter(undefined);
   }
 
   /** Gossip accuses a member, or does not do so any more. */
   suspect(name: string, isSuspect: boolean): void {
-    const connected = this.#connected.get(name);
-    if (connected !== undefined) connected.isSuspect = isSuspect;
+    const link = this.#links.get(name);
+    if (link !== undefined) link.isSuspect = isSuspect;
   }
 
   /** The member is dead for gossip, but its process may still run. */
   giveUp(name: string): void {
-    const connected = this.#connected.get(name);
-    if (connected === undefined) return;
-    connected.outgoing.giveUp();
-    connected.incoming?.[Symbol.dispose]();
-    const gone = [...this.#connected.values()].filter(({ outgoing }) => outgoing.isDead);
+    const link = this.#links.get(name);
+    if (link === undefined) return;
+    link.outgoing.giveUp();
+    link.incoming?.[Symbol.dispose]();
+    const gone = [...this.#links.values()].filter(({ outgoing }) => outgoing.isDead);
     const [first] = gone;
     if (gone.length > MAX_GONE && first !== undefined) this.forget(first.peer.name);
   }
 
   /** The member has left, or its process has ended. What it sent before still arrives. */
   forget(name: string): void {
-    const connected = this.#connected.get(name);
-    if (connected === undefined) return;
-    this.#connected.delete(name);
-    const address = formatAddress(connected.peer.address);
-    if (this.#byAddress.get(address) === connected) this.#byAddress.delete(address);
-    connected.outgoing[Symbol.dispose]();
+    const link = this.#links.get(name);
+    if (link === undefined) return;
+    this.#links.delete(name);
+    const address = formatAddress(link.peer.address);
+    if (this.#byAddress.get(address) === link) this.#byAddress.delete(address);
+    link.outgoing[Symbol.dispose]();
     this.#reversals.abandon(name);
-    connected.incoming?.closeAfter(STRANGER_LIMIT_MS);
+    link.incoming?.closeAfter(STRANGER_LIMIT_MS);
   }
 
-  #connect(peer: Endpoint): Connected {
+  #connect(peer: Endpoint): PeerLink {
     const address = formatAddress(peer.address);
-    const known = this.#connected.get(peer.name);
+    const known = this.#links.get(peer.name);
     const hasMoved = known?.outgoing.isDead && formatAddress(known.peer.address) !== address;
     if (known !== undefined && !hasMoved) {
       this.#byAddress.set(formatAddress(known.peer.address), known);
@@ -271,50 +221,34 @@ export class MessageTransport implements Transport {
     // The member that had this address has probably ended, and dialling it proves that.
     this.#byAddress.get(address)?.outgoing.redial();
     const { inner, runtime, label, self, onReturned, onDropped, isGossipOnly } = this.#options;
-    const connected: Connected = {
-      peer,
-      outgoing: new Outgoing({
-        handshake: { label, to: peer.name, from: self() },
-        to: peer.address,
-        transport: inner,
-        runtime,
-        log: this.#log,
-        isGossipOnly,
-        hasRoom: (bytes) => this.waitingBytes + bytes <= (this.#options.maxQueueBytes ?? 0),
-        relays: () => (isGossipOnly ? [] : this.#reachable().map((each) => each.peer)),
-        reverse: () => this.#reversals.ask(peer.name, connected.incoming?.stream),
-        onReverse: () => void this.#dialBack(peer),
-        onDialResult: (dialResult) => this.#onDialResult(connected, dialResult),
-        onReturned: () => onReturned(peer),
-        onDropped: (count) => onDropped(peer, count),
-      }),
-      incoming: undefined,
-      isMember: known?.isMember === true,
-      isSuspect: false,
-      heardAt: undefined,
-      silentSince: undefined,
-      aloneFrom: 0,
-    };
-    this.#connected.set(peer.name, connected);
-    this.#byAddress.set(address, connected);
-    return connected;
-  }
-
-  /** Rations the packets that take a connection of their own to one a second, or fewer for a slow member: each costs a TLS handshake. */
-  #maySendAlone(connected: Connected): boolean {
-    const { runtime, isGossipOnly } = this.#options;
-    const now = runtime.clock.now();
-    if (!isGossipOnly && now < connected.aloneFrom) return false;
-    connected.aloneFrom = now + connected.outgoing.timeoutMs / 2;
-    return true;
+    const outgoing: Outgoing = new Outgoing({
+      handshake: { label, to: peer.name, from: self() },
+      to: peer.address,
+      transport: inner,
+      runtime,
+      log: this.#log,
+      isGossipOnly,
+      hasRoom: (bytes) => this.waitingBytes + bytes <= (this.#options.maxQueueBytes ?? 0),
+      relays: () => (isGossipOnly ? [] : this.#reachable().map((each) => each.peer)),
+      reverse: () => this.#reversals.ask(peer.name, link.incoming?.stream),
+      onReverse: () => void this.#dialBack(peer),
+      onDialResult: (dialResult) => this.#onDialResult(link, dialResult),
+      onReturned: () => onReturned(peer),
+      onDropped: (count) => onDropped(peer, count),
+    });
+    const link = new PeerLink(peer, outgoing, runtime.clock, isGossipOnly === true);
+    link.isMember = known?.isMember === true;
+    this.#links.set(peer.name, link);
+    this.#byAddress.set(address, link);
+    return link;
   }
 
   /** The members that answer on a direct connection. */
-  #reachable(): readonly Connected[] {
-    return [...this.#connected.values()].filter((each) => each.isMember && each.outgoing.isDirect);
+  #reachable(): readonly PeerLink[] {
+    return [...this.#links.values()].filter((each) => each.isMember && each.outgoing.isDirect);
   }
 
-  #onDialResult({ peer, isMember }: Connected, dialResult: DialResult): void {
+  #onDialResult({ peer, isMember }: PeerLink, dialResult: DialResult): void {
     if (isMember) this.#options.onEnded(peer, dialResult);
     else this.forget(peer.name);
   }
@@ -331,7 +265,7 @@ export class MessageTransport implements Transport {
     const incoming = new Incoming(stream, runtime);
     this.#incoming.add(incoming);
     incoming.closeAfter(HANDSHAKE_LIMIT_MS);
-    let accepted: { readonly from: Connected; readonly receiver: Receiver } | undefined;
+    let accepted: { readonly from: PeerLink; readonly receiver: Receiver } | undefined;
     const accept = async (frame: ReceivedFrame): Promise<void> => {
       if (frame.type === FRAME.relay) await this.#relay(incoming, frame);
       else if (frame.type === FRAME.inspect) await this.#report(incoming, frame);
@@ -347,10 +281,8 @@ export class MessageTransport implements Transport {
         return undefined;
       },
       (hasPart) => {
-        if (accepted === undefined) return;
-        accepted.from.heardAt = runtime.clock.now();
-        accepted.from.silentSince = undefined;
-        if (hasPart) accepted.receiver.answerSoon();
+        accepted?.from.hear();
+        if (hasPart) accepted?.receiver.answerSoon();
       },
     );
     this.#incoming.delete(incoming);
@@ -362,7 +294,7 @@ export class MessageTransport implements Transport {
       this.#reversals.abandon(from.peer.name);
     }
     const isStranger = !from.isMember && from.incoming === undefined;
-    if (isStranger && this.#connected.get(from.peer.name) === from) this.forget(from.peer.name);
+    if (isStranger && this.#links.get(from.peer.name) === from) this.forget(from.peer.name);
   }
 
   /** Answers a handshake. @throws when it is meant for somebody else */
@@ -376,7 +308,7 @@ export class MessageTransport implements Transport {
       throw new TypeError(`${peer.name} looks for ${to} in cluster ${JSON.stringify(label)}`);
     }
     if (this.#isClosed) throw new TypeError('this member is closed');
-    const known = this.#connected.get(peer.name);
+    const known = this.#links.get(peer.name);
     if (known === undefined) this.#options.onStranger?.(peer);
     else if (known.outgoing.isDead) onReturned(peer);
     const from = this.#connect(peer);

@@ -1,0 +1,81 @@
+import type { Clock } from '@ml/runtime';
+import type { Endpoint } from '../members/endpoint.ts';
+import { bytesFrame, FRAME } from './frames.ts';
+import type { Incoming } from './incoming.ts';
+import type { Outgoing } from './outgoing.ts';
+
+/** While more than this waits for a member, gossip packets take connections of their own. */
+const MAX_WAITING_BEFORE_PACKET = 64 * 1024;
+/** Larger gossip packets take connections of their own. */
+const MAX_PACKET_BYTES = 1024 * 1024;
+/** A link is checked when nothing has come back for this long after a gossip packet. */
+const SILENCE_LIMIT_MS = 3000;
+/** The same with `isGossipOnly`. Meanwhile gossip's own retransmissions and indirect probes make up for a broken link. */
+const GOSSIP_SILENCE_LIMIT_MS = 30_000;
+
+/** Another member with its connections. Decides which way each gossip packet takes to it. */
+export class PeerLink {
+  readonly peer: Endpoint;
+  readonly outgoing: Outgoing;
+  incoming: Incoming | undefined;
+  /** False if it has connected, but gossip does not know it yet. */
+  isMember: boolean = false;
+  /** Gossip accuses it: it may be that only this connection hangs. */
+  isSuspect: boolean = false;
+  readonly #clock: Clock;
+  readonly #isGossipOnly: boolean;
+  #heardAt: number | undefined;
+  /** When the first gossip packet since then was sent to it. */
+  #silentSince: number | undefined;
+  /** When the next gossip packet may take a connection of its own. */
+  #aloneFrom = 0;
+
+  constructor(peer: Endpoint, outgoing: Outgoing, clock: Clock, isGossipOnly: boolean) {
+    this.peer = peer;
+    this.outgoing = outgoing;
+    this.#clock = clock;
+    this.#isGossipOnly = isGossipOnly;
+  }
+
+  /** When its last bytes arrived. */
+  get heardAt(): number | undefined {
+    return this.#heardAt;
+  }
+
+  hear(): void {
+    this.#heardAt = this.#clock.now();
+    this.#silentSince = undefined;
+  }
+
+  /** Sends a gossip packet on the lasting connection, or holds it. False if it needs a connection of its own, instead or as well. */
+  carry(bytes: Uint8Array): boolean {
+    const { outgoing } = this;
+    const { connection } = outgoing;
+    const isBusy = (connection?.backlogBytes ?? 0) > MAX_WAITING_BEFORE_PACKET;
+    if (isBusy || bytes.length > MAX_PACKET_BYTES) return false;
+    if (connection === undefined) {
+      // A connection of its own would be no faster than the first attempt to connect.
+      if ((this.#isGossipOnly || outgoing.isBroken) && this.#maySendAlone()) return false;
+      outgoing.holdPacket(bytesFrame(FRAME.packet, bytes));
+      return true;
+    }
+    connection.sendUnnumbered(bytesFrame(FRAME.packet, bytes));
+    const now = this.#clock.now();
+    const limitMs = this.#isGossipOnly ? GOSSIP_SILENCE_LIMIT_MS : SILENCE_LIMIT_MS;
+    this.#silentSince ??= now;
+    if (now - this.#silentSince >= limitMs) {
+      this.#silentSince = undefined;
+      connection.check();
+    }
+    // A suspect gets it twice: the lasting connection may hang, and a new one may take too long to refute in time.
+    return !(this.isSuspect && this.#maySendAlone());
+  }
+
+  /** Rations the packets that take a connection of their own to one a second, or fewer for a slow member: each costs a TLS handshake. */
+  #maySendAlone(): boolean {
+    const now = this.#clock.now();
+    if (!this.#isGossipOnly && now < this.#aloneFrom) return false;
+    this.#aloneFrom = now + this.outgoing.timeoutMs / 2;
+    return true;
+  }
+}
