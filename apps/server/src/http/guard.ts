@@ -29,7 +29,7 @@ export function guardChanges(app: FastifyInstance, policy: ChangePolicy): void {
     const reason =
       onlyAt === undefined
         ? (unknownHostReason(headers.host, allowedHosts) ?? crossOriginReason(headers))
-        : `requests that change something are taken only at ${onlyAt}`;
+        : `requests that change something are taken only at ${onlyAt}; for a command, add --url=${onlyAt}`;
     if (reason !== undefined) return await refuse(request, reply, 403, reason);
     if (token === undefined || hasToken(headers.authorization, await token())) return;
     // For Basic a browser opens its own login, which does not say what to type. The console asks by itself.
