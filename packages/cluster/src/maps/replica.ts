@@ -258,21 +258,21 @@ export class MapReplica {
     if (entry === undefined) return;
     this.#replicator.push(entry);
     this.persistence?.written(entry);
-    if (!this.#isLoaded) {
+    if (!this.#isLoaded || this.#replicator.isProvisional)
       this.#earlyWrites.set(entry, { item, offsetMs: this.#clock.offsetMs });
-    }
+    else if (this.#earlyWrites.size > 0) this.#earlyWrites.clear();
     if (this.#hasLeft) {
       this.#log.warn({ map: item.map }, 'a write after leave() may not reach the other members');
     }
   }
 
-  /** If this machine's clock is behind, its first writes were stamped too early, and would lose to older ones. */
+  /** If this machine's clock is behind the cluster's, its first writes were stamped too early, and would lose to older ones. */
   #restampEarlyWrites(): void {
     if (!this.#isLoaded) return;
-    for (const { item, offsetMs } of this.#earlyWrites.values()) {
-      this.#write({ ...item, stamp: item.stamp + Math.floor(this.#clock.offsetMs - offsetMs) });
-    }
+    const writes = [...this.#earlyWrites.values()];
     this.#earlyWrites.clear();
+    for (const { item, offsetMs } of writes)
+      this.#write({ ...item, stamp: item.stamp + Math.floor(this.#clock.offsetMs - offsetMs) });
   }
 
   #sweepAfter(ms: number): void {

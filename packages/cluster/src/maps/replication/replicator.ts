@@ -61,6 +61,8 @@ export class Replicator {
   #loading: Promise<void> | undefined;
   /** It found nobody at the start, and has met nobody since. */
   #isAlone: boolean = false;
+  /** It found nobody at the start, and has not caught up with anybody since. */
+  #lacksFirstCopy: boolean = false;
   #isLeaving: boolean = false;
   #syncTimer: Timer | undefined;
 
@@ -105,6 +107,11 @@ export class Replicator {
     return this.#options.search.hasEnded || (this.isLoaded && this.#copies.length === 0);
   }
 
+  /** Whether it serves alone while it still looks for its cluster, or takes its first copy from that. */
+  get isProvisional(): boolean {
+    return this.#lacksFirstCopy && (!this.#options.search.hasEnded || this.#loading !== undefined);
+  }
+
   /** Call it when gossip has started. */
   start(): void {
     const { members } = this.#options.context;
@@ -112,6 +119,7 @@ export class Replicator {
     this.bridge?.start();
     // Reads do not wait for a member that may never come.
     this.#isAlone = members.members.length <= 1 && this.#links.all.length === 0;
+    this.#lacksFirstCopy = this.#isAlone;
     this.#stage = this.#isAlone ? 'loaded' : 'loading';
     if (!this.#isAlone) this.#load(Number.POSITIVE_INFINITY);
     // Only closing the cluster rejects it.
@@ -277,6 +285,7 @@ export class Replicator {
       }
       this.bridge?.update();
       this.#stage = 'loaded';
+      this.#lacksFirstCopy = false;
       this.#loading = undefined;
       onLoaded();
     };
