@@ -80,7 +80,7 @@ export const problems = {
   itself: problem(
     'itself',
     (at) => `${at} is this node itself`,
-    'Name another member as well. The first node of a new cluster has nobody to join: then all is well.',
+    'Name another member as well. The first node of a new cluster has nobody to join: then all is well. If that is another process, pass the -memberlist.bind-port of the one that cannot join.',
   ),
   noAddress: problem(
     'dns',

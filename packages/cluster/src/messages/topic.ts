@@ -60,9 +60,12 @@ export function typedTopic<Input, Output, AnswerInput, Answer>(
     // Without a schema for the answer, its type is `unknown`.
     return parseAnswer === undefined ? (answer as Answer) : await parseAnswer(answer);
   };
-  const parsing = (handler: (data: Output, from: ClusterMember) => unknown): MessageHandler => {
+  const parsing = (
+    method: string,
+    handler: (data: Output, from: ClusterMember) => unknown,
+  ): MessageHandler => {
     if (typeof handler !== 'function') {
-      throw new TypeError(`handle: the handler is ${kindOf(handler)}; use a function`);
+      throw new TypeError(`${method}: the handler is ${kindOf(handler)}; use a function`);
     }
     const parse = inOrder(parseData);
     return (data, from) => {
@@ -73,8 +76,8 @@ export function typedTopic<Input, Output, AnswerInput, Answer>(
     };
   };
   return {
-    handle: (handler) => messages.handle(name, parsing(handler)),
-    subscribe: async (listener) => await messages.subscribe(name, parsing(listener)),
+    handle: (handler) => messages.handle(name, parsing('handle', handler)),
+    subscribe: async (listener) => await messages.subscribe(name, parsing('subscribe', listener)),
     publish: (data) => messages.publish(name, check(data)),
     subscribers: () => messages.subscribers(name),
     send: (to, data) => messages.send(to, name, check(data)),
