@@ -47,7 +47,7 @@ async function metricsPage(): Promise<string> {
   return `${NOTE}
 # Metrics
 
-Under prom-client's \`AggregatorRegistry\`, the values of all workers are summed, unless the type says \`min\` or \`max\`.
+Under prom-client's \`AggregatorRegistry\`, the values of all workers are summed, unless the type names another aggregation.
 
 ## \`@ml/cluster\`
 
