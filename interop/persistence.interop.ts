@@ -55,7 +55,10 @@ const linesOf = (process: ManagedProcess) =>
   process.lines('stdout').map((line) => JSON.parse(line));
 
 /** Kills all replicas at a random moment, again and again. Each cold start must have all that was acknowledged. */
-async function killRounds(options: object, meanwhile?: () => Promise<void>) {
+async function killRounds(
+  options: object,
+  meanwhile?: (count: (state: string) => number) => Promise<void>,
+) {
   const random = seededRandom(1);
   const states = new Map<string, string>();
   for (let round = 0; round <= ROUNDS; round += 1) {
@@ -77,7 +80,9 @@ async function killRounds(options: object, meanwhile?: () => Promise<void>) {
     const hasWritten = () =>
       replicas.every((process) => linesOf(process).some(({ state }) => state === 'deleted'));
     await expect.poll(hasWritten, SOON).toBe(true);
-    if (round === 1) await meanwhile?.();
+    const count = (wanted: string) =>
+      replicas.flatMap(linesOf).filter(({ state }) => state === wanted).length;
+    if (round === 1) await meanwhile?.(count);
     await sleep(random.int(300));
     await Promise.all(replicas.map((process) => process.kill()));
     for (const { key, state } of replicas.flatMap(linesOf)) states.set(key, state);
@@ -168,13 +173,14 @@ describe('PostgreSQL', () => {
     'behind PgBouncer and through a crash of the database, no acknowledged write is lost',
     async () => {
       const connectionString = await postgres.bouncer({ address: '127.0.0.1' }, await freePort());
-      const states = await killRounds({ postgres: { connectionString } }, async () => {
+      await killRounds({ postgres: { connectionString } }, async (count) => {
         await postgres.crash();
-        await sleep(1000);
+        // PgBouncer queues new queries, so unless one was in flight, the first write fails only at its timeout.
+        await expect.poll(() => count('rejected'), SOON).toBeGreaterThan(0);
         await postgres.start();
-        await sleep(1500);
+        const before = count('deleted');
+        await expect.poll(() => count('deleted'), SOON).toBeGreaterThan(before);
       });
-      expect(states).toContain('rejected');
     },
     ROUNDS * 60_000,
   );
