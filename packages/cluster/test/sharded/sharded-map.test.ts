@@ -58,6 +58,16 @@ test('only the first increment sets the expiry, and a set number counts on', asy
   await expect(settle(maps[1].increment('hits'))).rejects.toThrow('not a number');
 });
 
+test('a new counter has exactly its TTL left, whatever the fraction of the clock', async () => {
+  const { world, maps, settle } = await opened(['a']);
+  const left = new Set();
+  for (const key of KEYS) {
+    await world.runtime.runFor(200.123);
+    left.add((await settle(maps[0].increment(key, { ttlMs: 60_000 }))).ttlMs);
+  }
+  expect([...left]).toEqual([60_000]);
+});
+
 test('crashes, one after the other, lose no value and bring back none that was taken', async () => {
   const { world, processes, maps, forAll } = await opened(['a', 'b', 'c', 'd']);
   await forAll((key) =>

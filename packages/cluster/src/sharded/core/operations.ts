@@ -13,6 +13,8 @@ import type { Table } from './table.ts';
 
 /** The smallest step between stamps, in milliseconds. It still counts in the year 4000. */
 const STAMP_STEP = 1 / 64;
+/** In floating point, `now + ttl - now` can exceed `ttl`, which would round a window of 60 s up to 61. */
+const ROUNDING_ERROR_MS = 0.001;
 /** Memory for leases. Dropping one only means that its value is not stored. */
 const LEASE_BYTES = 8 * 1024 * 1024;
 
@@ -215,5 +217,6 @@ export function isCounting([type]: Operation): boolean {
 }
 
 function countOf(entry: Entry, now: number): Count {
-  return [Number(readEntry(entry)), Math.ceil(entry.expiresAt - now)];
+  const leftMs = Math.max(0, entry.expiresAt - now - ROUNDING_ERROR_MS);
+  return [Number(readEntry(entry)), Math.ceil(leftMs)];
 }
