@@ -3,10 +3,25 @@ import type { Cluster } from '../api.ts';
 import { checkRules, MAX_TTL_MS } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import { ShardedClient } from '../sharded/client.ts';
-import { hostOf } from '../sharded/host.ts';
-import type { RateLimitStoreOptions } from './rate-limit.ts';
+import { hostOf, type StoreContext } from '../sharded/host.ts';
 
-const DEFAULT_MAX_BYTES = 256 * 1024 * 1024;
+export const DEFAULT_MAX_BYTES: number = 256 * 1024 * 1024;
+
+/** Options of `rateLimitStore`, and of the stores for other libraries' rate limits. */
+export interface RateLimitStoreOptions {
+  /** A unique name for each limit, the same in all processes. Default: `default`. */
+  readonly name?: string;
+  /**
+   * Memory for the counters and backups that this process holds, at 300 bytes plus the key for each. Beyond it, the least recently used
+   * are evicted, which is logged and counted. Default 256 MiB, about 850,000 counters.
+   */
+  readonly maxBytes?: number;
+}
+
+/** The store behind every kind of rate limit. @throws {HandlerExistsError} when this member has one of that name */
+export function newCounters(host: StoreContext, name: string, maxBytes: number): ShardedClient {
+  return new ShardedClient(host, { name, maxBytes, backups: 1, evicts: true });
+}
 
 /**
  * The counters of a library's rate limits. Calls with the same name share them.
@@ -25,10 +40,7 @@ export function openCounters(
   });
   const name = `${library}/${encodeURIComponent(options.name ?? 'default')}`;
   const maxBytes = options.maxBytes ?? DEFAULT_MAX_BYTES;
-  const counters = host.stores.singleton(
-    name,
-    () => new ShardedClient(host, { name, maxBytes, backups: 1, evicts: true }),
-  );
+  const counters = host.stores.singleton(name, () => newCounters(host, name, maxBytes));
   const inForce = counters.store.options.maxBytes;
   if (options.maxBytes === undefined || maxBytes === inForce) return counters;
   throw new ClusterOptionsError(

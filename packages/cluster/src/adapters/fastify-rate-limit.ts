@@ -1,8 +1,7 @@
 import type { Cluster } from '../api.ts';
 import { wireKey } from '../sharded/client.ts';
 import type { Count } from '../sharded/core/operations.ts';
-import { openCounters, ttlOf } from './counters.ts';
-import type { RateLimitStoreOptions } from './rate-limit.ts';
+import { openCounters, type RateLimitStoreOptions, ttlOf } from './counters.ts';
 
 type Callback = (error: Error | null, result?: { current: number; ttl: number }) => void;
 

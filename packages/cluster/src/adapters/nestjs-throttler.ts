@@ -1,7 +1,6 @@
 import type { Cluster } from '../api.ts';
 import { wireKey } from '../sharded/client.ts';
-import { openCounters, ttlOf } from './counters.ts';
-import type { RateLimitStoreOptions } from './rate-limit.ts';
+import { openCounters, type RateLimitStoreOptions, ttlOf } from './counters.ts';
 
 /** Added to the counter of a blocked client, so that one round trip both counts a hit and finds the block. */
 const BLOCKED = 2 ** 40;

@@ -2,23 +2,13 @@ import { MlError, warnUnknownOptions } from '@ml/runtime';
 import type { Cluster } from '../api.ts';
 import { checkMaxBytes, refuseNull } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
-import { ShardedClient, wireKey } from '../sharded/client.ts';
+import { type ShardedClient, wireKey } from '../sharded/client.ts';
 import type { Count } from '../sharded/core/operations.ts';
 import { hostOf, type StoreContext } from '../sharded/host.ts';
+import { DEFAULT_MAX_BYTES, newCounters, type RateLimitStoreOptions } from './counters.ts';
 import type { ClientRateLimitInfo, LimitMethods, LimitStore } from './store-types.ts';
 
-const DEFAULT_MAX_BYTES = 256 * 1024 * 1024;
-
-/** Options of {@link rateLimitStore}. */
-export interface RateLimitStoreOptions {
-  /** A unique name for each limit, the same in all processes. Default: `default`. */
-  readonly name?: string;
-  /**
-   * Memory for the counters and backups that this process holds, at 300 bytes plus the key for each. Beyond it, the least recently used
-   * are evicted, which is logged and counted. Default 256 MiB, about 850,000 counters.
-   */
-  readonly maxBytes?: number;
-}
+export type { RateLimitStoreOptions };
 
 /**
  * A store for express-rate-limit and hono-rate-limiter that counts over all processes. Each counter lives in the memory of
@@ -61,12 +51,7 @@ class RateLimitStore implements LimitMethods {
   constructor(host: StoreContext, name: string, maxBytes: number) {
     this.prefix = `${name}:`;
     this.#host = host;
-    this.#counters = new ShardedClient(host, {
-      name: `rate-limit/${name}`,
-      maxBytes,
-      backups: 1,
-      evicts: true,
-    });
+    this.#counters = newCounters(host, `rate-limit/${name}`, maxBytes);
   }
 
   init({ windowMs }: { readonly windowMs: number }): void {

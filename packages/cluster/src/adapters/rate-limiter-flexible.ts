@@ -5,14 +5,14 @@ import untypedBase from 'rate-limiter-flexible/lib/RateLimiterStoreAbstract.js';
 import type { Cluster } from '../api.ts';
 import { checkMaxBytes, kindOf, refuseNull } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
-import { ShardedClient, wireKey } from '../sharded/client.ts';
+import { type ShardedClient, wireKey } from '../sharded/client.ts';
 import type { Count } from '../sharded/core/operations.ts';
 import { hostOf } from '../sharded/host.ts';
+import { DEFAULT_MAX_BYTES, newCounters } from './counters.ts';
 
 const StoreLimiter: typeof RateLimiterStoreAbstract = untypedBase;
 
 const STORE = 'rate-limiter-flexible';
-const DEFAULT_MAX_BYTES = 256 * 1024 * 1024;
 const KNOWN_OPTIONS = {
   points: true,
   duration: true,
@@ -64,10 +64,7 @@ export function rateLimiter(
     throw new ClusterOptionsError(`${where}: pass options, such as { points: 5, duration: 60 }`);
   warnUnknownOptions(where, options, KNOWN_OPTIONS, host.runtime.log);
   const maxBytes = checkMaxBytes(where, options.maxBytes ?? DEFAULT_MAX_BYTES);
-  const counters = host.stores.singleton(
-    STORE,
-    () => new ShardedClient(host, { name: STORE, maxBytes, backups: 1, evicts: true }),
-  );
+  const counters = host.stores.singleton(STORE, () => newCounters(host, STORE, maxBytes));
   if (options.maxBytes !== undefined && maxBytes !== counters.store.options.maxBytes) {
     throw new ClusterOptionsError(
       `${where}: all limiters share one maxBytes, which is ${counters.store.options.maxBytes}; give it to the first limiter`,
