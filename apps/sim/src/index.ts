@@ -9,6 +9,6 @@ export {
   type SimNetworkModel,
   type SimNodeOptions,
   type StartAllOptions,
-} from './world/cluster.ts';
-export type { SimEvent, SimObserver } from './world/events.ts';
-export type { NodeMode, NodeState, SimNode } from './world/member.ts';
+} from './world/servers/cluster.ts';
+export type { SimEvent, SimObserver } from './world/servers/events.ts';
+export type { NodeMode, NodeState, SimNode } from './world/servers/member.ts';

@@ -1,5 +1,5 @@
 import { EmptyRingError, Reporting } from '@ml/ring';
-import type { SimNode } from '../world/member.ts';
+import type { SimNode } from '../world/servers/member.ts';
 
 /** Figures that take long to collect. Samples have them only when an assertion needs them. */
 export interface CloseUp {

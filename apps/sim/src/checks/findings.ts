@@ -1,4 +1,4 @@
-import type { SimEvent } from '../world/events.ts';
+import type { SimEvent } from '../world/servers/events.ts';
 import type { CloseUp } from './close-up.ts';
 import type { HistogramSummary } from './histogram.ts';
 

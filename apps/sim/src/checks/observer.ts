@@ -1,8 +1,8 @@
 import { warnUnknownOptions } from '@ml/runtime';
 import { sum } from '../mean.ts';
-import type { SimCluster } from '../world/cluster.ts';
-import type { SimEvent } from '../world/events.ts';
-import type { SimNode } from '../world/member.ts';
+import type { SimCluster } from '../world/servers/cluster.ts';
+import type { SimEvent } from '../world/servers/events.ts';
+import type { SimNode } from '../world/servers/member.ts';
 import { closeUpOf } from './close-up.ts';
 import type { KeptEvent, Sample, Totals } from './findings.ts';
 import { Histogram } from './histogram.ts';

@@ -1,6 +1,6 @@
 import { type Ring, Write } from '@ml/ring';
 import { MlError } from '@ml/runtime';
-import type { SimNode } from '../world/member.ts';
+import type { SimNode } from '../world/servers/member.ts';
 import type { Sample } from './findings.ts';
 
 /** The age of the oldest heartbeat of a live node, and the sizes of the rings. */

@@ -1,4 +1,4 @@
-import type { SimNode } from '../world/member.ts';
+import type { SimNode } from '../world/servers/member.ts';
 import { Histogram } from './histogram.ts';
 
 interface Crash {

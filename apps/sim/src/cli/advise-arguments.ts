@@ -4,7 +4,7 @@ import type { Conditions } from '../studies/advise/conditions.ts';
 import { DEFAULT_SETTINGS, type Settings, settingsOf, valuesOf } from '../studies/advise/knobs.ts';
 import type { KnownCluster } from '../studies/advise/known-cluster.ts';
 import { MAX_NODES } from '../studies/advise/plan.ts';
-import { simSection } from '../world/config.ts';
+import { simSection } from '../world/servers/config.ts';
 import type { Flags, FlagTable } from './flags.ts';
 
 /** The arguments of `ml-sim advise`. */

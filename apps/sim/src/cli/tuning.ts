@@ -5,7 +5,7 @@ import { SimUsageError } from '../errors.ts';
 import type { Conditions } from '../studies/advise/conditions.ts';
 import { measureLadders } from '../studies/tuning/ladders.ts';
 import { tuningPage } from '../studies/tuning/report.ts';
-import { simSection } from '../world/config.ts';
+import { simSection } from '../world/servers/config.ts';
 import type { Command } from './command.ts';
 import { Flags, type FlagTable } from './flags.ts';
 import { makeFolder, writeOutput } from './output.ts';

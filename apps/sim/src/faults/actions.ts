@@ -2,9 +2,9 @@ import { ringCodec } from '@ml/ring';
 import { ringKeyOf } from '@ml/ring/config';
 import { forgetInstance } from '@ml/ring/lifecycle';
 import { MlError, type Random } from '@ml/runtime';
-import type { SimCluster } from '../world/cluster.ts';
-import type { SimNode } from '../world/member.ts';
 import { restartBackoffMs } from '../world/restart-backoff.ts';
+import type { SimCluster } from '../world/servers/cluster.ts';
+import type { SimNode } from '../world/servers/member.ts';
 import { selectNodes } from './select.ts';
 import type { Action, Selector } from './timeline.ts';
 

@@ -1,7 +1,8 @@
 // A fault has one name for servers and for programs. Each engine implements some faults under an earlier name, which
 // scenario files can still use; these functions translate to that.
-import type { DnsFault as ServerDnsFault } from '../world/dns.ts';
+
 import type { DnsFault as ProgramDnsFault } from '../world/program/name-service.ts';
+import type { DnsFault as ServerDnsFault } from '../world/servers/dns.ts';
 import type { TimelineEntry } from './timeline.ts';
 
 /** The DNS faults that a program can have, by each of their names. */

@@ -1,6 +1,6 @@
-import type { SimCluster } from '../world/cluster.ts';
-import type { DnsFault } from '../world/dns.ts';
-import type { SimNode } from '../world/member.ts';
+import type { SimCluster } from '../world/servers/cluster.ts';
+import type { DnsFault } from '../world/servers/dns.ts';
+import type { SimNode } from '../world/servers/member.ts';
 import { linkFaults } from './link-text.ts';
 import { NodeSetting } from './node-setting.ts';
 import type { Selection } from './select.ts';

@@ -1,7 +1,7 @@
 import { assert } from '@ml/runtime';
 import { SimUsageError } from '../errors.ts';
 import { seconds } from '../format.ts';
-import type { SimNode } from '../world/member.ts';
+import type { SimNode } from '../world/servers/member.ts';
 import { Actions, type FaultContext, isDown } from './actions.ts';
 import { forServers } from './aliases.ts';
 import { type Condition, Conditions } from './conditions.ts';

@@ -1,4 +1,4 @@
-import type { SimNode } from '../world/member.ts';
+import type { SimNode } from '../world/servers/member.ts';
 
 /** A value that faults set on nodes. Where faults overlap, the last one wins, and its end brings back the one before. */
 export class NodeSetting<T> {

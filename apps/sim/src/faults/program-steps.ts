@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { duration } from '../values.ts';
-import { DNS_FAULTS, type DnsFault } from '../world/dns.ts';
 import { FAKE_FAULTS, type FakeFault } from '../world/program/fakes.ts';
+import { DNS_FAULTS, type DnsFault } from '../world/servers/dns.ts';
 import { type Selector, selector } from './selector-text.ts';
 
 /** Environment variables as a scenario writes them. */

@@ -1,7 +1,7 @@
 import type { Random } from '@ml/runtime';
 import { SimUsageError } from '../errors.ts';
-import type { SimCluster } from '../world/cluster.ts';
-import type { SimNode } from '../world/member.ts';
+import type { SimCluster } from '../world/servers/cluster.ts';
+import type { SimNode } from '../world/servers/member.ts';
 
 /** The forms of a selector, for messages and help. */
 export const SELECTOR_FORMS =

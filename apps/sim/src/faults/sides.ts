@@ -1,4 +1,4 @@
-import type { SimNode } from '../world/member.ts';
+import type { SimNode } from '../world/servers/member.ts';
 import { drawNodes, matcherOf, type Place, parseSelector, type Selection } from './select.ts';
 
 /** The number of the group that a node is in, also for nodes that are added later; -1 if it is in none. */

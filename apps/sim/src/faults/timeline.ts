@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { duration, signedDuration } from '../values.ts';
-import { DNS_FAULTS, type DnsFault } from '../world/dns.ts';
+import { DNS_FAULTS, type DnsFault } from '../world/servers/dns.ts';
 import { type LinkText, linkKeys } from './link-text.ts';
 import { type ProgramAction, programActionKeys } from './program-steps.ts';
 import { type Selector, selector } from './selector-text.ts';

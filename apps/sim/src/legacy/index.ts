@@ -1,6 +1,6 @@
 // What the package exported in the first release.
 
-import { TRACE_KINDS as KINDS } from '../world/trace.ts';
+import { TRACE_KINDS as KINDS } from '../world/servers/trace.ts';
 
 export {
   /** @deprecated Write assertions under `assert` in a scenario. */
@@ -77,7 +77,7 @@ export {
 export type {
   /** @deprecated Use the members of `SimCluster`. */
   SimView,
-} from '../world/cluster.ts';
+} from '../world/servers/cluster.ts';
 export {
   /** @deprecated Use `cluster.setDnsFault()` and `cluster.dns`. */
   DNS_FAULTS,
@@ -85,27 +85,27 @@ export {
   type DnsFault,
   /** @deprecated Use `cluster.setDnsFault()` and `cluster.dns`. */
   type DnsRecord,
-} from '../world/dns.ts';
+} from '../world/servers/dns.ts';
 export type {
   /** @deprecated Use `SimEvent`. */
   EventLogLevel,
-} from '../world/events.ts';
+} from '../world/servers/events.ts';
 export {
   /** @deprecated Use `cluster.links`. */
   Links,
-} from '../world/links.ts';
+} from '../world/servers/links.ts';
 export type {
   /** @deprecated Use `SimNode['spec']`. */
   SimNodeSpec,
-} from '../world/member.ts';
+} from '../world/servers/member.ts';
 export {
   /** @deprecated Use `cluster.trace`. */
   Trace,
-} from '../world/trace.ts';
+} from '../world/servers/trace.ts';
 export type {
   /** @deprecated Use `SimNode['traffic']`. */
   NodeTraffic,
-} from '../world/traced-transport.ts';
+} from '../world/servers/traced-transport.ts';
 
 /** @deprecated Use `cluster.note()` to add to the trace. */
 export const TRACE_KINDS: Omit<typeof KINDS, 'log' | 'event'> & {

@@ -1,6 +1,6 @@
 import type { KeptEvent } from '../checks/findings.ts';
 import { jsonText, seconds } from '../format.ts';
-import type { SimEvent } from '../world/events.ts';
+import type { SimEvent } from '../world/servers/events.ts';
 
 /** Number of lines in a summary of events. Of a longer one the middle is left out. */
 const MAX_LINES = 60;

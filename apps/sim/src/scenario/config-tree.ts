@@ -1,6 +1,6 @@
 import { loadConfig } from '@ml/config';
 import { isRecord } from '@ml/runtime';
-import { overlaid, type SimConfig, simSection } from '../world/config.ts';
+import { overlaid, type SimConfig, simSection } from '../world/servers/config.ts';
 
 /** A configuration as YAML has it, not checked yet. */
 export type ConfigTree = Readonly<Record<string, unknown>>;

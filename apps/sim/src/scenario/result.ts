@@ -1,11 +1,11 @@
 import type { Findings, KeptEvent, Sample } from '../checks/findings.ts';
 import type { Verdict } from '../checks/watch.ts';
 import type { FaultRecord } from '../faults/faults.ts';
-import type { SimCluster } from '../world/cluster.ts';
-import type { SimEvent } from '../world/events.ts';
-import type { NodeState } from '../world/member.ts';
 import type { ProgramRecord } from '../world/program/record.ts';
-import type { NodeTraffic } from '../world/traced-transport.ts';
+import type { SimCluster } from '../world/servers/cluster.ts';
+import type { SimEvent } from '../world/servers/events.ts';
+import type { NodeState } from '../world/servers/member.ts';
+import type { NodeTraffic } from '../world/servers/traced-transport.ts';
 
 /** The progress of a run. */
 export interface Progress {

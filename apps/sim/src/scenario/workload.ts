@@ -1,8 +1,8 @@
 import { type AnyMergeable, type Codec, jsonLww, type KvClient, LwwMap } from '@ml/kv';
 import { warnUnknownOptions } from '@ml/runtime';
 import { Histogram } from '../checks/histogram.ts';
-import type { SimCluster } from '../world/cluster.ts';
-import type { SimNode } from '../world/member.ts';
+import type { SimCluster } from '../world/servers/cluster.ts';
+import type { SimNode } from '../world/servers/member.ts';
 import { NO_ITEM, WriteChains } from './write-chains.ts';
 
 const testCodec: Codec<LwwMap<unknown>> = jsonLww('simTestValue');

@@ -1,7 +1,7 @@
 import type { GossipConfig } from '@ml/gossip';
 import { assert } from '@ml/runtime';
-import { SimCluster } from '../world/cluster.ts';
-import type { SimNode } from '../world/member.ts';
+import { SimCluster } from '../world/servers/cluster.ts';
+import type { SimNode } from '../world/servers/member.ts';
 
 /** Options of {@link grownCluster}. */
 export interface GrownClusterOptions {

@@ -1,6 +1,6 @@
 import type { Faults } from '../faults/faults.ts';
-import type { SimCluster } from '../world/cluster.ts';
-import type { SimEvent } from '../world/events.ts';
+import type { SimCluster } from '../world/servers/cluster.ts';
+import type { SimEvent } from '../world/servers/events.ts';
 
 /** A cluster of fewer other nodes may have nobody left to tell. */
 const MIN_OTHERS = 3;

@@ -1,6 +1,6 @@
 import { assert, type Random, seededRandom } from '@ml/runtime';
-import { DNS_FAULTS } from '../world/dns.ts';
-import type { NodeMode } from '../world/world.ts';
+import { DNS_FAULTS } from '../world/servers/dns.ts';
+import type { NodeMode } from '../world/servers/world.ts';
 
 /** Texts and numbers as a scenario file has them. */
 type Block = Readonly<Record<string, unknown>>;

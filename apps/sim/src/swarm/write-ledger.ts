@@ -1,7 +1,7 @@
 import { type Codec, jsonLww, LwwMap } from '@ml/kv';
 import type { Writes } from '../checks/invariants/writes-kept.ts';
-import type { SimCluster } from '../world/cluster.ts';
-import type { SimNode } from '../world/member.ts';
+import type { SimCluster } from '../world/servers/cluster.ts';
+import type { SimNode } from '../world/servers/member.ts';
 
 /** The codec that nodes need for the ledger. */
 export const ledgerCodec: Codec<LwwMap<unknown>> = jsonLww('simLedger');

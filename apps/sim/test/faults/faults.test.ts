@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Faults } from '../../src/faults/faults.ts';
-import { SimCluster } from '../../src/world/cluster.ts';
+import { SimCluster } from '../../src/world/servers/cluster.ts';
 
 test('where faults of a clock overlap, the last one wins, and its end brings back the other', async () => {
   await using cluster = SimCluster.create({ seed: 1, nodes: 2 });

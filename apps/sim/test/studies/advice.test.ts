@@ -15,7 +15,7 @@ import {
 import type { Measured } from '../../src/studies/advise/measure.ts';
 import { planFor } from '../../src/studies/advise/plan.ts';
 import { search } from '../../src/studies/advise/search.ts';
-import { simSection } from '../../src/world/config.ts';
+import { simSection } from '../../src/world/servers/config.ts';
 
 const FAST = settingsWith({ gossip_interval: '100ms' });
 const CHEAP = settingsWith({ retransmit_factor: '2' });

@@ -1,7 +1,7 @@
 import { Write } from '@ml/ring';
 import { MlError } from '@ml/runtime';
-import type { SimCluster } from '../../world/cluster.ts';
-import type { SimNode } from '../../world/member.ts';
+import type { SimCluster } from '../../world/servers/cluster.ts';
+import type { SimNode } from '../../world/servers/member.ts';
 import type { SeenLookup, SeenNode, SeenRing, Snapshot } from './check.ts';
 
 /** Options of {@link snapshotOf}. */

@@ -9,7 +9,7 @@ import { seconds } from '../../format.ts';
 import type { ProgramRecord } from '../../world/program/record.ts';
 import { prepareSimulation } from '../../world/program/simulate.ts';
 import type { Simulation } from '../../world/program/simulation.ts';
-import { noTraffic } from '../../world/traced-transport.ts';
+import { noTraffic } from '../../world/servers/traced-transport.ts';
 import { Checker } from '../checker.ts';
 import { pathFrom } from '../node-files.ts';
 import type { NodeResult, RunResult, RunScenarioOptions } from '../result.ts';

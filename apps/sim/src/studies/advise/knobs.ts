@@ -1,5 +1,5 @@
 import { describeOptions, parseDuration } from '@ml/config';
-import { simSection } from '../../world/config.ts';
+import { simSection } from '../../world/servers/config.ts';
 
 /** One of the four settings that decide how fast a change propagates. */
 export interface Knob {

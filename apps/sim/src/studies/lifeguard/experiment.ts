@@ -1,6 +1,6 @@
 import { type GossipConfig, gossipPresets, type LifeguardConfig } from '@ml/gossip';
 import { seededRandom } from '@ml/runtime';
-import type { SimNode } from '../../world/member.ts';
+import type { SimNode } from '../../world/servers/member.ts';
 import { grownCluster } from '../grown-cluster.ts';
 
 /** The failure detectors to compare: SWIM, each part of Lifeguard alone, and all parts together. */

@@ -1,9 +1,9 @@
 import { ringCodec } from '@ml/ring';
 import type { RingDesc } from '@ml/ring/model';
 import { Histogram, type HistogramSummary } from '../../checks/histogram.ts';
-import type { SimCluster } from '../../world/cluster.ts';
-import type { SimNode } from '../../world/member.ts';
-import type { NodeTraffic } from '../../world/traced-transport.ts';
+import type { SimCluster } from '../../world/servers/cluster.ts';
+import type { SimNode } from '../../world/servers/member.ts';
+import type { NodeTraffic } from '../../world/servers/traced-transport.ts';
 
 /** The part of a run in which heartbeats are measured, in virtual milliseconds. */
 export interface HeartbeatWindow {

@@ -5,7 +5,7 @@ import { allowedKeys } from '../../scenario/allowed-keys.ts';
 import { CONFIG_BLOCKS } from '../../scenario/config-tree.ts';
 import { readScenario, type ScenarioOverrides } from '../../scenario/scenario.ts';
 import { scenarioSchema } from '../../scenario/schema.ts';
-import { simSection } from '../../world/config.ts';
+import { simSection } from '../../world/servers/config.ts';
 
 /** The value of one `--vary` flag. */
 export interface Varied {

@@ -1,8 +1,8 @@
 import { type GossipConfig, gossipPresets, type LifeguardConfig } from '@ml/gossip';
 import { assert } from '@ml/runtime';
-import type { SimCluster } from '../../world/cluster.ts';
-import type { SimNode } from '../../world/member.ts';
-import { GOSSIP_PORT } from '../../world/world.ts';
+import type { SimCluster } from '../../world/servers/cluster.ts';
+import type { SimNode } from '../../world/servers/member.ts';
+import { GOSSIP_PORT } from '../../world/servers/world.ts';
 import { drawnNode, grownCluster, membersOf } from '../grown-cluster.ts';
 
 /** Longer than any experiment waits for something. */

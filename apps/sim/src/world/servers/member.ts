@@ -5,7 +5,7 @@ import type { Ring } from '@ml/ring';
 import { memoryTokensStore, type TokensStore } from '@ml/ring/lifecycle';
 import { errorMessage } from '@ml/runtime';
 import type { VirtualNode } from '@ml/runtime/virtual';
-import { SimUsageError } from '../errors.ts';
+import { SimUsageError } from '../../errors.ts';
 import { simSection } from './config.ts';
 import type { SimResolver } from './dns.ts';
 import type { SimEvent } from './events.ts';

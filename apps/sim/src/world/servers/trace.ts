@@ -1,5 +1,5 @@
-import { jsonText } from '../format.ts';
-import { Sha256 } from './node-sha256.ts';
+import { jsonText } from '../../format.ts';
+import { Sha256 } from '../node-sha256.ts';
 
 /** The kinds of records in a trace. The numbers are part of the hash. */
 export const TRACE_KINDS = {

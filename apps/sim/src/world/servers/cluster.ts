@@ -3,7 +3,7 @@ import { MemberPool } from '@ml/gossip';
 import { type Random, warnUnknownOptions } from '@ml/runtime';
 import { type RunOptions, VirtualRuntime } from '@ml/runtime/virtual';
 import { type LinkFaults, SimNetwork } from '@ml/transport/sim';
-import { SimUsageError } from '../errors.ts';
+import { SimUsageError } from '../../errors.ts';
 import { type DnsFault, SimDns } from './dns.ts';
 import type { SimEvent, SimObserver } from './events.ts';
 import {
