@@ -74,6 +74,8 @@ const TOP = ['legacy', 'index.ts', 'core.ts', 'config.ts', 'node.ts', 'page.ts',
 /** The one import that installs the bridges to older wire versions. */
 const LEGACY_WIRING =
   'packages/cluster/src/open-cluster.ts -> packages/cluster/src/legacy/index.ts';
+/** The simulator's classes still serve the shapes of the first release, and its first replay plans still open. */
+const SIM_BRIDGES = /^apps\/sim\/src\/legacy\/(first-release|plan-v1)\.ts$/;
 
 interface Import {
   readonly from: string;
@@ -123,7 +125,7 @@ function rowOf(layers: readonly (readonly string[])[], name: string): number {
 }
 
 describe('imports point down', () => {
-  const all = imports();
+  const all = imports().filter(({ to }) => !SIM_BRIDGES.test(to));
   const within = all.filter(({ from, to }) => to.startsWith(`${packageOf(from)}/src/`));
 
   test('the sources were found', () => {

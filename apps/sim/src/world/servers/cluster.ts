@@ -4,15 +4,15 @@ import { type Random, warnUnknownOptions } from '@ml/runtime';
 import { type RunOptions, VirtualRuntime } from '@ml/runtime/virtual';
 import { type LinkFaults, SimNetwork } from '@ml/transport/sim';
 import { SimUsageError } from '../../errors.ts';
-import { type DnsFault, SimDns } from './dns.ts';
-import type { SimEvent, SimObserver } from './events.ts';
 import {
   areFirstOptions,
   type FirstEvent,
   type FirstOptions,
   firstEventOf,
   type NodeConfig,
-} from './first-release.ts';
+} from '../../legacy/first-release.ts';
+import { type DnsFault, SimDns } from './dns.ts';
+import type { SimEvent, SimObserver } from './events.ts';
 import { Links } from './links.ts';
 import { SimNode } from './member.ts';
 import type { SimClusterOptions, SimNodeOptions } from './options.ts';

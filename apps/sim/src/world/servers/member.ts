@@ -6,10 +6,15 @@ import { memoryTokensStore, type TokensStore } from '@ml/ring/lifecycle';
 import { errorMessage } from '@ml/runtime';
 import type { VirtualNode } from '@ml/runtime/virtual';
 import { SimUsageError } from '../../errors.ts';
+import {
+  flattened,
+  type NodeConfig,
+  type RunningNode,
+  withNested,
+} from '../../legacy/first-release.ts';
 import { simSection } from './config.ts';
 import type { SimResolver } from './dns.ts';
 import type { SimEvent } from './events.ts';
-import { flattened, type NodeConfig, type RunningNode, withNested } from './first-release.ts';
 import { SimProcess } from './process.ts';
 import { type NodeTraffic, noTraffic } from './traced-transport.ts';
 import { GOSSIP_PORT, type SimNodeSpec, type SimWorld } from './world.ts';

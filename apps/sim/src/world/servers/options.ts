@@ -2,7 +2,7 @@ import type { PartialConfig } from '@ml/config';
 import type { GossipConfig } from '@ml/gossip';
 import type { AnyMergeable, Codec } from '@ml/kv';
 import type { LinkFaults } from '@ml/transport/sim';
-import type { NodeConfig } from './first-release.ts';
+import type { NodeConfig } from '../../legacy/first-release.ts';
 import type { NodeMode } from './world.ts';
 
 /** Options of one node. Omitted ones come from {@link SimClusterOptions}. */

@@ -15,10 +15,10 @@ import {
   sleep,
 } from '@ml/runtime';
 import type { VirtualNode } from '@ml/runtime/virtual';
+import { type RunningNode, runningNode } from '../../legacy/first-release.ts';
 import { Cpu, runtimeOn } from './cpu.ts';
 import type { SimResolver } from './dns.ts';
 import { type EventLogLevel, findingOf, repeatsFinding } from './events.ts';
-import { type RunningNode, runningNode } from './first-release.ts';
 import { Stall } from './stall.ts';
 import { type NodeTraffic, TracedTransport } from './traced-transport.ts';
 import { GOSSIP_PORT, type SimNodeSpec, type SimWorld } from './world.ts';

@@ -1,7 +1,7 @@
 import { type PartialConfig, resolveConfig } from '@ml/config';
+import { flattened, type NodeConfig, withNested } from '../../legacy/first-release.ts';
 import { overlaid, type SimConfig, simSection } from './config.ts';
 import type { SimDns } from './dns.ts';
-import { flattened, type NodeConfig, withNested } from './first-release.ts';
 import type { SimClusterOptions, SimNodeOptions } from './options.ts';
 import type { SimNodeSpec } from './world.ts';
 

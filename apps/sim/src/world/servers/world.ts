@@ -2,9 +2,9 @@ import type { GossipConfig, MemberPool } from '@ml/gossip';
 import type { AnyMergeable, Codec } from '@ml/kv';
 import type { VirtualRuntime } from '@ml/runtime/virtual';
 import type { SimNetwork } from '@ml/transport/sim';
+import type { NodeConfig } from '../../legacy/first-release.ts';
 import type { SimDns } from './dns.ts';
 import type { SimEvent } from './events.ts';
-import type { NodeConfig } from './first-release.ts';
 import type { Trace } from './trace.ts';
 
 /** The port at which every node gossips. */

@@ -14,8 +14,8 @@ import {
 } from '@ml/ring';
 import { withoutUndefined } from '@ml/runtime';
 import { type Address, type TcpTransportConfig, tcpTransportConfig } from '@ml/transport';
-import type { SimConfig } from './config.ts';
-import type { SimEvent } from './events.ts';
+import type { SimConfig } from '../world/servers/config.ts';
+import type { SimEvent } from '../world/servers/events.ts';
 
 type Cluster = ReturnType<typeof prepareCluster>;
 
