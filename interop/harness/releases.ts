@@ -13,7 +13,7 @@ import { BUILD_DIR, REPOSITORY_DIR } from './paths.ts';
 import { PNPM, runCommand } from './run-command.ts';
 
 /** The released commits, oldest first. `pnpm test:releases` checks the working tree against each. */
-export const RELEASES: readonly string[] = ['00260a4', 'f3c18ef', '5e3f288d'];
+export const RELEASES: readonly string[] = ['00260a4', 'f3c18ef', '5e3f288d', 'e94de747'];
 
 /** The releases that have `@ml/cluster`. A rolling upgrade is tested from each. */
 export const CLUSTER_RELEASES: readonly string[] = RELEASES.slice(1);
