@@ -34,18 +34,18 @@ const FOLDER_LAYERS = {
     ['flags.ts'],
   ],
   'packages/cluster': [
-    ['msgpack'],
     ['.'],
+    ['encoding', 'memory', 'shutdown'],
     ['base'],
     ['members'],
+    ['connections'],
     ['messages'],
     ['peers'],
     ['consensus'],
     ['health', 'jobs', 'locks', 'maps', 'pubsub', 'sharded'],
-    ['stores'],
-    ['api.ts', 'leave-sequence.ts'],
-    ['node-joined-before.ts', 'open-cluster.ts'],
-    ['node-join-cluster.ts'],
+    ['databases'],
+    ['api.ts'],
+    ['wiring'],
     ['adapters'],
   ],
   'apps/server': [
@@ -73,7 +73,7 @@ const FOLDER_LAYERS = {
 const TOP = ['legacy', 'index.ts', 'core.ts', 'config.ts', 'node.ts', 'page.ts', 'main.ts'];
 /** The one import that installs the bridges to older wire versions. */
 const LEGACY_WIRING =
-  'packages/cluster/src/open-cluster.ts -> packages/cluster/src/legacy/index.ts';
+  'packages/cluster/src/wiring/open-cluster.ts -> packages/cluster/src/legacy/index.ts';
 /** The simulator's classes still serve the shapes of the first release, and its first replay plans still open. */
 const SIM_BRIDGES = /^apps\/sim\/src\/legacy\/(first-release|plan-v1)\.ts$/;
 

@@ -1,9 +1,9 @@
 import { assert, type Random } from '@ml/runtime';
 import type { Transport } from '@ml/transport';
 import { concatBytes } from '@ml/wire';
+import { bytesFrame, FRAME, valueFrame } from '../src/connections/frames.ts';
+import { handshakeFrame } from '../src/connections/handshake.ts';
 import { decodeMemberData, encodeMemberData } from '../src/members/member-data.ts';
-import { bytesFrame, FRAME, valueFrame } from '../src/messages/frames.ts';
-import { handshakeFrame } from '../src/messages/handshake.ts';
 import { type Process, World } from '../test/support/world.ts';
 
 /** One frame of each kind, and the data of a member. */

@@ -1,5 +1,6 @@
 import type { MemberlistKv } from '@ml/kv';
 import type { ReadyOptions } from '@ml/runtime';
+import type { StandardSchema } from './encoding/standard-schema.ts';
 import type { ClusterStatus } from './health/status.ts';
 import type { JobContext, Once, OnceOptions } from './jobs/types.ts';
 import type { Locks, LocksOptions } from './locks/types.ts';
@@ -9,8 +10,7 @@ import type { ClusterEvent, ClusterMember } from './members/members.ts';
 import type { MessageHandler, RequestOptions, Subscription } from './messages/messages.ts';
 import type { Topic, TopicSchema } from './messages/topic.ts';
 import type { ShardedMap, ShardedMapOptions } from './sharded/types.ts';
-import type { ShutdownOptions } from './shutdown.ts';
-import type { StandardSchema } from './standard-schema.ts';
+import type { ShutdownOptions } from './shutdown/shutdown.ts';
 
 /**
  * This process as a member of a cluster.

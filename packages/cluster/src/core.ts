@@ -5,6 +5,8 @@ export {
   startCluster,
 } from './base/cluster-node.ts';
 export type { JoinReadiness, JoinStage } from './base/readiness.ts';
+export { prepareConnectedCluster } from './connections/gossip-connections.ts';
+export { type MemoryMaps, memoryMapDatabase } from './databases/memory-map-database.ts';
 export {
   type ClusterObserver,
   type ObserveOptions,
@@ -13,6 +15,4 @@ export {
 } from './health/observer.ts';
 export type { MemberReport, ReportedMember, ReportedRun } from './health/report.ts';
 export type { Cluster } from './legacy/cluster.ts';
-export { prepareConnectedCluster } from './messages/gossip-connections.ts';
-export { type OpenClusterOptions, openCluster } from './open-cluster.ts';
-export { type MemoryMaps, memoryMapDatabase } from './stores/memory-map-database.ts';
+export { type OpenClusterOptions, openCluster } from './wiring/open-cluster.ts';

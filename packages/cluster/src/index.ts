@@ -11,7 +11,7 @@ export {
 export { AdvertiseError, BindError, TlsConfigError } from '@ml/transport';
 export type { ClusterTls } from '@ml/transport/node';
 export type { Cluster } from './api.ts';
-export type { DrainableServer } from './drainable-server.ts';
+export type { StandardSchema } from './encoding/standard-schema.ts';
 export {
   ClusterOptionsError,
   HandlerExistsError,
@@ -44,10 +44,10 @@ export type { MapSettings } from './maps/settings.ts';
 export type { Detector } from './members/detector.ts';
 export type { LeaveOptions } from './members/leave-options.ts';
 export type { ClusterEvent, ClusterMember } from './members/members.ts';
-export type { MemorySettings } from './memory.ts';
+export type { MemorySettings } from './memory/budget.ts';
 export type { MessageHandler, RequestOptions, Subscription } from './messages/messages.ts';
 export type { Topic, TopicSchema } from './messages/topic.ts';
-export { type JoinClusterOptions, joinCluster } from './node-join-cluster.ts';
 export type { ShardedMap, ShardedMapOptions, ShardedWriteOptions } from './sharded/types.ts';
-export type { ShutdownOptions } from './shutdown.ts';
-export type { StandardSchema } from './standard-schema.ts';
+export type { DrainableServer } from './shutdown/drainable-server.ts';
+export type { ShutdownOptions } from './shutdown/shutdown.ts';
+export { type JoinClusterOptions, joinCluster } from './wiring/node-join-cluster.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { jobSchema } from '../src/stores/job-statements.ts';
-import { lockSchema } from '../src/stores/lock-store.ts';
-import { mapStatements } from '../src/stores/map-statements.ts';
+import { jobSchema } from '../src/databases/job-statements.ts';
+import { lockSchema } from '../src/databases/lock-store.ts';
+import { mapStatements } from '../src/databases/map-statements.ts';
 
 test('the DDL in the manual is what the store would run', async () => {
   const schemas = [

@@ -1,11 +1,11 @@
 import type { Packet } from '@ml/transport';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { bytesFrame, FRAME, FrameReader, valueFrame } from '../src/connections/frames.ts';
+import { handshakeFrame } from '../src/connections/handshake.ts';
+import { MessageTransport } from '../src/connections/message-transport.ts';
+import { decodeValue, encodeValue } from '../src/encoding/payload.ts';
 import { decodeMemberData, encodeMemberData } from '../src/members/member-data.ts';
-import { bytesFrame, FRAME, FrameReader, valueFrame } from '../src/messages/frames.ts';
-import { handshakeFrame } from '../src/messages/handshake.ts';
-import { MessageTransport } from '../src/messages/message-transport.ts';
-import { decodeValue, encodeValue } from '../src/payload.ts';
 import { World } from './support/world.ts';
 
 test('frames come out as they went in, however their bytes are cut', () => {

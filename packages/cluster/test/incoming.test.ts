@@ -1,8 +1,8 @@
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import type { Stream } from '@ml/transport';
 import { expect, test } from 'vitest';
-import { bytesFrame, FRAME } from '../src/messages/frames.ts';
-import { Incoming } from '../src/messages/incoming.ts';
+import { bytesFrame, FRAME } from '../src/connections/frames.ts';
+import { Incoming } from '../src/connections/incoming.ts';
 
 test('a connection tells the transport how much memory an incomplete frame takes', async () => {
   const frame = bytesFrame(FRAME.packet, new Uint8Array(100));

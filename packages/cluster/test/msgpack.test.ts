@@ -1,7 +1,7 @@
 import { decode, encode } from '@msgpack/msgpack';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { decodeValue, encodeValue } from '../src/payload.ts';
+import { decodeValue, encodeValue } from '../src/encoding/payload.ts';
 
 const ours = (value) => encodeValue(value, new Uint8Array(0));
 /** How members of earlier releases write. */

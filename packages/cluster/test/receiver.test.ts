@@ -1,7 +1,7 @@
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { expect, test } from 'vitest';
-import { bodyOf, FRAME, messageFrame, partsOf } from '../src/messages/frames.ts';
-import { Receiver } from '../src/messages/receiver.ts';
+import { bodyOf, FRAME, messageFrame, partsOf } from '../src/connections/frames.ts';
+import { Receiver } from '../src/connections/receiver.ts';
 
 test('a burst that arrives while an acknowledgement is written is acknowledged without delay', async () => {
   const runtime = new VirtualRuntime({ seed: 1 });

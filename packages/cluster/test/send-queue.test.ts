@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { bytesFrame, FRAME, messageFrame } from '../src/messages/frames.ts';
-import { SendQueue } from '../src/messages/send-queue.ts';
+import { bytesFrame, FRAME, messageFrame } from '../src/connections/frames.ts';
+import { SendQueue } from '../src/connections/send-queue.ts';
 
 /** Sixteen of them fit into 16 MiB. */
 const frame = bytesFrame(FRAME.message, new Uint8Array(1_048_000));

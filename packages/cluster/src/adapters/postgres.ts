@@ -1,17 +1,17 @@
 import { unknownOption } from '@ml/runtime';
 import { checkOptions } from '../arguments.ts';
+import { jobSchema, jobStatements } from '../databases/job-statements.ts';
+import { SqlJobStore } from '../databases/job-store.ts';
+import { lockSchema, SqlLockQueues } from '../databases/lock-store.ts';
+import { mapStatements } from '../databases/map-statements.ts';
+import { SqlMapDatabase } from '../databases/node-map-database.ts';
+import { Postgres, type PostgresPool } from '../databases/node-postgres.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import { JobStoreError } from '../jobs/errors.ts';
 import type { JobStore } from '../jobs/store.ts';
 import type { ArbiterOptions, LockStore } from '../locks/arbiter.ts';
 import { StoreArbiter } from '../locks/store-arbiter.ts';
 import { type MapDatabaseOptions, type MapStore, PersistError } from '../maps/persistence/store.ts';
-import { jobSchema, jobStatements } from '../stores/job-statements.ts';
-import { SqlJobStore } from '../stores/job-store.ts';
-import { lockSchema, SqlLockQueues } from '../stores/lock-store.ts';
-import { mapStatements } from '../stores/map-statements.ts';
-import { SqlMapDatabase } from '../stores/node-map-database.ts';
-import { Postgres, type PostgresPool } from '../stores/node-postgres.ts';
 
 export type { PostgresPool };
 

@@ -1,5 +1,5 @@
 import { formatAddress, parseAddress } from '@ml/transport';
-import { identify, type Occupant } from '../messages/identify.ts';
+import { identify, type Occupant } from '../connections/identify.ts';
 import type { FeatureContext } from '../peers/context.ts';
 import type { DiscoveryRound, Process } from './core/peer-table.ts';
 

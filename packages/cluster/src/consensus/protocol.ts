@@ -1,5 +1,15 @@
 import { isRecord } from '@ml/runtime';
-import { type Check, finite, flag, integer, list, oneOf, optional, shape, text } from '../shape.ts';
+import {
+  type Check,
+  finite,
+  flag,
+  integer,
+  list,
+  oneOf,
+  optional,
+  shape,
+  text,
+} from '../encoding/shape.ts';
 import { STAGES } from './core/configuration.ts';
 import type { Message } from './core/messages.ts';
 

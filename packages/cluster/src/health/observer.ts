@@ -10,7 +10,7 @@ import {
   untilAborted,
 } from '@ml/runtime';
 import { closeStream, parseAddress, type Transport } from '@ml/transport';
-import { FRAME, FrameReader, partsOf, valueFrame } from '../messages/frames.ts';
+import { FRAME, FrameReader, partsOf, valueFrame } from '../connections/frames.ts';
 import { type MemberReport, parseReport } from './report.ts';
 
 /** The port of join entries without one. */

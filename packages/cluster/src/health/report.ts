@@ -1,8 +1,8 @@
 import type { Member } from '@ml/gossip';
 import { isRecord } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
+import type { BrokenLink } from '../connections/message-transport.ts';
 import { clusterMember } from '../members/roster.ts';
-import type { BrokenLink } from '../messages/message-transport.ts';
 import type { ClusterStatus } from './status.ts';
 
 /** Of more jobs, a report has those that ran last. */

@@ -1,6 +1,6 @@
 import type { JoinReadiness } from '../base/readiness.ts';
+import type { BrokenLink } from '../connections/message-transport.ts';
 import type { ClusterMember } from '../members/members.ts';
-import type { BrokenLink } from '../messages/message-transport.ts';
 
 /** A problem with a member or its cluster. */
 export interface StatusReason {

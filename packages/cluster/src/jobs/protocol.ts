@@ -1,5 +1,15 @@
 import type { PayloadChecks } from '../consensus/protocol.ts';
-import { finite, flag, integer, list, oneOf, optional, shape, text, tuple } from '../shape.ts';
+import {
+  finite,
+  flag,
+  integer,
+  list,
+  oneOf,
+  optional,
+  shape,
+  text,
+  tuple,
+} from '../encoding/shape.ts';
 import { FINAL_STATES, OPEN_STATES, OUTCOMES, REFUSALS } from './core/run.ts';
 
 /** The messages of the jobs' consensus. The name holds the version of the protocol. */

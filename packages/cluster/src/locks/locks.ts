@@ -11,9 +11,9 @@ import {
   throwIfAborted,
 } from '@ml/runtime';
 import { checkRules, FLAG_RULE, kindOf, SIGNAL_RULE } from '../arguments.ts';
+import { MAX_TEXT_LENGTH } from '../encoding/shape.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { FeatureContext } from '../peers/context.ts';
-import { MAX_TEXT_LENGTH } from '../shape.ts';
 import type { ArbiterOptions, LockArbiter, LockEvent } from './arbiter.ts';
 import { Election } from './election.ts';
 import { LockError } from './errors.ts';

@@ -1,5 +1,15 @@
 import type { PayloadChecks } from '../consensus/protocol.ts';
-import { finite, flag, integer, list, oneOf, optional, shape, text, tuple } from '../shape.ts';
+import {
+  finite,
+  flag,
+  integer,
+  list,
+  oneOf,
+  optional,
+  shape,
+  text,
+  tuple,
+} from '../encoding/shape.ts';
 import { OPERATIONS } from './core/lock-table.ts';
 import { INTENTS, REFUSALS } from './core/messages.ts';
 

@@ -1,7 +1,7 @@
 import { isRecord, throwIfAborted, validateOptions, warnUnknownOptions } from '@ml/runtime';
 import { type ArgumentWarnings, TTL_RULE } from '../arguments.ts';
+import { isStandardSchema, type StandardSchema } from '../encoding/standard-schema.ts';
 import { ClusterOptionsError, MapValueError } from '../errors.ts';
-import { isStandardSchema, type StandardSchema } from '../standard-schema.ts';
 import type { ClusterMap, MapChange, MapSetOptions, MapWriteOptions } from './cluster-map.ts';
 import type { MapReplica } from './replica.ts';
 import { toJson } from './values.ts';

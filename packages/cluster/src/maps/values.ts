@@ -1,6 +1,6 @@
 import { errorMessage } from '@ml/runtime';
+import { describeIssues, type StandardSchema } from '../encoding/standard-schema.ts';
 import { MapValueError, quoted } from '../errors.ts';
-import { describeIssues, type StandardSchema } from '../standard-schema.ts';
 
 type Validate<T> = StandardSchema<T>['~standard']['validate'];
 type Result<T> = Awaited<ReturnType<Validate<T>>>;

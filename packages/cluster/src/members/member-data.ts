@@ -1,7 +1,7 @@
 import { decodeZoneMeta } from '@ml/gossip';
 import { isRecord, type Logger, silentLogger } from '@ml/runtime';
+import { decodeValue, encodeValue } from '../encoding/payload.ts';
 import { ClusterOptionsError } from '../errors.ts';
-import { decodeValue, encodeValue } from '../payload.ts';
 
 /**
  * How the metadata of our members begins. The first byte is not 01, which would be a zone of dskit, and MessagePack does

@@ -1,6 +1,6 @@
 import { LimitedLog, MlError, type Runtime } from '@ml/runtime';
-import type { OnLoss } from '../payload.ts';
-import { bodyOf, FRAME, partsOf, valueFrame } from './frames.ts';
+import { bodyOf, FRAME, partsOf, valueFrame } from '../connections/frames.ts';
+import type { OnLoss } from '../encoding/payload.ts';
 
 /**
  * Warns once for each topic about data that does not arrive whole. Refusing it would break programs that never read that

@@ -1,11 +1,11 @@
 import type { Registerer } from '@ml/metrics';
 import { abortReason, MlError, type Runtime, sleep, TimeoutError, untilAborted } from '@ml/runtime';
 import type { Transport } from '@ml/transport';
+import { MessageTransport } from '../connections/message-transport.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { DialResult, Endpoint } from '../members/endpoint.ts';
 import type { ClusterMember } from '../members/members.ts';
 import type { LeaveReason, Links, Membership } from '../members/membership.ts';
-import { MessageTransport } from './message-transport.ts';
 import type { MessageHandler, MulticastOptions, RequestOptions } from './messages.ts';
 import { Messenger } from './messenger.ts';
 import { messageMetrics } from './metrics.ts';

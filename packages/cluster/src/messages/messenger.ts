@@ -1,11 +1,18 @@
 import { Deferred, errorMessage, LimitedLog, MlError, type Runtime } from '@ml/runtime';
+import {
+  bodyOf,
+  FRAME,
+  messageFrame,
+  partsOf,
+  type ReceivedFrame,
+  valueFrame,
+} from '../connections/frames.ts';
+import type { SendOutcome } from '../connections/outgoing.ts';
 import { HandlerExistsError, MemberGoneError, QueueFullError, RemoteError } from '../errors.ts';
 import type { ClusterMember } from '../members/members.ts';
 import { DataWarnings } from './data-warnings.ts';
-import { bodyOf, FRAME, messageFrame, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
 import type { MessageHandler, MulticastOptions, RequestOptions } from './messages.ts';
 import type { MessageMetrics } from './metrics.ts';
-import type { SendOutcome } from './outgoing.ts';
 import { PendingRequests } from './pending-requests.ts';
 
 /** Longer error messages are truncated. */

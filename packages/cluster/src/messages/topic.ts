@@ -1,7 +1,11 @@
 import { kindOf } from '../arguments.ts';
+import {
+  describeIssues,
+  isStandardSchema,
+  type StandardSchema,
+} from '../encoding/standard-schema.ts';
 import { MessageDataError } from '../errors.ts';
 import type { ClusterMember } from '../members/members.ts';
-import { describeIssues, isStandardSchema, type StandardSchema } from '../standard-schema.ts';
 import type { MessageHandler, Messages, RequestOptions, Subscription } from './messages.ts';
 
 /** A Standard Schema that accepts `Input` and gives `Output`. They differ if it has defaults or transforms. */

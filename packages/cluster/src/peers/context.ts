@@ -5,7 +5,7 @@ import type { Runtime } from '@ml/runtime';
 import { checkCluster } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { Membership } from '../members/membership.ts';
-import type { MemoryBudget } from '../memory.ts';
+import type { MemoryBudget } from '../memory/budget.ts';
 import type { MessageService } from '../messages/message-service.ts';
 
 /** A registered symbol, so that each bundled copy of this package finds the same context. */

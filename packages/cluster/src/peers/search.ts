@@ -1,7 +1,7 @@
 import { errorMessage, type Random, sleep } from '@ml/runtime';
 import { formatAddress, parseAddress } from '@ml/transport';
 import { SEARCH_LIMIT_MS } from '../base/readiness.ts';
-import { identify, type Occupant } from '../messages/identify.ts';
+import { identify, type Occupant } from '../connections/identify.ts';
 import { isUnhandled } from '../messages/messenger.ts';
 import type { FeatureContext } from './context.ts';
 

@@ -1,6 +1,6 @@
 import { errorMessage, isRecord } from '@ml/runtime';
+import { decodeValue, encodeValue } from '../encoding/payload.ts';
 import { MapLimitError, MapValueError, quoted } from '../errors.ts';
-import { decodeValue, encodeValue } from '../payload.ts';
 import { type Value, valueBytes } from './core/entry.ts';
 import type { Count, Operation } from './core/operations.ts';
 import type { StoreContext } from './host.ts';

@@ -1,7 +1,11 @@
 import { type OptionRules, optionRules } from '@ml/runtime';
 import { checkRules, FLAG_RULE, kindOf, TTL_RULE } from '../arguments.ts';
+import {
+  describeIssues,
+  isStandardSchema,
+  type StandardSchema,
+} from '../encoding/standard-schema.ts';
 import { ClusterOptionsError, MapValueError, quoted } from '../errors.ts';
-import { describeIssues, isStandardSchema, type StandardSchema } from '../standard-schema.ts';
 import { ShardedClient, wireKey } from './client.ts';
 import type { StoreContext } from './host.ts';
 import type { ShardedMap, ShardedMapOptions, ShardedWriteOptions } from './types.ts';

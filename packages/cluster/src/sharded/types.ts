@@ -1,4 +1,4 @@
-import type { StandardSchema } from '../standard-schema.ts';
+import type { StandardSchema } from '../encoding/standard-schema.ts';
 
 /** Options of `Cluster.shardedMap`. Give all processes the same. */
 export interface ShardedMapOptions<T = unknown> {

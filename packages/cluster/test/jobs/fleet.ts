@@ -7,7 +7,7 @@ import type { Transport } from '@ml/transport';
 import { SimNetwork } from '@ml/transport/sim';
 import type { Cluster } from '../../src/api.ts';
 import type { AnyOnceOptions, JobContext, Once } from '../../src/jobs/types.ts';
-import { openCluster } from '../../src/open-cluster.ts';
+import { openCluster } from '../../src/wiring/open-cluster.ts';
 
 const PORT = 7946;
 

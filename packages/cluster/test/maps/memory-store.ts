@@ -1,6 +1,6 @@
 import { type Runtime, sleep } from '@ml/runtime';
+import { type MemoryMaps, memoryMapDatabase } from '../../src/databases/memory-map-database.ts';
 import type { MapDatabase } from '../../src/maps/persistence/store.ts';
-import { type MemoryMaps, memoryMapDatabase } from '../../src/stores/memory-map-database.ts';
 
 const LATENCY_MS = 2;
 const PAGE = 7;

@@ -3,7 +3,7 @@ import { type RecordingLogger, recordingLogger } from '@ml/runtime';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { type LinkFaults, SimNetwork } from '@ml/transport/sim';
 import type { Cluster } from '../../src/api.ts';
-import { type OpenClusterOptions, openCluster } from '../../src/open-cluster.ts';
+import { type OpenClusterOptions, openCluster } from '../../src/wiring/open-cluster.ts';
 
 /** A process of a simulated cluster. */
 export interface Process {

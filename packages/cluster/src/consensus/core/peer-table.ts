@@ -1,5 +1,5 @@
 import { BoundedMap } from '@ml/runtime';
-import type { Occupant } from '../../messages/identify.ts';
+import type { Occupant } from '../../connections/identify.ts';
 import type { Outsider, Peer } from './configuration.ts';
 import type { Time } from './context.ts';
 

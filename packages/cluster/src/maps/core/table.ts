@@ -1,5 +1,5 @@
 import { utf8Length } from '@ml/wire';
-import { heapBytesOf } from '../../memory.ts';
+import { heapBytesOf } from '../../memory/budget.ts';
 import { type Hashed, HashTree, LEAVES } from './hash-tree.ts';
 import { Heap, type HeapOrder } from './heap.ts';
 import { hashOfKey, hashOfVersion, type Item, supersedes } from './item.ts';

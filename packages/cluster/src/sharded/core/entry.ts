@@ -1,5 +1,5 @@
 import { utf8Length } from '@ml/wire';
-import { heapBytesOf } from '../../memory.ts';
+import { heapBytesOf } from '../../memory/budget.ts';
 
 /** The heap that an entry, and each share of a counter, takes beside the id and the value. */
 const ENTRY_BYTES = 190;

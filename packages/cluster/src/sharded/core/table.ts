@@ -1,5 +1,5 @@
 import { LRUCache } from 'lru-cache';
-import type { MemoryBudget } from '../../memory.ts';
+import type { MemoryBudget } from '../../memory/budget.ts';
 import {
   bytesOf,
   type Entry,

@@ -1,4 +1,5 @@
 import { seededRandom } from '@ml/runtime';
+import type { Occupant } from '../../../src/connections/identify.ts';
 import type { Configuration, Member } from '../../../src/consensus/core/configuration.ts';
 import type { Input } from '../../../src/consensus/core/consensus.ts';
 import type { Effect } from '../../../src/consensus/core/context.ts';
@@ -7,7 +8,6 @@ import type { GroupBody, Message, MessageOf } from '../../../src/consensus/core/
 import { JobsCore, type JobsCoreOptions } from '../../../src/jobs/core/core.ts';
 import type { RunEvent } from '../../../src/jobs/core/requests.ts';
 import type { Claim, Run } from '../../../src/jobs/core/run.ts';
-import type { Occupant } from '../../../src/messages/identify.ts';
 
 export const EPOCH = 1_700_000_000_000;
 const GROUP = 'g';

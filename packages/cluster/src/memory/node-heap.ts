@@ -1,6 +1,6 @@
 import process from 'node:process';
 import { isRecord } from '@ml/runtime';
-import type { MemorySettings } from './memory.ts';
+import type { MemorySettings } from './budget.ts';
 
 const MIB = 1024 * 1024;
 /** The rest is for the program, and for the garbage collector to work in. */

@@ -1,4 +1,4 @@
-import { MIN_QUEUE_BYTES } from '../memory.ts';
+import { MIN_QUEUE_BYTES } from '../memory/budget.ts';
 import { detached, FRAME, HEAD_BYTES, isRoutine, typeOf, valueFrame, weightOf } from './frames.ts';
 
 /** Writing pauses while this much is written and not acknowledged. */

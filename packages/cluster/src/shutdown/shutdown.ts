@@ -7,8 +7,8 @@ import {
   untilAborted,
   validateOptions,
 } from '@ml/runtime';
+import { ClusterOptionsError } from '../errors.ts';
 import type { DrainableServer } from './drainable-server.ts';
-import { ClusterOptionsError } from './errors.ts';
 import { drainServer, httpServerOf } from './node-drain-server.ts';
 
 /** Kubernetes kills a pod 30 seconds after SIGTERM. */

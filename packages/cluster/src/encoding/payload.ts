@@ -1,6 +1,6 @@
 import { types } from 'node:util';
 import { errorMessage } from '@ml/runtime';
-import { MessageDataError } from './errors.ts';
+import { MessageDataError } from '../errors.ts';
 import { Writer } from './msgpack/writer.ts';
 
 export { readValue as decodeValue } from './msgpack/reader.ts';

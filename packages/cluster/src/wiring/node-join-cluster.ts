@@ -19,18 +19,18 @@ import {
 } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import { type ListenOptions, listenFault, listenOptions, secretEntries } from '@ml/transport/node';
-import type { Cluster } from './api.ts';
-import { checkOptions, kindOf, refuseNull } from './arguments.ts';
-import { ClusterOptionsError } from './errors.ts';
-import type { PersistOptions } from './maps/persistence/options.ts';
-import type { MapStore } from './maps/persistence/store.ts';
-import type { MapSettings } from './maps/settings.ts';
-import { type Detector, detectors } from './members/detector.ts';
-import type { MemorySettings } from './memory.ts';
-import { withDefaultBudget } from './node-heap.ts';
+import type { Cluster } from '../api.ts';
+import { checkOptions, kindOf, refuseNull } from '../arguments.ts';
+import { sqliteStore } from '../databases/node-sqlite.ts';
+import { ClusterOptionsError } from '../errors.ts';
+import type { PersistOptions } from '../maps/persistence/options.ts';
+import type { MapStore } from '../maps/persistence/store.ts';
+import type { MapSettings } from '../maps/settings.ts';
+import { type Detector, detectors } from '../members/detector.ts';
+import type { MemorySettings } from '../memory/budget.ts';
+import { withDefaultBudget } from '../memory/node-heap.ts';
 import { warnIfJoinedBefore } from './node-joined-before.ts';
 import { type OpenClusterOptions, openCluster } from './open-cluster.ts';
-import { sqliteStore } from './stores/node-sqlite.ts';
 
 /** Options of {@link joinCluster}. All are optional. */
 export interface JoinClusterOptions extends ListenOptions {

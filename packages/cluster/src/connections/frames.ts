@@ -1,6 +1,6 @@
 import { concatBytes } from '@ml/wire';
+import { decodeValue, encodeValue, type OnLoss } from '../encoding/payload.ts';
 import { MessageDataError } from '../errors.ts';
-import { decodeValue, encodeValue, type OnLoss } from '../payload.ts';
 
 /** A frame: its length without these four bytes, its type, and what it holds. */
 export const HEAD_BYTES = 5;

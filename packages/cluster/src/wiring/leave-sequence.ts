@@ -1,13 +1,13 @@
 import { isDynamic } from '@ml/dns-discovery';
 import { BoundedMap, sleep, timeoutSignal } from '@ml/runtime';
 import { formatAddress, parseAddress } from '@ml/transport';
-import type { Jobs } from './jobs/jobs.ts';
-import type { LockService } from './locks/locks.ts';
-import type { MapReplica } from './maps/replica.ts';
-import { type LeaveOptions, leaveLimitMs } from './members/leave-options.ts';
-import type { FeatureContext } from './peers/context.ts';
-import { joinIfMember, type Search } from './peers/search.ts';
-import type { StoreHost } from './sharded/host.ts';
+import type { Jobs } from '../jobs/jobs.ts';
+import type { LockService } from '../locks/locks.ts';
+import type { MapReplica } from '../maps/replica.ts';
+import { type LeaveOptions, leaveLimitMs } from '../members/leave-options.ts';
+import type { FeatureContext } from '../peers/context.ts';
+import { joinIfMember, type Search } from '../peers/search.ts';
+import type { StoreHost } from '../sharded/host.ts';
 
 /**
  * How long a member waits before it hands over. The others may be leaving too, and replacements that start together can

@@ -9,51 +9,51 @@ import {
   withoutUndefined,
 } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
-import type { Cluster } from './api.ts';
-import { ArgumentWarnings, checkRules, SIGNAL_RULE } from './arguments.ts';
+import type { Cluster } from '../api.ts';
+import { ArgumentWarnings, checkRules, SIGNAL_RULE } from '../arguments.ts';
 import {
   type ClusterNode,
   type ClusterOptions,
   prepareCluster,
   waitingFor,
-} from './base/cluster-node.ts';
-import { Clocks } from './health/clocks.ts';
-import { memoryProblem, registerMemoryMetrics } from './health/memory.ts';
+} from '../base/cluster-node.ts';
+import { isStandardSchema, type StandardSchema } from '../encoding/standard-schema.ts';
+import { Clocks } from '../health/clocks.ts';
+import { memoryProblem, registerMemoryMetrics } from '../health/memory.ts';
 import {
   MAX_REPORTED_RUNS,
   type MemberReport,
   reportedMember,
   reportedRun,
-} from './health/report.ts';
-import { type ClusterStatus, statusOf } from './health/status.ts';
-import { Jobs } from './jobs/jobs.ts';
-import type { AnyOnceOptions, Once } from './jobs/types.ts';
+} from '../health/report.ts';
+import { type ClusterStatus, statusOf } from '../health/status.ts';
+import { Jobs } from '../jobs/jobs.ts';
+import type { AnyOnceOptions, Once } from '../jobs/types.ts';
+import { LEGACY } from '../legacy/index.ts';
+import { LockService } from '../locks/locks.ts';
+import type { Locks, LocksOptions } from '../locks/types.ts';
+import type { ClusterMap } from '../maps/cluster-map.ts';
+import { MapHandle } from '../maps/map-handle.ts';
+import type { PersistOptions } from '../maps/persistence/options.ts';
+import type { MapStore } from '../maps/persistence/store.ts';
+import { MapReplica } from '../maps/replica.ts';
+import { type MapSettings, mapSettings } from '../maps/settings.ts';
+import { type Detector, detectors } from '../members/detector.ts';
+import type { LeaveOptions } from '../members/leave-options.ts';
+import type { ClusterEvent, ClusterMember } from '../members/members.ts';
+import { Membership } from '../members/membership.ts';
+import { MemoryBudget, type MemorySettings } from '../memory/budget.ts';
+import { MessageService } from '../messages/message-service.ts';
+import type { MessageHandler, RequestOptions, Subscription } from '../messages/messages.ts';
+import { type Topic, type TopicSchema, typedTopic } from '../messages/topic.ts';
+import { attachContext, type FeatureContext, type Legacy } from '../peers/context.ts';
+import { Search } from '../peers/search.ts';
+import { Channels } from '../pubsub/channels.ts';
+import { type StoreContext, StoreHost } from '../sharded/host.ts';
+import { shardedMap } from '../sharded/sharded-map.ts';
+import type { ShardedMap, ShardedMapOptions } from '../sharded/types.ts';
+import { checkShutdownOptions, type ShutdownOptions, shutDown } from '../shutdown/shutdown.ts';
 import { LeaveSequence } from './leave-sequence.ts';
-import { LEGACY } from './legacy/index.ts';
-import { LockService } from './locks/locks.ts';
-import type { Locks, LocksOptions } from './locks/types.ts';
-import type { ClusterMap } from './maps/cluster-map.ts';
-import { MapHandle } from './maps/map-handle.ts';
-import type { PersistOptions } from './maps/persistence/options.ts';
-import type { MapStore } from './maps/persistence/store.ts';
-import { MapReplica } from './maps/replica.ts';
-import { type MapSettings, mapSettings } from './maps/settings.ts';
-import { type Detector, detectors } from './members/detector.ts';
-import type { LeaveOptions } from './members/leave-options.ts';
-import type { ClusterEvent, ClusterMember } from './members/members.ts';
-import { Membership } from './members/membership.ts';
-import { MemoryBudget, type MemorySettings } from './memory.ts';
-import { MessageService } from './messages/message-service.ts';
-import type { MessageHandler, RequestOptions, Subscription } from './messages/messages.ts';
-import { type Topic, type TopicSchema, typedTopic } from './messages/topic.ts';
-import { attachContext, type FeatureContext, type Legacy } from './peers/context.ts';
-import { Search } from './peers/search.ts';
-import { Channels } from './pubsub/channels.ts';
-import { type StoreContext, StoreHost } from './sharded/host.ts';
-import { shardedMap } from './sharded/sharded-map.ts';
-import type { ShardedMap, ShardedMapOptions } from './sharded/types.ts';
-import { checkShutdownOptions, type ShutdownOptions, shutDown } from './shutdown.ts';
-import { isStandardSchema, type StandardSchema } from './standard-schema.ts';
 
 const WAIT_OPTIONS = ['timeoutMs', 'signal'];
 

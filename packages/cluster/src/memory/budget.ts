@@ -1,5 +1,5 @@
 import { type OptionRules, optionRules, withoutUndefined } from '@ml/runtime';
-import { checkRules } from './arguments.ts';
+import { checkRules } from '../arguments.ts';
 
 /** What can wait for one member, however full the other queues are. */
 export const MIN_QUEUE_BYTES: number = 16 * 1024 * 1024;

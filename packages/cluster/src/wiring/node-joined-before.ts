@@ -1,6 +1,6 @@
 import type { Logger } from '@ml/runtime';
 import { BindError } from '@ml/transport';
-import type { Cluster } from './api.ts';
+import type { Cluster } from '../api.ts';
 
 /** On `globalThis`, because a hot reload or a second bundle evaluates this module again. */
 const OPEN_MEMBERS = Symbol.for('@ml/cluster/open-members');

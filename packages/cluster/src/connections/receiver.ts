@@ -1,6 +1,6 @@
 import type { Runtime, Timer } from '@ml/runtime';
 import type { Stream } from '@ml/transport';
-import { encodeValue } from '../payload.ts';
+import { encodeValue } from '../encoding/payload.ts';
 import { FRAME, isRoutine, partsOf, type ReceivedFrame, valueFrame, weightOf } from './frames.ts';
 
 /** An acknowledgement follows after this delay or this many bytes, so that one covers many frames. */
