@@ -11,14 +11,14 @@ import {
 const NOBODY = '?';
 
 /** Who is at an address. `vacant`: a loopback address refused, which no firewall between hosts can fake. */
-export type Occupant =
+export type AddressProbe =
   | { readonly type: 'member'; readonly id: string }
   | { readonly type: 'vacant' | 'refused' | 'silent' };
 
 /** Dials an address to learn which member of this cluster listens there. Never rejects. */
 export async function identify(
   options: Omit<DialOptions, 'handshake'> & Omit<DialOptions['handshake'], 'to'>,
-): Promise<Occupant> {
+): Promise<AddressProbe> {
   const { label, from, to, runtime } = options;
   const startedAt = runtime.clock.now();
   const error: unknown = await dial({ ...options, handshake: { label, from, to: NOBODY } }).catch(

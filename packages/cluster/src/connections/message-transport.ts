@@ -43,7 +43,7 @@ export interface MessageTransportOptions {
   /** A member that gossip has declared dead can be reached again. */
   readonly onReturned: (member: Endpoint) => void;
   /** A process that is no member yet has connected. */
-  readonly onStranger?: (peer: Endpoint) => void;
+  readonly onUnannouncedPeer?: (peer: Endpoint) => void;
   /** So many messages waited for a member that is gone, and are dropped. */
   readonly onDropped: (member: Endpoint, count: number) => void;
   /**
@@ -293,8 +293,8 @@ export class MessageTransport implements Transport {
       from.incoming = undefined;
       this.#reversals.abandon(from.peer.name);
     }
-    const isStranger = !from.isMember && from.incoming === undefined;
-    if (isStranger && this.#links.get(from.peer.name) === from) this.forget(from.peer.name);
+    const isUnannounced = !from.isMember && from.incoming === undefined;
+    if (isUnannounced && this.#links.get(from.peer.name) === from) this.forget(from.peer.name);
   }
 
   /** Answers a handshake. @throws when it is meant for somebody else */
@@ -309,7 +309,7 @@ export class MessageTransport implements Transport {
     }
     if (this.#isClosed) throw new TypeError('this member is closed');
     const known = this.#links.get(peer.name);
-    if (known === undefined) this.#options.onStranger?.(peer);
+    if (known === undefined) this.#options.onUnannouncedPeer?.(peer);
     else if (known.outgoing.isDead) onReturned(peer);
     const from = this.#connect(peer);
     from.outgoing.expect();

@@ -1,5 +1,5 @@
 import { formatAddress, parseAddress } from '@ml/transport';
-import { identify, type Occupant } from '../connections/identify.ts';
+import { type AddressProbe, identify } from '../connections/identify.ts';
 import type { FeatureContext } from '../peers/context.ts';
 import type { DiscoveryRound, Process } from './core/peer-table.ts';
 
@@ -19,7 +19,7 @@ export async function discover(
   // A name for all replicas lists at least this one, so an empty answer is stale or wrong.
   const isEmpty = listed.length === 0 && notFound.length > 0;
   const failure = failures.length > 0 ? 'error' : isEmpty ? 'empty' : undefined;
-  const answers = new Map<string, Occupant>();
+  const answers = new Map<string, AddressProbe>();
   if (known === undefined) return { listed, failure, answers, sought: [] };
   const occupied = new Set(members.endpoints.map(({ address }) => formatAddress(address)));
   const sought = known.filter(({ id }) => id !== '' && members.get(id) === undefined);

@@ -47,7 +47,7 @@ export interface StatusFacts {
   /** Why the latest attempt to join a seed failed. */
   readonly joinError: string | undefined;
   /** Why the members that it knows may not be its whole cluster. */
-  readonly doubt: string | undefined;
+  readonly waitingFor: string | undefined;
   readonly isStopping: boolean;
   readonly areMapsLoaded: boolean;
   readonly members: readonly ClusterMember[];
@@ -80,7 +80,7 @@ function notReadyReason(facts: StatusFacts): StatusReason | undefined {
     const cause = facts.joinError === undefined ? '' : `; last error: ${facts.joinError}`;
     return { code: 'joining', message: waiting.reason + cause };
   }
-  if (facts.doubt !== undefined) return { code: 'joining', message: facts.doubt };
+  if (facts.waitingFor !== undefined) return { code: 'joining', message: facts.waitingFor };
   if (facts.areMapsLoaded) return undefined;
   const message = facts.features['store'] ?? 'this member is still copying the maps';
   return { code: 'loading', message };

@@ -47,7 +47,7 @@ export class Switchover {
   #firstAnswerUnixMs: number | undefined;
   #isStarting: boolean = true;
   #hasClaimed: boolean = false;
-  #rivals: readonly Peer<Mode>[] = [];
+  #yieldsTo: readonly Peer<Mode>[] = [];
   /** When a rival last ran jobs, as far as this process knows. */
   #rivalSeenUnixMs = 0;
   /** A rival may have started the runs that are due earlier. */
@@ -72,7 +72,7 @@ export class Switchover {
   }
 
   get isYielding(): boolean {
-    return this.#rivals.length > 0;
+    return this.#yieldsTo.length > 0;
   }
 
   /** The older members that are not known to have ended. */
@@ -98,7 +98,7 @@ export class Switchover {
 
   /** Whether this process may claim a run. `theirs`: a rival runs it. `unknown`: one may have. */
   verdict(run: RunId): 'ours' | 'wait' | 'theirs' | 'unknown' {
-    const isQuorums = this.#rivals.some(({ version }) => version === 'quorum');
+    const isQuorums = this.#yieldsTo.some(({ version }) => version === 'quorum');
     if (isQuorums || this.#bridge?.isAnnounced(run)) return 'theirs';
     if (this.#isStarting || this.isYielding) return 'wait';
     // The bound is in the future only after the clock was set back.
@@ -116,8 +116,8 @@ export class Switchover {
 
   #onChange(change: PeerChange<Mode>): void {
     const { peer } = change;
-    if (this.#isRival(peer) && change.type === 'added') this.markUnobserved();
-    if (this.#isRival(peer) && change.type === 'removed') {
+    if (this.#mustYieldTo(peer) && change.type === 'added') this.markUnobserved();
+    if (this.#mustYieldTo(peer) && change.type === 'removed') {
       const hasAnnouncedAll = peer.version === 'older' && change.how === 'left' && this.#bridge;
       if (!hasAnnouncedAll) this.markUnobserved();
       // It may run jobs behind a partition for a while.
@@ -161,7 +161,7 @@ export class Switchover {
     return { mode: this.#mode, rivalSeenUnixMs, hasRunNothing };
   }
 
-  #isRival({ version }: Peer<Mode>): boolean {
+  #mustYieldTo({ version }: Peer<Mode>): boolean {
     return version === 'older' || (version === 'quorum' && this.#mode === 'store');
   }
 
@@ -175,11 +175,11 @@ export class Switchover {
   #update(): void {
     const { clock, log } = this.#context.runtime;
     const wasYielding = this.isYielding;
-    this.#rivals = this.#seenWithin(SILENT_MS).filter((peer) => this.#isRival(peer));
+    this.#yieldsTo = this.#seenWithin(SILENT_MS).filter((peer) => this.#mustYieldTo(peer));
     if (this.peers.isComplete) this.#isStarting = false;
     if (this.isYielding && !wasYielding) {
       log.warn(
-        { member: this.#rivals[0]?.id },
+        { member: this.#yieldsTo[0]?.id },
         'leaving jobs to members with an older release or without the store, until the last of them has gone',
       );
     }

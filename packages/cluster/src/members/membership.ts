@@ -206,7 +206,7 @@ export class Membership {
   }
 
   /** A process that gossip has not brought yet has connected. */
-  onStranger(peer: Endpoint): void {
+  onUnannouncedPeer(peer: Endpoint): void {
     const { node, signal } = this.#options;
     void catchUp(() => (this.get(peer.name) ? undefined : peer), { node: node().kv, signal });
   }

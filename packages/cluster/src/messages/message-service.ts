@@ -64,7 +64,7 @@ export class MessageService implements Links {
       onFrame: (from, frame) => this.#messenger.receive(members.sender(from), frame),
       onEnded: (member, dialResult) => members.onDialResult(member, dialResult),
       onReturned: (member) => members.onReturned(member),
-      onStranger: (peer) => members.onStranger(peer),
+      onUnannouncedPeer: (peer) => members.onUnannouncedPeer(peer),
       onDropped: (member, count) => this.#messenger.dropped(member.name, count),
     });
     this.#messenger = new Messenger({

@@ -131,7 +131,7 @@ export class PeerSet<Version> {
     try {
       return await this.#context.messages.request(peer.member, topic, data, options);
     } catch (error) {
-      this.#removeIfStranger(peer);
+      this.#removeIfUnannounced(peer);
       throw error;
     }
   }
@@ -170,16 +170,16 @@ export class PeerSet<Version> {
     this.#lost.delete(id);
     if (peer.address === '') {
       sleep(runtime, STRANGER_MS, { signal }).then(
-        () => this.#removeIfStranger(peer),
+        () => this.#removeIfUnannounced(peer),
         (_stopped) => {},
       );
     }
     return peer;
   }
 
-  #removeIfStranger(peer: Peer<Version>): void {
-    const isStranger = this.#context.members.get(peer.id) === undefined;
-    if (isStranger && this.#peers.get(peer.id) === peer) this.#remove(peer.id, 'silent');
+  #removeIfUnannounced(peer: Peer<Version>): void {
+    const isUnannounced = this.#context.members.get(peer.id) === undefined;
+    if (isUnannounced && this.#peers.get(peer.id) === peer) this.#remove(peer.id, 'silent');
   }
 
   #remove(id: string, how: Departure): void {

@@ -1,7 +1,7 @@
 import { errorMessage, type Random, sleep } from '@ml/runtime';
 import { formatAddress, parseAddress } from '@ml/transport';
 import { SEARCH_LIMIT_MS } from '../base/readiness.ts';
-import { identify, type Occupant } from '../connections/identify.ts';
+import { type AddressProbe, identify } from '../connections/identify.ts';
 import { isUnhandled } from '../messages/messenger.ts';
 import type { FeatureContext } from './context.ts';
 
@@ -25,7 +25,7 @@ export class Search {
   #lookupProblem: string | undefined = 'the join entries are being looked up';
   #listed: readonly string[] = [];
   /** Who was last found at the listed addresses that are not those of members. */
-  readonly #occupants = new Map<string, Occupant>();
+  readonly #probes = new Map<string, AddressProbe>();
   /** Members whose search has ended. */
   readonly #established = new Set<string>();
   /** The addresses and ids whose answer is awaited. */
@@ -44,12 +44,12 @@ export class Search {
   }
 
   /** Why the cluster may have members that this one has not met. It can return until {@link end} is called. */
-  get doubt(): string | undefined {
+  get waitingFor(): string | undefined {
     if (!this.#isRunning) return undefined;
     if (!this.#hasJoined()) return 'no other member has answered yet';
     const { members } = this.#context;
     if ([...this.#established].some((id) => members.get(id) !== undefined)) return undefined;
-    const silent = this.#strangers.find((address) => !this.#hasAnswered(address));
+    const silent = this.#unclaimedAddresses.find((address) => !this.#hasAnswered(address));
     if (silent === undefined) return this.#lookupProblem;
     return `the join entries list ${silent}, which has not answered yet`;
   }
@@ -66,7 +66,7 @@ export class Search {
     const { runtime } = this.#context;
     this.#hasEnded = true;
     if (runtime.clock.now() < this.#endsAt) return;
-    const addresses = this.#strangers.filter((address) => !this.#hasAnswered(address));
+    const addresses = this.#unclaimedAddresses.filter((address) => !this.#hasAnswered(address));
     if (addresses.length === 0) return;
     runtime.log.warn({ addresses }, 'starting without the join addresses that have not answered');
   }
@@ -77,16 +77,16 @@ export class Search {
   }
 
   /** The listed addresses that no member advertises. */
-  get #strangers(): readonly string[] {
+  get #unclaimedAddresses(): readonly string[] {
     const { endpoints } = this.#context.members;
     const occupied = new Set(endpoints.map(({ address }) => formatAddress(address)));
     return this.#listed.filter((address) => !occupied.has(address));
   }
 
   #hasAnswered(address: string): boolean {
-    const occupant = this.#occupants.get(address);
-    if (occupant?.type === 'member') return this.#context.members.get(occupant.id) !== undefined;
-    return occupant !== undefined && occupant.type !== 'silent';
+    const probe = this.#probes.get(address);
+    if (probe?.type === 'member') return this.#context.members.get(probe.id) !== undefined;
+    return probe !== undefined && probe.type !== 'silent';
   }
 
   async #run(): Promise<void> {
@@ -99,15 +99,16 @@ export class Search {
       this.#listed = addresses;
       this.#lookupProblem = failures[0] && errorMessage(failures[0]);
       this.#askMembers();
-      if (this.doubt !== undefined) {
-        for (const address of this.#strangers) this.#once(address, () => this.#dial(address));
+      if (this.waitingFor !== undefined) {
+        for (const address of this.#unclaimedAddresses)
+          this.#once(address, () => this.#dial(address));
       }
       await sleep(runtime, ROUND_INTERVAL_MS, { signal });
     }
   }
 
   #askMembers(): void {
-    if (this.doubt === undefined) return;
+    if (this.waitingFor === undefined) return;
     const { members, messages } = this.#context;
     const others = members.members.filter(({ id }) => id !== members.id);
     for (const member of this.#random.shuffle(others).slice(0, MAX_ASKED)) {
@@ -122,7 +123,7 @@ export class Search {
   }
 
   async #dial(address: string): Promise<void> {
-    this.#occupants.set(address, await joinIfMember(this.#context, address));
+    this.#probes.set(address, await joinIfMember(this.#context, address));
   }
 
   #once(key: string, ask: () => Promise<void>): void {
@@ -133,14 +134,17 @@ export class Search {
 }
 
 /** Dials an address, and joins the member there if gossip has not brought it yet. Never rejects. */
-export async function joinIfMember(context: FeatureContext, address: string): Promise<Occupant> {
+export async function joinIfMember(
+  context: FeatureContext,
+  address: string,
+): Promise<AddressProbe> {
   const { members, messages, kv, label, runtime, signal } = context;
   const to = parseAddress(address);
   if (to === undefined) return { type: 'vacant' };
   const { transport } = messages;
-  const occupant = await identify({ to, from: members.peer, label, transport, runtime, signal });
-  if (occupant.type === 'member' && members.get(occupant.id) === undefined) {
+  const probe = await identify({ to, from: members.peer, label, transport, runtime, signal });
+  if (probe.type === 'member' && members.get(probe.id) === undefined) {
     await kv.memberlist?.join([address], { signal }).catch((_triedAgainNextRound) => {});
   }
-  return occupant;
+  return probe;
 }

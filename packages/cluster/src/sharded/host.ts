@@ -17,11 +17,11 @@ export interface HostedStore {
 
 /** What a sharded store is built on. */
 export interface StoreContext extends FeatureContext {
-  readonly stores: StoreHost;
+  readonly stores: ShardedMaps;
 }
 
 /** What the sharded maps, rate limits and caches of one member have in common. */
-export class StoreHost {
+export class ShardedMaps {
   readonly #context: FeatureContext;
   readonly #stores: HostedStore[] = [];
   readonly #singletons = new Map<string, unknown>();

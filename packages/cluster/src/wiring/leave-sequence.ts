@@ -7,7 +7,7 @@ import type { MapReplica } from '../maps/replica.ts';
 import { type LeaveOptions, leaveLimitMs } from '../members/leave-options.ts';
 import type { FeatureContext } from '../peers/context.ts';
 import { joinIfMember, type Search } from '../peers/search.ts';
-import type { StoreHost } from '../sharded/host.ts';
+import type { ShardedMaps } from '../sharded/host.ts';
 
 /**
  * How long a member waits before it hands over. The others may be leaving too, and replacements that start together can
@@ -31,7 +31,7 @@ interface LeaveParts {
   readonly jobs: Jobs;
   readonly locks: () => LockService | undefined;
   readonly maps: MapReplica;
-  readonly stores: StoreHost;
+  readonly stores: ShardedMaps;
 }
 
 /** The steps of a graceful leave: give up the keys, find a successor, hand over, say goodbye. */
@@ -102,10 +102,10 @@ export class LeaveSequence {
       const addresses = await this.#replacements(signal);
       if (addresses.length === 0) break;
       // Their own lookups may no longer list this member.
-      const occupants = await Promise.all(
+      const probes = await Promise.all(
         addresses.map((address) => joinIfMember({ ...context, signal }, address)),
       );
-      const isSelf = occupants.every((each) => each.type === 'member' && each.id === members.id);
+      const isSelf = probes.every((each) => each.type === 'member' && each.id === members.id);
       if (isSelf) return;
       if (!this.#hasSuccessor) await sleep(runtime, LOOKUP_INTERVAL_MS, { signal });
     }

@@ -49,7 +49,7 @@ import { type Topic, type TopicSchema, typedTopic } from '../messages/topic.ts';
 import { attachContext, type FeatureContext, type Legacy } from '../peers/context.ts';
 import { Search } from '../peers/search.ts';
 import { Channels } from '../pubsub/channels.ts';
-import { type StoreContext, StoreHost } from '../sharded/host.ts';
+import { ShardedMaps, type StoreContext } from '../sharded/host.ts';
 import { shardedMap } from '../sharded/sharded-map.ts';
 import type { ShardedMap, ShardedMapOptions } from '../sharded/types.ts';
 import { checkShutdownOptions, type ShutdownOptions, shutDown } from '../shutdown/shutdown.ts';
@@ -93,7 +93,7 @@ class OpenCluster implements Cluster {
   readonly #node: ClusterNode;
   readonly #members: Membership;
   readonly #messages: MessageService;
-  readonly #stores: StoreHost;
+  readonly #shardedMaps: ShardedMaps;
   readonly #maps: MapReplica;
   /** Aborts when the cluster is closed. */
   readonly #closed = new AbortController();
@@ -176,8 +176,8 @@ class OpenCluster implements Cluster {
     this.#channels = new Channels(context);
     this.#clocks = new Clocks(context);
     registerMemoryMetrics(context);
-    this.#stores = new StoreHost(context);
-    this.#context = { stores: this.#stores, ...context };
+    this.#shardedMaps = new ShardedMaps(context);
+    this.#context = { stores: this.#shardedMaps, ...context };
     attachContext(this.#context);
     this.#leaveSequence = new LeaveSequence({
       context,
@@ -185,7 +185,7 @@ class OpenCluster implements Cluster {
       jobs: this.#jobs,
       locks: () => this.#locks,
       maps: this.#maps,
-      stores: this.#stores,
+      stores: this.#shardedMaps,
     });
     void this.kv.ended().then(() => {
       this.#closed.abort();
@@ -331,7 +331,7 @@ class OpenCluster implements Cluster {
     this.#warn.options('ready', options, WAIT_OPTIONS);
     const [known] = splitOptions(options ?? {}, { timeoutMs: true, signal: true });
     const waiting = (): string | undefined =>
-      waitingFor(this.#node) ?? this.#search.doubt ?? this.#maps.persistence?.waitingFor();
+      waitingFor(this.#node) ?? this.#search.waitingFor ?? this.#maps.persistence?.waitingFor();
     await untilReady(this.kv.runtime, waiting, known);
   }
 
@@ -340,7 +340,7 @@ class OpenCluster implements Cluster {
       readiness: this.#node.readiness(),
       joinError: this.kv.isolation?.at(-1)?.error,
       isStopping: (this.#shutdown ?? this.#leaving) !== undefined,
-      doubt: this.#search.doubt,
+      waitingFor: this.#search.waitingFor,
       areMapsLoaded: this.#maps.isComplete,
       members: this.members,
       brokenLinks: this.#messages.transport.brokenLinks,
@@ -348,7 +348,7 @@ class OpenCluster implements Cluster {
         jobs: this.#jobs.blockedReason(),
         locks: this.#locks?.blockedReason(),
         store: this.#maps.persistence?.problem,
-        backups: this.#stores.backupProblem,
+        backups: this.#shardedMaps.backupProblem,
         memory: memoryProblem(this.#context),
         clock: this.#clocks.problem,
       },

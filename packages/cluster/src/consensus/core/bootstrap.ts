@@ -72,8 +72,10 @@ export class Bootstrap {
     if (this.#readySince === undefined) return;
     // The lowest id goes first, so that usually only one group forms.
     const hasDocument = this.#raft.document !== undefined;
-    const rivals = [...this.#joiners.values()].filter((each) => each.hasDocument === hasDocument);
-    const rank = Math.min(rivals.filter(({ id }) => id < options.id).length, MAX_RANK);
+    const otherFounders = [...this.#joiners.values()].filter(
+      (each) => each.hasDocument === hasDocument,
+    );
+    const rank = Math.min(otherFounders.filter(({ id }) => id < options.id).length, MAX_RANK);
     if (time.now - this.#readySince >= CONFIRM_MS - TICK_MS + rank * TICK_MS) this.#found();
   }
 

@@ -11,7 +11,7 @@ const STEP_DOWN_MS = 3000;
 /** A member that is silent for this long is removed. It keeps its leases until they end. */
 const REMOVE_MS = 5000;
 const GATHER_MS = 2000;
-const SEASONED_MS = 45_000;
+const OLD_REQUEST_LIFE_MS = 45_000;
 const TRANSFER_MS = 1000;
 
 /**
@@ -111,8 +111,8 @@ export class Leader {
   beacon(ids: readonly string[]): void {
     const { stage, parent, members } = this.#leadership.document.configuration;
     const memberIds = new Set(members.map(({ id }) => id));
-    const strangers = ids.filter((id) => !memberIds.has(id));
-    this.#leadership.send(strangers, { type: 'beacon', stage, parent });
+    const nonMembers = ids.filter((id) => !memberIds.has(id));
+    this.#leadership.send(nonMembers, { type: 'beacon', stage, parent });
   }
 
   /** Commits and writes as far as it can. */
@@ -230,7 +230,7 @@ export class Leader {
           this.#peers.isProbablyDead(member.id) ||
           this.#followers.silenceMs(member) > REMOVE_MS),
       isGathering: time.now - this.#since < GATHER_MS,
-      isSeasoned: time.now - this.#provenAt > SEASONED_MS,
+      hasOutlivedOldRequests: time.now - this.#provenAt > OLD_REQUEST_LIFE_MS,
     });
     if (current.stage !== 'proven') this.#provenAt = time.now;
     this.#needsReview = next !== current && JSON.stringify(next) !== JSON.stringify(current);

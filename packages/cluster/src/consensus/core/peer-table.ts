@@ -1,5 +1,5 @@
 import { BoundedMap } from '@ml/runtime';
-import type { Occupant } from '../../connections/identify.ts';
+import type { AddressProbe } from '../../connections/identify.ts';
 import type { Outsider, Peer } from './configuration.ts';
 import type { Time } from './context.ts';
 
@@ -27,7 +27,7 @@ export interface DiscoveryRound {
   /** A lookup failed, or no name has an address. Either way `listed` may lack running processes. */
   readonly failure?: 'error' | 'empty' | undefined;
   /** For each address that was dialled. */
-  readonly answers: ReadonlyMap<string, Occupant>;
+  readonly answers: ReadonlyMap<string, AddressProbe>;
   /** The processes that were known, and not alive in gossip, before the dialling began. */
   readonly sought: readonly Process[];
 }
@@ -186,12 +186,12 @@ export class PeerTable {
 
   /** As {@link outsidersAmong}, with the live peers and the listed addresses that are not among the members. */
   outsiders(known: readonly Outsider[], members: readonly Peer[]): Outsider[] {
-    const stranger = { incarnation: 0, listed: false, wasOutnumbered: false };
-    const peers = this.peers.map((peer) => ({ ...stranger, ...peer }));
+    const nonMember = { incarnation: 0, listed: false, wasOutnumbered: false };
+    const peers = this.peers.map((peer) => ({ ...nonMember, ...peer }));
     const named = this.outsidersAmong([...peers, ...known], members);
     const addresses = this.listed
       .filter((address) => !named.some((peer) => this.#isAt(peer, address)))
-      .map((address) => ({ ...stranger, id: '', address, listed: true }));
+      .map((address) => ({ ...nonMember, id: '', address, listed: true }));
     return [...named, ...this.outsidersAmong(addresses, members)];
   }
 

@@ -33,7 +33,7 @@ export interface MemberHealth {
   /** A new group waits a moment for the live peers, which may bring state. */
   readonly isGathering: boolean;
   /** The group has been proven for so long that no request from before is still open. */
-  readonly isSeasoned: boolean;
+  readonly hasOutlivedOldRequests: boolean;
 }
 
 /** Whether so many processes may go on without the outsiders. */
@@ -77,7 +77,7 @@ export function reconfigure(
       members.every((member, at) => member === current.members[at]);
     // A leader whose clock was ahead must not keep the group from granting until that time has come.
     const provenFrom = context.time.unixMs + CLOCK_SKEW_MS;
-    if (health.isSeasoned && current.provenFrom > provenFrom + CLOCK_SKEW_MS)
+    if (health.hasOutlivedOldRequests && current.provenFrom > provenFrom + CLOCK_SKEW_MS)
       return { ...current, members, provenFrom };
     return isSame ? current : { ...current, members };
   }

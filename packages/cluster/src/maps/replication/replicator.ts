@@ -199,7 +199,7 @@ export class Replicator {
   }
 
   get #hasSearched(): boolean {
-    return this.#options.search.doubt === undefined;
+    return this.#options.search.waitingFor === undefined;
   }
 
   get #phase(): Phase {

@@ -1,5 +1,5 @@
 import { seededRandom } from '@ml/runtime';
-import type { Occupant } from '../../../src/connections/identify.ts';
+import type { AddressProbe } from '../../../src/connections/identify.ts';
 import type { Configuration, Member } from '../../../src/consensus/core/configuration.ts';
 import type { Input } from '../../../src/consensus/core/consensus.ts';
 import type { Effect } from '../../../src/consensus/core/context.ts';
@@ -154,7 +154,7 @@ export class Script {
     this.step({ type: 'view', view });
   }
 
-  discover(listed: string, answers: Record<string, Occupant> = {}): void {
+  discover(listed: string, answers: Record<string, AddressProbe> = {}): void {
     const found = Object.entries(answers).flatMap(([id, answer]) =>
       answer ? [[addressOf(id), answer] as const] : [],
     );
