@@ -23,9 +23,15 @@ export interface NetworkOptions {
   readonly keys?: string | readonly string[] | undefined;
 }
 
-/** The entries of the option `keys`. Commas and white space separate them too, for environment variables and files. */
+/**
+ * The entries of the option `keys`. Commas and white space separate them too, for environment variables and files. Base64 has no
+ * `#`, so that always starts a comment.
+ */
 export function keyEntries(keys: string | readonly string[]): readonly string[] {
-  return [keys].flat().flatMap((text) => text.trim().split(/\s*,\s*|\s+/));
+  return [keys].flat().flatMap((text) => {
+    const bare = text.replace(/,?[ \t]*#.*/g, '').trim();
+    return bare === '' && text.includes('#') ? [] : bare.split(/\s*,\s*|\s+/);
+  });
 }
 
 /** Why the option `keys` is unusable, without quoting a key. Undefined if it is usable. */

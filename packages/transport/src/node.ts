@@ -8,3 +8,4 @@ export {
   listenOptions,
 } from './node-listen.ts';
 export { PLAINTEXT, secretEntries } from './tcp/secret.ts';
+export { parseSecret, type SecretText } from './tcp/secret-text.ts';

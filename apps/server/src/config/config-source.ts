@@ -5,6 +5,7 @@ import { redacted, splitCredentials } from '../contract/credentials.ts';
 import { printable } from '../contract/printable.ts';
 import { PRODUCTS } from '../products/product.ts';
 import { productIn, unwrap } from '../products/product-file.ts';
+import { withoutComments } from './token-text.ts';
 
 /** As the limit of a Kubernetes ConfigMap. */
 const MAX_BYTES = 2 ** 20;
@@ -104,7 +105,7 @@ function headersOf(
 function bearerOf(path: string): string {
   let token: string;
   try {
-    token = decodeFile(readLimited(path)).trim();
+    token = withoutComments(decodeFile(readLimited(path)));
   } catch (error) {
     throw new RangeError(
       `cannot read the file of -product.bearer-token-file (${errorCode(error) ?? 'not text'}); give the path of a file that holds the token`,

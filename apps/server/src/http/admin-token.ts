@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { decodeFile } from '@ml/config';
 import { errorMessage, MlError } from '@ml/runtime';
+import { withoutComments } from '../config/token-text.ts';
 
 /** The file of `-server.admin-token-file` cannot be read, or has no token in it. */
 class AdminTokenError extends MlError<'ML_SERVER_ADMIN_TOKEN'> {
@@ -10,7 +11,7 @@ class AdminTokenError extends MlError<'ML_SERVER_ADMIN_TOKEN'> {
   }
 }
 
-/** The token in a file, without the space around it. @throws {AdminTokenError} */
+/** The token in a file, without comments and surrounding space. @throws {AdminTokenError} */
 export async function readAdminToken(path: string): Promise<string> {
   let text: string;
   try {
@@ -20,7 +21,10 @@ export async function readAdminToken(path: string): Promise<string> {
       cause,
     });
   }
-  const token = text.trim();
+  const token = withoutComments(text);
   if (/^\S+$/.test(token)) return token;
-  throw new AdminTokenError(path, token === '' ? 'it is empty' : 'there is a space inside');
+  throw new AdminTokenError(
+    path,
+    token === '' ? 'it is empty, or holds only comments' : 'there is a space inside',
+  );
 }

@@ -35,8 +35,7 @@ export class SqlMapDatabase implements MapDatabase {
     const offer = (): string[] => [label, this.#key.id, this.#key.wrap(secrets)];
     const [row = ''] = await this.#database.transaction(this.#sql.open, offer());
     const [id = '', copies = '', idleMs] = row.split(' ');
-    // Setting the first secret needs no rotation: the stored key is in the clear.
-    const key = id === this.#key.id ? this.#key : DataKey.unwrap(copies, [...secrets, PLAINTEXT]);
+    const key = id === this.#key.id ? this.#key : this.#unwrap(copies);
     if (key === undefined) {
       throw new PersistError(
         `the stored maps of the label ${JSON.stringify(label)} were written with another secret than this process has; add that one to the option secret, as in [new, old]`,
@@ -85,6 +84,14 @@ export class SqlMapDatabase implements MapDatabase {
 
   close(): Promise<void> {
     return this.#database.close();
+  }
+
+  #unwrap(copies: string): DataKey | undefined {
+    const { secretComments = [] } = this.#options;
+    // A comment opens only a key that has no real secret. Otherwise a cluster with the same template could take the maps over.
+    const hasOnlyComments = copies.split(',').every((copy) => DataKey.unwrap(copy, secretComments));
+    // Setting the first secret needs no rotation: the stored key is in the clear.
+    return DataKey.unwrap(copies, hasOnlyComments ? secretComments : [...this.#secrets, PLAINTEXT]);
   }
 
   /** The sealed text is a line with `[map, key, stamp, ttlMs]`, and the value unless it is a tombstone. */

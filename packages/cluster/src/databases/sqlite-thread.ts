@@ -43,6 +43,8 @@ function open() {
   inode = fs.statSync(path).ino;
   database = new Database(path);
   database.exec('PRAGMA busy_timeout = 9000; PRAGMA synchronous = FULL');
+  // Otherwise a copy of the data key that was sealed with a former secret stays in the free space of its page.
+  database.exec('PRAGMA secure_delete = FAST');
   inTransaction(() => {
     database.exec('CREATE TABLE IF NOT EXISTS ml_schemas (name text PRIMARY KEY, version integer NOT NULL)');
     const found = database.prepare('SELECT version FROM ml_schemas WHERE name = ?').get(schema.name);

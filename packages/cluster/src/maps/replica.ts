@@ -43,6 +43,7 @@ export interface MapReplicaOptions extends FeatureContext {
   readonly settings: MapSettings;
   readonly persist: PersistOptions<MapStore> | undefined;
   readonly secrets: readonly string[];
+  readonly secretComments?: readonly string[] | undefined;
 }
 
 /** This member's replica of all maps: stamps writes, enforces the limits and expires items. Values are JSON text. */
@@ -100,6 +101,7 @@ export class MapReplica {
         context: options,
         persist,
         secrets: options.secrets,
+        secretComments: options.secretComments,
         table: this.#table,
         tombstoneTtlMs: settings.tombstoneTtlMs,
         caughtUp: () => this.#replicator.loading(),

@@ -18,7 +18,7 @@ import {
   unknownOption,
 } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
-import { type ListenOptions, listenFault, listenOptions, secretEntries } from '@ml/transport/node';
+import { type ListenOptions, listenFault, listenOptions, parseSecret } from '@ml/transport/node';
 import type { Cluster } from '../api.ts';
 import { checkOptions, kindOf, refuseNull } from '../arguments.ts';
 import { sqliteStore } from '../databases/node-sqlite.ts';
@@ -161,10 +161,12 @@ function persistOf(
       'joinCluster: persist is no path of a file; for a database server use postgresStore(pool) from @ml/cluster/postgres',
     );
   }
+  const { entries, comments } = parseSecret(secret ?? []);
   return {
     ...options,
     store: typeof store === 'string' ? sqliteStore(store) : store,
-    secrets: secret === undefined ? [] : secretEntries(secret),
+    secrets: entries,
+    secretComments: comments,
   };
 }
 

@@ -73,7 +73,10 @@ export interface OpenClusterOptions
   /** Default: no limit, and 16 MiB for each send queue. */
   readonly memory?: Partial<MemorySettings>;
   /** A database for the maps, and the secrets that seal them. Default: none. */
-  readonly persist?: PersistOptions<MapStore> & { readonly secrets?: readonly string[] };
+  readonly persist?: PersistOptions<MapStore> & {
+    readonly secrets?: readonly string[];
+    readonly secretComments?: readonly string[];
+  };
   /** Aborts startup. */
   readonly signal?: AbortSignal;
 }
@@ -168,10 +171,10 @@ class OpenCluster implements Cluster {
     };
     const search = new Search(context, () => this.#node.readiness().type === 'ready');
     this.#search = search;
-    const { secrets = [], ...rest } = persistence ?? {};
+    const { secrets = [], secretComments, ...rest } = persistence ?? {};
     const persist = persistence && { store: persistence.store, ...rest };
     const settings = mapSettings(maps);
-    this.#maps = new MapReplica({ settings, search, persist, secrets, ...context });
+    this.#maps = new MapReplica({ settings, search, persist, secrets, secretComments, ...context });
     this.#jobs = new Jobs(context);
     this.#channels = new Channels(context);
     this.#clocks = new Clocks(context);

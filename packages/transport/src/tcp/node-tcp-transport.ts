@@ -19,7 +19,8 @@ import {
   type TcpTransportSettings,
   tcpTransportDefaults,
 } from './options.ts';
-import { secretEntries, secretFault } from './secret.ts';
+import { secretFault } from './secret.ts';
+import { ambiguityOf, parseSecret } from './secret-text.ts';
 import { openTcpTransport } from './tcp-transport.ts';
 
 type Settings = TcpTransportOptions & TcpTransportSettings;
@@ -90,7 +91,10 @@ function securityOf(settings: Settings): Security | undefined {
       ? 'a secret and the -memberlist.tls-* settings exclude each other; use one of them'
       : secretFault(secret);
   if (fault !== undefined) throw new TlsConfigError(fault);
-  return secretTls(secretEntries(secret));
+  const text = parseSecret(secret);
+  const ambiguity = ambiguityOf(text.entries);
+  if (ambiguity !== undefined) settings.runtime.log.warn({}, ambiguity);
+  return secretTls(text);
 }
 
 /** T-11 */

@@ -136,3 +136,10 @@ test.each([
     warnings.map((warning) => expect.stringMatching(warning)),
   );
 });
+
+test('a comment that two secret files share lets nobody in', async () => {
+  const comment = '# Gossip secret. The first line is the one in use.';
+  await using production = await loopbackMember({ secret: `${comment}\n${OLD}\n` });
+  await using staging = await loopbackMember({ secret: `${comment}\n${NEXT}\n` });
+  expect(await reaches(staging, production)).toBe(false);
+});

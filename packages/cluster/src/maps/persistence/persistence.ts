@@ -18,6 +18,7 @@ export interface PersistenceOptions {
   readonly context: FeatureContext;
   readonly persist: PersistOptions<MapStore>;
   readonly secrets: readonly string[];
+  readonly secretComments?: readonly string[] | undefined;
   readonly table: Table;
   readonly tombstoneTtlMs: number;
   /** Resolves when this member has caught up with the others. */
@@ -53,13 +54,13 @@ export class Persistence {
 
   /** @throws {ClusterOptionsError} */
   constructor(options: PersistenceOptions) {
-    const { context, persist, secrets, table } = options;
+    const { context, persist, secrets, secretComments, table } = options;
     const { label, members, memory, signal } = context;
     checkPersist(persist);
     this.#options = options;
     this.#startedAt = context.runtime.clock.now();
     this.#excluded = new Set(persist.exclude);
-    const scope: MapDatabaseOptions = { label, member: members.id, secrets };
+    const scope: MapDatabaseOptions = { label, member: members.id, secrets, secretComments };
     // The public type of a store hides these two types.
     const database = persist.store.openMaps(scope as never) as MapDatabase;
     const writer = new Writer({ context, database, table, isExcluded: (map) => !this.covers(map) });

@@ -19,6 +19,8 @@ export interface MapDatabaseOptions {
   readonly member: string;
   /** The entries of the option `secret`. */
   readonly secrets: readonly string[];
+  /** Comments in the option `secret`, with which release 0.1.0 may have sealed the data key. */
+  readonly secretComments?: readonly string[] | undefined;
 }
 
 /** Members do not share a clock, so an item has the time that it has left. Infinity: it does not expire. */
