@@ -5,7 +5,9 @@ import { ConfigError } from './errors.ts';
  * of any system; and with the no-break spaces of text that was copied from a web page, which become spaces.
  * @throws {ConfigError} if the file has another encoding
  */
-export function decodeFile(bytes: Uint8Array): string {
+export function decodeFile(content: Uint8Array): string {
+  const given: unknown = content;
+  const bytes = typeof given === 'string' ? new TextEncoder().encode(given) : content;
   const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8';
   const text = new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, '\n');
   const wrong = text.indexOf('\ufffd');

@@ -14,10 +14,12 @@ export interface ParsedFlags {
 
 /**
  * Splits a command line by the rules of Go: `-name value` or `-name=value`, with one dash or two. A boolean flag is
- * written `-name` or `-name=false`, never `-name false`. The flags end at the first other argument, or at `--`. Never
- * throws: `loadConfig` reports the faults together with all others.
+ * written `-name` or `-name=false`, never `-name false`. The flags end at the first other argument, or at `--`. Wrong
+ * flags do not throw: `loadConfig` reports them together with all other faults.
  */
 export function parseFlags(section: Section, argv: readonly string[]): ParsedFlags {
+  if (!Array.isArray(argv))
+    throw new TypeError('argv must be a list, such as process.argv.slice(2)');
   const options = new Map(leavesOf(section).map(({ option }) => [option.flag, option]));
   const texts = new Map<string, string[]>();
   const faults: ConfigFault[] = [];

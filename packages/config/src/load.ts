@@ -36,7 +36,7 @@ export interface ConfigSources {
  * YAML text; for other flags the last one wins.
  * @throws {ConfigError} with everything that is wrong
  */
-export function loadConfig<S extends Section>(section: S, from: ConfigSources): ConfigOf<S> {
+export function loadConfig<S extends Section>(section: S, from: ConfigSources = {}): ConfigOf<S> {
   warnUnknownOptions('loadConfig', from, {
     argv: true,
     yaml: true,
@@ -47,7 +47,7 @@ export function loadConfig<S extends Section>(section: S, from: ConfigSources): 
   });
   const leaves = leavesOf(section);
   const { argv = [] } = from;
-  const flags = 'texts' in argv ? argv : parseFlags(section, argv);
+  const flags = typeof argv === 'object' && 'texts' in argv ? argv : parseFlags(section, argv);
   const faults: ConfigFault[] = [...flags.faults];
   if (flags.positional.length > 0 && from.allowPositional !== true) {
     faults.push(positionalFault(flags.positional));

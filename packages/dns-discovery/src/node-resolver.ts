@@ -48,7 +48,7 @@ export function nodeResolver(options: NodeResolverOptions): Resolver {
   const conf = () => readConf(options);
   return {
     hasSearchList: true,
-    async lookupAddresses(host, { signal }) {
+    async lookupAddresses(host, { signal } = {}) {
       signal?.throwIfAborted();
       const literal = host.replace(/^\[(.*)\]$/, '$1');
       if (isIP(literal) !== 0) return [literal];
@@ -56,7 +56,7 @@ export function nodeResolver(options: NodeResolverOptions): Resolver {
       const answers = await queryEach(host, await conf(), signal, addressQuery);
       return [...new Set(answers)];
     },
-    async lookupSrv(name, { signal }) {
+    async lookupSrv(name, { signal } = {}) {
       signal?.throwIfAborted();
       const records = await queryEach(name, await conf(), signal, srvQuery);
       return orderSrv(records, options.random);

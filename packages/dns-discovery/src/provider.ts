@@ -1,10 +1,10 @@
 import type { Gauge, Registerer } from '@ml/metrics';
-import { LimitedLog, type Runtime, warnUnknownOptions } from '@ml/runtime';
+import { LimitedLog, numberOf, type Runtime, warnUnknownOptions } from '@ml/runtime';
 import { DnsLookupError } from './errors.ts';
 import { type LookupResult, lookup } from './lookup.ts';
 import { type DnsMetrics, registerDnsMetrics } from './metrics.ts';
 import type { Resolver } from './resolver.ts';
-import { isDynamic, parseSpec } from './spec.ts';
+import { isDynamic, joinEntries, parseSpec } from './spec.ts';
 
 /** The default of {@link DnsProviderOptions.keepLastGoodMs}: 10 minutes. */
 export const DEFAULT_KEEP_LAST_GOOD_MS = 600_000;
@@ -67,7 +67,10 @@ export class DnsProvider {
     this.#resolver = options.resolver;
     this.#runtime = options.runtime;
     this.#limitedLog = new LimitedLog(options.runtime, { intervalMs: LOG_INTERVAL_MS });
-    this.#keepLastGoodMs = options.keepLastGoodMs ?? DEFAULT_KEEP_LAST_GOOD_MS;
+    this.#keepLastGoodMs = numberOf(
+      options.keepLastGoodMs ?? DEFAULT_KEEP_LAST_GOOD_MS,
+      'keepLastGoodMs',
+    );
     const collect = (gauge: Gauge<'addr'>): void => this.#collect(gauge);
     this.#metrics = options.metrics && registerDnsMetrics(options.metrics, collect, options.signal);
   }
@@ -77,11 +80,11 @@ export class DnsProvider {
    * are forgotten. Failed lookups are in the result; only an aborted signal makes this throw.
    */
   async resolve(
-    specs: readonly string[],
+    specs: string | readonly string[],
     options: { readonly signal?: AbortSignal } = {},
   ): Promise<Resolution> {
     warnUnknownOptions('resolve', options, { signal: true }, this.#runtime.log);
-    const names = [...new Set(specs)];
+    const names = [...new Set(typeof specs === 'string' ? joinEntries(specs) : specs)];
     const outcomes = await Promise.all(names.map((spec) => this.#lookUp(spec, options)));
     options.signal?.throwIfAborted();
     const entries = new Map<string, Entry>();

@@ -73,8 +73,11 @@ export function hasDnsPrefix(text: string): boolean {
 }
 
 /** Splits strings of join entries at commas, semicolons or spaces. K-36 */
-export function joinEntries(given: readonly string[]): readonly string[] {
-  return given.flatMap((text) => text.split(/[,;\s]+/)).filter((entry) => entry !== '');
+export function joinEntries(given: string | readonly string[]): readonly string[] {
+  return [given]
+    .flat()
+    .flatMap((text) => text.split(/[,;\s]+/))
+    .filter((entry) => entry !== '');
 }
 
 /** Returns `host:port`, with brackets around IPv6. */

@@ -1,3 +1,4 @@
+import { numberOf } from '@ml/runtime';
 import type { Aggregator, Counter, Gauge, Histogram, Labels } from './registerer.ts';
 import { checkAmount, checkLabels, type Registration } from './same-spec.ts';
 
@@ -87,12 +88,12 @@ class SeriesSet {
     return {
       inc: (by = 1) => {
         if (this.#spec.type === 'counter') checkAmount(this.#spec, by);
-        this.#at(key, labels).value += by;
+        this.#at(key, labels).value += numberOf(by, this.#spec.name);
       },
       set: (value) => {
-        this.#at(key, labels).value = value;
+        this.#at(key, labels).value = numberOf(value, this.#spec.name);
       },
-      observe: (value) => this.#observe(this.#at(key, labels), value),
+      observe: (value) => this.#observe(this.#at(key, labels), numberOf(value, this.#spec.name)),
       labels: (values) => {
         checkLabels(this.#spec, values);
         return this.handle(values);
@@ -147,6 +148,6 @@ class SeriesSet {
   }
 
   #keyOf(labels: Labels<string>): string {
-    return JSON.stringify(this.#spec.labels.map((name) => labels[name]));
+    return JSON.stringify(this.#spec.labels.map((name) => String(labels[name])));
   }
 }

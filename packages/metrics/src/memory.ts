@@ -1,4 +1,4 @@
-import { onAbort } from '@ml/runtime';
+import { numberOf, onAbort } from '@ml/runtime';
 import type { Counter, Gauge, Histogram, Registerer } from './registerer.ts';
 import { checkAmount, checkLabels, checkNames, checkSame, type Registration } from './same-spec.ts';
 import { sorted } from './sorted.ts';
@@ -102,12 +102,13 @@ class MemoryMetric {
     return {
       inc: (by = 1) => {
         if (this.spec.type === 'counter') checkAmount(this.spec, by);
-        this.#at(labels, key).value += by;
+        this.#at(labels, key).value += numberOf(by, this.spec.name);
       },
       set: (value) => {
-        this.#at(labels, key).value = value;
+        this.#at(labels, key).value = numberOf(value, this.spec.name);
       },
-      observe: (value) => {
+      observe: (given) => {
+        const value = numberOf(given, this.spec.name);
         const series = this.#at(labels, key);
         series.value++;
         series.sum += value;
@@ -134,5 +135,7 @@ class MemoryMetric {
 }
 
 function keyOf(labels: SeriesLabels): string {
-  return JSON.stringify(Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1)));
+  // A status code as a number and as text is one series.
+  const pairs = Object.entries(labels).map(([name, value]) => [name, String(value)] as const);
+  return JSON.stringify(pairs.sort(([a], [b]) => (a < b ? -1 : 1)));
 }

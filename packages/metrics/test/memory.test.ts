@@ -115,3 +115,14 @@ test('noMetrics accepts everything and keeps nothing', () => {
   expect(() => noMetrics.gauge({ name: 'g', help: 'h' }).reset()).not.toThrow();
   expect(() => noMetrics.histogram({ name: 'h', help: 'h' }).observe(1)).not.toThrow();
 });
+
+test('numbers as text are added, and a label value is the same as a number and as text', () => {
+  const metrics = memoryMetrics();
+  const counter = metrics.counter({ name: 'bytes_total', help: 'Bytes.', labels: ['code'] });
+  counter.labels({ code: 200 }).inc('2');
+  counter.labels({ code: '200' }).inc('2');
+  expect(metrics.value('bytes_total', { code: '200' })).toBe(4);
+  expect(() => metrics.gauge({ name: 'up', help: 'Up.' }).set('yes')).toThrow(
+    'up is the string "yes"',
+  );
+});

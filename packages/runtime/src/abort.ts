@@ -1,5 +1,6 @@
 import { Deferred } from './deferred.ts';
 import { AbortedError, MlError, TimeoutError } from './errors.ts';
+import { numberOf } from './number.ts';
 import { warnUnknownOptions } from './options.ts';
 import type { Runtime } from './runtime.ts';
 
@@ -100,7 +101,8 @@ export function timeoutSignal(
   options: TimeoutOptions,
 ): Disposable & { readonly signal: AbortSignal } {
   warnUnknownOptions('timeoutSignal', options, { limitMs: true, what: true, signal: true });
-  const { limitMs, what, signal } = options;
+  const { what, signal } = options;
+  const limitMs = numberOf(options.limitMs, `the timeout of ${what} in milliseconds`);
   const controller = new AbortController();
   const link = onAbort(signal, (aborted) => controller.abort(abortReason(aborted, what)));
   const limited = limitMs > 0 && Number.isFinite(limitMs) && !controller.signal.aborted;

@@ -37,6 +37,7 @@ export {
   silentLogger,
 } from './log.ts';
 export { Mailbox, type MailboxOptions } from './mailbox.ts';
+export { numberOf } from './number.ts';
 export { type OptionRule, type OptionRules, optionRules, validateOptions } from './option-rules.ts';
 export {
   nearest,

@@ -28,11 +28,16 @@ export class LimitedLog {
   }
 
   /** As {@link warn}. */
+  info(fields: object, message: string, topic = ''): void {
+    this.#write('info', fields, message, topic);
+  }
+
+  /** As {@link warn}. */
   error(fields: object, message: string, topic = ''): void {
     this.#write('error', fields, message, topic);
   }
 
-  #write(level: 'warn' | 'error', fields: object, message: string, topic: string): void {
+  #write(level: 'info' | 'warn' | 'error', fields: object, message: string, topic: string): void {
     const { clock, log } = this.#runtime;
     const key = `${message}\n${topic}`;
     const now = clock.now();

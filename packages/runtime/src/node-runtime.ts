@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { DeadlineTimer, type Timeouts } from './deadline-timer.ts';
-import { type Logger, silentLogger } from './log.ts';
+import { type Logger, loggerOf, silentLogger } from './log.ts';
+import { numberOf } from './number.ts';
 import { warnUnknownOptions } from './options.ts';
 import { seededRandom } from './random.ts';
 import { repeatTimer } from './repeating-timer.ts';
@@ -16,7 +17,8 @@ export interface NodeRuntimeOptions {
 
 /** The runtime of a real process. Its timers keep the process alive. */
 export function nodeRuntime(options: NodeRuntimeOptions = {}): Runtime {
-  warnUnknownOptions('nodeRuntime', options, { log: true, seed: true }, options.log);
+  const log = options.log ? loggerOf(options.log) : silentLogger;
+  warnUnknownOptions('nodeRuntime', options, { log: true, seed: true }, log);
   const random = seededRandom(options.seed ?? randomBytes(8).readBigUInt64LE());
   const clock = nodeClock();
   const timeouts: Timeouts<NodeJS.Timeout> = {
@@ -24,14 +26,16 @@ export function nodeRuntime(options: NodeRuntimeOptions = {}): Runtime {
     set: (run, ms) => setTimeout(run, ms),
     clear: (handle) => clearTimeout(handle),
   };
-  const after: Timers['after'] = (ms, run) =>
-    ms > 0 ? new DeadlineTimer(timeouts, ms, run) : nextTurn(clock, run);
+  const after: Timers['after'] = (delayMs, run) => {
+    const ms = numberOf(delayMs, 'the delay in milliseconds');
+    return ms > 0 ? new DeadlineTimer(timeouts, ms, run) : nextTurn(clock, run);
+  };
   const jitter = random.fork('timers');
   const timers: Timers = {
     after,
     every: (ms, run, repeat) => repeatTimer({ after, clock, random: jitter }, ms, run, repeat),
   };
-  return { clock, timers, random, log: options.log ?? silentLogger };
+  return { clock, timers, random, log };
 }
 
 /**

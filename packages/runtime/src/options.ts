@@ -79,6 +79,9 @@ export function nearest(word: string, candidates: readonly string[], limit = 3):
  * in `known`.
  */
 export function unknownOption(options: object, known: readonly string[]): string | undefined {
+  const given: unknown = options;
+  if (typeof given === 'string' && given !== '')
+    return `the options are a string; pass an object with ${known.join(', ')}`;
   const wrong = Object.keys(options).find((name) => !known.includes(name));
   if (wrong === undefined) return undefined;
   const [closest] = nearest(wrong, known);

@@ -1,4 +1,5 @@
 import { assert } from './errors.ts';
+import { numberOf } from './number.ts';
 
 /** A source of random numbers. The same seed gives the same numbers on every platform. */
 export interface Random {
@@ -15,9 +16,10 @@ export interface Random {
 
 /**
  * Random numbers from the generator xoshiro256** 1.0 (Blackman, Vigna). Not for secrets.
- * @param seed a safe integer, or a bigint of which the low 64 bits count.
+ * @param given the seed: a safe integer, or a bigint of which the low 64 bits count.
  */
-export function seededRandom(seed: bigint | number): Random {
+export function seededRandom(given: bigint | number): Random {
+  const seed = typeof given === 'bigint' ? given : numberOf(given, 'the seed');
   assert(
     typeof seed === 'bigint' || Number.isSafeInteger(seed),
     `the seed is ${seed}, not an integer`,

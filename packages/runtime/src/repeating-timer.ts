@@ -1,4 +1,5 @@
 import { assert } from './errors.ts';
+import { numberOf } from './number.ts';
 import { warnUnknownOptions } from './options.ts';
 import type { Random } from './random.ts';
 import type { Clock, RepeatOptions, Timer, Timers } from './runtime.ts';
@@ -14,11 +15,12 @@ export interface RepeatParts {
 /** Implements {@link Timers.every} with {@link Timers.after}, for real and virtual time. */
 export function repeatTimer(
   parts: RepeatParts,
-  ms: number,
+  periodMs: number,
   run: () => void,
   options: RepeatOptions = {},
 ): Timer {
   warnUnknownOptions('every', options, { jitter: true, plain: true });
+  const ms = numberOf(periodMs, 'the period in milliseconds');
   const jitter = options.jitter ?? 0;
   assert(Number.isFinite(ms) && ms > 0, `the period of a timer cannot be ${ms} ms`);
   assert(jitter >= 0 && jitter <= 1, `the jitter of a timer is ${jitter}, not from 0 to 1`);

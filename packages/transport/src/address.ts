@@ -3,7 +3,7 @@ import type { Address } from './transport.ts';
 
 /** Formats an address as "10.0.0.1:7946", or "[2001:db8::1]:7946" for IPv6. As net.JoinHostPort in Go. */
 export function formatAddress({ host, port }: Address): string {
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+  return host.includes(':') ? `[${withoutBrackets(host)}]:${port}` : `${host}:${port}`;
 }
 
 const ADDRESS = /^(?:\[(?<ipv6>.*:.*)\]|(?<ipv4>[^:]*)):(?<port>\d{1,5})$/;
@@ -21,4 +21,18 @@ export function parseAddress(text: string): Address | undefined {
 /** Whether a connection to the address can be tried: it is an IP and a port above 0. */
 export function isDialable({ host, port }: Address): boolean {
   return isIp(host) && port > 0 && port <= 65_535;
+}
+
+/** `::1` for `[::1]`, as URLs write it. Any other text is returned as it is. */
+export function withoutBrackets(host: string): string {
+  return typeof host === 'string' && host.startsWith('[')
+    ? host.replace(/^\[(.*:.*)\]$/, '$1')
+    : host;
+}
+
+/** @throws {TypeError} for anything but an {@link Address}, such as its text */
+export function checkAddress(where: string, to: Address): void {
+  const given: Partial<Address> = Object(to);
+  if (typeof given.host === 'string') return;
+  throw new TypeError(`${where}: the address must be an object with host and port`);
 }

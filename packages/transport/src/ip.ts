@@ -29,6 +29,8 @@ export function isIp(text: string): boolean {
 
 /** Formats an IP address. Undefined if it does not have 4 or 16 bytes. */
 export function formatIp(ip: Uint8Array): string | undefined {
+  const given: unknown = ip;
+  if (typeof given === 'string') return canonicalIp(given);
   const four = toIpv4(ip);
   if (four !== undefined) return four.join('.');
   return ip.length === 16 ? formatIpv6(ip) : undefined;
@@ -64,7 +66,9 @@ export function parseNetwork(text: string): IpNetwork | undefined {
 
 /** Whether an address belongs to a block. No IPv4 address belongs to an IPv6 block, even if it is IPv4-mapped. */
 export function networkContains(network: IpNetwork, ip: Uint8Array): boolean {
-  const subject = toIpv4(ip) ?? ip;
+  const given: unknown = ip;
+  const bytes = typeof given === 'string' ? (parseIp(given) ?? new Uint8Array()) : ip;
+  const subject = toIpv4(bytes) ?? bytes;
   const base = network.ip;
   if (subject.length !== base.length) return false;
   for (let at = 0, bits = network.prefixBits; bits > 0; at++, bits -= 8) {

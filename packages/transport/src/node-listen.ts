@@ -1,5 +1,5 @@
 import { unknownOption, warnUnknownOptions } from '@ml/runtime';
-import { parseAddress } from './address.ts';
+import { parseAddress, withoutBrackets } from './address.ts';
 import { isPortInUse } from './bind.ts';
 import { BindError } from './errors.ts';
 import { isHostName } from './host-names.ts';
@@ -202,5 +202,6 @@ function addressOf(advertise: string, port: number): Address | undefined {
 }
 
 function isHost(text: string): boolean {
-  return parseIp(text) !== undefined || isHostName(text);
+  if (typeof text !== 'string') return false;
+  return parseIp(withoutBrackets(text)) !== undefined || isHostName(text);
 }

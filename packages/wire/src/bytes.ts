@@ -1,5 +1,9 @@
+import { encodeUtf8 } from './utf8.ts';
+
 /** Whether both hold the same bytes. */
-export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
+export function sameBytes(one: Uint8Array, other: Uint8Array): boolean {
+  const a = toBytes(one, 'sameBytes: the first argument');
+  const b = toBytes(other, 'sameBytes: the second argument');
   if (a === b) return true;
   if (a.length !== b.length) return false;
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
@@ -7,7 +11,8 @@ export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
 }
 
 /** Concatenates the parts. A single part is returned as is, without a copy. */
-export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
+export function concatBytes(given: readonly Uint8Array[]): Uint8Array {
+  const parts = given.map((part) => toBytes(part, 'concatBytes: a part'));
   const [first] = parts;
   if (first !== undefined && parts.length === 1) return first;
   const bytes = new Uint8Array(parts.reduce((length, part) => length + part.length, 0));
@@ -17,4 +22,33 @@ export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
     at += part.length;
   }
   return bytes;
+}
+
+/**
+ * What a caller has passed for bytes, as bytes: a string in UTF-8, and a buffer or a view of one without a copy.
+ * @param what names the value in the error, such as `sendReliable: the message`
+ * @throws {TypeError} for any other value
+ */
+export function toBytes(value: unknown, what: string): Uint8Array {
+  return value instanceof Uint8Array ? value : convert(value, what);
+}
+
+function convert(value: unknown, what: string): Uint8Array {
+  if (typeof value === 'string') return encodeUtf8(value);
+  if (ArrayBuffer.isView(value)) {
+    return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
+  }
+  if (isBuffer(value)) return new Uint8Array(value);
+  if (Array.isArray(value) && value.every(isByte)) return Uint8Array.from(value);
+  const type = value === null ? 'null' : `of type ${typeof value}`;
+  throw new TypeError(`${what} is ${type}; pass a Uint8Array or a string`);
+}
+
+function isByte(value: unknown): boolean {
+  return typeof value === 'number' && (value & 0xff) === value;
+}
+
+/** Also one of another realm, as under Jest. */
+function isBuffer(value: unknown): value is ArrayBufferLike {
+  return /ArrayBuffer]$/.test(Object.prototype.toString.call(value));
 }

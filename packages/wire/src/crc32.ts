@@ -1,3 +1,5 @@
+import { toBytes } from './bytes.ts';
+
 const POLYNOMIAL = 0xedb88320;
 
 /** Eight tables in a row: entry 256·k + b is the checksum of byte b followed by k zero bytes. */
@@ -5,7 +7,7 @@ const TABLES: Uint32Array = makeTables();
 
 /** The CRC-32 checksum of `bytes` (IEEE 802.3, as in zlib), unsigned. Takes eight bytes at a time. */
 export function crc32(bytes: Uint8Array): number {
-  return continueCrc32(bytes, 0);
+  return continueCrc32(toBytes(bytes, 'crc32: the input'), 0);
 }
 
 /** The checksum of earlier bytes, whose checksum is `previous`, followed by `bytes`. */

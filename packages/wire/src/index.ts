@@ -1,4 +1,4 @@
-export { concatBytes, sameBytes } from './bytes.ts';
+export { concatBytes, sameBytes, toBytes } from './bytes.ts';
 export { crc32 } from './crc32.ts';
 export { WireError, type WireReason } from './errors.ts';
 export { fnv1, fnv1a } from './fnv.ts';

@@ -1,3 +1,4 @@
+import { toBytes } from './bytes.ts';
 import { WireError } from './errors.ts';
 
 // LZW as in GIF: codes of 9 to 12 bits, the lowest bit first. Codes below 256 stand for single bytes.
@@ -40,9 +41,10 @@ const scratch = new Uint8Array(SCRATCH_BYTES);
 export function lzwEncode(bytes: Uint8Array): Uint8Array;
 export function lzwEncode(bytes: Uint8Array, maxBytes: number): Uint8Array | undefined;
 export function lzwEncode(
-  bytes: Uint8Array,
+  input: Uint8Array,
   maxBytes: number = Number.POSITIVE_INFINITY,
 ): Uint8Array | undefined {
+  const bytes = toBytes(input, 'lzwEncode: the input');
   const { length } = bytes;
   if (length === 0) return maxBytes < EMPTY.length ? undefined : EMPTY.slice();
   // At worst each byte takes 12 bits, with a clear code now and then.
@@ -149,7 +151,10 @@ function encodeEnd(state: {
  * @throws {WireError} `bad_lzw` when the input is malformed or truncated, `too_large` when the output is longer than
  * `maxBytes`
  */
-export function lzwDecode(bytes: Uint8Array, maxBytes: number): Uint8Array {
+export function lzwDecode(input: Uint8Array, maxBytes: number): Uint8Array {
+  const bytes = toBytes(input, 'lzwDecode: the input');
+  if (!(maxBytes >= 0))
+    throw new TypeError(`lzwDecode: maxBytes is ${maxBytes}; pass the longest output to accept`);
   // Nearly all messages fit in here. The length of others is counted before they get their memory.
   const usual = Math.max(bytes.length * 3, Math.min(bytes.length * 16, MAX_ROOM_BYTES));
   const room = Math.min(maxBytes, Math.max(usual, SCRATCH_BYTES));

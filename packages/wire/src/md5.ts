@@ -1,8 +1,11 @@
+import { toBytes } from './bytes.ts';
+
 /**
  * The 16 bytes of the MD5 digest of `bytes` (RFC 1321). It detects corrupt packets and distributes keys. It does not
  * protect against attackers. It is written in TypeScript because browsers have no synchronous MD5.
  */
-export function md5(bytes: Uint8Array): Uint8Array {
+export function md5(input: Uint8Array): Uint8Array {
+  const bytes = toBytes(input, 'md5: the input');
   const state = new Int32Array([0x67452301, 0xefcdab89 | 0, 0x98badcfe | 0, 0x10325476]);
   const whole = bytes.length & ~63;
   update(state, bytes, whole);

@@ -1,3 +1,4 @@
+import { toBytes } from './bytes.ts';
 import { WireError } from './errors.ts';
 import {
   FIXED_32,
@@ -12,8 +13,8 @@ import { decodeUtf8Range, isAscii } from './utf8.ts';
 const MAX_VARINT_BYTES = 10;
 const MAX_GROUP_DEPTH = 100;
 const TWO_32 = 2 ** 32;
-/** The continuation bits of the first four bytes of a varint. */
-const FOUR_OF_FIVE = 0x80808080 | 0;
+/** The continuation bits of the first three bytes of a varint. */
+const THREE_OF_FOUR = 0x808080;
 
 /** Results of {@link ProtobufReader.takeUint32s} share slabs of this many numbers: 32 KB. */
 const MAX_SHARED_NUMBERS = 8192;
@@ -39,14 +40,18 @@ export class ProtobufReader {
   #fieldStart = 0;
   #valueStart = 0;
   /** Holds the collected numbers from `#start` to `#end`. Results before `#start` are views of it. */
-  #numbers = NO_NUMBERS;
+  #numbers: Uint32Array = NO_NUMBERS;
   #start = 0;
   #end = 0;
 
-  /** @param bytes the whole message. It is not copied and must not change while it is read. */
-  constructor(bytes: Uint8Array) {
-    this.#bytes = bytes;
-    this.#limit = bytes.length;
+  /**
+   * @param bytes the whole message. It is not copied and must not change while it is read.
+   * @param memory where {@link uint32s} collects numbers while they fit. Default: new memory.
+   */
+  constructor(bytes: Uint8Array, memory?: Uint32Array) {
+    if (memory !== undefined) this.#numbers = memory;
+    this.#bytes = toBytes(bytes, 'ProtobufReader: the message');
+    this.#limit = this.#bytes.length;
   }
 
   /** Moves to the next field. Returns false at the end of the message. */
@@ -244,7 +249,7 @@ export class ProtobufReader {
 
   /**
    * Reads packed numbers up to `end` and returns where they end in `#numbers`, even if there is no room for all. Nearly all
-   * tokens have five bytes, so four are read at once.
+   * tokens have four or five bytes, so four are read at once.
    */
   #packed(end: number): number {
     const bytes = this.#bytes;
@@ -254,18 +259,25 @@ export class ProtobufReader {
     let count = this.#end;
     let at = this.#at;
     while (at < end) {
-      const four = at + 5 <= end ? view.getInt32(at, true) : 0;
-      const fifth = (four & FOUR_OF_FIVE) === FOUR_OF_FIVE ? view.getUint8(at + 4) : 0x80;
-      if (fifth < 0x80) {
-        const low = (four & 0x7f) | ((four >>> 1) & 0x3f80);
-        const high = ((four >>> 2) & 0x1fc000) | ((four >>> 3) & 0xfe00000);
-        into[count++] = low | high | (fifth << 28);
+      for (const last = end - 5; at <= last; ) {
+        const four = view.getInt32(at, true);
+        if ((four & THREE_OF_FOUR) !== THREE_OF_FOUR) break;
+        const pairs = (four & 0x7f007f) | ((four >> 1) & 0x3f803f80);
+        const low = (pairs & 0x3fff) | ((pairs >> 2) & 0xfffc000);
+        if (four >= 0) {
+          into[count++] = low;
+          at += 4;
+          continue;
+        }
+        const fifth = bytes[at + 4] as number;
+        if (fifth >= 0x80) break;
+        into[count++] = low | (fifth << 28);
         at += 5;
-      } else {
-        this.#at = at;
-        into[count++] = this.#longVarint();
-        at = this.#at;
       }
+      if (at === end) break;
+      this.#at = at;
+      into[count++] = this.#longVarint();
+      at = this.#at;
     }
     if (at > end) throw this.#error('the value is truncated');
     this.#at = end;

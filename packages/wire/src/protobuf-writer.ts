@@ -1,3 +1,4 @@
+import { toBytes } from './bytes.ts';
 import { LENGTH_DELIMITED, VARINT } from './protobuf.ts';
 import { utf8Length, writeUtf8 } from './utf8.ts';
 
@@ -32,7 +33,8 @@ export class ProtobufWriter {
     return this.#varint64(field, whole >>> 0, Math.floor(whole / TWO_32) >>> 0);
   }
 
-  uint64(field: number, value: bigint, always = false): this {
+  uint64(field: number, given: bigint, always = false): this {
+    const value = BigInt(given);
     if (value === 0n && !always) return this;
     const low = Number(BigInt.asUintN(32, value));
     return this.#varint64(field, low, Number(BigInt.asUintN(32, value >> 32n)));
@@ -49,7 +51,8 @@ export class ProtobufWriter {
     return this;
   }
 
-  bytes(field: number, value: Uint8Array, always = false): this {
+  bytes(field: number, given: Uint8Array, always = false): this {
+    const value = toBytes(given, 'ProtobufWriter: the value of bytes()');
     if (value.length === 0 && !always) return this;
     this.#header(field, value.length);
     return this.raw(value);
@@ -88,7 +91,8 @@ export class ProtobufWriter {
   }
 
   /** Whole fields as `ProtobufReader.raw` returned them. */
-  raw(fields: Uint8Array): this {
+  raw(given: Uint8Array): this {
+    const fields = toBytes(given, 'ProtobufWriter: the value of raw()');
     if (fields.length === 0) return this;
     this.#reserve(fields.length);
     this.#bytes.set(fields, this.#at);

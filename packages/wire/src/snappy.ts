@@ -1,4 +1,5 @@
 import { warnUnknownOptions } from '@ml/runtime';
+import { toBytes } from './bytes.ts';
 import { WireError } from './errors.ts';
 
 /** Options of {@link snappyDecode}. */
@@ -39,7 +40,8 @@ const scratch = new Uint8Array(worstCase(SAMPLE_BYTES));
  * Compresses `bytes` to one snappy block, without framing. Long input that hardly gets shorter is stored as it is.
  * @throws {WireError} `bad_snappy` when `bytes` is longer than 4 GiB
  */
-export function snappyEncode(bytes: Uint8Array): Uint8Array {
+export function snappyEncode(input: Uint8Array): Uint8Array {
+  const bytes = toBytes(input, 'snappyEncode: the input');
   const length = bytes.length;
   if (length > MAX_BLOCK_BYTES) {
     throw new WireError(
@@ -75,7 +77,10 @@ function encodeLiterals(bytes: Uint8Array): Uint8Array {
  * Decompresses the output of {@link snappyEncode}. Never allocates more than the block can fill.
  * @throws {WireError} `bad_snappy` when the block is malformed or truncated, or decodes to more than `maxBytes`
  */
-export function snappyDecode(bytes: Uint8Array, options: SnappyDecodeOptions): Uint8Array {
+export function snappyDecode(input: Uint8Array, options: SnappyDecodeOptions): Uint8Array {
+  const bytes = toBytes(input, 'snappyDecode: the input');
+  if (Object(options) !== options)
+    throw new TypeError('snappyDecode: pass { maxBytes }, the longest output to accept');
   warnUnknownOptions('snappyDecode', options, { maxBytes: true, into: true });
   const end = bytes.length;
   let at = 0;

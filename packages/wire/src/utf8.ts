@@ -4,6 +4,7 @@ const MAX_SHORT_BYTES = 64;
 /** Orders strings by their UTF-8 bytes, as Go does. JavaScript's `<` puts characters beyond U+FFFF elsewhere. */
 export function compareUtf8(a: string, b: string): number {
   if (a === b) return 0;
+  if (typeof a !== 'string' || typeof b !== 'string') throw notText(typeof a === 'string' ? b : a);
   const shared = Math.min(a.length, b.length);
   for (let i = 0; i < shared; i++) {
     const x = a.charCodeAt(i);
@@ -17,6 +18,7 @@ export function compareUtf8(a: string, b: string): number {
 
 /** How many bytes `text` has in UTF-8. */
 export function utf8Length(text: string): number {
+  if (typeof text !== 'string') throw notText(text);
   let length = 0;
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);
@@ -73,6 +75,9 @@ export function decodeUtf8(bytes: Uint8Array): string {
   try {
     return strictDecoder.decode(bytes);
   } catch (_notUtf8) {
+    if (!ArrayBuffer.isView(bytes)) {
+      throw new TypeError(`decodeUtf8: the input is of type ${typeof bytes}; pass a Uint8Array`);
+    }
     return decodeEscaped(bytes);
   }
 }
@@ -98,6 +103,10 @@ export function isAscii(bytes: Uint8Array, start: number, end: number, text: str
     if (byte > 0x7f || text.charCodeAt(i - start) !== byte) return false;
   }
   return true;
+}
+
+function notText(value: unknown): TypeError {
+  return new TypeError(`a value of type ${typeof value} has no UTF-8; pass a string`);
 }
 
 function decodeEscaped(bytes: Uint8Array): string {

@@ -1,4 +1,4 @@
-import { concatBytes } from './bytes.ts';
+import { concatBytes, toBytes } from './bytes.ts';
 import { decodeUtf8, encodeUtf8 } from './utf8.ts';
 
 /** The longest zone name that a member may announce. Longer ones are accepted from others. */
@@ -27,7 +27,8 @@ export function encodeZoneMeta({ zone, role }: ZoneRouting): Uint8Array {
  * Splits the metadata of any member into its zone, its role and the `rest`, which belongs to the application. The zone
  * is empty if the member announces none. An unknown role counts as `member`.
  */
-export function decodeZoneMeta(meta: Uint8Array): ZoneRouting & { readonly rest: Uint8Array } {
+export function decodeZoneMeta(given: Uint8Array): ZoneRouting & { readonly rest: Uint8Array } {
+  const meta = toBytes(given, 'decodeZoneMeta: the metadata');
   const [version, code, length] = meta;
   if (version !== VERSION || length === undefined) return { zone: '', role: 'member', rest: meta };
   const end = HEADER_BYTES + length;

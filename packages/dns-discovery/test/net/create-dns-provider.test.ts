@@ -20,3 +20,8 @@ test('console can be the log', async () => {
   expect((await dns.resolve(['dns+nobody:80'])).notFound).toEqual(['dns+nobody:80']);
   expect(lines).toEqual(['dns name not found']);
 });
+
+test('one string is a list of entries, not of characters', async () => {
+  const { addresses } = await createDnsProvider().resolve('10.0.0.1:7946, [::1]:7946');
+  expect(addresses).toEqual(['10.0.0.1:7946', '[::1]:7946']);
+});

@@ -1,6 +1,7 @@
 import { throwIfAborted } from '../abort.ts';
 import { assert, MlError } from '../errors.ts';
 import { type Logger, silentLogger, stampedLogger } from '../log.ts';
+import { numberOf } from '../number.ts';
 import { warnUnknownOptions } from '../options.ts';
 import { type Random, seededRandom } from '../random.ts';
 import { repeatTimer } from '../repeating-timer.ts';
@@ -274,7 +275,7 @@ export class VirtualRuntime implements Runtime {
 
   #createTimers(owner: NodeState | undefined, clock: Clock, random: Random): Timers {
     const after: Timers['after'] = (ms, run) => {
-      const dueUs = this.#dueUs(ms);
+      const dueUs = this.#dueUs(numberOf(ms, 'the delay in milliseconds'));
       const timer = new VirtualTimer(dueUs / 1000, run, owner);
       this.#enqueue(timer, dueUs);
       return timer;

@@ -1,4 +1,5 @@
 import { Deferred } from '@ml/runtime';
+import { toBytes } from '@ml/wire';
 import { ChunkQueue } from '../chunk-queue.ts';
 import { StreamError } from '../errors.ts';
 import type { Address } from '../transport.ts';
@@ -123,7 +124,8 @@ export class SimStream implements HostStream {
     this.#flush();
   }
 
-  write(bytes: Uint8Array): Promise<void> {
+  write(chunk: Uint8Array): Promise<void> {
+    const bytes = toBytes(chunk, 'write: the chunk');
     if (this.#gone || this.#disposed)
       return Promise.reject(new StreamError('the stream is closed'));
     if (this.#writeEnd !== undefined) {

@@ -1,4 +1,5 @@
 import { abortReason, assert, Deferred, onAbort } from '@ml/runtime';
+import { toBytes } from '@ml/wire';
 import { formatAddress } from '../address.ts';
 import { DialError } from '../errors.ts';
 import { canonicalIp, parseIp, toIpv6 } from '../ip.ts';
@@ -62,7 +63,7 @@ export class SimTransport implements HostTransport {
   }
 
   sendPacket(to: Address, bytes: Uint8Array): void {
-    if (!this.#closed) this.#paths.sendPacket(this, to, bytes);
+    if (!this.#closed) this.#paths.sendPacket(this, to, toBytes(bytes, 'sendPacket: the packet'));
   }
 
   async dial(to: Address, options: DialOptions): Promise<Stream> {

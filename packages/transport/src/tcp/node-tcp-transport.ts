@@ -1,6 +1,6 @@
 import { promises as dns } from 'node:dns';
-import { warnUnknownOptions } from '@ml/runtime';
-import { formatAddress } from '../address.ts';
+import { numberOf, warnUnknownOptions } from '@ml/runtime';
+import { formatAddress, withoutBrackets } from '../address.ts';
 import { isWildcard } from '../advertise.ts';
 import { TlsConfigError } from '../errors.ts';
 import { resolveHostNames } from '../host-names.ts';
@@ -54,7 +54,7 @@ export async function createTransport(
   network: Network,
 ): Promise<Transport> {
   const { interfaces = nodeInterfaces(), resolveHost = systemLookup, runtime } = options;
-  const given = { ...tcpTransportDefaults, ...options };
+  const given = normalised({ ...tcpTransportDefaults, ...options });
   const addresses = await resolveHostNames(given, { resolveHost, interfaces, log: runtime.log });
   const settings = { ...given, ...addresses };
   const isDetected =
@@ -72,6 +72,19 @@ export async function createTransport(
   // HashiCorp's network is encrypted by the gossip layer, which has its own warning.
   if (network === 'dskit') warnIfOpen(settings, security, transport.advertised);
   return transport;
+}
+
+/** Reads what a JavaScript caller may pass: one address for a list, IPv6 in brackets, and numbers as text. */
+function normalised(settings: Settings): Settings {
+  const numbers = Object.entries(settings)
+    .filter(([name]) => typeof Reflect.get(tcpTransportDefaults, name) === 'number')
+    .map(([name, value]) => [name, numberOf(value, name)]);
+  return {
+    ...settings,
+    ...Object.fromEntries(numbers),
+    bindAddresses: [settings.bindAddresses].flat().map(withoutBrackets),
+    advertiseAddress: withoutBrackets(settings.advertiseAddress),
+  };
 }
 
 async function systemLookup(host: string): Promise<readonly string[]> {

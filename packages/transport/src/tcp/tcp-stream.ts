@@ -1,4 +1,5 @@
 import { Deferred, type Timers } from '@ml/runtime';
+import { toBytes } from '@ml/wire';
 import { ChunkQueue } from '../chunk-queue.ts';
 import { StreamError } from '../errors.ts';
 import type { Address, Stream } from '../transport.ts';
@@ -68,7 +69,8 @@ export class TcpStream implements Stream {
     if (this.#connected && !this.#disposed) this.#onHeld(bytes);
   }
 
-  write(bytes: Uint8Array): Promise<void> {
+  write(chunk: Uint8Array): Promise<void> {
+    const bytes = toBytes(chunk, 'write: the chunk');
     if (!this.#connected || this.#disposed) {
       return Promise.reject(new StreamError('the stream is closed'));
     }

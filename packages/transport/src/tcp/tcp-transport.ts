@@ -1,6 +1,7 @@
 import { noMetrics, type Registerer } from '@ml/metrics';
 import { abortReason, assert, Deferred, onAbort, type Runtime, throwIfAborted } from '@ml/runtime';
-import { formatAddress, isDialable } from '../address.ts';
+import { toBytes } from '@ml/wire';
+import { checkAddress, formatAddress, isDialable } from '../address.ts';
 import { type Advertised, chooseAdvertised, type Seed } from '../advertise.ts';
 import { BindError, DialError } from '../errors.ts';
 import type { NetworkInterface } from '../interfaces.ts';
@@ -154,10 +155,12 @@ class TcpTransport implements Transport {
   }
 
   sendPacket(to: Address, bytes: Uint8Array): void {
-    this.#parts.packets.send(to, bytes);
+    checkAddress('sendPacket', to);
+    this.#parts.packets.send(to, toBytes(bytes, 'sendPacket: the packet'));
   }
 
-  async dial(to: Address, options: DialOptions): Promise<Stream> {
+  async dial(to: Address, options: DialOptions = { timeoutMs: 0 }): Promise<Stream> {
+    checkAddress('dial', to);
     const { metrics } = this.#parts;
     metrics.outgoingStreams.inc();
     try {

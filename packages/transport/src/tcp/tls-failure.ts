@@ -27,7 +27,7 @@ export const SECRET_ADVICE: Advice = {
   anonymous: `the peer has no secret; ${SAME_SECRET}`,
   plaintext:
     'the peer has no secret; give it the secret, or list "plaintext" as a secret while you move an open cluster to one',
-  cut: 'the peer aborted the TLS handshake: it timed out or stopped, or it has another secret or none; if this repeats, compare the secrets of both members',
+  cut: 'the peer aborted the TLS handshake: it stopped, it timed out because an event loop was blocked, or it has another secret or none; if this repeats, compare the secrets of both members',
   refused: `the peer does not accept our secret; ${SAME_SECRET}`,
 };
 

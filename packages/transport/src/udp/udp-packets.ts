@@ -1,5 +1,5 @@
 import type { Counter, Registerer } from '@ml/metrics';
-import { Deferred, LimitedLog, type Runtime } from '@ml/runtime';
+import { Deferred, errorCode, LimitedLog, type Runtime } from '@ml/runtime';
 import { formatAddress, isDialable } from '../address.ts';
 import type { Address, TransportHandler } from '../transport.ts';
 import type { BindDatagrams, DatagramEvents, DatagramSocket } from './sockets.ts';
@@ -81,7 +81,7 @@ export class UdpPackets implements DatagramEvents {
       this.#sending += 1;
       socket.send(to, bytes, (error) => {
         this.#sending -= 1;
-        if (error) this.#failed(to, error.message);
+        if (error) this.#failed(to, explain(error, bytes.length));
         if (this.#sending === 0) this.#idle?.resolve();
       });
     }
@@ -123,4 +123,9 @@ export class UdpPackets implements DatagramEvents {
     const peer = formatAddress(to);
     this.#log.warn({ to: peer, err }, 'could not send a packet', peer);
   }
+}
+
+function explain(error: Error, bytes: number): string {
+  if (errorCode(error) !== 'EMSGSIZE') return error.message;
+  return `${bytes} bytes are too large for the path (EMSGSIZE); lower gossip.maxPacketBytes`;
 }
