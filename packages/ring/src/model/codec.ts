@@ -16,6 +16,8 @@ const CODEC_ID = 'ringDesc';
 /** Memory for rings before compression and after it. Taking new memory each time would double the time. */
 let scratch: Uint8Array = new Uint8Array(0);
 const MAX_SCRATCH_BYTES = 4 * 1024 * 1024;
+/** Memory for the tokens of a short message. Most of those are heartbeats, whose tokens are known and need no copy. */
+const tokenScratch = new Uint32Array(4096);
 
 /** The limits of a ring. */
 export interface RingCodecOptions {
@@ -95,7 +97,10 @@ function decodeRingDesc(
   known: RingDesc,
   maxInstances: number,
 ): { readonly ring: RingDesc; readonly skipped: number } {
-  const reader = new ProtobufReader(bytes);
+  const reader = new ProtobufReader(
+    bytes,
+    bytes.length <= tokenScratch.length ? tokenScratch : undefined,
+  );
   const instances: InstanceDesc[] = [];
   let unchanged = 0;
   let added = 0;
@@ -229,14 +234,19 @@ function readInstance(
         unknown.raw(reader.raw());
     }
   }
-  const tokens = Tokens.normalised(reader.takeUint32s());
+  const values = reader.takeUint32s();
   // A tombstone holds no tokens. R-9
-  if (fields.stateCode !== STATE_CODES.LEFT) {
-    fields.tokens = own?.tokens.equals(tokens) === true ? own.tokens : tokens;
-  }
+  if (fields.stateCode !== STATE_CODES.LEFT) fields.tokens = tokensOf(values, own?.tokens);
   if (versions !== undefined) fields.versions = versions;
   if (unknown !== undefined) fields.unknownFields = unknown.finish();
   return new InstanceDesc(fields);
+}
+
+/** `known` if the values are the same, so that the versions of a ring share their tokens. */
+function tokensOf(values: Uint32Array, known: Tokens | undefined): Tokens {
+  const tokens = Tokens.normalised(values);
+  if (known?.equals(tokens) === true) return known;
+  return values.buffer === tokenScratch.buffer ? Tokens.normalised(values.slice()) : tokens;
 }
 
 function readVersion(reader: ProtobufReader): [component: bigint, version: bigint] {

@@ -39,8 +39,8 @@ export class RingDesc implements Mergeable<RingDesc>, Iterable<InstanceDesc> {
   static of(list: Iterable<InstanceDesc>): RingDesc {
     let instances = Array.from(list);
     if (!isAscending(instances)) {
-      const last = new Map(instances.map((instance) => [instance.id, instance]));
-      instances = Array.from(last.values()).sort(byId);
+      // The sort is stable, so the last of each id stays last.
+      instances = instances.sort(byId).filter(({ id }, at, sorted) => id !== sorted[at + 1]?.id);
     }
     return new RingDesc({ instances, layout: new Layout(instances) });
   }
@@ -64,7 +64,9 @@ export class RingDesc implements Mergeable<RingDesc>, Iterable<InstanceDesc> {
   }
 
   get(id: string): InstanceDesc | undefined {
-    return this.instances[this.positionOf(id)];
+    const at = this.positionOf(id);
+    // Reading the index -1 is a slow lookup of a property.
+    return at < 0 ? undefined : this.instances[at];
   }
 
   has(id: string): boolean {

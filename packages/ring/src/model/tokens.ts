@@ -5,6 +5,8 @@ import { firstAbove } from './token-search.ts';
 /** The size of the token space: a ring has one position for each uint32. */
 export const TOKEN_SPACE = 4294967296;
 
+const TOP_BIT = 1 << 31;
+
 /** A set of tokens in ascending order. Immutable. */
 export class Tokens implements Iterable<number> {
   /** No tokens. */
@@ -90,9 +92,10 @@ export function isUint32(value: unknown): value is number {
 }
 
 function isAscending(values: Uint32Array): boolean {
-  let previous = values[0] as number;
-  for (let i = 1; i < values.length; i++) {
-    const value = values[i] as number;
+  // With the top bit flipped, tokens compare as 32-bit integers, where half of them would need floating point.
+  let previous = (values[0] as number) ^ TOP_BIT;
+  for (let i = 1, { length } = values; i < length; i++) {
+    const value = (values[i] as number) ^ TOP_BIT;
     if (value <= previous) return false;
     previous = value;
   }

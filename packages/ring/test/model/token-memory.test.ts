@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest';
+import { ringCodec } from '../../src/model/codec.ts';
+import { RingDesc } from '../../src/model/desc.ts';
+import { InstanceDesc } from '../../src/model/instance.ts';
+import { Tokens } from '../../src/model/tokens.ts';
+
+function decoded(tokens: readonly number[], known?: RingDesc) {
+  const heartbeatUnixS = known === undefined ? 1 : 2;
+  const instance = InstanceDesc.of({ id: 'a', heartbeatUnixS, tokens: Tokens.of(tokens) });
+  return ringCodec.decode(ringCodec.encode(RingDesc.of([instance])), known);
+}
+
+test('decoded tokens of every varint length stay as they are when the next message is decoded', () => {
+  const tokens = [7, 14, 21, 28, 31].flatMap((bits) => [2 ** bits - 1, 2 ** bits]);
+  const first = decoded(tokens);
+  const changed = decoded([5, 2 ** 32 - 1], first);
+  const heartbeat = decoded(tokens, first);
+  decoded([1, 2, 3]);
+  expect([...first.get('a').tokens]).toEqual(tokens);
+  expect([...changed.get('a').tokens]).toEqual([5, 2 ** 32 - 1]);
+  expect(heartbeat.get('a').tokens).toBe(first.get('a').tokens);
+});
