@@ -1,4 +1,5 @@
 import { errorMessage } from './errors.ts';
+import { onOneLine } from './log-fields.ts';
 
 /** A structured log. Messages are constant, all values are in the fields. A pino instance implements it. */
 export interface Logger {
@@ -27,15 +28,18 @@ export type LogOption = Logger | ConsoleLog | false;
 export function loggerOf(log?: LogOption): Logger {
   if (log === false) return silentLogger;
   if (log === undefined) return consoleLogger({ ...console, info: () => {} }, {});
+  if (Object(log) !== log) {
+    throw new TypeError('the option log takes console, a logger such as pino, or false');
+  }
   return 'child' in log ? log : consoleLogger(log, {});
 }
 
 function consoleLogger(log: ConsoleLog, base: object): Logger {
   return {
     debug: () => {},
-    info: (fields, message) => log.info(message, withoutStack({ ...base, ...fields })),
-    warn: (fields, message) => log.warn(message, withoutStack({ ...base, ...fields })),
-    error: (fields, message) => log.error(message, { ...base, ...fields }),
+    info: (fields, message) => log.info(message, onOneLine(withoutStack({ ...base, ...fields }))),
+    warn: (fields, message) => log.warn(message, onOneLine(withoutStack({ ...base, ...fields }))),
+    error: (fields, message) => log.error(message, onOneLine({ ...base, ...fields })),
     child: (fields) => consoleLogger(log, { ...base, ...fields }),
   };
 }

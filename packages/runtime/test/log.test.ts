@@ -1,3 +1,4 @@
+import { format } from 'node:util';
 import { expect, test, vi } from 'vitest';
 import { loggerOf, recordingLogger, silentLogger, stampedLogger } from '../src/log.ts';
 
@@ -59,4 +60,19 @@ test('a stamped logger adds new fields to each line, which the line can replace'
 
 test('the silent logger accepts all lines', () => {
   expect(() => silentLogger.child({ a: 1 }).error({}, 'unheard')).not.toThrow();
+});
+
+test('the console prints an entry on one line, whatever its fields hold', () => {
+  const said: string[] = [];
+  const say = (...data: unknown[]): void => void said.push(format(...data));
+  const log = loggerOf({ info: say, warn: say, error: say }).child({ component: 'memberlist' });
+  log.warn(
+    { from: '[::1]:7946', key: 'a\nb\u001b\u009b', at: { port: 1n }, none: undefined },
+    'refused',
+  );
+  log.error({ err: new Error('outer', { cause: new Error('inner') }) }, 'failed');
+  expect(said[0]).toBe(
+    String.raw`refused component=memberlist from=[::1]:7946 key="a\nb\u001b\u009b" at="{\"port\":\"1\"}"`,
+  );
+  expect(said[1]).toMatch(/^failed .*Error: outer.*log\.test\.ts.*caused by Error: inner.*$/);
 });
