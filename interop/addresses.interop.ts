@@ -193,6 +193,6 @@ test('a node that nobody can dial is not ready, and says at which address and wh
   const address = `127.0.0.9:${nobody}`;
   await lost.process.line(new RegExp(`no other member can reach this node.*${address}`), 60_000);
   await expect(lost.http.text('/ready')).rejects.toThrow(address);
-  const accusation = /another member had no answer from this node in time.*from="?127\.0\.0\.1:/;
+  const accusation = /(refuted a suspicion|this member was declared dead).*from="?127\.0\.0\.1:/;
   await lost.process.line(accusation, 120_000);
 }, 200_000);

@@ -1,5 +1,6 @@
 // Ten members of ours and ten of hashicorp/memberlist in one encrypted, labelled cluster. G-70 to G-72, T-60
 import { randomBytes } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
@@ -16,7 +17,7 @@ const [OLD_KEY, NEXT_KEY] = [32, 16].map((bytes) => randomBytes(bytes).toString(
 const withinMs = 100_000;
 /** All that either side may log: what a member says of a peer that is gone or cut off, or as it is shut down itself. */
 const EXPECTED_LINES =
-  /Suspect \S+ has failed|Marking \S+ as failed|Refuting a suspect|had no answer from this node in time|use of closed network connection|Was able to connect to .* over TCP|answers on streams but not to packets|connection refused|nobody listens there|member (is suspect|died)|no packet reaches/;
+  /Suspect \S+ has failed|Marking \S+ as failed|Refuting a suspect|this member was declared dead|use of closed network connection|Was able to connect to .* over TCP|answers on streams but not to packets|connection refused|nobody listens there|member (is suspect|died)|no packet reaches|large UDP packets/;
 
 let namespace: Namespace;
 let ours: Host;
@@ -113,6 +114,45 @@ describe('a mixed cluster', { retry: 0, timeout: 4 * withinMs }, () => {
       expect(by.some((event) => live.get(event.by).host === ours)).toBe(true);
     };
     await eventually(heard, { what: 'a broadcast', everyMs: 300 });
+  });
+
+  test.each([
+    ['ours', 'go'],
+    ['go', 'ours'],
+  ])('relays a broadcast from %s to the members of %s', async (from, to) => {
+    const hosts = { ours, go };
+    // Go's own members miss one now and then, so a miss is followed by a new message.
+    const reachesAll = async () => {
+      const text = `relay ${serial++}`;
+      await hosts[from].run('broadcast', { name: namesOn(hosts[from])[0], text });
+      const heard = async () => {
+        const by = (await pollEvents())
+          .filter(({ subject }) => subject === text)
+          .map(({ by }) => by);
+        expect(by).toEqual(expect.arrayContaining(namesOn(hosts[to])));
+      };
+      await eventually(heard, { what: text, withinMs: 5000, everyMs: 200 });
+    };
+    await eventually(reachesAll, { what: 'a relayed broadcast', withinMs: 20_000, detail });
+  });
+
+  test('names a path that drops large packets, and no other', async () => {
+    const [name] = namesOn(ours);
+    const broadcastLarge = () =>
+      ours.run('broadcast', { name, text: randomBytes(975).toString('base64') });
+    const isNamed = (line) => /large UDP packets are dropped/.test(line);
+    // Go answers the padded pings, or the warning would come within 3 s.
+    for (const sender of namesOn(ours).slice(1)) {
+      await ours.run('broadcast', { name: sender, text: randomBytes(975).toString('base64') });
+    }
+    await delay(4000);
+    expect(ours.process.lines('stderr').filter(isNamed)).toEqual([]);
+    await using _fault = await dropUdp('meta length > 1280');
+    const named = async () => {
+      await broadcastLarge();
+      expect(ours.process.lines('stderr').some(isNamed)).toBe(true);
+    };
+    await eventually(named, { what: 'a warning', withinMs, everyMs: 1000, detail });
   });
 
   test('rotates its key while it runs', async () => {

@@ -3,12 +3,11 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
-import type { Memberlist } from '@ml/gossip';
-import { joinMemberlist } from '@ml/gossip/node';
+import { joinMemberlist, type JoinedMemberlist as Memberlist } from '@ml/gossip/node';
 import type { Commands, HostEvent } from './protocol.ts';
 
 type Handlers = {
-  readonly [Name in Exclude<keyof Commands, 'broadcast'>]: (
+  readonly [Name in keyof Commands]: (
     args: Parameters<Commands[Name]>[0],
   ) => ReturnType<Commands[Name]> | Promise<ReturnType<Commands[Name]>>;
 };
@@ -44,6 +43,7 @@ async function watch(list: Memberlist): Promise<void> {
 const handlers: Handlers = {
   async add({ name, port, join, keys, label }) {
     const state = { meta: '' };
+    const relayed = new Set<string>();
     const list: Memberlist = await joinMemberlist({
       network: 'hashicorp',
       keys: keys.length > 0 ? keys : undefined,
@@ -54,7 +54,13 @@ const handlers: Handlers = {
       label,
       log: { info: () => {}, warn: logLine, error: logLine },
       meta: () => Buffer.from(state.meta),
-      onMessage: (bytes) => record(list.self.name, 'message', textOf(bytes)),
+      onMessage: (bytes, _from, relay) => {
+        const text = textOf(bytes);
+        record(list.self.name, 'message', text);
+        if (!text.startsWith('relay ') || relayed.has(text)) return;
+        relayed.add(text);
+        relay();
+      },
     });
     void watch(list);
     members.set(list.self.name, { list, state });
@@ -83,6 +89,7 @@ const handlers: Handlers = {
     if (reliable) await list.sendReliable(member, Buffer.from(text));
     else list.sendBestEffort(member, Buffer.from(text));
   },
+  broadcast: ({ name, text }) => hosted(name).list.broadcast(text),
   async leave({ name }) {
     await hosted(name).list.leave();
     await handlers.kill({ name });

@@ -29,7 +29,7 @@ export interface Commands {
     readonly text: string;
     readonly reliable: boolean;
   }): unknown;
-  /** Piggybacks a user message on gossip. Only Go's members have it. */
+  /** Gossips a user message. If it begins with `relay `, each member passes it on the first time that it gets it. */
   broadcast(args: { readonly name: string; readonly text: string }): unknown;
   leave(args: { readonly name: string }): unknown;
   /** Closes the member's sockets without a leave. */

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"maps"
+	"strings"
 	"sync"
 
 	"github.com/hashicorp/memberlist"
@@ -15,6 +16,7 @@ type member struct {
 	list    *memberlist.Memberlist
 	keyring *memberlist.Keyring
 	queue   *memberlist.TransmitLimitedQueue
+	relayed sync.Map
 	mu      sync.Mutex
 	meta    []byte
 	// The metadata of the live members, by name. memberlist changes its own nodes without a lock that we could take.
@@ -58,7 +60,16 @@ func (m *member) NodeMeta(int) []byte {
 	return m.meta
 }
 
-func (m *member) NotifyMsg(message []byte) { m.host.record(m.name, "message", string(message)) }
+func (m *member) NotifyMsg(message []byte) {
+	text := string(message)
+	m.host.record(m.name, "message", text)
+	if !strings.HasPrefix(text, "relay ") {
+		return
+	}
+	if _, seen := m.relayed.LoadOrStore(text, true); !seen {
+		m.queue.QueueBroadcast(broadcast(text))
+	}
+}
 
 func (m *member) GetBroadcasts(overhead, limit int) [][]byte {
 	return m.queue.GetBroadcasts(overhead, limit)

@@ -37,10 +37,13 @@ export interface Memberlist extends AsyncDisposable {
   member(name: string): Member | undefined;
   /**
    * Does a push/pull with each address in turn; one that is silent holds up the next for 250 ms.
-   * An address is `[name/]host[:port]`. Returns how many succeeded.
+   * An address is `[name/]host[:port]`; the default port is `defaultPort`, not this member's. Returns how many succeeded.
    * @throws {JoinError} if there are addresses but none succeeded
    */
-  join(addresses: readonly string[], options?: { readonly signal?: AbortSignal }): Promise<number>;
+  join(
+    addresses: string | readonly string[],
+    options?: { readonly signal?: AbortSignal },
+  ): Promise<number>;
   /**
    * Broadcasts this member's leave; the others learn of it within a second. Waits for the broadcast to finish, unless
    * there are no others or this is a second call. The member keeps answering until it is closed.
@@ -72,17 +75,17 @@ export interface Memberlist extends AsyncDisposable {
    */
   setKeys(keys: string | readonly string[]): void;
   /**
-   * Sends an application message in one packet, without a delivery guarantee. Over UDP, keep it below 1300 bytes.
+   * Sends an application message in one packet, without a delivery guarantee. A string is sent as UTF-8. Over UDP, keep it below 1300 bytes.
    * @throws {RangeError} above 65,000 bytes over UDP
    */
-  sendBestEffort(to: Member, bytes: Uint8Array): void;
+  sendBestEffort(to: Member, bytes: Uint8Array | string): void;
   /**
-   * Sends an application message over a stream.
+   * Sends an application message over a stream. A string is sent as UTF-8.
    * @throws {DialError | TimeoutError}
    */
   sendReliable(
     to: Member,
-    bytes: Uint8Array,
+    bytes: Uint8Array | string,
     options?: { readonly signal?: AbortSignal },
   ): Promise<void>;
   /** @deprecated Use `ping({ name, address })`. */

@@ -1,6 +1,4 @@
-import { parseNetwork } from '@ml/transport';
-import { MAX_ZONE_BYTES, type ZoneRouting } from '@ml/wire';
-import { GossipConfigError } from './errors.ts';
+import type { ZoneRouting } from '@ml/wire';
 import type { CompressionAlgorithm } from './wire/compress.ts';
 import { DEFAULT_WIRE_LIMITS, type WireLimits } from './wire/limits.ts';
 
@@ -45,13 +43,19 @@ export interface GossipLimits {
 
 /** Settings of the gossip protocol. Start from one of {@link gossipPresets}. Times are in milliseconds. */
 export interface GossipConfig {
-  /** Port of members and join addresses that have none. Default 7946. */
+  /**
+   * Port of members and join addresses that have none. Unlike Go's `BindPort`, it does not follow the port that this
+   * member listens on. Default 7946.
+   */
   readonly defaultPort: number;
-  /** Protocol version that this member speaks, 2 to 5. It understands 1 to 5. Default 2. */
+  /**
+   * Protocol version that this member speaks, 2 to 5. It understands 1 to 5. A higher one shuts out members that
+   * understand only lower ones. Default 2.
+   */
   readonly protocolVersion: number;
   /**
-   * The versions of the application's own protocol that this member understands, and the one it speaks. 0 to 255,
-   * default 0.
+   * The versions of the application's own protocol that this member understands, and the one it speaks. A narrow range
+   * keeps incompatible members out; a wide one allows rolling upgrades. 0 to 255, default 0.
    */
   readonly delegateVersions: {
     readonly min: number;
@@ -59,96 +63,152 @@ export interface GossipConfig {
     readonly current: number;
   };
   /**
-   * Timeout for each step on a stream: dialling, and sending with the answer. As -memberlist.stream-timeout in
-   * dskit.
+   * Timeout for each step on a stream: dialling, and sending with the answer. Longer lets a large state cross a slow link,
+   * and waits longer for a dead peer. As -memberlist.stream-timeout in dskit.
    */
   readonly streamTimeoutMs: number;
-  /** How many members are asked for an indirect ping when a direct one fails: the k of SWIM. */
+  /**
+   * How many members are asked for an indirect ping when a direct one fails: the k of SWIM. More make false suspicions
+   * rarer, and cost packets after each missed ack.
+   */
   readonly indirectChecks: number;
-  /** Each message is sent this many times ceil(log10(members + 1)). As -memberlist.retransmit-factor in dskit. */
+  /**
+   * Each message is sent this many times ceil(log10(members + 1)). Higher misses fewer members, and traffic grows in
+   * proportion. As -memberlist.retransmit-factor in dskit.
+   */
   readonly retransmitFactor: number;
-  /** The minimum suspicion timeout in probe intervals, multiplied by log10(members) if there are more than 10. */
+  /**
+   * The minimum suspicion timeout in probe intervals, multiplied by log10(members) if there are more than 10. Higher lets
+   * a slow member survive longer pauses, and detects a crash later.
+   */
   readonly suspicionMult: number;
-  /** The maximum suspicion timeout, as a multiple of the minimum. */
+  /**
+   * The timeout of a suspicion that nobody confirms, as a multiple of the minimum. Higher protects against one member with
+   * a bad link, and detects a crash later if confirmations are lost.
+   */
   readonly suspicionMaxTimeoutMult: number;
   /**
-   * Ignore dead members when deciding how many confirmations a suspicion can get. Default false, as in memberlist:
-   * suspicions take long after a cluster has shrunk. G-48
+   * Ignore dead members when deciding how many confirmations a suspicion can get. True detects crashes sooner after a
+   * cluster has shrunk, and lets the minority of a partition declare deaths sooner too. Default false, as in memberlist.
+   * G-48
    */
   readonly suspicionCountsOnlyAlive: boolean;
   /**
-   * Time between push/pulls, which exchange the full state; 0: none. Longer with more than 32 members. As
+   * Time between push/pulls, which exchange the full state. Shorter repairs what gossip has missed sooner, and sends the
+   * whole state more often. It is longer with more than 32 members. 0 turns push/pulls off. As
    * -memberlist.pullpush-interval in dskit.
    */
   readonly pushPullIntervalMs: number;
-  /** Number of peers in each push/pull round. Default 1. */
+  /**
+   * Number of peers in each round of push/pulls. More repair sooner, and each costs a full state in both directions.
+   * Default 1.
+   */
   readonly pushPullNodes: number;
-  /** Time between probes; 0: none, and then dead members are never forgotten. */
+  /**
+   * Time between probes. Shorter detects a crash sooner, sends more packets, and tolerates shorter pauses. 0 turns probes
+   * off, and then dead members are never forgotten.
+   */
   readonly probeIntervalMs: number;
   /**
-   * Time between probes while nobody is suspect. Each member then probes only one other, its neighbour, and every
-   * member is the neighbour of one. As soon as somebody is suspect, each member probes all others in turn, one per
-   * `probeIntervalMs`. Membership updates go to the neighbour first, so that they miss nobody. Use the same value on all
-   * members. 0: always probe all in turn, as in memberlist. Default 0.
+   * Time between probes while nobody is suspect. Each member then probes only its neighbour, so a crash is found within
+   * this time. Longer saves idle traffic, and finds it later. As soon as somebody is suspect, each member probes all
+   * others in turn, one per `probeIntervalMs`. Use the same value on all members. 0 always probes all in turn, as
+   * memberlist does. Default 0.
    */
   readonly neighbourProbeIntervalMs: number;
-  /** How long a probe waits for a direct ack. Also the timeout of an indirect ping that this member relays. */
+  /**
+   * How long a probe waits for a direct ack, and a relayed ping for its ack. Shorter sends more indirect pings; longer
+   * leaves them less of the probe interval. Keep it above the p99 of the round-trip time.
+   */
   readonly probeTimeoutMs: number;
-  /** Also ping over a stream if there is no direct ack. Pointless if the transport sends packets over TCP. */
+  /**
+   * Also ping over a stream if there is no direct ack. That keeps members whose UDP is blocked, and costs a connection for
+   * each missed ack. It is pointless if the transport sends packets over TCP.
+   */
   readonly streamPing: boolean;
-  /** The maximum health score plus 1. With score s the probe interval is s + 1 times as long. At least 1. */
+  /**
+   * The maximum health score plus 1. With score s the probe interval is s + 1 times as long. Higher makes an overloaded
+   * member accuse fewer healthy ones, and notice real crashes later. At least 1.
+   */
   readonly awarenessMaxMultiplier: number;
-  /** Time between rounds of gossip; 0: none. As -memberlist.gossip-interval in dskit. */
+  /**
+   * Time between rounds of gossip. Shorter spreads changes sooner and sends more packets. 0 turns gossip off. As
+   * -memberlist.gossip-interval in dskit.
+   */
   readonly gossipIntervalMs: number;
-  /** Fanout: the number of members to gossip to in each round. As -memberlist.gossip-nodes in dskit. */
+  /**
+   * Fanout: the number of members to gossip to in each round. More spread a change in fewer rounds, with higher peaks of
+   * traffic. As -memberlist.gossip-nodes in dskit.
+   */
   readonly gossipNodes: number;
   /**
-   * Send a new application broadcast immediately, and so that it reaches all members. False: in the next round and to
-   * random members, as in memberlist. Default true. G-45, G-59
+   * Send a new application broadcast immediately, and so that it reaches all members. False sends it in the next round and
+   * to random members, as memberlist does, which batches more and can miss a member. Default true. G-45, G-59
    */
   readonly newsAtOnce: boolean;
   /**
-   * How long dead members still get messages, and are remembered. As -memberlist.gossip-to-dead-nodes-time in dskit.
+   * The size up to which gossip fills a packet, 512 to 65,000 bytes. Larger needs fewer packets, but a path with a smaller
+   * MTU may drop them: use at most the MTU minus 48. Default: the transport's, which is 1400 over UDP. As `UDPBufferSize`
+   * in memberlist. G-75
+   */
+  readonly maxPacketBytes?: number | undefined;
+  /**
+   * How long dead members still get messages, and are remembered. Longer lets a paused member refute its death, and sends
+   * more packets to members that are gone. As -memberlist.gossip-to-dead-nodes-time in dskit.
    */
   readonly gossipToTheDeadMs: number;
   /**
-   * Time after which a member at another address can take over the name of a dead one; 0: never.
-   * As -memberlist.dead-node-reclaim-time in dskit.
+   * Time after which a member at another address can take over the name of a dead one. Shorter lets a moved member return
+   * sooner, and risks two with one name after a partition. 0 means never. As -memberlist.dead-node-reclaim-time in dskit.
    */
   readonly deadNodeReclaimMs: number;
   /**
-   * Compress messages that become shorter by it. Compressed ones are always understood. As
-   * -memberlist.compression-enabled in dskit.
+   * Compress messages that become shorter by it, which saves bandwidth and costs CPU time. Compressed ones are always
+   * understood. As -memberlist.compression-enabled in dskit.
    */
   readonly compression: boolean;
   /**
-   * What this member compresses with; it decodes both. Use `snappy` only if all members decode it. Default `lzw`. As
-   * -memberlist.compression-algorithm in dskit. G-61
+   * What this member compresses with; it decodes both. `snappy` takes less CPU time, but older members cannot decode it.
+   * Default `lzw`. As -memberlist.compression-algorithm in dskit. G-61
    */
   readonly compressionAlgorithm?: CompressionAlgorithm;
   /**
-   * Keeps gossip and push/pulls within this member's zone, except between bridges. Every zone needs an alive bridge, or
-   * all members gossip across zones. The zone is put in front of the member's metadata, see `decodeZoneMeta`. Default:
-   * off. As -memberlist.zone-aware-routing.* in dskit. G-60
+   * Keeps gossip and push/pulls within this member's zone, except between bridges. That cuts traffic between zones, and
+   * adds a hop. Every zone needs an alive bridge, or all members gossip across zones. The zone is put in front of the
+   * member's metadata, see `decodeZoneMeta`. Default: off. As -memberlist.zone-aware-routing.* in dskit. G-60
    */
   readonly zoneRouting?: ZoneRouting | undefined;
   /**
-   * Name of the cluster, at most 255 bytes. Messages with another label are ignored. Empty: no label.
-   * As -memberlist.cluster-label in dskit.
+   * Name of the cluster, at most 255 bytes. Messages with another label are ignored, so clusters that reuse each other's
+   * addresses stay apart. It takes room in every packet. Empty: no label. As -memberlist.cluster-label in dskit.
    */
   readonly label: string;
-  /** Accept messages with any label or none. As -memberlist.cluster-label-verification-disabled in dskit. */
+  /**
+   * Accept messages with any label or none. That lets a running cluster change its label, and other clusters merge with it
+   * meanwhile. As -memberlist.cluster-label-verification-disabled in dskit.
+   */
   readonly skipLabelCheck: boolean;
-  /** Networks that members must be in, such as `10.0.0.0/8`. Empty: all. */
+  /**
+   * Networks that members must be in, such as `10.0.0.0/8`. A list keeps strays out, and must be changed before members
+   * move to a new network. Empty: all.
+   */
   readonly cidrsAllowed: readonly string[];
-  /** Start probes and gossip at a random time, so that members do not synchronise. Default true. G-32 */
+  /**
+   * Start probes and gossip at a random time, so that members do not synchronise. False makes timing predictable, for
+   * tests, and lets traffic come in peaks. Default true. G-32
+   */
   readonly stagger: boolean;
   /**
-   * After this process was paused, how many milliseconds it declares nobody dead, so that it first reads the messages
-   * that arrived meanwhile. 0: no grace period, as in memberlist. Default 0.
+   * After this process was paused, how many milliseconds it declares nobody dead, so that it first reads the messages that
+   * arrived meanwhile. Longer avoids more false deaths, and delays real ones. 0 means no grace period, as in memberlist.
+   * Default 0.
    */
   readonly pauseGraceMs: number;
+  /**
+   * Each part makes false deaths rarer when members are slow, at the cost of a few packets or of detecting a crash later.
+   */
   readonly lifeguard: LifeguardConfig;
+  /** Lower limits bound memory and CPU time more tightly, and can turn away the traffic of a large cluster. */
   readonly limits: GossipLimits;
 }
 
@@ -172,6 +232,7 @@ const lan: GossipConfig = {
   gossipIntervalMs: 200,
   gossipNodes: 3,
   newsAtOnce: true,
+  maxPacketBytes: undefined,
   gossipToTheDeadMs: 30_000,
   deadNodeReclaimMs: 0,
   compression: true,
@@ -235,43 +296,6 @@ export const gossipPresets: {
   },
 };
 
-const MAX_LABEL_BYTES = 255;
-const DAY_MS = 86_400_000;
-
-/** The smallest and the largest value of settings that are integers. */
-const RANGES = [
-  ['defaultPort', 1, 65_535],
-  ['protocolVersion', 2, 5],
-  ['streamTimeoutMs', 1, DAY_MS],
-  ['indirectChecks', 0, 1000],
-  ['retransmitFactor', 1, 1000],
-  ['suspicionMult', 1, 1000],
-  ['suspicionMaxTimeoutMult', 1, 1000],
-  ['pushPullIntervalMs', 0, DAY_MS],
-  ['pushPullNodes', 1, 1000],
-  ['probeIntervalMs', 0, DAY_MS],
-  ['neighbourProbeIntervalMs', 0, DAY_MS],
-  ['probeTimeoutMs', 1, DAY_MS],
-  ['awarenessMaxMultiplier', 1, 1000],
-  ['gossipIntervalMs', 0, DAY_MS],
-  ['gossipNodes', 0, 1000],
-  ['gossipToTheDeadMs', 0, DAY_MS],
-  ['pauseGraceMs', 0, DAY_MS],
-  ['deadNodeReclaimMs', 0, Number.MAX_SAFE_INTEGER],
-] as const;
-
-/** Limits that are integers from 1. */
-const COUNTS = [
-  'maxMembers',
-  'maxPushPulls',
-  'maxStreams',
-  'maxDecompressedBytes',
-  'cpuPercentPerAddress',
-  'refutationBurst',
-  'indirectPingsPerS',
-  'maxPendingPings',
-] as const;
-
 /** How much the decoders of messages accept. */
 export function wireLimitsOf({ maxMembers, maxDecompressedBytes }: GossipLimits): WireLimits {
   const { maxPacketBytes } = DEFAULT_WIRE_LIMITS;
@@ -282,60 +306,4 @@ export function wireLimitsOf({ maxMembers, maxDecompressedBytes }: GossipLimits)
     // Another member may know a few more.
     maxRecords: 2 * maxMembers,
   };
-}
-
-/** @throws {GossipConfigError} with every invalid setting */
-export function checkGossipConfig(config: GossipConfig): void {
-  const errors: string[] = [];
-  for (const [name, min, max] of RANGES) {
-    const value = config[name];
-    if (!isWhole(value, min, max)) {
-      errors.push(`${name} is ${value}: use an integer from ${min} to ${max}`);
-    }
-  }
-  for (const name of COUNTS) {
-    const value = config.limits[name];
-    if (!isWhole(value, 1)) {
-      errors.push(`limits.${name} is ${value}: use an integer that is at least 1`);
-    }
-  }
-  const { min, max, current } = config.delegateVersions;
-  if (![min, max, current].every((version) => isWhole(version, 0, 255))) {
-    errors.push(`delegateVersions are ${min}, ${max}, ${current}: use integers from 0 to 255`);
-  } else if (current < min || current > max) {
-    errors.push(`delegateVersions.current is ${current}: it must be from ${min} to ${max}`);
-  }
-  const labelBytes = new TextEncoder().encode(config.label).length;
-  if (labelBytes > MAX_LABEL_BYTES) {
-    errors.push(`label has ${labelBytes} bytes: use at most ${MAX_LABEL_BYTES}`);
-  }
-  for (const text of config.cidrsAllowed) {
-    if (parseNetwork(text) === undefined) {
-      errors.push(`cidrsAllowed has ${JSON.stringify(text)}: write a network such as 10.0.0.0/8`);
-    }
-  }
-  const { compressionAlgorithm = 'lzw', zoneRouting } = config;
-  if (!['lzw', 'snappy'].includes(compressionAlgorithm)) {
-    errors.push(
-      `compressionAlgorithm is ${JSON.stringify(compressionAlgorithm)}: use lzw or snappy`,
-    );
-  }
-  if (zoneRouting !== undefined) errors.push(...validateZoneRouting(zoneRouting));
-  if (errors.length > 0) throw new GossipConfigError(errors);
-}
-
-function validateZoneRouting({ zone, role }: ZoneRouting): readonly string[] {
-  const errors: string[] = [];
-  const bytes = new TextEncoder().encode(zone).length;
-  if (bytes < 1 || bytes > MAX_ZONE_BYTES) {
-    errors.push(`zoneRouting.zone has ${bytes} bytes: use 1 to ${MAX_ZONE_BYTES}`);
-  }
-  if (!['member', 'bridge'].includes(role)) {
-    errors.push(`zoneRouting.role is ${JSON.stringify(role)}: use member or bridge`);
-  }
-  return errors;
-}
-
-function isWhole(value: number, min: number, max: number = Number.POSITIVE_INFINITY): boolean {
-  return Number.isInteger(value) && value >= min && value <= max;
 }

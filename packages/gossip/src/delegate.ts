@@ -1,9 +1,10 @@
 import type { Address, Sender } from '@ml/transport';
+import type { BroadcastQueue } from './core/broadcast-queue.ts';
 import type { Member } from './events.ts';
 
 /**
  * The application's part of the protocol. The methods are called during a turn of the protocol. They must return at
- * once, and must not call the memberlist, except {@link Memberlist.wakeGossip}. If one throws, that is logged and
+ * once. They may send messages and call {@link Memberlist.wakeGossip}, but not `hasten` or `declareDead`. If one throws, that is logged and
  * counted, except that an error of `localMeta` reaches the caller. G-46
  */
 export interface Delegate {
@@ -20,8 +21,13 @@ export interface Delegate {
    */
   broadcasts(overheadBytes: number, maxBytes: number): readonly Uint8Array[];
   /**
-   * Messages that are too long for any packet: above `packetBytes`. Called for each member that a round of gossip serves.
-   * Each is sent on a stream of its own, so return few. Default: none.
+   * The queues that {@link broadcasts} takes from, the most urgent first. When they hold more than one packet, a round of
+   * gossip sends many packets, and long messages on streams. Default: a round sends one packet to each target.
+   */
+  readonly broadcastQueues?: readonly BroadcastQueue[];
+  /**
+   * Messages that are too long for any packet: above `packetBytes`. Each is sent on a stream of its own, so return few.
+   * @deprecated Use {@link broadcastQueues}.
    */
   longBroadcasts?(packetBytes: number): readonly Uint8Array[];
   /** The full state of the application, for a push/pull. Empty: none. */

@@ -7,10 +7,11 @@ import {
   type LimitedLog,
   onAbort,
   type Runtime,
+  TimeoutError,
   type Timer,
   timeoutSignal,
 } from '@ml/runtime';
-import { type Address, formatAddress, type Packet, type Transport } from '@ml/transport';
+import { type Address, DialError, formatAddress, type Packet, type Transport } from '@ml/transport';
 import { WireError } from '@ml/wire';
 import { type GossipConfig, wireLimitsOf } from './config.ts';
 import type { Effect } from './core/context.ts';
@@ -31,6 +32,7 @@ const EVENT_CAPACITY = 1024;
 const SMALL_PACKET_BYTES = 64 * 1024;
 /** Streams with long broadcasts to one member. More are dropped, as packets would be. */
 const MAX_STREAMS_PER_PEER = 16;
+const FAILURES_TO_WARN = 3;
 
 export interface DriverOptions {
   readonly name: string;
@@ -75,6 +77,8 @@ export class Driver {
   #lastSealed: { readonly plain: Uint8Array; readonly sealed: Uint8Array } | undefined;
   /** Addresses with which a scheduled push/pull is running. */
   readonly #pushPulling = new Set<string>();
+  /** Scheduled push/pulls that have failed in a row. */
+  #failedPushPulls = 0;
   /** Each turn asks, and Node 20 is slow to read `aborted`. */
   #isClosed: boolean = false;
 
@@ -156,6 +160,8 @@ export class Driver {
   ): Promise<T> {
     const { runtime, closer } = this.#options;
     const result = new Deferred<T>();
+    // A caller in `onMessage` waits until the turn has ended.
+    if (this.#options.core.isInTurn) await Promise.resolve();
     this.turn((now) => begin(now, (value) => result.resolve(value)));
     using limit = timeoutSignal(runtime, { limitMs: timeoutMs, what, signal });
     using _limit = onAbort(limit.signal, (aborted) => result.reject(abortReason(aborted, what)));
@@ -274,11 +280,16 @@ export class Driver {
     this.#pushPulling.add(peer);
     try {
       await this.exchanges.pushPull(to, { join: false });
+      this.#failedPushPulls = 0;
     } catch (err) {
       if (this.closed) return;
       const { core, runtime } = this.#options;
       core.handleFailedPushPull(to);
-      runtime.log.warn({ to: peer, err }, 'a scheduled push/pull failed');
+      this.#failedPushPulls += 1;
+      // A peer that is busy or has just stopped causes a timeout or a refused connection now and then.
+      const isTransient = err instanceof TimeoutError || err instanceof DialError;
+      const level = isTransient && this.#failedPushPulls < FAILURES_TO_WARN ? 'info' : 'warn';
+      runtime.log[level]({ to: peer, err }, 'a scheduled push/pull failed');
     } finally {
       this.#pushPulling.delete(peer);
     }

@@ -84,10 +84,15 @@ export function recordEvent(event: MemberEvent, record: EventRecord): void {
     case 'accused': {
       const { by, claim, incarnation } = event.accusation;
       const fields = { event: event.type, from: by, claim, incarnation };
-      limitedLog.warn(
-        fields,
-        'another member had no answer from this node in time: telling all that it lives',
-      );
+      // A late ack is enough for a suspicion, and refuting it is routine. Other members have acted on a death.
+      if (claim === 'dead') {
+        limitedLog.warn(
+          fields,
+          'this member was declared dead, and rejoins: it was restarted or partitioned, or its event loop was blocked',
+        );
+      } else {
+        limitedLog.info(fields, 'refuted a suspicion or a stale record of this member');
+      }
       return;
     }
     case 'unreachable': {

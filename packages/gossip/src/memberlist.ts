@@ -8,12 +8,15 @@ import {
   warnUnknownOptions,
 } from '@ml/runtime';
 import { type Address, parseIp, type Transport } from '@ml/transport';
+import { toBytes } from '@ml/wire';
 import type { Memberlist, SpreadOptions } from './api.ts';
-import { checkGossipConfig, type GossipConfig } from './config.ts';
+import { checkRecipient, waitOf } from './arguments.ts';
+import type { GossipConfig } from './config.ts';
+import { checkGossipConfig, warnOfTextSwitches } from './config-check.ts';
 import { GossipCore } from './core/core.ts';
 import type { MemberPool } from './core/identity.ts';
 import type { Delegates } from './delegate.ts';
-import { Driver, type WaitLimits } from './driver.ts';
+import { Driver } from './driver.ts';
 import {
   GossipConfigError,
   JoinAddressError,
@@ -27,11 +30,10 @@ import { staggered } from './join/staggered.ts';
 import { createGossipMetrics, type GossipGauges, zoneRoutingMetrics } from './metrics.ts';
 import { ENCRYPTION_OVERHEAD_BYTES, type Keyring } from './wire/encryption.ts';
 import { DEFAULT_WIRE_LIMITS } from './wire/index.ts';
+import { CRC_BYTES } from './wire/packet.ts';
 
 /** Time between two log lines of one kind that other members can provoke. G-52 */
 const LOG_INTERVAL_MS = 10_000;
-/** As -memberlist.leave-timeout in dskit. */
-const SPREAD_TIMEOUT_MS = 20_000;
 /** With its headers, such a message still fits in the largest datagram. */
 const MAX_UDP_MESSAGE_BYTES = 65_000;
 
@@ -73,6 +75,7 @@ export interface MemberlistOptions extends Delegates {
 export async function createMemberlist(options: MemberlistOptions): Promise<Memberlist> {
   const { name, transport, pool, onEvent, keyring } = options;
   checkGossipConfig(options.config);
+  warnOfTextSwitches(options.config, options.runtime.log);
   // Copied so that the configs of all simulated members share one hidden class. On Node 20, the result of
   // `{ ...preset, label }` has its own, which makes every read of a setting slow.
   const config = { ...options.config };
@@ -93,7 +96,8 @@ export async function createMemberlist(options: MemberlistOptions): Promise<Memb
     address: transport.advertised,
     ip: transport.advertisedIp,
     config,
-    maxPacketBytes: transport.maxPacketBytes - (keyring ? ENCRYPTION_OVERHEAD_BYTES : 0),
+    maxPacketBytes: packetBytesOf(config, transport) - (keyring ? ENCRYPTION_OVERHEAD_BYTES : 0),
+    hasDatagrams: transport.network === 'hashicorp',
     random: random.fork('memberlist'),
     log: limitedLog,
     metrics,
@@ -162,13 +166,13 @@ class OpenMemberlist implements Memberlist {
   }
 
   async join(
-    addresses: readonly string[],
+    addresses: string | readonly string[],
     options: { readonly signal?: AbortSignal } = {},
   ): Promise<number> {
     warnUnknownOptions('join', options, { signal: true }, this.#options.runtime.log);
     const { signal } = options;
     const { runtime } = this.#options;
-    const entries = addresses.map((text) => ({ text, failures: [] as Error[] }));
+    const entries = [addresses].flat().map((text) => ({ text, failures: [] as Error[] }));
     let joined = 0;
     const joinEntry = async ({ text, failures }: (typeof entries)[number]): Promise<void> => {
       const attempt = async <T>(work: () => Promise<T>): Promise<T | undefined> => {
@@ -257,23 +261,31 @@ class OpenMemberlist implements Memberlist {
     keyring.set(keys);
   }
 
-  sendBestEffort(to: Member, bytes: Uint8Array): void {
+  sendBestEffort(to: Member, message: Uint8Array | string): void {
+    checkRecipient('sendBestEffort', to);
+    const bytes = toBytes(message, 'sendBestEffort: the message');
     this.#assertOpen('sending a message');
     if (this.#options.transport.network === 'hashicorp' && bytes.length > MAX_UDP_MESSAGE_BYTES) {
       throw new RangeError(
         `the message has ${bytes.length} bytes, and a UDP packet takes ${MAX_UDP_MESSAGE_BYTES}: use sendReliable()`,
       );
     }
-    this.#driver.turn((now) => this.#core.sendUserMessage(now, to, bytes));
+    const send = (payload: Uint8Array): void =>
+      this.#driver.turn((now) => this.#core.sendUserMessage(now, to, payload));
+    // A reply from `onMessage` waits until the turn has ended.
+    if (this.#core.isInTurn) void Promise.resolve(new Uint8Array(bytes)).then(send);
+    else send(bytes);
   }
 
   async sendReliable(
     to: Member,
-    bytes: Uint8Array,
+    message: Uint8Array | string,
     options: { readonly signal?: AbortSignal } = {},
   ): Promise<void> {
     warnUnknownOptions('sendReliable', options, { signal: true }, this.#options.runtime.log);
     const { signal } = options;
+    checkRecipient('sendReliable', to);
+    const bytes = toBytes(message, 'sendReliable: the message');
     this.#assertOpen('sending a message');
     await this.#driver.exchanges.sendUser(to.address, bytes, signal);
   }
@@ -284,9 +296,11 @@ class OpenMemberlist implements Memberlist {
     last?: { readonly signal?: AbortSignal },
   ): Promise<number> {
     // In the deprecated form, the second argument is the address.
-    if (typeof to === 'string')
+    if (typeof to === 'string' && 'host' in options)
       return await this.ping({ name: to, address: options as Address }, last);
     warnUnknownOptions<object>('ping', options, { signal: true }, this.#options.runtime.log);
+    checkRecipient('ping', to);
+    assert(typeof to !== 'string', 'a name has been refused');
     this.#assertOpen('a ping');
     const roundTripMs = await this.#driver.complete<number | undefined>(
       'a ping',
@@ -331,8 +345,9 @@ class OpenMemberlist implements Memberlist {
   }
 }
 
-function waitOf({ timeoutMs, signal }: Partial<SpreadOptions>): WaitLimits {
-  return { timeoutMs: timeoutMs ?? (signal ? 0 : SPREAD_TIMEOUT_MS), signal };
+/** As in memberlist, the checksum comes on top of the transport's size. A size that was set for an MTU includes it. G-15 */
+function packetBytesOf({ maxPacketBytes }: GossipConfig, transport: Transport): number {
+  return maxPacketBytes === undefined ? transport.maxPacketBytes : maxPacketBytes - CRC_BYTES;
 }
 
 function checkIdentity(name: string, transport: Transport): void {

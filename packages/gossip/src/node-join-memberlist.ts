@@ -5,9 +5,11 @@ import { type LogOption, loggerOf, unknownOption, withoutUndefined } from '@ml/r
 import { nodeRuntime } from '@ml/runtime/node';
 import type { Sender } from '@ml/transport';
 import { type ListenOptions, listenFault, listenOptions } from '@ml/transport/node';
+import { toBytes } from '@ml/wire';
+import { Broadcaster, type BroadcastOptions } from './broadcaster.ts';
 import { type GossipConfig, gossipPresets } from './config.ts';
 import type { Delegate } from './delegate.ts';
-import { GossipConfigError } from './errors.ts';
+import { GossipConfigError, MemberlistClosedError } from './errors.ts';
 import { keepJoined } from './join/keep-joined.ts';
 import { listenToJoin } from './join/node-listen.ts';
 import { Seeds, seedLookups } from './join/seeds.ts';
@@ -28,11 +30,16 @@ export interface JoinMemberlistOptions extends ListenOptions, NetworkOptions {
   /** Name of the cluster. Members with another label are ignored. Default: none. */
   readonly label?: string;
   /** This member's metadata, at most 512 bytes. Called at startup and by `updateMeta`. Default: nothing. */
-  readonly meta?: () => Uint8Array;
+  readonly meta?: () => Uint8Array | string;
   /**
-   * Receives what others send with `sendReliable` and `sendBestEffort`. It must not block. Default: messages are dropped.
+   * Receives what others send and broadcast. It must not block. A broadcast arrives several times: call `relay` the first
+   * time, to broadcast it on. Default: messages are dropped.
    */
-  readonly onMessage?: (bytes: Uint8Array, from: Sender) => void;
+  readonly onMessage?: (
+    bytes: Uint8Array,
+    from: Sender,
+    relay: (options?: BroadcastOptions) => void,
+  ) => void;
   /** Settings that differ from `gossipPresets.lan`, or another preset such as `gossipPresets.wan`. With Go members, use their settings. */
   readonly gossip?: Partial<Omit<GossipConfig, 'label'>>;
   /** `console`, or a logger such as pino. `false`: no log. Default: warnings and errors go to `console`. */
@@ -41,6 +48,17 @@ export interface JoinMemberlistOptions extends ListenOptions, NetworkOptions {
   readonly resolver?: Resolver;
   /** A prom-client `Registry`, or a registerer. Default: no metrics. */
   readonly metrics?: Registerer | PromRegistry;
+}
+
+/** A member that {@link joinMemberlist} has started. */
+export interface JoinedMemberlist extends Memberlist {
+  /**
+   * Gossips a message of at most 1 MiB; a string is sent as UTF-8. This member sends it
+   * `retransmitFactor × ceil(log10(members + 1))` times, so it reaches everybody only if the receivers relay it. It has no
+   * order and no delivery guarantee. While this member is alone, it stays queued.
+   * @throws {RangeError} when the message is too long, or 4096 messages or 32 MiB are queued
+   */
+  broadcast(message: Uint8Array | string, options?: BroadcastOptions): void;
 }
 
 /** All options. The compiler makes sure that none is missing. */
@@ -69,53 +87,93 @@ const NOTHING = new Uint8Array(0);
  * @throws {AdvertiseError} when there is no address that others could dial @throws {TlsConfigError}
  * @throws {MetaTooLongError}
  */
-export async function joinMemberlist(options: JoinMemberlistOptions = {}): Promise<Memberlist> {
+export async function joinMemberlist(
+  options: JoinMemberlistOptions = {},
+): Promise<JoinedMemberlist> {
   check(options);
   const { name, label = '', log } = options;
   const runtime = nodeRuntime({ log: loggerOf(log) });
+  if (Reflect.get(options.gossip ?? {}, 'label')) {
+    runtime.log.warn({}, 'gossip.label is ignored: use the option label');
+  }
   const { transport, resolver, join, metrics, keyring } = await listenToJoin(options, runtime);
   const { dns, resolveHost } = seedLookups({ resolver, runtime });
   try {
-    const config = { ...gossipPresets.lan, ...withoutUndefined(options.gossip ?? {}), label };
-    const memberlist = await createMemberlist({
+    const config = withSettings(gossipPresets.lan, { ...options.gossip, label });
+    const { defaultPort, retransmitFactor } = config;
+    let memberlist: Memberlist | undefined;
+    const members = (): number => memberlist?.memberCount ?? 1;
+    const broadcaster = new Broadcaster({ retransmitFactor, members });
+    const broadcast: JoinedMemberlist['broadcast'] = (message, how) => {
+      if (memberlist?.closed.aborted) throw new MemberlistClosedError('a broadcast');
+      broadcaster.add(message, how);
+      memberlist?.wakeGossip();
+    };
+    memberlist = await createMemberlist({
       name: uniqueName(name || hostname(), runtime.random),
       config,
       runtime,
       transport,
       keyring,
-      delegate: delegateOf(options),
+      delegate: delegateOf(options, broadcaster, broadcast),
       resolveHost,
       metrics,
     });
     if (join.length > 0) {
-      const { defaultPort, retransmitFactor } = config;
       const seeds = new Seeds({ entries: join, defaultPort, dns, resolveHost, runtime });
       await keepJoined(memberlist, { runtime, seeds, retransmitFactor });
     }
-    return memberlist;
+    return Object.assign(memberlist, { broadcast });
   } catch (error) {
     await transport[Symbol.asyncDispose]();
     throw error;
   }
 }
 
-function delegateOf({ meta, onMessage }: JoinMemberlistOptions): Delegate {
+function delegateOf(
+  { meta, onMessage }: JoinMemberlistOptions,
+  { queue }: Broadcaster,
+  broadcast: JoinedMemberlist['broadcast'],
+): Delegate {
   return {
-    localMeta: () => meta?.() ?? NOTHING,
-    onMessage: (bytes, from) => onMessage?.(bytes, from),
-    broadcasts: () => [],
+    localMeta: () => toBytes(meta?.() ?? NOTHING, 'the result of meta()'),
+    onMessage: (bytes, from) => onMessage?.(bytes, from, (how) => broadcast(bytes, how)),
+    broadcasts: (overheadBytes, maxBytes) => queue.take(overheadBytes, maxBytes),
+    broadcastQueues: [queue],
     localState: () => NOTHING,
     mergeRemoteState: () => {},
   };
 }
 
+/** Of `limits` and `lifeguard`, too, a caller can give single settings. */
+function withSettings(preset: GossipConfig, given: Partial<GossipConfig>): GossipConfig {
+  return {
+    ...preset,
+    ...withoutUndefined(given),
+    limits: { ...preset.limits, ...given.limits },
+    lifeguard: { ...preset.lifeguard, ...given.lifeguard },
+  };
+}
+
 /** @throws {GossipConfigError} */
 function check(options: JoinMemberlistOptions): void {
+  if (Object(options) !== options) {
+    throw new GossipConfigError([
+      "the options must be an object, such as { join: '10.0.0.1:7946' }",
+    ]);
+  }
   const validationError =
     unknownOption(options, Object.keys(OPTIONS)) ??
     unknownOption(options.gossip ?? {}, Object.keys(gossipPresets.lan)) ??
+    functionFault('meta', options.meta) ??
+    functionFault('onMessage', options.onMessage) ??
     listenFault(options) ??
     networkKeysFault(options) ??
     joinFault(options.join);
   if (validationError !== undefined) throw new GossipConfigError([validationError]);
+}
+
+function functionFault(name: string, value: unknown): string | undefined {
+  if (value === undefined || value === null || typeof value === 'function') return undefined;
+  return `${name} is of type ${typeof value}; use a function`;
 }

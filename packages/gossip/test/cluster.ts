@@ -1,3 +1,4 @@
+import type { Logger } from '@ml/runtime';
 import { type VirtualNode, VirtualRuntime } from '@ml/runtime/virtual';
 import { type LinkFaults, SimNetwork, type SimNetworkOptions } from '@ml/transport/sim';
 import { gossipPresets } from '../src/config.ts';
@@ -38,12 +39,13 @@ export class Cluster implements AsyncDisposable {
   constructor(
     options: {
       readonly seed?: number;
+      readonly log?: Logger;
       readonly config?: Partial<GossipConfig>;
       readonly link?: LinkFaults;
       readonly network?: Omit<SimNetworkOptions, 'runtime' | 'link'>;
     } = {},
   ) {
-    this.runtime = new VirtualRuntime({ seed: options.seed ?? 1 });
+    this.runtime = new VirtualRuntime({ seed: options.seed ?? 1, log: options.log });
     this.network = new SimNetwork({
       runtime: this.runtime,
       link: options.link ?? { latencyMs: [0.2, 1] },

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { checkGossipConfig } from '../src/config.ts';
+import { checkGossipConfig } from '../src/config-check.ts';
 import { type GossipConfig, GossipConfigError, gossipPresets } from '../src/index.ts';
 
 function faultsOf(change: Partial<GossipConfig>): readonly string[] {

@@ -9,7 +9,8 @@ import {
   type ZoneRouting,
 } from '@ml/wire';
 import { describe, expect, test } from 'vitest';
-import { checkGossipConfig, type GossipConfig, gossipPresets } from '../src/config.ts';
+import { type GossipConfig, gossipPresets } from '../src/config.ts';
+import { checkGossipConfig } from '../src/config-check.ts';
 import type { Delegate } from '../src/delegate.ts';
 import type { MemberState } from '../src/events.ts';
 import { compressIfShorter, readCompressed, wrap } from '../src/wire/compress.ts';

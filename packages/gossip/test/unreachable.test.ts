@@ -30,26 +30,30 @@ async function joinUnreachable(
   return node;
 }
 
-test('a member that nobody can reach reports that within 30 s, with its address and who accuses it', async () => {
-  await using cluster = new Cluster({ config: { ...gossipPresets.dskit, compression: false } });
-  await cluster.grow(3);
-  const events: MemberEvent[] = [];
-  const lost = await joinUnreachable(cluster, (event) => events.push(event));
-  const before = cluster.now;
-  await cluster.until(() => !lost.memberlist.isReachable);
-  expect(cluster.now - before).toBeLessThan(30_000);
-  await cluster.runFor(60_000);
-  expect(events).toContainEqual({
-    type: 'unreachable',
-    member: expect.objectContaining({ address: { host: '10.99.99.99', port: 7946 } }),
-  });
-  expect(events).toContainEqual(
-    expect.objectContaining({
-      type: 'accused',
-      accusation: expect.objectContaining({ by: expect.stringMatching(/^10\.0\.0\.\d:7946$/) }),
-    }),
-  );
-});
+test.each(['lan', 'wan', 'dskit'] as const)(
+  'a member that nobody can reach reports that within 10 s, with its address and who accuses it: %s',
+  async (preset) => {
+    await using cluster = new Cluster({ config: { ...gossipPresets[preset], compression: false } });
+    const [seed] = await cluster.grow(3);
+    const events: MemberEvent[] = [];
+    const lost = await joinUnreachable(cluster, (event) => events.push(event));
+    const before = cluster.now;
+    await cluster.until(() => !lost.memberlist.isReachable);
+    expect(cluster.now - before).toBeLessThan(10_000);
+    await cluster.runFor(20_000);
+    await cluster.join(lost, seed);
+    expect(events).toContainEqual({
+      type: 'unreachable',
+      member: expect.objectContaining({ address: { host: '10.99.99.99', port: 7946 } }),
+    });
+    expect(events).toContainEqual(
+      expect.objectContaining({
+        type: 'accused',
+        accusation: expect.objectContaining({ by: expect.stringMatching(/^10\.0\.0\.\d:7946$/) }),
+      }),
+    );
+  },
+);
 
 test('its own packets do not make a member reachable that shares its address with another', async () => {
   await using cluster = new Cluster({ config: { ...gossipPresets.dskit, compression: false } });
@@ -115,3 +119,27 @@ test('members stay reachable in a quiet cluster, even the last one after all oth
   expect(survivor.memberlist.isReachable).toBe(true);
   expect(events.map(({ type }) => type)).not.toContain('unreachable');
 });
+
+test.each(['joiner', 'seed'])(
+  'a pause of the %s after a join is not taken for a wrong address',
+  async (who) => {
+    for (let seed = 1; seed <= 24; seed++) {
+      const config = { probeIntervalMs: 500, probeTimeoutMs: 250, streamPing: false };
+      await using cluster = new Cluster({ seed, config });
+      const types: string[] = [];
+      const [first] = await cluster.grow(1);
+      const joiner = await cluster.add('joiner', {
+        options: { onEvent: ({ type }) => types.push(type) },
+      });
+      await cluster.join(joiner, first);
+      // Packets take longer than streams, as when each needs a connection of its own.
+      const slowPackets = { latencyMs: 0.5, reorder: 1, reorderMs: 300 };
+      cluster.network.setLink(first.host, joiner.host, slowPackets);
+      const pause = cluster.pause(who === 'seed' ? first : joiner);
+      await cluster.runFor(1000 + 400 * seed);
+      pause[Symbol.dispose]();
+      await cluster.runFor(20_000);
+      expect(types, `seed ${seed}`).not.toContain('unreachable');
+    }
+  },
+);

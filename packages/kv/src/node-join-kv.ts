@@ -69,6 +69,9 @@ export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv>
   check(options);
   const { name, label = '', codecs = [], log } = options;
   const runtime = nodeRuntime({ log: loggerOf(log) });
+  if (Reflect.get(options.gossip ?? {}, 'label')) {
+    runtime.log.warn({}, 'gossip.label is ignored: use the option label');
+  }
   const { transport, resolver, join, metrics, keyring } = await listenToJoin(options, runtime);
   try {
     return await createMemberlistKv({

@@ -87,12 +87,21 @@ export class BroadcastQueue {
       const { length } = entry.broadcast.bytes;
       if (length > free || length < minBytes) continue;
       free -= overheadBytes + length;
-      entry.transmits += 1;
       taken.push(entry);
     }
-    const limit = retransmitLimit(this.#retransmitFactor, this.#members());
-    this.#remove(taken.filter((entry) => entry.transmits >= limit));
-    return taken.map((entry) => entry.broadcast.bytes);
+    return this.#transmit(taken, 1);
+  }
+
+  /**
+   * Messages that are all sent to each of `copies` members. `accepts` is asked with the length of each, in the order of
+   * sending.
+   */
+  takeForAll(copies: number, accepts: (length: number) => boolean): Uint8Array[] {
+    this.#removeReplaced();
+    const taken = this.#entries
+      .sort(inSendOrder)
+      .filter(({ broadcast }) => accepts(broadcast.bytes.length));
+    return this.#transmit(taken, copies);
   }
 
   /** Drops the queued message of that name, if there is one. */
@@ -106,6 +115,13 @@ export class BroadcastQueue {
     if (this.size <= max) return;
     this.#removeReplaced();
     this.#remove(this.#entries.sort(inSendOrder).slice(max).reverse());
+  }
+
+  #transmit(taken: readonly Entry[], copies: number): Uint8Array[] {
+    for (const entry of taken) entry.transmits += copies;
+    const limit = retransmitLimit(this.#retransmitFactor, this.#members());
+    this.#remove(taken.filter((entry) => entry.transmits >= limit));
+    return taken.map((entry) => entry.broadcast.bytes);
   }
 
   #remove(entries: readonly Entry[]): void {

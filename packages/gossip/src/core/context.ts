@@ -47,6 +47,8 @@ export interface CoreContext {
   /** When the transport last heard the program at this address. */
   readonly heardAt: (from: Address) => number | undefined;
   readonly maxPacketBytes: number;
+  /** Packets are UDP datagrams, which a path can drop for their size. */
+  readonly hasDatagrams: boolean;
   readonly random: Random;
   readonly log: LimitedLog;
   readonly metrics: GossipMetrics;

@@ -32,8 +32,6 @@ import { TimerTable } from './timer-table.ts';
 /** The oldest and the newest protocol version that this member understands. */
 const PROTOCOL_MIN = 1;
 const PROTOCOL_MAX = 5;
-/** A timer that is later than this means that the process was paused. */
-const PAUSE_MS = 200;
 const ENCRYPTED_HINT = 'it may be encrypted with a key that this member does not have';
 
 export interface GossipCoreOptions {
@@ -45,6 +43,8 @@ export interface GossipCoreOptions {
   readonly config: GossipConfig;
   /** Size of the largest packet. */
   readonly maxPacketBytes: number;
+  /** Packets are UDP datagrams. Default false. */
+  readonly hasDatagrams?: boolean;
   readonly random: Random;
   readonly log: LimitedLog;
   readonly metrics: GossipMetrics;
@@ -74,7 +74,7 @@ export class GossipCore {
     this.#context = this.#makeContext(options);
     this.#outbox = new Outbox(this.#context);
     this.#membership = new Membership(this.#context);
-    this.#reachability = new Reachability(this.#context);
+    this.#reachability = new Reachability(this.#context, this.#outbox);
     this.#prober = new Prober(this.#context, this.#membership, this.#outbox, this.#reachability);
     this.#responder = new Responder(this.#context, this.#outbox);
     this.#gossiper = new Gossiper(this.#context, this.#membership, this.#outbox);
@@ -164,8 +164,9 @@ export class GossipCore {
   handleTimeout(now: number): void {
     const { timers, config } = this.#context;
     this.#turn(now, () => {
-      const lateMs = now - (timers.next ?? now);
-      if (lateMs > PAUSE_MS && config.pauseGraceMs > 0) this.#membership.stoodStill(now);
+      const pauseMs = timers.pauseMs(now);
+      if (pauseMs > 0 && config.pauseGraceMs > 0) this.#membership.stoodStill(now);
+      if (pauseMs > 0) this.#reachability.paused(now, pauseMs);
       timers.runDue(now);
     });
   }
@@ -309,6 +310,11 @@ export class GossipCore {
     return this.#context.awareness.score;
   }
 
+  /** Whether the caller runs inside a call of a delegate. */
+  get isInTurn(): boolean {
+    return this.#inTurn;
+  }
+
   /** Number of membership messages queued for gossip. */
   get queuedBroadcasts(): number {
     return this.#context.broadcasts.size;
@@ -355,6 +361,7 @@ export class GossipCore {
       delegates: options.delegates ?? {},
       heardAt: options.heardAt ?? (() => undefined),
       maxPacketBytes: options.maxPacketBytes,
+      hasDatagrams: options.hasDatagrams ?? false,
       random,
       log,
       metrics,

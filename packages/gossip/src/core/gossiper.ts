@@ -10,6 +10,8 @@ import { ZoneRouter } from './zone-router.ts';
 const LEAVING_SPEED = 4;
 /** Persistent connections lose no packets, so retransmits can wait this many intervals to piggyback on a new broadcast. G-45 */
 const LOSSLESS_INTERVALS = 2;
+/** Among the hundreds of messages of a burst, some would miss a member that has only one sure sender. G-74 */
+const BURST_NEIGHBOURS = 2;
 
 /**
  * What the application has to send, as far as the core knows:
@@ -24,6 +26,7 @@ type ApplicationQueue = 'unsent' | 'retransmits' | 'nothing' | 'unknown';
  * the next round comes, G-45:
  * - A message about a member: at the next tick. Ticks are one gossip interval apart.
  * - New application broadcasts: at once, but one interval after the last round with one.
+ * - A burst, which is more than a packet holds: as new broadcasts, until the rest fits in one. G-74
  * - Repetitions for the application: one interval after the last round. Each extra round for a new one delays them by one
  *   more interval, so there is one round per interval on average.
  */
@@ -112,15 +115,15 @@ export class Gossiper {
   #round(now: number): void {
     this.#timer = undefined;
     this.#rounds += 1;
-    const hasUnsent = this.#application === 'unsent';
+    const hasBurst = this.#outbox.hasBurst();
+    const isUrgent = hasBurst && this.#context.config.newsAtOnce;
+    const hasUnsent = isUrgent || this.#application === 'unsent';
     if (hasUnsent) this.#application = 'retransmits';
-    const targets = this.#targets(now, hasUnsent);
+    const targets = this.#targets(now, isUrgent ? BURST_NEIGHBOURS : Number(hasUnsent));
     this.#updates = this.#membership.updates;
-    let served = 0;
-    for (const { identity } of targets) {
-      if (!this.#outbox.sendBroadcasts(identity)) break;
-      served += 1;
-    }
+    const served = hasBurst ? this.#sendBurst(now, targets) : this.#sendPackets(now, targets);
+    // What a burst leaves in the queues may never have been sent.
+    if (isUrgent) this.#application = 'unsent';
     if (served < targets.length) {
       this.#application = 'nothing';
       // Nothing was sent, so this round does not delay the next one.
@@ -132,6 +135,24 @@ export class Gossiper {
     const dueAt = Math.min(Math.max(now, this.#retransmitAt), this.#tickAt);
     const intervals = this.#isLossless(targets) ? LOSSLESS_INTERVALS : 1;
     this.#retransmitAt = dueAt + intervals * this.#intervalMs;
+  }
+
+  /** Returns how many targets got something. */
+  #sendPackets(now: number, targets: readonly MemberEntry[]): number {
+    let served = 0;
+    for (const { identity } of targets) {
+      if (!this.#outbox.sendBroadcasts(now, identity)) break;
+      served += 1;
+    }
+    return served;
+  }
+
+  #sendBurst(now: number, targets: readonly MemberEntry[]): number {
+    this.#outbox.sendBurst(
+      now,
+      targets.map(({ identity }) => identity),
+    );
+    return targets.length;
   }
 
   #isLossless(targets: readonly MemberEntry[]): boolean {
@@ -153,7 +174,7 @@ export class Gossiper {
    * Where members probe only their neighbour, membership updates take the same path, and skip suspects. A member that
    * missed a death would not find it by its own probes, and would wait for a push/pull.
    */
-  #targets(now: number, hasUnsent: boolean): readonly MemberEntry[] {
+  #targets(now: number, neighbours: number): readonly MemberEntry[] {
     const { config, members } = this.#context;
     const { ownEntry } = this.#membership;
     const { allows, isNear, preferred } = this.#router.route();
@@ -164,10 +185,19 @@ export class Gossiper {
     const first = preferred !== undefined && listens(preferred) ? [preferred] : [];
     const hasUpdates =
       config.neighbourProbeIntervalMs > 0 && this.#membership.updates > this.#updates;
-    if ((hasUnsent || hasUpdates) && ownEntry !== undefined && first.length < config.gossipNodes) {
+    if (
+      (neighbours > 0 || hasUpdates) &&
+      ownEntry !== undefined &&
+      first.length < config.gossipNodes
+    ) {
       const passesOn = (entry: MemberEntry): boolean => isNear(entry) && entry.state === 'alive';
       const next = members.after(ownEntry, hasUpdates ? passesOn : isNear);
       if (next !== ownEntry) first.push(next);
+      // One target stays random, or a burst would take a number of hops that is linear in the number of members.
+      if (neighbours > 1 && next !== ownEntry && first.length + 1 < config.gossipNodes) {
+        const second = members.after(next, isNear);
+        if (second !== ownEntry && !first.includes(second)) first.push(second);
+      }
     }
     const others = members.sample(
       config.gossipNodes - first.length,

@@ -7,18 +7,24 @@ import {
   encodeMessage,
   labelOverhead,
   type PacketMessage,
-  type Ping,
   USER_PART_OVERHEAD,
 } from '../wire/index.ts';
-import type { CoreContext, Self } from './context.ts';
+import type { BroadcastQueue } from './broadcast-queue.ts';
+import { isBurst, takeBurst } from './burst.ts';
+import type { CoreContext } from './context.ts';
 import { type Identity, understands } from './identity.ts';
+import { PathMtuCheck } from './path-mtu-check.ts';
 
 const NONE: readonly Uint8Array[] = [];
+const NO_QUEUES: readonly BroadcastQueue[] = [];
+/** More than the longest message about a member. */
+const MAX_MEMBERSHIP_BYTES = 4096;
 
 /** Builds packets, and fills them up with broadcasts. G-15 */
 export class Outbox {
   readonly #context: CoreContext;
   readonly #maxBytes: number;
+  readonly #pathMtu: PathMtuCheck | undefined;
   /**
    * The packets of broadcasts that were sent last. In a round, several members often get the same ones. Compressing them
    * again would cost most of the time.
@@ -29,6 +35,7 @@ export class Outbox {
     this.#context = context;
     this.#maxBytes =
       context.maxPacketBytes - COMPOUND_HEADER_OVERHEAD - labelOverhead(context.config.label);
+    this.#pathMtu = context.hasDatagrams ? new PathMtuCheck(context) : undefined;
   }
 
   /** Sends a message, and with it as many broadcasts as fit into the packet. */
@@ -39,20 +46,70 @@ export class Outbox {
   }
 
   /** Sends a packet of broadcasts. False if there are none. */
-  sendBroadcasts(to: Identity): boolean {
+  sendBroadcasts(now: number, to: Identity): boolean {
     const parts = this.#takeBroadcasts(this.#maxBytes);
     const hasLong = this.#sendLongBroadcasts(to.address);
-    if (parts.messages.length + parts.payloads.length === 0) return hasLong;
+    const hasOversized = this.#sendOversizedUpdates(to.address);
+    if (parts.messages.length + parts.payloads.length === 0) return hasLong || hasOversized;
+    this.#gossip(now, to, parts);
+    return true;
+  }
+
+  /** Whether the application's broadcasts need {@link sendBurst}. */
+  hasBurst(): boolean {
+    return isBurst(this.#queues(), this.#context.broadcasts, this.#maxBytes);
+  }
+
+  /**
+   * Sends many packets of the application's broadcasts, the same ones to all targets. With one packet for each target, the
+   * neighbour would get only some messages, and the rest could miss a member. G-74
+   */
+  sendBurst(now: number, targets: readonly Identity[]): void {
+    const { broadcasts, emit } = this.#context;
+    for (const to of targets) {
+      const messages = broadcasts.take(COMPOUND_PART_OVERHEAD, this.#maxBytes);
+      if (messages.length > 0) this.#gossip(now, to, { messages, payloads: NONE });
+      this.#sendOversizedUpdates(to.address);
+    }
+    const limits = { packetBytes: this.#maxBytes, copies: targets.length };
+    const { packets, long } = takeBurst(this.#queues(), limits);
+    for (const payloads of packets) {
+      for (const to of targets) this.#gossip(now, to, { messages: NONE, payloads });
+    }
+    for (const payload of long) {
+      for (const { address } of targets) emit({ type: 'streamMessage', to: address, payload });
+    }
+  }
+
+  send(to: Address, parts: CompoundParts, { checksum }: { readonly checksum: boolean }): void {
+    this.#emit(to, this.#build(parts, checksum));
+  }
+
+  #queues(): readonly BroadcastQueue[] {
+    return this.#context.delegates.delegate?.broadcastQueues ?? NO_QUEUES;
+  }
+
+  #gossip(now: number, to: Identity, parts: CompoundParts): void {
     const checksum = understands(to, 'checksum');
     if (this.#last?.checksum !== checksum || !isSame(this.#last.parts, parts)) {
       this.#last = { parts, checksum, packets: this.#build(parts, checksum) };
     }
     this.#emit(to.address, this.#last.packets);
-    return true;
+    for (const { length } of this.#last.packets) this.#pathMtu?.sent(now, to, length);
   }
 
-  send(to: Address, parts: CompoundParts, { checksum }: { readonly checksum: boolean }): void {
-    this.#emit(to, this.#build(parts, checksum));
+  /**
+   * With a small `maxPacketBytes`, long metadata fits in no packet, and would stay queued for ever. It goes in a larger one,
+   * which IP may fragment. False if there is none.
+   */
+  #sendOversizedUpdates(to: Address): boolean {
+    if (this.#maxBytes >= MAX_MEMBERSHIP_BYTES) return false;
+    const minBytes = this.#maxBytes - COMPOUND_PART_OVERHEAD + 1;
+    const messages = this.#context.broadcasts.take(0, MAX_MEMBERSHIP_BYTES, minBytes);
+    for (const message of messages) {
+      this.send(to, { messages: [message], payloads: NONE }, { checksum: false });
+    }
+    return messages.length > 0;
   }
 
   #build({ messages, payloads }: CompoundParts, crc: boolean): readonly Uint8Array[] {
@@ -98,16 +155,4 @@ function isSame(a: CompoundParts, b: CompoundParts): boolean {
   const isEqual = (one: readonly Uint8Array[], other: readonly Uint8Array[]): boolean =>
     one.length === other.length && one.every((bytes, at) => bytes === other[at]);
   return isEqual(a.messages, b.messages) && isEqual(a.payloads, b.payloads);
-}
-
-/** A ping from this member to the one of that name. */
-export function pingFrom(self: Self, seqNo: number, node: string): Ping {
-  return {
-    type: 'ping',
-    seqNo,
-    node,
-    sourceAddr: self.ip,
-    sourcePort: self.address.port,
-    sourceNode: self.name,
-  };
 }

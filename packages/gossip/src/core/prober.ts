@@ -4,7 +4,8 @@ import { nextTick } from './formulas.ts';
 import { memberOf, understands } from './identity.ts';
 import type { MemberEntry } from './member-table.ts';
 import type { Membership } from './membership.ts';
-import { type Outbox, pingFrom } from './outbox.ts';
+import type { Outbox } from './outbox.ts';
+import { pingFrom } from './ping.ts';
 import { isGone } from './precedence.ts';
 import type { Reachability } from './reachability.ts';
 import type { TimerRow } from './timer-table.ts';
@@ -226,10 +227,15 @@ export class Prober {
   #onDeadline(now: number, probe: Probe): void {
     const { awareness, log } = this.#context;
     if (probe.answeredOnStream) {
-      log.warn(
-        { member: probe.target.identity.name },
-        'member answers on streams but not to packets: check that packets reach it',
-      );
+      if (this.#reachability.isSilentSince(probe.startedAt)) {
+        // No member's packets arrive, so the fault is on this side.
+        this.#reachability.unanswered(now);
+      } else {
+        log.warn(
+          { member: probe.target.identity.name },
+          'member answers on streams but not to packets: check that packets reach it',
+        );
+      }
       awareness.change(-1);
     } else {
       // A missing nack means that this member itself may be the one that hears nothing. Lifeguard §IV-A

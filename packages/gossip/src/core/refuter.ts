@@ -52,7 +52,7 @@ export class Refuter {
     if (accusation === undefined) return;
     if (!this.#limiter.take(now)) {
       metrics.deferredRefutations.inc();
-      log.warn({}, 'too many accusations of this node: refuting them later');
+      log.info({}, 'refutations are rate limited: the next one is delayed');
       this.#retry = timers.set(now + Math.ceil(this.#limiter.waitMs(now)), (later) => {
         this.#retry = undefined;
         this.#refuteOrWait(later);

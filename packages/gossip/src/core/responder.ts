@@ -1,7 +1,8 @@
 import { type Address, formatAddress, formatIp } from '@ml/transport';
 import type { Ack, IndirectPing, Ping } from '../wire/index.ts';
 import type { CoreContext } from './context.ts';
-import { type Outbox, pingFrom } from './outbox.ts';
+import type { Outbox } from './outbox.ts';
+import { pingFrom } from './ping.ts';
 import { RateLimiter } from './rate-limiter.ts';
 
 /** Answers pings, and pings members that others or the application ask for. G-13 */
@@ -72,7 +73,8 @@ export class Responder {
     const { self, metrics, log } = this.#context;
     if (node === '' || node === self.name) return true;
     metrics.rejected('other_name');
-    log.warn(
+    // Routine after a restart at the same address.
+    log.info(
       { wanted: node, from: formatAddress(from) },
       'got a ping for a node with another name: this node probably has its old address',
     );

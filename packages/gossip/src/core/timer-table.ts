@@ -1,3 +1,6 @@
+/** A timer that is later than this means that the process was paused. */
+const PAUSE_MS = 200;
+
 import { assert } from '@ml/runtime';
 
 /** A callback with a deadline. */
@@ -14,6 +17,12 @@ export class TimerTable {
   /** The earliest deadline, undefined when there is none. */
   get next(): number | undefined {
     return this.#earliest()?.deadline;
+  }
+
+  /** For how long, at least, the process was paused until now. 0 if no timer is so late. */
+  pauseMs(now: number): number {
+    const lateMs = now - (this.next ?? now);
+    return lateMs > PAUSE_MS ? lateMs : 0;
   }
 
   set(deadline: number, run: (now: number) => void): TimerRow {

@@ -45,7 +45,8 @@ export async function listenToJoin(
   const resolveHost = (host: string): Promise<readonly string[]> =>
     resolver.lookupAddresses(host, {});
   const transport = await listen({ ...listening, network, runtime, metrics, seeds, resolveHost });
-  if (keyring?.acceptsPlaintext && !isLoopback(parseIp(options.host ?? '') ?? new Uint8Array())) {
+  const bound = parseIp(options.host?.replace(/^\[|\]$/g, '') ?? '');
+  if (keyring?.acceptsPlaintext && !isLoopback(bound ?? new Uint8Array())) {
     runtime.log.warn(
       { address: formatAddress(transport.advertised) },
       'anybody who reaches the gossip port can read and write: give all members the option keys, without "plaintext"',

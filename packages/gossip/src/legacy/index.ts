@@ -2,6 +2,7 @@
 import type { Registerer } from '@ml/metrics';
 import { type Logger, type OptionNames, warnUnknownOptions, withoutUndefined } from '@ml/runtime';
 import * as settings from '../config.ts';
+import { checkGossipConfig as checkCurrentConfig } from '../config-check.ts';
 import * as identities from '../core/identity.ts';
 import type * as delegates from '../delegate.ts';
 import { GossipConfigError } from '../errors.ts';
@@ -249,7 +250,7 @@ export function checkGossipConfig(config: AnyConfig, isNetwork: (text: string) =
     .filter((text) => !isNetwork(text))
     .map((text) => `cidrsAllowed has ${JSON.stringify(text)}: write a network such as 10.0.0.0/8`);
   try {
-    settings.checkGossipConfig({ ...rest, cidrsAllowed: [] });
+    checkCurrentConfig({ ...rest, cidrsAllowed: [] });
   } catch (error) {
     if (!(error instanceof GossipConfigError)) throw error;
     faults.unshift(...error.faults);

@@ -17,7 +17,7 @@ import { MESSAGE_CODE, type PacketMessage } from './message.ts';
 import { MsgpackReader } from './msgpack-reader.ts';
 
 /** The type byte and the checksum. */
-const CRC_BYTES = 5;
+export const CRC_BYTES = 5;
 /** A compress message must not contain another one. */
 const MAX_COMPRESSIONS = 1;
 /** After this many errors, the rest of a packet is ignored. */

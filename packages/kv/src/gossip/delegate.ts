@@ -1,7 +1,7 @@
-import type { Delegate } from '@ml/gossip';
+import type { BroadcastQueue, Delegate } from '@ml/gossip';
 import { LimitedLog } from '@ml/runtime';
 import { formatAddress, type Sender, type Transport } from '@ml/transport';
-import { utf8Length } from '@ml/wire';
+import { toBytes, utf8Length } from '@ml/wire';
 import { splitPairs } from '../codecs/full-state.ts';
 import { decodeKeyValuePair, type KeyValuePair } from '../codecs/key-value-pair.ts';
 import type { RejectReason, Via } from '../metrics.ts';
@@ -61,7 +61,7 @@ export class KvDelegate implements Delegate, Disposable {
 
   /** A store needs no metadata of members, but the program can have some. K-60 */
   localMeta(): Uint8Array {
-    return this.#options.meta?.() ?? new Uint8Array(0);
+    return toBytes(this.#options.meta?.() ?? '', 'the result of meta()');
   }
 
   /** Takes one gossip message. */
@@ -85,8 +85,8 @@ export class KvDelegate implements Delegate, Disposable {
     return this.#options.store.broadcasts.take(overheadBytes, maxBytes);
   }
 
-  longBroadcasts(packetBytes: number): readonly Uint8Array[] {
-    return this.#closed ? [] : this.#options.store.broadcasts.takeLong(packetBytes);
+  get broadcastQueues(): readonly BroadcastQueue[] {
+    return this.#closed ? [] : this.#options.store.broadcasts.queues;
   }
 
   /** The full state for a push/pull. */

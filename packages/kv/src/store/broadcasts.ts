@@ -3,9 +3,6 @@ import { type Broadcast, BroadcastQueue } from '@ml/gossip';
 /** Two queues: `local` holds changes by a CAS on this member, `gossip` holds deletions and changes of peers. K-20 */
 export type QueueName = 'local' | 'gossip';
 
-/** Changes too long for a packet that one round of gossip sends to one member, each on a stream. */
-const LONG_MESSAGES_PER_PEER = 8;
-
 /** One encoded change that waits to be sent. */
 export interface Message {
   readonly key: string;
@@ -36,12 +33,15 @@ export type QueueResult =
 
 /** Changes that wait to be gossiped. Those of the `local` queue go first. */
 export class Broadcasts {
+  /** Both queues, in the order of sending. */
+  readonly queues: readonly BroadcastQueue[];
   readonly #options: BroadcastsOptions;
   readonly #queues: Readonly<Record<QueueName, BroadcastQueue>>;
 
   constructor(options: BroadcastsOptions) {
     this.#options = options;
     this.#queues = { local: new BroadcastQueue(options), gossip: new BroadcastQueue(options) };
+    this.queues = [this.#queues.local, this.#queues.gossip];
   }
 
   /** Number of messages in one queue. */
@@ -67,21 +67,12 @@ export class Broadcasts {
   }
 
   /** Messages for one packet: each costs its length and `overheadBytes`, all together at most `maxBytes`. */
-  take(overheadBytes: number, maxBytes: number, minBytes = 0): readonly Uint8Array[] {
+  take(overheadBytes: number, maxBytes: number): readonly Uint8Array[] {
     const { local, gossip } = this.#queues;
-    const own = local.take(overheadBytes, maxBytes, minBytes);
+    const own = local.take(overheadBytes, maxBytes);
     if (gossip.size === 0) return own;
     const used = own.reduce((sum, bytes) => sum + overheadBytes + bytes.length, 0);
-    return [...own, ...gossip.take(overheadBytes, maxBytes - used, minBytes)];
-  }
-
-  /** A few of the messages that are longer than `packetBytes`. */
-  takeLong(packetBytes: number): readonly Uint8Array[] {
-    const { maxMessageBytes } = this.#options;
-    if (packetBytes >= maxMessageBytes) return [];
-    // Each is charged this much on top of its length, which limits their number.
-    const share = Math.ceil(maxMessageBytes / LONG_MESSAGES_PER_PEER);
-    return this.take(share, maxMessageBytes + share, packetBytes + 1);
+    return [...own, ...gossip.take(overheadBytes, maxBytes - used)];
   }
 }
 

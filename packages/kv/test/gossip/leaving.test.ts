@@ -48,7 +48,8 @@ describe('leaving', () => {
   test('waits for own changes to be sent, but only up to the limit', async () => {
     const c = fresh();
     const config = { gossipIntervalMs: 60_000, leaveTimeoutMs: 1000 };
-    const nodes = await c.startMany(2, { config });
+    // Without probes, on which the change would be piggybacked.
+    const nodes = await c.startMany(2, { config, more: { gossip: { probeIntervalMs: 0 } } });
     const [first] = nodes;
     if (first === undefined) return expect.unreachable();
     await c.runtime.runFor(1000);

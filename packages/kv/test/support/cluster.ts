@@ -4,7 +4,7 @@ import { StaticResolver } from '@ml/dns-discovery/testing';
 import { type MemoryMetrics, memoryMetrics } from '@ml/metrics';
 import { type RecordingLogger, recordingLogger } from '@ml/runtime';
 import { VirtualRuntime } from '@ml/runtime/virtual';
-import { SimNetwork } from '@ml/transport/sim';
+import { SimNetwork, type SimNetworkOptions } from '@ml/transport/sim';
 import {
   type MemberlistKvConfig,
   memberlistKvOptions,
@@ -50,12 +50,13 @@ export class TestCluster {
   readonly nodes: TestNode[] = [];
   #lastHost = 0;
 
-  constructor(seed: number = 1) {
+  constructor(seed: number = 1, network: Partial<SimNetworkOptions> = {}) {
     this.runtime = new VirtualRuntime({ seed, log: this.log });
     this.network = new SimNetwork({
       runtime: this.runtime,
       mode: 'tcp',
       link: { latencyMs: [0.5, 2] },
+      ...network,
     });
     this.resolver = new StaticResolver({ random: this.runtime.random.fork('dns') });
   }

@@ -1,0 +1,77 @@
+import { COMPOUND_PART_OVERHEAD, USER_PART_OVERHEAD } from '../wire/index.ts';
+import type { BroadcastQueue } from './broadcast-queue.ts';
+
+/**
+ * What one round sends to one member in packets. Linux's default receive buffer of about 200 KB holds the rounds of two
+ * senders, even if the receiver reads nothing meanwhile.
+ */
+const ROUND_PACKETS = 40;
+const ROUND_BYTES = 64 * 1024;
+/** What one round sends to one member on streams. The last message may exceed the bytes. */
+const ROUND_STREAMS = 8;
+const ROUND_STREAM_BYTES = 10 * 1024 * 1024;
+const OVERHEAD_BYTES = COMPOUND_PART_OVERHEAD + USER_PART_OVERHEAD;
+
+/** The application's messages for a round in which they do not fit in one packet. Each target gets all of them. G-74 */
+export interface Burst {
+  /** The messages of each packet. */
+  readonly packets: readonly (readonly Uint8Array[])[];
+  /** Messages that fit in no packet. G-73 */
+  readonly long: readonly Uint8Array[];
+}
+
+/** Whether the queued messages and those about members need more than one packet of `packetBytes`. */
+export function isBurst(
+  queues: readonly BroadcastQueue[],
+  membership: BroadcastQueue,
+  packetBytes: number,
+): boolean {
+  // Such a packet carries more than a burst would.
+  if (packetBytes >= ROUND_BYTES || queues.every((queue) => queue.size === 0)) return false;
+  const bytesOf = (queue: BroadcastQueue): number => queue.bytes + queue.size * OVERHEAD_BYTES;
+  return queues.reduce((sum, queue) => sum + bytesOf(queue), bytesOf(membership)) > packetBytes;
+}
+
+/** Takes the messages of one round for `copies` members. Earlier queues go first. */
+export function takeBurst(
+  queues: readonly BroadcastQueue[],
+  { packetBytes, copies }: { readonly packetBytes: number; readonly copies: number },
+): Burst {
+  const isLong = (length: number): boolean => length + OVERHEAD_BYTES > packetBytes;
+  let freeBytes = Math.min(ROUND_PACKETS * packetBytes, ROUND_BYTES);
+  let freeStreams = ROUND_STREAMS;
+  let freeStreamBytes = ROUND_STREAM_BYTES;
+  const accepts = (length: number): boolean => {
+    if (isLong(length)) {
+      if (freeStreams === 0 || freeStreamBytes <= 0) return false;
+      freeStreams -= 1;
+      freeStreamBytes -= length;
+    } else {
+      if (length + OVERHEAD_BYTES > freeBytes) return false;
+      freeBytes -= length + OVERHEAD_BYTES;
+    }
+    return true;
+  };
+  const messages = queues.flatMap((queue) => queue.takeForAll(copies, accepts));
+  const short = messages.filter(({ length }) => !isLong(length));
+  return {
+    packets: pack(short, packetBytes),
+    long: messages.filter(({ length }) => isLong(length)),
+  };
+}
+
+/** First-fit bin packing. */
+function pack(messages: readonly Uint8Array[], packetBytes: number): readonly Uint8Array[][] {
+  const packets: { readonly messages: Uint8Array[]; freeBytes: number }[] = [];
+  for (const message of messages) {
+    const bytes = message.length + OVERHEAD_BYTES;
+    let packet = packets.find(({ freeBytes }) => freeBytes >= bytes);
+    if (packet === undefined) {
+      packet = { messages: [], freeBytes: packetBytes };
+      packets.push(packet);
+    }
+    packet.messages.push(message);
+    packet.freeBytes -= bytes;
+  }
+  return packets.map((packet) => packet.messages);
+}
