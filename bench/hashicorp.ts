@@ -8,6 +8,8 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { holds, pooled, type Row, table } from './cluster/report.ts';
 import { type Figures, measure } from './hashicorp/measure.ts';
+import { burstMs, reachPercent, SPREAD } from './hashicorp/spread.ts';
+import { compileWorkers } from './lib/workers.ts';
 
 const { values: flags } = parseArgs({
   options: {
@@ -53,6 +55,28 @@ async function rowsOf(members: number): Promise<readonly Row[]> {
   ];
 }
 
+/** One figure of how messages spread, and its claim. */
+type SpreadRow = readonly [what: string, figure: string, claim: string, isHeld: boolean];
+
+/** A broadcast of Go's misses about one member in 3000 by chance, so equal clusters differ by a few deliveries. */
+const REACH_TOLERANCE_PERCENT = 0.2;
+
+/** One after the other, because a burst takes a whole core. */
+async function spreadRows(): Promise<readonly SpreadRow[]> {
+  compileWorkers();
+  const burst = async (lossPercent: number, limitS: number): Promise<SpreadRow> => {
+    const seconds = (await burstMs(lossPercent)) / 1000;
+    const what = `a burst known to all, at ${lossPercent}% loss`;
+    return [what, `${seconds.toFixed(1)} s`, `≤ ${limitS} s`, seconds <= limitS];
+  };
+  const bursts = [await burst(0, 10), await burst(5, 20)];
+  const [go, mixed] = await Promise.all([reachPercent(['go', 'go']), reachPercent(['go', 'ours'])]);
+  const claim = `≥ Go alone (${go.toFixed(2)}%) − ${REACH_TOLERANCE_PERCENT}`;
+  const what = 'members that a broadcast reaches, half of them ours';
+  return [...bursts, [what, `${mixed.toFixed(2)}%`, claim, mixed >= go - REACH_TOLERANCE_PERCENT]];
+}
+
+const spread = await spreadRows();
 const rows = (await Promise.all(sizes.map(rowsOf))).flat();
 const go = (...args: string[]): string =>
   execFileSync('go', args, { cwd: join(import.meta.dirname, '../interop/go/hashicorp') })
@@ -71,7 +95,16 @@ headers included. CPU time is that of all threads.
 - Go: ${go('list', '-m', 'github.com/hashicorp/memberlist')}, ${go('env', 'GOVERSION')}
 
 ${table(rows, 'Go')}
+
+## Bursts and broadcasts
+
+Each cluster has ${SPREAD.members} members. In a burst, one member of \`@ml/kv\` writes ${SPREAD.writes} values of ${SPREAD.bytes} bytes at once. All members
+share one process, and push/pulls are off. Each of the ${SPREAD.broadcasts} broadcasts is relayed by every member that gets it.
+
+| figure | ours | claimed | |
+|---|---|---|---|
+${spread.map(([what, figure, claim, isHeld]) => `| ${what} | ${figure} | ${claim} | ${isHeld ? 'holds' : 'MISSED'} |`).join('\n')}
 `;
 await writeFile(join(import.meta.dirname, 'results/hashicorp.md'), text);
 process.stdout.write(text);
-if (!rows.every(holds)) process.exitCode = 1;
+if (!rows.every(holds) || spread.some(([, , , isHeld]) => !isHeld)) process.exitCode = 1;
