@@ -80,11 +80,12 @@ export class DnsProvider {
    * are forgotten. Failed lookups are in the result; only an aborted signal makes this throw.
    */
   async resolve(
-    specs: string | readonly string[],
+    specs: readonly string[],
     options: { readonly signal?: AbortSignal } = {},
   ): Promise<Resolution> {
     warnUnknownOptions('resolve', options, { signal: true }, this.#runtime.log);
-    const names = [...new Set(typeof specs === 'string' ? joinEntries(specs) : specs)];
+    const given: unknown = specs;
+    const names = [...new Set(typeof given === 'string' ? joinEntries(given) : specs)];
     const outcomes = await Promise.all(names.map((spec) => this.#lookUp(spec, options)));
     options.signal?.throwIfAborted();
     const entries = new Map<string, Entry>();

@@ -40,10 +40,7 @@ export interface Memberlist extends AsyncDisposable {
    * An address is `[name/]host[:port]`; the default port is `defaultPort`, not this member's. Returns how many succeeded.
    * @throws {JoinError} if there are addresses but none succeeded
    */
-  join(
-    addresses: string | readonly string[],
-    options?: { readonly signal?: AbortSignal },
-  ): Promise<number>;
+  join(addresses: readonly string[], options?: { readonly signal?: AbortSignal }): Promise<number>;
   /**
    * Broadcasts this member's leave; the others learn of it within a second. Waits for the broadcast to finish, unless
    * there are no others or this is a second call. The member keeps answering until it is closed.
@@ -78,14 +75,14 @@ export interface Memberlist extends AsyncDisposable {
    * Sends an application message in one packet, without a delivery guarantee. A string is sent as UTF-8. Over UDP, keep it below 1300 bytes.
    * @throws {RangeError} above 65,000 bytes over UDP
    */
-  sendBestEffort(to: Member, bytes: Uint8Array | string): void;
+  sendBestEffort(to: Member, bytes: Uint8Array): void;
   /**
    * Sends an application message over a stream. A string is sent as UTF-8.
    * @throws {DialError | TimeoutError}
    */
   sendReliable(
     to: Member,
-    bytes: Uint8Array | string,
+    bytes: Uint8Array,
     options?: { readonly signal?: AbortSignal },
   ): Promise<void>;
   /** @deprecated Use `ping({ name, address })`. */

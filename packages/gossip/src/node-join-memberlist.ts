@@ -10,6 +10,7 @@ import { Broadcaster, type BroadcastOptions } from './broadcaster.ts';
 import { type GossipConfig, gossipPresets } from './config.ts';
 import type { Delegate } from './delegate.ts';
 import { GossipConfigError, MemberlistClosedError } from './errors.ts';
+import type { Member } from './events.ts';
 import { keepJoined } from './join/keep-joined.ts';
 import { listenToJoin } from './join/node-listen.ts';
 import { Seeds, seedLookups } from './join/seeds.ts';
@@ -59,6 +60,12 @@ export interface JoinedMemberlist extends Memberlist {
    * @throws {RangeError} when the message is too long, or 4096 messages or 32 MiB are queued
    */
   broadcast(message: Uint8Array | string, options?: BroadcastOptions): void;
+  sendBestEffort(to: Member, message: Uint8Array | string): void;
+  sendReliable(
+    to: Member,
+    message: Uint8Array | string,
+    options?: { readonly signal?: AbortSignal },
+  ): Promise<void>;
 }
 
 /** All options. The compiler makes sure that none is missing. */
