@@ -10,6 +10,7 @@ const programs: readonly GoProgram[] = [
   'netprobe',
   'certs',
   'ringdiff',
+  'linearizable',
   'hashicorp',
 ];
 

@@ -3,6 +3,7 @@ module ml-interop
 go 1.25
 
 require (
+	github.com/anishathalye/porcupine v1.3.1
 	github.com/go-kit/log v0.2.1
 	github.com/grafana/dskit v0.0.0-20250723143816-ff33c5829b96
 	github.com/hashicorp/memberlist v0.5.2

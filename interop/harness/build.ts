@@ -22,6 +22,7 @@ export type GoProgram =
   | 'netprobe'
   | 'certs'
   | 'ringdiff'
+  | 'linearizable'
   | 'hashicorp';
 
 /** Time limit for a `beforeAll` that builds: cold and beside other work it takes minutes. */

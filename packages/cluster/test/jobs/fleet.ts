@@ -8,6 +8,7 @@ import { SimNetwork } from '@ml/transport/sim';
 import type { Cluster } from '../../src/api.ts';
 import type { AnyOnceOptions, JobContext, Once } from '../../src/jobs/types.ts';
 import { openCluster } from '../../src/wiring/open-cluster.ts';
+import type { DialFirewall } from '../support/dial-firewall.ts';
 
 const PORT = 7946;
 
@@ -20,6 +21,9 @@ export interface FleetOptions {
   readonly metrics?: Registerer;
   /** Each clock is off by up to this much, in either direction. */
   readonly skewMs?: number;
+  readonly firewall?: DialFirewall;
+  /** The option `zone` of a process. Default: none. */
+  readonly zoneOf?: (process: Process) => string;
   readonly onStart?: (process: Process) => void;
 }
 
@@ -105,6 +109,7 @@ export class Fleet {
 export class Process {
   readonly name: string;
   readonly host: string;
+  readonly port: number;
   readonly node: VirtualNode;
   readonly log: RecordingLogger = recordingLogger();
   isAlive: boolean = true;
@@ -122,7 +127,10 @@ export class Process {
     this.name = name;
     this.host = host;
     this.node = fleet.runtime.node(name, { clockSkewMs });
-    this.#transport = fleet.network.transport({ host, port: PORT });
+    const taken = fleet.living.filter((other) => other.host === host).map(({ port }) => port);
+    this.port = taken.includes(PORT) ? Math.max(...taken) + 1 : PORT;
+    const transport = fleet.network.transport({ host, port: this.port });
+    this.#transport = fleet.options.firewall?.guard(transport) ?? transport;
   }
 
   get cluster(): Cluster {
@@ -140,7 +148,7 @@ export class Process {
   }
 
   async join(): Promise<this> {
-    const { staticHosts, once = () => ({}), metrics, onStart } = this.#fleet.options;
+    const { staticHosts, once = () => ({}), metrics, zoneOf, onStart } = this.#fleet.options;
     const { clock, timers, random } = this.node;
     this.#cluster = await openCluster({
       name: this.name,
@@ -149,6 +157,7 @@ export class Process {
       transport: this.#transport,
       resolver: this.#resolver(),
       ...(metrics && { metrics }),
+      ...(zoneOf && { zone: zoneOf(this) }),
     });
     const options = once(this);
     this.#once = options && this.#cluster.once(options);
@@ -197,7 +206,7 @@ export class Process {
     return {
       lookupSrv: (name, options) => records.lookupSrv(name, options),
       lookupAddresses: (name, options) => {
-        const hosts = this.#fleet.living.map(({ host }) => host);
+        const hosts = [...new Set(this.#fleet.living.map(({ host }) => host))];
         const shown = hosts.filter((host) => this.#fleet.shows(this.host, host));
         records.setAddresses('shop', shown);
         return records.lookupAddresses(name, options);
