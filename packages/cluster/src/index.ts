@@ -47,7 +47,12 @@ export type { ClusterEvent, ClusterMember } from './members/members.ts';
 export type { MemorySettings } from './memory/budget.ts';
 export type { MessageHandler, RequestOptions, Subscription } from './messages/messages.ts';
 export type { Topic, TopicSchema } from './messages/topic.ts';
-export type { ShardedMap, ShardedMapOptions, ShardedWriteOptions } from './sharded/types.ts';
+export type {
+  ShardedMap,
+  ShardedMapOptions,
+  ShardedUpdateOptions,
+  ShardedWriteOptions,
+} from './sharded/types.ts';
 export type { DrainableServer } from './shutdown/drainable-server.ts';
 export type { ShutdownOptions } from './shutdown/shutdown.ts';
 export { type JoinClusterOptions, joinCluster } from './wiring/node-join-cluster.ts';

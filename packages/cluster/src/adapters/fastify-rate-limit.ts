@@ -1,6 +1,6 @@
 import type { Cluster } from '../api.ts';
 import { wireKey } from '../sharded/client.ts';
-import type { Count } from '../sharded/core/operations.ts';
+import type { Count } from '../sharded/core/operation.ts';
 import { openCounters, type RateLimitStoreOptions, ttlOf } from './counters.ts';
 
 type Callback = (error: Error | null, result?: { current: number; ttl: number }) => void;

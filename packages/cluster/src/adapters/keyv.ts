@@ -3,13 +3,14 @@ import type { Keyv, KeyvStoreAdapter } from 'keyv';
 import type { Cluster } from '../api.ts';
 import { ArgumentWarnings, checkMaxBytes, kindOf, refuseNull } from '../arguments.ts';
 import { ClusterOptionsError, MessageDataError } from '../errors.ts';
-import { type LeasedSet, ShardedClient, wireKey } from '../sharded/client.ts';
+import { ShardedClient, wireKey } from '../sharded/client.ts';
+import type { Lease } from '../sharded/fills.ts';
 import { hostOf } from '../sharded/host.ts';
 import { keyOf, namespacedId } from '../sharded/namespaces.ts';
 
 const DEFAULT_MAX_BYTES = 64 * 1024 * 1024;
 /** A registered symbol, because a `Keyv` can hold the store of another bundled copy of this package. */
-const LEASED = Symbol.for('@ml/cluster/keyv/leased');
+const LEASED = Symbol.for('@ml/cluster/keyv/leased/2');
 
 /** Options of {@link keyvStore}. */
 export interface KeyvStoreOptions {
@@ -55,9 +56,10 @@ export function keyvStore(cluster: Cluster, options: KeyvStoreOptions = {}): Clu
   const { log } = host.runtime;
   warnUnknownOptions(where, options, { maxBytes: true }, log);
   const maxBytes = checkMaxBytes(where, options.maxBytes ?? DEFAULT_MAX_BYTES);
+  const settings = { maxBytes, backups: 0, evicts: true, keepsTombstones: false, keyOf };
   const cache = host.stores.singleton(
     'keyv',
-    () => new ShardedClient(host, { name: 'keyv', maxBytes, backups: 0, evicts: true, keyOf }),
+    () => new ShardedClient(host, { name: 'keyv', ...settings }),
   );
   if (options.maxBytes !== undefined && maxBytes !== cache.store.options.maxBytes) {
     log.warn(
@@ -66,6 +68,12 @@ export function keyvStore(cluster: Cluster, options: KeyvStoreOptions = {}): Clu
     );
   }
   return new Store(cache, host.runtime);
+}
+
+/** What a call of `fill` has found out so far. */
+interface Fill {
+  id: string;
+  lease?: Lease;
 }
 
 class Store implements ClusterStore {
@@ -163,40 +171,41 @@ class Store implements ClusterStore {
     if (typeof (ttlMs ?? 0) !== 'number') {
       this.#warnings.wrong('fill: ttlMs', ttlMs, 'pass milliseconds as a number');
     }
-    const load = async (): Promise<T> => {
-      const leasing = withLease(cache);
+    // Keyv decides under which key it stores a value, and the first read shows it. Another store shows nothing.
+    const fill: Fill = { id: namespacedId('', JSON.stringify([cache.namespace, key])) };
+    const leasing = withLease(cache, fill);
+    const read = (): Promise<T | undefined> => leasing.get<T>(key);
+    const found = await read();
+    if (found !== undefined) return found;
+    const loadUnder = async (lease: Lease): Promise<T> => {
       // Another process may have stored it just before.
-      const late = await leasing.get<T>(key);
+      const late = await read();
       if (late !== undefined) return late;
       const made = await make();
-      await leasing.set(key, made, ttlMs);
+      fill.lease = lease;
+      if (made === undefined) lease.offer(made);
+      else await leasing.set(key, made, ttlMs);
       return made;
     };
-    const steps = { read: () => cache.get<T>(key), load, make: async () => await make() };
+    const steps = { read, loadUnder, make: async () => await make() };
     // It is undefined only if `make` has returned that.
-    return (await this.#cache.fill(JSON.stringify([cache.namespace, key]), steps)) as T;
+    return (await this.#cache.fills.load(fill.id, steps)) as T;
   }
 
-  /** A store for one `fill`. Its `get` takes a lease, and its `set` stores only while that is valid. */
-  [LEASED](takesExpiry = false): KeyvStoreAdapter {
-    let setIfValid: LeasedSet | undefined;
-    const lease = async (key: string): Promise<void> => {
-      setIfValid = await this.#cache.lease(this.#idOf(key));
-    };
+  /** A store for one `fill`. Its `set` stores only while the lease is valid. */
+  [LEASED](fill: Fill, takesExpiry = false): KeyvStoreAdapter {
     const leftMs = (time: unknown): number =>
       ttlOf(takesExpiry && time ? Number(time) - this.#runtime.clock.unixMs() || -1 : time);
     return {
       ...(takesExpiry && { capabilities: { expires: true } }),
       opts: {},
       on: () => this,
-      get: async (key) => await lease(key).then(() => this.get(key)),
-      set: async (_key, value, time) => (await setIfValid?.(value, leftMs(time))) ?? false,
-      // Keyv deletes a value that it finds expired, which voids the lease.
-      delete: async (key) => {
-        const existed = await this.delete(key);
-        await lease(key);
-        return existed;
+      get: (key) => {
+        fill.id = this.#idOf(key);
+        return this.get(key);
       },
+      set: async (_key, value, time) => (await fill.lease?.set(value, leftMs(time))) ?? false,
+      delete: (key) => this.delete(key),
       clear: () => this.clear(),
     };
   }
@@ -209,10 +218,10 @@ class Store implements ClusterStore {
 }
 
 /** `cache` with its serialisation, hooks and statistics, but on a leased store. Other stores have no leases. */
-function withLease(cache: Keyv): Keyv {
+function withLease(cache: Keyv, fill: Fill): Keyv {
   // Keyv 6 wraps the store, and gives its own stores an expiry in place of a TTL.
   const { store }: { store: Partial<Store> & { store?: Partial<Store> } } = cache;
-  const leased = store[LEASED]?.() ?? store.store?.[LEASED]?.(true);
+  const leased = store[LEASED]?.(fill) ?? store.store?.[LEASED]?.(fill, true);
   if (leased === undefined) return cache;
   const leasing: Keyv = Object.create(cache);
   leasing.opts = { ...cache.opts };

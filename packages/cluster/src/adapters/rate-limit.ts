@@ -3,7 +3,7 @@ import type { Cluster } from '../api.ts';
 import { checkMaxBytes, refuseNull } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import { type ShardedClient, wireKey } from '../sharded/client.ts';
-import type { Count } from '../sharded/core/operations.ts';
+import type { Count } from '../sharded/core/operation.ts';
 import { hostOf, type StoreContext } from '../sharded/host.ts';
 import { DEFAULT_MAX_BYTES, newCounters, type RateLimitStoreOptions } from './counters.ts';
 import type { ClientRateLimitInfo, LimitMethods, LimitStore } from './store-types.ts';

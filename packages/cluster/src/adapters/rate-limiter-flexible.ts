@@ -6,7 +6,7 @@ import type { Cluster } from '../api.ts';
 import { checkMaxBytes, kindOf, refuseNull } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import { type ShardedClient, wireKey } from '../sharded/client.ts';
-import type { Count } from '../sharded/core/operations.ts';
+import type { Count } from '../sharded/core/operation.ts';
 import { hostOf } from '../sharded/host.ts';
 import { DEFAULT_MAX_BYTES, newCounters } from './counters.ts';
 

@@ -15,8 +15,8 @@ export interface DialOptions {
   readonly signal: AbortSignal;
   /** Default {@link CONNECT_LIMIT_MS}. */
   readonly timeoutMs?: number;
-  /** The member asks to be dialled once more, because it cannot dial. */
-  readonly onReverse?: () => void;
+  /** The member asks to be dialled once more, because it cannot dial this one. `isNew`: it never could. */
+  readonly onReverse?: (isNew: boolean) => void;
 }
 
 /** A connection on which the wanted member has answered. */
@@ -77,7 +77,7 @@ async function* welcomesOf(
   for await (const chunk of stream.source) {
     for (const { type, body } of reader.push(chunk)) {
       if (type === FRAME.welcome) yield partsOf(body);
-      if (type === FRAME.reverse) onReverse?.();
+      if (type === FRAME.reverse) onReverse?.(partsOf(body)[0] === true);
     }
   }
 }

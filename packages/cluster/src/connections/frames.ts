@@ -46,7 +46,7 @@ export const FRAME = {
   relay: 11,
   /** In place of a handshake: the cluster's label. The answer has the same type and holds the member's report. */
   inspect: 12,
-  /** From the dialled side: asks for a connection to send on. In place of a handshake on that one: label and sender. */
+  /** From the dialled side: asks for a connection to send on, with whether it has never had one. In place of a handshake on that one: label and sender. */
   reverse: 13,
 } as const;
 

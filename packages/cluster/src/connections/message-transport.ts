@@ -81,6 +81,7 @@ export class MessageTransport implements Transport {
   readonly #receipts = new BoundedMap<string, Receipt>(MAX_RECEIPTS);
   readonly #reversals: Reversals;
   #isClosed: boolean = false;
+  #wasDialled: boolean = false;
   #gossip: TransportHandler | undefined;
   /** One for all connections, so that an idle member of a large cluster wakes seldom. */
   #checks: Timer | undefined;
@@ -109,7 +110,10 @@ export class MessageTransport implements Transport {
     await this.#options.inner.listen({
       onPacket: (packet) => handler.onPacket(packet),
       onStream: (stream) => handler.onStream(stream),
-      onMessages: (stream) => void this.#serve(stream),
+      onMessages: (stream) => {
+        this.#wasDialled = true;
+        void this.#serve(stream);
+      },
     });
     const { runtime, isGossipOnly } = this.#options;
     if (isGossipOnly || this.#isClosed) return;
@@ -230,8 +234,10 @@ export class MessageTransport implements Transport {
       isGossipOnly,
       hasRoom: (bytes) => this.waitingBytes + bytes <= (this.#options.maxQueueBytes ?? 0),
       relays: () => (isGossipOnly ? [] : this.#reachable().map((each) => each.peer)),
-      reverse: () => this.#reversals.ask(peer.name, link.incoming?.stream),
-      onReverse: () => void this.#dialBack(peer),
+      reverse: (isNew) =>
+        this.#reversals.ask(peer.name, link.canReverse ? link.incoming?.stream : undefined, isNew),
+      // An advertised address that nobody has ever reached is a mistake, which must stay visible.
+      onReverse: (isNew) => void (isNew && !this.#wasDialled ? undefined : this.#dialBack(peer)),
       onDialResult: (dialResult) => this.#onDialResult(link, dialResult),
       onReturned: () => onReturned(peer),
       onDropped: (count) => onDropped(peer, count),
@@ -312,6 +318,7 @@ export class MessageTransport implements Transport {
     if (known === undefined) this.#options.onUnannouncedPeer?.(peer);
     else if (known.outgoing.isDead) onReturned(peer);
     const from = this.#connect(peer);
+    from.canReverse = isNumbered;
     from.outgoing.expect();
     const receiver = new Receiver({
       stream,

@@ -40,7 +40,7 @@ export interface OutgoingOptions extends Omit<DialOptions, 'signal'> {
   /** The members that can be asked to relay. */
   readonly relays: () => readonly Endpoint[];
   /** Asks the member itself to open a connection. */
-  readonly reverse: () => Promise<Stream>;
+  readonly reverse: (isNew: boolean) => Promise<Stream>;
   /** {@link Outgoing.dialResult} is known. Repeated until the member is declared dead. */
   readonly onDialResult: (dialResult: DialResult) => void;
   /** The member answers, although gossip has declared it dead. */
@@ -66,8 +66,6 @@ export class Outgoing implements Disposable {
   #timeoutMs: number = CONNECT_LIMIT_MS;
   /** Whether the member has ever answered at its address. Until then the address may simply be wrong. */
   #wasDirect: boolean = false;
-  /** Whether it then was of a release that dials back. */
-  #canReverse: boolean = false;
   #dialResult: DialResult | undefined;
   #isDead: boolean = false;
   #takesMessages: boolean = true;
@@ -267,11 +265,11 @@ export class Outgoing implements Disposable {
     await this.#relaying;
   }
 
-  /** Only for a link that has worked: an address that was never reachable is a mistake, which must stay visible. */
   async #reverse(): Promise<void> {
     const { reverse, handshake, isGossipOnly } = this.#options;
-    if (!this.#canReverse || isGossipOnly) return;
-    const dialled = await dial({ ...this.#options, transport: { dial: reverse } });
+    if (isGossipOnly) return;
+    const transport = { dial: () => reverse(!this.#wasDirect) };
+    const dialled = await dial({ ...this.#options, transport });
     this.#adopt({ ...dialled, via: handshake.to });
   }
 
@@ -290,7 +288,6 @@ export class Outgoing implements Disposable {
     }
     if (dialled.via === undefined) {
       this.#wasDirect = true;
-      this.#canReverse = dialled.acknowledges;
       this.#failures = 0;
     }
     this.#dialResult = undefined;

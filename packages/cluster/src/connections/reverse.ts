@@ -4,8 +4,8 @@ import { CONNECT_LIMIT_MS } from './dial.ts';
 import { FRAME, valueFrame } from './frames.ts';
 
 /**
- * Connection reversal, for a member that can be dialled but cannot dial, as behind an egress firewall. It asks over the
- * other member's connection for a second one, and then uses that as if it had opened it.
+ * Connection reversal, for two members of which only one can dial the other, as behind a firewall. The second asks over the
+ * first one's connection for a second one, and then uses that as if it had opened it.
  */
 export class Reversals {
   readonly #runtime: Runtime;
@@ -22,13 +22,13 @@ export class Reversals {
     this.#label = label;
   }
 
-  /** Asks a member for a connection. @throws if none comes */
-  async ask(name: string, over: Stream | undefined): Promise<Stream> {
+  /** Asks a member for a connection. `isNew`: this one has never reached it. @throws if none comes */
+  async ask(name: string, over: Stream | undefined, isNew: boolean): Promise<Stream> {
     if (over === undefined) throw new TypeError(`${name} has no connection to this member`);
     const awaited = new Deferred<Stream>();
     this.#awaited.set(name, awaited);
     using _limit = this.#runtime.timers.after(CONNECT_LIMIT_MS, () => this.abandon(name));
-    over.write(valueFrame(FRAME.reverse, [])).catch(() => this.abandon(name));
+    over.write(valueFrame(FRAME.reverse, [isNew])).catch(() => this.abandon(name));
     return await awaited.promise;
   }
 

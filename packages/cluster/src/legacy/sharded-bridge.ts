@@ -1,14 +1,14 @@
 import type { ClusterMember } from '../members/members.ts';
-import { fromStored, toStored } from '../sharded/client.ts';
-import { isOperation, type Operation } from '../sharded/core/operations.ts';
+import type { Operation } from '../sharded/core/operation.ts';
+import { fromStored, toStored } from '../sharded/core/value.ts';
 import { BATCH_LIMITS, type Entries } from '../sharded/handover.ts';
 import { keyOf, namespacedId, namespaceOf } from '../sharded/namespaces.ts';
-import { REFUSED, type Reply, type StoreOperation, topicsOf } from '../sharded/protocol.ts';
+import { decodeOperation, REFUSED, type Reply, type StoreOperation } from '../sharded/protocol.ts';
 import type { ShardedBridge, ShardedBridgeTarget } from '../sharded/sharded-store.ts';
 import { CACHE, COUNTERS, type OlderFormat, olderEntry } from './sharded-formats.ts';
 
-/** Rate limits and the cache are the stores that older releases have. */
-export function shardedBridge(target: ShardedBridgeTarget): ShardedBridge | undefined {
+/** Rate limits and the cache are the stores that releases before 0.1.0 have. */
+export function unnumberedBridge(target: ShardedBridgeTarget): ShardedBridge | undefined {
   const { name } = target.store;
   if (name === 'keyv') return new OlderMembers(target, CACHE);
   return name.startsWith('rate-limit/') ? new OlderMembers(target, COUNTERS) : undefined;
@@ -42,18 +42,21 @@ class OlderMembers implements ShardedBridge {
     const [key, request]: readonly unknown[] = Array.isArray(data) ? data : [];
     if (typeof key !== 'string') return undefined;
     const parts = Array.isArray(request) ? request : [];
-    const [id, operation] = this.#format.decode(
+    const [id, wire] = this.#format.decode(
       key,
       parts,
       context.members.writeClock.read(),
       this.#unique(),
     );
-    if (!isOperation(operation)) return [undefined];
-    const reply = store.serve(id, operation, from.id, false);
+    const operation = decodeOperation(wire);
+    if (operation === undefined) return [undefined];
+    const reply = store.serve(id, operation, { member: from.id, isOverdue: false, attempt: 0 });
     if (reply instanceof Promise || reply.length === 0) return reply;
     const [result] = reply;
     // A failure is a record. They take false for "too large".
-    return [operation[0] === 'get' ? fromStored(result) : Object(result).failure ? false : result];
+    return [
+      operation.type === 'get' ? fromStored(result) : Object(result).failure ? false : result,
+    ];
   }
 
   async ask(to: ClusterMember, id: string, operation: Operation): Promise<Reply> {
@@ -65,9 +68,9 @@ class OlderMembers implements ShardedBridge {
     );
     if (!Array.isArray(reply) || reply.length === 0) return REFUSED;
     const result = reply[0] ?? undefined;
-    if (operation[0] === 'set' && result === false)
+    if (operation.type === 'set' && result === false)
       return [{ failure: 'full', reason: 'it exceeds maxBytes of its owner' }];
-    return [operation[0] === 'get' && result !== undefined ? toStored(result) : result];
+    return [operation.type === 'get' && result !== undefined ? toStored(result) : result];
   }
 
   async askAll(to: ClusterMember, digest: number, [type, prefix]: StoreOperation): Promise<Reply> {
@@ -175,14 +178,14 @@ class OlderMembers implements ShardedBridge {
       messages.handle(`${topic}/${action}`, serve);
     }
     // They learn for each topic which members have it.
-    for (const each of [topic, topicsOf(topic).fill]) messages.broadcast(each, undefined);
+    for (const each of [topic, `${topic}/fill`]) messages.broadcast(each, undefined);
     peers.set.watch(({ type, peer }) => {
       const isPassive = rebalance.passive.has(peer.id);
       if (type === 'removed' && isPassive && rebalance.passive.size === 1) store.forget();
       if (type === 'removed' || peer.version !== 1 || isPassive) return;
       rebalance.meetPassive(peer.id);
       store.forget();
-      if (this.#format === CACHE && rebalance.isUsed)
+      if (this.#format === CACHE && rebalance.divergence.isUsed)
         messages.send(peer.member, `${topic}/forget`, undefined);
     });
   }

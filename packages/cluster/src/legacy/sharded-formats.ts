@@ -1,13 +1,13 @@
-import { fromStored, toStored } from '../sharded/client.ts';
 import { type Entry, readEntry, register } from '../sharded/core/entry.ts';
-import type { Operation } from '../sharded/core/operations.ts';
+import type { Operation } from '../sharded/core/operation.ts';
+import { fromStored, toStored } from '../sharded/core/value.ts';
 import { keyOf, namespacedId, namespaceOf } from '../sharded/namespaces.ts';
 
 /** How releases f3c18ef and 5e3f288d encode the requests and entries of one kind of store. */
 export interface OlderFormat {
   /** The key and the request. */
   encode(id: string, operation: Operation): readonly [key: string, request: readonly unknown[]];
-  /** @param stamp of a write. @param request identifies it */
+  /** Gives the operation in today's wire form. @param stamp of a write. @param request identifies it */
   decode(
     key: string,
     data: readonly unknown[],
@@ -24,9 +24,12 @@ export interface OlderFormat {
   ): Entry | undefined;
 }
 
+const NO_VALUE = { value: undefined, ttlMs: 0 };
+
 export const COUNTERS: OlderFormat = {
-  encode(id, [type, , ttlMs]) {
-    if (type === 'increment') return [id, [type, ttlMs]];
+  encode(id, operation) {
+    const { type } = operation;
+    if (type === 'increment') return [id, [type, operation.ttlMs]];
     return [id, [type === 'count' ? 'get' : type === 'decrement' ? type : 'reset']];
   },
   decode(key, [action, windowMs], stamp, request) {
@@ -38,21 +41,23 @@ export const COUNTERS: OlderFormat = {
     if (!Number.isSafeInteger(hits) || Number(hits) < 0) return undefined;
     return {
       ...register(0, undefined, now + leftMs),
-      shares: [[owner, stamp, Number(hits), 0]],
+      shares: [{ owner, stamp, count: Number(hits), revision: 0, attempts: undefined }],
       windowEnd: stamp + leftMs,
     };
   },
 };
 
 export const CACHE: OlderFormat = {
-  encode(id, [type, , token, value, ttlMs]) {
+  encode(id, operation) {
+    const { type } = operation;
+    const { value, ttlMs } = type === 'set' || type === 'fill' ? operation : NO_VALUE;
     const request = [
       type === 'fill' ? 'set' : type,
       fromStored(value),
       ttlMs || undefined,
       namespaceOf(id),
     ];
-    return [keyOf(id), type === 'fill' ? [...request, token] : request];
+    return [keyOf(id), type === 'fill' ? [...request, operation.token] : request];
   },
   decode(key, [action, value, ttlMs, namespace = '', token], stamp, request) {
     const id = namespacedId(String(namespace), key);

@@ -10,12 +10,15 @@ import { ClusterOptionsError } from '../errors.ts';
 const PREFIX = Uint8Array.of(0xc1, 1);
 /** The largest metadata in the gossip protocol. */
 const MAX_BYTES = 512;
+/** The option `zone` travels in the metadata, under this name. */
+const ZONE_FIELD = '@ml/zone';
 
 /** What a member says about itself. */
 export interface MemberData {
   /** Whether it takes connections for messages: it is a member of this package. */
   readonly hasMessages: boolean;
   readonly meta: Readonly<Record<string, unknown>>;
+  readonly zone?: string;
 }
 
 const NONE: MemberData = { hasMessages: false, meta: {} };
@@ -24,10 +27,11 @@ const NONE: MemberData = { hasMessages: false, meta: {} };
 export function encodeMemberData(
   meta: Readonly<Record<string, unknown>>,
   log: Logger = silentLogger,
+  zone?: string,
 ): Uint8Array {
   let bytes: Uint8Array;
   try {
-    bytes = encodeValue(meta, PREFIX, (loss) =>
+    bytes = encodeValue(zone ? { [ZONE_FIELD]: zone, ...meta } : meta, PREFIX, (loss) =>
       log.warn({ loss }, 'meta loses data; use arrays and plain objects'),
     );
   } catch (error) {
@@ -37,7 +41,7 @@ export function encodeMemberData(
   }
   if (bytes.length <= MAX_BYTES) return bytes;
   throw new ClusterOptionsError(
-    `the option meta takes ${bytes.length} bytes; at most ${MAX_BYTES} can be sent`,
+    `the option meta takes ${zone ? 'with the zone ' : ''}${bytes.length} bytes; at most ${MAX_BYTES} can be sent`,
   );
 }
 
@@ -51,5 +55,9 @@ export function decodeMemberData(bytes: Uint8Array): MemberData {
   } catch (_damaged) {
     return { ...NONE, hasMessages: true };
   }
-  return { hasMessages: true, meta: isRecord(meta) ? meta : {} };
+  if (!isRecord(meta)) return { ...NONE, hasMessages: true };
+  const { [ZONE_FIELD]: zone, ...own } = meta;
+  return typeof zone === 'string'
+    ? { hasMessages: true, meta: own, zone }
+    : { hasMessages: true, meta };
 }

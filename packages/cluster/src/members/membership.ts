@@ -10,7 +10,7 @@ import type { DialResult, Endpoint } from './endpoint.ts';
 import { encodeMemberData } from './member-data.ts';
 import type { ClusterEvent, ClusterMember } from './members.ts';
 import { PauseDetector } from './pauses.ts';
-import { clusterMember, hasMessages, Roster } from './roster.ts';
+import { clusterMember, hasMessages, type Place, placeOf, Roster } from './roster.ts';
 import { WriteClock } from './write-clock.ts';
 
 /** How many events can wait for one reader. */
@@ -35,6 +35,7 @@ interface MembershipOptions {
   readonly runtime: Runtime;
   readonly detector: Detector;
   readonly meta: Readonly<Record<string, unknown>>;
+  readonly zone: string | undefined;
   /** Aborts when the cluster is closed. */
   readonly signal: AbortSignal;
   /** Functions, because both are built on top of the membership. */
@@ -66,7 +67,7 @@ export class Membership {
   constructor(options: MembershipOptions) {
     this.#options = options;
     this.#log = new LimitedLog(options.runtime, { intervalMs: LOG_INTERVAL_MS });
-    this.#meta = encodeMemberData(options.meta, options.runtime.log);
+    this.#meta = encodeMemberData(options.meta, options.runtime.log, options.zone);
     this.writeClock = new WriteClock(options.runtime.clock);
     this.pauses = new PauseDetector(options.runtime, options.signal);
   }
@@ -121,6 +122,12 @@ export class Membership {
     return this.#roster.takesMessages(id);
   }
 
+  /** A process that gossip does not know shares nothing with any other. */
+  placeOf(id: string): Place {
+    if (id === this.id) return placeOf(this.peer);
+    return this.#roster.placeOf(id) ?? { zone: id, host: id };
+  }
+
   isOwner(id: string): boolean {
     return this.#roster.isOwner(id);
   }
@@ -136,7 +143,7 @@ export class Membership {
   }
 
   setMeta(meta: Readonly<Record<string, unknown>>): void {
-    this.#meta = encodeMemberData(meta, this.#options.runtime.log);
+    this.#meta = encodeMemberData(meta, this.#options.runtime.log, this.#options.zone);
     // Only closing the cluster can end it early.
     this.#options
       .node()

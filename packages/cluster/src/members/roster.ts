@@ -6,6 +6,14 @@ import { Owners } from './rendezvous.ts';
 /** Length of the random part at the end of the id of our members: a dash and eight digits. */
 const SUFFIX_LENGTH = 9;
 
+/** The units of failure that a member is in. */
+export interface Place {
+  /** Its option `zone`, or else its host. */
+  readonly zone: string;
+  /** The IP that it advertises. Members with the same one are on one machine. */
+  readonly host: string;
+}
+
 /** A snapshot of the live members. */
 export class Roster {
   /** Sorted by id. */
@@ -15,6 +23,7 @@ export class Roster {
   readonly #byId: ReadonlyMap<string, ClusterMember>;
   readonly #ownerIds: ReadonlySet<string>;
   readonly #ourIds: ReadonlySet<string>;
+  readonly #places: ReadonlyMap<string, Place>;
 
   /** `parting`: ids of members that are about to leave. */
   constructor(living: readonly Member[], parting: ReadonlySet<string>) {
@@ -27,6 +36,11 @@ export class Roster {
     this.#ownerIds = new Set(owners.map(({ id }) => id));
     this.#ourIds = new Set(sorted.filter(hasMessages).map(({ name }) => name));
     this.#byId = new Map(this.members.map((member) => [member.id, member]));
+    this.#places = new Map(sorted.map((member) => [member.name, placeOf(member)]));
+  }
+
+  placeOf(id: string): Place | undefined {
+    return this.#places.get(id);
   }
 
   get(id: string): ClusterMember | undefined {
@@ -40,6 +54,10 @@ export class Roster {
   takesMessages(id: string): boolean {
     return this.#ourIds.has(id);
   }
+}
+
+export function placeOf({ address: { host }, meta }: Pick<Member, 'address' | 'meta'>): Place {
+  return { zone: decodeMemberData(meta).zone ?? host, host };
 }
 
 /** Whether a member takes messages: it is a member of this package. */

@@ -1,10 +1,10 @@
 import { sleep, type Timer } from '@ml/runtime';
 import type { ClusterMember } from '../members/members.ts';
 import type { FeatureContext } from '../peers/context.ts';
-import { bytesOf, fromWire, toWire, type WireEntry } from './core/entry.ts';
+import { messageBytesOf } from './core/entry.ts';
 import type { Table } from './core/table.ts';
 import { replicasOf } from './core/view.ts';
-import { topicsOf } from './protocol.ts';
+import { decodeEntries, encodeEntry, listOf, topicsOf, type WireEntry } from './protocol.ts';
 import type { ShardPeers } from './shard-peers.ts';
 
 /** How long increments are collected. */
@@ -22,10 +22,13 @@ export interface ShardParts {
   readonly keyOf: (id: string) => string;
 }
 
-/** A change that the backups lack. A waiter gets false if the write has to be asked for again. */
+/** It gets false if its operation has to be asked for again. */
+type Waiter = (isConfirmed: boolean) => void;
+
+/** A change that the backups lack. */
 interface Change {
   readonly id: string;
-  readonly waiters: ((isConfirmed: boolean) => void)[];
+  readonly waiters: Waiter[];
 }
 
 /** Changes that go to the same backups. */
@@ -42,6 +45,8 @@ export class Backups {
   readonly #topic: string;
   #unsent = new Map<string, Change>();
   readonly #inFlight = new Set<Batch>();
+  /** For each id, the change with its latest write, until the backups have confirmed that. */
+  readonly #writes = new Map<string, Change>();
   /** Ids whose change was not confirmed before this member lost their key. */
   readonly #orphans = new Set<string>();
   #isFlushQueued: boolean = false;
@@ -52,14 +57,14 @@ export class Backups {
     this.#topic = topicsOf(parts.topic).backup;
     parts.context.messages.handle(this.#topic, (data, from) => {
       const isAccepted = this.#accept(data, from);
-      if (!isAccepted && parts.peers.rebalance.isSynced) parts.peers.reconcile(from.id);
+      if (!isAccepted && parts.peers.rebalance.hasReached('synced')) parts.peers.reconcile(from.id);
       return isAccepted;
     });
   }
 
   get isNeeded(): boolean {
     const { rebalance, view } = this.#parts.peers;
-    return rebalance.backups > 0 && view.ownerIds.size > 1;
+    return rebalance.backups > 0 && view.ownersById.size > 1;
   }
 
   /** The ids of which a backup may lack the latest change. */
@@ -73,27 +78,57 @@ export class Backups {
     this.#orphans.clear();
   }
 
-  /** Sends the entry within 50 ms, or at once if somebody waits for it. */
-  push(id: string, waiter?: Change['waiters'][number]): void {
-    let change = this.#unsent.get(id);
-    if (change === undefined) {
-      change = { id, waiters: [] };
-      this.#unsent.set(id, change);
-    }
-    if (waiter === undefined) {
-      this.#timer ??= this.#parts.context.runtime.timers.after(DELAY_MS, () => this.#flush());
-      return;
-    }
-    change.waiters.push(waiter);
+  /** Sends the entry within 50 ms. */
+  pushSoon(id: string): void {
+    this.#unsentChange(id);
+    this.#timer ??= this.#parts.context.runtime.timers.after(DELAY_MS, () => this.#flush());
+  }
+
+  /** Sends the entry at once. */
+  pushWrite(id: string): void {
+    this.#writes.set(id, this.#unsentChange(id));
     if (this.#isFlushQueued) return;
     this.#isFlushQueued = true;
     void Promise.resolve().then(() => this.#flush());
   }
 
+  /**
+   * Resolves to whether the backups have the latest write of an entry. Undefined if they have it already. Reads wait for it
+   * too: a crash could otherwise undo a value that a caller has seen.
+   */
+  confirmation(id: string): Promise<boolean> | undefined {
+    const change = this.#writes.size > 0 ? this.#writes.get(id) : undefined;
+    return change && new Promise((resolve) => change.waiters.push(resolve));
+  }
+
   /** Another member has served these keys too, so no write that is under way may be confirmed. */
   refuseWaiters(): void {
     const sent = [...this.#inFlight].flatMap(({ changes }) => changes);
-    for (const change of [...this.#unsent.values(), ...sent]) settle(change, false);
+    for (const change of [...this.#unsent.values(), ...sent]) answer(change, false);
+  }
+
+  #unsentChange(id: string): Change {
+    let change = this.#unsent.get(id);
+    if (change === undefined) {
+      change = { id, waiters: [] };
+      this.#unsent.set(id, change);
+    }
+    return change;
+  }
+
+  #settle(change: Change, isConfirmed: boolean): void {
+    if (this.#writes.get(change.id) === change) this.#writes.delete(change.id);
+    answer(change, isConfirmed);
+  }
+
+  #repeat(change: Change): void {
+    const { id, waiters } = change;
+    if (waiters.length === 0 && this.#writes.get(id) !== change) {
+      this.pushSoon(id);
+      return;
+    }
+    this.pushWrite(id);
+    for (const waiter of waiters) this.#unsentChange(id).waiters.push(waiter);
   }
 
   #flush(): void {
@@ -112,11 +147,11 @@ export class Backups {
       const isOwner = owner === context.members.id && !context.signal.aborted;
       if (!isOwner) this.#orphans.add(id);
       if (!isOwner || entry === undefined || to.length === 0) {
-        settle(change, isOwner);
+        this.#settle(change, isOwner);
         continue;
       }
       const name = to.length === 1 ? String(to[0]) : JSON.stringify(to);
-      const bytes = bytesOf(id, entry);
+      const bytes = messageBytesOf(id, entry);
       let batch = batches.get(name);
       if (batch === undefined || batch.bytes + bytes > BATCH_BYTES) {
         if (batch !== undefined) void this.#send(batch);
@@ -124,7 +159,7 @@ export class Backups {
         batches.set(name, batch);
       }
       batch.changes.push(change);
-      batch.entries.push(toWire(id, entry, now));
+      batch.entries.push(encodeEntry(id, entry, now));
       batch.bytes += bytes;
     }
     for (const batch of batches.values()) void this.#send(batch);
@@ -137,19 +172,18 @@ export class Backups {
     const data = [peers.view.digest, batch.entries.splice(0)];
     this.#inFlight.add(batch);
     const answers = batch.to.map((id) => {
-      const member = members.get(id);
+      const member = peers.rebalance.isKnownToAll(id) ? members.get(id) : undefined;
       return (
         member &&
         messages.request(member, this.#topic, data, { timeoutMs: 0 }).catch((_retried) => false)
       );
     });
-    const isConfirmed = (await Promise.all(answers)).every((answer) => answer === true);
+    const isConfirmed = (await Promise.all(answers)).every((each) => each === true);
     if (!isConfirmed) await sleep(runtime, RETRY_MS);
     this.#inFlight.delete(batch);
     for (const change of batch.changes) {
-      if (isConfirmed) settle(change, true);
-      else if (change.waiters.length === 0) this.push(change.id);
-      else for (const waiter of change.waiters) this.push(change.id, waiter);
+      if (isConfirmed) this.#settle(change, true);
+      else this.#repeat(change);
     }
   }
 
@@ -157,12 +191,9 @@ export class Backups {
   #accept(data: unknown, from: ClusterMember): boolean {
     const { context, peers, table, keyOf } = this.#parts;
     const now = peers.now();
-    const [digest, list]: readonly unknown[] = Array.isArray(data) ? data : [];
-    if (!Array.isArray(list) || !peers.admits(from.id) || peers.rebalance.backups === 0)
-      return false;
-    const entries = list.flatMap((wire) =>
-      [fromWire(wire, now)].filter((each) => each !== undefined),
-    );
+    const [digest, list] = listOf(data);
+    if (!peers.admits(from.id) || peers.rebalance.backups === 0) return false;
+    const entries = decodeEntries(list, now);
     const isRightful = (id: string): boolean => {
       const replicas = replicasOf(peers.view, keyOf(id), peers.rebalance.backups);
       return replicas[0] === from.id && replicas.includes(context.members.id);
@@ -173,6 +204,6 @@ export class Backups {
   }
 }
 
-function settle({ waiters }: Change, isConfirmed: boolean): void {
+function answer({ waiters }: Change, isConfirmed: boolean): void {
   for (const waiter of waiters.splice(0)) waiter(isConfirmed);
 }

@@ -1,8 +1,8 @@
 import type { ClusterMember } from '../members/members.ts';
 import type { FeatureContext } from '../peers/context.ts';
-import { valueBytes } from './core/entry.ts';
-import { isOperation, type Operation } from './core/operations.ts';
-import { REFUSED, type Reply } from './protocol.ts';
+import type { Operation, Origin } from './core/operation.ts';
+import { valueBytes } from './core/value.ts';
+import { decodeOperation, encodeOperation, listOf, REFUSED, type Reply } from './protocol.ts';
 
 /** A batch is sent early when its ids are this long together. */
 const MAX_IDS_LENGTH = 16_384;
@@ -12,19 +12,15 @@ const MAX_VALUE_BYTES = 1024;
 interface Batch {
   readonly ids: string[];
   /** Undefined where it is the same as the one before. */
-  readonly operations: (Operation | undefined)[];
+  readonly operations: unknown[];
   readonly waiters: { resolve(reply: unknown): void; reject(error: unknown): void }[];
   last: Operation | undefined;
   length: number;
+  /** The number of its last operation. */
+  attempt: number;
 }
 
-/** `isOverdue`: the caller has been refused for long. */
-export type Serve = (
-  id: string,
-  operation: Operation,
-  from: string,
-  isOverdue: boolean,
-) => Reply | Promise<Reply>;
+export type Serve = (id: string, operation: Operation, origin: Origin) => Reply | Promise<Reply>;
 
 /**
  * Sends the small operations for one owner that come in one event-loop turn as a single request. As in Nagle's algorithm, one
@@ -35,21 +31,32 @@ export class Batches {
   readonly #topic: string;
   readonly #open = new Map<ClusterMember, Batch>();
   #inFlight = 0;
+  #lastAttempt = 0;
 
   constructor(context: FeatureContext, topic: string, serve: Serve) {
     this.#context = context;
     this.#topic = topic;
     context.messages.handle(topic, (data, from) => {
-      const [ids, operations, isOverdue]: readonly unknown[] = Array.isArray(data) ? data : [];
+      const [ids, operations, isOverdue, attempt] = listOf(data);
       const hasIds = Array.isArray(ids) && ids.every((id) => typeof id === 'string');
       if (!hasIds || !Array.isArray(operations)) throw new TypeError('not a batch of operations');
-      let operation: unknown;
+      const origin = {
+        member: from.id,
+        isOverdue: isOverdue === true,
+        attempt: Number(attempt) || 0,
+      };
+      let operation: Operation | undefined;
       const replies = ids.map((id, at) => {
-        operation = operations[at] ?? operation;
-        return isOperation(operation) ? serve(id, operation, from.id, isOverdue === true) : REFUSED;
+        if (operations[at]) operation = decodeOperation(operations[at]);
+        return operation === undefined ? REFUSED : serve(id, operation, origin);
       });
       return replies.some((reply) => reply instanceof Promise) ? Promise.all(replies) : replies;
     });
+  }
+
+  /** The number of the operation that was requested last. */
+  get lastAttempt(): number {
+    return this.#lastAttempt;
   }
 
   /** @throws as `Cluster.request` */
@@ -59,23 +66,28 @@ export class Batches {
     operation: Operation,
     isOverdue: boolean,
   ): Promise<unknown> {
-    return Object(
-      await this.#context.messages.request(to, this.#topic, [[id], [operation], isOverdue]),
-    )[0];
+    this.#lastAttempt += 1;
+    const data = [[id], [encodeOperation(operation)], isOverdue, this.#lastAttempt];
+    return listOf(await this.#context.messages.request(to, this.#topic, data))[0];
   }
 
   /** @throws as `Cluster.request` */
   request(to: ClusterMember, id: string, operation: Operation): Promise<unknown> {
-    const [type, , , value] = operation;
+    const { type } = operation;
+    const value = type === 'set' || type === 'fill' ? operation.value : undefined;
+    const expected = type === 'set' ? operation.condition?.expected : undefined;
+    const bytes = valueBytes(value) + valueBytes(expected);
     // The answers of a batch have to fit into one message too.
-    const mayBeLarge = type === 'get' || type === 'take' || valueBytes(value) > MAX_VALUE_BYTES;
+    const mayBeLarge = type === 'get' || type === 'take' || bytes > MAX_VALUE_BYTES;
     if (mayBeLarge) return this.requestAlone(to, id, operation, false);
     const isFirst = this.#inFlight === 0 && this.#open.size === 0;
     const batch = isFirst ? emptyBatch() : (this.#open.get(to) ?? this.#begin(to));
     batch.ids.push(id);
-    batch.operations.push(operation === batch.last ? undefined : operation);
+    batch.operations.push(operation === batch.last ? undefined : encodeOperation(operation));
+    this.#lastAttempt += 1;
+    batch.attempt = this.#lastAttempt;
     batch.last = operation;
-    batch.length += 1 + id.length + (value === undefined ? 0 : MAX_VALUE_BYTES / 16);
+    batch.length += 1 + id.length + (bytes === 0 ? 0 : MAX_VALUE_BYTES / 16);
     const reply = new Promise((resolve, reject) => batch.waiters.push({ resolve, reject }));
     if (isFirst || batch.length > MAX_IDS_LENGTH) this.#send(to, batch);
     return reply;
@@ -92,10 +104,10 @@ export class Batches {
     return batch;
   }
 
-  #send(to: ClusterMember, { ids, operations, waiters }: Batch): void {
+  #send(to: ClusterMember, { ids, operations, waiters, attempt }: Batch): void {
     this.#open.delete(to);
     this.#inFlight += 1;
-    this.#context.messages.request(to, this.#topic, [ids, operations]).then(
+    this.#context.messages.request(to, this.#topic, [ids, operations, false, attempt]).then(
       (replies) => {
         this.#inFlight -= 1;
         for (const [at, waiter] of waiters.entries()) waiter.resolve(Object(replies)[at]);
@@ -109,5 +121,5 @@ export class Batches {
 }
 
 function emptyBatch(): Batch {
-  return { ids: [], operations: [], waiters: [], last: undefined, length: 0 };
+  return { ids: [], operations: [], waiters: [], last: undefined, length: 0, attempt: 0 };
 }

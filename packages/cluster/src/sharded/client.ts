@@ -1,123 +1,119 @@
 import { errorMessage, isRecord } from '@ml/runtime';
-import { decodeValue, encodeValue } from '../encoding/payload.ts';
 import { MapLimitError, MapValueError, quoted } from '../errors.ts';
-import { type Value, valueBytes } from './core/entry.ts';
-import type { Count, Operation } from './core/operations.ts';
+import { Calls } from './calls.ts';
+import type { Count, Increment, Operation, SetOperation } from './core/operation.ts';
+import { fromStored, MAX_VALUE_BYTES, toStored, type Value, valueBytes } from './core/value.ts';
+import { Fills } from './fills.ts';
 import type { StoreContext } from './host.ts';
 import { ShardedStore, type ShardedStoreOptions } from './sharded-store.ts';
 
-/** An entry with the receipt of its removal has to fit into a message. */
-const MAX_VALUE_BYTES = 16_000_000;
 const MAX_ID_LENGTH = 65_536;
-/** How often `fill` waits for another process whose value is not stored, before it loads one for itself alone. */
-const SHARED_ATTEMPTS = 3;
-const NO_HEAD = new Uint8Array();
 
-/** Stores a value unless its key was written since the lease was taken, and says whether it did. */
-export type LeasedSet = (value: unknown, ttlMs: number) => Promise<boolean>;
+/** What makes a write conditional, or keeps the expiry. */
+export interface WriteConditions {
+  readonly keepsTtl?: boolean | undefined;
+  /** It writes only if the key has this value, or none for `undefined`. */
+  readonly condition?: { readonly expected: unknown } | undefined;
+}
 
 /** The operations of a store, for `ShardedMap` and the adapters. Their arguments are checked; `ttlMs` 0 is no expiry. */
 export class ShardedClient {
   readonly store: ShardedStore;
+  readonly fills: Fills;
   readonly #context: StoreContext;
+  readonly #calls: Calls;
   /** The last write of each id that has no answer yet. */
   readonly #writes = new Map<string, Promise<unknown>>();
   /** The same object each time, so that a batch holds it once. */
-  #increment: readonly ['increment', number, number] = ['increment', 1, 0];
-  #lastRequest = 0;
+  #increment: Increment = { type: 'increment', by: 1, ttlMs: 0 };
 
   /** @throws {HandlerExistsError} when this member has a store of that name */
   constructor(context: StoreContext, options: ShardedStoreOptions) {
     this.#context = context;
     this.store = new ShardedStore(context, options);
+    this.#calls = new Calls(context, this.store);
+    this.fills = new Fills(context, this.store.topic, {
+      ask: (id, operation) => this.#read(id, operation),
+      store: (id, token, value, ttlMs) => this.#fill(id, token, value, ttlMs),
+    });
   }
 
   async get(id: string): Promise<unknown> {
-    return fromStored(await this.#read(id, ['get']));
+    return fromStored(await this.#read(id, { type: 'get' }));
   }
 
   has(id: string): Promise<boolean> {
-    return this.#read(id, ['has']);
+    return this.#read(id, { type: 'has' });
   }
 
   count(id: string): Promise<Count | undefined> {
-    return this.#read(id, ['count']);
+    return this.#read(id, { type: 'count' });
   }
 
   /** @throws {MapValueError} @throws {MapLimitError} */
   async increment(id: string, by: number, ttlMs: number): Promise<Count> {
-    if (this.#increment[1] !== by || this.#increment[2] !== ttlMs)
-      this.#increment = ['increment', by, ttlMs];
-    return this.#checked(id, await this.#read<Count>(id, this.#increment));
+    if (this.#increment.by !== by || this.#increment.ttlMs !== ttlMs)
+      this.#increment = { type: 'increment', by, ttlMs };
+    let count: Count;
+    try {
+      count = await this.#read<Count>(id, this.#increment);
+    } catch (error) {
+      throw withUnknownOutcome(error);
+    }
+    return this.#checked(id, count);
   }
 
   /** Takes back one hit, unless the counter is at 0. */
   async decrement(id: string): Promise<void> {
-    await this.#read(id, ['decrement']);
+    await this.#read(id, { type: 'decrement' });
   }
 
-  /** @throws {MapValueError} @throws {MapLimitError} */
-  async set(id: string, value: unknown, ttlMs: number, ifAbsent = false): Promise<boolean> {
-    const stored = this.#storable(id, value);
-    const request = ifAbsent ? this.#newRequest() : '';
-    return this.#checked(
-      id,
-      await this.#write<boolean>(id, [
-        ifAbsent ? 'add' : 'set',
-        this.#stamp,
-        request,
-        stored,
-        ttlMs,
-      ]),
-    );
+  /** Under a condition, `undefined` deletes the key. @throws {MapValueError} @throws {MapLimitError} */
+  async set(
+    id: string,
+    given: unknown,
+    ttlMs: number,
+    { keepsTtl = false, condition: wanted }: WriteConditions = {},
+  ): Promise<boolean> {
+    const value = given === undefined && wanted ? undefined : this.#storable(id, given);
+    const expected =
+      wanted?.expected === undefined ? undefined : this.#storable(id, wanted.expected);
+    this.#checkSize(id, valueBytes(value) + valueBytes(expected));
+    const condition = wanted && { expected };
+    const fields = { type: 'set', value, ttlMs, keepsTtl, condition } as const;
+    return this.#checked(id, await this.#writeOnce<boolean>(id, fields));
   }
 
   async take(id: string): Promise<unknown> {
-    return fromStored(await this.#write(id, ['take', this.#stamp, this.#newRequest()]));
+    return fromStored(await this.#writeOnce(id, { type: 'take' }));
   }
 
   delete(id: string): Promise<boolean> {
-    return this.#write(id, ['delete', this.#stamp, this.#newRequest()]);
+    return this.#writeOnce(id, { type: 'delete' });
   }
 
-  /** A value that is too large or finds no room is not stored: it is still the result of its load. */
-  async lease(id: string): Promise<LeasedSet> {
-    const token = await this.#read<string | undefined>(id, ['lease']);
-    return async (value, ttlMs) => {
-      const stored = toStored(value);
-      if (valueBytes(stored) > MAX_VALUE_BYTES || id.length > MAX_ID_LENGTH) return false;
-      return (await this.#write(id, ['fill', this.#stamp, token ?? '', stored, ttlMs])) === true;
-    };
+  async #fill(id: string, token: string, value: Value, ttlMs: number): Promise<boolean> {
+    if (valueBytes(value) > MAX_VALUE_BYTES || id.length > MAX_ID_LENGTH) return false;
+    const stamp = this.#context.members.writeClock.read();
+    return (await this.#write(id, { type: 'fill', stamp, token, value, ttlMs })) === true;
   }
 
-  /**
-   * Single flight: reads, and on a miss lets one of all callers of `name` load.
-   * @param load reads again under a lease, or makes and stores the value
-   * @param make makes the value without storing it
-   */
-  async fill<T>(
-    name: string,
-    steps: Readonly<Record<'read' | 'load' | 'make', () => Promise<T | undefined>>>,
-  ): Promise<T | undefined> {
-    let own: { readonly value: T | undefined } | undefined;
-    for (let attempt = 0; ; attempt += 1) {
-      const found = await steps.read();
-      if (found !== undefined) return found;
-      if (attempt === SHARED_ATTEMPTS) return await steps.make();
-      await this.store.work.run(name, async () => {
-        own = { value: await steps.load() };
-      });
-      if (own !== undefined) return own.value;
+  async #writeOnce<T>(
+    id: string,
+    fields: Omit<SetOperation, 'stamp' | 'call'> | { readonly type: 'take' | 'delete' },
+  ): Promise<T> {
+    const stamp = this.#context.members.writeClock.read();
+    // Without backups and tombstones, an owner that has applied a write either answers or takes it along.
+    const call = this.store.table.keepsTombstones ? this.#calls.begin() : undefined;
+    let result: T | undefined;
+    try {
+      result = await this.#write<T>(id, { stamp, call, ...fields });
+      return result;
+    } catch (error) {
+      throw withUnknownOutcome(error);
+    } finally {
+      if (call !== undefined) this.#calls.end(call, result);
     }
-  }
-
-  get #stamp(): number {
-    return this.#context.members.writeClock.read();
-  }
-
-  #newRequest(): string {
-    this.#lastRequest += 1;
-    return `${this.#context.members.id} ${this.#lastRequest}`;
   }
 
   /** Waits for this member's earlier write of the id, which a retry could otherwise overtake. */
@@ -138,16 +134,17 @@ export class ShardedClient {
   }
 
   #storable(id: string, value: unknown): Value {
-    let stored: Value;
     try {
-      stored = toStored(value);
+      return toStored(value);
     } catch (error) {
       throw new MapValueError(this.#describe(id, errorMessage(error)));
     }
-    const bytes = valueBytes(stored);
+  }
+
+  #checkSize(id: string, bytes: number): void {
     if (id.length > MAX_ID_LENGTH)
       throw new MapLimitError(this.#describe(id, `a key has at most ${MAX_ID_LENGTH} characters`));
-    if (bytes <= MAX_VALUE_BYTES) return stored;
+    if (bytes <= MAX_VALUE_BYTES) return;
     throw new MapLimitError(
       this.#describe(id, `the value takes ${bytes} bytes; the limit is ${MAX_VALUE_BYTES}`),
     );
@@ -165,15 +162,11 @@ export class ShardedClient {
   }
 }
 
-/** A value that the caller cannot change any more. @throws {MessageDataError} */
-export function toStored(value: unknown): Value {
-  return typeof value === 'string' || typeof value === 'number'
-    ? value
-    : encodeValue(value, NO_HEAD);
-}
-
-export function fromStored(stored: unknown): unknown {
-  return stored instanceof Uint8Array ? decodeValue(stored) : stored;
+/** Marks the error and keeps its class, which programs test for. The calls of a batch share one. */
+function withUnknownOutcome(error: unknown): unknown {
+  if (!(error instanceof Error) || 'outcome' in error) return error;
+  error.message += '. The outcome is unknown: the write may have taken effect, or may yet';
+  return Object.assign(error, { outcome: 'unknown' });
 }
 
 /**

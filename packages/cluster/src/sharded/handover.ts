@@ -1,8 +1,8 @@
 import { MlError, sleep } from '@ml/runtime';
 import { BATCH_BYTES, type Backups, type ShardParts } from './backups.ts';
-import { bytesOf, type Entry, fromWire, toWire } from './core/entry.ts';
-import { replicasOf, type View } from './core/view.ts';
-import { topicsOf } from './protocol.ts';
+import { canGoStale, type Entry, messageBytesOf } from './core/entry.ts';
+import { replicasOf } from './core/view.ts';
+import { decodeEntries, EVACUATION, encodeEntry, listOf, topicsOf } from './protocol.ts';
 
 /** How many keys to look at before other work gets its turn. */
 const KEYS_PER_TURN = 2000;
@@ -15,7 +15,7 @@ export interface HandoverOptions extends ShardParts {
   readonly backups: Backups;
   /** Whether values are dropped when they may be stale, instead of being merged. */
   readonly isCache: boolean;
-  /** Sends to a member with an older protocol. Undefined if it is none. */
+  /** Sends to a member with an older protocol. Undefined if it understands today's. */
   readonly sendToOlder: (
     id: string,
     digest: number,
@@ -23,31 +23,39 @@ export interface HandoverOptions extends ShardParts {
   ) => Promise<unknown> | undefined;
 }
 
+/** One pass over all entries. */
+export interface Transfer {
+  /** The view in which the receivers have to hold them. */
+  readonly digest: number | typeof EVACUATION;
+  readonly timeoutMs: number;
+  readonly receiversOf: (id: string) => readonly string[];
+  /** False once the pass is pointless. */
+  readonly holds: () => boolean;
+}
+
 /**
  * Brings each entry to its owner and then to its backups, while the members agree on who those are. With backups, entries
  * are copied, and the old copies dropped last. Without, they move, so that no stale copy can outlive a crash of the owner.
  */
 export class Handover {
-  /** Drops the values that arrive: they were written without this member, which may have deleted or replaced them since. */
-  isDiscarding: boolean = false;
+  /** Drops the values up to this stamp that arrive: this member's side of a partition may have deleted or replaced them. */
+  discardsUpTo = 0;
+  /** An evacuation sends the entries instead. */
+  isSuspended: boolean = false;
   readonly #options: HandoverOptions;
   readonly #topic: string;
   #isRunning: boolean = false;
+  #delivered = 0;
   /** Counts {@link discard}. */
   #generation = 0;
 
   constructor(options: HandoverOptions) {
     this.#options = options;
     this.#topic = topicsOf(options.topic).handover;
-    options.context.messages.handle(this.#topic, (data) => {
-      const [digest, list]: readonly unknown[] = Array.isArray(data) ? data : [];
-      const now = options.peers.now();
-      // A refusal would only make the sender repeat a malformed entry.
-      const entries = Array.isArray(list) ? list.map((wire) => fromWire(wire, now)) : [];
-      return this.accept(
-        digest,
-        entries.filter((entry) => entry !== undefined),
-      );
+    options.context.messages.handle(this.#topic, (data, from) => {
+      const [digest, list] = listOf(data);
+      const entries = decodeEntries(list, options.peers.now());
+      return digest === EVACUATION ? this.#shelter(from.id, entries) : this.accept(digest, entries);
     });
   }
 
@@ -55,9 +63,21 @@ export class Handover {
     return this.#isRunning;
   }
 
+  /** How many batches other members have taken. */
+  get delivered(): number {
+    return this.#delivered;
+  }
+
   /** Starts to send entries, if that is needed and allowed now. */
   start(): void {
-    if (!this.#isRunning && this.#isDue) void this.#run();
+    const { peers, table } = this.#options;
+    if (this.#isRunning || !this.#isDue) return;
+    if (!table.isEmpty) {
+      void this.#run();
+      return;
+    }
+    peers.rebalance.advance('synced');
+    peers.update();
   }
 
   /** Values that are on their way are stale, and must not be put back if they are refused. */
@@ -67,58 +87,18 @@ export class Handover {
 
   /** Takes a batch, but only in the sender's view: then all its entries belong here. */
   accept(digest: unknown, entries: Entries): boolean {
-    const { peers, table } = this.#options;
-    const now = peers.now();
-    if (!peers.rebalance.isAgreed || digest !== peers.view.digest) return false;
-    for (const [id, entry] of entries) {
-      if (!this.isDiscarding || entry.value === undefined) table.merge(id, entry, now);
-    }
+    const { peers } = this.#options;
+    peers.now();
+    if (!peers.rebalance.hasReached('agreed') || digest !== peers.view.digest) return false;
+    this.#merge(entries);
     return true;
   }
 
-  get #isDue(): boolean {
-    const { peers, context } = this.#options;
-    return (
-      peers.rebalance.isAgreed && peers.rebalance.progress !== 'synced' && !context.signal.aborted
-    );
-  }
-
-  /** Never rejects. */
-  async #run(): Promise<void> {
-    const { peers, context, backups } = this.#options;
-    const { rebalance } = peers;
-    this.#isRunning = true;
-    while (this.#isDue) {
-      const { view, progress, backups: count } = rebalance;
-      const holds = (): boolean => {
-        peers.now();
-        return (
-          this.#isDue &&
-          rebalance.view === view &&
-          rebalance.progress === progress &&
-          rebalance.backups === count
-        );
-      };
-      const isLast = progress === 'clean' || count === 0;
-      if (!((await this.#sendAll(view, progress === 'none', holds)) && holds())) {
-        await sleep(context.runtime, RETRY_MS);
-        continue;
-      }
-      if (isLast) backups.onHandedOver();
-      rebalance.advance(isLast ? 'synced' : 'clean');
-      peers.update();
-    }
-    this.#isRunning = false;
-  }
-
-  /** False if it was interrupted. */
-  async #sendAll(view: View, isForOwners: boolean, holds: () => boolean): Promise<boolean> {
-    const { context, peers, table, keyOf, backups } = this.#options;
-    const { rebalance } = peers;
-    const self = context.members.id;
-    const unconfirmed = backups.unconfirmed();
+  /** False if it was interrupted, or a member has not taken its entries. */
+  async transfer(transfer: Transfer): Promise<boolean> {
+    const { context, peers, table } = this.#options;
+    const { receiversOf, holds } = transfer;
     const batches = new Map<string, { readonly ids: string[]; bytes: number }>();
-    const surplus: string[] = [];
     let now = peers.now();
     for (const [at, id] of table.ids().entries()) {
       if (at % KEYS_PER_TURN === KEYS_PER_TURN - 1) {
@@ -126,16 +106,12 @@ export class Handover {
         if (!holds()) return false;
         now = peers.now();
       }
-      const key = keyOf(id);
-      const replicas = replicasOf(view, key, rebalance.backups);
-      if (!isForOwners && !replicas.includes(self)) surplus.push(id);
-      for (const to of isForOwners ? replicas.slice(0, 1) : replicas.slice(1)) {
-        if (to === self || (rebalance.hasCopy(to, key) && !unconfirmed.has(id))) continue;
+      for (const to of receiversOf(id)) {
         const entry = table.peek(id, now);
-        const bytes = entry === undefined ? 0 : bytesOf(id, entry);
+        const bytes = entry === undefined ? 0 : messageBytesOf(id, entry);
         let batch = batches.get(to);
         if (batch === undefined || batch.bytes + bytes > BATCH_BYTES) {
-          if (batch !== undefined && !(holds() && (await this.#send(view, to, batch.ids))))
+          if (batch !== undefined && !(holds() && (await this.send(transfer, to, batch.ids))))
             return false;
           batch = { ids: [], bytes: 0 };
           batches.set(to, batch);
@@ -145,13 +121,16 @@ export class Handover {
       }
     }
     for (const [to, { ids }] of batches)
-      if (!(holds() && (await this.#send(view, to, ids)))) return false;
-    if (holds()) for (const id of surplus) table.drop(id);
-    return true;
+      if (!(holds() && (await this.send(transfer, to, ids)))) return false;
+    return holds();
   }
 
-  /** False if the member has not taken the entries. */
-  async #send({ digest }: View, to: string, ids: readonly string[]): Promise<boolean> {
+  /** False if the member has not taken the entries. Never rejects. */
+  async send(
+    { digest, timeoutMs }: Pick<Transfer, 'digest' | 'timeoutMs'>,
+    to: string,
+    ids: readonly string[],
+  ): Promise<boolean> {
     const { context, peers, table, isCache, sendToOlder } = this.#options;
     const member = context.members.get(to);
     if (member === undefined) return false;
@@ -165,19 +144,90 @@ export class Handover {
     });
     let mayHaveArrived = false;
     try {
-      const wire = (): unknown => [digest, entries.map(([id, entry]) => toWire(id, entry, now))];
+      const wire = (): unknown => [digest, entries.map(([id, each]) => encodeEntry(id, each, now))];
       const answer =
-        sendToOlder(to, digest, entries) ??
-        context.messages.request(member, this.#topic, wire(), BATCH_LIMITS);
-      if ((await answer) === true) return true;
+        (digest === EVACUATION ? undefined : sendToOlder(to, digest, entries)) ??
+        context.messages.request(member, this.#topic, wire(), { timeoutMs });
+      if ((await answer) === true) {
+        this.#delivered += 1;
+        return true;
+      }
     } catch (error) {
       mayHaveArrived = !MlError.is(error, 'ML_CLUSTER_QUEUE_FULL');
     }
     // The owner may have taken a cached value, and deleted it since.
     const mayBeStale = isCache && (mayHaveArrived || generation !== this.#generation);
     for (const [id, entry] of moves ? entries : []) {
-      if (!mayBeStale || entry.value === undefined) table.merge(id, entry, now);
+      if (!mayBeStale || !canGoStale(entry)) table.merge(id, entry, now);
     }
     return false;
+  }
+
+  get #isDue(): boolean {
+    const { rebalance } = this.#options.peers;
+    if (this.isSuspended || this.#options.context.signal.aborted) return false;
+    return rebalance.hasReached('agreed') && rebalance.progress !== 'synced';
+  }
+
+  /** Takes the entries of a member that cannot wait for an agreement, and passes them on in the next one. */
+  #shelter(from: string, entries: Entries): boolean {
+    const { context, peers } = this.#options;
+    // A member that is leaving may have finished its own handover.
+    if (!context.members.isOwner(context.members.id) || !peers.admits(from)) return false;
+    if (entries.length === 0) return true;
+    this.#merge(entries);
+    peers.rebalance.restart();
+    peers.update();
+    return true;
+  }
+
+  #merge(entries: Entries): void {
+    const { peers, table } = this.#options;
+    const now = peers.now();
+    for (const [id, entry] of entries) {
+      if (entry.stamp > this.discardsUpTo || !canGoStale(entry)) table.merge(id, entry, now);
+    }
+  }
+
+  /** Never rejects. */
+  async #run(): Promise<void> {
+    const { peers, context } = this.#options;
+    this.#isRunning = true;
+    while (this.#isDue) {
+      if (await this.#step()) peers.update();
+      else await sleep(context.runtime, RETRY_MS);
+    }
+    this.#isRunning = false;
+  }
+
+  /** Sends entries to their owners, or if that is done to their backups. False if it was interrupted. */
+  async #step(): Promise<boolean> {
+    const { context, peers, table, keyOf, backups } = this.#options;
+    const { rebalance } = peers;
+    const { view, round, backups: count } = rebalance;
+    const self = context.members.id;
+    const isForOwners = rebalance.progress === 'none';
+    const unconfirmed = backups.unconfirmed();
+    const surplus: string[] = [];
+    const receiversOf = (id: string): readonly string[] => {
+      const key = keyOf(id);
+      const lacks = (to: string): boolean =>
+        to !== self && (unconfirmed.has(id) || !rebalance.hasCopy(to, key));
+      if (isForOwners) return [view.owners.first(key)?.id ?? self].filter(lacks);
+      const replicas = replicasOf(view, key, count);
+      if (!replicas.includes(self)) surplus.push(id);
+      return replicas.slice(1).filter(lacks);
+    };
+    const holds = (): boolean => {
+      peers.now();
+      return this.#isDue && rebalance.round === round;
+    };
+    const transfer = { digest: view.digest, receiversOf, holds, ...BATCH_LIMITS };
+    if (!((await this.transfer(transfer)) && holds())) return false;
+    for (const id of surplus) table.drop(id);
+    const isLast = !isForOwners || count === 0;
+    if (isLast) backups.onHandedOver();
+    rebalance.advance(isLast ? 'synced' : 'clean');
+    return true;
   }
 }

@@ -11,6 +11,11 @@ export interface HostedStore {
   readonly usage: { readonly entries: number; readonly bytes: number; readonly maxBytes: number };
   /** False while it has entries that a leaving member should hand over. */
   readonly isHandedOver: boolean;
+  /** Whether a member with this store stays. */
+  readonly hasSuccessor: boolean;
+  readonly isCache: boolean;
+  /** A zone or machine that holds all copies of some keys. */
+  readonly exposedZone: string | undefined;
   /** Whether a crash could now lose entries that should have a backup. */
   readonly lacksBackups: boolean;
 }
@@ -56,29 +61,37 @@ export class ShardedMaps {
     });
   }
 
-  /** Waits until a member that is leaving has moved its entries. Never rejects. */
+  /** Waits until a member that is leaving has moved its entries, and logs those that it could not. Never rejects. */
   async handOver(limitMs: number): Promise<void> {
-    const { runtime, signal } = this.#context;
+    const { runtime, signal, seeds } = this.#context;
     const endsAt = runtime.clock.now() + limitMs;
-    for (;;) {
-      const stores = this.#stores
-        .filter(({ isHandedOver }) => !isHandedOver)
-        .map(({ name }) => name);
-      if (stores.length === 0 || signal.aborted) return;
-      if (runtime.clock.now() >= endsAt) {
-        runtime.log.warn(
-          { stores, limitMs },
-          'leaving with keys of sharded maps, rate limits or caches that no other member has taken',
-        );
-        return;
-      }
+    const isDone = (): boolean => this.#stores.every(({ isHandedOver }) => isHandedOver);
+    while (!isDone() && !signal.aborted && runtime.clock.now() < endsAt)
       await sleep(runtime, HANDOVER_POLL_MS);
-    }
+    // A process without a join list is alone on purpose, and a cache is expected to end with the last member.
+    const isLast = ({ hasSuccessor, isCache }: HostedStore): boolean =>
+      !hasSuccessor && !isCache && seeds.entries.length > 0;
+    const lost = this.#stores.filter(
+      (store) => store.usage.entries > 0 && (!store.isHandedOver || isLast(store)),
+    );
+    if (lost.length === 0) return;
+    const stores = lost.map(({ name }) => name);
+    runtime.log.warn(
+      { stores, keys: lost.map(({ usage }) => usage.entries), limitMs },
+      'leaving with keys of sharded maps, rate limits or caches that no other member has taken',
+    );
   }
 
   get backupProblem(): string | undefined {
+    const { members } = this.#context;
     const names = this.#stores.filter(({ lacksBackups }) => lacksBackups).map(({ name }) => name);
-    return names.length > 0 ? `the backups of ${names.join(', ')} are not in sync` : undefined;
+    if (names.length > 0) return `the backups of ${names.join(', ')} are not in sync`;
+    const exposed = this.#stores.find(({ exposedZone }) => exposedZone !== undefined);
+    const zone = exposed?.exposedZone;
+    const isElsewhere = ({ id }: { readonly id: string }): boolean =>
+      members.takesMessages(id) && members.placeOf(id).zone !== zone;
+    if (exposed === undefined || !members.members.some(isElsewhere)) return undefined;
+    return `the loss of ${zone} would lose keys of ${exposed.name}: open it on another machine too, with this version in all members`;
   }
 
   add(store: HostedStore): void {

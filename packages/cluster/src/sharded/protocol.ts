@@ -1,24 +1,36 @@
+import { isRecord } from '@ml/runtime';
+import { type Call, COMPLETION_MS, type Completion } from './core/completions.ts';
+import type { Entry, Share } from './core/entry.ts';
+import type { LostAttempt, Operation, SetOperation } from './core/operation.ts';
+import { detached, type Value } from './core/value.ts';
+
 /** The answer to a probe, in a list. Version 1 answers with an empty one. */
-export const VERSION = 3;
+export const VERSION = 4;
+
+type Topic = 'status' | 'operations' | 'ended' | 'backup' | 'handover' | 'all' | 'loading';
 
 /** The topics of one store. Its own name is that of the handshake. */
-export function topicsOf(
-  topic: string,
-): Readonly<Record<'status' | 'operations' | 'backup' | 'handover' | 'all' | 'fill', string>> {
+export function topicsOf(topic: string): Readonly<Record<Topic, string>> {
   return {
-    /** A `Status`, with the sender's `version` and `clearedAt`. */
+    /** A `Status`, with the sender's `version`, `clearedAt`, `evictedUpTo` and `partitionedMs`. */
     status: `@ml/store/status ${topic}`,
-    /** Lists of ids and of their `Operation`s. Answer: a `Reply` for each. */
+    /** Lists of ids and of their operations, and two fields of their `Origin`. Answer: a `Reply` for each. */
     operations: `@ml/store/operations ${topic}`,
+    /** The sequence number up to which the sender's writes have ended. */
+    ended: `@ml/store/ended ${topic}`,
     /** The digest of a view, and entries that their owner has changed. Answer: whether the backup has taken them. */
     backup: `@ml/store/backup ${topic}`,
-    /** The same, for entries that the receiver has to hold in that view. */
+    /** The same, for entries that the receiver has to hold in that view. In place of a digest: {@link EVACUATION}. */
     handover: `@ml/store/handover ${topic}`,
     /** The digest of a view, and a `StoreOperation`. Answer: a `Reply`. */
     all: `@ml/store/every ${topic}`,
-    fill: `${topic}/fill`,
+    /** The token of a lease that the receiver holds. Answer: how its load has ended. */
+    loading: `@ml/store/loading ${topic}`,
   };
 }
+
+/** The entries come from a member that has to leave although the members have not agreed. */
+export const EVACUATION = 'evacuation';
 
 /** An answer in a list of one. The empty list is a refusal: ask again. */
 export type Reply = readonly [] | readonly [unknown];
@@ -31,3 +43,187 @@ export type StoreOperation =
   | readonly [type: 'clear', stamp: number]
   /** By the beginning of the ids. `drop` is only for a store without backups. */
   | readonly [type: 'ids' | 'drop', prefix: string];
+
+/** An entry between members. It has the times that are left, because clocks differ. `null` stands for `undefined`. */
+export type WireEntry = readonly [
+  id: string,
+  stamp: number,
+  value: Value | null,
+  shares: readonly (readonly unknown[])[] | null,
+  leftMs: number,
+  windowEnd: number,
+  /** The call, the result and the time that is left of each record. Version 3 reads the first two items, so the latest is first. */
+  completions: readonly unknown[] | null,
+  lease: string | null,
+];
+
+export function encodeEntry(id: string, entry: Entry, now: number): WireEntry {
+  const { stamp, value = null, expiresAt, windowEnd, lease = null } = entry;
+  const shares = entry.shares?.map(({ owner, stamp, count, revision, attempts }) =>
+    attempts ? [owner, stamp, count, revision, attempts] : [owner, stamp, count, revision],
+  );
+  const completions: unknown[] | undefined = entry.completions && [];
+  for (const record of entry.completions ?? [])
+    completions?.unshift(encodeCall(record), record.result, record.expiresAt - now);
+  return [id, stamp, value, shares ?? null, expiresAt - now, windowEnd, completions ?? null, lease];
+}
+
+/** Leaves out the malformed ones: a refusal would only make the sender repeat them. */
+export function decodeEntries(list: unknown, now: number): (readonly [id: string, entry: Entry])[] {
+  const entries: (readonly [string, Entry])[] = [];
+  for (const wire of listOf(list)) {
+    const [id, stamp, value, shares, leftMs, windowEnd, completions, lease] = listOf(wire);
+    const hasTimes =
+      isStamp(stamp) &&
+      typeof leftMs === 'number' &&
+      leftMs > Number.NEGATIVE_INFINITY &&
+      typeof windowEnd === 'number';
+    const decoded = listOf(shares).map(decodeShare);
+    const hasShares = decoded.length > 0 && decoded.every((share) => share !== undefined);
+    if (typeof id !== 'string' || !hasTimes || !(hasShares || shares === null)) continue;
+    if (value !== null && !isValue(value)) continue;
+    const entry: Entry = {
+      stamp,
+      value: value === null ? undefined : detached(value),
+      shares: hasShares ? decoded : undefined,
+      expiresAt: now + leftMs,
+      windowEnd,
+      completions: Array.isArray(completions) ? decodeCompletions(completions, now) : undefined,
+      lease: typeof lease === 'string' ? lease : undefined,
+    };
+    entries.push([id, entry]);
+  }
+  return entries;
+}
+
+export function encodeOperation(operation: Operation): readonly unknown[] {
+  switch (operation.type) {
+    case 'increment': {
+      const { type, by, ttlMs, lost } = operation;
+      return lost ? [type, by, ttlMs, lost] : [type, by, ttlMs];
+    }
+    case 'set': {
+      const { stamp, call, value = null, ttlMs, keepsTtl, condition } = operation;
+      const common = [stamp, encodeCall(call), value, ttlMs];
+      if (!isUpdate(operation)) return [condition ? 'add' : 'set', ...common];
+      return ['update', ...common, keepsTtl, condition ? [condition.expected ?? null] : []];
+    }
+    case 'take':
+    case 'delete':
+      return [operation.type, operation.stamp, encodeCall(operation.call)];
+    case 'lease':
+      return [operation.type, operation.token, operation.replaces];
+    case 'hasLease':
+      return [operation.type, operation.token];
+    case 'fill':
+      return [operation.type, operation.stamp, operation.token, operation.value, operation.ttlMs];
+    default:
+      return [operation.type];
+  }
+}
+
+/** Whether it is more than a plain write, or a write to a key without a value. */
+export function isUpdate({ value, keepsTtl, condition }: SetOperation): boolean {
+  return keepsTtl || value === undefined || condition?.expected !== undefined;
+}
+
+/** Undefined if it is malformed. */
+export function decodeOperation(wire: unknown): Operation | undefined {
+  const [type, first, second, third, ttlMs, keepsTtl, expected] = listOf(wire);
+  if (type === 'get' || type === 'has' || type === 'count' || type === 'decrement') return { type };
+  if (type === 'increment') {
+    if (typeof first !== 'number' || !Number.isFinite(first) || !isTtl(second)) return undefined;
+    const lost = listOf(third).filter(isLostAttempt);
+    return { type, by: first, ttlMs: second, ...(lost.length > 0 && { lost }) };
+  }
+  if (type === 'lease') return { type, token: textOf(first), replaces: textOf(second) };
+  if (type === 'hasLease') return { type, token: textOf(first) };
+
+  if (!isStamp(first) || typeof second !== 'string') return undefined;
+  const stamp = first;
+  if (type === 'take' || type === 'delete') return { type, stamp, call: decodeCall(second) };
+  if (!isTtl(ttlMs)) return undefined;
+  const value = isValue(third) ? third : undefined;
+  const set = { type: 'set', stamp, call: decodeCall(second), value, ttlMs } as const;
+  if (type === 'update') {
+    const [given] = listOf(expected);
+    const condition =
+      given === undefined ? undefined : { expected: isValue(given) ? given : undefined };
+    return { keepsTtl: keepsTtl === true, condition, ...set };
+  }
+  if (value === undefined) return undefined;
+  if (type === 'fill') return { type, stamp, token: second, value, ttlMs };
+  if (type !== 'set' && type !== 'add') return undefined;
+  const condition = type === 'add' ? { expected: undefined } : undefined;
+  return { keepsTtl: false, condition, ...set };
+}
+
+/** Also the form of a lease's token. */
+export function encodeCall(call: Call | undefined): string {
+  return call === undefined ? '' : `${call.caller} ${call.sequence}`;
+}
+
+export function decodeCall(text: unknown): Call | undefined {
+  if (typeof text !== 'string') return undefined;
+  const at = text.lastIndexOf(' ');
+  const sequence = Number(text.slice(at + 1));
+  return at > 0 && Number.isSafeInteger(sequence)
+    ? { caller: text.slice(0, at), sequence }
+    : undefined;
+}
+
+export function isValue(value: unknown): value is Value {
+  return typeof value === 'string' || typeof value === 'number' || value instanceof Uint8Array;
+}
+
+/** The latest time that a `Date` holds. Later stamps could not be raised. */
+export function isStamp(value: unknown): value is number {
+  return typeof value === 'number' && value >= 0 && value <= 8.64e15;
+}
+
+export function listOf(data: unknown): readonly unknown[] {
+  return Array.isArray(data) ? data : [];
+}
+
+function decodeShare(wire: unknown): Share | undefined {
+  const [owner, stamp, count, revision, attempts] = listOf(wire);
+  const isValid =
+    typeof owner === 'string' &&
+    isStamp(stamp) &&
+    Number.isFinite(count) &&
+    Number.isSafeInteger(revision);
+  if (!isValid) return undefined;
+  return {
+    owner,
+    stamp,
+    count: Number(count),
+    revision: Number(revision),
+    // Its values are only compared.
+    attempts: isRecord(attempts) ? (attempts as Record<string, number>) : undefined,
+  };
+}
+
+function decodeCompletions(wire: readonly unknown[], now: number): readonly Completion[] {
+  const records: Completion[] = [];
+  for (let at = 0; at < wire.length; at += 3) {
+    const call = decodeCall(wire[at]);
+    const given = wire[at + 1];
+    if (call === undefined || !isValue(given)) continue;
+    const result = detached(given);
+    const expiresAt = now + Math.min(COMPLETION_MS, Number(wire[at + 2] ?? COMPLETION_MS));
+    records.unshift({ caller: call.caller, sequence: call.sequence, result, expiresAt });
+  }
+  return records;
+}
+
+function isLostAttempt(wire: unknown): wire is LostAttempt {
+  return isRecord(wire) && typeof wire['owner'] === 'string' && typeof wire['number'] === 'number';
+}
+
+function isTtl(value: unknown): value is number {
+  return typeof value === 'number' && value >= 0;
+}
+
+function textOf(value: unknown): string {
+  return typeof value === 'string' ? value : '';
+}

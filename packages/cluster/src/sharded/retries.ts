@@ -17,16 +17,17 @@ const OVERDUE_MS = 3000;
 export async function untilServed<T>(
   { runtime, members }: FeatureContext,
   topic: string,
-  attempt: (isOverdue: boolean) => unknown,
+  attempt: (isOverdue: boolean, isAnswerLost: boolean) => unknown,
 ): Promise<T> {
   let since: number | undefined;
   let waitedMs = 0;
+  let isAnswerLost = false;
   for (let backoffMs = MIN_RETRY_MS; ; backoffMs = Math.min(2 * backoffMs, MAX_RETRY_MS)) {
     let failure: unknown;
     try {
       // After leaving, what this member stores would be seen by nobody else.
       const hasLeft = !members.isRunning && members.members.some(({ id }) => id !== members.id);
-      const pending = hasLeft ? undefined : attempt(waitedMs >= OVERDUE_MS);
+      const pending = hasLeft ? undefined : attempt(waitedMs >= OVERDUE_MS, isAnswerLost);
       const reply = pending instanceof Promise ? await pending : pending;
       // Nothing arrives from other members as null.
       if (Array.isArray(reply) && reply.length > 0) return reply[0] ?? undefined;
@@ -34,6 +35,7 @@ export async function untilServed<T>(
       if (!MlError.is(error, 'ML_CLUSTER_MEMBER_GONE')) throw error;
       failure = error;
     }
+    isAnswerLost = failure !== undefined;
     if (!members.isRunning) throw failure ?? new MemberGoneError(members.id, topic);
     if (waitedMs >= RETRY_LIMIT_MS) {
       throw new RemoteError(
@@ -47,7 +49,7 @@ export async function untilServed<T>(
   }
 }
 
-/** Limits a write at its own owner, as the timeout of a request does for other callers. @throws {TimeoutError} */
+/** Limits an operation at its own owner, as the timeout of a request does for other callers. @throws {TimeoutError} */
 export function untilBackedUp<T>(
   { timers }: Runtime,
   topic: string,

@@ -2,16 +2,18 @@ import { isRecord, onAbort } from '@ml/runtime';
 import type { ClusterMember } from '../members/members.ts';
 import type { FeatureContext } from '../peers/context.ts';
 import { type PeerChange, PeerSet } from '../peers/peer-set.ts';
-import { isStamp } from './core/entry.ts';
-import { Rebalance, type Status } from './core/rebalance.ts';
+import { Rebalance } from './core/rebalance.ts';
+import type { Status } from './core/status.ts';
 import type { Table } from './core/table.ts';
 import type { View } from './core/view.ts';
-import { topicsOf, VERSION } from './protocol.ts';
+import { isStamp, topicsOf, VERSION } from './protocol.ts';
 
 /** While the members are not synced, statuses are repeated this often: a full queue can drop one. */
 const REPEAT_MS = 1000;
 /** How long a new member waits for its counters before it counts without them. */
 const START_MS = 10_000;
+/** How long a member that vanished without leaving is assumed to be alive behind a partition. */
+const PARTITION_MS = 3_600_000;
 
 export interface ShardPeersOptions {
   readonly context: FeatureContext;
@@ -20,8 +22,8 @@ export interface ShardPeersOptions {
   readonly table: Table;
   /** The view or its state may have changed. */
   readonly onChange: () => void;
-  /** Others have served keys of this member, or may have. `wrote`: it may have missed writes. */
-  readonly onApart: (apart: 'served' | 'wrote') => void;
+  /** Others have served keys of this member, or may have. Writes that it has missed may have left no trace up to this stamp. */
+  readonly onApart: (untracedUpTo: number) => void;
 }
 
 /** Runs the {@link Rebalance} of one store with the members that have it. */
@@ -32,6 +34,7 @@ export class ShardPeers {
   readonly #statusTopic: string;
   readonly #startedAt: number;
   #wasSynced: boolean = true;
+  #partitionedUntil = 0;
 
   constructor(options: ShardPeersOptions) {
     const { context, topic, backups } = options;
@@ -59,7 +62,7 @@ export class ShardPeers {
     members.pauses.watch((absence) => {
       // A member that has declared this one dead says so in its next status.
       if (absence !== 'paused') return;
-      this.rebalance.doubt();
+      this.rebalance.divergence.markPaused();
       this.update();
     });
     this.set.start();
@@ -72,6 +75,23 @@ export class ShardPeers {
 
   get isStarting(): boolean {
     return this.rebalance.settledView === undefined && this.now() - this.#startedAt < START_MS;
+  }
+
+  get isSettled(): boolean {
+    return this.rebalance.hasReached('settled');
+  }
+
+  /** Whether a member speaks an earlier version of the protocol. */
+  isOlder(id: string): boolean {
+    return Number(this.set.get(id)?.version) < VERSION;
+  }
+
+  has(id: string): boolean {
+    return this.rebalance.has(id);
+  }
+
+  mayBePartitioned(now: number): boolean {
+    return now < this.#partitionedUntil;
   }
 
   /** The time now. Call it before relying on the rebalance state: it notices if this process has been paused. */
@@ -103,8 +123,11 @@ export class ShardPeers {
     const { context, table, onChange } = this.#options;
     const { rebalance } = this;
     rebalance.recompute(this.set.isComplete);
+    const { clearedAt, evictedUpTo } = table;
+    const partitionedMs = Math.max(0, this.#partitionedUntil - context.runtime.clock.now());
+    const facts = { wantsReply, version: VERSION, clearedAt, evictedUpTo, partitionedMs };
     for (const [id, status] of rebalance.changedStatuses()) {
-      const data = { wantsReply, version: VERSION, clearedAt: table.clearedAt, ...status };
+      const data = Object.assign(status, facts);
       context.messages.multicast([id], this.#statusTopic, data);
     }
     onChange();
@@ -112,7 +135,11 @@ export class ShardPeers {
 
   #review(): void {
     const { members } = this.#options.context;
-    this.rebalance.review((id) => members.isOwner(id));
+    const hasOlder = this.set.all.some(({ id }) => this.isOlder(id));
+    this.rebalance.review({
+      isOwner: (id) => members.isOwner(id),
+      placeOf: hasOlder ? undefined : (id) => members.placeOf(id),
+    });
     this.update();
   }
 
@@ -122,11 +149,15 @@ export class ShardPeers {
     // When gossip brings the sender, it is probed and asked again.
     if (!isRecord(data) || context.members.get(id) === undefined) return;
     const now = this.now();
-    const { clearedAt, version = 2, wantsReply } = data;
+    const { clearedAt, evictedUpTo, partitionedMs, version = 2, wantsReply } = data;
     if (isStamp(clearedAt)) table.clear(clearedAt, now);
+    if (isStamp(evictedUpTo)) table.noteEviction(evictedUpTo);
+    if (isStamp(partitionedMs))
+      this.#partitionedUntil = Math.max(this.#partitionedUntil, now + partitionedMs);
     // Its fields are only compared, so a malformed status merely fails to agree.
     const apart = this.rebalance.hear(id, data as unknown as Status);
-    if (apart !== 'nothing') onApart(apart);
+    const untracedUpTo = table.keepsTombstones && isStamp(evictedUpTo) ? evictedUpTo : Infinity;
+    if (apart !== 'nothing') onApart(apart === 'wrote' ? untracedUpTo : 0);
     if (wantsReply === true) this.rebalance.repeat(id);
     // A process cannot go back to an older protocol.
     const known = Number(this.set.get(id)?.version) || 2;
@@ -134,12 +165,15 @@ export class ShardPeers {
     this.update();
   }
 
-  #onChange({ type, peer }: PeerChange<number>): void {
-    if (type !== 'removed') {
-      if (Number(peer.version) >= 2) this.rebalance.meet(peer.id);
+  #onChange(change: PeerChange<number>): void {
+    const { id, version } = change.peer;
+    if (change.type !== 'removed') {
+      if (Number(version) >= 2) this.rebalance.meet(id);
     } else {
-      this.now();
-      if (this.rebalance.drop(peer.id)) this.#options.onApart('wrote');
+      const now = this.now();
+      const hasLeft = change.how === 'left';
+      if (!hasLeft && this.has(id)) this.#partitionedUntil = now + PARTITION_MS;
+      if (this.rebalance.drop(id, hasLeft)) this.#options.onApart(Infinity);
     }
     this.#review();
   }
@@ -147,8 +181,9 @@ export class ShardPeers {
   #tick(): void {
     const { rebalance } = this;
     this.#options.table.sweep(this.now());
-    const isLate = !rebalance.isSynced && !this.#wasSynced;
-    this.#wasSynced = rebalance.isSynced;
+    const isSynced = rebalance.hasReached('synced');
+    const isLate = !isSynced && !this.#wasSynced;
+    this.#wasSynced = isSynced;
     if (!isLate) return;
     for (const id of this.view.members) rebalance.repeat(id);
     this.update(true);

@@ -7,6 +7,7 @@ import {
 } from '../encoding/standard-schema.ts';
 import { ClusterOptionsError, MapValueError, quoted } from '../errors.ts';
 import { ShardedClient, wireKey } from './client.ts';
+import type { Lease } from './fills.ts';
 import type { StoreContext } from './host.ts';
 import type { ShardedMap, ShardedMapOptions, ShardedWriteOptions } from './types.ts';
 
@@ -20,7 +21,9 @@ const RULES: OptionRules<ShardedMapOptions> = {
   evict: FLAG_RULE,
 };
 const FILL_RULES = { ttlMs: TTL_RULE };
-const SET_RULES = { ttlMs: TTL_RULE, ifAbsent: FLAG_RULE };
+const UPDATE_RULES = { ttlMs: TTL_RULE, keepTtl: FLAG_RULE };
+const SET_RULES = { ifAbsent: FLAG_RULE, ...UPDATE_RULES };
+const IF_ABSENT = { expected: undefined };
 const INCREMENT_RULES = { ttlMs: TTL_RULE, by: [Number.isFinite, 'a finite number'] } as const;
 
 /** The handles of one name share a store. @throws {ClusterOptionsError} */
@@ -37,7 +40,8 @@ export function shardedMap<T>(
   if (given !== undefined) checkRules('shardedMap', given, RULES);
   const { schema, backups = 1, maxBytes = DEFAULT_MAX_BYTES, evict: evicts = false } = given ?? {};
   // Escaped, so that no name is a topic of another store.
-  const options = { name: `sharded/${encodeURIComponent(name)}`, backups, maxBytes, evicts };
+  const escaped = `sharded/${encodeURIComponent(name)}`;
+  const options = { name: escaped, backups, maxBytes, evicts, countsOnce: true };
   const client = context.stores.singleton(options.name, () => new ShardedClient(context, options));
   const first = client.store.options;
   const differs = (wanted: unknown, inForce: unknown): boolean => (wanted ?? inForce) !== inForce;
@@ -86,7 +90,24 @@ class ShardedHandle<T> implements ShardedMap<T> {
       id,
       valid instanceof Promise ? await valid : valid,
       options.ttlMs ?? 0,
-      options.ifAbsent,
+      { keepsTtl: options.keepTtl, condition: options.ifAbsent ? IF_ABSENT : undefined },
+    );
+  }
+
+  async compareAndSet(
+    key: string,
+    expected: T | undefined,
+    value: T | undefined,
+    options: Parameters<ShardedMap<T>['compareAndSet']>[3] = {},
+  ): Promise<boolean> {
+    checkRules('shardedMap.compareAndSet', options, UPDATE_RULES);
+    const id = idOf(key);
+    const valid = value === undefined ? undefined : this.#validated(id, value);
+    return await this.#client.set(
+      id,
+      valid instanceof Promise ? await valid : valid,
+      options.ttlMs ?? 0,
+      { keepsTtl: options.keepTtl, condition: { expected } },
     );
   }
 
@@ -125,17 +146,16 @@ class ShardedHandle<T> implements ShardedMap<T> {
       const made = await load();
       return made === undefined ? made : await this.#validated(id, made);
     };
-    const loadOnce = async (): Promise<T | undefined> => {
-      const setIfValid = await this.#client.lease(id);
+    const loadUnder = async (lease: Lease): Promise<T | undefined> => {
       // Another process may have stored it just before.
       const late = await read();
       if (late !== undefined) return late;
       const made = await make();
-      if (made !== undefined) await setIfValid(made, options.ttlMs ?? 0);
+      if (made === undefined || !(await lease.set(made, options.ttlMs ?? 0))) lease.offer(made);
       return made;
     };
     // It is undefined only if `load` has returned that.
-    return (await this.#client.fill(id, { read, make, load: loadOnce })) as T;
+    return (await this.#client.fills.run(id, { read, make, loadUnder })) as T;
   }
 
   async clear(): Promise<void> {

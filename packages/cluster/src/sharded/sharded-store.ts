@@ -1,16 +1,18 @@
-import { LimitedLog } from '@ml/runtime';
+import { LimitedLog, TimeoutError } from '@ml/runtime';
 import type { ClusterMember } from '../members/members.ts';
 import { Backups } from './backups.ts';
 import { Batches } from './batches.ts';
-import { isStamp, isTombstone } from './core/entry.ts';
-import { isCounting, type Operation, Operations } from './core/operations.ts';
+import { REPEAT_LIMIT_MS } from './core/completions.ts';
+import { canGoStale, isTombstone } from './core/entry.ts';
+import { isCounting, type LostAttempt, type Operation, type Origin } from './core/operation.ts';
+import { type Change, NOT_NOW, Operations } from './core/operations.ts';
 import { Table } from './core/table.ts';
+import { Evacuation } from './evacuation.ts';
 import { type Entries, Handover } from './handover.ts';
 import type { HostedStore, StoreContext } from './host.ts';
-import { REFUSED, type Reply, type StoreOperation, topicsOf, VERSION } from './protocol.ts';
+import { isStamp, listOf, REFUSED, type Reply, type StoreOperation, topicsOf } from './protocol.ts';
 import { untilBackedUp, untilServed } from './retries.ts';
 import { ShardPeers } from './shard-peers.ts';
-import { SharedWork } from './shared-work.ts';
 
 const LOG_INTERVAL_MS = 600_000;
 
@@ -19,8 +21,12 @@ export interface ShardedStoreOptions {
   readonly name: string;
   readonly maxBytes: number;
   readonly backups: number;
-  /** An evicted write cannot hide an older value, so such a store also drops its values when it may have missed writes. */
+  /** An evicted write cannot hide an older value, so such a store also drops the values that it may have missed a write of. */
   readonly evicts: boolean;
+  /** Default true. Without tombstones, no delete leaves a trace. */
+  readonly keepsTombstones?: boolean;
+  /** An increment whose owner crashed is not counted a second time, for more memory. Default false. */
+  readonly countsOnce?: boolean;
   /** The part of an id that decides its owner. Default: all of it. */
   readonly keyOf?: (id: string) => string;
 }
@@ -31,13 +37,13 @@ export interface ShardedBridgeTarget {
   readonly store: ShardedStore;
 }
 
-/** Translates between this protocol and older ones. */
+/** Translates between this protocol and older ones. A request is undefined where the member understands today's. */
 export interface ShardedBridge {
   /** Answers a request on the topic of the handshake. Undefined if it is a probe. */
   serve(data: unknown, from: ClusterMember): unknown;
-  ask(to: ClusterMember, id: string, operation: Operation): Promise<Reply>;
-  askAll(to: ClusterMember, digest: number, operation: StoreOperation): Promise<Reply>;
-  handOver(to: ClusterMember, digest: number, entries: Entries): Promise<unknown>;
+  ask(to: ClusterMember, id: string, operation: Operation): Promise<Reply> | undefined;
+  askAll(to: ClusterMember, digest: number, operation: StoreOperation): Promise<Reply> | undefined;
+  handOver(to: ClusterMember, digest: number, entries: Entries): Promise<unknown> | undefined;
   /** The id, or the prefix of ids, under which this member keeps an entry while older members are there. */
   localId(id: string): string;
   localPrefix(prefix: string): string;
@@ -54,22 +60,20 @@ export class ShardedStore implements HostedStore {
   readonly table: Table;
   readonly peers: ShardPeers;
   readonly handover: Handover;
-  readonly work: SharedWork;
+  readonly batches: Batches;
   readonly #context: StoreContext;
   readonly #keyOf: (id: string) => string;
   readonly #operations: Operations;
   readonly #backups: Backups;
-  readonly #batches: Batches;
+  readonly #evacuation: Evacuation;
   readonly #bridge: ShardedBridge | undefined;
-  /** Set by the operation that is being applied. */
-  #awaitedId: string | undefined;
   #digest = 0;
   #backupCount: number;
 
   /** @throws {HandlerExistsError} when this member has a store of that name */
   constructor(context: StoreContext, options: ShardedStoreOptions) {
     const { members, messages } = context;
-    const { name, backups, evicts, keyOf = String } = options;
+    const { name, backups, countsOnce = false, keyOf = String } = options;
     const topic = `@ml/${name}`;
     const topics = topicsOf(topic);
     messages.handle(
@@ -77,14 +81,13 @@ export class ShardedStore implements HostedStore {
       (data, from) => this.#bridge?.serve(data, from) ?? peers.onProbe(from.id),
     );
     const table = tableOf(context, options);
-    const onApart = (apart: 'served' | 'wrote'): void => this.#onApart(apart);
     const peers = new ShardPeers({
       context,
       topic,
       backups,
       table,
       onChange: () => this.#onChange(),
-      onApart,
+      onApart: (untracedUpTo) => this.#onApart(untracedUpTo),
     });
     const parts = { context, topic, peers, table, keyOf };
     this.name = name;
@@ -100,19 +103,21 @@ export class ShardedStore implements HostedStore {
       self: members.id,
       table,
       clock: members.writeClock,
-      onChange: (id, isAwaited) => this.#onWrite(id, isAwaited),
+      countsOnce,
+      cluster: peers,
+      onChange: (id, change) => this.#onEntryChange(id, change),
     });
-    this.#batches = new Batches(context, topics.operations, (...call) => this.serve(...call));
+    this.batches = new Batches(context, topics.operations, (...call) => this.serve(...call));
     this.handover = new Handover({
       backups: this.#backups,
-      isCache: evicts,
+      isCache: options.evicts,
       sendToOlder: (id, digest, entries) => {
-        const member = this.#isOlder(id) ? members.get(id) : undefined;
+        const member = peers.isOlder(id) ? members.get(id) : undefined;
         return member && this.#bridge?.handOver(member, digest, entries);
       },
       ...parts,
     });
-    this.work = new SharedWork(context, peers, topics.fill);
+    this.#evacuation = new Evacuation(parts, this.handover);
     messages.handle(topics.all, (data) =>
       Array.isArray(data) ? this.serveAll(data[0], data[1]) : REFUSED,
     );
@@ -126,32 +131,59 @@ export class ShardedStore implements HostedStore {
   }
 
   get isHandedOver(): boolean {
-    return (
-      (this.table.isEmpty && !this.handover.isRunning) || this.peers.rebalance.progress === 'synced'
-    );
+    const { table, handover, peers } = this;
+    if (table.isEmpty && !handover.isRunning) return true;
+    return peers.rebalance.progress === 'synced' || this.#evacuation.hasFinished;
+  }
+
+  get hasSuccessor(): boolean {
+    return !this.peers.view.ownersById.has(this.#context.members.id);
+  }
+
+  get isCache(): boolean {
+    return this.options.evicts;
   }
 
   get lacksBackups(): boolean {
     const { rebalance, view } = this.peers;
-    const isSynced = rebalance.isSynced && rebalance.backups === this.options.backups;
+    const isSynced = rebalance.hasReached('synced') && rebalance.backups === this.options.backups;
     return this.options.backups > 0 && view.members.length > 1 && !isSynced && !this.table.isEmpty;
   }
 
+  get exposedZone(): string | undefined {
+    const { members } = this.#context;
+    const ids = [...this.peers.view.ownersById.keys()];
+    if (this.options.backups === 0 || this.table.isEmpty || (this.isCache && ids.length === 1))
+      return undefined;
+    const zones = ids.map((id) => members.placeOf(id).zone);
+    // Older members choose backups by rank alone.
+    if (ids.some((id) => this.peers.isOlder(id)))
+      return zones.find((zone, at) => zones.indexOf(zone) < at);
+    return new Set(zones).size === 1 ? zones[0] : undefined;
+  }
+
   /** The result of an operation at the owner of its key. @throws as {@link untilServed} */
-  ask<T>(id: string, operation: Operation): Promise<T> {
+  ask<T>(id: string, given: Operation): Promise<T> {
     const { members, runtime } = this.#context;
-    return untilServed<T>(this.#context, this.topic, (isOverdue) => {
+    const repeatsUntil = 'call' in given ? runtime.clock.now() + REPEAT_LIMIT_MS : undefined;
+    let operation = given;
+    let last: LostAttempt | undefined;
+    return untilServed<T>(this.#context, this.topic, (isOverdue, isAnswerLost) => {
+      // After a long pause of this process, the record of an earlier attempt may be gone.
+      if (repeatsUntil !== undefined && runtime.clock.now() > repeatsUntil)
+        throw new TimeoutError(`a write to ${JSON.stringify(this.topic)}`, REPEAT_LIMIT_MS);
+      if (isAnswerLost && last !== undefined && operation.type === 'increment')
+        operation = { ...operation, lost: [...(operation.lost ?? []), last] };
       const owner = this.peers.view.owners.first(this.#keyOf(id))?.id;
       if (owner === members.id) {
-        const reply = this.serve(id, operation, owner, isOverdue);
+        const reply = this.serve(id, operation, { member: owner, isOverdue, attempt: 0 });
         return reply instanceof Promise ? untilBackedUp(runtime, this.topic, reply) : reply;
       }
       const member = owner === undefined ? undefined : members.get(owner);
       if (member === undefined) return REFUSED;
-      if (this.#isOlder(member.id)) return this.#bridge?.ask(member, id, operation);
-      return isOverdue
-        ? this.#batches.requestAlone(member, id, operation, true)
-        : this.#batches.request(member, id, operation);
+      const reply = this.#request(member, id, operation, isOverdue);
+      if (this.options.countsOnce) last = { owner: member.id, number: this.batches.lastAttempt };
+      return reply;
     });
   }
 
@@ -163,8 +195,8 @@ export class ShardedStore implements HostedStore {
       const askOne = (id: string): unknown => {
         const member = members.get(id);
         if (member === undefined) return REFUSED;
-        if (this.#isOlder(id)) return this.#bridge?.askAll(member, digest, operation);
-        return messages.request(member, topicsOf(this.topic).all, [digest, operation]);
+        const older = this.peers.isOlder(id) && this.#bridge?.askAll(member, digest, operation);
+        return older || messages.request(member, topicsOf(this.topic).all, [digest, operation]);
       };
       const answers = (await Promise.all(ids.map(askOne))).flatMap((reply) =>
         Array.isArray(reply) ? reply : [],
@@ -180,12 +212,8 @@ export class ShardedStore implements HostedStore {
   }
 
   /** Applies an operation, if this member owns its key and has the latest entry. */
-  serve(
-    given: string,
-    operation: Operation,
-    from: string,
-    isOverdue: boolean,
-  ): Reply | Promise<Reply> {
+  serve(given: string, operation: Operation, origin: Origin): Reply | Promise<Reply> {
+    const { member: from, isOverdue } = origin;
     const { peers, table } = this;
     const self = this.#context.members.id;
     const now = peers.now();
@@ -197,23 +225,21 @@ export class ShardedStore implements HostedStore {
     // Hits that are still on their way will be added.
     const mayServe =
       (isOverdue && isCounting(operation) && !peers.isStarting) ||
-      peers.rebalance.isSure(key, isHere, isOverdue ? from : undefined);
+      peers.rebalance.mayServe(key, isHere, isOverdue ? from : undefined);
     if (!mayServe) return REFUSED;
-    const reply: Reply = [this.#operations.apply(id, operation, now)];
-    const awaitedId = this.#awaitedId;
-    if (awaitedId === undefined) return reply;
-    this.#awaitedId = undefined;
-    return new Promise((resolve) =>
-      this.#backups.push(awaitedId, (isConfirmed) => resolve(isConfirmed ? reply : REFUSED)),
-    );
+    const result = this.#operations.apply(id, operation, origin, now);
+    if (result === NOT_NOW) return REFUSED;
+    const reply: Reply = [result];
+    const confirmation = this.#backups.confirmation(id);
+    return confirmation?.then((isConfirmed) => (isConfirmed ? reply : REFUSED)) ?? reply;
   }
 
   /** Does this member's part of {@link askAll}. */
   serveAll(digest: unknown, operation: unknown): Reply {
     const { peers, table } = this;
     const now = peers.now();
-    const [type, argument]: readonly unknown[] = Array.isArray(operation) ? operation : [];
-    if (!peers.rebalance.isSettled || digest !== peers.view.digest) return REFUSED;
+    const [type, argument] = listOf(operation);
+    if (!peers.isSettled || digest !== peers.view.digest) return REFUSED;
     if (type === 'stamp')
       return [Math.max(table.latestStamp, this.#context.members.writeClock.read())];
     const prefix =
@@ -223,48 +249,56 @@ export class ShardedStore implements HostedStore {
       return [ids.filter((id) => !isTombstone(table.peek(id, now) ?? table.tombstone(0, now)))];
     if (type === 'clear' && isStamp(argument)) table.clear(argument, now);
     if (type === 'drop') for (const id of ids) table.drop(id);
-    this.#operations.voidLeases(prefix);
-    if (peers.rebalance.use()) peers.update();
+    this.#recordWrite();
     return [[]];
   }
 
-  /** Drops the cached values: they may have been deleted or replaced elsewhere. */
-  forget(): void {
+  /** Drops the cached values that were written up to a stamp: they may have been deleted or replaced elsewhere. */
+  forget(upTo: number = Number.POSITIVE_INFINITY): void {
     const { table, peers } = this;
     if (!this.options.evicts) return;
     const now = peers.now();
-    for (const id of table.ids()) if (table.peek(id, now)?.value !== undefined) table.drop(id);
-    this.#operations.voidLeases('');
+    for (const id of table.ids()) {
+      const entry = table.peek(id, now);
+      if (entry !== undefined && entry.stamp <= upTo && canGoStale(entry)) table.drop(id);
+    }
     this.handover.discard();
   }
 
-  #isOlder(id: string): boolean {
-    return Number(this.peers.set.get(id)?.version) < VERSION;
+  #request(to: ClusterMember, id: string, operation: Operation, isOverdue: boolean): unknown {
+    const older = this.peers.isOlder(to.id) ? this.#bridge?.ask(to, id, operation) : undefined;
+    if (older !== undefined) return older;
+    return isOverdue
+      ? this.batches.requestAlone(to, id, operation, true)
+      : this.batches.request(to, id, operation);
   }
 
-  #onWrite(id: string, isAwaited: boolean): void {
-    if (this.peers.rebalance.use()) this.peers.update();
+  #recordWrite(): void {
+    if (this.peers.rebalance.divergence.recordWrite()) this.peers.update();
+  }
+
+  #onEntryChange(id: string, change: Change): void {
+    if (change !== 'lease') this.#recordWrite();
     if (!this.#backups.isNeeded) return;
-    if (isAwaited) this.#awaitedId = id;
-    else this.#backups.push(id);
+    if (change === 'write') this.#backups.pushWrite(id);
+    else this.#backups.pushSoon(id);
   }
 
-  #onApart(apart: 'served' | 'wrote'): void {
+  #onApart(untracedUpTo: number): void {
+    const { handover, options } = this;
     this.#backups.refuseWaiters();
-    this.table.dropReceipts(Number.POSITIVE_INFINITY);
-    this.#operations.voidLeases('');
-    if (apart === 'served') return;
-    this.forget();
-    this.handover.isDiscarding = this.options.evicts;
+    if (untracedUpTo === 0 || !options.evicts) return;
+    this.forget(untracedUpTo);
+    handover.discardsUpTo = Math.max(handover.discardsUpTo, untracedUpTo);
   }
 
   #onChange(): void {
     const { rebalance, view } = this.peers;
-    if (view.digest !== this.#digest) this.#operations.voidLeases('');
+    if (view.digest !== this.#digest) this.#operations.beginTerm();
     this.#digest = view.digest;
     if (rebalance.backups === 0 && this.#backupCount > 0) this.#dropBackups();
     this.#backupCount = rebalance.backups;
-    if (rebalance.isSynced) this.handover.isDiscarding = false;
+    if (rebalance.hasReached('synced')) this.handover.discardsUpTo = 0;
     this.handover.start();
   }
 
@@ -281,7 +315,7 @@ export class ShardedStore implements HostedStore {
 
 /** A table that counts and logs its evictions. */
 function tableOf({ runtime, stores, memory }: StoreContext, options: ShardedStoreOptions): Table {
-  const { name, maxBytes, evicts, backups } = options;
+  const { name, maxBytes, evicts, keepsTombstones = true } = options;
   const log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
   const evictions = stores.evictions(name);
   const onEvicted = (): void => {
@@ -295,7 +329,7 @@ function tableOf({ runtime, stores, memory }: StoreContext, options: ShardedStor
     maxBytes,
     memory,
     evicts,
-    keepsTombstones: !evicts || backups > 0,
+    keepsTombstones,
     onEvicted,
   });
 }

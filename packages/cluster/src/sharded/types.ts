@@ -9,8 +9,8 @@ export interface ShardedMapOptions<T = unknown> {
   /** Memory for the keys and copies that this process holds, at about 200 bytes plus key and value. Default 256 MiB. */
   readonly maxBytes?: number;
   /**
-   * Makes it a cache: when full it evicts the least recently used keys instead of refusing writes, and it drops its values
-   * after a partition or a pause in which they may have changed. Default false.
+   * Makes it a cache: when full it evicts the least recently used keys instead of refusing writes, and after a partition it
+   * drops the values that are older than one which the other side has evicted. Default false.
    */
   readonly evict?: boolean;
 }
@@ -21,12 +21,19 @@ export interface ShardedWriteOptions {
   readonly ttlMs?: number;
 }
 
+/** Options of a write that may replace a value. */
+export interface ShardedUpdateOptions extends ShardedWriteOptions {
+  /** A key that has a value keeps its expiry, and `ttlMs` applies only to a new one. Default false. */
+  readonly keepTtl?: boolean;
+}
+
 /**
  * A map in which each key lives at one member, its owner, which orders the operations on it. Values are what a message can
- * hold. One crash neither loses a value nor lets it be taken twice. In a partition each side has an owner.
+ * hold. Reads and writes are linearizable through deploys, scaling and the loss of one process or machine. In a partition
+ * each side has an owner.
  *
  * An operation costs a round trip. It waits while its key moves, and rejects with `RemoteError` after 12 s, or with
- * `TimeoutError` if the owner is silent for 5 s; it may then have taken effect.
+ * `TimeoutError` if the owner is silent for 5 s. If a write may then have taken effect, the error has `outcome: 'unknown'`.
  */
 export interface ShardedMap<T> {
   /** A copy of the value. A counter reads as its number. */
@@ -39,7 +46,18 @@ export interface ShardedMap<T> {
   set(
     key: string,
     value: T,
-    options?: ShardedWriteOptions & { readonly ifAbsent?: boolean },
+    options?: ShardedUpdateOptions & { readonly ifAbsent?: boolean },
+  ): Promise<boolean>;
+  /**
+   * Stores `value` only if the key's value is deeply equal to `expected`, and says whether it was. `undefined` stands for no
+   * value: as `expected` it asks for an absent key, and as `value` it deletes.
+   * @throws as {@link set}
+   */
+  compareAndSet(
+    key: string,
+    expected: T | undefined,
+    value: T | undefined,
+    options?: ShardedUpdateOptions,
   ): Promise<boolean>;
   /** Gets and deletes: of several callers, one gets the value. */
   take(key: string): Promise<T | undefined>;
@@ -56,7 +74,7 @@ export interface ShardedMap<T> {
   ): Promise<{ readonly value: number; readonly ttlMs: number }>;
   /**
    * The value of a key. On a miss, `load` runs in one process, and the other callers wait for it for up to a minute. If the
-   * key is written meanwhile, the result is not stored.
+   * key is written meanwhile, the result is not stored. Nor is `undefined`, but the callers that waited get it.
    * @throws what `load` throws; in the processes that waited, as a `RemoteError`
    */
   fill(key: string, load: () => T | Promise<T>, options?: ShardedWriteOptions): Promise<T>;

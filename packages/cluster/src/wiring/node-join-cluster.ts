@@ -48,6 +48,11 @@ export interface JoinClusterOptions extends ListenOptions {
   readonly label?: string;
   /** Metadata that the other members see, `{ http: 3000 }` for example. At most 510 bytes as MessagePack. Default: none. */
   readonly meta?: Readonly<Record<string, unknown>>;
+  /**
+   * What fails together with this process, such as its Kubernetes node or its availability zone. Backups go to another zone
+   * than their owner's, and the voters for jobs and locks spread over the zones. Default: the host that it advertises.
+   */
+  readonly zone?: string | undefined;
   /** Default `fast`. Use `grafana` if the cluster has members that do not use this package. */
   readonly detector?: Detector;
   /** `console`, or a logger such as pino. `false`: no log. Default: warnings and errors go to `console`. */
@@ -83,6 +88,7 @@ const OPTIONS: Readonly<Record<keyof JoinClusterOptions, true>> = {
   join: true,
   label: true,
   meta: true,
+  zone: true,
   detector: true,
   log: true,
   signal: true,

@@ -66,6 +66,8 @@ export interface OpenClusterOptions
   readonly meta?: Readonly<Record<string, unknown>>;
   /** Members with another label are ignored, as for `joinCluster`. Default: `gossip.label`, or none. */
   readonly label?: string;
+  /** The unit of failure that this member is in, as for `joinCluster`. Default: its host. */
+  readonly zone?: string | undefined;
   /** Default `fast`. */
   readonly detector?: Detector;
   /** Limits of maps that differ from their defaults. */
@@ -116,12 +118,14 @@ class OpenCluster implements Cluster {
       detector = 'fast',
       meta = {},
       label,
+      zone,
       gossip: given,
       maps,
       memory: limits,
       persist: persistence,
       ...base
     } = options;
+    checkRules('joinCluster', { zone }, { zone: optionRules.string });
     const memory = new MemoryBudget(limits);
     const gossip = { ...given, ...(label !== undefined && { label }) };
     const { runtime, transport, metrics = noMetrics } = base;
@@ -132,6 +136,7 @@ class OpenCluster implements Cluster {
       runtime,
       detector,
       meta,
+      zone,
       signal,
       node: () => this.#node,
       links: () => this.#messages,

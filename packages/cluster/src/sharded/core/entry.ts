@@ -1,20 +1,23 @@
-import { utf8Length } from '@ml/wire';
-import { heapBytesOf } from '../../memory/budget.ts';
+import type { Completion } from './completions.ts';
+import { type Value, valueBytes } from './value.ts';
 
 /** The heap that an entry, and each share of a counter, takes beside the id and the value. */
 const ENTRY_BYTES = 190;
 const SHARE_BYTES = 110;
+/** The encoded size of a completion record beside its caller and its result. */
+const COMPLETION_BYTES = 30;
 /** Stamps have a fraction, so two clocks can round one instant differently. */
 const WINDOW_SLACK_MS = 1;
 
-/** Bytes hold any other value, as MessagePack. */
-export type Value = string | number | Uint8Array;
-
 /** What one owner has added to a counter since `stamp`. Only that owner changes it, and raises `revision` each time. */
-type Share = [owner: string, stamp: number, count: number, revision: number];
-
-/** Lets the next owner answer the retry of a write with its first result. */
-export type Receipt = readonly [request: string, taken: Value];
+export interface Share {
+  readonly owner: string;
+  readonly stamp: number;
+  count: number;
+  revision: number;
+  /** For each caller, the number of its last attempt that is in `count`. Rate limits do without. */
+  attempts: Record<string, number> | undefined;
+}
 
 /**
  * The state of a key, as a CRDT: a last-writer-wins register, and a PN-counter of the increments since it was written. With
@@ -24,30 +27,25 @@ export interface Entry {
   /** By the write clock. 0 for a counter that nothing was written before. */
   readonly stamp: number;
   readonly value: Value | undefined;
-  readonly shares: Share[] | undefined;
+  readonly shares: readonly Share[] | undefined;
   /** When it expires or the tombstone is purged, as `Clock.now`. Infinity: never. */
   readonly expiresAt: number;
   /** When a counter expires by the write clock. Shares from then on belong to the next window. */
   readonly windowEnd: number;
-  receipt: Receipt | undefined;
+  /**
+   * The last write of each caller, until that has its answer. They belong to the register: if a write loses a merge, its
+   * record goes with it, and the next attempt is carried out.
+   */
+  completions: readonly Completion[] | undefined;
+  /** The token of a `fill` that is loading the value. The next write removes it. */
+  readonly lease: string | undefined;
 }
-
-/** An entry between members. It has the time that is left, because clocks differ. `null` stands for `undefined`. */
-export type WireEntry = readonly [
-  id: string,
-  stamp: number,
-  value: Value | null,
-  shares: readonly Share[] | null,
-  leftMs: number,
-  windowEnd: number,
-  receipt: Receipt | null,
-];
 
 export function register(
   stamp: number,
   value: Value | undefined,
   expiresAt: number,
-  receipt?: Receipt,
+  completions?: readonly Completion[],
 ): Entry {
   return {
     stamp,
@@ -55,7 +53,8 @@ export function register(
     shares: undefined,
     expiresAt,
     windowEnd: Number.POSITIVE_INFINITY,
-    receipt,
+    completions,
+    lease: undefined,
   };
 }
 
@@ -63,25 +62,42 @@ export function isTombstone({ value, shares }: Entry): boolean {
   return value === undefined && shares === undefined;
 }
 
+/** Whether a write that left no trace can have outdated it. Counters merge whatever has happened. */
+export function canGoStale({ value, shares, lease }: Entry): boolean {
+  return shares === undefined && (value !== undefined || lease !== undefined);
+}
+
 /** The value that a reader gets. */
 export function readEntry({ value, shares }: Entry): Value | undefined {
   if (shares === undefined || (value !== undefined && typeof value !== 'number')) return value;
   let total = value ?? 0;
-  for (const share of shares) total += share[2];
+  for (const share of shares) total += share.count;
   return total;
 }
 
 export function latestStamp({ stamp, shares = [] }: Entry): number {
-  return shares.reduce((latest, share) => Math.max(latest, share[1]), stamp);
+  return shares.reduce((latest, share) => Math.max(latest, share.stamp), stamp);
 }
 
+/** What counts against `maxBytes`. Completion records do not: they last about a second. */
 export function bytesOf(id: string, { value, shares }: Entry): number {
   return ENTRY_BYTES + id.length + SHARE_BYTES * (shares?.length ?? 0) + valueBytes(value);
 }
 
-export function valueBytes(value: Value | undefined): number {
-  if (typeof value === 'string') return heapBytesOf(value.length, utf8Length(value));
-  return typeof value === 'object' ? value.length : 0;
+/** What counts against the size of a message. */
+export function messageBytesOf(id: string, entry: Entry): number {
+  let bytes = bytesOf(id, entry);
+  for (const { caller, result } of entry.completions ?? [])
+    bytes += COMPLETION_BYTES + caller.length + valueBytes(result);
+  return bytes;
+}
+
+/**
+ * A counter with its shares added to its register. Older copies of those shares lose against its stamp, so they are not
+ * counted twice. Nor is anything that their owners add to them later.
+ */
+export function compacted(entry: Entry): Entry {
+  return { ...entry, stamp: latestStamp(entry), value: readEntry(entry), shares: undefined };
 }
 
 /** Idempotent, and commutative but for a tie of two values. Returns `ours` if `theirs` is an older register. */
@@ -91,96 +107,39 @@ export function merge(ours: Entry, theirs: Entry): Entry {
     (theirs.stamp === ours.stamp && theirs.value === undefined && ours.value !== undefined);
   const base = isNewer ? theirs : ours;
   const shares: Share[] = [];
-  let { expiresAt, windowEnd } = register(0, undefined, Number.POSITIVE_INFINITY);
+  let expiresAt = Number.POSITIVE_INFINITY;
+  let windowEnd = Number.POSITIVE_INFINITY;
   for (const [entry, other] of [
     [ours, theirs],
     [theirs, ours],
   ] as const) {
     if (isLaterWindow(other, entry)) continue;
     for (const share of entry.shares ?? []) {
-      if (share[1] <= base.stamp) continue;
-      const at = shares.findIndex(([owner, stamp]) => owner === share[0] && stamp === share[1]);
-      if (share[3] > (shares[at]?.[3] ?? -1)) shares[at < 0 ? shares.length : at] = share;
+      if (share.stamp <= base.stamp) continue;
+      const at = shares.findIndex(
+        ({ owner, stamp }) => owner === share.owner && stamp === share.stamp,
+      );
+      if (share.revision > (shares[at]?.revision ?? -1))
+        shares[at < 0 ? shares.length : at] = share;
       // The window began with the earliest hit.
       expiresAt = Math.min(expiresAt, entry.expiresAt);
       windowEnd = Math.min(windowEnd, entry.windowEnd);
     }
   }
   if (shares.length === 0) return base;
-  const { stamp, value, receipt } = base;
+  const { stamp, value, completions } = base;
   return {
     stamp,
     value,
     shares,
     expiresAt: value === undefined ? expiresAt : base.expiresAt,
     windowEnd,
-    receipt,
+    completions,
+    lease: undefined,
   };
-}
-
-export function toWire(id: string, entry: Entry, now: number): WireEntry {
-  const { stamp, value = null, shares = null, expiresAt, windowEnd, receipt = null } = entry;
-  return [id, stamp, value, shares, expiresAt - now, windowEnd, receipt];
-}
-
-/** Undefined if it is malformed. */
-export function fromWire(
-  wire: unknown,
-  now: number,
-): readonly [id: string, entry: Entry] | undefined {
-  const [id, stamp, value, shares, leftMs, windowEnd, receipt]: readonly unknown[] = Array.isArray(
-    wire,
-  )
-    ? wire
-    : [];
-  const hasTimes =
-    isStamp(stamp) &&
-    typeof leftMs === 'number' &&
-    leftMs > Number.NEGATIVE_INFINITY &&
-    typeof windowEnd === 'number';
-  const hasShares = Array.isArray(shares) && shares.length > 0 && shares.every(isShare);
-  if (typeof id !== 'string' || !hasTimes || !(hasShares || shares === null)) return undefined;
-  if (value !== null && !isValue(value)) return undefined;
-  const hasReceipt =
-    Array.isArray(receipt) && typeof receipt[0] === 'string' && isValue(receipt[1]);
-  const entry: Entry = {
-    stamp,
-    value: value === null ? undefined : detached(value),
-    shares: hasShares ? shares : undefined,
-    expiresAt: now + leftMs,
-    windowEnd,
-    receipt: hasReceipt ? [receipt[0], receipt[1]] : undefined,
-  };
-  return [id, entry];
-}
-
-export function isValue(value: unknown): value is Value {
-  return typeof value === 'string' || typeof value === 'number' || value instanceof Uint8Array;
-}
-
-/** The latest time that a `Date` holds. Later stamps could not be raised. */
-export function isStamp(value: unknown): value is number {
-  return typeof value === 'number' && value >= 0 && value <= 8.64e15;
-}
-
-/** Bytes that arrive are a view of their whole message. */
-export function detached(value: Value): Value {
-  return typeof value === 'object' && value.length < value.buffer.byteLength
-    ? new Uint8Array(value)
-    : value;
-}
-
-function isShare(share: unknown): share is Share {
-  return (
-    Array.isArray(share) &&
-    typeof share[0] === 'string' &&
-    isStamp(share[1]) &&
-    Number.isFinite(share[2]) &&
-    Number.isSafeInteger(share[3])
-  );
 }
 
 function isLaterWindow({ shares }: Entry, than: Entry): boolean {
-  const beginsAfter = (share: Share): boolean => share[1] >= than.windowEnd - WINDOW_SLACK_MS;
+  const beginsAfter = ({ stamp }: Share): boolean => stamp >= than.windowEnd - WINDOW_SLACK_MS;
   return shares?.every(beginsAfter) === true && than.shares?.some(beginsAfter) !== true;
 }

@@ -1,59 +1,49 @@
-import { LRUCache } from 'lru-cache';
+import { COMPLETION_MS } from './completions.ts';
 import {
-  detached,
+  compacted,
   type Entry,
-  isStamp,
   isTombstone,
-  isValue,
+  latestStamp,
+  messageBytesOf,
   readEntry,
   register,
-  type Value,
+  type Share,
 } from './entry.ts';
+import type { Count, Failure, Increment, Operation, Origin } from './operation.ts';
 import type { Table } from './table.ts';
+import { detached, isSameValue, MAX_VALUE_BYTES, type Value } from './value.ts';
 
 /** The smallest step between stamps, in milliseconds. It still counts in the year 4000. */
 const STAMP_STEP = 1 / 64;
 /** In floating point, `now + ttl - now` can exceed `ttl`, which would round a window of 60 s up to 61. */
 const ROUNDING_ERROR_MS = 0.001;
-/** Memory for leases. Dropping one only means that its value is not stored. */
-const LEASE_BYTES = 8 * 1024 * 1024;
+const MAX_MESSAGE_BYTES = MAX_VALUE_BYTES + 500_000;
+/** A counter with more shares is compacted even while a former owner may be counting behind a partition. */
+const MAX_SHARES = 4;
 
-/**
- * What a member asks of a key's owner. `ttlMs` 0: no expiry. `stamp` is the caller's write clock, so that a request which
- * was delayed loses to later writes. `request` identifies the call across retries.
- */
-export type Operation =
-  /** `get`: the value. `has`. `count`: a {@link Count}. `lease`: a token for `set`. */
-  | readonly [type: 'get' | 'has' | 'count' | 'lease' | 'decrement']
-  /** A {@link Count}. */
-  | readonly [type: 'increment', by: number, ttlMs: number]
-  /** Whether it has stored the value: `add` only without one, and `fill` only while the lease is valid. */
-  | readonly [
-      type: 'set' | 'add' | 'fill',
-      stamp: number,
-      requestOrToken: string,
-      value: Value,
-      ttlMs: number,
-    ]
-  /** `take`: the value. `delete`: whether there was one. */
-  | readonly [type: 'take' | 'delete', stamp: number, request: string];
+/** The result of an operation that has not been carried out. Its caller, if it still waits, asks again. */
+export const NOT_NOW: unique symbol = Symbol('not now');
 
-/** A counter, and the milliseconds until it expires: clocks of machines differ. */
-export type Count = readonly [value: number, leftMs: number];
-
-/** A result that the caller turns into an error. */
-export interface Failure {
-  readonly failure: 'full' | 'type';
-  readonly reason: string;
-}
+/** `write`: its answer has to wait for the backups. `hit`: a counter has changed. */
+export type Change = 'write' | 'hit' | 'lease';
 
 export interface OperationsOptions {
   readonly self: string;
   readonly table: Table;
   readonly clock: { read(): number };
-  /** An entry has changed. `isAwaited`: the result must wait for the backups. */
-  readonly onChange: (id: string, isAwaited: boolean) => void;
+  /** Whether shares remember attempts, so that no increment counts twice after a crash. */
+  readonly countsOnce: boolean;
+  readonly cluster: {
+    has(id: string): boolean;
+    /** Whether this member has the latest entry of each of its keys. */
+    readonly isSettled: boolean;
+    /** Whether a former member may be alive behind a partition. */
+    mayBePartitioned(now: number): boolean;
+  };
+  readonly onChange: (id: string, change: Change) => void;
 }
+
+type Write = Extract<Operation, { type: 'set' | 'take' | 'delete' }>;
 
 /**
  * Carries out operations at the owner of their key. Synchronous.
@@ -64,10 +54,7 @@ export interface OperationsOptions {
 export class Operations {
   readonly #options: OperationsOptions;
   readonly #table: Table;
-  readonly #leases = new LRUCache<string, string>({
-    maxSize: LEASE_BYTES,
-    sizeCalculation: (_token, id) => 150 + id.length,
-  });
+  #floor = 0;
   #lastLease = 0;
 
   constructor(options: OperationsOptions) {
@@ -75,145 +62,190 @@ export class Operations {
     this.#table = options.table;
   }
 
-  /** Voids the leases of the ids that begin with a prefix. */
-  voidLeases(prefix: string): void {
-    for (const id of [...this.#leases.keys()]) if (id.startsWith(prefix)) this.#leases.delete(id);
+  /**
+   * The owners have changed. From now on writes are stamped later than any that a former owner applied and never confirmed.
+   * Otherwise such a write could win a merge against a confirmed one whose caller had waited for longer.
+   */
+  beginTerm(): void {
+    this.#floor = this.#options.clock.read();
   }
 
-  /** The operation must have passed {@link isOperation}. */
-  apply(id: string, operation: Operation, now: number): unknown {
+  apply(id: string, operation: Operation, origin: Origin, now: number): unknown {
     const entry = this.#table.get(id, now);
     const value = entry && readEntry(entry);
-    switch (operation[0]) {
+    switch (operation.type) {
       case 'get':
         return value;
       case 'has':
         return value !== undefined;
       case 'count':
         return entry && typeof value === 'number' ? countOf(entry, now) : undefined;
-      case 'lease':
-        return this.#leases.get(id) ?? this.#grantLease(id);
       case 'increment':
-        return this.#increment(id, entry, operation, now);
+        return this.#increment(id, entry, operation, origin, now);
       case 'decrement':
-        return typeof value === 'number' && value > 0
-          ? this.#increment(id, entry, ['increment', -1, 0], now)
-          : undefined;
-      case 'take':
-      case 'delete': {
-        const [type, stamp, request] = operation;
-        const receipt = entry?.receipt?.[0] === request ? entry.receipt : undefined;
-        if (receipt !== undefined) this.#options.onChange(id, true);
-        else if (type === 'delete' || value !== undefined) {
-          const tombstone = this.#table.tombstone(this.#stampAfter(entry, stamp), now);
-          if (value !== undefined) tombstone.receipt = [request, type === 'take' ? value : ''];
-          this.#write(id, tombstone, now);
-        }
-        const taken = receipt?.[1] ?? value;
-        return type === 'take' ? taken : taken !== undefined;
+        if (typeof value !== 'number' || value <= 0) return undefined;
+        return this.#increment(id, entry, { type: 'increment', by: -1, ttlMs: 0 }, origin, now);
+      case 'lease':
+        return this.#lease(id, entry, operation, now);
+      case 'hasLease':
+        return entry?.lease === operation.token;
+      case 'fill': {
+        if (entry?.lease !== operation.token) return false;
+        const stamp = this.#stampAfter(entry, operation.stamp);
+        const expiresAt = expiryOf(operation.ttlMs, now);
+        const filled = register(stamp, detached(operation.value), expiresAt, entry.completions);
+        return this.#store(id, filled, now) ?? true;
       }
       default:
-        return this.#set(id, entry, operation, now);
+        return this.#writeOnce(id, entry, operation, now);
     }
   }
 
-  #set(
+  #writeOnce(id: string, old: Entry | undefined, write: Write, now: number): unknown {
+    const { call } = write;
+    const last = call && old?.completions?.find(({ caller }) => caller === call.caller);
+    if (call !== undefined && last?.sequence === call.sequence) {
+      // The first attempt may not have reached the present backups.
+      this.#options.onChange(id, 'write');
+      return write.type === 'take' ? last.result : true;
+    }
+    // Its caller has given up. It may have taken effect before, and would undo that caller's later write.
+    if (call && (this.#table.hasEnded(call) || (last?.sequence ?? 0) > call.sequence))
+      return NOT_NOW;
+
+    const found = old && readEntry(old);
+    if (write.type === 'take' && found === undefined) return undefined;
+    if (write.type === 'set' && write.condition && !isSameValue(found, write.condition.expected))
+      return false;
+
+    // Deleting nothing changes no value, so it needs no record. Its tombstone voids a lease, and holds in a partition.
+    const hasEffect = write.type === 'set' || found !== undefined;
+    const entry = this.#written(old, found, write, now);
+    entry.completions = old?.completions;
+    if (call !== undefined && hasEffect) {
+      const { caller, sequence } = call;
+      const result = write.type === 'take' ? (found ?? '') : '';
+      const others = old?.completions?.filter((each) => each !== last) ?? [];
+      entry.completions = [...others, { caller, sequence, result, expiresAt: now + COMPLETION_MS }];
+    }
+    return this.#store(id, entry, now) ?? (write.type === 'take' ? found : hasEffect);
+  }
+
+  #written(old: Entry | undefined, found: Value | undefined, write: Write, now: number): Entry {
+    const stamp = this.#stampAfter(old, write.stamp);
+    if (write.type !== 'set' || write.value === undefined) return this.#table.tombstone(stamp, now);
+    const kept = write.keepsTtl && found !== undefined ? old?.expiresAt : undefined;
+    return register(stamp, detached(write.value), kept ?? expiryOf(write.ttlMs, now));
+  }
+
+  /** Undefined if the entry is stored. */
+  #store(id: string, entry: Entry, now: number): Failure | typeof NOT_NOW | undefined {
+    const reason = isTombstone(entry) ? undefined : this.#table.refusal(id, entry);
+    if (reason !== undefined) return { failure: 'full', reason };
+    // A large value that was taken stays in its record until the taker acknowledges it. No backup could be sent meanwhile.
+    if (messageBytesOf(id, entry) > MAX_MESSAGE_BYTES) return NOT_NOW;
+    this.#table.set(id, entry, now);
+    this.#options.onChange(id, 'write');
+    return undefined;
+  }
+
+  #lease(
     id: string,
     old: Entry | undefined,
-    operation: Extract<Operation, { length: 5 }>,
+    { token: wanted, replaces }: Extract<Operation, { type: 'lease' }>,
     now: number,
-  ): boolean | Failure {
-    const [type, stamp, request, value, ttlMs] = operation;
-    if (type === 'add' && old?.receipt?.[0] === request) {
-      this.#options.onChange(id, true);
-      return true;
-    }
-    if (type === 'add' && old !== undefined && !isTombstone(old)) return false;
-    if (type === 'fill' && request !== this.#leases.get(id)) return false;
-    const expiresAt = ttlMs > 0 ? now + ttlMs : Number.POSITIVE_INFINITY;
-    const entry = register(
-      this.#stampAfter(old, stamp),
-      detached(value),
-      expiresAt,
-      type === 'add' ? [request, ''] : undefined,
-    );
-    const reason = this.#table.refusal(id, entry);
-    if (reason !== undefined) return { failure: 'full', reason };
-    this.#write(id, entry, now);
-    return true;
+  ): string {
+    if (old?.lease !== undefined && old.lease !== replaces) return old.lease;
+    this.#lastLease -= 1;
+    const token = wanted || `${this.#options.self} ${this.#lastLease}`;
+    // A counter is a value, so its caller finds no miss to fill.
+    if (old?.shares !== undefined) return token;
+    // The least possible stamp: a lease is no write, and must not beat one that was made behind a partition.
+    const stamp = after(Math.max(old?.stamp ?? 0, this.#table.clearedAt));
+    this.#table.set(id, { ...(old ?? this.#table.tombstone(0, now)), stamp, lease: token }, now);
+    this.#options.onChange(id, 'lease');
+    return token;
   }
 
   #increment(
     id: string,
-    old: Entry | undefined,
-    [, by, ttlMs]: readonly ['increment', number, number],
+    found: Entry | undefined,
+    { by, ttlMs, lost }: Increment,
+    origin: Origin,
     now: number,
   ): Count | Failure {
     const { self, clock, onChange } = this.#options;
-    if (old?.value !== undefined && typeof old.value !== 'number') {
+    if (found?.value !== undefined && typeof found.value !== 'number') {
       return { failure: 'type', reason: 'its value is not a number' };
     }
-    const own = old?.shares?.find((share) => share[0] === self);
+    const isCounted = ({ owner, attempts }: Share): boolean =>
+      lost?.some(
+        (each) => each.owner === owner && each.number <= (attempts?.[origin.member] ?? 0),
+      ) === true;
+    if (lost !== undefined && found?.shares?.some(isCounted)) return countOf(found, now);
+
+    const old = found && this.#shouldCompact(found, now) ? compacted(found) : found;
+    const own = old?.shares?.find(({ owner }) => owner === self);
     if (old !== undefined && own !== undefined) {
-      own[2] += by;
-      own[3] += 1;
-      onChange(id, false);
+      own.count += by;
+      own.revision += 1;
+      this.#noteAttempt(own, origin);
+      onChange(id, 'hit');
       return countOf(old, now);
     }
-    const begin = this.#stampAfter(old, clock.read());
+    const stamp = this.#stampAfter(old, clock.read());
+    const share: Share = { owner: self, stamp, count: by, revision: 0, attempts: undefined };
     const live = old === undefined || isTombstone(old) ? undefined : old;
-    const windowMs = ttlMs > 0 ? ttlMs : Number.POSITIVE_INFINITY;
     const entry: Entry = {
       stamp: old?.stamp ?? 0,
       value: old?.value,
-      shares: [...(old?.shares ?? []), [self, begin, by, 0]],
-      expiresAt: live?.expiresAt ?? now + windowMs,
-      windowEnd: live?.windowEnd ?? begin + windowMs,
-      receipt: undefined,
+      shares: [...(old?.shares ?? []), share],
+      expiresAt: live?.expiresAt ?? expiryOf(ttlMs, now),
+      windowEnd: live?.windowEnd ?? expiryOf(ttlMs, stamp),
+      completions: old?.completions,
+      lease: undefined,
     };
     const reason = live === undefined ? this.#table.refusal(id, entry) : undefined;
     if (reason !== undefined) return { failure: 'full', reason };
-    this.#leases.delete(id);
+    this.#noteAttempt(share, origin);
     this.#table.set(id, entry, now);
-    onChange(id, false);
+    onChange(id, 'hit');
     return countOf(entry, now);
   }
 
-  #write(id: string, entry: Entry, now: number): void {
-    this.#leases.delete(id);
-    this.#table.set(id, entry, now);
-    this.#options.onChange(id, true);
+  /** Without compaction, a counter would grow by a share for each owner that it has ever had. */
+  #shouldCompact({ shares = [] }: Entry, now: number): boolean {
+    const { self, cluster } = this.#options;
+    let foreign = 0;
+    for (const { owner } of shares) if (owner !== self) foreign += 1;
+    // Hits that are still on their way, or are being counted behind a partition, would be lost.
+    if (foreign === 0 || !cluster.isSettled) return false;
+    return foreign >= MAX_SHARES || !cluster.mayBePartitioned(now);
+  }
+
+  #noteAttempt(share: Share, { member, attempt }: Origin): void {
+    const { countsOnce, cluster } = this.#options;
+    if (!countsOnce || attempt === 0) return;
+    const known = share.attempts?.[member];
+    if (share.attempts === undefined || known === undefined) {
+      const staying = Object.entries(share.attempts ?? {}).filter(([id]) => cluster.has(id));
+      share.attempts = Object.fromEntries(staying);
+    }
+    share.attempts[member] = Math.max(known ?? 0, attempt);
   }
 
   #stampAfter(entry: Entry | undefined, wanted: number): number {
-    let latest = Math.max(entry?.stamp ?? 0, this.#table.clearedAt);
-    for (const share of entry?.shares ?? []) latest = Math.max(latest, share[1]);
-    return Math.max(wanted, latest + Math.max(STAMP_STEP, latest * Number.EPSILON));
-  }
-
-  #grantLease(id: string): string {
-    this.#lastLease += 1;
-    const token = `${this.#options.self} ${this.#lastLease}`;
-    this.#leases.set(id, token);
-    return token;
+    const latest = Math.max(entry === undefined ? 0 : latestStamp(entry), this.#table.clearedAt);
+    return Math.max(wanted, this.#floor, after(latest));
   }
 }
 
-/** Checks what another member has sent. */
-export function isOperation(data: unknown): data is Operation {
-  if (!Array.isArray(data)) return false;
-  const [type, first, second, value, ttlMs] = data;
-  if (type === 'increment') return Number.isFinite(first) && second >= 0;
-  const isWrite = isStamp(first) && typeof second === 'string';
-  if (type === 'set' || type === 'add' || type === 'fill')
-    return isWrite && isValue(value) && ttlMs >= 0;
-  if (type === 'take' || type === 'delete') return isWrite;
-  return ['get', 'has', 'count', 'lease', 'decrement'].includes(type);
+function after(stamp: number): number {
+  return stamp + Math.max(STAMP_STEP, stamp * Number.EPSILON);
 }
 
-/** Whether an operation concerns only the counter of a key, which merges whatever happened elsewhere. */
-export function isCounting([type]: Operation): boolean {
-  return type === 'increment' || type === 'decrement' || type === 'count';
+function expiryOf(ttlMs: number, now: number): number {
+  return ttlMs > 0 ? now + ttlMs : Number.POSITIVE_INFINITY;
 }
 
 function countOf(entry: Entry, now: number): Count {

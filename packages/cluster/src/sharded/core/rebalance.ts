@@ -1,80 +1,73 @@
-import { BoundedMap } from '@ml/runtime';
-import { replicasOf, unionOf, type View, viewOf } from './view.ts';
+import { Divergence } from './divergence.ts';
+import type { Apart, Status } from './status.ts';
+import { type Owner, replicasOf, unionOf, type View, viewOf } from './view.ts';
 
-const MAX_DROPPED = 1024;
+/**
+ * How far the members have come in the current view, by their latest statuses. Each phase includes the one before.
+ *
+ * - `changing`: not all have this view. Nothing moves.
+ * - `agreed`: all have it, so no former owner serves a key that has moved. Entries are sent to their owners.
+ * - `settled`: each owner has the latest entry of each of its keys, and serves them all.
+ * - `synced`: so has each backup. One crash loses nothing.
+ */
+const PHASES = ['changing', 'agreed', 'settled', 'synced'] as const;
+export type Phase = (typeof PHASES)[number];
 
-/** What a member tells each other one whenever it changes. Version 2 lacks the optional fields. */
-export interface Status {
-  readonly digest: number;
-  /** The owners have all entries that the sender holds. */
-  readonly isClean: boolean;
-  /** So have the backups. */
-  readonly isSynced?: boolean;
-  /** The sender's option. The lowest counts. */
-  readonly backups?: number;
-  /** Changes whenever the sender needs a fresh answer: on meeting the receiver, and after a pause. */
-  readonly nonce: number;
-  /** The receiver's last nonce. */
-  readonly echo: number;
-  /** The sender, or a member that it has heard, has taken a write. */
-  readonly isUsed: boolean;
-  /** Grows with the first write after each change of the view. */
-  readonly writes?: number;
-  /** What the sender did before this meeting, without the receiver. */
-  readonly apart: 'nothing' | 'served' | 'wrote';
+/** Who has all entries that this member holds: perhaps nobody, their owners, or their backups too. */
+export type Progress = 'none' | 'clean' | 'synced';
+
+/** What the view is made from. */
+export interface Roles {
+  /** False for a member that is leaving. */
+  readonly isOwner: (id: string) => boolean;
+  /** Undefined while a member is there that would place backups without regard to machines. */
+  readonly placeOf: ((id: string) => Omit<Owner, 'id'>) | undefined;
 }
 
 interface Peer {
-  nonce: number;
-  apart: Status['apart'];
   heard: Status | undefined;
   /** The last status that it was sent, as JSON. */
   told: string | undefined;
 }
 
+/** A past view, and one in which all owners since then own keys. Whoever ranks high for a key in that has done so throughout. */
+interface Checkpoint {
+  readonly view: View;
+  possibleOwners: View;
+}
+
 /**
- * Decides when a member may serve a key. Synchronous, without I/O.
+ * Decides when a member may serve a key, and whom it may rely on for a backup. Synchronous, without I/O.
  *
- * After each change of the members, they *agree* on a view, then copy their entries to the new owners, and are *settled*
- * when all report to be clean. Until then an entry may be on its way, so only keys that cannot be affected are served. Last
- * they copy entries to the new backups, and are *synced*.
+ * Invariant: of the members that have not dropped each other, at most one serves a key, and that one has all its confirmed
+ * writes. A member stops serving a key before it announces a view that moves the key, and the next owner starts only when
+ * all have announced that view and have sent their entries.
  */
 export class Rebalance {
+  readonly divergence: Divergence = new Divergence();
   readonly #self: string;
   readonly #wantedBackups: number;
   readonly #peers = new Map<string, Peer>();
   /** Members that own keys and answer requests, but exchange neither statuses nor entries. A bridge adds them. */
   readonly #passive = new Set<string>();
-  /** The peers that can tell whether the others went on during this member's pause. */
-  readonly #witnesses = new Set<string>();
-  /** For each former peer, `#writesHeard` when it was dropped. */
-  readonly #dropped = new BoundedMap<string, number>(MAX_DROPPED);
   #view: View;
-  #settledView: View | undefined;
-  /** All owners since this member was last settled. A key for which it outranks them has not moved. */
-  #rivals: View | undefined;
-  /** The same since all were last synced, and the members of that time that have stayed. */
-  #synced: { rivals: View; readonly members: Set<string> } | undefined;
+  #isSpread: boolean = false;
   #backups: number;
-  #lastNonce = 0;
-  #progress: 'none' | 'clean' | 'synced' = 'synced';
-  #isAgreed: boolean = false;
-  #isSettled: boolean = false;
-  #isSynced: boolean = false;
-  /** It has settled with others, or served a key. Being alone for a moment before joining does not count. */
-  #isEstablished: boolean = false;
-  /** Others may have served this member's keys (`paused`), or say that they have (`apart`). */
-  #doubt: 'paused' | 'apart' | undefined;
-  #writes = 0;
-  #hasWrittenInView: boolean = false;
-  /** Grows with `#writes`, and with that of each peer. */
-  #writesHeard = 0;
+  #phase: Phase = 'changing';
+  #progress: Progress = 'synced';
+  #round = 0;
+  /** The members of the last view that all had. */
+  #agreedMembers: readonly string[] = [];
+  /** Undefined until the store is in use: being alone, or among newcomers, for a moment before joining does not count. */
+  #settled: Checkpoint | undefined;
+  /** With the owners of that view that have stayed. */
+  #synced: (Checkpoint & { readonly holders: Set<string> }) | undefined;
 
   constructor(self: string, backups: number) {
     this.#self = self;
     this.#wantedBackups = backups;
     this.#backups = backups;
-    this.#view = viewOf([self], [self]);
+    this.#view = viewOf([self], [{ id: self, zone: self, host: self }]);
   }
 
   get view(): View {
@@ -83,7 +76,7 @@ export class Rebalance {
 
   /** The last view in which each entry was at its owner. */
   get settledView(): View | undefined {
-    return this.#settledView;
+    return this.#settled?.view;
   }
 
   /** How many backups all members can keep. */
@@ -91,30 +84,21 @@ export class Rebalance {
     return this.#backups;
   }
 
-  /** All members have this view, so entries may move. */
-  get isAgreed(): boolean {
-    return this.#isAgreed;
-  }
-
-  /** How far this member has come with its own entries in the current view. */
-  get progress(): 'none' | 'clean' | 'synced' {
+  get progress(): Progress {
     return this.#progress;
   }
 
-  get isSettled(): boolean {
-    return this.#isSettled;
-  }
-
-  get isSynced(): boolean {
-    return this.#isSynced;
-  }
-
-  get isUsed(): boolean {
-    return this.#writesHeard > 0;
+  /** Changes whenever a handover that is under way has to begin again. */
+  get round(): number {
+    return this.#round;
   }
 
   get passive(): ReadonlySet<string> {
     return this.#passive;
+  }
+
+  hasReached(phase: Phase): boolean {
+    return PHASES.indexOf(this.#phase) >= PHASES.indexOf(phase);
   }
 
   has(id: string): boolean {
@@ -126,98 +110,80 @@ export class Rebalance {
     return this.#peers.get(id)?.heard !== undefined || this.#passive.has(id);
   }
 
+  /** Only such a member can be a backup. If the owner crashed, the others would settle without asking one that they do not know. */
+  isKnownToAll(id: string): boolean {
+    return this.#agreedMembers.includes(id);
+  }
+
   /**
    * Whether this member, as the owner of a key, has its latest entry.
    * @param isHere whether it holds an entry
-   * @param witness a peer that has asked about the key. If that never dropped this member, nobody else has served the key
+   * @param witness as for {@link Divergence.mayBeStale}
    */
-  isSure(key: string, isHere: () => boolean, witness?: string): boolean {
-    if (this.#isSettled) {
-      this.#establish();
+  mayServe(key: string, isHere: () => boolean, witness?: string): boolean {
+    if (this.hasReached('settled')) {
+      this.#settled ??= { view: this.#view, possibleOwners: this.#view };
       return true;
     }
-    const isCleared =
-      this.#doubt === 'paused' && witness !== undefined && this.#witnesses.has(witness);
-    if (this.#doubt !== undefined && !isCleared) return false;
+    if (this.divergence.mayBeStale(witness)) return false;
     // Without backups an entry exists once.
-    return (this.#backups === 0 && isHere()) || this.#rivals?.owners.first(key)?.id === this.#self;
+    if (this.#backups === 0 && isHere()) return true;
+    return this.#settled?.possibleOwners.owners.first(key)?.id === this.#self;
   }
 
   /** Whether a member has been a replica of a key since all were synced, and so has all its confirmed writes. */
   hasCopy(id: string, key: string): boolean {
     const synced = this.#backups > 0 ? this.#synced : undefined;
     return (
-      synced?.members.has(id) === true && replicasOf(synced.rivals, key, this.#backups).includes(id)
+      synced?.holders.has(id) === true &&
+      replicasOf(synced.possibleOwners, key, this.#backups).includes(id)
     );
   }
 
   /** Another member has the store. */
   meet(id: string): void {
     if (this.#peers.has(id)) return;
-    const served = this.#writesHeard > (this.#dropped.get(id) ?? 0) ? 'wrote' : 'served';
-    // A newcomer meets the members one by one, and has done nothing without the later ones.
-    const apart = this.#isEstablished ? served : 'nothing';
-    this.#peers.set(id, { nonce: this.#newNonce(), apart, heard: undefined, told: undefined });
+    this.#peers.set(id, { heard: undefined, told: undefined });
+    this.divergence.meet(id, this.#settled !== undefined);
   }
 
   meetPassive(id: string): void {
     this.#passive.add(id);
   }
 
-  /** A member has left or is dead. Returns whether this one may have missed writes that only that one knew of. */
-  drop(id: string): boolean {
-    if (this.#peers.delete(id)) this.#dropped.set(id, this.#writesHeard);
+  /** A member is gone. Returns whether this one may have missed writes that only that one knew of. */
+  drop(id: string, hasLeft: boolean): boolean {
+    const wasPeer = this.#peers.delete(id);
     this.#passive.delete(id);
-    this.#synced?.members.delete(id);
-    return this.#witnesses.delete(id);
+    this.#synced?.holders.delete(id);
+    // Its last writes may have reached only some backups. A later owner would then serve another value than the one before.
+    if (wasPeer && !hasLeft && this.#backups > 1) this.#synced = undefined;
+    return this.divergence.drop(id);
   }
 
   /** Takes the status of a member. Returns what that did while this one also served, if anything. */
-  hear(id: string, status: Status): Status['apart'] {
+  hear(id: string, status: Status): Apart {
     this.meet(id);
     const peer = this.#peers.get(id);
-    if (peer === undefined) return 'nothing';
-    const last = peer.heard;
-    peer.heard = status;
-    if (
-      last
-        ? status.writes !== last.writes || status.isUsed !== last.isUsed
-        : status.isUsed && !this.isUsed
-    ) {
-      this.#writesHeard += 1;
+    if (peer !== undefined) peer.heard = status;
+    const apart = this.divergence.hear(id, status, this.#settled !== undefined);
+    // Replicas on the two sides have different writes.
+    if (apart !== 'nothing') {
+      this.#synced = undefined;
+      this.restart();
     }
-    if (status.echo === peer.nonce) {
-      peer.apart = 'nothing';
-      this.#witnesses.delete(id);
-    }
-    if (status.nonce === last?.nonce || !this.#isEstablished || status.apart === 'nothing')
-      return 'nothing';
-    this.#doubt = 'apart';
-    this.#synced = undefined;
-    return status.apart;
+    return apart;
   }
 
-  /** This member was paused for so long that others may have declared it dead. */
-  doubt(): void {
-    this.#doubt ??= 'paused';
-    for (const [id, peer] of this.#peers) {
-      peer.nonce = this.#newNonce();
-      this.#witnesses.add(id);
-    }
-  }
-
-  /** This member has taken a write. Returns whether that is news for its peers. */
-  use(): boolean {
-    if (this.#hasWrittenInView) return false;
-    this.#hasWrittenInView = true;
-    this.#writes += 1;
-    this.#writesHeard += 1;
-    return true;
-  }
-
-  /** This member's entries have reached their owners, or their backups too, in the current view. */
-  advance(progress: 'clean' | 'synced'): void {
+  /** This member's entries have reached their owners, or their backups too, in the current round. */
+  advance(progress: Exclude<Progress, 'none'>): void {
     this.#progress = progress;
+  }
+
+  /** This member may hold entries that their replicas lack. */
+  restart(): void {
+    this.#progress = 'none';
+    this.#round += 1;
   }
 
   /** Makes {@link changedStatuses} repeat the status for a member. */
@@ -226,50 +192,39 @@ export class Rebalance {
     if (peer !== undefined) peer.told = undefined;
   }
 
-  /** Updates the view. Call it after the members have changed. @param isOwner false for members that are leaving */
-  review(isOwner: (id: string) => boolean): void {
-    const before = this.#view;
+  /** Updates the view. Call it after the members have changed, and then {@link recompute}. */
+  review({ isOwner, placeOf }: Roles): void {
     const members = [this.#self, ...this.#peers.keys(), ...this.#passive];
     const staying = members.filter(isOwner);
-    const view = viewOf(members, staying.length > 0 ? staying : members);
-    if (view.digest === before.digest) return;
+    const owners = (staying.length > 0 ? staying : members).map((id) => ({
+      id,
+      ...(placeOf?.(id) ?? { zone: id, host: id }),
+    }));
+    const view = viewOf(members, owners);
+    const isSpread = placeOf !== undefined;
+    if (view.digest === this.#view.digest && isSpread === this.#isSpread) return;
+    // The same ranks give other backups now.
+    if (isSpread !== this.#isSpread) this.#synced = undefined;
+    this.#isSpread = isSpread;
     this.#view = view;
-    this.#hasWrittenInView = false;
-    const hasNewOwner = [...view.ownerIds].some((id) => !before.ownerIds.has(id));
-    if (hasNewOwner || !view.ownerIds.has(this.#self)) this.#progress = 'none';
-    // The keys of a member that is gone pass to their backups.
-    else if (this.#backups > 0) this.#progress = this.#isSynced ? 'clean' : 'none';
-    this.#isSynced = false;
-    if (this.#rivals !== undefined) this.#rivals = unionOf(this.#rivals, view);
-    if (this.#synced !== undefined) this.#synced.rivals = unionOf(this.#synced.rivals, view);
+    this.divergence.beginView();
+    this.restart();
+    for (const past of [this.#settled, this.#synced]) {
+      if (past !== undefined) past.possibleOwners = unionOf(past.possibleOwners, view);
+    }
   }
 
-  /** Recomputes whether the members agree, are settled and are synced. @param knowsAll each has said whether it has the store */
+  /** Recomputes the phase. @param knowsAll each member has said whether it has the store */
   recompute(knowsAll: boolean): void {
-    const peers = [...this.#peers.values()];
-    const { digest } = this.#view;
-    const theirs = peers.flatMap(({ heard }) => (heard ? Number(heard.backups) || 0 : []));
-    const backups =
-      this.#passive.size > 0 ? 0 : Math.max(0, Math.min(this.#wantedBackups, ...theirs));
-    if (backups !== this.#backups) {
-      this.#backups = backups;
-      this.#synced = undefined;
-      this.#progress = 'none';
-    }
-    this.#isAgreed =
-      (knowsAll || this.#isEstablished) &&
-      peers.every(({ heard, nonce }) => heard?.echo === nonce && heard.digest === digest);
-    this.#isSettled =
-      this.#isAgreed && this.#progress !== 'none' && peers.every(({ heard }) => heard?.isClean);
-    this.#isSynced =
-      this.#isSettled &&
-      this.#progress === 'synced' &&
-      peers.every(({ heard }) => heard?.isSynced !== false);
-    if (!this.#isSettled) return;
-    this.#doubt = undefined;
-    if (this.#isEstablished || peers.length > 0) this.#establish();
-    if (this.#isSynced)
-      this.#synced = { rivals: this.#view, members: new Set(this.#view.ownerIds) };
+    this.#adoptLowestBackups();
+    this.#phase = this.#phaseOf(knowsAll);
+    const view = this.#view;
+    if (this.hasReached('agreed')) this.#agreedMembers = view.members;
+    if (!this.hasReached('settled')) return;
+    this.divergence.markCurrent();
+    if (this.#isInUse) this.#settled = { view, possibleOwners: view };
+    if (this.hasReached('synced'))
+      this.#synced = { view, possibleOwners: view, holders: new Set(view.ownersById.keys()) };
   }
 
   /** The statuses to send: those that have changed since the last call. */
@@ -279,26 +234,44 @@ export class Rebalance {
       isClean: this.#progress !== 'none',
       isSynced: this.#progress === 'synced',
       backups: this.#wantedBackups,
-      isUsed: this.isUsed,
-      writes: this.#writes,
     };
     for (const [id, peer] of this.#peers) {
-      const status = { nonce: peer.nonce, echo: peer.heard?.nonce ?? 0, ...own };
+      const { apart, ...meeting } = this.divergence.meetingWith(id);
+      const status = { ...meeting, ...own };
       const told = JSON.stringify(status);
       if (told === peer.told) continue;
       peer.told = told;
-      yield [id, { apart: peer.apart, ...status }];
+      yield [id, { apart, ...status }];
     }
   }
 
-  #establish(): void {
-    this.#isEstablished = true;
-    this.#settledView = this.#view;
-    this.#rivals = this.#view;
+  get #isInUse(): boolean {
+    return this.#settled !== undefined || this.divergence.isUsed;
   }
 
-  #newNonce(): number {
-    this.#lastNonce += 1;
-    return this.#lastNonce;
+  #phaseOf(knowsAll: boolean): Phase {
+    const all = (holds: (status: Status) => boolean): boolean =>
+      [...this.#peers.values()].every(({ heard }) => heard !== undefined && holds(heard));
+    // Newcomers that know only each other would serve keys that a member which has not answered yet holds. Members that
+    // hold the keys do not wait for it, or one that never answers would stop them.
+    if (!knowsAll && !this.#isInUse) return 'changing';
+    // A status from before a pause says nothing about who owns the keys now.
+    if (![...this.#peers.keys()].every((id) => this.divergence.isAnswered(id))) return 'changing';
+    if (!all(({ digest }) => digest === this.#view.digest)) return 'changing';
+    if (this.#progress === 'none' || !all(({ isClean }) => isClean)) return 'agreed';
+    const isSynced = this.#progress === 'synced' && all((status) => status.isSynced !== false);
+    return isSynced ? 'synced' : 'settled';
+  }
+
+  #adoptLowestBackups(): void {
+    const theirs = [...this.#peers.values()].flatMap(({ heard }) =>
+      heard ? Number(heard.backups) || 0 : [],
+    );
+    const backups =
+      this.#passive.size > 0 ? 0 : Math.max(0, Math.min(this.#wantedBackups, ...theirs));
+    if (backups === this.#backups) return;
+    this.#backups = backups;
+    this.#synced = undefined;
+    this.restart();
   }
 }

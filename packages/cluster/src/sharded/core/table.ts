@@ -1,23 +1,14 @@
 import { LRUCache } from 'lru-cache';
 import type { MemoryBudget } from '../../memory/budget.ts';
-import {
-  bytesOf,
-  type Entry,
-  isTombstone,
-  latestStamp,
-  merge,
-  register,
-  valueBytes,
-} from './entry.ts';
+import { type Call, Completions } from './completions.ts';
+import { bytesOf, type Entry, isTombstone, latestStamp, merge, register } from './entry.ts';
 
 /** A day, and the time to find each other again. */
 const TOMBSTONE_MS = 25 * 3_600_000;
 /** The share of the table's memory that tombstones can take besides. */
 const TOMBSTONE_SHARE = 1 / 8;
-/** Longer than a request is retried. */
-const RECEIPT_MS = 20_000;
-const MAX_RECEIPT_BYTES = 16 * 1024 * 1024;
-const RECEIPT_BYTES = 200;
+/** How often completion records are looked at for their expiry. Acknowledgements free most of them long before. */
+const PRUNE_INTERVAL_MS = 10_000;
 /** How many entries one call of {@link Table.sweep} looks at. */
 const SWEEP_AT_ONCE = 20_000;
 
@@ -36,14 +27,14 @@ export class Table {
   readonly #options: TableOptions;
   readonly #entries: LRUCache<string, Entry>;
   readonly #tombstones: LRUCache<string, Entry>;
-  /** The entries with a receipt, and when it is dropped. The oldest first. */
-  readonly #receipts = new Map<Entry, number>();
-  #receiptBytes = 0;
+  readonly #completions = new Completions();
+  #prunedAt = 0;
   /** Nothing expires before this. */
   #nextExpiry: number = Number.POSITIVE_INFINITY;
   #unswept: string[] = [];
   #latestStamp = 0;
   #clearedAt = 0;
+  #evictedUpTo = 0;
 
   constructor(options: TableOptions) {
     const { maxBytes, memory, evicts } = options;
@@ -54,6 +45,9 @@ export class Table {
     this.#tombstones = new LRUCache({
       maxSize: Math.ceil(Math.max(tombstoneBytes, 1e6)),
       sizeCalculation,
+      dispose: ({ stamp }, _id, reason) => {
+        if (reason === 'evict') this.noteEviction(stamp);
+      },
     });
     memory.add(() => this.#entries.calculatedSize + this.#tombstones.calculatedSize, evicts);
   }
@@ -64,6 +58,10 @@ export class Table {
       bytes: this.#entries.calculatedSize,
       maxBytes: this.#options.maxBytes,
     };
+  }
+
+  get keepsTombstones(): boolean {
+    return this.#options.keepsTombstones;
   }
 
   get isEmpty(): boolean {
@@ -78,6 +76,15 @@ export class Table {
   /** All that was written up to this stamp is deleted. */
   get clearedAt(): number {
     return this.#clearedAt;
+  }
+
+  /** A write up to this stamp may have been evicted, here or in a peer. It no longer hides the value that it replaced. */
+  get evictedUpTo(): number {
+    return this.#evictedUpTo;
+  }
+
+  noteEviction(stamp: number): void {
+    this.#evictedUpTo = Math.max(this.#evictedUpTo, stamp);
   }
 
   /** Can be a tombstone. The shares of a counter may be changed in place. */
@@ -105,11 +112,14 @@ export class Table {
   set(id: string, entry: Entry, now: number): void {
     const isGone = isTombstone(entry);
     (isGone ? this.#entries : this.#tombstones).delete(id);
-    if (isGone && !this.#options.keepsTombstones) return;
+    if (isGone && !this.#options.keepsTombstones && entry.lease === undefined) {
+      this.#tombstones.delete(id);
+      return;
+    }
+    entry.completions &&= this.#completions.keep(id, entry.completions, now);
     (isGone ? this.#tombstones : this.#entries).set(id, entry);
     this.#nextExpiry = Math.min(this.#nextExpiry, entry.expiresAt);
     this.#latestStamp = Math.max(this.#latestStamp, latestStamp(entry));
-    if (entry.receipt !== undefined) this.#keepReceipt(entry, now);
     this.#evict(now);
   }
 
@@ -150,19 +160,22 @@ export class Table {
     }
   }
 
-  /** Drops the receipts that are due by this time. */
-  dropReceipts(by: number): void {
-    for (const [entry, until] of this.#receipts) {
-      if (until > by && this.#receiptBytes <= MAX_RECEIPT_BYTES) return;
-      this.#receiptBytes -= RECEIPT_BYTES + valueBytes(entry.receipt?.[1]);
-      this.#receipts.delete(entry);
-      entry.receipt = undefined;
-    }
+  /** A caller's writes up to this one have ended, so their completion records can go. */
+  acknowledge(call: Call, now: number): void {
+    this.#completions.acknowledge(call);
+    this.#prune(call.caller, now);
+  }
+
+  hasEnded(call: Call): boolean {
+    return this.#completions.hasEnded(call);
   }
 
   /** Frees some of what has expired. Call it regularly. */
   sweep(now: number): void {
-    this.dropReceipts(now);
+    if (now - this.#prunedAt >= PRUNE_INTERVAL_MS) {
+      this.#prunedAt = now;
+      for (const caller of this.#completions.callers) this.#prune(caller, now);
+    }
     this.#evict(now);
     if (this.#unswept.length === 0 && now >= this.#nextExpiry) {
       this.#unswept = this.ids();
@@ -181,16 +194,16 @@ export class Table {
     if (entry === undefined || entry.expiresAt > now) return entry;
     this.drop(id);
     if (isTombstone(entry) || entry.stamp <= this.#clearedAt) return undefined;
-    this.set(id, this.tombstone(entry.stamp, now), now);
+    this.set(id, register(entry.stamp, undefined, now + TOMBSTONE_MS, entry.completions), now);
     return this.#tombstones.peek(id);
   }
 
-  #keepReceipt(entry: Entry, now: number): void {
-    if (this.#receipts.has(entry)) return;
-    // In bulk: finding the first entry of a Map is slow after many deletes.
-    if (this.#receiptBytes > 1.25 * MAX_RECEIPT_BYTES) this.dropReceipts(now);
-    this.#receipts.set(entry, now + RECEIPT_MS);
-    this.#receiptBytes += RECEIPT_BYTES + valueBytes(entry.receipt?.[1]);
+  #prune(caller: string, now: number): void {
+    for (const id of this.#completions.takeIds(caller)) {
+      const entry = this.peek(id, now);
+      if (entry?.completions !== undefined)
+        entry.completions = this.#completions.keep(id, entry.completions, now);
+    }
   }
 
   #evict(now: number): void {
@@ -202,6 +215,7 @@ export class Table {
     ) {
       const evicted = entries.pop();
       if (evicted === undefined) return;
+      this.noteEviction(evicted.stamp);
       if (evicted.expiresAt > now) onEvicted();
     }
   }

@@ -1,6 +1,13 @@
 import { encodeUtf8, fnv1a } from '@ml/wire';
 import { Owners } from '../../members/rendezvous.ts';
 
+/** A member that owns keys, and the units of failure that it shares with others. */
+export interface Owner {
+  readonly id: string;
+  readonly zone: string;
+  readonly host: string;
+}
+
 /** The members of a store and the owners of its keys, as one member sees them. */
 export interface View {
   /** Equal in two members if they see the same. */
@@ -8,30 +15,36 @@ export interface View {
   /** All members with the store, including this one and those that are leaving. */
   readonly members: readonly string[];
   /** Those of them that own keys. */
-  readonly ownerIds: ReadonlySet<string>;
-  readonly owners: Owners<{ readonly id: string }>;
+  readonly ownersById: ReadonlyMap<string, Owner>;
+  readonly owners: Owners<Owner>;
 }
 
-export function viewOf(members: readonly string[], ownerIds: readonly string[]): View {
-  const sorted = (ids: readonly string[]): string[] => [...ids].sort((a, b) => (a < b ? -1 : 1));
+export function viewOf(members: readonly string[], owners: readonly Owner[]): View {
+  const ranked = [...owners].sort((a, b) => (a.id < b.id ? -1 : 1));
+  const ids = [[...members].sort((a, b) => (a < b ? -1 : 1)), ranked.map(({ id }) => id)];
   return {
-    digest: fnv1a(encodeUtf8(JSON.stringify([sorted(members), sorted(ownerIds)]))),
+    digest: fnv1a(encodeUtf8(JSON.stringify(ids))),
     members,
-    ownerIds: new Set(ownerIds),
-    owners: new Owners(sorted(ownerIds).map((id) => ({ id }))),
+    ownersById: new Map(ranked.map((owner) => [owner.id, owner])),
+    owners: new Owners(ranked),
   };
 }
 
-/** A view in which the owners of both own keys. Whoever ranks high for a key in it does so in each of the two. */
+/** A view in which the owners of both own keys. Whoever is a replica of a key in it is one in each of the two that has it. */
 export function unionOf(one: View, other: View): View {
-  const ids = [...new Set([...one.ownerIds, ...other.ownerIds])];
-  return ids.length === one.ownerIds.size ? one : viewOf(ids, ids);
+  const all = new Map([...one.ownersById, ...other.ownersById]);
+  return all.size === one.ownersById.size ? one : viewOf([...all.keys()], [...all.values()]);
 }
 
-/** The owner of a key, then its backups. */
+/** The owner of a key, then its backups: by rank, but first from further zones, and then from further hosts. */
 export function replicasOf(view: View, key: string, backups: number): readonly string[] {
-  const owners = view.owners.inOrder(key);
-  const ids: string[] = [];
-  for (const { id } of owners) if (ids.length <= backups) ids.push(id);
-  return ids;
+  const ranked = view.owners.inOrder(key);
+  const chosen: Owner[] = [];
+  for (const unit of ['zone', 'host', 'id'] as const) {
+    for (const owner of ranked) {
+      if (chosen.length > backups) break;
+      if (chosen.every((each) => each[unit] !== owner[unit] && each !== owner)) chosen.push(owner);
+    }
+  }
+  return chosen.map(({ id }) => id);
 }

@@ -1,0 +1,62 @@
+import { onAbort, type Timer } from '@ml/runtime';
+import type { FeatureContext } from '../peers/context.ts';
+import type { Call } from './core/completions.ts';
+import { valueBytes } from './core/value.ts';
+import { isValue, topicsOf } from './protocol.ts';
+import type { ShardedStore } from './sharded-store.ts';
+
+/** Writes that have ended are acknowledged after this time, or when they have taken this much: it stays in their records. */
+const DELAY_MS = 1000;
+const MAX_TAKEN_BYTES = 256 * 1024;
+
+/** Numbers this member's writes, and tells all members which have ended, so that their completion records can go. */
+export class Calls {
+  readonly #context: FeatureContext;
+  readonly #store: ShardedStore;
+  readonly #topic: string;
+  /** The oldest first. */
+  readonly #open = new Set<number>();
+  #lastSequence = 0;
+  #takenBytes = 0;
+  #timer: Timer | undefined;
+
+  constructor(context: FeatureContext, store: ShardedStore) {
+    this.#context = context;
+    this.#store = store;
+    this.#topic = topicsOf(store.topic).ended;
+    context.messages.handle(this.#topic, (sequence, { id }) => this.#onEnded(id, sequence));
+    onAbort(context.signal, () => this.#timer?.[Symbol.dispose]());
+  }
+
+  begin(): Call {
+    this.#lastSequence += 1;
+    this.#open.add(this.#lastSequence);
+    return { caller: this.#context.members.id, sequence: this.#lastSequence };
+  }
+
+  /** The write has its answer, or is not repeated any more. */
+  end({ sequence }: Call, result: unknown): void {
+    const { runtime, signal } = this.#context;
+    this.#open.delete(sequence);
+    if (isValue(result)) this.#takenBytes += valueBytes(result);
+    if (signal.aborted) return;
+    if (this.#takenBytes > MAX_TAKEN_BYTES) this.#acknowledge();
+    else this.#timer ??= runtime.timers.after(DELAY_MS, () => this.#acknowledge());
+  }
+
+  #acknowledge(): void {
+    const { members, messages } = this.#context;
+    const [oldest = this.#lastSequence + 1] = this.#open;
+    const others = this.#store.peers.view.members.filter((id) => id !== members.id);
+    this.#timer?.[Symbol.dispose]();
+    this.#timer = undefined;
+    this.#takenBytes = 0;
+    messages.multicast(others, this.#topic, oldest - 1);
+    this.#onEnded(members.id, oldest - 1);
+  }
+
+  #onEnded(caller: string, sequence: unknown): void {
+    const { table, peers } = this.#store;
+    if (typeof sequence === 'number') table.acknowledge({ caller, sequence }, peers.now());
+  }
+}

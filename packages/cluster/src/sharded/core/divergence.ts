@@ -1,0 +1,118 @@
+import { BoundedMap } from '@ml/runtime';
+import type { Apart, Meeting } from './status.ts';
+
+const MAX_DROPPED = 1024;
+
+interface Peer {
+  nonce: number;
+  /** What this member did without it. It is told until it echoes the nonce. */
+  apart: Apart;
+  heard: Meeting | undefined;
+}
+
+/**
+ * Finds out whether others have served this member's keys, after a pause or a partition. Synchronous, without I/O.
+ *
+ * Invariant: a peer that echoes the current nonce has answered after they met and after this member's last pause. If it had
+ * dropped this member meanwhile, that answer has said so.
+ */
+export class Divergence {
+  readonly #peers = new Map<string, Peer>();
+  /** The peers that have not yet said whether they went on during this member's pause. */
+  readonly #witnesses = new Set<string>();
+  /** For each former peer, `#writesHeard` when it was dropped. */
+  readonly #dropped = new BoundedMap<string, number>(MAX_DROPPED);
+  /** Others may have served this member's keys (`paused`), or say that they have (`apart`). */
+  #state: 'current' | 'paused' | 'apart' = 'current';
+  #lastNonce = 0;
+  #writes = 0;
+  #hasWrittenInView: boolean = false;
+  /** Grows with `#writes`, and with that of each peer. */
+  #writesHeard = 0;
+
+  /** Whether this member, or one that it has heard, has taken a write. */
+  get isUsed(): boolean {
+    return this.#writesHeard > 0;
+  }
+
+  /** @param witness a peer that has asked about a key. If that never dropped this member, nobody else has served the key */
+  mayBeStale(witness?: string): boolean {
+    if (this.#state !== 'paused') return this.#state === 'apart';
+    return witness === undefined || !this.#witnesses.has(witness);
+  }
+
+  isAnswered(id: string): boolean {
+    const peer = this.#peers.get(id);
+    return peer?.heard !== undefined && peer.heard.echo === peer.nonce;
+  }
+
+  /** @param hasServed false for a newcomer: it meets the members one by one, and has done nothing without the later ones */
+  meet(id: string, hasServed: boolean): void {
+    const served = this.#writesHeard > (this.#dropped.get(id) ?? 0) ? 'wrote' : 'served';
+    const apart = hasServed ? served : 'nothing';
+    this.#peers.set(id, { nonce: this.#newNonce(), apart, heard: undefined });
+  }
+
+  /** Returns whether this member may have missed writes that only that peer knew of. */
+  drop(id: string): boolean {
+    if (this.#peers.delete(id)) this.#dropped.set(id, this.#writesHeard);
+    return this.#witnesses.delete(id);
+  }
+
+  /** Returns what the peer did while this member also served, the first time that it says so. */
+  hear(id: string, meeting: Meeting, hasServed: boolean): Apart {
+    const peer = this.#peers.get(id);
+    if (peer === undefined) return 'nothing';
+    const last = peer.heard;
+    peer.heard = meeting;
+    const hasWritten = last
+      ? meeting.writes !== last.writes || meeting.isUsed !== last.isUsed
+      : meeting.isUsed && !this.isUsed;
+    if (hasWritten) this.#writesHeard += 1;
+    if (meeting.echo === peer.nonce) {
+      peer.apart = 'nothing';
+      this.#witnesses.delete(id);
+    }
+    if (meeting.nonce === last?.nonce || !hasServed || meeting.apart === 'nothing')
+      return 'nothing';
+    this.#state = 'apart';
+    return meeting.apart;
+  }
+
+  /** The others may have declared this member dead, so no earlier answer counts. */
+  markPaused(): void {
+    if (this.#state === 'current') this.#state = 'paused';
+    for (const [id, peer] of this.#peers) {
+      peer.nonce = this.#newNonce();
+      this.#witnesses.add(id);
+    }
+  }
+
+  /** All peers have answered, and have sent what they hold of this member's keys. */
+  markCurrent(): void {
+    this.#state = 'current';
+  }
+
+  beginView(): void {
+    this.#hasWrittenInView = false;
+  }
+
+  /** Returns whether the write is news for the peers. */
+  recordWrite(): boolean {
+    if (this.#hasWrittenInView) return false;
+    this.#hasWrittenInView = true;
+    this.#writes += 1;
+    this.#writesHeard += 1;
+    return true;
+  }
+
+  meetingWith(id: string): Meeting {
+    const { nonce = 0, apart = 'nothing', heard } = this.#peers.get(id) ?? {};
+    return { nonce, echo: heard?.nonce ?? 0, isUsed: this.isUsed, writes: this.#writes, apart };
+  }
+
+  #newNonce(): number {
+    this.#lastNonce += 1;
+    return this.#lastNonce;
+  }
+}

@@ -1,0 +1,59 @@
+import { isRecord } from '@ml/runtime';
+import { utf8Length } from '@ml/wire';
+import { decodeValue, encodeValue } from '../../encoding/payload.ts';
+import { heapBytesOf } from '../../memory/budget.ts';
+
+/** An entry has to fit into a message of 16 MiB, with its key and its completion records. */
+export const MAX_VALUE_BYTES = 16_000_000;
+const NO_HEAD = new Uint8Array();
+
+/** Bytes hold any other value, as MessagePack. */
+export type Value = string | number | Uint8Array;
+
+/** A value that the caller cannot change any more. @throws {MessageDataError} */
+export function toStored(value: unknown): Value {
+  return typeof value === 'string' || typeof value === 'number'
+    ? value
+    : encodeValue(value, NO_HEAD);
+}
+
+export function fromStored(stored: unknown): unknown {
+  return stored instanceof Uint8Array ? decodeValue(stored) : stored;
+}
+
+export function valueBytes(value: Value | undefined): number {
+  if (typeof value === 'string') return heapBytesOf(value.length, utf8Length(value));
+  return typeof value === 'object' ? value.length : 0;
+}
+
+/** Bytes that arrive are a view of their whole message. */
+export function detached(value: Value): Value {
+  return typeof value === 'object' && value.length < value.buffer.byteLength
+    ? new Uint8Array(value)
+    : value;
+}
+
+/** Deep equality. Equal objects have other bytes if their properties are in another order. */
+export function isSameValue(one: Value | undefined, other: Value | undefined): boolean {
+  if (isEqual(one, other)) return true;
+  if (typeof one !== 'object' || typeof other !== 'object') return false;
+  return one.length === other.length && isEqual(fromStored(one), fromStored(other));
+}
+
+function isEqual(one: unknown, other: unknown): boolean {
+  if (one === other || Object.is(one, other)) return true;
+  if (one instanceof Date || other instanceof Date)
+    return one instanceof Date && other instanceof Date && Object.is(+one, +other);
+  if (one instanceof Uint8Array || other instanceof Uint8Array) {
+    if (!(one instanceof Uint8Array && other instanceof Uint8Array)) return false;
+    return one.length === other.length && one.every((byte, at) => byte === other[at]);
+  }
+  if (Array.isArray(one) && Array.isArray(other))
+    return one.length === other.length && one.every((item, at) => isEqual(item, other[at]));
+  if (!isRecord(one) || !isRecord(other)) return false;
+  const names = Object.keys(one);
+  return (
+    names.length === Object.keys(other).length &&
+    names.every((name) => Object.hasOwn(other, name) && isEqual(one[name], other[name]))
+  );
+}

@@ -1,0 +1,92 @@
+import { sleep } from '@ml/runtime';
+import type { ShardParts } from './backups.ts';
+import { replicasOf, viewOf } from './core/view.ts';
+import type { Handover } from './handover.ts';
+import { EVACUATION } from './protocol.ts';
+
+/** A handover has stalled if within this time it delivers nothing, or has to begin again. */
+const STALL_MS = 1500;
+/** A successor has to answer an empty batch, and then each full one, within these times. */
+const PROBE = { digest: EVACUATION, timeoutMs: 1000 } as const;
+const BATCH_TIMEOUT_MS = 4000;
+const RETRY_MS = 200;
+
+/**
+ * Saves the entries of a leaving member whose handover has stalled. That needs every member, so one that is unreachable,
+ * slow or crashing in a loop would make all others leave with their keys. They go to the members that do answer instead.
+ */
+export class Evacuation {
+  readonly #parts: ShardParts;
+  readonly #handover: Handover;
+  #state: 'staying' | 'leaving' | 'finished' = 'staying';
+
+  constructor(parts: ShardParts, handover: Handover) {
+    const { members } = parts.context;
+    this.#parts = parts;
+    this.#handover = handover;
+    members.watch((change) => {
+      if (change.type !== 'parting' || change.id !== members.id || this.#state !== 'staying')
+        return;
+      this.#state = 'leaving';
+      // Only closing the cluster rejects it.
+      this.#run().catch(() => {});
+    });
+  }
+
+  get hasFinished(): boolean {
+    return this.#state === 'finished';
+  }
+
+  async #run(): Promise<void> {
+    const { context, peers } = this.#parts;
+    const { runtime, signal } = context;
+    await this.#untilStalled();
+    this.#handover.isSuspended = true;
+    while (!(await this.#sendAll())) await sleep(runtime, RETRY_MS, { signal });
+    this.#state = 'finished';
+    // Moved entries are not at their owners yet. If this member reported to be clean, those could serve without them.
+    if (peers.rebalance.backups === 0) return;
+    this.#handover.isSuspended = false;
+    this.#handover.start();
+  }
+
+  async #untilStalled(): Promise<void> {
+    const { context, peers } = this.#parts;
+    const { rebalance } = peers;
+    // The first restarts are those of members that leave at the same time.
+    for (let round: number | undefined; ; round = rebalance.round) {
+      const { delivered } = this.#handover;
+      await sleep(context.runtime, STALL_MS, { signal: context.signal });
+      const hasRestarted = rebalance.round !== (round ?? rebalance.round);
+      const isStuck = hasRestarted || this.#handover.delivered === delivered;
+      if (!isStuck || rebalance.progress === 'synced') continue;
+      // Older members take no evacuation, so the handover is the only way to them.
+      if (this.#candidates.length > 0) return;
+    }
+  }
+
+  get #candidates(): readonly string[] {
+    const { context, peers } = this.#parts;
+    return peers.view.members.filter((id) => context.members.isOwner(id) && !peers.isOlder(id));
+  }
+
+  /** False if nobody answers, or a successor has failed. */
+  async #sendAll(): Promise<boolean> {
+    const { context, peers, keyOf } = this.#parts;
+    const candidates = this.#candidates;
+    const answers = await Promise.all(candidates.map((id) => this.#handover.send(PROBE, id, [])));
+    const ids = candidates.filter((_id, at) => answers[at]);
+    if (ids.length === 0) return false;
+    const view = viewOf(
+      ids,
+      ids.map((id) => ({ id, ...context.members.placeOf(id) })),
+    );
+    const { backups } = peers.rebalance;
+    return await this.#handover.transfer({
+      digest: EVACUATION,
+      timeoutMs: BATCH_TIMEOUT_MS,
+      receiversOf: (id) => replicasOf(view, keyOf(id), backups),
+      holds: () => !context.signal.aborted,
+    });
+  }
+}

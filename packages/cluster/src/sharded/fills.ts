@@ -1,0 +1,158 @@
+import { errorMessage, MlError, timeoutSignal, untilAborted } from '@ml/runtime';
+import { RemoteError } from '../errors.ts';
+import type { FeatureContext } from '../peers/context.ts';
+import type { Operation } from './core/operation.ts';
+import { fromStored, MAX_VALUE_BYTES, toStored, type Value, valueBytes } from './core/value.ts';
+import { decodeCall, encodeCall, isValue, listOf, topicsOf } from './protocol.ts';
+
+/** How long callers wait for another one's load. */
+export const LOAD_LIMIT_MS = 60_000;
+/** How often a caller waits for a load whose result it cannot use, before it loads one for itself alone. */
+const SHARED_ATTEMPTS = 3;
+
+/** The right to store the value of one key, until that is written. */
+export interface Lease {
+  /** False if the key was written since, or the value is too large or finds no room. */
+  set(value: unknown, ttlMs: number): Promise<boolean>;
+  /** Gives the waiting callers a result that is not stored, such as the `undefined` of a missing row. */
+  offer(value: unknown): void;
+}
+
+export interface FillSteps<T> {
+  read(): Promise<T | undefined>;
+  /** Reads again, or makes the value and stores or offers it. */
+  loadUnder(lease: Lease): Promise<T | undefined>;
+  /** Makes the value without storing it. */
+  make(): Promise<T | undefined>;
+}
+
+/** How a load has ended. `over`: read the key again. `unknown`: its process has no such load, or is gone. */
+type Outcome =
+  | readonly [type: 'over' | 'unknown']
+  | readonly [type: 'offered', value: Value | null]
+  | readonly [type: 'failed', reason: string];
+
+interface Keys {
+  ask(id: string, operation: Operation): Promise<unknown>;
+  store(id: string, token: string, value: Value, ttlMs: number): Promise<boolean>;
+}
+
+/**
+ * Single flight: of all callers that miss a key, one loads its value. The lease in the key's entry names that process, and
+ * the others wait there. It moves with the entry, so a change of owners starts no second load.
+ */
+export class Fills {
+  readonly #context: FeatureContext;
+  readonly #keys: Keys;
+  readonly #topic: string;
+  /** What this process waits for, by id. Its callers share one lease, or one request to the holder. */
+  readonly #byId = new Map<string, Promise<Outcome>>();
+  readonly #byToken = new Map<string, Promise<Outcome>>();
+  #lastToken = 0;
+
+  constructor(context: FeatureContext, topic: string, keys: Keys) {
+    this.#context = context;
+    this.#keys = keys;
+    this.#topic = topicsOf(topic).loading;
+    context.messages.handle(this.#topic, (token) => this.#byToken.get(String(token)));
+  }
+
+  /** @throws what the steps throw; in the callers that waited, as a {@link RemoteError} */
+  async run<T>(id: string, steps: FillSteps<T>): Promise<T | undefined> {
+    const found = await steps.read();
+    return found === undefined ? await this.load(id, steps) : found;
+  }
+
+  /** As {@link run}, after a read has missed. */
+  async load<T>(id: string, steps: FillSteps<T>): Promise<T | undefined> {
+    for (let attempt = 0; attempt < SHARED_ATTEMPTS; attempt += 1) {
+      let own: Promise<T | undefined> | undefined;
+      const [type, detail] = await (this.#byId.get(id) ??
+        this.#begin(id, (lease) => {
+          own = steps.loadUnder(lease);
+          return own;
+        }));
+      if (own !== undefined) return await own;
+      if (type === 'failed') throw new RemoteError(detail);
+      // It is what `make` has returned in another caller.
+      if (type === 'offered') return fromStored(detail ?? undefined) as T | undefined;
+      const found = await steps.read();
+      if (found !== undefined) return found;
+    }
+    return await steps.make();
+  }
+
+  #begin(id: string, load: (lease: Lease) => Promise<unknown>): Promise<Outcome> {
+    const outcome = this.#leaseOrWait(id, load).finally(() => this.#byId.delete(id));
+    this.#byId.set(id, outcome);
+    return outcome;
+  }
+
+  async #leaseOrWait(id: string, load: (lease: Lease) => Promise<unknown>): Promise<Outcome> {
+    this.#lastToken += 1;
+    const token = encodeCall({ caller: this.#context.members.id, sequence: this.#lastToken });
+    for (let replaces = ''; ; ) {
+      const holder = this.#keys.ask(id, { type: 'lease', token, replaces });
+      // Others can see the lease, and ask for its outcome, before its grant arrives here.
+      const own = holder.then((inForce) =>
+        inForce === token ? this.#load(id, token, load) : undefined,
+      );
+      this.#byToken.set(
+        token,
+        own.then(
+          (outcome) => outcome ?? ['unknown'],
+          (_thrownBelow) => ['unknown'],
+        ),
+      );
+      const loaded = await own.finally(() => this.#byToken.delete(token));
+      if (loaded !== undefined) return loaded;
+      replaces = String(await holder);
+      const outcome = await this.#wait(replaces);
+      if (outcome[0] !== 'unknown') return outcome;
+    }
+  }
+
+  /** Never rejects. */
+  async #load(
+    id: string,
+    token: string,
+    load: (lease: Lease) => Promise<unknown>,
+  ): Promise<Outcome> {
+    const { runtime, signal } = this.#context;
+    const what = 'loading a value';
+    let offered: Value | null | undefined;
+    const lease: Lease = {
+      set: (value, ttlMs) => this.#keys.store(id, token, toStored(value), ttlMs),
+      offer: (value) => {
+        offered = value === undefined ? null : toStored(value);
+      },
+    };
+    using limit = timeoutSignal(runtime, { limitMs: LOAD_LIMIT_MS, what, signal });
+    try {
+      await untilAborted(load(lease), limit.signal, what);
+    } catch (error) {
+      return ['failed', errorMessage(error)];
+    }
+    if (offered === undefined || valueBytes(offered ?? undefined) > MAX_VALUE_BYTES)
+      return ['over'];
+    // A caller that came after a write must not get what was loaded before it.
+    const isCurrent = await this.#keys.ask(id, { type: 'hasLease', token }).catch((_no) => false);
+    return isCurrent === true ? ['offered', offered] : ['over'];
+  }
+
+  async #wait(token: string): Promise<Outcome> {
+    const { members, messages } = this.#context;
+    const holder = members.get(decodeCall(token)?.caller ?? '');
+    if (holder === undefined) return ['unknown'];
+    try {
+      const limits = { timeoutMs: LOAD_LIMIT_MS };
+      const [type, detail] = listOf(await messages.request(holder, this.#topic, token, limits));
+      if (type === 'offered') return [type, isValue(detail) ? detail : null];
+      if (type === 'failed') return [type, String(detail)];
+      return [type === 'over' ? type : 'unknown'];
+    } catch (error) {
+      if (MlError.is(error, 'ML_CLUSTER_MEMBER_GONE')) return ['unknown'];
+      throw error;
+    }
+  }
+}
