@@ -6,7 +6,7 @@ import type { Consensus, Input } from './core/consensus.ts';
 import type { Effect, Time } from './core/context.ts';
 import type { Process, View } from './core/peer-table.ts';
 import { discover } from './discovery.ts';
-import { decoder, encode, type PayloadChecks } from './protocol.ts';
+import { decoder, encode, type PayloadChecks, type PayloadCodecs } from './protocol.ts';
 
 /** Time between rounds of discovery, while a group is wanted and once there is one. */
 const DISCOVERY_MS = 1000;
@@ -21,6 +21,7 @@ export interface DriverOptions<Version> {
   readonly name: string;
   readonly topic: string;
   readonly checks: PayloadChecks;
+  readonly codecs?: PayloadCodecs;
   readonly consensus: Consensus;
   readonly peers: PeerSet<Version>;
   /** The version of the peers that run this consensus. */
@@ -59,8 +60,8 @@ export class ConsensusDriver<Version> {
   #discoveredAt: number = Number.NEGATIVE_INFINITY;
 
   constructor(options: DriverOptions<Version>) {
-    const { context, name, topic, checks, peers, version } = options;
-    const decode = decoder(checks);
+    const { context, name, topic, checks, codecs, peers, version } = options;
+    const decode = decoder(checks, codecs);
     this.#options = options;
     this.#log = new LimitedLog(context.runtime, { intervalMs: LOG_INTERVAL_MS });
     const handler = context.messages.handle(topic, (data, from) => {
@@ -147,7 +148,7 @@ export class ConsensusDriver<Version> {
   }
 
   #apply(effect: Effect): void {
-    const { context, name, topic } = this.#options;
+    const { context, name, topic, codecs } = this.#options;
     const { members, messages, runtime } = context;
     if (effect.type === 'left') this.#stop();
     else if (effect.type === 'founded') {
@@ -158,7 +159,7 @@ export class ConsensusDriver<Version> {
       // Messages to members that gossip has lost are not queued: they would arrive stale.
       const living = effect.to.filter((id) => members.get(id) !== undefined);
       try {
-        messages.multicast(living, topic, encode(effect.message), effect);
+        messages.multicast(living, topic, encode(effect.message, codecs), effect);
       } catch (err) {
         this.#log.error({ err }, `a message about ${name} could not be sent`);
       }

@@ -20,6 +20,15 @@ export interface PayloadChecks {
   readonly reply: Check;
 }
 
+interface PayloadCodec {
+  encode(payload: object): object;
+  /** Gets only what has passed its check. */
+  decode(wire: object): object;
+}
+
+/** For an application whose payloads have another form on the wire. */
+export type PayloadCodecs = Readonly<Record<keyof PayloadChecks, PayloadCodec>>;
+
 /** The fields that have another name on the wire. Those names are part of released formats. */
 const WIRE_FIELDS = {
   incarnation: 'life',
@@ -64,16 +73,15 @@ const position = { term: integer, index: integer };
 const header = { group: text, term: integer, incarnation: integer };
 
 /** On the wire, the fields of a `payload` stand beside those of the object that holds it. */
-export function encode(message: Message): unknown {
-  return toWire(message);
+export function encode(message: Message, codecs?: PayloadCodecs): unknown {
+  return toWire(message, codecs?.[payloadKindOf(message.type)]);
 }
 
 /** Returns a function that reads a message of another process, or gives `undefined` if it is malformed. */
-export function decoder({
-  update,
-  request,
-  reply,
-}: PayloadChecks): (data: unknown) => Message | undefined {
+export function decoder(
+  { update, request, reply }: PayloadChecks,
+  codecs?: PayloadCodecs,
+): (data: unknown) => Message | undefined {
   const snapshot = shape({ ...position, configuration, payload: update });
   const checks: Readonly<Record<Message['type'], Check>> = {
     beacon: shape({ ...header, stage: oneOf(STAGES), parent: text }),
@@ -105,19 +113,35 @@ export function decoder({
   return (data) => {
     const message = fromWire(data);
     const isValid = isRecord(message) && byType.get(message['type'])?.(message) === true;
-    return isValid ? (message as unknown as Message) : undefined;
+    if (!isValid) return undefined;
+    const valid = message as unknown as Message;
+    const holder: { payload: object } | undefined = payloadHolderOf(valid);
+    if (holder !== undefined && codecs !== undefined)
+      holder.payload = codecs[payloadKindOf(valid.type)].decode(holder.payload);
+    return valid;
   };
 }
 
-function toWire(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(toWire);
+function payloadKindOf(type: Message['type']): keyof PayloadChecks {
+  return type === 'request' || type === 'reply' ? type : 'update';
+}
+
+function payloadHolderOf(message: Message): { readonly payload: object } | undefined {
+  if (message.type === 'append') return message.entry;
+  if (message.type === 'snapshot') return message.snapshot;
+  if (message.type === 'join') return message.past;
+  return message.type === 'request' || message.type === 'reply' ? message : undefined;
+}
+
+function toWire(value: unknown, codec?: PayloadCodec): unknown {
+  if (Array.isArray(value)) return value.map((item) => toWire(item));
   if (!isRecord(value)) return value;
   const wire: Record<string, unknown> = {};
   for (const name in value) {
     const field = value[name];
-    if (name === 'payload') Object.assign(wire, field);
+    if (name === 'payload') Object.assign(wire, codec?.encode(Object(field)) ?? field);
     else if (name === 'type') wire[name] = toWireType.get(String(field)) ?? field;
-    else wire[toWireField.get(name) ?? name] = toWire(field);
+    else wire[toWireField.get(name) ?? name] = toWire(field, codec);
   }
   return wire;
 }

@@ -3,7 +3,13 @@ import { ConsensusDriver, selfOf, timeOf } from '../consensus/driver.ts';
 import { PeerSet } from '../peers/peer-set.ts';
 import type { ArbiterOptions, LockArbiter, LockClaim } from './arbiter.ts';
 import { LocksCore } from './core/core.ts';
-import { CONSENSUS_TOPIC, HANDSHAKE_TOPIC, PAYLOAD_CHECKS, VERSION } from './protocol.ts';
+import {
+  CONSENSUS_TOPIC,
+  HANDSHAKE_TOPIC,
+  PAYLOAD_CHECKS,
+  PAYLOAD_CODECS,
+  VERSION,
+} from './protocol.ts';
 
 const ADVICE: Readonly<Record<Shortfall['type'], string>> = {
   starting: 'the processes are still finding each other, which takes 2 s, or 15 s for a single one',
@@ -35,6 +41,7 @@ export class LockQuorum implements LockArbiter {
       name: 'locks',
       topic: CONSENSUS_TOPIC,
       checks: PAYLOAD_CHECKS,
+      codecs: PAYLOAD_CODECS,
       consensus: core.consensus,
       peers,
       version: VERSION,

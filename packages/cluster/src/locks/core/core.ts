@@ -39,7 +39,7 @@ export class LocksCore implements Application {
   }
 
   get isRecovering(): boolean {
-    return this.#table.epoch[1];
+    return this.#table.epoch.isRecovering;
   }
 
   /** Until when nobody else can get the locks that this process holds, as `Time.monotonicMs`. */
@@ -100,14 +100,14 @@ export class LocksCore implements Application {
   }
 
   onReply({ refusals }: Reply): void {
-    for (const [reason, id] of refusals) this.#session.refuse(id, reason);
+    for (const refusal of refusals) this.#session.refuse(refusal);
   }
 
   /** A heartbeat can be delayed, so only a committed renewal extends the lease. */
   onHeard(): void {}
 
   sendRequests(repeats: boolean): void {
-    const [group, isRecovering] = this.#table.epoch;
+    const { group, isRecovering } = this.#table.epoch;
     const hasSeen = isRecovering && this.#epochIndex === undefined;
     this.#session.send(repeats, hasSeen ? group : undefined);
   }
@@ -136,12 +136,11 @@ export class LocksCore implements Application {
     if (epoch !== undefined) {
       this.#epochIndex = index;
       this.#renewals = [];
-      for (const id of [...this.#uncommitted.keys(), ...this.#session.doubt()])
+      for (const id of [...this.#uncommitted.keys(), ...this.#session.reconsider()])
         this.#uncommitted.set(id, index);
     }
-    for (const [, , member, id] of operations)
-      if (member === self) this.#uncommitted.set(id, index);
-    for (const [member, sequence] of renewals) {
+    for (const { member, id } of operations) if (member === self) this.#uncommitted.set(id, index);
+    for (const { member, sequence } of renewals) {
       if (member === self) this.#renewals.push({ sequence, index });
     }
   }

@@ -1,6 +1,6 @@
 import type { Consensus } from '../../consensus/core/consensus.ts';
 import type { Proposer, Round } from '../../consensus/core/document.ts';
-import type { Epoch, LockTable, LockUpdate, Ticket } from './lock-table.ts';
+import type { Epoch, LockTable, LockUpdate, Renewal, Ticket } from './lock-table.ts';
 import type { Intent, Refusal, Reply, Request } from './messages.ts';
 
 /** A holder aborts when its lease ends. The leader waits this much longer, for timers and for clock drift. */
@@ -53,26 +53,31 @@ export class LockGrants implements Proposer {
     const { consensus, onWritten } = this.#options;
     const before = this.#table.epoch;
     // What a new group has inherited may be stale. Only holders know what they hold.
-    if (before[0] !== consensus.group) this.#table.setEpoch([consensus.group, true]);
-    const renewals = new Map<string, number>();
+    const { group } = consensus;
+    if (before.group !== group) this.#table.setEpoch({ group, isRecovering: true });
+    const renewals = new Map<string, Renewal>();
     // A leader that cannot grant takes nothing, and so renews nothing. The members repeat their requests.
     if (!round.mayGrant) this.#inbox.length = 0;
     while (this.#operations.length < MAX_BATCH) {
       const next = this.#inbox.shift();
       if (next === undefined) break;
       this.#take(next.from, next.request, round);
-      renewals.set(next.from, next.request.sequence);
+      renewals.set(next.from, { member: next.from, sequence: next.request.sequence });
     }
     if (round.isReview) this.#expire();
-    if (this.#table.epoch[1] && this.#hasRecovered(round))
-      this.#table.setEpoch([consensus.group, false]);
-    if (round.mayGrant && !this.#table.epoch[1]) this.#promote();
+    if (this.#table.epoch.isRecovering && this.#hasRecovered(round))
+      this.#table.setEpoch({ group, isRecovering: false });
+    if (round.mayGrant && !this.#table.epoch.isRecovering) this.#promote();
 
     const operations = this.#operations;
     const epoch: Epoch | undefined = this.#table.epoch === before ? undefined : this.#table.epoch;
     if (operations.length + renewals.size === 0 && epoch === undefined) return undefined;
     this.#operations = [];
-    const update: LockUpdate = { operations, renewals: [...renewals], ...(epoch && { epoch }) };
+    const update: LockUpdate = {
+      operations,
+      renewals: [...renewals.values()],
+      ...(epoch && { epoch }),
+    };
     onWritten(update, round.index);
     return { update, isAwaited: true };
   }
@@ -82,40 +87,38 @@ export class LockGrants implements Proposer {
     const refusals: Refusal[] = [];
     for (const intent of intents) {
       const reason = this.#decide(from, intent, leaseMs, round);
-      if (reason !== undefined) refusals.push([reason, intent[2]]);
+      if (reason !== undefined) refusals.push({ reason, id: intent.id });
     }
     if (refusals.length > 0) this.#options.reply(from, { refusals });
-    if (declaredIn === this.#table.epoch[0]) this.#declared.add(from);
+    if (declaredIn === this.#table.epoch.group) this.#declared.add(from);
   }
 
   /** Writes an operation, refuses, or leaves the intent unanswered, in which case the member repeats it. */
   #decide(
     from: string,
-    [type, name, id]: Intent,
+    { type, name, id }: Intent,
     leaseMs: number,
     round: Round,
-  ): Refusal[0] | undefined {
+  ): Refusal['reason'] | undefined {
     const table = this.#table;
-    const [, isRecovering] = table.epoch;
+    const { isRecovering } = table.epoch;
     const known = table.ticket(from, id);
     // The drop answers a release, so it is written even if there is nothing to drop.
-    if (type === 'release') this.#drop(known ?? ['drop', name, from, id, leaseMs]);
+    if (type === 'release')
+      this.#drop(known ?? { operation: 'drop', name, member: from, id, leaseMs });
     if (type === 'release' || known !== undefined) return undefined;
     const queue = table.queue(name);
     if (type === 'declare') {
+      // After the recovery, the lock may have had another holder.
       if (!isRecovering || queue?.holder !== undefined) return 'taken';
     } else {
+      // A holder from an earlier group may not have declared this lock yet.
       if (isRecovering || round.isLeaving(from)) return undefined;
       if (queue !== undefined && type === 'try') return 'taken';
       if (table.isFull) return 'full';
     }
-    this.#write([
-      type === 'declare' || queue === undefined ? 'grant' : 'wait',
-      name,
-      from,
-      id,
-      leaseMs,
-    ]);
+    const operation = type === 'declare' || queue === undefined ? 'grant' : 'wait';
+    this.#write({ operation, name, member: from, id, leaseMs });
     return undefined;
   }
 
@@ -123,7 +126,7 @@ export class LockGrants implements Proposer {
   #expire(): void {
     const { time, peers } = this.#options.consensus;
     for (const [member, tickets] of this.#table.byMember) {
-      const [[, , , , leaseMs] = ['drop', '', '', 0, 0]] = tickets.values();
+      const leaseMs = this.#table.leaseOf(member);
       const silentMs = time.now - (this.#renewedAt.get(member) ?? this.#since);
       if (silentMs <= leaseMs + LEASE_MARGIN_MS && !peers.isDead(member)) continue;
       for (const ticket of tickets.values()) this.#drop(ticket);
@@ -154,7 +157,7 @@ export class LockGrants implements Proposer {
 
   #drop(ticket: Ticket): void {
     this.#write(withOperation('drop', ticket));
-    if (ticket[0] === 'grant') this.#vacant.add(ticket[1]);
+    if (ticket.operation === 'grant') this.#vacant.add(ticket.name);
   }
 
   #write(ticket: Ticket): void {
@@ -163,6 +166,9 @@ export class LockGrants implements Proposer {
   }
 }
 
-function withOperation(operation: Ticket[0], [, name, member, id, leaseMs]: Ticket): Ticket {
-  return [operation, name, member, id, leaseMs];
+function withOperation(
+  operation: Ticket['operation'],
+  { name, member, id, leaseMs }: Ticket,
+): Ticket {
+  return { operation, name, member, id, leaseMs };
 }

@@ -3,27 +3,34 @@ const MAX_BYTES = 14 * 1024 * 1024;
 /** Encoded size of a ticket without its two strings. A UTF-16 code unit takes up to three bytes. */
 const TICKET_BYTES = 32;
 
-export const OPERATIONS = ['wait', 'grant', 'drop'] as const;
-
 /** A member's claim on a lock, with the last operation on it. */
-export type Ticket = readonly [
-  operation: (typeof OPERATIONS)[number],
-  name: string,
-  member: string,
-  id: number,
-  leaseMs: number,
-];
+export interface Ticket {
+  readonly operation: 'wait' | 'grant' | 'drop';
+  readonly name: string;
+  readonly member: string;
+  readonly id: number;
+  readonly leaseMs: number;
+}
 
-/** The group that the table belongs to, and whether that still waits for members to declare their locks. */
-export type Epoch = readonly [group: string, isRecovering: boolean];
+export interface Epoch {
+  /** The group that the table belongs to. */
+  readonly group: string;
+  /** It still waits for members to declare the locks that they hold from an earlier group. */
+  readonly isRecovering: boolean;
+}
+
+/** The latest request that the leader has heard from a member. */
+export interface Renewal {
+  readonly member: string;
+  readonly sequence: number;
+}
 
 /** An update of the table. A snapshot is the update of an empty table. */
 export interface LockUpdate {
   /** Applied first. Another group empties the table. */
   readonly epoch?: Epoch;
   readonly operations: readonly Ticket[];
-  /** The latest request that the leader has heard from each of these members. */
-  readonly renewals: readonly (readonly [member: string, sequence: number])[];
+  readonly renewals: readonly Renewal[];
 }
 
 interface Queue {
@@ -36,7 +43,7 @@ interface Queue {
 export class LockTable {
   readonly #queues = new Map<string, Queue>();
   readonly #byMember = new Map<string, Map<number, Ticket>>();
-  #epoch: Epoch = ['', false];
+  #epoch: Epoch = { group: '', isRecovering: false };
   #bytes = 0;
 
   get epoch(): Epoch {
@@ -60,12 +67,18 @@ export class LockTable {
     return this.#byMember.get(member)?.get(id);
   }
 
+  /** The lease that a member has asked for. 0 if it has no ticket. */
+  leaseOf(member: string): number {
+    const [first] = this.#byMember.get(member)?.values() ?? [];
+    return first?.leaseMs ?? 0;
+  }
+
   queue(name: string): Readonly<Queue> | undefined {
     return this.#queues.get(name);
   }
 
   setEpoch(epoch: Epoch): void {
-    if (epoch[0] !== this.#epoch[0]) {
+    if (epoch.group !== this.#epoch.group) {
       this.#queues.clear();
       this.#byMember.clear();
       this.#bytes = 0;
@@ -74,7 +87,7 @@ export class LockTable {
   }
 
   put(ticket: Ticket): void {
-    const [operation, name, member, id] = ticket;
+    const { operation, name, member, id } = ticket;
     this.#remove(member, id);
     if (operation === 'drop') return;
     const queue = this.#queues.get(name) ?? { holder: undefined, waiters: new Set() };
@@ -95,7 +108,7 @@ export class LockTable {
   #remove(member: string, id: number): void {
     const tickets = this.#byMember.get(member);
     const ticket = tickets?.get(id);
-    const queue = ticket && this.#queues.get(ticket[1]);
+    const queue = ticket && this.#queues.get(ticket.name);
     if (tickets === undefined || ticket === undefined) return;
     tickets.delete(id);
     if (tickets.size === 0) this.#byMember.delete(member);
@@ -103,10 +116,10 @@ export class LockTable {
     if (queue === undefined) return;
     if (queue.holder === ticket) queue.holder = undefined;
     else queue.waiters.delete(ticket);
-    if (queue.holder === undefined && queue.waiters.size === 0) this.#queues.delete(ticket[1]);
+    if (queue.holder === undefined && queue.waiters.size === 0) this.#queues.delete(ticket.name);
   }
 }
 
-function bytesOf([, name, member]: Ticket): number {
+function bytesOf({ name, member }: Ticket): number {
   return TICKET_BYTES + 3 * name.length + member.length;
 }

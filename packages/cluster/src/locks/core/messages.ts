@@ -1,6 +1,9 @@
-/** `try`: only if it is free. `declare`: the sender holds it from an earlier group. */
-export const INTENTS = ['acquire', 'try', 'declare', 'release'] as const;
-export type Intent = readonly [type: (typeof INTENTS)[number], name: string, id: number];
+export interface Intent {
+  /** `try`: only if it is free. `declare`: the sender holds it from an earlier group. */
+  readonly type: 'acquire' | 'try' | 'declare' | 'release';
+  readonly name: string;
+  readonly id: number;
+}
 
 /** From a member to the leader. Each also asks to renew the sender's lease. */
 export interface Request {
@@ -12,8 +15,10 @@ export interface Request {
   readonly declaredIn?: string;
 }
 
-export const REFUSALS = ['taken', 'full'] as const;
-export type Refusal = readonly [reason: (typeof REFUSALS)[number], id: number];
+export interface Refusal {
+  readonly reason: 'taken' | 'full';
+  readonly id: number;
+}
 
 export interface Reply {
   readonly refusals: readonly Refusal[];

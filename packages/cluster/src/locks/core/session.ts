@@ -74,14 +74,14 @@ export class Session {
     else this.#startRelease(claim);
   }
 
-  refuse(id: number, reason: Refusal[0]): void {
+  refuse({ id, reason }: Refusal): void {
     const claim = this.#claims.get(id);
     if (claim === undefined || !this.#unconfirmed.has(claim) || claim.state === 'releasing') return;
     this.#end(claim, claim.state === 'held' ? 'lost' : reason);
   }
 
   /** The table may have been replaced. Returns the ids of all claims, for {@link observe}. */
-  doubt(): Iterable<number> {
+  reconsider(): Iterable<number> {
     for (const claim of this.#granted) claim.state = 'wanted';
     this.#granted.clear();
     for (const claim of this.#claims.values()) this.#unconfirmed.add(claim);
@@ -93,7 +93,7 @@ export class Session {
     const claim = this.#claims.get(id);
     if (claim === undefined) {
       if (ticket === undefined) return;
-      this.acquire({ id, name: ticket[1], ifAvailable: false });
+      this.acquire({ id, name: ticket.name, ifAvailable: false });
       this.#startRelease(this.#claims.get(id));
     } else if (claim.state === 'releasing') {
       if (ticket === undefined) this.#end(claim, 'released');
@@ -105,7 +105,7 @@ export class Session {
     } else {
       this.#unconfirmed.delete(claim);
       this.#unsent.delete(claim);
-      if (ticket[0] !== 'grant' || claim.state !== 'wanted') return;
+      if (ticket.operation !== 'grant' || claim.state !== 'wanted') return;
       claim.state = 'granted';
       this.#granted.add(claim);
       this.#passOnGrants();
@@ -176,6 +176,7 @@ export class Session {
   }
 
   #passOnGrants(): void {
+    // The grant may have waited in a paused process while the leader ended its lease and gave the lock to another.
     if (this.#validUntil - this.#consensus.time.monotonicMs < this.#leaseMs * RENEW_SHARE) return;
     for (const claim of this.#granted) {
       claim.state = 'held';
@@ -205,7 +206,7 @@ export class Session {
 }
 
 function intentOf({ state, ifAvailable, name, id }: Claim): Intent {
-  if (state === 'releasing') return ['release', name, id];
-  if (state === 'held') return ['declare', name, id];
-  return [ifAvailable ? 'try' : 'acquire', name, id];
+  if (state === 'releasing') return { type: 'release', name, id };
+  if (state === 'held') return { type: 'declare', name, id };
+  return { type: ifAvailable ? 'try' : 'acquire', name, id };
 }
