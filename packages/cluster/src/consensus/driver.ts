@@ -89,7 +89,11 @@ export class ConsensusDriver<Version> {
     const { context, peers, version, predecessors } = this.#options;
     const { members } = context;
     const rest = predecessors?.() ?? { predecessors: [], isYielding: false };
-    const view = { peers: [] as Process[], bystanders: [] as Process[], ...rest };
+    const places = members.members.map(({ id }) => ({ id, ...members.placeOf(id) }));
+    // Within a single zone, machines are what fails.
+    const unit = new Set(places.map(({ zone }) => zone)).size > 1 ? 'zone' : 'host';
+    const zones = new Map(places.map((place) => [place.id, place[unit]]));
+    const view = { peers: [] as Process[], bystanders: [] as Process[], zones, ...rest };
     for (const { name: id, address } of members.endpoints) {
       if (id === members.id) continue;
       const theirs = members.takesMessages(id) ? (peers.get(id)?.version ?? 'unknown') : 'none';

@@ -50,9 +50,13 @@ const RULES: Readonly<Record<string, readonly (readonly [string, string, string]
     ],
     ['nobody is quiescent while a voter is wanted', 'voters < MAX_VOTERS ||', ''],
   ],
-  'consensus/core/reconfiguration.ts': [
+  'consensus/core/voters.ts': [
     ['one voter at a time', 'each !== gone', '!isUnwanted(each)'],
     ['new voters can commit', 'isQuorum(next, isResponsive)', 'true'],
+    ['voters come from the zones in turn', 'a.turn - b.turn', '0'],
+    ['no zone has half of the voters', 'sizes.size >= 3', 'false'],
+  ],
+  'consensus/core/reconfiguration.ts': [
     ['founders outnumber the outsiders', 'count > addresses.size', 'count >= addresses.size'],
     ['founders reach the minimum', 'count >= minimumOf(options)', 'true'],
     ['proven needs no outsiders', 'all.length === 0 &&', ''],

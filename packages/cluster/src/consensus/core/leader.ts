@@ -221,6 +221,8 @@ export class Leader {
     const { time, options } = this.#context;
     const next = reconfigure(this.#context, this.#peers, current, {
       joiners: [...this.#joiners.values()],
+      leaderId: options.id,
+      zoneOf: ({ id }) => this.#peers.view.zones?.get(id) ?? id,
       isResponsive: (member) => this.#isResponsive(member),
       isInSync: (member) => this.#followers.matchIndexOf(member) >= 0,
       isUnwanted: (member) =>

@@ -19,6 +19,8 @@ export interface View {
   readonly predecessors: readonly Process[];
   /** Whether such processes may still be deciding. No group is founded meanwhile. */
   readonly isYielding: boolean;
+  /** The zone of each live member, this one included. Default: each is a zone of its own. */
+  readonly zones?: ReadonlyMap<string, string>;
 }
 
 export interface DiscoveryRound {

@@ -2,9 +2,6 @@ import {
   CLOCK_SKEW_MS,
   type Configuration,
   DEFAULT_VOTERS,
-  isQuorum,
-  MAX_VOTERS,
-  type Member,
   majority,
   minimumOf,
   type Outsider,
@@ -14,6 +11,7 @@ import {
 import type { Context } from './context.ts';
 import type { Snapshot } from './document.ts';
 import type { PeerTable } from './peer-table.ts';
+import { type VoterFacts, withOneVoterChanged } from './voters.ts';
 
 /** A process that asks to become a member, with the document of the group that it has given up. */
 export interface Joiner {
@@ -22,14 +20,8 @@ export interface Joiner {
 }
 
 /** What the leader knows about its members. */
-export interface MemberHealth {
+export interface MemberHealth extends VoterFacts {
   readonly joiners: readonly Joiner[];
-  /** It has answered within the last second. */
-  readonly isResponsive: (member: Member) => boolean;
-  /** It holds an entry of this term. */
-  readonly isInSync: (member: Member) => boolean;
-  /** It is leaving, probably dead or long silent. */
-  readonly isUnwanted: (member: Member) => boolean;
   /** A new group waits a moment for the live peers, which may bring state. */
   readonly isGathering: boolean;
   /** The group has been proven for so long that no request from before is still open. */
@@ -102,18 +94,4 @@ export function reconfigure(
   }
   const outnumbered = outsiders.map((peer) => ({ ...peer, wasOutnumbered: true }));
   return { ...next, stage: 'running', outsiders: outnumbered };
-}
-
-function withOneVoterChanged(
-  members: readonly Member[],
-  { isResponsive, isInSync, isUnwanted }: MemberHealth,
-): readonly Member[] {
-  const voters = members.filter(({ voter }) => voter);
-  const removals = voters.filter(isUnwanted).map((gone) => members.filter((each) => each !== gone));
-  const learners = members.filter((each) => !each.voter && isInSync(each) && isResponsive(each));
-  const promotions = (voters.length < MAX_VOTERS ? learners.slice(0, 1) : []).map((learner) =>
-    members.map((each) => (each === learner ? { ...each, voter: true } : each)),
-  );
-  // A change takes effect when it is written, so one that the new voters cannot commit would stop the group.
-  return [...removals, ...promotions].find((next) => isQuorum(next, isResponsive)) ?? members;
 }

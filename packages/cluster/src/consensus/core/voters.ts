@@ -1,0 +1,67 @@
+import { isQuorum, MAX_VOTERS, type Member, majority } from './configuration.ts';
+
+/** What the leader knows about its members. */
+export interface VoterFacts {
+  readonly leaderId: string;
+  /** It has answered within the last second. */
+  readonly isResponsive: (member: Member) => boolean;
+  /** It holds an entry of this term. */
+  readonly isInSync: (member: Member) => boolean;
+  /** It is leaving, probably dead or long silent. */
+  readonly isUnwanted: (member: Member) => boolean;
+  /** Members in one zone fail together. */
+  readonly zoneOf: (member: Member) => string;
+}
+
+/** Takes one step towards the wanted voters. With two at once, the majorities before and after need not overlap. */
+export function withOneVoterChanged(
+  members: readonly Member[],
+  facts: VoterFacts,
+): readonly Member[] {
+  const { isResponsive, isInSync, isUnwanted } = facts;
+  const withVote = (member: Member, voter: boolean): readonly Member[] =>
+    members.map((each) => (each === member ? { ...each, voter } : each));
+  const voters = members.filter(({ voter }) => voter);
+  const removals = voters.filter(isUnwanted).map((gone) => members.filter((each) => each !== gone));
+  const wanted = wantedVoters(members, facts);
+  const learners = wanted.filter(({ voter }) => !voter);
+  const promotions = learners.filter((each) => isInSync(each) && isResponsive(each));
+  // A surplus voter stays until its replacement votes, and while the group may need it to get over a failure.
+  const mayDemote =
+    (learners.length === 0 || voters.length > MAX_VOTERS) && voters.every(isResponsive);
+  const demotions = mayDemote ? voters.filter((each) => !wanted.includes(each)) : [];
+  const steps = [
+    ...removals,
+    ...demotions.slice(0, 1).map((member) => withVote(member, false)),
+    ...promotions
+      .slice(0, voters.length > MAX_VOTERS ? 0 : 1)
+      .map((member) => withVote(member, true)),
+  ];
+  // A change takes effect when it is written, so one that the new voters cannot commit would stop the group.
+  return steps.find((next) => isQuorum(next, isResponsive)) ?? members;
+}
+
+/** Up to {@link MAX_VOTERS} members from the zones in turn. Present voters come first, so that nothing changes without need. */
+function wantedVoters(members: readonly Member[], facts: VoterFacts): readonly Member[] {
+  const { leaderId, isResponsive, isInSync, isUnwanted, zoneOf } = facts;
+  const meritOf = (member: Member): number => {
+    if (member.voter) return member.id === leaderId ? 3 : 2;
+    return isInSync(member) && isResponsive(member) ? 1 : 0;
+  };
+  const sizes = new Map<string, number>();
+  const turns = members
+    .filter((member) => !isUnwanted(member))
+    .sort((a, b) => meritOf(b) - meritOf(a))
+    .map((member) => {
+      const zone = zoneOf(member);
+      const turn = (sizes.get(zone) ?? 0) + 1;
+      sizes.set(zone, turn);
+      return { member, turn };
+    })
+    .sort((a, b) => a.turn - b.turn)
+    .slice(0, MAX_VOTERS);
+  // The last turn is the size of the largest zone. With fewer than three zones, no choice survives the loss of each.
+  while (sizes.size >= 3 && turns.length - (turns.at(-1)?.turn ?? 0) < majority(turns.length))
+    turns.pop();
+  return turns.map(({ member }) => member);
+}
