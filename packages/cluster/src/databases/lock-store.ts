@@ -23,7 +23,8 @@ export class SqlLockQueues implements LockQueues {
 
   constructor(database: Database, table: string) {
     const own = 'label = $1 AND member = $2';
-    const claims = 'json_to_recordset($3::json) AS x(id bigint, name text, "isNew" bool)';
+    const claims =
+      'json_to_recordset($3::json) AS x(id bigint, name text, "isNew" bool, "isTry" bool)';
     const lease = `$5::int * interval '1 millisecond'`;
     this.#database = database;
     this.#statements = [
@@ -33,9 +34,12 @@ export class SqlLockQueues implements LockQueues {
       `DELETE FROM ${table} WHERE label = $1 AND (expires < ${NOW}
         OR member = $2 AND claim <= $4::bigint AND claim NOT IN (SELECT id FROM ${claims}))`,
       `UPDATE ${table} SET expires = ${NOW} + ${lease} WHERE ${own} AND expires < ${NOW} + ${lease} * 0.9`,
+      // A try that fails must leave no row: that would refuse the next try, although nobody held the lock any more.
       `INSERT INTO ${table} (label, member, claim, name, expires)
-        SELECT $1, $2, id, name, ${NOW} + ${lease} FROM ${claims} WHERE "isNew" ORDER BY id
-        ON CONFLICT DO NOTHING`,
+        SELECT $1, $2, id, name, ${NOW} + ${lease}
+        FROM (SELECT *, min(id) OVER (PARTITION BY name) AS first FROM ${claims} WHERE "isNew") c
+        WHERE NOT "isTry" OR id = first AND name NOT IN (SELECT name FROM ${table} WHERE label = $1)
+        ORDER BY id ON CONFLICT DO NOTHING`,
       `SELECT json_build_array(member, claim, token, token = first,
           floor(extract(epoch FROM expires - ${NOW}) * 1000))::text AS run
         FROM (SELECT *, min(token) OVER (PARTITION BY name) AS first FROM ${table} WHERE label = $1) q
@@ -45,7 +49,12 @@ export class SqlLockQueues implements LockQueues {
 
   async sync(place: Place): Promise<readonly Ticket[]> {
     const { label, member, lastId, leaseMs } = place;
-    const claims = place.claims.map(({ id, name, isNew }) => ({ id, name: stored(name), isNew }));
+    const claims = place.claims.map(({ id, name, isNew, ifAvailable }) => ({
+      id,
+      name: stored(name),
+      isNew,
+      isTry: ifAvailable,
+    }));
     const rows = await this.#database.transaction(this.#statements, [
       label,
       member,
