@@ -99,6 +99,27 @@ test('a query that is given up ends in the server', async () => {
   await expect.poll(async () => (await admin.query(waiting)).rowCount).toBe(0);
 });
 
+test('ifAvailable refuses no free lock, however many callers try', async () => {
+  const members = await Promise.all([1, 2, 3].map(() => member('tries')));
+  const calls: Promise<{ from: number; to: number; isGranted: boolean }>[] = [];
+  for (let turn = 0; turn < 200; turn += 1) {
+    for (const { locks } of members) {
+      const from = performance.now();
+      const call = locks.request(
+        'refresh',
+        { ifAvailable: true },
+        (lock) => lock && sleep(5, true),
+      );
+      calls.push(call.then((result) => ({ from, to: performance.now(), isGranted: !!result })));
+    }
+    await sleep(2);
+  }
+  const ended = await Promise.all(calls);
+  const granted = ended.filter(({ isGranted }) => isGranted);
+  const overlaps = (call) => granted.some(({ from, to }) => from <= call.to && to >= call.from);
+  expect(ended.filter((call) => !overlaps(call))).toEqual([]);
+});
+
 test("a job name beyond the database's encoding stops no other job", async () => {
   await admin.query("CREATE DATABASE latin ENCODING 'LATIN1' TEMPLATE template0");
   const store = postgresStore(postgres.pool({ database: 'latin' }));

@@ -1,4 +1,5 @@
 import { Deferred, onAbort, type Runtime, sleep, timeoutSignal, untilAborted } from '@ml/runtime';
+import { AwaitTrace } from './await-trace.ts';
 import type { HeldLock } from './held-lock.ts';
 import type { Leadership, Lock } from './types.ts';
 
@@ -18,6 +19,7 @@ export class Election implements Leadership {
   readonly ended: Promise<void>;
   readonly #options: ElectionOptions;
   readonly #stopped = new AbortController();
+  readonly #trace = new AwaitTrace();
   #held: HeldLock | undefined;
 
   constructor(options: ElectionOptions) {
@@ -30,8 +32,10 @@ export class Election implements Leadership {
   }
 
   stop(): Promise<void> {
+    // Stepping down waits for the callback, so the callback cannot wait for that.
+    const isInCallback = this.#held !== undefined && this.#trace.isInside();
     this.#stopped.abort();
-    return this.ended;
+    return isInCallback ? Promise.resolve() : this.ended;
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -65,7 +69,7 @@ export class Election implements Leadership {
     using _loss = onAbort(signal, () => deposed.resolve());
     this.#held = held;
     const running = Promise.resolve().then(() =>
-      signal.aborted ? undefined : callback(held.handle),
+      signal.aborted ? undefined : this.#trace.run(() => callback(held.handle)),
     );
     running.catch((error: unknown) => deposed.reject(error));
     try {

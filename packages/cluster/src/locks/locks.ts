@@ -25,6 +25,7 @@ const DEFAULT_LEASE_MS = 10_000;
 /** How often the log says why locks wait. */
 const CHECK_MS = 5000;
 const LOG_INTERVAL_MS = 60_000;
+const MAX_LOGGED = 20;
 
 const RULES: OptionRules<LocksOptions> = {
   leaseMs: optionRules.integer(2000, 3_600_000),
@@ -41,6 +42,8 @@ const WAIT_RULES: OptionRules<LockOptions> = {
   ifAvailable: FLAG_RULE,
   timeoutMs: optionRules.nonNegative,
   signal: SIGNAL_RULE,
+  mode: [(value) => value === 'exclusive', '"exclusive", since there are no shared locks'],
+  steal: [(value) => value === false, 'false, since a lock cannot be stolen'],
 };
 
 interface Waiter {
@@ -97,6 +100,8 @@ export class LockService implements Locks {
     onAbort(signal, () => {
       checks[Symbol.dispose]();
       this.#stop('the cluster was closed');
+      // Leaders release theirs as they step down.
+      void this.drain().then(() => this.#abandonHeld());
       for (const { ended } of this.#held.values()) ended.resolve();
     });
   }
@@ -172,7 +177,21 @@ export class LockService implements Locks {
     );
     void released.promise.then(() => this.#arbiter.leave()).then(() => done.resolve());
     await done.promise;
-    for (const { ended } of this.#held.values()) ended.resolve();
+    this.#abandonHeld();
+  }
+
+  /** This process renews its locks no longer, so others will get them whatever their holders still do. */
+  #abandonHeld(): void {
+    const all = [...this.#held.values()];
+    const locks = all.filter(({ isReleased }) => !isReleased).map(({ handle }) => handle.name);
+    this.#held.clear();
+    for (const { ended } of all) ended.resolve();
+    if (locks.length === 0) return;
+    this.#lost.inc(locks.length);
+    this.#context.runtime.log.warn(
+      { locks: locks.slice(0, MAX_LOGGED), count: locks.length },
+      'giving up locks that are still held: stop their work when the signal aborts, or await it in the drain function of shutdown()',
+    );
   }
 
   async #acquire(name: string, options: LockOptions | undefined): Promise<HeldLock | null> {

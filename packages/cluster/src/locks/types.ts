@@ -23,6 +23,10 @@ export interface LockOptions {
   readonly ifAvailable?: boolean;
   /** How long to wait, in milliseconds. Default 0: without limit. */
   readonly timeoutMs?: number;
+  /** As in the Web Locks API. Every lock is exclusive, so `shared` is refused. */
+  readonly mode?: 'exclusive';
+  /** As in the Web Locks API. No lock can be stolen, so `true` is refused. */
+  readonly steal?: false;
   /** Ends the wait. It has no effect once the lock is held. */
   readonly signal?: AbortSignal;
 }
@@ -44,7 +48,10 @@ export interface Lock extends AsyncDisposable {
 /** This process's part in the election of {@link Locks.lead}. */
 export interface Leadership extends AsyncDisposable {
   readonly isLeader: boolean;
-  /** Stops campaigning. A leader aborts its signal, and steps down when its callback has settled or its lease has ended. */
+  /**
+   * Stops campaigning. A leader aborts its signal, and steps down when its callback has settled or its lease has ended. It
+   * resolves then, or at once if that callback itself awaits it.
+   */
   stop(): Promise<void>;
 }
 

@@ -19,6 +19,8 @@ const HANDOVER_LIMIT_MS = 20_000;
 /** The part of the handover's time that the last member spends waiting for a replacement. */
 const REPLACEMENT_SHARE = 0.75;
 const REPLACEMENT_LIMIT_MS = HANDOVER_LIMIT_MS * REPLACEMENT_SHARE;
+/** Releases get this long even when handlers have used up the time. Otherwise the next holder would wait for a lease. */
+const MIN_LOCKS_MS = 250;
 const LOOKUP_LIMIT_MS = 2000;
 const LOOKUP_INTERVAL_MS = 500;
 /** How long DNS may still list a member that is gone. */
@@ -41,6 +43,7 @@ export class LeaveSequence {
   readonly #addresses = new Map<string, string>();
   /** When the member at an address went. */
   readonly #departedAt = new BoundedMap<string, number>(MAX_DEPARTED);
+  #grantsLocks: boolean = true;
 
   constructor(parts: LeaveParts) {
     const { members, runtime } = parts.context;
@@ -57,25 +60,38 @@ export class LeaveSequence {
     });
   }
 
+  get grantsLocks(): boolean {
+    return this.#grantsLocks;
+  }
+
   /** Never rejects. */
   async run(options: LeaveOptions | undefined): Promise<void> {
     const { context, jobs, locks, maps, stores } = this.#parts;
     const { runtime, messages, kv } = context;
     const limitMs = leaveLimitMs(options, runtime.log);
     const handoverMs = options?.timeoutMs === undefined ? HANDOVER_LIMIT_MS : limitMs;
+    const startedAt = runtime.clock.now();
+    jobs.abort();
+    void locks()?.drain();
+    const handlers = messages.finish(limitMs);
+    // Running handlers may hold locks, and may take more.
+    const leaveLocks = async (): Promise<void> => {
+      await handlers;
+      this.#grantsLocks = false;
+      const leftMs = handoverMs - (runtime.clock.now() - startedAt);
+      await locks()?.leave(Math.min(limitMs, Math.max(MIN_LOCKS_MS, leftMs)));
+    };
     const handOver = async (): Promise<void> => {
-      const startedAt = runtime.clock.now();
       await this.#awaitSuccessor(limitMs, handoverMs).catch((_closedOrOutOfTime) => {});
       const leftMs = Math.max(1, handoverMs - (runtime.clock.now() - startedAt));
       await Promise.all([
         jobs.leave(Math.min(limitMs, leftMs)),
-        locks()?.leave(Math.min(limitMs, leftMs)),
+        leaveLocks(),
         maps.handOver(leftMs),
         stores.handOver(leftMs),
       ]);
     };
-    jobs.abort();
-    await Promise.all([messages.finish(limitMs), handOver()]);
+    await handOver();
     await maps.finish();
     await messages.farewell();
     await kv.leave();

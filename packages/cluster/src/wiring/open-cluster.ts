@@ -325,7 +325,7 @@ class OpenCluster implements Cluster {
   locks(options?: LocksOptions): Locks {
     if (this.#locks === undefined) {
       this.#locks = new LockService(this.#context, options ?? {});
-      if (this.#leaving !== undefined) void this.#locks.leave(0);
+      if (!this.#leaveSequence.grantsLocks) void this.#locks.leave(0);
     } else if (options !== undefined) this.#locks.checkSame(options);
     return this.#locks;
   }

@@ -1,6 +1,7 @@
 import { Deferred } from '@ml/runtime';
 import { describe, expect, test } from 'vitest';
 import { Fleet } from '../jobs/fleet.ts';
+import { warningsOf } from '../support/world.ts';
 
 async function started(count = 3, options = {}) {
   const fleet = new Fleet({
@@ -176,7 +177,86 @@ test('leaving rejects the waiters and aborts the holders', async () => {
   const waiting = locks[0].acquire('doc').catch((error) => error.code);
   await settle(processes[0].cluster.leave());
   expect([await waiting, held.signal.aborted]).toEqual(['ML_ABORTED', true]);
+  expect(warningsOf(processes[0])).toEqual([expect.stringContaining('locks that are still held')]);
   expect(await settle(locks[1].acquire('doc', { timeoutMs: 1000 }))).toBeDefined();
+});
+
+test('a handler that shutdown waits for keeps its lock, and can take another', async () => {
+  const { fleet, processes, locks, settle } = await started();
+  const [caller, leaver] = processes;
+  leaver.cluster.handle('charge', () =>
+    locks[1].request('account', async ({ signal }) => {
+      await leaver.sleep(12);
+      return await locks[1].request('ledger', () => !signal.aborted);
+    }),
+  );
+  const answer = caller.cluster.request(leaver.cluster.self, 'charge', 0, { timeoutMs: 0 });
+  await fleet.wait(0.1);
+  const [wasHeld] = await settle(Promise.all([answer, leaver.cluster.shutdown()]));
+  expect([wasHeld, warningsOf(leaver)]).toEqual([true, []]);
+});
+
+test.each([
+  ['returns', (stop) => stop()],
+  ['awaits', async (stop, process) => void (await process.sleep(0.1).then(() => stop()))],
+  [
+    'awaits a helper with',
+    async (stop, process) => {
+      const helper = async () => {
+        await process.sleep(0.1);
+        await stop();
+      };
+      await Promise.all([helper()]);
+    },
+  ],
+])('a leader whose callback %s stop() steps down at once', async (_name, callback) => {
+  const { fleet, processes, locks } = await started();
+  const leader = locks[0].lead('poller', () => callback(() => leader.stop(), processes[0]));
+  await fleet.wait(0.05);
+  expect(await secondsUntil(fleet, locks[1].acquire('poller'))).toBeLessThan(0.5);
+});
+
+test('stop() from outside waits for the callback', async () => {
+  const { fleet, processes, locks } = await started();
+  const leader = locks[0].lead('poller', () => processes[0].sleep(3));
+  await fleet.wait(0.5);
+  expect(await secondsUntil(fleet, leader.stop())).toBeGreaterThan(2);
+});
+
+test('locks go on when the first of three machines is lost', async () => {
+  const { fleet, processes } = await started(Array(4).fill('10.1.0.1'));
+  for (const host of ['10.1.0.2', '10.1.0.3']) {
+    await fleet.start(Array(4).fill(host));
+    await fleet.wait(4);
+  }
+  for (const process of processes) process.lose();
+  const lock = fleet.living[0].cluster.locks().acquire('doc');
+  expect(await secondsUntil(fleet, lock)).toBeLessThan(6);
+});
+
+test.each([4000, 10_000, 30_000])(
+  'a lease of %i ms outlasts a block of half its length',
+  async (leaseMs) => {
+    const { fleet, processes, locks, settle } = await started(3, { leaseMs });
+    const held = await settle(Promise.all(locks.map((each, at) => each.acquire(`doc ${at}`))));
+    for (let turn = 0; turn < 12; turn++) {
+      await fleet.wait(2 + (turn * leaseMs) / 47_000);
+      processes[turn % 3].pause();
+      await fleet.wait(leaseMs / 2000);
+      processes[turn % 3].resume();
+      await fleet.wait(leaseMs / 4000);
+    }
+    expect(held.map(({ signal }) => signal.aborted)).toEqual([false, false, false]);
+  },
+);
+
+test('the defaults of the Web Locks API are accepted, and its other modes refused', async () => {
+  const { locks, settle } = await started();
+  expect(await settle(locks[0].request('doc', { mode: 'exclusive', steal: false }, () => 1))).toBe(
+    1,
+  );
+  await expect(locks[0].acquire('doc', { mode: 'shared' })).rejects.toThrow('no shared locks');
+  await expect(locks[0].acquire('doc', { steal: true })).rejects.toThrow('cannot be stolen');
 });
 
 test('members that never call locks() delay nothing', async () => {

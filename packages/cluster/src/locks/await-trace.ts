@@ -1,0 +1,32 @@
+const MAX_FRAMES = 200;
+
+let lastNumber = 0;
+
+/**
+ * Tells whether the running code was called, or is awaited, by one callback. It reads the async stack trace, which lists
+ * exactly those callers. `AsyncLocalStorage` would also count work that the callback has merely started, and on Node 20 it
+ * slows every promise of the process.
+ */
+export class AwaitTrace {
+  readonly #frameName: string;
+
+  constructor() {
+    lastNumber += 1;
+    this.#frameName = `callback_${lastNumber}_of_ml_cluster`;
+  }
+
+  run(callback: () => unknown): Promise<unknown> {
+    const frame = async (): Promise<unknown> => await callback();
+    return Object.defineProperty(frame, 'name', { value: this.#frameName })();
+  }
+
+  isInside(): boolean {
+    const limit: unknown = Reflect.get(Error, 'stackTraceLimit');
+    const trace: { stack?: unknown } = {};
+    // Reflect does not throw where the built-ins are frozen.
+    Reflect.set(Error, 'stackTraceLimit', MAX_FRAMES);
+    Reflect.get(Error, 'captureStackTrace')?.(trace);
+    Reflect.set(Error, 'stackTraceLimit', limit);
+    return String(trace.stack).includes(this.#frameName);
+  }
+}
