@@ -1,4 +1,4 @@
-import { Deferred, type LimitedLog, type Timer } from '@ml/runtime';
+import { Deferred, type LimitedLog, onAbort, type Timer } from '@ml/runtime';
 import { closeStream, formatAddress, type Stream } from '@ml/transport';
 import type { DialResult, Endpoint } from '../members/endpoint.ts';
 import { Connection } from './connection.ts';
@@ -70,6 +70,8 @@ export class Outgoing implements Disposable {
   #isDead: boolean = false;
   #takesMessages: boolean = true;
   #hold: Timer | undefined;
+  /** The direct dial that is under way. `isSlow`: its head start is over. */
+  #attempt: { readonly stop: AbortController; isSlow: boolean } | undefined;
 
   constructor(options: OutgoingOptions) {
     this.#options = { ...options, signal: this.#closing.signal };
@@ -148,6 +150,8 @@ export class Outgoing implements Disposable {
     if (!this.#isDead) return;
     this.expect();
     this.#isDead = false;
+    // An attempt from the time of a partition can hang until its timeout.
+    if (this.#attempt?.isSlow) this.#attempt.stop.abort();
     this.#hold?.[Symbol.dispose]();
   }
 
@@ -219,12 +223,21 @@ export class Outgoing implements Disposable {
     const { runtime, signal, to, onDialResult } = this.#options;
     const { timeoutMs } = this;
     const startedAt = runtime.clock.now();
+    const attempt = { stop: new AbortController(), isSlow: false };
+    this.#attempt = attempt;
     try {
-      using _headStart = runtime.timers.after(timeoutMs * HEAD_START, () => void this.#relay());
-      this.#adopt(await dial({ ...this.#options, timeoutMs }));
+      using _closing = onAbort(signal, () => attempt.stop.abort());
+      using _headStart = runtime.timers.after(timeoutMs * HEAD_START, () => {
+        attempt.isSlow = true;
+        void this.#relay();
+      });
+      this.#adopt(await dial({ ...this.#options, signal: attempt.stop.signal, timeoutMs }));
+      this.#attempt = undefined;
       const isQuick = runtime.clock.now() - startedAt < CONNECT_LIMIT_MS * HEAD_START;
       if (isQuick) this.#timeoutMs = CONNECT_LIMIT_MS;
     } catch (err) {
+      this.#attempt = undefined;
+      if (attempt.stop.signal.aborted) return;
       if (runtime.clock.now() - startedAt >= timeoutMs - 1) {
         this.#timeoutMs = Math.min(2 * this.#timeoutMs, MAX_CONNECT_LIMIT_MS);
       }

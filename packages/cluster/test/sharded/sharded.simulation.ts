@@ -10,6 +10,10 @@ test('a delete by a member that was briefly declared dead is not undone', async 
   expect((await tryLife('faults', 66)).problems).toEqual([]);
 });
 
+test.each([20051, 20310])('links are back soon after a partition heals, seed %i', async (seed) => {
+  expect((await tryLife('faults', seed)).problems).toEqual([]);
+});
+
 describe.each(['graceful', 'pauses', 'faults', 'crashes'] as const)('%s', (life) => {
   test.each(FIRST_SEEDS)(
     'counters and cached values match the model, seeds from %i on',
