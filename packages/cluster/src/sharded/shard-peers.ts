@@ -77,10 +77,6 @@ export class ShardPeers {
     return this.rebalance.settledView === undefined && this.now() - this.#startedAt < START_MS;
   }
 
-  get isSettled(): boolean {
-    return this.rebalance.hasReached('settled');
-  }
-
   /** Whether a member speaks an earlier version of the protocol. */
   isOlder(id: string): boolean {
     return Number(this.set.get(id)?.version) < VERSION;

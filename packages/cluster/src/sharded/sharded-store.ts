@@ -239,7 +239,7 @@ export class ShardedStore implements HostedStore {
     const { peers, table } = this;
     const now = peers.now();
     const [type, argument] = listOf(operation);
-    if (!peers.isSettled || digest !== peers.view.digest) return REFUSED;
+    if (!peers.rebalance.hasReached('settled') || digest !== peers.view.digest) return REFUSED;
     if (type === 'stamp')
       return [Math.max(table.latestStamp, this.#context.members.writeClock.read())];
     const prefix =

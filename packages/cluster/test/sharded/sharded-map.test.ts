@@ -41,6 +41,33 @@ test.each([null, 0, '', false, new Date(5), Buffer.from('ab'), [1, { a: 'é' }]]
   },
 );
 
+test('compareAndSet loses no update of concurrent callers, and deletes only what it expects', async () => {
+  const { maps, settle } = await opened();
+  const append = async (map, item) => {
+    for (;;) {
+      const list = await map.get('list');
+      if (await map.compareAndSet('list', list, [...(list ?? []), item])) return;
+    }
+  };
+  await settle(Promise.all(KEYS.map((key, at) => append(maps[at % 3], key))));
+  const list = await settle(maps[0].get('list'));
+  expect(new Set(list)).toEqual(new Set(KEYS));
+  expect(await settle(maps[1].compareAndSet('list', [], undefined))).toBe(false);
+  expect(await settle(maps[1].compareAndSet('list', list, undefined))).toBe(true);
+  expect(await settle(maps[2].has('list'))).toBe(false);
+});
+
+test('keepTtl keeps the expiry of a value, and ttlMs is that of a new one', async () => {
+  const { world, maps, forAll } = await opened();
+  await forAll((key) => maps[0].set(key, 1, { ttlMs: 1000, keepTtl: true }));
+  await world.runtime.runFor(600);
+  await forAll((key) => maps[1].set(key, 2, { ttlMs: 9000, keepTtl: true }));
+  await forAll((key) => maps[2].compareAndSet(key, 2, 3, { keepTtl: true }));
+  expect(await forAll((key) => maps[0].get(key))).toEqual(all(3));
+  await world.runtime.runFor(450);
+  expect(await forAll((key) => maps[0].get(key))).toEqual(all(undefined));
+});
+
 test('only the first increment sets the expiry, and a set number counts on', async () => {
   const { world, maps, settle } = await opened();
   expect(await settle(maps[0].increment('hits', { ttlMs: 1000 }))).toEqual({
@@ -108,9 +135,10 @@ test('a write at its own owner gives up when a live backup does not confirm it',
   messages.request = async (to, topic, ...rest) =>
     topic.startsWith('@ml/store/backup') ? false : await request(to, topic, ...rest);
   const failures = [];
-  for (const key of KEYS) maps[0].set(key, 1).catch(({ message }) => failures.push(message));
+  for (const key of KEYS) maps[0].set(key, 1).catch((error) => failures.push(error));
   await world.runtime.runFor(12_100);
-  expect(failures[0]).toContain('waiting for a backup');
+  expect(failures[0].message).toContain('waiting for a backup');
+  expect(failures[0]).toMatchObject({ code: 'ML_TIMEOUT', outcome: 'unknown' });
   messages.request = request;
   expect(await settle(Promise.all(KEYS.map((key) => maps[0].set(key, 2))))).toEqual(all(true));
 });

@@ -35,8 +35,6 @@ export interface OperationsOptions {
   readonly countsOnce: boolean;
   readonly cluster: {
     has(id: string): boolean;
-    /** Whether this member has the latest entry of each of its keys. */
-    readonly isSettled: boolean;
     /** Whether a former member may be alive behind a partition. */
     mayBePartitioned(now: number): boolean;
   };
@@ -184,7 +182,7 @@ export class Operations {
       ) === true;
     if (lost !== undefined && found?.shares?.some(isCounted)) return countOf(found, now);
 
-    const old = found && this.#shouldCompact(found, now) ? compacted(found) : found;
+    const old = found && this.#shouldCompact(found, origin, now) ? compacted(found) : found;
     const own = old?.shares?.find(({ owner }) => owner === self);
     if (old !== undefined && own !== undefined) {
       own.count += by;
@@ -214,12 +212,12 @@ export class Operations {
   }
 
   /** Without compaction, a counter would grow by a share for each owner that it has ever had. */
-  #shouldCompact({ shares = [] }: Entry, now: number): boolean {
+  #shouldCompact({ shares = [] }: Entry, { isOverdue }: Origin, now: number): boolean {
     const { self, cluster } = this.#options;
     let foreign = 0;
     for (const { owner } of shares) if (owner !== self) foreign += 1;
-    // Hits that are still on their way, or are being counted behind a partition, would be lost.
-    if (foreign === 0 || !cluster.isSettled) return false;
+    // An overdue hit counts while earlier ones are on their way. Those would be lost, as would hits behind a partition.
+    if (foreign === 0 || isOverdue) return false;
     return foreign >= MAX_SHARES || !cluster.mayBePartitioned(now);
   }
 

@@ -1,11 +1,5 @@
-// Switches off each safety rule in turn, and fails unless a test notices. It edits the source and restores it.
-//   npx tsx packages/cluster/test/jobs/mutate.ts [part of a rule's name]
-import { spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
-import process from 'node:process';
-
 /** By file: the rule, the code that enforces it, and what to put in its place. */
-const RULES: Readonly<Record<string, readonly (readonly [string, string, string])[]>> = {
+export const RULES: Readonly<Record<string, readonly (readonly [string, string, string])[]>> = {
   'consensus/core/raft.ts': [
     ['one vote a term', 'this.#votedFor !== undefined && this.#votedFor !== from', 'false'],
     ['no vote for an older document', 'compare(position, document.position) < 0', 'false'],
@@ -114,27 +108,66 @@ const RULES: Readonly<Record<string, readonly (readonly [string, string, string]
       '{}',
     ],
   ],
+  'locks/core/grants.ts': [
+    ['locks: only members claim', 'if (isMember) this.#inbox', 'this.#inbox'],
+    ['locks: no grant without a quorum', 'if (!round.mayGrant) this.#inbox.length = 0;', ''],
+    ['locks: one holder', "type === 'declare' || queue === undefined ?", 'true ?'],
+    [
+      'locks: the margin of a lease',
+      'silentMs <= leaseMs + LEASE_MARGIN_MS',
+      'silentMs <= leaseMs',
+    ],
+    ['locks: no grant in a recovery', 'isRecovering || round.isLeaving(from)', 'false'],
+    ['locks: no late declaration', '!isRecovering || queue?.holder', 'queue?.holder'],
+    ['locks: a recovery needs all declarations', 'return haveDeclared &&', 'return'],
+  ],
+  'locks/core/session.ts': [
+    [
+      'locks: a lease counts from the request',
+      'sentAt + this.#leaseMs',
+      'this.#consensus.time.monotonicMs + this.#leaseMs',
+    ],
+    [
+      'locks: no grant on an old lease',
+      'monotonicMs < this.#leaseMs * RENEW_SHARE) return;',
+      'monotonicMs < 0) return;',
+    ],
+    ['locks: no renewal before the declaration', "if (state === 'held') return;", 'void state;'],
+  ],
+  'sharded/core/operations.ts': [
+    ['maps: a write is carried out once', 'last?.sequence === call.sequence', 'false'],
+    ['maps: records of other callers stay', '[...others, {', '[{'],
+    ['maps: no write that has ended', 'this.#table.hasEnded(call) ||', ''],
+    ['maps: no write after a later one', '(last?.sequence ?? 0) > call.sequence', 'false'],
+    ['maps: a new owner stamps later', 'wanted, this.#floor,', 'wanted,'],
+    ['maps: a condition holds', '!isSameValue(found, write.condition.expected)', 'false'],
+    ['maps: a fill needs its lease', 'entry?.lease !== operation.token', 'entry === undefined'],
+    ['maps: no compaction in a partition', '!cluster.mayBePartitioned(now)', 'true'],
+    ['maps: no compaction before the handover', 'foreign === 0 || isOverdue', 'foreign === 0'],
+  ],
+  'sharded/core/rebalance.ts': [
+    ['maps: all have one view', 'digest === this.#view.digest))', 'digest !== undefined))'],
+    ['maps: all have sent their entries', '|| !all(({ isClean }) => isClean)', ''],
+    [
+      'maps: only unmoved keys are served early',
+      'this.#settled?.possibleOwners.owners',
+      'this.#view.owners',
+    ],
+    ['maps: newcomers wait for the handshakes', '!knowsAll && !this.#isInUse', 'false'],
+    ['maps: nothing is served after a pause', 'this.divergence.mayBeStale(witness)', 'false'],
+    ['maps: all know a backup', 'this.#agreedMembers.includes(id)', 'id !== undefined'],
+    ['maps: several backups can differ', '!hasLeft && this.#backups > 1', 'false'],
+  ],
+  'sharded/core/view.ts': [
+    ['maps: backups are on other machines', "['zone', 'host', 'id']", "['id']"],
+  ],
 };
 
-const [only = ''] = process.argv.slice(2);
-for (const [file, rules] of Object.entries(RULES)) {
-  const path = new URL(`../../src/${file}`, import.meta.url);
-  const source = readFileSync(path, 'utf8');
-  const tests = file.includes('core/')
-    ? ['cluster/test/jobs/core/']
-    : ['cluster/test/jobs/upgrade', 'cluster/test/pauses'];
-  for (const [rule, code, without] of rules.filter(([name]) => name.includes(only))) {
-    if (!source.includes(code)) throw new RangeError(`${file} no longer holds: ${code}`);
-    try {
-      writeFileSync(path, source.replace(code, without));
-      const args = ['vitest', 'run', '--project', 'unit', '--bail', '1', ...tests];
-      const env = { ...process.env, NO_COLOR: '1' };
-      const { stderr } = spawnSync('npx', args, { encoding: 'utf8', env });
-      const [, failed] = /FAIL.*\.test\.ts > (.*)/.exec(stderr) ?? [];
-      if (failed === undefined) process.exitCode = 1;
-      process.stdout.write(`${rule}: ${failed ?? 'NO TEST FAILS'}\n`);
-    } finally {
-      writeFileSync(path, source);
-    }
-  }
-}
+/** Faults that CI plants, to show that its sample of histories catches them. */
+export const PLANTED_IN_HISTORIES: readonly string[] = [
+  'maps: a write is carried out once',
+  'maps: all have sent their entries',
+  'maps: only unmoved keys are served early',
+  'maps: backups are on other machines',
+  'locks: one holder',
+];

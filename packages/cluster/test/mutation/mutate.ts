@@ -1,0 +1,31 @@
+// Switches off each safety rule in turn, and fails unless a test notices. It edits the source and restores it.
+//   npx tsx packages/cluster/test/mutation/mutate.ts [part of a rule's name]
+import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import process from 'node:process';
+import { RULES } from './rules.ts';
+
+function testsOf(file: string): readonly string[] {
+  const [feature] = file.split('/');
+  if (!file.includes('core/')) return ['cluster/test/jobs/upgrade', 'cluster/test/pauses'];
+  return [`cluster/test/${feature === 'consensus' ? 'jobs' : feature}/core/`];
+}
+
+const [only = ''] = process.argv.slice(2);
+for (const [file, rules] of Object.entries(RULES)) {
+  const path = new URL(`../../src/${file}`, import.meta.url);
+  const source = readFileSync(path, 'utf8');
+  for (const [rule, code, without] of rules.filter(([name]) => name.includes(only))) {
+    try {
+      writeFileSync(path, source.replace(code, without));
+      const args = ['vitest', 'run', '--project', 'unit', '--bail', '1', ...testsOf(file)];
+      const env = { ...process.env, NO_COLOR: '1' };
+      const { stderr } = spawnSync('npx', args, { encoding: 'utf8', env });
+      const [, failed] = /FAIL.*\.test\.ts > (.*)/.exec(stderr) ?? [];
+      if (failed === undefined) process.exitCode = 1;
+      process.stdout.write(`${rule}: ${failed ?? 'NO TEST FAILS'}\n`);
+    } finally {
+      writeFileSync(path, source);
+    }
+  }
+}
