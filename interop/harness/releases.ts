@@ -59,14 +59,18 @@ export async function builtRelease(commit: string): Promise<string> {
 }
 
 /**
- * Compiles a test program so that its `@ml/*` imports load a release. Other packages resolve from `interop/`.
+ * Compiles a test program so that its `@ml/*` imports load a release. Other packages resolve from `folder`.
  *
  * @returns the path of a file that plain `node` runs.
  * @throws when the program imports a subpath that the release lacks.
  */
-export async function programOnRelease(commit: string, program: string): Promise<string> {
+export async function programOnRelease(
+  commit: string,
+  program: string,
+  folder: string = BUILD_DIR,
+): Promise<string> {
   const entryPoints = entryPointsOf(await builtRelease(commit), 'default');
-  const outfile = join(BUILD_DIR, commit, `${relative(REPOSITORY_DIR, program)}.mjs`);
+  const outfile = join(folder, commit, `${relative(REPOSITORY_DIR, program)}.mjs`);
   const release: Plugin = {
     name: 'release',
     setup: ({ onResolve }) =>

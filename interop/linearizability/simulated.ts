@@ -88,13 +88,11 @@ class Simulation {
       'blue-green': () => this.#replace(fleet.living),
       crash: async () => {
         const [victim, other] = this.#random.shuffle(fleet.living);
-        const meanwhile = this.#pick([
-          async () => {},
-          async () => void (await fleet.start(1)),
-          async () => void (other && this.#leave(other)),
-        ]);
-        await meanwhile();
+        const meanwhile = this.#pick(['nothing', 'join', 'leave']);
+        if (meanwhile === 'join') await fleet.start(1);
+        const leaving = meanwhile === 'leave' && other !== undefined && this.#leave(other);
         await this.#crash(victim ? [victim] : [], this.#pick(['kill', 'lose']));
+        await fleet.runtime.settle(Promise.resolve(leaving));
       },
       'lost-machine': async () => {
         const { host } = this.#pick(fleet.living);

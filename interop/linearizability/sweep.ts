@@ -2,9 +2,10 @@
 //   tsx --conditions=@ml/source interop/linearizability/sweep.ts [--first-seed 0] [--seeds 500] [change ...]
 // The change `real` runs real processes.
 import { parseArgs } from 'node:util';
+import { bundledSimulation } from './bundle.ts';
 import { violationsOf } from './history.ts';
 import { runReal } from './real.ts';
-import { CHANGES, simulate } from './simulated.ts';
+import { CHANGES } from './simulated.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -14,6 +15,7 @@ const { values, positionals } = parseArgs({
   },
 });
 const firstSeed = Number(values['first-seed']);
+const simulate = await bundledSimulation();
 
 for (const name of positionals.length > 0 ? positionals : CHANGES) {
   const change = CHANGES.find((each) => each === name);
