@@ -1,6 +1,6 @@
 /**
  * Maps, rate limits, locks and channels on three processes, beside Redis in the same run: `npx tsx bench/state.ts [part ...]`. Needs a build,
- * `redis-server` and PostgreSQL. The parts are maps, limits, locks, channels, idle, scale and persistence; only a run of all of them writes the results page.
+ * `redis-server` and PostgreSQL. The parts are maps, limits, locks, channels, idle, scale, persistence, release and hotKeys; only a run of all of them writes the results page.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startRedis } from './lib/redis.ts';
@@ -8,6 +8,7 @@ import { type Figure, printFigures, writeFigures } from './lib/report.ts';
 import { compileWorkers } from './lib/workers.ts';
 import { beside, Fleet, HUGE, LARGE, medians, ROUNDS, SMALL } from './state/fleet.ts';
 import { persistence } from './state/persistence.ts';
+import { hotKeys, release } from './state/release.ts';
 import type { StateRequest } from './workers/state.ts';
 
 const ITEM_BYTES = 112;
@@ -143,7 +144,19 @@ async function scale(): Promise<Figure[]> {
   ];
 }
 
-const PARTS = new Map(Object.entries({ maps, limits, locks, channels, idle, scale, persistence }));
+const PARTS = new Map(
+  Object.entries({
+    maps,
+    limits,
+    locks,
+    channels,
+    idle,
+    scale,
+    persistence,
+    release: () => release(redis.address),
+    hotKeys: () => hotKeys(redis.address),
+  }),
+);
 const chosen = process.argv.slice(2);
 const parts = (chosen.length > 0 ? chosen : [...PARTS.keys()]).map((name) => {
   const part = PARTS.get(name);

@@ -16,9 +16,16 @@ export const HUGE = 1_000_000;
 export class Fleet implements Disposable {
   readonly #options: StateOptions & { readonly join: string[] };
   readonly #execPath: string;
+  readonly #program: string;
   readonly #children: ChildProcess[] = [];
 
-  constructor(redis: string, persist?: string, execPath: string = process.execPath) {
+  constructor(
+    redis: string,
+    persist?: string,
+    execPath: string = process.execPath,
+    program: string = workerFile('state'),
+  ) {
+    this.#program = program;
     this.#options = { redis, persist, join: [] };
     this.#execPath = execPath;
   }
@@ -34,7 +41,7 @@ export class Fleet implements Disposable {
 
   async add(): Promise<void> {
     const options = { execPath: this.#execPath, execArgv: ['--expose-gc'] };
-    const child = fork(workerFile('state'), [JSON.stringify(this.#options)], options);
+    const child = fork(this.#program, [JSON.stringify(this.#options)], options);
     child.once('exit', (code) => {
       if (code) throw new TypeError('a member has failed');
     });

@@ -17,6 +17,8 @@ export type Operation =
   | 'hget'
   | 'increment'
   | 'incr'
+  | 'shardedGet'
+  | 'setAndTake'
   | 'lock'
   | 'setNx'
   | 'publish'
@@ -83,6 +85,7 @@ const cluster = await joinCluster({
 });
 await cluster.subscribe('news', () => {});
 await subscriber.subscribe('news', () => {});
+const sharded = cluster.shardedMap('codes');
 const limit = rateLimitStore(cluster);
 await limit.init?.({ windowMs: 3_600_000 } as Parameters<NonNullable<typeof limit.init>>[0]);
 
@@ -131,6 +134,11 @@ async function measure(request: Extract<StateRequest, { run: Operation }>): Prom
     hget: async (at) => JSON.parse((await redis.hGet(name, keyOf(at))) ?? ''),
     increment: (at) => limit.increment(keyOf(at)),
     incr: (at) => redis.incr(keyOf(at)),
+    shardedGet: (at) => sharded.get(keyOf(at)),
+    setAndTake: async (at) => {
+      await sharded.set(keyOf(at), TEXT);
+      await sharded.take(keyOf(at));
+    },
     lock: (at) => cluster.locks().request(keyOf(at), () => {}),
     setNx: async (at) => {
       await redis.set(`lock ${at}`, TEXT, { NX: true, PX: 10_000 });
