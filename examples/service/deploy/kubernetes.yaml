@@ -68,6 +68,11 @@ spec:
           env:
             - name: JOIN
               value: dns+shop-gossip:7946
+            # Each pod has an IP of its own, so only this tells which pods fail together.
+            - name: CLUSTER_ZONE
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
           envFrom:
             - secretRef:
                 name: shop

@@ -14,6 +14,7 @@ const {
   JOIN = '',
   CLUSTER_HOST,
   CLUSTER_PORT,
+  CLUSTER_ZONE,
   PORT = '3000',
   SCHEDULE = '0 3 * * *',
 } = process.env;
@@ -36,6 +37,7 @@ const cluster = await joinCluster({
   label: 'shop',
   join: JOIN.split(',').filter(Boolean),
   secret: CLUSTER_SECRET,
+  zone: CLUSTER_ZONE,
   persist: await store(),
   metrics: register,
   signal: stopping,
