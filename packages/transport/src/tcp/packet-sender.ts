@@ -1,4 +1,4 @@
-import { LimitedLog, type Runtime, type Timer } from '@ml/runtime';
+import { errorCode, LimitedLog, type Runtime, type Timer } from '@ml/runtime';
 import { md5 } from '@ml/wire';
 import { formatAddress, isDialable } from '../address.ts';
 import type { DialFailure } from '../errors.ts';
@@ -111,9 +111,11 @@ export class PacketSender {
     const socket = this.#sockets.dial(to);
     this.#sending.add(socket);
     let limit = this.#destroyAfter(socket, packetDialTimeoutMs);
+    let isOpen = false;
     let sent = false;
     socket.attach({
       onOpen: () => {
+        isOpen = true;
         limit?.[Symbol.dispose]();
         limit = this.#destroyAfter(socket, packetWriteTimeoutMs);
         const bytes = encodePacket({ sender: this.#sender, payload, digest: md5(payload) });
@@ -131,7 +133,11 @@ export class PacketSender {
         limit?.[Symbol.dispose]();
         this.#lingering.delete(socket);
         if (sent) return;
-        this.#failed(to, failure?.reason ?? 'timeout', failure?.error.message ?? 'took too long');
+        // A member that shuts down resets the connections that it has not accepted yet. That is as routine as a refusal.
+        const isTurnedAway =
+          !isOpen && failure?.reason === 'broken' && errorCode(failure.error) === 'ECONNRESET';
+        const reason = isTurnedAway ? 'refused' : (failure?.reason ?? 'timeout');
+        this.#failed(to, reason, failure?.error.message ?? 'took too long');
         this.#finished(socket, done);
       },
     });

@@ -9,6 +9,9 @@ import type {
 } from '../../src/tcp/sockets.ts';
 import type { Address } from '../../src/transport.ts';
 
+/** A connection to this port is reset before it opens, as when its listener closes. */
+export const RESETTING_PORT = 9999;
+
 const LATENCY_MS = 1;
 
 /** TCP connections in memory and in virtual time, for tests of time limits. */
@@ -51,6 +54,11 @@ export class MemoryNetwork {
     if (this.#silent.has(to.port)) return near;
     this.#timers.after(LATENCY_MS, () => {
       const listener = this.#listeners.get(to.port);
+      if (to.port === RESETTING_PORT) {
+        const error = Object.assign(new Error('connect ECONNRESET'), { code: 'ECONNRESET' });
+        near.break({ reason: 'broken', error });
+        return;
+      }
       if (listener === undefined) {
         near.break({ reason: 'refused', error: new BindError('refused by the test') });
         return;

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { TcpSocket } from '../../src/tcp/sockets.ts';
 import { type MemoryMember, memoryMember, swallow } from '../helpers/memory-member.ts';
+import { RESETTING_PORT } from '../helpers/memory-sockets.ts';
 
 const PEER = { host: '127.0.0.1', port: 9000 };
 const one = Uint8Array.of(1);
@@ -91,6 +92,14 @@ describe('sending packets', () => {
   test('a packet to a closed port counts as an error and is not logged', async () => {
     const member = await memoryMember();
     send(member, 1);
+    await member.runtime.runFor(10);
+    expect(member.count('packets_sent_errors_total')).toBe(1);
+    expect(member.log.lines).toEqual([]);
+  });
+
+  test('a packet to a member that is closing its port is not logged', async () => {
+    const member = await memoryMember();
+    member.transport.sendPacket({ host: '127.0.0.1', port: RESETTING_PORT }, one);
     await member.runtime.runFor(10);
     expect(member.count('packets_sent_errors_total')).toBe(1);
     expect(member.log.lines).toEqual([]);
