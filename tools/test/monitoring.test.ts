@@ -17,6 +17,14 @@ test.for(['deploy/prometheus/alerts.yaml', 'deploy/grafana/ml-server.json'])(
   },
 );
 
+test('the tuning guide names only metrics that both Pyroscope and a node have', () => {
+  const { metrics } = JSON.parse(read('apps/server/test/facts/pyroscope-v1.18.0-metrics.json'));
+  const ofPyroscope = new Set(metrics.map(({ name }: { name: string }) => name));
+  const used = read('docs/guides/tuning.md').match(/\b(?:memberlist|ml|pyroscope)_\w+\b/g) ?? [];
+  expect(used.length).toBeGreaterThan(0);
+  expect(used.filter((name) => !ofPyroscope.has(name) || !documented.has(name))).toEqual([]);
+});
+
 interface Rules {
   readonly groups: readonly {
     readonly rules: readonly {

@@ -1,6 +1,6 @@
 import { FILE_VERSIONS } from '../file-version.ts';
 import { seconds } from '../format.ts';
-import { adviceText } from '../studies/advise/advice-text.ts';
+import { adviceText, DSKIT_ERROR } from '../studies/advise/advice-text.ts';
 import { choose, failures, type Limits, recommendedOf } from '../studies/advise/choose.ts';
 import { areDefault, flagsOf, yamlOf } from '../studies/advise/knobs.ts';
 import type { SeriesResult } from '../studies/advise/measure-settings.ts';
@@ -34,7 +34,6 @@ export const adviseCommand: Command = {
     const limits: Limits = {
       bytesS: given.budgetS,
       heartbeatPeriodMs: conditions.heartbeatPeriodMs,
-      nodes: conditions.nodes,
       current,
     };
     const result = await search(plan, limits, modelMeasure(conditions, plan, context.signal));
@@ -71,7 +70,8 @@ function headText(
     `current: ${flagsOf(current).join(' ')}`,
     `budget: ${budget}`,
     `runs: ${plan.settings.length} settings, ${plan.seeds} seed${plan.seeds === 1 ? '' : 's'} each${finalists}, ${seconds(plan.durationMs)} of gossip in each`,
-    `model: these figures come from a model of a healthy cluster with enough CPU. It was validated against the full simulator up to ${VALIDATED_NODES} members, and against real dskit at 50${nodes > VALIDATED_NODES ? `; at ${nodes} it extrapolates` : ''}`,
+    `model: these figures come from a model of a healthy cluster with enough CPU. It was compared with the full simulator up to ${VALIDATED_NODES} members${nodes > VALIDATED_NODES ? `; at ${nodes} it extrapolates` : ''}`,
+    `accuracy: ${DSKIT_ERROR}`,
     ...(grafana ? [] : [ML_SERVER_CAVEAT]),
     ...notes.map((note) => `note: ${note}`),
     '',

@@ -94,6 +94,17 @@ describe("a product's configuration", () => {
     },
   );
 
+  test.each([
+    ['mimir: { structuredConfig: { memberlist: { gossip_interval: 730ms } } }', '730ms', 15_000],
+    ['tempo: { structuredConfig: { memberlist: { gossip_nodes: 4 } } }', '1s', 5000],
+    ['loki: { auth_enabled: false }', '200ms', 5000],
+    ['alertmanager: { replicas: 2 }', '200ms', 15_000],
+  ])('%j is named as Helm values, and read as far as it goes', (yaml, interval, periodMs) => {
+    const { current, conditions, notes } = read(['--nodes=9'], productCluster(yaml));
+    expect([current[0], conditions.heartbeatPeriodMs]).toEqual([interval, periodMs]);
+    expect(notes).toContainEqual(expect.stringContaining('these are Helm values'));
+  });
+
   test('gives way to flags, and is refused where it cannot be modelled', () => {
     const known = productCluster('memberlist: { gossip_interval: 0s }');
     expect(() => read(['--nodes=9'], known)).toThrow('give --gossip-interval');

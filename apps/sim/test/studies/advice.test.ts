@@ -22,7 +22,6 @@ const CHEAP = settingsWith({ retransmit_factor: '2' });
 const LIMITS: Limits = {
   bytesS: 10_000,
   heartbeatPeriodMs: 15_000,
-  nodes: 50,
   current: DEFAULT_SETTINGS,
 };
 
@@ -109,11 +108,10 @@ describe('noise', () => {
     expect(fasterWith([250, 220, 270])).toMatchObject({ faster: { settings: FAST } });
   });
 
-  test('a setting that was lucky gives way to one that sends a heartbeat more often', async () => {
+  test('a setting that was lucky gives way to one that more seeds confirm', async () => {
     const withFactor = (factor: number) => settingsWith({ retransmit_factor: `${factor}` });
     const ages = new Map([
       [DEFAULT_SETTINGS, [31_000, 16_000, 16_000]],
-      [FAST, [16_000, 16_000, 16_000]],
       [withFactor(5), [16_000, 31_000, 16_000]],
       [withFactor(6), [16_000, 16_000, 16_000]],
     ]);

@@ -13,6 +13,10 @@ import {
 import { areDefault, flagsOf, KNOBS, nameOf, yamlOf } from './knobs.ts';
 import type { Measured } from './measure.ts';
 
+/** As in bench/results/advise.md. */
+export const DSKIT_ERROR: string =
+  'against real dskit at 50 members, the model was off by +1 % in p50, +1 % in p99 and +89 % in the oldest heartbeat: it had a missed heartbeat where dskit had none';
+
 /** The recommendation as text: a table of the settings, what to do, and flags and YAML to paste. */
 export function adviceText(rows: readonly Measured[], limits: Limits): string {
   const advice = choose(rows, limits);
@@ -21,6 +25,7 @@ export function adviceText(rows: readonly Measured[], limits: Limits): string {
   const lines = [
     tableOf(rows, limits, advice),
     `shown: the settings that no other of the ${rows.length} beats in p99, oldest heartbeat, bytes and CPU`,
+    'the oldest heartbeat is the oldest that any member sees in an hour',
     'bytes are those that a node sends, with TCP and IP headers; CPU is a share of one core',
     '',
     ...adviceLines(advice, limits),

@@ -1,7 +1,6 @@
 import { seconds } from '../../format.ts';
-import { LATE_MS } from '../sweep/heartbeat-watch.ts';
 import { compared, isNoise } from './compare.ts';
-import { type Settings, scaledPushPullMs, valuesOf } from './knobs.ts';
+import type { Settings } from './knobs.ts';
 import type { Measured } from './measure.ts';
 import { paretoFront } from './pareto.ts';
 
@@ -13,7 +12,6 @@ export interface Limits {
   /** Bytes per second that a node may send; undefined for no limit. */
   readonly bytesS: number | undefined;
   readonly heartbeatPeriodMs: number;
-  readonly nodes: number;
   /** What the cluster runs with now. */
   readonly current: Settings;
 }
@@ -59,29 +57,6 @@ export function failures(row: Measured, limits: Limits): readonly string[] {
 
 export function oldestAllowedMs({ heartbeatPeriodMs }: Limits): number {
   return heartbeatPeriodMs + PROPAGATION_MS;
-}
-
-/**
- * A missed heartbeat is rare, and its probability depends only on the retransmit factor. So one that breaks the criterion
- * under one setting counts for all with no higher factor, unless their push/pull repairs it in time. Otherwise a setting
- * that changes nothing about it could win by luck.
- */
-export function poolMisses(rows: readonly Measured[], limits: Limits): readonly Measured[] {
-  const factorOf = ({ settings }: Measured): number => valuesOf(settings).retransmitFactor;
-  const missing = rows.filter(
-    ({ oldestMs, p99Ms, overflows }) =>
-      oldestMs >= oldestAllowedMs(limits) && p99Ms < LATE_MS && !overflows,
-  );
-  return rows.map((row) => {
-    const repairMs = scaledPushPullMs(row.settings, limits.nodes);
-    if (repairMs > 0 && repairMs + LATE_MS <= PROPAGATION_MS) return row;
-    const ages = missing
-      .filter((other) => factorOf(other) >= factorOf(row))
-      .map(({ oldestMs }) => oldestMs);
-    return ages.length === 0
-      ? row
-      : { ...row, oldestMs: Math.max(row.oldestMs, Math.min(...ages)) };
-  });
 }
 
 /** Chooses a setting. Undefined when the current settings were not measured. */

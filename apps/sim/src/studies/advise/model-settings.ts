@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Conditions } from './conditions.ts';
+import { expectedOldestMs } from './expected-age.ts';
 import { type Measured, summarize } from './measure.ts';
 import { type ModelFigures, runModel } from './model/model.ts';
 import type { Plan } from './plan.ts';
@@ -26,7 +27,8 @@ export function modelMeasure(
         );
       }
       const overflows = figures.reduce((sum, each) => sum + each.overflows, 0);
-      rows.push({ ...summarize(settings, figures), overflows });
+      const measured = { ...summarize(settings, figures), overflows };
+      rows.push({ ...measured, oldestMs: expectedOldestMs(conditions, measured) });
     }
     return { rows, complete: true };
   };

@@ -46,30 +46,34 @@ const PYROSCOPE_V2: Architecture = {
   tokens: 4,
 };
 const UNKNOWN: Architecture = { ...INGESTERS, title: 'an unknown Grafana product', marks: [] };
-const ARCHITECTURES: readonly Architecture[] = [
-  PYROSCOPE,
-  {
-    ...INGESTERS,
-    title: 'Loki',
-    marks: ['schema_config', 'storage_config', 'limits_config', 'pattern_ingester', 'common.ring'],
-    blocks: ['ingester.lifecycler', 'common.ring'],
-  },
-  {
-    title: 'Mimir',
-    marks: ['blocks_storage', 'ingest_storage', 'alertmanager', 'ruler_storage', 'ingester.ring'],
-    blocks: ['ingester.ring'],
-    periodMs: 15_000,
-    tokens: 128,
-  },
-  TEMPO_3,
-  TEMPO_2,
+const LOKI: Architecture = {
+  ...INGESTERS,
+  title: 'Loki',
+  marks: ['schema_config', 'storage_config', 'limits_config', 'pattern_ingester', 'common.ring'],
+  blocks: ['ingester.lifecycler', 'common.ring'],
+};
+const MIMIR: Architecture = {
+  title: 'Mimir',
+  marks: ['blocks_storage', 'ingest_storage', 'alertmanager', 'ruler_storage', 'ingester.ring'],
+  blocks: ['ingester.ring'],
+  periodMs: 15_000,
+  tokens: 128,
+};
+const ARCHITECTURES: readonly Architecture[] = [PYROSCOPE, LOKI, MIMIR, TEMPO_3, TEMPO_2];
+/** The values of each Helm chart have the product's settings below its name. */
+const CHARTS = [
+  { key: 'pyroscope', architecture: PYROSCOPE },
+  { key: 'loki', architecture: LOKI },
+  { key: 'mimir', architecture: MIMIR },
+  { key: 'tempo', architecture: TEMPO_2 },
 ];
 
 /** Reads the gossip settings and the heartbeats of the main ring from a product's YAML. @throws {SimUsageError} */
 export function productCluster(text: string): KnownCluster {
-  const tree = treeOf(text);
-  const at = (path: string): unknown =>
-    path.split('.').reduce<unknown>((node, key) => (isRecord(node) ? node[key] : undefined), tree);
+  const file = treeOf(text);
+  const chart = CHARTS.find(({ key }) => isRecord(valueAt(file, key)));
+  const tree = chart === undefined ? file : valueAt(file, `${chart.key}.structuredConfig`);
+  const at = (path: string): unknown => valueAt(tree, path);
   const read = (
     paths: readonly string[],
     parse: (text: string) => number | undefined,
@@ -82,7 +86,7 @@ export function productCluster(text: string): KnownCluster {
       `--product-config has ${path}: ${JSON.stringify(at(path))}, which advise cannot read. If it is a variable, give the URL of the running configuration`,
     );
   };
-  const architecture = architectureOf(at);
+  const architecture = architectureOf(at, chart?.architecture);
   const { title, blocks, periodMs, tokens, gossip } = architecture ?? UNKNOWN;
   const inRing = (key: string): readonly string[] => blocks.map((block) => `${block}.${key}`);
   const count = (value: string): number | undefined =>
@@ -95,7 +99,7 @@ export function productCluster(text: string): KnownCluster {
   };
   if (architecture === undefined && at('memberlist') === undefined) {
     throw new SimUsageError(
-      '--product-config has no memberlist block and no key of Pyroscope, Mimir, Loki or Tempo. For Kubernetes manifests, give the URL of a distributor or use --observer',
+      '--product-config has no memberlist block and no key of Pyroscope, Mimir, Loki or Tempo. For Kubernetes manifests and Helm values, give the URL of a distributor or use --observer',
     );
   }
   return {
@@ -110,14 +114,38 @@ export function productCluster(text: string): KnownCluster {
     },
     notes: [
       `read as the configuration of ${title}; each node counts as one instance of its main ring`,
+      ...helmNotes(file, chart?.key),
       ...(gossip === TEMPO_GOSSIP ? ['Tempo has no flags for these settings: use the YAML'] : []),
     ],
   };
 }
 
-function architectureOf(at: (path: string) => unknown): Architecture | undefined {
+function valueAt(tree: unknown, path: string): unknown {
+  return path
+    .split('.')
+    .reduce<unknown>((node, key) => (isRecord(node) ? node[key] : undefined), tree);
+}
+
+/** Values without the product's key are known by what only Kubernetes needs. */
+function helmNotes(file: unknown, key: string | undefined): readonly string[] {
+  const blocks = isRecord(file) ? Object.values(file).filter(isRecord) : [];
+  const hasPods = blocks.some((block) =>
+    ['replicas', 'resources', 'image'].some((name) => name in block),
+  );
+  if (key === undefined && !hasPods) return [];
+  const read =
+    key === undefined ? 'they have no structuredConfig' : `only ${key}.structuredConfig was read`;
+  return [
+    `these are Helm values, and ${read}. The chart's own settings and flags are missing, such as Mimir's heartbeat period of 2m, so the product's defaults stand in. For the real ones, give the URL of a distributor`,
+  ];
+}
+
+function architectureOf(
+  at: (path: string) => unknown,
+  named: Architecture | undefined,
+): Architecture | undefined {
   const has = (path: string): boolean => at(path) !== undefined;
-  const found = ARCHITECTURES.find(({ marks }) => marks.some(has));
+  const found = ARCHITECTURES.find(({ marks }) => marks.some(has)) ?? named;
   if (found === PYROSCOPE && at('limits.write_path') === 'segment-writer') return PYROSCOPE_V2;
   return found === TEMPO_3 && has('ingester') ? TEMPO_2 : found;
 }

@@ -1,4 +1,4 @@
-import { choose, contenders, type Limits, poolMisses } from './choose.ts';
+import { choose, contenders, type Limits } from './choose.ts';
 import type { Settings } from './knobs.ts';
 import type { SeriesResult } from './measure-settings.ts';
 import type { Plan } from './plan.ts';
@@ -18,7 +18,7 @@ export async function search(
   let { rows, complete } = await measure(plan.settings, plan.seeds);
   const confirmed = new Set<Settings>();
   while (complete && plan.finalSeeds > plan.seeds) {
-    const advice = choose(poolMisses(rows, limits), limits);
+    const advice = choose(rows, limits);
     const open = new Set(advice && contenders(advice).map(({ settings }) => settings));
     const settings = [...open].filter((each) => !confirmed.has(each));
     if (settings.length === 0) break;
@@ -27,5 +27,5 @@ export async function search(
     rows = rows.map((row) => again.rows.find((each) => each.settings === row.settings) ?? row);
     complete = again.complete;
   }
-  return { rows: poolMisses(rows, limits), complete };
+  return { rows, complete };
 }

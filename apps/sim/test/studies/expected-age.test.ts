@@ -1,0 +1,58 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { DSKIT_ERROR } from '../../src/studies/advise/advice-text.ts';
+import { missProbability } from '../../src/studies/advise/expected-age.ts';
+import { DEFAULT_SETTINGS, settingsWith } from '../../src/studies/advise/knobs.ts';
+import { runModel } from '../../src/studies/advise/model/model.ts';
+import { modelMeasure } from '../../src/studies/advise/model-settings.ts';
+import { planFor } from '../../src/studies/advise/plan.ts';
+
+const NETWORK = { zones: 1, rttMs: 1, zoneRttMs: 1, loss: 0, tokens: 128, grafana: true };
+const { signal } = new AbortController();
+
+test.each([
+  [9, '4'],
+  [40, '2'],
+])('the calculated misses at %d members and factor %s are those of the model', (nodes, factor) => {
+  const conditions = { ...NETWORK, nodes, heartbeatPeriodMs: 15_000 };
+  const settings = settingsWith({ retransmit_factor: factor, pull_push_interval: '1h' });
+  const untilMs = 3000 + (15_000 * 60_000) / nodes ** 2;
+  const window = { fromMs: 3000, untilMs };
+  const { late, propagation } = runModel({
+    conditions,
+    settings,
+    seed: 1,
+    window,
+    durationMs: untilMs + 20_000,
+  });
+  const ratio = late / propagation.count / missProbability(conditions, settings);
+  expect(ratio).toBeGreaterThan(0.7);
+  expect(ratio).toBeLessThan(1.3);
+});
+
+test('the expected age does not fall where a run is too short to show a miss', async () => {
+  const ages = [];
+  for (const nodes of [15, 100, 400]) {
+    const conditions = { ...NETWORK, nodes, instances: 15, heartbeatPeriodMs: 5000 };
+    const plan = {
+      ...planFor(conditions, DEFAULT_SETTINGS),
+      window: { fromMs: 3000, untilMs: 13_000 },
+      durationMs: 20_000,
+    };
+    const { rows } = await modelMeasure(conditions, plan, signal)([DEFAULT_SETTINGS], 1);
+    ages.push(rows[0]?.oldestMs ?? 0);
+  }
+  expect(ages).toEqual(ages.toSorted((a, b) => a - b));
+  expect(ages.map((ms) => Math.floor(ms / 5000))).toEqual([2, 2, 2]);
+});
+
+test('the stated errors against dskit are those that were measured', () => {
+  const page = readFileSync(
+    new URL('../../../../bench/results/advise.md', import.meta.url),
+    'utf8',
+  );
+  const [row = ''] = /^\| 50 \|.*/m.exec(page) ?? [];
+  const errors = (text: string) => text.match(/[+−]\d+ %/g);
+  expect(errors(row)).toHaveLength(3);
+  expect(errors(DSKIT_ERROR)).toEqual(errors(row));
+});
