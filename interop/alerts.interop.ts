@@ -10,7 +10,12 @@ import { listen } from '@ml/transport/node';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 
 import { SimCluster, type SimMember } from '../apps/server/test/support/cluster.ts';
-import { many, ProductCluster, pyroscope } from '../apps/server/test/support/product-cluster.ts';
+import {
+  DISTRIBUTORS,
+  many,
+  ProductCluster,
+  pyroscope,
+} from '../apps/server/test/support/product-cluster.ts';
 import { Cleanup } from './harness/cleanup.ts';
 import { Scrapes } from './harness/scrapes.ts';
 
@@ -46,7 +51,7 @@ interface Trouble {
 const troubles: readonly Trouble[] = [
   {
     when: 'a node was stopped',
-    alerts: ['MlNodeDown'],
+    alerts: ['MlNodeDown', 'MlRolloutStuck'],
     breakIt: async ({ cluster, members: [, , , d], targets }) => {
       await cluster.during(d.member.leave());
       targets.set('d', undefined);
@@ -284,6 +289,25 @@ test.for(productTroubles)(
     });
   },
 );
+
+test.for([
+  {
+    when: 'no distributor is left',
+    ids: ['distributor-0', 'distributor-1'],
+    alerts: ['MlWritesFail'],
+  },
+  { when: 'one distributor was scaled down', ids: ['distributor-1'], alerts: [] },
+  { when: 'an ingester never returns', ids: ['ingester-3'], alerts: ['MlRolloutStuck'] },
+])('an observer raises $alerts when $when', async ({ ids, alerts }) => {
+  await using cluster = await ProductCluster.open(pyroscope());
+  await cluster.start(many('ingester', 4));
+  await cluster.start(many('distributor', 2), [DISTRIBUTORS]);
+  await cluster.observe();
+  const targets = new Map([['observer', cluster.observer]]);
+  await expectAlerts(alerts, { cluster: cluster.sim, targets }, async () => {
+    for (const id of ids) await cluster.stop(id, { unregisters: true });
+  });
+});
 
 test('MlStoreFull fires for one burst of rejections, whose series is new', async () => {
   const series = 'ml_kv_rejected_pairs_total{job="ml-server",instance="a",reason="too_many_keys"}';

@@ -255,7 +255,7 @@ function sum(numbers: readonly number[]): number {
 
 describe('the console of a cluster in trouble', () => {
   test('has no serious barriers, and forgets an instance after asking', async () => {
-    const app = simulatedServer({ size: 30, scenario: 'trouble' });
+    const app = await simulatedServer({ size: 30, scenario: 'trouble', uptimeMs: 900_000 });
     const simulated = await app.listen({ port: 0, host: '127.0.0.1' });
     cleanup.defer(async () => await app.close());
     const { page } = await browser.open();
@@ -268,7 +268,7 @@ describe('the console of a cluster in trouble', () => {
   });
 
   test('keeps the last state when the node falls silent, and says since when', async () => {
-    const app = simulatedServer({ size: 5, scenario: 'trouble' });
+    const app = await simulatedServer({ size: 5, scenario: 'trouble', uptimeMs: 900_000 });
     const simulated = await app.listen({ port: 0, host: '127.0.0.1' });
     const { page } = await browser.open();
     await page.goto(`${simulated}/ui/`);

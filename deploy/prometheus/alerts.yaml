@@ -5,34 +5,40 @@ groups:
   - name: ml-server
     rules:
       # The verdict alerts take the best view: a node that is cut off, or has a wrong clock, sees failures that are not there.
-      # A verdict that rests on assumed settings counts only if no setting could change it.
+      # A verdict that rests on assumed settings has no series, unless no setting could change it.
       - alert: MlWritesFail
         expr: |
           min by (job, name) (
-            ml_ring_failing_writes_ratio and ml_ring_main
-              unless (ml_ring_settings_assumed == 1 unless ml_ring_outage == 1)
-              unless on (job, instance) ml_cluster_isolated == 1
+            ml_product_failing_ratio{path="writes"} unless on (job, instance) ml_cluster_isolated == 1
           ) > 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the writes to the ring {{ $labels.name }} fail"
+          summary: "{{ $value | humanizePercentage }} of the writes fail, because of the ring {{ $labels.name }}"
           runbook_url: docs/guides/runbooks.md#mlwritesfail
 
       - alert: MlQueriesFail
         expr: |
           min by (job, name) (
-            ml_ring_failing_queries
-              unless (ml_ring_settings_assumed == 1 unless ml_ring_outage == 1)
-              unless on (job, instance) ml_cluster_isolated == 1
+            ml_product_failing_ratio{path="queries"} unless on (job, instance) ml_cluster_isolated == 1
           ) == 1
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "Queries fail, because too few instances of the ring {{ $labels.name }} can answer"
+          summary: "Queries fail, because too few instances of {{ $labels.name }} can answer"
           runbook_url: docs/guides/runbooks.md#mlqueriesfail
+
+      # Each instance has its own series, so a long rollout that makes progress does not fire.
+      - alert: MlRolloutStuck
+        expr: group by (job, name, id) (ml_ring_instance_restarting unless on (job, instance) ml_cluster_isolated == 1)
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.id }} has not returned to the ring {{ $labels.name }} for 15 minutes"
+          runbook_url: docs/guides/runbooks.md#mlrolloutstuck
 
       # A ring that has had no spare instance all day, as with replication factor 1, is built that way.
       - alert: MlNoSpareInstance
@@ -70,7 +76,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} sees no other member"
+          summary: "{{ $labels.instance }} sees no other member. A likely cause is that all others are down: for an observer, the whole product"
           runbook_url: docs/guides/runbooks.md#mlnodeisolated
 
       # Every node that answers Prometheus must be known to each of the others. A node alone has its own alert.

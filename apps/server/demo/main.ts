@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import type { Scenario } from './history.ts';
+import { SCENARIOS } from './script.ts';
 import { simulatedServer } from './serve.ts';
 
 /** Shows the built console with a simulated cluster: `pnpm demo --size 300 --scenario lost`. */
@@ -10,14 +10,6 @@ const { values } = parseArgs({
     port: { type: 'string', default: '4050' },
   },
 });
-const SCENARIOS: readonly Scenario[] = [
-  'trouble',
-  'healthy',
-  'leaving',
-  'alone',
-  'no-keys',
-  'lost',
-];
 const scenario = SCENARIOS.find((one) => one === values.scenario) ?? 'trouble';
-const app = simulatedServer({ size: Number(values.size), scenario });
+const app = await simulatedServer({ size: Number(values.size), scenario });
 console.log(`${await app.listen({ port: Number(values.port), host: '127.0.0.1' })}/ui/`);

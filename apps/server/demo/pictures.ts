@@ -2,7 +2,7 @@ import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { type Browser, type BrowserContextOptions, chromium } from 'playwright-core';
-import type { Scenario } from './history.ts';
+import type { Scenario } from './script.ts';
 import { simulatedServer } from './serve.ts';
 
 /** One picture of the console. */
@@ -25,7 +25,7 @@ const SCREENS = {
 
 /** A moment shortly after the first instance was declared dead. */
 const DEAD_UNIX_MS = Date.UTC(2026, 11, 17, 6, 28, 10);
-const KEY = 'tenant-40/login';
+const KEY = encodeURIComponent('{service_name="login"}');
 const GONE: Readonly<Record<number, string>> = {
   5: 'ingester-3',
   30: 'ingester-zone-b-3',
@@ -125,7 +125,7 @@ const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', arg
 const complaints: string[] = [];
 for (const picture of pictures()) {
   if (names.length > 0 && !names.includes(picture.name)) continue;
-  const app = simulatedServer(picture);
+  const app = await simulatedServer(picture);
   const url = await app.listen({ port: 0, host: '127.0.0.1' });
   complaints.push(...(await take(browser, url, picture)));
   await app.close();

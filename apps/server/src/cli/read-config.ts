@@ -16,7 +16,7 @@ import { redacted } from '../contract/credentials.ts';
 import { expandAs } from '../products/expand-env.ts';
 import { PRODUCT_NAMES, type ProductFacts } from '../products/facts.ts';
 import { PRODUCTS, type Product, productOf } from '../products/product.ts';
-import { parseYaml, productIn } from '../products/product-file.ts';
+import { chartOf, parseYaml, productIn } from '../products/product-file.ts';
 import { ProductSettings } from '../products/settings.ts';
 import { rootSection } from './root-section.ts';
 
@@ -36,6 +36,8 @@ export interface Loaded {
 
 /** Distinguishes a syntax error in this file from one in `-config.file`. */
 const IN_PRODUCT_FILE = '-product.config, ';
+const HELM_VALUES =
+  '-product.config holds Helm values, which lack what the chart sets, so all settings are assumed: give the URL of a distributor';
 /** What every member of the product's cluster shares. Addresses and names are those of one process. */
 const INHERITED = /^memberlist\.(join$|cluster-label|tls-)/;
 /** Options that an observer uses. Any other `-ring.*` option asks for a member. */
@@ -126,7 +128,9 @@ export function readConfig(flags: NodeFlags, env: NodeJS.ProcessEnv, fetched?: s
   const texts = new Map(flags.texts);
   let product: Product | undefined;
   let settings = new ProductSettings(tree, productFlags);
-  if (otherFile !== undefined) {
+  const chart = otherFile === undefined ? undefined : chartOf(otherFile);
+  if (chart !== undefined) product = productOf(chart, undefined);
+  else if (otherFile !== undefined) {
     const facts = named ?? productIn(otherFile) ?? unrecognised(otherFile);
     const theirs = parseYaml(fetched ?? expand(facts, otherFile), IN_PRODUCT_FILE);
     settings = new ProductSettings(theirs, productFlags);
@@ -151,7 +155,11 @@ export function readConfig(flags: NodeFlags, env: NodeJS.ProcessEnv, fetched?: s
   const unusedFlags = [...flags.foreign.keys()].filter((flag) => !settings.usedFlags.has(flag));
   const skipped = skippedOf(unusedFlags, unknownKeys, known, own);
   const isSecretEmpty = explicit.includes('secret.file') && config.secret.file === '';
-  const warnings = [...skipped.warnings, ...(isSecretEmpty ? [EMPTY_SECRET_FILE] : [])];
+  const warnings = [
+    ...skipped.warnings,
+    ...(isSecretEmpty ? [EMPTY_SECRET_FILE] : []),
+    ...(chart ? [HELM_VALUES] : []),
+  ];
   return {
     config: product ? beside(product, config, observes, ringOptions) : config,
     knowledge: {
@@ -159,6 +167,7 @@ export function readConfig(flags: NodeFlags, env: NodeJS.ProcessEnv, fetched?: s
       product,
       observesByDefault: observes && !isAskedFor,
       followsData: (observes || config.ring.mode === 'observer') && !namesRing(config, ringOptions),
+      isOnKubernetes: product?.joinsService === true || Boolean(env['KUBERNETES_SERVICE_HOST']),
       httpPort: program.productHttpPort || undefined,
     },
     skipped: { ...skipped, warnings },

@@ -11,6 +11,8 @@ export interface RingKnowledge {
   readonly observesByDefault?: boolean;
   /** No option names a ring, so the main ring is the one that takes the product's data. */
   readonly followsData?: boolean;
+  /** The product runs on Kubernetes, where the pods of a StatefulSet are numbered from 0. */
+  readonly isOnKubernetes?: boolean;
   /** `-product.http-port`, if it is set. */
   readonly httpPort?: number | undefined;
 }

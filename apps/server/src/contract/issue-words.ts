@@ -15,6 +15,8 @@ export function issueTitle({ kind, ids, zone }: Issue): {
     case 'stuck':
     case 'silent':
       return { subject, predicate: isOne ? 'sends no heartbeat' : 'send no heartbeats' };
+    case 'missing':
+      return { subject, predicate: isOne ? 'is missing' : 'are missing' };
     case 'suspected':
       return { subject, predicate: isOne ? 'is suspected' : 'are suspected' };
     case 'unconfirmed':
@@ -49,6 +51,8 @@ export function issueCause({ kind, ids, detail }: Issue): string {
       return 'Gossip still reaches them: their processes run.';
     case 'silent':
       return 'Gossip knows no members of their names.';
+    case 'missing':
+      return 'They have left the ring, and have not returned.';
     case 'suspected':
       return 'They do not answer gossip. Live ones can still refute the suspicion.';
     case 'unconfirmed':
@@ -75,12 +79,14 @@ export function issueAdvice({ kind, ids }: Issue): string {
       return `Read ${isOne ? 'its log, then restart it' : 'their logs, then restart them'}. Forgetting would not help.`;
     case 'silent':
       return `Check whether ${isOne ? 'its process still runs' : 'their processes still run'}. Forget ${isOne ? 'it' : 'them'} only if not.`;
+    case 'missing':
+      return `Restart nothing else until ${isOne ? 'it is' : 'they are'} back. After a scale-down, run ml-server ring forget with ${isOne ? 'its name' : 'their names'}.`;
     case 'suspected':
       return 'Wait, and restart nothing else until this is decided.';
     case 'unconfirmed':
       return 'Wait for the next heartbeat, and restart nothing else until then.';
     case 'alone':
-      return 'Check the addresses, and whether a firewall or another cluster label keeps them apart.';
+      return 'Check first whether the other members run at all. Then check the addresses, the firewall and the cluster label.';
     case 'unreachable':
       return 'Others must be able to dial what -memberlist.advertise-addr and -memberlist.advertise-port say.';
     case 'address':

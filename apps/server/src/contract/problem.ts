@@ -1,14 +1,21 @@
 import type { Problem } from './schema/common.ts';
 
 /** What a request can fail with. */
-export interface ProblemInit extends Pick<Problem, 'status' | 'title' | 'detail' | 'next'> {}
+export interface ProblemInit extends Omit<Problem, 'type'> {}
 
 /** Ends the handling of a request with a problem document. */
 export class ProblemError extends Error {
   readonly problem: Problem;
 
-  constructor({ status, title, detail, next }: ProblemInit) {
+  constructor({ status, title, detail, next, awaited }: ProblemInit) {
     super(detail);
-    this.problem = { type: 'about:blank', title, status, detail, next };
+    this.problem = {
+      type: 'about:blank',
+      title,
+      status,
+      detail,
+      next,
+      ...(awaited && { awaited }),
+    };
   }
 }

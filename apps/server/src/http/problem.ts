@@ -22,10 +22,12 @@ export function problemOf(error: Error, status: number): ProblemInit {
 
 /** Sends a problem document as in RFC 9457. */
 export async function sendProblem(reply: FastifyReply, problem: ProblemInit): Promise<void> {
-  const { status, title, detail, next } = problem;
+  const { status, title, detail, next, awaited } = problem;
   await reply
     .code(status)
     .type('application/problem+json')
     .header('cache-control', 'no-store')
-    .send(Buffer.from(JSON.stringify({ type: 'about:blank', title, status, detail, next })));
+    .send(
+      Buffer.from(JSON.stringify({ type: 'about:blank', title, status, detail, next, awaited })),
+    );
 }

@@ -29,6 +29,36 @@ export type ReadStates = readonly ('ACTIVE' | 'PENDING' | 'LEAVING')[];
 /** The states of dskit's `Read`. */
 export const READ: ReadStates = ['ACTIVE', 'PENDING', 'LEAVING'];
 
+/** What the product's requests need of a ring. The product's verdict, its alerts and the restart gate follow from this. */
+export interface Needs {
+  /** The share of the writes that fail if the ring takes none, from 0 to 1. */
+  readonly writes?: number | undefined;
+  /** `quorum`: as {@link RingFacts.reads} says. `keys`: a replica of each key. `one`: any healthy instance. */
+  readonly queries?: 'quorum' | 'keys' | 'one' | undefined;
+  readonly voters?: Voters | undefined;
+  /** Its processes hold no data, and an autoscaler may remove one at any time. */
+  readonly isStateless?: boolean | undefined;
+}
+
+/** A Raft group whose voters run in the processes of a ring. Queries need a majority of them. */
+export interface Voters {
+  readonly name: string;
+  readonly count: number;
+  readonly blocksWrites: boolean;
+}
+
+/** The components that each path needs, and that gossip does not show. */
+export type Unchecked = Readonly<Record<'writes' | 'queries', readonly string[]>>;
+
+/** Every write passes one distributor. */
+export const DISTRIBUTORS: Partial<RingFacts> = {
+  writesToAny: true,
+  needs: { writes: 1, isStateless: true },
+};
+
+/** Every query passes one of these, such as a query-scheduler. */
+export const ANY_ONE: Needs = { queries: 'one', isStateless: true };
+
 /** How a product uses one of its rings. */
 export interface RingFacts {
   /** As the product's own pages and metrics name it. */
@@ -48,6 +78,8 @@ export interface RingFacts {
   readonly hash?: KeyHash | undefined;
   /** The product's data goes through this ring. Several have it if the configuration leaves the architecture open. */
   readonly takesData?: boolean;
+  /** Absent: no write and no query depends on it. */
+  readonly needs?: Needs | undefined;
   /** A write tries one instance after another, and works while any is healthy. */
   readonly writesToAny?: boolean;
   /** Series are stored with other labels than they are hashed with, as in Pyroscope. */
@@ -103,6 +135,9 @@ export interface ProductFacts {
   };
   /** Its rings, the one that takes the data first. */
   rings(settings: Settings): readonly RingFacts[];
+  unchecked(settings: Settings): Unchecked;
+  /** Where `/ready` is, if that is not on the HTTP port of `server`. */
+  adminPort?(settings: Settings): number | undefined;
   /** Where a setting comes from that a ring does not set itself: another place, or another default. */
   inherited?(ring: RingFacts, name: SettingName, settings: Settings): Place | string | undefined;
 }

@@ -1,4 +1,6 @@
 import {
+  ANY_ONE,
+  DISTRIBUTORS,
   flat,
   HOUR_MS,
   lifecycler,
@@ -36,17 +38,22 @@ export const loki: ProductFacts = {
     ring('ingester', INGESTERS, {
       key: 'ring',
       takesData: true,
+      needs: { writes: 1, queries: 'quorum' },
       factor: 3,
       periodMs: 5000,
       hash: 'tenant-labels',
       reads: READ,
       ...ingestionOf(settings),
     }),
-    ring('distributor', flat('distributor.ring', 'distributor.ring.'), { periodMs: 5000 }),
+    ring('distributor', flat('distributor.ring', 'distributor.ring.'), {
+      ...DISTRIBUTORS,
+      periodMs: 5000,
+    }),
     // These two only elect leaders, by one fixed token.
     ring('compactor', flat('compactor.compactor_ring', 'compactor.ring.', 'zones')),
     ring('scheduler', flat('query_scheduler.scheduler_ring', 'query-scheduler.ring.', 'zones'), {
       factor: 2,
+      needs: ANY_ONE,
     }),
     ring(
       'index-gateway',
@@ -54,7 +61,7 @@ export const loki: ProductFacts = {
         ...flat('index_gateway.ring', 'index-gateway.ring.', 'zones'),
         factor: { yaml: 'index_gateway.ring.replication_factor', flag: 'replication-factor' },
       },
-      { factor: 3, strategy: 'any' },
+      { factor: 3, strategy: 'any', needs: { queries: 'one' } },
     ),
     ring('ruler', flat('ruler.ring', 'ruler.ring.'), {
       prefix: 'rulers/',
@@ -74,6 +81,10 @@ export const loki: ProductFacts = {
     listed('dataobj-consumer', 'dataobj.consumer'),
     ring('ui', flat('ui.ring', 'ui.ring.')),
   ],
+  unchecked: (settings) => ({
+    writes: ingestionOf(settings).partitions === undefined ? [] : ['Kafka'],
+    queries: ['query-frontends', 'queriers', 'object storage'],
+  }),
   inherited,
 };
 

@@ -1,4 +1,6 @@
 import {
+  ANY_ONE,
+  DISTRIBUTORS,
   flat,
   HOUR_MS,
   type Place,
@@ -42,12 +44,13 @@ export const mimir: ProductFacts = {
     ring('ingester', flat('ingester.ring', 'ingester.ring.', 'factor', 'zones', 'excludedZones'), {
       key: 'ring',
       takesData: true,
+      needs: { writes: 1, queries: 'quorum' },
       factor: 3,
       hash: 'mimir-series',
       reads: ['ACTIVE', 'PENDING'],
       ...ingestionOf(settings),
     }),
-    ring('distributor', flat('distributor.ring', 'distributor.ring.')),
+    ring('distributor', flat('distributor.ring', 'distributor.ring.'), DISTRIBUTORS),
     ring(
       'store-gateway',
       flat('store_gateway.sharding_ring', 'store-gateway.sharding-ring.', 'factor', 'zones'),
@@ -56,6 +59,7 @@ export const mimir: ProductFacts = {
         operation: 'BlocksRead',
         strategy: 'any',
         hash: 'block-id',
+        needs: { queries: 'keys' },
         shardSize: shardSizeOf('store-gateway'),
       },
     ),
@@ -83,8 +87,13 @@ export const mimir: ProductFacts = {
         hash: 'fnv1a-32',
       },
     ),
-    ring('query-scheduler', flat('query_scheduler.ring', 'query-scheduler.ring.')),
-    ring('querier', flat('querier.ring', 'querier.ring.'), { hasGuessedPath: true }),
+    ring('query-scheduler', flat('query_scheduler.ring', 'query-scheduler.ring.'), {
+      needs: ANY_ONE,
+    }),
+    ring('querier', flat('querier.ring', 'querier.ring.'), {
+      hasGuessedPath: true,
+      needs: ANY_ONE,
+    }),
     ring('overrides-exporter', flat('overrides_exporter.ring', 'overrides-exporter.ring.')),
     ring(
       'usage-tracker-instances',
@@ -92,6 +101,10 @@ export const mimir: ProductFacts = {
       { hasGuessedPath: true },
     ),
   ],
+  unchecked: (settings) => ({
+    writes: ingestionOf(settings).partitions === undefined ? [] : ['Kafka'],
+    queries: ['query-frontends', 'object storage'],
+  }),
 };
 
 /** With ingest storage, writes go to Kafka and the ingesters own its partitions. */

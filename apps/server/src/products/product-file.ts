@@ -2,7 +2,7 @@ import { ConfigError, syntaxFaults } from '@ml/config';
 import { errorMessage, isRecord } from '@ml/runtime';
 import { LineCounter, parseAllDocuments, parseDocument } from 'yaml';
 import type { ProductFacts } from './facts.ts';
-import { recognise } from './product.ts';
+import { PRODUCTS, recognise } from './product.ts';
 import { treeOf } from './yaml-tree.ts';
 
 /**
@@ -38,6 +38,12 @@ function withoutEmptyDocument(text: string): string {
 /** Whose file this is. Its variables need not be expanded: how to expand them depends on the answer. */
 export function productIn(text: string): ProductFacts | undefined {
   return recognise(looseDocuments(text.replace(/\$\{[^}\n]*\}+/g, 'x'))[0]);
+}
+
+/** The product of a Helm chart, if these are its values: they have a block of the product's name. */
+export function chartOf(text: string): ProductFacts | undefined {
+  const [values] = looseDocuments(text);
+  return Object.values(PRODUCTS).find(({ name }) => isRecord(values) && isRecord(values[name]));
 }
 
 /** @throws {ConfigError} for mistakes of syntax, with their lines */

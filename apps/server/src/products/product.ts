@@ -1,6 +1,6 @@
 import { parseDuration } from '@ml/config';
 import type { GossipSettings, SettingSource } from '../contract/schema/cluster.ts';
-import type { ProductFacts, ProductName, RingFacts, SettingName } from './facts.ts';
+import type { ProductFacts, ProductName, RingFacts, SettingName, Unchecked } from './facts.ts';
 import { loki } from './loki.ts';
 import { mimir } from './mimir.ts';
 import { pyroscope } from './pyroscope.ts';
@@ -59,6 +59,9 @@ export interface Product {
   readonly onlyTenant: string | undefined;
   /** The ring that takes the data first. */
   readonly rings: readonly ProductRing[];
+  readonly unchecked: Unchecked;
+  /** Whether its members find each other through a Kubernetes Service. */
+  readonly joinsService: boolean;
   readonly http: HttpEndpoint;
   readonly gossip: GossipSettings;
 }
@@ -82,13 +85,19 @@ export function productOf(facts: ProductFacts, given: ProductSettings | undefine
     hasConfig: given !== undefined,
     onlyTenant: isShared ? undefined : (settings.text(NO_AUTH_TENANT) ?? tenant),
     rings: facts.rings(settings).map((ring) => ringOf(facts, ring, settings)),
+    unchecked: facts.unchecked(settings),
+    joinsService: [...settings.below({ yaml: 'memberlist.join_members' }).values()].some(
+      (address) => /\.svc\b/.test(address),
+    ),
     http: httpOf(facts, settings),
     gossip: gossipOf(facts, settings),
   };
 }
 
 /** Read from YAML alone: the flags of these names are this node's own. */
-function httpOf({ httpPort }: ProductFacts, settings: ProductSettings): HttpEndpoint {
+function httpOf({ httpPort, adminPort }: ProductFacts, settings: ProductSettings): HttpEndpoint {
+  const port = adminPort?.(settings);
+  if (port !== undefined) return { scheme: 'http', port, pathPrefix: '' };
   const block = settings.below({ yaml: 'server' });
   const hasTls = ['cert_file', 'cert'].some((key) => block.get(`http_tls_config.${key}`));
   const prefix = block.get('http_path_prefix') ?? '';

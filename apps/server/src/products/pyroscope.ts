@@ -1,4 +1,6 @@
 import {
+  ANY_ONE,
+  DISTRIBUTORS,
   flat,
   lifecycler,
   type ProductFacts,
@@ -6,6 +8,7 @@ import {
   ring,
   type Settings,
   shardSizeOf,
+  type Voters,
 } from './facts.ts';
 
 const { factor: _factor, ...segmentWriter } = lifecycler('segment_writer', 'segment-writer.');
@@ -24,13 +27,11 @@ export const pyroscope: ProductFacts = {
   },
   rings: (settings) => {
     const path = writePathOf(settings);
+    const shares = writeSharesOf(settings);
     // The v2 query backend reads from object storage.
-    const usesBackend = settings.bool({
-      yaml: 'limits.enable_query_backend',
-      flag: 'enable-query-backend',
-    });
-    const reads: RingFacts['reads'] =
-      path === 'segment-writer' && usesBackend !== false ? undefined : ['ACTIVE'];
+    const isV2 = path === 'segment-writer' && usesBackend(settings) !== false;
+    const reads: RingFacts['reads'] = isV2 ? undefined : ['ACTIVE'];
+    const queries = reads && 'quorum';
     const writers = [
       ring('ingester', lifecycler('ingester', ''), {
         key: 'ring',
@@ -39,6 +40,7 @@ export const pyroscope: ProductFacts = {
         strategy: 'quorum',
         hash: 'tenant-labels',
         takesData: path !== 'segment-writer',
+        needs: { writes: shares.ingesters, queries },
         rewritesLabels: true,
         hasHttpAddress: true,
         reads,
@@ -50,12 +52,13 @@ export const pyroscope: ProductFacts = {
       ring('segment-writer-ring', segmentWriter, {
         periodMs: 5000,
         takesData: path !== 'ingester',
+        needs: { writes: shares.segmentWriters, voters: votersOf(settings) },
         writesToAny: true,
       }),
     ];
     return [
       ...(path === 'segment-writer' ? writers.reverse() : writers),
-      ring('distributor', flat('distributor.ring', 'distributor.ring.')),
+      ring('distributor', flat('distributor.ring', 'distributor.ring.'), DISTRIBUTORS),
       ring(
         'store-gateway',
         flat('store_gateway.sharding_ring', 'store-gateway.sharding-ring.', 'factor', 'zones'),
@@ -63,6 +66,7 @@ export const pyroscope: ProductFacts = {
           strategy: 'any',
           hash: 'block-id',
           reads,
+          needs: { queries },
           hasHelmFactor: true,
           shardSize: shardSizeOf('store-gateway'),
         },
@@ -72,22 +76,77 @@ export const pyroscope: ProductFacts = {
         hash: 'fnv1a-32',
         shardSize: { ...shardSizeOf('compactor'), flag: 'compactor.compactor-tenant-shard-size' },
       }),
-      ring('query-scheduler', flat('query_scheduler.ring', 'query-scheduler.ring.')),
+      ring('query-scheduler', flat('query_scheduler.ring', 'query-scheduler.ring.'), {
+        needs: reads && ANY_ONE,
+      }),
       ring('overrides-exporter', flat('overrides_exporter.ring', 'overrides-exporter.ring.')),
     ];
   },
+  unchecked: (settings) => {
+    const shared = votersOf(settings);
+    const metastore = shared === undefined ? ['metastore'] : [];
+    const mayWrite = writeSharesOf(settings).segmentWriters > 0;
+    const mayRead = usesBackend(settings) ?? mayWrite;
+    return {
+      writes: mayWrite ? ['object storage', ...metastore] : [],
+      queries: [
+        'query-frontends',
+        ...(mayRead ? ['query backends', ...metastore] : ['queriers']),
+        'object storage',
+      ],
+    };
+  },
+  // From v2.2.0 on.
+  adminPort: (settings) =>
+    settings.text({ yaml: 'admin_server.mode', flag: 'admin-server.mode' }) === 'exclusive'
+      ? Number(settings.text({ yaml: 'admin_server.http_listen_port' })) || 4042
+      : undefined,
 };
 
-/**
- * The component whose failure a client's push sees. Undefined if the configuration does not say: the default is the
- * ingesters in Pyroscope 1, and the segment writers in Pyroscope 2.
- */
+function usesBackend(settings: Settings): boolean | undefined {
+  return settings.bool({ yaml: 'limits.enable_query_backend', flag: 'enable-query-backend' });
+}
+
+/** The component that takes the data. Undefined if the configuration does not say. */
 function writePathOf(settings: Settings): 'ingester' | 'segment-writer' | undefined {
+  const { ingesters, segmentWriters } = writeSharesOf(settings);
+  if (ingesters === 1 && segmentWriters === 1) return undefined;
+  return ingesters === 0 ? 'segment-writer' : 'ingester';
+}
+
+/**
+ * The share of the pushes whose client sees a component's error. Both are 1 if the configuration does not say: the default
+ * is the ingesters in Pyroscope 1, and the segment writers in Pyroscope 2.
+ */
+function writeSharesOf(settings: Settings): { ingesters: number; segmentWriters: number } {
   const path = settings.text({ yaml: 'limits.write_path', flag: 'write-path' });
-  if (path === undefined || path === 'segment-writer') return path;
-  const weight = settings.text({
-    yaml: 'limits.write_path_ingester_weight',
-    flag: 'write-path.ingester-weight',
+  if (path === undefined) return { ingesters: 1, segmentWriters: 1 };
+  if (path === 'segment-writer') return { ingesters: 0, segmentWriters: 1 };
+  if (path !== 'combined') return { ingesters: 1, segmentWriters: 0 };
+  const weightOf = (name: string, fallback: number): number => {
+    const yaml = `limits.write_path_${name.replace('-', '_')}_weight`;
+    const weight = Number(settings.text({ yaml, flag: `write-path.${name}-weight` }));
+    return Number.isNaN(weight) ? fallback : Math.min(1, Math.max(0, weight));
+  };
+  // One random number is compared with both weights, and a push that goes both ways gets the ingesters' answer.
+  const ingesters = weightOf('ingester', 1);
+  return { ingesters, segmentWriters: Math.max(0, weightOf('segment-writer', 0) - ingesters) };
+}
+
+/** A single binary is a segment writer and a voter of the metastore. A metastore of its own pods is in no ring. */
+function votersOf(settings: Settings): Voters | undefined {
+  const targets = (settings.text({ yaml: 'target', flag: 'target' }) ?? 'all').split(',');
+  const runs = (name: string): boolean => targets.includes('all') || targets.includes(name);
+  const expected = settings.text({
+    yaml: 'metastore.raft.bootstrap_expect_peers',
+    flag: 'metastore.raft.bootstrap-expect-peers',
   });
-  return path === 'combined' && Number(weight) === 0 ? 'segment-writer' : 'ingester';
+  const count = Number(expected);
+  if (!runs('metastore') || !runs('segment-writer') || !(count > 1)) return undefined;
+  const hasQueue = settings.bool({
+    yaml: 'segment_writer.metadata_dlq_enabled',
+    flag: 'segment-writer.metadata-dlq-enabled',
+  });
+  // Without the metastore, a segment writer puts its metadata into a dead-letter queue, and the push succeeds.
+  return { name: 'metastore', count, blocksWrites: hasQueue === false };
 }

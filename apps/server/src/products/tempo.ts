@@ -1,4 +1,5 @@
 import {
+  DISTRIBUTORS,
   flat,
   lifecycler,
   type Place,
@@ -44,6 +45,7 @@ export const tempo: ProductFacts = {
       // With target all, the live-store's rings stay in memory.
       takesData:
         settings.text({ yaml: 'target', flag: 'target' }) !== 'all' && !settings.has('ingester'),
+      needs: settings.has('ingester') ? undefined : { writes: 1, queries: 'quorum' },
       hash: 'trace-id',
       reads: READ,
       partitions: `${prefix ?? 'collectors/'}livestore-partitions`,
@@ -52,7 +54,7 @@ export const tempo: ProductFacts = {
     const stores = [ingesters(settings), liveStores];
     return [
       ...(isVersion3(settings) ? stores.reverse() : stores),
-      plain('distributor', 'distributor', { timeoutMs: 300_000 }),
+      plain('distributor', 'distributor', { ...DISTRIBUTORS, timeoutMs: 300_000 }),
       plain('backend-worker', 'backend_worker', { strategy: 'quorum', hash: 'fnv1a-32' }),
       plain('compactor', 'compactor', { strategy: 'quorum', hash: 'fnv1a-32' }),
       plain('metrics-generator', 'metrics_generator', {
@@ -60,9 +62,14 @@ export const tempo: ProductFacts = {
         strategy: 'quorum',
         hash: 'trace-id',
         reads: READ,
+        needs: isVersion3(settings) ? undefined : { queries: 'quorum' },
       }),
     ];
   },
+  unchecked: (settings) => ({
+    writes: isVersion3(settings) ? ['Kafka'] : [],
+    queries: ['query-frontends', 'queriers', 'object storage'],
+  }),
 };
 
 /** The overrides have a nested format and an older, flat one. */
@@ -83,6 +90,7 @@ function ingesters(settings: Settings): RingFacts {
     periodMs: 5000,
     timeoutMs: 300_000,
     takesData: !isVersion3(settings),
+    needs: isVersion3(settings) ? undefined : { writes: 1, queries: 'quorum' },
     operation: isExtending ? 'Write' : 'WriteNoExtend',
     strategy: 'quorum',
     anyAtFactor: 2,

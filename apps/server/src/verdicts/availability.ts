@@ -1,5 +1,5 @@
-import { shareOf } from './instance-view.ts';
-import { type IsDown, judgeQueries, judgeWrites } from './judgement.ts';
+import { type IsDown, judgeQueries, judgeWrites, shareOf } from './judgement.ts';
+import { needsOf } from './needs.ts';
 import { assumptionsOf } from './settings-view.ts';
 import { type ClusterSnapshot, isPartitioned } from './snapshot.ts';
 
@@ -19,7 +19,8 @@ export function availabilityOf(snapshot: ClusterSnapshot, isDown: IsDown): Avail
   const { judged } = snapshot;
   const outage = isOutage(snapshot);
   const writes = judgeWrites(judged, isDown);
-  const queries = outage && judged.rules.reads !== undefined ? false : judgeQueries(judged, isDown);
+  const isQueried = (judged.rules.reads ?? judged.rules.needs?.queries) !== undefined;
+  const queries = outage && isQueried ? false : judgeQueries(judged, isDown);
   // An empty ring that nothing needs, or that this node may not have received, has no verdict.
   const isJudged = outage || judged.inspection.instances.length > 0;
   return {
@@ -50,12 +51,8 @@ function isOutage(snapshot: ClusterSnapshot): boolean {
   const { instances } = observed.inspection;
   if (instances.length === 0) {
     if (ring === watch.dataRing) return !isBlind(snapshot);
-    return (
-      rules.product === undefined &&
-      rules.isForeign &&
-      ring === watch.ring() &&
-      ring.hasHadInstances
-    );
+    // A ring that this node never saw with members may be one that the product does not use.
+    return rules.isForeign && ring.hasHadInstances && needsOf(snapshot) !== undefined;
   }
   // Owners of partitions answer queries in other states too, and a list's processes have no state that matters.
   const needsActive =

@@ -3,13 +3,13 @@ import type { ClusterView, RingSummary } from '../contract/schema/cluster.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import { availabilityOf, certainlyFails, fails, isBlind } from './availability.ts';
 import { causesOf } from './causes.ts';
-import { shareOf } from './instance-view.ts';
 import { issuesOf } from './issues.ts';
-import { judgeKeys, judgePartitions, judgeSpare } from './judgement.ts';
-import { restartsOf } from './restart.ts';
+import { healthyOf, judgeKeys, judgePartitions, judgeSpare, shareOf } from './judgement.ts';
+import { productView } from './product-view.ts';
+import { Restarts } from './restart.ts';
 import { unreadable } from './ring-words.ts';
 import { assumptionsOf, assumptionText, settingsOf } from './settings-view.ts';
-import { type ClusterSnapshot, countHealthy, snapshotOf } from './snapshot.ts';
+import { allRings, type ClusterSnapshot, countHealthy } from './snapshot.ts';
 
 /** The answer of `/cluster`. */
 export function clusterView(snapshot: ClusterSnapshot): ClusterView {
@@ -41,6 +41,7 @@ export function clusterView(snapshot: ClusterSnapshot): ClusterView {
       settings: settingsOf(rules),
       version,
     },
+    product: productView(watch, rings),
     rings: rings.map(ringSummary),
     partitionRings: partitionRings(watch, rings),
     gossip: watch.gossip,
@@ -49,7 +50,7 @@ export function clusterView(snapshot: ClusterSnapshot): ClusterView {
     keys: [shareOf(lost), shareOf(atQuorum), shareOf(full)],
     ...requestsOf(snapshot),
     assumed: assumptionText(assumptionsOf(snapshot)),
-    safeToRestart: safeToRestart(snapshot),
+    safeToRestart: safeToRestart(snapshot, rings),
     issues: issuesOf(snapshot),
   };
 }
@@ -77,14 +78,6 @@ function requestsOf(snapshot: ClusterSnapshot): Partial<ClusterView> {
     causes: causesOf(snapshot, now),
     partitions: judgePartitions(judged, isDown),
   };
-}
-
-/** All rings at the time of a snapshot. */
-function allRings({ watch, observed, everyone }: ClusterSnapshot): readonly ClusterSnapshot[] {
-  return watch.rings.flatMap((ring) => {
-    const then = observed.isNow ? ring.now(observed.unixMs) : ring.at(observed.unixMs);
-    return then === undefined ? [] : [snapshotOf(watch, ring, then, everyone)];
-  });
 }
 
 function ringSummary(snapshot: ClusterSnapshot): RingSummary {
@@ -120,8 +113,11 @@ function partitionRings(
   });
 }
 
-function safeToRestart(snapshot: ClusterSnapshot): ClusterView['safeToRestart'] {
-  const { zones, instances, unknown } = restartsOf(snapshot);
+function safeToRestart(
+  snapshot: ClusterSnapshot,
+  rings: readonly ClusterSnapshot[],
+): ClusterView['safeToRestart'] {
+  const restarts = new Restarts(snapshot, rings);
   const { lostWithout, lostWithoutZone } = judgeKeys(snapshot.judged, snapshot.mayBeDown);
   const { inspection } = snapshot.observed;
   const losses =
@@ -129,5 +125,7 @@ function safeToRestart(snapshot: ClusterSnapshot): ClusterView['safeToRestart'] 
       ? inspection.zones.map(lostWithoutZone)
       : inspection.instances.map(({ id }) => lostWithout(id));
   const otherwiseLost = shareOf(Math.max(0, ...losses));
-  return { zones, instances: instances.size, unknown, otherwiseLost };
+  const safe = healthyOf(snapshot.judged, snapshot.isDown).filter(({ id }) => restarts.allows(id));
+  const unknown = restarts.unknown?.reason;
+  return { zones: restarts.zones(), instances: safe.length, unknown, otherwiseLost };
 }

@@ -1,15 +1,15 @@
 import type { InstanceDetails, InstanceView, MemberView } from '../contract/schema/instances.ts';
 import { forgetBlockedReason } from './forgetting.ts';
-import { judgeKeys } from './judgement.ts';
+import { judgeKeys, shareOf } from './judgement.ts';
 import { memberView } from './member-view.ts';
-import { restartsOf } from './restart.ts';
-import { type ClusterSnapshot, isHealthy } from './snapshot.ts';
+import { Restarts } from './restart.ts';
+import { allRings, type ClusterSnapshot, isHealthy } from './snapshot.ts';
 
 /** The answer of `/instances`. */
 export function instanceViews(snapshot: ClusterSnapshot): readonly InstanceView[] {
   const { inspection, unixMs } = snapshot.observed;
   const { holds, lostWithout } = judgeKeys(snapshot.judged, snapshot.isDown);
-  const safe = restartsOf(snapshot).instances;
+  const restarts = new Restarts(snapshot, allRings(snapshot));
   return inspection.instances.map((instance, position) => ({
     id: instance.id,
     zone: instance.zone,
@@ -27,7 +27,7 @@ export function instanceViews(snapshot: ClusterSnapshot): readonly InstanceView[
     evidence: snapshot.evidence.get(instance.id),
     holds: shareOf(holds(instance.id)),
     lostIfDown: shareOf(lostWithout(instance.id)),
-    safeToRestart: safe.has(instance.id),
+    safeToRestart: restarts.allows(instance.id),
     mayBeAlive: isHealthy(snapshot, position)
       ? undefined
       : forgetBlockedReason(snapshot, instance.id),
@@ -41,11 +41,6 @@ export function instanceDetails(
 ): InstanceDetails | undefined {
   const view = instanceViews(snapshot)[snapshot.observed.inspection.desc.positionOf(id)];
   return view && { ...view, heartbeats: snapshot.ring.heartbeats.arrivalsOf(id) };
-}
-
-/** Rounds off the floating-point error that a summed share has accumulated. */
-export function shareOf(sum: number): number {
-  return Math.min(1, Math.round(sum * 1e9) / 1e9);
 }
 
 function memberOf({ members, watch }: ClusterSnapshot, id: string): MemberView | undefined {

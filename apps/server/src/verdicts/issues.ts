@@ -7,7 +7,10 @@ import {
   observerSettings,
   toldRing,
 } from '../member/shared-settings.ts';
+import type { Departure } from '../watch/departures.ts';
+import { sentence } from './ring-words.ts';
 import type { ClusterSnapshot } from './snapshot.ts';
+import { missingOf } from './unavailable.ts';
 
 /** Instances with the same problem count as one issue if it began within this time. */
 const SAME_TIME_MS = 60_000;
@@ -19,6 +22,7 @@ const ORDER = [
   'unreachable',
   'address',
   'gone',
+  'missing',
   'silent',
   'stuck',
   'suspected',
@@ -32,6 +36,7 @@ export function issuesOf(snapshot: ClusterSnapshot): readonly Issue[] {
     const issue = instanceIssue(snapshot, position);
     return issue === undefined ? [] : [issue];
   });
+  single.push(...missingOf(snapshot).map(missingIssue));
   single.sort((a, b) => a.since - b.since);
   const groups: Issue[] = [];
   for (const issue of single) {
@@ -60,6 +65,11 @@ export function issuesOf(snapshot: ClusterSnapshot): readonly Issue[] {
     ...groups,
     ...driftIssue(snapshot),
   ].sort((a, b) => ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind) || b.ids.length - a.ids.length);
+}
+
+function missingIssue({ id, zone, unixMs }: Departure): Issue {
+  const detail = 'It has left the ring, and has not returned.';
+  return { kind: 'missing', ids: [id], zone, since: unixMs, confirmedBy: [], detail };
 }
 
 function instanceIssue(snapshot: ClusterSnapshot, position: number): Issue | undefined {
@@ -182,8 +192,4 @@ function unreachableIssue({ watch, observed }: ClusterSnapshot): readonly Issue[
   const since = first?.unixMs ?? watch.startUnixMs;
   const detail = sentence(readiness.reason);
   return [{ kind: 'unreachable', ids: [], since, confirmedBy: [], detail }];
-}
-
-function sentence(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }

@@ -2,7 +2,7 @@ import type { InstanceDesc } from '@ml/ring';
 import type { RingInspection } from '@ml/ring/page';
 import type { PartitionRing } from '@ml/ring/partition';
 import type { PartitionView } from '../contract/schema/cluster.ts';
-import type { ReadStates } from '../products/facts.ts';
+import type { ReadStates, Voters } from '../products/facts.ts';
 import type { RingRules } from '../watch/ring-rules.ts';
 
 /** A ring snapshot with its replication settings. */
@@ -44,7 +44,10 @@ export function judgeKeys(ring: ReplicationSnapshot, isDown: IsDown): KeyVerdict
 
 /** Whether queries work. Undefined if none depends on this ring, or its partition ring is missing. */
 export function judgeQueries(ring: ReplicationSnapshot, isDown: IsDown): boolean | undefined {
-  const { reads } = ring.rules;
+  const { reads, needs } = ring.rules;
+  if (ring.inspection.instances.length === 0) return undefined;
+  if (needs?.queries === 'one') return healthyOf(ring, isDown).length > 0;
+  if (needs?.queries === 'keys') return judgeKeys(ring, isDown).keys[0] === 0;
   const margin = reads && queriesOf(ring, reads, isDown)?.([]);
   return margin === undefined ? undefined : margin >= 0;
 }
@@ -58,11 +61,33 @@ export function judgeWrites(ring: ReplicationSnapshot, isDown: IsDown): number |
   return partitions?.activePartitionIds.length === 0 ? 1 : undefined;
 }
 
+/** Rounds off the floating-point error that a summed share has accumulated. */
+export function shareOf(sum: number): number {
+  return Math.min(1, Math.round(sum * 1e9) / 1e9);
+}
+
+/** The majority of a Raft group. */
+export function quorumOf({ count }: Voters): number {
+  return Math.floor(count / 2) + 1;
+}
+
+/**
+ * How many more instances the Raft group of a ring can lose. Below 0 if it may have no quorum, Infinity if there is none.
+ * Gossip does not say which instances vote, so those beyond the number of voters count for nothing.
+ */
+export function voterMargin(ring: ReplicationSnapshot, isDown: IsDown, missing = 0): number {
+  const voters = ring.rules.needs?.voters;
+  if (voters === undefined) return Number.POSITIVE_INFINITY;
+  const others = Math.max(0, ring.inspection.instances.length + missing - voters.count);
+  return healthyOf(ring, isDown).length - others - quorumOf(voters);
+}
+
 /** How many more instances can be lost, whichever they are, with all writes and queries working. */
 export function judgeSpare(ring: ReplicationSnapshot, isDown: IsDown): number {
   const { reads, strategy } = ring.rules;
   const margins = [
     healthyOf(ring, isDown).length - 1,
+    voterMargin(ring, isDown),
     ...(strategy.value === 'list' ? [] : [keyMargin(ring, isDown)]),
     ...[(reads && queriesOf(ring, reads, isDown)?.([])) ?? []].flat(),
   ];

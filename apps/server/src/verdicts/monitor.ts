@@ -2,11 +2,17 @@ import type { Registerer } from '@ml/metrics';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import { availabilityOf, fails, isBlind } from './availability.ts';
 import { judgeSpare } from './judgement.ts';
+import { holdsData } from './needs.ts';
+import { productView } from './product-view.ts';
 import { assumptionsOf } from './settings-view.ts';
 import { type ClusterSnapshot, isHealthy, membersAt, snapshotOf } from './snapshot.ts';
+import { restartingOf } from './unavailable.ts';
 
 /** The main ring is judged at every poll, the others at every fifth. */
 const OTHER_RINGS_EVERY = 5;
+
+/** One series is enough for an alert, and a zone can have hundreds of instances. */
+const MAX_RESTARTING = 20;
 
 /** A gauge with one series for each ring that it applies to. */
 interface VerdictGauge {
@@ -56,6 +62,10 @@ export function monitorVerdicts(watch: ClusterWatch, metrics: Registerer): void 
     const count = polls++ % OTHER_RINGS_EVERY === 0 ? undefined : 1;
     for (const snapshot of snapshotsOf(watch, count)) recordFailure(snapshot);
   });
+  const snapshots = (): readonly ClusterSnapshot[] => {
+    scraped ??= snapshotsOf(watch);
+    return scraped;
+  };
   const register = (
     { of, ...spec }: VerdictGauge,
     isKnown: (snapshot: ClusterSnapshot) => boolean,
@@ -65,9 +75,8 @@ export function monitorVerdicts(watch: ClusterWatch, metrics: Registerer): void 
       labels: ['name'],
       collect: (gauge) => {
         gauge.reset();
-        scraped ??= snapshotsOf(watch);
         const names = new Set<string>();
-        for (const snapshot of scraped) {
+        for (const snapshot of snapshots()) {
           const { name, key } = snapshot.ring;
           const value = isKnown(snapshot) ? of(snapshot) : undefined;
           if (value !== undefined)
@@ -84,6 +93,41 @@ export function monitorVerdicts(watch: ClusterWatch, metrics: Registerer): void 
     of: ({ ring }) => ring === watch.ring() || ring === watch.dataRing || undefined,
   };
   register(main, () => true);
+  exportProduct(watch, metrics, snapshots);
+}
+
+function exportProduct(
+  watch: ClusterWatch,
+  metrics: Registerer,
+  snapshots: () => readonly ClusterSnapshot[],
+): void {
+  metrics.gauge({
+    name: 'ml_product_failing_ratio',
+    help: 'Share of the writes or queries (path) that fail because of a ring or Raft group (name), from 0 to 1. Absent where that is unknown.',
+    labels: ['path', 'name'],
+    collect: (gauge) => {
+      gauge.reset();
+      const product = productView(watch, snapshots());
+      for (const path of ['writes', 'queries'] as const) {
+        for (const { name, state, failing } of product[path].parts) {
+          if (state !== 'unknown') gauge.labels({ path, name }).set(failing);
+        }
+      }
+    },
+  });
+  metrics.gauge({
+    name: 'ml_ring_instance_restarting',
+    help: `1 for each instance of a ring that holds data, if it is missing from the ring or not ACTIVE. At most ${MAX_RESTARTING} for a ring.`,
+    labels: ['name', 'id'],
+    collect: (gauge) => {
+      gauge.reset();
+      for (const snapshot of snapshots().filter(holdsData)) {
+        for (const id of restartingOf(snapshot).slice(0, MAX_RESTARTING)) {
+          gauge.labels({ name: snapshot.ring.name, id }).set(1);
+        }
+      }
+    },
+  });
 }
 
 /** The first `count` rings now. Default: all. */

@@ -1,36 +1,41 @@
-import type { InstanceDesc } from '@ml/ring';
-import { nearestIds, RingDesc } from '@ml/ring/model';
-import { ProblemError } from '../contract/problem.ts';
+import { nearestIds } from '@ml/ring/model';
+import { assertNever } from '@ml/runtime';
+import { ProblemError, type ProblemInit } from '../contract/problem.ts';
 import type { SafeToRestart } from '../contract/schema/restart.ts';
-import { type Departure, inspect } from '../watch/ring-watch.ts';
-import { tombstonesIn } from '../watch/rings.ts';
-import { isBlind } from './availability.ts';
-import { healthyOf, type IsDown, judgeQueries, judgeWrites } from './judgement.ts';
 import { type AskReady, askReadiness, type Readiness } from './readiness.ts';
-import { unknownReasonOf } from './restart.ts';
-import { named } from './ring-words.ts';
-import { assumptionsOf, assumptionText } from './settings-view.ts';
-import { type ClusterSnapshot, isOverdue, isPartitioned } from './snapshot.ts';
+import { type Refusal, type RestartOptions, Restarts, type Target } from './restart.ts';
+import { doubtOf } from './restart-doubt.ts';
+import { named, sentence } from './ring-words.ts';
+import { allRings, type ClusterSnapshot } from './snapshot.ts';
+import { missingOf, type Unavailable } from './unavailable.ts';
 
-/** As long as dskit keeps a tombstone, so that a restarted observer gives the same answer. */
-const RETURNS_WITHIN_MS = 300_000;
-/** With more instances out of a ring that extends, the gate stays closed: each combination builds a ring. */
-const MAX_COMBINED = 4;
+/** A new node learns of departures from their tombstones, which dskit keeps for five minutes by default. */
+const LOOKBACK_MS = 240_000;
+/** The caller sends them back in a URL. */
+const MAX_AWAITED = 20;
 
 /** A question to the restart gate. */
-export interface RestartRequest {
+export interface RestartRequest extends Omit<RestartOptions, 'notReady'> {
   /** An instance, or else a zone. */
   readonly target: string;
+  /** The ring that the caller has named, if any. */
+  readonly ring?: string | undefined;
   /** Judges by gossip alone. */
   readonly skipReady?: boolean | undefined;
-  /** An instance that has left the ring is waited for this long. Default: five minutes. */
-  readonly returnsWithinMs?: number | undefined;
+  readonly onlyRing?: boolean | undefined;
+  /** How many instances the target's ring must have. */
+  readonly replicas?: number | undefined;
+  /** For how long the caller has had no word of who is missing. */
+  readonly awaitedAgeMs?: number | undefined;
 }
 
+/** The answers of `/ready`, by the key of a ring and the id of an instance. */
+type Answers = ReadonlyMap<string, ReadonlyMap<string, Readiness>>;
+
 /**
- * Resolves if all writes and queries keep working while an instance or a zone restarts. Gossip cannot show that an
- * instance is still replaying its data, or crashed a second ago, so the others must also answer `/ready`.
- * @param now takes a snapshot; the ring may change while the instances are asked.
+ * Resolves if an instance or a zone may restart. Gossip cannot show that an instance is still replaying its data, or
+ * crashed a second ago, so the others must also answer `/ready`.
+ * @param now takes a snapshot; the rings may change while the instances are asked.
  * @throws {ProblemError} 409 if it is not safe, 503 if this node cannot tell, 404 for an unknown target
  */
 export async function checkRestart(
@@ -38,115 +43,77 @@ export async function checkRestart(
   request: RestartRequest,
   askReady: AskReady,
 ): Promise<SafeToRestart> {
-  const before = now();
-  const ring = before.ring.name;
-  const ids = judge(before, request, undefined);
-  if (request.skipReady === true) return { ring, ids };
-  const others = before.observed.inspection.instances.filter(
-    ({ id }) => !ids.includes(id) && !before.isDown(id),
+  const { home, target, restarts } = judge(now(), request, undefined);
+  const ring = home.ring.name;
+  if (request.skipReady === true || restarts.isDown(target)) return { ring, ids: target.ids };
+  const asked = restarts.rings.map(async (snapshot) => {
+    const others = snapshot.observed.inspection.instances.filter(
+      ({ id }) => !target.ids.includes(id) && !snapshot.isDown(id),
+    );
+    return [snapshot.ring.key, await askReadiness(snapshot, others, askReady)] as const;
+  });
+  const answers = new Map(await Promise.all(asked));
+  const ready = [...(answers.get(home.ring.key)?.values() ?? [])].filter(
+    ({ type }) => type === 'ready',
   );
-  const readiness = await askReadiness(before, others, askReady);
-  const ready = [...readiness.values()].filter(({ type }) => type === 'ready').length;
-  return { ring, ids: judge(now(), request, readiness), ready };
+  return { ring, ids: judge(now(), request, answers).target.ids, ready: ready.length };
 }
 
-/** The instances of the target, if they may restart. @throws {ProblemError} */
+/** @throws {ProblemError} unless the target may restart */
 function judge(
-  snapshot: ClusterSnapshot,
+  shown: ClusterSnapshot,
   request: RestartRequest,
-  readiness: ReadonlyMap<string, Readiness> | undefined,
-): readonly string[] {
-  refuseUnknown(snapshot);
-  refuseAbsent(snapshot, request);
-  const ids = targetsOf(snapshot, request.target);
-  const { inspection } = snapshot.observed;
-  const troubles = new Map(
-    inspection.instances.flatMap((instance, at) => {
-      const trouble = ids.includes(instance.id)
-        ? undefined
-        : troubleOf(snapshot, instance, at, readiness);
-      return trouble === undefined ? [] : [[instance.id, trouble] as const];
-    }),
-  );
-  const failing = failureOf(snapshot, new Set(ids), (id) => troubles.has(id));
-  if (failing === undefined) return ids;
-  const listed = [...troubles].map(([id, trouble]) => `${id} ${trouble}`);
-  const because =
-    listed.length > 0 ? `: ${named(listed)}` : ', although all other instances are healthy';
-  const detail = `${failing} would fail without ${request.target}${because}.`;
-  const unasked = [...troubles.keys()].filter((id) => readiness?.get(id)?.type === 'unknown');
-  if (unasked.length > 0 && unasked.length === troubles.size) {
-    throw cannotTell(
-      `This node cannot ask /ready, and ${detail.charAt(0).toLowerCase()}${detail.slice(1)}`,
-      'Check that they run and that this node can reach that port, or set -product.http-port. --skip-ready (skipReady=true) judges by gossip alone.',
-    );
-  }
-  throw notSafe(
-    detail,
-    listed.length > 0
-      ? 'Wait until they are back and ready.'
-      : 'Restart less at once, add instances, or raise the replication factor.',
+  answers: Answers | undefined,
+): { readonly home: ClusterSnapshot; readonly target: Target; readonly restarts: Restarts } {
+  const all = allRings(shown);
+  const others = request.ring === undefined ? all : [];
+  const home = [shown, ...others].find((snapshot) => knows(snapshot, request.target)) ?? shown;
+  const rings = request.onlyRing === true ? [home] : all;
+  const target = targetOf(home, request.target);
+  const notReady = answers && rings.flatMap((snapshot) => notReadyOf(snapshot, target, answers));
+  const restarts = new Restarts(home, rings, { ...request, notReady });
+  if (restarts.isDown(target)) return { home, target, restarts };
+  refuseUnwatched(home, request);
+  const refusal = restarts.refusalOf(target);
+  const problem = refusal ? problemOf(refusal, request, home, answers) : tooFew(home, request);
+  if (problem === undefined) return { home, target, restarts };
+  const awaited = restarts.missing
+    .slice(0, MAX_AWAITED)
+    .map(({ ring, id, zone }) => ({ ring: ring.key, id, zone }));
+  // A node that cannot tell may not have the rings yet, and must not make the caller drop what it knows.
+  throw new ProblemError(refusal?.type === 'unknown' ? problem : { ...problem, awaited });
+}
+
+function knows(snapshot: ClusterSnapshot, id: string): boolean {
+  return (
+    snapshot.observed.inspection.desc.has(id) || missingOf(snapshot).some((one) => one.id === id)
   );
 }
 
-function refuseUnknown(snapshot: ClusterSnapshot): void {
-  if (isBlind(snapshot) || isPartitioned(snapshot)) {
-    throw cannotTell(
-      'This node sees no other member, or none reaches it.',
-      'Wait until it has joined, or ask another node.',
-    );
+function targetOf(snapshot: ClusterSnapshot, name: string): Target {
+  if (knows(snapshot, name)) return { ids: [name] };
+  const { ring, observed } = snapshot;
+  const { instances, desc, zones } = observed.inspection;
+  const ids = [...instances, ...missingOf(snapshot)]
+    .filter(({ zone }) => zone === name)
+    .map(({ id }) => id);
+  const doubt = doubtOf(snapshot);
+  if (doubt !== undefined) throw new ProblemError(cannotTell(sentence(doubt.reason), doubt.next));
+  if (ids.length > 1 && ring.rules.strategy.value !== 'list' && !ring.rules.zones.value) {
+    const detail = `The ring ${ring.name} is not zone-aware, so a key can have several replicas in ${name}.`;
+    throw new ProblemError(notSafe(detail, 'Restart one instance at a time.'));
   }
-  const reason = unknownReasonOf(snapshot);
-  if (reason === undefined) return;
-  const next = assumptionText(assumptionsOf(snapshot)) ?? 'See ml-server ring show.';
-  throw cannotTell(`${reason.charAt(0).toUpperCase()}${reason.slice(1)}.`, next);
-}
-
-/**
- * An instance that unregisters for its restart leaves a ring that looks healthy. Its data is missing meanwhile, and it
- * comes back in a state that serves nothing. Processes that only list themselves come back under other names.
- */
-function refuseAbsent({ watch, ring, observed }: ClusterSnapshot, request: RestartRequest): void {
-  const { rules } = ring;
-  if (rules.strategy.value === 'list' && rules.partitions === undefined) return;
-  const { returnsWithinMs = RETURNS_WITHIN_MS } = request;
-  const isAwaited = ({ id, unixMs }: Departure): boolean =>
-    !ring.stored.has(id) && Math.max(0, observed.unixMs - unixMs) < returnsWithinMs;
-  const departures = [...ring.departures, ...tombstonesIn(watch.cluster.kv, ring.key)];
-  const ids = [...new Set(departures.filter(isAwaited).map(({ id }) => id))];
-  if (ids.length === 0) return;
-  throw notSafe(
-    `${named(ids)} left the ring less than ${returnsWithinMs / 1000} s ago, and may be restarting.`,
-    'Wait for the return. After a scale-down, add --returns-within=0s (returnsWithinMs=0).',
-  );
-}
-
-function targetsOf(
-  { ring, observed: { inspection } }: ClusterSnapshot,
-  target: string,
-): readonly string[] {
-  if (inspection.desc.has(target)) return [target];
-  const ids = inspection.instances.filter(({ zone }) => zone === target).map(({ id }) => id);
-  const { strategy, zones } = ring.rules;
-  if (ids.length > 1 && strategy.value !== 'list' && !zones.value) {
-    throw notSafe(
-      `The ring ${ring.name} is not zone-aware, so a key can have several replicas in ${target}.`,
-      'Restart one instance at a time.',
-    );
+  if (ids.length > 0) return { ids, zone: name };
+  if (instances.length === 0) {
+    const detail = `The ring ${ring.name} has no instances on this node.`;
+    throw new ProblemError(cannotTell(detail, 'See ml-server ring show.'));
   }
-  if (ids.length > 0) return ids;
-  if (inspection.instances.length === 0) {
-    throw cannotTell(
-      `The ring ${ring.name} has no instances on this node.`,
-      'See ml-server ring show.',
-    );
-  }
-  const meant = nearestIds(inspection.desc, target);
-  const known = inspection.zones.filter((zone) => zone !== '');
+  const meant = nearestIds(desc, name);
+  const known = zones.filter((zone) => zone !== '');
   throw new ProblemError({
     status: 404,
     title: 'No such instance or zone',
-    detail: `The ring ${ring.name} has no instance and no zone ${JSON.stringify(target)}.`,
+    detail: `The ring ${ring.name} has no instance and no zone ${JSON.stringify(name)}.`,
     next:
       meant.length > 0
         ? `Did you mean ${meant.join(' or ')}?`
@@ -154,69 +121,116 @@ function targetsOf(
   });
 }
 
-/** Why an instance cannot be relied on for the length of a restart. */
-function troubleOf(
-  snapshot: ClusterSnapshot,
-  instance: InstanceDesc,
-  position: number,
-  readiness: ReadonlyMap<string, Readiness> | undefined,
-): string | undefined {
-  const { id, state } = instance;
-  const { inspection, unixMs } = snapshot.observed;
-  if (snapshot.isDown(id)) return 'is down';
-  if (!inspection.isFresh(position, unixMs) || isOverdue(snapshot.ring, instance, unixMs))
-    return 'sends no heartbeats';
-  if (state !== 'ACTIVE') return `is ${state}`;
-  if (snapshot.mayBeDown(id)) return snapshot.evidence.has(id) ? 'is unconfirmed' : 'is suspected';
-  if (readiness === undefined) return undefined;
-  const answer = readiness.get(id);
-  if (answer === undefined) return 'has only just appeared';
-  return answer.type === 'ready' ? undefined : answer.text;
+/** A network policy may keep this node from asking in a ring that the target is not in. That closes no gate. */
+function notReadyOf(
+  { ring, observed }: ClusterSnapshot,
+  { ids }: Target,
+  answers: Answers,
+): readonly Unavailable[] {
+  if (!isReachable(answers, ring.key) && !ids.some((id) => ring.stored.has(id))) return [];
+  return observed.inspection.instances.flatMap(({ id, zone }) => {
+    const answer = answers.get(ring.key)?.get(id);
+    if (answer?.type === 'ready' || ids.includes(id)) return [];
+    return [
+      { ring, id, zone, trouble: answer?.text ?? 'has only just appeared', isMissing: false },
+    ];
+  });
 }
 
-/** What fails at some point while `ids` restart and the `isOut` instances serve nothing. */
-function failureOf(
-  snapshot: ClusterSnapshot,
-  ids: ReadonlySet<string>,
-  isOut: IsDown,
-): string | undefined {
-  const { judged } = snapshot;
-  const isDown: IsDown = (id) => ids.has(id) || isOut(id);
-  const writesFail = (judgeWrites(judged, isDown) ?? 0) > 0 || failsWhileLeaving(snapshot, isDown);
-  if (judgeQueries(judged, isDown) === false) return writesFail ? 'Writes and queries' : 'Queries';
-  if (writesFail) return 'Writes';
-  return healthyOf(judged, isDown).length === 0 ? 'All requests' : undefined;
+/** Whether any instance of a ring has answered. */
+function isReachable(answers: Answers | undefined, key: string): boolean {
+  return [...(answers?.get(key)?.values() ?? [])].some(({ type }) => type !== 'unknown');
 }
 
-/**
- * Some operations take one more replica for an instance that leaves or joins, which raises the quorum, and that replica
- * may be down too. Each instance that serves nothing may or may not be in such a state, so all combinations are tried.
- */
-function failsWhileLeaving({ judged }: ClusterSnapshot, isDown: IsDown): boolean {
-  const { rules, inspection, unixMs } = judged;
-  if (!rules.drains || rules.operation.value !== 'Write' || rules.strategy.value !== 'quorum')
-    return false;
-  const down = inspection.instances.filter(({ id }) => isDown(id));
-  if (down.length > MAX_COMBINED) return true;
-  const up = inspection.instances.filter(({ id }) => !isDown(id));
-  for (let leaving = 0; leaving < 2 ** down.length; leaving++) {
-    const changed = down.map((one, at) =>
-      one.with({ state: (leaving >> at) & 1 ? 'LEAVING' : 'ACTIVE' }),
-    );
-    if (changed.every(({ state }, at) => state === down[at]?.state)) continue;
-    const then = {
-      ...judged,
-      inspection: inspect(RingDesc.of([...up, ...changed]), rules, unixMs),
-    };
-    if ((judgeWrites(then, isDown) ?? 0) > 0) return true;
+/** An instance that left while no node watched, and whose tombstone is gone, has left no trace. */
+function refuseUnwatched({ watch, observed }: ClusterSnapshot, request: RestartRequest): void {
+  const unwatchedMs = (request.awaitedAgeMs ?? 0) - (observed.unixMs - watch.startUnixMs);
+  if (unwatchedMs <= LOOKBACK_MS || request.replicas !== undefined) return;
+  throw new ProblemError(
+    cannotTell(
+      `No node watched the rings for more than ${LOOKBACK_MS / 60_000} minutes, and an instance may have left meanwhile.`,
+      'Check that all instances run, and start the command again.',
+    ),
+  );
+}
+
+function tooFew(
+  { ring, observed }: ClusterSnapshot,
+  { replicas = 0, maxUnavailable = 1 }: RestartRequest,
+): ProblemInit | undefined {
+  const { length } = observed.inspection.instances;
+  if (replicas - length < maxUnavailable) return undefined;
+  return notSafe(
+    `The ring ${ring.name} has ${length} of ${replicas} instances.`,
+    'Wait for the others.',
+  );
+}
+
+function problemOf(
+  refusal: Refusal,
+  request: RestartRequest,
+  home: ClusterSnapshot,
+  answers: Answers | undefined,
+): ProblemInit {
+  const { target, maxUnavailable = 1 } = request;
+  switch (refusal.type) {
+    case 'unknown':
+      return cannotTell(sentence(refusal.reason), refusal.next);
+    case 'failsNow':
+      return notSafe(
+        `Requests fail already, because ${refusal.reasons}.`,
+        'Repair that first. See ml-server ring show.',
+      );
+    case 'tooMany': {
+      const lead = `At most ${maxUnavailable} may be unavailable, ${target} included`;
+      return waitFor(lead, refusal.others, home, answers);
+    }
+    case 'wouldFail': {
+      const { what, ring, others } = refusal;
+      const voters = ring.ring.rules.needs?.voters;
+      const where = ring === home ? '' : ` in the ring ${ring.ring.name}`;
+      const lead = `${what} would fail without ${target}${where}${voters ? `, a voter of the ${voters.name}` : ''}`;
+      if (others.length > 0) return waitFor(lead, others, home, answers);
+      return notSafe(
+        `${lead}, although all other instances are healthy.`,
+        `Restart less at once, add instances, or raise the replication factor.${where && ' --only-ring (onlyRing=true) accepts that failure.'}`,
+      );
+    }
+    default:
+      return assertNever(refusal);
   }
-  return false;
 }
 
-function notSafe(detail: string, next: string): ProblemError {
-  return new ProblemError({ status: 409, title: 'Not safe', detail, next });
+function waitFor(
+  lead: string,
+  others: readonly Unavailable[],
+  home: ClusterSnapshot,
+  answers: Answers | undefined,
+): ProblemInit {
+  const listed = others.map(
+    ({ id, trouble, ring }) => `${id} ${trouble}${ring === home.ring ? '' : ` (${ring.name})`}`,
+  );
+  const detail = `${lead}: ${named(listed)}.`;
+  if (others.every(({ ring, id }) => answers?.get(ring.key)?.get(id)?.type === 'unknown')) {
+    // One that is silent among others that answer has more likely crashed, and skipping the check would miss that.
+    return cannotTell(
+      `This node cannot ask /ready, and ${detail.charAt(0).toLowerCase()}${detail.slice(1)}`,
+      isReachable(answers, home.ring.key)
+        ? 'Other instances answer, so it has probably just crashed. Check that it runs.'
+        : 'Check that they run and that this node can reach that port, or set -product.http-port. If they run, --skip-ready (skipReady=true) judges by gossip alone.',
+    );
+  }
+  const isMissing = others.some((one) => one.isMissing);
+  return notSafe(
+    detail,
+    `Wait until they are back and ready.${isMissing ? ' If one will not return, as after a scale-down, run ml-server ring forget with its name.' : ''}`,
+  );
 }
 
-function cannotTell(detail: string, next: string): ProblemError {
-  return new ProblemError({ status: 503, title: 'Cannot tell', detail, next });
+function notSafe(detail: string, next: string): ProblemInit {
+  return { status: 409, title: 'Not safe', detail, next };
+}
+
+function cannotTell(detail: string, next: string): ProblemInit {
+  return { status: 503, title: 'Cannot tell', detail, next };
 }

@@ -1,49 +1,229 @@
-import { toldRing } from '../member/shared-settings.ts';
-import { sharedAddresses } from './issues.ts';
+import type { Awaited } from '../contract/schema/common.ts';
+import type { Needs } from '../products/facts.ts';
 import { judgeRestarts } from './judgement.ts';
-import { assumptionsOf } from './settings-view.ts';
-import { type ClusterSnapshot, isPartitioned } from './snapshot.ts';
+import { holdsData, needsOf, ownNeeds } from './needs.ts';
+import { productView } from './product-view.ts';
+import { type Doubt, doubtOf } from './restart-doubt.ts';
+import { failureOf } from './restart-failure.ts';
+import { named, productFails, reasonsOf } from './ring-words.ts';
+import type { ClusterSnapshot } from './snapshot.ts';
+import {
+  gapsOf,
+  missingOf,
+  servesNothing,
+  type Unavailable,
+  unavailableOf,
+} from './unavailable.ts';
 
-/** What can restart now. With `unknown`, which says why this node cannot tell, nothing is listed. */
-export type Restarts = ReturnType<typeof judgeRestarts> & { readonly unknown?: string };
-
-/** Suspected and unconfirmed instances count as down. */
-export function restartsOf(snapshot: ClusterSnapshot): Restarts {
-  const unknown = unknownReasonOf(snapshot);
-  if (unknown !== undefined) return { instances: new Set(), zones: [], unknown };
-  const restarts = judgeRestarts(snapshot.judged, snapshot.mayBeDown);
-  if (restarts.instances.size === 0 || !isPartitioned(snapshot)) return restarts;
-  return { instances: new Set(), zones: [], unknown: 'this node is partitioned from the others' };
+/** An instance, or the instances of a zone. */
+export interface Target {
+  readonly ids: readonly string[];
+  readonly zone?: string;
 }
 
-/** Why this node cannot tell what is safe to restart, apart from being partitioned. */
-export function unknownReasonOf(snapshot: ClusterSnapshot): string | undefined {
-  const { ring, observed, members, judged } = snapshot;
-  const { rules } = ring;
-  const { instances } = observed.inspection;
-  if (assumptionsOf(snapshot).length > 0) return 'settings of this ring are assumed';
-  if (rules.partitions !== undefined && judged.partitions === undefined) {
-    return `this node has no partition ring ${rules.partitions}`;
+/** What the caller of the gate allows, and what it knows beyond gossip. */
+export interface RestartOptions {
+  /** Instances that may be unavailable, the target included; for a zone, zones. Default 1. */
+  readonly maxUnavailable?: number | undefined;
+  /** An instance that has left its ring is waited for this long. Default: until it returns or is forgotten. */
+  readonly returnsWithinMs?: number | undefined;
+  /** The missing instances that this node or its predecessor has named before. */
+  readonly awaited?: Awaited | undefined;
+  /** The instances whose `/ready` does not say yes. */
+  readonly notReady?: readonly Unavailable[] | undefined;
+}
+
+/** Why a restart must wait. */
+export type Refusal =
+  | ({ readonly type: 'unknown' } & Doubt)
+  | {
+      readonly type: 'wouldFail';
+      readonly what: string;
+      readonly ring: ClusterSnapshot;
+      readonly others: readonly Unavailable[];
+    }
+  | { readonly type: 'failsNow'; readonly reasons: string }
+  | { readonly type: 'tooMany'; readonly others: readonly Unavailable[] };
+
+/** A ring that a restart can affect. */
+interface Part {
+  readonly snapshot: ClusterSnapshot;
+  readonly needs: Needs | undefined;
+  /** Whether its unavailable instances count towards the limit. */
+  readonly isCounted: boolean;
+  readonly unavailable: readonly Unavailable[];
+  readonly doubt: Doubt | undefined;
+}
+
+/** Decides which instances of a ring may restart, with all the rings of the product in view. */
+export class Restarts {
+  /** Why this node cannot tell for any instance of the ring. */
+  readonly unknown: Doubt | undefined;
+  readonly #home: ClusterSnapshot;
+  readonly #parts: readonly Part[];
+  readonly #maxUnavailable: number;
+  readonly #failsNow: Refusal | undefined;
+  readonly #safe = new Map<Part, ReturnType<typeof judgeRestarts>>();
+
+  constructor(
+    home: ClusterSnapshot,
+    rings: readonly ClusterSnapshot[],
+    options: RestartOptions = {},
+  ) {
+    this.#home = home;
+    this.#maxUnavailable = options.maxUnavailable ?? 1;
+    this.#parts = rings.flatMap((snapshot) => partOf(snapshot, snapshot === home, options) ?? []);
+    const product = productView(home.watch, rings);
+    const reasons = [product.writes, product.queries].map((path) => reasonsOf(path, 'fail'));
+    this.#failsNow = productFails(product)
+      ? { type: 'failsNow', reasons: [...new Set(reasons.filter(Boolean))].join('; ') }
+      : undefined;
+    const isWaiting = options.returnsWithinMs === undefined;
+    this.unknown = doubtOf(home) ?? (isWaiting ? this.#gapDoubt() : undefined);
   }
-  if (sharedAddresses(snapshot).length > 0) return 'instances share an address';
-  const disagrees = instances.some(({ id }) => {
-    const told = snapshot.isDown(id) ? undefined : toldRing(members.get(id)?.member, ring.key);
-    if (told === undefined) return false;
-    const isSameTimeout = Math.abs(told.timeoutMs - rules.timeoutMs.value) < 1;
-    return told.factor !== rules.factor.value || told.zones !== rules.zones.value || !isSameTimeout;
-  });
-  if (disagrees) {
-    return 'the nodes disagree on replication factor, zone awareness or heartbeat timeout';
+
+  /** The rings that a restart can affect. */
+  get rings(): readonly ClusterSnapshot[] {
+    return this.#parts.map(({ snapshot }) => snapshot);
   }
-  const isUnmatched = instances.some(
-    ({ id }, at) =>
-      members.get(id) === undefined && observed.inspection.isFresh(at, observed.unixMs),
+
+  /** The missing instances that count towards the limit. */
+  get missing(): readonly Unavailable[] {
+    return this.#counted().filter(({ isMissing }) => isMissing);
+  }
+
+  /** Whether a target serves nothing in any ring. Its restart is then always allowed: it may be the cure. */
+  isDown({ ids }: Target): boolean {
+    if (this.#parts.find(({ snapshot }) => snapshot === this.#home)?.doubt !== undefined)
+      return false;
+    return ids.every((id) => this.#parts.every(({ snapshot }) => servesNothing(snapshot, id)));
+  }
+
+  /** The answer of the gate. */
+  refusalOf(target: Target): Refusal | undefined {
+    if (this.isDown(target)) return undefined;
+    const parts = this.#partsOf(target);
+    const doubt = this.#doubtOf(parts);
+    if (doubt !== undefined) return { type: 'unknown', ...doubt };
+    for (const part of parts) {
+      const what = this.#failureOf(part, target);
+      const others = othersOf(part.unavailable, target);
+      if (what !== undefined) return { type: 'wouldFail', what, ring: part.snapshot, others };
+    }
+    return this.#failsNow ?? this.#tooMany(target);
+  }
+
+  /** Whether {@link refusalOf} has none for an instance. It is fast enough to ask for all of a large ring. */
+  allows(id: string): boolean {
+    return this.#allows({ ids: [id] });
+  }
+
+  /** The zones for which {@link refusalOf} has none. */
+  zones(): readonly string[] {
+    const { ring, observed } = this.#home;
+    const { zones, instances } = observed.inspection;
+    const isZoned = ring.rules.zones.value || ring.rules.partitions !== undefined;
+    if (!isZoned || zones.length < 2) return [];
+    return zones.filter((zone) =>
+      this.#allows({ zone, ids: instances.filter((one) => one.zone === zone).map(({ id }) => id) }),
+    );
+  }
+
+  #allows(target: Target): boolean {
+    if (this.isDown(target)) return true;
+    const parts = this.#partsOf(target);
+    if ((this.#doubtOf(parts) ?? this.#failsNow ?? this.#tooMany(target)) !== undefined)
+      return false;
+    return parts.every(
+      (part) => this.#lookUp(part, target) ?? this.#failureOf(part, target) === undefined,
+    );
+  }
+
+  /** One pass over a ring's tokens answers for all its instances and zones. Undefined where that does not apply. */
+  #lookUp(part: Part, { ids: [id = ''], zone }: Target): boolean | undefined {
+    const { judged, mayBeDown, ring } = part.snapshot;
+    const placesKeys = ring.rules.strategy.value !== 'list' || ring.rules.partitions !== undefined;
+    if (!placesKeys || part.needs === undefined || part.needs.queries === 'one') return undefined;
+    if (part.unavailable.length > 0) return undefined;
+    if (zone !== undefined && part.snapshot !== this.#home) return undefined;
+    const safe = this.#safe.get(part) ?? judgeRestarts(judged, mayBeDown);
+    this.#safe.set(part, safe);
+    return zone === undefined ? safe.instances.has(id) : safe.zones.includes(zone);
+  }
+
+  /** A single binary is an instance of several rings. */
+  #partsOf({ ids }: Target): readonly Part[] {
+    return this.#parts.filter(({ snapshot }) => ids.some((id) => snapshot.ring.stored.has(id)));
+  }
+
+  #doubtOf(parts: readonly Part[]): Doubt | undefined {
+    return this.unknown ?? parts.find(({ doubt }) => doubt !== undefined)?.doubt;
+  }
+
+  #failureOf({ snapshot, needs, unavailable }: Part, { ids }: Target): string | undefined {
+    const out = new Set([...ids, ...unavailable.map(({ id }) => id)]);
+    return needs && failureOf(snapshot, needs, (id) => out.has(id));
+  }
+
+  #tooMany(target: Target): Refusal | undefined {
+    const others = othersOf(this.#counted(), target).filter(({ zone }) => zone !== target.zone);
+    const units = new Set(others.map(({ id, zone }) => (target.zone && zone) || id));
+    return units.size < this.#maxUnavailable ? undefined : { type: 'tooMany', others };
+  }
+
+  #counted(): readonly Unavailable[] {
+    return this.#parts.flatMap(({ isCounted, unavailable }) => (isCounted ? unavailable : []));
+  }
+
+  #gapDoubt(): Doubt | undefined {
+    const awaited = new Set(this.missing.map(({ id }) => id));
+    const gaps = this.#parts
+      .flatMap(({ snapshot: { watch, ring }, isCounted }) => (isCounted ? gapsOf(watch, ring) : []))
+      .filter((id) => !awaited.has(id));
+    if (gaps.length === 0) return undefined;
+    return {
+      reason: `the numbering has a gap: ${named([...new Set(gaps)])} may have left before this node started`,
+      next: 'Wait for the return. If there will be none, run ml-server ring forget with that name.',
+    };
+  }
+}
+
+/** Undefined for a ring that has no bearing on restarts in the home ring. */
+function partOf(
+  snapshot: ClusterSnapshot,
+  isHome: boolean,
+  options: RestartOptions,
+): Part | undefined {
+  const { ring, observed } = snapshot;
+  const isOwn = isHome && ring.rules.product === undefined;
+  const needs = needsOf(snapshot) ?? (isOwn ? ownNeeds(ring.rules) : undefined);
+  if (needs === undefined && !isHome) return undefined;
+  const { returnsWithinMs = Number.POSITIVE_INFINITY, awaited = [], notReady = [] } = options;
+  const seen = missingOf(snapshot);
+  const unknownHere = awaited.filter(
+    ({ ring: key, id }) =>
+      key === ring.key &&
+      !ring.stored.has(id) &&
+      !ring.departures.isSettled(id) &&
+      seen.every((one) => one.id !== id),
   );
-  const missing = members.others.find(
-    ({ state, sinceUnixMs = 0 }) =>
-      state === 'suspect' ||
-      (state === 'dead' && observed.unixMs - sinceUnixMs < rules.timeoutMs.value),
-  );
-  if (!isUnmatched || missing === undefined) return undefined;
-  return `the member ${missing.member.name} is ${missing.state}, and may be an instance of this ring`;
+  const due = seen.filter(({ unixMs }) => Math.max(0, observed.unixMs - unixMs) < returnsWithinMs);
+  const byGossip = unavailableOf(snapshot, [...due, ...unknownHere]);
+  const known = new Set(byGossip.map(({ id }) => id));
+  const isCounted = isHome || holdsData(snapshot);
+  return {
+    snapshot,
+    needs,
+    isCounted,
+    unavailable: [
+      ...byGossip,
+      ...notReady.filter((one) => one.ring === ring && !known.has(one.id)),
+    ],
+    // Any one process is enough in the other rings, whatever their settings are.
+    doubt: isCounted ? doubtOf(snapshot) : undefined,
+  };
+}
+
+function othersOf(unavailable: readonly Unavailable[], { ids }: Target): readonly Unavailable[] {
+  return unavailable.filter(({ id }) => !ids.includes(id));
 }

@@ -1,4 +1,11 @@
-import type { ClusterView, PartitionView, Setting } from '../contract/schema/cluster.ts';
+import type {
+  ClusterView,
+  PartitionView,
+  PartView,
+  PathView,
+  ProductView,
+  Setting,
+} from '../contract/schema/cluster.ts';
 
 /** Where a setting comes from, for the console and the command line. */
 export function sourceWords({ source, origin }: Setting, product = 'product'): string {
@@ -31,18 +38,28 @@ export function named(names: readonly string[]): string {
   return `${names.slice(0, MAX_NAMED).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 }
 
+/** A phrase with a capital letter and a full stop. */
+export function sentence(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+}
+
 /** The partitions that queries need and that have no healthy owner. */
 export function unreadable(partitions: readonly PartitionView[]): readonly PartitionView[] {
   return partitions.filter(({ queried, owners }) => queried && !owners.some((one) => one.healthy));
 }
 
-/** Why queries fail. */
+/** Why queries to a ring fail. */
 export function queryFailure({
   ring,
   partitions = [],
   outage,
-  causes = [],
-}: Pick<ClusterView, 'ring' | 'partitions' | 'outage' | 'causes'>): string {
+  total,
+}: Pick<ClusterView, 'partitions' | 'outage' | 'total'> & {
+  readonly ring: Pick<
+    ClusterView['ring'],
+    'partitions' | 'rf' | 'needed' | 'zoneAware' | 'strategy'
+  >;
+}): string {
   if (outage === true) return 'no instance can answer';
   if (ring.partitions !== undefined) {
     const ids = unreadable(partitions).map(({ id }) => `${id}`);
@@ -51,10 +68,59 @@ export function queryFailure({
       ? `partition ${named(ids)} has no healthy owner`
       : `partitions ${named(ids)} have no healthy owner`;
   }
-  if (causes.some(({ kind }) => kind === 'few-instances')) {
+  if (ring.strategy !== 'quorum') return 'too many instances are unhealthy';
+  if (total < ring.needed)
     return `the ring has too few instances for replication factor ${ring.rf}`;
-  }
   return `queriers ask the whole ring, and too many ${ring.zoneAware ? 'zones have an unhealthy instance' : 'instances are unhealthy'}`;
+}
+
+/** Whether any write or query of the product fails. */
+export function productFails(product: ProductView | undefined): boolean {
+  return product?.writes.state === 'fail' || product?.queries.state === 'fail';
+}
+
+/** The parts of a path in one state, each with its reason: `the ring is empty (distributor)`. */
+export function reasonsOf({ parts }: PathView, state: PartView['state']): string {
+  return parts
+    .filter((part) => part.state === state)
+    .map(({ name, reason }) => `${reason} (${name})`)
+    .join('; ');
+}
+
+/** A sentence for each path of the product, then one that says what they leave out. */
+export function productWords(
+  { writes, queries }: ProductView,
+  percent: (share: number) => string,
+): readonly string[] {
+  const words = (path: PathView, share: string): string => {
+    if (path.state === 'work') return 'work';
+    if (path.state === 'fail') return `${share}fail, because ${reasonsOf(path, 'fail')}`;
+    return path.parts.length === 0
+      ? 'not checked'
+      : `unknown, because ${reasonsOf(path, 'unknown')}`;
+  };
+  const unknown = [writes, queries]
+    .filter(({ state }) => state !== 'unknown')
+    .flatMap(({ parts }) => parts.filter(({ state }) => state === 'unknown'))
+    .map(({ name }) => name);
+  const listed = (label: string, names: readonly string[]): readonly string[] =>
+    names.length === 0 ? [] : [`${label}: ${[...new Set(names)].join(', ')}.`];
+  return [
+    `Writes: ${words(writes, `${writes.failing === 1 ? 'all' : percent(writes.failing)} `)}.`,
+    `Queries: ${words(queries, '')}.`,
+    ...listed('Unknown, as never seen or assumed', unknown),
+    ...listed('Not checked', [...writes.notChecked, ...queries.notChecked]),
+  ];
+}
+
+/** The unavailable instances of the other rings, as a sentence. They are no issue of this ring, but close its gate. */
+export function elsewhereWords({
+  product,
+  ring,
+}: Pick<ClusterView, 'product' | 'ring'>): string | undefined {
+  const others = (product?.unavailable ?? []).filter((one) => one.ring !== ring.name);
+  if (others.length === 0) return undefined;
+  return `In other rings: ${named(others.map(({ id, trouble, ring }) => `${id} ${trouble} (${ring})`))}.`;
 }
 
 /** What fails if the suspected and unconfirmed instances are down. Undefined if there are none. */

@@ -80,6 +80,16 @@ export function snapshotOf(
   };
 }
 
+/** All rings at the time of a snapshot, the main ring first. */
+export function allRings(snapshot: ClusterSnapshot): readonly ClusterSnapshot[] {
+  const { watch, observed, everyone } = snapshot;
+  return watch.rings.flatMap((ring) => {
+    if (ring === snapshot.ring) return [snapshot];
+    const then = observed.isNow ? ring.now(observed.unixMs) : ring.at(observed.unixMs);
+    return then === undefined ? [] : [snapshotOf(watch, ring, then, everyone)];
+  });
+}
+
 /** A stored heartbeat proves only that an instance was alive then. It may have crashed before this node started. */
 function missingEvidence(
   ring: RingWatch,

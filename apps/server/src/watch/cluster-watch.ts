@@ -14,7 +14,7 @@ import { identityOf, toldRing } from '../member/shared-settings.ts';
 import type { Member } from './member-snapshots.ts';
 import { type RingRules, rulesOf } from './ring-rules.ts';
 import { RingWatch } from './ring-watch.ts';
-import { type KnownRing, knownRings, ringIn, ringNamed } from './rings.ts';
+import { type KnownRing, knownRings, ringIn, ringNamed, storedRing } from './rings.ts';
 import { SERIES_STEP_MS } from './series.ts';
 
 /** How often this node polls the rings. Heartbeats in joined rings are recorded on arrival. */
@@ -29,8 +29,8 @@ const MAX_SINGLE = 20;
 /** Keeps the history that the API serves: earlier ring states and heartbeat arrivals. */
 export class ClusterWatch implements MemberObserver {
   readonly startUnixMs: number;
+  readonly knowledge: RingKnowledge;
   readonly #member: ClusterMember;
-  readonly #knowledge: RingKnowledge;
   /** Ends the gauges of each ring, by its key. */
   readonly #measured = new Map<string, AbortController>();
   readonly #partitionRings = new WeakMap<PartitionRingDesc, PartitionRing>();
@@ -46,7 +46,7 @@ export class ClusterWatch implements MemberObserver {
   #dataKey: string | undefined;
 
   constructor(member: ClusterMember, knowledge: RingKnowledge = knowledgeOf(member.ringFlags)) {
-    this.#knowledge = knowledge;
+    this.knowledge = knowledge;
     this.#member = member;
     member.observe(this);
     this.startUnixMs = member.cluster.kv.runtime.clock.unixMs();
@@ -76,7 +76,7 @@ export class ClusterWatch implements MemberObserver {
   /** The main ring first: that of this node, or the one that takes the product's data. */
   get rings(): readonly RingWatch[] {
     const all = [...this.#rings.values()];
-    const main = this.#knowledge.followsData === true ? this.dataRing : undefined;
+    const main = this.knowledge.followsData === true ? this.dataRing : undefined;
     return main === undefined ? all : [main, ...all.filter((ring) => ring !== main)];
   }
 
@@ -89,7 +89,7 @@ export class ClusterWatch implements MemberObserver {
   get gossip(): GossipSettings {
     const own = this.#member.memberlistFlags;
     return (
-      this.#knowledge.product?.gossip ?? {
+      this.knowledge.product?.gossip ?? {
         intervalMs: own.gossipIntervalMs,
         nodes: own.gossipNodes,
         pushPullMs: own.pushPullIntervalMs,
@@ -134,8 +134,15 @@ export class ClusterWatch implements MemberObserver {
     const ring = this.#rings.get(key);
     if (ring === undefined) return;
     const { size } = ring.stored;
-    ring.see(ringIn(this.cluster.kv, key), this.#now());
+    ring.see(storedRing(this.cluster.kv, key), this.#now());
     if (ring.stored.size !== size) this.#review(ring);
+  }
+
+  /** Reads all rings from the store now. The restart gate must not judge by the last poll. */
+  refresh(): void {
+    this.#findRings();
+    for (const key of this.#rings.keys()) this.see(key);
+    this.#findData(this.#now());
   }
 
   /** The partition ring of a key, as it is now. */
@@ -167,7 +174,7 @@ export class ClusterWatch implements MemberObserver {
       this.#rememberGone();
     }
     for (const ring of this.#rings.values()) {
-      ring.see(ringIn(this.cluster.kv, ring.key), unixMs);
+      ring.see(storedRing(this.cluster.kv, ring.key), unixMs);
       this.#review(ring);
       const silent = this.#recordSilence(ring, unixMs);
       if (isSampled) sample(ring, silent, unixMs);
@@ -179,7 +186,7 @@ export class ClusterWatch implements MemberObserver {
 
   /** The keys of the rings that may take the data: several if the configuration leaves the architecture open. */
   #dataKeys(): readonly string[] {
-    return (this.#knowledge.product?.rings ?? [])
+    return (this.knowledge.product?.rings ?? [])
       .filter(
         ({ facts, store = 'memberlist' }) =>
           facts.takesData && ['memberlist', 'multi'].includes(store),
@@ -231,7 +238,7 @@ export class ClusterWatch implements MemberObserver {
       const isJoined = joined.some((ring) => ring.key === key);
       const rules = this.#rulesOf(key, RingDesc.empty, undefined);
       const ring = new RingWatch({ name, key, rules, isJoined, ownId, startUnixMs });
-      ring.see(ringIn(this.cluster.kv, key), startUnixMs);
+      ring.see(storedRing(this.cluster.kv, key), startUnixMs);
       this.#review(ring);
       // The ring that this process is a member of has gauges already.
       if (key !== own.key || own.mode === 'observer') this.#measure(ring);
@@ -248,7 +255,7 @@ export class ClusterWatch implements MemberObserver {
 
   /** A ring under a prefix of its own gets the name that its product gives it, unless another ring has that name. */
   #nameOf({ name, key }: KnownRing, known: readonly KnownRing[]): string {
-    const theirs = this.#knowledge.product?.rings.find((ring) => ring.key === key)?.facts.name;
+    const theirs = this.knowledge.product?.rings.find((ring) => ring.key === key)?.facts.name;
     return theirs === undefined || known.some((ring) => ring.name === theirs) ? name : theirs;
   }
 
@@ -274,7 +281,7 @@ export class ClusterWatch implements MemberObserver {
   #rulesOf(key: string, desc: RingDesc, periodMs: number | undefined): RingRules {
     const isInstance = (member: Member): boolean =>
       desc.has(identityOf(member)?.id ?? withoutSuffix(member.name));
-    return rulesOf(key, this.#member.ringFlags, this.#knowledge, {
+    return rulesOf(key, this.#member.ringFlags, this.knowledge, {
       told: this.members.filter(isInstance).flatMap((member) => toldRing(member, key) ?? []),
       hasZones: new Set(desc.instances.map(({ zone }) => zone)).size > 1,
       periodMs,

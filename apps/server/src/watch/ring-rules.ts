@@ -3,7 +3,7 @@ import type { RingKnowledge } from '../config/ring-knowledge.ts';
 import type { RingOperation, RingStrategy } from '../contract/schema/cluster.ts';
 import type { KeyHash } from '../contract/schema/owners.ts';
 import type { ToldRing } from '../member/shared-settings.ts';
-import { READ, type ReadStates } from '../products/facts.ts';
+import { type Needs, READ, type ReadStates } from '../products/facts.ts';
 import {
   type HttpEndpoint,
   PRODUCTS,
@@ -29,6 +29,8 @@ export interface RingRules {
   readonly hash: Sourced<KeyHash | undefined>;
   readonly shardSize?: Sourced<number> | undefined;
   readonly reads?: ReadStates | undefined;
+  /** What the requests of its product need of it. */
+  readonly needs?: Needs | undefined;
   /** The key of the partition ring whose owners these instances are. */
   readonly partitions?: string | undefined;
   /** How long queriers still ask what takes no more writes. Undefined: they ask everything. */
@@ -155,6 +157,7 @@ function productRules(product: Product, ring: ProductRing, evidence: Evidence): 
     hash: fixed(facts.hash),
     shardSize: ring.shardSize,
     reads: facts.reads,
+    needs: facts.needs,
     partitions: facts.partitions,
     lookbackMs: facts.lookbackMs,
     onlyTenant: product.onlyTenant,
@@ -190,9 +193,21 @@ function unknownProductRules(key: string, evidence: Evidence): RingRules | undef
     hash: common(({ facts }) => facts.hash, 'fnv1a-32'),
     // The most lenient of the products' reads: what fails under it fails in all.
     reads: rings.every(({ facts }) => facts.reads) ? READ : undefined,
+    needs: commonNeeds(rings),
     partitions: exact.length === 1 ? first.facts.partitions : undefined,
     writesToAny: rings.every(({ facts }) => facts.writesToAny),
     drains: true,
+  };
+}
+
+/** What every product that has a ring needs of it. */
+function commonNeeds(rings: readonly ProductRing[]): Needs {
+  const all = rings.map(({ facts }) => facts.needs);
+  const queries = all[0]?.queries;
+  return {
+    writes: Math.min(...all.map((needs) => needs?.writes ?? 0)),
+    queries: all.every((needs) => needs?.queries === queries) ? queries : undefined,
+    isStateless: all.every((needs) => needs?.isStateless),
   };
 }
 

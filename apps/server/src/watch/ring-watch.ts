@@ -1,6 +1,7 @@
 import { type InstanceDesc, RingDesc } from '@ml/ring/model';
 import { RingHistory, RingInspection } from '@ml/ring/page';
 import { OPERATIONS, STRATEGIES } from '../contract/operations.ts';
+import { Departures } from './departures.ts';
 import { Heartbeats } from './heartbeats.ts';
 import type { RingRules } from './ring-rules.ts';
 import { Series } from './series.ts';
@@ -21,15 +22,6 @@ export interface Failure {
   readonly sawStart: boolean;
 }
 
-/** An instance that has unregistered or was forgotten. */
-export interface Departure {
-  readonly id: string;
-  readonly unixMs: number;
-}
-
-/** Departures that are remembered. */
-const MAX_DEPARTURES = 1000;
-
 export interface RingWatchOptions {
   readonly name: string;
   readonly key: string;
@@ -47,13 +39,13 @@ export class RingWatch {
   readonly key: string;
   readonly isJoined: boolean;
   readonly heartbeats: Heartbeats = new Heartbeats();
+  readonly departures: Departures = new Departures();
   readonly series: Series = new Series();
   /** Set by the verdict monitor. `none`: requests work. Undefined: not judged yet. */
   failure: Failure | 'none' | undefined;
   readonly #options: RingWatchOptions;
   /** When this node first saw each instance, by id. */
   readonly #firstSeen = new Map<string, number>();
-  readonly #departed = new Map<string, number>();
   readonly #history: RingHistory;
   /** Distinguishes versions of this process from those of an earlier one. */
   readonly #epoch: string;
@@ -91,11 +83,6 @@ export class RingWatch {
     return this.#hasStarted;
   }
 
-  /** The instances that this node saw leave and that have not returned. */
-  get departures(): readonly Departure[] {
-    return [...this.#departed].map(([id, unixMs]) => ({ id, unixMs }));
-  }
-
   /**
    * For how long this node has watched an instance without a new heartbeat, and whether it has seen one that was sent
    * meanwhile. A first newer heartbeat can be an old one that the seed had missed.
@@ -128,8 +115,10 @@ export class RingWatch {
     this.#earlier = undefined;
   }
 
-  /** Records the value of the ring in the store. */
-  see(desc: RingDesc, unixMs: number): void {
+  /** Records the value of the ring in the store, which has tombstones. */
+  see(value: RingDesc, unixMs: number): void {
+    this.departures.see(value, unixMs);
+    const desc = value.removeTombstones(undefined).value;
     if (desc === this.#seen) return;
     this.#seen = desc;
     const before = this.#now;
@@ -144,23 +133,17 @@ export class RingWatch {
     for (const [position, instance] of after.instances.entries()) {
       if (before.instances[position] === instance) continue;
       const old = before.desc.get(instance.id);
-      if (old === undefined) {
-        this.#firstSeen.set(instance.id, unixMs);
-        this.#departed.delete(instance.id);
-      }
+      if (old === undefined) this.#firstSeen.set(instance.id, unixMs);
       if (old === undefined || old.heartbeatUnixS >= instance.heartbeatUnixS) continue;
       this.heartbeats.add(old, instance, unixMs, instance.id === ownId);
     }
     if (before.topologyVersion === this.#now.topologyVersion) return;
-    for (const { id } of before.instances) if (!after.has(id)) this.#depart(id, unixMs);
+    for (const { id } of before.instances) if (!after.has(id)) this.#depart(id);
   }
 
-  #depart(id: string, unixMs: number): void {
+  #depart(id: string): void {
     this.heartbeats.delete(id);
     this.#firstSeen.delete(id);
-    this.#departed.set(id, unixMs);
-    const [oldest = ''] = this.#departed.keys();
-    if (this.#departed.size > MAX_DEPARTURES) this.#departed.delete(oldest);
   }
 
   now(unixMs: number): RingSnapshot {

@@ -2,7 +2,6 @@ import type { MemberlistKv } from '@ml/kv';
 import { ringCodec } from '@ml/ring';
 import { ownRingOf, type RingFlags, shortRingName } from '@ml/ring/config';
 import { RingDesc } from '@ml/ring/model';
-import type { Departure } from './ring-watch.ts';
 
 /** A ring that pages and the API can show. */
 export interface KnownRing {
@@ -40,17 +39,11 @@ export function ringNamed<T extends KnownRing>(
 
 /** The ring as the store has it, without tombstones; empty if there is none. */
 export function ringIn(kv: Pick<MemberlistKv, 'entry'>, key: string): RingDesc {
-  const { value, deleted } = kv.entry(key) ?? {};
-  return deleted === false && value instanceof RingDesc
-    ? value.removeTombstones(undefined).value
-    : RingDesc.empty;
+  return storedRing(kv, key).removeTombstones(undefined).value;
 }
 
-/** The instances that have left, for as long as the store keeps their tombstones: five minutes by default. */
-export function tombstonesIn(kv: Pick<MemberlistKv, 'entry'>, key: string): readonly Departure[] {
-  const { value } = kv.entry(key) ?? {};
-  const instances = value instanceof RingDesc ? value.instances : [];
-  return instances
-    .filter(({ state }) => state === 'LEFT')
-    .map(({ id, heartbeatUnixS }) => ({ id, unixMs: heartbeatUnixS * 1000 }));
+/** As {@link ringIn}, with the tombstones. The store keeps them for five minutes by default. */
+export function storedRing(kv: Pick<MemberlistKv, 'entry'>, key: string): RingDesc {
+  const { value, deleted } = kv.entry(key) ?? {};
+  return deleted === false && value instanceof RingDesc ? value : RingDesc.empty;
 }

@@ -11,10 +11,9 @@ import {
   ProductCluster,
   PYROSCOPE_V2,
   pyroscope,
+  SEGMENT_WRITERS,
   tempo3,
 } from '../support/product-cluster.ts';
-
-const SEGMENT_WRITERS = 'collectors/segment-writer-ring';
 
 async function observed(
   yaml: string | undefined,
@@ -41,10 +40,10 @@ describe('no false comfort', () => {
     await cluster.observe();
     await cluster.runFor(6000);
     expect(await cluster.view()).toMatchObject({
-      safeToRestart: { instances: 0 },
       spare: 0,
       issues: [{ kind: 'unconfirmed', ids: ['i-1'] }],
     });
+    expect((await cluster.cli('ring show')).text).toContain('Safe to restart now: only i-1.');
     await cluster.runFor(25_000);
     expect(await cluster.view()).toMatchObject({ healthy: 3, issues: [{ kind: 'silent' }] });
   });

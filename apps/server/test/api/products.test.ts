@@ -112,8 +112,9 @@ describe("with a product's configuration", () => {
     await put([{}, { ageS: 900 }, {}], 'collectors/live-store');
     // The second heartbeat shows that i-2 is alive.
     const view = await put([{}, { ageS: 900 }, {}], 'collectors/live-store');
-    expect(view).toMatchObject({ queries: 'work', safeToRestart: { instances: 1 } });
+    expect(view).toMatchObject({ queries: 'work', safeToRestart: { instances: 0 } });
     expect(await ask('/instances/i-0')).toMatchObject({ safeToRestart: false });
+    expect(await ask('/instances/i-1')).toMatchObject({ safeToRestart: true });
     expect(await ask('/owners?key=4bf92f')).toMatchObject({
       partition: 0,
       healthy: 1,

@@ -25,7 +25,8 @@ test('a zone waits for the live-stores that still replay, which gossip shows as 
     ),
   });
   expect(cluster.asked).toContain(`http://${replaying.node.ip}:3201/ready`);
-  expect((await once(cluster, 'live-store-zone-b-0')).code).toBe(0);
+  expect((await once(cluster, 'live-store-zone-b-0')).code).toBe(3);
+  expect((await once(cluster, 'live-store-zone-b-0', ' --max-unavailable=2')).code).toBe(0);
   expect(await once(cluster, 'zone-b', ' --skip-ready')).toMatchObject({
     code: 0,
     text: expect.stringContaining('gossip alone'),

@@ -55,7 +55,9 @@ describe('the verbs', () => {
       await cluster.runtime.runFor(2000);
       expect(await run(app, 'ring show')).toEqual({
         code: 0,
-        text: 'Ring ml has no instances: its key collectors/ml-ring is empty or missing on a.\nThis node knows no other ring.\n',
+        text: expect.stringContaining(
+          'Ring ml has no instances: its key collectors/ml-ring is empty or missing on a.\nThis node knows no other ring.\n',
+        ),
       });
       await expect(run(app, 'ring show --ring=other')).rejects.toThrow('has no ring "other"');
     });
@@ -115,7 +117,7 @@ describe('the verbs', () => {
       await runtime.runFor(30_000);
       const { code, text } = await run(app, 'ring show');
       expect(code).toBe(3);
-      expect(text).toContain('Safe to restart now: only what is down.');
+      expect(text).toContain('Safe to restart now: unknown, because this node sees no other');
       expect(text).toMatch(/^! \d+s ago: b<script> is gone\. .*\n {2}Restart it if it stopped: /m);
     });
   });

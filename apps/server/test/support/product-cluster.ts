@@ -12,9 +12,12 @@ import { readVerb } from '../../src/cli/verbs/index.ts';
 import { serverSection } from '../../src/config/server-config.ts';
 import { type ClusterView, clusterSchema } from '../../src/contract/schema/cluster.ts';
 import { SimCluster, type SimMember } from './cluster.ts';
-import { pagesOf } from './pages.ts';
+import { host, pagesOf } from './pages.ts';
 
 const HEARTBEAT_MS = 5000;
+export const DISTRIBUTORS = 'collectors/distributor';
+export const STORE_GATEWAYS = 'collectors/store-gateway';
+export const SEGMENT_WRITERS = 'collectors/segment-writer-ring';
 const MEMBERLIST = { gossipIntervalMs: 500, compressionEnabled: false };
 
 /** A member that announces nothing about itself, as those of a product. */
@@ -33,7 +36,7 @@ export interface Process {
   isReady: boolean;
 }
 
-/** Stand-ins for the instances of one ring of a product, and an observer, in virtual time. */
+/** Stand-ins for the instances of a product, and an observer, in virtual time. */
 export class ProductCluster implements AsyncDisposable {
   readonly sim: SimCluster = new SimCluster();
   readonly processes: Map<string, Process> = new Map();
@@ -41,6 +44,8 @@ export class ProductCluster implements AsyncDisposable {
   readonly asked: string[] = [];
   readonly key: string;
   readonly #yaml: string | undefined;
+  /** The rings of each instance that is not only in {@link key}. */
+  readonly #keys = new Map<string, readonly string[]>();
   readonly #standIns: Cluster[] = [];
   readonly #seed: StandIn;
   #observer: { readonly node: SimMember; readonly app: FastifyInstance } | undefined;
@@ -77,7 +82,7 @@ export class ProductCluster implements AsyncDisposable {
     flags?: readonly string[];
     onlyAt?: string;
   } = {}): Promise<void> {
-    if (this.#observer !== undefined) this.#kill(this.observer.ip, this.observer.member);
+    this.killObserver();
     const source =
       this.#yaml === undefined
         ? ['-ring.mode=observer', `-ring.observe=${this.key}`]
@@ -102,6 +107,13 @@ export class ProductCluster implements AsyncDisposable {
     await this.sim.during(node.start());
   }
 
+  killObserver(): void {
+    if (this.#observer === undefined) return;
+    this.observer.watch[Symbol.dispose]();
+    this.#kill(this.observer.ip, this.observer.member);
+    this.#observer = undefined;
+  }
+
   /** Starts a process that gossips, and has not registered yet. */
   async launch(id: string): Promise<Process> {
     const node = this.#standIn(id);
@@ -116,8 +128,12 @@ export class ProductCluster implements AsyncDisposable {
   }
 
   /** Starts ready instances. They have the same tokens in each run. */
-  async start(instances: readonly { id: string; zone?: string; tokens?: number }[]): Promise<void> {
+  async start(
+    instances: readonly { id: string; zone?: string; tokens?: number }[],
+    keys: readonly string[] = [this.key],
+  ): Promise<void> {
     for (const { id, zone = '', tokens = 16 } of instances) {
+      this.#keys.set(id, keys);
       const random = seededRandom(1).fork(id);
       const process = await this.launch(id);
       process.isReady = true;
@@ -136,23 +152,25 @@ export class ProductCluster implements AsyncDisposable {
       heartbeatUnixS,
     });
     process.entry = entry;
-    await process.node.cluster.kv
-      .client(ringCodec)
-      .cas(this.key, (desc = RingDesc.empty) =>
-        desc.get(id)?.heartbeatUnixS === heartbeatUnixS ? undefined : desc.set(entry),
-      )
-      .catch((error) => {
-        if (process.isRunning) throw error;
-      });
+    await this.#change(id, (desc = RingDesc.empty) =>
+      desc.get(id)?.heartbeatUnixS === heartbeatUnixS ? undefined : desc.set(entry),
+    ).catch((error) => {
+      if (process.isRunning) throw error;
+    });
   }
 
-  /** Each instance owns the partition whose number ends its name. */
+  async #change(id: string, change: (desc?: RingDesc) => RingDesc | undefined): Promise<void> {
+    const client = this.process(id).node.cluster.kv.client(ringCodec);
+    await Promise.all((this.#keys.get(id) ?? [this.key]).map((key) => client.cas(key, change)));
+  }
+
+  /** Each instance of the first ring owns the partition whose number ends its name. */
   async partition(key: string, count: number): Promise<void> {
     const now = this.sim.runtime.clock.unixMs();
     let desc = PartitionRingDesc.empty;
     for (let id = 0; id < count; id++) desc = desc.addPartition(id, 'Active', now);
-    for (const id of this.processes.keys())
-      desc = desc.setOwner(id, Number(/\d+$/.exec(id)?.[0]), now);
+    for (const [id, keys] of this.#keys)
+      if (keys.includes(this.key)) desc = desc.setOwner(id, Number(/\d+$/.exec(id)?.[0]), now);
     await this.sim.during(this.#seed.cluster.kv.client(partitionRingCodec).cas(key, () => desc));
   }
 
@@ -163,18 +181,17 @@ export class ProductCluster implements AsyncDisposable {
   }
 
   /** Stops a process gracefully. */
-  async stop(id: string, { unregisters }: { unregisters: boolean }): Promise<void> {
+  async stop(
+    id: string,
+    { unregisters, leavingMs = 1000 }: { unregisters: boolean; leavingMs?: number },
+  ): Promise<void> {
     const process = this.process(id);
     process.isReady = false;
     await this.sim.during(this.write(id, { state: 'LEAVING' }));
-    await this.runFor(1000);
+    await this.runFor(leavingMs);
     if (unregisters) {
       process.entry = undefined;
-      await this.sim.during(
-        process.node.cluster.kv
-          .client(ringCodec)
-          .cas(this.key, (desc) => desc?.filter((one) => one.id !== id)),
-      );
+      await this.sim.during(this.#change(id, (desc) => desc?.filter((one) => one.id !== id)));
     } else await this.sim.during(this.write(id, {}));
     process.isRunning = false;
     await this.sim.during(process.node.cluster.leave());
@@ -202,8 +219,18 @@ export class ProductCluster implements AsyncDisposable {
   ): Promise<{ code: number; text: string }> {
     const parsed = readVerb(typeof line === 'string' ? line.split(' ') : line);
     if (typeof parsed !== 'object') throw new TypeError(`${line} is no verb`);
-    const fetch = async (url: string | URL | Request) => {
-      const answer = await this.app.inject(String(url).replace('http://node', ''));
+    const fetch = async (url: string | URL | Request, { body }: RequestInit = {}) => {
+      const path = String(url).replace('http://node', '');
+      const answer = await (typeof body === 'string'
+        ? this.sim.during(
+            this.app.inject({
+              method: 'POST',
+              url: path,
+              payload: JSON.parse(body),
+              headers: { host },
+            }),
+          )
+        : this.app.inject(path));
       const headers = { 'content-type': String(answer.headers['content-type']) };
       return new Response(answer.body, { status: answer.statusCode, headers });
     };
@@ -277,6 +304,7 @@ export function pyroscope(ring = ''): string {
 }
 
 export const PYROSCOPE_V2 = 'metastore: {}\nlimits: { write_path: segment-writer }';
+export const SINGLE_BINARIES = `target: all\nmetastore: { raft: { bootstrap_expect_peers: 3 } }\nlimits: { write_path: segment-writer }`;
 const TEMPO_3 = 'live_store: {}\nserver: { http_listen_port: 3201 }';
 
 /** The live-stores of Tempo 3 in two zones. */

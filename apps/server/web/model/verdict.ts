@@ -1,6 +1,6 @@
-import type { ClusterView, Issue } from '../../src/contract/schema/cluster.ts';
+import type { ClusterView, Issue, ProductView } from '../../src/contract/schema/cluster.ts';
 import type { InstanceView } from '../../src/contract/schema/instances.ts';
-import { queryFailure } from '../../src/verdicts/ring-words.ts';
+import { productFails, queryFailure, reasonsOf } from '../../src/verdicts/ring-words.ts';
 import type { Tone } from './condition.ts';
 import { count, keyShare, list } from './format.ts';
 
@@ -30,11 +30,14 @@ type Judged = Pick<
   | 'partitions'
   | 'causes'
   | 'ifDown'
+  | 'product'
 >;
 
 /** The answer to "does anything fail?". It speaks of keys: instances that are down may or may not matter. */
 export function verdictOf(cluster: Judged): Verdict {
-  const { total, healthy, assumed, issues } = cluster;
+  const { total, healthy, assumed, issues, product } = cluster;
+  if (product !== undefined && failsElsewhere(cluster) && !isPartitioned(issues))
+    return productVerdict(product);
   const verdict = judge(cluster);
   if (assumed === undefined || isPartitioned(issues) || cluster.outage === true) return verdict;
   const headline = `${share(healthy, total)} ${healthy === 1 ? 'looks' : 'look'} healthy; the rest is assumed`;
@@ -42,17 +45,44 @@ export function verdictOf(cluster: Judged): Verdict {
   return { tone: verdict.tone === 'ok' ? 'move' : 'warn', word: 'Assumed', headline, detail };
 }
 
+/** Whether the product fails in a way that the verdict on this ring does not tell. */
+function failsElsewhere({ product, ring, failingWrites = 0, queries }: Judged): boolean {
+  if (product === undefined || !productFails(product)) return false;
+  const parts = [...product.writes.parts, ...product.queries.parts];
+  return (
+    parts.some(({ name, state }) => state === 'fail' && name !== ring.name) ||
+    product.writes.failing !== failingWrites ||
+    (product.queries.state === 'fail') !== (queries === 'fail')
+  );
+}
+
+function productVerdict({ writes, queries }: ProductView): Verdict {
+  const some = writes.failing === 1 ? 'All writes' : `${keyShare(writes.failing)} of the writes`;
+  const failing =
+    writes.state !== 'fail'
+      ? 'Queries'
+      : queries.state === 'fail'
+        ? `${some} and all queries`
+        : some;
+  const reasons = new Set([reasonsOf(writes, 'fail'), reasonsOf(queries, 'fail')].filter(Boolean));
+  const detail = `They fail because ${[...reasons].join('; ')}.`;
+  return { tone: 'bad', word: 'Failing', headline: `${failing} fail`, detail };
+}
+
 function judge(cluster: Judged): Verdict {
   const { self, ring, total, healthy, keys, issues } = cluster;
   const [lost, enough, all] = keys;
   const suspected = issues.filter(isDoubt).flatMap(({ ids }) => ids);
-  const down = troublesOf(issues).reduce((sum, { ids }) => sum + ids.length, 0) - suspected.length;
+  const missing = issues.filter(({ kind }) => kind === 'missing').flatMap(({ ids }) => ids);
+  const troubled = troublesOf(issues).reduce((sum, { ids }) => sum + ids.length, 0);
+  const down = troubled - suspected.length - missing.length;
   const moving = Math.max(0, total - healthy - down);
   if (isPartitioned(issues)) {
     const headline = issues.some(({ kind }) => kind === 'alone')
       ? `${self} sees no other member`
       : `No other member can reach ${self}`;
-    const detail = 'What you see is only what this node knows. The others may be fine.';
+    const detail =
+      'What you see is only what this node knows. The others may all be down, or be fine.';
     return { tone: 'bad', word: 'Partitioned', headline, detail };
   }
   if (cluster.blind === true) {
@@ -71,7 +101,12 @@ function judge(cluster: Judged): Verdict {
   }
   const trouble = ringTrouble(cluster);
   if (trouble !== undefined) return trouble;
-  if (ring.strategy === 'list') return listVerdict(cluster, suspected);
+  if (ring.strategy === 'list') {
+    const verdict = listVerdict(cluster, suspected);
+    return verdict.tone === 'ok' && missing.length > 0
+      ? missingVerdict(missing, verdict.detail)
+      : verdict;
+  }
   if (lost + enough + all === 0) {
     const headline = 'This ring has members but no keys';
     const detail = `${count(total, 'instance')} registered, none with tokens. Nothing can be written yet.`;
@@ -103,6 +138,7 @@ function judge(cluster: Judged): Verdict {
       detail: '',
     };
   }
+  if (missing.length > 0) return missingVerdict(missing, 'Every key works.');
   if (moving > 0) {
     const headline = `${share(moving, total)} ${isAre(moving)} joining or leaving, every key works`;
     return enough > 0
@@ -129,6 +165,16 @@ function judge(cluster: Judged): Verdict {
   return { tone: 'ok', word: 'Healthy', headline, detail };
 }
 
+function missingVerdict(ids: readonly string[], detail: string): Verdict {
+  const who = ids.length === 1 ? ids.join() : count(ids.length, 'instance');
+  return {
+    tone: 'warn',
+    word: 'Degraded',
+    headline: `${who} ${isAre(ids.length)} missing`,
+    detail,
+  };
+}
+
 /** What is wrong although every key has its quorum. */
 function ringTrouble(cluster: Judged): Verdict | undefined {
   if (cluster.keys[0] > 0) return undefined;
@@ -148,10 +194,11 @@ function ringTrouble(cluster: Judged): Verdict | undefined {
   };
 }
 
-function outageVerdict({ failingWrites, queries, total, ring }: Judged): Verdict {
+function outageVerdict({ failingWrites, queries, total, ring, product }: Judged): Verdict {
+  const matters = product === undefined || productFails(product);
   const failing = [
-    ...(failingWrites ? ['writes'] : []),
-    ...(queries === 'fail' ? ['queries'] : []),
+    ...(matters && failingWrites ? ['writes'] : []),
+    ...(matters && queries === 'fail' ? ['queries'] : []),
   ];
   const headline =
     failing.length > 0 ? `All ${list(failing)} fail` : 'No process of this ring runs';
@@ -172,7 +219,7 @@ function listVerdict(cluster: Judged, suspected: readonly string[]): Verdict {
     return { tone: 'warn', word: 'Unsure', headline: 'The partitions are unknown', detail };
   }
   const detail = ring.writesToAny
-    ? 'Writes work: any one healthy instance can take them.'
+    ? 'Any one healthy instance can take the writes.'
     : partitions === undefined
       ? 'This ring only lists processes; it places no keys.'
       : 'Queries work: every partition has a healthy owner. Writes go to Kafka, and are not judged.';
@@ -231,7 +278,11 @@ export function safeWords(
     safeToRestart,
     issues,
     queries,
-  }: Pick<ClusterView, 'ring' | 'keys' | 'healthy' | 'safeToRestart' | 'issues' | 'queries'>,
+    product,
+  }: Pick<
+    ClusterView,
+    'ring' | 'keys' | 'healthy' | 'safeToRestart' | 'issues' | 'queries' | 'product'
+  >,
   all: readonly InstanceView[] = [],
 ): string {
   if (isPartitioned(issues)) return 'ask another node. This one is partitioned from the others.';
@@ -246,15 +297,19 @@ export function safeWords(
   }
   if (instances > 0 && instances === healthy) return 'any one instance at a time.';
   if (instances > 0) {
-    const ids = all.filter((one) => one.safeToRestart).map(({ id }) => id);
+    const ids = all.filter((one) => one.healthy && one.safeToRestart).map(({ id }) => id);
     const which =
       ids.length > 0 && ids.length <= MAX_NAMED
         ? list(ids)
         : `${instances} of the healthy instances (the page of each says whether it is one)`;
-    return `${which}, one at a time. Requests depend on each of the others.`;
+    return instances === 1 ? `only ${which}.` : `${which}, one at a time.`;
   }
-  if (keys[0] > 0 || queries === 'fail' || healthy === 0) return 'only what is down.';
+  if (keys[0] > 0 || queries === 'fail' || healthy === 0 || productFails(product))
+    return 'only what is down.';
   const isDown = troublesOf(issues).some((issue) => !isDoubt(issue));
+  const isWaiting = otherwiseLost === 0 && (isDown || (product?.unavailable.length ?? 0) > 0);
+  if (isWaiting)
+    return `${isDown ? 'only what is down' : 'nothing'}, until all instances are back.`;
   return `${isDown ? 'only what is down' : 'nothing'}. One more instance down ${hasZones && otherwiseLost > 0 ? 'would stop writes for some keys' : loss}.`;
 }
 

@@ -28,7 +28,9 @@ export function IssueRow({
   const { subject, predicate } = issueTitle(issue);
   const { ids, accuser, confirmedBy, tried = [] } = issue;
   const [first = ''] = ids;
-  const tone = ['drift', 'suspected', 'unconfirmed'].includes(issue.kind) ? 'warn' : 'bad';
+  const tone = ['drift', 'missing', 'suspected', 'unconfirmed'].includes(issue.kind)
+    ? 'warn'
+    : 'bad';
   const network =
     issue.kind === 'drift' ? undefined : ownNetwork(ids, live.snapshot.value?.instances ?? []);
   const href = ids.length === 1 ? instanceLink(first) : linkTo('members', { f: 'bad' });
@@ -38,7 +40,7 @@ export function IssueRow({
       <div>
         <h3>
           {subject !== '' &&
-            (isHere ? (
+            (isHere || issue.kind === 'missing' ? (
               subject
             ) : (
               <a href={href} class={ids.length === 1 ? 'mono' : undefined}>

@@ -1,8 +1,13 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import type { ClusterView } from '../../src/contract/schema/cluster.ts';
+import type { ClusterView, ProductView } from '../../src/contract/schema/cluster.ts';
 import { zonesOf } from '../../src/verdicts/plan/ring-plan.ts';
-import { ifDownWords, replayCaveat } from '../../src/verdicts/ring-words.ts';
+import {
+  elsewhereWords,
+  ifDownWords,
+  productWords,
+  replayCaveat,
+} from '../../src/verdicts/ring-words.ts';
 import { goTo, instanceLink, linkTo } from '../address.ts';
 import { live } from '../data/live.ts';
 import { liveRing, tonesOf, wordsOf } from '../data/ring-plan.ts';
@@ -82,8 +87,9 @@ function Answer({
   readonly onPoint: (ids: readonly string[]) => void;
 }): JSX.Element {
   const verdict = verdictOf(cluster);
-  const { ring, issues, keys, causes = [] } = cluster;
+  const { ring, issues, keys, product, causes = [] } = cluster;
   const ifDown = ifDownWords(cluster, keyShare);
+  const elsewhere = elsewhereWords(cluster);
   const hasKeys = keys.some((share) => share > 0);
   return (
     <div class="answer">
@@ -93,6 +99,7 @@ function Answer({
       </div>
       <h1>{verdict.headline}</h1>
       {verdict.detail !== '' && <p class="mute">{verdict.detail}</p>}
+      {product?.name !== undefined && <ProductLines product={product} />}
       {ifDown !== undefined && <p class="safe assumed">{ifDown}</p>}
       <Assumed text={cluster.assumed} />
       {hasKeys && <CoverageBar keys={keys} rf={ring.rf} needed={ring.needed} />}
@@ -107,8 +114,25 @@ function Answer({
       {issues.map((issue) => (
         <IssueRow key={`${issue.kind} ${issue.ids[0]}`} issue={issue} onPoint={onPoint} />
       ))}
-      {issues.length === 0 && verdict.tone === 'ok' && <NothingToDo />}
+      {elsewhere !== undefined && (
+        <article class="issue">
+          <Icon name="warn" colour="warn" />
+          <div>
+            <h3>{elsewhere}</h3>
+          </div>
+        </article>
+      )}
+      {issues.length === 0 && elsewhere === undefined && verdict.tone === 'ok' && <NothingToDo />}
     </div>
+  );
+}
+
+function ProductLines({ product }: { readonly product: ProductView }): JSX.Element {
+  const [writes, queries, ...limits] = productWords(product, keyShare);
+  return (
+    <p class="safe">
+      <b>{product.name}.</b> {writes} {queries} <span class="mute">{limits.join(' ')}</span>
+    </p>
   );
 }
 

@@ -15,10 +15,18 @@ export const ringWait: Verb = {
   details: [
     'ml-server ring wait --safe-to-restart ingester-3 && restart ingester-3',
     '',
-    'Exits with 0 once all writes and queries work without it, and the other',
-    'instances answer /ready. Call it after the previous instance has stopped.',
+    'Exits with 0 once all writes and queries work without it, and all other',
+    'instances are back and ready. Call it after the previous one has stopped.',
   ],
-  options: ['safe-to-restart', 'timeout', 'skip-ready', 'returns-within'],
+  options: [
+    'safe-to-restart',
+    'timeout',
+    'skip-ready',
+    'returns-within',
+    'max-unavailable',
+    'replicas',
+    'only-ring',
+  ],
   run: async ({ api, terminal, options }) => {
     const { ring, 'safe-to-restart': target, 'returns-within': returnsWithin } = options;
     if (!target) throw usageError(ringWait, 'name an instance or a zone with --safe-to-restart');
@@ -28,16 +36,26 @@ export const ringWait: Verb = {
       ring,
       target,
       skipReady: options['skip-ready'] ? 'true' : undefined,
+      onlyRing: options['only-ring'] ? 'true' : undefined,
+      maxUnavailable: countOf('max-unavailable', options['max-unavailable']),
+      replicas: countOf('replicas', options.replicas),
       returnsWithinMs:
         returnsWithin === undefined ? undefined : `${durationOf('returns-within', returnsWithin)}`,
     };
     let said = '';
+    // A node that restarts meanwhile has forgotten who is missing.
+    let known = { awaited: '[]', atMs: terminal.now() };
     for (;;) {
-      const answer = await api.get<SafeToRestart>('/safe-to-restart', query).catch(refusalOf);
+      const awaitedAgeMs = `${Math.round(terminal.now() - known.atMs)}`;
+      const answer = await api
+        .get<SafeToRestart>('/safe-to-restart', { ...query, awaited: known.awaited, awaitedAgeMs })
+        .catch(refusalOf);
       if (!(answer instanceof ApiError)) {
         terminal.write(options.json ? json(answer) : safeText(answer));
         return exitCodes.done;
       }
+      const awaited = answer.problem?.awaited;
+      if (awaited !== undefined) known = { awaited: JSON.stringify(awaited), atMs: terminal.now() };
       if (answer.message !== said) terminal.warn(`${answer.message}\n`);
       said = answer.message;
       const leftMs = deadline - terminal.now();
@@ -77,6 +95,15 @@ function safeText({ ids, ready }: SafeToRestart): string {
       ? 'By gossip alone: /ready was not asked.'
       : `Other instances that are ready: ${ready}.`;
   return lines([`Safe to restart: ${named(ids)}. ${basis}`]);
+}
+
+/** @throws {ConfigError} */
+function countOf(option: string, text: string | undefined): string | undefined {
+  if (text === undefined || /^[1-9]\d{0,5}$/.test(text)) return text;
+  throw usageError(
+    ringWait,
+    `--${option} takes a whole number from 1 to 999999, not ${JSON.stringify(text)}`,
+  );
 }
 
 /** @throws {ConfigError} */

@@ -5,8 +5,10 @@ import type { ForgetRequest, Forgotten, InstanceView } from '../../contract/sche
 import type { OwnersView } from '../../contract/schema/owners.ts';
 import { relative, rfc3339 } from '../../contract/time.ts';
 import {
+  elsewhereWords,
   ifDownWords,
-  queryFailure,
+  productFails,
+  productWords,
   replayCaveat,
   sourceWords,
   unreadable,
@@ -25,7 +27,10 @@ export const ringShow: Verb = {
     terminal.write(options.json ? json({ cluster, instances }) : ringText(cluster, instances));
     const { keys, failingWrites = keys[0], queries, outage, assumed } = cluster;
     const fails = failingWrites > 0 || queries === 'fail';
-    if (outage === true || (fails && assumed === undefined)) return exitCodes.keysLost;
+    // A ring that was asked for by name counts even if the product works without it, as that of the compactors.
+    const isCounted = ring !== undefined || cluster.product === undefined;
+    const ringFails = outage === true || (fails && assumed === undefined);
+    if (productFails(cluster.product) || (isCounted && ringFails)) return exitCodes.keysLost;
     return cluster.blind === true ? exitCodes.unknown : exitCodes.done;
   },
 };
@@ -36,12 +41,13 @@ export function ringText(cluster: ClusterView, instances: readonly InstanceView[
   const troubles = [
     ...(cluster.causes ?? []).flatMap(({ cause, fix }) => [`! ${cause}`, `  ${fix}`]),
     ...issues.flatMap((issue) => issueLines(issue, now)),
+    ...[elsewhereWords(cluster) ?? []].flat().map((line) => `! ${line}`),
   ];
   if (total === 0) {
     const others = cluster.rings.filter(({ key }) => key !== ring.key).map(({ name }) => name);
     return lines([
       `Ring ${ring.name} has no instances: its key ${ring.key} is empty or missing on ${cluster.self}.`,
-      ...(cluster.outage === true ? serviceLines(cluster) : []),
+      ...(cluster.outage === true || productFails(cluster.product) ? serviceLines(cluster) : []),
       others.length === 0
         ? 'This node knows no other ring.'
         : `Other rings, for --ring: ${others.join(', ')}.`,
@@ -81,34 +87,30 @@ export function ringText(cluster: ClusterView, instances: readonly InstanceView[
   ].join('\n');
 }
 
-/** Whether writes and queries work. */
+/** Whether the product's writes and queries work, and the keys of this ring. */
 function serviceLines(cluster: ClusterView): readonly string[] {
-  const { queries, assumed, outage, failingSince: since, now } = cluster;
+  const { product, assumed, outage, failingSince: since, now } = cluster;
   const hedge = assumed === undefined || outage === true ? '' : ', if the assumptions hold';
+  // In a cluster of ml-servers, the keys say it all.
+  const isPlain =
+    product?.name === undefined && product?.queries.parts.length === 0 && outage !== true;
   return [
-    writesLine(cluster, hedge),
-    queries &&
-      `Queries${hedge}: ${queries === 'work' ? 'work' : `fail, because ${queryFailure(cluster)}`}.`,
+    ...(product === undefined || (isPlain && product.writes.parts.length < 2)
+      ? []
+      : productWords(product, percent)),
+    keysLine(cluster, hedge),
     since &&
       `Failing since ${rfc3339(since.t - (since.t % 1000))} (${relative(since.t, now)})${since.orEarlier ? ' or earlier' : ''}${hedge}.`,
     ifDownWords(cluster, percent),
   ].filter((line) => line !== undefined);
 }
 
-function writesLine(
-  { ring, keys, failingWrites, total, outage }: ClusterView,
-  hedge: string,
-): string {
+function keysLine({ ring, keys, outage }: ClusterView, hedge: string): string | undefined {
   const [lost, enough, all] = keys;
-  if (failingWrites === 1 && (ring.strategy === 'list' || lost < 1 || total === 0))
-    return `Writes${hedge}: all fail.`;
-  if (ring.strategy !== 'list') {
-    return `Keys${hedge}: ${percent(all)} have all replicas, ${percent(enough)} have enough, ${percent(lost)} cannot be written.`;
-  }
-  if (ring.writesToAny === true)
-    return `Writes${hedge}: work. Any one healthy instance can take them.`;
-  if (ring.partitions !== undefined) return 'Writes: they go to Kafka, and are not judged.';
-  return outage === true ? 'No process of this ring runs.' : 'Keys: this ring places none.';
+  if (outage === true && (ring.strategy === 'list' || lost < 1))
+    return 'No instance of this ring can serve.';
+  if (ring.strategy === 'list') return undefined;
+  return `Keys${hedge}: ${percent(all)} have all replicas, ${percent(enough)} have enough, ${percent(lost)} cannot be written.`;
 }
 
 /** The partitions without a healthy owner first. */
@@ -128,7 +130,7 @@ function partitionTable(partitions: readonly PartitionView[]): string {
 const MAX_NAMED = 10;
 
 function safeText(
-  { safeToRestart, healthy, issues }: ClusterView,
+  { safeToRestart, healthy }: ClusterView,
   instances: readonly InstanceView[],
 ): string {
   const { zones, instances: count, unknown } = safeToRestart;
@@ -136,10 +138,11 @@ function safeText(
   if (zones.length === 1) return `only the zone ${zones[0]}`;
   if (zones.length > 1) return `any one zone of ${zones.join(', ')}`;
   if (count === healthy && count > 0) return `any one of ${count} instances`;
-  const ids = instances.filter((one) => one.safeToRestart).map(({ id }) => id);
+  const ids = instances.filter((one) => one.healthy && one.safeToRestart).map(({ id }) => id);
   const more = ids.length > MAX_NAMED ? ` and ${ids.length - MAX_NAMED} more (see --json)` : '';
+  if (ids.length === 1) return `only ${ids.join()}`;
   if (ids.length > 0) return `any one of ${ids.slice(0, MAX_NAMED).join(', ')}${more}`;
-  const isDown = issues.some(({ kind }) => ['gone', 'silent', 'stuck'].includes(kind));
+  const isDown = instances.some((one) => one.safeToRestart);
   return isDown ? 'only what is down' : 'nothing';
 }
 

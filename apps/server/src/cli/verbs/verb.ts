@@ -82,8 +82,15 @@ const ownOptions = {
   'returns-within': {
     type: 'string',
     value: '<time>',
-    help: 'Wait so long for one that has left. Default 5m.',
+    help: 'Wait only so long for one that has left.',
   },
+  'max-unavailable': {
+    type: 'string',
+    value: '<n>',
+    help: 'Instances or zones that may be out. Default 1.',
+  },
+  replicas: { type: 'string', value: '<n>', help: 'How many instances the ring must have.' },
+  'only-ring': { type: 'boolean', help: 'Judge no other ring of the product.' },
   force: { type: 'boolean', help: 'Even if the instance may be alive or the key is in use.' },
   hash: {
     type: 'string',

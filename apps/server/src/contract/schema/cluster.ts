@@ -71,6 +71,7 @@ const issueSchema = z
         'gone',
         'stuck',
         'silent',
+        'missing',
         'suspected',
         'unconfirmed',
         'alone',
@@ -79,7 +80,7 @@ const issueSchema = z
         'address',
       ])
       .describe(
-        'gone: no heartbeat, and gossip says dead or left. stuck: no heartbeat, but gossip reaches it. silent: no heartbeat, and gossip knows no member of that name. suspected: it sent a heartbeat recently, but does not answer gossip now. unconfirmed: gossip knows no member of that name, and this node has seen no recent heartbeat arrive. alone: this node sees no other member, though it has addresses to join. unreachable: no other member can reach this node. drift: the settings of nodes differ; only ml-server nodes announce theirs. address: live instances share an address.',
+        'gone: no heartbeat, and gossip says dead or left. stuck: no heartbeat, but gossip reaches it. silent: no heartbeat, and gossip knows no member of that name. missing: it has left the ring, and has neither returned nor been forgotten. suspected: it sent a heartbeat recently, but does not answer gossip now. unconfirmed: gossip knows no member of that name, and this node has seen no recent heartbeat arrive. alone: this node sees no other member, though it has addresses to join. unreachable: no other member can reach this node. drift: the settings of nodes differ; only ml-server nodes announce theirs. address: live instances share an address.',
       ),
     ids: z.array(z.string()).describe('Instances with the same problem since the same time.'),
     zone: z.string().optional().describe('Their zone, if they are all in one.'),
@@ -133,6 +134,43 @@ const partitionSchema = z
   .meta({ id: 'Partition' });
 export type PartitionView = Described<typeof partitionSchema>;
 
+const stateSchema = z.enum(['work', 'fail', 'unknown']);
+
+const partSchema = z
+  .object({
+    name: z.string().describe('A ring, or a Raft group whose voters are the instances of one.'),
+    state: stateSchema,
+    failing: share.describe("The share of the path's requests that fail because of it."),
+    reason: z.string().optional().describe('Why they fail, or why that is unknown.'),
+  })
+  .meta({ id: 'Part' });
+export type PartView = Described<typeof partSchema>;
+
+const pathSchema = z
+  .object({
+    state: stateSchema.describe(
+      'fail: a part fails. unknown: no part is known to work, or the main ring is unknown.',
+    ),
+    failing: share.describe('The share of the requests that fail.'),
+    parts: z.array(partSchema).describe('What the path needs, as far as gossip can show it.'),
+    notChecked: z.array(z.string()).describe('What else it needs.'),
+  })
+  .meta({ id: 'Path' });
+export type PathView = Described<typeof pathSchema>;
+
+const productSchema = z
+  .object({
+    name: z.string().optional().describe('Absent if no Grafana product is known.'),
+    writes: pathSchema,
+    queries: pathSchema,
+    unavailable: z
+      .array(z.object({ ring: z.string(), id: z.string(), trouble: z.string() }))
+      .describe('Instances that hold data and cannot be relied on. They keep the gate closed.'),
+  })
+  .describe('The verdict on all rings together. It is the same whichever ring is asked for.')
+  .meta({ id: 'Product' });
+export type ProductView = Described<typeof productSchema>;
+
 export const clusterSchema = z
   .object({
     self: z.string().describe('Name of the member that answers.'),
@@ -157,6 +195,7 @@ export const clusterSchema = z
       settings: z.array(settingSchema).optional().describe('What it is judged by, with sources.'),
       version: z.string().describe('Changes with the tokens; the ETag of /tokens without quotes.'),
     }),
+    product: productSchema.optional(),
     rings: z.array(ringSummarySchema).describe('All rings in the store, the main ring first.'),
     partitionRings: z.array(
       z.object({
@@ -216,7 +255,9 @@ export const clusterSchema = z
         .describe(
           'Zones that may each restart as a whole now, with their keys and queries working.',
         ),
-      instances: count.describe('Healthy instances of which each may go down alone now.'),
+      instances: count.describe(
+        'Healthy instances for which the restart gate is open, if /ready agrees.',
+      ),
       unknown: z.string().optional().describe('Why this node cannot tell. Nothing is safe then.'),
       otherwiseLost: share.describe(
         'The most keys that could not be written if another zone went down; without zones, another instance.',

@@ -24,6 +24,11 @@ export const assumed = z
 
 // ---- Errors: problem documents as in RFC 9457 ----
 
+export const awaitedSchema = z
+  .array(z.object({ ring: z.string(), id: z.string(), zone: z.string() }))
+  .describe('Instances that have left a ring, by its key, and have not returned.');
+export type Awaited = Described<typeof awaitedSchema>;
+
 export const problemSchema = z
   .object({
     type: z.string().describe('Always about:blank: the title says what kind of problem it is.'),
@@ -31,6 +36,7 @@ export const problemSchema = z
     status: z.int(),
     detail: z.string().describe('The cause, with the values that led to it.'),
     next: z.string().describe('What to do about it.'),
+    awaited: awaitedSchema.optional(),
   })
   .meta({ id: 'Problem' });
 export type Problem = Described<typeof problemSchema>;

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { count, type Described } from './common.ts';
 
-// ---- GET /safe-to-restart?target=&ring=&skipReady=&returnsWithinMs= ----
+// ---- GET /safe-to-restart?target=&ring=&skipReady=&maxUnavailable=… ----
 
 export const safeToRestartSchema = z
   .object({

@@ -81,6 +81,16 @@ function restOf(params: unknown): string {
   return typeof rest === 'string' ? rest : '';
 }
 
+/** @throws {ProblemError} when the text is no JSON that fits the schema */
+export function parseJson<T extends z.ZodType>(schema: T, text: string, what: string): z.output<T> {
+  try {
+    return parse(schema, JSON.parse(text), what);
+  } catch (error) {
+    if (error instanceof SyntaxError) return parse(schema, text, what);
+    throw error;
+  }
+}
+
 /** @throws {ProblemError} when the value does not fit the schema */
 function parse<T extends z.ZodType>(schema: T, value: unknown, what: string): z.output<T> {
   const result = schema.safeParse(value);

@@ -1,13 +1,16 @@
 import type { Cluster } from '@ml/cluster/core';
 import { ringCodec } from '@ml/ring';
-import { nearestIds } from '@ml/ring/model';
+import { nearestIds, RingDesc } from '@ml/ring/model';
 import type { Logger } from '@ml/runtime';
 import { ProblemError } from '../../contract/problem.ts';
 import type { ForgetRequest, Forgotten } from '../../contract/schema/instances.ts';
 import { forgetBlockedReason } from '../../verdicts/forgetting.ts';
 import { snapshotOf } from '../../verdicts/snapshot.ts';
+import { gapsOf } from '../../verdicts/unavailable.ts';
 import type { ClusterWatch } from '../../watch/cluster-watch.ts';
+import { forgottenTombstone } from '../../watch/departures.ts';
 import type { RingWatch } from '../../watch/ring-watch.ts';
+import { storedRing } from '../../watch/rings.ts';
 import { nowOf, ringOf } from './which-ring.ts';
 
 const MAX_OBJECTIONS = 5;
@@ -34,7 +37,9 @@ export async function forget(
       next: 'Ask another node.',
     });
   }
+  watch.refresh();
   const wanted = new Set(ids);
+  const absent = watch.rings.flatMap((one) => awaitedIn(watch, one, wanted));
   let forgotten: readonly string[] = [];
   await kv.client(ringCodec).cas(ring.key, (desc) => {
     const found = desc?.instances.filter(({ id }) => wanted.has(id)) ?? [];
@@ -49,6 +54,7 @@ export async function forget(
       });
     }
     if (found.length === 0) {
+      if (absent.length > 0) return undefined;
       // There can be thousands of ids, and each comparison takes time.
       const [first = ''] = ids;
       const meant = desc === undefined ? [] : nearestIds(desc, first);
@@ -77,11 +83,42 @@ export async function forget(
     }
     return desc?.filter(({ id }) => !wanted.has(id));
   });
-  watch.see(ring.key);
+  forgotten = [...new Set([...forgotten, ...absent])];
+  await markForgotten(watch, forgotten);
   for (const id of forgotten) {
     recordForgotten({ log, cluster: watch.cluster, client }, ring.name, id);
   }
   return { ring: ring.name, ids: forgotten };
+}
+
+/**
+ * Tells all nodes that some instances will not return, in every ring that waits for them. Their ordinary tombstones look
+ * like those of a restart.
+ */
+export async function markForgotten(watch: ClusterWatch, ids: readonly string[]): Promise<void> {
+  const { kv } = watch.cluster;
+  watch.refresh();
+  for (const ring of watch.rings) {
+    const awaited = awaitedIn(watch, ring, new Set(ids));
+    if (awaited.length === 0) continue;
+    await kv.client(ringCodec).cas(ring.key, (desc = RingDesc.empty) => {
+      const stored = storedRing(kv, ring.key);
+      const tombstones = awaited
+        .filter((id) => !desc.has(id))
+        .map((id) => forgottenTombstone(id, stored, kv.runtime.clock.unixMs()));
+      return tombstones.length === 0 ? undefined : RingDesc.of([...desc.instances, ...tombstones]);
+    });
+    watch.see(ring.key);
+  }
+}
+
+function awaitedIn(
+  watch: ClusterWatch,
+  ring: RingWatch,
+  ids: ReadonlySet<string>,
+): readonly string[] {
+  const missing = ring.departures.missing.map(({ id }) => id);
+  return [...missing, ...gapsOf(watch, ring)].filter((id) => ids.has(id));
 }
 
 /** Why some of these instances may be alive, by the ring as the store has it now. */

@@ -4,7 +4,7 @@ import { forgetInstance } from '@ml/ring/lifecycle';
 import { instanceStatuses, ringStatus } from '@ml/ring/page';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { type KnownRing, knownRings, ringIn, ringNamed } from '../../watch/rings.ts';
-import { forgetBlockedReasons, recordForgotten } from '../api/forget.ts';
+import { forgetBlockedReasons, markForgotten, recordForgotten } from '../api/forget.ts';
 import type { HttpContext } from '../context.ts';
 import { parameter } from '../form.ts';
 import { html } from '../html/html.ts';
@@ -119,6 +119,7 @@ async function forget(
     if (error instanceof UnknownInstanceError) return await sendText(reply, 404, error.message);
     throw error;
   }
+  await markForgotten(context.watch, [id]);
   recordForgotten({ log: context.log, cluster, client: request.ip }, ring.name, id);
   await reply.code(302).header('location', '#').send('');
 }

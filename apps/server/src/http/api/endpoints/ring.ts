@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { ProblemError } from '../../../contract/problem.ts';
 import { clusterSchema } from '../../../contract/schema/cluster.ts';
+import { awaitedSchema } from '../../../contract/schema/common.ts';
 import {
   forgetRequestSchema,
   forgottenSchema,
@@ -23,7 +24,7 @@ import { ownersOf, ownersOfMany } from '../../../verdicts/owners-view.ts';
 import { checkRestart } from '../../../verdicts/restart-gate.ts';
 import { replicationOf, snapshotOf } from '../../../verdicts/snapshot.ts';
 import { tokensBytes } from '../../../verdicts/tokens-view.ts';
-import { type Endpoint, endpoint } from '../endpoint.ts';
+import { type Endpoint, endpoint, parseJson } from '../endpoint.ts';
 import { forget } from '../forget.ts';
 import { nowOf, ringAt, ringOf } from '../which-ring.ts';
 import { at, ring } from './queries.ts';
@@ -133,6 +134,8 @@ const ownersOfManyKeys = endpoint({
   },
 });
 
+const atLeastOne = z.coerce.number().int().min(1).optional();
+
 const safeToRestart = endpoint({
   method: 'GET',
   path: '/safe-to-restart',
@@ -149,18 +152,33 @@ const safeToRestart = endpoint({
       .min(0)
       .optional()
       .describe(
-        'How long an instance that has left the ring is waited for. Default: five minutes.',
+        'How long an instance that has left the ring is waited for. Default: until it returns or is forgotten.',
       ),
+    maxUnavailable: atLeastOne.describe(
+      'How many instances may be unavailable, the target included; for a zone, how many zones. Default 1.',
+    ),
+    replicas: atLeastOne.describe('How many instances the ring must have.'),
+    onlyRing: z.stringbool().optional().describe('true: judge no other ring of the product.'),
+    awaited: z
+      .string()
+      .optional()
+      .describe('The field of that name in the last refusal, as JSON. A restarted node needs it.'),
+    awaitedAgeMs: z.coerce
+      .number()
+      .min(0)
+      .optional()
+      .describe('The time since that refusal, or else since the caller began to wait.'),
   }),
   answer: safeToRestartSchema,
   run: async ({ watch, context, query, reply }) => {
-    const shown = ringOf(watch, query.ring);
     reply.header('cache-control', 'no-store');
+    const awaited = parseJson(awaitedSchema, query.awaited ?? '[]', 'The parameter awaited');
     const now = () => {
-      watch.see(shown.key);
+      watch.refresh();
+      const shown = ringOf(watch, query.ring);
       return snapshotOf(watch, shown, nowOf(watch, shown));
     };
-    return await checkRestart(now, query, context.askReady);
+    return await checkRestart(now, { ...query, awaited }, context.askReady);
   },
 });
 

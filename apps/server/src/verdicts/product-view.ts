@@ -1,0 +1,127 @@
+import type { PartView, PathView, ProductView } from '../contract/schema/cluster.ts';
+import type { Needs, Voters } from '../products/facts.ts';
+import type { ClusterWatch } from '../watch/cluster-watch.ts';
+import { availabilityOf, isBlind } from './availability.ts';
+import { judgePartitions, quorumOf, shareOf } from './judgement.ts';
+import { holdsData, isNeeded, isRuledOut, needsOf } from './needs.ts';
+import { queryFailure } from './ring-words.ts';
+import { assumptionsOf } from './settings-view.ts';
+import type { ClusterSnapshot } from './snapshot.ts';
+import { unavailableOf } from './unavailable.ts';
+
+type Path = 'writes' | 'queries';
+
+/**
+ * Can the product take writes, and answer queries? The console, `ring show`, the metrics and the restart gate all take
+ * their answer from here.
+ * @param rings all rings at one time, the main ring first.
+ */
+export function productView(watch: ClusterWatch, rings: readonly ClusterSnapshot[]): ProductView {
+  const { product } = watch.knowledge;
+  const mainName = (watch.dataRing ?? watch.ring())?.name;
+  const unwatched = (product?.rings ?? []).filter(
+    ({ key, facts }) =>
+      isNeeded(facts.needs) &&
+      !isRuledOut({ watch, key }) &&
+      // Without the configuration, a ring is recognised under any prefix.
+      rings.every(({ ring }) => ring.key !== key && ring.rules.needs !== facts.needs),
+  );
+  const pathOf = (path: Path): PathView => {
+    const parts = [
+      ...rings.flatMap((snapshot) => partsOf(snapshot, path)),
+      ...unwatched
+        .filter(({ facts }) => facts.needs?.[path])
+        .map(({ facts }) => unseen(facts.name)),
+    ];
+    const isKnown =
+      parts.some(({ state }) => state === 'work') &&
+      parts.every(({ name, state }) => name !== mainName || state === 'work');
+    // Each write passes the distributors and then one of the other rings, whose shares do not overlap.
+    const failing = shareOf(parts.reduce((sum, part) => sum + part.failing, 0));
+    const state = failing > 0 ? 'fail' : isKnown ? 'work' : 'unknown';
+    return { state, failing, parts, notChecked: product?.unchecked[path] ?? [] };
+  };
+  return {
+    name: product?.facts.title,
+    writes: pathOf('writes'),
+    queries: pathOf('queries'),
+    unavailable: rings
+      .filter(holdsData)
+      .flatMap((snapshot) => unavailableOf(snapshot))
+      .map(({ ring, id, trouble }) => ({ ring: ring.name, id, trouble })),
+  };
+}
+
+function partsOf(snapshot: ClusterSnapshot, path: Path): readonly PartView[] {
+  const needs = needsOf(snapshot);
+  const voters = needs?.voters;
+  return [
+    needs?.[path] ? ringPart(snapshot, needs, path) : undefined,
+    voters && (path === 'queries' || voters.blocksWrites)
+      ? votersPart(snapshot, voters)
+      : undefined,
+  ].filter((part) => part !== undefined);
+}
+
+/** Undefined for writes that go to Kafka. */
+function ringPart(snapshot: ClusterSnapshot, needs: Needs, path: Path): PartView | undefined {
+  const { name, rules } = snapshot.ring;
+  const { failingWrites, queries, outage } = availabilityOf(snapshot, snapshot.isDown);
+  const isEmpty = snapshot.observed.inspection.instances.length === 0;
+  if (isBlind(snapshot)) return unknown(name, 'this node has seen no other member');
+  if (isEmpty && !outage) return unseen(name);
+  if (path === 'writes' && failingWrites === undefined) return undefined;
+  if (path === 'queries' && queries === undefined) {
+    return unknown(name, `this node has no partition ring ${rules.partitions}`);
+  }
+  const failing =
+    path === 'writes'
+      ? shareOf((failingWrites ?? 0) * (needs.writes ?? 0))
+      : Number(queries === 'fail');
+  if (!outage && assumptionsOf(snapshot).length > 0) {
+    return unknown(name, `settings are assumed, by which they ${failing > 0 ? 'fail' : 'work'}`);
+  }
+  if (failing === 0) return { name, state: 'work', failing };
+  const reason = isEmpty ? 'the ring is empty' : reasonOf(snapshot, path, outage);
+  return { name, state: 'fail', failing, reason };
+}
+
+function reasonOf({ judged, isDown }: ClusterSnapshot, path: Path, outage: boolean): string {
+  const { rules, inspection } = judged;
+  if (path === 'writes') {
+    if (outage || rules.writesToAny === true) return 'no instance is healthy';
+    return rules.strategy.value === 'list'
+      ? 'no partition is active'
+      : 'keys have too few healthy replicas';
+  }
+  const ring = {
+    partitions: rules.partitions,
+    rf: rules.factor.value,
+    needed: inspection.needed,
+    zoneAware: rules.zones.value,
+    strategy: rules.strategy.value,
+  };
+  const partitions = judgePartitions(judged, isDown);
+  return queryFailure({ ring, partitions, outage, total: inspection.instances.length });
+}
+
+/** A process votes whatever its state in the ring is. */
+function votersPart(snapshot: ClusterSnapshot, voters: Voters): PartView {
+  const { name, count } = voters;
+  const { inspection, unixMs } = snapshot.observed;
+  if (!snapshot.ring.hasHadInstances) return unseen(name);
+  const running = inspection.instances.filter(
+    ({ id }, at) => inspection.isFresh(at, unixMs) && !snapshot.isDown(id),
+  ).length;
+  if (running >= quorumOf(voters)) return { name, state: 'work', failing: 0 };
+  const reason = `Raft has no quorum with ${running} of ${count} voters`;
+  return { name, state: 'fail', failing: 1, reason };
+}
+
+function unseen(name: string): PartView {
+  return unknown(name, 'this node has never seen an instance');
+}
+
+function unknown(name: string, reason: string): PartView {
+  return { name, state: 'unknown', failing: 0, reason };
+}

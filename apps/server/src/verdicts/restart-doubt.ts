@@ -1,0 +1,52 @@
+import { toldRing } from '../member/shared-settings.ts';
+import { isBlind } from './availability.ts';
+import { sharedAddresses } from './issues.ts';
+import { assumptionsOf, assumptionText } from './settings-view.ts';
+import { type ClusterSnapshot, isPartitioned } from './snapshot.ts';
+
+/** Why this node cannot tell what is safe to restart. */
+export interface Doubt {
+  readonly reason: string;
+  readonly next: string;
+}
+
+export function doubtOf(snapshot: ClusterSnapshot): Doubt | undefined {
+  if (isBlind(snapshot) || isPartitioned(snapshot)) {
+    const reason = 'this node sees no other member, or none reaches it';
+    return { reason, next: 'Wait until it has joined, or ask another node.' };
+  }
+  const reason = reasonOf(snapshot);
+  if (reason === undefined) return undefined;
+  return { reason, next: assumptionText(assumptionsOf(snapshot)) ?? 'See ml-server ring show.' };
+}
+
+function reasonOf(snapshot: ClusterSnapshot): string | undefined {
+  const { ring, observed, members, judged } = snapshot;
+  const { rules } = ring;
+  const { instances } = observed.inspection;
+  if (assumptionsOf(snapshot).length > 0) return `settings of the ring ${ring.name} are assumed`;
+  if (rules.partitions !== undefined && judged.partitions === undefined) {
+    return `this node has no partition ring ${rules.partitions}`;
+  }
+  if (sharedAddresses(snapshot).length > 0) return 'instances share an address';
+  const disagrees = instances.some(({ id }) => {
+    const told = snapshot.isDown(id) ? undefined : toldRing(members.get(id)?.member, ring.key);
+    if (told === undefined) return false;
+    const isSameTimeout = Math.abs(told.timeoutMs - rules.timeoutMs.value) < 1;
+    return told.factor !== rules.factor.value || told.zones !== rules.zones.value || !isSameTimeout;
+  });
+  if (disagrees) {
+    return 'the nodes disagree on replication factor, zone awareness or heartbeat timeout';
+  }
+  const isUnmatched = instances.some(
+    ({ id }, at) =>
+      members.get(id) === undefined && observed.inspection.isFresh(at, observed.unixMs),
+  );
+  const missing = members.others.find(
+    ({ state, sinceUnixMs = 0 }) =>
+      state === 'suspect' ||
+      (state === 'dead' && observed.unixMs - sinceUnixMs < rules.timeoutMs.value),
+  );
+  if (!isUnmatched || missing === undefined) return undefined;
+  return `the member ${missing.member.name} is ${missing.state}, and may be an instance of this ring`;
+}

@@ -1,0 +1,109 @@
+import { InstanceDesc, RingDesc } from '@ml/ring/model';
+
+/** An instance that has left its ring. */
+export interface Departure {
+  readonly id: string;
+  readonly zone: string;
+  readonly unixMs: number;
+}
+
+/** Names that are remembered in each of the lists. */
+const MAX_REMEMBERED = 1000;
+/** A Deployment starts a new pod up to this long before the old one stops. */
+const SURGE_MS = 120_000;
+/** The address in the tombstone of an instance that an operator has forgotten. Readers of a ring skip tombstones. */
+const FORGOTTEN = 'forgotten';
+
+/** The name of a StatefulSet's pod, as the set and the ordinal. A Deployment's suffix has five characters. */
+export const ORDINAL: RegExp = /^(.*-)(0|[1-9]\d{0,3})$/;
+
+/** The tombstone that says that an instance will not return. It must be newer than the one in `stored` to replace it. */
+export function forgottenTombstone(id: string, stored: RingDesc, unixMs: number): InstanceDesc {
+  const formerUnixS = stored.get(id)?.heartbeatUnixS ?? 0;
+  const heartbeatUnixS = Math.max(Math.floor(unixMs / 1000), formerUnixS + 1);
+  return InstanceDesc.of({ id, state: 'LEFT', addr: FORGOTTEN, heartbeatUnixS });
+}
+
+/**
+ * Remembers who has left a ring for longer than its tombstones do. An instance is missing until it returns or is
+ * forgotten. One without an ordinal comes back under another name, so a new instance replaces it.
+ */
+export class Departures {
+  readonly #missing = new Map<string, Departure & { readonly lastSeenUnixMs: number }>();
+  /** When each new instance registered, until it replaces one. */
+  readonly #newcomers = new Map<string, number>();
+  /** Instances that were forgotten or replaced, and when. */
+  readonly #settled = new Map<string, number>();
+  #seen: RingDesc = RingDesc.empty;
+  /** Most changes of a ring are heartbeats, which replace nobody. */
+  #hasChanged: boolean = false;
+
+  /** The earliest first. */
+  get missing(): readonly Departure[] {
+    return [...this.#missing.values()];
+  }
+
+  /** Whether an instance is known not to return. */
+  isSettled(id: string): boolean {
+    return this.#settled.has(id);
+  }
+
+  /** Records the ring as the store has it, with its tombstones. */
+  see(stored: RingDesc, unixMs: number): void {
+    const before = this.#seen;
+    if (stored === before) return;
+    this.#seen = stored;
+    for (const [at, entry] of stored.instances.entries()) {
+      if (before.instances[at] === entry) continue;
+      const old = before.get(entry.id);
+      if (!entry.isLeft) {
+        if (old?.isLeft !== false) this.#arrive(entry, before.size === 0 ? 0 : unixMs);
+      } else if (entry.addr === FORGOTTEN) this.#settle(entry.id, unixMs);
+      else if (old === undefined)
+        this.#depart(entry, Math.min(unixMs, entry.heartbeatUnixS * 1000));
+      else if (!old.isLeft) this.#depart(old, unixMs);
+    }
+    // Without a tombstone: the key was deleted, or this node was cut off for longer than tombstones last.
+    for (const [at, old] of before.instances.entries()) {
+      if (stored.instances[at] !== old && !old.isLeft && !stored.has(old.id))
+        this.#depart(old, unixMs);
+    }
+    if (this.#hasChanged) this.#replace(unixMs);
+  }
+
+  #arrive({ id, registeredUnixS }: InstanceDesc, seenUnixMs: number): void {
+    this.#hasChanged = true;
+    const hasReturned = this.#missing.delete(id);
+    this.#settled.delete(id);
+    if (!hasReturned) remember(this.#newcomers, id, registeredUnixS * 1000 || seenUnixMs);
+  }
+
+  #depart({ id, zone, heartbeatUnixS }: InstanceDesc, unixMs: number): void {
+    this.#hasChanged = true;
+    this.#newcomers.delete(id);
+    const lastSeenUnixMs = Math.min(unixMs, heartbeatUnixS * 1000);
+    if (!this.#settled.has(id)) remember(this.#missing, id, { id, zone, unixMs, lastSeenUnixMs });
+  }
+
+  #settle(id: string, unixMs: number): void {
+    this.#missing.delete(id);
+    remember(this.#settled, id, unixMs);
+  }
+
+  #replace(unixMs: number): void {
+    this.#hasChanged = false;
+    for (const { id, lastSeenUnixMs } of this.#missing.values()) {
+      if (ORDINAL.test(id)) continue;
+      const successor = [...this.#newcomers].find(([, at]) => at >= lastSeenUnixMs - SURGE_MS);
+      if (successor === undefined) continue;
+      this.#newcomers.delete(successor[0]);
+      this.#settle(id, unixMs);
+    }
+  }
+}
+
+function remember<T>(map: Map<string, T>, id: string, value: T): void {
+  map.set(id, value);
+  const [oldest = ''] = map.keys();
+  if (map.size > MAX_REMEMBERED) map.delete(oldest);
+}
