@@ -10,7 +10,8 @@ const CONDITIONS: Conditions = {
   rttMs: 1,
   zoneRttMs: 1,
   loss: 0,
-  heartbeatPeriodMs: 15_000,
+  // No multiple of the gossip interval, or all heartbeats of a node would meet the rounds at the same phase.
+  heartbeatPeriodMs: 15_050,
   tokens: 1,
   grafana: true,
 };
@@ -20,7 +21,7 @@ test('with Pyroscope, Mimir or Loki, each of the four knobs, turned towards fast
   const moved = KNOBS.map((knob) => settingsWith({ [nameOf(knob.yamlPath)]: knob.sooner }));
   const few = settingsWith({ retransmit_factor: '2' });
   const { rows, complete } = await measureSettings(
-    { conditions: CONDITIONS, settings: [DEFAULT_SETTINGS, ...moved, few], seeds: 8, periods: 4 },
+    { conditions: CONDITIONS, settings: [DEFAULT_SETTINGS, ...moved, few], seeds: 8, periods: 16 },
     { workers: 1, signal },
   );
   expect(complete).toBe(true);
@@ -29,9 +30,8 @@ test('with Pyroscope, Mimir or Loki, each of the four knobs, turned towards fast
     throw new TypeError('a setting was not measured');
   }
   for (const row of [interval, nodes, pullPush, retransmit]) {
-    const { ratio, error } = directionOf(row, defaults);
-    // What two standard errors allow, but no more than a twentieth.
-    expect(ratio).toBeLessThanOrEqual(1 + Math.min(error, 0.05));
+    // Two of the knobs leave p99 as it is, so the runs must be long enough that noise stays well below a twentieth.
+    expect(directionOf(row, defaults).ratio).toBeLessThanOrEqual(1.05);
     // A heartbeat that was missed now and then makes the oldest one older by a period, with any setting.
     expect(row.oldestMs).toBeLessThan(2 * 15_000 + 2000);
   }
