@@ -165,7 +165,7 @@ class Rollout {
     expect([0, 3, 4], `${what}: ${text}`).toContain(code);
     if (code !== 0) return false;
     counts.opened++;
-    if (ids.every((id) => !cluster.process(id).isRunning)) return true;
+    if (ids.every((id) => !serves(cluster.process(id)))) return true;
     const away = [...this.#restarted].filter(
       (id) => !ids.includes(id) && !serves(cluster.process(id)),
     );

@@ -45,7 +45,11 @@ export async function checkRestart(
 ): Promise<SafeToRestart> {
   const { home, target, restarts } = judge(now(), request, undefined);
   const ring = home.ring.name;
-  if (request.skipReady === true || restarts.isDown(target)) return { ring, ids: target.ids };
+  if (request.skipReady === true) return { ring, ids: target.ids };
+  if (restarts.isDown(target)) {
+    await refuseRecovered(home, target, askReady);
+    return { ring, ids: target.ids };
+  }
   const asked = restarts.rings.map(async (snapshot) => {
     const others = snapshot.observed.inspection.instances.filter(
       ({ id }) => !target.ids.includes(id) && !snapshot.isDown(id),
@@ -140,6 +144,21 @@ function notReadyOf(
 /** Whether any instance of a ring has answered. */
 function isReachable(answers: Answers | undefined, key: string): boolean {
   return [...(answers?.get(key)?.values() ?? [])].some(({ type }) => type !== 'unknown');
+}
+
+/** An instance that gossip still shows as starting may serve already, and others may rely on it. */
+async function refuseRecovered(
+  home: ClusterSnapshot,
+  { ids }: Target,
+  askReady: AskReady,
+): Promise<void> {
+  const starting = home.observed.inspection.instances.filter(
+    ({ id, state }) => ids.includes(id) && ['PENDING', 'JOINING'].includes(state),
+  );
+  for (const [id, { type }] of await askReadiness(home, starting, askReady)) {
+    if (type === 'ready')
+      throw new ProblemError(notSafe(`${id} has just become ready.`, 'Ask again.'));
+  }
 }
 
 /** An instance that left while no node watched, and whose tombstone is gone, has left no trace. */

@@ -75,13 +75,19 @@ export function servesNothing(snapshot: ClusterSnapshot, id: string): boolean {
   const instance = inspection.desc.get(id);
   if (instance === undefined) return true;
   if (inspection.isFresh(inspection.desc.positionOf(id), unixMs)) {
-    if (!snapshot.isDown(id)) return false;
+    if (!snapshot.isDown(id)) return isOutOfService(snapshot, instance);
     return members.get(id) === undefined || forgetBlockedReason(snapshot, id) === undefined;
   }
   // If this node's clock is ahead, all heartbeats look too old, and the gate would open for every instance.
   if (inspection.instances.some((_, at) => inspection.isFresh(at, unixMs))) return true;
   const isSilent = ring.silenceOf(instance, unixMs).ms > ring.rules.timeoutMs.value;
   return snapshot.isDown(id) || (isSilent && members.get(id) === undefined);
+}
+
+/** Whether its state keeps all requests from a running instance. A voter votes in every state. */
+function isOutOfService({ ring: { rules } }: ClusterSnapshot, { state }: InstanceDesc): boolean {
+  const serving: readonly string[] = rules.reads ?? ['ACTIVE'];
+  return !serving.includes(state) && rules.needs?.voters === undefined;
 }
 
 /**

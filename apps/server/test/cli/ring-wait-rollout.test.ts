@@ -41,7 +41,9 @@ describe('an instance that has left', () => {
     await stop(cluster, 'i-4');
     await cluster.runFor(7 * MINUTE_MS);
     expect([await codeOf(cluster, 'i-0'), await codeOf(cluster, 'i-4')]).toEqual([3, 0]);
-    expect((await cluster.cli('ring show')).text).toMatch(/now: nothing\.\n.*i-4 is missing/);
+    expect((await cluster.cli('ring show')).text).toMatch(
+      /now: only what is down\.\n.*i-4 is missing/,
+    );
     expect((await cluster.cli('ring forget i-4')).code).toBe(0);
     await cluster.runFor(3000);
     expect(await codeOf(cluster, 'i-0')).toBe(0);
@@ -138,6 +140,16 @@ test('what is down may restart, even while requests fail and no other is ready',
   cluster.process('i-2').isReady = false;
   await cluster.runFor(MINUTE_MS);
   expect([await codeOf(cluster, 'i-0'), await codeOf(cluster, 'i-2')]).toEqual([0, 3]);
+});
+
+test('an instance that is stuck in JOINING may restart, unless /ready says that it serves', async () => {
+  await using cluster = await running(pyroscope(), many('i', 4));
+  await cluster.sim.during(cluster.write('i-0', { state: 'JOINING' }));
+  cluster.process('i-1').isReady = false;
+  await cluster.runFor(6000);
+  expect(await codeOf(cluster, 'i-0')).toBe(3);
+  cluster.process('i-0').isReady = false;
+  expect(await codeOf(cluster, 'i-0')).toBe(0);
 });
 
 test('an observer whose clock is ahead takes nobody for down', async () => {

@@ -130,7 +130,7 @@ function partitionTable(partitions: readonly PartitionView[]): string {
 const MAX_NAMED = 10;
 
 function safeText(
-  { safeToRestart, healthy }: ClusterView,
+  { safeToRestart, healthy, issues }: ClusterView,
   instances: readonly InstanceView[],
 ): string {
   const { zones, instances: count, unknown } = safeToRestart;
@@ -142,7 +142,8 @@ function safeText(
   const more = ids.length > MAX_NAMED ? ` and ${ids.length - MAX_NAMED} more (see --json)` : '';
   if (ids.length === 1) return `only ${ids.join()}`;
   if (ids.length > 0) return `any one of ${ids.slice(0, MAX_NAMED).join(', ')}${more}`;
-  const isDown = instances.some((one) => one.safeToRestart);
+  const isDown =
+    instances.some((one) => one.safeToRestart) || issues.some(({ kind }) => kind === 'missing');
   return isDown ? 'only what is down' : 'nothing';
 }
 
