@@ -51,7 +51,7 @@ export const ringWait: Verb = {
         .get<SafeToRestart>('/safe-to-restart', { ...query, awaited: known.awaited, awaitedAgeMs })
         .catch(refusalOf);
       if (!(answer instanceof ApiError)) {
-        terminal.write(options.json ? json(answer) : safeText(answer));
+        terminal.write(options.json ? json(answer) : safeText(answer, options['skip-ready'] === true));
         return exitCodes.done;
       }
       const awaited = answer.problem?.awaited;
@@ -89,11 +89,9 @@ function exitCodeOf({ problem }: ApiError): number {
   return problem?.status === 503 ? exitCodes.unknown : exitCodes.failed;
 }
 
-function safeText({ ids, ready }: SafeToRestart): string {
-  const basis =
-    ready === undefined
-      ? 'By gossip alone: /ready was not asked.'
-      : `Other instances that are ready: ${ready}.`;
+function safeText({ ids, ready }: SafeToRestart, skipsReady: boolean): string {
+  const unasked = skipsReady ? 'By gossip alone: /ready was not asked.' : 'It serves nothing now.';
+  const basis = ready === undefined ? unasked : `Other instances that are ready: ${ready}.`;
   return lines([`Safe to restart: ${named(ids)}. ${basis}`]);
 }
 
