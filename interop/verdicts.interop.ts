@@ -32,6 +32,8 @@ interface Use {
   readonly write: string;
   readonly read?: string;
   readonly needsOne?: (factor: number) => boolean;
+  /** Queries need a replica of each key. */
+  readonly readsKeys?: boolean;
 }
 
 const lifecycler = (ring: object): object => ({ ingester: { lifecycler: { ring } } });
@@ -58,6 +60,7 @@ const USES: readonly Use[] = [
     yaml: (ring) => ({ blocks_storage: {}, store_gateway: { sharding_ring: ring } }),
     write: mask(['ACTIVE'], ['JOINING']),
     needsOne: () => true,
+    readsKeys: true,
   },
   {
     title: 'Loki ingesters',
@@ -195,7 +198,7 @@ async function compare(use: Use, random: Random, what: string): Promise<void> {
   expect(
     judgeQueries(ring, () => false),
     what,
-  ).toBe(await queriesWork(use, desc));
+  ).toBe(use.readsKeys ? lost === 0 : await queriesWork(use, desc));
 
   const worksWithout = async (ids: readonly string[]): Promise<boolean> => {
     const stopped = changed(desc, ({ id }) => ids.includes(id), { heartbeatUnixS: 1 });
