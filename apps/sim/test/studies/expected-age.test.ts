@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { DSKIT_ERROR } from '../../src/studies/advise/advice-text.ts';
-import { missProbability } from '../../src/studies/advise/expected-age.ts';
 import { DEFAULT_SETTINGS, settingsWith } from '../../src/studies/advise/knobs.ts';
+import { missProbability } from '../../src/studies/advise/miss-probability.ts';
 import { runModel } from '../../src/studies/advise/model/model.ts';
 import { modelMeasure } from '../../src/studies/advise/model-settings.ts';
 import { planFor } from '../../src/studies/advise/plan.ts';

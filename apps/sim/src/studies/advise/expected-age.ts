@@ -1,28 +1,14 @@
 import { LATE_MS } from '../sweep/heartbeat-watch.ts';
 import type { Conditions } from './conditions.ts';
-import { type Settings, scaledPushPullMs, valuesOf } from './knobs.ts';
+import { scaledPushPullMs } from './knobs.ts';
 import type { Measured } from './measure.ts';
+import { missProbability } from './miss-probability.ts';
 
 /** The expected age is the largest that any member sees in this time. */
 const HORIZON_MS = 3_600_000;
 const STEP_MS = 100;
 /** From this number of late deliveries on, a run's own rate counts if it is higher, as with heavy packet loss. */
 const ENOUGH_MISSES = 20;
-
-/**
- * The probability that gossip does not bring a heartbeat to a member. Each of the others sends it to a fixed number of
- * random members, who differ within a round. `ml-server` also sends it along a fixed order, which leaves nobody out.
- */
-export function missProbability({ nodes, grafana }: Conditions, settings: Settings): number {
-  if (!grafana) return 0;
-  const { fanout, retransmitFactor } = valuesOf(settings);
-  const others = nodes - 1;
-  const limit = retransmitFactor * Math.ceil(Math.log10(nodes + 1));
-  const perRound = Math.min(fanout, others);
-  const bySender =
-    (1 - perRound / others) ** Math.floor(limit / perRound) * (1 - (limit % perRound) / others);
-  return bySender ** others;
-}
 
 /**
  * The age of the oldest heartbeat in an hour. A missed heartbeat adds a whole period to it, and is too rare to show
