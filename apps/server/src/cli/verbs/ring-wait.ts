@@ -51,7 +51,9 @@ export const ringWait: Verb = {
         .get<SafeToRestart>('/safe-to-restart', { ...query, awaited: known.awaited, awaitedAgeMs })
         .catch(refusalOf);
       if (!(answer instanceof ApiError)) {
-        terminal.write(options.json ? json(answer) : safeText(answer, options['skip-ready'] === true));
+        terminal.write(
+          options.json ? json(answer) : safeText(answer, options['skip-ready'] === true),
+        );
         return exitCodes.done;
       }
       const awaited = answer.problem?.awaited;
