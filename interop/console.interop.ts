@@ -238,7 +238,8 @@ describe('the console of three Go members and three of ours', () => {
       await tabTo(page, 'Forget');
       await page.keyboard.press('Enter');
       await page.getByRole('status').getByText('ts-2 forgotten here, spreading').waitFor();
-      await expect.poll(() => headline.textContent()).toBe('All 4 instances are healthy');
+      // The instance that left in the test before is still awaited, but the forgotten one is not.
+      await expect.poll(() => headline.textContent()).toBe('go-2 is missing');
       await eventually(() => cluster.expectAgreement(), { what: 'the others forget ts-2' });
 
       await page.goto(`${url}/ui/journal?t=${whileDead}`);
