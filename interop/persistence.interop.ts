@@ -220,9 +220,21 @@ describe('PostgreSQL', () => {
     await cluster.shutdown();
     expect(await stored({ persist })).toEqual({ a: 1, b: 2 });
     await admin.query('UPDATE odd_maps SET data = reverse(data)');
-    await expect(stored({ persist, maps: { loadTimeoutMs: 2000 } })).rejects.toThrow('is damaged');
+    await expect(stored({ persist })).rejects.toThrow('is damaged');
     await admin.query("COMMENT ON TABLE odd_maps IS 'ml-maps schema 2'");
     await expect(open({ persist })).rejects.toThrow(PersistError);
+  });
+
+  test('a save is durable although the server has synchronous_commit off', async () => {
+    const persist = postgresStore(postgres.pool({ options: '-c synchronous_commit=off' }), {
+      table: 'lax',
+    });
+    const { map } = await open({ persist });
+    await admin.query(
+      "ALTER TABLE lax_maps ADD setting text DEFAULT current_setting('synchronous_commit')",
+    );
+    await map.set('a', 1, WAIT);
+    expect((await admin.query('SELECT setting FROM lax_maps')).rows).toEqual([{ setting: 'on' }]);
   });
 
   test('the later version stays, whatever the order of the saves', async () => {
@@ -250,7 +262,7 @@ describe('PostgreSQL', () => {
       item('d', 1, '2', 0, { isTieWinner: true }),
       item('e', 1, '1', 5, { leftMs: -1 }),
     ]);
-    await database.prune(0);
+    await database.prune(Date.now());
     expect(await stored({ label: 'order' })).toEqual({ a: 2, c: 1, d: 2 });
     expect((await admin.query("SELECT FROM ml_maps WHERE label = 'order'")).rowCount).toBe(4);
   });

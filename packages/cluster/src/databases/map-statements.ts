@@ -1,3 +1,4 @@
+import { FIRST_GENERATION } from '../maps/persistence/store.ts';
 import type { Schema } from './database.ts';
 
 /** The rank of a delete: above every TTL. Ranks are doubled, so that they are integers. */
@@ -14,28 +15,42 @@ const DIALECTS = {
     rowsOf: (json: string): string => `json_array_elements(${json}::json)`,
     binary: ' COLLATE "C"',
     clustered: '',
+    lineFeed: 'chr(10)',
+    // With `off`, a crash of the server would undo acknowledged writes. Stricter settings stay. It returns no row.
+    durable: [
+      `SELECT WHERE CASE current_setting('synchronous_commit') WHEN 'off' THEN set_config('synchronous_commit', 'on', true) = '' END`,
+    ],
   },
   sqlite: {
     now: "CAST(unixepoch('subsec') * 1000 AS bigint)",
     rowsOf: (json: string): string => `json_each(${json})`,
     binary: '',
     clustered: ' WITHOUT ROWID',
+    lineFeed: 'char(10)',
+    durable: [],
   },
 } as const;
 
 /** `$1` is always the label. Times are Unix milliseconds by the database's clock. */
 export interface MapStatements {
   readonly schema: Schema;
-  /** Takes a key's id and its wrapped copies, in case there is no key. Returns `id copies idleMs`. */
+  /** Takes a key's id and its wrapped copies, in case there is no key. Returns `key id copies now idleMs`, `legacy at` and `checkpoint at data`. */
   readonly open: readonly string[];
-  /** Takes the same. */
-  readonly rewrap: string;
-  /** Takes the last id. Returns `id leftMs data` for each row. */
+  /** Takes the key's id, new copies, and those that they replace. Returns the copies that are stored. */
+  readonly rewrap: readonly string[];
+  /** Takes the ids before and after the page, and the earliest time of a save. Returns `id leftMs data` for each row. */
   readonly load: string;
-  /** Takes the key's id, the member and `[id, stamp, rank, leftMs, data]` rows. Returns `before|after count at`. */
+  /**
+   * Takes the key's id, the member, `[id, stamp, rank, leftMs, data]` rows, and as `$6` a generation, which is negative for a
+   * member that stops. Returns `before|after generation at`. The next three statements go in front of these.
+   */
   readonly save: readonly string[];
   /** Takes as `$5` the rows that beat another value of their stamp. */
   readonly dropTies: string;
+  /** Takes a time as `$7`. Returns `copies copies`, and `writer generation at member` for the others that have saved since. */
+  readonly writers: readonly string[];
+  /** Takes as `$8` the member's previous generation, and the data as `$9`. */
+  readonly checkpoint: string;
   /** Takes a time. Returns a row for each deleted item. */
   readonly prune: readonly string[];
 }
@@ -45,16 +60,19 @@ export function mapStatements(
   dialect: keyof typeof DIALECTS,
   tableOf: (suffix: string) => string,
 ): MapStatements {
-  const { now, rowsOf, binary, clustered } = DIALECTS[dialect];
+  const { now, rowsOf, binary, clustered, lineFeed, durable } = DIALECTS[dialect];
   const [items, keys, writers] = [tableOf(''), tableOf('_keys'), tableOf('_writers')];
   const number = (at: number): string => `CAST(value ->> ${at} AS bigint)`;
   const lastSave = `(SELECT max(saved) FROM ${writers} WHERE label = $1)`;
   // After a restore, the database can have another key than the one that sealed these rows.
   const hasKey = `EXISTS (SELECT 1 FROM ${keys} WHERE label = $1 AND id = $2)`;
-  const live = `(expires IS NULL OR expires > ${now})`;
+  // A row of the table of keys, so that release 0.1.0 and roles that cannot create tables need no new schema.
+  const checkpoint = `$1 || ${lineFeed} || 'checkpoint'`;
+  const wanted = 'saved >= CAST($4 AS bigint)';
   // Without statistics, PostgreSQL would take `label = $1` for rare, and sort all remaining rows for each page.
   const page = `
-    SELECT label, id, octet_length(data) AS size FROM ${items} WHERE (label, id) > ($1, $2) AND ${live}
+    SELECT label, id, octet_length(data) AS size FROM ${items} WHERE (label, id) > ($1, $2)
+      AND (label, id) < ($1, $3) AND ${wanted}
     ORDER BY label, id LIMIT ${PAGE_ROWS}`;
   const create = [
     `CREATE TABLE ${items} (
@@ -70,20 +88,28 @@ export function mapStatements(
     schema: { name: 'ml-maps schema', version: 1, table: items, create },
     open: [
       `INSERT INTO ${keys} (label, id, copies) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING`,
-      `SELECT id || ' ' || copies || ' ' || coalesce(${now} - ${lastSave}, -1) AS run FROM ${keys} WHERE label = $1`,
+      `SELECT 'key ' || id || ' ' || copies || ' ' || ${now} || ' ' || coalesce(CAST(${now} - ${lastSave} AS text), '') AS run
+        FROM ${keys} WHERE label = $1`,
+      `SELECT 'legacy ' || saved AS run FROM ${writers} WHERE label = $1 AND abs(generation) < ${FIRST_GENERATION}
+        ORDER BY saved DESC LIMIT 1`,
+      `SELECT 'checkpoint ' || id || ' ' || copies AS run FROM ${keys} WHERE label = ${checkpoint}`,
     ],
-    rewrap: `UPDATE ${keys} SET copies = $3 WHERE label = $1 AND id = $2`,
+    rewrap: [
+      `UPDATE ${keys} SET copies = $3 WHERE label = $1 AND id = $2 AND copies = $4`,
+      `SELECT copies AS run FROM ${keys} WHERE label = $1 AND id = $2`,
+    ],
     load: `
-      SELECT id || ' ' || coalesce(expires - ${now}, -1) || ' ' || data AS run FROM ${items}
-      WHERE label = $1 AND id > $2 AND ${live} AND id <= (
+      SELECT id || ' ' || coalesce(CAST(expires - ${now} AS text), '') || ' ' || data AS run FROM ${items}
+      WHERE label = $1 AND id > $2 AND ${wanted} AND id <= (
         SELECT max(id) FROM (
           SELECT id, sum(size) OVER (ORDER BY id) - size AS preceding_bytes FROM (${page}) page WHERE label = $1
         ) sums WHERE preceding_bytes < ${PAGE_BYTES})
       ORDER BY id`,
     save: [
+      ...durable,
       `SELECT 'before ' || generation || ' ' || saved AS run FROM ${writers} WHERE label = $1 AND member = $3`,
-      `INSERT INTO ${writers} AS w (label, member, generation, saved) SELECT $1, $3, 1, ${now} WHERE ${hasKey}
-        ON CONFLICT (label, member) DO UPDATE SET generation = w.generation + 1, saved = excluded.saved
+      `INSERT INTO ${writers} (label, member, generation, saved) SELECT $1, $3, CAST($6 AS bigint), ${now} WHERE ${hasKey}
+        ON CONFLICT (label, member) DO UPDATE SET generation = excluded.generation, saved = excluded.saved
         RETURNING 'after ' || generation || ' ' || saved AS run`,
       // In the order of ids, so that concurrent batches do not deadlock.
       `INSERT INTO ${items} AS r (label, id, stamp, rank, expires, saved, data)
@@ -97,11 +123,22 @@ export function mapStatements(
     dropTies: `
       DELETE FROM ${items} WHERE label = $1 AND rank < ${DELETE_RANK} AND ${hasKey}
         AND (id, stamp) IN (SELECT value ->> 0, ${number(1)} FROM ${rowsOf('$5')})`,
+    writers: [
+      `SELECT 'copies ' || copies AS run FROM ${keys} WHERE label = $1 AND id = $2`,
+      `SELECT 'writer ' || generation || ' ' || saved || ' ' || member AS run FROM ${writers}
+        WHERE label = $1 AND member <> $3 AND saved >= CAST($7 AS bigint)`,
+    ],
+    // A restored backup must keep its own checkpoint, which says what it lacks.
+    checkpoint: `
+      INSERT INTO ${keys} (label, id, copies) SELECT ${checkpoint}, CAST(${now} AS text), $9
+      WHERE ${hasKey} AND CAST($8 AS bigint) <=
+        coalesce((SELECT abs(generation) FROM ${writers} WHERE label = $1 AND member = $3), 0)
+      ON CONFLICT (label) DO UPDATE SET id = excluded.id, copies = excluded.copies`,
     prune: [
       `DELETE FROM ${writers} WHERE label = $1 AND saved < ${lastSave} - ${WRITER_TTL_MS}`,
       // The condition stands twice, because PostgreSQL rechecks only the outer one after a concurrent write.
-      `DELETE FROM ${items} WHERE label = $1 AND (expires < ${now} OR saved < CAST($2 AS bigint)) AND id IN (
-        SELECT id FROM ${items} WHERE label = $1 AND (expires < ${now} OR saved < CAST($2 AS bigint))
+      `DELETE FROM ${items} WHERE label = $1 AND expires < CAST($2 AS bigint) AND id IN (
+        SELECT id FROM ${items} WHERE label = $1 AND expires < CAST($2 AS bigint)
         LIMIT ${PRUNE_LIMIT}) RETURNING '' AS run`,
     ],
   };

@@ -1,10 +1,17 @@
 import { rankOf } from '../maps/core/item.ts';
-import type { Generation, MapDatabase, StoredItem } from '../maps/persistence/store.ts';
+import {
+  FIRST_GENERATION,
+  type Generation,
+  type MapDatabase,
+  type Opened,
+  type StoredItem,
+} from '../maps/persistence/store.ts';
 
 /** The maps of one label in {@link memoryMapDatabase}. */
 export interface MemoryMaps {
   readonly rows: Map<string, Row>;
   readonly writers: Map<string, Generation>;
+  checkpoint?: Opened['checkpoint'];
 }
 
 interface Row {
@@ -27,19 +34,23 @@ export function memoryMapDatabase(options: MemoryMapDatabaseOptions): MapDatabas
   const { id, member, pageSize, query } = options;
   return {
     open: () =>
-      query(({ writers }, now) => {
-        const savedAt = [...writers.values()].map(({ at }) => at);
-        return { id, idleMs: savedAt.length > 0 ? now - Math.max(...savedAt) : undefined };
+      query(({ writers, checkpoint }, now) => {
+        const saves = [...writers.values()].sort((one, other) => one.at - other.at);
+        const last = saves.at(-1);
+        const legacySavedAt = saves.findLast(({ count }) => count < FIRST_GENERATION)?.at;
+        return { id, now, idleMs: last && now - last.at, legacySavedAt, checkpoint };
       }),
-    load: (after) =>
+    load: (after, savedSince = 0) =>
       query(({ rows }, now) => {
-        const live = [...rows].filter(([key, { endsAt }]) => key > after && endsAt > now);
-        const page = live.sort(([one], [other]) => (one < other ? -1 : 1)).slice(0, pageSize);
+        const left = [...rows].filter(([key, { savedAt }]) => key > after && savedAt >= savedSince);
+        const page = left.sort(([one], [other]) => (one < other ? -1 : 1)).slice(0, pageSize);
         const items = page.map(([, { item, endsAt }]) => ({ ...item, leftMs: endsAt - now }));
-        return { items, next: page.length === pageSize ? page.at(-1)?.[0] : undefined };
+        const next = page.length === pageSize ? page.at(-1)?.[0] : undefined;
+        return { items, damaged: [], next };
       }),
-    save: (items) =>
-      query(({ rows, writers }, now) => {
+    save: (items, save) =>
+      query((maps, now) => {
+        const { rows, writers } = maps;
         for (const item of items) {
           const key = JSON.stringify([item.map, item.key]);
           const old = rows.get(key)?.item;
@@ -47,16 +58,24 @@ export function memoryMapDatabase(options: MemoryMapDatabaseOptions): MapDatabas
             rows.set(key, { item, endsAt: now + item.leftMs, savedAt: now });
         }
         const before = writers.get(member);
-        const after = { count: (before?.count ?? 0) + 1, at: now };
+        const found = before?.count ?? 0;
+        const { count = found + 1, previous = 0, hasStopped = false } = save ?? {};
+        const { checkpoint, writersSince = Number.POSITIVE_INFINITY } = save ?? {};
+        if (checkpoint !== undefined && found >= previous)
+          maps.checkpoint = { text: checkpoint, at: now };
+        const after = { count, at: now, hasStopped };
         writers.set(member, after);
-        return { before, after };
+        const others = [...writers].filter(
+          ([other, { at }]) => other !== member && at >= writersSince,
+        );
+        return { before, after, writers: new Map(others) };
       }),
-    prune: (savedBefore) =>
-      query(({ rows }, now) => {
-        for (const [key, { endsAt, savedAt }] of rows)
-          if (endsAt < now || savedAt < savedBefore) rows.delete(key);
+    prune: (expiredBefore) =>
+      query(({ rows }) => {
+        for (const [key, { endsAt }] of rows) if (endsAt < expiredBefore) rows.delete(key);
         return true;
       }),
+    revokeOtherSecrets: async () => {},
     close: async () => {},
   };
 }

@@ -4,7 +4,11 @@ import {
   type Generation,
   type MapDatabase,
   type MapDatabaseOptions,
+  type Opened,
+  type Page,
   PersistError,
+  type Saved,
+  type SaveOptions,
   type StoredItem,
 } from '../maps/persistence/store.ts';
 import type { Database } from './database.ts';
@@ -13,6 +17,15 @@ import { DataKey } from './node-data-key.ts';
 
 type Row = readonly [id: string, stamp: number, rank: number, leftMs: number | null, data: string];
 
+/** Sorts after every id. */
+const END = '~';
+/**
+ * No index has the time of a save, so a search for recent rows is a scan. Ids are uniform, and these cut it into parts that
+ * stay within the statement timeout, and let saves pass in between.
+ */
+const SCAN_BOUNDS = [...'37BFJNRVZcgkosw', END];
+const FIRST_SAVE: SaveOptions = { count: 1, previous: 0, hasStopped: false };
+
 /** The maps of one label as sealed rows, in SQLite or PostgreSQL. */
 export class SqlMapDatabase implements MapDatabase {
   readonly #database: Database;
@@ -20,7 +33,8 @@ export class SqlMapDatabase implements MapDatabase {
   readonly #options: MapDatabaseOptions;
   readonly #secrets: readonly string[];
   #key = new DataKey();
-  #generation = 0;
+  /** The copies of the key that the database had when they were last checked. */
+  #copies = '';
 
   constructor(database: Database, sql: MapStatements, options: MapDatabaseOptions) {
     this.#database = database;
@@ -29,12 +43,11 @@ export class SqlMapDatabase implements MapDatabase {
     this.#secrets = options.secrets.length > 0 ? options.secrets : [PLAINTEXT];
   }
 
-  async open(): ReturnType<MapDatabase['open']> {
+  async open(): Promise<Opened> {
     const { label } = this.#options;
-    const secrets = this.#secrets;
-    const offer = (): string[] => [label, this.#key.id, this.#key.wrap(secrets)];
-    const [row = ''] = await this.#database.transaction(this.#sql.open, offer());
-    const [id = '', copies = '', idleMs] = row.split(' ');
+    const offer = [label, this.#key.id, this.#key.wrap(this.#secrets)];
+    const rows = await this.#database.transaction(this.#sql.open, offer);
+    const [id = '', copies = '', now, idleMs] = fieldsOf(rows, 'key');
     const key = id === this.#key.id ? this.#key : this.#unwrap(copies);
     if (key === undefined) {
       throw new PersistError(
@@ -42,18 +55,38 @@ export class SqlMapDatabase implements MapDatabase {
       );
     }
     this.#key = key;
-    await this.#database.transaction([this.#sql.rewrap], offer());
-    return { id, idleMs: Number(idleMs) < 0 ? undefined : Number(idleMs) };
+    await this.#admitSecrets(copies);
+    const [at, sealed = ''] = fieldsOf(rows, 'checkpoint');
+    const text = key.open(sealed);
+    const [legacySavedAt] = fieldsOf(rows, 'legacy');
+    return {
+      id,
+      now: Number(now),
+      idleMs: idleMs ? Math.max(0, Number(idleMs)) : undefined,
+      legacySavedAt: legacySavedAt === undefined ? undefined : Number(legacySavedAt),
+      checkpoint: text === undefined ? undefined : { text, at: Number(at) },
+    };
   }
 
-  async load(after: string): ReturnType<MapDatabase['load']> {
-    const rows = await this.#database.transaction([this.#sql.load], [this.#options.label, after]);
-    return { items: rows.map((row) => this.#itemOf(row)), next: rows.at(-1)?.split(' ', 1)[0] };
+  async load(after: string, savedSince = 0): Promise<Page> {
+    const bound = (savedSince > 0 && SCAN_BOUNDS.find((each) => each > after)) || END;
+    const values = [this.#options.label, after, bound, String(savedSince)];
+    const items: StoredItem[] = [];
+    const damaged: string[] = [];
+    let next = bound === END ? undefined : bound;
+    for (const row of await this.#database.transaction([this.#sql.load], values)) {
+      const [id = '', leftMs = '', data = ''] = row.split(' ');
+      const text = this.#key.open(data);
+      if (text === undefined) damaged.push(id);
+      else items.push(itemOf(text, leftMs));
+      next = id;
+    }
+    return { items, damaged, next };
   }
 
-  async save(items: readonly StoredItem[]): ReturnType<MapDatabase['save']> {
-    const { label, member } = this.#options;
-    const { save, dropTies } = this.#sql;
+  async save(items: readonly StoredItem[], options: SaveOptions = FIRST_SAVE): Promise<Saved> {
+    const { count, previous, hasStopped, writersSince, checkpoint } = options;
+    const sql = this.#sql;
     // A key comes twice if its tombstone was purged in between.
     const rows = new Map<string, Row>();
     const ties: unknown[] = [];
@@ -62,28 +95,69 @@ export class SqlMapDatabase implements MapDatabase {
       rows.set(row[0], row);
       if (item.isTieWinner) ties.push(row.slice(0, 2));
     }
-    const results = await this.#database.transaction(ties.length > 0 ? [dropTies, ...save] : save, [
-      label,
+    const statements = [
+      ...(ties.length > 0 ? [sql.dropTies] : []),
+      ...(writersSince === undefined ? [] : sql.writers),
+      ...(checkpoint === undefined ? [] : [sql.checkpoint]),
+      ...sql.save,
+    ];
+    const results = await this.#database.transaction(statements, [
+      this.#options.label,
       this.#key.id,
-      member,
+      this.#options.member,
       JSON.stringify([...rows.values()]),
       JSON.stringify(ties),
+      String(hasStopped ? -count : count),
+      writersSince?.toString(),
+      String(previous),
+      checkpoint && this.#key.seal(checkpoint),
     ]);
-    const [before, after] = [generationOf(results, 'before'), generationOf(results, 'after')];
-    // The database was emptied or restored: its key, or the copies of that, are not the current ones.
-    if (after === undefined || after.count <= this.#generation) await this.open();
-    if (after === undefined) return await this.save(items);
-    this.#generation = after.count;
-    return { before, after };
+    const after = generationOf(fieldsOf(results, 'after'));
+    if (after === undefined) {
+      // The database was emptied or replaced, and has another key or none.
+      await this.open();
+      return await this.save(items, options);
+    }
+    const [copies] = fieldsOf(results, 'copies');
+    if (copies !== undefined) await this.#admitSecrets(copies);
+    const before = generationOf(fieldsOf(results, 'before'));
+    return { before, after, writers: writersOf(results) };
   }
 
-  async prune(savedBefore: number): Promise<boolean> {
-    const values = [this.#options.label, String(savedBefore)];
+  async prune(expiredBefore: number): Promise<boolean> {
+    const values = [this.#options.label, String(expiredBefore)];
     return (await this.#database.transaction(this.#sql.prune, values)).length < PRUNE_LIMIT;
+  }
+
+  async revokeOtherSecrets(): Promise<void> {
+    const isOwn = (copy: string): boolean => DataKey.unwrap(copy, this.#secrets) !== undefined;
+    while (!this.#copies.split(',').every(isOwn)) {
+      if (!(await this.#rewrap(this.#key.wrap(this.#secrets), this.#copies))) await this.open();
+    }
   }
 
   close(): Promise<void> {
     return this.#database.close();
+  }
+
+  /** Adds a copy of the key for each secret that has none. The other copies stay, because a running cluster may need them. */
+  async #admitSecrets(copies: string): Promise<void> {
+    if (copies === this.#copies) return;
+    const { secretComments = [] } = this.#options;
+    const stored = copies.split(',');
+    const kept = stored.filter((copy) => DataKey.unwrap(copy, secretComments) === undefined);
+    const missing = this.#secrets.filter((secret) => !DataKey.unwrap(kept.join(','), [secret]));
+    const wanted = [...kept, ...missing.map((secret) => this.#key.wrap([secret]))].join(',');
+    if (wanted === copies) this.#copies = copies;
+    else if (!(await this.#rewrap(wanted, copies))) await this.open();
+  }
+
+  /** False if another member has changed the copies meanwhile. */
+  async #rewrap(wanted: string, replaced: string): Promise<boolean> {
+    const values = [this.#options.label, this.#key.id, wanted, replaced];
+    const [stored] = await this.#database.transaction(this.#sql.rewrap, values);
+    if (stored === wanted) this.#copies = wanted;
+    return stored === wanted;
   }
 
   #unwrap(copies: string): DataKey | undefined {
@@ -105,23 +179,33 @@ export class SqlMapDatabase implements MapDatabase {
       this.#key.seal(`${JSON.stringify([map, key, stamp, ttlMs])}\n${json}`),
     ];
   }
-
-  #itemOf(row: string): StoredItem {
-    const [id, left, data = ''] = row.split(' ');
-    const text = this.#key.open(data);
-    if (text === undefined) {
-      throw new PersistError(
-        `the stored item with the id ${JSON.stringify(id)} is damaged; restore a backup, or delete that row`,
-      );
-    }
-    const end = text.indexOf('\n');
-    const [map, key, stamp, ttlMs] = JSON.parse(text.slice(0, end));
-    const leftMs = Number(left) < 0 ? Number.POSITIVE_INFINITY : Number(left);
-    return { map, key, stamp, ttlMs, leftMs, json: text.slice(end + 1) || undefined };
-  }
 }
 
-function generationOf(results: readonly string[], when: string): Generation | undefined {
-  const [, count, at] = results.find((row) => row.startsWith(when))?.split(' ') ?? [];
-  return count === undefined ? undefined : { count: Number(count), at: Number(at) };
+function itemOf(text: string, left: string): StoredItem {
+  const end = text.indexOf('\n');
+  const [map, key, stamp, ttlMs] = JSON.parse(text.slice(0, end));
+  const leftMs = left === '' ? Number.POSITIVE_INFINITY : Number(left);
+  return { map, key, stamp, ttlMs, leftMs, json: text.slice(end + 1) || undefined };
+}
+
+/** The words of the first row that starts with a tag, without that. */
+function fieldsOf(rows: readonly string[], tag: string): readonly string[] {
+  const row = rows.find((each) => each.startsWith(`${tag} `));
+  return row?.split(' ').slice(1) ?? [];
+}
+
+function generationOf([count, at]: readonly string[]): Generation | undefined {
+  if (count === undefined) return undefined;
+  return { count: Math.abs(Number(count)), at: Number(at), hasStopped: Number(count) < 0 };
+}
+
+function writersOf(rows: readonly string[]): ReadonlyMap<string, Generation> {
+  const writers = new Map<string, Generation>();
+  for (const row of rows) {
+    const [tag, ...fields] = row.split(' ');
+    const generation = tag === 'writer' ? generationOf(fields) : undefined;
+    // The id of a member can have spaces.
+    if (generation !== undefined) writers.set(fields.slice(2).join(' '), generation);
+  }
+  return writers;
 }

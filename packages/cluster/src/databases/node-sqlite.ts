@@ -7,18 +7,36 @@ import { mapStatements } from './map-statements.ts';
 import { SqlMapDatabase } from './node-map-database.ts';
 import { SQLITE_THREAD } from './sqlite-thread.ts';
 
-const ADVICE: readonly (readonly [RegExp, string])[] = [
-  [/not a database|malformed/, '; restore a backup, or move the file away to start empty'],
-  [
-    /readonly|unable to open|EACCES|EROFS|ENOTDIR|EEXIST|mkdir/,
-    '; it must be a file in a folder that this user can write to',
-  ],
-  [/disk is full|disk I\/O|ENOSPC/, '; check the disk and its free space'],
+/** SQLite's messages, which both drivers pass on, and those of `node:fs`. The first match counts. */
+const FAULTS: readonly {
+  readonly pattern: RegExp;
+  readonly advice: string;
+  readonly passes?: true;
+}[] = [
+  { pattern: /is locked|locking protocol/, advice: '', passes: true },
+  {
+    pattern: /disk is full|disk I\/O|ENOSPC|EDQUOT/,
+    advice: '; check the disk and its free space',
+    passes: true,
+  },
+  { pattern: /out of memory|EMFILE|ENFILE|thread has ended/, advice: '', passes: true },
+  {
+    pattern: /not a database|malformed/,
+    advice: '; restore a backup, or move the file away to start empty',
+  },
+  {
+    pattern: /readonly|unable to open|EACCES|EROFS|ENOTDIR|EEXIST|mkdir/,
+    advice: '; it must be a file in a folder that this user can write to',
+  },
 ];
+
+/** A flag that loads a module, and its value. In `NODE_OPTIONS`, double quotes group and a backslash escapes within them. */
+const PRELOAD =
+  /(?<=^|\s)(?:-r|--require|--import|--(?:experimental[-_])?loader)(?:\s+|=)(?:"(?:\\.|[^"\\])*"|\S)+/g;
 
 type Answer = { readonly rows: readonly string[] } | { readonly error: string };
 
-/** Keeps the maps in a SQLite file, which the processes of one machine can share. */
+/** Keeps the maps in a SQLite file, which the processes of one machine can share. The path is absolute. */
 export function sqliteStore(path: string): MapStore {
   const sql = mapStatements('sqlite', (suffix) => `ml_maps${suffix}`);
   return {
@@ -27,13 +45,18 @@ export function sqliteStore(path: string): MapStore {
   };
 }
 
+/** Yarn's Plug'n'Play stays, because the thread would not find better-sqlite3 without it. */
+export function withoutPreloads(nodeOptions = ''): string {
+  return nodeOptions.replace(PRELOAD, (flag) => (/\.pnp\.c?js"?$/.test(flag) ? flag : ''));
+}
+
 class Sqlite implements Database {
   readonly #path: string;
   readonly #schema: Schema;
   #thread: { readonly worker: Worker; readonly waiting: Deferred<Answer>[] } | undefined;
 
   constructor(path: string, schema: Schema) {
-    this.#path = process.getBuiltinModule('node:path').resolve(path);
+    this.#path = path;
     this.#schema = schema;
   }
 
@@ -45,9 +68,10 @@ class Sqlite implements Database {
     worker.postMessage([statements, values]);
     const answer = await pending.promise;
     if ('rows' in answer) return answer.rows;
-    const advice = ADVICE.find(([pattern]) => pattern.test(answer.error))?.[1] ?? '';
+    const { advice = '', passes } = FAULTS.find(({ pattern }) => pattern.test(answer.error)) ?? {};
     const message = `the SQLite file ${this.#path} cannot be used: ${answer.error}${advice}`;
-    throw answer.error.includes('is locked') ? new Error(message) : new PersistError(message);
+    // A fault that can pass is an outage. A `PersistError` would keep a replica from starting.
+    throw passes ? new Error(message) : new PersistError(message);
   }
 
   async close(): Promise<void> {
@@ -65,7 +89,9 @@ class Sqlite implements Database {
     // The optional driver is a dependency of the program.
     const importers = [resolve(process.argv[1] ?? 'index.js'), resolve('index.js')];
     const workerData = { path: this.#path, schema: this.#schema, importers };
-    const worker = new Thread(SQLITE_THREAD, { eval: true, execArgv: [], workerData });
+    // A thread would run the modules that the flags or NODE_OPTIONS preload once more.
+    const env = { ...process.env, NODE_OPTIONS: withoutPreloads(process.env['NODE_OPTIONS']) };
+    const worker = new Thread(SQLITE_THREAD, { eval: true, execArgv: [], env, workerData });
     const thread = { worker, waiting: [] as Deferred<Answer>[] };
     let failure = 'its thread has ended';
     worker.on('message', (answer: Answer) => {

@@ -11,6 +11,7 @@ const { path, schema, importers } = workerData;
 const compiled = new Map();
 let database;
 let inode;
+let isChecked = false;
 
 function driver() {
   const builtIn = process.getBuiltinModule('node:sqlite');
@@ -42,7 +43,9 @@ function open() {
   if (!fs.existsSync(path)) fs.writeFileSync(path, '', { flag: 'a', mode: 0o600 });
   inode = fs.statSync(path).ino;
   database = new Database(path);
-  database.exec('PRAGMA busy_timeout = 9000; PRAGMA synchronous = FULL');
+  // On macOS, only fullfsync reaches the disk.
+  database.exec('PRAGMA busy_timeout = 9000; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON');
+  if (!isChecked) check();
   // Otherwise a copy of the data key that was sealed with a former secret stays in the free space of its page.
   database.exec('PRAGMA secure_delete = FAST');
   inTransaction(() => {
@@ -56,6 +59,13 @@ function open() {
     }
   });
   database.exec('PRAGMA journal_mode = WAL');
+}
+
+// Otherwise a damaged page would go unnoticed until a cold start needs it.
+function check() {
+  const { quick_check: verdict } = database.prepare('PRAGMA quick_check(1)').get();
+  if (verdict !== 'ok') throw new Error('database disk image is malformed');
+  isChecked = true;
 }
 
 function inTransaction(work) {
@@ -87,7 +97,10 @@ parentPort.on('message', (request) => {
   const [statements, values] = request;
   try {
     // Writes to a file that was deleted or replaced would be lost.
-    if (fs.statSync(path, { throwIfNoEntry: false })?.ino !== inode) close();
+    if (fs.statSync(path, { throwIfNoEntry: false })?.ino !== inode) {
+      close();
+      isChecked = false;
+    }
     if (database === undefined) open();
     const work = () => statements.flatMap((text) => run(text, values));
     parentPort.postMessage({ rows: statements.length > 1 ? inTransaction(work) : work() });

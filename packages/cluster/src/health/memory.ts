@@ -18,7 +18,7 @@ export function registerMemoryMetrics({ memory, metrics, signal }: FeatureContex
   metrics
     .gauge({
       name: 'ml_cluster_memory_max_bytes',
-      help: 'The option memory.maxBytes. Writes are refused when "kept" reaches 90 % of it.',
+      help: 'The option memory.maxBytes. Writes are refused when "kept" reaches 90 % of it, or the heap is nearly full.',
       aggregator: 'min',
     })
     .set(memory.settings.maxBytes);

@@ -9,7 +9,7 @@ export interface StatusReason {
    *
    * - `joining`: it has not found its cluster yet.
    * - `unreachable`: no other member can reach its advertised address.
-   * - `loading`: it has not copied or loaded the maps yet.
+   * - `loading`: it has not copied or loaded the maps yet, or they do not fit its memory.
    * - `stopping`: it is shutting down, or has stopped.
    *
    * These leave it ready, because restarting it or taking its traffic away would not help:
@@ -19,7 +19,7 @@ export interface StatusReason {
    * - `jobs`: no job can run, for example without a quorum.
    * - `locks`: no lock can be granted.
    * - `backups`: a crash could now lose keys of a sharded map or a rate limit.
-   * - `store`: the database of the option `persist` has failed, or is behind.
+   * - `store`: the database of the option `persist` has failed, is behind, or has a user outside the cluster.
    * - `memory`: the maps are full, or nearly.
    * - `clock`: the wall clocks of two members disagree.
    *
@@ -49,7 +49,8 @@ export interface StatusFacts {
   /** Why the members that it knows may not be its whole cluster. */
   readonly waitingFor: string | undefined;
   readonly isStopping: boolean;
-  readonly areMapsLoaded: boolean;
+  /** Why this member lacks items of the maps. */
+  readonly mapsWaitingFor: string | undefined;
   readonly members: readonly ClusterMember[];
   readonly brokenLinks: readonly BrokenLink[];
   /** What is wrong with each feature, by the code of its reason. */
@@ -81,9 +82,8 @@ function notReadyReason(facts: StatusFacts): StatusReason | undefined {
     return { code: 'joining', message: waiting.reason + cause };
   }
   if (facts.waitingFor !== undefined) return { code: 'joining', message: facts.waitingFor };
-  if (facts.areMapsLoaded) return undefined;
-  const message = facts.features['store'] ?? 'this member is still copying the maps';
-  return { code: 'loading', message };
+  const message = facts.mapsWaitingFor;
+  return message === undefined ? undefined : { code: 'loading', message };
 }
 
 function degradations({ members, brokenLinks, features }: StatusFacts): readonly StatusReason[] {

@@ -15,6 +15,7 @@ import type { FeatureContext } from '../peers/context.ts';
 import type { Search } from '../peers/search.ts';
 import { Acknowledgements } from './acknowledgements.ts';
 import { ChangeFeed } from './change-feed.ts';
+import { Chronicle } from './chronicle.ts';
 import type { MapWriteOptions } from './cluster-map.ts';
 import type { Item } from './core/item.ts';
 import { bytesOf, type Entry, heapOf, Table } from './core/table.ts';
@@ -56,6 +57,7 @@ export class MapReplica {
   readonly #metrics: MapMetrics;
   readonly #clock: WriteClock;
   readonly #table: Table;
+  readonly #chronicle: Chronicle;
   readonly #replicator: Replicator;
   readonly #acknowledgements: Acknowledgements;
   /** The last write of each key since the start, until the member has caught up, with the clock's offset at the time. */
@@ -87,8 +89,10 @@ export class MapReplica {
       onDropped: () => this.#onTombstoneDropped(),
     });
     memory.add(() => this.#table.heapBytes, false);
+    this.#chronicle = new Chronicle(kv.runtime.clock, this.#clock, this.#table);
     this.#replicator = new Replicator({
       table: this.#table,
+      chronicle: this.#chronicle,
       clock: this.#clock,
       tombstoneTtlMs: settings.tombstoneTtlMs,
       onLoaded: () => this.#restampEarlyWrites(),
@@ -104,8 +108,8 @@ export class MapReplica {
         secretComments: options.secretComments,
         table: this.#table,
         tombstoneTtlMs: settings.tombstoneTtlMs,
-        caughtUp: () => this.#replicator.loading(),
-        pull: (id) => this.#replicator.pull(id),
+        replicator: this.#replicator,
+        chronicle: this.#chronicle,
         onRestored: () => this.#restampEarlyWrites(),
       });
     this.#acknowledgements = new Acknowledgements({
@@ -128,9 +132,19 @@ export class MapReplica {
     this.persistence?.start();
   }
 
-  /** Whether it has the maps of all the members that it has found at its start. */
-  get isComplete(): boolean {
-    return this.#replicator.isComplete && this.persistence?.isRestored !== false;
+  /** Why the member is not ready: it lacks items of the members that it has found, or of its database. */
+  get waitingFor(): string | undefined {
+    if (this.#replicator.isOverfull) {
+      return `the cluster's maps do not fit memory.maxBytes, which is ${this.#options.memory.settings.maxBytes}, or the free heap; raise the heap limit or that option, or delete items`;
+    }
+    if (this.#replicator.isComplete) return this.persistence?.waitingFor;
+    return this.persistence?.problem ?? 'this member is still copying the maps';
+  }
+
+  /** As {@link waitingFor}, for `ready()`. @throws {PersistError} when the member will never be ready */
+  readyAfter(): string | undefined {
+    if (this.persistence?.fatal !== undefined) throw this.persistence.fatal;
+    return this.waitingFor;
   }
 
   status(): MapsStatus {
@@ -228,7 +242,7 @@ export class MapReplica {
   #flush(map: string): Promise<unknown> {
     const flush = (): Promise<unknown> => {
       const replicated = this.#replicator.flush(map);
-      return this.persistence ? Promise.all([replicated, this.persistence.saved(map)]) : replicated;
+      return this.persistence?.saved(map, replicated) ?? replicated;
     };
     // Until it has caught up, a member does not know whom to wait for.
     return this.#loading()?.then(flush) ?? flush();
@@ -240,7 +254,8 @@ export class MapReplica {
 
   #loading(): Promise<void> | undefined {
     const loading = this.#replicator.loading();
-    return this.persistence?.restoring ?? loading;
+    const stored = this.persistence?.loading;
+    return loading && stored ? stored.then(() => loading) : (stored ?? loading);
   }
 
   #live(map: string, key: string): Entry | undefined {
@@ -282,6 +297,7 @@ export class MapReplica {
     if (this.#options.signal.aborted) return;
     this.#sweeper = timers.after(ms, () => {
       const isDone = this.#table.sweep(clock.now(), SWEEP_LIMIT);
+      this.#chronicle.read();
       this.#sweeper = undefined;
       if (!this.#table.isEmpty) this.#sweepAfter(isDone ? SWEEP_INTERVAL_MS : 0);
     });
@@ -295,7 +311,8 @@ export class MapReplica {
       await untilAborted(loading, limit.signal, what);
     } catch (cause) {
       if (signal?.aborted === true || !(cause instanceof TimeoutError)) throw cause;
-      const advice = this.persistence?.problem ?? 'read again, or raise maps.loadTimeoutMs';
+      const isHindered = this.#replicator.isOverfull || this.persistence !== undefined;
+      const advice = (isHindered && this.waitingFor) || 'read again, or raise maps.loadTimeoutMs';
       const reason = `this member has not caught up on the maps within ${limitMs} ms; ${advice}`;
       throw new NotReadyInTimeError(reason, { cause });
     }
@@ -356,9 +373,11 @@ export class MapReplica {
 
   /** The sides of a partition have filled their maps, or other members have more heap. Anti-entropy retries. */
   #onOverflow(): false {
+    this.#chronicle.clear();
+    this.persistence?.overflowed();
     this.#log.error(
       { maxBytes: this.#options.memory.settings.maxBytes },
-      "no memory for other members' map items, so reads here miss them: delete items, or raise the heap limit",
+      "no memory for other members' map items, so this member is not ready: delete items, or raise the heap limit",
     );
     return false;
   }

@@ -1,5 +1,6 @@
 import { type OptionRules, optionRules, withoutUndefined } from '@ml/runtime';
 import { checkRules } from '../arguments.ts';
+import { Headroom, type Heap } from './headroom.ts';
 
 /** What can wait for one member, however full the other queues are. */
 export const MIN_QUEUE_BYTES: number = 16 * 1024 * 1024;
@@ -7,17 +8,29 @@ export const MIN_QUEUE_BYTES: number = 16 * 1024 * 1024;
 const KEPT_SHARE = 0.9;
 /** What other members have accepted is stored up to this share, so that replicas converge after writes that crossed. */
 const REPLICATED_SHARE = 1.2;
+/** The default budget, as a share of the heap limit. Writes are refused at 72 % of that at the latest. */
+const HEAP_SHARE = 0.8;
+/**
+ * This share of the heap is granted without a look at the rest of the program. Caches and counters never get more by default,
+ * because they would fill any room.
+ */
+const SURE_HEAP_SHARE = 0.6;
+/** Beyond that, writes and then replication stop when the whole heap is this full. V8 ends a process at about 95 %. */
+const FULL_FOR_WRITES = 0.85;
+const FULL_FOR_REPLICATION = 0.89;
+const BEYOND_LATIN_1 = /[^\0-\xff]/;
 
 /** The option `memory`. Use the same on all members. */
 export interface MemorySettings {
   /**
    * Heap for maps, tombstones, sharded maps, counters and caches together, by our estimate. Caches and counters are evicted
-   * to stay within it, and other writes are refused at 90 % of it. Default: 60 % of the heap limit.
+   * to stay within it, and other writes are refused at 90 % of it. Default: 80 % of the heap limit, but
+   * beyond 60 % only what the rest of the program leaves, and nothing for caches and counters.
    */
   readonly maxBytes: number;
   /**
    * Memory outside the heap for unsent messages, to all members together. A member's queue can always hold 16 MiB.
-   * Default: half of `maxBytes`, up to 512 MiB.
+   * Default: half of the `maxBytes` that you give, or 30 % of the heap limit; up to 512 MiB.
    */
   readonly maxQueueBytes: number;
 }
@@ -32,13 +45,20 @@ export class MemoryBudget {
   readonly settings: MemorySettings;
   readonly #kept: (() => number)[] = [];
   readonly #evictable: (() => number)[] = [];
+  /** The part of the budget that does not depend on the headroom. */
+  readonly #sureBytes: number;
+  /** Undefined if the program has set `maxBytes`. */
+  readonly #headroom: Headroom | undefined;
 
-  /** Without `maxBytes` there is no budget, as in a simulation. @throws {ClusterOptionsError} */
-  constructor(given: Partial<MemorySettings> = {}) {
+  /** Without `maxBytes` and a heap there is no budget, as in a simulation. @throws {ClusterOptionsError} */
+  constructor(given: Partial<MemorySettings> = {}, heap?: Heap) {
     checkRules('the option memory', given, RULES);
-    const { maxBytes = Number.POSITIVE_INFINITY } = given;
+    const limitBytes = heap?.limitBytes ?? Number.POSITIVE_INFINITY;
+    const { maxBytes = Math.floor(HEAP_SHARE * limitBytes) } = given;
+    this.#sureBytes = given.maxBytes ?? Math.floor(SURE_HEAP_SHARE * limitBytes);
+    this.#headroom = given.maxBytes === undefined ? heap && new Headroom(heap) : undefined;
     const maxQueueBytes = Number.isFinite(maxBytes)
-      ? Math.min(maxBytes / 2, 32 * MIN_QUEUE_BYTES)
+      ? Math.min(this.#sureBytes / 2, 32 * MIN_QUEUE_BYTES)
       : MIN_QUEUE_BYTES;
     this.settings = { maxBytes, maxQueueBytes, ...withoutUndefined(given) };
   }
@@ -54,7 +74,7 @@ export class MemoryBudget {
 
   /** The limit of {@link keptBytes}. */
   get maxKeptBytes(): number {
-    return this.settings.maxBytes * KEPT_SHARE;
+    return this.#limit(KEPT_SHARE, FULL_FOR_WRITES, 0);
   }
 
   add(bytes: () => number, isEvictable: boolean): void {
@@ -63,23 +83,45 @@ export class MemoryBudget {
 
   /** Why a write that needs so many bytes is refused. */
   refusal(bytes: number): string | undefined {
-    if (bytes <= 0 || this.keptBytes + bytes <= this.maxKeptBytes) return undefined;
-    return `the maps take ${this.keptBytes} bytes of heap, and memory.maxBytes is ${this.settings.maxBytes}; delete items, or raise the heap limit or that option`;
+    if (bytes <= 0 || this.keptBytes + bytes <= this.#limit(KEPT_SHARE, FULL_FOR_WRITES, bytes))
+      return undefined;
+    const rest =
+      this.keptBytes + bytes > KEPT_SHARE * this.settings.maxBytes
+        ? ''
+        : ', but the rest of the program needs the room';
+    return `the maps take ${this.keptBytes} bytes of heap, and memory.maxBytes is ${this.settings.maxBytes}${rest}; delete items, or raise the heap limit or that option`;
   }
 
   hasRoomToReplicate(bytes: number): boolean {
-    return bytes <= 0 || this.keptBytes + bytes <= this.settings.maxBytes * REPLICATED_SHARE;
+    const share = this.#headroom === undefined ? REPLICATED_SHARE : 1;
+    return bytes <= 0 || this.keptBytes + bytes <= this.#limit(share, FULL_FOR_REPLICATION, bytes);
   }
 
   /** Whether an evictable store of this size has to evict. Small ones are spared, so that one cannot starve another. */
   mustEvict(bytes: number): boolean {
-    const { maxBytes } = this.settings;
+    const maxBytes = this.#sureBytes;
     const roomBytes = Math.max(maxBytes - this.keptBytes, maxBytes * (1 - KEPT_SHARE));
     return bytes > roomBytes / this.#evictable.length && this.evictableBytes > roomBytes;
+  }
+
+  /** A share of the budget, less what would fill the heap beyond `fullShare`. That is measured only once it can matter. */
+  #limit(share: number, fullShare: number, growthBytes: number): number {
+    const [least, most] = [share * this.#sureBytes, share * this.settings.maxBytes];
+    if (this.#headroom === undefined) return most;
+    const { keptBytes } = this;
+    if (keptBytes + growthBytes <= KEPT_SHARE * least) return most;
+    const { evictableBytes } = this;
+    const roomBytes = this.#headroom.upTo(fullShare, keptBytes + evictableBytes) - evictableBytes;
+    return Math.max(least, Math.min(most, roomBytes));
   }
 }
 
 /** The heap that text takes. V8 needs two bytes for each character if one is beyond Latin-1. */
+export function heapOfText(text: string): number {
+  return BEYOND_LATIN_1.test(text) ? 2 * text.length : text.length;
+}
+
+/** As {@link heapOfText}, from the sizes alone. It counts Latin-1 twice. */
 export function heapBytesOf(length: number, utf8Bytes: number): number {
   return utf8Bytes === length ? utf8Bytes : 2 * length;
 }

@@ -22,13 +22,14 @@ import { type ListenOptions, listenFault, listenOptions, parseSecret } from '@ml
 import type { Cluster } from '../api.ts';
 import { checkOptions, kindOf, refuseNull } from '../arguments.ts';
 import { sqliteStore } from '../databases/node-sqlite.ts';
+import { sqlitePathOf } from '../databases/node-sqlite-path.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { PersistOptions } from '../maps/persistence/options.ts';
 import type { MapStore } from '../maps/persistence/store.ts';
 import type { MapSettings } from '../maps/settings.ts';
 import { type Detector, detectors } from '../members/detector.ts';
 import type { MemorySettings } from '../memory/budget.ts';
-import { withDefaultBudget } from '../memory/node-heap.ts';
+import { nodeHeap } from '../memory/node-heap.ts';
 import { warnIfJoinedBefore } from './node-joined-before.ts';
 import { type OpenClusterOptions, openCluster } from './open-cluster.ts';
 
@@ -65,10 +66,10 @@ export interface JoinClusterOptions extends ListenOptions {
   /** Limits of maps that differ from their defaults. */
   readonly maps?: Partial<MapSettings>;
   /**
-   * Keeps the maps, and so sessions, in a database, so that they outlive all replicas: the path of a SQLite file for one
-   * machine, or `postgresStore(pool)`. Default: they are in memory only.
+   * Keeps the maps, and so sessions, in a database, so that they outlive all replicas: the path or `file:` URL of a
+   * SQLite file for one machine, or `postgresStore(pool)`. Default: they are in memory only.
    */
-  readonly persist?: string | MapStore | PersistOptions | undefined;
+  readonly persist?: string | URL | MapStore | PersistOptions<string | URL | MapStore> | undefined;
   /** The memory budget. Default: a share of the heap limit. */
   readonly memory?: Partial<MemorySettings>;
   /** Settings of the key-value store that differ from their defaults. */
@@ -141,8 +142,8 @@ async function start(options: JoinClusterOptions, runtime: Runtime): Promise<Clu
     return await openCluster({
       ...others,
       ...kv,
-      memory: withDefaultBudget(options.memory),
-      ...(persist !== undefined && { persist: persistOf(persist, options.secret) }),
+      heap: nodeHeap(),
+      ...(persist !== undefined && { persist: persistOf(persist, options.secret, runtime.log) }),
       name: name || hostname(),
       runtime,
       ...network,
@@ -156,21 +157,20 @@ async function start(options: JoinClusterOptions, runtime: Runtime): Promise<Clu
 
 /** The long form of the option. What is wrong in it is left for `openCluster` to refuse. */
 function persistOf(
-  given: string | MapStore | PersistOptions,
+  given: NonNullable<JoinClusterOptions['persist']>,
   secret: JoinClusterOptions['secret'],
+  log: Logger,
 ): NonNullable<OpenClusterOptions['persist']> {
-  const isShort = typeof given !== 'object' || 'openMaps' in Object(given);
-  const options = (isShort ? { store: given } : { ...given }) as PersistOptions;
+  const isShort = typeof given !== 'object' || given instanceof URL || 'openMaps' in Object(given);
+  const options = (isShort ? { store: given } : { ...given }) as PersistOptions<
+    string | URL | MapStore
+  >;
   const { store } = options;
-  if (typeof store === 'string' && /^$|^:memory:$|^\w+:\/\//.test(store)) {
-    throw new ClusterOptionsError(
-      'joinCluster: persist is no path of a file; for a database server use postgresStore(pool) from @ml/cluster/postgres',
-    );
-  }
+  const isFile = typeof store === 'string' || store instanceof URL;
   const { entries, comments } = parseSecret(secret ?? []);
   return {
     ...options,
-    store: typeof store === 'string' ? sqliteStore(store) : store,
+    store: isFile ? sqliteStore(sqlitePathOf(store, log)) : store,
     secrets: entries,
     secretComments: comments,
   };

@@ -74,6 +74,8 @@ export interface OpenClusterOptions
   readonly maps?: Partial<MapSettings>;
   /** Default: no limit, and 16 MiB for each send queue. */
   readonly memory?: Partial<MemorySettings>;
+  /** V8's old space, from which the default of `memory` follows. Default: none. */
+  readonly heap?: { readonly limitBytes: number; readonly usedBytes: () => number };
   /** A database for the maps, and the secrets that seal them. Default: none. */
   readonly persist?: PersistOptions<MapStore> & {
     readonly secrets?: readonly string[];
@@ -122,11 +124,12 @@ class OpenCluster implements Cluster {
       gossip: given,
       maps,
       memory: limits,
+      heap,
       persist: persistence,
       ...base
     } = options;
     checkRules('joinCluster', { zone }, { zone: optionRules.string });
-    const memory = new MemoryBudget(limits);
+    const memory = new MemoryBudget(limits, heap);
     const gossip = { ...given, ...(label !== undefined && { label }) };
     const { runtime, transport, metrics = noMetrics } = base;
     const { signal } = this.#closed;
@@ -339,7 +342,7 @@ class OpenCluster implements Cluster {
     this.#warn.options('ready', options, WAIT_OPTIONS);
     const [known] = splitOptions(options ?? {}, { timeoutMs: true, signal: true });
     const waiting = (): string | undefined =>
-      waitingFor(this.#node) ?? this.#search.waitingFor ?? this.#maps.persistence?.waitingFor();
+      waitingFor(this.#node) ?? this.#search.waitingFor ?? this.#maps.readyAfter();
     await untilReady(this.kv.runtime, waiting, known);
   }
 
@@ -349,7 +352,7 @@ class OpenCluster implements Cluster {
       joinError: this.kv.isolation?.at(-1)?.error,
       isStopping: (this.#shutdown ?? this.#leaving) !== undefined,
       waitingFor: this.#search.waitingFor,
-      areMapsLoaded: this.#maps.isComplete,
+      mapsWaitingFor: this.#maps.waitingFor,
       members: this.members,
       brokenLinks: this.#messages.transport.brokenLinks,
       features: {

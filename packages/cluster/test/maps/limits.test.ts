@@ -72,3 +72,73 @@ test.each([
 ])('the option maps: %o is refused', async (maps, message) => {
   await expect(new World().startOne('a', { maps: maps as never })).rejects.toThrow(message);
 });
+
+test.each([
+  ['ASCII', 'a', 1],
+  ['Latin-1', 'ü', 1],
+  ['other text', '€', 2],
+])('the budget counts %s as V8 stores it', async (_what, character, bytes) => {
+  const metrics = memoryMetrics();
+  const [a] = await new World().start(['a'], { metrics });
+  await a.cluster.map('m').set('€', character.repeat(998));
+  expect(metrics.value('ml_cluster_memory_bytes', { kind: 'kept' })).toBe(256 + 2 + 1000 * bytes);
+});
+
+test('a member that cannot hold the maps is not ready, and no successor until it can', async () => {
+  const world = new World();
+  const settle = (promise) => world.runtime.settle(promise);
+  const [old] = await world.start(['old']);
+  for (let at = 0; at < 100; at += 1) await old.cluster.map('m').set(`${at}`, 'x'.repeat(740));
+  const [small] = await world.start(['small'], { memory: { maxBytes: 70_000 } });
+  const reason = 'do not fit memory.maxBytes, which is 70000';
+  expect(small.cluster.status()).toMatchObject({ ready: false });
+  expect(small.cluster.status().reasons[0].message).toContain(reason);
+  await expect(settle(small.cluster.ready({ timeoutMs: 1000 }))).rejects.toThrow(reason);
+  await expect(settle(small.cluster.map('m').get('1'))).rejects.toThrow(reason);
+
+  let hasLeft = false;
+  const leaving = old.cluster.leave().then(() => (hasLeft = true));
+  await world.runtime.runFor(5000);
+  expect(hasLeft).toBe(false);
+  const [large] = await world.start(['large']);
+  await settle(leaving);
+  const map = large.cluster.map('m');
+  expect(await settle(map.size())).toBe(100);
+  for (let at = 0; at < 50; at += 1) await map.delete(`${at}`);
+  await world.runtime.runFor(5000);
+  expect([small.cluster.status().ready, await small.cluster.map('m').size()]).toEqual([true, 50]);
+});
+
+test('a serving member that runs out of memory for a write is not ready until it has that', async () => {
+  const world = new World();
+  const [large] = await world.start(['large']);
+  const [small] = await world.start(['small'], { memory: { maxBytes: 10_000 } });
+  const map = large.cluster.map('m');
+  for (const key of ['a', 'b']) await map.set(key, 'x'.repeat(8000));
+  await world.runtime.runFor(10_000);
+  expect(small.cluster.status().ready).toBe(false);
+  await map.delete('a');
+  await world.runtime.runFor(10_000);
+  expect([small.cluster.status().ready, await small.cluster.map('m').has('b')]).toEqual([
+    true,
+    true,
+  ]);
+});
+
+test.each([
+  ['a tenth', 100_000, 720],
+  ['a quarter', 250_000, 600],
+  ['most', 800_000, 540],
+])(
+  'by default, maps fill what a program that takes %s of the heap leaves',
+  async (_what, rest, items) => {
+    let size = 0;
+    const heap = { limitBytes: 1_000_000, usedBytes: () => rest + 1000 * size };
+    const [a] = await new World().start(['a'], { heap });
+    const fill = async () => {
+      for (; ; size += 1) await a.cluster.map('m').set(`${1000 + size}`, 'x'.repeat(738));
+    };
+    await expect(fill()).rejects.toThrow(MapLimitError);
+    expect(size).toBe(items);
+  },
+);

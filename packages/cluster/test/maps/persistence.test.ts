@@ -146,24 +146,121 @@ test('running members rewrite a restored backup, also where their tombstones are
   expect(await survivors()).toEqual({ kept: 1, later: 1 });
 });
 
-test.each(['none', 'another store', 'this store, long ago'])(
-  'a rolling deploy from members with %s stores what they hold',
+test.each(['none', 'another store'])(
+  'a rolling deploy from members with %s stores what they hold, and keeps what they never had',
   async (before) => {
     const maps = { tombstoneTtlMs: 10_000 };
     const { world, store, processes, settle, wait, survivors, ...first } = await started(['a']);
-    if (before.startsWith('this')) await settle(first.maps[0].set('stale', 1, WAIT));
+    await settle(first.maps[0].set('unseen', 1, WAIT));
     processes[0].kill();
     await wait(60);
-    const persist = before === 'another store' && { store: new MemoryStore(world.runtime, 'two') };
+    const persist = before === 'another store' && { store: new MemoryStore(world.runtime) };
     const [old] = await world.start(['old'], { join: [], maps, ...(persist && { persist }) });
     await settle(old.cluster.map('m').set('a', 1, WAIT));
+    await old.cluster.map('m').delete('forgotten');
+    await wait(20);
     processes.push(...(await world.start(['b'], { join: [old.host], maps, persist: { store } })));
     await old.cluster.map('m').set('b', 2);
     await settle(old.cluster.shutdown());
     await wait(1);
-    expect(await survivors()).toEqual({ a: 1, b: 2 });
+    expect(await survivors()).toEqual({ unseen: 1, a: 1, b: 2 });
   },
 );
+
+test('a delete holds when persistence is turned off and on again by rolling deploys', async () => {
+  const maps = { tombstoneTtlMs: 10_000 };
+  const { world, store, processes, settle, wait, survivors } = await started(['a'], { maps });
+  const deploy = async (options) => {
+    const [old] = processes.splice(0);
+    processes.push(...(await world.start(['b'], { join: [old.host], maps, ...options })));
+    await settle(old.cluster.shutdown());
+  };
+  for (const key of ['ann', 'bob']) await processes[0].cluster.map('m').set(key, 1);
+  await deploy({});
+  await processes[0].cluster.map('m').delete('bob');
+  await wait(20);
+  await deploy({ persist: { store } });
+  expect(await survivors()).toEqual({ ann: 1 });
+});
+
+test('a rolling deploy on one database neither reads nor rewrites its rows', async () => {
+  const { world, store, processes, maps, settle, wait } = await started();
+  for (const key of range(100)) await maps[0].set(key, 1);
+  await wait(60);
+  const running = [...processes];
+  for (const old of processes) {
+    const join = running.map(({ host }) => host);
+    running.push(...(await world.start(['new'], { join, persist: { store } })));
+    await settle(old.cluster.shutdown());
+    running.shift();
+  }
+  expect([store.savedItems, store.loadedItems]).toEqual([100, 0]);
+});
+
+test.each([undefined, 5000])(
+  'a stale file waits for its peers for peerWaitMs: %s',
+  async (peerWaitMs) => {
+    const { world, store, processes, maps, settle, wait, coldStart } = await started(['a']);
+    const others = await world.start(['b'], { persist: { store: new MemoryStore(world.runtime) } });
+    await settle(maps[0].set('a', 1, WAIT));
+    await settle(processes[0].cluster.shutdown());
+    others[0].kill();
+    const stale = await coldStart({ persist: { store, peerWaitMs } });
+    await wait((peerWaitMs ?? 25_000) / 1000 - 4);
+    expect(stale.cluster.status().reasons[0].message).toContain('may be out of date');
+    await wait(2);
+    expect([stale.cluster.status().ready, await stale.cluster.map('m').get('a')]).toEqual([
+      true,
+      1,
+    ]);
+    expect(warningsOf(stale)).toEqual([expect.stringContaining('starting without members')]);
+  },
+);
+
+test('two clusters with one label and one database say so', async () => {
+  const { world, store, processes, wait } = await started(['a']);
+  processes.push(...(await world.start(['b'], { join: [], persist: { store } })));
+  await wait(20);
+  for (const process of processes) {
+    expect(codesOf(process)).toEqual(['store']);
+    expect(warningsOf(process)).toContainEqual(expect.stringContaining('its own label'));
+  }
+});
+
+test('with a file for each member, an acknowledged write is in all, even while a peer is slow', async () => {
+  const { world, processes, maps, settle, wait } = await started(['a']);
+  const files = [1, 2].map(() => new MemoryStore(world.runtime));
+  for (const store of files) processes.push(...(await world.start(['b'], { persist: { store } })));
+  await wait(5);
+  const slow = processes[2].freeze();
+  await maps[0].set('a', 1);
+  await wait(1.1);
+  slow[Symbol.dispose]();
+  await settle(maps[0].set('b', 2, WAIT));
+  expect(files.map(({ contents }) => contents.rows.size)).toEqual([2, 2]);
+});
+
+test('a restore right after an outage is noticed by a member that stops at once', async () => {
+  const { maps, store, processes, settle, wait, survivors } = await started(['a']);
+  await settle(maps[0].set('logout', 1, WAIT));
+  const backup = store.backup();
+  await settle(Promise.all([maps[0].delete('logout', WAIT), maps[0].set('later', 1, WAIT)]));
+  store.isDown = true;
+  await wait(6);
+  Object.assign(store, { isDown: false, contents: backup });
+  await settle(processes[0].cluster.shutdown());
+  expect(await survivors()).toEqual({ later: 1 });
+});
+
+test('a cluster can move away from a database that is down', async () => {
+  const { world, store, processes, settle } = await started(['a']);
+  store.isDown = true;
+  const next = new MemoryStore(world.runtime);
+  const [heir] = await world.start(['b'], { persist: { store: next } });
+  await settle(heir.cluster.map('m').set('login', 1, WAIT));
+  await settle(processes[0].cluster.shutdown());
+  expect(next.contents.rows.size).toBe(1);
+});
 
 test('after a clock was a year ahead, new writes beat the stored ones, even before those are loaded', async () => {
   const { maps, store, processes, settle, wait, coldStart } = await started(['a']);

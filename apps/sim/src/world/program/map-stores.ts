@@ -16,9 +16,10 @@ export class MapStores {
     const persist: unknown = Object(options).persist;
     const long = isRecord(persist) && 'store' in persist ? persist : { store: persist };
     const { store } = long;
-    const isPath = typeof store === 'string' && store !== '';
+    const isPath =
+      (typeof store === 'string' && store !== '') || Object(store).protocol === 'file:';
     if (!isPath && typeof Object(store).openMaps !== 'function') return options;
-    const place = isPath ? [owner.machine.name, store] : [];
+    const place = isPath ? [owner.machine.name, String(store)] : [];
     const openMaps = ({ label, member }: Record<'label' | 'member', string>): object =>
       this.#open(JSON.stringify([label, ...place]), member, owner);
     return { ...Object(options), persist: { ...long, store: { openMaps } } };

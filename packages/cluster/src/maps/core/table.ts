@@ -1,5 +1,5 @@
 import { utf8Length } from '@ml/wire';
-import { heapBytesOf } from '../../memory/budget.ts';
+import { heapOfText } from '../../memory/budget.ts';
 import { type Hashed, HashTree, LEAVES } from './hash-tree.ts';
 import { Heap, type HeapOrder } from './heap.ts';
 import { hashOfKey, hashOfVersion, type Item, supersedes } from './item.ts';
@@ -83,6 +83,8 @@ export class Table {
   #tombstones = 0;
   #heapBytes = 0;
   #tombstoneBytes = 0;
+  #forgotten = 0;
+  #refused = 0;
 
   constructor(options: TableOptions) {
     this.#options = options;
@@ -100,6 +102,16 @@ export class Table {
 
   get tombstones(): number {
     return this.#tombstones;
+  }
+
+  /** The latest stamp of a tombstone that was purged. */
+  get forgotten(): number {
+    return this.#forgotten;
+  }
+
+  /** How many values {@link merge} has refused for want of memory. */
+  get refused(): number {
+    return this.#refused;
   }
 
   /** An estimate, for values and tombstones. */
@@ -133,7 +145,10 @@ export class Table {
     if (known !== undefined && !supersedes(item, known)) return undefined;
     const bytes = bytesOf(item);
     const growth = heapOf(item, bytes) - (known === undefined ? 0 : heapOf(known, known.bytes));
-    if (item.json !== undefined && this.#options.hasRoom?.(growth) === false) return undefined;
+    if (item.json !== undefined && this.#options.hasRoom?.(growth) === false) {
+      this.#refused += 1;
+      return undefined;
+    }
     const shelf = this.#shelves.get(item.map) ?? this.#addShelf(item.map);
     if (known !== undefined) this.#unlink(known, shelf);
     const keyHash = hashOfKey(item);
@@ -213,6 +228,7 @@ export class Table {
     const shelf = this.#shelves.get(row.map);
     if (shelf === undefined) return;
     this.#unlink(row, shelf);
+    this.#forgotten = Math.max(this.#forgotten, row.stamp);
     this.tree.remove(row);
     shelf.rows.delete(row.key);
     if (shelf.rows.size > 0) return;
@@ -255,7 +271,8 @@ export function bytesOf({ key, json = '' }: Pick<Item, 'key' | 'json'>): number 
 
 /** The heap that an item of so many UTF-8 bytes takes. */
 export function heapOf({ key, json = '' }: Pick<Item, 'key' | 'json'>, bytes: number): number {
-  return ROW_BYTES + heapBytesOf(key.length + json.length, bytes);
+  const isAscii = bytes === key.length + json.length;
+  return ROW_BYTES + (isAscii ? bytes : heapOfText(key) + heapOfText(json));
 }
 
 function emptyRow(map: string, key: string, leaf: number): Row {

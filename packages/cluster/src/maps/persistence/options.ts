@@ -5,7 +5,7 @@ import type { MapStore } from './store.ts';
 
 /** The long form of the option `persist`. Give all processes the same. */
 export interface PersistOptions<Store = string | MapStore> {
-  /** The path of a SQLite file, or `postgresStore(pool)`. */
+  /** The path or the `file:` URL of a SQLite file, or `postgresStore(pool)`. */
   readonly store: Store;
   /** Names of maps that stay in memory only. Default: none. */
   readonly exclude?: readonly string[];
@@ -14,6 +14,11 @@ export interface PersistOptions<Store = string | MapStore> {
    * `PersistError`, or `continue` with the replicas alone. Default `reject`.
    */
   readonly onOutage?: 'reject' | 'continue';
+  /**
+   * With a database for each replica: how long a cold start waits for the replicas that may have a newer one, before it serves
+   * without them. `Infinity` never serves stale data, but blocks the start when a volume is lost. Default 25 s.
+   */
+  readonly peerWaitMs?: number;
 }
 
 const WANTED = 'the path of a SQLite file, or postgresStore(pool) from @ml/cluster/postgres';
@@ -24,6 +29,7 @@ const RULES: OptionRules<PersistOptions<MapStore>> = {
     'an array of map names',
   ],
   onOutage: [(value) => value === 'reject' || value === 'continue', '"reject" or "continue"'],
+  peerWaitMs: [(value) => typeof value === 'number' && value >= 0, 'a non-negative number'],
 };
 
 /** @throws {ClusterOptionsError} */

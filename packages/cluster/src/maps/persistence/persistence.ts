@@ -1,16 +1,26 @@
-import { errorMessage, onAbort, sleep, timeoutSignal, untilAborted } from '@ml/runtime';
+import { errorMessage, onAbort, timeoutSignal, untilAborted } from '@ml/runtime';
 import type { FeatureContext } from '../../peers/context.ts';
-import { type Entry, heapOf, ROW_BYTES, type Table } from '../core/table.ts';
+import type { Chronicle } from '../chronicle.ts';
+import { type Entry, ROW_BYTES, type Table } from '../core/table.ts';
+import type { Replicator } from '../replication/replicator.ts';
 import { registerStoreMetrics } from './metrics.ts';
 import { checkPersist, type PersistOptions } from './options.ts';
-import { Savers } from './savers.ts';
+import { Reader } from './reader.ts';
+import { type Parts, Reconciler } from './reconciler.ts';
+import { type RoundKind, Rounds } from './rounds.ts';
+import { type SaverState, Savers } from './savers.ts';
+import { Startup } from './startup.ts';
 import { type MapDatabase, type MapDatabaseOptions, type MapStore, PersistError } from './store.ts';
+import { Strangers } from './strangers.ts';
 import { Writer } from './writer.ts';
 
 const TICK_MS = 1000;
-const RETRY_MS = 1000;
 /** How long a start waits for the database's first answer, to fail fast on a wrong secret or a damaged file. */
 const OPEN_LIMIT_MS = 5000;
+/** How long reads wait after a pause, as for the peers. */
+const REFRESH_LIMIT_MS = 5000;
+/** How long a write to an excluded map waits for the checkpoint that voids the map's rows. */
+const VOID_LIMIT_MS = 2000;
 const STOP_LIMIT_MS = 2000;
 const MAX_LAG_MS = 5000;
 
@@ -20,64 +30,55 @@ export interface PersistenceOptions {
   readonly secrets: readonly string[];
   readonly secretComments?: readonly string[] | undefined;
   readonly table: Table;
+  readonly replicator: Replicator;
+  readonly chronicle: Chronicle;
   readonly tombstoneTtlMs: number;
-  /** Resolves when this member has caught up with the others. */
-  readonly caughtUp: () => Promise<void> | undefined;
-  /** Copies the maps of one member. False if that has failed. */
-  readonly pull: (id: string) => Promise<boolean>;
   /** Called once, before reads continue. */
   readonly onRestored: () => void;
 }
 
-/**
- * Treats a database as one more replica. A member saves its own writes, and those of others unless they confirm that they
- * have. The first members of a cluster load it. See docs/design/persistence.md.
- */
+/** Treats a database as one more replica of the maps. See docs/design/persistence.md. */
 export class Persistence {
   readonly #options: PersistenceOptions;
   readonly #excluded: ReadonlySet<string>;
-  readonly #database: MapDatabase;
-  readonly #writer: Writer;
-  readonly #savers: Savers;
-  readonly #startedAt: number;
-  /** Other members' writes that the database may lack. */
-  #unconfirmed = new Set<Entry>();
-  #confirming: Promise<void> | undefined;
-  #departures = 0;
-  #reported = 0;
-  #opened: Awaited<ReturnType<MapDatabase['open']>> | undefined;
-  #restoring: Promise<void> | undefined;
-  #isRestored: boolean = false;
-  /** Why the maps cannot be restored, whatever the database does. */
-  #fatal: PersistError | undefined;
-  #isMergingStored: boolean = false;
+  readonly #parts: Parts;
+  readonly #reconciler: Reconciler;
+  readonly #rounds: Rounds;
+  readonly #startup: Startup;
+  /** `filling`: it answers reads, but is not ready until its database has the cluster's maps, or has failed. */
+  #stage: 'restoring' | 'filling' | 'serving' = 'restoring';
+  /** What reads wait for. Defined while the stage is `restoring`, and for a while after a pause. */
+  #loading: Promise<void> | undefined;
+  #voiding: Promise<unknown> | undefined;
+  /** Why the table lacks rows of the database, although that works. It is final while the stage is `restoring`. */
+  #obstacle: PersistError | undefined;
+  /** How many writes were unsaved at the last {@link stop}. */
+  #unsavedAtStop: number | undefined;
 
   /** @throws {ClusterOptionsError} */
   constructor(options: PersistenceOptions) {
-    const { context, persist, secrets, secretComments, table } = options;
-    const { label, members, memory, signal } = context;
+    const { context, persist, table } = options;
+    const { members, memory, signal } = context;
     checkPersist(persist);
     this.#options = options;
-    this.#startedAt = context.runtime.clock.now();
     this.#excluded = new Set(persist.exclude);
-    const scope: MapDatabaseOptions = { label, member: members.id, secrets, secretComments };
-    // The public type of a store hides these two types.
-    const database = persist.store.openMaps(scope as never) as MapDatabase;
-    const writer = new Writer({ context, database, table, isExcluded: (map) => !this.covers(map) });
-    this.#database = database;
-    this.#writer = writer;
-    this.#savers = new Savers({
-      context,
-      state: () => ({ id: this.#opened?.id, isRestored: this.#isRestored }),
-      flush: () => writer.flush(),
+    this.#parts = this.#assemble();
+    this.#reconciler = new Reconciler(this.#parts);
+    this.#rounds = new Rounds(this.#parts, this.#reconciler);
+    this.#startup = new Startup(this.#parts, {
+      reconciler: this.#reconciler,
+      rounds: this.#rounds,
+      peerWaitMs: persist.peerWaitMs,
     });
+    const { writer, database } = this.#parts;
     // In an outage the queue keeps tombstones that the table has dropped.
-    memory.add(() => Math.max(0, writer.queue.size - table.size) * ROW_BYTES, false);
+    memory.add(() => Math.max(0, this.#unsaved - table.size) * ROW_BYTES, false);
     members.watch(({ type }) => {
       if (type !== 'leave') return;
-      this.#departures += 1;
-      this.#adopt(this.#takeUnconfirmed());
+      this.#rounds.onDeparture();
+      if (this.isRestored && this.#unsavedAtStop === undefined) void this.#run('full');
     });
+    members.pauses.watch((absence) => this.#onAbsence(absence === 'paused'));
     registerStoreMetrics(context, writer);
     onAbort(signal, () => {
       writer.queue[Symbol.dispose]();
@@ -90,13 +91,13 @@ export class Persistence {
     const what = 'opening the store of maps';
     const { runtime } = this.#options.context;
     using limit = timeoutSignal(runtime, { limitMs: OPEN_LIMIT_MS, what, signal });
-    const opening = this.#open();
+    const opening = this.#reconciler.open();
     opening.catch((_logged) => {});
     try {
       await untilAborted(opening, limit.signal, what);
     } catch (error) {
       if (!(error instanceof PersistError)) return;
-      await this.#database.close();
+      await this.#parts.database.close();
       throw error;
     }
   }
@@ -104,67 +105,249 @@ export class Persistence {
   /** Call it when replication has started. */
   start(): void {
     const { runtime, signal } = this.#options.context;
-    this.#savers.start();
-    this.#restoring = this.#restore();
-    this.#restoring.catch((_readsReportIt) => {});
+    this.#parts.savers.start();
+    this.#loading = this.#restore();
+    this.#loading.catch((_readsReportIt) => {});
     const ticks = runtime.timers.every(TICK_MS, () => this.#tick());
     onAbort(signal, () => ticks[Symbol.dispose]());
   }
 
   /** What a read has to wait for, if anything. Rejects with a `PersistError` if it would wait in vain. */
-  get restoring(): Promise<void> | undefined {
-    return this.#isRestored ? undefined : this.#restoring;
+  get loading(): Promise<void> | undefined {
+    return this.#loading;
   }
 
   get isRestored(): boolean {
-    return this.#isRestored;
+    return this.#stage !== 'restoring';
+  }
+
+  /** Why the member is not ready. */
+  get waitingFor(): string | undefined {
+    if (this.#stage === 'serving') return this.#obstacle?.message;
+    if (this.#stage === 'filling') return 'the maps are being saved to their store';
+    return this.problem ?? this.#startup.waitingFor ?? 'the maps are being loaded';
+  }
+
+  /** Why the member will never be ready. */
+  get fatal(): PersistError | undefined {
+    return this.isRestored ? undefined : this.#obstacle;
   }
 
   /** One sentence for `status()`. */
   get problem(): string | undefined {
-    const { failure, lagMs, queue } = this.#writer;
-    if (this.#fatal !== undefined) return this.#fatal.message;
+    const { writer, strangers } = this.#parts;
+    const { failure, lagMs, queue } = writer;
+    if (this.#obstacle !== undefined) return this.#obstacle.message;
     const unsaved = `${queue.size} writes are unsaved`;
     if (failure !== undefined)
       return `the store of maps has failed, and ${unsaved}: ${errorMessage(failure.error)}`;
-    if (lagMs < MAX_LAG_MS) return undefined;
-    return `the store of maps is ${Math.round(lagMs / 1000)} s behind, and ${unsaved}`;
-  }
-
-  /** Why the member is not ready. @throws {PersistError} when it will never be */
-  waitingFor(): string | undefined {
-    if (this.#fatal !== undefined) throw this.#fatal;
-    return this.#isRestored ? undefined : (this.problem ?? 'the maps are being loaded');
-  }
-
-  covers(map: string): boolean {
-    return !this.#excluded.has(map);
+    if (lagMs >= MAX_LAG_MS)
+      return `the store of maps is ${Math.round(lagMs / 1000)} s behind, and ${unsaved}`;
+    const [stranger] = strangers.lasting;
+    return stranger && `${stranger} saves to the store of maps, but is no member of this cluster`;
   }
 
   /** This member has written an entry. */
   written(entry: Entry): void {
-    if (this.covers(entry.map)) this.#writer.queue.add(entry);
+    if (this.#covers(entry.map)) this.#parts.writer.queue.add(entry);
+    else this.#onExcludedChange(entry.map);
   }
 
   /** An entry has changed, but not by a write of this member. */
   merged(entry: Entry, oldJson: string | undefined, oldStamp: number): void {
-    if (this.#isMergingStored || !this.covers(entry.map)) return;
+    const { reader, writer } = this.#parts;
     const hadSameStamp = oldJson !== undefined && oldStamp === entry.stamp;
     // The stored value expires by itself.
-    if (hadSameStamp && entry.json === undefined && entry.ttlMs > 0) return;
-    if (hadSameStamp && entry.json !== undefined && entry.json !== oldJson) {
-      this.#writer.noteTie(entry);
-      this.#writer.queue.add(entry);
-    } else this.#unconfirmed.add(entry);
+    const hasExpired = hadSameStamp && entry.json === undefined && entry.ttlMs > 0;
+    if (reader.isMerging || hasExpired) return;
+    if (!this.#covers(entry.map)) this.#onExcludedChange(entry.map);
+    else if (hadSameStamp && entry.json !== undefined && entry.json !== oldJson) {
+      writer.noteTie(entry);
+      writer.queue.add(entry);
+    } else this.#rounds.receive(entry);
   }
 
-  /** Resolves when the database has this member's writes to a map so far. @throws {PersistError} */
-  async saved(map: string): Promise<void> {
-    if (!this.covers(map)) return;
-    const { failure } = this.#writer;
+  /** The table had no room for a value, which the database may be the last to have. */
+  overflowed(): void {
+    if (!this.#parts.reader.isMerging) this.#reconciler.invalidate();
+  }
+
+  /**
+   * Resolves when each database in use has this member's writes to a map so far.
+   * @param replicated resolves when the peers have them
+   * @throws {PersistError}
+   */
+  saved(map: string, replicated: Promise<unknown>): Promise<unknown> {
+    const isCovered = this.#covers(map);
+    return Promise.all([
+      isCovered ? this.#savedHere(map) : this.#voiding,
+      replicated.then(() => this.#parts.savers.saveElsewhere(map, isCovered)),
+    ]);
+  }
+
+  /** Saves what is left, and says whether the database has all maps. Gives up at the first failure. Never rejects. */
+  async finish(limitMs: number): Promise<boolean> {
+    const { writer } = this.#parts;
+    const save = async (): Promise<void> => {
+      if (!this.isRestored && writer.queue.size > 0 && writer.failure === undefined)
+        await this.#loading;
+      if (!this.isRestored) return;
+      // Even an idle member has to notice a restore, but a database that has gone silent must not hold it up.
+      if (this.#unsaved === 0 && !(await this.#within(STOP_LIMIT_MS, writer.save([])))) return;
+      await this.#run('last');
+    };
+    await this.#within(limitMs, save());
+    return this.isRestored && this.#reconciler.isReconciled && this.#unsaved === 0;
+  }
+
+  /** Saves the last writes, and logs those that are lost unless another member saves them. Never rejects. */
+  async stop(): Promise<void> {
+    const { writer, context } = this.#parts;
+    const reported = this.#unsavedAtStop;
+    if (reported === 0 && this.#unsaved === 0) return;
+    writer.signOff();
+    await this.finish(STOP_LIMIT_MS);
+    const isIncomplete = this.isRestored && !this.#reconciler.isReconciled;
+    const unsaved = isIncomplete ? this.#options.table.size : writer.queue.size;
+    this.#unsavedAtStop = unsaved;
+    if (unsaved === 0 || unsaved === reported) return;
+    context.runtime.log.error(
+      { unsaved, reason: writer.failure && errorMessage(writer.failure.error) },
+      'stopping with map writes that the store lacks: they are lost unless another member saves them',
+    );
+  }
+
+  get #unsaved(): number {
+    return this.#parts.writer.queue.size + this.#rounds.unconfirmed;
+  }
+
+  #covers(map: string): boolean {
+    return !this.#excluded.has(map);
+  }
+
+  #assemble(): Parts {
+    const { context, persist, secrets, secretComments, table } = this.#options;
+    const { replicator, chronicle, tombstoneTtlMs } = this.#options;
+    const { label, members, runtime } = context;
+    const scope: MapDatabaseOptions = { label, member: members.id, secrets, secretComments };
+    // The public type of a store hides these two types.
+    const database = persist.store.openMaps(scope as never) as MapDatabase;
+    const covers = (map: string): boolean => this.#covers(map);
+    const onLoss = (): void => {
+      runtime.log.warn(
+        {},
+        'the store of maps has lost writes, as after a restore or a failover: rewriting it from memory',
+      );
+      this.#reconciler.invalidate();
+    };
+    const writer = new Writer({ context, database, table, onLoss });
+    const reader = new Reader({ context, database, table, writer, covers });
+    const strangers = new Strangers();
+    const savers = new Savers({
+      context,
+      state: () => this.#state(),
+      flush: async (needsNewSave) => {
+        await writer.flush();
+        if (needsNewSave && writer.generation > 0) await writer.save([]);
+      },
+      save: async (map) => {
+        if (!this.isRestored || !this.#reconciler.isReconciled) return;
+        this.#rounds.adopt(map);
+        if (writer.failure === undefined) await writer.flush(map);
+      },
+      onGone: (id, hasLeft) => strangers.onGone(id, hasLeft),
+    });
+    const own = { database, reader, writer, savers, strangers, covers };
+    return { context, replicator, chronicle, tombstoneTtlMs, ...own };
+  }
+
+  #state(): SaverState {
+    const { writer, strangers } = this.#parts;
+    const { opened, isReconciled, wantsTurn } = this.#reconciler;
+    return {
+      id: opened?.id,
+      isRestored: this.isRestored,
+      isReconciled,
+      wantsTurn,
+      isFailing: (writer.failure ?? this.#obstacle) !== undefined,
+      generation: writer.generation,
+      openedAt: opened?.now ?? 0,
+      exclude: [...this.#excluded],
+      lookedAt: strangers.lookedAt,
+      unreadSince: strangers.unreadSince,
+    };
+  }
+
+  async #restore(): Promise<void> {
+    const { writer } = this.#parts;
     try {
-      if (failure !== undefined) throw failure.error;
-      await this.#writer.flush(map);
+      this.#obstacle = await this.#startup.run();
+    } catch (error) {
+      if (error instanceof PersistError) {
+        this.#obstacle = error;
+        this.#options.context.runtime.log.error({}, error.message);
+      }
+      throw error;
+    }
+    this.#stage = this.#unsaved > 0 && this.#reconciler.isReconciled ? 'filling' : 'serving';
+    this.#loading = undefined;
+    this.#options.onRestored();
+    writer.start();
+    void this.#run('full').then(() => {
+      this.#stage = 'serving';
+    });
+  }
+
+  #tick(): void {
+    if (!this.isRestored || this.#unsavedAtStop !== undefined) return;
+    // Reports a pause first.
+    this.#options.context.members.pauses.now();
+    this.#parts.writer.tick();
+    if (!this.#rounds.isBusy) void this.#run('routine');
+  }
+
+  /** Whether the round has succeeded. Never rejects. */
+  async #run(kind: RoundKind): Promise<boolean> {
+    try {
+      await this.#rounds.run(kind);
+      const isComplete = this.#parts.strangers.unreadSince === undefined;
+      if (isComplete && this.#reconciler.isReconciled) this.#obstacle = undefined;
+      return true;
+    } catch (error) {
+      const isOfQuery = error === this.#parts.writer.failure?.error;
+      if (error instanceof PersistError && !isOfQuery) this.#obstacle = error;
+      return false;
+    }
+  }
+
+  #onAbsence(holdsReads: boolean): void {
+    this.#rounds.onAbsence();
+    if (!this.isRestored || this.#unsavedAtStop !== undefined) return;
+    const round = this.#run('full');
+    if (!holdsReads || this.#parts.writer.failure !== undefined) return;
+    const loading = this.#within(REFRESH_LIMIT_MS, round).then(() => {
+      if (this.#loading === loading) this.#loading = undefined;
+    });
+    this.#loading = loading;
+  }
+
+  /** The rows of the map would undo this change if the map were ever stored again. */
+  #onExcludedChange(map: string): void {
+    const { voidMaps } = this.#reconciler;
+    if (voidMaps.has(map) || this.#parts.savers.someoneSaves(map)) return;
+    voidMaps.add(map);
+    const recorded = async (): Promise<unknown> => {
+      await this.#loading;
+      return this.isRestored && this.#parts.writer.failure === undefined && this.#run('full');
+    };
+    this.#voiding = this.#within(VOID_LIMIT_MS, recorded());
+  }
+
+  async #savedHere(map: string): Promise<void> {
+    const { writer } = this.#parts;
+    try {
+      if (writer.failure !== undefined) throw writer.failure.error;
+      await writer.flush(map);
     } catch (cause) {
       if (this.#options.persist.onOutage === 'continue') return;
       throw new PersistError(
@@ -174,146 +357,12 @@ export class Persistence {
     }
   }
 
-  /** Saves what is left, and says whether that has succeeded. Gives up at the first failure. Never rejects. */
-  async finish(limitMs: number): Promise<boolean> {
-    const what = 'saving the maps';
+  /** The result of some work, unless it fails or takes too long. Never rejects. */
+  async #within<T>(limitMs: number, work: Promise<T>): Promise<T | undefined> {
+    const what = 'waiting for the store of maps';
     const { runtime, signal } = this.#options.context;
-    const { queue } = this.#writer;
     using limit = timeoutSignal(runtime, { limitMs, what, signal });
-    const save = async (): Promise<void> => {
-      await this.#confirming;
-      await this.#confirm();
-      if (queue.size > 0 && !this.#isRestored) await this.#restoringOrFailure();
-      if (queue.size > 0) await this.#writer.flush();
-    };
-    await untilAborted(save(), limit.signal, what).catch((_reportedByTheCaller) => {});
-    return this.#isRestored && queue.size === 0;
-  }
-
-  /** Saves the last writes, and logs those that are lost unless another member saves them. Never rejects. */
-  async stop(): Promise<void> {
-    const { queue } = this.#writer;
-    await this.finish(STOP_LIMIT_MS);
-    const { failure } = this.#writer;
-    if (queue.size === 0 || queue.size === this.#reported) return;
-    this.#reported = queue.size;
-    this.#options.context.runtime.log.error(
-      { unsaved: queue.size, reason: failure && errorMessage(failure.error) },
-      'stopping with map writes that the store lacks: they are lost unless another member saves them',
-    );
-  }
-
-  async #restoringOrFailure(): Promise<void> {
-    const { failure } = this.#writer;
-    if (failure !== undefined) throw failure.error;
-    await this.#restoring;
-  }
-
-  async #open(): Promise<void> {
-    this.#opened ??= await this.#writer.query(() => this.#database.open());
-  }
-
-  #tick(): void {
-    if (!this.#isRestored) return;
-    if (this.#opened === undefined) this.#open().catch((_logged) => {});
-    else this.#writer.tick();
-    this.#confirming ??= this.#confirm().then(() => {
-      this.#confirming = undefined;
-    });
-  }
-
-  /** Never rejects. */
-  async #confirm(): Promise<void> {
-    if (this.#unconfirmed.size === 0) return;
-    const entries = this.#takeUnconfirmed();
-    const departures = this.#departures;
-    if (!(await this.#savers.haveSaved()) || departures !== this.#departures) this.#adopt(entries);
-  }
-
-  #takeUnconfirmed(): ReadonlySet<Entry> {
-    const entries = this.#unconfirmed;
-    this.#unconfirmed = new Set();
-    return entries;
-  }
-
-  #adopt(entries: ReadonlySet<Entry>): void {
-    for (const entry of entries) this.#writer.queue.add(entry);
-  }
-
-  async #restore(): Promise<void> {
-    const { context, caughtUp, onRestored } = this.#options;
-    const { runtime, signal } = context;
-    for (;;) {
-      await caughtUp();
-      try {
-        if (!(await this.#copyFromPeer())) await this.#load();
-        break;
-      } catch (_logged) {
-        if (this.#fatal !== undefined) throw this.#fatal;
-      }
-      await sleep(runtime, RETRY_MS, { signal });
-    }
-    this.#isRestored = true;
-    onRestored();
-    this.#writer.start();
-    this.#tick();
-  }
-
-  /** A running cluster knows better than the database, which may be down or a restored backup. */
-  async #copyFromPeer(): Promise<boolean> {
-    for (const id of await this.#savers.restored()) if (await this.#options.pull(id)) return true;
-    return false;
-  }
-
-  async #load(): Promise<void> {
-    const { context, tombstoneTtlMs } = this.#options;
-    const { runtime, signal } = context;
-    await this.#open();
-    const { idleMs = 0 } = this.#opened ?? {};
-    const idleS = Math.round(idleMs / 1000);
-    const hasLiveData = this.#unconfirmed.size > 0 && this.#savers.hasOutsider;
-    if (idleMs > tombstoneTtlMs && hasLiveData) {
-      runtime.log.warn(
-        { idleS },
-        'the store of maps is older than deletes are remembered: replacing it with the maps of the running members',
-      );
-      void this.#writer.rewrite('now');
-      return;
-    }
-    let items = 0;
-    for (let cursor: string | undefined = ''; cursor !== undefined && !signal.aborted; ) {
-      const after: string = cursor;
-      const page = await this.#writer.query(() => this.#database.load(after));
-      this.#merge(page.items);
-      items += page.items.length;
-      cursor = page.next;
-    }
-    const level = idleMs > tombstoneTtlMs ? 'warn' : 'info';
-    runtime.log[level]({ items, lastSavedSecondsAgo: idleS }, 'loaded the maps from their store');
-  }
-
-  /** @throws {PersistError} when the memory budget is used up */
-  #merge(items: Awaited<ReturnType<MapDatabase['load']>>['items']): void {
-    const { context, table } = this.#options;
-    const { runtime, members, memory } = context;
-    const now = runtime.clock.now();
-    let latest = 0;
-    for (const { map, key, stamp, json, ttlMs, leftMs } of items) {
-      if (!this.covers(map)) continue;
-      const isNew = json !== undefined && table.get(map, key) === undefined;
-      if (isNew && !memory.hasRoomToReplicate(heapOf({ key, json }, 0))) {
-        this.#fatal = new PersistError(
-          `the stored maps do not fit memory.maxBytes, which is ${memory.settings.maxBytes}; raise the heap limit or that option, or list a map in persist.exclude`,
-        );
-        runtime.log.error({}, this.#fatal.message);
-        throw this.#fatal;
-      }
-      this.#isMergingStored = true;
-      table.merge({ map, key, stamp, json, ttlMs, endsAt: now + leftMs });
-      this.#isMergingStored = false;
-      latest = Math.max(latest, stamp);
-    }
-    // Every write of this process, even one that came before the load, is later than those stored.
-    members.writeClock.observe(latest + now - this.#startedAt + 2);
+    work.catch((_afterTheLimit) => {});
+    return await untilAborted(work, limit.signal, what).catch((_reportedByTheCaller) => undefined);
   }
 }

@@ -1,32 +1,70 @@
 import type { FeatureContext } from '../../peers/context.ts';
 import { type Peer, PeerSet } from '../../peers/peer-set.ts';
+import type { Generation } from './store.ts';
 
 const VERSION = 1;
 const STATE_TOPIC = '@ml/persist/1';
+/** Body: `[true]` asks for a new save even if there is nothing to save. */
 const FLUSH_TOPIC = '@ml/persist/1/flush';
-const LIMITS = { timeoutMs: 2000 } as const;
+/** Body: the name of a map. Answered when the member's own database has what it holds of that. */
+const SAVE_TOPIC = '@ml/persist/1/save';
+const TIMEOUT_MS = 2000;
+/** Half of what `waitForReplicas` waits by default. */
+const SAVE_TIMEOUT_MS = 5000;
 
-/** What a member with persistence tells the others. */
+/** What a member with persistence tells the others. Release 0.1.0 sends and reads only the first two fields. */
 export interface SaverState {
-  /** Names its database, once that has been reached. */
+  /** Names its data key, once the database has been reached. */
   readonly id: string | undefined;
+  /** It answers reads. */
   readonly isRestored: boolean;
+  /** It has reconciled with its database, which has lost nothing since. */
+  readonly isReconciled: boolean;
+  /** It is reconciling, or about to. */
+  readonly wantsTurn: boolean;
+  readonly isFailing: boolean;
+  readonly generation: number;
+  /** When it first reached its database, by the clock of that. */
+  readonly openedAt: number;
+  readonly exclude: readonly string[];
+  /** The `Position` of its `Strangers`. */
+  readonly lookedAt: number;
+  readonly unreadSince: number | undefined;
 }
+
+/** The members that have answered, by id. */
+export type States = ReadonlyMap<string, Partial<SaverState>>;
 
 interface SaversOptions {
   readonly context: FeatureContext;
   readonly state: () => SaverState;
   /** Resolves when the database has all that this member was to save. */
-  readonly flush: () => Promise<unknown> | undefined;
+  readonly flush: (needsNewSave: boolean) => Promise<unknown>;
+  readonly save: (map: string) => Promise<unknown>;
+  /** `hasLeft`: it has handed its writes over. */
+  readonly onGone: (id: string, hasLeft: boolean) => void;
 }
 
-/** The other members, as far as they save to the same database. */
+/** What has been verified about a peer. */
+interface Verified {
+  readonly sharesDatabase: boolean;
+  readonly openedAt: number;
+  readonly isReconciled: boolean;
+  readonly exclude: readonly string[];
+}
+
+/**
+ * The other members with persistence. A peer shares this member's database if its latest save is found there. No id could
+ * tell that, because a copy of a database has the same.
+ */
 export class Savers {
   readonly #options: SaversOptions;
   readonly #peers: PeerSet<number>;
+  /** Includes peers that went silent, because they may still be running. */
+  readonly #verified = new Map<string, Verified>();
 
   constructor(options: SaversOptions) {
-    const { context, state, flush } = options;
+    const { context, state, flush, save, onGone } = options;
     this.#options = options;
     this.#peers = new PeerSet(context, {
       feature: 'persist',
@@ -38,9 +76,19 @@ export class Savers {
       this.#peers.admit(from, VERSION);
       return state();
     });
-    context.messages.handle(FLUSH_TOPIC, async () => {
-      await flush();
+    context.messages.handle(FLUSH_TOPIC, async (data) => {
+      await flush(Array.isArray(data) && data[0] === true);
       return state();
+    });
+    context.messages.handle(SAVE_TOPIC, async (map) => {
+      if (typeof map === 'string') await save(map);
+    });
+    this.#peers.watch((change) => {
+      if (change.type !== 'removed') return;
+      if (change.how !== 'silent') this.#verified.delete(change.peer.id);
+      for (const id of this.#verified.keys())
+        if (!this.has(id) && !this.#peers.lost.has(id)) this.#verified.delete(id);
+      if (change.peer.version !== 'none') onGone(change.peer.id, change.how === 'left');
     });
   }
 
@@ -48,14 +96,8 @@ export class Savers {
     this.#peers.start();
   }
 
-  /** The members that hold all that is in the database. While this one cannot reach its own, any database counts. */
-  async restored(): Promise<readonly string[]> {
-    const peers = this.#peers.all;
-    const states = await Promise.all(peers.map((peer) => this.#ask(peer, STATE_TOPIC)));
-    const { id } = this.#options.state();
-    const isSource = (state: SaverState | undefined): boolean =>
-      state?.isRestored === true && (id === undefined || (state.id ?? id) === id);
-    return peers.filter((_peer, at) => isSource(states[at])).map((peer) => peer.id);
+  has(id: string): boolean {
+    return this.#peers.get(id) !== undefined;
   }
 
   /** Whether another member is known to run without persistence. */
@@ -66,17 +108,113 @@ export class Savers {
     );
   }
 
-  /** Whether every other member confirms that its writes so far are in this member's database. Never rejects. */
-  async haveSaved(): Promise<boolean> {
-    if (this.hasOutsider) return false;
-    const states = await Promise.all(this.#peers.all.map((peer) => this.#ask(peer, FLUSH_TOPIC)));
-    const { id } = this.#options.state();
-    return id !== undefined && states.every((state) => state?.id === id);
+  /** Whether a peer has not been seen reconciled yet. */
+  get hasNewcomer(): boolean {
+    return this.#savers.some(({ id }) => this.#verified.get(id)?.isReconciled !== true);
   }
 
-  async #ask(peer: Peer<number>, topic: string): Promise<SaverState | undefined> {
-    if (peer.version === 'none') return undefined;
-    // Its fields are only compared.
-    return Object(await this.#peers.request(peer, topic, [], LIMITS).catch(() => undefined));
+  /** How many peers use another database. */
+  get elsewhere(): number {
+    return [...this.#verified.values()].filter(({ sharesDatabase }) => !sharesDatabase).length;
   }
+
+  /** Whether a peer may have opened this member's database after a time. */
+  hasNewerThan(time: number): boolean {
+    return this.#savers.some(({ id }) => {
+      const peer = this.#verified.get(id);
+      return peer === undefined || (peer.sharesDatabase && peer.openedAt > time);
+    });
+  }
+
+  /** Whether a live peer saves a map to this member's database. */
+  someoneSaves(map: string): boolean {
+    return this.#savers.some(({ id }) => saves(this.#verified.get(id), map));
+  }
+
+  /** Never rejects. */
+  states(): Promise<States> {
+    return this.#askAll(STATE_TOPIC, () => []);
+  }
+
+  /** The states of the peers that have saved all their writes so far. Never rejects. */
+  flush(): Promise<States> {
+    // An idle peer's last save is also in a copy that was made since.
+    return this.#askAll(FLUSH_TOPIC, ({ id }) => [this.#verified.get(id)?.sharesDatabase !== true]);
+  }
+
+  /**
+   * Compares what the peers have saved with what this member's database holds. Returns those whose saves are there.
+   * @param writers read after `flushed` was answered
+   */
+  verify(flushed: States, writers: ReadonlyMap<string, Generation>): States {
+    const sharing = new Map<string, Partial<SaverState>>();
+    for (const [id, state] of flushed) {
+      const { generation, isReconciled = true, exclude = [], openedAt = 0 } = state;
+      if (generation === 0 || !this.has(id)) continue;
+      // Release 0.1.0 tells no generation. It is never relied on, so this guess decides only who waits at a cold start.
+      const sharesDatabase = (writers.get(id)?.count ?? 0) >= (generation ?? 1);
+      this.#verified.set(id, { sharesDatabase, isReconciled, exclude, openedAt });
+      if (sharesDatabase && generation !== undefined) sharing.set(id, state);
+    }
+    return sharing;
+  }
+
+  /** Whether every other member has saved its writes to a map in this member's database, by the results of the last two methods. */
+  haveSaved(flushed: States, sharing: States, map: string): boolean {
+    return this.#savers.every(({ id }) => {
+      const { generation, isRestored, isReconciled, exclude } = flushed.get(id) ?? {};
+      if (exclude?.includes(map) !== false) return false;
+      // Until it is restored, a member has no writes but those in its queue, which was empty.
+      if (isRestored === false) return generation === 0 || sharing.has(id);
+      return isReconciled === true && sharing.has(id);
+    });
+  }
+
+  /**
+   * Resolves when the peers have a map's writes in the databases that this member does not save them to. A database that
+   * fails or is slow is not waited for: otherwise no cluster could move away from a dead one. Never rejects.
+   */
+  saveElsewhere(map: string, isSavedHere: boolean): Promise<unknown> | undefined {
+    const asked = this.#savers.filter(({ id }) => {
+      const verified = this.#verified.get(id);
+      return !verified?.exclude.includes(map) && !(isSavedHere && verified?.sharesDatabase);
+    });
+    if (asked.length === 0) return undefined;
+    const limits = { timeoutMs: SAVE_TIMEOUT_MS };
+    return Promise.allSettled(
+      asked.map((peer) => this.#peers.request(peer, SAVE_TOPIC, map, limits)),
+    );
+  }
+
+  get #savers(): readonly Peer<number>[] {
+    return this.#peers.all.filter(({ version }) => version !== 'none');
+  }
+
+  async #askAll(topic: string, bodyFor: (peer: Peer<number>) => unknown): Promise<States> {
+    const states = new Map<string, Partial<SaverState>>();
+    await Promise.allSettled(
+      this.#savers.map(async (peer) => {
+        const limits = { timeoutMs: TIMEOUT_MS };
+        states.set(peer.id, stateOf(await this.#peers.request(peer, topic, bodyFor(peer), limits)));
+      }),
+    );
+    return states;
+  }
+}
+
+function saves(peer: Verified | undefined, map: string): boolean {
+  return peer?.sharesDatabase === true && peer.isReconciled && !peer.exclude.includes(map);
+}
+
+/** Leaves out the numbers and lists that are malformed. The other fields are only compared. */
+function stateOf(answer: unknown): Partial<SaverState> {
+  const { generation, openedAt, exclude, lookedAt, unreadSince, ...flags } = Object(answer);
+  return {
+    ...flags,
+    ...(Number.isSafeInteger(generation) && { generation }),
+    ...(Number.isSafeInteger(openedAt) && { openedAt }),
+    ...(Number.isSafeInteger(lookedAt) && { lookedAt }),
+    ...(Number.isSafeInteger(unreadSince) && { unreadSince }),
+    ...(Array.isArray(exclude) && { exclude }),
+  };
 }

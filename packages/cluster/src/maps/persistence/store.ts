@@ -30,10 +30,59 @@ export interface StoredItem extends Omit<Item, 'endsAt'> {
   readonly isTieWinner?: boolean;
 }
 
-/** How many saves of one member a database holds, and the time of the last by the database's clock. */
+/** Members of release 0.1.0 count their saves from 1, and later ones from here. */
+export const FIRST_GENERATION: number = 2 ** 40;
+
+/** The last save of one member that a database holds. Times are by the database's clock. */
 export interface Generation {
+  /** Grows with each save. The member chooses it, so two copies of a database cannot agree by chance. */
   readonly count: number;
   readonly at: number;
+  /** The member was stopping. */
+  readonly hasStopped?: boolean;
+}
+
+/** What {@link MapDatabase.open} finds. */
+export interface Opened {
+  /** The same for all copies of a database. */
+  readonly id: string;
+  readonly now: number;
+  /** The time since the last save. */
+  readonly idleMs: number | undefined;
+  /** When a member of release 0.1.0, which writes no checkpoints, last saved. */
+  readonly legacySavedAt: number | undefined;
+  /** The last checkpoint, and its time. */
+  readonly checkpoint: { readonly text: string; readonly at: number } | undefined;
+}
+
+/** A part of the rows. */
+export interface Page {
+  /** Includes those that have expired and are not pruned yet. */
+  readonly items: readonly StoredItem[];
+  /** The ids of rows that cannot be decrypted. */
+  readonly damaged: readonly string[];
+  /** Undefined at the end. */
+  readonly next: string | undefined;
+}
+
+/** What a save does beside storing items. */
+export interface SaveOptions {
+  readonly count: number;
+  /** The count of this member's last successful save. */
+  readonly previous: number;
+  readonly hasStopped: boolean;
+  /** Asks for the members that have saved since this time. */
+  readonly writersSince?: number | undefined;
+  /** Is stored only if the database still has the previous save. */
+  readonly checkpoint?: string | undefined;
+}
+
+/** The result of {@link MapDatabase.save}. */
+export interface Saved {
+  readonly before: Generation | undefined;
+  readonly after: Generation;
+  /** Other members, by id. */
+  readonly writers: ReadonlyMap<string, Generation>;
 }
 
 /**
@@ -41,18 +90,16 @@ export interface Generation {
  * waiting will not help.
  */
 export interface MapDatabase {
-  /** Creates what is missing. `id` is the same for all who use this database; `idleMs` is the time since the last save. */
-  open(): Promise<{ readonly id: string; readonly idleMs: number | undefined }>;
-  /** The page after a cursor, which starts as `''`. Expired items are left out. `next` is undefined at the end. */
-  load(
-    after: string,
-  ): Promise<{ readonly items: readonly StoredItem[]; readonly next: string | undefined }>;
-  /** In one transaction, stores the items unless it has later versions, and advances this member's generation. */
-  save(
-    items: readonly StoredItem[],
-  ): Promise<{ readonly before: Generation | undefined; readonly after: Generation }>;
-  /** Deletes expired items, and those that were last saved before a time. False if there may be more. */
-  prune(savedBefore: number): Promise<boolean>;
+  /** Creates what is missing. */
+  open(): Promise<Opened>;
+  /** The page after a cursor, which starts as `''`, of all rows or of those that were saved since a time. */
+  load(after: string, savedSince?: number): Promise<Page>;
+  /** In one transaction, stores the items unless it has later versions, and sets this member's generation. */
+  save(items: readonly StoredItem[], options?: SaveOptions): Promise<Saved>;
+  /** Deletes items that expired before a time. False if there may be more. */
+  prune(expiredBefore: number): Promise<boolean>;
+  /** From now on, only this member's secrets open the database. */
+  revokeOtherSecrets(): Promise<void>;
   /** Never rejects. */
   close(): Promise<void>;
 }

@@ -1,30 +1,31 @@
 import type { Counter } from '@ml/metrics';
-import { Deferred, errorMessage, LimitedLog, sleep } from '@ml/runtime';
+import { Deferred, errorMessage, LimitedLog, sleep, throwIfAborted } from '@ml/runtime';
 import type { FeatureContext } from '../../peers/context.ts';
 import type { Batch } from '../core/batch.ts';
 import type { Entry, Table } from '../core/table.ts';
 import { PushQueue } from '../replication/push-queue.ts';
-import type { Generation, MapDatabase, StoredItem } from './store.ts';
+import {
+  FIRST_GENERATION,
+  type MapDatabase,
+  type Saved,
+  type SaveOptions,
+  type StoredItem,
+} from './store.ts';
 
 /** How long writes are collected when nobody waits for them. */
 const DELAY_MS = 100;
 const RETRY_MS = 500;
-/** An idle member saves nothing this often, to notice an outage or a restored backup. */
-const HEARTBEAT_MS = 5000;
-const PRUNE_INTERVAL_MS = 600_000;
-/** A database that has lost more time than this is a restored backup, and every running member will rewrite it. */
-const BACKUP_AGE_MS = 60_000;
-const ENTRIES_PER_TURN = 5000;
 const LOG_INTERVAL_MS = 60_000;
 
 interface WriterOptions {
   readonly context: FeatureContext;
   readonly database: MapDatabase;
   readonly table: Table;
-  readonly isExcluded: (map: string) => boolean;
+  /** The database lacks a save that it has confirmed. */
+  readonly onLoss: () => void;
 }
 
-/** Brings entries to the database in batches, retries through outages, and rewrites a database that has lost writes. */
+/** Brings entries to the database in batches, retries through outages, and notices when the database has lost a save. */
 export class Writer {
   readonly queue: PushQueue;
   readonly #options: WriterOptions;
@@ -35,14 +36,14 @@ export class Writer {
   readonly #ties = new WeakMap<Entry, number>();
   readonly #onFailure = new Set<(error: unknown) => void>();
   #failure: { readonly error: unknown } | undefined;
-  #generation: Generation | undefined;
+  /** Failed saves count too, because they may have been committed. */
+  #attempts: number = FIRST_GENERATION;
+  #generation = 0;
   /** One save at a time, so that generations are comparable. */
   #saving: Promise<unknown> = Promise.resolve();
-  #savedAt: number = Number.NEGATIVE_INFINITY;
-  #prunedAt: number = Number.NEGATIVE_INFINITY;
   /** Since when the oldest write that a tick has seen is waiting. */
   #waitingSince: number | undefined;
-  #isTidying: boolean = false;
+  #hasStopped: boolean = false;
 
   constructor(options: WriterOptions) {
     const { runtime, metrics } = options.context;
@@ -64,6 +65,11 @@ export class Writer {
     return this.#failure;
   }
 
+  /** Of the last successful save; 0 before the first. */
+  get generation(): number {
+    return this.#generation;
+  }
+
   get lagMs(): number {
     const now = this.#options.context.runtime.clock.now();
     return now - (this.#waitingSince ?? now);
@@ -72,6 +78,11 @@ export class Writer {
   /** Lets the queue flow. Before, stamps can still change. */
   start(): void {
     this.#started.resolve();
+  }
+
+  /** Marks the saves from now on as those of a member that is stopping. */
+  signOff(): void {
+    this.#hasStopped = true;
   }
 
   noteTie(entry: Entry): void {
@@ -93,14 +104,13 @@ export class Writer {
     }
   }
 
-  /** Runs a query, and keeps track of outages. */
+  /** Runs a query, and keeps track of outages. Only a save ends one, because a full disk and a standby still answer reads. */
   async query<T>(run: () => Promise<T>): Promise<T> {
-    const { runtime, signal } = this.#options.context;
+    const { signal } = this.#options.context;
+    // A query would open the connection again.
+    throwIfAborted(signal, 'a query to the store of maps');
     try {
-      const result = await run();
-      if (this.#failure !== undefined) runtime.log.info({}, 'the store of maps works again');
-      this.#failure = undefined;
-      return result;
+      return await run();
     } catch (error) {
       this.#failure = { error };
       this.#errors.inc();
@@ -113,45 +123,35 @@ export class Writer {
 
   /** Call it every second after {@link start}. */
   tick(): void {
-    const now = this.#options.context.runtime.clock.now();
-    if (this.#waitingSince === undefined && this.queue.size > 0) {
-      this.#waitingSince = now;
-      void this.queue.flush()?.then(() => {
-        this.#waitingSince = undefined;
-      });
-    }
-    if (!this.#isTidying) void this.#tidy(now);
+    if (this.#waitingSince !== undefined || this.queue.size === 0) return;
+    this.#waitingSince = this.#options.context.runtime.clock.now();
+    void this.queue.flush()?.then(() => {
+      this.#waitingSince = undefined;
+    });
   }
 
-  /**
-   * Saves all entries again. Never rejects.
-   * @param staleBefore then deletes what was last saved before this time of the database; `now` for all that it holds
-   */
-  async rewrite(staleBefore: number | 'now'): Promise<void> {
-    const { context, table, isExcluded } = this.#options;
-    const { runtime, signal } = context;
-    const retried = async <T>(run: () => Promise<T>): Promise<T> => {
-      for (;;) {
-        try {
-          return await run();
-        } catch (_logged) {
-          await sleep(runtime, RETRY_MS, { signal });
-        }
-      }
+  /** Saves past the queue, after the save in flight. */
+  save(
+    items: readonly StoredItem[],
+    options: Pick<SaveOptions, 'writersSince' | 'checkpoint'> = {},
+  ): Promise<Saved> {
+    const { context, database, onLoss } = this.#options;
+    const save = async (): Promise<Saved> => {
+      this.#attempts += 1;
+      const [count, previous, hasStopped] = [this.#attempts, this.#generation, this.#hasStopped];
+      const saved = await this.query(() =>
+        database.save(items, { count, previous, hasStopped, ...options }),
+      );
+      if (this.#failure !== undefined)
+        context.runtime.log.info({}, 'the store of maps works again');
+      this.#failure = undefined;
+      this.#generation = count;
+      if ((saved.before?.count ?? 0) < previous) onLoss();
+      return saved;
     };
-    try {
-      const before = staleBefore === 'now' ? await retried(() => this.#save([])) : staleBefore;
-      let count = 0;
-      for (const { name } of table.sizes()) {
-        for (const entry of isExcluded(name) ? [] : table.entriesOf(name)) {
-          this.queue.add(entry);
-          count += 1;
-          if (count % ENTRIES_PER_TURN === 0) await sleep(runtime, 0, { signal });
-        }
-      }
-      await this.queue.flush();
-      if (before > 0) await retried(() => this.#prune(before));
-    } catch (_closed) {}
+    const saved = this.#saving.then(save, save);
+    this.#saving = saved;
+    return saved;
   }
 
   async #send(batch: Batch): Promise<void> {
@@ -165,54 +165,10 @@ export class Writer {
       return { map, key, stamp, json, ttlMs, leftMs: endsAt - now, isTieWinner };
     });
     try {
-      await this.#save(items);
+      await this.save(items);
     } catch (error) {
       await sleep(runtime, RETRY_MS, { signal });
       throw error;
     }
-  }
-
-  /** Returns the time of the database. */
-  #save(items: readonly StoredItem[]): Promise<number> {
-    const { context, database } = this.#options;
-    const { runtime } = context;
-    const save = async (): Promise<number> => {
-      const { before, after } = await this.query(() => database.save(items));
-      const known = this.#generation;
-      this.#generation = after;
-      this.#savedAt = runtime.clock.now();
-      if (known !== undefined && (before?.count ?? 0) < known.count) {
-        runtime.log.warn(
-          {},
-          'the store of maps has lost writes, as after a restore or a failover: rewriting it from memory',
-        );
-        void this.rewrite(known.at - (before?.at ?? 0) > BACKUP_AGE_MS ? known.at : 0);
-      }
-      return after.at;
-    };
-    const saved = this.#saving.then(save, save);
-    this.#saving = saved;
-    return saved;
-  }
-
-  async #prune(savedBefore: number): Promise<void> {
-    const { context, database } = this.#options;
-    let isDone: boolean = false;
-    while (!isDone && !context.signal.aborted)
-      isDone = await this.query(() => database.prune(savedBefore));
-  }
-
-  /** Never rejects. */
-  async #tidy(now: number): Promise<void> {
-    this.#isTidying = true;
-    try {
-      const isDue = now - this.#savedAt >= HEARTBEAT_MS || this.#failure !== undefined;
-      if (isDue && this.queue.size === 0) await this.#save([]);
-      else if (now - this.#prunedAt >= PRUNE_INTERVAL_MS && this.#failure === undefined) {
-        this.#prunedAt = now;
-        await this.#prune(0);
-      }
-    } catch (_logged) {}
-    this.#isTidying = false;
   }
 }

@@ -1,4 +1,5 @@
 import type { Runtime } from '@ml/runtime';
+import { MapLimitError } from '../../errors.ts';
 import { Batch, decodeBatch, type EncodedBatch } from '../core/batch.ts';
 import { FAN_OUT } from '../core/hash-tree.ts';
 import type { Table } from '../core/table.ts';
@@ -39,12 +40,13 @@ export class AntiEntropy {
     links.handle(TOPIC.items, (body) => this.#itemsFor(body));
   }
 
-  /** True if this member now has all that the peer had. False if the peer is loading or did not answer. Never rejects. */
+  /** True if this member now has all that the peer had. False if the peer is loading or did not answer, or for want of memory. Never rejects. */
   async sync(link: Link): Promise<boolean> {
     try {
       const root = await this.#links.request(link, TOPIC.root);
       if (link.phase === 'loading') return false;
       if (root !== 0 && root !== this.#table.tree.root) await this.pull(link);
+      link.hasMore = false;
       return true;
     } catch (err) {
       this.#runtime.log.debug({ member: link.peer.id, err }, 'comparing maps failed');
@@ -52,7 +54,7 @@ export class AntiEntropy {
     }
   }
 
-  /** Resolves when this member has all that the peer had at the call. @throws as `Links.request` */
+  /** Resolves when this member has all that the peer had at the call. @throws as `Links.request`, and {MapLimitError} */
   async pull(link: Link): Promise<void> {
     const pull = this.#lastPull.then(async () => {
       const gaps = await this.#gaps(link);
@@ -61,6 +63,15 @@ export class AntiEntropy {
     });
     this.#lastPull = pull.catch((_rethrown) => {});
     await pull;
+  }
+
+  /** Merges a batch from a peer. False if the table had no room for all of it. */
+  merge(batch: unknown, from: Link): boolean {
+    const { refused } = this.#table;
+    for (const item of decodeBatch(batch, this.#runtime.clock.now())) this.#table.merge(item);
+    if (this.#table.refused === refused) return true;
+    from.hasMore = true;
+    return false;
   }
 
   async #gaps(link: Link): Promise<Gap[]> {
@@ -87,7 +98,10 @@ export class AntiEntropy {
         return [leaf, from, ...held.map(({ hash }) => hash)];
       });
       const [batch, progress] = listOf(await this.#links.request(link, TOPIC.items, wanted));
-      for (const item of decodeBatch(batch, this.#runtime.clock.now())) this.#table.merge(item);
+      if (!this.merge(batch, link)) {
+        gaps.length = 0;
+        throw new MapLimitError('this member has no memory for all items of the maps');
+      }
       const [complete = 0, from = 0] = countsOf(progress);
       const [next, ...later] = asked.slice(complete);
       if (next === undefined) continue;

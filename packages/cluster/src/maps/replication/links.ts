@@ -19,6 +19,8 @@ export interface Link {
   readonly timeoutsMs: Map<Topic, number>;
   /** When the peer was declared dead, until it is heard again. */
   lostAt: number | undefined;
+  /** The peer has a value for which this member had no memory. A pull that takes everything clears it. */
+  hasMore: boolean;
 }
 
 export interface LinksOptions {
@@ -103,7 +105,14 @@ export class Links {
         (drain) => context.messages.turnEnd.add(drain),
       );
       const lostAt = this.peers.lost.get(peer.id)?.at;
-      const link: Link = { peer, queue, phase: 'unknown', timeoutsMs: new Map(), lostAt };
+      const link: Link = {
+        peer,
+        queue,
+        phase: 'unknown',
+        timeoutsMs: new Map(),
+        lostAt,
+        hasMore: false,
+      };
       this.#links.set(peer.id, link);
       onAdded(link);
     }

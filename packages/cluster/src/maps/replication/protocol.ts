@@ -13,8 +13,10 @@ export const TOPIC = {
   items: '@ml/maps/items',
   /** Body: a batch of the sender's writes. Answered when they are merged. */
   push: '@ml/maps/push',
-  /** The sender is leaving. Answered when all that it holds has been pulled. */
+  /** The sender is leaving, or has loaded a database. Answered when all that it holds has been pulled. */
   handover: '@ml/maps/handover',
+  /** Answer: the `History` of the table. Release 0.1.0 has no handler for it. */
+  history: '@ml/maps/history',
 } as const;
 
 export type Topic = (typeof TOPIC)[keyof typeof TOPIC];

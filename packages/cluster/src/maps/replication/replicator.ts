@@ -8,9 +8,11 @@ import {
   untilAborted,
 } from '@ml/runtime';
 import type { WriteClock } from '../../members/write-clock.ts';
+import { isUnhandled } from '../../messages/messenger.ts';
 import type { FeatureContext } from '../../peers/context.ts';
 import type { Search } from '../../peers/search.ts';
-import { decodeBatch } from '../core/batch.ts';
+import type { Chronicle } from '../chronicle.ts';
+import { historyOf } from '../core/history.ts';
 import type { Entry, Table } from '../core/table.ts';
 import { AntiEntropy } from './anti-entropy.ts';
 import { catchUp } from './catch-up.ts';
@@ -34,12 +36,21 @@ const SEARCH_POLL_MS = 100;
 const RELOAD_LIMIT_MS = 5000;
 /** A member that was declared dead this recently may only be paused, and is worth waiting for. */
 const RECENTLY_MS = 60_000;
+/** A copy that did not fit is tried again after this time, because each try transfers a batch for nothing. */
+const NO_ROOM_RETRY_MS = 1000;
 const LOG_INTERVAL_MS = 60_000;
+
+/**
+ * How far a member has come with its first copy. It moves from `new` through `loading` to `loaded`, or, if it finds nobody at
+ * its start, through `alone` and `meeting`, in which it already answers reads.
+ */
+type Stage = 'new' | 'loading' | 'alone' | 'meeting' | 'loaded';
 
 export interface ReplicatorOptions {
   readonly context: FeatureContext;
   readonly search: Search;
   readonly table: Table;
+  readonly chronicle: Chronicle;
   readonly clock: WriteClock;
   readonly tombstoneTtlMs: number;
   /** Called whenever the member has caught up, before reads continue. */
@@ -55,15 +66,17 @@ export class Replicator {
   readonly #log: LimitedLog;
   readonly #links: Links;
   readonly #antiEntropy: AntiEntropy;
-  /** Links with a comparison in progress that nobody waits for. */
+  /** Links with a comparison in progress that nobody waits for. A link has at most one. */
   readonly #syncing = new Set<Link>();
-  #stage: 'new' | 'loading' | 'loaded' = 'new';
+  /** Ids of the peers of earlier releases that this member has copied from. */
+  readonly #sourcesWithoutHistory = new Set<string>();
+  /** `alone` until the first link is added. Only the end of a catch-up makes it `loaded`, and then it stays. */
+  #stage: Stage = 'new';
+  /** The one catch-up in progress, which reads wait for. Always defined in the stage `loading`. Never rejects. */
   #loading: Promise<void> | undefined;
-  /** It found nobody at the start, and has met nobody since. */
-  #isAlone: boolean = false;
-  /** It found nobody at the start, and has not caught up with anybody since. */
-  #lacksFirstCopy: boolean = false;
+  /** Set once. From then on this member takes no handover, and its peers offer none. */
   #isLeaving: boolean = false;
+  /** The next comparison with a random peer. Defined whenever there is a link, until the cluster is closed. */
   #syncTimer: Timer | undefined;
 
   constructor(options: ReplicatorOptions) {
@@ -83,11 +96,16 @@ export class Replicator {
     const { peers } = this.#links;
     this.bridge = peers.bridge<MapsBridgeTarget, MapsBridge>({ context, peers, table, clock });
     this.#antiEntropy = new AntiEntropy(runtime, table, this.#links);
-    this.#links.handle(TOPIC.push, (body) => {
-      for (const item of decodeBatch(body, runtime.clock.now())) table.merge(item);
+    this.#links.handle(TOPIC.push, (body, from) => {
+      this.#antiEntropy.merge(body, from);
     });
+    this.#links.handle(TOPIC.history, () => options.chronicle.read());
     this.#links.handle(TOPIC.handover, async (_body, from) => {
-      if (!this.#isLeaving) await this.#antiEntropy.pull(from);
+      if (this.#isLeaving) return;
+      // The sender would leave with the only copy of what does not fit here, so that must fail.
+      const pull = (): Promise<boolean> => this.#antiEntropy.pull(from).then(() => true);
+      await this.#copy(from, pull);
+      from.hasMore = false;
     });
     peers.watch(() => this.#syncWithin(SYNC_INTERVAL_MS));
     // The others have stopped waiting for this member, and may have acknowledged writes that it lacks.
@@ -99,7 +117,7 @@ export class Replicator {
 
   /** Whether the member has caught up once. */
   get isLoaded(): boolean {
-    return this.#stage === 'loaded';
+    return this.#stage !== 'new' && this.#stage !== 'loading';
   }
 
   /** Whether it has caught up after its search, or has nobody to catch up with. */
@@ -109,7 +127,18 @@ export class Replicator {
 
   /** Whether it serves alone while it still looks for its cluster, or takes its first copy from that. */
   get isProvisional(): boolean {
-    return this.#lacksFirstCopy && (!this.#options.search.hasEnded || this.#loading !== undefined);
+    const lacksFirstCopy = this.#stage === 'alone' || this.#stage === 'meeting';
+    return lacksFirstCopy && (!this.#options.search.hasEnded || this.#loading !== undefined);
+  }
+
+  /** Whether a peer has values for which this member had no memory. */
+  get isOverfull(): boolean {
+    return this.#links.all.some(({ hasMore }) => hasMore);
+  }
+
+  /** The ids of the copies that this member has merged without learning their history. */
+  get sourcesWithoutHistory(): readonly string[] {
+    return [...this.#sourcesWithoutHistory, ...(this.bridge?.copies ?? []).map(({ id }) => id)];
   }
 
   /** Call it when gossip has started. */
@@ -118,10 +147,9 @@ export class Replicator {
     this.#links.peers.start();
     this.bridge?.start();
     // Reads do not wait for a member that may never come.
-    this.#isAlone = members.members.length <= 1 && this.#links.all.length === 0;
-    this.#lacksFirstCopy = this.#isAlone;
-    this.#stage = this.#isAlone ? 'loaded' : 'loading';
-    if (!this.#isAlone) this.#load(Number.POSITIVE_INFINITY);
+    const isAlone = members.members.length <= 1 && this.#links.all.length === 0;
+    this.#stage = isAlone ? 'alone' : 'loading';
+    if (!isAlone) this.#load(Number.POSITIVE_INFINITY);
     // Only closing the cluster rejects it.
     this.#complete().catch(() => {});
   }
@@ -137,6 +165,13 @@ export class Replicator {
   /** Copies what one member has. False if that has failed. */
   async pull(id: string): Promise<boolean> {
     return (await this.#copies.find((copy) => copy.id === id)?.pull()) === true;
+  }
+
+  /** Has each peer pull what this member holds, and waits for a while. Never rejects. */
+  spread(): Promise<unknown> {
+    return Promise.allSettled(
+      this.#links.all.map((link) => this.#links.request(link, TOPIC.handover)),
+    );
   }
 
   /** Sends a write of this member to all others. */
@@ -192,7 +227,7 @@ export class Replicator {
     const copies = this.#links.all.map((link) => ({
       id: link.peer.id,
       phase: () => link.phase,
-      pull: () => this.#antiEntropy.sync(link),
+      pull: () => this.#pull(link),
       handOver: () => this.#links.request(link, TOPIC.handover),
     }));
     return [...copies, ...(this.bridge?.copies ?? [])];
@@ -204,9 +239,33 @@ export class Replicator {
 
   get #phase(): Phase {
     if (this.#isLeaving) return 'leaving';
-    if (this.#stage === 'loaded') return 'loaded';
+    if (this.isLoaded) return 'loaded';
     const hasSource = this.#links.all.some(({ phase }) => phase === 'loaded');
     return this.#hasSearched && !hasSource ? 'waiting' : 'loading';
+  }
+
+  /** Never rejects. */
+  async #pull(link: Link): Promise<boolean> {
+    const { signal } = this.#options.context;
+    try {
+      if (link.hasMore) await sleep(this.#runtime, NO_ROOM_RETRY_MS, { signal });
+      return await this.#copy(link, () => this.#antiEntropy.sync(link));
+    } catch (err) {
+      this.#runtime.log.debug({ member: link.peer.id, err }, 'copying the maps failed');
+      return false;
+    }
+  }
+
+  /** Takes over a peer's history with its items. The history is asked for first, so it claims no more than they hold. */
+  async #copy(link: Link, pull: () => Promise<boolean>): Promise<boolean> {
+    const asked = this.#links.request(link, TOPIC.history).then(historyOf, (error: unknown) => {
+      if (!isUnhandled(error)) throw error;
+    });
+    const [history, hasAll] = await Promise.all([asked, pull()]);
+    if (!hasAll) return false;
+    if (history === undefined) this.#sourcesWithoutHistory.add(link.peer.id);
+    else this.#options.chronicle.add(history);
+    return true;
   }
 
   /** Schedules the next comparison with a random peer, unless it comes soon enough. */
@@ -234,9 +293,10 @@ export class Replicator {
   #onAdded(link: Link): void {
     if (this.#stage === 'new') return;
     // If this member was the one that could not find its cluster, all data is with the peer.
-    if (this.#isAlone) this.#reload();
-    else void this.#syncUnwatched(link);
-    this.#isAlone = false;
+    if (this.#stage === 'alone') {
+      this.#stage = 'meeting';
+      this.#reload();
+    } else void this.#syncUnwatched(link);
   }
 
   #onReunited({ peer }: Link, apartMs: number): void {
@@ -262,7 +322,7 @@ export class Replicator {
 
   #reload(): void {
     const isNeeded = this.#loading === undefined && this.#copies.length > 0;
-    if (this.#stage === 'loaded' && isNeeded) this.#load(RELOAD_LIMIT_MS);
+    if (this.isLoaded && isNeeded) this.#load(RELOAD_LIMIT_MS);
   }
 
   #load(limitMs: number): void {
@@ -285,7 +345,6 @@ export class Replicator {
       }
       this.bridge?.update();
       this.#stage = 'loaded';
-      this.#lacksFirstCopy = false;
       this.#loading = undefined;
       onLoaded();
     };

@@ -1,0 +1,204 @@
+import type { FeatureContext } from '../../peers/context.ts';
+import type { Chronicle } from '../chronicle.ts';
+import { assumedHistory, type History, mergeHistories } from '../core/history.ts';
+import type { Replicator } from '../replication/replicator.ts';
+import { type Checkpoint, checkpointOf, withTail } from './checkpoint.ts';
+import type { Reader } from './reader.ts';
+import type { SaverState, Savers, States } from './savers.ts';
+import type { MapDatabase, Opened } from './store.ts';
+import type { Strangers } from './strangers.ts';
+import type { Writer } from './writer.ts';
+
+/** What the parts of persistence share. */
+export interface Parts {
+  readonly context: FeatureContext;
+  readonly database: MapDatabase;
+  readonly replicator: Replicator;
+  readonly chronicle: Chronicle;
+  readonly reader: Reader;
+  readonly writer: Writer;
+  readonly savers: Savers;
+  readonly strangers: Strangers;
+  readonly tombstoneTtlMs: number;
+  readonly covers: (map: string) => boolean;
+}
+
+/** `followed`: it has copied a peer that shares its database. `postponed`: try again soon. */
+export type Result = 'followed' | 'compared' | 'postponed';
+
+/** What an {@link Reconciler.attempt} depends on. */
+export interface Attempt {
+  /** The table is a copy of a serving member's. */
+  readonly hasCopy: boolean;
+  /** Whether the table holds anything that came from a peer. */
+  readonly hasLiveData: () => boolean;
+}
+
+/**
+ * Makes the table and the database agree, at a start and whenever one of them has lost writes. Members take turns, so each
+ * compares its database with a table whose history it knows.
+ */
+export class Reconciler {
+  /** Excluded maps whose rows are void. */
+  readonly voidMaps: Set<string> = new Set();
+  readonly #parts: Parts;
+  readonly #startedAt: number;
+  /** `proof`: it is enough that a reconciled peer shares the database. `comparison`: every row has to be read. */
+  #need: 'proof' | 'comparison' | 'nothing' = 'proof';
+  /** Counts the calls of {@link invalidate}. A comparison during which it has grown proves nothing. */
+  #losses = 0;
+  #wantsTurn: boolean = false;
+  /** What the database said before this member's first save. */
+  #opened: Opened | undefined;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    this.#startedAt = parts.context.runtime.clock.now();
+  }
+
+  get isReconciled(): boolean {
+    return this.#need === 'nothing';
+  }
+
+  get wantsTurn(): boolean {
+    return this.#wantsTurn;
+  }
+
+  get opened(): Opened | undefined {
+    return this.#opened;
+  }
+
+  /** The database or the table has lost writes. */
+  invalidate(): void {
+    this.#losses += 1;
+    this.#need = 'comparison';
+  }
+
+  /** The checkpoint that the database had at this member's start. @throws the error of the database */
+  async open(): Promise<Checkpoint> {
+    const { database, writer, tombstoneTtlMs } = this.#parts;
+    this.#opened ??= await writer.query(() => database.open());
+    return checkpointOf(this.#opened, tombstoneTtlMs);
+  }
+
+  /** @throws the error of the database, and as `Reader.reconcile` */
+  async attempt(attempt: Attempt): Promise<Result> {
+    try {
+      return await this.#attempt(attempt);
+    } catch (error) {
+      this.#wantsTurn = false;
+      throw error;
+    }
+  }
+
+  async #attempt(attempt: Attempt): Promise<Result> {
+    const { context, savers, writer, strangers } = this.#parts;
+    await this.open();
+    // Only a member that has saved can tell that the database was replaced since.
+    if (writer.generation === 0 || writer.failure !== undefined)
+      strangers.resume({ lookedAt: (await writer.save([])).after.at, unreadSince: undefined });
+    const before = await savers.states();
+    if (this.#need === 'proof' && (await this.#followPeer(before))) {
+      this.#wantsTurn = false;
+      return 'followed';
+    }
+
+    // Lamport's one-bit mutual exclusion: yield to a lower id, or else raise the flag and wait until no other is up.
+    const wanting = (states: States): string[] =>
+      [...states].flatMap(([id, { wantsTurn }]) => (wantsTurn === true ? [id] : []));
+    this.#wantsTurn = wanting(before).every((id) => id > context.members.id);
+    if (!this.#wantsTurn) return 'postponed';
+    const states = await savers.states();
+    if (wanting(states).length > 0) return 'postponed';
+    const isDone = await this.#compare(states, attempt);
+    this.#wantsTurn = false;
+    return isDone ? 'compared' : 'postponed';
+  }
+
+  /** A copy of a reconciled peer that saves the same maps to the same database needs no comparison. */
+  async #followPeer(states: States): Promise<boolean> {
+    const { savers, writer, strangers, replicator, reader, covers } = this.#parts;
+    const isSource = ({ isReconciled, exclude }: Partial<SaverState>): boolean =>
+      isReconciled === true && exclude?.some(covers) === false;
+    if (![...states.values()].some(isSource)) return false;
+    const flushed = await savers.flush();
+    const { writers } = await writer.save([], { writersSince: strangers.writersSince });
+    const sharing = [...savers.verify(flushed, writers)];
+    const [id, { lookedAt = 0, unreadSince } = {}] = sharing.find(([, of]) => isSource(of)) ?? [];
+    if (id === undefined || !(await replicator.pull(id))) return false;
+
+    // The peer may have been cut off until a moment ago, and not have read what others saved meanwhile.
+    strangers.resume({ lookedAt, unreadSince });
+    const saved = await writer.save([], { writersSince: strangers.writersSince });
+    strangers.see(saved, (other) => flushed.has(other), false);
+    await strangers.read((since) => reader.readSince(since));
+    await this.#readCheckpoint();
+    if (this.#need === 'proof') this.#need = 'nothing';
+    return this.isReconciled;
+  }
+
+  async #compare(states: States, { hasCopy, hasLiveData }: Attempt): Promise<boolean> {
+    const { context, replicator, chronicle, reader, writer, strangers } = this.#parts;
+    const { runtime, members } = context;
+    const sources = [...states].filter(([, state]) => state.isReconciled || state.isRestored);
+    const pulls = await Promise.all(sources.map(([id]) => replicator.pull(id)));
+    if (!hasCopy && pulls.includes(false)) return false;
+
+    const losses = this.#losses;
+    const { checkpoint, now } = await this.#readCheckpoint();
+    const history = hasLiveData() ? this.#withLegacyPeers(states) : chronicle.read();
+    const idleMs = losses === 0 ? (this.#opened?.idleMs ?? 0) : 0;
+    strangers.resume({ lookedAt: now, unreadSince: undefined });
+    const outcome = await reader.reconcile({
+      history,
+      checkpoint,
+      idleMs,
+      needsEveryRow: !hasCopy,
+      isIntact: async () => {
+        const saved = await writer.save([], { writersSince: strangers.writersSince });
+        strangers.see(saved, (id) => this.#parts.savers.has(id), false);
+        return this.#losses === losses;
+      },
+    });
+    if (outcome === undefined) return false;
+
+    const { loaded, deleted, latestStamp } = outcome;
+    const latest = Math.max(latestStamp, checkpoint.history.spans.at(-1)?.[1] ?? 0);
+    // Every write of a first member, even one that came before the load, is later than those stored.
+    members.writeClock.observe(latest + (hasCopy ? 0 : runtime.clock.now() - this.#startedAt + 2));
+    chronicle.add(withTail(checkpoint.history, latestStamp));
+    if (loaded + deleted > 0 && sources.length > 0) await replicator.spread();
+    if (this.#losses === losses) this.#need = 'nothing';
+    this.#log({ loaded, deleted, idleMs });
+    return this.isReconciled;
+  }
+
+  async #readCheckpoint(): Promise<{ readonly checkpoint: Checkpoint; readonly now: number }> {
+    const { database, writer, tombstoneTtlMs, covers } = this.#parts;
+    const opened = await writer.query(() => database.open());
+    const checkpoint = checkpointOf(opened, tombstoneTtlMs);
+    for (const map of checkpoint.voidMaps) if (!covers(map)) this.voidMaps.add(map);
+    return { checkpoint, now: opened.now };
+  }
+
+  /** Members of earlier releases tell no history. Those that serve count as complete, but only for this comparison. */
+  #withLegacyPeers(states: States): History {
+    const { context, chronicle, replicator, tombstoneTtlMs } = this.#parts;
+    const serves = (id: string): boolean => states.get(id)?.isRestored !== false;
+    if (!replicator.sourcesWithoutHistory.some(serves)) return chronicle.read();
+    const assumed = assumedHistory(context.members.writeClock.read(), tombstoneTtlMs);
+    return mergeHistories(chronicle.read(), assumed);
+  }
+
+  #log({ loaded, deleted, idleMs }: Record<'loaded' | 'deleted' | 'idleMs', number>): void {
+    const { context, tombstoneTtlMs } = this.#parts;
+    const { log } = context.runtime;
+    const fields = { items: loaded, lastSavedSecondsAgo: Math.round(idleMs / 1000) };
+    log[idleMs > tombstoneTtlMs ? 'warn' : 'info'](fields, 'loaded the maps from their store');
+    if (deleted === 0) return;
+    log.warn(
+      { items: deleted },
+      'dropped map items that were deleted while their copy was out of use, or whose map was excluded',
+    );
+  }
+}

@@ -1,0 +1,78 @@
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { recordingLogger } from '@ml/runtime';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { withoutPreloads } from '../../src/databases/node-sqlite.ts';
+import { sqlitePathOf } from '../../src/databases/node-sqlite-path.ts';
+
+test.each([
+  ['data/x.db', 'data/x.db'],
+  ['data/10.0.0.1:7946.db', 'data/10.0.0.1:7946.db'],
+  ['web-1:7946 100%.db', 'web-1:7946 100%.db'],
+  ['file:/data/x.db', '/data/x.db'],
+  ['file:///data/a%20b.db', '/data/a b.db'],
+  ['FILE://localhost/data/x.db', '/data/x.db'],
+  ['file:./x.db', 'x.db'],
+  ['file:data/x.db#main', 'data/x.db'],
+  [new URL('file:///data/ü.db'), '/data/ü.db'],
+])('%s is the file %s', (given, path) => {
+  const log = recordingLogger();
+  expect([sqlitePathOf(given, log), log.lines]).toEqual([resolve(path), []]);
+});
+
+test('the parameters of a URL are named as ignored', () => {
+  const log = recordingLogger();
+  expect(sqlitePathOf('file:/x.db?connection_limit=1', log)).toBe(resolve('/x.db'));
+  expect(JSON.stringify(log.lines)).toContain('connection_limit');
+});
+
+test.each([
+  '',
+  ':memory:',
+  'file:',
+  'file::memory:',
+  'file:x?mode=memory',
+  'file:x.db?mode=ro',
+  'file:/data/',
+  'file://data/x.db',
+  'file:/data/100%.db',
+  'postgres://shop:hunter2@db/shop',
+  ' postgresql+psycopg://shop:hunter2@db/shop',
+  'jdbc:postgresql://db/shop',
+  'sqlite:x.db',
+  'host=db password=hunter2',
+  new URL('postgres://shop:hunter2@db/shop'),
+])('"%s" is refused with advice, and without its password', (given) => {
+  const refuse = () => sqlitePathOf(given, recordingLogger());
+  expect(refuse).toThrow('postgresStore(pool)');
+  expect(refuse).not.toThrow('hunter2');
+});
+
+test.each(['file:/data/x.db', 'sqlite:/data/x.db'])(
+  'the file that 0.1.0 made for %s stays in use, with a warning',
+  (given) => {
+    const folder = mkdtempSync(join(tmpdir(), 'ml-'));
+    const cwd = vi.spyOn(process, 'cwd').mockReturnValue(folder);
+    onTestFinished(() => {
+      cwd.mockRestore();
+      rmSync(folder, { recursive: true });
+    });
+    mkdirSync(join(folder, given, '..'), { recursive: true });
+    writeFileSync(join(folder, given), '');
+    const log = recordingLogger();
+    expect(existsSync(sqlitePathOf(given, log))).toBe(true);
+    expect(log.lines).toMatchObject([{ level: 'warn' }]);
+  },
+);
+
+test.each([
+  ['--require ./a.cjs --no-warnings -r b', '--no-warnings'],
+  [
+    '--import=tsx --experimental-loader "/a b/c.mjs" --experimental-sqlite',
+    '--experimental-sqlite',
+  ],
+  ['--require "/my app/.pnp.cjs" --require="a \\" b"', '--require "/my app/.pnp.cjs"'],
+])("SQLite's thread gets no preload of NODE_OPTIONS=%s", (given, kept) => {
+  expect(withoutPreloads(given).trim()).toBe(kept);
+});
