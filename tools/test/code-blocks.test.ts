@@ -34,6 +34,7 @@ const RUN_BY_A_TEST: readonly (readonly [page: RegExp, languages: string, test: 
   [/^docs\/guides\/console\.md$/, 'sh', 'interop/commands.interop.ts'],
   [/^docs\/guides\/(operate|write-a-scenario)\.md$/, 'sh text', 'interop/commands.interop.ts'],
   [/^docs\/guides\/test-your-program\.md$/, 'js sh text', 'interop/simulated-program.interop.ts'],
+  [/^docs\/guides\/persistence\.md$/, 'sh', 'interop/stored.interop.ts'],
   [/^docs\/guides\/tutorial\.md$/, 'js sh text', 'interop/tutorial.interop.ts'],
   [/^docs\/guides\/write-a-scenario\.md$/, 'yaml', 'apps/sim/test/scenario/guide.simulation.ts'],
   [/^docs\/guides\/configure-memberlist\.md$/, 'js sh yaml promql', 'interop/configure.interop.ts'],

@@ -1,0 +1,39 @@
+// A replica that takes commands over HTTP. Its argument has the options of joinCluster(); a store can be the options of a pool.
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { json } from 'node:stream/consumers';
+import { joinCluster } from '@ml/cluster';
+import { postgresStore } from '@ml/cluster/postgres';
+import pg from 'pg';
+
+const options = JSON.parse(process.argv[2]);
+if (options.persist?.store.database)
+  options.persist.store = postgresStore(new pg.Pool(options.persist.store));
+const cluster = await joinCluster({ label: 'shop', host: '127.0.0.1', port: 0, ...options });
+const wait = { waitForReplicas: true };
+
+const commands = {
+  ready: (timeoutMs) => cluster.ready({ timeoutMs }),
+  status: () => cluster.status(),
+  set: (key, map = 'sessions') => cluster.map(map).set(key, 1, wait),
+  delete: (key, map = 'sessions') => cluster.map(map).delete(key, wait),
+  keys: async (map = 'sessions') =>
+    [...(await cluster.map(map).entries()).keys()].sort((a, b) => a.localeCompare(b)),
+  size: (map) => cluster.map(map).size(),
+  async fill(map, count, length, filler) {
+    for (let at = 0; at < count; at += 1)
+      await cluster.map(map).set(`${at}`, `${at}`.padEnd(length, filler));
+  },
+  shutdown: () => cluster.shutdown(),
+};
+
+const server = createServer(async (request, response) => {
+  const [name, ...args] = await json(request);
+  try {
+    response.end(JSON.stringify({ result: await commands[name](...args) }));
+  } catch (error) {
+    response.end(JSON.stringify({ error: `${error.name}: ${error.message}` }));
+  }
+});
+await once(server.listen(0, '127.0.0.1'), 'listening');
+console.log(JSON.stringify({ address: cluster.address, port: server.address().port }));
