@@ -113,7 +113,7 @@ export class Connection implements Disposable {
     const { dialled, queue, runtime } = this.#options;
     this.#isOpen = false;
     this.#overdueTimer?.[Symbol.dispose]();
-    // Such a member would not recognise duplicates.
+    // A member without acknowledgements cannot detect duplicates, so never resend to it.
     if (!dialled.acknowledges) queue.acknowledge();
     void closeStream(dialled.stream, runtime.log);
   }

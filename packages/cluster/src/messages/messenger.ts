@@ -155,7 +155,7 @@ export class Messenger {
     return await this.#pending.add(number, self.id, topic, options);
   }
 
-  /** So many messages were queued for a member that is gone. */
+  /** Counts and logs the messages dropped for a departed member. */
   dropped(member: string, count: number): void {
     this.#options.metrics.dropped.inc(count);
     this.#log.warn(

@@ -14,6 +14,7 @@ export const LATE_MS = 1000;
 /** A quiescent member gets a heartbeat after this silence. Shortly before, an entry serves as one. */
 const QUIESCENT_MS = 2000;
 const EARLY_MS = 500;
+/** A follower asks for a snapshot with each append until one arrives. Answering each would flood a slow one. */
 const SNAPSHOT_INTERVAL_MS = 2000;
 
 /** What the leader of one term works on. */
@@ -84,6 +85,7 @@ export class Followers {
   /** Takes a message as a sign of life. False if its sender is no follower, or was one in another incarnation. */
   hear(id: string, incarnation: number, isRequest: boolean): boolean {
     const follower = this.#all.get(id);
+    // Another incarnation has left this group, and with it the entries that it acknowledges.
     if (follower?.member.incarnation !== incarnation) return false;
     follower.heardAt = this.#context.time.now;
     if (isRequest) follower.requestedAt = follower.heardAt;
@@ -126,6 +128,7 @@ export class Followers {
   announce(commitIndex: number, awaited: number): void {
     const ids: string[] = [];
     for (const [id, follower] of this.#all) {
+      // A follower that was not sent the entry yet learns of the commit together with it.
       if (follower.commitIndex >= awaited || follower.sent.index < commitIndex) continue;
       follower.commitIndex = commitIndex;
       ids.push(id);
@@ -176,6 +179,7 @@ export class Followers {
       const isQuiet = isQuiescent(follower);
       if (isChosen(follower, isQuiet)) {
         const silenceMs = this.#context.time.now - follower.heardAt;
+        // A lease may be renewed only by a leader that still has its majority, and that hears the holder.
         const isLate = !isConfirmed || silenceMs > LATE_MS + (isQuiet ? QUIESCENT_MS : 0);
         const isOneWay = isQuiet && silenceMs < QUIESCENT_MS - EARLY_MS;
         audienceOf(audiences, follower.sent, isLate, isOneWay).ids.push(id);

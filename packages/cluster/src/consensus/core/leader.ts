@@ -10,8 +10,11 @@ import { type Joiner, reconfigure } from './reconfiguration.ts';
 const STEP_DOWN_MS = 3000;
 /** A member that is silent for this long is removed. It keeps its leases until they end. */
 const REMOVE_MS = 5000;
+/** A new group waits this long for live peers to join. They may bring the record of a run that it would otherwise grant again. */
 const GATHER_MS = 2000;
+/** After this long, no process still repeats a request from before the group was proven. */
 const OLD_REQUEST_LIFE_MS = 45_000;
+/** A leader that hands over writes nothing for this long: a new entry would cost its successor the election. */
 const TRANSFER_MS = 1000;
 
 /**
@@ -137,6 +140,7 @@ export class Leader {
 
   #addJoiner(id: string, { incarnation, address, past }: MessageOf<'join'>): void {
     const isStale = this.#members.some((each) => each.id === id && each.incarnation > incarnation);
+    // A delayed request must not bring back an incarnation that has been replaced, or a process that has ended.
     if (isStale || this.#peers.isDead(id)) return;
     this.#joiners.set(id, { peer: { id, incarnation, address, listed: false }, past });
     this.review();
@@ -146,10 +150,12 @@ export class Leader {
   #commit(): boolean {
     const { index } = this.#leadership.document.position;
     if (this.#commitIndex === index) return true;
+    // Each later majority includes one of these voters, so no leader can be elected without this entry.
     if (isQuorum(this.#members, (voter) => this.#followers.matchIndexOf(voter) === index)) {
       this.#majorityIndex = index;
     }
     if (this.#majorityIndex === this.#commitIndex) return false;
+    // The voters shrink with the group, down to one. Without this minimum, a side that has removed the other could commit.
     const held = this.#members
       .map((member) => this.#followers.matchIndexOf(member))
       .sort((a, b) => b - a);
@@ -177,6 +183,7 @@ export class Leader {
     return true;
   }
 
+  /** Lets a leaver go once its removal and its last requests are committed. If it went earlier, the group could lose its majority. */
   #release(): void {
     for (const id of this.#leavers) {
       if (this.#members.some((member) => member.id === id) || this.#proposer.hasRequests(id))
@@ -204,6 +211,7 @@ export class Leader {
       configuration,
       inherited: admitted.flatMap(({ past }) => past?.payload ?? []),
       isReview,
+      // A forming group may be the smaller side of a partition. With too few members, a grant would commit only much later.
       mayGrant: stage !== 'forming' && responsive.length >= minimumOf(this.#context.options),
       isLeaving: (id) => this.#leavers.has(id),
     });

@@ -5,12 +5,15 @@ import { Leader } from './leader.ts';
 import type { GroupBody, GroupMessage, MessageOf } from './messages.ts';
 import type { PeerTable } from './peer-table.ts';
 
+/** Three heartbeats: a shorter silence would depose a leader that is only busy. */
 const ELECTION_TIMEOUT_MS = 1200;
 /** How long a learner waits for the leader, since it may be quiescent. */
 const LEARNER_TIMEOUT_MS = 4000;
 /** After its timeout a voter waits a random time up to this before each campaign, so that voters rarely campaign together. */
 const CAMPAIGN_SPREAD_MS = 300;
+/** How long a campaign gets for its votes. Another one before that would raise the term and void them. */
 const CAMPAIGN_MS = 300;
+/** A request to join can carry a whole snapshot, so it is not repeated for each heartbeat. */
 const JOIN_INTERVAL_MS = 1000;
 
 /** One Raft server, with a document in place of the log: terms, elections and following a leader. */
@@ -116,6 +119,7 @@ export class Raft {
       };
     }
     const { member } = this.#cached;
+    // An earlier incarnation is another server: this one has forgotten whom that voted for.
     return member?.incarnation === this.#incarnation ? member : undefined;
   }
 
@@ -138,7 +142,8 @@ export class Raft {
   receive(from: string, message: GroupMessage): void {
     if (message.term > this.#term) this.#enterTerm(message.term);
     if (message.term < this.#term) {
-      // The answer carries our term, which ends a stale leader or candidate.
+      // A deposed leader must not change the state. The answer carries our term, which ends it or a stale candidate. An
+      // `ack` gets none, or two servers would answer each other forever.
       if (message.type !== 'ack') this.send([from], { type: 'ack', index: -1 });
       return;
     }
@@ -163,6 +168,7 @@ export class Raft {
         this.#vote(from, message);
         return;
       case 'vote':
+        // A pre-vote binds nobody. Counting it as a vote could elect two leaders in one term.
         if (this.#campaign?.isPreVote === message.isPreVote) this.#count(from, message.incarnation);
         return;
       case 'timeoutNow':
@@ -186,9 +192,11 @@ export class Raft {
 
   tick(): void {
     const { now } = this.#context.time;
+    // A leader that is cut off would keep its followers from voting, and from founding a group.
     if (this.#leader?.hasLostQuorum === true) this.#loseLeader();
     if (this.#leader !== undefined) {
       this.#leaderHeardAt = now;
+      // Without a majority behind it, a newer leader may already be ending this process's leases.
       if (this.#leader.isConfirmed) this.#application.onHeard();
       this.#leader.tick();
     } else if (this.#leaderId !== undefined && now - this.#leaderHeardAt > this.#timeoutMs) {
@@ -229,6 +237,7 @@ export class Raft {
   }
 
   #enter(group: string): void {
+    // The vote is forgotten below. As the same server, this process could return to its old group and vote twice in a term.
     this.#incarnation += 1;
     this.#group = group;
     this.#announced = 'forming';
@@ -265,6 +274,7 @@ export class Raft {
     const { time, options } = this.#context;
     if (time.now - this.#joinedAt < JOIN_INTERVAL_MS) return;
     this.#joinedAt = time.now;
+    // Until the group has committed the state that this process brings, a change of leaders could lose it.
     const past = this.#isAdmitted ? undefined : this.#document;
     this.send([leader], {
       type: 'join',
@@ -276,6 +286,8 @@ export class Raft {
   #append(from: string, message: MessageOf<'append'>): void {
     const { previous, index, entry, commitIndex, late, isOneWay = false } = message;
     const document = this.#own;
+    // Log matching: after a gap, or on top of an entry that was never committed, the state would differ from the leader's.
+    // The index -1 asks for a snapshot.
     if (document === undefined || compare(document.position, previous) !== 0) {
       this.send([from], { type: 'ack', index: -1 });
       if (this.member === undefined) this.#askToJoin(from);
@@ -287,6 +299,7 @@ export class Raft {
       this.#application.apply(entry.payload);
     }
     this.#commitIndex = commitIndex;
+    // The leader ends the leases of a member that it has not heard, so that member must not renew them.
     const isHeard = !late.includes(this.#context.options.id);
     if (isHeard) this.#application.onHeard();
     const ack = { type: 'ack', index, ...(this.#isLearner && { canQuiesce: true }) } as const;
@@ -294,7 +307,7 @@ export class Raft {
     if (this.member === undefined) this.#askToJoin(from);
   }
 
-  /** After a gap it says nothing about the state here. */
+  /** Ignores a commit index that is beyond our last entry or from another term: the application would act on other entries. */
   #commit(index: number): void {
     const position = this.#own?.position;
     if (position?.term === this.#term && position.index >= index) this.#commitIndex = index;
@@ -311,10 +324,13 @@ export class Raft {
 
   #vote(from: string, { isPreVote, position }: MessageOf<'requestVote'>): void {
     const document = this.#own;
+    // The election restriction: a candidate that lacks a committed entry would erase it, and grant its run or lock again.
     if (document !== undefined && compare(position, document.position) < 0) return;
     if (isPreVote) {
+      // Otherwise a server that only cannot hear the leader would depose it again and again.
       if (this.#leaderId !== undefined) return;
     } else {
+      // With two votes in a term, two candidates could both have a majority.
       if (this.#votedFor !== undefined && this.#votedFor !== from) return;
       this.#votedFor = from;
     }
@@ -325,6 +341,7 @@ export class Raft {
     const { time, options } = this.#context;
     const document = this.#own;
     this.#campaignAt = Number.POSITIVE_INFINITY;
+    // A learner counts in no majority, and a process without the group's document does not know who the voters are.
     if (document === undefined || this.member?.voter !== true) return;
     if (!isPreVote) {
       this.#enterTerm(this.#term + 1);
@@ -348,6 +365,7 @@ export class Raft {
     if (document === undefined || this.#campaign === undefined) return;
     const { isPreVote, votes } = this.#campaign;
     votes.set(from, incarnation);
+    // A later incarnation of a voter may have voted for another candidate before it forgot.
     if (
       !isQuorum(
         document.configuration.members,

@@ -55,6 +55,7 @@ export function reconfigure(
     current.members.filter((member) => member.voter || !health.isUnwanted(member)),
     health,
   );
+  // A joiner whose earlier incarnation still votes waits for that one's removal: one id cannot be two servers.
   const admitted = health.joiners.filter(({ peer }) => !kept.some(({ id }) => id === peer.id));
   const members = [...kept, ...admitted.map(({ peer }) => ({ ...peer, voter: false }))].map(
     (member) =>
@@ -74,22 +75,26 @@ export function reconfigure(
     return isSame ? current : { ...current, members };
   }
 
+  // Whoever was in a group with a joiner may still be running that group.
   const pasts = admitted.flatMap(({ past }) => past?.configuration ?? []);
   const outsiders = peers.outsidersAmong(
     [...current.outsiders, ...pasts.flatMap(peersOf)],
     members,
   );
+  // A process that has always been alone cannot know that `join` lists everybody, so its lack of outsiders proves nothing.
   const established =
     [current, ...pasts].some((each) => each.established) ||
     members.length >= majority(context.options.voters ?? DEFAULT_VOTERS);
   const next = { ...current, members, outsiders, established };
   const all = peers.outsiders(outsiders, members);
+  // A silent member may have joined another group since. Runs that were due before now may have been granted by one.
   if (all.length === 0 && established && members.every(health.isResponsive)) {
     return { ...next, stage: 'proven', provenFrom: context.time.unixMs + CLOCK_SKEW_MS };
   }
   if (current.stage === 'forming') {
     const isLive = ({ id }: Outsider): boolean => peers.peers.some((peer) => peer.id === id);
     if (health.isGathering && all.some(isLive)) return next;
+    // Otherwise both sides of a partition would grant.
     if (!outnumber(context, peers, members.length, all)) return next;
   }
   const outnumbered = outsiders.map((peer) => ({ ...peer, wasOutnumbered: true }));
