@@ -91,6 +91,7 @@ export class ClusterNode implements AsyncDisposable {
   readonly #closed = new AbortController();
   #progress: JoinProgress = { type: 'pending' };
   #startedAt = 0;
+  #hasJoined: boolean = false;
 
   constructor(options: ClusterOptions & { readonly signal?: AbortSignal }) {
     const {
@@ -114,6 +115,10 @@ export class ClusterNode implements AsyncDisposable {
       ...settings,
       codecs: [counterCodec, versionsCodec, usageStatsCodec, ...(options.codecs ?? [])],
       ...lookups,
+      onEvent: (event) => {
+        if (event.type === 'joined' && event.member.name !== this.kv.name) this.#hasJoined = true;
+        options.onEvent?.(event);
+      },
     });
     const { seeds } = this.kv;
     const { entries, defaultPort } = seeds;
@@ -185,8 +190,9 @@ export class ClusterNode implements AsyncDisposable {
       case 'terminated':
         return { type: 'waiting', stage: 'stopping', reason: 'the node is leaving' };
       case 'starting':
-      case 'running':
-        return joinReadiness({
+      case 'running': {
+        const readiness = joinReadiness({
+          hasJoined: this.#hasJoined,
           entries: this.seeds.entries,
           progress: this.#progress,
           resolution: this.kv.seeds.resolution,
@@ -196,6 +202,9 @@ export class ClusterNode implements AsyncDisposable {
             memberlist?.isReachable === false ? formatAddress(this.address) : undefined,
           upMs: runtime.clock.now() - this.#startedAt,
         });
+        this.#hasJoined ||= readiness.type === 'ready';
+        return readiness;
+      }
       default:
         return assertNever(state);
     }
@@ -230,8 +239,10 @@ export class ClusterNode implements AsyncDisposable {
 }
 
 /** What a member still needs to be ready. @throws {KvClosedError} if it never will be */
-export function waitingFor(node: ClusterNode): string | undefined {
-  const readiness = node.readiness();
+export function waitingFor(
+  node: ClusterNode,
+  readiness: JoinReadiness = node.readiness(),
+): string | undefined {
   if (readiness.type === 'ready') return undefined;
   if (readiness.stage !== 'failed' && readiness.stage !== 'stopping') return readiness.reason;
   const { state } = node.kv;

@@ -42,6 +42,8 @@ export interface JoinFacts {
   readonly members: number;
   /** The address that this member advertises, if no other member can reach it there. */
   readonly unreachableAt?: string | undefined;
+  /** It has been ready, or has known another member. Default false. */
+  readonly hasJoined?: boolean;
   /** Time since the start, in milliseconds. */
   readonly upMs: number;
 }
@@ -68,7 +70,8 @@ export function joinReadiness(facts: JoinFacts): JoinReadiness {
     const reason = `no other member can reach this node at ${unreachableAt}; check the advertised address and firewalls`;
     return { type: 'waiting', stage: 'reach', reason };
   }
-  if (entries.length === 0 || members > 1) return { type: 'ready' };
+  // The last member of a cluster has all its data, and is the only one that can take traffic.
+  if (entries.length === 0 || members > 1 || facts.hasJoined) return { type: 'ready' };
   if (progress.type === 'answered' && progress.count > 0) {
     const doubt = doubtOf(facts);
     const leftMs = (doubt === undefined ? FIRST_MEMBER_GRACE_MS : SEARCH_LIMIT_MS) - upMs;

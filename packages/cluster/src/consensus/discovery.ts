@@ -1,5 +1,6 @@
 import { formatAddress, parseAddress } from '@ml/transport';
 import { type AddressProbe, identify } from '../connections/identify.ts';
+import { isAlone } from '../peers/alone.ts';
 import type { FeatureContext } from '../peers/context.ts';
 import type { DiscoveryRound, Process } from './core/peer-table.ts';
 
@@ -36,6 +37,10 @@ export async function discover(
       await identify({ to, from: members.peer, label, transport, runtime, signal }),
     );
   });
-  await Promise.all(dialling);
-  return { listed, failure, answers, sought };
+  const [alone] = await Promise.all([known.length === 0 && isAlone(context, view), ...dialling]);
+  if (!alone) return { listed, failure, answers, sought };
+  // No firewall stands between a machine and itself, so its refusals are proof.
+  for (const [address, { type }] of answers)
+    if (type === 'refused') answers.set(address, { type: 'vacant' });
+  return { listed, failure, answers, sought, isAlone: true };
 }

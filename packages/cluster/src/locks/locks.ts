@@ -8,6 +8,7 @@ import {
   onAbort,
   optionRules,
   TimeoutError,
+  type Timer,
   throwIfAborted,
 } from '@ml/runtime';
 import { checkRules, FLAG_RULE, kindOf, SIGNAL_RULE } from '../arguments.ts';
@@ -22,8 +23,8 @@ import { LockQuorum } from './quorum.ts';
 import type { Leadership, Lock, LockOptions, Locks, LocksOptions } from './types.ts';
 
 const DEFAULT_LEASE_MS = 10_000;
-/** How often the log says why locks wait. */
-const CHECK_MS = 5000;
+/** After this long, the log says why locks wait. */
+const CHECK_MS = 3000;
 const LOG_INTERVAL_MS = 60_000;
 const MAX_LOGGED = 20;
 
@@ -62,6 +63,7 @@ export class LockService implements Locks {
   readonly #waiters = new Map<number, Waiter>();
   readonly #held = new Map<number, HeldLock>();
   readonly #elections = new Set<Election>();
+  #check: Timer | undefined;
   #lastId = 0;
   #isDraining: boolean = false;
   #isStopped: boolean = false;
@@ -93,12 +95,8 @@ export class LockService implements Locks {
       name: 'ml_cluster_locks_lost_total',
       help: 'Locks that this process lost before it released them.',
     });
-    const checks = runtime.timers.every(CHECK_MS, () => {
-      const reason = this.#waiters.size > 0 ? this.blockedReason() : undefined;
-      if (reason !== undefined) this.#log.warn({ reason }, 'locks are delayed');
-    });
     onAbort(signal, () => {
-      checks[Symbol.dispose]();
+      this.#check?.[Symbol.dispose]();
       this.#stop('the cluster was closed');
       // Leaders release theirs as they step down.
       void this.drain().then(() => this.#abandonHeld());
@@ -214,8 +212,19 @@ export class LockService implements Locks {
       timeoutMs > 0 && Number.isFinite(timeoutMs)
         ? this.#context.runtime.timers.after(timeoutMs, timedOut)
         : undefined;
+    this.#explainLater();
     this.#arbiter.acquire({ id, name, ifAvailable });
     return await result.promise;
+  }
+
+  #explainLater(): void {
+    this.#check ??= this.#context.runtime.timers.after(CHECK_MS, () => {
+      this.#check = undefined;
+      if (this.#waiters.size === 0) return;
+      const reason = this.blockedReason();
+      if (reason !== undefined) this.#log.warn({ reason }, 'locks are delayed');
+      this.#explainLater();
+    });
   }
 
   #giveUp(id: number, error: unknown): void {

@@ -1,8 +1,10 @@
+import type { SeedView } from '@ml/gossip/join';
 import { errorMessage, type Random, sleep } from '@ml/runtime';
 import { formatAddress, parseAddress } from '@ml/transport';
 import { SEARCH_LIMIT_MS } from '../base/readiness.ts';
 import { type AddressProbe, identify } from '../connections/identify.ts';
 import { isUnhandled } from '../messages/messenger.ts';
+import { isAlone } from './alone.ts';
 import type { FeatureContext } from './context.ts';
 
 /** Asks a member whether its own search has ended. */
@@ -21,6 +23,7 @@ export class Search {
   readonly #hasJoined: () => boolean;
   readonly #random: Random;
   #hasEnded: boolean = false;
+  #wasAlone: boolean = false;
   #endsAt: number = Number.POSITIVE_INFINITY;
   #lookupProblem: string | undefined = 'the join entries are being looked up';
   #listed: readonly string[] = [];
@@ -43,9 +46,14 @@ export class Search {
     return this.#hasEnded;
   }
 
+  /** It has found that no other process was running, so it is the first of its cluster. */
+  get wasAlone(): boolean {
+    return this.#wasAlone;
+  }
+
   /** Why the cluster may have members that this one has not met. It can return until {@link end} is called. */
   get waitingFor(): string | undefined {
-    if (!this.#isRunning) return undefined;
+    if (!this.#isRunning || this.#wasAlone) return undefined;
     if (!this.#hasJoined()) return 'no other member has answered yet';
     const { members } = this.#context;
     if ([...this.#established].some((id) => members.get(id) !== undefined)) return undefined;
@@ -94,7 +102,8 @@ export class Search {
     while (this.#isRunning) {
       // A lookup can hang for seconds.
       const slowLookup = runtime.timers.after(ROUND_INTERVAL_MS / 10, () => this.#askMembers());
-      const { addresses, failures } = await seeds.lookUp({ timeoutMs: LOOKUP_LIMIT_MS, signal });
+      const view = await seeds.lookUp({ timeoutMs: LOOKUP_LIMIT_MS, signal });
+      const { addresses, failures } = view;
       slowLookup[Symbol.dispose]();
       this.#listed = addresses;
       this.#lookupProblem = failures[0] && errorMessage(failures[0]);
@@ -103,6 +112,7 @@ export class Search {
         for (const address of this.#unclaimedAddresses)
           this.#once(address, () => this.#dial(address));
       }
+      if (!this.#hasJoined()) this.#once('', () => this.#checkAlone(view));
       await sleep(runtime, ROUND_INTERVAL_MS, { signal });
     }
   }
@@ -120,6 +130,10 @@ export class Search {
         if (hasEnded === true) this.#established.add(member.id);
       });
     }
+  }
+
+  async #checkAlone(view: SeedView): Promise<void> {
+    if (await isAlone(this.#context, view)) this.#wasAlone = true;
   }
 
   async #dial(address: string): Promise<void> {

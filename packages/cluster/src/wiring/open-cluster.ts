@@ -17,6 +17,7 @@ import {
   prepareCluster,
   waitingFor,
 } from '../base/cluster-node.ts';
+import type { JoinReadiness } from '../base/readiness.ts';
 import { isStandardSchema, type StandardSchema } from '../encoding/standard-schema.ts';
 import { Clocks } from '../health/clocks.ts';
 import { memoryProblem, registerMemoryMetrics } from '../health/memory.ts';
@@ -26,6 +27,7 @@ import {
   reportedMember,
   reportedRun,
 } from '../health/report.ts';
+import { explainSlowStart } from '../health/slow-start.ts';
 import { type ClusterStatus, statusOf } from '../health/status.ts';
 import { Jobs } from '../jobs/jobs.ts';
 import type { AnyOnceOptions, Once } from '../jobs/types.ts';
@@ -177,7 +179,7 @@ class OpenCluster implements Cluster {
       members: this.#members,
       messages: this.#messages,
     };
-    const search = new Search(context, () => this.#node.readiness().type === 'ready');
+    const search = new Search(context, () => this.#readiness().type === 'ready');
     this.#search = search;
     const { secrets = [], secretComments, ...rest } = persistence ?? {};
     const persist = persistence && { store: persistence.store, ...rest };
@@ -213,6 +215,7 @@ class OpenCluster implements Cluster {
     this.#search.start();
     this.#maps.start();
     this.#clocks.start();
+    void explainSlowStart(this.#context, () => this.status());
   }
 
   get kv(): MemberlistKv {
@@ -342,13 +345,15 @@ class OpenCluster implements Cluster {
     this.#warn.options('ready', options, WAIT_OPTIONS);
     const [known] = splitOptions(options ?? {}, { timeoutMs: true, signal: true });
     const waiting = (): string | undefined =>
-      waitingFor(this.#node) ?? this.#search.waitingFor ?? this.#maps.readyAfter();
+      waitingFor(this.#node, this.#readiness()) ??
+      this.#search.waitingFor ??
+      this.#maps.readyAfter();
     await untilReady(this.kv.runtime, waiting, known);
   }
 
   status(): ClusterStatus {
     return statusOf({
-      readiness: this.#node.readiness(),
+      readiness: this.#readiness(),
       joinError: this.kv.isolation?.at(-1)?.error,
       isStopping: (this.#shutdown ?? this.#leaving) !== undefined,
       waitingFor: this.#search.waitingFor,
@@ -397,6 +402,13 @@ class OpenCluster implements Cluster {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
+  }
+
+  /** A process that is certainly alone has nobody to join. */
+  #readiness(): JoinReadiness {
+    const readiness = this.#node.readiness();
+    const isJoining = readiness.type === 'waiting' && ['dns', 'join'].includes(readiness.stage);
+    return isJoining && this.#search.wasAlone ? { type: 'ready' } : readiness;
   }
 
   #report(): MemberReport {

@@ -60,7 +60,7 @@ export class World {
     const log = recordingLogger();
     const node = this.runtime.node(`${name} at ${host}`);
     const { clock, timers, random } = node;
-    const transport = this.network.transport({ host, port: 7946 });
+    const transport = options.transport ?? this.network.transport({ host, port: 7946 });
     const cluster = await openCluster({
       name,
       join: ['10.0.0.1:7946'],

@@ -1,4 +1,4 @@
-import { type Outsider, type Peer, peersOf, STAGES } from './configuration.ts';
+import { minimumOf, type Outsider, type Peer, peersOf, STAGES } from './configuration.ts';
 import { type Context, TICK_MS } from './context.ts';
 import type { MessageOf } from './messages.ts';
 import { nameOf, type PeerTable, type Process } from './peer-table.ts';
@@ -55,8 +55,16 @@ export class Bootstrap {
     return this.#peers.outsiders(this.#known, this.members);
   }
 
+  /** With proof that no other process runs, there is no group to wait for. */
+  get isAlone(): boolean {
+    const peers = this.#peers;
+    if (this.#raft.group !== '' || !peers.isAlone || peers.view.isYielding) return false;
+    return minimumOf(this.#context.options) === 1;
+  }
+
   hear(id: string, { incarnation, hasDocument }: MessageOf<'seek'>): void {
     const address = this.#peers.peers.find((peer) => peer.id === id)?.address;
+    // Without gossip's word, nobody could tell which listed address it accounts for.
     if (address === undefined) return;
     const heardAt = this.#context.time.now;
     this.#joiners.set(id, { id, address, incarnation, listed: false, hasDocument, heardAt });
@@ -68,6 +76,11 @@ export class Bootstrap {
       if (time.now - heardAt > JOINER_MS || this.#peers.isDead(id)) this.#joiners.delete(id);
     }
     if (this.#raft.leaderId === undefined) this.#seek();
+    // Processes that start later find this one, and join its group.
+    if (this.isAlone) {
+      this.#found();
+      return;
+    }
     this.#readySince = this.#isReady() ? (this.#readySince ?? time.now) : undefined;
     if (this.#readySince === undefined) return;
     // The lowest id goes first, so that usually only one group forms.
@@ -84,8 +97,10 @@ export class Bootstrap {
     const own = this.#raft;
     if (own.group === '') return true;
     const lead = STAGES.indexOf(stage) - STAGES.indexOf(own.stage);
+    // Both groups apply this order, so exactly one of them dissolves.
     if (lead > 0 || (lead === 0 && group < own.group)) return true;
-    // A group in the middle of an election is not given up for a lesser one.
+    // A group in the middle of an election is not given up for a lesser one: it would lose its committed state, and a proven
+    // one its right to grant `atMostOnce` runs. Its own successor is different, since a former member has given it up.
     const patienceMs = own.stage === 'proven' && stage !== 'proven' ? RECOVERY_MS : 2 * CONFIRM_MS;
     if (own.leaderId !== undefined) return false;
     return parent === own.group || own.leaderlessMs >= patienceMs - CONFIRM_MS;
@@ -111,6 +126,8 @@ export class Bootstrap {
   #isReady(): boolean {
     const peers = this.#peers;
     const { document, leaderId, leaderlessMs } = this.#raft;
+    // Before the first lookup there would be no outsiders to outnumber. While older processes decide by another protocol,
+    // a group would grant the same runs as they do.
     if (leaderId !== undefined || !peers.hasDiscovered || peers.view.isYielding) return false;
     // A survivor of the old group knows better whom to outnumber.
     if (!document && [...this.#joiners.values()].some((each) => each.hasDocument)) return false;
@@ -118,21 +135,30 @@ export class Bootstrap {
     // The old group could still come back, which a group that grants nothing would only prevent.
     const isProven = document?.configuration.stage === 'proven';
     if (this.#context.options.needsProof && isProven && outsiders.length > 0) return false;
+    // Otherwise both sides of a partition would found a group.
     if (!outnumber(this.#context, peers, members.length, outsiders)) return false;
     return leaderlessMs >= this.#waitMs(outsiders) - CONFIRM_MS;
   }
 
+  /** How long to be without a leader first. The less certain it is that no other group runs, the longer. */
   #waitMs(outsiders: readonly Outsider[]): number {
     const { options } = this.#context;
     const { voters } = options;
     const { lookupFailure } = this.#peers;
     const isBlind = lookupFailure === 'error' || (lookupFailure === 'empty' && voters !== 1);
+    // Without DNS, a newcomer cannot tell a cold start from a running group that it has not found, and would outnumber nobody.
     if (isBlind && this.#raft.document === undefined) return LOOKUP_OUTAGE_MS;
+    // A known process is missing without proof of its end. After a short partition the old group goes on with all its
+    // entries, while a new one may lack some and so grant a run or a lock twice.
     if (outsiders.some(({ id, wasOutnumbered }) => id !== '' && !wasOutnumbered))
       return RECOVERY_MS;
+    // A silent address may belong to a slow member of a running group. `voters: 1` accepts that risk for a shorter wait.
     if (this.#peers.unknownAmong(outsiders).length > 0)
       return voters === 1 ? ALONE_MS : RECOVERY_MS;
+    // Nobody is unaccounted for, and either this process knew the old group, or another one has found no leader either.
     if (this.#raft.document !== undefined || this.#joiners.size > 0 || voters === 1) return 0;
+    // It is alone. If `join` lists others and none of them can be in a group, that is all there is. If it lists nobody else,
+    // this may be a seed that has restarted, and the members that list it need time to find it.
     return this.#peers.listsOthers(options) && outsiders.length === 0 ? 0 : ALONE_MS;
   }
 

@@ -152,8 +152,10 @@ export class Consensus {
         break;
       case 'discovery':
         this.peers.addRound(input.round);
+        if (this.#bootstrap.isAlone) this.#tickAt = 0;
         break;
       case 'gone':
+        // A process that is merely silent or refusing may be running a group behind a partition or a firewall.
         if (input.how === 'left' || input.how === 'ended') this.peers.markDead(input.id);
         if (input.how === 'refused') this.peers.markRefusing(input.id);
         this.#raft.suspect(input.id);
@@ -262,6 +264,7 @@ export class Consensus {
     if (this.#leaveBy === undefined) return;
     const { group, leader, isReleased } = this.#raft;
     const isLast = leader?.isLast ?? this.peers.peers.length === 0;
+    // A voter that went before its removal was committed would count against every later majority.
     if (group !== '' && !isLast && !isReleased && this.time.now < this.#leaveBy) return;
     this.#hasLeft = true;
     this.#broadcast({ type: 'bye' });

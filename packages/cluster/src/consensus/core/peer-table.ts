@@ -32,6 +32,8 @@ export interface DiscoveryRound {
   readonly answers: ReadonlyMap<string, AddressProbe>;
   /** The processes that were known, and not alive in gossip, before the dialling began. */
   readonly sought: readonly Process[];
+  /** No other process was running. One that starts later will find this one. */
+  readonly isAlone?: boolean;
 }
 
 /** What a group knows about a process or a listed address. */
@@ -87,6 +89,14 @@ export class PeerTable {
   /** False before the first round of discovery. */
   get hasDiscovered(): boolean {
     return this.#round !== undefined;
+  }
+
+  /** Whether there is proof that no other process runs. */
+  get isAlone(): boolean {
+    const { peers, bystanders } = this.#view;
+    return (
+      this.#round?.isAlone === true && peers.length + bystanders.length + this.#former.size === 0
+    );
   }
 
   get lookupFailure(): DiscoveryRound['failure'] {
@@ -162,13 +172,17 @@ export class PeerTable {
     const isIt = (other: Process): boolean =>
       id === '' ? this.#isAt(other, address) : other.id === id;
     const answer = this.#round?.answers.get(address)?.type;
+    // A later incarnation than the member's has left this group for another.
     if (members.some((each) => isIt(each) && each.incarnation >= incarnation)) return 'member';
     if (this.#view.bystanders.some(isIt)) return 'bystander';
     if (id === '' ? answer === 'vacant' || this.#isForgotten(address) : this.isDead(id))
       return 'dead';
+    // Gossip hears it, so no refusal or lookup can make it count as dead.
     if (this.#view.peers.some((each) => each.id === id)) return 'unknown';
     if (answer === 'refused') return 'presumedDead';
     if (this.listed.includes(address)) return 'unknown';
+    // Without some presumption, a group that has lost its majority for good could never be replaced. An address that
+    // discovery has never listed says nothing by being absent.
     return listed || wasOutnumbered || this.#refusing.has(id) ? 'presumedDead' : 'unknown';
   }
 
