@@ -15,6 +15,15 @@ test('members talk to each other', async () => {
   expect(await greet(joinCluster)).toBe('Hello Ada');
 });
 
+test('isolated members see each other, and nobody else', async () => {
+  const clusters = [];
+  for (const isolated of ['pair', 'pair', true]) clusters.push(await joinCluster({ isolated }));
+  await clusters[0].map('seats').set('A1', 'ann', { waitForReplicas: true });
+  const seats = await Promise.all(clusters.map((cluster) => cluster.map('seats').get('A1')));
+  await Promise.all(clusters.map((cluster) => cluster.shutdown()));
+  expect(seats).toEqual(['ann', 'ann', undefined]);
+});
+
 test('errors from outside the sandbox are recognised', async () => {
   expect(await tokensFile('no-such-file').load()).toBeUndefined();
 });

@@ -30,6 +30,7 @@ import type { MapSettings } from '../maps/settings.ts';
 import { type Detector, detectors } from '../members/detector.ts';
 import type { MemorySettings } from '../memory/budget.ts';
 import { nodeHeap } from '../memory/node-heap.ts';
+import { isolatedNetwork } from './node-isolated.ts';
 import { warnIfJoinedBefore } from './node-joined-before.ts';
 import { type OpenClusterOptions, openCluster } from './open-cluster.ts';
 
@@ -54,6 +55,11 @@ export interface JoinClusterOptions extends ListenOptions {
    * than their owner's, and the voters for jobs and locks spread over the zones. Default: the host that it advertises.
    */
   readonly zone?: string | undefined;
+  /**
+   * For tests: the member opens no port and ignores `join`, `secret` and the other options of the network. With `true` it
+   * is alone. With a name, it sees the members of this process that have the same one. Default false.
+   */
+  readonly isolated?: boolean | string | undefined;
   /** Default `fast`. Use `grafana` if the cluster has members that do not use this package. */
   readonly detector?: Detector;
   /** `console`, or a logger such as pino. `false`: no log. Default: warnings and errors go to `console`. */
@@ -90,6 +96,7 @@ const OPTIONS: Readonly<Record<keyof JoinClusterOptions, true>> = {
   label: true,
   meta: true,
   zone: true,
+  isolated: true,
   detector: true,
   log: true,
   signal: true,
@@ -119,7 +126,8 @@ export async function joinCluster(options: JoinClusterOptions = {}): Promise<Clu
   check(options);
   const log = loggerOf(options.log);
   const given = withStringNames(options, log);
-  return await warnIfJoinedBefore(given, log, () => start(given, nodeRuntime({ log })));
+  const join = (): Promise<Cluster> => start(given, nodeRuntime({ log }));
+  return await (given.isolated ? join() : warnIfJoinedBefore(given, log, join));
 }
 
 /** YAML and JSON turn `label: 2024` into a number. Earlier releases started with one, so it is converted, not refused. */
@@ -135,9 +143,11 @@ function withStringNames(options: JoinClusterOptions, log: Logger): JoinClusterO
 }
 
 async function start(options: JoinClusterOptions, runtime: Runtime): Promise<Cluster> {
-  const { name, join: _join, label, log: _log, kv, gossip, persist, ...rest } = options;
+  const { name, join: _join, label, log: _log, kv, gossip, persist, isolated, ...rest } = options;
   const [_listening, others] = splitOptions(rest, listenOptions);
-  const network = await listenToJoin(options, runtime);
+  const network = isolated
+    ? isolatedNetwork(isolated, options, runtime)
+    : await listenToJoin(options, runtime);
   try {
     return await openCluster({
       ...others,
@@ -189,11 +199,13 @@ function check(options: JoinClusterOptions): void {
     const wrong = unknownOption(given, Object.keys(known));
     if (wrong !== undefined) throw new ClusterOptionsError(`joinCluster${where}: ${wrong}`);
   }
-  const { detector = 'fast', log, join, label, host, codecs } = options;
+  const { detector = 'fast', log, join, label, host, codecs, isolated = false } = options;
   const refuse = (option: string, value: unknown, wanted: string): never => {
     throw new ClusterOptionsError(`joinCluster: ${option} is ${kindOf(value)}; use ${wanted}`);
   };
   if (label === null || Array.isArray(label)) refuse('label', label, 'a string');
+  if (typeof isolated !== 'boolean' && typeof isolated !== 'string')
+    refuse('isolated', isolated, 'true, or the name of a group');
   if (host && typeof host !== 'string') refuse('host', host, 'a string');
   if (codecs && !(Symbol.iterator in Object(codecs))) refuse('codecs', codecs, 'an array');
   if (!(detector in detectors)) {
