@@ -19,12 +19,13 @@ test('a member that runs in short slices is not flooded with connections', async
     return transport;
   };
   const hosts = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
-  // Each also gets a transport from the world, at a host that nobody uses.
-  const start = (host: string) => world.startOne(host, { transport: counting(host) }, `1${host}`);
+  const start = (host: string) => world.startOne(host, { transport: counting(host) }, host);
   const healthy = await runtime.settle(Promise.all(hosts.map(start)));
   const slow = await runtime.settle(world.startOne('slow', {}, '10.0.0.9'));
   await runtime.runFor(3000);
 
+  // Each has dialled it once, so the counter works.
+  expect(connections).toBeGreaterThanOrEqual(healthy.length);
   connections = 0;
   for (let second = 0; second < 20; second += 1) {
     const frozen = slow.freeze();
