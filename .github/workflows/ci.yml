@@ -30,6 +30,11 @@ jobs:
         with:
           go-version: "1.26"
           cache-dependency-path: interop/go/go.sum
+      # For the programs of the Kubernetes node.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       - name: Own the checkout, so that git accepts it
         run: chown -R "$(id -u)" .
       - run: .ci/run
