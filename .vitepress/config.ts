@@ -58,7 +58,7 @@ export default defineConfig({
       section(
         'Your service',
         'docs/guides',
-        'tutorial production frameworks redis jobs locks shared-state persistence postgres sharded-maps rate-limits-and-caches messages socket-io route-requests libraries',
+        'install tutorial develop-and-test production frameworks redis jobs locks shared-state persistence postgres sharded-maps rate-limits-and-caches messages socket-io route-requests libraries',
       ),
       section(
         'Operate',

@@ -31,6 +31,7 @@ const PAGES = [
 const RUN_BY_A_TEST: readonly (readonly [page: RegExp, languages: string, test: string])[] = [
   // Its `npm install` lines have placeholders: interop/install runs them with real paths.
   [/^README\.md$/, 'sh', 'interop/commands.interop.ts'],
+  [/^docs\/guides\/install\.md$/, 'sh', 'interop/install/git.install.ts'],
   [/^docs\/guides\/console\.md$/, 'sh', 'interop/commands.interop.ts'],
   [/^docs\/guides\/(operate|write-a-scenario)\.md$/, 'sh text', 'interop/commands.interop.ts'],
   [/^docs\/guides\/test-your-program\.md$/, 'js sh text', 'interop/simulated-program.interop.ts'],
