@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { type Figure, writeFigures } from './lib/report.ts';
 
 const RUN = fileURLToPath(new URL('../interop/kubernetes/run.sh', import.meta.url));
-const ALL = ['rollout', 'undo', 'scale', 'eviction', 'dns-outage', 'early-delete'];
+const ALL = ['rollout', 'undo', 'scale', 'single', 'eviction', 'dns-outage', 'early-delete'];
 const RUNS = [
   { cpu: undefined, scenarios: ALL, slowestMs: undefined },
   { cpu: '100m', scenarios: ['rollout', 'scale'], slowestMs: 2000 },

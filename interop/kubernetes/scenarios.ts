@@ -15,6 +15,9 @@ export interface Scenario {
 /** The `preStop` delay of 5 s and a shutdown, with room for a slow machine. Only SIGKILL takes 35 s. */
 const STOP_LIMIT_MS = 30_000;
 
+/** Long enough for the readiness probe to notice if the last pod turned unready. */
+const ALONE_MS = 10_000;
+
 /** By the name that the command line takes. */
 export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   rollout: {
@@ -43,6 +46,17 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     async run(shop) {
       await shop.scale(1);
       await shop.scale(5);
+    },
+  },
+
+  single: {
+    title: '`rollout restart` of one replica',
+    async run(shop) {
+      await shop.scale(1);
+      await shop.namespace.kubectl('rollout restart deployment/shop');
+      await shop.namespace.rolledOut('deployment/shop');
+      await shop.namespace.settled(1);
+      await sleep(ALONE_MS);
     },
   },
 
