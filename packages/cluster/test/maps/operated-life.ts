@@ -31,6 +31,7 @@ export async function operate(seed: number) {
 
 class Life {
   readonly world: World;
+  readonly #seed: number;
   readonly #random: Random;
   readonly #dns: StaticResolver;
   readonly #ledgers = { kept: new Ledger(), optional: new Ledger() };
@@ -53,6 +54,7 @@ class Life {
 
   constructor(seed: number) {
     this.world = new World(seed, { latencyMs: [0.2, 4] });
+    this.#seed = seed;
     this.#random = seededRandom(seed);
     this.#dns = new StaticResolver({ random: this.#random.fork('dns') });
     this.#shared = seed % 2 === 0 ? this.#emptyStore() : undefined;
@@ -67,7 +69,9 @@ class Life {
       ...(this.#shared ? this.#databaseActions() : this.#volumeActions()),
     });
     for (let count = 0; count < ACTIONS && this.#problems.length === 0; count += 1) {
-      const [name, action] = this.#pick(actions);
+      // Consecutive seeds start with each action in turn, so that a small sample has them all.
+      const first = actions[Math.floor(this.#seed / 2) % actions.length];
+      const [name, action] = count === 0 ? first : this.#pick(actions);
       this.#actions.push(name);
       await action().catch((error) => this.#report(String(error)));
       if (this.#problems.length > 0) break;
@@ -117,7 +121,7 @@ class Life {
       partition: async () => {
         const [one, ...others] = this.#random.shuffle([...this.#members]).map(({ host }) => host);
         using _cut = this.world.network.partition([one ?? ''], others);
-        await this.#sleep(this.#pick([3000, 20_000]));
+        await this.#sleep(this.#pick([3000, 20_000, 20_000]));
         if (this.#shared) await this.#checkAll('in a partition', this.#now - NOTICE_MS);
         if (this.#flip()) await this.#restart();
       },
