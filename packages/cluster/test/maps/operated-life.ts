@@ -164,6 +164,8 @@ class Life {
         const undo = MAPS.map((map) => this.#ledgers[map].backUp());
         await this.#sleep(5000);
         const stores = await this.#stopAll();
+        // A query of a member that has crashed can still be on its way.
+        await this.#sleep(10);
         database().contents = backup;
         for (const each of undo) each();
         this.#loseExcluded();
