@@ -9,6 +9,7 @@ const cluster = await joinCluster({
   label: 'shop', // keeps two clusters from merging
   join: 'dns+shop-gossip:7946', // a name that resolves to all replicas
   secret: process.env.CLUSTER_SECRET, // from: openssl rand -hex 32
+  zone: process.env.CLUSTER_ZONE, // on Kubernetes, the node's name
   metrics: register, // a prom-client Registry
 });
 

@@ -52,7 +52,11 @@ test('a member that finds only itself says so, and warns if that does not change
   const world = new World();
   const [a] = await world.start(['a']);
   const messages = () => a.log.lines.map(({ message }) => message);
-  expect(messages()).toEqual(['reached members at startup', 'no other members yet']);
+  expect(messages()).toEqual([
+    'reached members at startup',
+    'no other members yet',
+    'this member is not ready yet',
+  ]);
   await world.runtime.runFor(15_000);
   expect(messages()).toContainEqual(expect.stringContaining('check the addresses to join'));
 });

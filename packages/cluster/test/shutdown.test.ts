@@ -83,7 +83,7 @@ test('a member that is cut off still stops in time', async () => {
 
 test('a failing drain function is logged, and a second call waits for the first', async () => {
   const world = new World();
-  const [a] = await world.start(['a']);
+  const [a] = await world.start(['a'], { join: [] });
   let calls = 0;
   const drain = (): never => {
     calls += 1;

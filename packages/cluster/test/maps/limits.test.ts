@@ -6,7 +6,7 @@ import { World, warningsOf } from '../support/world.ts';
 test('a write beyond a limit is refused and counted, and what is stored stays', async () => {
   const metrics = memoryMetrics();
   const maps = { maxItemBytes: 50, maxMapBytes: 80, maxMapItems: 3 };
-  const [a] = await new World().start(['a'], { maps, metrics });
+  const [a] = await new World().start(['a'], { maps, metrics, join: [] });
   const map = a.cluster.map('m');
   await map.set('a', 'x'.repeat(47));
   await expect(map.set('a', 'é'.repeat(24))).rejects.toThrow(
