@@ -32,7 +32,7 @@ interface WireRequest extends Omit<Request, 'intents'> {
   readonly intents: readonly (readonly [Intent['type'], name: string, id: number])[];
 }
 
-interface WireReply {
+interface WireReply extends Omit<Reply, 'refusals'> {
   readonly refusals: readonly (readonly [Refusal['reason'], id: number])[];
 }
 
@@ -48,7 +48,7 @@ export const PAYLOAD_CHECKS: PayloadChecks = {
     intents: list(tuple(oneOf(INTENTS), text, integer)),
     declaredIn: optional(text),
   }),
-  reply: shape({ refusals: list(tuple(oneOf(REFUSALS), integer)) }),
+  reply: shape({ refusals: list(tuple(oneOf(REFUSALS), integer)), sequence: optional(integer) }),
 };
 
 export const PAYLOAD_CODECS: PayloadCodecs = {
@@ -87,11 +87,13 @@ export const PAYLOAD_CODECS: PayloadCodecs = {
     }),
   },
   reply: {
-    encode: ({ refusals }: Reply): WireReply => ({
+    encode: ({ refusals, ...rest }: Reply): WireReply => ({
       refusals: refusals.map(({ reason, id }) => [reason, id]),
+      ...rest,
     }),
-    decode: ({ refusals }: WireReply): Reply => ({
+    decode: ({ refusals, ...rest }: WireReply): Reply => ({
       refusals: refusals.map(([reason, id]) => ({ reason, id })),
+      ...rest,
     }),
   },
 };

@@ -99,8 +99,8 @@ export class LocksCore implements Application {
     });
   }
 
-  onReply({ refusals }: Reply): void {
-    for (const refusal of refusals) this.#session.refuse(refusal);
+  onReply({ refusals, sequence }: Reply): void {
+    for (const refusal of refusals) this.#session.refuse(refusal, sequence);
   }
 
   /** A heartbeat can be delayed, so only a committed renewal extends the lease. */

@@ -82,14 +82,14 @@ export class LockGrants implements Proposer {
     return { update, isAwaited: true };
   }
 
-  #take(from: string, { intents, leaseMs, declaredIn }: Request, round: Round): void {
+  #take(from: string, { sequence, intents, leaseMs, declaredIn }: Request, round: Round): void {
     this.#renewedAt.set(from, this.#options.consensus.time.now);
     const refusals: Refusal[] = [];
     for (const intent of intents) {
       const reason = this.#decide(from, intent, leaseMs, round);
       if (reason !== undefined) refusals.push({ reason, id: intent.id });
     }
-    if (refusals.length > 0) this.#options.reply(from, { refusals });
+    if (refusals.length > 0) this.#options.reply(from, { refusals, sequence });
     if (declaredIn === this.#table.epoch.group) this.#declared.add(from);
   }
 

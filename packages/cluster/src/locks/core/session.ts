@@ -10,6 +10,8 @@ const RENEW_SHARE = 0.2;
 interface Claim extends LockClaim {
   /** `granted`: the table says so, and the lease has to be renewed first. */
   state: 'wanted' | 'granted' | 'held' | 'releasing';
+  /** The first request of the last {@link Session.send} that had it. */
+  sentFrom: number;
 }
 
 /**
@@ -61,7 +63,7 @@ export class Session {
   }
 
   acquire({ id, name, ifAvailable }: LockClaim): void {
-    const claim: Claim = { id, name, ifAvailable, state: 'wanted' };
+    const claim: Claim = { id, name, ifAvailable, state: 'wanted', sentFrom: 0 };
     this.#claims.set(id, claim);
     this.#queue(claim);
   }
@@ -74,9 +76,11 @@ export class Session {
     else this.#startRelease(claim);
   }
 
-  refuse({ id, reason }: Refusal): void {
+  refuse({ id, reason }: Refusal, sequence: number = Number.POSITIVE_INFINITY): void {
     const claim = this.#claims.get(id);
     if (claim === undefined || !this.#unconfirmed.has(claim) || claim.state === 'releasing') return;
+    // A repeat is on its way, and may be granted. The lock would then be refused to others although nobody holds it.
+    if (claim.state === 'wanted' && sequence < claim.sentFrom) return;
     this.#end(claim, claim.state === 'held' ? 'lost' : reason);
   }
 
@@ -155,6 +159,7 @@ export class Session {
     if (claims.size === 0 && !isRenewalDue && !declares && !(repeats && this.#granted.size > 0))
       return;
     const intents = Array.from(claims, intentOf);
+    for (const claim of claims) claim.sentFrom = this.#sequence + 1;
     this.#unsent.clear();
     this.#lastSentAt = now;
     for (const [sequence, sentAt] of this.#sentAt) {

@@ -67,6 +67,15 @@ test('a refused declaration loses the lock', () => {
   expect(events()).toEqual(['lost']);
 });
 
+test('only the answer to its last request refuses a claim that was repeated', () => {
+  const { session, events, send } = asking();
+  const { sequence } = send();
+  session.refuse({ id: 1, reason: 'taken' }, 1);
+  expect(events()).toEqual([]);
+  session.refuse({ id: 1, reason: 'taken' }, sequence);
+  expect(events()).toEqual(['taken']);
+});
+
 test('a ticket that arrives after its claim was given up is released', () => {
   const { session, events, send } = asking();
   session.release(1);
