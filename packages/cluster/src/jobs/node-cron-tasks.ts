@@ -29,6 +29,13 @@ export interface CronTask {
   on(event: string, listener: (event: TaskEvent) => void): void;
 }
 
+interface NodeCron {
+  getTasks(): ReadonlyMap<string, CronTask>;
+}
+
+/** By entry point. Every process asks at every run, and `import()` is slow even for a module that is loaded. */
+const copies = new Map<string, Promise<NodeCron>>();
+
 /**
  * The tasks of that name in the node-cron that is calling. node-cron does not pass the task to its coordinator, and a
  * process can hold several copies of the package, so the call stack has to say which. None if it is bundled.
@@ -40,13 +47,18 @@ export async function callingTasks(name: string): Promise<readonly CronTask[]> {
       .find(Boolean) ?? [];
   if (folder === undefined) return [];
   const entry = `${folder}node-cron${extension}`;
-  const path = entry.startsWith('file:') ? fileURLToPath(entry) : entry;
-  // In our CommonJS build this is a `require`, which takes no URL.
-  const cron = await load(pathToFileURL(path).href).catch(() => load(path));
-  return [...cron.getTasks().values()].filter((task) => task.name === name);
+  const cron = copies.get(entry) ?? loadCopy(entry);
+  copies.set(entry, cron);
+  return [...(await cron).getTasks().values()].filter((task) => task.name === name);
 }
 
-function load(specifier: string): Promise<{ getTasks(): ReadonlyMap<string, CronTask> }> {
+function loadCopy(entry: string): Promise<NodeCron> {
+  const path = entry.startsWith('file:') ? fileURLToPath(entry) : entry;
+  // In our CommonJS build this is a `require`, which takes no URL.
+  return load(pathToFileURL(path).href).catch(() => load(path));
+}
+
+function load(specifier: string): Promise<NodeCron> {
   return import(/* webpackIgnore: true */ /* @vite-ignore */ specifier);
 }
 
