@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { connect } from 'node:net';
-import { join } from 'node:path';
+import { connect, createServer } from 'node:net';
+import { join, relative } from 'node:path';
 import { chdir, cwd, execPath } from 'node:process';
 import { firstDifference, simulate } from '@ml/sim/test';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
@@ -27,7 +27,7 @@ test('the manual lists exactly these programs', () => {
 test.each(Object.entries(PROGRAMS))(
   '%s answers as on Node, and the same twice',
   async (name, entry) => {
-    const folder = copyOf(name);
+    const folder = await built(copyOf(name), entry);
     const files = readdirSync(folder, { recursive: true });
     const first = await simulated(folder, entry);
     const second = await simulated(folder, entry);
@@ -47,14 +47,27 @@ function copyOf(name: string): string {
   mkdirSync(join(FRAMEWORKS_DIR, 'scratch'), { recursive: true });
   const parent = mkdtempSync(join(FRAMEWORKS_DIR, 'scratch/run-'));
   onTestFinished(() => rmSync(parent, { recursive: true }));
-  for (const each of [name, 'upstream.mjs']) {
+  for (const each of [name, 'upstream.mjs', 'shop.mjs']) {
     cpSync(join(FRAMEWORKS_DIR, 'programs', each), join(parent, each), { recursive: true });
   }
   return join(parent, name);
 }
 
+/** Returns the folder of the result: Next.js repeats the path of a project inside its standalone output. */
+async function built(folder: string, { build }: Entry): Promise<string> {
+  if (build === undefined) return folder;
+  await runCommand(['env', 'NEXT_TELEMETRY_DISABLED=1', ...installed(build)], folder);
+  return join(folder, '.next/standalone', relative(FRAMEWORKS_DIR, folder));
+}
+
+function installed([file = '', ...args]: readonly string[]): string[] {
+  return [execPath, join(FRAMEWORKS_DIR, 'node_modules', file), ...args];
+}
+
 async function simulated(folder: string, entry: Entry) {
-  const { main = 'app.mjs', replicas = 1 } = entry;
+  const { main = 'app.mjs', replicas = 1, postgres } = entry;
+  // By its name, as a user would write it.
+  const migrate = postgres?.migrate?.join(' ').replace(/\/\S+/, '');
   const before = cwd();
   chdir(folder);
   try {
@@ -63,7 +76,7 @@ async function simulated(folder: string, entry: Entry) {
       replicas,
       tracePayloads: true,
       env: ({ index }) => envOf(entry, index, 3000, ['10.0.0.1:6000', '10.0.0.2:6000']),
-      replace: folder.endsWith('/pg') ? { pg: 'fake-pg.mjs' } : {},
+      postgres: postgres !== undefined && { schema: postgres.schema, migrate },
     });
     const answers = await answersOf(entry, (path, init) =>
       sim.fetch(path, { replica: 'node-0', ...init }),
@@ -77,9 +90,8 @@ async function simulated(folder: string, entry: Entry) {
 
 async function real(folder: string, entry: Entry) {
   const { main = 'app.mjs', replicas = 1 } = entry;
-  if (main.endsWith('.ts'))
-    await runCommand([execPath, join(FRAMEWORKS_DIR, 'node_modules/typescript/bin/tsc')], folder);
-  const database = folder.endsWith('/pg') ? await databaseFor(folder) : {};
+  if (main.endsWith('.ts')) await runCommand(installed(['typescript/bin/tsc']), folder);
+  const database = entry.postgres && (await databaseFor(folder, entry.postgres));
   const ports = [await freePort(), await freePort()];
   const peers = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
   for (const [index, port] of ports.slice(0, replicas).entries()) {
@@ -103,13 +115,22 @@ async function real(folder: string, entry: Entry) {
   );
 }
 
-/** The real program gets a real PostgreSQL. */
-async function databaseFor(folder: string): Promise<Record<string, string>> {
+/** The real program gets a real PostgreSQL, behind a TCP port. */
+async function databaseFor(folder: string, { schema, migrate }: Entry['postgres']) {
   const postgres = await Postgres.create();
   onTestFinished(() => postgres[Symbol.asyncDispose]());
   const pool = postgres.pool();
-  await pool.query(readFileSync(join(folder, 'schema.sql'), 'utf8'));
-  return { PGHOST: `${pool.options.host}`, PGUSER: 'postgres' };
+  const port = createServer((near) => {
+    const far = connect(join(pool.options.host, '.s.PGSQL.5432'));
+    for (const socket of [near, far]) socket.on('error', () => {});
+    near.pipe(far).pipe(near);
+  });
+  await once(port.listen(0, '127.0.0.1').unref(), 'listening');
+  const url = `postgres://postgres@127.0.0.1:${port.address().port}/postgres`;
+  if (schema !== undefined) await pool.query(readFileSync(join(folder, schema), 'utf8'));
+  if (migrate !== undefined)
+    await runCommand(['env', `DATABASE_URL=${url}`, ...installed(migrate)], folder);
+  return { DATABASE_URL: url };
 }
 
 function envOf({ env }: Entry, index: number, port: number, peers: readonly string[]) {

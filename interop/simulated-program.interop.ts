@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execPath, kill } from 'node:process';
 import { simulate } from '@ml/sim/test';
@@ -6,7 +6,6 @@ import { expect, onTestFinished, test } from 'vitest';
 
 import { codeBlocks } from '../tools/code-blocks.ts';
 import { eventually } from './harness/eventually.ts';
-import { FRAMEWORKS_DIR, installFrameworks } from './harness/frameworks.ts';
 import { ManagedProcess } from './harness/managed-process.ts';
 import { BUILD_DIR, FROM_SOURCE, REPOSITORY_DIR } from './harness/paths.ts';
 import { freePort } from './harness/ports.ts';
@@ -95,9 +94,6 @@ test('the guide finds its bug as it says, and its fix holds', async () => {
   mkdirSync(BUILD_DIR, { recursive: true });
   const cwd = mkdtempSync(join(BUILD_DIR, 'guide-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
-  await installFrameworks();
-  mkdirSync(join(cwd, 'node_modules'));
-  symlinkSync(join(FRAMEWORKS_DIR, 'node_modules/pg-mem'), join(cwd, 'node_modules/pg-mem'));
   const main = join(REPOSITORY_DIR, 'apps/sim/src/main.ts');
   const node = async (...args: string[]) => {
     const options = { name: 'the guide', command: execPath, args: [...FROM_SOURCE, ...args], cwd };

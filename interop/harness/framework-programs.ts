@@ -10,6 +10,10 @@ export interface Entry {
   readonly statuses?: readonly number[];
   readonly env?: Readonly<Record<string, string>>;
   readonly replicas?: number;
+  /** The real program gets a real PostgreSQL that is prepared in the same way. `migrate` is as `build`. */
+  readonly postgres?: { readonly schema?: string; readonly migrate?: readonly string[] };
+  /** A file of `node_modules` and its arguments, which build the program. */
+  readonly build?: readonly string[];
 }
 
 const main = 'app.cjs';
@@ -27,6 +31,19 @@ function upload(): RequestInit {
   body.set('file', new Blob(['some text']), 'notes.txt');
   return { method: 'POST', body };
 }
+
+const schema = 'schema.sql';
+/** The routes of `shop.mjs`: an order, one that is rolled back, one that breaks a constraint, and several at once. */
+const shop = {
+  calls: [
+    post('/orders', { item: "o'range", count: 2, tags: ['fresh'] }),
+    post('/orders', { item: 'fish', count: 11, tags: [] }),
+    post('/orders', { item: "o'range", count: 1, tags: [] }),
+    '/orders',
+    post('/rush', {}),
+  ],
+  statuses: [201, 409, 409, 200, 200],
+};
 
 /** By folder. `docs/reference/sim-programs.md` has a row for each. */
 export const PROGRAMS: Readonly<Record<string, Entry>> = {
@@ -66,10 +83,28 @@ export const PROGRAMS: Readonly<Record<string, Entry>> = {
     calls: ['/order', '/spans'],
   },
   'prom-client': { main, calls: ['/metrics'] },
-  pg: {
-    calls: [post('/orders', { item: 'fish' }), post('/orders', { item: "o'range" }), '/orders'],
-    statuses: [201, 201, 200],
+  'next-standalone': {
+    main: 'server.js',
+    build: ['next/dist/bin/next', 'build'],
+    env: { HOSTNAME: '0.0.0.0' },
+    calls: ['/', '/hello/Ada', post('/api/echo', { a: 1 }), '/missing'],
+    statuses: [200, 200, 200, 404],
   },
+  restify: { main, calls: ['/hello/Ada', '/missing'], statuses: [200, 404] },
+  pg: {
+    postgres: {},
+    calls: ['/prepared', '/settings', '/locks', '/listen', '/transactions', '/timeouts'],
+  },
+  'postgres-js': {
+    postgres: { schema },
+    calls: [...shop.calls, '/streams'],
+    statuses: [...shop.statuses, 200],
+  },
+  knex: { postgres: { migrate: ['knex/bin/cli.js', 'migrate:latest'] }, ...shop },
+  kysely: { postgres: { schema }, ...shop },
+  drizzle: { postgres: { schema }, ...shop },
+  sequelize: { postgres: {}, ...shop },
+  'postgres-store': { postgres: {}, calls: ['/job', '/lock', '/map'] },
   moleculer: { main, replicas: 2, calls: ['/'] },
   axios: { calls: ['/'] },
   got: { calls: ['/'] },

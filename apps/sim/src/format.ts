@@ -27,3 +27,12 @@ export function durationText(ms: number): string {
 export function counted(count: number, noun: string): string {
   return `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`;
 }
+
+/** A text on one line, cut after `most` characters. */
+export function abridged(text: string, most = 160): string {
+  const line = text
+    .slice(0, 8 * most)
+    .replace(/\s+/g, ' ')
+    .trim();
+  return line.length > most || text.length > 8 * most ? `${line.slice(0, most)}…` : line;
+}

@@ -24,11 +24,14 @@ interface Range {
 export class Flags {
   /** Arguments that are not flags. */
   readonly positionals: readonly string[];
+  /** Those of them that stand after `--`. */
+  readonly rest: readonly string[];
   readonly #given: Readonly<Record<string, unknown>>;
 
   /** @throws {SimUsageError} for flags that are not in the table */
   constructor(command: string, argv: readonly string[], table: FlagTable) {
     refuseUnknown(command, argv, Object.keys(table));
+    this.rest = argv.includes('--') ? argv.slice(argv.indexOf('--') + 1) : [];
     const options = Object.fromEntries(
       Object.entries(table).map(([flag, spec]) => [flag, optionOf(spec)] as const),
     );

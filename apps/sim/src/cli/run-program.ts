@@ -5,19 +5,16 @@ import { SimUsageError } from '../errors.ts';
 import { FILE_VERSIONS } from '../file-version.ts';
 import { counted, jsonText, seconds } from '../format.ts';
 import { programHtml } from '../report/program-html.ts';
+import { given } from '../scenario/program/steps.ts';
 import { shellWord } from '../shell-word.ts';
-import {
-  type CheckedRun,
-  type FinalCheck,
-  type RunPlan,
-  runAndCheck,
-} from '../swarm/program/checks.ts';
+import { type CheckedRun, type FinalCheck, runAndCheck } from '../swarm/program/checks.ts';
 import { Explorer, parseReplay, replayText } from '../swarm/program/explore.ts';
+import { controlCheck, lastExcusedMs, type Setup, withReruns } from '../swarm/program/reruns.ts';
 import { defaultSchedule, live, stepLines } from '../swarm/program/schedule.ts';
 import { programPath } from '../world/program/modules/node-program.ts';
 import { MAX_REPLICAS, type SimulateOptions } from '../world/program/options.ts';
 import type { TrafficRecord } from '../world/program/record.ts';
-import { firstDifference } from '../world/program/simulation.ts';
+import { firstDifference, release } from '../world/program/simulation.ts';
 import type { CommandContext } from './command.ts';
 import type { Flags, FlagTable } from './flags.ts';
 import { writeOutput } from './output.ts';
@@ -33,6 +30,15 @@ export const programFlags: FlagTable = {
     value: 'MODULE=FILE',
     repeatable: true,
     help: 'Program: replace a module with a fake that all replicas share.',
+  },
+  postgres: { help: 'Program: give it a PostgreSQL at DATABASE_URL. Needs @electric-sql/pglite.' },
+  schema: {
+    value: 'PATH',
+    help: 'Program: a file or folder of SQL for that database. Implies --postgres.',
+  },
+  migrate: {
+    value: 'COMMAND',
+    help: "Program: a Node command that prepares that database, such as 'knex migrate:latest'. Implies --postgres.",
   },
   file: {
     value: 'PATH',
@@ -87,9 +93,16 @@ export async function runProgram(
   const found = isRandom
     ? await runRandom({ options, plan }, flags, context)
     : await runDefault({ options, plan }, flags.has('repeat'));
-  const { sim, checks, warnings } = found.run;
+  const { sim, checks, warnings } = await examined(found, { options, plan });
   const record = sim.record();
-  const command = ['ml-sim', 'run', program, ...repeated(flags), ...found.flags]
+  const command = [
+    'ml-sim',
+    'run',
+    program,
+    ...repeated(flags),
+    ...found.flags,
+    ...(flags.rest.length > 0 ? ['--', ...flags.rest] : []),
+  ]
     .map(shellWord)
     .join(' ');
   const html = flags.text('html') ?? `${parse(program).name}.sim.html`;
@@ -118,26 +131,33 @@ export async function runProgram(
   return passed ? 0 : 1;
 }
 
+/** Reruns explain a failure, and make sure that no fault has excused what fails without one. */
+async function examined({ run, excusedUntilMs }: Found, setup: Setup): Promise<CheckedRun> {
+  if (run.checks.some(({ held }) => !held)) return await withReruns(run, setup);
+  if (excusedUntilMs === 0) return run;
+  const options = { ...setup.options, seed: run.sim.record().seed };
+  return {
+    ...run,
+    checks: [...run.checks, await controlCheck({ ...setup, options }, excusedUntilMs)],
+  };
+}
+
 function trafficLine({ sent, requests, readinessProbe = 'an open port' }: TrafficRecord): string {
   const which = requests.length > 3 ? `${requests.length} kinds` : requests.join(', ');
   return `sent ${counted(sent, 'request')} (${which}); readiness probe: ${readinessProbe}`;
-}
-
-/** What every run of one command line has in common. */
-interface Setup {
-  readonly options: SimulateOptions;
-  readonly plan: RunPlan;
 }
 
 /** A run, and the flags that select it. */
 interface Found {
   readonly run: CheckedRun;
   readonly flags: readonly string[];
+  /** Until when a fault has excused requests, in any run so far. */
+  readonly excusedUntilMs: number;
 }
 
 async function runDefault({ options, plan }: Setup, repeats: boolean): Promise<Found> {
-  const once = (): Promise<CheckedRun> =>
-    runAndCheck(
+  const once = async (): Promise<CheckedRun> => {
+    const run = await runAndCheck(
       { ...options, tracePayloads: repeats },
       async (sim) => {
         await sim.advance(SETTLE_MS);
@@ -145,10 +165,14 @@ async function runDefault({ options, plan }: Setup, repeats: boolean): Promise<F
       },
       plan,
     );
+    release(run.sim);
+    return run;
+  };
   const flags = [`--seed=${options.seed}`, ...(repeats ? ['--repeat'] : [])];
   const run = await once();
-  if (!repeats) return { run, flags };
-  return { run: withRepeat(run, firstDifference(run.sim, (await once()).sim)), flags };
+  const found = { run, flags, excusedUntilMs: lastExcusedMs(run) };
+  if (!repeats) return found;
+  return { ...found, run: withRepeat(run, firstDifference(run.sim, (await once()).sim)) };
 }
 
 /** The shrunk failure, or else the last schedule that was tried. */
@@ -165,10 +189,15 @@ async function runRandom(
   const showsProgress = context.showsProgress || flags.has('progress');
   const seeds = flags.number('seeds', { least: 1, most: 1e6 }) ?? 1;
   const runs: CheckedRun[] = [];
+  let excusedUntilMs = 0;
   const explorer = new Explorer({ seeds, firstSeed: options.seed ?? 1 }, async (trial) => {
     if (showsProgress) context.stderr(`\r\u001b[Kseed ${trial.seed}`);
-    const run = await runAndCheck({ ...options, seed: trial.seed }, trial.live, plan);
+    const run = await runAndCheck({ ...options, seed: trial.seed }, trial.live, {
+      ...plan,
+      stopsAtFailure: true,
+    });
     runs[0] = run;
+    excusedUntilMs = Math.max(excusedUntilMs, lastExcusedMs(run));
     const failed = run.checks.find(({ held }) => !held);
     if (failed !== undefined) throw new Error(`${failed.text}: ${failed.detail}`);
   });
@@ -185,8 +214,8 @@ async function runRandom(
   const flag = `--replay=${replayText(failure ?? explorer.whole(explorer.seeds.at(-1) ?? 1))}`;
   // The property has run at least once.
   const run = runs[0] as CheckedRun;
-  if (!repeats || (!isOver && failure !== undefined)) return { run, flags: [flag] };
-  return { run: withRepeat(run, difference), flags: [flag, '--repeat'] };
+  if (!repeats || (!isOver && failure !== undefined)) return { run, flags: [flag], excusedUntilMs };
+  return { run: withRepeat(run, difference), flags: [flag, '--repeat'], excusedUntilMs };
 }
 
 function withRepeat(run: CheckedRun, difference: string | undefined): CheckedRun {
@@ -201,8 +230,11 @@ function withRepeat(run: CheckedRun, difference: string | undefined): CheckedRun
 
 function simulateOptions(program: string, flags: Flags): SimulateOptions {
   const startAt = flags.text('start-at');
+  const postgres = given({ schema: flags.text('schema'), migrate: flags.text('migrate') });
   return {
     program,
+    args: flags.rest,
+    postgres: (flags.has('postgres') || Object.keys(postgres).length > 0) && postgres,
     seed: flags.number('seed', { least: 0 }) ?? 1,
     replicas: flags.number('nodes', { least: 1, most: MAX_REPLICAS - 2 }) ?? 3,
     env: pairs(flags, 'env'),

@@ -4,7 +4,7 @@ import { runJson } from '../report/json.ts';
 import { progressLine } from '../report/progress.ts';
 import { runHtml } from '../report/run-html.ts';
 import { summaryText } from '../report/summary.ts';
-import { scenarioFile } from '../scenario/node-files.ts';
+import { builtInNames, scenarioFile } from '../scenario/node-files.ts';
 import type { Progress } from '../scenario/result.ts';
 import { runScenario, timelineLines } from '../scenario/run.ts';
 import { inspectScenario, type Scenario, type ScenarioOverrides } from '../scenario/scenario.ts';
@@ -35,7 +35,7 @@ const flagTable: FlagTable = {
 /** `ml-sim run`: runs one scenario, or a program. */
 export const runCommand: Command = {
   name: 'run',
-  args: '<scenario> | <program>',
+  args: '<scenario> | <program> [-- arguments]',
   summary: 'Run a scenario, or your own program',
   details: [
     'A JavaScript or TypeScript program goes through deploys, scaling and faults on 3 replicas while a load balancer sends it requests, and gets the report NAME.sim.html.',
@@ -43,9 +43,12 @@ export const runCommand: Command = {
   ],
   flags: flagTable,
   run: async (argv, context) => {
-    const flags = new Flags('run', argv, flagTable);
+    const flags = new Flags('run', withProgramFirst(argv), flagTable);
     const given = runArguments(flags);
-    if (isProgramFile(given.scenario)) return await runProgram(given.scenario, flags, context);
+    const isProgram = !builtInNames().includes(given.scenario) && isProgramFile(given.scenario);
+    if (isProgram) return await runProgram(given.scenario, flags, context);
+    if (flags.rest.length > 0)
+      throw new SimUsageError('the arguments after -- are for a program, not for a scenario');
     const misplaced = Object.keys(programFlags).find((flag) => flags.text(flag) !== undefined);
     if (misplaced !== undefined) {
       throw new SimUsageError(
@@ -90,8 +93,24 @@ interface RunArguments {
   readonly progress: boolean;
 }
 
+/** In `run -- FILE`, the dashes only end the flags. */
+function withProgramFirst(argv: readonly string[]): readonly string[] {
+  const { positionals, rest } = new Flags('run', argv, flagTable);
+  const [file, ...args] = rest;
+  if (file === undefined || positionals.length > rest.length) return argv;
+  return [
+    ...argv.slice(0, -rest.length - 1),
+    file.startsWith('-') ? `./${file}` : file,
+    '--',
+    ...args,
+  ];
+}
+
 function runArguments(flags: Flags): RunArguments {
-  const [scenario, ...more] = flags.positionals;
+  const [scenario, ...more] = flags.positionals.slice(
+    0,
+    flags.positionals.length - flags.rest.length,
+  );
   if (scenario === undefined) {
     throw new SimUsageError(
       'run takes a scenario: the name of a built-in one (see ml-sim list) or a YAML file; or a program',

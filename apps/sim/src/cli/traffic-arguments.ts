@@ -1,4 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
+import { decodeFile } from '@ml/config';
 import { errorMessage, MlError } from '@ml/runtime';
 import { parse } from 'yaml';
 import { SimUsageError } from '../errors.ts';
@@ -54,7 +55,7 @@ function readRequests(file: string): readonly (string | TrafficRequest)[] {
   let where = `--requests: ${file}`;
   try {
     if (statSync(file).size > LIMITS.fileBytes) throw new SimUsageError('the limit is 1 MB');
-    const list: unknown = parse(readFileSync(file, 'utf8'), { merge: true });
+    const list: unknown = parse(decodeFile(readFileSync(file)), { merge: true });
     if (!Array.isArray(list) || list.length === 0) {
       throw new SimUsageError('write a list, with a line such as "- GET /orders" for each request');
     }

@@ -120,11 +120,15 @@ function requestMarks({
     if (first === undefined) return [];
     const { atMs, tookMs } = others.at(-1) ?? first;
     const more = others.length > 0 ? `, and ${others.length} more` : '';
-    const text =
-      `${first.text}${more}. ${first.excused ? 'A fault excuses that.' : first.cause}`.trim();
+    const text = `${first.text}${more}. ${explanation(first)}`.trim();
     const type = first.excused ? 'excused' : first.type;
     return [{ type, fromMs: first.atMs, toMs: atMs + tookMs, replica: first.replica, text }];
   });
+}
+
+function explanation({ excused, excusedBy = 'a fault', cause }: RequestProblem): string {
+  if (excused) return `Excused by ${excusedBy}.`;
+  return cause === '' ? '' : `Possible cause: ${cause}`;
 }
 
 function line(atMs: number, lane: string, text: string, warns = false): Report['log'][number] {

@@ -33,7 +33,12 @@ export interface ScenarioText {
   /** A JavaScript or TypeScript file that every node runs in place of ml-server. Paths start at the scenario file. */
   readonly program?: string | undefined;
   /** These are for a program, and mean what the options of `simulate()` mean. */
+  readonly args?: readonly string[] | undefined;
   readonly env?: EnvText | undefined;
+  readonly postgres?:
+    | boolean
+    | { readonly schema?: string | undefined; readonly migrate?: string | undefined }
+    | undefined;
   readonly replace?: Readonly<Record<string, string>> | undefined;
   readonly start_at?: string | undefined;
   readonly time_zone?: string | undefined;
@@ -160,7 +165,20 @@ export const scenarioSchema: z.ZodType<ScenarioText, unknown> = z.strictObject({
   program: z.string().min(1).optional().meta({
     description: 'A JavaScript or TypeScript file that every node runs in place of ml-server.',
   }),
+  args: z
+    .array(z.string())
+    .optional()
+    .meta({ description: 'The command-line arguments of a program.' }),
   env: envBlock.optional(),
+  postgres: z
+    .union([
+      z.boolean(),
+      z.strictObject({ schema: z.string().optional(), migrate: z.string().optional() }),
+    ])
+    .optional()
+    .meta({
+      description: 'A PostgreSQL for a program: true, or with a schema or a command to migrate.',
+    }),
   replace: z
     .record(z.string(), z.string())
     .optional()

@@ -16,8 +16,9 @@ export type {
   Replicas,
 } from '../world/program/lasting-faults.ts';
 export type { DnsFault } from '../world/program/name-service.ts';
-export type { Duration, Env, SimulateOptions } from '../world/program/options.ts';
+export type { Duration, Env, PostgresOptions, SimulateOptions } from '../world/program/options.ts';
 export type {
+  Evidence,
   Fault,
   Life,
   LogLine,
@@ -27,6 +28,7 @@ export type {
   TrafficRecord,
 } from '../world/program/record.ts';
 export type { Replica } from '../world/program/replica.ts';
+export type { KillAfterOptions } from '../world/program/replica-control.ts';
 export type { FetchOptions } from '../world/program/requests.ts';
 export { simulate } from '../world/program/simulate.ts';
 export {

@@ -5,6 +5,7 @@ import { programFiles } from './program.ts';
 const PRELUDE = `
   import { AsyncLocalStorage } from 'node:async_hooks';
   import { once } from 'node:events';
+  import fs from 'node:fs';
   import http from 'node:http';
   import net from 'node:net';
   import zlib from 'node:zlib';
@@ -23,6 +24,30 @@ const CASES: Record<string, readonly [string, unknown]> = {
     }, 1));
     return order;`,
     ['tick', 'promise'],
+  ],
+  'the ticks of a file callback run before its promise continuations': [
+    `const order = [];
+    await new Promise((resolve) => fs.stat('/', () => {
+      Promise.resolve().then(() => resolve(order.push('promise')));
+      process.nextTick(() => order.push('tick'));
+    }));
+    return order;`,
+    ['tick', 'promise'],
+  ],
+  'wrong arguments are refused, and the null device stays empty': [
+    `const here = import.meta.dirname;
+    fs.mkdirSync(here + '/full/inner', { recursive: true });
+    fs.mkdirSync(here + '/empty');
+    fs.writeFileSync('/dev/null', 'x');
+    return [
+      () => net.createServer().listen(NaN),
+      () => fs.writeFileSync(here + '/file', undefined),
+      () => fs.renameSync(here + '/empty', here + '/full'),
+      () => process.chdir(here + '/missing'),
+      () => fs.readFileSync('/dev/null', 'utf8'),
+      () => ((process.env.ML_NUMBER = 1), process.env.ML_NUMBER),
+    ].map((run) => { try { return run(); } catch ({ code }) { return code; } });`,
+    ['ERR_SOCKET_BAD_PORT', 'ERR_INVALID_ARG_TYPE', 'ENOTEMPTY', 'ENOENT', '', '1'],
   ],
   'a timer with arguments is the receiver of its callback': [
     `return new Promise((resolve) => {

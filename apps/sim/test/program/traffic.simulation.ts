@@ -76,6 +76,16 @@ describe('with one named request, ml-sim run', () => {
   });
 });
 
+test('a failure that a fault excuses still fails if it also happens with no fault', async () => {
+  const ready = `if (process.uptime() > 20 && new Date().toISOString().includes('T00:04:2')) return res.writeHead(500).end();`;
+  const file = service({ ready: `${READY}${ready}` });
+  const { code, out } = await run(file, '--request=/orders');
+  expect([code, out]).toEqual([
+    1,
+    expect.stringMatching(/fails too with no fault|FAIL .* with no fault/),
+  ]);
+});
+
 test('without a named request, failures head the report and fail nothing', async () => {
   const { code, out, html } = await run(service({ shutdown: '' }));
   expect(code).toBe(0);

@@ -8,7 +8,9 @@ import type { ScenarioText } from '../schema.ts';
 
 const SERVER_KEYS: readonly string[] = ['mode', 'start', 'network', 'config', 'gossip', 'workload'];
 const PROGRAM_KEYS: readonly string[] = [
+  'args',
   'env',
+  'postgres',
   'replace',
   'start_at',
   'time_zone',

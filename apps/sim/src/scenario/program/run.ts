@@ -101,7 +101,7 @@ function optionsOf(
   { text }: Scenario,
   pathOf: (file: string) => string,
 ): Parameters<typeof prepareSimulation>[0] {
-  const { program = '', replace = {}, seed, env, hostnames } = text;
+  const { program = '', replace = {}, seed, args, env, hostnames, postgres } = text;
   // A name that starts with a dot is a file of the program, the others are packages.
   const fakes = Object.entries(replace).map(([name, file]) => [
     name.startsWith('.') ? pathOf(name) : name,
@@ -113,7 +113,12 @@ function optionsOf(
     replace: Object.fromEntries(fakes),
     ...given({
       seed,
+      args,
       env,
+      postgres:
+        typeof postgres === 'object'
+          ? given({ schema: postgres.schema && pathOf(postgres.schema), migrate: postgres.migrate })
+          : postgres,
       hostnames,
       files: text.files?.map(pathOf),
       startAt: text.start_at,

@@ -1,4 +1,5 @@
 import { errorMessage, MlError } from '@ml/runtime';
+import { ProgramError } from '../../errors.ts';
 import { counted, seconds } from '../../format.ts';
 import type { ProgramCheck } from '../../report/program-html.ts';
 import { refusalText, shutdownErrors } from '../../report/program-warnings.ts';
@@ -6,7 +7,7 @@ import type { SimulateOptions } from '../../world/program/options.ts';
 import type { ProgramRecord } from '../../world/program/record.ts';
 import { prepareSimulation } from '../../world/program/simulate.ts';
 import type { Simulation } from '../../world/program/simulation.ts';
-import { trafficFailure } from '../../world/program/traffic/clients.ts';
+import { excusesText, trafficFailure } from '../../world/program/traffic/failure-text.ts';
 import type { TrafficOptions } from '../../world/program/traffic/options.ts';
 
 /** A check at the end of a run. It throws, or returns false, if something is wrong. */
@@ -23,6 +24,8 @@ export interface RunPlan {
   readonly traffic: TrafficOptions | undefined;
   readonly allowsRefusals: boolean;
   readonly own: readonly FinalCheck[];
+  /** Whether the run ends soon after a request has failed, which makes a search much faster. */
+  readonly stopsAtFailure?: boolean;
 }
 
 /** A program's run through a fault schedule. */
@@ -36,6 +39,11 @@ export interface CheckedRun {
 /** How long a program can take to open its HTTP port. */
 const LISTEN_MS = 30_000;
 const POLL_MS = 100;
+/** How long a run goes on after a request has failed, to see whether the replica serves it later. */
+const AFTER_FAILURE_MS = 5000;
+
+/** The name of the check of named requests. */
+export const SERVES_TEXT = 'every request succeeds in time, unless a fault excuses it';
 
 /**
  * Starts a program, sends it traffic during `schedule`, and checks the invariants of every program, then the plan's own.
@@ -47,9 +55,13 @@ export async function runAndCheck(
   plan: RunPlan,
 ): Promise<CheckedRun> {
   const { sim, started } = await prepareSimulation(options);
+  let isComplete = true;
   const runs = await check(sim, {
     text: options.allowCrashes ? 'the program starts' : 'no replica crashes or exits by itself',
-    run: () => started.then(() => withTraffic(sim, plan.traffic, () => schedule(sim))),
+    async run() {
+      await started;
+      isComplete = await withTraffic(sim, plan, () => schedule(sim));
+    },
   });
   const joins = sim.replicas.some(({ members }) => members !== undefined);
   const record = sim.record();
@@ -64,53 +76,70 @@ export async function runAndCheck(
   const checks = [runs];
   for (const each of [
     ...(plan.allowsRefusals ? [] : [NOTHING_REFUSED]),
-    ...(runs.held ? afterwards : []),
+    ...(runs.held ? (isComplete ? afterwards : [SERVES]) : []),
   ]) {
     checks.push(await check(sim, each));
   }
   const allowed = record.refusals?.filter(
     ({ severity }) => plan.allowsRefusals || severity === 'warning',
   );
-  const warnings = [...(allowed ?? []).map(refusalText), ...unchecked(record, plan, runs.held)];
+  const warnings = [
+    ...(allowed ?? []).map(refusalText),
+    ...unchecked(sim, plan, runs.held && isComplete),
+  ];
   return { sim, checks, warnings };
 }
 
+/** Returns false if it has stopped the run at a failed request. */
 async function withTraffic(
   sim: Simulation,
-  options: TrafficOptions | undefined,
+  plan: RunPlan,
   work: () => Promise<void>,
-): Promise<void> {
-  if (options === undefined) return await work();
-  for (const endMs = sim.now + LISTEN_MS; !sim.servesHttp && sim.now < endMs; )
+): Promise<boolean> {
+  const { traffic: options, stopsAtFailure = false } = plan;
+  for (const endMs = sim.now + LISTEN_MS; options && !sim.servesHttp && sim.now < endMs; )
     await sim.advance(POLL_MS);
-  if (!sim.servesHttp) return await work();
-  const traffic = await sim.traffic(options);
-  await work();
-  await traffic.stop().catch(async (error: unknown) => {
+  const traffic = options && sim.servesHttp ? await sim.traffic(options) : undefined;
+  const stop = new ProgramError('a request has failed');
+  let hadFailed = false;
+  const watch = sim.every(AFTER_FAILURE_MS, () => {
+    if (hadFailed && stopsAtFailure) throw stop;
+    hadFailed = sim.hasFailedRequests;
+  });
+  try {
+    await work();
+    await watch.stop();
+  } catch (error) {
+    if (error === stop) return false;
+    throw error;
+  }
+  await traffic?.stop().catch(async (error: unknown) => {
     // Failed requests are a check of their own. After a crash, time cannot advance.
     if (!MlError.is(error, 'ML_SIM_PROGRAM')) throw error;
     await sim.advance(0);
   });
+  return true;
 }
 
-function unchecked(
-  { traffic }: ProgramRecord,
-  plan: RunPlan,
-  isComplete: boolean,
-): readonly string[] {
+function unchecked(sim: Simulation, plan: RunPlan, isComplete: boolean): readonly string[] {
   if (!isComplete) return ['The run ended early, so nothing else was checked.'];
+  const { traffic, postgres, faults } = sim.record();
   const lines: string[] = [];
   if (plan.traffic === undefined) lines.push('No request was sent, because of --no-traffic.');
   else if (traffic === undefined)
     lines.push('No request was sent: the program has no HTTP server.');
   else if (!traffic.named) {
     const failure = trafficFailure(traffic);
-    if (failure !== undefined) lines.push(`GET / was sent to try the program, and ${failure}`);
+    if (failure !== undefined) lines.push(`GET / was sent to try the program: ${failure}`);
     lines.push("Nothing checked that requests succeed: name one, as in --request 'GET /orders'.");
-  } else if (traffic.excused > 0) {
+  } else lines.push(...[excusesText(traffic) ?? []].flat());
+  if (postgres !== undefined) {
     lines.push(
-      `Not checked: ${counted(traffic.excused, 'request')} that failed or came late during a crash or another fault, or within 30s after it.`,
+      `Races between transactions were not explored: PostgreSQL ran its ${counted(postgres.transactions, 'transaction')} one at a time.`,
     );
+  }
+  if (sim.fakes.length > 0 && faults.every(({ dependency }) => dependency === undefined)) {
+    lines.push(`No fault hit ${sim.fakes.join(' or ')}: add --seeds to try that.`);
   }
   if (plan.own.length === 0)
     lines.push("Nothing checked the program's own results: add --check FILE.");
@@ -137,7 +166,7 @@ const SHUTS_DOWN: FinalCheck = {
       const wasHit = faults.some(
         (fault) =>
           (fault.replicas.includes(replica) ||
-            (fault.replicas.length === 0 && fault.label.startsWith('fake '))) &&
+            (fault.replicas.length === 0 && fault.dependency !== undefined)) &&
           fault.startMs < endMs &&
           (fault.endMs ?? endMs) > stoppingMs,
       );
@@ -161,7 +190,7 @@ const EXITS_CLEANLY: FinalCheck = {
 };
 
 const SERVES: FinalCheck = {
-  text: 'every request succeeds in time, apart from during faults',
+  text: SERVES_TEXT,
   failedAtMs: ({ traffic }) => traffic?.problems.find(({ excused }) => !excused)?.atMs,
   run(sim) {
     const { traffic } = sim.record();

@@ -28,7 +28,7 @@ export interface SearchOptions {
   readonly firstSeed?: number;
   /** Steps in each fault schedule, from 1 to 100. Default 6. */
   readonly steps?: number;
-  /** Default: all that suit the program. A third more steps are then added, with slow CPUs and faults of fakes. */
+  /** Default: all that suit the program. Steps with slow CPUs, faults of fakes and aimed kills are then added. */
   readonly verbs?: readonly Verb[];
   /** Time to recover after the last fault. Default `30s`. */
   readonly settle?: Duration;
@@ -117,6 +117,7 @@ export class Explorer {
   async #attempt({ seed, kept }: Replay, traces: boolean) {
     let sim: Simulation | undefined;
     let lived = false;
+    const unreached = new Set<number>();
     const trial: Trial = {
       seed,
       live: async (given) => {
@@ -125,11 +126,14 @@ export class Explorer {
         if (traces) tracePayloads(sim);
         const steps = drawSchedule(sim, seed, { verbs: this.#verbs, steps: this.#steps });
         const taken = steps.filter(({ number }) => kept.includes(number));
-        await live(sim, taken, this.#settleMs);
+        await live(sim, tracked(taken, unreached), this.#settleMs);
         lived = true;
       },
     };
-    const failure = (error: unknown) => ({ sim, found: { seed, kept, error, sim } });
+    const failure = (error: unknown) => ({
+      sim,
+      found: { seed, kept: kept.filter((number) => !unreached.has(number)), error, sim },
+    });
     let result: unknown;
     try {
       result = await this.#property(trial);
@@ -160,6 +164,18 @@ export class Explorer {
       if (size > 1 || best === before) size = Math.floor(size / 2);
     }
     return best;
+  }
+}
+
+/** The steps, with the numbers of those that have not begun in `unreached`. A failure cannot depend on them. */
+function* tracked<Step extends { readonly number: number }>(
+  steps: readonly Step[],
+  unreached: Set<number>,
+): Generator<Step> {
+  for (const { number } of steps) unreached.add(number);
+  for (const step of steps) {
+    unreached.delete(step.number);
+    yield step;
   }
 }
 

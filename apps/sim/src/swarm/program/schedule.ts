@@ -1,6 +1,7 @@
 import { assertNever, type Random, seededRandom } from '@ml/runtime';
 import { SimUsageError } from '../../errors.ts';
 import { seconds } from '../../format.ts';
+import { RECOVERY_MS } from '../../world/program/disruption.ts';
 import type { FakeFault } from '../../world/program/fakes.ts';
 import type { LastingFault, LinkOptions } from '../../world/program/lasting-faults.ts';
 import type { DnsFault } from '../../world/program/name-service.ts';
@@ -21,9 +22,11 @@ const VERBS = [
 ] as const;
 /** These are drawn as extra steps, from random numbers of their own, so that replays of earlier releases keep their steps. */
 const EXTRA_VERBS = ['slowCpu', 'breakFake'] as const;
+/** The same holds for these, which aim at the instants when a replica has unfinished work. */
+const AIMED_VERBS = ['killAfterCall', 'killAfterResponse'] as const;
 const ALIASES = { blockEventLoop: 'pause', stepClock: 'clockSkew' } as const;
 
-type CurrentVerb = (typeof VERBS | typeof EXTRA_VERBS)[number];
+type CurrentVerb = (typeof VERBS | typeof EXTRA_VERBS | typeof AIMED_VERBS)[number];
 
 /** A kind of step in a random fault schedule. `blockEventLoop` and `stepClock` are earlier names of `pause` and `clockSkew`. */
 export type Verb = CurrentVerb | keyof typeof ALIASES;
@@ -32,6 +35,7 @@ export type Verb = CurrentVerb | keyof typeof ALIASES;
 export const VERB_NAMES: readonly Verb[] = [
   ...VERBS,
   ...EXTRA_VERBS,
+  ...AIMED_VERBS,
   'blockEventLoop',
   'stepClock',
 ];
@@ -47,6 +51,8 @@ type Action =
   | { readonly verb: 'blueGreen' }
   | { readonly verb: 'scale'; readonly to: number }
   | { readonly verb: 'replaceMachine' | 'crashLoop'; readonly at: number }
+  /** One kill for each entry, which says how many such moments pass first. */
+  | { readonly verb: 'killAfterCall' | 'killAfterResponse'; readonly skips: readonly number[] }
   | { readonly verb: 'pause'; readonly at: number; readonly forMs: number }
   | {
       readonly verb: 'partition' | 'breakLink';
@@ -85,6 +91,11 @@ const FAULT_MS = [2000, 5000, 15_000, 15_000, 45_000, 45_000, 400_000];
 const PAUSE_MS = [1000, 5000, 15_000];
 const CLOCK_STEP_MS = [-3_600_000, -90_000, -2000, 2000, 90_000, 3_600_000];
 const TURN_MS = [5, 20, 100];
+/** Longer than a client waits. */
+const SILENCE_MS = 15_000;
+/** Long enough to see what has not recovered. */
+const AFTER_AIMED_MS = RECOVERY_MS + 10_000;
+const AIMED_STEPS = 3;
 const MODES: readonly Mode[] = ['drop', 'reject', 'one-way'];
 
 /** The verbs that make sense for a program: new machines never find fixed addresses again, and DNS may not be in use. */
@@ -121,7 +132,7 @@ export function defaultSchedule(sim: Simulation): readonly Step[] {
 
 /** How many steps a schedule of the default verbs has beyond those that were asked for. */
 export function extraSteps(steps: number): number {
-  return Math.ceil(steps / 3);
+  return Math.ceil(steps / 3) + AIMED_STEPS;
 }
 
 /** The schedule of a seed. Each step has the number by which a replay names it. */
@@ -134,8 +145,11 @@ export function drawSchedule(
   const chosen = verbs?.map((verb) =>
     verb === 'blockEventLoop' || verb === 'stepClock' ? ALIASES[verb] : verb,
   );
-  if (chosen?.includes('breakFake') && sim.fakes.length === 0) {
-    throw new SimUsageError('the verb breakFake needs a fake in the option replace');
+  const lacksFake = chosen?.find((verb) => verb === 'breakFake' || verb === 'killAfterCall');
+  if (lacksFake !== undefined && sim.fakes.length === 0) {
+    throw new SimUsageError(
+      `the verb ${lacksFake} needs a fake in the option replace, or postgres`,
+    );
   }
   const wanted = { verbs: chosen ?? suitable(VERBS, sim), steps, replicas };
   const schedule = randomSchedule(seededRandom(seed).fork('life'), wanted).map((step, at) => ({
@@ -144,11 +158,27 @@ export function drawSchedule(
   }));
   if (chosen !== undefined) return schedule;
   const random = seededRandom(seed).fork('extra steps');
-  const extra = { verbs: suitable(EXTRA_VERBS, sim), steps: extraSteps(steps), replicas };
-  for (const step of randomSchedule(random, extra)) {
+  const extra = {
+    verbs: suitable(EXTRA_VERBS, sim),
+    steps: extraSteps(steps) - AIMED_STEPS,
+    replicas,
+  };
+  const insert = (step: Step): void => {
     schedule.splice(random.int(schedule.length + 1), 0, { number: schedule.length + 1, ...step });
-  }
+  };
+  for (const step of randomSchedule(random, extra)) insert(step);
+  for (const action of aimedActions(random, sim)) insert({ ...action, thenMs: AFTER_AIMED_MS });
   return schedule;
+}
+
+/** At most {@link AIMED_STEPS}. Chance alone would need many seeds to find what these do. */
+function aimedActions(random: Random, { fakes, servesHttp }: Simulation): readonly Action[] {
+  const silence = { verb: 'breakFake', fault: 'partition', size: 0, forMs: SILENCE_MS } as const;
+  const ofFakes = [randomAction(random, 'killAfterCall', 1), { at: random.int(1000), ...silence }];
+  return [
+    ...(fakes.length > 0 ? ofFakes : []),
+    ...(servesHttp ? [randomAction(random, 'killAfterResponse', 1)] : []),
+  ];
 }
 
 /** Random steps. Each schedule uses a random subset of the verbs, which finds more than always using all (swarm testing). */
@@ -171,7 +201,7 @@ function randomSchedule(
 /** Takes the steps, heals what is still broken, and lets the cluster recover for `settleMs`. */
 export async function live(
   sim: Simulation,
-  steps: readonly Step[],
+  steps: Iterable<Step>,
   settleMs: number,
 ): Promise<void> {
   const lasting: Promise<void>[] = [];
@@ -210,6 +240,9 @@ function randomAction(random: Random, verb: CurrentVerb, replicas: number): Acti
     case 'replaceMachine':
     case 'crashLoop':
       return { verb, at };
+    case 'killAfterCall':
+    case 'killAfterResponse':
+      return { verb, skips: [1, 2, 3].map(() => random.int(8)) };
     case 'pause':
       return { verb, at, forMs };
     case 'partition':
@@ -249,6 +282,15 @@ async function take(sim: Simulation, step: Step): Promise<void> {
       return await sim.replaceMachine(first);
     case 'crashLoop':
       return await sim.crashLoop(first);
+    case 'killAfterCall':
+    case 'killAfterResponse':
+      for (const skip of step.skips) {
+        const moment = step.verb === 'killAfterCall' ? 'call' : 'response';
+        // A program that seldom calls is killed at its next call.
+        const killed = (await sim.killAfter(moment, { skip })) ?? (await sim.killAfter(moment));
+        if (killed === undefined) return;
+      }
+      return;
     case 'pause':
       return await sim.pause(first, step.forMs);
     case 'partition':

@@ -62,6 +62,10 @@ export class Endpoint {
     return this.#peer.local;
   }
 
+  get remoteProcess(): SimProcess {
+    return this.#peer.#owner;
+  }
+
   get hasUnread(): boolean {
     return this.#unreadBytes > 0;
   }

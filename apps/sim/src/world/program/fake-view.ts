@@ -1,4 +1,5 @@
 import { inspect } from 'node:util';
+import { abridged } from '../../format.ts';
 import type { Fake } from './fakes.ts';
 import type { Journal } from './journal.ts';
 import { moveToRealm } from './node-context.ts';
@@ -60,15 +61,31 @@ export class FakeView {
         `${name} calls the fake ${fake.name}`,
         inspect(given, { depth: 4 }),
       );
-      const call = (): unknown => Reflect.apply(target as Callable, this.#unwrap(self), given);
+      const { activity } = this.#owner;
+      const waiting = activity.wait(fake.name, () => callText(target, given));
+      const call = (): unknown => {
+        activity.tookEffect(waiting.call);
+        return Reflect.apply(target as Callable, this.#unwrap(self), given);
+      };
+      const untilAnswered = (answer: unknown): unknown => {
+        // finally() passes a rejection on, so one that the program ignores is still unhandled.
+        if (isPromise(answer)) return answer.finally(waiting.end);
+        waiting.end();
+        return answer;
+      };
       const isAsync = (): boolean =>
         tagOf(target) === 'AsyncFunction' || fake.asynchronous.has(target);
       if (fake.isBrokenFor(name) && isAsync()) {
-        return this.#receive(fake.cross(name, 'ECONNREFUSED').then(call));
+        return untilAnswered(this.#receive(fake.cross(name, 'ECONNREFUSED').then(call)));
       }
-      const result = call();
-      if (isPromise(result)) fake.asynchronous.add(target);
-      return this.of(result);
+      try {
+        const result = call();
+        if (isPromise(result)) fake.asynchronous.add(target);
+        return untilAnswered(this.of(result));
+      } catch (error) {
+        waiting.end();
+        throw error;
+      }
     },
     construct: (target, args, newTarget) => {
       const subclass = this.#unwrap(newTarget) as Callable;
@@ -111,6 +128,13 @@ export class FakeView {
     this.#callbacks.set(callback, wrapper);
     return wrapper;
   }
+}
+
+function callText(target: object, args: readonly unknown[]): string {
+  const shown = args.map((arg) =>
+    inspect(arg, { depth: 1, breakLength: Number.POSITIVE_INFINITY }),
+  );
+  return abridged(`${Reflect.get(target, 'name')}(${shown.join(', ')})`);
 }
 
 /** A promise of another realm is no instance of `Promise`. */

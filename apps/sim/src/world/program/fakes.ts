@@ -27,6 +27,8 @@ export class Fake {
   /** Functions that have returned a promise, so that a fault can stop their next call before it has an effect. */
   readonly asynchronous: WeakSet<object> = new WeakSet();
   isImported: boolean = false;
+  /** Called when a fault begins or ends. */
+  onChange: (() => void) | undefined;
   readonly #scheduler: Scheduler;
   readonly #faults = new Set<ActiveFault>();
 
@@ -40,14 +42,25 @@ export class Fake {
   addFault(fault: Omit<ActiveFault, 'healed'>): () => void {
     const active = { healed: new Deferred<void>(), ...fault };
     this.#faults.add(active);
+    this.onChange?.();
     return () => {
       this.#faults.delete(active);
       active.healed.resolve();
+      this.onChange?.();
     };
   }
 
   isBrokenFor(replica: string): boolean {
     return this.#faults.size > 0 && this.#faultsOf(replica).length > 0;
+  }
+
+  has(type: FakeFault, replica: string): boolean {
+    return this.#faults.size > 0 && this.#faultsOf(replica).some((fault) => fault.type === type);
+  }
+
+  /** How much later its answers reach a replica. */
+  delayMsFor(replica: string): number {
+    return Math.max(0, ...this.#faultsOf(replica).map(({ delayMs }) => delayMs));
   }
 
   /**
@@ -62,7 +75,7 @@ export class Fake {
       }
       await fault.healed.promise;
     }
-    const delayMs = Math.max(0, ...this.#faultsOf(replica).map((fault) => fault.delayMs));
+    const delayMs = this.delayMsFor(replica);
     if (delayMs > 0) await this.#scheduler.sleep(delayMs);
   }
 

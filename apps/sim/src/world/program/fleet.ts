@@ -93,6 +93,7 @@ export class Fleet {
     const [first] = this.running;
     if (this.#world.balancer !== undefined) throw new SimUsageError('traffic is flowing already');
     if (first === undefined) throw new SimUsageError('traffic needs a running replica');
+    balancer.isLocal = this.#world.sharedMachine !== undefined;
     const { sources } = this.#release.program;
     if (balancer.probePath === undefined) {
       await balancer.findProbe(first.process, (path) => sources.hasLiteral(path));
@@ -179,7 +180,7 @@ export class Fleet {
     const label = program === undefined ? kind : `${kind} of ${basename(String(program))}`;
     await this.#alone(label, isGraceful, async () => {
       const next = program === undefined ? this.#release.program : this.#world.open(program);
-      this.#release = { program: next, env };
+      this.#release = { ...this.#release, program: next, env };
       await replace(this.#present);
     });
   }
@@ -189,7 +190,7 @@ export class Fleet {
       throw new SimUsageError(`"${label}" cannot begin before "${this.#busy}" has ended`);
     }
     this.#busy = label;
-    const end = this.#world.journal.begin(label, [], { isGraceful });
+    const end = this.#world.journal.begin(label, [], isGraceful ? undefined : { type: 'service' });
     try {
       await work();
     } finally {

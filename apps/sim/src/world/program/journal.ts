@@ -1,23 +1,22 @@
 import { Sha256 } from '../node-sha256.ts';
+import { type Disruption, RECOVERY_MS, type Reach } from './disruption.ts';
 import type { Network } from './network.ts';
 import type { Scheduler } from './node-scheduler.ts';
 import { PayloadTrace } from './payload-trace.ts';
 import type { Fault, Life, LogLine, Refusal } from './record.ts';
 
-/** How long after a fault a cluster may still fail requests. */
-const RECOVERY_MS = 30_000;
 const MAX_REFUSALS = 100;
 
 /** Writes down what happens in a run. Of the log it keeps the newest lines. */
 export class Journal {
   readonly lives: Life[] = [];
   readonly faults: Fault[] = [];
+  readonly disruptions: Disruption[] = [];
   readonly listeners: Set<(line: LogLine) => void> = new Set();
   /** Undefined until {@link tracePayloads}. */
   payloads: PayloadTrace | undefined;
   /** By text. One with `unless` turns out to be none if that becomes true. */
   readonly #refusals = new Map<string, { refusal: Refusal; unless: (() => boolean) | undefined }>();
-  readonly #disruptions: Fault[] = [];
   readonly #scheduler: Scheduler;
   readonly #network: Network;
   readonly #keepLogs: number;
@@ -39,6 +38,17 @@ export class Journal {
 
   get droppedLogs(): number {
     return this.#logCount - this.#logs.length;
+  }
+
+  /** The newest `count` lines that a replica has written since then, oldest first. */
+  linesOf(replica: string, sinceMs: number, count: number): readonly string[] {
+    const lines: string[] = [];
+    for (let at = this.#logCount - 1; at >= this.droppedLogs && lines.length < count; at--) {
+      const line = this.#logs[at % this.#keepLogs];
+      if (line === undefined || line.atMs < sinceMs) break;
+      if (line.replica === replica) lines.push(line.text);
+    }
+    return lines.reverse();
   }
 
   get sha256(): string {
@@ -84,24 +94,23 @@ export class Journal {
     }
   }
 
-  /** Records a step that lasts until the result is called. During a graceful one, no request needs to fail. */
-  begin(
-    label: string,
-    replicas: readonly string[] = [],
-    { isGraceful = false }: { readonly isGraceful?: boolean } = {},
-  ): () => void {
-    const fault: Fault = { label, replicas, startMs: this.#scheduler.now };
+  /** Records a step that lasts until the result is called. One without a `reach` is graceful: no request needs to fail. */
+  begin(label: string, replicas: readonly string[], reach: Reach | undefined): () => void {
+    const dependency = reach?.type === 'dependency' && { dependency: reach.name };
+    const fault: Fault = { label, replicas, startMs: this.#scheduler.now, ...dependency };
     this.faults.push(fault);
-    if (!isGraceful) this.#disruptions.push(fault);
+    if (reach !== undefined) this.disruptions.push({ fault, reach });
     this.trace(label);
     return () => {
       fault.endMs ??= this.#scheduler.now;
     };
   }
 
-  /** Whether a fault was in force, or the cluster was recovering from one, between then and now. */
-  wasDisruptedSince(sinceMs: number): boolean {
-    return this.#disruptions.some(({ endMs = sinceMs }) => endMs + RECOVERY_MS >= sinceMs);
+  /** The faults that were in force, or from which the program may have been recovering, between then and now. */
+  disruptionsSince(sinceMs: number): readonly Disruption[] {
+    return this.disruptions.filter(
+      ({ fault: { endMs = sinceMs } }) => endMs + RECOVERY_MS >= sinceMs,
+    );
   }
 
   /** Adds an event to the hash, and to the trace with payloads. */

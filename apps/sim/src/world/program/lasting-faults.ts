@@ -1,5 +1,7 @@
 import { SimUsageError } from '../../errors.ts';
 import { seconds } from '../../format.ts';
+import { POSTGRES } from './activity.ts';
+import type { Reach } from './disruption.ts';
 import { FAKE_FAULTS, type FakeFault } from './fakes.ts';
 import type { Fleet, ReplicaRef } from './fleet.ts';
 import type { DnsFault } from './name-service.ts';
@@ -45,8 +47,10 @@ export class LastingFaults {
 
   /** It ends by itself, so {@link heal} leaves it alone. */
   pause(replica: ReplicaRef): LastingFault {
-    const { owner } = this.#fleet.find(replica);
-    const fault = this.#begin(`block the event loop of ${owner.name}`, [owner.name], owner.block());
+    const { owner, busyWith } = this.#fleet.find(replica);
+    const reach = { type: 'replicas', isSilent: true, busyWith: new Set(busyWith) } as const;
+    const label = `block the event loop of ${owner.name}`;
+    const fault = this.#begin({ label, replicas: [owner.name], reach }, owner.block());
     this.#active.delete(fault);
     return fault;
   }
@@ -56,7 +60,8 @@ export class LastingFaults {
     const turnMs = milliseconds('turn', options.turn ?? '20ms', 0.001);
     const names = this.#names('slowCpu', replicas);
     const undos = names.map((name) => this.#fleet.find(name).slowDown(turnMs));
-    return this.#begin(`slow CPU on ${names.join(', ')} (${turnMs}ms a turn)`, names, () => {
+    const label = `slow CPU on ${names.join(', ')} (${turnMs}ms a turn)`;
+    return this.#begin({ label, replicas: names, reach: this.#stillRunning }, () => {
       for (const undo of undos) undo();
     });
   }
@@ -86,7 +91,7 @@ export class LastingFaults {
     const [name = ''] = this.#names('clockSkew', replica);
     this.#fleet.find(name).skewMs += ms;
     const step = `${ms < 0 ? 'back' : 'forward'} by ${seconds(Math.abs(ms))}`;
-    this.#world.journal.begin(`step the clock of ${name} ${step}`, [name])();
+    this.#world.journal.begin(`step the clock of ${name} ${step}`, [name], this.#stillRunning)();
   }
 
   breakDns(fault: DnsFault): LastingFault {
@@ -95,7 +100,8 @@ export class LastingFaults {
     if (!names.hasServices) {
       throw new SimUsageError('breakDns hits nobody: the program joins through no DNS name');
     }
-    return this.#begin(`DNS is ${fault}`, [], names.addFault(fault));
+    const reach = { type: 'dns' } as const;
+    return this.#begin({ label: `DNS is ${fault}`, replicas: [], reach }, names.addFault(fault));
   }
 
   breakFake(name: string, type: FakeFault, options: FakeFaultOptions): LastingFault {
@@ -104,6 +110,8 @@ export class LastingFaults {
     const { fakes } = this.#world;
     const fake = fakes.find((each) => each.name === name);
     if (fake === undefined) {
+      if (name === POSTGRES)
+        throw new SimUsageError('there is no database: set the option postgres');
       const known = fakes.map((each) => each.name).join(', ') || 'none';
       throw new SimUsageError(`there is no fake ${name}; the option replace has ${known}`);
     }
@@ -116,12 +124,23 @@ export class LastingFaults {
     const state = { slow: `slow by ${seconds(delayMs)}`, down: 'down', partition: 'unreachable' }[
       type
     ];
-    const label = `fake ${name} is ${state}${replicas ? ` for ${replicas.join(', ')}` : ''}`;
-    return this.#begin(label, replicas ?? [], fake.addFault({ type, replicas, delayMs }));
+    const subject = fake === this.#world.postgres?.fake ? 'PostgreSQL' : `fake ${name}`;
+    const label = `${subject} is ${state}${replicas ? ` for ${replicas.join(', ')}` : ''}`;
+    const reach = { type: 'dependency', name, isSilent: type === 'partition' } as const;
+    return this.#begin(
+      { label, replicas: replicas ?? [], reach },
+      fake.addFault({ type, replicas, delayMs }),
+    );
   }
 
   heal(): void {
     for (const fault of this.#active) fault.heal();
+  }
+
+  /** A replica that goes on working, slowly or with a wrong clock, can hold a lock too long in any dependency. */
+  get #stillRunning(): Reach {
+    const busyWith = new Set(this.#world.fakes.map(({ name }) => name));
+    return { type: 'replicas', isSilent: false, busyWith };
   }
 
   #names(verb: string, refs: Replicas): readonly string[] {
@@ -143,14 +162,23 @@ export class LastingFaults {
     const client = this.#world.client.owner.name;
     const rule: Rule = (from, to) => {
       const isCut = crosses(from, to) || (mode !== 'one-way' && crosses(to, from));
-      if (!isCut || from === client) return 'open';
+      if (!isCut || from === client || to === POSTGRES) return 'open';
       return mode === 'reject' ? 'reject' : 'drop';
     };
-    return this.#begin(`${label} (${mode})`, replicas, this.#world.network.addRule(rule));
+    const cuts = (replica: string): boolean =>
+      this.#fleet.all.some(({ name }) => crosses(replica, name) || crosses(name, replica));
+    const reach = { type: 'links', isSilent: mode !== 'reject', cuts } as const;
+    return this.#begin(
+      { label: `${label} (${mode})`, replicas, reach },
+      this.#world.network.addRule(rule),
+    );
   }
 
-  #begin(label: string, replicas: readonly string[], undo: () => void): LastingFault {
-    const end = this.#world.journal.begin(label, replicas);
+  #begin(
+    { label, replicas, reach }: { label: string; replicas: readonly string[]; reach: Reach },
+    undo: () => void,
+  ): LastingFault {
+    const end = this.#world.journal.begin(label, replicas, reach);
     let isHealed = false;
     const fault = {
       heal: (): void => {

@@ -1,3 +1,4 @@
+import { DNS } from './activity.ts';
 import type { Network } from './network.ts';
 import type { Machine, SimProcess } from './process.ts';
 
@@ -57,6 +58,7 @@ export class NameService {
     const name = canonical(hostname);
     if (name === 'localhost') return { afterMs: 0, machines: [{ name, address: '127.0.0.1' }] };
     if (name === asker.machine.name) return { afterMs: 0, machines: [asker.machine] };
+    asker.activity.use(DNS);
     const fault = [...this.#faults].at(-1);
     if (fault?.type === 'down') return { afterMs: TIMEOUT_MS, machines: 'EAI_AGAIN' };
     let machines = fault?.type === 'stale' ? fault.records : [...this.#listed];

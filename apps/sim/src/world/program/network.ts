@@ -1,4 +1,5 @@
 import type { Random } from '@ml/runtime';
+import { PEERS } from './activity.ts';
 import { Endpoint, type LinkState, type Path, type SocketAddress } from './connection.ts';
 import type { Scheduler } from './node-scheduler.ts';
 import type { Machine, SimProcess } from './process.ts';
@@ -10,6 +11,8 @@ export type Rule = (dialer: string, target: string) => LinkState;
 export interface Listener extends SocketAddress {
   readonly owner: SimProcess;
   readonly speaksHttp: boolean;
+  /** Whether it is down for a replica. */
+  refuses?(dialer: string): boolean;
   /** Called inside the process. */
   accept(endpoint: Endpoint): void;
 }
@@ -69,6 +72,17 @@ export class Network {
     return machine;
   }
 
+  /** A machine that is no replica, at a fixed address. */
+  addServer(machine: Machine): void {
+    this.#machines.set(machine.address, machine);
+  }
+
+  /** What a process depends on if it talks to this address: the name of a server, or {@link PEERS}. */
+  dependencyAt(address: string, from: Machine): string | undefined {
+    if (address === from.address) return undefined;
+    return this.#addresses.has(address) ? PEERS : this.#machines.get(address)?.name;
+  }
+
   /** Nothing answers at its address from now on. */
   removeMachine({ address }: Machine): void {
     this.#machines.delete(address);
@@ -101,7 +115,7 @@ export class Network {
     const key = `${own}:${port}`;
     if (this.#listeners.has(key)) return 'EADDRINUSE';
     this.#listeners.set(key, listener);
-    this.#everListened.add(port);
+    if (this.isMachine(own)) this.#everListened.add(port);
     const unwatch = owner.onEnd(() => this.#listeners.delete(key));
     return () => {
       unwatch();
@@ -109,7 +123,7 @@ export class Network {
     };
   }
 
-  /** Whether any process has listened at this port so far. */
+  /** Whether any replica has listened at this port so far. */
   hasListened(port: number): boolean {
     return this.#everListened.has(port);
   }
@@ -125,7 +139,8 @@ export class Network {
       const { address, port } = dial.to;
       const machine = isLoopback(address) ? owner.machine : this.#machines.get(address);
       const bound = machine && this.#listeners.get(`${machine.address}:${port}`);
-      const listener = bound && hears(bound, address) ? bound : undefined;
+      const listener =
+        bound && hears(bound, address) && !bound.refuses?.(owner.name) ? bound : undefined;
       const target = listener?.owner.name ?? machine?.name;
       const linkState = target === undefined ? 'drop' : this.#linkState(owner.name, target);
       const waitMs = 1000 * 2 ** attempt;

@@ -1,5 +1,6 @@
 import { types } from 'node:util';
 import { constants, createContext, Script } from 'node:vm';
+import { share } from './node-patches.ts';
 import { realm } from './node-realm.ts';
 
 /** The global object of a realm. */
@@ -55,15 +56,16 @@ const ACCEPT_OTHER_REALMS = new Script(
 
 register(realm);
 
-/** A new realm: its own global object and built-in prototypes, and Node's globals such as `URL` and `Buffer`. */
-export function createRealm(): Global {
+/** A new realm: its own global object and built-in prototypes, and the named globals of Node, such as `URL`. */
+export function createRealm(nodeGlobals: readonly string[]): Global {
   // Without interceptors, reading a global is as fast as in the main realm.
   const global = createContext(constants.DONT_CONTEXTIFY) as Global;
   register(global);
   ACCEPT_OTHER_REALMS.runInContext(global)(CROSSING, classNames, realm);
-  for (const name of Object.getOwnPropertyNames(realm)) {
-    if (BINARY.test(name)) setGlobals(global, { [name]: Reflect.get(realm, name) });
-    else if (!(name in global)) lazyGlobal(global, name, () => Reflect.get(realm, name));
+  const binary = Object.getOwnPropertyNames(global).filter((name) => BINARY.test(name));
+  for (const name of binary) setGlobals(global, { [name]: share(Reflect.get(realm, name)) });
+  for (const name of nodeGlobals.filter((each) => each in realm)) {
+    lazyGlobal(global, name, () => share(Reflect.get(realm, name)));
   }
   setGlobals(global, { global });
   return global;

@@ -1,10 +1,19 @@
 import { Deferred, type Random, type Timer } from '@ml/runtime';
 import { VirtualRuntime } from '@ml/runtime/virtual';
+import { acceptChanges, type Patches } from './node-patches.ts';
 import { realm } from './node-realm.ts';
+import { replaceWebMembers } from './node-web-members.ts';
 
 /** The process that gets the uncaught errors and the output of an event. */
 export interface Owner {
   readonly console: Console | undefined;
+  /** Undefined if it runs no program. */
+  readonly timeZone: string | undefined;
+  readonly patches: Patches;
+  watchedEvents: number;
+  readonly objectUrls: Map<string, unknown>;
+  createObjectUrl(blob: unknown): string;
+  uptimeMs(): number;
   uncaught(error: unknown, origin: 'uncaughtException' | 'unhandledRejection'): void;
 }
 
@@ -18,12 +27,49 @@ const YEAR_MS = 365 * 86_400_000;
  * owner's. Undefined while the test's own code runs.
  */
 let current: Owner | undefined;
+/** The latest process that ran a program. */
+let latest: Owner | undefined;
+/** Whether the test may have changed Node's classes since a program last ran. */
+let testHasRun = false;
+let timeZoneInForce: string | undefined;
 let running = 0;
 let release: (() => void) | undefined;
 
 /** The process whose code is running. */
 export function currentOwner(): Owner | undefined {
   return current;
+}
+
+/** Sets the time zone of the real process, which is that of every realm. */
+export function useTimeZone(timeZone: string): void {
+  if (timeZone === timeZoneInForce) return;
+  timeZoneInForce = timeZone;
+  Object.assign(realm.process.env, { TZ: timeZone });
+}
+
+/** Gives the real process to a simulated one, or back to the test. */
+function switchTo(owner: Owner | undefined): void {
+  if (owner === current) return;
+  if (current?.timeZone !== undefined && current.watchedEvents > 0) {
+    current.watchedEvents--;
+    current.patches.collect();
+  }
+  current?.patches.revert();
+  current = owner;
+  if (owner?.timeZone === undefined) return;
+  if (testHasRun) acceptChanges();
+  testHasRun = false;
+  owner.patches.apply();
+  latest = owner;
+  useTimeZone(owner.timeZone);
+}
+
+/** A patch from an event that was not watched must not reach the test. Its author is probably the latest process. */
+function removeStrayPatches(): void {
+  switchTo(latest);
+  if (latest !== undefined) latest.watchedEvents ||= 1;
+  switchTo(undefined);
+  latest = undefined;
 }
 
 /** Virtual time that passes while a caller waits in {@link Scheduler.drive}. */
@@ -50,7 +96,7 @@ export class Scheduler {
   /** Sets a timer that belongs to no process. */
   after(ms: number, run: () => void): Timer {
     return this.#runtime.timers.after(ms, () => {
-      current = undefined;
+      switchTo(undefined);
       run();
     });
   }
@@ -66,7 +112,7 @@ export class Scheduler {
 
   /** Gives the rest of the current event to `owner`. */
   enter(owner: Owner): void {
-    current = owner;
+    switchTo(owner);
   }
 
   isInside(owner: Owner): boolean {
@@ -90,6 +136,7 @@ export class Scheduler {
   /** Advances time until `work` has settled. Several calls can wait side by side. */
   drive<T>(work: () => T | Promise<T>): Promise<T> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure.error);
+    testHasRun = true;
     const failed = new Deferred<never>();
     this.#waiting.add(failed);
     if (!this.#pumping) void this.#pump();
@@ -99,6 +146,7 @@ export class Scheduler {
       const finish = (): void =>
         void this.after(0, () => {
           if (this.#failure !== undefined) return;
+          removeStrayPatches();
           this.#waiting.delete(failed);
           outcome.then(resolve, reject);
         });
@@ -121,12 +169,12 @@ export class Scheduler {
       while (this.#waiting.size > 0 && this.#failure === undefined) {
         await Promise.all(this.#realWork);
         await this.#runtime.runUntil(pauses, { limitMs: YEAR_MS });
-        current = undefined;
+        switchTo(undefined);
       }
     } catch (error) {
       this.fail(error);
     }
-    current = undefined;
+    removeStrayPatches();
     if (--running === 0) release?.();
     this.#pumping = false;
     for (const waiting of this.#waiting) waiting.reject(this.#failure?.error);
@@ -136,7 +184,7 @@ export class Scheduler {
 
 /**
  * Sets the time zone, routes uncaught errors to their simulated process before a test runner sees them, and replaces
- * `Blob.prototype.stream`. These belong to the real process, so they are put back when no simulation runs.
+ * a few members of web classes. These belong to the real process, so they are put back when no simulation runs.
  */
 function takeOver(timeZone: string): void {
   const real = realm.process;
@@ -151,26 +199,14 @@ function takeOver(timeZone: string): void {
       return true;
     };
     Object.assign(real, { emit: routed });
-    const { stream } = realm.Blob.prototype;
-    Object.assign(realm.Blob.prototype, { stream: streamOfBlob });
+    const restoreMembers = replaceWebMembers(currentOwner);
     release = () => {
-      Object.assign(realm.Blob.prototype, { stream });
+      restoreMembers();
       Object.assign(real, { emit });
+      timeZoneInForce = undefined;
       if (TZ === undefined) Reflect.deleteProperty(real.env, 'TZ');
       else Object.assign(real.env, { TZ });
     };
   }
-  Object.assign(real.env, { TZ: timeZone });
-}
-
-/** Since Node 24 the real one waits for real immediates, which virtual time would overtake. */
-function streamOfBlob(this: Blob): ReadableStream<Uint8Array> {
-  return new realm.ReadableStream({
-    type: 'bytes',
-    pull: async (controller) => {
-      if (this.size > 0) controller.enqueue(new realm.Uint8Array(await this.arrayBuffer()));
-      controller.close();
-      controller.byobRequest?.respond(0);
-    },
-  });
+  useTimeZone(timeZone);
 }

@@ -15,6 +15,14 @@ export type Env =
       readonly index: number;
     }) => Readonly<Record<string, string>>);
 
+/** What the simulated PostgreSQL holds when the replicas start. If both are given, `schema` comes first. */
+export interface PostgresOptions {
+  /** A file of SQL, or a folder whose `.sql` files run in the order of their paths. */
+  readonly schema?: string | URL;
+  /** A command that runs in the simulation: `node FILE`, a package's command such as `knex migrate:latest`, or `npm run SCRIPT`. */
+  readonly migrate?: string;
+}
+
 /** What to simulate. */
 export interface SimulateOptions {
   /** A JavaScript or TypeScript file: a path from the working directory, or a `file:` URL. */
@@ -23,16 +31,20 @@ export interface SimulateOptions {
   readonly replicas?: number;
   /** Decides all random numbers and latencies. Default 1. */
   readonly seed?: number;
-  /** The whole environment of a replica, apart from `HOSTNAME` and `TZ`. */
+  /** The program's command-line arguments. */
+  readonly args?: readonly string[];
+  /** The whole environment of a replica, apart from `HOSTNAME`, `TZ` and the variables of the option `postgres`. */
   readonly env?: Env;
   /**
    * Fakes by the name of a package, of a module of Node, of a file (`./db.js`), or `fetch`. All replicas share them. A fake is
    * an object with the module's exports, or the path of a file, which is loaded once and runs in virtual time.
    */
   readonly replace?: Readonly<Record<string, object | string>>;
+  /** A PostgreSQL for all replicas, at `DATABASE_URL`. With `true` it is empty. It needs the package `@electric-sql/pglite`. */
+  readonly postgres?: boolean | PostgresOptions;
   /** The wall clock at the start. Default: 1 January 2024, 00:00 UTC. */
   readonly startAt?: Date | string;
-  /** The local time zone of all replicas, such as `Europe/Berlin`. Default `UTC`. */
+  /** The local time zone of the replicas whose `env` has no `TZ`, such as `Europe/Berlin`. Default `UTC`. */
   readonly timeZone?: string;
   /** Real files and folders that the program can read, besides its project and the working directory. */
   readonly files?: readonly string[];

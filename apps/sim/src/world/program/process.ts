@@ -2,6 +2,8 @@ import { AsyncResource } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 import { constants } from 'node:os';
 import type { Random, Timer } from '@ml/runtime';
+import { Activity, type Moment } from './activity.ts';
+import { Patches } from './node-patches.ts';
 import { ENDED, type Owner, type Scheduler } from './node-scheduler.ts';
 
 /** A machine: a host name and an address. */
@@ -25,10 +27,17 @@ export interface ProcessOptions {
   readonly pid: number;
   readonly machine: Machine;
   readonly env: Readonly<Record<string, string>>;
-  /** Its wall clock. */
-  readonly unixMs: () => number;
+  /** Its wall clock at a virtual time. */
+  readonly unixMsAt: (now: number) => number;
+  readonly cwd: string;
+  readonly onMoment: (owner: SimProcess, moment: Moment) => void;
   readonly print: (stream: 'stdout' | 'stderr', text: string) => void;
 }
+
+/** Programs patch Node's classes while they start, so that is looked for after each of their first events. */
+const STARTING_EVENTS = 30;
+/** A process that reads its clock this often in one instant is waiting for it to change. Each further read takes 1 µs. */
+const BUSY_WAIT_READS = 100_000;
 
 /** The event loop of one simulated process: what runs in it and when, what keeps it alive, and how it ends. */
 export class SimProcess implements Owner {
@@ -39,6 +48,14 @@ export class SimProcess implements Owner {
   readonly random: Random;
   readonly startedAt: number;
   readonly unixMs: () => number;
+  readonly activity: Activity;
+  readonly patches: Patches = new Patches();
+  /** How many of its next events are followed by a search for patches. */
+  watchedEvents: number = STARTING_EVENTS;
+  /** Its variable `TZ`. Undefined if it runs no program. */
+  timeZone: string | undefined;
+  cwd: string;
+  readonly objectUrls: Map<string, unknown> = new Map();
   /** The program's `process`, before the other properties are added. */
   readonly events: EventEmitter & { exitCode?: number } = new EventEmitter();
   machine: Machine;
@@ -49,7 +66,7 @@ export class SimProcess implements Owner {
   /** Whether {@link inContext} has an effect. It costs time, so it waits until a program needs it. */
   keepsContext: boolean = false;
   /** Undoes what the process has registered in the real one, which would keep its whole simulation in memory. */
-  readonly cleanups: (() => void)[] = [];
+  readonly cleanups: Set<() => void> = new Set();
   readonly #print: ProcessOptions['print'];
   readonly #onEnd = new Set<(ending: Ending) => void>();
   /** What became due while the event loop was blocked. Node runs timers before I/O. */
@@ -58,6 +75,10 @@ export class SimProcess implements Owner {
   readonly #backlog: (() => void)[] = [];
   #blocks = 0;
   #refs = 0;
+  #clockReads = 0;
+  #clockReadAt = -1;
+  /** The end of its latest busy wait. */
+  #busyUntil = 0;
   #exiting: boolean = false;
 
   constructor(options: ProcessOptions) {
@@ -66,7 +87,13 @@ export class SimProcess implements Owner {
     this.pid = options.pid;
     this.machine = options.machine;
     this.env = { ...options.env };
-    this.unixMs = options.unixMs;
+    this.timeZone = options.env['TZ'];
+    this.cwd = options.cwd;
+    this.unixMs = () => options.unixMsAt(this.readClock());
+    this.activity = new Activity(
+      () => this.scheduler.now,
+      (moment) => options.onMoment(this, moment),
+    );
     this.#print = options.print;
     this.random = options.scheduler.random.fork(`process ${options.pid}`);
     this.startedAt = options.scheduler.now;
@@ -74,6 +101,39 @@ export class SimProcess implements Owner {
 
   get blocked(): boolean {
     return this.#blocks > 0;
+  }
+
+  /** Virtual time as the program sees it. It stands still within an event, unless the program waits for it in a loop. */
+  readClock(): number {
+    const { now } = this.scheduler;
+    if (now !== this.#clockReadAt) [this.#clockReadAt, this.#clockReads] = [now, 0];
+    if (++this.#clockReads > BUSY_WAIT_READS && this.scheduler.isInside(this)) {
+      if (this.#busyUntil <= now) this.#blockWhileBusy();
+      this.#busyUntil = Math.max(this.#busyUntil, now) + 0.001;
+    }
+    return Math.max(now, this.#busyUntil);
+  }
+
+  uptimeMs(): number {
+    return this.readClock() - this.startedAt;
+  }
+
+  /** `URL.createObjectURL()`. */
+  createObjectUrl(blob: unknown): string {
+    const url = `blob:nodedata:${Buffer.from(this.random.bytes(16)).toString('hex')}`;
+    this.objectUrls.set(url, blob);
+    return url;
+  }
+
+  #blockWhileBusy(): void {
+    const unblock = this.block();
+    const { scheduler } = this;
+    scheduler.after(0, () => scheduler.after(this.#busyUntil - scheduler.now, unblock));
+  }
+
+  /** Has the current event followed by a search for patches. */
+  watchEvent(): void {
+    this.watchedEvents ||= 1;
   }
 
   print(stream: 'stdout' | 'stderr', text: string): void {
@@ -232,7 +292,8 @@ export class SimProcess implements Owner {
 
   /** Runs the {@link cleanups}: when the process ends, or when its simulation is over. */
   release(): void {
-    for (const cleanup of this.cleanups.splice(0)) cleanup();
+    for (const cleanup of this.cleanups) cleanup();
+    this.cleanups.clear();
   }
 }
 

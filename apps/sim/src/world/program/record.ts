@@ -18,6 +18,8 @@ export interface Fault {
   readonly label: string;
   /** Empty if it concerns the whole cluster. */
   readonly replicas: readonly string[];
+  /** The fake that it breaks, or `postgres`. */
+  readonly dependency?: string;
   readonly startMs: number;
   /** Absent while it lasts. */
   endMs?: number;
@@ -51,10 +53,28 @@ export interface RequestProblem {
   /** Empty if no replica was ready. */
   readonly replica: string;
   readonly text: string;
-  /** The likely reason; empty if there is none to give. */
+  /** A possible reason; empty if there is none to give. */
   readonly cause: string;
-  /** Whether it overlapped a crash or another fault, or the 30 s after one. Deploys and scaling excuse nothing. */
+  /** Whether a fault can have caused it. Deploys and scaling excuse nothing. */
   readonly excused: boolean;
+  /** The label of that fault. */
+  readonly excusedBy?: string;
+  /** Of the first three problems of each kind that are not excused. */
+  readonly evidence?: Evidence;
+}
+
+/** What was seen of a request that failed or was slow. */
+export interface Evidence {
+  /** Its method, its path and the start of its body. */
+  readonly request: string;
+  /** The start of the response's body. Absent if there was no response. */
+  readonly body?: string;
+  /** What the replica logged meanwhile. */
+  readonly log: readonly string[];
+  /** The replica's calls to fakes and to PostgreSQL meanwhile. */
+  readonly calls: readonly string[];
+  /** The labels of the faults and deploys in force. */
+  readonly faults: readonly string[];
 }
 
 /** What the clients of the load balancer saw. */
@@ -71,6 +91,10 @@ export interface TrafficRecord {
   readonly failed: number;
   readonly slow: number;
   readonly excused: number;
+  /** How many of those each fault has excused, by its label. */
+  readonly excusedBy?: Readonly<Record<string, number>>;
+  /** The address of a server that listens only on loopback, which no load balancer could reach. */
+  readonly loopback?: string;
   /** The first 5,000 that are excused, and as many that are not. */
   readonly problems: readonly RequestProblem[];
   /** The replicas that had closed their port, and still served a keep-alive connection 10 s after SIGTERM. */
@@ -92,6 +116,8 @@ export interface ProgramRecord {
   readonly droppedLogs: number;
   /** Absent in records of earlier releases. */
   readonly refusals?: readonly Refusal[];
+  /** Absent without the option `postgres`. */
+  readonly postgres?: { readonly transactions: number };
   /** Absent if no traffic was sent. */
   readonly traffic?: TrafficRecord;
 }

@@ -1,8 +1,20 @@
+import { Deferred } from '@ml/runtime';
 import { SimUsageError } from '../../errors.ts';
 import { restartBackoffMs } from '../restart-backoff.ts';
+import type { Moment } from './activity.ts';
 import { type Fleet, graceOf, type ReplicaRef, type StopOptions } from './fleet.ts';
-import { checkOptions, type Duration, integer, milliseconds } from './options.ts';
+import { checkOptions, type Duration, integer, milliseconds, oneOf } from './options.ts';
+import type { SimProcess } from './process.ts';
+import type { SupervisedReplica } from './replica.ts';
 import type { World } from './world.ts';
+
+/** When `killAfter` strikes. */
+export interface KillAfterOptions {
+  /** How many such moments pass first. Default 0. */
+  readonly skip?: number;
+  /** How long to wait for the moment. Default `10s`. */
+  readonly within?: Duration;
+}
 
 /** Ends and starts single replicas, and records it in the journal. `Simulation` documents the methods. */
 export class ReplicaControl {
@@ -15,9 +27,29 @@ export class ReplicaControl {
   }
 
   kill(replica: ReplicaRef): void {
-    const { owner } = this.#fleet.find(replica);
-    this.#world.journal.begin(`kill ${owner.name}`, [owner.name])();
+    const found = this.#fleet.find(replica);
+    const { owner } = found;
+    this.#begin(`kill ${owner.name}`, found).end();
     owner.signal('SIGKILL');
+  }
+
+  async killAfter(type: Moment['type'], options: KillAfterOptions): Promise<string | undefined> {
+    checkOptions('killAfter', options, { skip: 0, within: 0 });
+    oneOf('the moment', type, ['call', 'response']);
+    const skip = integer('skip', options.skip ?? 0, 0, 1e6);
+    const struck = await this.#next(type, skip, milliseconds('within', options.within ?? '10s', 1));
+    if (struck === undefined) return undefined;
+    const { found, moment } = struck;
+    const after =
+      moment.type === 'call'
+        ? `its call to ${moment.call.dependency}: ${moment.call.describe()}`
+        : 'a response';
+    const { end } = this.#begin(`kill ${found.name} just after ${after}`, found);
+    if (found.state !== 'down') found.owner.signal('SIGKILL');
+    await this.#world.scheduler.sleep(restartBackoffMs(0));
+    if (found.state === 'down' && !found.removed) await found.start();
+    end();
+    return found.name;
   }
 
   async replaceMachine(replica: ReplicaRef, options: { readonly after?: Duration }): Promise<void> {
@@ -25,7 +57,7 @@ export class ReplicaControl {
     const afterMs = milliseconds('after', options.after ?? '5s');
     const lost = this.#fleet.find(replica);
     if (lost.removed) throw new SimUsageError(`the machine of ${lost.name} is gone already`);
-    const end = this.#world.journal.begin(`replace the machine of ${lost.name}`, [lost.name]);
+    const { end } = this.#begin(`replace the machine of ${lost.name}`, lost, true);
     lost.remove();
     await this.#world.scheduler.sleep(afterMs);
     await this.#fleet.add(1);
@@ -36,9 +68,7 @@ export class ReplicaControl {
     checkOptions('stop', options, { grace: 0 });
     const graceMs = graceOf(options);
     const found = this.#fleet.find(replica);
-    const end = this.#world.journal.begin(`stop ${found.owner.name}`, [found.name], {
-      isGraceful: true,
-    });
+    const end = this.#world.journal.begin(`stop ${found.owner.name}`, [found.name], undefined);
     await found.stop(graceMs);
     end();
   }
@@ -58,13 +88,36 @@ export class ReplicaControl {
     const times = integer('times', options.times ?? 3, 1, 1000);
     const upMs = milliseconds('upFor', options.upFor ?? '5s');
     const found = this.#fleet.find(replica);
-    const end = this.#world.journal.begin(`crash loop of ${found.owner.name}`, [found.name]);
+    const { end, busyWith } = this.#begin(`crash loop of ${found.owner.name}`, found);
     for (let crash = 0; crash < times; crash++) {
       if (crash > 0) await this.#world.scheduler.sleep(upMs);
+      for (const dependency of found.busyWith) busyWith.add(dependency);
       if (found.state !== 'down') found.owner.signal('SIGKILL');
       await this.#world.scheduler.sleep(restartBackoffMs(crash));
       if (found.state === 'down' && !found.removed) await found.start();
     }
     end();
+  }
+
+  #begin(label: string, replica: SupervisedReplica, isSilent = false) {
+    const busyWith = new Set(replica.busyWith);
+    const reach = { type: 'replicas', isSilent, busyWith } as const;
+    return { busyWith, end: this.#world.journal.begin(label, [replica.name], reach) };
+  }
+
+  /** Resolves right after the event in which a running replica has had such a moment, or with undefined when time is up. */
+  async #next(type: Moment['type'], skip: number, withinMs: number) {
+    const { scheduler, watchers } = this.#world;
+    const struck = new Deferred<{ found: SupervisedReplica; moment: Moment } | undefined>();
+    let left = skip;
+    const watch = (owner: SimProcess, moment: Moment): void => {
+      const found = this.#fleet.running.find((replica) => replica.owner === owner);
+      if (found === undefined || moment.type !== type || left-- > 0) return;
+      watchers.delete(watch);
+      scheduler.after(0, () => struck.resolve({ found, moment }));
+    };
+    watchers.add(watch);
+    using _limit = scheduler.after(withinMs, () => struck.resolve(undefined));
+    return await struck.promise.finally(() => watchers.delete(watch));
   }
 }

@@ -38,6 +38,7 @@ export interface Replica {
 export interface Release {
   readonly program: Program;
   readonly env: Env;
+  readonly args: readonly string[];
 }
 
 /** One process of a replica. */
@@ -119,6 +120,11 @@ export class SupervisedReplica implements Replica {
     return this.#current.owner;
   }
 
+  /** The dependencies in which its process may hold something now, such as a lock. */
+  get busyWith(): readonly string[] {
+    return this.#run?.owner.activity.busyWith ?? [];
+  }
+
   /** Its process with the record of it. @throws {SimUsageError} while it is down */
   get process(): { readonly owner: SimProcess; readonly lifetime: Life } {
     return this.#current;
@@ -138,6 +144,7 @@ export class SupervisedReplica implements Replica {
         const invoke = async (): Promise<Result> =>
           realm.structuredClone(await exported(all, name)(...copies));
         owner.complete(0, () => {
+          owner.watchEvent();
           invoke().then(
             (result) => answer.resolve(result),
             (error: unknown) => answer.reject(moveToRealm(error, realm)),
@@ -160,6 +167,7 @@ export class SupervisedReplica implements Replica {
     balancer?.add(run, () => this.#markReady(run));
     world.launch(owner, {
       program: this.release.program,
+      args: this.release.args,
       onHttpListening: onReady,
       joining: (options) => world.prepareJoin(owner, options),
       joined(cluster) {
@@ -205,7 +213,7 @@ export class SupervisedReplica implements Replica {
       const unready =
         probe === undefined ? 'it listens at no HTTP port' : `${probe} does not succeed`;
       const why = balancer === undefined ? 'its top level still awaits something' : unready;
-      if (extensions-- > 0 && journal.wasDisruptedSince(scheduler.now)) {
+      if (extensions-- > 0 && journal.disruptionsSince(scheduler.now).length > 0) {
         limit = scheduler.after(READY_LIMIT_MS, expire);
       } else this.#fail(`was not ready after 5 minutes: ${why}`);
     };
@@ -270,7 +278,7 @@ export class SupervisedReplica implements Replica {
         name,
         machine: this.#machine,
         env: Object.fromEntries(Object.entries(given).map(([key, value]) => [key, String(value)])),
-        unixMs: () => Math.floor(world.startUnixMs + scheduler.now + this.skewMs),
+        unixMsAt: (now) => Math.floor(world.startUnixMs + now + this.skewMs),
       },
       program.stacks,
     );
@@ -321,8 +329,8 @@ export class SupervisedReplica implements Replica {
 
   #fail(what: string, quotesLog = true): void {
     const { scheduler, journal, seed } = this.#world;
-    const own = quotesLog ? journal.logs.filter(({ replica }) => replica === this.name) : [];
-    const quoted = own.slice(-QUOTED_LINES).map(({ text }) => `\n  | ${text}`);
+    const own = quotesLog ? journal.linesOf(this.name, 0, QUOTED_LINES) : [];
+    const quoted = own.map((text) => `\n  | ${text}`);
     const when = `at ${seconds(scheduler.now)} with seed ${seed}`;
     scheduler.fail(new ProgramError(`${when}, ${this.name} ${what}${quoted.join('')}`));
   }

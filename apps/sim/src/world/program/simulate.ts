@@ -1,7 +1,9 @@
 import { basename } from 'node:path';
+import { inspect } from 'node:util';
 import { SimUsageError } from '../../errors.ts';
 import { Fleet } from './fleet.ts';
 import { checkOptions, integer, MAX_REPLICAS, type SimulateOptions } from './options.ts';
+import { postgresSetup, startPostgres } from './postgres/node-setup.ts';
 import { Simulation } from './simulation.ts';
 import { World } from './world.ts';
 
@@ -28,12 +30,21 @@ export async function prepareSimulation(
   checkOptions('simulate', options, {
     ...{ program: 0, replicas: 0, seed: 0, env: 0, replace: 0, startAt: 0, timeZone: 0 },
     ...{ files: 0, hostnames: 0, allowCrashes: 0, keepLogs: 0, tracePayloads: 0 },
+    ...{ args: 0, postgres: 0 },
   });
   if (!options.program) throw new SimUsageError('simulate: program is missing; name its file');
   const count = integer('replicas', options.replicas ?? 3, 1, MAX_REPLICAS);
+  const { env = {}, args = [] } = options;
+  if (!Array.isArray(args) || args.some((arg) => typeof arg !== 'string')) {
+    throw new SimUsageError(
+      `args is ${inspect(args)}; use a list of strings such as ["--port", "80"]`,
+    );
+  }
+  const setup = postgresSetup(options);
   const world = new World(options);
   const program = await world.load(options);
-  const fleet = new Fleet(world, { program, env: options.env ?? {} });
+  if (setup !== undefined) await startPostgres(world, setup, { program, env });
+  const fleet = new Fleet(world, { program, env, args });
   const sim = new Simulation(world, fleet, basename(program.path));
   const started = sim.whileTimePasses(async () => {
     await fleet.add(count);

@@ -15,15 +15,16 @@ import type { DnsFault } from './name-service.ts';
 import { checkOptions, type Duration, milliseconds } from './options.ts';
 import type { LogLine, ProgramRecord } from './record.ts';
 import type { Replica } from './replica.ts';
-import { ReplicaControl } from './replica-control.ts';
+import { type KillAfterOptions, ReplicaControl } from './replica-control.ts';
 import { type FetchOptions, Requests } from './requests.ts';
-import { Clients, trafficFailure } from './traffic/clients.ts';
+import { Clients } from './traffic/clients.ts';
+import { trafficFailure } from './traffic/failure-text.ts';
 import { planTraffic, type TrafficOptions } from './traffic/options.ts';
 import type { World } from './world.ts';
 
 /** Clients that send requests through a load balancer. */
 export interface Traffic {
-  /** Waits for the requests in flight. @throws {ProgramError} if a named request failed or was slow outside a fault */
+  /** Waits for the requests in flight. @throws {ProgramError} if a named request failed or was slow, and no fault excuses that */
   stop(): Promise<void>;
 }
 
@@ -85,7 +86,7 @@ export class Simulation {
     return this.#fleet.all.filter(({ removed }) => !removed);
   }
 
-  /** @internal The keys of `replace`. */
+  /** @internal The keys of `replace`, and `postgres`. */
   get fakes(): readonly string[] {
     return this.#world.fakes.map(({ name }) => name);
   }
@@ -95,6 +96,11 @@ export class Simulation {
     return this.#fleet.running.some(
       ({ owner }) => this.#world.network.httpListeners(owner).length > 0,
     );
+  }
+
+  /** @internal Whether a named request has failed or was slow, and no fault excuses that. */
+  get hasFailedRequests(): boolean {
+    return this.#clients?.hasFailed ?? false;
   }
 
   /** @internal */
@@ -156,7 +162,7 @@ export class Simulation {
 
   /**
    * Sends requests through a load balancer that behaves as a Kubernetes Service does, until `stop()`. Meanwhile a replica is
-   * ready when its readiness probe succeeds. Resolves when the running replicas are.
+   * ready when its readiness probe succeeds. Resolves when the running replicas are, and each request has been tried.
    */
   traffic(options: TrafficOptions = {}): Promise<Traffic> {
     return this.#drive(async () => {
@@ -164,6 +170,7 @@ export class Simulation {
       const clients = new Clients(this.#world.client, plan);
       await this.#fleet.putBehind(clients.balancer);
       this.#clients = clients;
+      if (clients.balancer.expected.length > 0) await clients.firstRound.promise;
       const stop = async (): Promise<void> => {
         this.#world.balancer = undefined;
         await clients.stop();
@@ -199,7 +206,7 @@ export class Simulation {
 
   /** Everything that has happened so far. */
   record(): ProgramRecord {
-    const { journal, seed, startUnixMs } = this.#world;
+    const { journal, seed, startUnixMs, postgres } = this.#world;
     return {
       program: this.#program,
       seed,
@@ -211,6 +218,7 @@ export class Simulation {
       logs: journal.logs,
       droppedLogs: journal.droppedLogs,
       refusals: journal.refusals,
+      ...(postgres && { postgres: { transactions: postgres.transactions } }),
       ...(this.#clients && { traffic: this.#clients.record }),
     };
   }
@@ -241,6 +249,17 @@ export class Simulation {
   /** Sends SIGKILL. The replica stays down until {@link start}. */
   kill(replica: ReplicaRef): void {
     this.#control.kill(replica);
+  }
+
+  /**
+   * Kills the next replica that has called a fake or PostgreSQL, before it gets the answer; or the next that has sent a
+   * response. It restarts after 1 s. Resolves with its name when it is ready, or with undefined if the moment did not come.
+   */
+  killAfter(
+    moment: 'call' | 'response',
+    options: KillAfterOptions = {},
+  ): Promise<string | undefined> {
+    return this.#drive(() => this.#control.killAfter(moment, options));
   }
 
   /** Sends SIGTERM, and SIGKILL after the grace period. The replica stays down until {@link start}. */
@@ -317,7 +336,7 @@ export class Simulation {
     return this.#faults.breakDns(fault);
   }
 
-  /** Makes the fake with this key in `replace` slow, down or unreachable, for all replicas or some. */
+  /** Makes the fake with this key in `replace`, or `postgres`, slow, down or unreachable, for all replicas or some. */
   breakFake(name: string, fault: FakeFault, options: FakeFaultOptions = {}): LastingFault {
     return this.#faults.breakFake(name, fault, options);
   }

@@ -1,8 +1,10 @@
 import { isIP } from 'node:net';
 import { resolve } from 'node:path';
+import { cwd } from 'node:process';
 import { joinEntries } from '@ml/dns-discovery';
 import { isRecord } from '@ml/runtime';
 import { ProgramError, SimUsageError } from '../../errors.ts';
+import type { Moment } from './activity.ts';
 import { Disk } from './builtins/disk/node-disk.ts';
 import { visibleRoots } from './builtins/disk/node-roots.ts';
 import { environment } from './builtins/environment.ts';
@@ -12,17 +14,20 @@ import { Fake } from './fakes.ts';
 import { Journal } from './journal.ts';
 import { MapStores } from './map-stores.ts';
 import type { Namespace } from './modules/bindings.ts';
+import type { Preload } from './modules/loader.ts';
 import { openProgram, type Program, programPath } from './modules/node-program.ts';
 import { NameService } from './name-service.ts';
 import { isLoopback, Network } from './network.ts';
 import { Scheduler } from './node-scheduler.ts';
 import { integer, type SimulateOptions } from './options.ts';
+import type { PostgresServer } from './postgres/server.ts';
 import { type Machine, type ProcessOptions, SimProcess } from './process.ts';
 import type { LoadBalancer } from './traffic/load-balancer.ts';
 
 /** A program to run, and the callbacks of its supervisor. */
 export interface Launch {
   readonly program: Program;
+  readonly args: readonly string[];
   /** Gets the exports of the program when its top level has run. */
   loaded(exports: Namespace): void;
   /** Gets the options of `joinCluster()` before it runs, and its result after. */
@@ -32,10 +37,12 @@ export interface Launch {
 }
 
 /** The modules that `NODE_OPTIONS` loads before a program. */
-const PRELOAD = /(?:^|\s)(?:-r|--require|--import)[= ]+(?:"([^"]+)"|(\S+))/g;
+const PRELOAD = /(?:^|\s)(-r|--require|--import)[= ]+(?:"([^"]+)"|(\S+))/g;
 const DEFAULT_START = '2024-01-01T00:00:00Z';
 /** The name of the processes that run fake files. */
 const FAKE = 'fake';
+/** The address of the test and of fakes. */
+const OUTSIDE = '192.0.2.1';
 const MAX_LINE_LENGTH = 65_536;
 
 /** What the replicas of one simulation share: time, network, DNS, fakes and the journal. */
@@ -55,7 +62,11 @@ export class World {
   hasFixedSeeds: boolean = false;
   /** Decides when replicas are ready, while traffic flows. */
   balancer: LoadBalancer | undefined;
+  postgres: PostgresServer | undefined;
+  /** They hear of each call to a dependency, and of each response. */
+  readonly watchers: Set<(owner: SimProcess, moment: Moment) => void> = new Set();
   readonly #timeZone: string;
+  readonly #cwd = cwd();
   readonly #files: readonly string[];
   /** By the name of a module, or the real path of a file. */
   readonly #fakes = new Map<string, Fake>();
@@ -73,17 +84,18 @@ export class World {
     this.allowsCrashes = options.allowCrashes ?? false;
     this.#timeZone = checkedTimeZone(timeZone);
     this.#files = (options.files ?? []).map((file) => resolve(file));
-    this.scheduler = new Scheduler(seed, timeZone);
+    this.scheduler = new Scheduler(seed, Object(options.env).TZ ?? timeZone);
     this.network = new Network(this.scheduler);
     this.names = new NameService(this.network);
     this.journal = new Journal(this.scheduler, this.network, integer('keepLogs', keepLogs, 1, 1e7));
     if (options.tracePayloads) this.journal.tracePayloads();
     for (const name of options.hostnames ?? []) this.names.addService(name);
-    this.client = this.#hostOf(this.#spawnExternal('the test'), undefined);
+    this.client = this.#hostOf(this.spawnServer({ name: 'the test', address: OUTSIDE }), undefined);
   }
 
+  /** The dependencies that `breakFake` can break. */
   get fakes(): readonly Fake[] {
-    return [...this.#fakes.values()];
+    return [...this.#fakes.values(), ...(this.postgres ? [this.postgres.fake] : [])];
   }
 
   /** Loads the fakes, and compiles the first program. @throws {SimUsageError} */
@@ -123,7 +135,7 @@ export class World {
 
   /** A process whose output goes to the journal, line by line. `stacks` says how to read its stack traces. */
   spawn(
-    options: Pick<ProcessOptions, 'name' | 'machine' | 'env' | 'unixMs'>,
+    options: Pick<ProcessOptions, 'name' | 'machine' | 'env' | 'unixMsAt'>,
     stacks?: Program['stacks'],
   ): SimProcess {
     const partial = { stdout: '', stderr: '' };
@@ -134,7 +146,16 @@ export class World {
     };
     const owner = new SimProcess({
       ...options,
-      env: { HOSTNAME: options.machine.name, TZ: this.#timeZone, ...options.env },
+      env: {
+        HOSTNAME: options.machine.name,
+        TZ: this.#timeZone,
+        ...this.postgres?.env,
+        ...options.env,
+      },
+      cwd: this.#cwd,
+      onMoment: (from, moment) => {
+        for (const watch of this.watchers) watch(from, moment);
+      },
       scheduler: this.scheduler,
       pid: ++this.#lastPid,
       print(stream, text) {
@@ -165,16 +186,26 @@ export class World {
       return view.of(found.exports);
     };
     const options = [...(owner.env['NODE_OPTIONS'] ?? '').matchAll(PRELOAD)];
-    const preload = options.map(([, quoted, plain = '']) => quoted ?? plain);
+    const preload = options.map(
+      ([, flag, quoted, plain = '']): Preload => ({
+        kind: flag === '--import' ? 'import' : 'require',
+        specifier: quoted ?? plain,
+      }),
+    );
     owner.complete(0, () => {
       const loader = environment(this.#hostOf(owner, launch), launch.program, {
         fake,
         hasFake: (key) => owner.name !== FAKE && this.#fakes.has(key),
         observeCluster: (exports) =>
-          observed(exports, launch, (given) => this.#mapStores.replaceIn(given, owner)),
+          observed(exports, launch, (given) =>
+            this.#mapStores.replaceIn(given, owner, this.postgres !== undefined),
+          ),
       });
       loader.run(launch.program.path, preload).then(
-        ({ exports }) => launch.loaded(exports),
+        ({ exports }) => {
+          owner.watchEvent();
+          launch.loaded(exports);
+        },
         (error: unknown) => owner.uncaught(error, 'uncaughtException'),
       );
     });
@@ -182,6 +213,7 @@ export class World {
 
   /** Makes the seeds of a program reachable: DNS lists the replicas under its names, and loopback means one machine. */
   prepareJoin(owner: SimProcess, options: unknown): void {
+    owner.activity.isClustered = true;
     const { join = [] } = isRecord(options) ? options : {};
     const hosts = joinEntries([join].flat().map(String)).map((entry) =>
       entry.replace(/^\w+\+|:\d+$/g, '').replace(/^\[(.*)\]$/, '$1'),
@@ -205,11 +237,11 @@ export class World {
       network: this.network,
       names: this.names,
       journal: this.journal,
-      program: launch?.program.path ?? '',
+      argv: launch === undefined ? [] : [launch.program.path, ...launch.args],
       disk: () => {
         disk ??=
           this.#disks.get(owner.name) ??
-          new Disk(visibleRoots(launch?.program, this.#files), this.startUnixMs);
+          new Disk(visibleRoots(launch?.program, [this.#cwd, ...this.#files]), this.startUnixMs);
         if (owner.ending === undefined) this.#disks.set(owner.name, disk);
         return disk;
       },
@@ -218,11 +250,23 @@ export class World {
     };
   }
 
-  /** A process that is no replica and never ends. */
-  #spawnExternal(name: string, stacks?: Program['stacks']): SimProcess {
-    const unixMs = (): number => Math.floor(this.startUnixMs + this.scheduler.now);
-    const machine = { name, address: '192.0.2.1' };
-    const owner = this.spawn({ name, machine, env: {}, unixMs }, stacks);
+  /** A process that is no replica. */
+  spawnOutside(
+    machine: Machine,
+    env: ProcessOptions['env'],
+    stacks?: Program['stacks'],
+  ): SimProcess {
+    const unixMsAt = (now: number): number => Math.floor(this.startUnixMs + now);
+    const owner = this.spawn({ name: machine.name, machine, env, unixMsAt }, stacks);
+    // Changing the real process's time zone is slow, and only programs need it.
+    if (stacks === undefined) owner.timeZone = undefined;
+    return owner;
+  }
+
+  /** One that never ends. */
+  spawnServer(machine: Machine, stacks?: Program['stacks']): SimProcess {
+    const { name } = machine;
+    const owner = this.spawnOutside(machine, {}, stacks);
     owner.ref();
     owner.onEnd((ending) => {
       const exited = new ProgramError(`${name} has exited`);
@@ -233,9 +277,9 @@ export class World {
 
   async #loadFake(path: string): Promise<unknown> {
     const program = openProgram(path, []);
-    const owner = this.#spawnExternal(FAKE, program.stacks);
+    const owner = this.spawnServer({ name: FAKE, address: OUTSIDE }, program.stacks);
     const ignore = (): void => {};
-    const hooks = { joining: ignore, joined: ignore, onHttpListening: ignore };
+    const hooks = { args: [], joining: ignore, joined: ignore, onHttpListening: ignore };
     return await this.scheduler.drive(
       () => new Promise((loaded) => this.launch(owner, { program, loaded, ...hooks })),
     );

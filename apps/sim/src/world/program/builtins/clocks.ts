@@ -1,4 +1,5 @@
 import { type Global, setGlobals } from '../node-context.ts';
+import { share } from '../node-patches.ts';
 import { realm } from '../node-realm.ts';
 import type { SimProcess } from '../process.ts';
 
@@ -19,12 +20,58 @@ const formats = new Map<string, SharedFormat>();
 /** Sets the globals that tell the time to the clocks of a process. */
 export function installClocks(owner: SimProcess, global: Global): void {
   Object.assign(global.Intl, { DateTimeFormat: formatClass(owner) });
+  installDate(owner, global);
   setGlobals(global, {
-    Date: dateClass(owner, global.Date),
-    AbortSignal: new Proxy(RealAbortSignal, {
+    File: fileClass(owner),
+    AbortSignal: new Proxy(share(RealAbortSignal), {
       get: (real, key) =>
         key === 'timeout' ? (ms: number) => timeoutSignal(owner, ms) : Reflect.get(real, key),
     }),
+  });
+}
+
+/** Sets `Date`, and `Temporal.Now` where the language has it. */
+export function installDate(owner: SimProcess, global: Global): void {
+  setGlobals(global, { Date: dateClass(owner, global.Date) });
+  const { Now, Instant } = Object(Reflect.get(global, 'Temporal'));
+  if (Now === undefined) return;
+  const instant = () => Instant.fromEpochMilliseconds(owner.unixMs());
+  const zoned = (zone: unknown = Now.timeZoneId()) => instant().toZonedDateTimeISO(zone);
+  Object.assign(Now, {
+    ...{ instant, zonedDateTimeISO: zoned },
+    plainDateTimeISO: (zone: unknown) => zoned(zone).toPlainDateTime(),
+    plainDateISO: (zone: unknown) => zoned(zone).toPlainDate(),
+    plainTimeISO: (zone: unknown) => zoned(zone).toPlainTime(),
+  });
+}
+
+/** `console.time()` and its relatives. */
+export function consoleTimers(owner: SimProcess): object {
+  const starts = new Map<unknown, number>();
+  const timeLog = (label: unknown = 'default', ...more: unknown[]): void => {
+    const start = starts.get(label);
+    if (start !== undefined)
+      owner.console?.log('%s: %sms', label, Number((owner.uptimeMs() - start).toFixed(3)), ...more);
+  };
+  return {
+    timeLog,
+    time: (label: unknown = 'default') =>
+      void starts.set(label, starts.get(label) ?? owner.uptimeMs()),
+    timeEnd(label: unknown = 'default') {
+      timeLog(label);
+      starts.delete(label);
+    },
+  };
+}
+
+/** A file was last modified when it was created, unless the program says otherwise. */
+function fileClass({ unixMs }: SimProcess): unknown {
+  return new Proxy(share(realm.File), {
+    construct(real, args, newTarget) {
+      const [parts, name, options] = args;
+      const dated = [parts, name, { ...options, lastModified: options?.lastModified ?? unixMs() }];
+      return Reflect.construct(real, args.length < 2 ? args : dated, newTarget);
+    },
   });
 }
 
@@ -49,9 +96,10 @@ export function dateClass({ unixMs }: Pick<SimProcess, 'unixMs'>, Base: DateCons
 }
 
 /** Without an argument, a real format would read the real clock. */
-function formatClass({ unixMs, env }: SimProcess): unknown {
+function formatClass(owner: SimProcess): unknown {
+  const { unixMs } = owner;
   function DateTimeFormat(locales?: string, options?: Intl.DateTimeFormatOptions): unknown {
-    const key = JSON.stringify([env['TZ'], locales, options]);
+    const key = JSON.stringify([owner.timeZone, locales, options]);
     const shared = formats.get(key) ?? {
       real: new RealIntl.DateTimeFormat(locales, options),
       parts: new Map(),

@@ -1,11 +1,10 @@
-import realDns from 'node:dns';
 import { isIP } from 'node:net';
 import { callbackify, promisify } from 'node:util';
 import { isRecord } from '@ml/runtime';
 import { systemError } from '../node-realm.ts';
 import type { Machine } from '../process.ts';
 import { callbackOf, type Exports, type Host } from './host.ts';
-import { refusal, refusing, replaceHint } from './refusal.ts';
+import { baseModule, refusal, replaceHint } from './refusal.ts';
 
 /** The port in SRV records: the default of `joinCluster()`. */
 const SRV_PORT = 7946;
@@ -82,13 +81,13 @@ export function dnsModule(host: Host): Exports {
     }, callback);
   };
   return {
-    ...refusing(host, 'dns', realDns),
+    ...baseModule(host, 'dns'),
     ...withCallbacks,
     ...settings,
     lookup: Object.assign(lookupWithCallback, { [promisify.custom]: lookup }),
     Resolver: resolverOf(withCallbacks),
     promises: {
-      ...refusing(host, 'dns/promises', realDns.promises),
+      ...baseModule(host, 'dns/promises'),
       ...queries,
       ...settings,
       lookup,

@@ -4,30 +4,36 @@ import type { Namespace } from '../modules/bindings.ts';
 import { Loader } from '../modules/loader.ts';
 import type { Program } from '../modules/node-program.ts';
 import { createRealm, type Global, setGlobals } from '../node-context.ts';
-import { isPureModule, realModule } from '../node-realm.ts';
-import { installClocks } from './clocks.ts';
-import { cryptoModule } from './computation.ts';
+import { share } from '../node-patches.ts';
+import { realm } from '../node-realm.ts';
+import { ALLOWED_GLOBALS, classModule } from './allowed.ts';
+import { consoleTimers, installClocks } from './clocks.ts';
+import { cryptoModule } from './crypto.ts';
 import { fsModule } from './disk/fs.ts';
 import { dnsModule } from './dns.ts';
 import { fetchOf } from './fetch.ts';
 import type { Exports, Host } from './host.ts';
-import { httpModule } from './http.ts';
-import {
-  assertModule,
-  asyncHooksModule,
-  channelsModule,
-  utilModule,
-  vmModule,
-} from './isolation.ts';
+import { agentClass, httpModule } from './http.ts';
+import { assertModule, asyncHooksModule, channelsModule, utilModule } from './isolation.ts';
 import { dgramModule, osModule } from './machine.ts';
 import { netModule } from './net.ts';
+import { pathModule, urlModule } from './paths.ts';
 import { perfHooksModule, v8Module } from './performance.ts';
 import { processObject } from './process-object.ts';
-import { refuse, refuseAddon, refusing } from './refusal.ts';
+import { baseModule, refuse, refuseAddon } from './refusal.ts';
 import { SimTimers } from './timers.ts';
 import { tlsModule } from './tls.ts';
+import { vmModule } from './vm.ts';
 import { webGlobals } from './web.ts';
 import { zlibModule } from './zlib.ts';
+
+const NAVIGATOR = Object.freeze({
+  hardwareConcurrency: 2,
+  language: 'en-US',
+  languages: Object.freeze(['en-US']),
+  platform: 'linux',
+  userAgent: `Node.js/${Number.parseInt(realm.process.versions.node, 10)}`,
+});
 
 /** What a process loads besides files and Node's modules. */
 export interface Imports {
@@ -39,11 +45,15 @@ export interface Imports {
 /** Creates the realm of a process, with its globals and the stand-ins for Node's modules. Returns its loader. */
 export function environment(host: Host, program: Program, imports: Imports): Loader {
   const { owner } = host;
-  const global = createRealm();
+  const global = createRealm(ALLOWED_GLOBALS);
+  // Some of Node's functions leave its stackTraceLimit at 0 when they throw.
+  share(realm.Error);
   const builtin = (name: string): Exports => modules(name);
   const loader = new Loader({
     ...{ global, builtin, sources: program.sources, shared: program.shared },
     ...{ fake: imports.fake, observeCluster: imports.observeCluster },
+    cwd: () => owner.cwd,
+    onEvaluate: () => owner.watchEvent(),
     loadAddon: (path) => refuseAddon(host, path),
   });
   const modules = builtinModules(host, global, loader);
@@ -51,15 +61,20 @@ export function environment(host: Host, program: Program, imports: Imports): Loa
     imports.hasFake(name) ? imports.fake(name) : builtin(name),
   );
   const { stdout, stderr } = process;
-  owner.console = Object.assign(new Console({ stdout, stderr, colorMode: false }), { Console });
+  owner.console = Object.assign(
+    new Console({ stdout, stderr, colorMode: false }),
+    { Console },
+    consoleTimers(owner),
+  );
   const { promises: _, ...timers } = builtin('timers');
-  const { performance, PerformanceObserver } = builtin('perf_hooks');
+  const { performance, PerformanceMark, PerformanceObserver } = builtin('perf_hooks');
   const random = owner.random.fork('Math');
   global.Math.random = () => random.float();
   installClocks(owner, global);
   setGlobals(global, {
-    ...{ process, performance, PerformanceObserver, console: owner.console },
+    ...{ process, performance, PerformanceMark, PerformanceObserver, console: owner.console },
     ...timers,
+    ...('navigator' in realm && { navigator: NAVIGATOR }),
     ...webGlobals(owner, global),
     crypto: builtin('crypto')['webcrypto'],
     fetch: imports.hasFake('fetch')
@@ -75,14 +90,19 @@ export function environment(host: Host, program: Program, imports: Imports): Loa
 /** Node's modules as one process sees them, each created when it is first asked for. */
 function builtinModules(host: Host, global: Global, loader: Loader): (name: string) => Exports {
   const { owner } = host;
-  const refused = (name: string): Exports => refusing(host, name, realModule(name));
+  const base = (name: string): Exports => baseModule(host, name);
   const globals = (...names: string[]): Exports =>
     Object.fromEntries(names.map((name) => [name, Reflect.get(global, name)]));
   const standIns: Readonly<Record<string, () => unknown>> = {
     assert: () => assertModule(global),
-    async_hooks: () => asyncHooksModule(owner),
+    async_hooks: () => asyncHooksModule(host),
+    buffer: () => ({
+      ...base('buffer'),
+      ...globals('File'),
+      resolveObjectURL: (url: string) => owner.objectUrls.get(url),
+    }),
     cluster: () => {
-      const { fork, setupPrimary, setupMaster, disconnect } = refused('cluster');
+      const { fork, setupPrimary, setupMaster, disconnect } = base('cluster');
       const state = { isPrimary: true, isMaster: true, isWorker: false, workers: {}, settings: {} };
       return Object.assign(new EventEmitter(), state, {
         fork,
@@ -92,35 +112,42 @@ function builtinModules(host: Host, global: Global, loader: Loader): (name: stri
       });
     },
     console: () => owner.console,
-    crypto: () => cryptoModule(owner),
+    crypto: () => cryptoModule(host),
     dgram: () => dgramModule(host),
-    diagnostics_channel: () => channelsModule(owner),
+    diagnostics_channel: () => channelsModule(host),
     dns: () => dnsModule(host),
     fs: () => fsModule(host),
     http: () => httpModule(host, builtin('net')),
     // Packages create their agents when they load, and may never use them.
-    https: () => ({ ...refused('https'), Agent: builtin('http')['Agent'] }),
-    inspector: () => ({ ...refused('inspector'), url() {} }),
+    https: () => {
+      const Agent = agentClass(builtin('net'));
+      return { ...base('https'), Agent, globalAgent: new Agent() };
+    },
+    inspector: () => ({ ...base('inspector'), url() {} }),
     module: () => {
       const { Module } = loader.commonJs;
-      return Object.assign(Module, { ...refused('module'), ...Module });
+      return Object.assign(Module, { ...base('module'), ...Module });
     },
     net: () => netModule(host),
     os: () => osModule(host),
-    perf_hooks: () => perfHooksModule(owner),
+    path: () => pathModule(host),
+    perf_hooks: () => perfHooksModule(host),
     process: () => owner.events,
+    readline: () => ({ ...base('readline'), promises: base('readline/promises') }),
     'stream/web': () => ({
-      ...realModule('stream/web'),
+      ...base('stream/web'),
       ...globals('CompressionStream', 'DecompressionStream'),
     }),
+    sys: () => builtin('util'),
     timers: () => new SimTimers(owner).module(),
     tls: () => tlsModule(host),
-    tty: () => ({ ...refused('tty'), isatty: () => false }),
-    util: () => utilModule(global),
-    v8: v8Module,
-    vm: () => vmModule(global),
+    tty: () => ({ ...base('tty'), isatty: () => false }),
+    url: () => urlModule(host),
+    util: () => utilModule(host, global, base('util/types')),
+    v8: () => v8Module(host),
+    vm: () => vmModule(host, global),
     worker_threads: () => ({
-      ...refused('worker_threads'),
+      ...base('worker_threads'),
       ...globals('MessageChannel'),
       ...{ isMainThread: true, parentPort: null, workerData: null, threadId: 0 },
       ...{ markAsUncloneable() {}, markAsUntransferable() {}, getEnvironmentData() {} },
@@ -131,7 +158,7 @@ function builtinModules(host: Host, global: Global, loader: Loader): (name: stri
     if (Object.hasOwn(standIns, name)) return standIns[name]?.();
     const [parent = '', part] = name.split('/');
     if (part !== undefined && Object.hasOwn(standIns, parent)) return builtin(parent)[part];
-    return isPureModule(name) ? realModule(name) : refused(name);
+    return classModule(name) ?? base(name);
   };
   const loaded = new Map<string, Exports>();
   function builtin(name: string): Exports {

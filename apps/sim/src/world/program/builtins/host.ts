@@ -2,6 +2,7 @@ import type { Journal } from '../journal.ts';
 import type { Caller } from '../modules/stacks.ts';
 import type { NameService } from '../name-service.ts';
 import type { Network } from '../network.ts';
+import { share } from '../node-patches.ts';
 import type { SimProcess } from '../process.ts';
 import type { Disk } from './disk/node-disk.ts';
 
@@ -11,8 +12,8 @@ export interface Host {
   readonly network: Network;
   readonly names: NameService;
   readonly journal: Journal;
-  /** The path of the program. */
-  readonly program: string;
+  /** The path of the program, and its arguments. */
+  readonly argv: readonly string[];
   /** The disk of its machine, which is created on first use. */
   disk(): Disk;
   caller(): Caller;
@@ -30,6 +31,12 @@ export function callbackOf(args: readonly unknown[]): Callback | undefined {
   return args.findLast((arg): arg is Callback => typeof arg === 'function');
 }
 
+/** What a {@link subclass} does before and after the constructor of its base. */
+interface Construction<Instance> {
+  prepare?(args: readonly unknown[]): readonly unknown[];
+  initialise?(instance: Instance): void;
+}
+
 /**
  * A subclass of one of Node's classes, so that a process can patch its prototype without affecting the others. Like Node's
  * own, it can be called without `new`, as `util.inherits` needs.
@@ -37,16 +44,16 @@ export function callbackOf(args: readonly unknown[]): Callback | undefined {
 export function subclass<Class extends abstract new (...args: never[]) => object>(
   Base: Class,
   methods: ThisType<InstanceType<Class>> & object = {},
-  initialise?: (instance: InstanceType<Class>) => void,
+  { prepare, initialise }: Construction<InstanceType<Class>> = {},
 ): Class {
   function Subclass(this: InstanceType<Class>, ...args: unknown[]): unknown {
     if (!Object.prototype.isPrototypeOf.call(Subclass.prototype, this)) {
       return Reflect.construct(Subclass, args);
     }
-    Reflect.apply(Base, this, args);
+    Reflect.apply(Base, this, prepare?.(args) ?? args);
     return initialise?.(this);
   }
-  Object.setPrototypeOf(Object.assign(Subclass.prototype, methods), Base.prototype);
+  Object.setPrototypeOf(Object.assign(Subclass.prototype, methods), share(Base).prototype);
   Object.defineProperty(Subclass, 'name', { value: Base.name });
   return Object.setPrototypeOf(Subclass, Base);
 }

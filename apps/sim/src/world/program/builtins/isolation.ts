@@ -3,10 +3,11 @@ import realAssert from 'node:assert';
 import realAsyncHooks from 'node:async_hooks';
 import realChannels from 'node:diagnostics_channel';
 import realUtil from 'node:util';
-import realVm from 'node:vm';
 import { type Global, moveToRealm } from '../node-context.ts';
+import { share } from '../node-patches.ts';
 import type { SimProcess } from '../process.ts';
-import type { Callback, Exports } from './host.ts';
+import type { Callback, Exports, Host } from './host.ts';
+import { baseModule } from './refusal.ts';
 
 const STRICT_COMPARISONS = ['deepStrictEqual', 'notDeepStrictEqual'];
 const CHANNEL_EVENTS = ['start', 'end', 'asyncStart', 'asyncEnd', 'error'];
@@ -16,25 +17,27 @@ const BUILT_IN_CHANNEL = /^http\.(client|server)\./;
 let processCount = 0;
 
 /** `node:async_hooks`. Each enabled storage slows every promise of the real process, so it is disabled when its process ends. */
-export function asyncHooksModule(owner: SimProcess): Exports {
+export function asyncHooksModule(host: Host): Exports {
+  const { owner } = host;
   owner.keepsContext = true;
-  class AsyncLocalStorage<T> extends realAsyncHooks.AsyncLocalStorage<T> {
+  class AsyncLocalStorage<T> extends share(realAsyncHooks.AsyncLocalStorage)<T> {
     constructor(...args: []) {
       super(...args);
-      owner.cleanups.push(() => this.disable());
+      owner.cleanups.add(() => this.disable());
     }
   }
   const createHook = (callbacks: Record<string, Callback>): realAsyncHooks.AsyncHook => {
     const own = Object.entries(callbacks).map(([name, run]) => [name, onlyInside(owner, run)]);
     const hook = realAsyncHooks.createHook(Object.fromEntries(own));
-    owner.cleanups.push(() => hook.disable());
+    owner.cleanups.add(() => hook.disable());
     return hook;
   };
-  return { ...realAsyncHooks, AsyncLocalStorage, createHook };
+  return { ...baseModule(host, 'async_hooks'), AsyncLocalStorage, createHook };
 }
 
 /** `node:diagnostics_channel`, whose subscribers hear only their own process. */
-export function channelsModule(owner: SimProcess): Exports {
+export function channelsModule(host: Host): Exports {
+  const { owner } = host;
   const prefix = `process ${++processCount} `;
   const channels = new Map<string | symbol, realChannels.Channel>();
   const channel = (name: string | symbol): realChannels.Channel => {
@@ -49,20 +52,21 @@ export function channelsModule(owner: SimProcess): Exports {
       Reflect.deleteProperty(own, 'subscribe');
       own.subscribe(listener);
       own.subscribe = subscribe;
-      owner.cleanups.push(() => own.unsubscribe(listener));
+      owner.cleanups.add(() => own.unsubscribe(listener));
     };
     if (BUILT_IN_CHANNEL.test(String(name))) {
       const forward = onlyInside(owner, (message) => own.publish(message));
       realChannels.subscribe(name, forward);
-      owner.cleanups.push(() => realChannels.unsubscribe(name, forward));
+      owner.cleanups.add(() => realChannels.unsubscribe(name, forward));
     }
     return own;
   };
   const eventsOf = (name: string) =>
     Object.fromEntries(CHANNEL_EVENTS.map((event) => [event, channel(`tracing:${name}:${event}`)]));
   return {
-    ...realChannels,
+    ...baseModule(host, 'diagnostics_channel'),
     channel,
+    Channel: new Proxy(realChannels.Channel, { construct: (_, [name]) => channel(name) }),
     hasSubscribers: (name: string) => channel(name).hasSubscribers,
     subscribe: (name: string, listener: Callback) => channel(name).subscribe(listener),
     unsubscribe: (name: string, listener: Callback) => channel(name).unsubscribe(listener),
@@ -73,10 +77,36 @@ export function channelsModule(owner: SimProcess): Exports {
   };
 }
 
-/** `node:util`, which must not read the real command line. */
-export function utilModule(global: Global): Exports {
+/** `node:util`, which must neither read the real command line nor write to the real terminal. */
+export function utilModule(host: Host, global: Global, types: Exports): Exports {
+  const { owner } = host;
+  const debuglog = (section: string): unknown => {
+    const sections = (owner.env['NODE_DEBUG'] ?? '').toUpperCase().split(',');
+    const enabled = sections.includes(section.toUpperCase());
+    const log: Callback = (...args) =>
+      enabled &&
+      owner.console?.error(`${section.toUpperCase()} ${owner.pid}:`, realUtil.format(...args));
+    return Object.assign((...args: unknown[]) => void log(...args), { enabled });
+  };
+  const deprecate = (deprecated: Callback, text: string): Callback => {
+    let hasWarned = false;
+    const warn = (): void => {
+      if (!hasWarned) owner.print('stderr', `DeprecationWarning: ${text}\n`);
+      hasWarned = true;
+    };
+    return new Proxy(deprecated, {
+      apply(...call) {
+        warn();
+        return Reflect.apply(...call);
+      },
+    });
+  };
+  const log: Callback = (...args) =>
+    owner.console?.log(new global.Date().toUTCString(), '-', realUtil.format(...args));
   return {
-    ...realUtil,
+    ...baseModule(host, 'util'),
+    ...{ types, debuglog, debug: debuglog, deprecate },
+    ...('log' in realUtil && { log }),
     isDeepStrictEqual: comparing(realUtil.isDeepStrictEqual, global),
     parseArgs: (config?: realUtil.ParseArgsConfig) =>
       realUtil.parseArgs({ args: global.process.argv.slice(2), ...config }),
@@ -95,23 +125,6 @@ export function assertModule(global: Global): unknown {
   return Object.assign(copyOf(realAssert, STRICT_COMPARISONS), {
     strict: Object.assign(strict, { strict }),
   });
-}
-
-/** `node:vm`, for which "this context" is that of the process. */
-export function vmModule(global: Global): Exports {
-  class Script extends realVm.Script {
-    override runInThisContext(options?: realVm.RunningScriptOptions): unknown {
-      return this.runInContext(global, options);
-    }
-  }
-  return {
-    ...realVm,
-    Script,
-    runInThisContext: (code: string, options?: string) =>
-      realVm.runInContext(code, global, options),
-    compileFunction: (code: string, parameters?: string[], options?: object) =>
-      realVm.compileFunction(code, parameters, { parsingContext: global, ...options }),
-  };
 }
 
 function comparing(compare: (a: unknown, b: unknown) => unknown, global: Global): Callback {

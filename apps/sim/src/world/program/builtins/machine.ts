@@ -1,15 +1,17 @@
-import realDgram from 'node:dgram';
 import { EventEmitter } from 'node:events';
-import realOs from 'node:os';
 import { isLoopback } from '../network.ts';
 import { TEMPORARY } from './disk/node-disk.ts';
 import { callbackOf, type Exports, type Host } from './host.ts';
-import { refuse, refusing } from './refusal.ts';
+import { baseModule, refuse } from './refusal.ts';
 
+/** The user and the group of every process. */
+export const USER_ID = 1000;
 const MEMORY_BYTES = 8 * 2 ** 30;
 
 /** `node:os` of a Linux machine with two cores and one network interface. */
-export function osModule({ owner }: Host): Exports {
+export function osModule(host: Host): Exports {
+  const { owner } = host;
+  const homedir = (): string => owner.env['HOME'] ?? '/home/node';
   const inet = (address: string, bits: number, internal: boolean) => [
     {
       address,
@@ -22,7 +24,17 @@ export function osModule({ owner }: Host): Exports {
   ];
   const times = { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 };
   return {
-    ...realOs,
+    ...baseModule(host, 'os'),
+    homedir,
+    userInfo: () => ({
+      uid: USER_ID,
+      gid: USER_ID,
+      username: 'node',
+      homedir: homedir(),
+      shell: '/bin/sh',
+    }),
+    ...{ release: () => '6.0.0', version: () => 'simulated', machine: () => 'x86_64' },
+    ...{ getPriority: () => 0, setPriority() {} },
     tmpdir: () => owner.env['TMPDIR'] ?? TEMPORARY,
     hostname: () => owner.machine.name,
     networkInterfaces: () => ({
@@ -64,5 +76,5 @@ export function dgramModule(host: Host): Exports {
       send: refuse(host, 'node:dgram', 'send() of node:dgram'),
     });
   };
-  return { ...refusing(host, 'dgram', realDgram), createSocket };
+  return { ...baseModule(host, 'dgram'), createSocket };
 }

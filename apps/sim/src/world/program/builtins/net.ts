@@ -1,16 +1,37 @@
 import { EventEmitter } from 'node:events';
-import realNet from 'node:net';
+import { isIP } from 'node:net';
 import { isRecord } from '@ml/runtime';
 import type { SocketAddress } from '../connection.ts';
+import { share } from '../node-patches.ts';
 import { systemError } from '../node-realm.ts';
 import { KeepAlive } from '../process.ts';
-import { callbackOf, type Exports, type Host } from './host.ts';
-import { refusal } from './refusal.ts';
-import { addressOptions, type ConnectOptions, SimSocket } from './socket.ts';
+import { type Callback, callbackOf, type Exports, type Host } from './host.ts';
+import { baseModule, refusal } from './refusal.ts';
+import { addressOptions, type ConnectOptions, checkedPort, SimSocket } from './socket.ts';
+
+const servers = new WeakMap<
+  object,
+  { readonly methods: object; readonly sockets: ReadonlySet<SimSocket> }
+>();
+
+/** The methods of `net.Server`, for the prototype of a class whose instances have been through {@link makeServer}. */
+export const SERVER_METHODS: Readonly<Record<string, Callback>> = Object.fromEntries(
+  ['listen', 'close', 'ref', 'unref', 'address', 'getConnections'].map((name) => [
+    name,
+    function (this: object, ...args: unknown[]) {
+      return Reflect.get(Object(servers.get(this)?.methods), name)(...args);
+    },
+  ]),
+);
+
+/** The open sockets of a server. */
+export function socketsOf(server: object): Iterable<SimSocket> {
+  return servers.get(server)?.sockets ?? [];
+}
 
 /** `node:net` on the simulated network. */
 export function netModule(host: Host): Exports {
-  class Socket extends SimSocket {
+  class Socket extends share(SimSocket) {
     constructor(options?: ConnectOptions) {
       super(host, options);
     }
@@ -28,10 +49,20 @@ export function netModule(host: Host): Exports {
       if (onConnection !== undefined) this.on('connection', onConnection);
     }
   }
+  // An HTTP server is one too, and a subclass keeps the usual test.
+  Object.defineProperty(Server, Symbol.hasInstance, {
+    value(this: unknown, value: object): boolean {
+      return this === Server
+        ? servers.has(value)
+        : Function.prototype[Symbol.hasInstance].call(this, value);
+    },
+  });
+  Object.assign(Server.prototype, SERVER_METHODS);
   const connect = (...args: unknown[]): SimSocket =>
     new Socket(addressOptions(args)).connect(...args);
   return {
-    ...realNet,
+    ...baseModule(host, 'net'),
+    ...{ setDefaultAutoSelectFamily() {}, setDefaultAutoSelectFamilyAttemptTimeout() {} },
     Socket,
     Stream: Socket,
     Server,
@@ -41,12 +72,12 @@ export function netModule(host: Host): Exports {
   };
 }
 
-/** Gives an emitter the methods of `net.Server`. Returns its open sockets. */
+/** Gives an emitter the state of a `net.Server`. */
 export function makeServer(
   server: EventEmitter,
   host: Host,
   { allowHalfOpen, speaksHttp }: { readonly allowHalfOpen: boolean; readonly speaksHttp: boolean },
-): ReadonlySet<SimSocket> {
+): void {
   const { owner, network } = host;
   const alive = new KeepAlive(owner);
   const sockets = new Set<SimSocket>();
@@ -71,7 +102,7 @@ export function makeServer(
     if (path) throw refusal(host, 'node:net', `listening at the socket ${path}`);
     const named = name === owner.machine.name ? owner.machine.address : name;
     const address = name === 'localhost' ? '127.0.0.1' : named;
-    const port = Number(wanted) || network.freePort();
+    const port = checkedPort(wanted ?? 0) || network.freePort();
     const onAccepted = owner.inContext(serve);
     const stop = network.listen({
       owner,
@@ -110,7 +141,6 @@ export function makeServer(
     closing = true;
     closeIfDrained();
     alive.setActive(false);
-    if (speaksHttp) Reflect.get(server, 'closeIdleConnections')();
     return server;
   }
 
@@ -119,7 +149,7 @@ export function makeServer(
     return server;
   };
   Object.defineProperty(server, 'listening', { get: () => bound !== undefined });
-  Object.assign(server, {
+  const methods = {
     listen,
     close,
     ref: keep(true),
@@ -127,10 +157,12 @@ export function makeServer(
     address: () =>
       bound === undefined
         ? null
-        : { address: bound.address, family: `IPv${realNet.isIP(bound.address)}`, port: bound.port },
+        : { address: bound.address, family: `IPv${isIP(bound.address)}`, port: bound.port },
     getConnections: (callback: (error: null, count: number) => void) =>
       owner.complete(0, () => callback(null, sockets.size)),
-    [Symbol.asyncDispose]: () => new Promise((resolve) => close(resolve)),
+  };
+  servers.set(server, { methods, sockets });
+  Object.assign(server, {
+    [Symbol.asyncDispose]: () => new Promise((resolve) => Object(server).close(resolve)),
   });
-  return sockets;
 }

@@ -1,7 +1,8 @@
 import realPerfHooks from 'node:perf_hooks';
 import realV8 from 'node:v8';
-import type { SimProcess } from '../process.ts';
-import type { Exports } from './host.ts';
+import { share } from '../node-patches.ts';
+import type { Exports, Host } from './host.ts';
+import { baseModule } from './refusal.ts';
 
 interface Entry {
   readonly name: string;
@@ -14,8 +15,9 @@ const HEAP_BYTES = 2 ** 24;
 const HEAP_LIMIT_BYTES = 2 ** 32;
 
 /** `node:perf_hooks` in virtual time. Computation takes none, so the event loop never lags, and no collection is seen. */
-export function perfHooksModule(owner: SimProcess): Exports {
-  const now = (): number => owner.scheduler.now - owner.startedAt;
+export function perfHooksModule(host: Host): Exports {
+  const { owner } = host;
+  const now = (): number => owner.uptimeMs();
   const observers = new Map<object, (entry: Entry) => void>();
   let entries: Entry[] = [];
   const add = (entry: Entry): Entry => {
@@ -73,13 +75,41 @@ export function perfHooksModule(owner: SimProcess): Exports {
       observers.delete(this);
     }
   }
+  const PerformanceMark = new Proxy(share(realPerfHooks.PerformanceMark), {
+    construct: (real, [name, options], newTarget) =>
+      Reflect.construct(
+        real,
+        [name, { ...options, startTime: options?.startTime ?? now() }],
+        newTarget,
+      ),
+  });
+  const createHistogram = (options?: realPerfHooks.CreateHistogramOptions): unknown => {
+    const histogram = realPerfHooks.createHistogram(options);
+    let lastMs: number | undefined;
+    const recordDelta = (): void => {
+      if (lastMs !== undefined) histogram.record(Math.max(1, Math.round((now() - lastMs) * 1e6)));
+      lastMs = now();
+    };
+    return Object.assign(histogram, { recordDelta });
+  };
   const monitorEventLoopDelay = (): unknown =>
     Object.assign(realPerfHooks.createHistogram(), { enable: () => true, disable: () => true });
-  return { ...realPerfHooks, performance, PerformanceObserver, monitorEventLoopDelay };
+  const { timerify, eventLoopUtilization } = performance;
+  return {
+    ...baseModule(host, 'perf_hooks'),
+    ...{
+      performance,
+      PerformanceMark,
+      PerformanceObserver,
+      createHistogram,
+      monitorEventLoopDelay,
+    },
+    ...('timerify' in realPerfHooks && { timerify, eventLoopUtilization }),
+  };
 }
 
 /** `node:v8`, with a heap of constant size. */
-export function v8Module(): Exports {
+export function v8Module(host: Host): Exports {
   const constant = (figures: object): object =>
     Object.fromEntries(
       Object.entries(figures).map(([name, value]) => {
@@ -88,7 +118,16 @@ export function v8Module(): Exports {
       }),
     );
   return {
-    ...realV8,
+    ...baseModule(host, 'v8'),
+    // These would act on the real process, and change no result of a program.
+    ...{
+      setFlagsFromString() {},
+      setHeapSnapshotNearHeapLimit() {},
+      takeCoverage() {},
+      stopCoverage() {},
+    },
+    startupSnapshot: { isBuildingSnapshot: () => false },
+    getHeapCodeStatistics: () => constant(realV8.getHeapCodeStatistics()),
     getHeapStatistics: () => constant(realV8.getHeapStatistics()),
     getHeapSpaceStatistics: () => realV8.getHeapSpaceStatistics().map(constant),
   };

@@ -1,8 +1,13 @@
+import { METHODS } from 'node:http';
 import { isBuiltin } from 'node:module';
+import { resolve } from 'node:path';
 import { Readable, Writable } from 'node:stream';
 import { parseEnv } from 'node:util';
-import { realm } from '../node-realm.ts';
+import { realm, systemError } from '../node-realm.ts';
+import { useTimeZone } from '../node-scheduler.ts';
+import type { SimProcess } from '../process.ts';
 import type { Callback, Host } from './host.ts';
+import { USER_ID } from './machine.ts';
 import { refusal, refuse, refuseAddon } from './refusal.ts';
 
 /** Facts about the runtime that a simulated process shares with the real one. */
@@ -25,9 +30,8 @@ const MEMORY = {
   arrayBuffers: 0,
 };
 const IDS = ['getuid', 'geteuid', 'getgid', 'getegid'];
-const USER_ID = 1000;
 const USAGE = Object.keys(realm.process.resourceUsage());
-const { nextTick, cwd } = realm.process;
+const { nextTick } = realm.process;
 
 /** The global `process`, as far as the simulator reads it. */
 export interface ProcessObject {
@@ -48,7 +52,7 @@ export function processObject(host: Host, load: (name: string) => unknown): Proc
     });
     return Object.assign(writable, { fd, isTTY: false });
   };
-  const nanoseconds = (): bigint => BigInt(Math.round(owner.scheduler.now * 1000)) * 1000n;
+  const nanoseconds = (): bigint => BigInt(Math.round(owner.readClock() * 1000)) * 1000n;
   const hrtime = ([seconds = 0, nanos = 0]: readonly number[] = []): number[] => {
     const since = nanoseconds() - BigInt(seconds) * 1_000_000_000n - BigInt(nanos);
     return [Number(since / 1_000_000_000n), Number(since % 1_000_000_000n)];
@@ -61,26 +65,26 @@ export function processObject(host: Host, load: (name: string) => unknown): Proc
       pid: owner.pid,
       ppid: 1,
       title: 'node',
-      env: owner.env,
-      argv: [realm.process.execPath, host.program],
+      env: variables(owner),
+      argv: [realm.process.execPath, ...host.argv],
       argv0: 'node',
       execArgv: [],
       stdin: Readable.from([]),
       stdout: output('stdout', 1),
       stderr: output('stderr', 2),
-      cwd,
-      chdir: refuse(host, 'node:process', 'process.chdir()'),
+      cwd: () => owner.cwd,
+      chdir: (folder: string) => changeFolder(owner, folder, Object(load('fs'))),
+      report: { getReport: () => ({ header: reportHeader(), sharedObjects: [] }) },
       dlopen: (_module: unknown, path: string) => refuseAddon(host, path),
       getBuiltinModule: (name: string) =>
         isBuiltin(name) ? load(name.replace(/^node:/, '')) : undefined,
       loadEnvFile(path = '.env') {
         const text = Reflect.get(Object(load('fs')), 'readFileSync')(path, 'utf8');
-        for (const [name, value] of Object.entries(parseEnv(text))) owner.env[name] ??= `${value}`;
+        for (const [name, value] of Object.entries(parseEnv(text)))
+          Object(owner.events).env[name] ??= `${value}`;
       },
       ...Object.fromEntries(IDS.map((name) => [name, () => USER_ID])),
-      // Old packages read this internal when they load.
-      binding: (name: string) =>
-        name === 'constants' ? Reflect.get(realm.process, 'binding')(name) : {},
+      binding: (name: string) => binding(host, name),
       umask: () => 0o22,
       setSourceMapsEnabled() {},
       hasUncaughtExceptionCaptureCallback: () => false,
@@ -91,7 +95,7 @@ export function processObject(host: Host, load: (name: string) => unknown): Proc
       nextTick: (run: Callback, ...args: unknown[]) =>
         nextTick(() => owner.guard(() => run(...args))),
       hrtime: Object.assign(hrtime, { bigint: nanoseconds }),
-      uptime: () => (owner.scheduler.now - owner.startedAt) / 1000,
+      uptime: () => owner.uptimeMs() / 1000,
       memoryUsage: Object.assign(() => ({ ...MEMORY }), { rss: () => MEMORY.rss }),
       cpuUsage: () => ({ user: 0, system: 0 }),
       emitWarning: (warning: unknown) => owner.print('stderr', `Warning: ${warning}\n`),
@@ -104,4 +108,51 @@ export function processObject(host: Host, load: (name: string) => unknown): Proc
       },
     },
   );
+}
+
+/** `process.env`: it holds only strings, and a new `TZ` takes effect at once. */
+function variables(owner: SimProcess): SimProcess['env'] {
+  const changed = (name: string | symbol): true => {
+    if (name !== 'TZ') return true;
+    owner.timeZone = owner.env['TZ'] ?? 'UTC';
+    useTimeZone(owner.timeZone);
+    return true;
+  };
+  return new Proxy(owner.env, {
+    set: (env, name, value) => Reflect.set(env, name, `${value}`) && changed(name),
+    deleteProperty: (env, name) => Reflect.deleteProperty(env, name) && changed(name),
+  });
+}
+
+function changeFolder(owner: SimProcess, folder: string, fs: typeof import('node:fs')): void {
+  const path = resolve(owner.cwd, folder);
+  const stats = fs.statSync(path, { throwIfNoEntry: false });
+  if (stats?.isDirectory()) {
+    owner.cwd = fs.realpathSync(path);
+    return;
+  }
+  const [code, text] = stats
+    ? ['ENOTDIR', 'not a directory']
+    : ['ENOENT', 'no such file or directory'];
+  const fields = { syscall: 'chdir', path: owner.cwd, dest: folder };
+  throw systemError(code, `${code}: ${text}, chdir '${owner.cwd}' -> '${folder}'`, fields);
+}
+
+/** Packages read it to tell glibc from musl. */
+function reportHeader(): object {
+  return {
+    nodejsVersion: realm.process.version,
+    glibcVersionRuntime: '2.36',
+    glibcVersionCompiler: '2.28',
+  };
+}
+
+/** Old packages read these internals when they load. */
+function binding(host: Host, name: string): unknown {
+  if (name === 'constants') return Reflect.get(realm.process, 'binding')(name);
+  if (name !== 'http_parser') return {};
+  return {
+    methods: [...METHODS],
+    HTTPParser: refuse(host, 'node:http', "the parser of process.binding('http_parser')"),
+  };
 }

@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { systemError } from '../node-realm.ts';
+import { allowedExports } from './allowed.ts';
 import type { Exports, Host } from './host.ts';
 
 /** What the modules are for that no simulation can run. */
@@ -42,15 +43,10 @@ export function refuse(host: Host, module: string, what: string): () => never {
   };
 }
 
-/** A module with the same constants, whose functions are refused. */
-export function refusing(host: Host, name: string, real: object): Exports {
+/** What every simulated module starts from: the exports that are allowed, and a refusal in place of each other function. */
+export function baseModule(host: Host, name: string): Exports {
   const module = `node:${name}`;
-  return Object.fromEntries(
-    Object.entries(real).map(([key, value]) => {
-      if (typeof value === 'function') return [key, refuse(host, module, `${key}() of ${module}`)];
-      return [key, key === 'promises' ? refusing(host, `${name}/promises`, value) : value];
-    }),
-  );
+  return allowedExports(name, (key) => refuse(host, module, `${key}() of ${module}`));
 }
 
 /** Only a warning, because packages that survive it fall back on JavaScript. @throws always */

@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import { Duplex } from 'node:stream';
 import { isRecord, type Timer } from '@ml/runtime';
+import { PEERS } from '../activity.ts';
 import type { Endpoint } from '../connection.ts';
 import { isLoopback, isWildcard, type Listener } from '../network.ts';
 import { realm, systemError } from '../node-realm.ts';
@@ -19,8 +20,13 @@ export interface ConnectOptions {
   readonly signal?: AbortSignal;
 }
 
+// Taken now, because a test may install fake timers later.
+const { setImmediate: realSetImmediate } = realm;
 /** The default differs between versions of Node, and a run must not. */
 const HIGH_WATER_BYTES = 64 * 1024;
+
+const POSTGRES_HINT =
+  'use the option postgres, or --postgres, and connect to DATABASE_URL as the simulation sets it';
 
 /** The options in any of the argument lists that `connect` and `listen` take. */
 export function addressOptions([first, second]: readonly unknown[]): ConnectOptions {
@@ -28,6 +34,14 @@ export function addressOptions([first, second]: readonly unknown[]): ConnectOpti
   if (typeof first === 'string' && Number.isNaN(Number(first))) return { path: first };
   const port = typeof first === 'function' ? 0 : Number(first ?? 0);
   return { port, ...(typeof second === 'string' && { host: second }) };
+}
+
+/** @throws {RangeError} as Node does */
+export function checkedPort(given: unknown): number {
+  const port = Number(given);
+  if (Number.isInteger(port) && port >= 0 && port < 65_536) return port;
+  const text = `options.port should be >= 0 and < 65536. Received ${String(given)}.`;
+  throw Object.assign(new realm.RangeError(text), { code: 'ERR_SOCKET_BAD_PORT' });
 }
 
 /** `net.Socket` on the simulated network. */
@@ -42,6 +56,8 @@ export class SimSocket extends Duplex {
   readonly #alive: KeepAlive;
   #endpoint: Endpoint | undefined;
   #idleTimer: Timer | undefined;
+  /** What is at the other end. */
+  #dependency: string | undefined;
 
   constructor(host: Host, { allowHalfOpen = false, signal }: ConnectOptions = {}) {
     super({
@@ -97,6 +113,7 @@ export class SimSocket extends Duplex {
     const { port, path, timeout, ...options } = addressOptions(args);
     const host = options.host || 'localhost';
     if (path) throw refusal(this.#host, 'node:net', `a connection to the socket ${path}`);
+    if (port !== undefined) checkedPort(port);
     const { owner, names, network } = this.#host;
     const callback = callbackOf(args);
     if (callback !== undefined) this.once('connect', callback);
@@ -104,7 +121,8 @@ export class SimSocket extends Duplex {
     this.connecting = true;
     this.#alive.setActive(true);
     // A connection to anything but a replica is probably to a server that needs a fake.
-    const caller = network.isMachine(host) ? undefined : this.#host.caller();
+    const isSimulated = network.isMachine(host) || network.dependencyAt(host, owner.machine);
+    const caller = isSimulated ? undefined : this.#host.caller();
     if (caller?.isOurs === false) this.#recordIfUnreachable(host, Number(port), caller.dependency);
     if (isIP(host) !== 0) {
       this.#dial(isWildcard(host) ? '127.0.0.1' : host, Number(port), caller?.dependency);
@@ -133,7 +151,12 @@ export class SimSocket extends Duplex {
     this.#endpoint = endpoint;
     this.connecting = false;
     this.#alive.setActive(true);
-    const { owner } = this.#host;
+    const { owner, network } = this.#host;
+    owner.cleanups.add(this.#closeParser);
+    const { name, machine } = endpoint.remoteProcess;
+    // Replicas that join through loopback addresses share a machine.
+    const isNeighbour = name !== owner.name && machine === owner.machine;
+    this.#dependency = isNeighbour ? PEERS : network.dependencyAt(machine.address, owner.machine);
     endpoint.attach({
       onData: owner.inContext((bytes) => {
         const { onHandshake } = this;
@@ -205,6 +228,7 @@ export class SimSocket extends Duplex {
       return;
     }
     this.bytesWritten += chunk.length;
+    if (this.#dependency !== undefined) this.#host.owner.activity.use(this.#dependency);
     this.#touch();
     this.#host.journal.payloads?.add(this.#sends, chunk);
     // A copy, because the writer may reuse its buffer.
@@ -223,11 +247,23 @@ export class SimSocket extends Duplex {
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
     this.connecting = false;
     this.#endpoint?.close();
+    this.#host.owner.cleanups.delete(this.#closeParser);
     this.#alive.setActive(false);
     this.#touch();
     done(error);
     realm.process.nextTick(() => this.#host.owner.guard(() => this.emit('close', error !== null)));
   }
+
+  /** Node never collects an HTTP parser that is in use, and it would keep the whole simulation in memory. */
+  readonly #closeParser = (): void => {
+    if (!Reflect.get(this, 'parser')) return;
+    // Not now, because the parser may be on the stack.
+    realSetImmediate(() => {
+      const { parser } = Object(this);
+      parser?.remove();
+      parser?.close();
+    });
+  };
 
   get #sends(): string {
     return `${this.#host.owner.name} sends to ${this.remoteAddress}:${this.remotePort}`;
@@ -240,18 +276,22 @@ export class SimSocket extends Duplex {
     const isReachable = (): boolean => (isLocal ? network.hasListened(port) : names.isKnown(name));
     if (isReachable()) return;
     const by = dependency === undefined ? '' : ` by the package ${dependency}`;
-    const text = `a connection to ${name}:${port}${by} reaches no simulated server: ${replaceHint(dependency ?? 'name-of-its-client')}`;
+    const hint = port === 5432 ? POSTGRES_HINT : replaceHint(dependency ?? 'name-of-its-client');
+    const text = `a connection to ${name}:${port}${by} reaches no simulated server: ${hint}`;
     journal.refuse(owner.name, text, { unless: isReachable });
   }
 
   #dial(address: string, port: number, caller: string | undefined): void {
-    this.#host.network.dial(this.#host.owner, {
+    const { owner, network } = this.#host;
+    const dependency = network.dependencyAt(address, owner.machine);
+    if (dependency !== undefined) owner.activity.use(dependency);
+    network.dial(owner, {
       to: { address, port },
       wanted: () => !this.destroyed,
-      done: this.#host.owner.inContext((outcome) => {
+      done: owner.inContext((outcome) => {
         if (typeof outcome === 'string') {
           const hint =
-            caller !== undefined && !this.#host.network.isMachine(address)
+            caller !== undefined && !network.isMachine(address)
               ? `: no real server is reachable in a simulation; ${replaceHint(caller)}`
               : '';
           const fields = { syscall: 'connect', address, port };

@@ -1,5 +1,6 @@
 import { promisify } from 'node:util';
 import type { Timer } from '@ml/runtime';
+import { share } from '../node-patches.ts';
 import { systemError } from '../node-realm.ts';
 import { KeepAlive, type SimProcess } from '../process.ts';
 import type { Callback, Exports } from './host.ts';
@@ -96,6 +97,7 @@ export class SimTimers {
 
   /** `node:timers`, whose functions are also globals. */
   module(): Exports {
+    share(Timeout);
     const promises = this.#promises();
     const clear = (handle: unknown): void => {
       (handle instanceof Timeout ? handle : this.byId.get(Number(handle)))?.close();

@@ -4,8 +4,8 @@ import realTls from 'node:tls';
 import { isRecord } from '@ml/runtime';
 import { systemError } from '../node-realm.ts';
 import { callbackOf, type Exports, type Host } from './host.ts';
-import { makeServer } from './net.ts';
-import { refusal, refuse, refusing } from './refusal.ts';
+import { makeServer, SERVER_METHODS } from './net.ts';
+import { baseModule, refusal, refuse } from './refusal.ts';
 import { addressOptions, type ConnectOptions, SimSocket } from './socket.ts';
 
 type Pem = string | Buffer | readonly (string | Buffer)[];
@@ -65,11 +65,9 @@ export function tlsModule(host: Host): Exports {
       return value instanceof SimSocket && 'encrypted' in value;
     }
   }
-  const { checkServerIdentity, getCiphers } = realTls;
+  Object.assign(Server.prototype, SERVER_METHODS);
   return {
-    ...refusing(host, 'tls', realTls),
-    checkServerIdentity,
-    getCiphers,
+    ...baseModule(host, 'tls'),
     Server,
     TLSSocket,
     createServer: (...args: unknown[]) => new Server(...args),

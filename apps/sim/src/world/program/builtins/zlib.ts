@@ -1,12 +1,14 @@
 import { Transform, type TransformCallback } from 'node:stream';
 import realZlib from 'node:zlib';
+import { share } from '../node-patches.ts';
 import type { SimProcess } from '../process.ts';
 import { pooled } from './computation.ts';
 import { callbackOf, type Exports, type Host } from './host.ts';
-import { refusing } from './refusal.ts';
+import { baseModule } from './refusal.ts';
 
 /** `node:zlib`, whose results arrive in virtual time. */
 export function zlibModule(host: Host): Exports {
+  share(CodecStream);
   const names = Object.keys(realZlib);
   const synchronous = names.filter((name) => name.endsWith('Sync'));
   const streams = names
@@ -27,11 +29,9 @@ export function zlibModule(host: Host): Exports {
       ];
     });
   return {
-    ...refusing(host, 'zlib', realZlib),
-    constants: realZlib.constants,
+    ...baseModule(host, 'zlib'),
     ...Object.fromEntries(synchronous.map((name) => [name, Reflect.get(realZlib, name)])),
     ...Object.fromEntries(streams),
-    crc32: realZlib.crc32,
     ...pooled(
       host.owner,
       realZlib,

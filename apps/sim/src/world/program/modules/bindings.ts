@@ -58,7 +58,7 @@ export class ValueModule {
 
   link(): void {}
 
-  /** Node finds the names by reading the source. Here any name links, since they are known only after evaluation. */
+  /** Any name links, since they are known only after evaluation. `Sources.checkImports` refuses those that Node would. */
   binding(name: string): Binding {
     if (this.#loaded !== undefined) return Binding.of(this.#read(name));
     const binding = this.#bindings.get(name) ?? new Binding();

@@ -19,6 +19,8 @@ export interface Imported {
 export interface ModuleShape {
   /** The specifiers of its dependencies, in the order in which they are evaluated. */
   readonly requests: readonly string[];
+  /** Those of them that it imports `with { type: 'json' }`. */
+  readonly jsonRequests: ReadonlySet<string>;
   /** In the order of the setters that its code passes to `bind`. */
   readonly imports: readonly Imported[];
   /** By exported name: the index of a getter that its code passes to `bind`, or another module's export. */
@@ -91,11 +93,11 @@ export function rewriteModule(code: string): { text: string; shape: ModuleShape 
     `__module.bind([${locals.map((name) => `() => ${name}`)}],`,
     `[${variables.map((name) => `(__value) => { ${name} = __value; }`)}]); yield;`,
   ];
-  const { exports, stars, requests } = declared;
+  const { exports, stars, requests, jsonRequests } = declared;
   return {
     text: `${head.join(' ')}\n${edited(code, edits)}\n}`,
     shape: {
-      ...{ exports, stars, reassigned, isAsync },
+      ...{ exports, stars, jsonRequests, reassigned, isAsync },
       requests: [...requests],
       imports: [...imports.values()],
     },
@@ -106,6 +108,7 @@ export function rewriteModule(code: string): { text: string; shape: ModuleShape 
 class Declarations {
   readonly edits: Edit[] = [];
   readonly requests = new Set<string>();
+  readonly jsonRequests = new Set<string>();
   /** By local name. */
   readonly imports = new Map<string, Imported>();
   readonly exports = new Map<string, number | Imported>();
@@ -145,6 +148,8 @@ class Declarations {
     if (!('source' in node) || node.source?.type !== 'Literal') return;
     const specifier = String(node.source.value);
     this.requests.add(specifier);
+    const attributes = 'attributes' in node ? node.attributes : [];
+    if (attributes.some(({ value }) => value.value === 'json')) this.jsonRequests.add(specifier);
     this.edits.push([node.start, node.end, ';']);
     if (node.type === 'ExportAllDeclaration') {
       if (node.exported) this.exports.set(nameOf(node.exported), { specifier, name: '*' });

@@ -6,7 +6,7 @@ import { EsModule, type LinkedModule, type Namespace, ValueModule } from './bind
 import { CommonJs } from './node-commonjs.ts';
 import type { Compiled } from './node-compile.ts';
 import { packageOf } from './node-packages.ts';
-import { isCode, type Resolved, type Sources } from './node-sources.ts';
+import { isCode, type RequestKind, type Resolved, type Sources } from './node-sources.ts';
 
 /** What a {@link Loader} loads into, and what stands in for the modules that are no files. */
 export interface LoaderOptions {
@@ -14,12 +14,22 @@ export interface LoaderOptions {
   readonly sources: Sources;
   /** The loader of the code that all processes share. Undefined in that loader. */
   readonly shared: Loader | undefined;
+  /** The working directory of the process. */
+  cwd(): string;
+  /** Called before the top level of a file runs. */
+  onEvaluate(): void;
   builtin(name: string): unknown;
   fake(key: string): unknown;
   /** @throws always */
   loadAddon(path: string): never;
   /** Can wrap the exports of `@ml/cluster`. */
   observeCluster(exports: Namespace): Namespace;
+}
+
+/** A module that `NODE_OPTIONS` loads before the program. */
+export interface Preload {
+  readonly kind: RequestKind;
+  readonly specifier: string;
 }
 
 /** Loads ES modules, CommonJS and TypeScript into one realm. */
@@ -42,8 +52,12 @@ export class Loader {
   }
 
   /** Runs a program after the modules to `preload`, and resolves with its exports. */
-  async run(path: string, preload: readonly string[]): Promise<{ readonly exports: Namespace }> {
-    for (const specifier of preload) await this.import(specifier, resolve('index.js'));
+  async run(path: string, preload: readonly Preload[]): Promise<{ readonly exports: Namespace }> {
+    for (const { kind, specifier } of preload) {
+      const importer = resolve(this.#options.cwd(), 'index.js');
+      if (kind === 'import') await this.import(specifier, importer);
+      else this.commonJs.requireFrom(importer)(specifier);
+    }
     this.#main = path;
     const module = this.#file(path);
     await evaluate(module);
@@ -93,6 +107,7 @@ export class Loader {
   #esModule({ path, script, shape, isTypeScript }: Compiled, query: string): EsModule | undefined {
     if (shape === undefined) return undefined;
     const { global, sources } = this.#options;
+    sources.checkImports(path);
     const meta = {
       url: pathToFileURL(path).href + query,
       filename: path,
@@ -105,6 +120,7 @@ export class Loader {
       },
     };
     const scope = isTypeScript ? [this.commonJs.requireFrom(path), path, meta.dirname] : [];
+    this.#options.onEvaluate();
     const body = script.runInContext(global)(...scope);
     return new EsModule({
       path,

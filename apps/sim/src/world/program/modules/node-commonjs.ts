@@ -11,6 +11,8 @@ import type { Resolved, Sources } from './node-sources.ts';
 export interface CommonJsHost {
   readonly global: Global;
   readonly sources: Sources;
+  cwd(): string;
+  onEvaluate(): void;
   /** A module of Node, or a fake. */
   external(resolved: Resolved, importer: string): unknown;
   /** What `require()` of an ES module returns. */
@@ -124,6 +126,7 @@ export class CommonJs {
         }
         const { exports } = this;
         const scope = [loader.#requireOf(this), this, path, dirname(path)];
+        loader.#host.onEvaluate();
         const run = file.script.runInContext(global);
         return run.call(exports, exports, ...scope, loader.#host.importFrom(path));
       }
@@ -154,8 +157,9 @@ export class CommonJs {
   }
 
   #resolveFilename(specifier: string, parent?: CommonJsModule, folders?: string[]): string {
-    const importers = folders?.map((folder) => resolve(folder, 'index.js')) ?? [];
-    const [importer = parent?.filename || resolve('index.js'), ...others] = importers;
+    const cwd = this.#host.cwd();
+    const importers = folders?.map((folder) => resolve(cwd, folder, 'index.js')) ?? [];
+    const [importer = parent?.filename || resolve(cwd, 'index.js'), ...others] = importers;
     try {
       const { type, id } = this.#host.sources.resolve(specifier, importer, 'require');
       return type === 'builtin' ? specifier : id;

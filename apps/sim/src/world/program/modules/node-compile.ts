@@ -53,8 +53,10 @@ export function compileText(path: string, source: string): Compiled {
   let failure: unknown;
   for (const { format, transpiles } of attempts) {
     try {
+      // esbuild would also turn an ES module into CommonJS, which Node does not.
+      const keepsFormat = !isTypeScript && extname(path) !== '.jsx';
       const plain: Transpiled = transpiles
-        ? transpile(path, code, { format, keepsNames: !isOurs(path) })
+        ? transpile(path, code, { format: keepsFormat ? 'esm' : format, keepsNames: !isOurs(path) })
         : { code };
       const { text, shape } = wrap(plain.code, format, isTypeScript);
       const script = new Script(text, { filename: path, lineOffset: -1 });
@@ -71,6 +73,7 @@ export function compileText(path: string, source: string): Compiled {
 function formatsOf(path: string, needsModule: boolean): readonly ('cjs' | 'esm')[] {
   const extension = extname(path);
   if (extension.startsWith('.c')) return ['cjs'];
+  if (extension === '.js' && packageOf(path)?.type === 'commonjs') return ['cjs'];
   const isModule = needsModule || extension.startsWith('.m') || packageOf(path)?.type === 'module';
   return isModule ? ['esm'] : ['cjs', 'esm'];
 }

@@ -1,8 +1,9 @@
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, extname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { errorMessage } from '@ml/runtime';
 import { SimUsageError } from '../../../errors.ts';
+import { ALLOWED_GLOBALS } from '../builtins/allowed.ts';
 import { createRealm, setGlobals } from '../node-context.ts';
 import { realModule } from '../node-realm.ts';
 import { currentOwner } from '../node-scheduler.ts';
@@ -24,23 +25,32 @@ export interface Program {
 }
 
 const EXTENSIONS = ['.js', '.mjs', '.cjs', '.ts', '.mts', '.cts'];
+/** What shared code needs besides, and uses without clocks. */
+const SHARED_GLOBALS = ['AbortSignal', 'structuredClone'];
+/** How a script begins, or imports. No scenario has such a line. */
+const LOOKS_LIKE_CODE = /^#!|^[^#\n]*\brequire\(|^import\s*[\w{*'"]/m;
 const MAX_CACHED = 8;
 const cache = new Map<string, Program>();
 
-/** Whether a file name is that of a JavaScript or TypeScript program. */
+/** Whether a file is a JavaScript or TypeScript program. Without an extension, its text decides. */
 export function isProgramFile(name: string): boolean {
-  return EXTENSIONS.includes(extname(name));
+  if (extname(name) !== '') return EXTENSIONS.includes(extname(name));
+  return isFile(name) && LOOKS_LIKE_CODE.test(readFileSync(name, 'utf8'));
+}
+
+function isFile(path: string): boolean {
+  return existsSync(path) && statSync(path).isFile();
 }
 
 /** The real path of a program. @throws {SimUsageError} if there is no such program */
 export function programPath(file: string | URL): string {
   const text = String(file);
   const path = text.startsWith('file:') ? fileURLToPath(text) : resolve(text);
-  if (!isProgramFile(path)) {
+  if (!['', ...EXTENSIONS].includes(extname(path))) {
     const endings = EXTENSIONS.join(', ');
     throw new SimUsageError(`${path} is not a program: name a file that ends in one of ${endings}`);
   }
-  if (!existsSync(path)) {
+  if (!isFile(path)) {
     throw new SimUsageError(
       `there is no file ${path}; paths are relative to the working directory`,
     );
@@ -59,7 +69,7 @@ export function openProgram(path: string, fakes: readonly string[]): Program {
   if (cached?.sources.isFresh()) return cached;
   forgetPackages();
   forgetTsconfigs();
-  const sources = new Sources(fakes);
+  const sources = new Sources(fakes, { isBundled: /\.[cm]?ts$/.test(path) });
   try {
     sources.check(path);
   } catch (cause) {
@@ -78,7 +88,7 @@ export function openProgram(path: string, fakes: readonly string[]): Program {
 }
 
 function sharedLoader(sources: Sources): Loader {
-  const global = createRealm();
+  const global = createRealm([...ALLOWED_GLOBALS, ...SHARED_GLOBALS]);
   // The default logger is shared code, and writes to the console of whichever process is running.
   const console = Object.fromEntries(
     (['debug', 'info', 'log', 'warn', 'error'] as const).map((level) => [
@@ -93,5 +103,6 @@ function sharedLoader(sources: Sources): Loader {
   return new Loader({
     ...{ global, sources, shared: undefined, builtin: realModule },
     ...{ fake: unexpected, loadAddon: unexpected, observeCluster: (exports) => exports },
+    ...{ cwd: () => '/', onEvaluate() {} },
   });
 }

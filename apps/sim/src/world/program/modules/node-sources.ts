@@ -3,6 +3,7 @@ import { dirname, extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type * as Oxc from 'oxc-resolver';
 import { isPureModule, realRequire as require, systemError } from '../node-realm.ts';
+import { exportedNames } from './cjs-exports.ts';
 import { type Compiled, compileFile, versionOf } from './node-compile.ts';
 import { dependencyOf, isOurs, OUR_PACKAGES } from './node-packages.ts';
 import { aliasesOf } from './node-typescript.ts';
@@ -26,15 +27,20 @@ const LITERAL_REQUEST = /\b(?:require|import)\s*\(\s*['"`]([^'"`\n]+)['"`]/g;
 /** The files of one program: how specifiers resolve, and the compiled code. The loaders of all its processes use it. */
 export class Sources {
   readonly #fakes: readonly string[];
-  readonly #resolvers: Readonly<Record<RequestKind, Oxc.ResolverFactory>>;
+  readonly #isBundled: boolean;
+  readonly #resolvers = new Map<string, Oxc.ResolverFactory>();
+  readonly #checked = new Set<string>();
   readonly #resolved = new Map<string, Resolved>();
   readonly #files = new Map<string, Compiled>();
   readonly #shared = new Map<string, boolean>();
 
-  /** @param fakes names of modules, and real paths of files */
-  constructor(fakes: readonly string[]) {
+  /**
+   * @param fakes names of modules, and real paths of files
+   * @param isBundled whether the program is TypeScript. Its tools accept imports in all files that Node does not.
+   */
+  constructor(fakes: readonly string[], { isBundled }: { readonly isBundled: boolean }) {
     this.#fakes = fakes;
-    this.#resolvers = { import: resolverFor('import'), require: resolverFor('require') };
+    this.#isBundled = isBundled;
   }
 
   /** The files that were compiled so far. */
@@ -44,8 +50,7 @@ export class Sources {
 
   /** Whether the program's own files are as they were when they were compiled. */
   isFresh(): boolean {
-    this.#resolvers.import.clearCache();
-    this.#resolvers.require.clearCache();
+    for (const resolver of this.#resolvers.values()) resolver.clearCache();
     return [...this.#files.values()].every(
       ({ path, version }) => dependencyOf(path) !== undefined || versionOf(path) === version,
     );
@@ -95,6 +100,51 @@ export class Sources {
         if (type === 'file' && isCode(id)) reached.add(id);
       }
     }
+    for (const path of reached) this.checkImports(path);
+  }
+
+  /** @throws if Node would not link an ES module: it imports JSON without saying so, or a name that CommonJS does not show */
+  checkImports(path: string): void {
+    const { shape } = this.compiled(path);
+    if (shape === undefined || this.#checked.has(path) || this.#isLenient(path)) return;
+    const fileOf = (specifier: string): string | undefined => {
+      const { type, id } = this.resolve(specifier, path, 'import');
+      return type === 'file' ? id : undefined;
+    };
+    for (const specifier of shape.requests) {
+      if (!fileOf(specifier)?.endsWith('.json') || shape.jsonRequests.has(specifier)) continue;
+      const text = `${path} must import '${specifier}' with { type: 'json' }`;
+      throw systemError('ERR_IMPORT_ATTRIBUTE_MISSING', text);
+    }
+    const reexported = [...shape.exports.values()].filter((each) => typeof each !== 'number');
+    for (const { specifier, name } of [...shape.imports, ...reexported]) {
+      const file = ['default', '*', 'module.exports'].includes(name)
+        ? undefined
+        : fileOf(specifier);
+      if (file === undefined || (this.#namesOf(file)?.has(name) ?? true)) continue;
+      throw new SyntaxError(
+        `Named export '${name}' not found. ${path} imports it from '${specifier}', which is no ES module, and in which Node cannot see that name. Import the default export instead`,
+      );
+    }
+    this.#checked.add(path);
+  }
+
+  /** What Node lets an ES module import from CommonJS or JSON. Undefined for other files, whose names are checked later. */
+  #namesOf(path: string): ReadonlySet<string> | undefined {
+    if (!isCode(path)) return new Set();
+    const { shape, isTypeScript } = this.compiled(path);
+    if (shape !== undefined || isTypeScript) return undefined;
+    return exportedNames(path, {
+      read: (file) => this.compiled(file).source,
+      resolve: (specifier, importer) => {
+        const found = attempt(() => this.resolve(specifier, importer, 'require'));
+        return found?.type === 'file' && isCode(found.id) ? found.id : undefined;
+      },
+    });
+  }
+
+  #isLenient(importer: string): boolean {
+    return this.#isBundled || /\.([cm]?ts|[jt]sx)$/.test(importer) || isOurs(importer);
   }
 
   /** Whether a file that the program can reach imports a fake, or has its name in a string for a computed `require`. */
@@ -128,8 +178,11 @@ export class Sources {
     const request = specifier.startsWith('file:') ? fileURLToPath(specifier) : specifier;
     // Our packages load as ES modules either way, because only those are shared.
     const first = OUR_PACKAGES.test(request) ? 'import' : kind;
-    const find = (text: string, as: RequestKind = first): string | undefined =>
-      this.#resolvers[as].sync(dirname(importer), text).path;
+    const find = (text: string, as: RequestKind = first, isLenient = this.#isLenient(importer)) => {
+      const resolver = this.#resolvers.get(`${as} ${isLenient}`) ?? resolverFor(as, isLenient);
+      this.#resolvers.set(`${as} ${isLenient}`, resolver);
+      return resolver.sync(dirname(importer), text).path;
+    };
     const isTypeScript = /\.[cm]?tsx?$/.test(importer);
     const isBare = !/^[./]/.test(request) && !isOurs(importer);
     const aliases = isBare && isTypeScript ? aliasesOf(request, importer) : [];
@@ -141,7 +194,10 @@ export class Sources {
       const code = kind === 'import' ? 'ERR_MODULE_NOT_FOUND' : 'MODULE_NOT_FOUND';
       const from =
         kind === 'import' ? ` imported from ${importer}` : `\nRequire stack:\n- ${importer}`;
-      throw systemError(code, `Cannot find module '${specifier}'${from}`, {
+      const meant = kind === 'import' ? find(request, kind, true) : undefined;
+      const hint =
+        meant === undefined ? '' : `. Node wants the whole name of the file, which is ${meant}`;
+      throw systemError(code, `Cannot find module '${specifier}'${from}${hint}`, {
         requireStack: [importer],
       });
     }
@@ -155,13 +211,15 @@ export function isCode(path: string): boolean {
   return !['.json', '.node'].includes(extname(path));
 }
 
-/** Node's algorithm, with what TypeScript adds: an extension can be left out, and `.js` can stand for `.ts`. */
-function resolverFor(kind: RequestKind): Oxc.ResolverFactory {
+/** Node's algorithm. A lenient one adds what TypeScript does: any extension can be left out, and `.js` can stand for `.ts`. */
+function resolverFor(kind: RequestKind, isLenient: boolean): Oxc.ResolverFactory {
   const { ResolverFactory }: typeof Oxc = require('oxc-resolver');
   // A simulator that runs from its sources is in the repository, where the packages may not be built.
   const source = import.meta.url.endsWith('.ts') ? ['@ml/source'] : [];
+  const conditionNames = [kind, 'node', 'module-sync', ...source];
+  if (!isLenient) return new ResolverFactory({ conditionNames, fullySpecified: kind === 'import' });
   return new ResolverFactory({
-    conditionNames: [kind, 'node', 'module-sync', ...source],
+    conditionNames,
     extensions: ['.js', '.json', '.node', '.ts', '.tsx', '.jsx', '.mjs', '.cjs'],
     extensionAlias: {
       '.js': ['.js', '.ts', '.tsx', '.js/index.js', '.js.js'],

@@ -3,19 +3,20 @@ import type { Timer } from '@ml/runtime';
 import { seconds } from '../../../format.ts';
 import type { Host } from '../builtins/host.ts';
 import { SimSocket } from '../builtins/socket.ts';
-import type { Listener } from '../network.ts';
+import { isLoopback, type Listener } from '../network.ts';
 import { systemError } from '../node-realm.ts';
 import type { SimProcess } from '../process.ts';
 import type { Life } from '../record.ts';
 import type { PlannedRequest } from './options.ts';
 
-/** A status, or why there is none. */
+/** A status with the start of the body, or why there is none. */
 export type Outcome =
-  | { readonly status: number; readonly error?: undefined }
-  | { readonly error: string; readonly canRetry: boolean };
+  | { readonly status: number; readonly body: string; readonly error?: undefined }
+  | { readonly error: string; readonly canRetry: boolean; readonly hasTimedOut?: boolean };
 
 const IDEMPOTENT = ['GET', 'HEAD', 'OPTIONS', 'TRACE'];
 const REFUSAL_MS = 1;
+const KEPT_BODY_BYTES = 2048;
 
 /** One process of a replica, as the load balancer sees it. */
 export class Backend {
@@ -45,7 +46,8 @@ export class Backend {
 
   get listener(): Listener | undefined {
     const all = this.#client.network.httpListeners(this.owner);
-    return all.find(({ port }) => (this.#port ?? port) === port);
+    const fitting = all.filter(({ port }) => (this.#port ?? port) === port);
+    return fitting.find(({ address }) => !isLoopback(address)) ?? fitting[0];
   }
 
   /** Whether its keep-alive connection is open and idle. */
@@ -71,11 +73,16 @@ export class Backend {
     let limit: Timer;
     return new Promise<Outcome>((resolve) => {
       const outgoing = realHttp.request(options, (response) => {
-        response.on('end', () => resolve({ status: response.statusCode ?? 0 })).resume();
+        let body = '';
+        response.on('data', (chunk: Buffer) => {
+          if (body.length < KEPT_BODY_BYTES) body += chunk.toString('utf8', 0, KEPT_BODY_BYTES);
+        });
+        response.on('end', () => resolve({ status: response.statusCode ?? 0, body }));
         response.on('error', () => resolve({ error: 'an incomplete response', canRetry: false }));
       });
       limit = this.#client.owner.timer(how.timeoutMs, () => {
-        resolve({ error: `no response within ${seconds(how.timeoutMs)}`, canRetry: false });
+        const error = `no response within ${seconds(how.timeoutMs)}`;
+        resolve({ error, canRetry: false, hasTimedOut: true });
         outgoing.destroy();
       });
       outgoing.on('error', ({ code = 'an error' }: NodeJS.ErrnoException) => {

@@ -1,4 +1,6 @@
+import { PROBE_AGENT } from '../activity.ts';
 import type { Host } from '../builtins/host.ts';
+import { isLoopback } from '../network.ts';
 import type { SimProcess } from '../process.ts';
 import type { Life } from '../record.ts';
 import { Backend } from './backend.ts';
@@ -21,6 +23,10 @@ const USUAL_PROBES = [
 export class LoadBalancer {
   /** The path of the readiness probe; undefined if an open port is enough. */
   probePath: string | undefined;
+  /** The address of a server that a real load balancer could not reach. Requests go to it anyway, for the other checks. */
+  loopback: string | undefined;
+  /** Whether the replicas share one machine, where a load balancer can run too. */
+  isLocal: boolean = false;
   isStopped: boolean = false;
   readonly backends: Map<SimProcess, Backend> = new Map();
   readonly #client: Host;
@@ -34,6 +40,16 @@ export class LoadBalancer {
     this.#port = plan.port;
     this.#onChange = onChange;
     this.probePath = plan.readinessProbe;
+  }
+
+  /** The processes that have been ready, and have neither ended nor been asked to. */
+  get expected(): readonly SimProcess[] {
+    return [...this.backends.values()]
+      .filter(
+        ({ lifetime: { readyMs, stoppingMs, endMs } }) =>
+          readyMs !== undefined && (stoppingMs ?? endMs) === undefined,
+      )
+      .map(({ owner }) => owner);
   }
 
   /** The endpoints take turns. */
@@ -104,13 +120,16 @@ export class LoadBalancer {
   }
 
   async #isReady(backend: Backend): Promise<boolean> {
-    if (backend.listener === undefined) return false;
+    const { listener } = backend;
+    if (listener === undefined) return false;
+    if (isLoopback(listener.address) && !this.isLocal)
+      this.loopback ??= `${listener.address}:${listener.port}`;
     if (this.probePath === undefined) return true;
     return ((await this.#statusOf(backend, this.probePath)) ?? 500) < 400;
   }
 
   async #statusOf(backend: Backend, path: string): Promise<number | undefined> {
-    const request = planRequest({ path, headers: { 'user-agent': 'kube-probe' } });
+    const request = planRequest({ path, headers: { 'user-agent': PROBE_AGENT } });
     const outcome = await backend.send(request, { keepAlive: false, timeoutMs: PROBE.timeoutMs });
     return 'status' in outcome ? outcome.status : undefined;
   }

@@ -1,6 +1,6 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { inspect } from 'node:util';
-import { errorMessage } from '@ml/runtime';
+import { errorMessage, isRecord } from '@ml/runtime';
 import { SimUsageError } from '../../../errors.ts';
 import { checkOptions, type Duration, integer, milliseconds } from '../options.ts';
 
@@ -26,6 +26,8 @@ export interface TrafficOptions {
   readonly port?: number;
   /** A response that takes longer is slow. Default `1s`. */
   readonly slow?: Duration;
+  /** With false, each request waits for the one before it, so that none can race. Default true. */
+  readonly concurrent?: boolean;
 }
 
 /** A request as it is sent. */
@@ -43,6 +45,7 @@ export interface PlannedRequest {
 export interface TrafficPlan {
   readonly requests: readonly PlannedRequest[];
   readonly isNamed: boolean;
+  readonly isConcurrent: boolean;
   readonly readinessProbe: string | undefined;
   readonly port: number | undefined;
   readonly slowMs: number;
@@ -52,8 +55,16 @@ const MAX_REQUESTS = 1000;
 
 /** @throws {SimUsageError} */
 export function planTraffic(options: TrafficOptions): TrafficPlan {
-  checkOptions('traffic', options, { requests: 0, readinessProbe: 0, port: 0, slow: 0 });
-  const { requests, readinessProbe, port, slow = '1s' } = options;
+  checkOptions('traffic', options, {
+    requests: 0,
+    readinessProbe: 0,
+    port: 0,
+    slow: 0,
+    concurrent: 0,
+  });
+  const { requests, readinessProbe, port, slow = '1s', concurrent = true } = options;
+  if (typeof concurrent !== 'boolean')
+    throw new SimUsageError(`concurrent is ${inspect(concurrent)}; use true or false`);
   if (requests !== undefined && !Array.isArray(requests)) {
     throw new SimUsageError(`requests is ${inspect(requests)}; use a list such as ["GET /orders"]`);
   }
@@ -63,6 +74,7 @@ export function planTraffic(options: TrafficOptions): TrafficPlan {
       { ...planRequest('/'), accepts: (status: number) => status < 500 },
     ],
     isNamed: requests !== undefined,
+    isConcurrent: concurrent,
     readinessProbe: readinessProbe === undefined ? undefined : checkedPath(readinessProbe),
     port: port === undefined ? undefined : integer('port', port, 1, 65_535),
     slowMs: milliseconds('slow', slow, 1),
@@ -81,6 +93,11 @@ export function planRequest(given: string | TrafficRequest): PlannedRequest {
   const text = typeof body === 'string' ? body : JSON.stringify(body);
   const isJson = text !== undefined && (typeof body !== 'string' || /^\s*[[{]/.test(body));
   const headers: Record<string, string> = isJson ? { 'content-type': 'application/json' } : {};
+  if (!isRecord(request.headers ?? {}) || Array.isArray(request.headers)) {
+    throw new SimUsageError(
+      `${method} ${path}: write headers as a mapping, such as { authorization: Bearer abc }`,
+    );
+  }
   for (const [name, value] of Object.entries(request.headers ?? {})) {
     try {
       validateHeaderName(name);

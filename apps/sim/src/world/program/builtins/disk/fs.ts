@@ -4,10 +4,11 @@ import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
+import { share } from '../../node-patches.ts';
 import { realm } from '../../node-realm.ts';
 import { KeepAlive } from '../../process.ts';
 import { type Callback, callbackOf, type Exports, type Host } from '../host.ts';
-import { refusing } from '../refusal.ts';
+import { baseModule } from '../refusal.ts';
 import { fileOperations, textOf } from './operations.ts';
 
 type Operations = Readonly<Record<string, Callback>>;
@@ -28,17 +29,25 @@ const TRANSFERS: Readonly<Record<string, readonly [string, string]>> = {
 export function fsModule(host: Host): Exports {
   const { owner } = host;
   const operations = withReadForms(fileOperations(host));
+  const start = (
+    name: string,
+    args: readonly unknown[],
+    done: (error: unknown, result?: unknown) => void,
+  ): void =>
+    owner.complete(OPERATION_MS, () => {
+      let result: unknown;
+      try {
+        result = resultOf(operations, name, args);
+      } catch (error) {
+        return done(error);
+      }
+      done(undefined, result);
+    });
   const later: Later = (name, ...args) =>
     new Promise((resolve, reject) => {
-      owner.complete(OPERATION_MS, () => {
-        try {
-          resolve(resultOf(operations, name, args));
-        } catch (error) {
-          reject(error);
-        }
-      });
+      start(name, args, (error, result) => (error === undefined ? resolve(result) : reject(error)));
     });
-  const module = refusing(host, 'fs', realFs);
+  const module = baseModule(host, 'fs');
   for (const [name, run] of Object.entries(operations)) {
     const withCallback: Callback = (...args) => {
       const done = callbackOf(args) ?? (() => {});
@@ -46,9 +55,10 @@ export function fsModule(host: Host): Exports {
         if (name === 'exists') return [result];
         return [null, ...(name in TRANSFERS ? Object.values(Object(result)) : [result])];
       };
-      later(name, ...args.filter((arg) => arg !== done)).then(
-        (result) => owner.guard(() => done(...results(result))),
-        (error: unknown) => owner.guard(() => done(error)),
+      start(
+        name,
+        args.filter((arg) => arg !== done),
+        (error, result) => (error === undefined ? done(...results(result)) : done(error)),
       );
     };
     if (name === 'exists' || name in TRANSFERS) {
@@ -58,15 +68,13 @@ export function fsModule(host: Host): Exports {
       for (const each of [run, withCallback]) Reflect.set(each, 'native', each);
     Object.assign(module, { [name]: withCallback, [`${name}Sync`]: run });
   }
-  const { constants } = realFs;
   const [Stats, Dirent] = ['Stats', 'Dirent'].map(classNamed);
   const streams = streamsOf(module);
   return Object.assign(module, streams, {
-    ...{ Stats, Dirent, constants, watch: watchOf(host) },
+    ...{ Stats, Dirent, watch: watchOf(host) },
     promises: {
-      ...Object(module['promises']),
+      ...baseModule(host, 'fs/promises'),
       ...promisesOf(operations, later, streams),
-      constants,
     },
   });
 }
@@ -112,10 +120,14 @@ function streamsOf(fs: Exports) {
     // graceful-fs calls the constructor on an instance of its own subclass.
     function Stream(this: unknown, path: unknown, given: unknown): unknown {
       const options = typeof given === 'string' ? { encoding: given } : Object(given);
-      const args = [path, { fs, ...options, fd: options.fd?.fd ?? options.fd }];
-      return this instanceof Real ? Reflect.apply(Real, this, args) : Reflect.construct(Real, args);
+      // Without `fs`, Node would take the real one.
+      const args = [path, { ...options, fs: options.fs || fs, fd: options.fd?.fd ?? options.fd }];
+      return this instanceof Real
+        ? Reflect.apply(Real, this, args)
+        : Reflect.construct(Real, args, Stream);
     }
-    return Object.assign(Stream, { prototype: Object.create(Real.prototype) });
+    Object.setPrototypeOf(Stream.prototype, share(Real).prototype);
+    return Stream;
   };
   const [ReadStream, WriteStream] = [on(realFs.ReadStream), on(realFs.WriteStream)];
   return {
@@ -170,7 +182,7 @@ const HANDLE_METHODS = ['chmod', 'chown', 'datasync', 'stat', 'sync', 'truncate'
 function watchOf(host: Host): Callback {
   const { owner } = host;
   return (given, ...args) => {
-    const path = resolve(textOf(given));
+    const path = resolve(owner.cwd, textOf(given));
     const options = Object(args.find((arg) => typeof arg === 'object'));
     host.disk().prepare(path, options.recursive ? 'tree' : 'content');
     const [watcher, alive] = [new EventEmitter(), new KeepAlive(owner)];

@@ -9,6 +9,8 @@ export type Depth = 'name' | 'content' | 'tree';
 
 /** What `os.tmpdir()` returns. It exists on every disk. */
 export const TEMPORARY = '/tmp';
+/** It stays empty, because what is written to it never reaches the disk. */
+export const NULL_DEVICE = '/dev/null';
 const MAX_DISK_BYTES = 512 * 2 ** 20;
 const MAX_SYMLINKS = 40;
 
@@ -38,7 +40,8 @@ export class Disk {
     this.#volume = this.#at(createdUnixMs, () => new Volume());
     this.#incomplete.add(sep);
     this.prepare(TEMPORARY, 'name');
-    this.#at(createdUnixMs, () => this.#volume.mkdirSync(TEMPORARY, { recursive: true }));
+    this.#at(createdUnixMs, () => this.#volume.fromJSON({ [TEMPORARY]: null, [NULL_DEVICE]: '' }));
+    this.#known.add(dirname(NULL_DEVICE));
   }
 
   /** Calls a synchronous method of memfs. Its paths must have been prepared. */

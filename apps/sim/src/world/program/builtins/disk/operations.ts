@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { realm, systemError } from '../../node-realm.ts';
 import type { Callback, Host } from '../host.ts';
-import type { Depth } from './node-disk.ts';
+import { type Depth, type Disk, NULL_DEVICE } from './node-disk.ts';
 
 /**
  * The synchronous operations of `node:fs`, with what each leading argument is: a path that is needed to this depth, a
@@ -54,6 +54,8 @@ export function fileOperations(host: Host): Readonly<Record<string, Callback>> {
 class OpenFiles {
   readonly #host: Host;
   readonly #descriptors = new Map<number, unknown>();
+  /** Those of memfs that are open on the null device. */
+  readonly #discarding = new Set<unknown>([NULL_DEVICE]);
 
   constructor(host: Host) {
     this.#host = host;
@@ -75,18 +77,25 @@ class OpenFiles {
       const kind = OPERATIONS[name]?.[at] ?? 'other';
       if (kind === 'other') return arg;
       if (kind === 'fd' || typeof arg === 'number') return this.#inner(arg, name);
-      const path = resolve(textOf(arg));
+      const path = resolve(owner.cwd, textOf(arg));
       disk.prepare(path, isRecursive ? 'tree' : kind);
       return path;
     });
     if (WRITES.test(name)) {
       const bytes = bytesOf(data);
+      if (this.#discarding.has(prepared[0]))
+        return name.endsWith('File') ? undefined : partOf(name, args).length;
       disk.reserve(bytes.length);
       journal.payloads?.add(`${owner.name} writes to ${target}`, bytes);
     } else if (name.endsWith('truncate')) disk.reserve(Number(data ?? 0));
     try {
+      if (name === 'rename') checkRename(disk, prepared);
       const result = disk.call(`${name}Sync`, prepared, owner.unixMs());
-      if (name === 'close') this.#descriptors.delete(Number(target));
+      if (name === 'open' && prepared[0] === NULL_DEVICE) this.#discarding.add(result);
+      if (name === 'close') {
+        this.#descriptors.delete(Number(target));
+        this.#discarding.delete(prepared[0]);
+      }
       if (name === 'readdir' && Array.isArray(result)) result.sort(byName);
       return name === 'open' ? this.#add(result) : result;
     } catch (error) {
@@ -95,11 +104,9 @@ class OpenFiles {
   }
 
   /** Loggers such as pino write to the descriptors of standard output and error directly. */
-  #print(name: string, descriptor: number, [, data, offset, length]: readonly unknown[]): unknown {
+  #print(name: string, descriptor: number, args: readonly unknown[]): unknown {
     if (!WRITES.test(name)) return name === 'fstat' ? this.run('stat', ['/']) : undefined;
-    const isPart = name === 'write' && typeof data !== 'string' && typeof offset === 'number';
-    const rest = isPart ? bytesOf(data).subarray(offset) : bytesOf(data);
-    const bytes = isPart && typeof length === 'number' ? rest.subarray(0, length) : rest;
+    const bytes = partOf(name, args);
     this.#host.owner.print(descriptor === 1 ? 'stdout' : 'stderr', String(bytes));
     return bytes.length;
   }
@@ -147,9 +154,37 @@ export function textOf(path: unknown): string {
   throw Object.assign(new realm.TypeError(text), { code: 'ERR_INVALID_ARG_TYPE' });
 }
 
+/** memfs would replace whatever is at the new path. */
+function checkRename(disk: Disk, paths: readonly unknown[]): void {
+  const [from, to] = paths.map((path) =>
+    Object(disk.call('lstatSync', [path, { throwIfNoEntry: false }], 0)),
+  );
+  if (!from.isDirectory || !to.isDirectory || paths[0] === paths[1]) return;
+  const fail = (code: string, text: string): never => {
+    throw systemError(code, `${code}: ${text}, rename '${paths[0]}' -> '${paths[1]}'`);
+  };
+  if (from.isDirectory() && !to.isDirectory()) fail('ENOTDIR', 'not a directory');
+  if (!to.isDirectory()) return;
+  if (!from.isDirectory()) fail('EISDIR', 'illegal operation on a directory');
+  if (Object(disk.call('readdirSync', [paths[1]], 0)).length > 0)
+    fail('ENOTEMPTY', 'directory not empty');
+}
+
+/** The bytes that a write takes from its data. */
+function partOf(name: string, [, data, offset, length]: readonly unknown[]): Buffer {
+  const isPart = name === 'write' && typeof data !== 'string' && typeof offset === 'number';
+  const rest = isPart ? bytesOf(data).subarray(offset) : bytesOf(data);
+  return isPart && typeof length === 'number' ? rest.subarray(0, length) : rest;
+}
+
 function bytesOf(data: unknown): Buffer {
   if (Array.isArray(data)) return Buffer.concat(data.map(bytesOf));
-  if (!ArrayBuffer.isView(data)) return Buffer.from(String(data));
+  if (typeof data === 'string') return Buffer.from(data);
+  if (!ArrayBuffer.isView(data)) {
+    const text =
+      'The "data" argument must be of type string or an instance of Buffer, TypedArray, or DataView';
+    throw Object.assign(new realm.TypeError(text), { code: 'ERR_INVALID_ARG_TYPE' });
+  }
   return Buffer.from(data.buffer, data.byteOffset, data.byteLength);
 }
 

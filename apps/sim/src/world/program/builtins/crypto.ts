@@ -1,0 +1,208 @@
+import realCrypto, { type KeyObject } from 'node:crypto';
+import { promisify } from 'node:util';
+import type { Random } from '@ml/runtime';
+import { pooled } from './computation.ts';
+import { type Callback, callbackOf, type Exports, type Host } from './host.ts';
+import { bytesOfBigint, type KeyOptions, seedEcdh, seededPrime, seededPrivateKey } from './keys.ts';
+import { baseModule } from './refusal.ts';
+import { seededSubtle } from './web-crypto.ts';
+
+type Either = (make: (...args: never[]) => unknown, afterMs?: number) => Callback;
+
+/** Longer than any exponent needs to be, and shorter than any modulus. */
+const DH_KEY_BYTES = 32;
+const MIN_DH_BITS = 512;
+const POOLED = ['pbkdf2', 'scrypt', 'hkdf', 'sign', 'verify', 'checkPrime', 'argon2'];
+
+/** `node:crypto` with seeded random numbers and keys. */
+export function cryptoModule(host: Host): Exports {
+  const { owner, journal } = host;
+  const random = owner.random.fork('crypto');
+  const unseeded = (what: string): void => {
+    const text = `${what} takes real random numbers from OpenSSL, so a run that uses the result does not repeat exactly`;
+    journal.refuse(owner.name, text, { severity: 'warning' });
+  };
+  /** A function that returns its result, or passes it to a callback if there is one. */
+  const either: Either =
+    (make, afterMs = 0) =>
+    (...args) => {
+      const callback = callbackOf(args);
+      if (callback === undefined) return Reflect.apply(make, null, args);
+      const result = Reflect.apply(make, null, args.slice(0, -1));
+      return owner.complete(afterMs, () => callback(null, result));
+    };
+  const numbers = randomNumbers(random, either);
+  const { randomUUID, getRandomValues } = numbers;
+  const webcrypto = { subtle: seededSubtle(owner, random, unseeded), randomUUID, getRandomValues };
+  const inPool = pooled(
+    owner,
+    realCrypto,
+    POOLED.filter((name) => name in realCrypto),
+  );
+  return {
+    ...baseModule(host, 'crypto'),
+    ...inPool,
+    ...numbers,
+    ...keyGenerators(random, either, unseeded),
+    ...keyExchanges(random),
+    ...randomisedOperations(Object(inPool['sign']), unseeded),
+    ...webcrypto,
+    webcrypto,
+  };
+}
+
+function randomNumbers(random: Random, either: Either) {
+  const fill = <View extends ArrayBufferView | ArrayBuffer>(
+    view: View,
+    offset = 0,
+    size?: number,
+  ): View => {
+    const unit = Number(Reflect.get(view, 'BYTES_PER_ELEMENT') ?? 1);
+    const length = size === undefined ? view.byteLength - offset * unit : size * unit;
+    const { buffer = view, byteOffset = 0 } = Object(view);
+    new Uint8Array(buffer, byteOffset + offset * unit, length).set(random.bytes(length));
+    return view;
+  };
+  const randomBytes = either((size: number) => fill(Buffer.alloc(size)));
+  return {
+    ...{
+      randomBytes,
+      pseudoRandomBytes: randomBytes,
+      randomFill: either(fill),
+      randomFillSync: fill,
+    },
+    getRandomValues: (view: Uint8Array) => fill(view),
+    randomUUID: (): string =>
+      Buffer.from(random.bytes(15))
+        .toString('hex')
+        .replace(/(.{8})(.{4})(.{3})(.{3})/, '$1-$2-4$3-8$4-'),
+    randomInt: either((first: number, second?: number) => {
+      const [min, max] = second === undefined ? [0, first] : [first, second];
+      return min + Math.floor(random.float() * (max - min));
+    }),
+  };
+}
+
+function keyGenerators(random: Random, either: Either, unseeded: (what: string) => void): Exports {
+  const generateKeyPairSync = (type: string, options?: KeyOptions) => {
+    const privateKey = seededPrivateKey(random, type, options);
+    if (privateKey === undefined) {
+      const pair = Reflect.apply(realCrypto.generateKeyPairSync, null, [type, options]);
+      unseeded(`generating a key of type ${type}`);
+      return pair;
+    }
+    const { publicKeyEncoding, privateKeyEncoding } = Object(options);
+    const encoded = (key: KeyObject, encoding?: object): unknown =>
+      encoding ? key.export(Object(encoding)) : key;
+    if (privateKeyEncoding?.cipher !== undefined) unseeded('encrypting a private key');
+    return {
+      publicKey: encoded(realCrypto.createPublicKey(privateKey), publicKeyEncoding),
+      privateKey: encoded(privateKey, privateKeyEncoding),
+    };
+  };
+  const pairLater = either(generateKeyPairSync, 1);
+  const generateKeyPair: Callback = (...args) =>
+    pairLater(...args.slice(0, -1), (_: null, { publicKey, privateKey }: Exports) =>
+      callbackOf(args)?.(null, publicKey, privateKey),
+    );
+  const generateKeySync = (...args: Parameters<typeof realCrypto.generateKeySync>): KeyObject =>
+    realCrypto.createSecretKey(
+      random.bytes(realCrypto.generateKeySync(...args).symmetricKeySize ?? 0),
+    );
+  const generatePrimeSync = (
+    bits: number,
+    options: realCrypto.GeneratePrimeOptions = {},
+  ): unknown => {
+    if (options.safe || options.add !== undefined || !Number.isInteger(bits) || bits < 8) {
+      const prime = realCrypto.generatePrimeSync(bits, options);
+      unseeded('generating such a prime');
+      return prime;
+    }
+    const prime = seededPrime(random, bits);
+    return options.bigint ? prime : new Uint8Array(bytesOfBigint(prime)).buffer;
+  };
+  return {
+    ...{ generateKeyPairSync, generateKeySync, generatePrimeSync },
+    generateKeyPair: Object.assign(generateKeyPair, { [promisify.custom]: promisify(pairLater) }),
+    generateKey: either(generateKeySync, 1),
+    generatePrime: either(generatePrimeSync, 1),
+  };
+}
+
+function keyExchanges(random: Random): Exports {
+  // These are functions, because Node's own work with and without `new`.
+  function ECDH(curve: string): realCrypto.ECDH {
+    const ecdh = realCrypto.createECDH(curve);
+    const generateKeys = (...args: unknown[]): unknown => {
+      seedEcdh(random, ecdh);
+      return Reflect.apply(ecdh.getPublicKey, ecdh, args);
+    };
+    return Object.assign(ecdh, { generateKeys });
+  }
+  function DiffieHellman(prime: unknown, ...more: unknown[]): realCrypto.DiffieHellman {
+    // OpenSSL refuses a smaller size itself.
+    const isSize = typeof prime === 'number' && prime >= MIN_DH_BITS;
+    const given = isSize ? bytesOfBigint(seededSafePrime(random, prime)) : prime;
+    const exchange: realCrypto.DiffieHellman = Reflect.apply(realCrypto.createDiffieHellman, null, [
+      given,
+      ...more,
+    ]);
+    // generateKeys() keeps a private key that is set.
+    exchange.setPrivateKey(random.bytes(DH_KEY_BYTES));
+    return exchange;
+  }
+  function DiffieHellmanGroup(name: string): realCrypto.DiffieHellman {
+    const group = realCrypto.getDiffieHellman(name);
+    return DiffieHellman(group.getPrime(), group.getGenerator());
+  }
+  return {
+    ECDH: Object.assign(ECDH, { convertKey: realCrypto.ECDH.convertKey }),
+    ...{ DiffieHellman, DiffieHellmanGroup, createECDH: ECDH, createDiffieHellman: DiffieHellman },
+    ...{ createDiffieHellmanGroup: DiffieHellmanGroup, getDiffieHellman: DiffieHellmanGroup },
+  };
+}
+
+function seededSafePrime(random: Random, bits: number): bigint {
+  for (;;) {
+    const prime = 2n * seededPrime(random, bits - 1) + 1n;
+    if (realCrypto.checkPrimeSync(prime)) return prime;
+  }
+}
+
+/** ECDSA, DSA and RSA's paddings draw their numbers inside OpenSSL. They work, with a warning. */
+function randomisedOperations(sign: Callback, unseeded: (what: string) => void): Exports {
+  const checkSigning = (given: unknown): void => {
+    const { key = given, padding } = Object(given);
+    const { asymmetricKeyType: type } =
+      key instanceof realCrypto.KeyObject
+        ? key
+        : realCrypto.createPrivateKey(Object(given) === given ? Object(given) : `${given}`);
+    const isPss = padding === realCrypto.constants.RSA_PKCS1_PSS_PADDING;
+    if (isPss) unseeded('signing with RSA-PSS');
+    else if (!['rsa', 'ed25519', 'ed448'].includes(`${type}`))
+      unseeded(`signing with a key of type ${type}`);
+  };
+  function Sign(...args: Parameters<typeof realCrypto.createSign>): realCrypto.Sign {
+    const signer = realCrypto.createSign(...args);
+    const { sign: real } = signer;
+    const checked: Callback = (...given) => {
+      const signature = Reflect.apply(real, signer, given);
+      checkSigning(given[0]);
+      return signature;
+    };
+    return Object.assign(signer, { sign: checked });
+  }
+  return {
+    ...{ Sign, createSign: Sign },
+    sign(...args: unknown[]) {
+      const signature = sign(...args);
+      checkSigning(args[2]);
+      return signature;
+    },
+    publicEncrypt(...args: Parameters<typeof realCrypto.publicEncrypt>) {
+      const encrypted = realCrypto.publicEncrypt(...args);
+      unseeded('encrypting with RSA');
+      return encrypted;
+    },
+  };
+}

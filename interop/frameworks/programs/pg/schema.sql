@@ -1,1 +1,0 @@
-CREATE TABLE orders (id serial PRIMARY KEY, item text NOT NULL);
