@@ -1,12 +1,12 @@
 import { Console } from 'node:console';
 import { EventEmitter } from 'node:events';
+import { ALLOWED_GLOBALS, classModule } from '../allowed.ts';
 import type { Namespace } from '../modules/bindings.ts';
 import { Loader } from '../modules/loader.ts';
 import type { Program } from '../modules/node-program.ts';
 import { createRealm, type Global, setGlobals } from '../node-context.ts';
 import { share } from '../node-patches.ts';
 import { realm } from '../node-realm.ts';
-import { ALLOWED_GLOBALS, classModule } from './allowed.ts';
 import { consoleTimers, installClocks } from './clocks.ts';
 import { cryptoModule } from './crypto.ts';
 import { fsModule } from './disk/fs.ts';

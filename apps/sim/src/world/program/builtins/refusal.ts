@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
+import { allowedExports } from '../allowed.ts';
 import { systemError } from '../node-realm.ts';
-import { allowedExports } from './allowed.ts';
 import type { Exports, Host } from './host.ts';
 
 /** What the modules are for that no simulation can run. */

@@ -3,7 +3,7 @@ import { dirname, extname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { errorMessage } from '@ml/runtime';
 import { SimUsageError } from '../../../errors.ts';
-import { ALLOWED_GLOBALS } from '../builtins/allowed.ts';
+import { ALLOWED_GLOBALS } from '../allowed.ts';
 import { createRealm, setGlobals } from '../node-context.ts';
 import { realModule } from '../node-realm.ts';
 import { currentOwner } from '../node-scheduler.ts';

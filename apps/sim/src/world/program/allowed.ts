@@ -1,7 +1,7 @@
 // All that a program gets of the real Node. Nothing here does I/O, tells the time or draws a random number. What is not
 // listed is simulated or refused, and so is whatever a later Node adds.
-import { share } from '../node-patches.ts';
-import { realModule } from '../node-realm.ts';
+import { share } from './node-patches.ts';
+import { realModule } from './node-realm.ts';
 
 /** The names in a text, which is easier to read than a long list of strings. */
 const words = (text: string): readonly string[] => text.trim().split(/\s+/);
