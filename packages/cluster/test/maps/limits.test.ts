@@ -6,7 +6,7 @@ import { World, warningsOf } from '../support/world.ts';
 test('a write beyond a limit is refused and counted, and what is stored stays', async () => {
   const metrics = memoryMetrics();
   const maps = { maxItemBytes: 50, maxMapBytes: 80, maxMapItems: 3 };
-  const [a] = await new World().start(['a'], { maps, metrics, join: [] });
+  const [a] = await new World().start(['a'], { maps, metrics });
   const map = a.cluster.map('m');
   await map.set('a', 'x'.repeat(47));
   await expect(map.set('a', 'é'.repeat(24))).rejects.toThrow(
@@ -53,7 +53,7 @@ test('tombstones beyond their budget are dropped loudly, and the same ones on al
   const world = new World();
   const metrics = memoryMetrics();
   const maps = { maxTombstoneBytes: 100 * 260 };
-  const [a] = await world.start(['a'], { maps, metrics });
+  const [a] = await world.start(['a'], { maps, metrics, join: [] });
   const [b] = await world.start(['b'], { maps });
   const quietBytes = await world.bytesDuring(20_000);
   for (let at = 1000; at < 1300; at += 1) await (at % 2 ? a : b).cluster.map('m').delete(`${at}`);

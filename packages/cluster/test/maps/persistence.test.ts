@@ -213,7 +213,10 @@ test.each([undefined, 5000])(
       true,
       1,
     ]);
-    expect(warningsOf(stale)).toEqual([expect.stringContaining('starting without members')]);
+    expect(warningsOf(stale)).toEqual([
+      'this member is not ready yet',
+      expect.stringContaining('starting without members'),
+    ]);
   },
 );
 

@@ -16,7 +16,11 @@ function steps(zones: string, facts = {}): string[] {
     return { id: `${at}`, address, voter: letter === address };
   });
   const all = [];
-  for (let last = []; last !== members; members = withOneVoterChanged(last, { ...FACTS, ...facts })) {
+  for (
+    let last = [];
+    last !== members;
+    members = withOneVoterChanged(last, { ...FACTS, ...facts })
+  ) {
     last = members;
     expect(members[0].voter).toBe(true);
     all.push(members.flatMap(({ address, voter }) => (voter ? address : [])).join(''));
