@@ -45,7 +45,10 @@ export function sqliteStore(path: string): MapStore {
   };
 }
 
-/** Yarn's Plug'n'Play stays, because the thread would not find better-sqlite3 without it. */
+/**
+ * Yarn's Plug'n'Play stays, because the thread would not find better-sqlite3 without it.
+ * @internal exported for its test
+ */
 export function withoutPreloads(nodeOptions = ''): string {
   return nodeOptions.replace(PRELOAD, (flag) => (/\.pnp\.c?js"?$/.test(flag) ? flag : ''));
 }
