@@ -7,7 +7,7 @@ import type { PlannedRequest, TrafficPlan } from './options.ts';
 import { Problems } from './problems.ts';
 
 /** The mean pause between two requests of a client. Load peaks while a replica starts or stops, where the bugs are. */
-const KEEP_ALIVE_PAUSE_MS = { calm: 1000, peak: 6 };
+const KEEP_ALIVE_PAUSE_MS = { calm: 1000, peak: 6, closing: 0.1 };
 const NEW_CONNECTION_PAUSE_MS = { calm: 500, peak: 50 };
 const PEAK_MS = 2000;
 const TIMEOUT_MS = 10_000;
@@ -106,11 +106,14 @@ export class Clients {
       const isStopping = lifetime.stoppingMs !== undefined && owner.ending === undefined;
       const isLate = isStopping && this.#now > (lifetime.stoppingMs ?? 0) + TIMEOUT_MS;
       if (isLate && backend.listener === undefined) this.#heldOpen.add(lifetime.replica);
+      // server.close() hangs only if a request is in flight at that instant, which a quick handler makes unlikely.
+      const isClosing = !backend.isEndpoint && backend.listener !== undefined;
+      const load = isStopping ? (isClosing ? 'closing' : 'peak') : 'calm';
       await new Promise<void>((resolve) => {
         backend.wake = resolve;
         // Without jitter, the program's timers would meet the same phase of a request in every shutdown.
         const jitter = 2 * this.#client.owner.random.float();
-        owner.scheduler.after(jitter * KEEP_ALIVE_PAUSE_MS[isStopping ? 'peak' : 'calm'], resolve);
+        owner.scheduler.after(jitter * KEEP_ALIVE_PAUSE_MS[load], resolve);
       });
     }
     backend.wake = undefined;
