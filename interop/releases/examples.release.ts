@@ -48,14 +48,20 @@ const RETRY = { retry: 4 };
 
 test.each(RELEASES)('the examples of %s type-check and pass their tests', RETRY, async (commit) => {
   const project = upgradedExamples(await builtRelease(commit));
+  // NestJS needs other compiler options for its decorators.
+  const apart = ['examples/nestjs'].filter((folder) => existsSync(join(project, folder)));
   const tsconfig = {
     extends: './tsconfig.base.json',
     compilerOptions: { noEmit: true, isolatedDeclarations: false, customConditions: [] },
     include: ['examples/*/src'],
+    exclude: apart,
   };
   writeFileSync(join(project, 'tsconfig.json'), JSON.stringify(tsconfig));
   writeFileSync(join(project, 'vitest.config.mjs'), VITEST_CONFIG);
-  await runCommand([process.execPath, 'node_modules/typescript/bin/tsc'], project);
+  for (const folder of ['.', ...apart]) {
+    const tsc = [process.execPath, 'node_modules/typescript/bin/tsc', '--noEmit', '-p', folder];
+    await runCommand(tsc, project);
+  }
   const report = await runCommand(
     [process.execPath, 'node_modules/vitest/vitest.mjs', 'run'],
     project,
