@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { joinCluster } from '@ml/cluster';
 
-const OFFERED = 130_000;
+const OFFERED = 160_000;
 const [port, ...ports] = process.argv.slice(2).map(Number);
 const join = ports.map((each) => `127.0.0.1:${each}`);
 const cluster = await joinCluster({ host: '127.0.0.1', port, join, log: false });
