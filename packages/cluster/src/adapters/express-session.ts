@@ -6,6 +6,7 @@ import { ClusterOptionsError } from '../errors.ts';
 import type { ClusterMap } from '../maps/cluster-map.ts';
 import type { MapHandle } from '../maps/map-handle.ts';
 import { expressSession } from './node-session-classes.ts';
+import { isSameCookie, MIN_DRIFT_MS, type SessionCookie } from './session-cookie.ts';
 import { Revocations } from './session-revocations.ts';
 import type { DefaultSession, ExpressSessionStore, SessionMethods } from './store-types.ts';
 
@@ -15,8 +16,6 @@ const PARTITION_MS = 25 * 3_600_000;
 /** A request leaves the expiry as it is if that would move by less than this share of the lifetime, and this time. */
 const TOUCH_SHARE = 0.01;
 const MAX_TOUCH_MS = 10_000;
-/** Less than this between the expiry of an item and of its cookie is only latency. */
-const MIN_DRIFT_MS = 20;
 const MAX_DATE_MS = 8.64e15;
 const LOG_INTERVAL_MS = 60_000;
 const REPLICATED = { waitForReplicas: true } as const;
@@ -71,8 +70,8 @@ class ClusterSessions extends expressSession.Store {
   /** A tombstone would lose to a later save. These entries hide the session whatever is saved. */
   readonly #destroyed: ClusterMap<unknown>;
   readonly #ttlMs: number;
-  /** Session objects that were in the store before. Any other one starts a new session, even under a destroyed id. */
-  readonly #stored = new WeakSet<object>();
+  /** Session objects that were in the store before, with the cookie that they had there. Any other one starts a new session, even under a destroyed id. */
+  readonly #stored = new WeakMap<object, SessionCookie | undefined>();
 
   constructor(cluster: Cluster, options: SessionStoreOptions) {
     super();
@@ -87,8 +86,9 @@ class ClusterSessions extends expressSession.Store {
   }
 
   override createSession(...args: Parameters<Store['createSession']>): Session & SessionData {
+    const { cookie } = args[1];
     const session = super.createSession(...args);
-    this.#stored.add(session);
+    this.#stored.set(session, cookie);
     return session;
   }
 
@@ -131,8 +131,9 @@ class ClusterSessions extends expressSession.Store {
     const session = (await this.#destroyed.has(id)) ? undefined : await this.#sessions.get(id);
     if (session === undefined || (await this.#revocations?.admit(session)) === false) return null;
     // A touch moves the expiry of the item, but not that of the cookie in it.
-    const { cookie }: { cookie?: { expires?: unknown } } = session;
-    if (typeof cookie?.expires !== 'string') return session;
+    const { cookie }: { cookie?: { expires?: unknown; originalMaxAge?: unknown } } = session;
+    const isFixed = cookie?.originalMaxAge === null;
+    if (typeof cookie?.expires !== 'string' || isFixed) return session;
     const endsAt = this.#cluster.kv.runtime.clock.unixMs() + (this.#sessions.leftMs?.(id) ?? 0);
     if (endsAt > Date.parse(cookie.expires) + MIN_DRIFT_MS && endsAt < MAX_DATE_MS)
       cookie.expires = new Date(endsAt).toISOString();
@@ -144,9 +145,9 @@ class ClusterSessions extends expressSession.Store {
     const { isModified, sessionId } = session as { isModified?: unknown; sessionId?: unknown };
     const isFastify = typeof isModified === 'function' && sessionId === id;
     const wasStored = isFastify || this.#stored.has(session);
-    if (session instanceof expressSession.Session) this.#stored.add(session);
     // As other stores do: now, and by the plain rules of JSON.
     const data: SessionData = JSON.parse(JSON.stringify(session));
+    if (session instanceof expressSession.Session) this.#stored.set(session, data.cookie);
     const ttlMs = this.#ttlOf(session);
     const isUnchanged = isFastify && !isModified.call(session);
     if (await this.#destroyed.has(id)) {
@@ -154,14 +155,32 @@ class ClusterSessions extends expressSession.Store {
       await this.#destroyed.delete(id, REPLICATED);
     }
     const old = isUnchanged || this.#revocations ? await this.#sessions.get(id) : undefined;
-    if (isUnchanged && ttlMs > 0 && old && maxAgeOf(old) === maxAgeOf(data))
-      return await this.#touch(id, session);
+    if (isUnchanged && ttlMs > 0 && old) return await this.#renew(id, session, old);
     await this.#revocations?.stamp(data, old);
+    await this.#write(id, data, ttlMs);
+  }
+
+  async #write(id: string, data: SessionData, ttlMs: number): Promise<void> {
     if (ttlMs > 0) await this.#sessions.set(id, data, { ttlMs, ...REPLICATED });
     else await this.#sessions.delete(id, REPLICATED);
   }
 
   async #touch(id: string, session: SessionData): Promise<void> {
+    if (this.#stored.has(session) && isSameCookie(this.#stored.get(session), session.cookie))
+      return await this.#extend(id, session);
+    const old = await this.#sessions.get(id);
+    if (old !== undefined) await this.#renew(id, session, old);
+  }
+
+  /** Takes only the cookie of `session`, whose data can be older than the stored one. */
+  async #renew(id: string, session: SessionData, old: SessionData): Promise<void> {
+    if (!session.cookie || isSameCookie(old.cookie, session.cookie))
+      return await this.#extend(id, session);
+    const cookie = JSON.parse(JSON.stringify(session.cookie));
+    await this.#write(id, { ...old, cookie }, this.#ttlOf(session));
+  }
+
+  async #extend(id: string, session: SessionData): Promise<void> {
     const ttlMs = Math.max(1, this.#ttlOf(session));
     const shiftMs = Math.abs(ttlMs - (this.#sessions.leftMs?.(id) ?? 0));
     if (shiftMs >= Math.min(MAX_TOUCH_MS, ttlMs * TOUCH_SHARE))
