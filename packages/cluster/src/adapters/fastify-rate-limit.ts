@@ -1,5 +1,5 @@
 import type { Cluster } from '../api.ts';
-import { wireKey } from '../sharded/client.ts';
+import { type ShardedClient, wireKey } from '../sharded/client.ts';
 import type { Count } from '../sharded/core/operation.ts';
 import { openCounters, type RateLimitStoreOptions, ttlOf } from './counters.ts';
 
@@ -23,6 +23,9 @@ interface Settings {
   readonly routeInfo?: { readonly method?: string | readonly string[]; readonly url?: string };
 }
 
+/** The limits of the plugin's registrations so far, for each name. */
+const registered = new WeakMap<ShardedClient, string[]>();
+
 /**
  * A store for `@fastify/rate-limit` 10 and 11 that counts over all processes. Call it right after `joinCluster`:
  *
@@ -30,6 +33,7 @@ interface Settings {
  * await app.register(rateLimit, { max: 100, store: fastifyRateLimitStore(cluster) });
  * ```
  *
+ * If you register the plugin more than once, give each store a `name`, which replaces the plugin's `nameSpace`.
  * A crash loses at most the last 100 ms of hits. If no owner of a key answers, the request fails, or passes with `skipOnError`.
  * @throws {ClusterOptionsError}
  */
@@ -41,13 +45,38 @@ export function fastifyRateLimitStore(
 ) => Store {
   const counters = openCounters('fastifyRateLimitStore', 'fastify-rate-limit', cluster, options);
 
+  /** The plugin does not pass its `nameSpace` on, so registrations without a name are told apart by their order. */
+  function register(settings: Settings): string {
+    const limits = registered.get(counters) ?? [];
+    registered.set(counters, limits);
+    const limit = numbersOf(settings);
+    const position = limits.push(limit);
+    const { log } = cluster.kv.runtime;
+    if (position > 1 && options.name === undefined) {
+      log.warn(
+        { limit, position },
+        "fastifyRateLimitStore: limits without a name are matched across processes by their order; give each store a name, such as { name: 'login' }",
+      );
+      return `${position} `;
+    }
+    if (limit !== limits[0]) {
+      log.warn(
+        { name: options.name, limits },
+        'fastifyRateLimitStore: different limits share their counters; give each a store with a name of its own',
+      );
+    }
+    return '';
+  }
+
   return class LimitStore implements Store {
     readonly #settings: Settings;
+    readonly #registration: string;
     readonly #scope: string;
 
-    constructor(settings: Settings) {
+    constructor(settings: Settings, registration: string = register(settings)) {
       this.#settings = settings;
-      this.#scope = scopeOf(settings);
+      this.#registration = registration;
+      this.#scope = registration + scopeOf(settings);
     }
 
     incr(key: string, callback: Callback, windowMs: number, max: number): void {
@@ -65,7 +94,7 @@ export function fastifyRateLimitStore(
     }
 
     child(settings: Settings): Store {
-      return new LimitStore(settings);
+      return new LimitStore(settings, this.#registration);
     }
 
     async #hit(id: string, windowMs: number, max: number): Promise<Count> {
@@ -85,9 +114,14 @@ export function fastifyRateLimitStore(
 }
 
 /** Names a limit alike in all processes: by its route, or else by its numbers. */
-function scopeOf({ routeInfo, max, timeWindow }: Settings): string {
+function scopeOf(settings: Settings): string {
+  const { routeInfo } = settings;
   if (routeInfo === undefined) return 'global';
-  if (routeInfo.url !== undefined) return `${routeInfo.method} ${routeInfo.url}`;
+  if (routeInfo.url === undefined) return numbersOf(settings);
+  return `${routeInfo.method} ${routeInfo.url}`;
+}
+
+function numbersOf({ max, timeWindow }: Settings): string {
   return [max, timeWindow].map((each) => (typeof each === 'number' ? each : '*')).join('/');
 }
 
