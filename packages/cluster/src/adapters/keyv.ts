@@ -85,6 +85,7 @@ class Store implements ClusterStore {
   /** Each namespace that was ever set, since several `Keyv` may share this store. The longest first. */
   #namespaces: readonly string[] = [];
   #namespace: string | undefined;
+  #keyv6Count = 0;
 
   constructor(cache: ShardedClient, runtime: Runtime) {
     this.#runtime = runtime;
@@ -97,6 +98,13 @@ class Store implements ClusterStore {
    * Keyv 5 would call under another contract.
    */
   get capabilities(): undefined {
+    this.#keyv6Count += 1;
+    if (this.#keyv6Count === 2) {
+      this.#runtime.log.warn(
+        { namespace: this.#namespace },
+        'keyvStore: instances of Keyv 6 that share a store also share its last namespace; call keyvStore() for each',
+      );
+    }
     Object.assign(this, {
       hasMany: async (keys: string[]) => await Promise.all(keys.map((key) => this.has(key))),
       deleteMany: async (keys: string[]) => await Promise.all(keys.map((key) => this.delete(key))),
