@@ -31,17 +31,21 @@ export class Calls {
   begin(): Call {
     this.#lastSequence += 1;
     this.#open.add(this.#lastSequence);
+    this.#acknowledgeSoon();
     return { caller: this.#context.members.id, sequence: this.#lastSequence };
   }
 
   /** The write has its answer, or is not repeated any more. */
   end({ sequence }: Call, result: unknown): void {
-    const { runtime, signal } = this.#context;
     this.#open.delete(sequence);
     if (isValue(result)) this.#takenBytes += valueBytes(result);
-    if (signal.aborted) return;
-    if (this.#takenBytes > MAX_TAKEN_BYTES) this.#acknowledge();
-    else this.#timer ??= runtime.timers.after(DELAY_MS, () => this.#acknowledge());
+    if (this.#takenBytes > MAX_TAKEN_BYTES && !this.#context.signal.aborted) this.#acknowledge();
+    else this.#acknowledgeSoon();
+  }
+
+  #acknowledgeSoon(): void {
+    const { runtime, signal } = this.#context;
+    if (!signal.aborted) this.#timer ??= runtime.timers.after(DELAY_MS, () => this.#acknowledge());
   }
 
   #acknowledge(): void {
@@ -53,6 +57,8 @@ export class Calls {
     this.#takenBytes = 0;
     messages.multicast(others, this.#topic, oldest - 1);
     this.#onEnded(members.id, oldest - 1);
+    // An owner refuses an open write for as long as it has a wrong number, or the record of a large value, from this member.
+    if (this.#open.size > 0) this.#acknowledgeSoon();
   }
 
   #onEnded(caller: string, sequence: unknown): void {
