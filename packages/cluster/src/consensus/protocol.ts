@@ -44,7 +44,7 @@ const WIRE_FIELDS = {
 };
 const SAME_FIELDS =
   `type group term stage parent address past late isOneWay snapshot position hasDocument names
-  members id listed voter established provenFrom`.split(/\s+/);
+  members id listed voter established provenFrom canCommit`.split(/\s+/);
 const WIRE_TYPES = {
   requestVote: 'poll',
   timeoutNow: 'handover',
@@ -97,7 +97,12 @@ export function decoder(
     }),
     commit: shape({ ...header, index: integer }),
     snapshot: shape({ ...header, snapshot }),
-    ack: shape({ ...header, index: integer, canQuiesce: optional(flag) }),
+    ack: shape({
+      ...header,
+      index: integer,
+      canQuiesce: optional(flag),
+      canCommit: optional(flag),
+    }),
     requestVote: shape({ ...header, isPreVote: flag, position: shape(position) }),
     vote: shape({ ...header, isPreVote: flag }),
     timeoutNow: shape(header),

@@ -3,8 +3,9 @@ import { describe, expect, test } from 'vitest';
 import { Fleet } from '../jobs/fleet.ts';
 import { warningsOf } from '../support/world.ts';
 
-async function started(count = 3, options = {}) {
+async function started(count = 3, options = {}, seed = 1) {
   const fleet = new Fleet({
+    seed,
     once: () => undefined,
     onStart: ({ cluster }) => cluster.locks(options),
   });
@@ -234,21 +235,24 @@ test('locks go on when the first of three machines is lost', async () => {
   expect(await secondsUntil(fleet, lock)).toBeLessThan(6);
 });
 
-test.each([4000, 10_000, 30_000])(
-  'a lease of %i ms outlasts a block of half its length',
-  async (leaseMs) => {
-    const { fleet, processes, locks, settle } = await started(3, { leaseMs });
-    const held = await settle(Promise.all(locks.map((each, at) => each.acquire(`doc ${at}`))));
-    for (let turn = 0; turn < 12; turn++) {
-      await fleet.wait(2 + (turn * leaseMs) / 47_000);
-      processes[turn % 3].pause();
-      await fleet.wait(leaseMs / 2000);
-      processes[turn % 3].resume();
-      await fleet.wait(leaseMs / 4000);
-    }
-    expect(held.map(({ signal }) => signal.aborted)).toEqual([false, false, false]);
-  },
-);
+test.each([
+  [4000, 1],
+  [4000, 2],
+  [4000, 5],
+  [10_000, 1],
+  [30_000, 1],
+])('a lease of %i ms outlasts a block of half its length, seed %i', async (leaseMs, seed) => {
+  const { fleet, processes, locks, settle } = await started(3, { leaseMs }, seed);
+  const held = await settle(Promise.all(locks.map((each, at) => each.acquire(`doc ${at}`))));
+  for (let turn = 0; turn < 12; turn++) {
+    await fleet.wait(2 + (turn * leaseMs) / 47_000);
+    processes[turn % 3].pause();
+    await fleet.wait(leaseMs / 2000);
+    processes[turn % 3].resume();
+    await fleet.wait(leaseMs / 4000);
+  }
+  expect(held.map(({ signal }) => signal.aborted)).toEqual([false, false, false]);
+});
 
 test('the defaults of the Web Locks API are accepted, and its other modes refused', async () => {
   const { locks, settle } = await started();
@@ -274,4 +278,29 @@ test('bad arguments are refused with advice', async () => {
   expect(() => processes[0].cluster.locks({ leaseMs: 5000 })).toThrow(
     'called before with other options',
   );
+});
+
+test('a blocked follower, or one that was sent no entries, delays no lock', async () => {
+  const { fleet, processes, locks } = await started();
+  const turn = (at) =>
+    secondsUntil(
+      fleet,
+      locks[at].request('doc', () => {}),
+    );
+  const slow = [];
+  for (const [blocked, process] of processes.entries()) {
+    for (const at of [0, 0, 1, 1, 2, 2]) expect(await turn(at)).toBeLessThan(0.05);
+    process.pause();
+    const others = [0, 1, 2].filter((at) => at !== blocked);
+    const done = Promise.all(others.map((at) => locks[at].request(`doc ${at}`, () => {})));
+    let isDone = false;
+    void done.then(() => {
+      isDone = true;
+    });
+    await fleet.wait(0.08);
+    if (!isDone) slow.push(blocked);
+    process.resume();
+    await fleet.runtime.settle(done);
+  }
+  expect(slow, 'only the leader is needed').toHaveLength(1);
 });

@@ -74,11 +74,11 @@ export class Consensus {
 
   /** Milliseconds until {@link flush} is due without input. */
   get idleMs(): number {
-    const { campaignAt, idleUntil } = this.#raft;
+    const { dueAt, idleUntil } = this.#raft;
     const isIdle =
       this.#application.isIdle && this.#announced.size === 0 && this.#leaveBy === undefined;
     const tickAt = isIdle ? Math.max(this.#tickAt, idleUntil) : this.#tickAt;
-    return Math.min(tickAt, campaignAt, this.#requestsDueAt) - this.time.now;
+    return Math.min(tickAt, dueAt, this.#requestsDueAt) - this.time.now;
   }
 
   /** The id of the group that this process is in or is joining. Empty before the first. */

@@ -77,11 +77,16 @@ export interface Proposer {
   receive(from: string, request: Payload, isMember: boolean): void;
   /** Whether requests wait: of one member, or of any. */
   hasRequests(from?: string): boolean;
-  /**
-   * Decides on the requests and changes the state. Undefined if nothing changes.
-   * `isAwaited`: a member waits for the commit, so the news cannot wait for a heartbeat.
-   */
-  propose(round: Round): { readonly update: Payload; readonly isAwaited: boolean } | undefined;
+  /** Decides on the requests and changes the state. Undefined if nothing changes. */
+  propose(round: Round): Proposal | undefined;
+}
+
+export interface Proposal {
+  readonly update: Payload;
+  /** A member waits for the commit, so the news cannot wait for a heartbeat. */
+  readonly isAwaited: boolean;
+  /** If only these members wait, the entry goes at once just to them and to a majority. */
+  readonly awaitedBy?: ReadonlySet<string> | undefined;
 }
 
 export function snapshotOf({ position, configuration }: Document, state: Application): Snapshot {

@@ -16,6 +16,8 @@ const QUIESCENT_MS = 2000;
 const EARLY_MS = 500;
 /** A follower asks for a snapshot with each append until one arrives. Answering each would flood a slow one. */
 const SNAPSHOT_INTERVAL_MS = 2000;
+/** A follower that lacks this many entries gets them with the next, which bounds that message. */
+const MAX_THRIFTY_ENTRIES = 64;
 
 /** What the leader of one term works on. */
 export interface Leadership {
@@ -37,6 +39,7 @@ interface Follower {
   requestedAt: number;
   snapshotAt: number;
   canQuiesce: boolean;
+  canCommit: boolean;
 }
 
 /** Followers that get the same append. */
@@ -44,6 +47,7 @@ interface Audience {
   readonly previous: Position;
   readonly isLate: boolean;
   readonly isOneWay: boolean;
+  readonly commitIndex: number;
   readonly ids: string[];
 }
 
@@ -93,23 +97,33 @@ export class Followers {
   }
 
   /** True if the follower holds an entry of this term for the first time. */
-  acknowledge(id: string, { index, canQuiesce = false }: MessageOf<'ack'>): boolean {
+  acknowledge(
+    id: string,
+    { index, canQuiesce = false, canCommit = false }: MessageOf<'ack'>,
+  ): boolean {
     const follower = this.#all.get(id);
     if (follower === undefined) return false;
     const isFirst = follower.matchIndex < 0 && index >= 0;
     follower.matchIndex = Math.max(follower.matchIndex, index);
     follower.canQuiesce = canQuiesce;
+    follower.canCommit ||= canCommit;
     if (index < 0) this.#sendSnapshot(follower);
     return isFirst;
   }
 
-  /** Replicates the latest entry. */
-  publish(entry: Entry, commitIndex: number): void {
+  /** Replicates the latest entry. Returns whether it was *thrifty*: only `awaitedBy` and a majority were sent it. */
+  publish(entry: Entry, commitIndex: number, awaitedBy?: ReadonlySet<string>): boolean {
     const { position } = this.#leadership.document;
+    const few = awaitedBy && this.#majorityWith(awaitedBy);
     this.#backlog.push(entry);
     for (const follower of entry.configuration ? this.#track(position) : [])
       this.#sendSnapshot(follower);
-    this.#append(commitIndex, (follower, isQuiet) => !isQuiet && follower.sent !== position);
+    this.#append(
+      commitIndex,
+      (follower, isQuiet) =>
+        few?.has(follower.member.id) ?? (!isQuiet && follower.sent !== position),
+    );
+    return few !== undefined;
   }
 
   heartbeat(commitIndex: number): void {
@@ -118,7 +132,7 @@ export class Followers {
     });
   }
 
-  /** Sends quiescent followers the entries that they lack. */
+  /** Sends all followers the entries that they lack. */
   catchUp(commitIndex: number): void {
     const { position } = this.#leadership.document;
     if (this.#backlog.length > 0) this.#append(commitIndex, ({ sent }) => sent !== position);
@@ -134,6 +148,32 @@ export class Followers {
       ids.push(id);
     }
     this.#leadership.send(ids, { type: 'commit', index: commitIndex }, true);
+  }
+
+  /** These members, and the voters that answered last to make a majority. Undefined if all have to get the next entry. */
+  #majorityWith(ids: ReadonlySet<string>): ReadonlySet<string> | undefined {
+    const { options } = this.#context;
+    const voters = this.#leadership.document.configuration.members.filter(({ voter }) => voter);
+    const needed = majority(voters.length);
+    if (this.#backlog.length >= MAX_THRIFTY_ENTRIES || minimumOf(options) > needed)
+      return undefined;
+    const chosen = new Set(ids).add(options.id);
+    const others = voters.filter(({ id }) => !chosen.has(id));
+    const missing = Math.max(0, needed - (voters.length - others.length));
+    others.sort((a, b) => this.matchIndexOf(b) - this.matchIndexOf(a));
+    for (const { id } of others.slice(0, missing)) chosen.add(id);
+    return chosen;
+  }
+
+  /**
+   * Whether the latest entry is committed once this follower has it. It is an entry of this term, and the leader has it, so
+   * this is the majority that the leader would count on the answer. An older release would not check its incarnation.
+   */
+  #commitsAt({ member, canCommit }: Follower): boolean {
+    const { options } = this.#context;
+    const { members } = this.#leadership.document.configuration;
+    if (!canCommit || minimumOf(options) > 2) return false;
+    return isQuorum(members, ({ id }) => id === options.id || id === member.id);
   }
 
   /** Follows the configuration. Returns the new followers. */
@@ -182,19 +222,22 @@ export class Followers {
         // A lease may be renewed only by a leader that still has its majority, and that hears the holder.
         const isLate = !isConfirmed || silenceMs > LATE_MS + (isQuiet ? QUIESCENT_MS : 0);
         const isOneWay = isQuiet && silenceMs < QUIESCENT_MS - EARLY_MS;
-        audienceOf(audiences, follower.sent, isLate, isOneWay).ids.push(id);
+        const previous = follower.sent;
+        const commits = previous !== position && this.#commitsAt(follower);
         follower.sent = position;
-        follower.commitIndex = commitIndex;
+        follower.commitIndex = commits ? position.index : commitIndex;
+        audienceOf(audiences, previous, isLate, isOneWay, follower.commitIndex).ids.push(id);
       }
       oldest = Math.min(oldest, follower.sent.index);
     }
-    for (const { previous, isLate, isOneWay, ids } of audiences) {
+    for (const audience of audiences) {
+      const { previous, isLate, isOneWay, ids } = audience;
       const entry = this.#entrySince(previous);
       const body: GroupBody = {
         type: 'append',
         previous,
         index: position.index,
-        commitIndex,
+        commitIndex: audience.commitIndex,
         late: isLate ? ids : [],
         ...(entry && { entry }),
         ...(isOneWay && { isOneWay }),
@@ -244,6 +287,7 @@ function newFollower(member: Member, sent: Position, now: number): Follower {
     requestedAt: never,
     snapshotAt: never,
     canQuiesce: false,
+    canCommit: false,
   };
 }
 
@@ -252,11 +296,16 @@ function audienceOf(
   previous: Position,
   isLate: boolean,
   isOneWay: boolean,
+  commitIndex: number,
 ): Audience {
   const known = all.find(
-    (each) => each.previous === previous && each.isLate === isLate && each.isOneWay === isOneWay,
+    (each) =>
+      each.previous === previous &&
+      each.isLate === isLate &&
+      each.isOneWay === isOneWay &&
+      each.commitIndex === commitIndex,
   );
-  const audience = known ?? { previous, isLate, isOneWay, ids: [] };
+  const audience = known ?? { previous, isLate, isOneWay, commitIndex, ids: [] };
   if (known === undefined) all.push(audience);
   return audience;
 }

@@ -16,6 +16,8 @@ const GATHER_MS = 2000;
 const OLD_REQUEST_LIFE_MS = 45_000;
 /** A leader that hands over writes nothing for this long: a new entry would cost its successor the election. */
 const TRANSFER_MS = 1000;
+/** An entry that went only to a majority goes to all if it is not committed by then. Otherwise one slow voter would stall it. */
+const HEDGE_MS = 5;
 
 /**
  * Writes the entries of one term. Requests wait while an entry is in flight, and the next entry takes them all. So a change
@@ -39,6 +41,7 @@ export class Leader {
   #awaitedIndex = 0;
   /** Whether members and leases have to be checked in the next entry. */
   #needsReview: boolean = true;
+  #hedgeAt: number | undefined;
   #transfersUntil = 0;
   /** The group has been proven since this time, or longer. */
   #provenAt: number;
@@ -58,6 +61,11 @@ export class Leader {
 
   get commitIndex(): number {
     return this.#commitIndex;
+  }
+
+  /** Set while the latest entry is not committed, and was sent only to a majority. */
+  get hedgeAt(): number | undefined {
+    return this.#hedgeAt;
   }
 
   get isConfirmed(): boolean {
@@ -81,6 +89,8 @@ export class Leader {
       this.#followers.hear(from, message.incarnation, message.type === 'request');
     switch (message.type) {
       case 'ack':
+        // A snapshot for a member that gossip has lost would be dropped, and the next is held back for longer than its lease.
+        if (message.index < 0 && !this.#peers.peers.some(({ id }) => id === from)) return;
         if (isMember && this.#followers.acknowledge(from, message)) this.review();
         return;
       case 'join':
@@ -124,6 +134,10 @@ export class Leader {
       this.#release();
       if (!this.#write()) break;
     }
+    if (this.#hedgeAt !== undefined && this.#context.time.now >= this.#hedgeAt) {
+      this.#hedgeAt = undefined;
+      this.#followers.catchUp(this.#commitIndex);
+    }
     const awaited = Math.min(this.#commitIndex, this.#awaitedIndex);
     if (this.#announcedIndex >= awaited) return;
     this.#announcedIndex = this.#commitIndex;
@@ -161,7 +175,9 @@ export class Leader {
       .sort((a, b) => b - a);
     const heldByMinimum = held[minimumOf(this.#context.options) - 1] ?? -1;
     this.#commitIndex = Math.max(this.#commitIndex, Math.min(this.#majorityIndex, heldByMinimum));
-    if (this.#commitIndex === this.#awaitedIndex) this.#followers.catchUp(this.#commitIndex);
+    // After a thrifty entry, all who wait have it.
+    if (this.#hedgeAt !== undefined) this.#hedgeAt = undefined;
+    else if (this.#commitIndex === this.#awaitedIndex) this.#followers.catchUp(this.#commitIndex);
     return this.#majorityIndex === index;
   }
 
@@ -219,7 +235,11 @@ export class Leader {
     if (!isReconfigured && proposal === undefined) return false;
     const payload = proposal?.update ?? application.combine([]);
     const entry = isReconfigured ? { payload, configuration } : { payload };
-    this.#append(entry, isReconfigured || proposal?.isAwaited === true);
+    this.#append(
+      entry,
+      isReconfigured || proposal?.isAwaited === true,
+      isReconfigured ? undefined : proposal?.awaitedBy,
+    );
     for (const { peer } of admitted) this.#joiners.delete(peer.id);
     return true;
   }
@@ -247,11 +267,12 @@ export class Leader {
     return this.#needsReview ? next : current;
   }
 
-  #append(entry: Entry, isAwaited: boolean): void {
+  #append(entry: Entry, isAwaited: boolean, awaitedBy?: ReadonlySet<string>): void {
     const { document, term } = this.#leadership;
     document.position = { term, index: document.position.index + 1 };
     document.configuration = entry.configuration ?? document.configuration;
     if (isAwaited) this.#awaitedIndex = document.position.index;
-    this.#followers.publish(entry, this.#commitIndex);
+    const isThrifty = this.#followers.publish(entry, this.#commitIndex, awaitedBy);
+    this.#hedgeAt = isThrifty ? this.#context.time.now + HEDGE_MS : undefined;
   }
 }

@@ -13,6 +13,7 @@ export type GroupBody =
       readonly previous: Position;
       readonly index: number;
       readonly entry?: Entry;
+      /** Can be `index` already, if the leader and the receiver are a majority. */
       readonly commitIndex: number;
       /** Members whose leases this message does not renew. */
       readonly late: readonly string[];
@@ -23,8 +24,15 @@ export type GroupBody =
   | { readonly type: 'commit'; readonly index: number }
   /** InstallSnapshot. */
   | { readonly type: 'snapshot'; readonly snapshot: Snapshot }
-  /** The index that the sender holds in this term, or -1. One that `canQuiesce` waits longer for heartbeats. */
-  | { readonly type: 'ack'; readonly index: number; readonly canQuiesce?: boolean }
+  | {
+      readonly type: 'ack';
+      /** What the sender holds in this term, or -1. */
+      readonly index: number;
+      /** It waits longer for heartbeats. */
+      readonly canQuiesce?: boolean;
+      /** It can take an entry that commits by its arrival. */
+      readonly canCommit?: boolean;
+    }
   | { readonly type: 'requestVote'; readonly isPreVote: boolean; readonly position: Position }
   | { readonly type: 'vote'; readonly isPreVote: boolean }
   /** Leadership transfer: campaign now. */

@@ -98,8 +98,9 @@ export class Raft {
     return this.#isReleased;
   }
 
-  get campaignAt(): number {
-    return this.#campaignAt;
+  /** When {@link advance} has something to do without input. */
+  get dueAt(): number {
+    return this.#leader?.hedgeAt ?? this.#campaignAt;
   }
 
   /** Until then {@link tick} has nothing to do. */
@@ -298,11 +299,18 @@ export class Raft {
       document.position = { term: this.#term, index };
       this.#application.apply(entry.payload);
     }
-    this.#commitIndex = commitIndex;
+    // The leader may count on this process for the commit. If it means an earlier incarnation, that vote is void.
+    if (entry === undefined || this.member !== undefined)
+      this.#commitIndex = Math.max(this.#commitIndex, commitIndex);
     // The leader ends the leases of a member that it has not heard, so that member must not renew them.
     const isHeard = !late.includes(this.#context.options.id);
     if (isHeard) this.#application.onHeard();
-    const ack = { type: 'ack', index, ...(this.#isLearner && { canQuiesce: true }) } as const;
+    const ack = {
+      type: 'ack',
+      index,
+      ...(this.#isLearner && { canQuiesce: true }),
+      ...(entry !== undefined && commitIndex < index && { canCommit: true }),
+    } as const;
     if (!isOneWay) this.send([from], ack, isHeard);
     if (this.member === undefined) this.#askToJoin(from);
   }

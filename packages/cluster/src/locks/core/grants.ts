@@ -1,5 +1,5 @@
 import type { Consensus } from '../../consensus/core/consensus.ts';
-import type { Proposer, Round } from '../../consensus/core/document.ts';
+import type { Proposal, Proposer, Round } from '../../consensus/core/document.ts';
 import type { Epoch, LockTable, LockUpdate, Renewal, Ticket } from './lock-table.ts';
 import type { Intent, Refusal, Reply, Request } from './messages.ts';
 
@@ -7,6 +7,8 @@ import type { Intent, Refusal, Reply, Request } from './messages.ts';
 const LEASE_MARGIN_MS = 1000;
 /** An entry takes no further request once it has this many operations, which bounds a message and a turn. */
 const MAX_BATCH = 2000;
+/** A larger entry goes to all members at once, so that none falls far behind. */
+const MAX_THRIFTY_BATCH = 16;
 
 interface GrantsOptions {
   readonly consensus: Pick<Consensus, 'group' | 'time' | 'peers'>;
@@ -49,7 +51,7 @@ export class LockGrants implements Proposer {
     return this.#inbox.some(({ from }) => id === undefined || from === id);
   }
 
-  propose(round: Round): ReturnType<Proposer['propose']> {
+  propose(round: Round): Proposal | undefined {
     const { consensus, onWritten } = this.#options;
     const before = this.#table.epoch;
     // What a new group has inherited may be stale. Only holders know what they hold.
@@ -79,7 +81,11 @@ export class LockGrants implements Proposer {
       ...(epoch && { epoch }),
     };
     onWritten(update, round.index);
-    return { update, isAwaited: true };
+    // A member reads only its own tickets and renewals, and the epoch.
+    if (epoch !== undefined || operations.length > MAX_THRIFTY_BATCH)
+      return { update, isAwaited: true };
+    const awaitedBy = new Set([...renewals.keys(), ...operations.map(({ member }) => member)]);
+    return { update, isAwaited: true, awaitedBy };
   }
 
   #take(from: string, { sequence, intents, leaseMs, declaredIn }: Request, round: Round): void {

@@ -156,8 +156,9 @@ export class Session {
     const isRenewalDue = !this.isIdle && now - this.#lastSentAt >= this.#leaseMs * RENEW_SHARE;
     const declares = repeats && declaredIn !== undefined;
     this.#isResendDue = false;
-    if (claims.size === 0 && !isRenewalDue && !declares && !(repeats && this.#granted.size > 0))
-      return;
+    // A renewal that went to a former leader cannot wait for the next one: after a pause, little of the lease is left.
+    const awaitsRenewal = this.#granted.size > 0 || (!this.isIdle && this.#sentAt.size > 0);
+    if (claims.size === 0 && !isRenewalDue && !declares && !(repeats && awaitsRenewal)) return;
     const intents = Array.from(claims, intentOf);
     for (const claim of claims) claim.sentFrom = this.#sequence + 1;
     this.#unsent.clear();

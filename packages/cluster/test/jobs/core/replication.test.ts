@@ -68,6 +68,17 @@ describe('a follower', () => {
     expect(a.core.history()).toHaveLength(1);
   });
 
+  test('commits on arrival only as the incarnation that the leader counts on', () => {
+    const grantedAs = (incarnation: number) => {
+      const members = [{ ...member('a'), incarnation }, member('b'), member('c')];
+      const a = Script.following(snapshot('abc', { members }));
+      a.call();
+      a.hear('b', grant(6));
+      return a.granted.length;
+    };
+    expect([grantedAs(1), grantedAs(0)]).toEqual([1, 0]);
+  });
+
   test('starts a run only once its grant is committed', () => {
     const a = Script.following(snapshot('abc'));
     a.call();
@@ -172,6 +183,23 @@ describe('a follower', () => {
 });
 
 describe('a leader', () => {
+  test.each([
+    ['abc', true, undefined, true],
+    ['abc', false, undefined, false],
+    ['abcd', true, undefined, false],
+    ['abc', true, 5, false],
+  ])(
+    'of %s, canCommit %s, voters %s: lets a follower commit: %s',
+    (ids, canCommit, voters, lets) => {
+      const a = Script.leading(snapshot(ids), ids.slice(1), { voters });
+      a.hear('b', { type: 'ack', index: 6, canCommit });
+      a.take();
+      a.request('b', claim());
+      const [{ index, commitIndex }] = a.sent('append', 'b');
+      expect(commitIndex === index).toBe(lets);
+    },
+  );
+
   test('starts a run only when a majority of the voters holds the grant', () => {
     const members = [...[...'abcde'].map((id) => member(id)), member('f', false)];
     const a = Script.leading(snapshot('', { members }), 'bc');
