@@ -1,14 +1,27 @@
 import { MlError, warnUnknownOptions } from '@ml/runtime';
 import type { Cluster } from '../api.ts';
-import { checkMaxBytes, refuseNull } from '../arguments.ts';
+import { checkMaxBytes, kindOf, refuseNull } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import { type ShardedClient, wireKey } from '../sharded/client.ts';
 import type { Count } from '../sharded/core/operation.ts';
+import { Escrow } from '../sharded/escrow/escrow.ts';
 import { hostOf, type StoreContext } from '../sharded/host.ts';
-import { DEFAULT_MAX_BYTES, newCounters, type RateLimitStoreOptions } from './counters.ts';
+import {
+  type RateLimitStoreOptions as CounterOptions,
+  DEFAULT_MAX_BYTES,
+  newCounters,
+} from './counters.ts';
 import type { ClientRateLimitInfo, LimitMethods, LimitStore } from './store-types.ts';
 
-export type { RateLimitStoreOptions };
+/** Options of `rateLimitStore`. */
+export interface RateLimitStoreOptions extends CounterOptions {
+  /**
+   * Lets each process allow hits from its share of the limit without a round trip, until a client has used three quarters of
+   * the limit. Allow and deny stay exact, but the reported remaining hits can be too high. It needs a `limit` that is a
+   * number, and takes effect while all processes have it. Default false.
+   */
+  readonly escrow?: boolean | undefined;
+}
 
 /**
  * A store for express-rate-limit and hono-rate-limiter that counts over all processes. Each counter lives in the memory of
@@ -28,10 +41,20 @@ export function rateLimitStore(cluster: Cluster, options: RateLimitStoreOptions 
   const where = 'rateLimitStore';
   const host = hostOf(cluster, where);
   refuseNull(where, options);
-  warnUnknownOptions(where, options, { name: true, maxBytes: true }, host.runtime.log);
-  const { name = 'default', maxBytes = DEFAULT_MAX_BYTES } = options;
+  warnUnknownOptions(
+    where,
+    options,
+    { name: true, maxBytes: true, escrow: true },
+    host.runtime.log,
+  );
+  const { name = 'default', maxBytes = DEFAULT_MAX_BYTES, escrow = false } = options;
+  if (typeof escrow !== 'boolean')
+    host.runtime.log.warn(
+      {},
+      `${where}: escrow is ${kindOf(escrow)} and stays off; use true or false`,
+    );
   try {
-    return new RateLimitStore(host, name, checkMaxBytes(where, maxBytes));
+    return new RateLimitStore(host, name, checkMaxBytes(where, maxBytes), escrow === true);
   } catch (error) {
     if (!MlError.is(error, 'ML_CLUSTER_HANDLER_EXISTS')) throw error;
     throw new ClusterOptionsError(
@@ -46,38 +69,79 @@ class RateLimitStore implements LimitMethods {
   readonly prefix: string;
   readonly #host: StoreContext;
   readonly #counters: ShardedClient;
+  readonly #wantsEscrow: boolean;
+  #escrow: Escrow | undefined;
   #windowMs = 60_000;
 
-  constructor(host: StoreContext, name: string, maxBytes: number) {
+  constructor(host: StoreContext, name: string, maxBytes: number, wantsEscrow: boolean) {
     this.prefix = `${name}:`;
     this.#host = host;
+    this.#wantsEscrow = wantsEscrow;
     this.#counters = newCounters(host, `rate-limit/${name}`, maxBytes);
   }
 
-  init({ windowMs }: { readonly windowMs: number }): void {
+  init(options: {
+    readonly windowMs: number;
+    readonly limit?: unknown;
+    readonly max?: unknown;
+  }): void {
+    const { windowMs, max, limit = max } = options;
     // 0 would mean no expiry here, and means an empty window there.
     this.#windowMs = Number(windowMs) > 0 ? Number(windowMs) : Number.MIN_VALUE;
+    if (this.#wantsEscrow) this.#startEscrow(limit);
   }
 
   async get(key: string): Promise<ClientRateLimitInfo | undefined> {
-    const count = await this.#counters.count(wireKey(key));
+    const id = wireKey(key);
+    if (this.#escrow !== undefined) await this.#escrow.spender.settle(id);
+    const count = await this.#counters.count(id);
     return count && this.#info(count);
   }
 
   async increment(key: string): Promise<ClientRateLimitInfo> {
-    return this.#info(await this.#counters.increment(wireKey(key), 1, this.#windowMs));
+    const id = wireKey(key);
+    const spent = this.#escrow?.spend(id);
+    if (spent !== undefined) return this.#info(spent);
+    const count = await this.#counters.increment(id, 1, this.#windowMs);
+    this.#escrow?.learn(id, count);
+    return this.#info(count);
   }
 
   async decrement(key: string): Promise<void> {
-    await this.#counters.decrement(wireKey(key));
+    const id = wireKey(key);
+    // A counter at 0 ignores a decrement, so the hit has to arrive first.
+    if (this.#escrow !== undefined) await this.#escrow.spender.settle(id);
+    await this.#counters.decrement(id);
   }
 
   async resetKey(key: string): Promise<void> {
-    await this.#counters.delete(wireKey(key));
+    const id = wireKey(key);
+    if (this.#escrow !== undefined) await this.#escrow.settleEverywhere(id);
+    await this.#counters.delete(id);
   }
 
   async resetAll(): Promise<void> {
+    if (this.#escrow !== undefined) await this.#escrow.settleEverywhere();
     await this.#counters.store.clear();
+  }
+
+  #startEscrow(limit: unknown): void {
+    const { store } = this.#counters;
+    const warn = (reason: string): void =>
+      this.#host.runtime.log.warn(
+        { store: store.name },
+        `rateLimitStore: escrow is off, because ${reason}; each hit is counted at its owner`,
+      );
+    if (store.escrow !== undefined) {
+      this.#escrow = undefined;
+      warn('several limiters use this store');
+    } else if (typeof limit !== 'number' || !Number.isFinite(limit)) {
+      warn(`the limit is ${kindOf(limit)} and not known beforehand`);
+    } else {
+      const terms = { limit: Math.floor(limit), windowMs: this.#windowMs };
+      this.#escrow = new Escrow(this.#host, store, terms);
+      store.escrow = this.#escrow;
+    }
   }
 
   #info([totalHits, leftMs]: Count): ClientRateLimitInfo {

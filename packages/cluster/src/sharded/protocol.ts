@@ -7,7 +7,15 @@ import { detached, type Value } from './core/value.ts';
 /** The answer to a probe, in a list. Version 1 answers with an empty one. */
 export const VERSION = 4;
 
-type Topic = 'status' | 'operations' | 'ended' | 'backup' | 'handover' | 'all' | 'loading';
+type Topic =
+  | 'status'
+  | 'operations'
+  | 'ended'
+  | 'backup'
+  | 'handover'
+  | 'all'
+  | 'loading'
+  | 'escrow';
 
 /** The topics of one store. Its own name is that of the handshake. */
 export function topicsOf(topic: string): Readonly<Record<Topic, string>> {
@@ -26,6 +34,8 @@ export function topicsOf(topic: string): Readonly<Record<Topic, string>> {
     all: `@ml/store/every ${topic}`,
     /** The token of a lease that the receiver holds. Answer: how its load has ended. */
     loading: `@ml/store/loading ${topic}`,
+    /** A request of `Escrow`. */
+    escrow: `@ml/store/escrow ${topic}`,
   };
 }
 
@@ -99,7 +109,8 @@ export function decodeEntries(list: unknown, now: number): (readonly [id: string
 export function encodeOperation(operation: Operation): readonly unknown[] {
   switch (operation.type) {
     case 'increment': {
-      const { type, by, ttlMs, lost } = operation;
+      const { type, by, ttlMs, lost, agesMs } = operation;
+      if (agesMs !== undefined) return [type, by, ttlMs, null, agesMs];
       return lost ? [type, by, ttlMs, lost] : [type, by, ttlMs];
     }
     case 'set': {
@@ -133,6 +144,9 @@ export function decodeOperation(wire: unknown): Operation | undefined {
   if (type === 'get' || type === 'has' || type === 'count' || type === 'decrement') return { type };
   if (type === 'increment') {
     if (typeof first !== 'number' || !Number.isFinite(first) || !isTtl(second)) return undefined;
+    const agesMs: unknown = listOf(wire)[4];
+    if (Array.isArray(agesMs))
+      return { type, by: first, ttlMs: second, agesMs: agesMs.filter(isTtl) };
     const lost = listOf(third).filter(isLostAttempt);
     return { type, by: first, ttlMs: second, ...(lost.length > 0 && { lost }) };
   }

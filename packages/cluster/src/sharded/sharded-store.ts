@@ -3,10 +3,16 @@ import type { ClusterMember } from '../members/members.ts';
 import { Backups } from './backups.ts';
 import { Batches } from './batches.ts';
 import { REPEAT_LIMIT_MS } from './core/completions.ts';
-import { canGoStale, isTombstone } from './core/entry.ts';
-import { isCounting, type LostAttempt, type Operation, type Origin } from './core/operation.ts';
+import { canGoStale, type Entry, isTombstone } from './core/entry.ts';
+import {
+  type Increment,
+  isCounting,
+  type LostAttempt,
+  type Operation,
+  type Origin,
+} from './core/operation.ts';
 import { type Change, NOT_NOW, Operations } from './core/operations.ts';
-import { Table } from './core/table.ts';
+import { Table, type TableOptions } from './core/table.ts';
 import { Evacuation } from './evacuation.ts';
 import { type Entries, Handover } from './handover.ts';
 import type { HostedStore, StoreContext } from './host.ts';
@@ -29,6 +35,16 @@ export interface ShardedStoreOptions {
   readonly countsOnce?: boolean;
   /** The part of an id that decides its owner. Default: all of it. */
   readonly keyOf?: (id: string) => string;
+}
+
+/** What a store of counters needs of their escrow. */
+export interface StoreEscrow {
+  readonly gate: {
+    /** What to apply. Undefined if the caller has to ask again. */
+    admit(id: string, increment: Increment, now: number): Operation | undefined;
+    onExpired(id: string, entry: Entry): void;
+  };
+  readonly spender: { readonly isSettled: boolean };
 }
 
 /** What the bridge to older protocols gets. */
@@ -61,6 +77,8 @@ export class ShardedStore implements HostedStore {
   readonly peers: ShardPeers;
   readonly handover: Handover;
   readonly batches: Batches;
+  /** Set by a rate limit that uses it. */
+  escrow: StoreEscrow | undefined;
   readonly #context: StoreContext;
   readonly #keyOf: (id: string) => string;
   readonly #operations: Operations;
@@ -80,7 +98,7 @@ export class ShardedStore implements HostedStore {
       topic,
       (data, from) => this.#bridge?.serve(data, from) ?? peers.onProbe(from.id),
     );
-    const table = tableOf(context, options);
+    const table = tableOf(context, options, (id, entry) => this.escrow?.gate.onExpired(id, entry));
     const peers = new ShardPeers({
       context,
       topic,
@@ -132,6 +150,7 @@ export class ShardedStore implements HostedStore {
 
   get isHandedOver(): boolean {
     const { table, handover, peers } = this;
+    if (this.escrow?.spender.isSettled === false) return false;
     if (table.isEmpty && !handover.isRunning) return true;
     return peers.rebalance.progress === 'synced' || this.#evacuation.hasFinished;
   }
@@ -227,7 +246,10 @@ export class ShardedStore implements HostedStore {
       (isOverdue && isCounting(operation) && !peers.isStarting) ||
       peers.rebalance.mayServe(key, isHere, isOverdue ? from : undefined);
     if (!mayServe) return REFUSED;
-    const result = this.#operations.apply(id, operation, origin, now);
+    const gate = this.escrow?.gate;
+    const admitted =
+      gate && operation.type === 'increment' ? gate.admit(id, operation, now) : operation;
+    const result = admitted ? this.#operations.apply(id, admitted, origin, now) : NOT_NOW;
     if (result === NOT_NOW) return REFUSED;
     const reply: Reply = [result];
     const confirmation = this.#backups.confirmation(id);
@@ -314,7 +336,11 @@ export class ShardedStore implements HostedStore {
 }
 
 /** A table that counts and logs its evictions. */
-function tableOf({ runtime, stores, memory }: StoreContext, options: ShardedStoreOptions): Table {
+function tableOf(
+  { runtime, stores, memory }: StoreContext,
+  options: ShardedStoreOptions,
+  onExpired: NonNullable<TableOptions['onExpired']>,
+): Table {
   const { name, maxBytes, evicts, keepsTombstones = true } = options;
   const log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
   const evictions = stores.evictions(name);
@@ -331,5 +357,6 @@ function tableOf({ runtime, stores, memory }: StoreContext, options: ShardedStor
     evicts,
     keepsTombstones,
     onEvicted,
+    onExpired,
   });
 }

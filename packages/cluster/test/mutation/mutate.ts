@@ -7,6 +7,7 @@ import { RULES } from './rules.ts';
 
 function testsOf(file: string): readonly string[] {
   const [feature] = file.split('/');
+  if (file.includes('escrow/')) return ['cluster/test/sharded/escrow'];
   if (!file.includes('core/')) return ['cluster/test/jobs/upgrade', 'cluster/test/pauses'];
   return [`cluster/test/${feature === 'consensus' ? 'jobs' : feature}/core/`];
 }

@@ -32,6 +32,8 @@ export interface Increment {
   readonly by: number;
   readonly ttlMs: number;
   readonly lost?: readonly LostAttempt[];
+  /** For hits that were allowed from escrow: the age of each, the oldest first. */
+  readonly agesMs?: readonly number[];
 }
 
 /** What a member asks of a key's owner. */

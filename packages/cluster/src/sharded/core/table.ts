@@ -20,6 +20,7 @@ export interface TableOptions {
   readonly keepsTombstones: boolean;
   /** An entry that had not expired has made room. */
   readonly onEvicted: () => void;
+  readonly onExpired?: (id: string, entry: Entry) => void;
 }
 
 /** The entries that one member holds, as an owner or as a backup. */
@@ -193,7 +194,9 @@ export class Table {
   #unlessExpired(id: string, entry: Entry | undefined, now: number): Entry | undefined {
     if (entry === undefined || entry.expiresAt > now) return entry;
     this.drop(id);
-    if (isTombstone(entry) || entry.stamp <= this.#clearedAt) return undefined;
+    if (isTombstone(entry)) return undefined;
+    this.#options.onExpired?.(id, entry);
+    if (entry.stamp <= this.#clearedAt) return undefined;
     this.set(id, register(entry.stamp, undefined, now + TOMBSTONE_MS, entry.completions), now);
     return this.#tombstones.peek(id);
   }

@@ -1,0 +1,152 @@
+import { type Clock, LimitedLog, onAbort, type Timer } from '@ml/runtime';
+import { LRUCache } from 'lru-cache';
+import type { FeatureContext } from '../../peers/context.ts';
+import type { Count, Increment } from '../core/operation.ts';
+import type { ShardedStore } from '../sharded-store.ts';
+import { ClosedKeys } from './closed-keys.ts';
+import { type Terms, thresholdOf } from './terms.ts';
+
+const SETTLE_INTERVAL_MS = 50;
+/** For how many keys the owner's last answer is kept. It serves only to report a count, never to decide. */
+const MAX_KNOWN_KEYS = 10_000;
+const LOG_INTERVAL_MS = 600_000;
+
+/** The unsettled hits of a key. */
+interface Account {
+  /** When each hit was allowed that has not been sent yet. */
+  unsent: number[];
+  /** Sent or not. */
+  hits: number;
+  /** The settlement in flight. Never rejects. */
+  settling: Promise<void> | undefined;
+}
+
+/** Allows hits from this member's share, and settles them with the owners of their keys. */
+export class Spender {
+  readonly closed: ClosedKeys = new ClosedKeys();
+  readonly #context: FeatureContext;
+  readonly #store: ShardedStore;
+  readonly #terms: Terms;
+  readonly #log: LimitedLog;
+  readonly #accounts = new Map<string, Account>();
+  readonly #known = new LRUCache<string, { readonly count: number; readonly endsAt: number }>({
+    max: MAX_KNOWN_KEYS,
+  });
+  #timer: Timer | undefined;
+
+  constructor(context: FeatureContext, store: ShardedStore, terms: Terms) {
+    this.#context = context;
+    this.#store = store;
+    this.#terms = terms;
+    this.#log = new LimitedLog(context.runtime, { intervalMs: LOG_INTERVAL_MS });
+    onAbort(context.signal, () => this.#timer?.[Symbol.dispose]());
+  }
+
+  get isSettled(): boolean {
+    return this.#accounts.size === 0;
+  }
+
+  /** The count as far as this member knows it, which is within the limit. Undefined if the owner has to decide. */
+  spend(key: string, share: number, now: number): Count | undefined {
+    const account = this.#accounts.get(key) ?? { unsent: [], hits: 0, settling: undefined };
+    if (account.hits >= share || this.closed.has(key, now)) return undefined;
+    if (account.hits === 0) this.#accounts.set(key, account);
+    account.hits += 1;
+    account.unsent.push(now);
+    // The share of a busy key is refilled before it runs out.
+    if (account.unsent.length > share / 2) this.#send(key, account);
+    else this.#settleSoon();
+    const { limit, windowMs } = this.#terms;
+    const known = this.#known.get(key);
+    if (known === undefined || known.endsAt <= now) return [account.hits, windowMs];
+    return [Math.min(limit, known.count + account.hits), known.endsAt - now];
+  }
+
+  /** Takes an answer of the key's owner. */
+  learn(key: string, [count, leftMs]: Count): void {
+    const now = this.#context.runtime.clock.now();
+    this.#known.set(key, { count, endsAt: now + leftMs });
+    // A share that was refilled now would no longer be covered by the reserve.
+    if (count > thresholdOf(this.#terms)) this.closed.close(key, leftMs, now);
+  }
+
+  /** Waits until the hits so far are settled, and forgets the counts. @param key undefined: all keys */
+  async reset(key: string | undefined): Promise<void> {
+    await this.settle(key);
+    if (key === undefined) this.#known.clear();
+    else this.#known.delete(key);
+  }
+
+  /** Waits until the hits so far are settled. Never rejects. @param key undefined: all keys */
+  async settle(key: string | undefined): Promise<void> {
+    if (key === undefined) {
+      await Promise.all([...this.#accounts.keys()].map((each) => this.settle(each)));
+      return;
+    }
+    const account = this.#accounts.get(key);
+    if (account === undefined) return;
+    await account.settling;
+    this.#send(key, account);
+    await account.settling;
+  }
+
+  #settleSoon(): void {
+    const { runtime, signal } = this.#context;
+    if (this.#timer !== undefined || signal.aborted) return;
+    this.#timer = runtime.timers.after(SETTLE_INTERVAL_MS, () => {
+      this.#timer = undefined;
+      this.closed.sweep(runtime.clock.now());
+      for (const [key, account] of this.#accounts) this.#send(key, account);
+    });
+  }
+
+  #send(key: string, account: Account): void {
+    if (account.settling !== undefined || account.unsent.length === 0) return;
+    const { clock } = this.#context.runtime;
+    const { windowMs } = this.#terms;
+    const settlement = new Settlement(clock, account.unsent, windowMs);
+    const finish = (): void => {
+      account.settling = undefined;
+      account.hits -= settlement.by;
+      if (account.hits === 0) this.#accounts.delete(key);
+      else this.#settleSoon();
+    };
+    account.unsent = [];
+    account.settling = this.#store.ask<unknown>(key, settlement).then(
+      (count) => {
+        // There is none if the window of these hits has ended.
+        if (Array.isArray(count)) this.learn(key, [Number(count[0]), Number(count[1])]);
+        finish();
+      },
+      (err: unknown) => {
+        // Otherwise a member that is cut off from the owner would allow a share after each failure.
+        this.closed.close(key, windowMs, clock.now());
+        const fields = { err, store: this.#store.name };
+        this.#log.warn(fields, 'hits that a rate limit allowed from escrow may not be counted');
+        finish();
+      },
+    );
+  }
+}
+
+/** Hits that are allowed already. */
+class Settlement implements Increment {
+  readonly type = 'increment';
+  readonly by: number;
+  readonly ttlMs: number;
+  readonly #clock: Clock;
+  readonly #allowedAt: readonly number[];
+
+  constructor(clock: Clock, allowedAt: readonly number[], windowMs: number) {
+    this.by = allowedAt.length;
+    this.ttlMs = windowMs;
+    this.#clock = clock;
+    this.#allowedAt = allowedAt;
+  }
+
+  /** Read anew for each attempt. */
+  get agesMs(): readonly number[] {
+    const now = this.#clock.now();
+    return this.#allowedAt.map((at) => Math.floor(now - at));
+  }
+}
