@@ -84,12 +84,13 @@ export class Backups {
     this.#timer ??= this.#parts.context.runtime.timers.after(DELAY_MS, () => this.#flush());
   }
 
-  /** Sends the entry at once. */
+  /** Sends the entry at once. While other batches are in flight, it waits for the other writes of this event-loop turn. */
   pushWrite(id: string): void {
     this.#writes.set(id, this.#unsentChange(id));
     if (this.#isFlushQueued) return;
     this.#isFlushQueued = true;
-    void Promise.resolve().then(() => this.#flush());
+    if (this.#inFlight.size > 0) this.#parts.context.messages.turnEnd.add(() => this.#flush());
+    else void Promise.resolve().then(() => this.#flush());
   }
 
   /**

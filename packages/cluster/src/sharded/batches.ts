@@ -8,6 +8,8 @@ import { decodeOperation, encodeOperation, listOf, REFUSED, type Reply } from '.
 const MAX_IDS_LENGTH = 16_384;
 /** Operations on a larger value travel alone. */
 const MAX_VALUE_BYTES = 1024;
+/** The values that one batch may take. Its answers have to fit into one message. */
+const MAX_TAKEN_BYTES = 1024 * 1024;
 
 interface Batch {
   readonly ids: string[];
@@ -20,7 +22,11 @@ interface Batch {
   attempt: number;
 }
 
-export type Serve = (id: string, operation: Operation, origin: Origin) => Reply | Promise<Reply>;
+/** The owner's side of a batch. */
+export interface BatchServer {
+  serve(id: string, operation: Operation, origin: Origin): Reply | Promise<Reply>;
+  valueBytesOf(id: string): number;
+}
 
 /**
  * Sends the small operations for one owner that come in one event-loop turn as a single request. As in Nagle's algorithm, one
@@ -33,7 +39,7 @@ export class Batches {
   #inFlight = 0;
   #lastAttempt = 0;
 
-  constructor(context: FeatureContext, topic: string, serve: Serve) {
+  constructor(context: FeatureContext, topic: string, server: BatchServer) {
     this.#context = context;
     this.#topic = topic;
     context.messages.handle(topic, (data, from) => {
@@ -46,9 +52,15 @@ export class Batches {
         attempt: Number(attempt) || 0,
       };
       let operation: Operation | undefined;
+      let takenBytes = 0;
       const replies = ids.map((id, at) => {
         if (operations[at]) operation = decodeOperation(operations[at]);
-        return operation === undefined ? REFUSED : serve(id, operation, origin);
+        if (operation?.type === 'take' && ids.length > 1) {
+          takenBytes += server.valueBytesOf(id);
+          // The next attempt travels alone.
+          if (takenBytes > MAX_TAKEN_BYTES) return REFUSED;
+        }
+        return operation === undefined ? REFUSED : server.serve(id, operation, origin);
       });
       return replies.some((reply) => reply instanceof Promise) ? Promise.all(replies) : replies;
     });
@@ -77,9 +89,9 @@ export class Batches {
     const value = type === 'set' || type === 'fill' ? operation.value : undefined;
     const expected = type === 'set' ? operation.condition?.expected : undefined;
     const bytes = valueBytes(value) + valueBytes(expected);
-    // The answers of a batch have to fit into one message too.
-    const mayBeLarge = type === 'get' || type === 'take' || bytes > MAX_VALUE_BYTES;
-    if (mayBeLarge) return this.requestAlone(to, id, operation, false);
+    // A read may be large, and should not wait for the backups of other keys.
+    if (type === 'get' || bytes > MAX_VALUE_BYTES)
+      return this.requestAlone(to, id, operation, false);
     const isFirst = this.#inFlight === 0 && this.#open.size === 0;
     const batch = isFirst ? emptyBatch() : (this.#open.get(to) ?? this.#begin(to));
     batch.ids.push(id);

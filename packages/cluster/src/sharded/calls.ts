@@ -8,6 +8,8 @@ import type { ShardedStore } from './sharded-store.ts';
 /** Writes that have ended are acknowledged after this time, or when they have taken this much: it stays in their records. */
 const DELAY_MS = 1000;
 const MAX_TAKEN_BYTES = 256 * 1024;
+/** So are this many, once none is open: other callers' writes would carry their records to the backups meanwhile. */
+const BURST = 100;
 
 /** Numbers this member's writes, and tells all members which have ended, so that their completion records can go. */
 export class Calls {
@@ -17,6 +19,7 @@ export class Calls {
   /** The oldest first. */
   readonly #open = new Set<number>();
   #lastSequence = 0;
+  #acknowledged = 0;
   #takenBytes = 0;
   #timer: Timer | undefined;
 
@@ -39,7 +42,9 @@ export class Calls {
   end({ sequence }: Call, result: unknown): void {
     this.#open.delete(sequence);
     if (isValue(result)) this.#takenBytes += valueBytes(result);
-    if (this.#takenBytes > MAX_TAKEN_BYTES && !this.#context.signal.aborted) this.#acknowledge();
+    const endsBurst = this.#open.size === 0 && this.#lastSequence - this.#acknowledged >= BURST;
+    const isDue = endsBurst || this.#takenBytes > MAX_TAKEN_BYTES;
+    if (isDue && !this.#context.signal.aborted) this.#acknowledge();
     else this.#acknowledgeSoon();
   }
 
@@ -54,6 +59,7 @@ export class Calls {
     const others = this.#store.peers.view.members.filter((id) => id !== members.id);
     this.#timer?.[Symbol.dispose]();
     this.#timer = undefined;
+    this.#acknowledged = oldest - 1;
     this.#takenBytes = 0;
     messages.multicast(others, this.#topic, oldest - 1);
     this.#onEnded(members.id, oldest - 1);

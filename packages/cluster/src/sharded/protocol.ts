@@ -115,9 +115,10 @@ export function encodeOperation(operation: Operation): readonly unknown[] {
     }
     case 'set': {
       const { stamp, call, value = null, ttlMs, keepsTtl, condition } = operation;
-      const common = [stamp, encodeCall(call), value, ttlMs];
-      if (!isUpdate(operation)) return [condition ? 'add' : 'set', ...common];
-      return ['update', ...common, keepsTtl, condition ? [condition.expected ?? null] : []];
+      const caller = encodeCall(call);
+      if (!isUpdate(operation)) return [condition ? 'add' : 'set', stamp, caller, value, ttlMs];
+      const expected = condition ? [condition.expected ?? null] : [];
+      return ['update', stamp, caller, value, ttlMs, keepsTtl, expected];
     }
     case 'take':
     case 'delete':
@@ -158,18 +159,14 @@ export function decodeOperation(wire: unknown): Operation | undefined {
   if (type === 'take' || type === 'delete') return { type, stamp, call: decodeCall(second) };
   if (!isTtl(ttlMs)) return undefined;
   const value = isValue(third) ? third : undefined;
-  const set = { type: 'set', stamp, call: decodeCall(second), value, ttlMs } as const;
-  if (type === 'update') {
-    const [given] = listOf(expected);
-    const condition =
-      given === undefined ? undefined : { expected: isValue(given) ? given : undefined };
-    return { keepsTtl: keepsTtl === true, condition, ...set };
-  }
-  if (value === undefined) return undefined;
-  if (type === 'fill') return { type, stamp, token: second, value, ttlMs };
-  if (type !== 'set' && type !== 'add') return undefined;
-  const condition = type === 'add' ? { expected: undefined } : undefined;
-  return { keepsTtl: false, condition, ...set };
+  if (value === undefined && type !== 'update') return undefined;
+  if (type === 'fill' && value !== undefined) return { type, stamp, token: second, value, ttlMs };
+  if (type !== 'set' && type !== 'add' && type !== 'update') return undefined;
+  const [given] = type === 'add' ? [null] : listOf(expected);
+  const condition =
+    given === undefined ? undefined : { expected: isValue(given) ? given : undefined };
+  const call = decodeCall(second);
+  return { type: 'set', stamp, call, value, ttlMs, keepsTtl: keepsTtl === true, condition };
 }
 
 /** Also the form of a lease's token. */

@@ -1,7 +1,7 @@
 import { LimitedLog, TimeoutError } from '@ml/runtime';
 import type { ClusterMember } from '../members/members.ts';
 import { Backups } from './backups.ts';
-import { Batches } from './batches.ts';
+import { Batches, type BatchServer } from './batches.ts';
 import { REPEAT_LIMIT_MS } from './core/completions.ts';
 import { canGoStale, type Entry, isTombstone } from './core/entry.ts';
 import {
@@ -13,6 +13,7 @@ import {
 } from './core/operation.ts';
 import { type Change, NOT_NOW, Operations } from './core/operations.ts';
 import { Table, type TableOptions } from './core/table.ts';
+import { valueBytes } from './core/value.ts';
 import { Evacuation } from './evacuation.ts';
 import { type Entries, Handover } from './handover.ts';
 import type { HostedStore, StoreContext } from './host.ts';
@@ -69,7 +70,7 @@ export interface ShardedBridge {
  * Entries that live at the owner of their key, which orders the operations on them, and at its backups. They move when a
  * member joins or leaves. See docs/design/sharded-maps.md.
  */
-export class ShardedStore implements HostedStore {
+export class ShardedStore implements HostedStore, BatchServer {
   readonly name: string;
   readonly topic: string;
   readonly options: ShardedStoreOptions;
@@ -125,7 +126,7 @@ export class ShardedStore implements HostedStore {
       cluster: peers,
       onChange: (id, change) => this.#onEntryChange(id, change),
     });
-    this.batches = new Batches(context, topics.operations, (...call) => this.serve(...call));
+    this.batches = new Batches(context, topics.operations, this);
     this.handover = new Handover({
       backups: this.#backups,
       isCache: options.evicts,
@@ -187,6 +188,7 @@ export class ShardedStore implements HostedStore {
     const repeatsUntil = 'call' in given ? runtime.clock.now() + REPEAT_LIMIT_MS : undefined;
     let operation = given;
     let last: LostAttempt | undefined;
+    let attempts = 0;
     return untilServed<T>(this.#context, this.topic, (isOverdue, isAnswerLost) => {
       // After a long pause of this process, the record of an earlier attempt may be gone.
       if (repeatsUntil !== undefined && runtime.clock.now() > repeatsUntil)
@@ -200,7 +202,8 @@ export class ShardedStore implements HostedStore {
       }
       const member = owner === undefined ? undefined : members.get(owner);
       if (member === undefined) return REFUSED;
-      const reply = this.#request(member, id, operation, isOverdue);
+      attempts += 1;
+      const reply = this.#request(member, id, operation, isOverdue, attempts > 1);
       if (this.options.countsOnce) last = { owner: member.id, number: this.batches.lastAttempt };
       return reply;
     });
@@ -256,6 +259,10 @@ export class ShardedStore implements HostedStore {
     return confirmation?.then((isConfirmed) => (isConfirmed ? reply : REFUSED)) ?? reply;
   }
 
+  valueBytesOf(id: string): number {
+    return valueBytes(this.table.peek(this.#bridge?.localId(id) ?? id, this.peers.now())?.value);
+  }
+
   /** Does this member's part of {@link askAll}. */
   serveAll(digest: unknown, operation: unknown): Reply {
     const { peers, table } = this;
@@ -287,11 +294,18 @@ export class ShardedStore implements HostedStore {
     this.handover.discard();
   }
 
-  #request(to: ClusterMember, id: string, operation: Operation, isOverdue: boolean): unknown {
+  #request(
+    to: ClusterMember,
+    id: string,
+    operation: Operation,
+    isOverdue: boolean,
+    isRepeat: boolean,
+  ): unknown {
     const older = this.peers.isOlder(to.id) ? this.#bridge?.ask(to, id, operation) : undefined;
     if (older !== undefined) return older;
-    return isOverdue
-      ? this.batches.requestAlone(to, id, operation, true)
+    // A repeated `take` may have been refused for the size of its value, or be answered from its completion record.
+    return isOverdue || (isRepeat && operation.type === 'take')
+      ? this.batches.requestAlone(to, id, operation, isOverdue)
       : this.batches.request(to, id, operation);
   }
 

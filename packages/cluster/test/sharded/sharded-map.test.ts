@@ -243,3 +243,11 @@ test('bad input is refused with advice', async () => {
     'opened before with other options',
   );
 });
+
+test('values that exceed one message together can be taken at once', async () => {
+  const { maps, settle, forAll } = await opened(['a', 'b']);
+  const large = 'x'.repeat(1_500_000);
+  for (const key of KEYS) await settle(maps[0].set(key, large));
+  const taken = await forAll((key) => maps[0].take(key));
+  expect(taken.map((value) => value?.length)).toEqual(all(large.length));
+});
