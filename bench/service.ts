@@ -1,82 +1,117 @@
-/** Whole requests to three Express replicas, on this package and on Redis: `npx tsx bench/service.ts`. Needs a build and `redis-server`. */
-import { fork } from 'node:child_process';
-import { once } from 'node:events';
+/** Whole requests to Express replicas, on this package and on Redis: `npx tsx bench/service.ts`. Needs a build and `redis-server`. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Pool } from 'undici';
 import { startRedis } from './lib/redis.ts';
 import { type Figure, writeFigures } from './lib/report.ts';
-import { compileWorkers, workerFile } from './lib/workers.ts';
-import { alternate, beside, ROUNDS } from './state/fleet.ts';
+import { compileWorkers } from './lib/workers.ts';
+import {
+  BLOCK,
+  BUSY_USERS,
+  closedLoop,
+  type Load,
+  logIn,
+  p99BesideBlock,
+  RESTED_USERS,
+} from './service/loads.ts';
+import { type Deployment, Service } from './service/service.ts';
+import { alternate, LARGE, ROUNDS } from './state/fleet.ts';
+import type { Side } from './workers/service.ts';
 
-const REPLICAS = 3;
-const USERS = 256;
-const ROUND_MS = 1500;
-const REQUESTS = [
-  ['/read', 'reads a session', 1.15],
-  ['/write', 'writes a session', 0.9],
-] as const;
+const SIDES: readonly Side[] = ['Redis', 'Redis with `disableTouch`', 'default', 'escrow'];
+const ROUND_MS = 500;
+const WARM_UP_MS = 1500;
 
-/** Sends one request of a user to the next replica. */
-type Call = (path: string, user: number) => Promise<void>;
-
-async function startService(kind: 'redis' | 'cluster', addresses: string[]): Promise<Call> {
-  const pools: Pool[] = [];
-  while (pools.length < REPLICAS) {
-    const options = { env: { NODE_ENV: 'production' }, execArgv: [] };
-    const replica = fork(workerFile('service'), [kind, ...addresses], options);
-    const [{ port, member }] = await once(replica, 'message');
-    addresses.push(member);
-    pools.push(new Pool(`http://127.0.0.1:${port}`, { connections: 32 }));
-  }
-  const cookies: string[] = [];
-  let turn = 0;
-  return async (path, user) => {
-    turn += 1;
-    const headers = { cookie: cookies[user] };
-    const response = await pools[turn % REPLICAS]?.request({
-      method: 'GET',
-      path: `${path}?user=${user}`,
-      headers,
-    });
-    await response?.body.dump();
-    if (response?.statusCode !== 200) throw new RangeError(`${kind}: ${path} has failed`);
-    cookies[user] ??= String(response.headers['set-cookie']).split(';')[0] ?? '';
-  };
+function loadOf(path: Load['path'], clients: number, users: number = BUSY_USERS): Load {
+  return { path, clients, users };
 }
 
-/** Microseconds for each request. */
-async function round(call: Call, path: string, clients: number): Promise<number> {
-  const from = performance.now();
-  let done = 0;
-  const client = async (_: unknown, first: number): Promise<void> => {
-    for (let user = first; performance.now() < from + ROUND_MS; user = (user + clients) % USERS) {
-      await call(path, user);
-      done += 1;
-    }
+/** Starts and warms up each side, in the order of {@link SIDES}. */
+async function withServices(
+  deployment: Omit<Deployment, 'redis'>,
+  measure: (services: readonly Service[]) => Promise<void>,
+): Promise<void> {
+  const services: Service[] = [];
+  for (const side of SIDES)
+    services.push(await Service.start(side, { ...deployment, redis: redis.address }));
+  await sleep(2000);
+  for (const service of services) await logIn(service, BUSY_USERS);
+  for (const path of ['/read', '/write', '/read', '/write'] as const) {
+    for (const service of services) await closedLoop(service, loadOf(path, 32))(WARM_UP_MS);
+  }
+  await measure(services);
+  for (const service of services) service[Symbol.dispose]();
+}
+
+async function rates(what: string, services: readonly Service[], load: Load): Promise<void> {
+  const rounds = services.map((service) => closedLoop(service, load));
+  const [base = 0, ...others] = await alternate(rounds.map((round) => () => round(ROUND_MS)));
+  const row = `${what}, \`${load.path}\`, ${load.clients} in flight`;
+  figures.push({ what: `${row}: Redis`, unit: 'requests/s', value: base });
+  for (const [at, rate] of others.entries())
+    figures.push({ what: `${row}: ${SIDES[at + 1]}`, unit: '×', value: rate / base });
+}
+
+async function bothPaths(
+  what: string,
+  services: readonly Service[],
+  clients: number,
+): Promise<void> {
+  for (const path of ['/read', '/write'] as const)
+    await rates(what, services, loadOf(path, clients));
+}
+
+async function blocked(services: readonly Service[]): Promise<void> {
+  const times = await alternate(services.map((service) => () => p99BesideBlock(service)));
+  for (const [at, value] of times.entries()) {
+    const what = `3 replicas, p99 of \`/write\` while one blocks: ${SIDES[at]}`;
+    figures.push({ what, unit: 'ms', value, ...(SIDES[at] === 'escrow' && { atMost: 300 }) });
+  }
+}
+
+/** Every replica hits every key. */
+async function counterBytes(side: Side): Promise<number> {
+  using service = await Service.start(side, {
+    replicas: 6,
+    redis: redis.address,
+    isDelayed: false,
+  });
+  const heapAfter = async (keys: number): Promise<number> => {
+    const replicas = Array.from({ length: service.replicas }, (_, at) => at);
+    await sleep(2000);
+    for (const at of replicas) await service.ask(at, { keys });
+    await sleep(1000);
+    const heaps = await Promise.all(replicas.map((at) => service.ask(at, {})));
+    return heaps.reduce((sum, bytes) => sum + bytes);
   };
-  await Promise.all(Array.from({ length: clients }, client));
-  return ((performance.now() - from) * 1000) / done;
+  const before = await heapAfter(1);
+  return ((await heapAfter(LARGE)) - before) / LARGE;
 }
 
 compileWorkers();
 const redis = await startRedis();
-const sides = [await startService('cluster', []), await startService('redis', [redis.address])];
-await sleep(2000);
-for (const call of sides) {
-  for (let user = 0; user < USERS; user += 1) await call('/write', user);
-  for (const [path] of [...REQUESTS, ...REQUESTS]) await round(call, path, 32);
-}
 const figures: Figure[] = [];
-for (const [path, what, atLeast] of REQUESTS) {
-  for (const clients of [1, 32]) {
-    const times = await alternate(sides.map((call) => () => round(call, path, clients)));
-    figures.push(...beside(`${what}, ${clients} in flight`, times, atLeast));
-  }
-}
+await withServices({ replicas: 3, isDelayed: false }, async (services) => {
+  for (const clients of [1, 32]) await bothPaths('3 replicas', services, clients);
+  await blocked(services);
+  for (const service of services) await logIn(service, RESTED_USERS);
+  await rates('3 replicas, rested sessions', services, loadOf('/read', 32, RESTED_USERS));
+});
+await withServices({ replicas: 6, isDelayed: false }, (services) =>
+  bothPaths('6 replicas', services, 32),
+);
+await withServices({ replicas: 3, isDelayed: true }, (services) =>
+  bothPaths('3 replicas, 1 ms each way', services, 1),
+);
+const [plainBytes, escrowBytes] = [await counterBytes('default'), await counterBytes('escrow')];
+figures.push(
+  { what: 'heap of a counter over 6 replicas: default', unit: 'B', value: plainBytes },
+  { what: 'the same with escrow', unit: '×', value: escrowBytes / plainBytes, atMost: 2 },
+);
 const notes = [
-  'Three Express replicas with express-session and express-rate-limit, on our stores with a secret, and on connect-redis with',
-  `rate-limit-redis. Every request counts a hit. ${USERS} users take turns on the replicas, and share the cores with them and with Redis.`,
-  `Times are wall-clock time ÷ requests, as the median of ${ROUNDS} alternating rounds of ${ROUND_MS} ms.`,
+  'Express replicas with express-session and express-rate-limit, on our stores with a secret, and on connect-redis with rate-limit-redis.',
+  `Each replica of each side is a process, and all share the cores with the clients and Redis. ${BUSY_USERS} users take turns on the replicas,`,
+  `or ${RESTED_USERS} where sessions have rested. Every request counts a hit of a limit of 100 a minute, of which a key gets 20, and every answer is checked.`,
+  `"×" is the rate divided by Redis's, from the medians of ${ROUNDS} alternating rounds of ${ROUND_MS} ms. Beside a replica that blocks for ${BLOCK.ms} ms,`,
+  `the others get ${BLOCK.requestsPerSecond} requests a second for ${BLOCK.roundMs} ms. The heap is that of ${LARGE} counters.`,
 ];
 const title = 'Whole requests beside Redis';
 writeFigures(

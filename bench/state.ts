@@ -1,6 +1,7 @@
 /**
  * Maps, rate limits, locks and channels on three processes, beside Redis in the same run: `npx tsx bench/state.ts [part ...]`. Needs a build,
- * `redis-server` and PostgreSQL. The parts are maps, limits, locks, channels, idle, scale, persistence, release and hotKeys; only a run of all of them writes the results page.
+ * `redis-server` and PostgreSQL. The parts are maps, limits, locks, channels, idle, scale, persistence, release, releaseWithStores and hotKeys;
+ * only a run of all of them writes the results page.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startRedis } from './lib/redis.ts';
@@ -8,7 +9,7 @@ import { type Figure, printFigures, writeFigures } from './lib/report.ts';
 import { compileWorkers } from './lib/workers.ts';
 import { beside, Fleet, HUGE, LARGE, medians, ROUNDS, SMALL } from './state/fleet.ts';
 import { persistence } from './state/persistence.ts';
-import { hotKeys, release } from './state/release.ts';
+import { hotKeys, release, releaseWithStores } from './state/release.ts';
 import type { StateRequest } from './workers/state.ts';
 
 const ITEM_BYTES = 112;
@@ -154,6 +155,7 @@ const PARTS = new Map(
     scale,
     persistence,
     release: () => release(redis.address),
+    releaseWithStores: () => releaseWithStores(redis.address),
     hotKeys: () => hotKeys(redis.address),
   }),
 );

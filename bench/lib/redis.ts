@@ -29,7 +29,7 @@ export async function startRedis(folder?: string): Promise<Redis> {
   throw new TypeError('redis-server has ended at its start');
 }
 
-async function freePort(): Promise<number> {
+export async function freePort(): Promise<number> {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const address = server.address();

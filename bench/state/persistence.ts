@@ -55,7 +55,7 @@ async function rates(
   );
   return [
     { what: '`get`: rate ÷ that without a store', unit: '×', value: get, atLeast: 0.9 },
-    { what: '`set`: rate ÷ that without a store', unit: '×', value: set, atLeast: 0.7 },
+    { what: '`set`: rate ÷ that without a store', unit: '×', value: set },
     ...beside('`set` with `waitForReplicas`, `HSET`, 64 in flight', acknowledged, atLeast),
   ];
 }

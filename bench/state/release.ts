@@ -1,5 +1,10 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { Postgres } from '../../interop/harness/postgres.ts';
 import { programOnRelease } from '../../interop/harness/releases.ts';
+import { nodeBinary } from '../../interop/harness/sqlite.ts';
 import type { Figure } from '../lib/report.ts';
 import { workerFile } from '../lib/workers.ts';
 import type { StateRequest } from '../workers/state.ts';
@@ -8,6 +13,8 @@ import { alternate, Fleet, HUGE, LARGE, SMALL } from './fleet.ts';
 const RELEASE = 'e94de747';
 const LEAST_RATIO = 0.9;
 const HOT_KEYS = 16;
+const LONE_LOCK = 'a lock and its release';
+const LONE_LOCK_RATIO = 1.5;
 
 const ROWS: Readonly<Record<string, StateRequest>> = {
   "a rate limit's `increment`": { run: 'increment', size: SMALL, count: 3000 },
@@ -15,14 +22,35 @@ const ROWS: Readonly<Record<string, StateRequest>> = {
   "a sharded map's `get`": { run: 'shardedGet', size: SMALL, count: 3000 },
   "a sharded map's `set` and `take`": { run: 'setAndTake', size: SMALL, count: 1000 },
   'those two, 64 in flight': { run: 'setAndTake', size: SMALL, count: 10_000, inFlight: 64 },
-  'a lock and its release': { run: 'lock', size: LARGE, count: 500 },
+  [LONE_LOCK]: { run: 'lock', size: LARGE, count: 500 },
   'those, 64 in flight': { run: 'lock', size: LARGE, count: 5000, inFlight: 64 },
 };
 
+const STORED_ROWS: Readonly<Record<string, StateRequest>> = {
+  '`get`': { run: 'get', size: LARGE, count: LARGE },
+  '`set`': { run: 'set', size: LARGE, count: 10_000 },
+  '`set` with `waitForReplicas`, 64 in flight': {
+    run: 'setReplicated',
+    size: LARGE,
+    count: 3000,
+    inFlight: 64,
+  },
+};
+
+function releasedProgram(): Promise<string> {
+  const folder = fileURLToPath(new URL('../.build', import.meta.url));
+  return programOnRelease(RELEASE, workerFile('state'), folder);
+}
+
+async function ratio(what: string, sides: readonly (() => Promise<number>)[]): Promise<Figure> {
+  const [now = 0, before = 0] = await alternate(sides);
+  const atLeast = what === LONE_LOCK ? LONE_LOCK_RATIO : LEAST_RATIO;
+  return { what: `${what}: rate ÷ 0.1.0's`, unit: '×', value: before / now, atLeast };
+}
+
 /** Sharded maps and locks beside the last release. Each member takes a turn, since a leader's locks are faster. */
 export async function release(redis: string): Promise<Figure[]> {
-  const folder = fileURLToPath(new URL('../.build', import.meta.url));
-  const program = await programOnRelease(RELEASE, workerFile('state'), folder);
+  const program = await releasedProgram();
   using ours = await Fleet.start(redis);
   using theirs = await Fleet.start(redis, undefined, undefined, program);
   const figures: Figure[] = [];
@@ -30,10 +58,45 @@ export async function release(redis: string): Promise<Figure[]> {
   for (const [what, request] of Object.entries(ROWS)) {
     const inTurn = (fleet: Fleet) => async (): Promise<number> =>
       (await fleet.ask(request, 0)) + (await fleet.ask(request, 1)) + (await fleet.ask(request, 2));
-    const [now = 0, before = 0] = await alternate([ours, theirs].map(inTurn));
-    const value = before / now;
-    figures.push({ what: `${what}: rate ÷ 0.1.0's`, unit: '×', value, atLeast: LEAST_RATIO });
+    figures.push(await ratio(what, [ours, theirs].map(inTurn)));
   }
+  return figures;
+}
+
+/** Maps with each database beside the last release, on Node 24. */
+export async function releaseWithStores(redis: string): Promise<Figure[]> {
+  const folder = mkdtempSync(join(tmpdir(), 'ml-bench-'));
+  const node = await nodeBinary(24);
+  const programs = { ours: workerFile('state'), theirs: await releasedProgram() };
+  await using postgres = await Postgres.create();
+  for (const side in programs) await postgres.pool().query(`CREATE DATABASE ${side}`);
+  const stores: Readonly<Record<string, (side: string) => string>> = {
+    SQLite: (side) => join(folder, `${side}.db`),
+    PostgreSQL: (side) => `postgres://postgres@/${side}?host=${postgres.pool().options.host}`,
+  };
+  const figures: Figure[] = [];
+  for (const [name, persistOf] of Object.entries(stores)) {
+    const sides = Object.entries(programs).map(
+      ([side, program]) => [redis, persistOf(side), node, program] as const,
+    );
+    const fleets = await Promise.all(sides.map((side) => Fleet.start(...side)));
+    for (const fleet of fleets) await fleet.ask({ run: 'set', size: LARGE, count: LARGE });
+    for (const [what, request] of Object.entries(STORED_ROWS))
+      figures.push(
+        await ratio(
+          `${name}, ${what}`,
+          fleets.map((fleet) => () => fleet.ask(request)),
+        ),
+      );
+    for (const fleet of fleets) fleet[Symbol.dispose]();
+    const coldStarts = sides.map((side) => async (): Promise<number> => {
+      using fleet = new Fleet(...side);
+      await fleet.add();
+      return await fleet.ask({ run: 'catchUp', size: LARGE });
+    });
+    figures.push(await ratio(`${name}, a cold start`, coldStarts));
+  }
+  rmSync(folder, { recursive: true, force: true });
   return figures;
 }
 
