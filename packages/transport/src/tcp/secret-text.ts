@@ -61,6 +61,10 @@ export function ambiguityOf(entries: readonly string[]): string | undefined {
   if (entries.some((entry) => TRAILING_COMMENT.test(entry))) {
     return 'a comment on the line of a secret is part of that secret: rotate to one that has its line to itself';
   }
+  // It may be a passphrase, so it stays in use.
+  if (entries.length > 1 && entries.some((entry) => entry.split(/\s+/).length >= MIN_WORDS)) {
+    return 'a line of several words is in use as a secret: if it is a comment, begin it with "# "';
+  }
   const isDoubtful = (entry: string): boolean =>
     entry.startsWith('#') && (entries.length > 1 || !looksGenerated(entry));
   return entries.some(isDoubtful)

@@ -60,6 +60,14 @@ test('an entry that may be meant as a comment is used as before, with a warning'
   expect(ambiguityOf([`#${OLD}`])).toBeUndefined();
 });
 
+test('a sentence beside a secret gets a warning, and a passphrase alone does not', () => {
+  const sentence = 'Paste the secret of the cluster on the next line';
+  for (const marker of ['', 'REM ', '% ', "' "]) {
+    expect(ambiguityOf(secretEntries(`${marker}${sentence}\n${OLD}`))).toMatch(/several words/);
+  }
+  expect(ambiguityOf([sentence])).toBeUndefined();
+});
+
 test('what follows a comma in a comment after a secret is no entry', () => {
   const rest = 'and rotated by the platform team each year';
   expect(parseSecret(`${OLD} # in use, ${rest}`)).toEqual({
