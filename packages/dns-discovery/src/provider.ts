@@ -70,6 +70,7 @@ export class DnsProvider {
     this.#keepLastGoodMs = numberOf(
       options.keepLastGoodMs ?? DEFAULT_KEEP_LAST_GOOD_MS,
       'keepLastGoodMs',
+      DEFAULT_KEEP_LAST_GOOD_MS,
     );
     const collect = (gauge: Gauge<'addr'>): void => this.#collect(gauge);
     this.#metrics = options.metrics && registerDnsMetrics(options.metrics, collect, options.signal);

@@ -1,7 +1,16 @@
 import { hostname } from 'node:os';
 import type { Resolver } from '@ml/dns-discovery';
 import type { PromRegistry, Registerer } from '@ml/metrics';
-import { type LogOption, loggerOf, unknownOption, withoutUndefined } from '@ml/runtime';
+import {
+  errorMessage,
+  type Logger,
+  type LogOption,
+  loggerOf,
+  unknownOption,
+  warnOfArgument,
+  warnUnknownOptions,
+  withoutUndefined,
+} from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import type { Sender } from '@ml/transport';
 import { type ListenOptions, listenFault, listenOptions } from '@ml/transport/node';
@@ -100,6 +109,7 @@ export async function joinMemberlist(
   check(options);
   const { name, label = '', log } = options;
   const runtime = nodeRuntime({ log: loggerOf(log) });
+  warnUnknownOptions('joinMemberlist', options, OPTIONS, runtime.log);
   if (Reflect.get(options.gossip ?? {}, 'label')) {
     runtime.log.warn({}, 'gossip.label is ignored: use the option label');
   }
@@ -122,7 +132,7 @@ export async function joinMemberlist(
       runtime,
       transport,
       keyring,
-      delegate: delegateOf(options, broadcaster, broadcast),
+      delegate: delegateOf(options, broadcaster, broadcast, runtime.log),
       resolveHost,
       metrics,
     });
@@ -141,15 +151,30 @@ function delegateOf(
   { meta, onMessage }: JoinMemberlistOptions,
   { queue }: Broadcaster,
   broadcast: JoinedMemberlist['broadcast'],
+  log: Logger,
 ): Delegate {
+  const receive = typeof onMessage === 'function' ? onMessage : undefined;
+  if (onMessage && receive === undefined) {
+    warnOfArgument('onMessage is ignored: use a function', {}, log);
+  }
   return {
-    localMeta: () => toBytes(meta?.() ?? NOTHING, 'the result of meta()'),
-    onMessage: (bytes, from) => onMessage?.(bytes, from, (how) => broadcast(bytes, how)),
+    localMeta: () => metaOf(meta?.() ?? NOTHING, log),
+    onMessage: (bytes, from) => receive?.(bytes, from, (how) => broadcast(bytes, how)),
     broadcasts: (overheadBytes, maxBytes) => queue.take(overheadBytes, maxBytes),
     broadcastQueues: [queue],
     localState: () => NOTHING,
     mergeRemoteState: () => {},
   };
+}
+
+/** Released programs run with a result that is no bytes, such as an object or a promise. */
+function metaOf(result: unknown, log: Logger): Uint8Array {
+  try {
+    return toBytes(result, 'the result of meta()');
+  } catch (error) {
+    warnOfArgument('this member announces no metadata', { err: errorMessage(error) }, log);
+    return NOTHING;
+  }
 }
 
 /** Of `limits` and `lifeguard`, too, a caller can give single settings. */
@@ -164,23 +189,17 @@ function withSettings(preset: GossipConfig, given: Partial<GossipConfig>): Gossi
 
 /** @throws {GossipConfigError} */
 function check(options: JoinMemberlistOptions): void {
-  if (Object(options) !== options) {
-    throw new GossipConfigError([
-      "the options must be an object, such as { join: '10.0.0.1:7946' }",
-    ]);
-  }
   const validationError =
     unknownOption(options, Object.keys(OPTIONS)) ??
     unknownOption(options.gossip ?? {}, Object.keys(gossipPresets.lan)) ??
-    functionFault('meta', options.meta) ??
-    functionFault('onMessage', options.onMessage) ??
+    metaFault(options.meta) ??
     listenFault(options) ??
     networkKeysFault(options) ??
     joinFault(options.join);
   if (validationError !== undefined) throw new GossipConfigError([validationError]);
 }
 
-function functionFault(name: string, value: unknown): string | undefined {
-  if (value === undefined || value === null || typeof value === 'function') return undefined;
-  return `${name} is of type ${typeof value}; use a function`;
+function metaFault(meta: unknown): string | undefined {
+  if (meta === undefined || meta === null || typeof meta === 'function') return undefined;
+  return `meta is of type ${typeof meta}; use a function`;
 }

@@ -88,7 +88,7 @@ class SeriesSet {
     return {
       inc: (by = 1) => {
         if (this.#spec.type === 'counter') checkAmount(this.#spec, by);
-        this.#at(key, labels).value += numberOf(by, this.#spec.name);
+        this.#at(key, labels).value += numberOf(by, this.#spec.name, 0);
       },
       set: (value) => {
         this.#at(key, labels).value = numberOf(value, this.#spec.name);

@@ -102,7 +102,7 @@ class MemoryMetric {
     return {
       inc: (by = 1) => {
         if (this.spec.type === 'counter') checkAmount(this.spec, by);
-        this.#at(labels, key).value += numberOf(by, this.spec.name);
+        this.#at(labels, key).value += numberOf(by, this.spec.name, 0);
       },
       set: (value) => {
         this.#at(labels, key).value = numberOf(value, this.spec.name);

@@ -45,6 +45,7 @@ export {
   refuseUnknownOptions,
   splitOptions,
   unknownOption,
+  warnOfArgument,
   warnUnknownOptions,
 } from './options.ts';
 export { type Random, seededRandom } from './random.ts';

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { DeadlineTimer, type Timeouts } from './deadline-timer.ts';
 import { type Logger, loggerOf, silentLogger } from './log.ts';
 import { numberOf } from './number.ts';
-import { warnUnknownOptions } from './options.ts';
+import { warnOfArgument, warnUnknownOptions } from './options.ts';
 import { seededRandom } from './random.ts';
 import { repeatTimer } from './repeating-timer.ts';
 import type { Clock, Runtime, Timer, Timers } from './runtime.ts';
@@ -17,7 +17,7 @@ export interface NodeRuntimeOptions {
 
 /** The runtime of a real process. Its timers keep the process alive. */
 export function nodeRuntime(options: NodeRuntimeOptions = {}): Runtime {
-  const log = options.log ? loggerOf(options.log) : silentLogger;
+  const log = logOf(options.log);
   warnUnknownOptions('nodeRuntime', options, { log: true, seed: true }, log);
   const random = seededRandom(options.seed ?? randomBytes(8).readBigUInt64LE());
   const clock = nodeClock();
@@ -27,7 +27,7 @@ export function nodeRuntime(options: NodeRuntimeOptions = {}): Runtime {
     clear: (handle) => clearTimeout(handle),
   };
   const after: Timers['after'] = (delayMs, run) => {
-    const ms = numberOf(delayMs, 'the delay in milliseconds');
+    const ms = numberOf(delayMs, 'the delay in milliseconds', 0);
     return ms > 0 ? new DeadlineTimer(timeouts, ms, run) : nextTurn(clock, run);
   };
   const jitter = random.fork('timers');
@@ -36,6 +36,15 @@ export function nodeRuntime(options: NodeRuntimeOptions = {}): Runtime {
     every: (ms, run, repeat) => repeatTimer({ after, clock, random: jitter }, ms, run, repeat),
   };
   return { clock, timers, random, log };
+}
+
+function logOf(given: Logger | undefined): Logger {
+  if (!given) return silentLogger;
+  if (Object(given) === given) return loggerOf(given);
+  warnOfArgument(
+    'nodeRuntime: log is no logger, so warnings go to the console; pass one, such as pino',
+  );
+  return loggerOf();
 }
 
 /**

@@ -1,14 +1,14 @@
+import { warnOfArgument } from './options.ts';
+
 /**
  * A number that a JavaScript caller may have passed as text, as from an environment variable. Arithmetic would concatenate
- * that.
- * @throws {TypeError} for text that is no number, such as "5s"
+ * that. Text that is no number, such as "5s", gets a warning and counts as `fallback`: released programs run with it.
  */
-export function numberOf(value: number, what: string): number {
+export function numberOf(value: number, what: string, fallback: number = Number.NaN): number {
   const given: unknown = value;
   if (typeof given !== 'string') return value;
   const number = Number(given);
-  if (Number.isNaN(number)) {
-    throw new TypeError(`${what} is the string ${JSON.stringify(given)}; pass a number`);
-  }
-  return number;
+  if (!Number.isNaN(number)) return number;
+  warnOfArgument(`${what} is text that is no number, and is ignored; pass a number`, { given });
+  return fallback;
 }

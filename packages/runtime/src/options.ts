@@ -17,11 +17,20 @@ export function warnUnknownOptions<T extends object>(
   log: Logger = silentLogger,
 ): void {
   for (const [option, message] of unknownOptions(where, options, known)) {
-    if (log !== silentLogger) log.warn({ option }, message);
-    else if (!printed.has(message) && printed.size < MAX_PRINTED) {
-      printed.add(message);
-      loggerOf().warn({ option }, message);
-    }
+    warnOfArgument(message, { option }, log);
+  }
+}
+
+/** Warns of a mistake in a call. Without a log, or with `silentLogger`, each message goes to the console, once. */
+export function warnOfArgument(
+  message: string,
+  fields: object = {},
+  log: Logger = silentLogger,
+): void {
+  if (log !== silentLogger) log.warn(fields, message);
+  else if (!printed.has(message) && printed.size < MAX_PRINTED) {
+    printed.add(message);
+    loggerOf().warn(fields, message);
   }
 }
 

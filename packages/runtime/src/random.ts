@@ -1,5 +1,4 @@
 import { assert } from './errors.ts';
-import { numberOf } from './number.ts';
 
 /** A source of random numbers. The same seed gives the same numbers on every platform. */
 export interface Random {
@@ -19,10 +18,10 @@ export interface Random {
  * @param given the seed: a safe integer, or a bigint of which the low 64 bits count.
  */
 export function seededRandom(given: bigint | number): Random {
-  const seed = typeof given === 'bigint' ? given : numberOf(given, 'the seed');
+  const seed = typeof given === 'string' ? Number(given) : given;
   assert(
     typeof seed === 'bigint' || Number.isSafeInteger(seed),
-    `the seed is ${seed}, not an integer`,
+    `the seed is ${given}, not an integer`,
   );
   return new Xoshiro256(BigInt.asUintN(64, BigInt(seed)));
 }

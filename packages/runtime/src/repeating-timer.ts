@@ -1,5 +1,4 @@
 import { assert } from './errors.ts';
-import { numberOf } from './number.ts';
 import { warnUnknownOptions } from './options.ts';
 import type { Random } from './random.ts';
 import type { Clock, RepeatOptions, Timer, Timers } from './runtime.ts';
@@ -20,9 +19,9 @@ export function repeatTimer(
   options: RepeatOptions = {},
 ): Timer {
   warnUnknownOptions('every', options, { jitter: true, plain: true });
-  const ms = numberOf(periodMs, 'the period in milliseconds');
+  const ms = typeof periodMs === 'string' ? Number(periodMs) : periodMs;
   const jitter = options.jitter ?? 0;
-  assert(Number.isFinite(ms) && ms > 0, `the period of a timer cannot be ${ms} ms`);
+  assert(Number.isFinite(ms) && ms > 0, `the period of a timer cannot be ${periodMs} ms`);
   assert(jitter >= 0 && jitter <= 1, `the jitter of a timer is ${jitter}, not from 0 to 1`);
   const period = (): number =>
     jitter === 0 ? ms : ms * (1 - jitter + 2 * jitter * parts.random.float());

@@ -1,5 +1,5 @@
-import { expect, test } from 'vitest';
-import { loggerOf, seededRandom, sleep, untilReady } from '../src/index.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { loggerOf, seededRandom, sleep, untilReady, withTimeout } from '../src/index.ts';
 import { nodeRuntime } from '../src/node.ts';
 import { VirtualRuntime } from '../src/virtual.ts';
 
@@ -13,9 +13,25 @@ test('a number as text counts as that number', async () => {
   expect(seededRandom('7').int(1000)).toBe(seededRandom(7).int(1000));
 });
 
-test('other text is refused, and does not mean no wait or no limit', async () => {
-  const runtime = nodeRuntime();
-  expect(() => sleep(runtime, '1s')).toThrow('is the string "1s"; pass a number');
-  await expect(untilReady(runtime, () => 'x', { timeoutMs: '5s' })).rejects.toThrow('"5s"');
+test('other text is ignored as in 0.1.0, with one warning', async () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const runtime = new VirtualRuntime({ seed: 1 });
+  await runtime.settle(sleep(runtime, '1s'));
+  await sleep(nodeRuntime(), '2s');
+  const slow = () => sleep(runtime, 60_000);
+  await runtime.settle(withTimeout(runtime, { limitMs: '5s', what: 'a query' }, slow));
+  expect(runtime.now).toBe(60_000);
+  nodeRuntime({ log: 'debug' });
+  expect(warn.mock.calls.map((call) => call.join(' '))).toEqual([
+    expect.stringMatching(/^the delay .* is ignored; pass a number.*1s/),
+    expect.stringMatching(/^the timeout of a query .*5s/),
+    expect.stringContaining('log is no logger'),
+  ]);
+});
+
+test('text that never worked is refused', () => {
+  expect(() => nodeRuntime().timers.every('5s', () => {})).toThrow('cannot be 5s');
+  expect(() => seededRandom('abc')).toThrow('the seed is abc');
   expect(() => loggerOf('debug')).toThrow('the option log takes console');
 });

@@ -1,10 +1,11 @@
+import { warnOfArgument } from '@ml/runtime';
 import { encodeUtf8 } from './utf8.ts';
 
 /** Whether both hold the same bytes. */
 export function sameBytes(one: Uint8Array, other: Uint8Array): boolean {
+  if (one === other) return true;
   const a = toBytes(one, 'sameBytes: the first argument');
   const b = toBytes(other, 'sameBytes: the second argument');
-  if (a === b) return true;
   if (a.length !== b.length) return false;
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
   return true;
@@ -39,13 +40,25 @@ function convert(value: unknown, what: string): Uint8Array {
     return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
   }
   if (isBuffer(value)) return new Uint8Array(value);
-  if (Array.isArray(value) && value.every(isByte)) return Uint8Array.from(value);
+  const numbers = numbersOf(value, what);
+  if (numbers !== undefined) return Uint8Array.from(numbers);
   const type = value === null ? 'null' : `of type ${typeof value}`;
   throw new TypeError(`${what} is ${type}; pass a Uint8Array or a string`);
 }
 
-function isByte(value: unknown): boolean {
-  return typeof value === 'number' && (value & 0xff) === value;
+/** The items of an iterable, if all are numbers. Those that are no bytes get only a warning: released programs pass them. */
+export function numbersOf(value: unknown, what: string): readonly number[] | undefined {
+  if (!isIterable(value)) return undefined;
+  const items = [...value];
+  if (!items.every((item) => typeof item === 'number')) return undefined;
+  if (items.some((item) => (item & 0xff) !== item)) {
+    warnOfArgument(`${what} has numbers that are no bytes; pass a Uint8Array or a string`);
+  }
+  return items;
+}
+
+function isIterable(value: unknown): value is Iterable<unknown> {
+  return typeof value === 'object' && value !== null && Symbol.iterator in value;
 }
 
 /** Also one of another realm, as under Jest. */

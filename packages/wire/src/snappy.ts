@@ -79,7 +79,8 @@ function encodeLiterals(bytes: Uint8Array): Uint8Array {
  */
 export function snappyDecode(input: Uint8Array, options: SnappyDecodeOptions): Uint8Array {
   const bytes = toBytes(input, 'snappyDecode: the input');
-  if (Object(options) !== options)
+  const given: unknown = options;
+  if (given === undefined || given === null)
     throw new TypeError('snappyDecode: pass { maxBytes }, the longest output to accept');
   warnUnknownOptions('snappyDecode', options, { maxBytes: true, into: true });
   const end = bytes.length;

@@ -4,7 +4,7 @@ const MAX_SHORT_BYTES = 64;
 /** Orders strings by their UTF-8 bytes, as Go does. JavaScript's `<` puts characters beyond U+FFFF elsewhere. */
 export function compareUtf8(a: string, b: string): number {
   if (a === b) return 0;
-  if (typeof a !== 'string' || typeof b !== 'string') throw notText(typeof a === 'string' ? b : a);
+  if (!isText(a) || !isText(b)) throw notText(isText(a) ? b : a);
   const shared = Math.min(a.length, b.length);
   for (let i = 0; i < shared; i++) {
     const x = a.charCodeAt(i);
@@ -18,7 +18,7 @@ export function compareUtf8(a: string, b: string): number {
 
 /** How many bytes `text` has in UTF-8. */
 export function utf8Length(text: string): number {
-  if (typeof text !== 'string') throw notText(text);
+  if (!isText(text)) throw notText(text);
   let length = 0;
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);
@@ -103,6 +103,10 @@ export function isAscii(bytes: Uint8Array, start: number, end: number, text: str
     if (byte > 0x7f || text.charCodeAt(i - start) !== byte) return false;
   }
   return true;
+}
+
+function isText(value: unknown): boolean {
+  return typeof value === 'string' || value instanceof String;
 }
 
 function notText(value: unknown): TypeError {

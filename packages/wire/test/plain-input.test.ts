@@ -1,6 +1,7 @@
 import { runInNewContext } from 'node:vm';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import * as wire from '../src/index.ts';
+import { crc32 as deprecatedCrc32 } from '../src/legacy/hash.ts';
 
 const TEXT = 'héllo '.repeat(20);
 const BYTES = new TextEncoder().encode(TEXT);
@@ -8,6 +9,7 @@ const BYTES = new TextEncoder().encode(TEXT);
 test.each(
   Object.entries({
     crc32: wire.crc32,
+    deprecatedCrc32,
     fnv1: wire.fnv1,
     fnv1a: wire.fnv1a,
     md5: wire.md5,
@@ -39,4 +41,18 @@ test('a missing limit and a wrong type are refused, where the result would be em
   expect(() => wire.encodeUtf8(5)).toThrow(/pass a string/);
   expect(() => new wire.ProtobufWriter().text(1, 5)).toThrow(/pass a string/);
   expect(() => wire.decodeUtf8('abc')).toThrow(/pass a Uint8Array/);
+});
+
+test('what 0.1.0 took gives the result that it gave there, with a warning if it is a mistake', () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  expect(wire.fnv1a(new Set([1, 2]))).toBe(3983810698);
+  expect(wire.fnv1a(Uint32Array.of(1, 2))).toBe(3983810698);
+  expect(wire.encodeUtf8(Object('ab'))).toEqual(Uint8Array.of(97, 98));
+  expect(wire.sameBytes(undefined, undefined)).toBe(true);
+  expect(warn).not.toHaveBeenCalled();
+  expect(wire.fnv1a([1000, 2000])).toBe(2994868229);
+  expect(wire.crc32([-1, 2])).toBe(1022594721);
+  expect(wire.snappyDecode(wire.snappyEncode(BYTES), 1000)).toEqual(BYTES);
+  expect(warn).toHaveBeenCalledTimes(3);
 });

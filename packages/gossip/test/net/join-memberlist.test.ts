@@ -1,3 +1,4 @@
+import { recordingLogger } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { joinMemberlist } from '../../src/node.ts';
@@ -106,4 +107,16 @@ test('what is no message or no member is refused at the call', async () => {
   );
   await a.close();
   expect(() => a.broadcast('x')).toThrow('the memberlist is closed');
+});
+
+test('a meta() or an onMessage with which 0.1.0 started gets a warning', async () => {
+  const log = recordingLogger();
+  await using a = await joinMemberlist({ ...local, log, meta: async () => 'x', onMessage: {} });
+  expect(a.self.meta).toHaveLength(0);
+  expect(log.lines.filter(({ level }) => level === 'warn')).toMatchObject([
+    { message: 'onMessage is ignored: use a function' },
+    { fields: { err: expect.stringContaining('the result of meta() is of type object') } },
+  ]);
+  await using b = await joinMemberlist({ ...local, onMessage: false });
+  expect(b.members()).toHaveLength(1);
 });

@@ -275,7 +275,7 @@ export class VirtualRuntime implements Runtime {
 
   #createTimers(owner: NodeState | undefined, clock: Clock, random: Random): Timers {
     const after: Timers['after'] = (ms, run) => {
-      const dueUs = this.#dueUs(numberOf(ms, 'the delay in milliseconds'));
+      const dueUs = this.#dueUs(numberOf(ms, 'the delay in milliseconds', 0));
       const timer = new VirtualTimer(dueUs / 1000, run, owner);
       this.#enqueue(timer, dueUs);
       return timer;

@@ -78,7 +78,7 @@ export async function createTransport(
 function normalised(settings: Settings): Settings {
   const numbers = Object.entries(settings)
     .filter(([name]) => typeof Reflect.get(tcpTransportDefaults, name) === 'number')
-    .map(([name, value]) => [name, numberOf(value, name)]);
+    .map(([name, value]) => [name, numberOf(value, name, Reflect.get(tcpTransportDefaults, name))]);
   return {
     ...settings,
     ...Object.fromEntries(numbers),

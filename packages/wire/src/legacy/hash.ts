@@ -1,3 +1,4 @@
+import { toBytes } from '../bytes.ts';
 import { continueCrc32 } from '../crc32.ts';
 import { OFFSET, PRIME } from '../fnv.ts';
 
@@ -6,7 +7,7 @@ export { md5 } from '../md5.ts';
 
 /** @deprecated Use `crc32` of `@ml/wire`. */
 export function crc32(bytes: Uint8Array, previous = 0): number {
-  return continueCrc32(bytes, previous);
+  return continueCrc32(toBytes(bytes, 'crc32: the input'), previous);
 }
 
 /** @deprecated Use `fnv1` of `@ml/wire`. */
