@@ -11,6 +11,9 @@ import { unavailableOf } from './unavailable.ts';
 
 type Path = 'writes' | 'queries';
 
+/** An instance can be ACTIVE and send heartbeats although its `/ready` never says yes. Only the restart gate asks that. */
+const READINESS = 'readiness of instances';
+
 /**
  * Can the product take writes, and answer queries? The console, `ring show`, the metrics and the restart gate all take
  * their answer from here.
@@ -39,7 +42,8 @@ export function productView(watch: ClusterWatch, rings: readonly ClusterSnapshot
     // Each write passes the distributors and then one of the other rings, whose shares do not overlap.
     const failing = shareOf(parts.reduce((sum, part) => sum + part.failing, 0));
     const state = failing > 0 ? 'fail' : isKnown ? 'work' : 'unknown';
-    return { state, failing, parts, notChecked: product?.unchecked[path] ?? [] };
+    const notChecked = product === undefined ? [] : [...product.unchecked[path], READINESS];
+    return { state, failing, parts, notChecked };
   };
   return {
     name: product?.facts.title,

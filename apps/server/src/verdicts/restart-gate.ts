@@ -47,8 +47,9 @@ export async function checkRestart(
   const ring = home.ring.name;
   if (request.skipReady === true) return { ring, ids: target.ids };
   if (restarts.isDown(target)) {
-    await refuseRecovered(home, target, askReady);
-    return { ring, ids: target.ids };
+    return (await hasRecovered(home, target, askReady))
+      ? await checkRestart(now, { ...request, isServing: true }, askReady)
+      : { ring, ids: target.ids };
   }
   const asked = restarts.rings.map(async (snapshot) => {
     const others = snapshot.observed.inspection.instances.filter(
@@ -147,18 +148,16 @@ function isReachable(answers: Answers | undefined, key: string): boolean {
 }
 
 /** An instance that gossip still shows as starting may serve already, and others may rely on it. */
-async function refuseRecovered(
+async function hasRecovered(
   home: ClusterSnapshot,
   { ids }: Target,
   askReady: AskReady,
-): Promise<void> {
+): Promise<boolean> {
   const starting = home.observed.inspection.instances.filter(
     ({ id, state }) => ids.includes(id) && ['PENDING', 'JOINING'].includes(state),
   );
-  for (const [id, { type }] of await askReadiness(home, starting, askReady)) {
-    if (type === 'ready')
-      throw new ProblemError(notSafe(`${id} has just become ready.`, 'Ask again.'));
-  }
+  const answers = await askReadiness(home, starting, askReady);
+  return [...answers.values()].some(({ type }) => type === 'ready');
 }
 
 /** An instance that left while no node watched, and whose tombstone is gone, has left no trace. */

@@ -31,6 +31,8 @@ export interface RestartOptions {
   readonly awaited?: Awaited | undefined;
   /** The instances whose `/ready` does not say yes. */
   readonly notReady?: readonly Unavailable[] | undefined;
+  /** The target's `/ready` says yes, so it is not down, whatever its state is. */
+  readonly isServing?: boolean | undefined;
 }
 
 /** Why a restart must wait. */
@@ -62,6 +64,7 @@ export class Restarts {
   readonly #home: ClusterSnapshot;
   readonly #parts: readonly Part[];
   readonly #maxUnavailable: number;
+  readonly #isServing: boolean;
   readonly #failsNow: Refusal | undefined;
   readonly #safe = new Map<Part, ReturnType<typeof judgeRestarts>>();
 
@@ -72,6 +75,7 @@ export class Restarts {
   ) {
     this.#home = home;
     this.#maxUnavailable = options.maxUnavailable ?? 1;
+    this.#isServing = options.isServing === true;
     this.#parts = rings.flatMap((snapshot) => partOf(snapshot, snapshot === home, options) ?? []);
     const product = productView(home.watch, rings);
     const reasons = [product.writes, product.queries].map((path) => reasonsOf(path, 'fail'));
@@ -94,6 +98,7 @@ export class Restarts {
 
   /** Whether a target serves nothing in any ring. Its restart is then always allowed: it may be the cure. */
   isDown({ ids }: Target): boolean {
+    if (this.#isServing) return false;
     if (this.#parts.find(({ snapshot }) => snapshot === this.#home)?.doubt !== undefined)
       return false;
     return ids.every((id) => this.#parts.every(({ snapshot }) => servesNothing(snapshot, id)));

@@ -1,4 +1,6 @@
+import { recordingLogger } from '@ml/runtime';
 import { describe, expect, test } from 'vitest';
+import { pagesOf } from '../support/pages.ts';
 import {
   DISTRIBUTORS,
   many,
@@ -152,6 +154,13 @@ test('an instance that is stuck in JOINING may restart, unless /ready says that 
   expect(await codeOf(cluster, 'i-0')).toBe(0);
 });
 
+test('an instance that stays JOINING while /ready says yes may restart like any other', async () => {
+  await using cluster = await running(pyroscope(), many('i', 4));
+  await cluster.sim.during(cluster.write('i-0', { state: 'JOINING' }));
+  await cluster.runFor(6000);
+  expect([await codeOf(cluster, 'i-0'), await codeOf(cluster, 'i-1')]).toEqual([0, 3]);
+});
+
 test('an observer whose clock is ahead takes nobody for down', async () => {
   await using cluster = await running(pyroscope(), many('i', 4));
   cluster.observer.runtime.setSkewMs(10 * MINUTE_MS);
@@ -172,4 +181,15 @@ test('with an exclusive admin server, /ready is asked there', async () => {
   await using cluster = await running(`${PYROSCOPE_V2}\n${admin}`, many('w', 2), SEGMENT_WRITERS);
   await once(cluster, 'w-0');
   expect(cluster.asked).toEqual([`http://${cluster.process('w-1').node.ip}:4042/ready`]);
+});
+
+test('a misspelt parameter of the route is named in the log', async () => {
+  await using cluster = await running(pyroscope(), many('i', 3));
+  const log = recordingLogger();
+  const app = pagesOf(cluster.observer, cluster.sim, { log });
+  for (const name of ['replicas', 'replica'])
+    await app.inject(`/api/v1/safe-to-restart?target=i-0&${name}=4`);
+  expect(log.lines).toMatchObject([
+    { level: 'warn', fields: { err: 'unknown option "replica", did you mean "replicas"?' } },
+  ]);
 });

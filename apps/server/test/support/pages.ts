@@ -1,5 +1,5 @@
 import { renderDefaultYaml, renderYaml } from '@ml/config';
-import { silentLogger } from '@ml/runtime';
+import { type Logger, silentLogger } from '@ml/runtime';
 import type { FastifyInstance } from 'fastify';
 import { serverSection } from '../../src/config/server-config.ts';
 import type { HttpContext } from '../../src/http/context.ts';
@@ -16,11 +16,12 @@ export function pagesOf(
   {
     askReady = async () => 200,
     onlyAt,
-  }: { askReady?: HttpContext['askReady']; onlyAt?: string } = {},
+    log = silentLogger,
+  }: { askReady?: HttpContext['askReady']; onlyAt?: string; log?: Logger } = {},
 ): FastifyInstance {
   const context: HttpContext = {
     clock: cluster.runtime.clock,
-    log: silentLogger,
+    log,
     member,
     watch,
     askReady,

@@ -1,3 +1,4 @@
+import { unknownOption } from '@ml/runtime';
 import * as z from 'zod';
 import { ProblemError } from '../../../contract/problem.ts';
 import { clusterSchema } from '../../../contract/schema/cluster.ts';
@@ -136,42 +137,47 @@ const ownersOfManyKeys = endpoint({
 
 const atLeastOne = z.coerce.number().int().min(1).optional();
 
+const restartQuery = z.object({
+  ring,
+  target: z.string().min(1).describe('The id of an instance, or else a zone.'),
+  skipReady: z
+    .stringbool()
+    .optional()
+    .describe('true: judge by gossip alone, without asking /ready.'),
+  returnsWithinMs: z.coerce
+    .number()
+    .min(0)
+    .optional()
+    .describe(
+      'How long an instance that has left the ring is waited for. Default: until it returns or is forgotten.',
+    ),
+  maxUnavailable: atLeastOne.describe(
+    'How many instances may be unavailable, the target included; for a zone, how many zones. Default 1.',
+  ),
+  replicas: atLeastOne.describe('How many instances the ring must have.'),
+  onlyRing: z.stringbool().optional().describe('true: judge no other ring of the product.'),
+  awaited: z
+    .string()
+    .optional()
+    .describe('The field of that name in the last refusal, as JSON. A restarted node needs it.'),
+  awaitedAgeMs: z.coerce
+    .number()
+    .min(0)
+    .optional()
+    .describe('The time since that refusal, or else since the caller began to wait.'),
+});
+
 const safeToRestart = endpoint({
   method: 'GET',
   path: '/safe-to-restart',
   summary: 'Whether an instance or a zone may restart now. Only status 200 means yes',
-  query: z.object({
-    ring,
-    target: z.string().min(1).describe('The id of an instance, or else a zone.'),
-    skipReady: z
-      .stringbool()
-      .optional()
-      .describe('true: judge by gossip alone, without asking /ready.'),
-    returnsWithinMs: z.coerce
-      .number()
-      .min(0)
-      .optional()
-      .describe(
-        'How long an instance that has left the ring is waited for. Default: until it returns or is forgotten.',
-      ),
-    maxUnavailable: atLeastOne.describe(
-      'How many instances may be unavailable, the target included; for a zone, how many zones. Default 1.',
-    ),
-    replicas: atLeastOne.describe('How many instances the ring must have.'),
-    onlyRing: z.stringbool().optional().describe('true: judge no other ring of the product.'),
-    awaited: z
-      .string()
-      .optional()
-      .describe('The field of that name in the last refusal, as JSON. A restarted node needs it.'),
-    awaitedAgeMs: z.coerce
-      .number()
-      .min(0)
-      .optional()
-      .describe('The time since that refusal, or else since the caller began to wait.'),
-  }),
+  query: restartQuery,
   answer: safeToRestartSchema,
-  run: async ({ watch, context, query, reply }) => {
+  run: async ({ watch, context, query, request, reply }) => {
     reply.header('cache-control', 'no-store');
+    // A misspelt `replicas` would open the gate in silence. Released scripts may send others, so none is refused.
+    const err = unknownOption(Object(request.query), Object.keys(restartQuery.shape));
+    if (err !== undefined) context.log.warn({ err }, 'the restart gate ignores a parameter');
     const awaited = parseJson(awaitedSchema, query.awaited ?? '[]', 'The parameter awaited');
     const now = () => {
       watch.refresh();
