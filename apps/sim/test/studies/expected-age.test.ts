@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { DSKIT_ERROR } from '../../src/studies/advise/advice-text.ts';
+import { expectedOldestMs } from '../../src/studies/advise/expected-age.ts';
 import { DEFAULT_SETTINGS, settingsWith } from '../../src/studies/advise/knobs.ts';
 import { missProbability } from '../../src/studies/advise/miss-probability.ts';
 import { runModel } from '../../src/studies/advise/model/model.ts';
@@ -44,6 +45,29 @@ test('the expected age does not fall where a run is too short to show a miss', a
   }
   expect(ages).toEqual(ages.toSorted((a, b) => a - b));
   expect(ages.map((ms) => Math.floor(ms / 5000))).toEqual([2, 2, 2]);
+});
+
+/** The calculated part of the age: that of a cluster without delays. */
+function ageOf(nodes: number, heartbeatPeriodMs: number, factor: number): number {
+  const settings = settingsWith({ retransmit_factor: `${factor}` });
+  const measured = { settings, heartbeats: 0, missed: 0, oldestMs: heartbeatPeriodMs, p99Ms: 0 };
+  return expectedOldestMs({ ...NETWORK, nodes, heartbeatPeriodMs }, measured);
+}
+
+test.each([5000, 15_000])(
+  'with a period of %d ms and up to the default factor, the age does not fall where retransmissions step up',
+  (periodMs) => {
+    for (const factor of [2, 3, 4]) {
+      const ages = [5, 9, 10, 12, 99, 100, 300, 999, 1000, 2000].map((nodes) =>
+        ageOf(nodes, periodMs, factor),
+      );
+      expect(ages).toEqual(ages.toSorted((a, b) => a - b));
+    }
+  },
+);
+
+test('a setting that misses no heartbeat is not failed for the misses of a smaller cluster', () => {
+  expect([ageOf(99, 15_000, 6), ageOf(300, 15_000, 6)]).toEqual([30_000, 15_000]);
 });
 
 test('the stated errors against dskit are those that were measured', () => {

@@ -25,7 +25,7 @@ export function adviceText(rows: readonly Measured[], limits: Limits): string {
   const lines = [
     tableOf(rows, limits, advice),
     `shown: the settings that no other of the ${rows.length} beats in p99, oldest heartbeat, bytes and CPU`,
-    'the oldest heartbeat is the oldest that any member sees in an hour',
+    'the oldest heartbeat is the oldest that any member sees in an hour; if some are missed, in a cluster of up to this size',
     'bytes are those that a node sends, with TCP and IP headers; CPU is a share of one core',
     '',
     ...adviceLines(advice, limits),
