@@ -91,9 +91,14 @@ class SeriesSet {
         this.#at(key, labels).value += numberOf(by, this.#spec.name, 0);
       },
       set: (value) => {
-        this.#at(key, labels).value = numberOf(value, this.#spec.name);
+        const series = this.#at(key, labels);
+        series.value = numberOf(value, this.#spec.name, series.value);
       },
-      observe: (value) => this.#observe(this.#at(key, labels), numberOf(value, this.#spec.name)),
+      observe: (given) => {
+        const value = numberOf(given, this.#spec.name);
+        if (typeof given === 'string' && Number.isNaN(value)) return;
+        this.#observe(this.#at(key, labels), value);
+      },
       labels: (values) => {
         checkLabels(this.#spec, values);
         return this.handle(values);

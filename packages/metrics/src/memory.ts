@@ -105,10 +105,12 @@ class MemoryMetric {
         this.#at(labels, key).value += numberOf(by, this.spec.name, 0);
       },
       set: (value) => {
-        this.#at(labels, key).value = numberOf(value, this.spec.name);
+        const series = this.#at(labels, key);
+        series.value = numberOf(value, this.spec.name, series.value);
       },
       observe: (given) => {
         const value = numberOf(given, this.spec.name);
+        if (typeof given === 'string' && Number.isNaN(value)) return;
         const series = this.#at(labels, key);
         series.value++;
         series.sum += value;

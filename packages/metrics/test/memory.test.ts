@@ -122,7 +122,17 @@ test('numbers as text are added, and a label value is the same as a number and a
   counter.labels({ code: 200 }).inc('2');
   counter.labels({ code: '200' }).inc('2');
   expect(metrics.value('bytes_total', { code: '200' })).toBe(4);
-  expect(() => metrics.gauge({ name: 'up', help: 'Up.' }).set('yes')).toThrow(
-    'up is the string "yes"',
-  );
+});
+
+test('text that is no number changes no series', () => {
+  const metrics = memoryMetrics();
+  const gauge = metrics.gauge({ name: 'up', help: 'Up.' });
+  gauge.set(1);
+  gauge.set('yes');
+  gauge.inc('more');
+  expect(metrics.value('up')).toBe(1);
+  const histogram = metrics.histogram({ name: 'seconds', help: 'Time.' });
+  histogram.observe(2);
+  histogram.observe('5ms');
+  expect(metrics.value('seconds')).toBe(1);
 });

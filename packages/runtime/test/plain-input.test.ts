@@ -1,3 +1,4 @@
+import { format } from 'node:util';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { loggerOf, seededRandom, sleep, untilReady, withTimeout } from '../src/index.ts';
 import { nodeRuntime } from '../src/node.ts';
@@ -23,7 +24,7 @@ test('other text is ignored as in 0.1.0, with one warning', async () => {
   await runtime.settle(withTimeout(runtime, { limitMs: '5s', what: 'a query' }, slow));
   expect(runtime.now).toBe(60_000);
   nodeRuntime({ log: 'debug' });
-  expect(warn.mock.calls.map((call) => call.join(' '))).toEqual([
+  expect(warn.mock.calls.map((call) => format(...call))).toEqual([
     expect.stringMatching(/^the delay .* is ignored; pass a number.*1s/),
     expect.stringMatching(/^the timeout of a query .*5s/),
     expect.stringContaining('log is no logger'),
