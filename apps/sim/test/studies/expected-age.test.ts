@@ -44,7 +44,8 @@ test('the expected age does not fall where a run is too short to show a miss', a
     ages.push(rows[0]?.oldestMs ?? 0);
   }
   expect(ages).toEqual(ages.toSorted((a, b) => a - b));
-  expect(ages.map((ms) => Math.floor(ms / 5000))).toEqual([2, 2, 2]);
+  // A cluster of 9 misses two heartbeats in a row.
+  expect(ages.map((ms) => Math.floor(ms / 5000))).toEqual([3, 3, 3]);
 });
 
 /** The calculated part of the age: that of a cluster without delays. */
