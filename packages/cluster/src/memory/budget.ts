@@ -15,8 +15,11 @@ const HEAP_SHARE = 0.8;
  * because they would fill any room.
  */
 const SURE_HEAP_SHARE = 0.6;
-/** Beyond that, writes and then replication stop when the whole heap is this full. V8 ends a process at about 95 %. */
-const FULL_FOR_WRITES = 0.85;
+/**
+ * Beyond that, writes and then replication stop when the whole heap is this full. V8 ends a process at about 95 %. Each member
+ * measures other garbage, so with a smaller gap one would refuse to replicate what another has accepted.
+ */
+const FULL_FOR_WRITES = 0.8;
 const FULL_FOR_REPLICATION = 0.89;
 const BEYOND_LATIN_1 = /[^\0-\xff]/;
 

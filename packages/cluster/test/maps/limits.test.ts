@@ -126,8 +126,8 @@ test('a serving member that runs out of memory for a write is not ready until it
 });
 
 test.each([
-  ['a tenth', 100_000, 720],
-  ['a quarter', 250_000, 600],
+  ['a twentieth', 50_000, 720],
+  ['a quarter', 250_000, 550],
   ['most', 800_000, 540],
 ])(
   'by default, maps fill what a program that takes %s of the heap leaves',
@@ -142,3 +142,17 @@ test.each([
     expect(size).toBe(items);
   },
 );
+
+test('a member with more garbage in its heap holds all that another has accepted', async () => {
+  const world = new World();
+  let size = 0;
+  const heapWith = (rest) => ({ limitBytes: 1_000_000, usedBytes: () => rest + 1000 * size });
+  const [a] = await world.start(['a'], { heap: heapWith(120_000) });
+  const [b] = await world.start(['b'], { heap: heapWith(190_000) });
+  const fill = async () => {
+    const options = { waitForReplicas: true };
+    for (; ; size += 1) await a.cluster.map('m').set(`${1000 + size}`, 'x'.repeat(738), options);
+  };
+  await expect(world.runtime.settle(fill())).rejects.toThrow(MapLimitError);
+  expect(await b.cluster.map('m').size()).toBe(size);
+});
