@@ -30,8 +30,9 @@ test('with Pyroscope, Mimir or Loki, each of the four knobs, turned towards fast
     throw new TypeError('a setting was not measured');
   }
   for (const row of [interval, nodes, pullPush, retransmit]) {
-    // Two of the knobs leave p99 as it is, so the runs must be long enough that noise stays well below a twentieth.
-    expect(directionOf(row, defaults).ratio).toBeLessThanOrEqual(1.05);
+    const { ratio, error } = directionOf(row, defaults);
+    // What two standard errors allow, but no more than a twentieth.
+    expect(ratio).toBeLessThanOrEqual(1 + Math.min(error, 0.05));
     // A heartbeat that was missed now and then makes the oldest one older by a period, with any setting.
     expect(row.oldestMs).toBeLessThan(2 * 15_000 + 2000);
   }
