@@ -3,7 +3,7 @@ import { assert, MlError, type Random } from '@ml/runtime';
 import { rateLimitStore } from '../src/adapters/rate-limit.ts';
 import type { Cluster } from '../src/api.ts';
 import { TOPIC } from '../src/maps/replication/protocol.ts';
-import { MessageService } from '../src/messages/message-service.ts';
+import { Messenger } from '../src/messages/messenger.ts';
 import { hostOf } from '../src/sharded/host.ts';
 import { type Process, World } from '../test/support/world.ts';
 import { mutated, pick } from './mutate-value.ts';
@@ -136,7 +136,7 @@ async function replay(
 /** The list of all that a member sends on `topics` from now on. */
 function record(cluster: Cluster, topics: RegExp): Sent[] {
   const { messages } = hostOf(cluster, 'record');
-  assert(messages instanceof MessageService, 'all features share one service');
+  assert(messages instanceof Messenger, 'all features share one messenger');
   const sent: Sent[] = [];
   for (const method of ['send', 'multicast', 'request'] as const) {
     const original = messages[method];

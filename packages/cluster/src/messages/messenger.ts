@@ -1,4 +1,15 @@
-import { Deferred, errorMessage, LimitedLog, MlError, type Runtime } from '@ml/runtime';
+import type { Registerer } from '@ml/metrics';
+import {
+  abortReason,
+  errorMessage,
+  LimitedLog,
+  MlError,
+  type Runtime,
+  sleep,
+  TimeoutError,
+  untilAborted,
+} from '@ml/runtime';
+import type { Transport } from '@ml/transport';
 import {
   bodyOf,
   FRAME,
@@ -7,92 +18,133 @@ import {
   type ReceivedFrame,
   valueFrame,
 } from '../connections/frames.ts';
+import { MessageTransport } from '../connections/message-transport.ts';
 import type { SendOutcome } from '../connections/outgoing.ts';
-import { HandlerExistsError, MemberGoneError, QueueFullError, RemoteError } from '../errors.ts';
+import { ClusterOptionsError, MemberGoneError, QueueFullError, RemoteError } from '../errors.ts';
+import type { DialResult, Endpoint } from '../members/endpoint.ts';
 import type { ClusterMember } from '../members/members.ts';
+import type { LeaveReason, Links, Membership } from '../members/membership.ts';
 import { DataWarnings } from './data-warnings.ts';
+import { Handlers, isThenable } from './handlers.ts';
 import type { MessageHandler, MulticastOptions, RequestOptions } from './messages.ts';
-import type { MessageMetrics } from './metrics.ts';
-import { PendingRequests } from './pending-requests.ts';
+import { type MessageMetrics, messageMetrics } from './metrics.ts';
+import { describeRequest, PendingRequests } from './pending-requests.ts';
+import { TurnEnd } from './turn-end.ts';
 
 /** Longer error messages are truncated. */
 const MAX_REASON_LENGTH = 10_000;
 /** Requests of others that are being answered. More are refused. */
 const MAX_REQUESTS = 10_000;
-/** Messages and requests that wait for a handler after the start. When more come, none waits any longer. */
-const MAX_AWAITING = 1000;
+/** How long messages wait for a handler that is set after the start. */
+const HANDLER_LIMIT_MS = 2000;
+/** It has no handler: the refusal comes after all earlier messages too. */
+const FLUSH_TOPIC = '@ml/flush';
+const FLUSH_LIMIT_MS = 30_000;
+const FULL_QUEUE_RETRY_MS = 10;
 const LOG_INTERVAL_MS = 60_000;
-/** Part of the wire format: a failure frame has no code, only this text. */
-const NO_HANDLER = 'has no handler for';
 
-export interface MessengerOptions {
+interface MessengerOptions {
   readonly runtime: Runtime;
-  /** Sends a frame to another member. `topic`: that of a message. */
-  readonly send: (to: string, frame: Uint8Array, topic?: string) => SendOutcome;
-  /** Messages of a member did not arrive. */
-  readonly onLost: (from: ClusterMember, count: number, topic: string | undefined) => void;
-  readonly metrics: MessageMetrics;
+  readonly transport: Transport;
+  readonly label: string;
+  readonly members: Membership;
+  readonly metrics: Registerer;
+  readonly maxQueueBytes: number;
+  /** What an observer is told. */
+  readonly report: () => unknown;
+  /** Aborts when the cluster is closed. */
+  readonly signal: AbortSignal;
 }
 
 /**
- * Messages and requests by topic: calls the handlers of this program, and matches answers with requests. What this member
+ * Messages and requests by topic, to this member's own handlers or over the connection to another member. What this member
  * sends to itself is encoded and decoded too, so that a handler sees the same value wherever it runs.
  */
-export class Messenger {
+export class Messenger implements Links {
+  /** The transport for gossip, which shares the connections. */
+  readonly transport: MessageTransport;
+  readonly turnEnd: TurnEnd;
   readonly #options: MessengerOptions;
   readonly #log: LimitedLog;
-  readonly #handlers = new Map<string, MessageHandler>();
-  /** Topics that others have used before this program has set their handlers. */
-  readonly #awaited = new Map<string, Deferred<void>>();
+  readonly #metrics: MessageMetrics;
+  readonly #handlers: Handlers;
   readonly #data: DataWarnings;
   readonly #pending: PendingRequests;
-  /** How many messages and requests have waited for a handler. */
-  #awaiting = 0;
-  #isSettled: boolean = false;
   #lastNumber = 0;
   #runningRequests = 0;
-  /** Handlers of this member's own requests, and of messages that came before {@link drain}. */
-  #runningOthers = 0;
-  #isDraining: boolean = false;
-  #closed: boolean = false;
+  #runningOwnRequests = 0;
+  #isClosed: boolean = false;
 
   constructor(options: MessengerOptions) {
+    const { runtime, label, members, metrics, signal } = options;
     this.#options = options;
-    this.#log = new LimitedLog(options.runtime, { intervalMs: LOG_INTERVAL_MS });
-    this.#data = new DataWarnings(options.runtime);
-    this.#pending = new PendingRequests(options.runtime);
-  }
-
-  handle(topic: string, handler: MessageHandler): Disposable {
-    if (this.#handlers.has(topic)) throw new HandlerExistsError(topic);
-    this.#handlers.set(topic, handler);
-    this.#awaited.get(topic)?.resolve();
-    return {
-      [Symbol.dispose]: () => {
-        if (this.#handlers.get(topic) === handler) this.#handlers.delete(topic);
-      },
-    };
+    this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
+    this.#handlers = new Handlers(this.#log);
+    this.#data = new DataWarnings(runtime);
+    this.#pending = new PendingRequests(runtime);
+    this.turnEnd = new TurnEnd(runtime.timers);
+    this.transport = new MessageTransport({
+      inner: options.transport,
+      runtime,
+      label,
+      self: () => members.peer,
+      report: options.report,
+      maxQueueBytes: options.maxQueueBytes,
+      onFrame: (from, frame) => this.#receive(members.sender(from), frame),
+      onEnded: (member, dialResult) => members.onDialResult(member, dialResult),
+      onReturned: (member) => members.onReturned(member),
+      onUnannouncedPeer: (peer) => members.onUnannouncedPeer(peer),
+      onDropped: (member, count) => this.#onDropped(member.name, count),
+    });
+    this.#metrics = messageMetrics(metrics, () => this.transport.waitingBytes, signal);
   }
 
   /** How many handlers a leaving member has to wait for. */
   get running(): number {
-    return this.#runningRequests + this.#runningOthers;
+    return this.#runningRequests + this.#runningOwnRequests + this.#handlers.running;
   }
 
-  /** Messages from now on do not count as {@link running}: broadcasts keep coming until this member has left. */
-  drain(): void {
-    this.#isDraining = true;
+  /** Starts the time in which messages wait for their handler. */
+  start(): void {
+    const { runtime, signal } = this.#options;
+    const settle = (): void => this.#handlers.settle();
+    sleep(runtime, HANDLER_LIMIT_MS, { signal }).then(settle, settle);
   }
 
-  /** The program has had the time to set its handlers. Messages do not wait for one any more. */
-  settle(): void {
-    this.#isSettled = true;
-    for (const handler of this.#awaited.values()) handler.resolve();
+  handle(topic: string, handler: MessageHandler): Disposable {
+    return this.#handlers.add(topic, handler);
   }
 
-  /** Sends one message to each of `members`. Returns to how many. */
-  send(
-    members: readonly string[],
+  request(
+    to: ClusterMember,
+    topic: string,
+    data: unknown,
+    options?: RequestOptions,
+  ): Promise<unknown> {
+    const { members } = this.#options;
+    // Not an async function: its extra promise is a measurable part of a request.
+    try {
+      checkReceiver('request', to);
+      if (options?.signal?.aborted) throw abortReason(options.signal, describeRequest(topic));
+      return to.id === members.id
+        ? this.#requestOwn(topic, data, options)
+        : this.#request(to.id, topic, data, options);
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  send(to: ClusterMember, topic: string, data: unknown): boolean {
+    checkReceiver('send', to);
+    const { members } = this.#options;
+    if (to.id !== members.id) return this.multicast([to.id], topic, data) === 1;
+    this.#takeSoon(members.self, topic, this.#data.copyOf(topic, data));
+    return true;
+  }
+
+  /** Sends to the other members with these ids, and encodes only once. Returns to how many. */
+  multicast(
+    ids: readonly string[],
     topic: string,
     data: unknown,
     options?: MulticastOptions,
@@ -110,18 +162,79 @@ export class Messenger {
       this.#takeSoon(options.self, topic, copy);
     }
     let sent = 0;
-    for (const to of members) if (this.#send(to, frame, lossTopic) === 'sent') sent += 1;
+    for (const to of ids) if (this.#send(to, frame, lossTopic) === 'sent') sent += 1;
     return sent;
   }
 
-  /** A message of this member to itself. Its handler runs soon, but not within this call. */
-  sendOwn(self: ClusterMember, topic: string, data: unknown): void {
-    this.#takeSoon(self, topic, this.#data.copyOf(topic, data));
+  broadcast(topic: string, data: unknown): void {
+    this.multicast(this.transport.peers, topic, data);
+  }
+
+  /** Resolves when each member has all that was sent to it so far, or is gone. @throws {TimeoutError} */
+  async flush({ timeoutMs = FLUSH_LIMIT_MS, signal }: RequestOptions = {}): Promise<void> {
+    const what = 'waiting for the other members to read their messages';
+    const limitMs = timeoutMs || Number.POSITIVE_INFINITY;
+    const unconfirmed = await untilAborted(
+      this.askAll(FLUSH_TOPIC, undefined, limitMs),
+      signal,
+      what,
+    );
+    if (unconfirmed.length > 0)
+      throw new TimeoutError(`${what} (${unconfirmed.join(', ')})`, limitMs);
+  }
+
+  /** Sends a request to every member. Returns the live ones that have not answered in time. Never rejects. */
+  async askAll(topic: string, data: unknown, limitMs: number): Promise<readonly string[]> {
+    const { runtime } = this.#options;
+    const endsAt = runtime.clock.now() + limitMs;
+    const tell = async (id: string): Promise<readonly string[]> => {
+      for (let timeoutMs = limitMs; timeoutMs > 0; timeoutMs = endsAt - runtime.clock.now()) {
+        try {
+          await this.#request(id, topic, data, { timeoutMs });
+          return [];
+        } catch (error) {
+          if (MlError.is(error, 'ML_TIMEOUT')) break;
+          if (!MlError.is(error, 'ML_CLUSTER_QUEUE_FULL')) return [];
+          await sleep(runtime, FULL_QUEUE_RETRY_MS);
+        }
+      }
+      return [id];
+    };
+    return (await Promise.all(this.transport.peers.map(tell))).flat();
+  }
+
+  connect(member: Endpoint): void {
+    this.transport.connect(member);
+  }
+
+  dialResult(id: string): DialResult | undefined {
+    return this.transport.dialResult(id);
+  }
+
+  suspect(id: string, isSuspect: boolean): void {
+    this.transport.suspect(id, isSuspect);
+  }
+
+  gone(id: string, reason: LeaveReason): void {
+    if (reason === 'dead') this.transport.giveUp(id);
+    else this.transport.forget(id);
+    this.#pending.abandon((to) => to === id);
+  }
+
+  /** Messages from now on do not count as {@link running}. */
+  drain(): void {
+    this.#handlers.drain();
+  }
+
+  /** This member has left or is closed: only its own handlers can still answer. */
+  close(): void {
+    this.#isClosed = true;
+    this.#pending.abandon((to) => to !== this.#options.members.id);
   }
 
   /** @throws synchronously if the request cannot be sent */
-  request(to: string, topic: string, data: unknown, options?: RequestOptions): Promise<unknown> {
-    if (this.#closed) throw new MemberGoneError(to, topic);
+  #request(to: string, topic: string, data: unknown, options?: RequestOptions): Promise<unknown> {
+    if (this.#isClosed) throw new MemberGoneError(to, topic);
     const number = this.#nextNumber();
     const parts = data === undefined ? [number, topic] : [number, topic, data];
     const outcome = this.#send(to, valueFrame(FRAME.request, parts, this.#data.onLoss(topic)));
@@ -131,33 +244,29 @@ export class Messenger {
   }
 
   /** A request of this member to itself. Its handler runs soon, but not within this call. */
-  async requestOwn(
-    self: ClusterMember,
-    topic: string,
-    data: unknown,
-    options?: RequestOptions,
-  ): Promise<unknown> {
+  async #requestOwn(topic: string, data: unknown, options?: RequestOptions): Promise<unknown> {
+    const { self } = this.#options.members;
     const copy = this.#data.copyOf(topic, data);
     const number = this.#nextNumber();
     const take = () => this.#pending.take(number, self.id);
-    this.#runningOthers += 1;
+    this.#runningOwnRequests += 1;
     void Promise.resolve()
-      .then(() => this.#call(topic, copy, self))
+      .then(() => this.#handlers.call(topic, copy, self))
       .then((answer) => this.#data.copyOf(topic, answer))
       .then(
         (answer) => take()?.resolve(answer),
         (cause: unknown) => take()?.reject(new RemoteError(reasonOf(cause), { cause })),
       )
       .then(() => {
-        this.#runningOthers -= 1;
-        if (this.#closed) this.#pending.stopIfIdle();
+        this.#runningOwnRequests -= 1;
+        if (this.#isClosed) this.#pending.stopIfIdle();
       });
     return await this.#pending.add(number, self.id, topic, options);
   }
 
   /** Counts and logs the messages dropped for a departed member. */
-  dropped(member: string, count: number): void {
-    this.#options.metrics.dropped.inc(count);
+  #onDropped(member: string, count: number): void {
+    this.#metrics.dropped.inc(count);
     this.#log.warn(
       { member, count },
       'dropped the messages that waited for a member: it is gone',
@@ -165,20 +274,8 @@ export class Messenger {
     );
   }
 
-  /** A member is gone: it answers no requests any more. */
-  gone(id: string): void {
-    this.#pending.abandon((to) => to === id);
-  }
-
-  /** This member has left or is closed: only its own handlers can still answer. */
-  close(self: string): void {
-    this.#closed = true;
-    this.#pending.abandon((to) => to !== self);
-  }
-
-  /** A frame has arrived. */
-  receive(from: ClusterMember, { type, body }: ReceivedFrame): void {
-    if (type !== FRAME.lost) this.#options.metrics.received.inc();
+  #receive(from: ClusterMember, { type, body }: ReceivedFrame): void {
+    if (type !== FRAME.lost) this.#metrics.received.inc();
     let values: readonly unknown[];
     try {
       values = partsOf(body);
@@ -189,7 +286,7 @@ export class Messenger {
     const [first, second, third] = values;
     switch (type) {
       case FRAME.message:
-        if (typeof first === 'string') this.#take(from, first, second);
+        if (typeof first === 'string') this.#handlers.take(from, first, second);
         return;
       case FRAME.request:
         if (typeof first !== 'number' || typeof second !== 'string') return;
@@ -204,7 +301,7 @@ export class Messenger {
         return;
       case FRAME.lost:
         if (typeof first !== 'number') return;
-        this.#options.onLost(from, first, typeof second === 'string' ? second : undefined);
+        this.#options.members.onLost(from, first, typeof second === 'string' ? second : undefined);
         return;
       default:
       // A newer member says something that this one does not know.
@@ -217,45 +314,7 @@ export class Messenger {
   }
 
   #takeSoon(self: ClusterMember, topic: string, data: unknown): void {
-    void Promise.resolve().then(() => this.#take(self, topic, data));
-  }
-
-  /** Handles a message. Not an async function: its promise would be a measurable part of a small message. */
-  #take(from: ClusterMember, topic: string, data: unknown): void {
-    const handler = this.#handlers.get(topic);
-    if (handler !== undefined) this.#run(handler, from, topic, data);
-    else void this.#takeLate(from, topic, data);
-  }
-
-  /** Never rejects. */
-  async #takeLate(from: ClusterMember, topic: string, data: unknown): Promise<void> {
-    const handler = await this.#lateHandler(topic);
-    if (handler !== undefined) this.#run(handler, from, topic, data);
-    else if (!isOptional(topic))
-      this.#log.warn({ member: from.id, topic }, 'ignored a message without a handler', topic);
-  }
-
-  #run(handler: MessageHandler, from: ClusterMember, topic: string, data: unknown): void {
-    const counted = this.#isDraining ? 0 : 1;
-    this.#runningOthers += counted;
-    try {
-      const result = handler(data, from);
-      if (isThenable(result)) {
-        void Promise.resolve(result)
-          .catch((err: unknown) => this.#logFailure(from, topic, err))
-          .then(() => {
-            this.#runningOthers -= counted;
-          });
-        return;
-      }
-    } catch (err) {
-      this.#logFailure(from, topic, err);
-    }
-    this.#runningOthers -= counted;
-  }
-
-  #logFailure(from: ClusterMember, topic: string, err: unknown): void {
-    this.#log.error({ member: from.id, topic, err }, 'the handler of a message failed', topic);
+    void Promise.resolve().then(() => this.#handlers.take(self, topic, data));
   }
 
   /** Handles a request. Never rejects. */
@@ -266,7 +325,7 @@ export class Messenger {
       if (this.#runningRequests > MAX_REQUESTS) {
         throw new RemoteError('the member has too many requests in flight');
       }
-      const result = this.#call(topic, data, from);
+      const result = this.#handlers.call(topic, data, from);
       const answer = isThenable(result) ? await result : result;
       const parts = answer === undefined ? [number] : [number, answer];
       frame = valueFrame(FRAME.answer, parts, this.#data.onLoss(topic));
@@ -278,61 +337,26 @@ export class Messenger {
   }
 
   #send(to: string, frame: Uint8Array, topic?: string): SendOutcome {
-    const { send, metrics } = this.#options;
-    const outcome = send(to, frame, topic);
-    if (outcome === 'sent') metrics.sent.inc();
+    const outcome = this.transport.send(to, frame, topic);
+    if (outcome === 'sent') this.#metrics.sent.inc();
     if (outcome === 'full') {
-      metrics.dropped.inc();
+      this.#metrics.dropped.inc();
       this.#log.warn({ member: to }, 'dropped a message: the member reads too slowly', to);
     }
     return outcome;
   }
-
-  /** What the handler returns, which may be a promise. */
-  #call(topic: string, data: unknown, from: ClusterMember): unknown {
-    const handler = this.#handlers.get(topic);
-    if (handler !== undefined) return handler(data, from);
-    return this.#lateHandler(topic).then((late) => {
-      if (late !== undefined) return late(data, from);
-      throw new RemoteError(
-        `the member ${NO_HANDLER} ${JSON.stringify(topic)}; call handle() in all processes`,
-      );
-    });
-  }
-
-  /** Waits for the handler of a topic, but only until {@link settle}. */
-  async #lateHandler(topic: string): Promise<MessageHandler | undefined> {
-    if (isOptional(topic)) return undefined;
-    this.#awaiting += 1;
-    if (this.#awaiting > MAX_AWAITING) this.settle();
-    if (this.#isSettled) return undefined;
-    const awaited = this.#awaited.get(topic) ?? new Deferred<void>();
-    this.#awaited.set(topic, awaited);
-    await awaited.promise;
-    return this.#handlers.get(topic);
-  }
 }
 
-/** Whether a request has failed because the member has no handler for its topic. */
-export function isUnhandled(error: unknown): boolean {
-  return MlError.is(error, 'ML_CLUSTER_REMOTE') && error.message.includes(NO_HANDLER);
-}
-
-/**
- * Whether a topic belongs to a part of this package that not every process uses: only some have a Socket.IO server, for
- * example. Such parts tell the others when they start.
- */
-function isOptional(topic: string): boolean {
-  // A JavaScript caller can send itself a topic of any type.
-  return String(topic).startsWith('@ml/');
+/** An id or a name in place of the member would look like a member that is gone. */
+function checkReceiver(method: string, to: ClusterMember | undefined): void {
+  if (typeof to?.id === 'string') return;
+  throw new ClusterOptionsError(
+    `${method}: the receiver is not a member; pass an element of cluster.members, not its id or name`,
+  );
 }
 
 function isListOfStrings(value: unknown): value is readonly string[] {
   return Array.isArray(value) && value.every((item) => typeof item === 'string');
-}
-
-function isThenable(value: unknown): value is PromiseLike<unknown> {
-  return typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then === 'function';
 }
 
 function reasonOf(error: unknown): string {

@@ -6,7 +6,7 @@ import { checkCluster } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { Membership } from '../members/membership.ts';
 import type { MemoryBudget } from '../memory/budget.ts';
-import type { MessageService } from '../messages/message-service.ts';
+import type { Messenger } from '../messages/messenger.ts';
 
 /** A registered symbol, so that each bundled copy of this package finds the same context. */
 const CONTEXT = Symbol.for('@ml/cluster/feature-context');
@@ -30,7 +30,7 @@ export interface FeatureContext {
   /** What the option `join` resolves to. */
   readonly seeds: Seeds;
   readonly members: Membership;
-  readonly messages: MessageService;
+  readonly messages: Messenger;
   readonly memory: MemoryBudget;
   readonly legacy: Legacy;
 }

@@ -1,8 +1,8 @@
 import { BoundedMap, MlError, sleep } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import type { ClusterEvent, ClusterMember } from '../members/members.ts';
+import { isUnhandled } from '../messages/handlers.ts';
 import type { RequestOptions } from '../messages/messages.ts';
-import { isUnhandled } from '../messages/messenger.ts';
 import type { FeatureContext } from './context.ts';
 
 const PROBE_RETRY_MS = 250;

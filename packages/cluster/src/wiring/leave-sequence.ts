@@ -8,6 +8,7 @@ import { type LeaveOptions, leaveLimitMs } from '../members/leave-options.ts';
 import type { FeatureContext } from '../peers/context.ts';
 import { joinIfMember, type Search } from '../peers/search.ts';
 import type { ShardedMaps } from '../sharded/host.ts';
+import type { LeaveNotices } from './leave-notices.ts';
 
 /**
  * How long a member waits before it hands over. The others may be leaving too, and replacements that start together can
@@ -29,6 +30,7 @@ const MAX_DEPARTED = 1024;
 
 interface LeaveParts {
   readonly context: FeatureContext;
+  readonly notices: LeaveNotices;
   readonly search: Search;
   readonly jobs: Jobs;
   readonly locks: () => LockService | undefined;
@@ -66,14 +68,14 @@ export class LeaveSequence {
 
   /** Never rejects. */
   async run(options: LeaveOptions | undefined): Promise<void> {
-    const { context, jobs, locks, maps, stores } = this.#parts;
+    const { context, notices, jobs, locks, maps, stores } = this.#parts;
     const { runtime, messages, kv } = context;
     const limitMs = leaveLimitMs(options, runtime.log);
     const handoverMs = options?.timeoutMs === undefined ? HANDOVER_LIMIT_MS : limitMs;
     const startedAt = runtime.clock.now();
     jobs.abort();
     void locks()?.drain();
-    const handlers = messages.finish(limitMs);
+    const handlers = notices.announce(limitMs);
     // Running handlers may hold locks, and may take more.
     const leaveLocks = async (): Promise<void> => {
       await handlers;
@@ -93,7 +95,7 @@ export class LeaveSequence {
     };
     await handOver();
     await maps.finish();
-    await messages.farewell();
+    await notices.farewell();
     await kv.leave();
     messages.close();
   }

@@ -45,8 +45,8 @@ import type { LeaveOptions } from '../members/leave-options.ts';
 import type { ClusterEvent, ClusterMember } from '../members/members.ts';
 import { Membership } from '../members/membership.ts';
 import { MemoryBudget, type MemorySettings } from '../memory/budget.ts';
-import { MessageService } from '../messages/message-service.ts';
 import type { MessageHandler, RequestOptions, Subscription } from '../messages/messages.ts';
+import { Messenger } from '../messages/messenger.ts';
 import { type Topic, type TopicSchema, typedTopic } from '../messages/topic.ts';
 import { attachContext, type FeatureContext, type Legacy } from '../peers/context.ts';
 import { Search } from '../peers/search.ts';
@@ -55,6 +55,7 @@ import { ShardedMaps, type StoreContext } from '../sharded/host.ts';
 import { shardedMap } from '../sharded/sharded-map.ts';
 import type { ShardedMap, ShardedMapOptions } from '../sharded/types.ts';
 import { checkShutdownOptions, type ShutdownOptions, shutDown } from '../shutdown/shutdown.ts';
+import { LeaveNotices } from './leave-notices.ts';
 import { LeaveSequence } from './leave-sequence.ts';
 
 const WAIT_OPTIONS = ['timeoutMs', 'signal'];
@@ -101,7 +102,7 @@ export async function openCluster(options: OpenClusterOptions): Promise<Cluster>
 class OpenCluster implements Cluster {
   readonly #node: ClusterNode;
   readonly #members: Membership;
-  readonly #messages: MessageService;
+  readonly #messages: Messenger;
   readonly #shardedMaps: ShardedMaps;
   readonly #maps: MapReplica;
   /** Aborts when the cluster is closed. */
@@ -146,7 +147,7 @@ class OpenCluster implements Cluster {
       node: () => this.#node,
       links: () => this.#messages,
     });
-    this.#messages = new MessageService({
+    this.#messages = new Messenger({
       runtime,
       transport,
       metrics,
@@ -179,6 +180,7 @@ class OpenCluster implements Cluster {
       members: this.#members,
       messages: this.#messages,
     };
+    const notices = new LeaveNotices(context);
     const search = new Search(context, () => this.#readiness().type === 'ready');
     this.#search = search;
     const { secrets = [], secretComments, ...rest } = persistence ?? {};
@@ -194,6 +196,7 @@ class OpenCluster implements Cluster {
     attachContext(this.#context);
     this.#leaveSequence = new LeaveSequence({
       context,
+      notices,
       search,
       jobs: this.#jobs,
       locks: () => this.#locks,

@@ -1,0 +1,68 @@
+import { type Runtime, sleep } from '@ml/runtime';
+import type { Membership } from '../members/membership.ts';
+import type { Messenger } from '../messages/messenger.ts';
+
+/** The topic by which a member says that it is about to leave. */
+const TOPIC = '@ml/leaving';
+/** The data of its last message on that topic, which gets a little time even after the deadline. */
+const FAREWELL = 'farewell';
+const MIN_FAREWELL_MS = 250;
+/** How long a leaving member waits for the others to confirm the first message. */
+const ANNOUNCE_LIMIT_MS = 1000;
+const HANDLERS_POLL_MS = 10;
+const LEAVING_EARLY = 'leaving before all work is done: give leave() a longer timeoutMs';
+
+interface LeaveNoticesOptions {
+  readonly runtime: Runtime;
+  readonly members: Membership;
+  readonly messages: Messenger;
+  /** Aborts when the cluster is closed. */
+  readonly signal: AbortSignal;
+}
+
+/** The first and the last message of a member that leaves. */
+export class LeaveNotices {
+  readonly #options: LeaveNoticesOptions;
+  /** The deadline of a leave that has begun. */
+  #leavesAt: number | undefined;
+
+  /** Create it before the features, so that a newcomer hears of the leave before it hears from them. */
+  constructor(options: LeaveNoticesOptions) {
+    const { members, messages } = options;
+    this.#options = options;
+    messages.handle(TOPIC, (data, { id }) => members.part(id, data === FAREWELL));
+    members.watch((change) => {
+      if (change.type === 'join' && this.#leavesAt !== undefined)
+        messages.send(change.member, TOPIC, undefined);
+    });
+  }
+
+  /** Gives up this member's keys, then waits for running handlers. Never rejects. */
+  async announce(limitMs: number): Promise<void> {
+    const { runtime, members, messages, signal } = this.#options;
+    const endsAt = runtime.clock.now() + limitMs;
+    this.#leavesAt = endsAt;
+    members.part(members.id);
+    // Messages of one member arrive in order: after its answer, no request about a key of ours comes from it.
+    await messages.askAll(TOPIC, undefined, Math.min(limitMs, ANNOUNCE_LIMIT_MS));
+    messages.drain();
+    while (messages.running > 0 && !signal.aborted) {
+      if (runtime.clock.now() >= endsAt) {
+        runtime.log.warn({ runningHandlers: messages.running }, LEAVING_EARLY);
+        return;
+      }
+      await sleep(runtime, HANDLERS_POLL_MS);
+    }
+  }
+
+  /**
+   * The last message, after {@link announce}. Its answers confirm that all earlier ones have arrived. It also reaches each
+   * member before the process ends, which gossip does not. Never rejects.
+   */
+  async farewell(): Promise<void> {
+    const { runtime, messages } = this.#options;
+    const leftMs = (this.#leavesAt ?? 0) - runtime.clock.now();
+    const unconfirmed = await messages.askAll(TOPIC, FAREWELL, Math.max(leftMs, MIN_FAREWELL_MS));
+    if (unconfirmed.length > 0) runtime.log.warn({ unconfirmed }, LEAVING_EARLY);
+  }
+}
