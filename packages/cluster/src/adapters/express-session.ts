@@ -1,12 +1,13 @@
-import { LimitedLog, MlError, optionRules, validateOptions } from '@ml/runtime';
+import { LimitedLog, MlError, optionRules, type Runtime, validateOptions } from '@ml/runtime';
 import type { Session, SessionData, Store } from 'express-session';
 import type { Cluster } from '../api.ts';
 import { checkCluster, checkOptions, MAX_TTL_MS, TTL_RULE } from '../arguments.ts';
-import { ClusterOptionsError } from '../errors.ts';
-import type { ClusterMap } from '../maps/cluster-map.ts';
-import type { MapHandle } from '../maps/map-handle.ts';
+import { ClusterOptionsError, MapValueError } from '../errors.ts';
+import { LeasedMap } from '../maps/leased-map.ts';
+import type { MapReplica } from '../maps/replica.ts';
+import { contextOf, type FeatureContext } from '../peers/context.ts';
 import { expressSession } from './node-session-classes.ts';
-import { isSameCookie, MIN_DRIFT_MS, type SessionCookie } from './session-cookie.ts';
+import { copyOf, isSameCookie, MIN_DRIFT_MS, type SessionCookie } from './session-cookie.ts';
 import { Revocations } from './session-revocations.ts';
 import type { DefaultSession, ExpressSessionStore, SessionMethods } from './store-types.ts';
 
@@ -18,7 +19,6 @@ const TOUCH_SHARE = 0.01;
 const MAX_TOUCH_MS = 10_000;
 const MAX_DATE_MS = 8.64e15;
 const LOG_INTERVAL_MS = 60_000;
-const REPLICATED = { waitForReplicas: true } as const;
 
 /** Options of {@link sessionStore}. */
 export interface SessionStoreOptions<Data = DefaultSession> {
@@ -40,8 +40,8 @@ export type SessionStore<Data = DefaultSession> = ExpressSessionStore & SessionM
  * app.use(session({ secret, resave: false, saveUninitialized: false, store: sessionStore(cluster) }));
  * ```
  *
- * A response ends only when all members have its login or logout, so the next request may go to any of them. A logout is
- * final: a slower request, or one on the other side of a partition, cannot save the session again.
+ * A response ends only when no member can read an older session any more, so the next request may go to any of them. A
+ * logout is final: a slower request, or one on the other side of a partition, cannot save the session again.
  * @throws {ClusterOptionsError}
  */
 export function sessionStore<Data = DefaultSession>(
@@ -57,31 +57,43 @@ export function sessionStore<Data = DefaultSession>(
   });
   if (error !== undefined) throw new ClusterOptionsError(`sessionStore: ${error}`);
   // Of a session, the store reads only the cookie, if there is one.
-  return new ClusterSessions(cluster, options as SessionStoreOptions) as SessionStore<Data>;
+  return new ClusterSessions(
+    contextOf(cluster, 'sessionStore'),
+    options as SessionStoreOptions,
+  ) as SessionStore<Data>;
 }
 
 type Callback<T> = (error: unknown, result?: T) => void;
 
+interface SessionContext extends FeatureContext {
+  readonly maps: MapReplica;
+}
+
+/** A result, or the promise of it. Each request passes here, and an async function would make promises that it seldom needs. */
+type Soon<T> = T | Promise<T>;
+
 class ClusterSessions extends expressSession.Store {
-  readonly #cluster: Cluster;
+  readonly #runtime: Runtime;
+  readonly #maps: MapReplica;
   readonly #log: LimitedLog;
-  readonly #sessions: ClusterMap<SessionData> & Partial<Pick<MapHandle<unknown>, 'leftMs'>>;
+  readonly #sessions: LeasedMap<SessionData>;
   readonly #revocations: Revocations | undefined;
   /** A tombstone would lose to a later save. These entries hide the session whatever is saved. */
-  readonly #destroyed: ClusterMap<unknown>;
+  readonly #destroyed: LeasedMap<true>;
   readonly #ttlMs: number;
   /** Session objects that were in the store before, with the cookie that they had there. Any other one starts a new session, even under a destroyed id. */
   readonly #stored = new WeakMap<object, SessionCookie | undefined>();
 
-  constructor(cluster: Cluster, options: SessionStoreOptions) {
+  constructor({ runtime, members, maps }: SessionContext, options: SessionStoreOptions) {
     super();
     const { name = 'express-session', ttlMs = DAY_MS, userOf } = options;
-    this.#log = new LimitedLog(cluster.kv.runtime, { intervalMs: LOG_INTERVAL_MS });
-    this.#revocations = userOf && new Revocations(cluster, name, userOf);
-    this.#cluster = cluster;
-    // Only this store writes the map.
-    this.#sessions = cluster.map(name) as ClusterMap<SessionData>;
-    this.#destroyed = cluster.map(`${name}:destroyed`);
+    this.#runtime = runtime;
+    this.#maps = maps;
+    this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
+    this.#sessions = new LeasedMap(maps, name);
+    this.#destroyed = new LeasedMap(maps, `${name}:destroyed`);
+    this.#revocations =
+      userOf && new Revocations(new LeasedMap(maps, `${name}:revoked`), members.writeClock, userOf);
     this.#ttlMs = ttlMs;
   }
 
@@ -93,132 +105,144 @@ class ClusterSessions extends expressSession.Store {
   }
 
   get(id: string, callback: Callback<SessionData | null>): void {
-    this.#answer(this.#get(id), callback);
+    this.#answer(() => this.#leased(() => this.#get(id)), callback);
   }
 
   set(id: string, session: SessionData, callback?: Callback<void>): void {
-    this.#answer(this.#set(id, session), callback);
+    this.#acknowledge(() => this.#set(id, session), callback);
   }
 
   destroy(id: string, callback?: Callback<void>): void {
-    this.#answer(this.#destroy(id), callback);
+    this.#acknowledge(() => this.#leased(() => this.#destroy(id)), callback);
   }
 
   override touch(id: string, session: SessionData, callback?: Callback<void>): void {
-    this.#answer(this.#touch(id, session), callback);
+    const touched = attempt(() => this.#touch(id, session));
+    // Unless the callback comes within this call, express-session sends the response in two writes.
+    if (touched === undefined && this.#stored.has(session)) callback?.(null);
+    else this.#acknowledge(() => touched, callback);
   }
 
   override all(callback: Callback<Record<string, SessionData>>): void {
-    this.#answer(this.#all().then(Object.fromEntries), callback);
+    this.#answer(() => this.#leased(() => Object.fromEntries(this.#all())), callback);
   }
 
   override length(callback: Callback<number>): void {
-    const length = this.#all().then((all) => all.length);
-    this.#answer(length, callback);
+    this.#answer(() => this.#leased(() => this.#all().length), callback);
   }
 
   override clear(callback?: Callback<void>): void {
-    this.#answer(this.#clear(), callback);
+    this.#acknowledge(() => this.#clear(), callback);
   }
 
   async destroyUser(user: string | number): Promise<void> {
-    if (this.#revocations === undefined)
+    const revocations = this.#revocations;
+    if (revocations === undefined)
       throw new ClusterOptionsError('destroyUser: give sessionStore the option userOf');
-    await this.#revocations.revoke(user);
+    await this.#leased(() => revocations.revoke(user));
   }
 
-  async #get(id: string): Promise<SessionData | null> {
-    const session = (await this.#destroyed.has(id)) ? undefined : await this.#sessions.get(id);
-    if (session === undefined || (await this.#revocations?.admit(session)) === false) return null;
+  /** Writes need the lease too: one that is stamped without knowing the last version could lose to it. */
+  #leased<T>(work: () => Soon<T>): Soon<T> {
+    const awaited = this.#maps.leasing();
+    return awaited === undefined ? work() : awaited.then(work);
+  }
+
+  #live(id: string): SessionData | undefined {
+    const session = this.#destroyed.has(id) ? undefined : this.#sessions.get(id);
+    return session && this.#revocations?.admit(session) === false ? undefined : session;
+  }
+
+  #get(id: string): SessionData | null {
+    const session = this.#live(id);
+    if (session === undefined) return null;
     // A touch moves the expiry of the item, but not that of the cookie in it.
     const { cookie }: { cookie?: { expires?: unknown; originalMaxAge?: unknown } } = session;
     const isFixed = cookie?.originalMaxAge === null;
     if (typeof cookie?.expires !== 'string' || isFixed) return session;
-    const endsAt = this.#cluster.kv.runtime.clock.unixMs() + (this.#sessions.leftMs?.(id) ?? 0);
+    const endsAt = this.#runtime.clock.unixMs() + this.#sessions.leftMs(id);
     if (endsAt > Date.parse(cookie.expires) + MIN_DRIFT_MS && endsAt < MAX_DATE_MS)
       cookie.expires = new Date(endsAt).toISOString();
     return session;
   }
 
-  async #set(id: string, session: SessionData): Promise<void> {
+  #set(id: string, session: SessionData): Soon<unknown> {
     // `@fastify/session` has a class of its own, and saves after every request.
     const { isModified, sessionId } = session as { isModified?: unknown; sessionId?: unknown };
     const isFastify = typeof isModified === 'function' && sessionId === id;
     const wasStored = isFastify || this.#stored.has(session);
     // As other stores do: now, and by the plain rules of JSON.
-    const data: SessionData = JSON.parse(JSON.stringify(session));
-    if (session instanceof expressSession.Session) this.#stored.set(session, data.cookie);
+    const json: string | undefined = JSON.stringify(session);
+    if (json === undefined) throw new MapValueError('the session cannot be written as JSON');
+    if (session instanceof expressSession.Session)
+      this.#stored.set(session, copyOf(session.cookie));
     const ttlMs = this.#ttlOf(session);
     const isUnchanged = isFastify && !isModified.call(session);
-    if (await this.#destroyed.has(id)) {
-      if (wasStored) return;
-      await this.#destroyed.delete(id, REPLICATED);
-    }
-    const old = isUnchanged || this.#revocations ? await this.#sessions.get(id) : undefined;
-    if (isUnchanged && ttlMs > 0 && old) return await this.#renew(id, session, old);
-    await this.#revocations?.stamp(data, old);
-    await this.#write(id, data, ttlMs);
+    return this.#leased(() => {
+      const isDestroyed = this.#destroyed.has(id);
+      // The logout may still be on its way, and until it arrives the others would read the session from before this save.
+      if (isDestroyed && wasStored) return this.#destroyed.recommit(id);
+      const old = isUnchanged || this.#revocations ? this.#sessions.get(id) : undefined;
+      if (isUnchanged && ttlMs > 0 && old) return this.#renew(id, session, old);
+      const saved = this.#write(id, this.#revocations?.stamp(json, old) ?? json, ttlMs);
+      return isDestroyed ? Promise.all([saved, this.#destroyed.delete(id)]) : saved;
+    });
   }
 
-  async #write(id: string, data: SessionData, ttlMs: number): Promise<void> {
-    if (ttlMs > 0) await this.#sessions.set(id, data, { ttlMs, ...REPLICATED });
-    else await this.#sessions.delete(id, REPLICATED);
+  #write(id: string, json: string, ttlMs: number): Soon<unknown> {
+    return ttlMs > 0 ? this.#sessions.set(id, json, ttlMs) : this.#sessions.delete(id);
   }
 
-  async #touch(id: string, session: SessionData): Promise<void> {
+  #touch(id: string, session: SessionData): Soon<unknown> {
     if (this.#stored.has(session) && isSameCookie(this.#stored.get(session), session.cookie))
-      return await this.#extend(id, session);
-    const old = await this.#sessions.get(id);
-    if (old !== undefined) await this.#renew(id, session, old);
+      return this.#extend(id, session);
+    return this.#leased(() => {
+      const old = this.#sessions.get(id);
+      return old && this.#renew(id, session, old);
+    });
   }
 
   /** Takes only the cookie of `session`, whose data can be older than the stored one. */
-  async #renew(id: string, session: SessionData, old: SessionData): Promise<void> {
-    if (!session.cookie || isSameCookie(old.cookie, session.cookie))
-      return await this.#extend(id, session);
-    const cookie = JSON.parse(JSON.stringify(session.cookie));
-    await this.#write(id, { ...old, cookie }, this.#ttlOf(session));
+  #renew(id: string, session: SessionData, old: SessionData): Soon<unknown> {
+    const { cookie } = session;
+    if (!cookie || isSameCookie(old.cookie, cookie)) return this.#extend(id, session);
+    return this.#write(id, JSON.stringify({ ...old, cookie }), this.#ttlOf(session));
   }
 
-  async #extend(id: string, session: SessionData): Promise<void> {
+  #extend(id: string, session: SessionData): Soon<void> {
     const ttlMs = Math.max(1, this.#ttlOf(session));
-    const shiftMs = Math.abs(ttlMs - (this.#sessions.leftMs?.(id) ?? 0));
-    if (shiftMs >= Math.min(MAX_TOUCH_MS, ttlMs * TOUCH_SHARE))
-      await this.#sessions.touch(id, ttlMs);
+    const shiftMs = Math.abs(ttlMs - this.#sessions.leftMs(id));
+    if (shiftMs < Math.min(MAX_TOUCH_MS, ttlMs * TOUCH_SHARE)) return undefined;
+    const touch = (): void => this.#sessions.touch(id, ttlMs);
+    return this.#maps.loading()?.then(touch) ?? touch();
   }
 
-  async #destroy(id: string): Promise<void> {
-    const session = await this.#sessions.get(id);
-    const maxAgeMs = maxAgeOf(session ?? {});
-    const ttlMs = Math.min(MAX_TTL_MS, Math.max(maxAgeMs, this.#ttlMs) + PARTITION_MS);
+  #destroy(id: string): Soon<unknown> {
+    const session = this.#sessions.get(id);
+    const deleted = this.#sessions.delete(id);
+    // A login regenerates a session that was never saved, which needs no record.
+    if (session === undefined) return Promise.all([deleted, this.#destroyed.recommit(id)]);
+    const ttlMs = Math.min(MAX_TTL_MS, Math.max(maxAgeOf(session), this.#ttlMs) + PARTITION_MS);
     const onFull = (err: unknown): void => {
       if (!MlError.is(err, 'ML_CLUSTER_MAP_LIMIT')) throw err;
       this.#log.warn({ err }, 'no room to remember a logout: a slower request could undo it');
     };
-    await Promise.all([
-      this.#sessions.delete(id, REPLICATED),
-      // A login regenerates a session that was never saved.
-      session && this.#destroyed.set(id, true, { ttlMs, ...REPLICATED }).catch(onFull),
-    ]);
+    const remembered = attempt(() => this.#destroyed.set(id, 'true', ttlMs));
+    return Promise.all([deleted, Promise.resolve(remembered).catch(onFull)]);
   }
 
-  async #all(): Promise<(readonly [id: string, session: SessionData])[]> {
-    const [sessions, destroyed] = await Promise.all([
-      this.#sessions.entries(),
-      this.#destroyed.entries(),
-    ]);
-    const live: (readonly [string, SessionData])[] = [];
-    for (const [id, session] of sessions) {
-      if (!destroyed.has(id) && (await this.#revocations?.admit(session)) !== false)
-        live.push([id, session]);
-    }
-    return live;
+  #all(): (readonly [id: string, session: SessionData])[] {
+    return this.#sessions.keys().flatMap((id) => {
+      const session = this.#live(id);
+      return session === undefined ? [] : [[id, session] as const];
+    });
   }
 
   async #clear(): Promise<void> {
-    const all = await this.#all();
+    const all = await this.#leased(() => this.#all());
     // In slices, so that the event loop continues and no wait for the replicas grows with the number of sessions.
-    while (all.length > 0) await Promise.all(all.splice(-1000).map(([id]) => this.#destroy(id)));
+    while (all.length > 0)
+      await this.#leased(() => Promise.all(all.splice(-1000).map(([id]) => this.#destroy(id))));
   }
 
   #ttlOf(session: Partial<SessionData>): number {
@@ -227,17 +251,32 @@ class ClusterSessions extends expressSession.Store {
     // express-session renews the cookie only as the response ends, which is after an explicit `save()`.
     if (session instanceof expressSession.Session && Number(cookie.originalMaxAge) > 0)
       return Math.min(MAX_TTL_MS, Number(cookie.originalMaxAge));
-    const { clock } = this.#cluster.kv.runtime;
+    const { clock } = this.#runtime;
     const leftMs = cookie.maxAge ?? new Date(cookie.expires).getTime() - clock.unixMs();
     return Number.isNaN(leftMs) ? this.#ttlMs : Math.min(MAX_TTL_MS, leftMs);
   }
 
-  #answer<T>(work: Promise<T>, callback: Callback<T> | undefined): void {
-    const { log } = this.#cluster.kv.runtime;
-    void work.then(
+  /** Calls back soon, but not within this call. */
+  #answer<T>(work: () => Soon<T>, callback: Callback<T> | undefined): void {
+    void Promise.resolve(attempt(work)).then(
       (result) => callback?.(null, result),
-      (err: unknown) => (callback ? callback(err) : log.error({ err }, 'the session store failed')),
+      (err: unknown) =>
+        callback ? callback(err) : this.#runtime.log.error({ err }, 'the session store failed'),
     );
+  }
+
+  /** As {@link #answer}, without a result. */
+  #acknowledge(work: () => unknown, callback: Callback<void> | undefined): void {
+    this.#answer(work, callback && ((error) => callback(error)));
+  }
+}
+
+/** Turns an exception into a rejection. */
+function attempt<T>(work: () => Soon<T>): Soon<T> {
+  try {
+    return work();
+  } catch (error) {
+    return Promise.reject(error);
   }
 }
 

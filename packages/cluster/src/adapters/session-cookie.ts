@@ -35,6 +35,12 @@ export function isSameCookie(a: SessionCookie | undefined, b: SessionCookie | un
   return !(a.originalMaxAge || b.originalMaxAge) && expiryOf(a) === expiryOf(b);
 }
 
+/** The cookie as it is now. The attributes of express-session's are accessors, which `toJSON` reads. */
+export function copyOf(cookie: SessionCookie | undefined): SessionCookie | undefined {
+  const { toJSON } = Object(cookie);
+  return typeof toJSON === 'function' ? toJSON.call(cookie) : cookie && { ...cookie };
+}
+
 function expiryOf({ expires }: SessionCookie): number {
   return expires ? new Date(expires).getTime() : 0;
 }

@@ -1,10 +1,8 @@
 import type { SessionData } from 'express-session';
-import type { Cluster } from '../api.ts';
 import { kindOf } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
-import type { ClusterMap } from '../maps/cluster-map.ts';
+import type { LeasedMap } from '../maps/leased-map.ts';
 import type { WriteClock } from '../members/write-clock.ts';
-import { hostOf } from '../sharded/host.ts';
 
 /** The field of a stored session that says when its user logged in. The program does not see it. */
 const SINCE = '@ml/since';
@@ -16,41 +14,40 @@ type UserOf = (session: SessionData) => string | number | undefined;
 
 /** Ends all sessions of a user with one write: the time before which that user's logins no longer count. */
 export class Revocations {
-  readonly #revokedAt: ClusterMap<number>;
+  readonly #revokedAt: LeasedMap<number>;
   readonly #clock: WriteClock;
   readonly #userOf: UserOf;
 
-  constructor(cluster: Cluster, name: string, userOf: UserOf) {
-    this.#revokedAt = cluster.map<number>(`${name}:revoked`);
-    this.#clock = hostOf(cluster, 'sessionStore').members.writeClock;
+  constructor(revokedAt: LeasedMap<number>, clock: WriteClock, userOf: UserOf) {
+    this.#revokedAt = revokedAt;
+    this.#clock = clock;
     this.#userOf = userOf;
   }
 
-  async revoke(user: string | number): Promise<void> {
+  revoke(user: string | number): Promise<unknown> {
     if (typeof user !== 'string' && typeof user !== 'number')
       throw new ClusterOptionsError(`destroyUser: the user is ${kindOf(user)}; pass its id`);
-    const at = Math.max(this.#clock.read(), await this.#timeOf(String(user))) + 1;
-    await this.#revokedAt.set(String(user), at, {
-      ttlMs: REVOCATION_TTL_MS,
-      waitForReplicas: true,
-    });
+    const at = Math.max(this.#clock.read(), this.#timeOf(String(user))) + 1;
+    return this.#revokedAt.set(String(user), JSON.stringify(at), REVOCATION_TTL_MS);
   }
 
   /** Whether a stored session still counts. Removes our field from it. */
-  async admit(session: Stored): Promise<boolean> {
+  admit(session: Stored): boolean {
     const since = session[SINCE] ?? 0;
     delete session[SINCE];
-    return since >= (await this.#timeOf(this.#idOf(session)));
+    return since >= this.#timeOf(this.#idOf(session));
   }
 
   /** A session keeps the time of its login, so that a slower request cannot renew it. */
-  async stamp(session: Stored, old: Stored | undefined): Promise<void> {
+  stamp(json: string, old: Stored | undefined): string {
+    const session: Stored = JSON.parse(json);
     const user = this.#idOf(session);
-    if (user === undefined) return;
+    if (user === undefined) return json;
     session[SINCE] =
       old !== undefined && this.#idOf(old) === user
         ? (old[SINCE] ?? 0)
-        : Math.max(this.#clock.read(), await this.#timeOf(user));
+        : Math.max(this.#clock.read(), this.#timeOf(user));
+    return JSON.stringify(session);
   }
 
   #idOf(session: SessionData): string | undefined {
@@ -62,7 +59,7 @@ export class Revocations {
     return user === undefined ? undefined : String(user);
   }
 
-  async #timeOf(user: string | undefined): Promise<number> {
-    return (user === undefined ? undefined : await this.#revokedAt.get(user)) ?? 0;
+  #timeOf(user: string | undefined): number {
+    return (user === undefined ? undefined : this.#revokedAt.get(user)) ?? 0;
   }
 }

@@ -1,3 +1,4 @@
+import { KvClosedError } from '@ml/kv';
 import { Deferred, type Runtime, TimeoutError, untilAborted } from '@ml/runtime';
 import type { TurnEnd } from '../messages/turn-end.ts';
 import type { MapWriteOptions } from './cluster-map.ts';
@@ -10,11 +11,13 @@ interface AcknowledgementsOptions {
   readonly turnEnd: TurnEnd;
   /** What a timeout says. */
   readonly what: string;
-  /** Resolves when all writes to a map so far are acknowledged. */
-  readonly flush: (map: string) => Promise<unknown>;
+  /** To a member that is on its way out, the others look gone, so no wait succeeds unless this is true at its end. */
+  readonly isRunning: () => boolean;
+  /** Resolves when all writes to a map so far are acknowledged. `writtenAt`: when the wait of the first began. */
+  readonly flush: (map: string, writtenAt: number) => Promise<unknown>;
 }
 
-/** The waits of `waitForReplicas`. As in a group commit, the writes of one turn of the event loop share a flush and a timer. */
+/** The waits of writes for other members. As in a group commit, the writes of one turn of the event loop share a flush and a timer. */
 export class Acknowledgements {
   readonly #options: AcknowledgementsOptions;
   /** By timeout and map. */
@@ -24,7 +27,7 @@ export class Acknowledgements {
     this.#options = options;
   }
 
-  /** @throws {TimeoutError} @throws what `flush` throws */
+  /** @throws {TimeoutError} @throws {KvClosedError} @throws what `flush` throws */
   of(map: string, { timeoutMs = DEFAULT_TIMEOUT_MS, signal }: MapWriteOptions): Promise<unknown> {
     const name = `${timeoutMs} ${map}`;
     const group = this.#groups.get(name) ?? this.#begin(name, map, timeoutMs);
@@ -32,8 +35,9 @@ export class Acknowledgements {
   }
 
   #begin(name: string, map: string, limitMs: number): Promise<unknown> {
-    const { runtime, turnEnd, what, flush } = this.#options;
+    const { runtime, turnEnd, what, isRunning, flush } = this.#options;
     const result = new Deferred<unknown>();
+    const writtenAt = runtime.clock.now();
     this.#groups.set(name, result.promise);
     turnEnd.add(() => {
       this.#groups.delete(name);
@@ -42,10 +46,11 @@ export class Acknowledgements {
         limitMs > 0 && Number.isFinite(limitMs)
           ? runtime.timers.after(limitMs, () => result.reject(new TimeoutError(what, limitMs)))
           : undefined;
-      flush(map).then(
+      flush(map, writtenAt).then(
         (done) => {
           limit?.[Symbol.dispose]();
-          result.resolve(done);
+          if (isRunning()) result.resolve(done);
+          else result.reject(new KvClosedError());
         },
         (error: unknown) => {
           limit?.[Symbol.dispose]();

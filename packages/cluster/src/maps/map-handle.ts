@@ -46,11 +46,6 @@ export class MapHandle<T> implements ClusterMap<T> {
     return isKey(key) && this.#replica.get(this.#name, String(key)) !== undefined;
   }
 
-  /** For adapters: the time that a key has left, once it was read. 0 if it has no value. */
-  leftMs(key: string): number {
-    return this.#replica.leftMs(this.#name, key);
-  }
-
   async size(): Promise<number> {
     const loading = this.#replica.loading();
     if (loading !== undefined) await loading;
@@ -141,7 +136,7 @@ export class MapHandle<T> implements ClusterMap<T> {
 }
 
 /** JavaScript callers pass numeric ids, which count as their strings, and `undefined` for a missing cookie. */
-function isKey(key: unknown): boolean {
+export function isKey(key: unknown): boolean {
   return (
     typeof key === 'string' ||
     typeof key === 'number' ||

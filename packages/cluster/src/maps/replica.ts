@@ -9,7 +9,6 @@ import {
   timeoutSignal,
   untilAborted,
 } from '@ml/runtime';
-import { MapLimitError, quoted } from '../errors.ts';
 import type { WriteClock } from '../members/write-clock.ts';
 import type { FeatureContext } from '../peers/context.ts';
 import type { Search } from '../peers/search.ts';
@@ -17,8 +16,9 @@ import { Acknowledgements } from './acknowledgements.ts';
 import { ChangeFeed } from './change-feed.ts';
 import { Chronicle } from './chronicle.ts';
 import type { MapWriteOptions } from './cluster-map.ts';
-import type { Item } from './core/item.ts';
-import { bytesOf, type Entry, heapOf, Table } from './core/table.ts';
+import type { Item, Place } from './core/item.ts';
+import { type Entry, Table } from './core/table.ts';
+import { hasValidNames, Limits } from './limits.ts';
 import { type MapMetrics, type MapsStatus, mapMetrics } from './metrics.ts';
 import type { PersistOptions } from './persistence/options.ts';
 import { Persistence } from './persistence/persistence.ts';
@@ -31,13 +31,9 @@ const FINISH_LIMIT_MS = 1000;
 const SWEEP_INTERVAL_MS = 1000;
 /** Entries that expire in one turn of the event loop. */
 const SWEEP_LIMIT = 2000;
-/** In UTF-16 code units. With every one escaped, the largest item still fits a message. */
-const MAX_KEY_LENGTH = 65_536;
 /** The share of the memory budget that tombstones can take. */
 const TOMBSTONE_SHARE = 1 / 4;
 const LOG_INTERVAL_MS = 60_000;
-
-type Place = Pick<Item, 'map' | 'key'>;
 
 export interface MapReplicaOptions extends FeatureContext {
   readonly search: Search;
@@ -59,7 +55,10 @@ export class MapReplica {
   readonly #table: Table;
   readonly #chronicle: Chronicle;
   readonly #replicator: Replicator;
+  readonly #limits: Limits;
+  /** The waits for all members, and those for the holders of read leases. */
   readonly #acknowledgements: Acknowledgements;
+  readonly #commits: Acknowledgements;
   /** The last write of each key since the start, until the member has caught up, with the clock's offset at the time. */
   readonly #earlyWrites = new Map<Entry, { readonly item: Item; readonly offsetMs: number }>();
   #sweeper: Disposable | undefined;
@@ -112,11 +111,27 @@ export class MapReplica {
         chronicle: this.#chronicle,
         onRestored: () => this.#restampEarlyWrites(),
       });
-    this.#acknowledgements = new Acknowledgements({
+    this.#limits = new Limits({
+      settings,
+      memory,
+      table: this.#table,
+      clock: kv.runtime.clock,
+      metrics: this.#metrics,
+      bridge: this.#replicator.bridge,
+    });
+    const waits = {
       runtime: kv.runtime,
       turnEnd: options.messages.turnEnd,
       what: `waiting for the other members${persist ? ' and the store' : ''} to acknowledge a write`,
-      flush: (map) => this.#flush(map),
+      isRunning: () => kv.state.type === 'running',
+    };
+    this.#acknowledgements = new Acknowledgements({
+      flush: (map) => this.#flush(map, () => this.#replicator.flush(map)),
+      ...waits,
+    });
+    this.#commits = new Acknowledgements({
+      flush: (map, writtenAt) => this.#flush(map, () => this.#commit(map, writtenAt)),
+      ...waits,
     });
     onAbort(signal, () => {
       this.#sweeper?.[Symbol.dispose]();
@@ -183,6 +198,19 @@ export class MapReplica {
     return loading && this.#waitFor(loading, options);
   }
 
+  /** Announces reads that call {@link leasing}. */
+  useLeases(): void {
+    this.#replicator.leases.use();
+  }
+
+  /** As {@link loading}, for a read that has to find each write for which {@link committed} has resolved on any member. */
+  leasing(): Promise<void> | undefined {
+    this.#checkOpen();
+    const { leases } = this.#replicator;
+    const awaited = this.#loading()?.then(() => leases.awaited()) ?? leases.awaited();
+    return awaited && this.#waitFor(awaited);
+  }
+
   get(map: string, key: string): string | undefined {
     return this.#live(map, key)?.json;
   }
@@ -208,7 +236,7 @@ export class MapReplica {
   set(place: Place, json: string, ttlMs: number): void {
     const { map, key } = place;
     this.#checkOpen();
-    this.#checkLimits(place, json);
+    this.#limits.check(place, json);
     const endsAt = ttlMs > 0 ? this.#runtime.clock.now() + ttlMs : Number.POSITIVE_INFINITY;
     this.#write({ map, key, stamp: this.#nextStamp(place), json, ttlMs, endsAt });
   }
@@ -233,15 +261,24 @@ export class MapReplica {
   }
 
   /** Resolves when every other member has all writes to a map so far, or is gone. @throws {TimeoutError} @throws {KvClosedError} */
-  async replicated(map: string, options: MapWriteOptions): Promise<void> {
-    await this.#acknowledgements.of(map, options);
-    // To a member that is on its way out, the others look gone.
-    if (this.#options.kv.state.type !== 'running') throw new KvClosedError();
+  replicated(map: string, options: MapWriteOptions): Promise<unknown> {
+    return this.#acknowledgements.of(map, options);
   }
 
-  #flush(map: string): Promise<unknown> {
+  /** As {@link replicated}, but once a majority has the writes, it waits for the rest only until their read leases end. */
+  committed(map: string): Promise<unknown> {
+    return this.#commits.of(map, {});
+  }
+
+  #commit(map: string, writtenAt: number): Promise<unknown> {
+    // A peer can save to a database of its own only what it has.
+    if (this.persistence?.isSavedElsewhere(map)) return this.#replicator.flush(map);
+    return this.#replicator.commit(map, writtenAt);
+  }
+
+  #flush(map: string, replicate: () => Promise<unknown>): Promise<unknown> {
     const flush = (): Promise<unknown> => {
-      const replicated = this.#replicator.flush(map);
+      const replicated = replicate();
       return this.persistence?.saved(map, replicated) ?? replicated;
     };
     // Until it has caught up, a member does not know whom to wait for.
@@ -325,52 +362,6 @@ export class MapReplica {
     if (state.type === 'failed') throw new KvClosedError({ cause: state.error });
   }
 
-  /** A write that does not grow its map is accepted even when the map is over a limit. */
-  #checkLimits(place: Place, json: string): void {
-    const { map, key } = place;
-    const { settings, memory } = this.#options;
-    const { maxItemBytes, maxMapBytes, maxMapItems } = settings;
-    if (!hasValidNames(place)) {
-      const reason = `a key or a map's name has at most ${MAX_KEY_LENGTH} characters`;
-      throw this.#refusal(place, 'key', reason);
-    }
-    const bytes = bytesOf({ key, json });
-    if (bytes > maxItemBytes) {
-      const reason = `the item takes ${bytes} bytes, and maps.maxItemBytes is ${maxItemBytes}; split it or raise the limit`;
-      throw this.#refusal(place, 'maxItemBytes', reason);
-    }
-    // Expired items must not count, but only a full map is worth a long turn.
-    const before = this.#table.sizeOf(map);
-    const heapBytes = heapOf({ key, json }, bytes);
-    if (
-      before.items >= maxMapItems ||
-      before.bytes + bytes > maxMapBytes ||
-      memory.refusal(heapBytes)
-    ) {
-      this.#table.sweep(this.#runtime.clock.now());
-    }
-    const old = this.#table.get(map, key);
-    const size = this.#table.sizeOf(map);
-    const growth = old?.json === undefined ? bytes : bytes - old.bytes;
-    if (old?.json === undefined && size.items >= maxMapItems) {
-      const reason = `it has ${size.items} items, and maps.maxMapItems is ${maxMapItems}; delete items or raise the limit`;
-      throw this.#refusal(place, 'maxMapItems', reason);
-    }
-    if (growth > 0 && size.bytes + growth > maxMapBytes) {
-      const reason = `it would take ${size.bytes + growth} bytes, and maps.maxMapBytes is ${maxMapBytes}; delete items or raise the limit`;
-      throw this.#refusal(place, 'maxMapBytes', reason);
-    }
-    const shortage = memory.refusal(heapBytes - (old === undefined ? 0 : heapOf(old, old.bytes)));
-    if (shortage !== undefined) throw this.#refusal(place, 'memory', shortage);
-    const reason = growth > 0 ? this.#replicator.bridge?.refusal(map, growth) : undefined;
-    if (reason !== undefined) throw this.#refusal(place, 'upgrade', reason);
-  }
-
-  #refusal({ map, key }: Place, limit: string, reason: string): MapLimitError {
-    this.#metrics.refused.labels({ limit }).inc();
-    return new MapLimitError(`${quoted(key)} was not written to the map ${quoted(map)}: ${reason}`);
-  }
-
   /** The sides of a partition have filled their maps, or other members have more heap. Anti-entropy retries. */
   #onOverflow(): false {
     this.#chronicle.clear();
@@ -390,8 +381,4 @@ export class MapReplica {
       'forgetting the oldest map deletes early, so a partition can undo them: raise maps.maxTombstoneBytes or the heap limit',
     );
   }
-}
-
-function hasValidNames({ map, key }: Place): boolean {
-  return map.length <= MAX_KEY_LENGTH && key.length <= MAX_KEY_LENGTH;
 }

@@ -36,7 +36,7 @@ export interface FeatureContext {
 }
 
 /** Lets {@link contextOf} find the context. It is kept on the KV store, because a wrapper of the cluster passes that on. */
-export function attachContext(context: FeatureContext): void {
+export function attachContext<Context extends FeatureContext>(context: Context): void {
   Object.defineProperty(context.kv, CONTEXT, { value: context });
 }
 

@@ -131,7 +131,8 @@ export class PeerSet<Version> {
     try {
       return await this.#context.messages.request(peer.member, topic, data, options);
     } catch (error) {
-      this.#removeIfUnannounced(peer);
+      // An earlier release lacks some topics, and its refusal shows that it runs.
+      if (!isUnhandled(error)) this.#removeIfUnannounced(peer);
       throw error;
     }
   }

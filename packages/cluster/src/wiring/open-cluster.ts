@@ -193,7 +193,7 @@ class OpenCluster implements Cluster {
     registerMemoryMetrics(context);
     this.#shardedMaps = new ShardedMaps(context);
     this.#context = { stores: this.#shardedMaps, ...context };
-    attachContext(this.#context);
+    attachContext({ maps: this.#maps, ...this.#context });
     this.#leaveSequence = new LeaveSequence({
       context,
       notices,

@@ -4,6 +4,7 @@ import type { ClusterMap } from '../../src/index.ts';
 import { type Process, World } from '../support/world.ts';
 import { MemoryStore } from './memory-store.ts';
 import { Model, type Write } from './model.ts';
+import { SessionTraffic } from './session-traffic.ts';
 
 const KEYS = 40;
 const EVENTS = 8;
@@ -42,6 +43,12 @@ export async function liveThrough(seed: number, hasStore = false): Promise<Outco
   return await life.world.runtime.settle(life.run(), { limitMs: 3_600_000 });
 }
 
+/** The same life, with slow and one-way links and with clocks that run 1 % apart, while the members serve sessions. */
+export async function serveSessionsThrough(seed: number): Promise<SessionTraffic> {
+  const life = new Life(seed, false);
+  return await life.world.runtime.settle(life.serveSessions(), { limitMs: 3_600_000 });
+}
+
 class Life {
   readonly world: World;
   readonly #random: Random;
@@ -51,6 +58,7 @@ class Life {
   readonly #problems: string[] = [];
   /** Those that take requests. */
   #members: Member[] = [];
+  #sessions: SessionTraffic | undefined;
   #hosts = 0;
   #faults = 0;
   #lastWrite = 0;
@@ -74,20 +82,7 @@ class Life {
       await ballast.set(`${at}`, 'x'.repeat(140_000));
     await this.#calm();
     const writing = this.#keepWriting();
-    const events = [
-      () => this.#rollingDeploy(),
-      () => this.#blueGreen(),
-      () => this.#remove(this.#members.slice(1)),
-      () => Promise.all([this.#add(), this.#add()]),
-      () => this.#crash(),
-      () => this.#partition(),
-      () => this.#partition(),
-      () => this.#pause(),
-      () => this.#pick(this.#members).setSkewMs(-this.#random.int(3_600_000)),
-      () => this.#stepClock(),
-      () => this.#slowDown(),
-      () => this.#calm(),
-    ];
+    const events = this.#events();
     if (this.#store !== undefined) {
       const [restart, outage] = [() => this.#restartAll(), () => this.#outage()];
       events.push(restart, restart, outage, outage);
@@ -102,6 +97,43 @@ class Life {
     if (this.#store !== undefined) await this.#restartAll();
     await this.#sleep(MAX_TTL_MS);
     return await this.#judge();
+  }
+
+  async serveSessions(): Promise<SessionTraffic> {
+    const random = this.#random.fork('sessions');
+    const sessions = new SessionTraffic(this.world.runtime, random, () => this.#members);
+    this.#sessions = sessions;
+    for (let count = 3 + this.#random.int(3); count > 0; count -= 1) await this.#add();
+    const traffic = sessions.run(() => this.#isWriting);
+    const [slowLinks, cutLinks] = [() => this.#slowLinks(), () => this.#cutLinks()];
+    const events = [...this.#events(), slowLinks, slowLinks, cutLinks, cutLinks];
+    for (let count = 0; count < EVENTS; count += 1) {
+      await this.#sleep(this.#random.int(1500));
+      await this.#pick(events)();
+      // No write leaves out one of two members.
+      if (this.#members.length < 3) await Promise.all([this.#add(), this.#add()]);
+    }
+    await this.#sleep(2000);
+    this.#isWriting = false;
+    await traffic;
+    return sessions;
+  }
+
+  #events(): (() => unknown)[] {
+    return [
+      () => this.#rollingDeploy(),
+      () => this.#blueGreen(),
+      () => this.#remove(this.#members.slice(1)),
+      () => Promise.all([this.#add(), this.#add()]),
+      () => this.#crash(),
+      () => this.#partition(),
+      () => this.#partition(),
+      () => this.#pause(),
+      () => this.#pick(this.#members).setSkewMs(-this.#random.int(3_600_000)),
+      () => this.#stepClock(),
+      () => this.#slowDown(),
+      () => this.#calm(),
+    ];
   }
 
   async #judge(): Promise<Outcome> {
@@ -181,7 +213,9 @@ class Life {
       maps: { loadTimeoutMs: REUNITE_MS },
       ...(store && { persist: { store } }),
     };
-    const process = await this.world.startOne('web', options, host);
+    const clockRate = this.#sessions && this.#pick([0.995, 1.005]);
+    const process = await this.world.startOne('web', options, host, clockRate);
+    this.#sessions?.started(process);
     const member = { ...process, map: process.cluster.map('m'), departures: 0, isFrozen: false };
     void countDepartures(member);
     return member;
@@ -195,6 +229,7 @@ class Life {
       this.#check(`first read on ${member.host}`, key, first.get(key), floor);
     }
     this.#members.push(member);
+    this.#sessions?.probe(member);
     this.#publishAddresses();
   }
 
@@ -235,6 +270,7 @@ class Life {
     // Half of them take their machine with them.
     if (this.#random.int(2) === 0) this.world.network.pause(victim.host);
     victim.kill();
+    this.#sessions?.crashed(victim);
     this.#model.crashed(victim.host);
     this.#publishAddresses();
   }
@@ -281,6 +317,7 @@ class Life {
       await this.#sleep(300 + this.#random.int(900));
       frozen[Symbol.dispose]();
       member.isFrozen = false;
+      this.#sessions?.probe(member);
       await this.#sleep(20);
     }
   }
@@ -299,6 +336,29 @@ class Life {
     this.#until(this.#pick([1500, 6000, 25_000]), () => cut[Symbol.dispose]());
   }
 
+  /** Some of the links to one member, or from it. */
+  #someLinks(): (readonly [from: string, to: string])[] {
+    const [one, ...others] = this.#random.shuffle(this.#members.map(({ host }) => host));
+    const isInbound = this.#random.int(4) > 0;
+    const chosen = others.slice(0, 1 + this.#random.int(others.length));
+    return chosen.map((other) => (isInbound ? [other, one] : [one, other]));
+  }
+
+  #slowLinks(): void {
+    const { network } = this.world;
+    for (const [from, to] of this.#someLinks()) {
+      network.setLink(from, to, { latencyMs: this.#pick([60, 130, 240, 400, 900]) });
+      this.#until(this.#pick([1500, 5000]), () => network.setLink(from, to, undefined));
+    }
+  }
+
+  #cutLinks(): void {
+    for (const [from, to] of this.#someLinks()) {
+      const cut = this.world.network.block([from], [to]);
+      this.#until(this.#pick([400, 1200, 4000]), () => cut[Symbol.dispose]());
+    }
+  }
+
   #pause(): void {
     const member = this.#pick(this.#members);
     if (member.isFrozen) return;
@@ -307,6 +367,7 @@ class Life {
     this.#until(this.#pick([1000, 3000, 9000]), () => {
       frozen[Symbol.dispose]();
       member.isFrozen = false;
+      this.#sessions?.probe(member);
     });
   }
 

@@ -6,6 +6,7 @@ import process from 'node:process';
 import { RULES } from './rules.ts';
 
 function testsOf(file: string): readonly string[] {
+  if (file.startsWith('maps/')) return ['cluster/test/maps/leases'];
   const [feature] = file.split('/');
   if (file.includes('escrow/')) return ['cluster/test/sharded/escrow'];
   if (!file.includes('core/')) return ['cluster/test/jobs/upgrade', 'cluster/test/pauses'];

@@ -173,6 +173,25 @@ export const RULES: Readonly<Record<string, readonly (readonly [string, string, 
     ['maps: no compaction in a partition', '!cluster.mayBePartitioned(now)', 'true'],
     ['maps: no compaction before the handover', 'foreign === 0 || isOverdue', 'foreign === 0'],
   ],
+  'maps/core/read-lease.ts': [
+    ['sessions: clocks drift', '(1 - DRIFT_SHARE)', '1'],
+    ['sessions: old views stay in force', 'this.#unconfirmed.size === 0', 'true'],
+    ['sessions: only the latest view is confirmed', 'view === this.#view && ', ''],
+  ],
+  'maps/core/lease-grants.ts': [
+    ['sessions: no revocation in an old view', 'viewNumber < (holder.view?.number ?? 0)', 'false'],
+    ['sessions: a save waits for the end of a lease', 'holder.grantedUntil - now', '0'],
+  ],
+  'maps/replication/leases.ts': [
+    [
+      'sessions: catch up after a revocation',
+      'revocations !== (this.#caughtUp.get(link) ?? 0)',
+      'false',
+    ],
+  ],
+  'maps/replication/quorum-write.ts': [
+    ['sessions: a majority revokes', 'revokeQuorum(revocation.view) - 1', '0'],
+  ],
   'sharded/core/rebalance.ts': [
     ['maps: all have one view', 'digest === this.#view.digest))', 'digest !== undefined))'],
     ['maps: all have sent their entries', '|| !all(({ isClean }) => isClean)', ''],

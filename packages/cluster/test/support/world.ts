@@ -1,5 +1,5 @@
 import { StaticResolver } from '@ml/dns-discovery/testing';
-import { type RecordingLogger, recordingLogger } from '@ml/runtime';
+import { type RecordingLogger, type Runtime, recordingLogger, type Timer } from '@ml/runtime';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { type LinkFaults, SimNetwork } from '@ml/transport/sim';
 import type { Cluster } from '../../src/api.ts';
@@ -22,6 +22,25 @@ export interface Process {
 export function warningsOf({ log }: Process): string[] {
   const lines = log.lines.filter(({ level }) => level === 'warn' || level === 'error');
   return lines.map(({ message }) => message);
+}
+
+type Time = Pick<Runtime, 'clock' | 'timers'>;
+
+/** The time of a machine whose monotonic clock runs at `rate` times the true speed. */
+function drifting({ clock, timers }: Time, rate: number): Time {
+  const scaled = (timer: Timer): Timer => ({
+    get deadline() {
+      return timer.deadline * rate;
+    },
+    [Symbol.dispose]: () => timer[Symbol.dispose](),
+  });
+  return {
+    clock: { now: () => clock.now() * rate, unixMs: () => clock.unixMs() },
+    timers: {
+      after: (ms, run, options) => scaled(timers.after(ms / rate, run, options)),
+      every: (ms, run, options) => scaled(timers.every(ms / rate, run, options)),
+    },
+  };
 }
 
 /** Processes in virtual time, each on a host of its own: 10.0.0.1, 10.0.0.2 and so on. All join the first one. */
@@ -55,11 +74,13 @@ export class World {
     name: string,
     options: Partial<OpenClusterOptions> = {},
     host = `10.0.0.${this.#hosts + 1}`,
+    clockRate?: number,
   ): Promise<Process> {
     this.#hosts += 1;
     const log = recordingLogger();
     const node = this.runtime.node(`${name} at ${host}`);
-    const { clock, timers, random } = node;
+    const { random } = node;
+    const { clock, timers } = clockRate === undefined ? node : drifting(node, clockRate);
     const transport = options.transport ?? this.network.transport({ host, port: 7946 });
     const cluster = await openCluster({
       name,

@@ -12,6 +12,8 @@ export interface Item {
   readonly endsAt: number;
 }
 
+export type Place = Pick<Item, 'map' | 'key'>;
+
 /** Hashes are below this, so that the sum of two is still exact. */
 export const HASH_RANGE: number = 2 ** 52;
 const WORD = 2 ** 32;

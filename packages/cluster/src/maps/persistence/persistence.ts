@@ -172,6 +172,11 @@ export class Persistence {
     if (!this.#parts.reader.isMerging) this.#reconciler.invalidate();
   }
 
+  /** Whether a peer may save a map to a database that this member does not save it to. */
+  isSavedElsewhere(map: string): boolean {
+    return this.#parts.savers.saversElsewhere(map, this.#covers(map)).length > 0;
+  }
+
   /**
    * Resolves when each database in use has this member's writes to a map so far.
    * @param replicated resolves when the peers have them

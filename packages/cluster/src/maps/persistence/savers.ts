@@ -175,15 +175,20 @@ export class Savers {
    * fails or is slow is not waited for: otherwise no cluster could move away from a dead one. Never rejects.
    */
   saveElsewhere(map: string, isSavedHere: boolean): Promise<unknown> | undefined {
-    const asked = this.#savers.filter(({ id }) => {
-      const verified = this.#verified.get(id);
-      return !verified?.exclude.includes(map) && !(isSavedHere && verified?.sharesDatabase);
-    });
+    const asked = this.saversElsewhere(map, isSavedHere);
     if (asked.length === 0) return undefined;
     const limits = { timeoutMs: SAVE_TIMEOUT_MS };
     return Promise.allSettled(
       asked.map((peer) => this.#peers.request(peer, SAVE_TOPIC, map, limits)),
     );
+  }
+
+  /** The peers that {@link saveElsewhere} asks. */
+  saversElsewhere(map: string, isSavedHere: boolean): readonly Peer<number>[] {
+    return this.#savers.filter(({ id }) => {
+      const verified = this.#verified.get(id);
+      return !verified?.exclude.includes(map) && !(isSavedHere && verified?.sharesDatabase);
+    });
   }
 
   get #savers(): readonly Peer<number>[] {

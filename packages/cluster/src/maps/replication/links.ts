@@ -13,6 +13,8 @@ const MAX_TIMEOUT_MS = 60_000;
 export interface Link {
   readonly peer: Peer<number>;
   readonly queue: PushQueue;
+  /** The queue never had the writes up to this time. */
+  readonly addedAt: number;
   /** What the peer said last. */
   phase: Phase | 'unknown';
   /** The current timeout for each kind of request. */
@@ -29,6 +31,7 @@ export interface LinksOptions {
   /** The phase of this member. */
   readonly phase: () => Phase;
   readonly onAdded: (link: Link) => void;
+  readonly onRemoved: () => void;
   /** A member with a copy of its own was heard after `apartMs` without contact. */
   readonly onReunited: (link: Link, apartMs: number) => void;
 }
@@ -108,6 +111,7 @@ export class Links {
       const link: Link = {
         peer,
         queue,
+        addedAt: context.runtime.clock.now(),
         phase: 'unknown',
         timeoutsMs: new Map(),
         lostAt,
@@ -119,8 +123,11 @@ export class Links {
   }
 
   #remove(id: string): void {
-    this.#links.get(id)?.queue[Symbol.dispose]();
+    const link = this.#links.get(id);
+    if (link === undefined) return;
     this.#links.delete(id);
+    link.queue[Symbol.dispose]();
+    this.#options.onRemoved();
   }
 
   #seal(body: unknown = 0): Envelope {

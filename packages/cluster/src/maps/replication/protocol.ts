@@ -17,6 +17,12 @@ export const TOPIC = {
   handover: '@ml/maps/handover',
   /** Answer: the `History` of the table. Release 0.1.0 has no handler for it. */
   history: '@ml/maps/history',
+  /** Body: the number and the peers of the sender's `View`. Answer: the receiver's peers. Release 0.1.0 lacks this and the next two. */
+  view: '@ml/maps/view',
+  /** Body: the length of a read lease in milliseconds. Answer: how often the receiver has revoked the sender's lease. */
+  lease: '@ml/maps/lease',
+  /** Body: a member that lacks a write, and the number of its view. Answer: the milliseconds left of its lease, or null for a refusal. */
+  revoke: '@ml/maps/revoke',
 } as const;
 
 export type Topic = (typeof TOPIC)[keyof typeof TOPIC];
@@ -38,6 +44,7 @@ export type Envelope = readonly [phase: Phase, writeClock: number, body: unknown
 
 /** The latest time that a `Date` holds. A later write clock could run out of safe integers. */
 const MAX_UNIX_MS = 8.64e15;
+const MAX_IDS = 10_000;
 
 /** @throws {TypeError} when the data is something else */
 export function envelopeOf(data: unknown): Envelope {
@@ -60,6 +67,19 @@ export function countsOf(data: unknown, maxLength?: number): number[] {
   const list = listOf(data, maxLength);
   if (list.every(isCount)) return list;
   throw new TypeError('a message about maps has a hash or a position that is no integer');
+}
+
+/** @throws {TypeError} when the data is no integer from 0 to `max` */
+export function countOf(data: unknown, max: number = Number.MAX_SAFE_INTEGER): number {
+  if (isCount(data) && data <= max) return data;
+  throw new TypeError('a message about maps lacks a number, or has one that is too large');
+}
+
+/** As {@link listOf}, for the ids of members. */
+export function idsOf(data: unknown): string[] {
+  const list = listOf(data, MAX_IDS);
+  if (list.every((id) => typeof id === 'string')) return list;
+  throw new TypeError('a message about maps has an id that is no string');
 }
 
 function isCount(value: unknown): value is number {

@@ -1,4 +1,4 @@
-import { Deferred, type Runtime, sleep } from '@ml/runtime';
+import { type Runtime, sleep } from '@ml/runtime';
 import { Batch } from '../core/batch.ts';
 import type { Entry } from '../core/table.ts';
 
@@ -7,12 +7,18 @@ const RETRY_MS = 100;
 /** Calls `drain` when writes that nobody waits for have been collected for long enough. */
 export type Schedule = (drain: () => void) => Disposable;
 
+/** Waits until a lane has so many acknowledged writes. */
+interface Barrier {
+  readonly count: number;
+  readonly onPassed: (hasArrived: boolean) => void;
+}
+
 /** The unacknowledged writes of one map. */
 interface Lane {
   readonly map: string;
   readonly waiting: Set<Entry>;
   /** In the order of their `count`. */
-  barriers: { readonly count: number; readonly passed: Deferred<void> }[];
+  readonly barriers: Set<Barrier>;
   added: number;
   acknowledged: number;
 }
@@ -29,6 +35,7 @@ export class PushQueue implements Disposable {
   readonly #lanes = new Map<string, Lane>();
   readonly #schedule: Schedule;
   #size = 0;
+  #sentAt: number = Number.POSITIVE_INFINITY;
   #scheduled: Disposable | undefined;
   #isSending: boolean = false;
   #isClosed: boolean = false;
@@ -44,13 +51,18 @@ export class PushQueue implements Disposable {
     return this.#size;
   }
 
+  /** When the batch in flight was first sent. Infinity if there is none. */
+  get sentAt(): number {
+    return this.#sentAt;
+  }
+
   /** The entry leaves as scheduled, together with all others written until then. */
   add(entry: Entry): void {
     if (this.#isClosed) return;
     const { map } = entry;
     let lane = this.#lanes.get(map);
     if (lane === undefined) {
-      lane = { map, waiting: new Set(), barriers: [], added: 0, acknowledged: 0 };
+      lane = { map, waiting: new Set(), barriers: new Set(), added: 0, acknowledged: 0 };
       this.#lanes.set(map, lane);
     }
     if (lane.waiting.has(entry)) return;
@@ -64,12 +76,21 @@ export class PushQueue implements Disposable {
   flush(map?: string): Promise<unknown> | undefined {
     if (map === undefined)
       return Promise.all([...this.#lanes.keys()].map((each) => this.flush(each)));
+    if (!this.#lanes.has(map)) return undefined;
+    return new Promise((resolve) => this.onFlushed(map, resolve));
+  }
+
+  /**
+   * As {@link flush}, with a callback, which gets false if the queue was disposed. Returns undefined, and never calls it, if
+   * nothing of the map waits.
+   */
+  onFlushed(map: string, onPassed: (hasArrived: boolean) => void): Disposable | undefined {
     const lane = this.#lanes.get(map);
     if (lane === undefined) return undefined;
-    const passed = new Deferred<void>();
-    lane.barriers.push({ count: lane.added, passed });
-    void this.#drain();
-    return passed.promise;
+    const barrier = { count: lane.added, onPassed };
+    lane.barriers.add(barrier);
+    if (!this.#isSending) void this.#drain();
+    return { [Symbol.dispose]: () => lane.barriers.delete(barrier) };
   }
 
   [Symbol.dispose](): void {
@@ -87,7 +108,17 @@ export class PushQueue implements Disposable {
     while (this.#lanes.size > 0) {
       const batch = new Batch();
       const taken = this.#fill(batch);
-      await this.#deliver(batch);
+      this.#sentAt = this.#runtime.clock.now();
+      while (!this.#isClosed) {
+        try {
+          await this.#send(batch);
+          break;
+        } catch (err) {
+          this.#runtime.log.debug({ err }, 'map writes were not acknowledged');
+          if (!this.#isClosed) await sleep(this.#runtime, RETRY_MS);
+        }
+      }
+      this.#sentAt = Number.POSITIVE_INFINITY;
       for (const [lane, count] of taken) this.#acknowledge(lane, count);
     }
     this.#isSending = false;
@@ -108,26 +139,16 @@ export class PushQueue implements Disposable {
     return taken;
   }
 
-  async #deliver(batch: Batch): Promise<void> {
-    while (!this.#isClosed) {
-      try {
-        await this.#send(batch);
-        return;
-      } catch (err) {
-        this.#runtime.log.debug({ err }, 'map writes were not acknowledged');
-        if (!this.#isClosed) await sleep(this.#runtime, RETRY_MS);
-      }
-    }
-  }
-
   /** A lane that has more goes to the end. */
   #acknowledge(lane: Lane, count: number): void {
     lane.acknowledged += count;
     this.#size = Math.max(0, this.#size - count);
-    for (const barrier of lane.barriers)
-      if (barrier.count <= lane.acknowledged) barrier.passed.resolve();
-    lane.barriers = lane.barriers.filter((barrier) => barrier.count > lane.acknowledged);
     this.#lanes.delete(lane.map);
     if (lane.acknowledged < lane.added) this.#lanes.set(lane.map, lane);
+    for (const barrier of lane.barriers) {
+      if (barrier.count > lane.acknowledged) break;
+      lane.barriers.delete(barrier);
+      barrier.onPassed(!this.#isClosed);
+    }
   }
 }

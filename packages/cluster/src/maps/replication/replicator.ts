@@ -18,8 +18,10 @@ import { AntiEntropy } from './anti-entropy.ts';
 import { catchUp } from './catch-up.ts';
 import type { Copy, MapsBridge, MapsBridgeTarget } from './copy.ts';
 import { handOver } from './handover.ts';
+import { Leases } from './leases.ts';
 import { type Link, Links } from './links.ts';
 import { type Phase, TOPIC } from './protocol.ts';
+import { QuorumWrite } from './quorum-write.ts';
 
 /** How often the root is compared with a random peer. */
 const SYNC_INTERVAL_MS = 1000;
@@ -60,6 +62,7 @@ export interface ReplicatorOptions {
 /** Keeps the table equal to those of the other members, from the first copy to the handover. */
 export class Replicator {
   readonly bridge: MapsBridge | undefined;
+  readonly leases: Leases;
   readonly #options: ReplicatorOptions;
   readonly #runtime: Runtime;
   readonly #random: Random;
@@ -91,11 +94,20 @@ export class Replicator {
       clock,
       phase: () => this.#phase,
       onAdded: (link) => this.#onAdded(link),
+      onRemoved: () => this.leases.onLinksChanged(),
       onReunited: (link, apartMs) => this.#onReunited(link, apartMs),
     });
     const { peers } = this.#links;
     this.bridge = peers.bridge<MapsBridgeTarget, MapsBridge>({ context, peers, table, clock });
     this.#antiEntropy = new AntiEntropy(runtime, table, this.#links);
+    this.leases = new Leases({
+      context,
+      links: this.#links,
+      pull: async (link) => {
+        if (link.hasMore) await sleep(runtime, NO_ROOM_RETRY_MS, { signal: context.signal });
+        await this.#antiEntropy.pull(link);
+      },
+    });
     this.#links.handle(TOPIC.push, (body, from) => {
       this.#antiEntropy.merge(body, from);
     });
@@ -149,7 +161,8 @@ export class Replicator {
     // Reads do not wait for a member that may never come.
     const isAlone = members.members.length <= 1 && this.#links.all.length === 0;
     this.#stage = isAlone ? 'alone' : 'loading';
-    if (!isAlone) this.#load(Number.POSITIVE_INFINITY);
+    if (isAlone) this.leases.start();
+    else this.#load(Number.POSITIVE_INFINITY);
     // Only closing the cluster rejects it.
     this.#complete().catch(() => {});
   }
@@ -181,9 +194,17 @@ export class Replicator {
 
   /** Resolves when each member has acknowledged all writes so far, to one map or to any, or is gone. Never rejects. */
   flush(map?: string): Promise<unknown> {
-    const flushed = Promise.all(this.#links.all.map(({ queue }) => queue.flush(map)));
-    const { bridge } = this;
-    return bridge === undefined ? flushed : flushed.then(() => bridge.flush());
+    return this.#andBridge(Promise.all(this.#links.all.map(({ queue }) => queue.flush(map))));
+  }
+
+  /** As {@link flush}, but waits for a silent member only until its read lease has ended. */
+  commit(map: string, writtenAt: number): Promise<unknown> {
+    const options = {
+      context: this.#options.context,
+      links: this.#links,
+      grants: this.leases.grants,
+    };
+    return this.#andBridge(new QuorumWrite(options, map, writtenAt).done);
   }
 
   /**
@@ -221,6 +242,7 @@ export class Replicator {
   close(): void {
     this.#syncTimer?.[Symbol.dispose]();
     this.#links.close();
+    this.leases.close();
   }
 
   get #copies(): readonly Copy[] {
@@ -242,6 +264,11 @@ export class Replicator {
     if (this.isLoaded) return 'loaded';
     const hasSource = this.#links.all.some(({ phase }) => phase === 'loaded');
     return this.#hasSearched && !hasSource ? 'waiting' : 'loading';
+  }
+
+  #andBridge(flushed: Promise<unknown>): Promise<unknown> {
+    const { bridge } = this;
+    return bridge === undefined ? flushed : flushed.then(() => bridge.flush());
   }
 
   /** Never rejects. */
@@ -291,6 +318,7 @@ export class Replicator {
   }
 
   #onAdded(link: Link): void {
+    this.leases.onLinksChanged();
     if (this.#stage === 'new') return;
     // If this member was the one that could not find its cluster, all data is with the peer.
     if (this.#stage === 'alone') {
@@ -337,6 +365,7 @@ export class Replicator {
       isEmpty: () => table.isEmpty,
       wasLoaded: this.isLoaded,
     });
+    const isFirstCopy = this.#stage !== 'loaded' || !search.hasEnded;
     const onEnd = (wasSearched: unknown): void => {
       limit[Symbol.dispose]();
       if (wasSearched === true && !search.hasEnded) search.end();
@@ -344,6 +373,7 @@ export class Replicator {
         runtime.log.warn({}, 'lost contact while catching up: the maps may be incomplete');
       }
       this.bridge?.update();
+      if (isFirstCopy) this.leases.start();
       this.#stage = 'loaded';
       this.#loading = undefined;
       onLoaded();

@@ -1,0 +1,67 @@
+import { BoundedMap } from '@ml/runtime';
+import type { View } from './view.ts';
+
+/** Beyond this, the holder that was heard of longest ago is forgotten. */
+const MAX_HOLDERS = 4096;
+
+interface Holder {
+  view: View | undefined;
+  grantedUntil: number;
+  revocations: number;
+}
+
+/**
+ * The grantor's side of quorum read leases. It remembers a holder that was declared dead, because that may still be running.
+ */
+export class LeaseGrants {
+  readonly #holders = new BoundedMap<string, Holder>(MAX_HOLDERS);
+
+  /** Undefined if the member has told none. Then it may read without a lease, and each write has to wait for it. */
+  viewOf(id: string): View | undefined {
+    return this.#holders.get(id)?.view;
+  }
+
+  setView(id: string, view: View): void {
+    const holder = this.#holder(id);
+    if (view.number > (holder.view?.number ?? 0)) holder.view = view;
+  }
+
+  /** Returns the number of revocations so far. If that has changed, the holder must catch up before it uses the lease. */
+  grant(id: string, now: number, leaseMs: number): number {
+    const holder = this.#holder(id);
+    holder.grantedUntil = Math.max(holder.grantedUntil, now + leaseMs);
+    return holder.revocations;
+  }
+
+  /**
+   * This member has a write that the holder lacks. Returns for how long the holder may still read without it, as far as this
+   * grantor is concerned; undefined if the writer counts its quorum in an outdated view, which the holder may have retired.
+   */
+  revoke(id: string, viewNumber: number, now: number): number | undefined {
+    const holder = this.#holder(id);
+    if (viewNumber < (holder.view?.number ?? 0)) return undefined;
+    holder.revocations += 1;
+    return Math.max(0, holder.grantedUntil - now);
+  }
+
+  /** Writes no longer wait for a member that was declared dead, so it has to catch up if it returns. */
+  lose(id: string): void {
+    const holder = this.#holders.get(id);
+    if (holder !== undefined) holder.revocations += 1;
+  }
+
+  /** The member's process is gone. */
+  forget(id: string): void {
+    this.#holders.delete(id);
+  }
+
+  #holder(id: string): Holder {
+    const holder = this.#holders.get(id) ?? {
+      view: undefined,
+      grantedUntil: Number.NEGATIVE_INFINITY,
+      revocations: 0,
+    };
+    this.#holders.set(id, holder);
+    return holder;
+  }
+}

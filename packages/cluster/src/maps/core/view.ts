@@ -1,0 +1,16 @@
+/** The members from which one member takes its read leases: itself and its peers. */
+export interface View {
+  /** Grows with each change of the peers. */
+  readonly number: number;
+  readonly peers: readonly string[];
+}
+
+/** How many peers have to revoke a member's lease before a write can complete without it: a majority of its view. */
+export function revokeQuorum({ peers }: View): number {
+  return Math.floor((peers.length + 1) / 2) + 1;
+}
+
+/** From how many peers a member needs a lease, so that every {@link revokeQuorum} includes one of them. */
+export function leaseQuorum(view: View): number {
+  return view.peers.length + 1 - revokeQuorum(view);
+}

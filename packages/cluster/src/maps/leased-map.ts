@@ -1,0 +1,66 @@
+import { MapValueError } from '../errors.ts';
+import { isKey } from './map-handle.ts';
+import type { MapReplica } from './replica.ts';
+
+/**
+ * A map whose reads find every write that is committed, on whichever member. Its methods are synchronous, so call them
+ * when `MapReplica.leasing()` has nothing to wait for, or that has resolved.
+ */
+export class LeasedMap<T> {
+  readonly #replica: MapReplica;
+  readonly #name: string;
+
+  constructor(replica: MapReplica, name: string) {
+    this.#replica = replica;
+    this.#name = name;
+    replica.useLeases();
+  }
+
+  has(key: string): boolean {
+    return this.#jsonOf(key) !== undefined;
+  }
+
+  get(key: string): T | undefined {
+    const json = this.#jsonOf(key);
+    return json === undefined ? undefined : JSON.parse(json);
+  }
+
+  /** 0 if the key has no value. */
+  leftMs(key: string): number {
+    return this.#replica.leftMs(this.#name, String(key));
+  }
+
+  keys(): string[] {
+    return Array.from(this.#replica.entries(this.#name), ([key]) => key);
+  }
+
+  /** Writes at once, and resolves when that is committed. @throws {MapValueError} @throws {MapLimitError} */
+  set(key: string, json: string, ttlMs: number): Promise<unknown> {
+    if (!isKey(key)) throw new MapValueError(`the key is ${typeof key}; use a string`);
+    this.#replica.set({ map: this.#name, key: String(key) }, json, Math.ceil(ttlMs));
+    return this.#replica.committed(this.#name);
+  }
+
+  /** As {@link set}. */
+  delete(key: string): Promise<unknown> | undefined {
+    if (!isKey(key)) return undefined;
+    this.#replica.delete({ map: this.#name, key: String(key) });
+    return this.#replica.committed(this.#name);
+  }
+
+  /** Commits the value of a key as it is here, although another member may have written it. Undefined if there is none. */
+  recommit(key: string): Promise<unknown> | undefined {
+    if (!this.has(key)) return undefined;
+    this.touch(key, this.leftMs(key));
+    return this.#replica.committed(this.#name);
+  }
+
+  /** Needs no lease, because a touch loses to every write that this member has missed. */
+  touch(key: string, ttlMs: number): void {
+    if (isKey(key)) this.#replica.touch(this.#name, String(key), Math.ceil(ttlMs));
+  }
+
+  #jsonOf(key: string): string | undefined {
+    return isKey(key) ? this.#replica.get(this.#name, String(key)) : undefined;
+  }
+}

@@ -1,0 +1,79 @@
+import type { Clock } from '@ml/runtime';
+import { MapLimitError, quoted } from '../errors.ts';
+import type { MemoryBudget } from '../memory/budget.ts';
+import type { Place } from './core/item.ts';
+import { bytesOf, heapOf, type Table } from './core/table.ts';
+import type { MapMetrics } from './metrics.ts';
+import type { MapsBridge } from './replication/copy.ts';
+import type { MapSettings } from './settings.ts';
+
+/** In UTF-16 code units. With every one escaped, the largest item still fits a message. */
+const MAX_KEY_LENGTH = 65_536;
+
+interface LimitsOptions {
+  readonly settings: MapSettings;
+  readonly memory: MemoryBudget;
+  readonly table: Table;
+  readonly clock: Clock;
+  readonly metrics: MapMetrics;
+  readonly bridge: MapsBridge | undefined;
+}
+
+/** Refuses the writes of this member that exceed a limit of the maps or of the memory. */
+export class Limits {
+  readonly #options: LimitsOptions;
+
+  constructor(options: LimitsOptions) {
+    this.#options = options;
+  }
+
+  /** A write that does not grow its map is accepted even when the map is over a limit. @throws {MapLimitError} */
+  check(place: Place, json: string): void {
+    const { map, key } = place;
+    const { settings, memory, table, clock, bridge } = this.#options;
+    const { maxItemBytes, maxMapBytes, maxMapItems } = settings;
+    if (!hasValidNames(place)) {
+      const reason = `a key or a map's name has at most ${MAX_KEY_LENGTH} characters`;
+      throw this.#refusal(place, 'key', reason);
+    }
+    const bytes = bytesOf({ key, json });
+    if (bytes > maxItemBytes) {
+      const reason = `the item takes ${bytes} bytes, and maps.maxItemBytes is ${maxItemBytes}; split it or raise the limit`;
+      throw this.#refusal(place, 'maxItemBytes', reason);
+    }
+    // Expired items must not count, but only a full map is worth a long turn.
+    const before = table.sizeOf(map);
+    const heapBytes = heapOf({ key, json }, bytes);
+    if (
+      before.items >= maxMapItems ||
+      before.bytes + bytes > maxMapBytes ||
+      memory.refusal(heapBytes)
+    ) {
+      table.sweep(clock.now());
+    }
+    const old = table.get(map, key);
+    const size = table.sizeOf(map);
+    const growth = old?.json === undefined ? bytes : bytes - old.bytes;
+    if (old?.json === undefined && size.items >= maxMapItems) {
+      const reason = `it has ${size.items} items, and maps.maxMapItems is ${maxMapItems}; delete items or raise the limit`;
+      throw this.#refusal(place, 'maxMapItems', reason);
+    }
+    if (growth > 0 && size.bytes + growth > maxMapBytes) {
+      const reason = `it would take ${size.bytes + growth} bytes, and maps.maxMapBytes is ${maxMapBytes}; delete items or raise the limit`;
+      throw this.#refusal(place, 'maxMapBytes', reason);
+    }
+    const shortage = memory.refusal(heapBytes - (old === undefined ? 0 : heapOf(old, old.bytes)));
+    if (shortage !== undefined) throw this.#refusal(place, 'memory', shortage);
+    const reason = growth > 0 ? bridge?.refusal(map, growth) : undefined;
+    if (reason !== undefined) throw this.#refusal(place, 'upgrade', reason);
+  }
+
+  #refusal({ map, key }: Place, limit: string, reason: string): MapLimitError {
+    this.#options.metrics.refused.labels({ limit }).inc();
+    return new MapLimitError(`${quoted(key)} was not written to the map ${quoted(map)}: ${reason}`);
+  }
+}
+
+export function hasValidNames({ map, key }: Place): boolean {
+  return map.length <= MAX_KEY_LENGTH && key.length <= MAX_KEY_LENGTH;
+}
