@@ -10,7 +10,7 @@ export interface Terms {
 }
 
 /** The hits that all shares together may hold. */
-export function reserveOf({ limit }: Terms): number {
+function reserveOf({ limit }: Terms): number {
   return Math.floor(limit / 4);
 }
 
