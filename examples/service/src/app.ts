@@ -30,12 +30,7 @@ export function createApp(cluster: Cluster, sessionSecret: string): Express {
   // A real service would count by user or by IP: a client can always start a new session.
   const keyGenerator = (request: express.Request): string => request.sessionID;
   app.use(
-    rateLimit({
-      store: rateLimitStore(cluster, { escrow: true }),
-      windowMs: 3_600_000,
-      limit: 10_000,
-      keyGenerator,
-    }),
+    rateLimit({ store: rateLimitStore(cluster), windowMs: 3_600_000, limit: 10_000, keyGenerator }),
   );
 
   app.get('/', (request, response) => {
