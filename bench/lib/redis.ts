@@ -1,7 +1,6 @@
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { createServer } from 'node:net';
 import { createInterface } from 'node:readline';
+import { freePort } from '../../interop/harness/ports.ts';
 
 interface Redis {
   readonly address: string;
@@ -27,12 +26,4 @@ export async function startRedis(folder?: string): Promise<Redis> {
     if (line.includes('Ready to accept')) return { address: `127.0.0.1:${port}`, version, stop };
   }
   throw new TypeError('redis-server has ended at its start');
-}
-
-export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const address = server.address();
-  server.close();
-  return typeof address === 'object' && address !== null ? address.port : 0;
 }

@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { Pool } from 'undici';
-import { freePort } from '../lib/redis.ts';
+import { freePort } from '../../interop/harness/ports.ts';
 import { workerFile } from '../lib/workers.ts';
 import type { ReplicaOptions, ReplicaRequest, Side } from '../workers/service.ts';
 

@@ -1,3 +1,5 @@
+import { majority } from '../../consensus/core/configuration.ts';
+
 /** The members from which one member takes its read leases: itself and its peers. */
 export interface View {
   /** Grows with each change of the peers. */
@@ -7,7 +9,7 @@ export interface View {
 
 /** How many peers have to revoke a member's lease before a write can complete without it: a majority of its view. */
 export function revokeQuorum({ peers }: View): number {
-  return Math.floor((peers.length + 1) / 2) + 1;
+  return majority(peers.length + 1);
 }
 
 /** From how many peers a member needs a lease, so that every {@link revokeQuorum} includes one of them. */

@@ -47,7 +47,7 @@ export class Escrow {
 
   constructor(context: FeatureContext, store: ShardedStore, terms: Terms) {
     this.#terms = terms;
-    this.gate = new Gate(store, terms, (key, leftMs) => this.#tellAll(['recall', key, leftMs]));
+    this.gate = new Gate(store, terms, (key, leftMs) => this.#askAll(['recall', key, leftMs]));
     this.spender = new Spender(context, store, terms);
     this.#context = context;
     this.#store = store;
@@ -67,8 +67,7 @@ export class Escrow {
     const { peers } = this.#store;
     const now = peers.now();
     // A member that is leaving could not settle.
-    if (key.length > MAX_KEY_LENGTH || !members.isOwner(members.id)) return undefined;
-    if (peers.view.owners.first(key)?.id === members.id) return undefined;
+    if (!members.isOwner(members.id) || !this.#hasShareOf(key)) return undefined;
     if (this.#grant?.round === peers.rebalance.round)
       return this.spender.spend(key, this.#grant.share, now);
     if (now >= this.#nextAttemptAt && peers.rebalance.hasReached('settled')) void this.#getShare();
@@ -77,13 +76,12 @@ export class Escrow {
 
   /** Takes the answer to a hit that the owner has decided. */
   learn(key: string, count: Count): void {
-    const isOwn = this.#store.peers.view.owners.first(key)?.id === this.#context.members.id;
-    if (!isOwn && key.length <= MAX_KEY_LENGTH) this.spender.learn(key, count);
+    if (this.#hasShareOf(key)) this.spender.learn(key, count);
   }
 
   /** Call it before a reset, which would otherwise miss the unsettled hits. Never rejects. @param key undefined: all keys */
-  settleEverywhere(key?: string): Promise<void> {
-    return this.#tellAll(key === undefined ? ['reset'] : ['reset', key]);
+  settleEverywhere(key?: string): Promise<unknown> {
+    return this.#askAll(key === undefined ? ['reset'] : ['reset', key]);
   }
 
   /** Never rejects. */
@@ -117,8 +115,10 @@ export class Escrow {
     return lists.every((list) => Array.isArray(list));
   }
 
-  async #tellAll(request: Request): Promise<void> {
-    await this.#askAll(request);
+  /** An owner needs no share of its own keys. */
+  #hasShareOf(key: string): boolean {
+    if (key.length > MAX_KEY_LENGTH) return false;
+    return this.#store.peers.view.owners.first(key)?.id !== this.#context.members.id;
   }
 
   /** The answer of each member, or undefined where there is none. */

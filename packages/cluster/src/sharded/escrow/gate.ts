@@ -8,7 +8,7 @@ import { MAX_KEY_LENGTH, type Terms, thresholdOf } from './terms.ts';
 const MAX_ENDED_WINDOWS = 10_000;
 
 /** Has every member close a key and settle its hits. Never rejects. */
-export type Recall = (key: string, leftMs: number) => Promise<void>;
+export type Recall = (key: string, leftMs: number) => Promise<unknown>;
 
 /** The owner's part of escrow: near the limit, it counts a hit only after all shares of the key have been recalled. */
 export class Gate {
@@ -30,6 +30,7 @@ export class Gate {
   }
 
   admit(key: string, increment: Increment, now: number): Operation | undefined {
+    // Also for a settlement: this reports a window that has just ended to `onExpired`.
     const entry = this.#store.table.peek(key, now);
     const { agesMs } = increment;
     if (agesMs !== undefined) return this.#inThisWindow(key, agesMs, increment.ttlMs, now);
