@@ -8,7 +8,7 @@ import type { ShardedStore } from './sharded-store.ts';
 /** Writes that have ended are acknowledged after this time, or when they have taken this much: it stays in their records. */
 const DELAY_MS = 1000;
 const MAX_TAKEN_BYTES = 256 * 1024;
-/** So are this many, once none is open: other callers' writes would carry their records to the backups meanwhile. */
+/** This many writes are acknowledged as soon as none is open. Until then, each write to their keys copies their records to the backups. */
 const BURST = 100;
 
 /** Numbers this member's writes, and tells all members which have ended, so that their completion records can go. */
