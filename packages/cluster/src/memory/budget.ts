@@ -124,11 +124,6 @@ export function heapOfText(text: string): number {
   return BEYOND_LATIN_1.test(text) ? 2 * text.length : text.length;
 }
 
-/** As {@link heapOfText}, from the sizes alone. It counts Latin-1 twice. */
-export function heapBytesOf(length: number, utf8Bytes: number): number {
-  return utf8Bytes === length ? utf8Bytes : 2 * length;
-}
-
 function sum(parts: readonly (() => number)[]): number {
   let bytes = 0;
   for (const part of parts) bytes += part();

@@ -67,7 +67,9 @@ export class Evacuation {
 
   get #candidates(): readonly string[] {
     const { context, peers } = this.#parts;
-    return peers.view.members.filter((id) => context.members.isOwner(id) && !peers.isOlder(id));
+    return peers.view.members.filter(
+      (id) => context.members.isOwner(id) && !peers.isOlder(id) && !peers.capacity.isTooSmall(id),
+    );
   }
 
   /** False if nobody answers, or a successor has failed. */

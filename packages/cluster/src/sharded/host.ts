@@ -18,6 +18,12 @@ export interface HostedStore {
   readonly exposedZone: string | undefined;
   /** Whether a crash could now lose entries that should have a backup. */
   readonly lacksBackups: boolean;
+  /** What it has yet to take over from members with more memory. */
+  readonly awaitedBytes: number;
+  /** Whether it owns no keys, for lack of memory. */
+  readonly isTooSmall: boolean;
+  /** Whether it is too early to tell that. */
+  readonly isMeeting: boolean;
 }
 
 /** What a sharded store is built on. */
@@ -80,6 +86,24 @@ export class ShardedMaps {
       { stores, keys: lost.map(({ usage }) => usage.entries), limitMs },
       'leaving with keys of sharded maps, rate limits or caches that no other member has taken',
     );
+  }
+
+  get awaitedBytes(): number {
+    return this.#stores.reduce((bytes, store) => bytes + store.awaitedBytes, 0);
+  }
+
+  /** Why this member must not replace another. */
+  get shortage(): string | undefined {
+    const store = this.#stores.find(({ isTooSmall }) => isTooSmall);
+    if (store === undefined) return undefined;
+    const { maxBytes } = this.#context.memory.settings;
+    return `this member's share of ${store.name} does not fit memory.maxBytes, which is ${maxBytes}; delete keys, add members, or raise the heap limit`;
+  }
+
+  /** What `ready()` waits for. `status()` ignores a meeting, or a map that is opened late would fail a probe. */
+  readyAfter(): string | undefined {
+    const store = this.#stores.find(({ isMeeting }) => isMeeting);
+    return this.shortage ?? (store && `the other members have not answered about ${store.name}`);
   }
 
   get backupProblem(): string | undefined {

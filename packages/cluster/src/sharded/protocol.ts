@@ -20,7 +20,7 @@ type Topic =
 /** The topics of one store. Its own name is that of the handshake. */
 export function topicsOf(topic: string): Readonly<Record<Topic, string>> {
   return {
-    /** A `Status`, with the sender's `version`, `clearedAt`, `evictedUpTo` and `partitionedMs`. */
+    /** A `Status`, with the sender's `version`, `clearedAt`, `evictedUpTo`, `partitionedMs` and `MemoryReport`. */
     status: `@ml/store/status ${topic}`,
     /** Lists of ids and of their operations, and two fields of their `Origin`. Answer: a `Reply` for each. */
     operations: `@ml/store/operations ${topic}`,

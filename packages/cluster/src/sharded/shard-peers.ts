@@ -1,22 +1,25 @@
 import { isRecord, onAbort } from '@ml/runtime';
 import type { ClusterMember } from '../members/members.ts';
-import type { FeatureContext } from '../peers/context.ts';
 import { type PeerChange, PeerSet } from '../peers/peer-set.ts';
+import { Capacity } from './capacity.ts';
 import { Rebalance } from './core/rebalance.ts';
 import type { Status } from './core/status.ts';
 import type { Table } from './core/table.ts';
 import type { View } from './core/view.ts';
+import type { StoreContext } from './host.ts';
 import { isStamp, topicsOf, VERSION } from './protocol.ts';
 
 /** While the members are not synced, statuses are repeated this often: a full queue can drop one. */
 const REPEAT_MS = 1000;
 /** How long a new member waits for its counters before it counts without them. */
 const START_MS = 10_000;
+/** How long `ready()` waits for the first statuses, which say whether this member has room. A peer may never answer. */
+const MEETING_MS = 1000;
 /** How long a member that vanished without leaving is assumed to be alive behind a partition. */
 const PARTITION_MS = 3_600_000;
 
 export interface ShardPeersOptions {
-  readonly context: FeatureContext;
+  readonly context: StoreContext;
   readonly topic: string;
   readonly backups: number;
   readonly table: Table;
@@ -29,6 +32,7 @@ export interface ShardPeersOptions {
 /** Runs the {@link Rebalance} of one store with the members that have it. */
 export class ShardPeers {
   readonly rebalance: Rebalance;
+  readonly capacity: Capacity;
   readonly set: PeerSet<number>;
   readonly #options: ShardPeersOptions;
   readonly #statusTopic: string;
@@ -37,11 +41,18 @@ export class ShardPeers {
   #partitionedUntil = 0;
 
   constructor(options: ShardPeersOptions) {
-    const { context, topic, backups } = options;
+    const { context, topic, backups, table } = options;
     this.#options = options;
     this.#startedAt = context.runtime.clock.now();
     this.#statusTopic = topicsOf(topic).status;
     this.rebalance = new Rebalance(context.members.id, backups);
+    this.capacity = new Capacity({
+      self: context.members.id,
+      table,
+      memory: context.memory,
+      backups,
+      allAwaitedBytes: () => context.stores.awaitedBytes,
+    });
     this.set = new PeerSet<number>(context, {
       feature: 'sharded',
       topic,
@@ -75,6 +86,14 @@ export class ShardPeers {
 
   get isStarting(): boolean {
     return this.rebalance.settledView === undefined && this.now() - this.#startedAt < START_MS;
+  }
+
+  /** Whether it has just started, and has not heard all peers yet. */
+  get isMeeting(): boolean {
+    if (this.now() - this.#startedAt >= MEETING_MS) return false;
+    return this.set.all.some(
+      ({ id, version }) => version !== 'none' && !this.rebalance.hasHeard(id),
+    );
   }
 
   /** Whether a member speaks an earlier version of the protocol. */
@@ -123,7 +142,7 @@ export class ShardPeers {
     const partitionedMs = Math.max(0, this.#partitionedUntil - context.runtime.clock.now());
     const facts = { wantsReply, version: VERSION, clearedAt, evictedUpTo, partitionedMs };
     for (const [id, status] of rebalance.changedStatuses()) {
-      const data = Object.assign(status, facts);
+      const data = Object.assign(status, facts, this.capacity.report);
       context.messages.multicast([id], this.#statusTopic, data);
     }
     onChange();
@@ -134,9 +153,26 @@ export class ShardPeers {
     const hasOlder = this.set.all.some(({ id }) => this.isOlder(id));
     this.rebalance.review({
       isOwner: (id) => members.isOwner(id),
+      // Older members would never agree on a view without it.
+      isTooSmall: (id) => !hasOlder && this.capacity.isTooSmall(id),
       placeOf: hasOlder ? undefined : (id) => members.placeOf(id),
     });
     this.update();
+  }
+
+  /** Returns whether this member's role has changed. */
+  #withdrawIfTooSmall(): boolean {
+    const { context, topic } = this.#options;
+    if (this.capacity.hasRoom || !this.capacity.setTooSmall(true)) return false;
+    context.runtime.log.error(
+      {
+        topic,
+        neededBytes: context.stores.awaitedBytes,
+        maxBytes: context.memory.settings.maxBytes,
+      },
+      "no memory for this member's share of a sharded map, so it is not ready: delete keys, add members, or raise the heap limit",
+    );
+    return true;
   }
 
   #onStatus(data: unknown, from: ClusterMember): void {
@@ -155,6 +191,8 @@ export class ShardPeers {
     const untracedUpTo = table.keepsTombstones && isStamp(evictedUpTo) ? evictedUpTo : Infinity;
     if (apart !== 'nothing') onApart(apart === 'wrote' ? untracedUpTo : 0);
     if (wantsReply === true) this.rebalance.repeat(id);
+    const hasChangedRole = this.capacity.hear(id, data);
+    if (this.#withdrawIfTooSmall() || hasChangedRole) this.#review();
     // A process cannot go back to an older protocol.
     const known = Number(this.set.get(id)?.version) || 2;
     this.set.admit(from, Math.max(2, known, Number(version) || 2));
@@ -168,6 +206,7 @@ export class ShardPeers {
     } else {
       const now = this.now();
       const hasLeft = change.how === 'left';
+      this.capacity.drop(id);
       if (!hasLeft && this.has(id)) this.#partitionedUntil = now + PARTITION_MS;
       if (this.rebalance.drop(id, hasLeft)) this.#options.onApart(Infinity);
     }
@@ -175,12 +214,16 @@ export class ShardPeers {
   }
 
   #tick(): void {
-    const { rebalance } = this;
+    const { rebalance, capacity } = this;
     this.#options.table.sweep(this.now());
     const isSynced = rebalance.hasReached('synced');
     const isLate = !isSynced && !this.#wasSynced;
+    // While entries move, the reports are too low. Statuses from before it withdrew would also fit its next view.
+    if (isSynced && this.#wasSynced && capacity.hasRoom && capacity.setTooSmall(false))
+      this.#review();
     this.#wasSynced = isSynced;
-    if (!isLate) return;
+    // The replies bring a member that is too small fresh reports.
+    if (!isLate && !capacity.report.isTooSmall) return;
     for (const id of this.view.members) rebalance.repeat(id);
     this.update(true);
   }

@@ -153,7 +153,11 @@ export class ShardedStore implements HostedStore, BatchServer {
     const { table, handover, peers } = this;
     if (this.escrow?.spender.isSettled === false) return false;
     if (table.isEmpty && !handover.isRunning) return true;
-    return peers.rebalance.progress === 'synced' || this.#evacuation.hasFinished;
+    if (this.#evacuation.hasFinished) return true;
+    // A rollout is under way, so a member with more memory may yet come.
+    const isWaiting =
+      !this.hasSuccessor && peers.view.members.some((id) => peers.capacity.isTooSmall(id));
+    return peers.rebalance.progress === 'synced' && !isWaiting;
   }
 
   get hasSuccessor(): boolean {
@@ -162,6 +166,18 @@ export class ShardedStore implements HostedStore, BatchServer {
 
   get isCache(): boolean {
     return this.options.evicts;
+  }
+
+  get awaitedBytes(): number {
+    return this.peers.capacity.awaitedBytes;
+  }
+
+  get isTooSmall(): boolean {
+    return this.peers.capacity.report.isTooSmall;
+  }
+
+  get isMeeting(): boolean {
+    return !this.isCache && this.peers.isMeeting;
   }
 
   get lacksBackups(): boolean {

@@ -350,7 +350,8 @@ class OpenCluster implements Cluster {
     const waiting = (): string | undefined =>
       waitingFor(this.#node, this.#readiness()) ??
       this.#search.waitingFor ??
-      this.#maps.readyAfter();
+      this.#maps.readyAfter() ??
+      this.#shardedMaps.readyAfter();
     await untilReady(this.kv.runtime, waiting, known);
   }
 
@@ -360,7 +361,7 @@ class OpenCluster implements Cluster {
       joinError: this.kv.isolation?.at(-1)?.error,
       isStopping: (this.#shutdown ?? this.#leaving) !== undefined,
       waitingFor: this.#search.waitingFor,
-      mapsWaitingFor: this.#maps.waitingFor,
+      mapsWaitingFor: this.#maps.waitingFor ?? this.#shardedMaps.shortage,
       members: this.members,
       brokenLinks: this.#messages.transport.brokenLinks,
       features: {

@@ -48,7 +48,7 @@ export class Writer {
 
   string(text: string): void {
     if (text.length <= MAX_FIXSTR_BYTES && this.#ascii(text)) return;
-    const length = Buffer.byteLength(text);
+    const length = textBytes(text);
     if (length <= MAX_FIXSTR_BYTES) this.#tagged(0xa0 | length, 0, 0);
     else this.#sized(0xd9, length);
     this.#reserve(length);
@@ -139,4 +139,9 @@ export class Writer {
     this.#bytes.copy(bytes, 0, 0, this.#at);
     this.#bytes = bytes;
   }
+}
+
+/** The size of a string as it is written, without its header. */
+export function textBytes(text: string): number {
+  return Buffer.byteLength(text);
 }

@@ -1,3 +1,4 @@
+import { heapOfText } from '../../memory/budget.ts';
 import type { Completion } from './completions.ts';
 import { type Value, valueBytes } from './value.ts';
 
@@ -81,13 +82,14 @@ export function latestStamp({ stamp, shares = [] }: Entry): number {
 
 /** What counts against `maxBytes`. Completion records do not: they last about a second. */
 export function bytesOf(id: string, { value, shares }: Entry): number {
-  return ENTRY_BYTES + id.length + SHARE_BYTES * (shares?.length ?? 0) + valueBytes(value);
+  const bytes = typeof value === 'string' ? heapOfText(value) : valueBytes(value);
+  return ENTRY_BYTES + heapOfText(id) + SHARE_BYTES * (shares?.length ?? 0) + bytes;
 }
 
 /** What counts against the size of a message. */
-export function messageBytesOf(id: string, entry: Entry): number {
-  let bytes = bytesOf(id, entry);
-  for (const { caller, result } of entry.completions ?? [])
+export function messageBytesOf(id: string, { value, shares, completions }: Entry): number {
+  let bytes = ENTRY_BYTES + id.length + SHARE_BYTES * (shares?.length ?? 0) + valueBytes(value);
+  for (const { caller, result } of completions ?? [])
     bytes += COMPLETION_BYTES + caller.length + valueBytes(result);
   return bytes;
 }

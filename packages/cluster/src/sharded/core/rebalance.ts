@@ -20,6 +20,8 @@ export type Progress = 'none' | 'clean' | 'synced';
 export interface Roles {
   /** False for a member that is leaving. */
   readonly isOwner: (id: string) => boolean;
+  /** True for a member that lacks the memory for its share. Even members that are leaving keep the keys rather than it. */
+  readonly isTooSmall: (id: string) => boolean;
   /** Undefined while a member is there that would place backups without regard to machines. */
   readonly placeOf: ((id: string) => Omit<Owner, 'id'>) | undefined;
 }
@@ -128,6 +130,8 @@ export class Rebalance {
     if (this.divergence.mayBeStale(witness)) return false;
     // Without backups an entry exists once.
     if (this.#backups === 0 && isHere()) return true;
+    // A member that owned nothing then has none of the entries, however it ranks.
+    if (this.#settled?.view.ownersById.has(this.#self) === false) return false;
     return this.#settled?.possibleOwners.owners.first(key)?.id === this.#self;
   }
 
@@ -193,10 +197,11 @@ export class Rebalance {
   }
 
   /** Updates the view. Call it after the members have changed, and then {@link recompute}. */
-  review({ isOwner, placeOf }: Roles): void {
+  review({ isOwner, isTooSmall, placeOf }: Roles): void {
     const members = [this.#self, ...this.#peers.keys(), ...this.#passive];
-    const staying = members.filter(isOwner);
-    const owners = (staying.length > 0 ? staying : members).map((id) => ({
+    const able = members.filter((id) => !isTooSmall(id));
+    const owning = [able.filter(isOwner), able].find(({ length }) => length > 0) ?? members;
+    const owners = owning.map((id) => ({
       id,
       ...(placeOf?.(id) ?? { zone: id, host: id }),
     }));

@@ -61,6 +61,10 @@ export class Table {
     };
   }
 
+  get evicts(): boolean {
+    return this.#options.evicts;
+  }
+
   get keepsTombstones(): boolean {
     return this.#options.keepsTombstones;
   }

@@ -1,7 +1,6 @@
 import { isRecord } from '@ml/runtime';
-import { utf8Length } from '@ml/wire';
+import { textBytes } from '../../encoding/msgpack/writer.ts';
 import { decodeValue, encodeValue } from '../../encoding/payload.ts';
-import { heapBytesOf } from '../../memory/budget.ts';
 
 /** An entry has to fit into a message of 16 MiB, with its key and its completion records. */
 export const MAX_VALUE_BYTES = 16_000_000;
@@ -21,8 +20,9 @@ export function fromStored(stored: unknown): unknown {
   return stored instanceof Uint8Array ? decodeValue(stored) : stored;
 }
 
+/** Its size in a message. */
 export function valueBytes(value: Value | undefined): number {
-  if (typeof value === 'string') return heapBytesOf(value.length, utf8Length(value));
+  if (typeof value === 'string') return textBytes(value);
   return typeof value === 'object' ? value.length : 0;
 }
 

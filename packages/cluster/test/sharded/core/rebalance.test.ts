@@ -3,7 +3,11 @@ import { Rebalance } from '../../../src/sharded/core/rebalance.ts';
 import { replicasOf, unionOf, viewOf } from '../../../src/sharded/core/view.ts';
 
 const KEYS = Array.from({ length: 200 }, (_, at) => `key-${at}`);
-const ROLES = { isOwner: () => true, placeOf: (id) => ({ zone: id, host: id }) };
+const ROLES = {
+  isOwner: () => true,
+  isTooSmall: () => false,
+  placeOf: (id) => ({ zone: id, host: id }),
+};
 
 /** The rebalances of members with single letters as ids. The test delivers their statuses. */
 class Script {
@@ -96,6 +100,17 @@ test('keys that a newcomer may have served are not served again before the membe
   script.join('c', 'ab');
   script.drop('a', 'c');
   expect(all(script.served('a'))).toBe(false);
+});
+
+test('a member that was too small serves nothing until it has been sent its entries', () => {
+  const script = new Script('ab');
+  for (const id of 'ab') script.of(id).review({ ...ROLES, isTooSmall: (each) => each === 'b' });
+  script.advance('ab', 'synced');
+  for (const id of 'ab') script.of(id).review(ROLES);
+  script.exchange('ab');
+  expect([all(script.served('a')), script.served('b')[0]]).toEqual([true, 0]);
+  script.advance('ab', 'clean');
+  expect(all(script.served('b'))).toBe(true);
 });
 
 test('a newcomer is a backup only when all know it', () => {

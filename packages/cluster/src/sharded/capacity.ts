@@ -1,0 +1,91 @@
+import type { MemoryBudget } from '../memory/budget.ts';
+import type { Table } from './core/table.ts';
+
+/** Writes stop at 90 % of a budget, so one that is within this factor of a peer's holds all that the peer does. */
+const LARGER_FACTOR = 1.1;
+
+/** What a member says about its memory, with each status. */
+export interface MemoryReport {
+  /** What its entries of this store take. */
+  readonly heldBytes: number;
+  readonly budgetBytes: number;
+  readonly isTooSmall: boolean;
+}
+
+export interface CapacityOptions {
+  readonly self: string;
+  readonly table: Table;
+  readonly memory: MemoryBudget;
+  readonly backups: number;
+  /** The sum of {@link Capacity.awaitedBytes} over this member's stores. */
+  readonly allAwaitedBytes: () => number;
+}
+
+/**
+ * Keeps a member from owning keys that it could not hold, as in a rollout onto a smaller heap. The others would drop their
+ * copies, and it would then run out of memory. It decides from their reports, before any entry moves.
+ */
+export class Capacity {
+  readonly #options: CapacityOptions;
+  readonly #peers = new Map<string, MemoryReport>();
+  #isTooSmall: boolean = false;
+
+  constructor(options: CapacityOptions) {
+    this.#options = options;
+  }
+
+  get report(): MemoryReport {
+    const { table, memory } = this.#options;
+    return {
+      heldBytes: table.usage.bytes,
+      budgetBytes: memory.settings.maxBytes,
+      isTooSmall: this.#isTooSmall,
+    };
+  }
+
+  /** What this member will have to take on, once it and its like have replaced the larger ones. A cache evicts instead. */
+  get awaitedBytes(): number {
+    const { table, memory, backups } = this.#options;
+    if (table.evicts) return 0;
+    const larger = [...this.#peers.values()].filter(
+      ({ budgetBytes }) => budgetBytes > LARGER_FACTOR * memory.settings.maxBytes,
+    );
+    const heldBytes = Math.max(0, ...larger.map((report) => report.heldBytes));
+    const replacements = 1 + this.#peers.size - larger.length;
+    // Each replacement takes the place of one, unless there are more of them.
+    const share = Math.min(1, Math.max(larger.length, 1 + backups) / replacements);
+    return Math.max(0, share * heldBytes - table.usage.bytes);
+  }
+
+  isTooSmall(id: string): boolean {
+    return id === this.#options.self ? this.#isTooSmall : this.#peers.get(id)?.isTooSmall === true;
+  }
+
+  /** Older members report nothing. Returns whether the sender's role has changed. */
+  hear(id: string, status: Readonly<Record<string, unknown>>): boolean {
+    const { heldBytes, budgetBytes } = status;
+    const was = this.isTooSmall(id);
+    this.#peers.set(id, {
+      heldBytes: Number(heldBytes) || 0,
+      budgetBytes: Number(budgetBytes) || 0,
+      isTooSmall: status['isTooSmall'] === true,
+    });
+    return this.isTooSmall(id) !== was;
+  }
+
+  drop(id: string): void {
+    this.#peers.delete(id);
+  }
+
+  get hasRoom(): boolean {
+    const { memory, allAwaitedBytes } = this.#options;
+    return this.awaitedBytes === 0 || memory.hasRoomToReplicate(allAwaitedBytes());
+  }
+
+  /** Returns whether this member's role has changed. */
+  setTooSmall(isTooSmall: boolean): boolean {
+    const was = this.#isTooSmall;
+    this.#isTooSmall = isTooSmall;
+    return isTooSmall !== was;
+  }
+}
