@@ -57,6 +57,18 @@ test('compareAndSet loses no update of concurrent callers, and deletes only what
   expect(await settle(maps[2].has('list'))).toBe(false);
 });
 
+test.each([new URL('https://example.com/'), { toJSON: () => 7 }])(
+  'compareAndSet finds %j both as it was written and as it is read',
+  async (value) => {
+    const { maps, settle } = await opened(['a', 'b']);
+    await settle(maps[0].set('key', value));
+    const read = await settle(maps[1].get('key'));
+    expect(await settle(maps[1].compareAndSet('key', 'other', read))).toBe(false);
+    expect(await settle(maps[1].compareAndSet('key', read, read))).toBe(true);
+    expect(await settle(maps[0].compareAndSet('key', value, 1))).toBe(true);
+  },
+);
+
 test('keepTtl keeps the expiry of a value, and ttlMs is that of a new one', async () => {
   const { world, maps, forAll } = await opened();
   await forAll((key) => maps[0].set(key, 1, { ttlMs: 1000, keepTtl: true }));

@@ -36,8 +36,11 @@ export function detached(value: Value): Value {
 /** Deep equality. Equal objects have other bytes if their properties are in another order. */
 export function isSameValue(one: Value | undefined, other: Value | undefined): boolean {
   if (isEqual(one, other)) return true;
-  if (typeof one !== 'object' || typeof other !== 'object') return false;
-  return one.length === other.length && isEqual(fromStored(one), fromStored(other));
+  if (one === undefined || other === undefined) return false;
+  if (typeof one === 'object' && typeof other === 'object' && one.length !== other.length)
+    return false;
+  // Bytes can hold a string or a number too, which `toJSON` has made.
+  return isEqual(fromStored(one), fromStored(other));
 }
 
 function isEqual(one: unknown, other: unknown): boolean {
