@@ -8,7 +8,9 @@ const FILE_URL = /^file:/i;
  * one, because a file's name can have a colon. One letter is a drive.
  */
 const CONNECTION =
-  /^\s*(?:([a-z][\w+.-]+):\/|(jdbc|libsql|mysql|pgsql|postgres|postgresql|redis|sqlite3?):|(?:host|hostaddr|dbname|server|data source)=)/i;
+  /^[\s"']*(?!file:)(?:([a-z][\w+.-]+):\/|(jdbc|libsql|mysql|pgsql|postgres|postgresql|redis|sqlite3?):|(?:host|hostaddr|dbname|server|data source)=)/i;
+/** What a shell would have expanded or removed, and an env file or a manifest does not. */
+const UNEXPANDED = /^(?:~[/\\]|[\s"'$])|\s$/;
 const ADVICE =
   'pass the path or the file: URL of a SQLite file, or postgresStore(pool) from @ml/cluster/postgres';
 
@@ -20,7 +22,15 @@ export function sqlitePathOf(given: string | URL, log: Logger): string {
   const connection = CONNECTION.exec(text);
   if (typeof given === 'string') {
     const path = resolve(text);
-    if (!FILE_URL.test(text) && connection === null) return path;
+    if (!FILE_URL.test(text) && connection === null) {
+      if (UNEXPANDED.test(text)) {
+        log.warn(
+          { path },
+          'joinCluster: persist has a ~, a $, quotes or spaces, which count as part of the path: if you meant another file, stop all replicas, move it there and correct the option',
+        );
+      }
+      return path;
+    }
     if (process.getBuiltinModule('node:fs').existsSync(path)) {
       log.warn(
         { path },

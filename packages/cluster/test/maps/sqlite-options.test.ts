@@ -21,6 +21,19 @@ test.each([
   expect([sqlitePathOf(given, log), log.lines]).toEqual([resolve(path), []]);
 });
 
+test.each([
+  '~/x.db',
+  '"/data/x.db"',
+  "'file:/data/x.db'",
+  ' /data/x.db',
+  '$DATA/x.db',
+  '/data/x.db\r',
+])('%j, which a shell would have changed, is taken literally, with a warning', (given) => {
+  const log = recordingLogger();
+  expect(sqlitePathOf(given, log)).toBe(resolve(given));
+  expect(log.lines).toMatchObject([{ level: 'warn', fields: { path: resolve(given) } }]);
+});
+
 test('the parameters of a URL are named as ignored', () => {
   const log = recordingLogger();
   expect(sqlitePathOf('file:/x.db?connection_limit=1', log)).toBe(resolve('/x.db'));
@@ -42,6 +55,7 @@ test.each([
   'jdbc:postgresql://db/shop',
   'sqlite:x.db',
   'host=db password=hunter2',
+  '"postgres://shop:hunter2@db/shop"',
   new URL('postgres://shop:hunter2@db/shop'),
 ])('"%s" is refused with advice, and without its password', (given) => {
   const refuse = () => sqlitePathOf(given, recordingLogger());
