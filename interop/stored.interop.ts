@@ -168,7 +168,8 @@ describe('SQLite', () => {
     await useSessions(replica, () => expect(run('Back up SQLite')).toBe(0));
     await replica.stop();
     const whole = readFileSync(join(cwd, 'backup.db'));
-    for (const bytes of [undefined, '', whole.subarray(0, -4096)]) {
+    const damaged = Buffer.from(whole).fill('x', 4096, 8192);
+    for (const bytes of [undefined, '', whole.subarray(0, -4096), damaged]) {
       rmSync(join(cwd, 'backup.db'), { force: true });
       if (bytes !== undefined) writeFileSync(join(cwd, 'backup.db'), bytes);
       expect(run('Restore it')).not.toBe(0);
@@ -238,7 +239,9 @@ describe('SQLite', () => {
     await replica.stop();
     execFileSync('sqlite3', [file, 'PRAGMA wal_checkpoint(TRUNCATE)']);
     writeFileSync(file, readFileSync(file).fill(0xff, 40 * 4096, 41 * 4096));
-    await expect(startReplica(using(file))).rejects.toThrow(/PersistError.*restore a backup/);
+    await expect(startReplica(using(file))).rejects.toThrow(
+      /PersistError.*move.*then restore a backup/,
+    );
   });
 
   test('a file: URL names the file, and a preloaded module is not run again for the database', async () => {

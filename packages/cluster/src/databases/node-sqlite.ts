@@ -22,7 +22,7 @@ const FAULTS: readonly {
   { pattern: /out of memory|EMFILE|ENFILE|thread has ended/, advice: '', passes: true },
   {
     pattern: /not a database|malformed/,
-    advice: '; restore a backup, or move the file away to start empty',
+    advice: '; move it away with its -wal file, then restore a backup or start empty',
   },
   {
     pattern: /readonly|unable to open|EACCES|EROFS|ENOTDIR|EEXIST|mkdir/,
