@@ -13,8 +13,12 @@ const ALONE_MS = 15_000;
 const RECOVERY_MS = 30_000;
 /** How long a process that has never been in a group waits for DNS, which may hide a running one. */
 const LOOKUP_OUTAGE_MS = 120_000;
-/** A process counts as a joiner for this long after it has said that it has no leader. */
+/**
+ * A process counts as a joiner for this long after it has said that it has no leader, which it repeats each tick. One that
+ * has stopped may have found a leader, or be cut off. Counting it would let a minority found a group.
+ */
 const JOINER_MS = 1500;
+/** Founders wait one tick for each lower id, but no more ticks than this, so that a large cluster starts no later. */
 const MAX_RANK = 10;
 
 /** A process that has no leader, and so would join a new group. */
@@ -58,7 +62,9 @@ export class Bootstrap {
   /** With proof that no other process runs, there is no group to wait for. */
   get isAlone(): boolean {
     const peers = this.#peers;
+    // A process that has been in a group has known others, which may still run it. See `#isReady` for yielding.
     if (this.#raft.group !== '' || !peers.isAlone || peers.view.isYielding) return false;
+    // If the option `voters` asks for more members, a group of one could commit nothing.
     return minimumOf(this.#context.options) === 1;
   }
 
@@ -95,6 +101,7 @@ export class Bootstrap {
   /** Whether to join the group of a beacon. */
   prefers({ group, stage, parent }: MessageOf<'beacon'>): boolean {
     const own = this.#raft;
+    // Without a group there is no state to lose.
     if (own.group === '') return true;
     const lead = STAGES.indexOf(stage) - STAGES.indexOf(own.stage);
     // Both groups apply this order, so exactly one of them dissolves.
@@ -102,7 +109,9 @@ export class Bootstrap {
     // A group in the middle of an election is not given up for a lesser one: it would lose its committed state, and a proven
     // one its right to grant `atMostOnce` runs. Its own successor is different, since a former member has given it up.
     const patienceMs = own.stage === 'proven' && stage !== 'proven' ? RECOVERY_MS : 2 * CONFIRM_MS;
+    // A group with a leader sends beacons too, and the lesser group dissolves on them. If both yielded, they would swap members.
     if (own.leaderId !== undefined) return false;
+    // `CONFIRM_MS` early, so that this process joins the other group before it would found a third.
     return parent === own.group || own.leaderlessMs >= patienceMs - CONFIRM_MS;
   }
 
@@ -137,6 +146,7 @@ export class Bootstrap {
     if (this.#context.options.needsProof && isProven && outsiders.length > 0) return false;
     // Otherwise both sides of a partition would found a group.
     if (!outnumber(this.#context, peers, members.length, outsiders)) return false;
+    // `tick` then waits for `CONFIRM_MS`, which is part of the wait.
     return leaderlessMs >= this.#waitMs(outsiders) - CONFIRM_MS;
   }
 
@@ -145,6 +155,7 @@ export class Bootstrap {
     const { options } = this.#context;
     const { voters } = options;
     const { lookupFailure } = this.#peers;
+    // An empty answer is normal for a single replica that DNS lists only once it is ready, so `voters: 1` accepts it.
     const isBlind = lookupFailure === 'error' || (lookupFailure === 'empty' && voters !== 1);
     // Without DNS, a newcomer cannot tell a cold start from a running group that it has not found, and would outnumber nobody.
     if (isBlind && this.#raft.document === undefined) return LOOKUP_OUTAGE_MS;

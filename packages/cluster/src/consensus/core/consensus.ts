@@ -9,9 +9,9 @@ import { Raft } from './raft.ts';
 
 /** Requests are repeated at this interval until the state answers them. */
 const REPEAT_MS = 1000;
-/** How long a process that leaves waits for its removal to commit. */
+/** How long a process that leaves waits for its removal to commit. Without a quorum it never does, and the shutdown must end. */
 const LEAVE_MS = 5000;
-/** How long `forget()` is repeated to the peers. */
+/** How long `forget()` is repeated to the peers. The message has no acknowledgement, and the leader has to get it. */
 const ANNOUNCE_MS = 60_000;
 
 export type Input =
@@ -142,6 +142,7 @@ export class Consensus {
   }
 
   step(input: Input): void {
+    // After its `bye` the others count this process as dead. If it still voted or led, a second group could be proven beside it.
     if (this.#hasLeft) return;
     switch (input.type) {
       case 'message':
@@ -233,6 +234,7 @@ export class Consensus {
         return;
       default:
     }
+    // Terms and indexes of two groups are unrelated, so any message of another group but a beacon would corrupt this one's state.
     if (message.group === raft.group) raft.receive(from, message);
     else if (message.type === 'beacon' && this.#bootstrap.prefers(message)) {
       raft.switchTo(from, message);

@@ -9,10 +9,14 @@ import {
 } from './document.ts';
 import type { GroupBody, MessageOf } from './messages.ts';
 
-/** A member that has not answered for this long is late: its lease is not renewed and it is not relied on. */
+/**
+ * A member that has not answered for this long is late: its lease is not renewed and it is not relied on. It is below the
+ * election timeout, so a leader that is cut off stops renewing leases before the others time out and elect another.
+ */
 export const LATE_MS = 1000;
-/** A quiescent member gets a heartbeat after this silence. Shortly before, an entry serves as one. */
+/** A quiescent member gets a heartbeat after this silence, well before it would time out or be removed. */
 const QUIESCENT_MS = 2000;
+/** An entry that is sent this shortly before a heartbeat is due serves as one, which saves a message. */
 const EARLY_MS = 500;
 /** A follower asks for a snapshot with each append until one arrives. Answering each would flood a slow one. */
 const SNAPSHOT_INTERVAL_MS = 2000;
@@ -155,6 +159,7 @@ export class Followers {
     const { options } = this.#context;
     const voters = this.#leadership.document.configuration.members.filter(({ voter }) => voter);
     const needed = majority(voters.length);
+    // If the option `voters` asks for more holders than a majority, an entry that went only to a majority could not commit.
     if (this.#backlog.length >= MAX_THRIFTY_ENTRIES || minimumOf(options) > needed)
       return undefined;
     const chosen = new Set(ids).add(options.id);
@@ -167,11 +172,13 @@ export class Followers {
 
   /**
    * Whether the latest entry is committed once this follower has it. It is an entry of this term, and the leader has it, so
-   * this is the majority that the leader would count on the answer. An older release would not check its incarnation.
+   * this is the majority that the leader would count on the answer. Any later leader needs the vote of one of the two, and
+   * both refuse a candidate without the entry. `canCommit` is false in a release that would not check its incarnation.
    */
   #commitsAt({ member, canCommit }: Follower): boolean {
     const { options } = this.#context;
     const { members } = this.#leadership.document.configuration;
+    // The leader and this follower are two holders, which the option `voters` may not allow.
     if (!canCommit || minimumOf(options) > 2) return false;
     return isQuorum(members, ({ id }) => id === options.id || id === member.id);
   }
@@ -247,7 +254,10 @@ export class Followers {
     this.#backlog = this.#since(oldest);
   }
 
-  /** Nobody is quiescent while a voter is wanted, or while a commit needs more members than a majority of the voters. */
+  /**
+   * Nobody is quiescent while a voter is wanted, or while a commit needs more members than a majority of the voters: both
+   * need prompt answers from learners. Nor is a member that holds a lease, which only heartbeats renew, or that awaits a commit.
+   */
   #quiescence(): (follower: Follower) => boolean {
     const { document, application } = this.#leadership;
     const voters = document.configuration.members.filter(({ voter }) => voter).length;

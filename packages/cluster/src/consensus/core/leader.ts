@@ -6,9 +6,15 @@ import type { GroupMessage, MessageOf } from './messages.ts';
 import type { PeerTable } from './peer-table.ts';
 import { type Joiner, reconfigure } from './reconfiguration.ts';
 
-/** CheckQuorum: a leader that has not heard a majority for this long steps down. */
+/**
+ * CheckQuorum: a leader that has not heard a majority for this long steps down. It has stopped renewing leases long before,
+ * so it can afford to wait for followers that are only slow.
+ */
 const STEP_DOWN_MS = 3000;
-/** A member that is silent for this long is removed. It keeps its leases until they end. */
+/**
+ * A member that is silent for this long is removed, or lost voters would add up until no majority is left. It may still be
+ * running, so it keeps its leases until they end.
+ */
 const REMOVE_MS = 5000;
 /** A new group waits this long for live peers to join. They may bring the record of a run that it would otherwise grant again. */
 const GATHER_MS = 2000;
@@ -186,6 +192,7 @@ export class Leader {
     const { time, options } = this.#context;
     if (time.now < this.#transfersUntil) return true;
     if (!this.#leavers.has(options.id)) return false;
+    // A voter that lacks the latest entry would lose the election, and one that leaves too would only hand over again.
     const successor = this.#members.find(
       (member) =>
         member.voter &&
@@ -253,6 +260,7 @@ export class Leader {
       zoneOf: ({ id }) => this.#peers.view.zones?.get(id) ?? id,
       isResponsive: (member) => this.#isResponsive(member),
       isInSync: (member) => this.#followers.matchIndexOf(member) >= 0,
+      // A member that asks to join has a new incarnation, so its old one will never answer again.
       isUnwanted: (member) =>
         member.id !== options.id &&
         (this.#leavers.has(member.id) ||

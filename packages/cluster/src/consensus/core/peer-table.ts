@@ -49,7 +49,7 @@ export type PeerStatus =
   /** It may be in another group. It also counts against a bootstrap. */
   | 'unknown';
 
-/** Ids of each kind that are remembered. */
+/** Ids of each kind that are remembered. Each deploy brings new ones, so the oldest have to go. */
 const MAX_IDS = 4096;
 /** An address can be reused, so `forget()` holds for it only this long. */
 const FORGET_ADDRESS_MS = 600_000;
@@ -91,7 +91,7 @@ export class PeerTable {
     return this.#round !== undefined;
   }
 
-  /** Whether there is proof that no other process runs. */
+  /** Whether there is proof that no other process runs. A peer that gossip has lost may run at an address that `join` lacks. */
   get isAlone(): boolean {
     const { peers, bystanders } = this.#view;
     return (

@@ -7,7 +7,7 @@ import type { PeerTable } from './peer-table.ts';
 
 /** Three heartbeats: a shorter silence would depose a leader that is only busy. */
 const ELECTION_TIMEOUT_MS = 1200;
-/** How long a learner waits for the leader, since it may be quiescent. */
+/** How long a learner waits for the leader: twice the interval of a quiescent member's heartbeats. */
 const LEARNER_TIMEOUT_MS = 4000;
 /** After its timeout a voter waits a random time up to this before each campaign, so that voters rarely campaign together. */
 const CAMPAIGN_SPREAD_MS = 300;
@@ -251,7 +251,7 @@ export class Raft {
     this.#term = term;
     this.#votedFor = undefined;
     this.#loseLeader();
-    // Whoever began the term is campaigning or leading.
+    // Whoever began the term is campaigning or leading. A campaign of our own would void its votes before they arrive.
     this.#campaignAt += CAMPAIGN_MS;
   }
 

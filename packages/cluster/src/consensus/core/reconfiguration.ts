@@ -41,6 +41,7 @@ export function outnumber(
     .filter(({ id }) => id !== '' || options.voters !== 1);
   // Several groups can name an address and the processes that were there, of which one at most is alive.
   const addresses = new Set(unknown.map(({ address }) => address));
+  // On a tie, both halves of a partition would go on. Below the minimum, the group could commit nothing.
   return count > addresses.size && count >= minimumOf(options);
 }
 
@@ -68,7 +69,8 @@ export function reconfigure(
     const isSame =
       members.length === current.members.length &&
       members.every((member, at) => member === current.members[at]);
-    // A leader whose clock was ahead must not keep the group from granting until that time has come.
+    // A leader whose clock was ahead must not keep the group from granting until that time has come. But the correction waits
+    // until the claims made by that clock have ended: an earlier group may have granted them, and they would pass again.
     const provenFrom = context.time.unixMs + CLOCK_SKEW_MS;
     if (health.hasOutlivedOldRequests && current.provenFrom > provenFrom + CLOCK_SKEW_MS)
       return { ...current, members, provenFrom };
@@ -93,6 +95,7 @@ export function reconfigure(
   }
   if (current.stage === 'forming') {
     const isLive = ({ id }: Outsider): boolean => peers.peers.some((peer) => peer.id === id);
+    // A live peer is about to join, and may bring the record of a run that this group would otherwise grant again.
     if (health.isGathering && all.some(isLive)) return next;
     // Otherwise both sides of a partition would grant.
     if (!outnumber(context, peers, members.length, all)) return next;

@@ -25,8 +25,10 @@ export function withOneVoterChanged(
   const removals = voters.filter(isUnwanted).map((gone) => members.filter((each) => each !== gone));
   const wanted = wantedVoters(members, facts);
   const learners = wanted.filter(({ voter }) => !voter);
+  // A learner that lags or is silent would raise the quorum without helping to reach it.
   const promotions = learners.filter((each) => isInSync(each) && isResponsive(each));
-  // A surplus voter stays until its replacement votes, and while the group may need it to get over a failure.
+  // A surplus voter stays until its replacement votes, and while the group may need it to get over a failure. A replacement
+  // can therefore be one voter too many, and no further one is promoted until that is undone.
   const mayDemote =
     (learners.length === 0 || voters.length > MAX_VOTERS) && voters.every(isResponsive);
   const demotions = mayDemote ? voters.filter((each) => !wanted.includes(each)) : [];
