@@ -215,6 +215,7 @@ export class KvMirror implements MapsBridge {
         changes.set(key, { type: 'tombstone', updatedUnixMs });
       } else if (!theirs || supersedes({ ...ours, ttlMs: 0 }, this.#itemOf(map, key, theirs))) {
         const value: unknown = JSON.parse(ours.json);
+        // No TTL: their codec discards an item with a third field. Its expiry reaches them as a delete.
         changes.set(key, { type: 'value', value, updatedUnixMs: ours.stamp });
       }
     }
