@@ -739,6 +739,9 @@ importers:
       express:
         specifier: 5.3.0
         version: 5.3.0
+      express-rate-limit:
+        specifier: 8.7.6
+        version: 8.7.6(express@5.3.0)
       express-rate-limit-7:
         specifier: npm:express-rate-limit@7.0.0
         version: express-rate-limit@7.0.0(express@5.3.0)
@@ -772,6 +775,9 @@ importers:
       prom-client:
         specifier: 15.1.3
         version: 15.1.3
+      rate-limiter-flexible:
+        specifier: 11.7.1
+        version: 11.7.1
       reflect-metadata:
         specifier: 0.2.2
         version: 0.2.2

@@ -38,7 +38,9 @@ export interface Cluster extends AsyncDisposable {
    * Membership changes and message losses from now on. Up to 1024 events are buffered for a slow reader. Ends when the
    * cluster is closed.
    */
-  events(options?: { readonly signal?: AbortSignal }): AsyncIterableIterator<ClusterEvent>;
+  events(options?: {
+    readonly signal?: AbortSignal | undefined;
+  }): AsyncIterableIterator<ClusterEvent>;
 
   /**
    * Registers the handler for a topic's messages and requests, until the result is disposed. Call it right after

@@ -1,5 +1,11 @@
 import type { Registerer } from '@ml/metrics';
-import { type LogOption, loggerOf, splitOptions, unknownOption } from '@ml/runtime';
+import {
+  type LogOption,
+  loggerOf,
+  splitOptions,
+  unknownOption,
+  withoutUndefined,
+} from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import { DnsOptionsError } from './errors.ts';
 import { type NodeResolverOptions, nodeResolver } from './node-resolver.ts';
@@ -12,13 +18,13 @@ export interface CreateDnsProviderOptions extends Omit<NodeResolverOptions, 'ran
    * How long to keep the last addresses of a name that no longer exists, in milliseconds. 0 drops them at once. While
    * lookups fail, the addresses are always kept. Default 10 minutes.
    */
-  readonly keepLastGoodMs?: number;
+  readonly keepLastGoodMs?: number | undefined;
   /** `console`, or a logger such as pino. `false`: no log. Default: warnings and errors go to `console`. */
-  readonly log?: LogOption;
+  readonly log?: LogOption | undefined;
   /** Default: no metrics. */
-  readonly metrics?: Registerer;
+  readonly metrics?: Registerer | undefined;
   /** A custom resolver. The options about servers then have no effect. Default: {@link nodeResolver}. */
-  readonly resolver?: Resolver;
+  readonly resolver?: Resolver | undefined;
 }
 
 /** All options. The compiler makes sure that none is missing. */
@@ -49,7 +55,7 @@ export function createDnsProvider(options: CreateDnsProviderOptions = {}): DnsPr
   });
   const runtime = nodeRuntime({ log: loggerOf(log) });
   return new DnsProvider({
-    ...settings,
+    ...withoutUndefined(settings),
     runtime,
     resolver: resolver ?? nodeResolver({ ...lookups, random: runtime.random }),
   });

@@ -27,13 +27,13 @@ export interface NodeResolverOptions {
    * Name servers to ask, as `ip`, `ip:port` or `[ipv6]:port`. Default: the resolver of the system for addresses, which also
    * reads the hosts file, and the servers of resolv.conf for SRV records.
    */
-  readonly servers?: readonly string[];
+  readonly servers?: readonly string[] | undefined;
   /** Read for each lookup. Default `/etc/resolv.conf`. */
-  readonly resolvConfPath?: string;
+  readonly resolvConfPath?: string | undefined;
   /** Timeout for the answer of a server. Default: the one in resolv.conf, or else 5000. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /** How often to ask each server. Default: the number in resolv.conf, or else 2. */
-  readonly attempts?: number;
+  readonly attempts?: number | undefined;
 }
 
 /** A {@link Resolver} that queries DNS as the system's resolver does. D-8 D-12 D-13 D-29 */

@@ -6,6 +6,7 @@ import {
   type Logger,
   type LogOption,
   loggerOf,
+  type Optional,
   unknownOption,
   warnOfArgument,
   warnUnknownOptions,
@@ -31,33 +32,31 @@ import { uniqueName } from './unique-name.ts';
 /** Options of {@link joinMemberlist}. All are optional. */
 export interface JoinMemberlistOptions extends ListenOptions, NetworkOptions {
   /** A human-readable name. A random suffix makes it unique: `web-1f0c9a2b`. Default: the host name. */
-  readonly name?: string;
+  readonly name?: string | undefined;
   /**
    * Seed addresses: `10.0.0.1:7946`, `host:port`, `dns+host:port` for all addresses of a name, or `dnssrv+name` for SRV
    * records. They may include this member. Default: none, so others must join this one.
    */
-  readonly join?: string | readonly string[];
+  readonly join?: string | readonly string[] | undefined;
   /** Name of the cluster. Members with another label are ignored. Default: none. */
-  readonly label?: string;
+  readonly label?: string | undefined;
   /** This member's metadata, at most 512 bytes. Called at startup and by `updateMeta`. Default: nothing. */
-  readonly meta?: () => Uint8Array | string;
+  readonly meta?: (() => Uint8Array | string) | undefined;
   /**
    * Receives what others send and broadcast. It must not block. A broadcast arrives several times: call `relay` the first
    * time, to broadcast it on. Default: messages are dropped.
    */
-  readonly onMessage?: (
-    bytes: Uint8Array,
-    from: Sender,
-    relay: (options?: BroadcastOptions) => void,
-  ) => void;
+  readonly onMessage?:
+    | ((bytes: Uint8Array, from: Sender, relay: (options?: BroadcastOptions) => void) => void)
+    | undefined;
   /** Settings that differ from `gossipPresets.lan`, or another preset such as `gossipPresets.wan`. With Go members, use their settings. */
-  readonly gossip?: Partial<Omit<GossipConfig, 'label'>>;
+  readonly gossip?: Optional<Omit<GossipConfig, 'label'>> | undefined;
   /** `console`, or a logger such as pino. `false`: no log. Default: warnings and errors go to `console`. */
-  readonly log?: LogOption;
+  readonly log?: LogOption | undefined;
   /** Resolves the names in `join`. Default: the system's resolver. */
-  readonly resolver?: Resolver;
+  readonly resolver?: Resolver | undefined;
   /** A prom-client `Registry`, or a registerer. Default: no metrics. */
-  readonly metrics?: Registerer | PromRegistry;
+  readonly metrics?: Registerer | PromRegistry | undefined;
 }
 
 /** A member that {@link joinMemberlist} has started. */
@@ -178,7 +177,7 @@ function metaOf(result: unknown, log: Logger): Uint8Array {
 }
 
 /** Of `limits` and `lifeguard`, too, a caller can give single settings. */
-function withSettings(preset: GossipConfig, given: Partial<GossipConfig>): GossipConfig {
+function withSettings(preset: GossipConfig, given: Optional<GossipConfig>): GossipConfig {
   return {
     ...preset,
     ...withoutUndefined(given),

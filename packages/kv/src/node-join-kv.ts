@@ -4,7 +4,13 @@ import { type GossipConfig, gossipPresets } from '@ml/gossip';
 import { REJOIN_INTERVAL_MS, seedLookups } from '@ml/gossip/join';
 import { joinFault, listenToJoin, type NetworkOptions, networkKeysFault } from '@ml/gossip/node';
 import type { PromRegistry, Registerer } from '@ml/metrics';
-import { type LogOption, loggerOf, unknownOption, withoutUndefined } from '@ml/runtime';
+import {
+  type LogOption,
+  loggerOf,
+  type Optional,
+  unknownOption,
+  withoutUndefined,
+} from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import { type ListenOptions, listenFault, listenOptions } from '@ml/transport/node';
 import type { Codec } from './codecs/codec.ts';
@@ -18,29 +24,29 @@ import { type MemberlistKvSettings, memberlistKvDefaults } from './gossip/option
 export interface JoinKvOptions
   extends ListenOptions,
     NetworkOptions,
-    Partial<Omit<MemberlistKvSettings, 'join' | 'randomizeName'>> {
+    Optional<Omit<MemberlistKvSettings, 'join' | 'randomizeName'>> {
   /** A human-readable name. A random suffix makes it unique. Default: the host name. */
-  readonly name?: string;
+  readonly name?: string | undefined;
   /**
    * Seed addresses: `10.0.0.1:7946`, `host:port`, `dns+host:port` for all addresses of a name, or `dnssrv+name` for SRV
    * records. They may include this member. Default: none, so others must join this one.
    */
-  readonly join?: string | readonly string[];
+  readonly join?: string | readonly string[] | undefined;
   /** Name of the cluster. Members with another label are ignored. Default: none. */
-  readonly label?: string;
+  readonly label?: string | undefined;
   /**
    * Codecs of the values in the store, `jsonLww('flags')` for example. That of counters is always registered. Default:
    * none.
    */
-  readonly codecs?: readonly Codec<AnyMergeable>[];
+  readonly codecs?: readonly Codec<AnyMergeable>[] | undefined;
   /** Settings of the gossip protocol that differ from `gossipPresets.dskit`, or `lan` on HashiCorp's network. Use the same on all members. */
-  readonly gossip?: Partial<Omit<GossipConfig, 'label'>>;
+  readonly gossip?: Optional<Omit<GossipConfig, 'label'>> | undefined;
   /** `console`, or a logger such as pino. `false`: no log. Default: warnings and errors go to `console`. */
-  readonly log?: LogOption;
+  readonly log?: LogOption | undefined;
   /** Resolves the names in `join`. Default: the system's resolver. */
-  readonly resolver?: Resolver;
+  readonly resolver?: Resolver | undefined;
   /** A prom-client `Registry`, or a registerer. Default: no metrics. */
-  readonly metrics?: Registerer | PromRegistry;
+  readonly metrics?: Registerer | PromRegistry | undefined;
 }
 
 /** Options that {@link memberlistKvDefaults} does not have. The compiler makes sure that none is missing. */
@@ -80,7 +86,7 @@ export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv>
       name: name || hostname(),
       join,
       codecs: [counterCodec, ...codecs],
-      gossip: { ...options.gossip, label },
+      gossip: { ...withoutUndefined(options.gossip ?? {}), label },
       runtime,
       transport,
       keyring,

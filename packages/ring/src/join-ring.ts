@@ -4,6 +4,7 @@ import { meteredKv } from '@ml/kv/clients';
 import { noMetrics, type Registerer, registererOf, withMetricPrefix } from '@ml/metrics';
 import {
   errorMessage,
+  type Optional,
   type OptionNames,
   type ReadyOptions,
   type Runtime,
@@ -65,37 +66,37 @@ export interface JoinRingOptions {
   /** Names the ring in logs, metrics and pages. */
   readonly name: string;
   /** The full key of the ring in the store, the same for all its members. Default: `collectors/<name>-ring`. */
-  readonly key?: string;
+  readonly key?: string | undefined;
   /** Default: `member`. */
-  readonly mode?: RingMode;
+  readonly mode?: RingMode | undefined;
   /**
    * The instance to register. Default: the name of the cluster member, the address that other members dial, and no zone.
    */
-  readonly instance?: Partial<InstanceIdentity>;
+  readonly instance?: Optional<InstanceIdentity> | undefined;
   /** Default: `basic`. */
-  readonly lifecycler?: LifecyclerKind;
+  readonly lifecycler?: LifecyclerKind | undefined;
   /**
    * Overrides of the defaults: three replicas, 128 tokens, a heartbeat every 2 seconds, and unhealthy after 10 seconds
    * without one. All members of a ring should use the same values. R-52
    */
-  readonly config?: Partial<RingConfig & LifecyclerConfig>;
+  readonly config?: Optional<RingConfig & LifecyclerConfig> | undefined;
   /** How many replicas of a key must be healthy. Default: `ignoreUnhealthyStrategy`, one is enough. */
-  readonly strategy?: ReplicationStrategy;
+  readonly strategy?: ReplicationStrategy | undefined;
   /**
    * Whether to be a member even if the instances of the ring belong to another service, such as Pyroscope's ingesters. They
    * then send requests that this program must answer. Default false. As -ring.join-foreign of ml-server. R-53
    */
-  readonly joinForeign?: boolean;
+  readonly joinForeign?: boolean | undefined;
   /** Default: random tokens. */
-  readonly tokenGenerator?: TokenGenerator;
+  readonly tokenGenerator?: TokenGenerator | undefined;
   /** Persists the tokens across restarts, even if the ring has forgotten the instance by then. Default: not persisted. */
-  readonly tokensStore?: TokensStore;
+  readonly tokensStore?: TokensStore | undefined;
   /** Runs while the instance is LEAVING, to hand over or flush its data. */
-  readonly flush?: () => Promise<void>;
+  readonly flush?: (() => Promise<void>) | undefined;
   /** Default: no metrics. */
-  readonly metrics?: Registerer;
+  readonly metrics?: Registerer | undefined;
   /** Aborts joining. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 const OPTIONS: OptionNames<JoinRingOptions> = {

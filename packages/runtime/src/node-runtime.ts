@@ -10,9 +10,9 @@ import type { Clock, Runtime, Timer, Timers } from './runtime.ts';
 /** Options of {@link nodeRuntime}. */
 export interface NodeRuntimeOptions {
   /** Default: no log. */
-  readonly log?: Logger;
+  readonly log?: Logger | undefined;
   /** Seed of the random numbers. Default: a random one. */
-  readonly seed?: bigint | number;
+  readonly seed?: bigint | number | undefined;
 }
 
 /** The runtime of a real process. Its timers keep the process alive. */

@@ -11,9 +11,9 @@ const DEFAULT_TIMEOUT_MS = 60_000;
 /** How long to wait until something is ready. */
 export interface ReadyOptions {
   /** Milliseconds until the wait ends with a {@link NotReadyInTimeError}; 0: never. Default 1 minute. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /** Ends the wait with its reason. The signal of `AbortSignal.timeout()` ends it as {@link timeoutMs} does. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**

@@ -15,14 +15,14 @@ export interface ListenOptions {
    * Port for all traffic between members. 0 picks a free one. Default: 7946, or the next one that is free, so that
    * several members can run on one machine.
    */
-  readonly port?: number;
+  readonly port?: number | undefined;
   /** IP or host name to listen on. Default: all addresses of this machine. */
-  readonly host?: string;
+  readonly host?: string | undefined;
   /**
    * Where other members reach this one, `10.0.0.1` or `10.0.0.1:7946`. A host name is resolved once, at the start.
    * Default: detected from `host`, `join` and the network interfaces. Set it behind NAT.
    */
-  readonly advertise?: string;
+  readonly advertise?: string | undefined;
   /**
    * Authenticates and encrypts all connections with mutual TLS. All members need the same one: at least 32 random
    * characters, as from `openssl rand -hex 32`. Default: none, and anybody who reaches the port can read and write.
@@ -32,7 +32,7 @@ export interface ListenOptions {
    */
   readonly secret?: string | readonly string[] | undefined;
   /** TLS with certificates of your own CA, in place of `secret`. All members need it, or none. Default: none. */
-  readonly tls?: ClusterTls;
+  readonly tls?: ClusterTls | undefined;
 }
 
 /** Certificates of a member. The files are read again when they change. */
@@ -44,13 +44,13 @@ export interface ClusterTls {
   /** PEM file with the CAs that issue the members' certificates. */
   readonly caPath: string;
   /** Name that the certificates of other members must contain. Default: the IP that is dialled. */
-  readonly serverName?: string;
+  readonly serverName?: string | undefined;
   /**
    * Names and IPs, one of which a peer's certificate must contain. Default: any certificate from a trusted CA is accepted.
    */
-  readonly allowedNames?: readonly string[];
+  readonly allowedNames?: readonly string[] | undefined;
   /** Accept peers without a client certificate, who can then read and write everything. Default false. */
-  readonly allowAnonymous?: boolean;
+  readonly allowAnonymous?: boolean | undefined;
 }
 
 /** The names of all {@link ListenOptions}, for checks. The compiler makes sure that none is missing. */

@@ -10,12 +10,12 @@ export const DEFAULT_MAX_BYTES: number = 256 * 1024 * 1024;
 /** Options of `rateLimitStore`, and of the stores for other libraries' rate limits. */
 export interface RateLimitStoreOptions {
   /** A unique name for each limit, the same in all processes. Default: `default`. */
-  readonly name?: string;
+  readonly name?: string | undefined;
   /**
    * Memory for the counters and backups that this process holds, at 300 bytes plus the key for each. Beyond it, the least recently used
    * are evicted, which is logged and counted. Default 256 MiB, about 850,000 counters.
    */
-  readonly maxBytes?: number;
+  readonly maxBytes?: number | undefined;
 }
 
 /** The store behind every kind of rate limit. @throws {HandlerExistsError} when this member has one of that name */

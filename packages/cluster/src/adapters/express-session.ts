@@ -23,11 +23,11 @@ const LOG_INTERVAL_MS = 60_000;
 /** Options of {@link sessionStore}. */
 export interface SessionStoreOptions<Data = DefaultSession> {
   /** The map that holds the sessions. Destroyed sessions are listed in `<name>:destroyed`. Default `express-session`. */
-  readonly name?: string;
+  readonly name?: string | undefined;
   /** How long a session whose cookie has no `maxAge` lives after its last request, in milliseconds. Default 1 day. */
-  readonly ttlMs?: number;
+  readonly ttlMs?: number | undefined;
   /** The id of a session's user, such as `(session) => session.userId`. `destroyUser` needs it. */
-  readonly userOf?: (session: Data) => string | number | undefined;
+  readonly userOf?: ((session: Data) => string | number | undefined) | undefined;
 }
 
 /** A store with all optional methods of express-session. `Data` is the type of another library's session. */

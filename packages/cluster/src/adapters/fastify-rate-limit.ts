@@ -7,7 +7,8 @@ type Callback = (error: Error | null, result?: { current: number; ttl: number })
 
 /** A store, as `@fastify/rate-limit` calls it. */
 interface Store {
-  incr(key: string, callback: Callback, windowMs: number, max: number): void;
+  /** The plugin always passes the numbers, but the types of version 10 omit them. */
+  incr(key: string, callback: Callback, windowMs?: number, max?: number): void;
   read(key: string, callback: Callback): void;
   decr(key: string, callback: Callback): void;
   child(settings: object): Store;

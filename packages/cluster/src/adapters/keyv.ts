@@ -18,7 +18,7 @@ export interface KeyvStoreOptions {
    * Memory for the values that this process holds. Beyond it, the least recently used are evicted, which is logged and
    * counted. Default 64 MiB. All stores of a process share it; the first call sets it.
    */
-  readonly maxBytes?: number;
+  readonly maxBytes?: number | undefined;
 }
 
 /** A store for Keyv in the memory of the cluster. */

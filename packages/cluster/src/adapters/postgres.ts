@@ -21,7 +21,7 @@ export interface PostgresStoreOptions {
    * The table of jobs: `name` or `schema.name`, of lower-case letters, digits and `_`, each at most 50 long. Locks and maps
    * then use `name_locks` and `name_maps`. Default: `ml_runs`, `ml_locks` and `ml_maps`.
    */
-  readonly table?: string;
+  readonly table?: string | undefined;
 }
 
 const TABLE = /^([a-z_][a-z0-9_]{0,49}\.)?[a-z_][a-z0-9_]{0,49}$/;

@@ -37,7 +37,7 @@ export interface RateLimiterOptions
    * Memory for the counters and backups of all limiters in this process, set by the first. Beyond it, the least recently
    * used are evicted, blocks included, which is logged and counted. Default 256 MiB, about 850,000 counters.
    */
-  readonly maxBytes?: number;
+  readonly maxBytes?: number | undefined;
 }
 
 /**

@@ -29,7 +29,7 @@ export interface ObserveOptions {
   readonly resolver: Resolver;
   /** As for `joinCluster`. */
   readonly join: readonly string[];
-  readonly label?: string;
+  readonly label?: string | undefined;
 }
 
 /** A snapshot of the members' reports. */

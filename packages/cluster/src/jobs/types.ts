@@ -51,33 +51,33 @@ export interface OnceOptions<Context extends [] | [JobContext] = []> {
    * there is no minimum, except that `atMostOnce` jobs need two processes at a cold start. Set 1 to run those in a single
    * process. Not with `store`.
    */
-  readonly voters?: number;
+  readonly voters?: number | undefined;
   /**
    * Starts a run for which this process has no callback: a node-cron task that was interrupted or delayed, or an
    * interrupted job that no remaining process has passed to {@link Once.run}. Without it, such runs are lost.
    */
-  readonly rerun?: (job: string, due: Date, ...context: Context) => unknown;
+  readonly rerun?: ((job: string, due: Date, ...context: Context) => unknown) | undefined;
   /**
    * Jobs that must never start twice, even if runs are lost for it: `true` for all jobs, or their names. Default false.
    */
-  readonly atMostOnce?: boolean | readonly string[];
+  readonly atMostOnce?: boolean | readonly string[] | undefined;
   /**
    * Jobs whose run is skipped while an earlier one is still going in any process: `true` for all jobs, or their names.
    * Default false.
    */
-  readonly noOverlap?: boolean | readonly string[];
+  readonly noOverlap?: boolean | readonly string[] | undefined;
   /**
    * How many times an interrupted run is started before it counts as lost, 1 to 100. A job that throws is not retried.
    * Default 3.
    */
-  readonly maxAttempts?: number;
+  readonly maxAttempts?: number | undefined;
   /**
    * How long an unresponsive process keeps its runs, in milliseconds, from 2 seconds to 1 day. Set it above the longest
    * time for which a job blocks the event loop. Default 30,000.
    */
-  readonly leaseMs?: number;
+  readonly leaseMs?: number | undefined;
   /** Keeps the claims in a database instead of a quorum of the processes: `postgresStore` of `@ml/cluster/postgres`. */
-  readonly store?: JobStore;
+  readonly store?: JobStore | undefined;
 }
 
 /** The options with either kind of `rerun`. */
@@ -89,7 +89,7 @@ export interface EveryOptions {
    * At the start, makes up the latest run if no process was there for it. A job that has never run waits for its first
    * due time. Needs a store. Default false.
    */
-  readonly catchUp?: boolean;
+  readonly catchUp?: boolean | undefined;
 }
 
 /** The schedule of {@link Once.every} in this process. */
@@ -101,7 +101,7 @@ export interface JobSchedule extends Disposable {
 /** Options of {@link Once.drain}. */
 export interface DrainOptions {
   /** After this many milliseconds, aborts the signals of the running jobs and resolves. Default 0: no limit. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
 }
 
 /**

@@ -117,7 +117,10 @@ export class LockService implements Locks {
     }
   }
 
-  acquire(name: string, options?: LockOptions & { readonly ifAvailable?: false }): Promise<Lock>;
+  acquire(
+    name: string,
+    options?: LockOptions & { readonly ifAvailable?: false | undefined },
+  ): Promise<Lock>;
   acquire(name: string, options: LockOptions): Promise<Lock | null>;
   async acquire(name: string, options?: LockOptions): Promise<Lock | null> {
     return (await this.#acquire(name, options))?.handle ?? null;

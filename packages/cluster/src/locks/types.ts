@@ -6,29 +6,29 @@ export interface LocksOptions {
    * How long an unresponsive process keeps its locks, in milliseconds, from 2 seconds to 1 hour. Longer tolerates longer
    * pauses; shorter frees the locks of a lost machine sooner. Default 10,000.
    */
-  readonly leaseMs?: number;
+  readonly leaseMs?: number | undefined;
   /**
    * Locks are granted only while more than half of this many processes are connected. Then a partition cannot give a lock
    * two holders, as long as fewer processes run than two such majorities need. 1 lets a single process start without
    * looking for others. Default: no minimum. Not with `store`.
    */
-  readonly voters?: number;
+  readonly voters?: number | undefined;
   /** Keeps the locks in a database, which also issues fencing tokens: `postgresStore` of `@ml/cluster/postgres`. */
-  readonly store?: LockStore;
+  readonly store?: LockStore | undefined;
 }
 
 /** How to wait for a lock. */
 export interface LockOptions {
   /** Do not wait for another holder: the lock is `null` if there is one. Default false. */
-  readonly ifAvailable?: boolean;
+  readonly ifAvailable?: boolean | undefined;
   /** How long to wait, in milliseconds. Default 0: without limit. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /** As in the Web Locks API. Every lock is exclusive, so `shared` is refused. */
-  readonly mode?: 'exclusive';
+  readonly mode?: 'exclusive' | undefined;
   /** As in the Web Locks API. No lock can be stolen, so `true` is refused. */
-  readonly steal?: false;
+  readonly steal?: false | undefined;
   /** Ends the wait. It has no effect once the lock is held. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** A lock that this process was granted. */
@@ -67,7 +67,7 @@ export interface Locks {
   request<T>(name: string, callback: (lock: Lock) => T): Promise<Awaited<T>>;
   request<T>(
     name: string,
-    options: LockOptions & { readonly ifAvailable?: false },
+    options: LockOptions & { readonly ifAvailable?: false | undefined },
     callback: (lock: Lock) => T,
   ): Promise<Awaited<T>>;
   request<T>(
@@ -76,7 +76,10 @@ export interface Locks {
     callback: (lock: Lock | null) => T,
   ): Promise<Awaited<T>>;
   /** Waits for a lock that the caller releases. @throws as {@link request} */
-  acquire(name: string, options?: LockOptions & { readonly ifAvailable?: false }): Promise<Lock>;
+  acquire(
+    name: string,
+    options?: LockOptions & { readonly ifAvailable?: false | undefined },
+  ): Promise<Lock>;
   acquire(name: string, options: LockOptions): Promise<Lock | null>;
   /**
    * Runs the callback in one process, and in another when that one is lost. The process leads until `lock.signal` aborts,

@@ -21,7 +21,7 @@ export class ChangeFeed {
   /** With a capacity of 1 the reader learns only that something has changed, and is not told of what it missed. */
   read(
     map: string,
-    { capacity, signal }: { readonly capacity: number; readonly signal?: AbortSignal },
+    { capacity, signal }: { readonly capacity: number; readonly signal?: AbortSignal | undefined },
   ): AsyncIterableIterator<Change> {
     const gap = (count: number): Change => ({ type: 'dropped', count });
     const mailbox = new Mailbox<Change>(capacity > 1 ? { capacity, gap } : { capacity });

@@ -4,20 +4,20 @@ export interface MapWriteOptions {
    * Resolve only when every other member has the write, or has been declared dead. Then the next request may go to any of
    * them. Default false: resolve when this member has it.
    */
-  readonly waitForReplicas?: boolean;
+  readonly waitForReplicas?: boolean | undefined;
   /**
    * The timeout of `waitForReplicas`, in milliseconds; 0: none. Default 10 s. After a timeout the write still stands and
    * replicates.
    */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /** Aborts the wait. If it is already aborted, nothing is written. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Options of {@link ClusterMap.set}. */
 export interface MapSetOptions extends MapWriteOptions {
   /** The item expires after this many milliseconds, regardless of clock skew. Default: never. */
-  readonly ttlMs?: number;
+  readonly ttlMs?: number | undefined;
 }
 
 /** A change of this member's copy of a map, whoever wrote it. */
@@ -63,7 +63,11 @@ export interface ClusterMap<T> {
    * {@link entries} now, and again after each change; a slow reader skips to the newest. For a large map, use
    * {@link changes}.
    */
-  watch(options?: { readonly signal?: AbortSignal }): AsyncIterable<ReadonlyMap<string, T>>;
+  watch(options?: {
+    readonly signal?: AbortSignal | undefined;
+  }): AsyncIterable<ReadonlyMap<string, T>>;
   /** Each change from this call on. Up to 10,000 are buffered for a slow reader. Ends when the cluster is closed. */
-  changes(options?: { readonly signal?: AbortSignal }): AsyncIterableIterator<MapChange<T>>;
+  changes(options?: {
+    readonly signal?: AbortSignal | undefined;
+  }): AsyncIterableIterator<MapChange<T>>;
 }

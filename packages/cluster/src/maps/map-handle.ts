@@ -88,7 +88,7 @@ export class MapHandle<T> implements ClusterMap<T> {
   }
 
   async *watch(
-    options: { readonly signal?: AbortSignal } = {},
+    options: { readonly signal?: AbortSignal | undefined } = {},
   ): AsyncGenerator<ReadonlyMap<string, T>> {
     warnUnknownOptions('watch', options, { signal: true });
     await this.#replica.loading({ ...options, timeoutMs: 0 });
@@ -101,7 +101,9 @@ export class MapHandle<T> implements ClusterMap<T> {
     }
   }
 
-  changes(options: { readonly signal?: AbortSignal } = {}): AsyncIterableIterator<MapChange<T>> {
+  changes(
+    options: { readonly signal?: AbortSignal | undefined } = {},
+  ): AsyncIterableIterator<MapChange<T>> {
     const error = validateOptions(options, { signal: [() => true, 'an AbortSignal'] });
     if (error !== undefined) throw new ClusterOptionsError(`map.changes: ${error}`);
     const changes = this.#replica.feed.read(this.#name, { ...options, capacity: CHANGES_CAPACITY });

@@ -1,4 +1,4 @@
-import { type OptionRules, optionRules, withoutUndefined } from '@ml/runtime';
+import { type Optional, type OptionRules, optionRules, withoutUndefined } from '@ml/runtime';
 import { checkRules, MAX_TTL_MS } from '../arguments.ts';
 
 const MIB = 1024 * 1024;
@@ -47,7 +47,7 @@ const RULES: OptionRules<MapSettings> = {
 };
 
 /** @throws {ClusterOptionsError} */
-export function mapSettings(given: Partial<MapSettings> = {}): MapSettings {
+export function mapSettings(given: Optional<MapSettings> = {}): MapSettings {
   checkRules('the option maps', given, RULES);
   return { ...DEFAULTS, ...withoutUndefined(given) };
 }

@@ -9,7 +9,7 @@ export interface LeaveOptions {
    * How long to wait for running handlers, for the handover of maps, counters and cached values, and for queued messages.
    * In milliseconds; 0: without limit. Default 5000, and 20,000 for the handover, since this may be the only copy.
    */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
 }
 
 /** The timeout of a leave. Never throws: a process that is shutting down should leave in any case. */

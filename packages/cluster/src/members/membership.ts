@@ -100,7 +100,9 @@ export class Membership {
     return this.#roster.members;
   }
 
-  events(options: { readonly signal?: AbortSignal } = {}): AsyncIterableIterator<ClusterEvent> {
+  events(
+    options: { readonly signal?: AbortSignal | undefined } = {},
+  ): AsyncIterableIterator<ClusterEvent> {
     return this.#events.read(options.signal);
   }
 

@@ -1,4 +1,4 @@
-import { type OptionRules, optionRules, withoutUndefined } from '@ml/runtime';
+import { type Optional, type OptionRules, optionRules, withoutUndefined } from '@ml/runtime';
 import { checkRules } from '../arguments.ts';
 import { Headroom, type Heap } from './headroom.ts';
 
@@ -54,7 +54,7 @@ export class MemoryBudget {
   readonly #headroom: Headroom | undefined;
 
   /** Without `maxBytes` and a heap there is no budget, as in a simulation. @throws {ClusterOptionsError} */
-  constructor(given: Partial<MemorySettings> = {}, heap?: Heap) {
+  constructor(given: Optional<MemorySettings> = {}, heap?: Heap) {
     checkRules('the option memory', given, RULES);
     const limitBytes = heap?.limitBytes ?? Number.POSITIVE_INFINITY;
     const { maxBytes = Math.floor(HEAP_SHARE * limitBytes) } = given;

@@ -3,8 +3,8 @@ import type { ClusterMember } from '../members/members.ts';
 /** How long to wait for an answer. */
 export interface RequestOptions {
   /** In milliseconds; 0: without limit. Default 5000. */
-  readonly timeoutMs?: number;
-  readonly signal?: AbortSignal;
+  readonly timeoutMs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Called with each message or request of one topic. Its result is the response to a request. */

@@ -3,28 +3,28 @@ import type { StandardSchema } from '../encoding/standard-schema.ts';
 /** Options of `Cluster.shardedMap`. Give all processes the same. */
 export interface ShardedMapOptions<T = unknown> {
   /** A Standard Schema (zod, valibot, …) that validates each value before it is written. */
-  readonly schema?: StandardSchema<T>;
+  readonly schema?: StandardSchema<T> | undefined;
   /** How many further members hold a copy of each key, 0 to 4. Each costs as much memory again. Default 1. */
-  readonly backups?: number;
+  readonly backups?: number | undefined;
   /** Memory for the keys and copies that this process holds, at about 200 bytes plus key and value. Default 256 MiB. */
-  readonly maxBytes?: number;
+  readonly maxBytes?: number | undefined;
   /**
    * Makes it a cache: when full it evicts the least recently used keys instead of refusing writes, and after a partition it
    * drops the values that are older than one which the other side has evicted. Default false.
    */
-  readonly evict?: boolean;
+  readonly evict?: boolean | undefined;
 }
 
 /** Options of a write to a sharded map. */
 export interface ShardedWriteOptions {
   /** The key expires after this many milliseconds. Default: never. */
-  readonly ttlMs?: number;
+  readonly ttlMs?: number | undefined;
 }
 
 /** Options of a write that may replace a value. */
 export interface ShardedUpdateOptions extends ShardedWriteOptions {
   /** A key that has a value keeps its expiry, and `ttlMs` applies only to a new one. Default false. */
-  readonly keepTtl?: boolean;
+  readonly keepTtl?: boolean | undefined;
 }
 
 /**
@@ -46,7 +46,7 @@ export interface ShardedMap<T> {
   set(
     key: string,
     value: T,
-    options?: ShardedUpdateOptions & { readonly ifAbsent?: boolean },
+    options?: ShardedUpdateOptions & { readonly ifAbsent?: boolean | undefined },
   ): Promise<boolean>;
   /**
    * Stores `value` only if the key's value is deeply equal to `expected`, and says whether it was. `undefined` stands for no
@@ -70,7 +70,7 @@ export interface ShardedMap<T> {
    */
   increment(
     key: string,
-    options?: ShardedWriteOptions & { readonly by?: number },
+    options?: ShardedWriteOptions & { readonly by?: number | undefined },
   ): Promise<{ readonly value: number; readonly ttlMs: number }>;
   /**
    * The value of a key. On a miss, `load` runs in one process, and the other callers wait for it for up to a minute. If the

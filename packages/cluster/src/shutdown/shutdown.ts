@@ -23,17 +23,17 @@ export interface ShutdownOptions {
    * The timeout of the whole shutdown, in milliseconds; 0: none. Keep it below the platform's grace period. Draining has
    * to end 5 seconds before it, or after two thirds if that is later. Default 25,000.
    */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /**
    * The program's HTTP or HTTPS server, its Socket.IO server, or several. Requests in flight are answered, keep-alive
    * clients are told to reconnect, and WebSockets are closed, all while the cluster still works.
    */
-  readonly server?: DrainableServer | readonly DrainableServer[];
+  readonly server?: DrainableServer | readonly DrainableServer[] | undefined;
   /**
    * Finishes the program's other work, for example by stopping a queue consumer. It runs while jobs drain and the cluster
    * still works. `signal` aborts at its deadline. A failure is logged, and the shutdown continues.
    */
-  readonly drain?: (signal: AbortSignal) => unknown;
+  readonly drain?: ((signal: AbortSignal) => unknown) | undefined;
 }
 
 /** The steps of a shutdown. A `timeoutMs` of 0 means no limit. */

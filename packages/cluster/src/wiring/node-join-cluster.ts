@@ -13,9 +13,11 @@ import {
   type Logger,
   type LogOption,
   loggerOf,
+  type Optional,
   type Runtime,
   splitOptions,
   unknownOption,
+  withoutUndefined,
 } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import { type ListenOptions, listenFault, listenOptions, parseSecret } from '@ml/transport/node';
@@ -37,19 +39,19 @@ import { type OpenClusterOptions, openCluster } from './open-cluster.ts';
 /** Options of {@link joinCluster}. All are optional. */
 export interface JoinClusterOptions extends ListenOptions {
   /** A human-readable name. Several members can have the same one. Default: the host name. */
-  readonly name?: string;
+  readonly name?: string | undefined;
   /**
    * Seed addresses: `10.0.0.1:7946`, `host:port`, `dns+host:port` for all addresses of a name, or `dnssrv+name` for SRV
    * records. They may include this member. Default: none, so others must join this one.
    */
-  readonly join?: string | readonly string[];
+  readonly join?: string | readonly string[] | undefined;
   /**
    * Name of the cluster, such as `shop-production`. Members with another label are ignored, so that two clusters never
    * merge. Default: none.
    */
-  readonly label?: string;
+  readonly label?: string | undefined;
   /** Metadata that the other members see, `{ http: 3000 }` for example. At most 510 bytes as MessagePack. Default: none. */
-  readonly meta?: Readonly<Record<string, unknown>>;
+  readonly meta?: Readonly<Record<string, unknown>> | undefined;
   /**
    * What fails together with this process, such as its Kubernetes node or its availability zone. Backups go to another zone
    * than their owner's, and the voters for jobs and locks spread over the zones. Default: the host that it advertises.
@@ -61,31 +63,31 @@ export interface JoinClusterOptions extends ListenOptions {
    */
   readonly isolated?: boolean | string | undefined;
   /** Default `fast`. Use `grafana` if the cluster has members that do not use this package. */
-  readonly detector?: Detector;
+  readonly detector?: Detector | undefined;
   /** `console`, or a logger such as pino. `false`: no log. Default: warnings and errors go to `console`. */
-  readonly log?: LogOption;
+  readonly log?: LogOption | undefined;
   /** Aborts startup. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 
   /** Codecs of further values that this member stores and relays: `ringCodec` for rings. */
-  readonly codecs?: readonly Codec<AnyMergeable>[];
+  readonly codecs?: readonly Codec<AnyMergeable>[] | undefined;
   /** Limits of maps that differ from their defaults. */
-  readonly maps?: Partial<MapSettings>;
+  readonly maps?: Optional<MapSettings> | undefined;
   /**
    * Keeps the maps, and so sessions, in a database, so that they outlive all replicas: the path or `file:` URL of a
    * SQLite file for one machine, or `postgresStore(pool)`. Default: they are in memory only.
    */
   readonly persist?: string | URL | MapStore | PersistOptions<string | URL | MapStore> | undefined;
   /** The memory budget. Default: a share of the heap limit. */
-  readonly memory?: Partial<MemorySettings>;
+  readonly memory?: Optional<MemorySettings> | undefined;
   /** Settings of the key-value store that differ from their defaults. */
-  readonly kv?: Partial<Omit<MemberlistKvSettings, 'join' | 'randomizeName'>>;
+  readonly kv?: Optional<Omit<MemberlistKvSettings, 'join' | 'randomizeName'>> | undefined;
   /** Settings of the gossip protocol that differ from those of `detector`. Use the same on all members. */
-  readonly gossip?: Partial<Omit<GossipConfig, 'label'>>;
+  readonly gossip?: Optional<Omit<GossipConfig, 'label'>> | undefined;
   /** Resolves the names in `join`. Default: the system's resolver. */
-  readonly resolver?: Resolver;
+  readonly resolver?: Resolver | undefined;
   /** A prom-client `Registry`, or a registerer. Default: no metrics. */
-  readonly metrics?: Registerer | PromRegistry;
+  readonly metrics?: Registerer | PromRegistry | undefined;
 }
 
 /** All options. The compiler makes sure that none is missing. */
@@ -150,14 +152,14 @@ async function start(options: JoinClusterOptions, runtime: Runtime): Promise<Clu
     : await listenToJoin(options, runtime);
   try {
     return await openCluster({
-      ...others,
-      ...kv,
+      ...withoutUndefined(others),
+      ...withoutUndefined({ ...kv }),
       heap: nodeHeap(),
       ...(persist !== undefined && { persist: persistOf(persist, options.secret, runtime.log) }),
       name: name || hostname(),
       runtime,
       ...network,
-      gossip: { ...gossip, ...(label !== undefined && { label }) },
+      gossip: { ...withoutUndefined({ ...gossip }), ...(label !== undefined && { label }) },
     });
   } catch (error) {
     await network.transport[Symbol.asyncDispose]();

@@ -10,11 +10,11 @@ const ADVICE =
 
 /** What tells the members of one process apart. */
 interface Identity {
-  readonly label?: string;
-  readonly name?: string;
-  readonly host?: string;
-  readonly port?: number;
-  readonly join?: string | readonly string[];
+  readonly label?: string | undefined;
+  readonly name?: string | undefined;
+  readonly host?: string | undefined;
+  readonly port?: number | undefined;
+  readonly join?: string | readonly string[] | undefined;
 }
 
 /**

@@ -2,6 +2,7 @@ import { REJOIN_INTERVAL_MS } from '@ml/gossip/join';
 import type { MemberlistKv } from '@ml/kv';
 import { noMetrics } from '@ml/metrics';
 import {
+  type Optional,
   optionRules,
   type ReadyOptions,
   splitOptions,
@@ -66,26 +67,26 @@ const legacy: Legacy = LEGACY;
 export interface OpenClusterOptions
   extends Omit<ClusterOptions, 'meta' | 'onEvent' | 'randomizeName' | 'startAfterFirstAnswer'> {
   /** Metadata that the other members see. At most 510 bytes as MessagePack. Default: none. */
-  readonly meta?: Readonly<Record<string, unknown>>;
+  readonly meta?: Readonly<Record<string, unknown>> | undefined;
   /** Members with another label are ignored, as for `joinCluster`. Default: `gossip.label`, or none. */
-  readonly label?: string;
+  readonly label?: string | undefined;
   /** The unit of failure that this member is in, as for `joinCluster`. Default: its host. */
   readonly zone?: string | undefined;
   /** Default `fast`. */
-  readonly detector?: Detector;
+  readonly detector?: Detector | undefined;
   /** Limits of maps that differ from their defaults. */
-  readonly maps?: Partial<MapSettings>;
+  readonly maps?: Optional<MapSettings> | undefined;
   /** Default: no limit, and 16 MiB for each send queue. */
-  readonly memory?: Partial<MemorySettings>;
+  readonly memory?: Optional<MemorySettings> | undefined;
   /** V8's old space, from which the default of `memory` follows. Default: none. */
-  readonly heap?: { readonly limitBytes: number; readonly usedBytes: () => number };
+  readonly heap?: { readonly limitBytes: number; readonly usedBytes: () => number } | undefined;
   /** A database for the maps, and the secrets that seal them. Default: none. */
   readonly persist?: PersistOptions<MapStore> & {
     readonly secrets?: readonly string[];
     readonly secretComments?: readonly string[];
   };
   /** Aborts startup. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
@@ -210,9 +211,9 @@ class OpenCluster implements Cluster {
     });
   }
 
-  async start(options: { readonly signal?: AbortSignal }): Promise<void> {
+  async start(options: { readonly signal?: AbortSignal | undefined }): Promise<void> {
     await this.#maps.persistence?.open(options.signal);
-    await this.#node.start(options);
+    await this.#node.start(withoutUndefined(options));
     this.#members.start();
     this.#messages.start();
     this.#search.start();
@@ -237,7 +238,9 @@ class OpenCluster implements Cluster {
     return this.#members.members;
   }
 
-  events(options?: { readonly signal?: AbortSignal }): AsyncIterableIterator<ClusterEvent> {
+  events(options?: {
+    readonly signal?: AbortSignal | undefined;
+  }): AsyncIterableIterator<ClusterEvent> {
     this.#warn.options('events', options, ['signal']);
     return this.#members.events(options ?? {});
   }

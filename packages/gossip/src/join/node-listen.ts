@@ -14,10 +14,10 @@ const FIRST_PORT = 7946;
 
 /** The options that `joinMemberlist`, `joinKv` and `joinCluster` share. */
 interface JoinOptions extends ListenOptions, NetworkOptions {
-  readonly join?: string | readonly string[];
-  readonly label?: string;
-  readonly resolver?: Resolver;
-  readonly metrics?: Registerer | PromRegistry;
+  readonly join?: string | readonly string[] | undefined;
+  readonly label?: string | undefined;
+  readonly resolver?: Resolver | undefined;
+  readonly metrics?: Registerer | PromRegistry | undefined;
 }
 
 /**

@@ -22,7 +22,7 @@ export interface OwnerRouterOptions {
   /** Returns a request's routing key, such as its user or room. A request without a key is handled where it arrives. */
   readonly key: (request: IncomingMessage) => string | undefined;
   /** The port of a member's HTTP server; undefined if it has none. Default: its `meta.http`. */
-  readonly port?: (member: ClusterMember) => number | undefined;
+  readonly port?: ((member: ClusterMember) => number | undefined) | undefined;
 }
 
 /** A listener for the `upgrade` event of an HTTP server. */

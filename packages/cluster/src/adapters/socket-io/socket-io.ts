@@ -12,7 +12,7 @@ const TOPIC = '@ml/socket.io';
 /** Options of {@link socketIoAdapter}. */
 export interface SocketIoAdapterOptions {
   /** Distinguishes several Socket.IO servers in one process. Servers with the same name exchange packets. Default: none. */
-  readonly name?: string;
+  readonly name?: string | undefined;
 }
 
 /**

@@ -8,17 +8,17 @@ export interface PersistOptions<Store = string | MapStore> {
   /** The path or the `file:` URL of a SQLite file, or `postgresStore(pool)`. */
   readonly store: Store;
   /** Names of maps that stay in memory only. Default: none. */
-  readonly exclude?: readonly string[];
+  readonly exclude?: readonly string[] | undefined;
   /**
    * What a write with `waitForReplicas`, such as a login, does while the database is unreachable: `reject` with a
    * `PersistError`, or `continue` with the replicas alone. Default `reject`.
    */
-  readonly onOutage?: 'reject' | 'continue';
+  readonly onOutage?: 'reject' | 'continue' | undefined;
   /**
    * With a database for each replica: how long a cold start waits for the replicas that may have a newer one, before it serves
    * without them. `Infinity` never serves stale data, but blocks the start when a volume is lost. Default 25 s.
    */
-  readonly peerWaitMs?: number;
+  readonly peerWaitMs?: number | undefined;
 }
 
 const WANTED = 'the path of a SQLite file, or postgresStore(pool) from @ml/cluster/postgres';
