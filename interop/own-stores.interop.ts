@@ -8,12 +8,16 @@ import { sessionStore } from '@ml/cluster/express-session';
 import { fastifyRateLimitStore } from '@ml/cluster/fastify-rate-limit';
 import { keyvStore } from '@ml/cluster/keyv';
 import { throttlerStorage } from '@ml/cluster/nestjs-throttler';
+import { rateLimitStore } from '@ml/cluster/rate-limit';
+import { rateLimiter } from '@ml/cluster/rate-limiter-flexible';
 import { seededRandom } from '@ml/runtime';
 import { ThrottlerStorageService } from '@nestjs/throttler';
+import { MemoryStore } from 'express-rate-limit';
 import session from 'express-session';
 import Fastify from 'fastify';
 import Keyv5 from 'keyv';
 import Keyv6 from 'keyv-6';
+import { RateLimiterMemory } from 'rate-limiter-flexible';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { World, warningsOf } from '../packages/cluster/test/support/world.ts';
 
@@ -203,6 +207,64 @@ describe.each(SEEDS)('seed %i', (seed) => {
           return { statusCode, body, headers: { ...headers, date: '' } };
         };
         return [url, get];
+      });
+    },
+  );
+
+  test('express-rate-limit', async () => {
+    const { clusters, pick, compare } = await start(seed);
+    const [own, ...ours] = [new MemoryStore(), ...clusters.map((each) => rateLimitStore(each))];
+    for (const store of [own, ...ours]) store.init({ windowMs: 6500 });
+    // Stops its timer, which runs in real time.
+    own.shutdown();
+    await compare(own, ours, () => {
+      const key = pick(['ann', 'ann', 'bob']);
+      const other = pick(['get', 'decrement', pick(['resetKey', 'resetAll'])]);
+      const method = pick(['increment', other]);
+      const call = async (store) => {
+        // Its own store holds an ended window until a timer sweeps it, and starts a window at a decrement.
+        const isOpen = (await store.get(key))?.resetTime > Date.now();
+        if (!isOpen && (method === 'get' || method === 'decrement')) return 'no window';
+        const info = await store[method](key);
+        return info && [info.totalHits, Math.ceil((info.resetTime - Date.now()) / 1000)];
+      };
+      return [`${method} ${key}`, call];
+    });
+  });
+
+  test.each([{}, { blockDuration: 20.5 }, { duration: 0 }])(
+    'rate-limiter-flexible with %j',
+    async (given) => {
+      const { clusters, pick, compare } = await start(seed);
+      vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'clearTimeout'], now: Date.now() });
+      const options = { points: 3, duration: 6.5, ...given };
+      const ours = clusters.map((cluster) => rateLimiter(cluster, options));
+      await compare(new RateLimiterMemory(options), ours, () => {
+        const [key, points, seconds] = [
+          pick(['ann', 'bob']),
+          pick([1, 2, 4]),
+          pick([0, 2.5, 20.5]),
+        ];
+        const [method, ...args] = pick([
+          ['consume'],
+          ['consume', points],
+          ['consume', points, { customDuration: seconds }],
+          ['get'],
+          [pick(['penalty', 'reward']), points],
+          pick([['block', seconds], ['set', points, seconds], ['delete']]),
+        ]);
+        const call = async (limiter) => {
+          // Its own store drops an ended window by a timer, which does not run in virtual time.
+          if ((await limiter.get(key))?.msBeforeNext < -1) await limiter.delete(key);
+          const [{ status, value, reason }] = await Promise.allSettled([
+            limiter[method](key, ...args),
+          ]);
+          const result = value ?? reason;
+          if (!result?.toJSON) return [status, result];
+          const { consumedPoints, remainingPoints, msBeforeNext } = result;
+          return [status, consumedPoints, remainingPoints, Math.ceil(msBeforeNext / 1000)];
+        };
+        return [`${method} ${key} ${JSON.stringify(args)}`, call];
       });
     },
   );
