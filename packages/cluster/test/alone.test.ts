@@ -50,10 +50,18 @@ describe('a process keeps waiting, and says so after 3 s,', () => {
       .locks()
       .acquire('doc')
       .catch(() => {});
+    void process.cluster
+      .once()
+      .run('report', new Date(world.runtime.clock.unixMs()), () => {})
+      .catch(() => {});
     await world.runtime.runFor(3100);
     expect(process.cluster.status().ready).toBe(false);
     expect(warningsOf(process)).toEqual(
-      expect.arrayContaining(['this member is not ready yet', 'locks are delayed']),
+      expect.arrayContaining([
+        'this member is not ready yet',
+        'locks are delayed',
+        'scheduled runs are delayed',
+      ]),
     );
   });
 });

@@ -19,6 +19,8 @@ import type { AnyOnceOptions } from './types.ts';
 
 /** node-cron gives up on the answer for a background task after 5 s. */
 const ANSWER_MS = 4000;
+/** After this time the log says what a run waits for. */
+const EXPLAIN_MS = 3000;
 /** How long a run waits for a quorum or the store. */
 const WAIT_MS = 300_000;
 /** Processes that hold the callback of an interrupted run get this head start over those that only have `rerun`. */
@@ -87,7 +89,7 @@ export class Runner {
     entry.caller = caller;
     entry.waiting = { since: this.#parts.runtime.clock.now(), isHurried };
     this.#busy.add(entry);
-    this.#after(entry, ANSWER_MS, () => this.#onSilence(entry));
+    this.#after(entry, EXPLAIN_MS, () => this.#explain(entry));
     this.#submit(entry);
     return await caller.promise;
   }
@@ -281,12 +283,22 @@ export class Runner {
     this.#close(entry);
   }
 
+  #explain(entry: Entry): void {
+    const { text, isFinal } = this.#whySilent(entry);
+    if (!isFinal) this.#parts.reporter.delayed(entry, text);
+    this.#after(entry, ANSWER_MS - EXPLAIN_MS, () => this.#onSilence(entry));
+  }
+
+  #whySilent(entry: Entry): BlockedReason {
+    const { options } = this.#parts;
+    return this.blockedReason(claimOf(options, entry).atMostOnce) ?? unanswered(options);
+  }
+
   /** A call has had no decision for a while. */
   #onSilence(entry: Entry): void {
-    const { runtime, options, reporter } = this.#parts;
+    const { runtime, reporter } = this.#parts;
     const { since = 0, isHurried = false } = entry.waiting ?? {};
-    const blockedReason =
-      this.blockedReason(claimOf(options, entry).atMostOnce) ?? unanswered(options);
+    const blockedReason = this.#whySilent(entry);
     const isOver = blockedReason.isFinal || runtime.clock.now() - since >= WAIT_MS;
     if (isOver || entry.start === undefined || this.#drained !== undefined) {
       const isDrained = !isOver && this.#drained !== undefined;
