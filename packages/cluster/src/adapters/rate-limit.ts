@@ -111,6 +111,9 @@ class RateLimitStore implements LimitMethods {
     const id = wireKey(key);
     // A counter at 0 ignores a decrement, so the hit has to arrive first.
     if (this.#escrow !== undefined) await this.#escrow.spender.settle(id);
+    if ((await this.#counters.decrement(id)) || this.#escrow === undefined) return;
+    // Another member may have allowed the hit.
+    await this.#escrow.settleEverywhere(id);
     await this.#counters.decrement(id);
   }
 

@@ -63,9 +63,9 @@ export class ShardedClient {
     return this.#checked(id, count);
   }
 
-  /** Takes back one hit, unless the counter is at 0. */
-  async decrement(id: string): Promise<void> {
-    await this.#read(id, { type: 'decrement' });
+  /** Takes back one hit, unless the counter is at 0. Returns whether it has. */
+  async decrement(id: string): Promise<boolean> {
+    return Array.isArray(await this.#read(id, { type: 'decrement' }));
   }
 
   /** Under a condition, `undefined` deletes the key. @throws {MapValueError} @throws {MapLimitError} */

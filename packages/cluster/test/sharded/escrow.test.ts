@@ -112,6 +112,16 @@ test('an unsettled hit can be read and taken back', async () => {
   expect(await run(second.get('ann'))).toMatchObject({ totalHits: 1 });
 });
 
+test('a hit that is unsettled on one member can be taken back on another', async () => {
+  const { world, owner, second, third, hit, run, allowedOf } = await setUp();
+  for (const other of [owner, third]) {
+    await hit(second);
+    await run(other.decrement('ann'));
+  }
+  await world.runtime.runFor(100);
+  expect(await allowedOf(150)).toBe(100);
+});
+
 test('a new member learns which keys are used up', async () => {
   const { world, open, warmUp, allowedOf } = await setUp();
   expect(await allowedOf(150)).toBe(100);

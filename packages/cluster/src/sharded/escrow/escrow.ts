@@ -19,7 +19,7 @@ const KEYS_PER_TURN = 2000;
 type Request =
   /** Close this key, and settle it. */
   | readonly [type: 'recall', key: string, leftMs: number]
-  /** Settle this key or all keys, which are about to be reset. */
+  /** Settle this key or all keys, whose counts are about to go down. */
   | readonly [type: 'reset', key?: string]
   /** Settle all keys. Answer: true, if the receiver has this view and these terms. */
   | readonly [type: 'settle', digest: number, limit: number, windowMs: number]
@@ -79,7 +79,7 @@ export class Escrow {
     if (this.#hasShareOf(key)) this.spender.learn(key, count);
   }
 
-  /** Call it before a reset, which would otherwise miss the unsettled hits. Never rejects. @param key undefined: all keys */
+  /** For a reset or a decrement, which would otherwise miss the unsettled hits. Never rejects. @param key undefined: all keys */
   settleEverywhere(key?: string): Promise<unknown> {
     return this.#askAll(key === undefined ? ['reset'] : ['reset', key]);
   }
