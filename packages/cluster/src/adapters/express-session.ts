@@ -3,11 +3,10 @@ import type { Session, SessionData, Store } from 'express-session';
 import type { Cluster } from '../api.ts';
 import { checkCluster, checkOptions, MAX_TTL_MS, TTL_RULE } from '../arguments.ts';
 import { ClusterOptionsError, MapValueError } from '../errors.ts';
-import { LeasedMap } from '../maps/leased-map.ts';
-import type { MapReplica } from '../maps/replica.ts';
-import { contextOf, type FeatureContext } from '../peers/context.ts';
+import { contextOf } from '../peers/context.ts';
 import { expressSession } from './node-session-classes.ts';
 import { copyOf, isSameCookie, MIN_DRIFT_MS, type SessionCookie } from './session-cookie.ts';
+import { type SessionMap, type SessionMaps, type Soon, sessionMaps } from './session-maps.ts';
 import { Revocations } from './session-revocations.ts';
 import type { DefaultSession, ExpressSessionStore, SessionMethods } from './store-types.ts';
 
@@ -57,43 +56,41 @@ export function sessionStore<Data = DefaultSession>(
   });
   if (error !== undefined) throw new ClusterOptionsError(`sessionStore: ${error}`);
   // Of a session, the store reads only the cookie, if there is one.
-  return new ClusterSessions(
-    contextOf(cluster, 'sessionStore'),
-    options as SessionStoreOptions,
-  ) as SessionStore<Data>;
+  return new ClusterSessions(cluster, options as SessionStoreOptions) as SessionStore<Data>;
 }
 
 type Callback<T> = (error: unknown, result?: T) => void;
 
-interface SessionContext extends FeatureContext {
-  readonly maps: MapReplica;
-}
-
-/** A result, or the promise of it. Each request passes here, and an async function would make promises that it seldom needs. */
-type Soon<T> = T | Promise<T>;
-
 class ClusterSessions extends expressSession.Store {
   readonly #runtime: Runtime;
-  readonly #maps: MapReplica;
+  readonly #maps: SessionMaps;
   readonly #log: LimitedLog;
-  readonly #sessions: LeasedMap<SessionData>;
+  readonly #sessions: SessionMap<SessionData>;
   readonly #revocations: Revocations | undefined;
   /** A tombstone would lose to a later save. These entries hide the session whatever is saved. */
-  readonly #destroyed: LeasedMap<true>;
+  readonly #destroyed: SessionMap<true>;
   readonly #ttlMs: number;
   /** Session objects that were in the store before, with the cookie that they had there. Any other one starts a new session, even under a destroyed id. */
   readonly #stored = new WeakMap<object, SessionCookie | undefined>();
 
-  constructor({ runtime, members, maps }: SessionContext, options: SessionStoreOptions) {
+  constructor(cluster: Cluster, options: SessionStoreOptions) {
     super();
     const { name = 'express-session', ttlMs = DAY_MS, userOf } = options;
+    const { runtime } = cluster.kv;
+    const [destroyed, revoked] = [`${name}:destroyed`, `${name}:revoked`];
+    const maps = sessionMaps(cluster, [name, destroyed, ...(userOf ? [revoked] : [])]);
     this.#runtime = runtime;
     this.#maps = maps;
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
-    this.#sessions = new LeasedMap(maps, name);
-    this.#destroyed = new LeasedMap(maps, `${name}:destroyed`);
+    this.#sessions = maps.open(name);
+    this.#destroyed = maps.open(destroyed);
     this.#revocations =
-      userOf && new Revocations(new LeasedMap(maps, `${name}:revoked`), members.writeClock, userOf);
+      userOf &&
+      new Revocations(
+        maps.open(revoked),
+        contextOf(cluster, 'sessionStore').members.writeClock,
+        userOf,
+      );
     this.#ttlMs = ttlMs;
   }
 
@@ -144,8 +141,7 @@ class ClusterSessions extends expressSession.Store {
 
   /** Writes need the lease too: one that is stamped without knowing the last version could lose to it. */
   #leased<T>(work: () => Soon<T>): Soon<T> {
-    const awaited = this.#maps.leasing();
-    return awaited === undefined ? work() : awaited.then(work);
+    return this.#maps.read(work);
   }
 
   #live(id: string): SessionData | undefined {
@@ -213,7 +209,7 @@ class ClusterSessions extends expressSession.Store {
     const ttlMs = Math.max(1, this.#ttlOf(session));
     const shiftMs = Math.abs(ttlMs - this.#sessions.leftMs(id));
     if (shiftMs < Math.min(MAX_TOUCH_MS, ttlMs * TOUCH_SHARE)) return undefined;
-    const touch = (): void => this.#sessions.touch(id, ttlMs);
+    const touch = (): Soon<void> => this.#sessions.touch(id, ttlMs);
     return this.#maps.loading()?.then(touch) ?? touch();
   }
 
@@ -242,7 +238,7 @@ class ClusterSessions extends expressSession.Store {
     const all = await this.#leased(() => this.#all());
     // In slices, so that the event loop continues and no wait for the replicas grows with the number of sessions.
     while (all.length > 0)
-      await this.#leased(() => Promise.all(all.splice(-1000).map(([id]) => this.#destroy(id))));
+      await Promise.all(all.splice(-1000).map(([id]) => this.#leased(() => this.#destroy(id))));
   }
 
   #ttlOf(session: Partial<SessionData>): number {

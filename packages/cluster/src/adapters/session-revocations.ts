@@ -1,8 +1,8 @@
 import type { SessionData } from 'express-session';
 import { kindOf } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
-import type { LeasedMap } from '../maps/leased-map.ts';
 import type { WriteClock } from '../members/write-clock.ts';
+import type { SessionMap } from './session-maps.ts';
 
 /** The field of a stored session that says when its user logged in. The program does not see it. */
 const SINCE = '@ml/since';
@@ -14,11 +14,11 @@ type UserOf = (session: SessionData) => string | number | undefined;
 
 /** Ends all sessions of a user with one write: the time before which that user's logins no longer count. */
 export class Revocations {
-  readonly #revokedAt: LeasedMap<number>;
+  readonly #revokedAt: SessionMap<number>;
   readonly #clock: WriteClock;
   readonly #userOf: UserOf;
 
-  constructor(revokedAt: LeasedMap<number>, clock: WriteClock, userOf: UserOf) {
+  constructor(revokedAt: SessionMap<number>, clock: WriteClock, userOf: UserOf) {
     this.#revokedAt = revokedAt;
     this.#clock = clock;
     this.#userOf = userOf;

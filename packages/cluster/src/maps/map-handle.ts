@@ -31,6 +31,7 @@ export class MapHandle<T> implements ClusterMap<T> {
     this.#warnings = warnings;
     this.#name = String(name);
     this.#schema = schema;
+    replica.handles.set(this, this.#name);
   }
 
   async get(key: string): Promise<T | undefined> {
@@ -44,6 +45,11 @@ export class MapHandle<T> implements ClusterMap<T> {
     const loading = this.#replica.loading();
     if (loading !== undefined) await loading;
     return isKey(key) && this.#replica.get(this.#name, String(key)) !== undefined;
+  }
+
+  /** For a session store behind a wrapper, or of release 0.1.0: the time that a key has left. 0 if it has no value. */
+  leftMs(key: string): number {
+    return this.#replica.leftMs(this.#name, String(key));
   }
 
   async size(): Promise<number> {

@@ -47,6 +47,8 @@ export interface MapReplicaOptions extends FeatureContext {
 export class MapReplica {
   readonly feed: ChangeFeed = new ChangeFeed();
   readonly persistence: Persistence | undefined;
+  /** The name behind each object that `cluster.map()` has returned. */
+  readonly handles: WeakMap<object, string> = new WeakMap();
   readonly #options: MapReplicaOptions;
   readonly #runtime: Runtime;
   readonly #log: LimitedLog;

@@ -40,13 +40,18 @@ export function attachContext<Context extends FeatureContext>(context: Context):
   Object.defineProperty(context.kv, CONTEXT, { value: context });
 }
 
+/** Undefined for a test double. The context of an earlier release lacks what came later. */
+export function findContext<Context>(cluster: { readonly kv: object }): Context | undefined {
+  return Object(cluster.kv)[CONTEXT];
+}
+
 /** For adapters. @param where the function that needs it @throws {ClusterOptionsError} */
 export function contextOf<Context extends FeatureContext>(
   cluster: { readonly kv: object },
   where: string,
 ): Context {
   checkCluster(where, cluster);
-  const context: Context | undefined = Object(cluster.kv)[CONTEXT];
+  const context = findContext<Context>(cluster);
   if (context !== undefined) return context;
   throw new ClusterOptionsError(
     `${where}: pass the result of await joinCluster(), from the same version of @ml/cluster`,
