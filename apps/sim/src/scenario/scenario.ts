@@ -5,7 +5,6 @@ import type * as z from 'zod';
 import { type Assertion, parseAssertion } from '../checks/assertion.ts';
 import { problemText, ScenarioError, type ScenarioFault, SimUsageError } from '../errors.ts';
 import { versionProblem } from '../file-version.ts';
-import { type NodeConfig, withNested } from '../legacy/first-release.ts';
 import { type SimConfig, simSection } from '../world/servers/config.ts';
 import { allowedKeys } from './allowed-keys.ts';
 import { idleEntries } from './check-effects.ts';
@@ -37,7 +36,7 @@ export interface Scenario {
   readonly source?: string;
   readonly text: ScenarioText;
   /** The configuration that all nodes have in common. */
-  readonly config: NodeConfig;
+  readonly config: SimConfig;
   readonly assertions: readonly Assertion[];
 }
 
@@ -154,7 +153,7 @@ function read(
     name,
     source: name,
     text: parsed.data,
-    config: withNested(checkedConfig(name, parsed.data)),
+    config: checkedConfig(name, parsed.data),
     assertions: parsed.data.assert.map(parseAssertion),
   };
   return { scenario, placed };
