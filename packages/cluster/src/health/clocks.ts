@@ -19,7 +19,7 @@ export class Clocks {
   readonly #offsets = new Map<string, { readonly low: number; readonly high: number }>();
 
   constructor(context: FeatureContext) {
-    const { runtime, messages, metrics, signal } = context;
+    const { runtime, metrics, signal } = context;
     const { clock } = runtime;
     this.#context = context;
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
@@ -27,6 +27,11 @@ export class Clocks {
       feature: 'clocks',
       topic: TOPIC,
       hello: () => clock.now(),
+      answer: (sentAt, from) => {
+        // A message without data says that the sender's clock was stepped.
+        if (typeof sentAt !== 'number') this.#peers.probe(from.id);
+        return [Number(sentAt), clock.unixMs()];
+      },
       versionOf: (answer, id) => {
         const [sentAt, unixMs] = Array.isArray(answer) ? answer.map(Number) : [];
         this.#offsets.set(id, {
@@ -40,11 +45,6 @@ export class Clocks {
       if (type === 'removed') this.#offsets.delete(peer.id);
       const problem = type === 'identified' ? this.problem : undefined;
       if (problem !== undefined) this.#log.warn({ problem }, 'the clocks of the members disagree');
-    });
-    // A message without data says that the sender's clock was stepped.
-    messages.handle(TOPIC, (sentAt, from) => {
-      if (typeof sentAt !== 'number') this.#peers.probe(from.id);
-      return [Number(sentAt), clock.unixMs()];
     });
     metrics.gauge({
       name: 'ml_cluster_clock_skew_seconds',

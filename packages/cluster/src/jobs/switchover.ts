@@ -61,6 +61,7 @@ export class Switchover {
       feature: 'jobs',
       topic: HANDSHAKE_TOPIC,
       hello: () => ({ mode, ...this.#bridge?.hello }),
+      answer: (data, from) => this.#answer(data, from),
       versionOf: (answer) => this.#learn(answer),
     });
     this.peers.watch((change) => this.#onChange(change));
@@ -82,8 +83,6 @@ export class Switchover {
   }
 
   start(): void {
-    // It stays after a leave: without a handler, this process would seem never to have run jobs.
-    this.#context.messages.handle(HANDSHAKE_TOPIC, (data, from) => this.#answer(data, from));
     this.#after(HANDSHAKE_MS, () => {
       this.#isStarting = false;
     });

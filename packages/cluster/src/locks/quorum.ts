@@ -29,10 +29,14 @@ export class LockQuorum implements LockArbiter {
       { ...selfOf(context), voters, needsProof: false, leaseMs, random },
       timeOf(context),
     );
-    const peers = new PeerSet<number>(context, {
+    const peers: PeerSet<number> = new PeerSet(context, {
       feature: 'locks',
       topic: HANDSHAKE_TOPIC,
       hello: () => VERSION,
+      answer: (version, from) => {
+        if (peers.get(from.id) !== undefined) peers.admit(from, Number(version));
+        return VERSION;
+      },
       versionOf: Number,
     });
     this.#core = core;
@@ -49,10 +53,6 @@ export class LockQuorum implements LockArbiter {
       onFlush: () => {
         for (const event of core.takeEvents()) onEvent(event);
       },
-    });
-    context.messages.handle(HANDSHAKE_TOPIC, (version, from) => {
-      if (peers.get(from.id) !== undefined) peers.admit(from, Number(version));
-      return VERSION;
     });
     peers.start();
     this.#driver.updateView();

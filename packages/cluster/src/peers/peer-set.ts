@@ -2,12 +2,12 @@ import { BoundedMap, MlError, sleep } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import type { ClusterEvent, ClusterMember } from '../members/members.ts';
 import { isUnhandled } from '../messages/handlers.ts';
-import type { RequestOptions } from '../messages/messages.ts';
+import type { MessageHandler, RequestOptions } from '../messages/messages.ts';
 import type { FeatureContext } from './context.ts';
 
 const PROBE_RETRY_MS = 250;
 /** How long a process stays a peer although gossip does not know it. */
-const STRANGER_MS = 30_000;
+const UNANNOUNCED_MS = 30_000;
 /** Members that were declared dead and may return. Beyond this, the earliest are forgotten. */
 const MAX_LOST = 1024;
 
@@ -15,9 +15,11 @@ const MAX_LOST = 1024;
 export interface Handshake<Version> {
   /** Names the feature's bridge. */
   readonly feature: string;
-  /** A member runs the feature if it has a handler for this topic. That handler calls `admit` or `probe`. */
+  /** A member runs the feature if it has a handler for this topic. */
   readonly topic: string;
   readonly hello: () => unknown;
+  /** The handler of the topic. A member that asks runs the feature itself, so it calls `admit` or `probe`. */
+  readonly answer: MessageHandler;
   /** Reads the answer to `hello`. If it throws, the member is asked again. */
   readonly versionOf: (answer: unknown, id: string) => Version;
 }
@@ -58,7 +60,10 @@ export class PeerSet<Version> {
   #isStarted: boolean = false;
   #changedAt = 0;
 
+  /** @throws {HandlerExistsError} if this process runs the feature already */
   constructor(context: FeatureContext, handshake: Handshake<Version>) {
+    // It stays after a leave: without a handler, this process would seem never to have run the feature.
+    context.messages.handle(handshake.topic, handshake.answer);
     this.#context = context;
     this.#handshake = handshake;
     context.members.watch((change) => {
@@ -70,7 +75,7 @@ export class PeerSet<Version> {
     });
   }
 
-  /** Probes all members, present and future. Register the handler of the handshake first. */
+  /** Probes all members, present and future. */
   start(): void {
     this.#isStarted = true;
     for (const member of this.#context.members.members) this.#onJoin(member);
@@ -170,7 +175,7 @@ export class PeerSet<Version> {
     this.#notify({ type: 'added', peer });
     this.#lost.delete(id);
     if (peer.address === '') {
-      sleep(runtime, STRANGER_MS, { signal }).then(
+      sleep(runtime, UNANNOUNCED_MS, { signal }).then(
         () => this.#removeIfUnannounced(peer),
         (_stopped) => {},
       );

@@ -51,6 +51,11 @@ export class Channels {
       feature: 'channels',
       topic: TOPIC.hello,
       hello: () => VERSION,
+      answer: (_version, from) => {
+        if (this.#isStarted) this.#peers.admit(from, VERSION);
+        for (const change of this.#all()) void this.#tell(from, change);
+        return VERSION;
+      },
       versionOf: Number,
     });
     this.#peers.watch((change) => this.#onPeer(change));
@@ -59,11 +64,6 @@ export class Channels {
         return;
       if (this.#peers.get(change.from.id) !== undefined) this.#unsure.add(change.from.id);
       this.#peers.probe(change.from.id);
-    });
-    messages.handle(TOPIC.hello, (_version, from) => {
-      if (this.#isStarted) this.#peers.admit(from, VERSION);
-      for (const change of this.#all()) void this.#tell(from, change);
-      return VERSION;
     });
     messages.handle(TOPIC.change, (data, from) => {
       if (isChange(data)) this.#onChange(data as Change, from);

@@ -1,6 +1,6 @@
 import { isRecord, onAbort } from '@ml/runtime';
 import type { ClusterMember } from '../members/members.ts';
-import { type PeerChange, PeerSet } from '../peers/peer-set.ts';
+import type { PeerChange, PeerSet } from '../peers/peer-set.ts';
 import { Capacity } from './capacity.ts';
 import { Rebalance } from './core/rebalance.ts';
 import type { Status } from './core/status.ts';
@@ -21,6 +21,8 @@ const PARTITION_MS = 3_600_000;
 export interface ShardPeersOptions {
   readonly context: StoreContext;
   readonly topic: string;
+  /** The members that have the store, with the version of their protocol. */
+  readonly set: PeerSet<number>;
   readonly backups: number;
   readonly table: Table;
   /** The view or its state may have changed. */
@@ -53,12 +55,7 @@ export class ShardPeers {
       backups,
       allAwaitedBytes: () => context.stores.awaitedBytes,
     });
-    this.set = new PeerSet<number>(context, {
-      feature: 'sharded',
-      topic,
-      hello: () => [],
-      versionOf: (answer) => Number(Object(answer)[0]) || 1,
-    });
+    this.set = options.set;
   }
 
   start(): void {

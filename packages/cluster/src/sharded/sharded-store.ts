@@ -1,5 +1,6 @@
 import { LimitedLog, TimeoutError } from '@ml/runtime';
 import type { ClusterMember } from '../members/members.ts';
+import { PeerSet } from '../peers/peer-set.ts';
 import { Backups } from './backups.ts';
 import { Batches, type BatchServer } from './batches.ts';
 import { REPEAT_LIMIT_MS } from './core/completions.ts';
@@ -95,14 +96,19 @@ export class ShardedStore implements HostedStore, BatchServer {
     const { name, backups, countsOnce = false, keyOf = String } = options;
     const topic = `@ml/${name}`;
     const topics = topicsOf(topic);
-    messages.handle(
+    // It throws if the name is taken, so it comes before the table takes its part of the memory budget.
+    const set = new PeerSet<number>(context, {
+      feature: 'sharded',
       topic,
-      (data, from) => this.#bridge?.serve(data, from) ?? peers.onProbe(from.id),
-    );
+      hello: () => [],
+      answer: (data, from) => this.#bridge?.serve(data, from) ?? this.peers.onProbe(from.id),
+      versionOf: (answer) => Number(Object(answer)[0]) || 1,
+    });
     const table = tableOf(context, options, (id, entry) => this.escrow?.gate.onExpired(id, entry));
     const peers = new ShardPeers({
       context,
       topic,
+      set,
       backups,
       table,
       onChange: () => this.#onChange(),
@@ -140,7 +146,7 @@ export class ShardedStore implements HostedStore, BatchServer {
     messages.handle(topics.all, (data) =>
       Array.isArray(data) ? this.serveAll(data[0], data[1]) : REFUSED,
     );
-    this.#bridge = peers.set.bridge<ShardedBridgeTarget, ShardedBridge>({ context, store: this });
+    this.#bridge = set.bridge<ShardedBridgeTarget, ShardedBridge>({ context, store: this });
     context.stores.add(this);
     peers.start();
   }

@@ -58,11 +58,11 @@ export class Servers {
     this.#topic = topic;
     this.#listener = listener;
     this.#log = new LimitedLog(context.runtime, { intervalMs: LOG_INTERVAL_MS });
-    context.messages.handle(topic, (data, from) => this.#receive(data, from));
     const peers = new PeerSet<number>(context, {
       feature: 'socket.io',
       topic,
       hello: () => pack({ type: TYPE.hello, nsp: '' }),
+      answer: (data, from) => this.#receive(data, from),
       versionOf: (answer) => (answer === TYPE.hello ? VERSION : 1),
     });
     this.#peers = peers;

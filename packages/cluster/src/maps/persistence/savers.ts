@@ -70,11 +70,11 @@ export class Savers {
       feature: 'persist',
       topic: STATE_TOPIC,
       hello: () => [],
+      answer: (_data, from) => {
+        this.#peers.admit(from, VERSION);
+        return state();
+      },
       versionOf: () => VERSION,
-    });
-    context.messages.handle(STATE_TOPIC, (_data, from) => {
-      this.#peers.admit(from, VERSION);
-      return state();
     });
     context.messages.handle(FLUSH_TOPIC, async (data) => {
       await flush(Array.isArray(data) && data[0] === true);

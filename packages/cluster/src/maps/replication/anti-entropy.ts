@@ -34,7 +34,6 @@ export class AntiEntropy {
     this.#table = table;
     this.#links = links;
     const { tree } = table;
-    links.handle(TOPIC.root, () => tree.root);
     links.handle(TOPIC.branches, () => tree.branches());
     links.handle(TOPIC.leaves, (body) => countsOf(body, FAN_OUT).map((at) => tree.leavesOf(at)));
     links.handle(TOPIC.items, (body) => this.#itemsFor(body));

@@ -1,5 +1,6 @@
 import type { ClusterMember } from '../../members/members.ts';
 import type { WriteClock } from '../../members/write-clock.ts';
+import type { MessageHandler } from '../../messages/messages.ts';
 import type { FeatureContext } from '../../peers/context.ts';
 import { type Peer, type PeerChange, PeerSet } from '../../peers/peer-set.ts';
 import { type Envelope, envelopeOf, type Phase, TOPIC, type Topic, VERSION } from './protocol.ts';
@@ -30,6 +31,8 @@ export interface LinksOptions {
   readonly clock: WriteClock;
   /** The phase of this member. */
   readonly phase: () => Phase;
+  /** The root hash of its copy, which is also the answer to the handshake. */
+  readonly root: () => number;
   readonly onAdded: (link: Link) => void;
   readonly onRemoved: () => void;
   /** A member with a copy of its own was heard after `apartMs` without contact. */
@@ -50,6 +53,7 @@ export class Links {
       feature: 'maps',
       topic: TOPIC.root,
       hello: () => this.#seal(),
+      answer: this.#handlerOf(options.root),
       versionOf: () => VERSION,
     });
     this.peers.watch((change) => this.#onChange(change));
@@ -63,14 +67,8 @@ export class Links {
     return this.#links.values();
   }
 
-  /** Whoever asks gets a link at once, so that it gets every write that the answer lacks. */
   handle(topic: Topic, answer: (body: unknown, from: Link) => unknown): void {
-    this.#options.context.messages.handle(topic, (data, member) => {
-      const envelope = envelopeOf(data);
-      const link = this.#linkTo(member);
-      const body = answer(this.#open(link, envelope), link);
-      return body instanceof Promise ? body.then((each) => this.#seal(each)) : this.#seal(body);
-    });
+    this.#options.context.messages.handle(topic, this.#handlerOf(answer));
   }
 
   /** @throws as `Cluster.request`, and {TypeError} for a malformed answer */
@@ -96,6 +94,16 @@ export class Links {
     const link = this.#links.get(member.id);
     if (link === undefined) throw new RangeError('the maps of this member are closed');
     return link;
+  }
+
+  /** Whoever asks gets a link at once, so that it gets every write that the answer lacks. */
+  #handlerOf(answer: (body: unknown, from: Link) => unknown): MessageHandler {
+    return (data, member) => {
+      const envelope = envelopeOf(data);
+      const link = this.#linkTo(member);
+      const body = answer(this.#open(link, envelope), link);
+      return body instanceof Promise ? body.then((each) => this.#seal(each)) : this.#seal(body);
+    };
   }
 
   #onChange({ type, peer }: PeerChange<number>): void {

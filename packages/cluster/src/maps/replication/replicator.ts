@@ -93,6 +93,7 @@ export class Replicator {
       context,
       clock,
       phase: () => this.#phase,
+      root: () => table.tree.root,
       onAdded: (link) => this.#onAdded(link),
       onRemoved: () => this.leases.onLinksChanged(),
       onReunited: (link, apartMs) => this.#onReunited(link, apartMs),
