@@ -29,8 +29,15 @@ export class MemberGoneError extends MlError<'ML_CLUSTER_MEMBER_GONE'> {
 
 /** The receiver has no handler for the topic, or its handler threw; the message is then that of the handler's error. */
 export class RemoteError extends MlError<'ML_CLUSTER_REMOTE'> {
-  constructor(message: string, options?: ErrorOptions) {
+  /** `no-handler`: nothing has run, so another member may be asked. `failed`: the request may have taken effect. */
+  readonly reason: 'no-handler' | 'failed';
+
+  constructor(
+    message: string,
+    options?: ErrorOptions & { readonly reason?: RemoteError['reason'] },
+  ) {
     super('ML_CLUSTER_REMOTE', message, options);
+    this.reason = options?.reason ?? 'failed';
   }
 }
 

@@ -9,6 +9,7 @@ import {
   MessageDataError,
   RemoteError,
 } from '../src/index.ts';
+import { remoteError } from '../src/messages/failure.ts';
 import { changedWrites } from './support/changed-transport.ts';
 import { World } from './support/world.ts';
 
@@ -50,6 +51,25 @@ test('a request fails with what went wrong', async () => {
   await expect(request('wait')).rejects.toThrow(TimeoutError);
   await expect(request('wait', () => {})).rejects.toThrow(MessageDataError);
   expect(() => b.cluster.handle('wait', () => {})).toThrow(HandlerExistsError);
+});
+
+test('a missing handler is told from a handler that passes on such an error', async () => {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b']);
+  b.cluster.handle('forward', () => b.cluster.request(a.cluster.self, 'unknown', 1));
+  for (const { cluster } of [a, b]) {
+    const request = (topic) => world.runtime.settle(cluster.request(b.cluster.self, topic, 1));
+    await expect(request('unknown')).rejects.toMatchObject({ reason: 'no-handler' });
+    await expect(request('forward')).rejects.toMatchObject({
+      reason: 'failed',
+      message: expect.stringContaining('no handler'),
+    });
+  }
+});
+
+test('the failure of a member that sends no status is told by its text', () => {
+  expect(remoteError('the member has no handler for "x"', undefined).reason).toBe('no-handler');
+  expect(remoteError('no such customer', undefined).reason).toBe('failed');
 });
 
 test('an error with a very long message arrives, too', async () => {

@@ -34,7 +34,7 @@ export const FRAME = {
   request: 5,
   /** Number of the request, and data. */
   answer: 6,
-  /** Number of the request, and why there is no answer. */
+  /** Number of the request, and why there is no answer: as text, and as a status. */
   failure: 7,
   /** Asks for a welcome, to find out whether the connection still works. */
   check: 8,

@@ -1,12 +1,11 @@
-import { Deferred, type LimitedLog, MlError } from '@ml/runtime';
-import { HandlerExistsError, RemoteError } from '../errors.ts';
+import { Deferred, type LimitedLog } from '@ml/runtime';
+import { HandlerExistsError } from '../errors.ts';
 import type { ClusterMember } from '../members/members.ts';
+import { NoHandlerError } from './failure.ts';
 import type { MessageHandler } from './messages.ts';
 
 /** Messages and requests that wait for a handler after the start. When more come, none waits any longer. */
 const MAX_AWAITING = 1000;
-/** Part of the wire format: a failure frame has no code, only this text. */
-const NO_HANDLER = 'has no handler for';
 
 /** The handlers of this process, by topic. What arrives just after the start waits until its handler is set. */
 export class Handlers {
@@ -65,9 +64,7 @@ export class Handlers {
     if (handler !== undefined) return handler(data, from);
     return this.#lateHandler(topic).then((late) => {
       if (late !== undefined) return late(data, from);
-      throw new RemoteError(
-        `the member ${NO_HANDLER} ${JSON.stringify(topic)}; call handle() in all processes`,
-      );
+      throw new NoHandlerError(topic);
     });
   }
 
@@ -113,11 +110,6 @@ export class Handlers {
     await awaited.promise;
     return this.#handlers.get(topic);
   }
-}
-
-/** Whether a request has failed because the member has no handler for its topic. */
-export function isUnhandled(error: unknown): boolean {
-  return MlError.is(error, 'ML_CLUSTER_REMOTE') && error.message.includes(NO_HANDLER);
 }
 
 /**

@@ -1,7 +1,6 @@
 import type { Registerer } from '@ml/metrics';
 import {
   abortReason,
-  errorMessage,
   LimitedLog,
   MlError,
   type Runtime,
@@ -25,14 +24,13 @@ import type { DialResult, Endpoint } from '../members/endpoint.ts';
 import type { ClusterMember } from '../members/members.ts';
 import type { LeaveReason, Links, Membership } from '../members/membership.ts';
 import { DataWarnings } from './data-warnings.ts';
+import { failureOf, remoteError } from './failure.ts';
 import { Handlers, isThenable } from './handlers.ts';
 import type { MessageHandler, MulticastOptions, RequestOptions } from './messages.ts';
 import { type MessageMetrics, messageMetrics } from './metrics.ts';
 import { describeRequest, PendingRequests } from './pending-requests.ts';
 import { TurnEnd } from './turn-end.ts';
 
-/** Longer error messages are truncated. */
-const MAX_REASON_LENGTH = 10_000;
 /** Requests of others that are being answered. More are refused. */
 const MAX_REQUESTS = 10_000;
 /** How long messages wait for a handler that is set after the start. */
@@ -255,7 +253,7 @@ export class Messenger implements Links {
       .then((answer) => this.#data.copyOf(topic, answer))
       .then(
         (answer) => take()?.resolve(answer),
-        (cause: unknown) => take()?.reject(new RemoteError(reasonOf(cause), { cause })),
+        (cause: unknown) => take()?.reject(remoteError(...failureOf(cause), { cause })),
       )
       .then(() => {
         this.#runningOwnRequests -= 1;
@@ -297,7 +295,7 @@ export class Messenger implements Links {
         return;
       case FRAME.failure:
         if (typeof first !== 'number' || typeof second !== 'string') return;
-        this.#pending.take(first, from.id)?.reject(new RemoteError(second));
+        this.#pending.take(first, from.id)?.reject(remoteError(second, third));
         return;
       case FRAME.lost:
         if (typeof first !== 'number') return;
@@ -330,7 +328,7 @@ export class Messenger implements Links {
       const parts = answer === undefined ? [number] : [number, answer];
       frame = valueFrame(FRAME.answer, parts, this.#data.onLoss(topic));
     } catch (error) {
-      frame = valueFrame(FRAME.failure, [number, reasonOf(error)]);
+      frame = valueFrame(FRAME.failure, [number, ...failureOf(error)]);
     }
     this.#runningRequests -= 1;
     this.#send(from.id, frame);
@@ -357,8 +355,4 @@ function checkReceiver(method: string, to: ClusterMember | undefined): void {
 
 function isListOfStrings(value: unknown): value is readonly string[] {
   return Array.isArray(value) && value.every((item) => typeof item === 'string');
-}
-
-function reasonOf(error: unknown): string {
-  return errorMessage(error).slice(0, MAX_REASON_LENGTH);
 }

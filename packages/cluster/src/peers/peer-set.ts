@@ -1,7 +1,7 @@
 import { BoundedMap, MlError, sleep } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import type { ClusterEvent, ClusterMember } from '../members/members.ts';
-import { isUnhandled } from '../messages/handlers.ts';
+import { isUnhandled } from '../messages/failure.ts';
 import type { MessageHandler, RequestOptions } from '../messages/messages.ts';
 import type { FeatureContext } from './context.ts';
 

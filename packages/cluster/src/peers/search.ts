@@ -3,7 +3,7 @@ import { errorMessage, type Random, sleep } from '@ml/runtime';
 import { formatAddress, parseAddress } from '@ml/transport';
 import { SEARCH_LIMIT_MS } from '../base/readiness.ts';
 import { type AddressProbe, identify } from '../connections/identify.ts';
-import { isUnhandled } from '../messages/handlers.ts';
+import { isUnhandled } from '../messages/failure.ts';
 import { isAlone } from './alone.ts';
 import type { FeatureContext } from './context.ts';
 

@@ -1,5 +1,5 @@
 import { Deferred, sleep } from '@ml/runtime';
-import { isUnhandled } from '../../messages/handlers.ts';
+import { isUnhandled } from '../../messages/failure.ts';
 import type { FeatureContext } from '../../peers/context.ts';
 import { LeaseGrants } from '../core/lease-grants.ts';
 import { ReadLease } from '../core/read-lease.ts';

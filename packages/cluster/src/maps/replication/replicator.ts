@@ -8,7 +8,7 @@ import {
   untilAborted,
 } from '@ml/runtime';
 import type { WriteClock } from '../../members/write-clock.ts';
-import { isUnhandled } from '../../messages/handlers.ts';
+import { isUnhandled } from '../../messages/failure.ts';
 import type { FeatureContext } from '../../peers/context.ts';
 import type { Search } from '../../peers/search.ts';
 import type { Chronicle } from '../chronicle.ts';
