@@ -29,11 +29,26 @@ export function createApp(cluster: Cluster, sessionSecret: string): Express {
   app.use(session({ store, secret: sessionSecret, resave: false, saveUninitialized: false }));
   // A real service would count by user or by IP: a client can always start a new session.
   const keyGenerator = (request: express.Request): string => request.sessionID;
+  // With escrow, most hits of the general limit need no round trip. Its remaining hits lag, so it sends no headers.
+  const general = rateLimitStore(cluster, { name: 'general', escrow: true });
   app.use(
-    rateLimit({ store: rateLimitStore(cluster), windowMs: 3_600_000, limit: 10_000, keyGenerator }),
+    rateLimit({
+      store: general,
+      windowMs: 60_000,
+      limit: 6000,
+      legacyHeaders: false,
+      keyGenerator,
+    }),
   );
+  // Clients plan by what is left of their quota, so each of its hits is counted at once.
+  const quota = rateLimit({
+    store: rateLimitStore(cluster),
+    windowMs: 3_600_000,
+    limit: 10_000,
+    keyGenerator,
+  });
 
-  app.get('/', (request, response) => {
+  app.get('/', quota, (request, response) => {
     request.session.visits = (request.session.visits ?? 0) + 1;
     response.json({ visits: request.session.visits, replica: cluster.self.id });
   });
