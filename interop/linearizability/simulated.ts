@@ -1,6 +1,6 @@
 import { Deferred, type Random, seededRandom } from '@ml/runtime';
 import { contextOf } from '../../packages/cluster/src/peers/context.ts';
-import { Fleet, type Process } from '../../packages/cluster/test/jobs/fleet.ts';
+import { Fleet, type Process } from '../../packages/cluster/test/support/fleet.ts';
 import { DialFirewall } from '../../packages/cluster/test/support/dial-firewall.ts';
 import type { Call, History } from './history.ts';
 import { Workload, withReleases } from './workload.ts';

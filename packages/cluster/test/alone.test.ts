@@ -1,6 +1,6 @@
 import { seededRandom, sleep } from '@ml/runtime';
 import { describe, expect, test } from 'vitest';
-import { Fleet } from './jobs/fleet.ts';
+import { Fleet } from './support/fleet.ts';
 import { World, warningsOf } from './support/world.ts';
 
 const LOCAL = [7946, 7947, 7948].map((port) => `127.0.0.1:${port}`);

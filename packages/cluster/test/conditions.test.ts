@@ -4,7 +4,7 @@ import Keyv from 'keyv';
 import { describe, expect, test } from 'vitest';
 import { keyvStore } from '../src/adapters/keyv.ts';
 import { Interval } from '../src/jobs/interval.ts';
-import { Fleet } from './jobs/fleet.ts';
+import { Fleet } from './support/fleet.ts';
 import { World } from './support/world.ts';
 
 const DAY_MS = 86_400_000;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Fleet } from './fleet.ts';
+import { Fleet } from '../support/fleet.ts';
 
 function ticking(intervalMs: number, job = () => {}) {
   const starts: number[] = [];

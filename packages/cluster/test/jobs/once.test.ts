@@ -6,7 +6,7 @@ import type { RunCoordinator } from 'node-cron';
 import { describe, expect, test } from 'vitest';
 import { NoMajorityError } from '../../src/jobs/errors.ts';
 import type { AnyOnceOptions, JobContext } from '../../src/jobs/types.ts';
-import { Fleet, type FleetOptions, hostOf, type Process } from './fleet.ts';
+import { Fleet, type FleetOptions, hostOf, type Process } from '../support/fleet.ts';
 
 /** Processes that have formed their quorum. */
 async function start(count: number, options: AnyOnceOptions = {}, more: FleetOptions = {}) {

@@ -1,6 +1,6 @@
 import { type Random, seededRandom } from '@ml/runtime';
 import { Interval } from '../../src/jobs/interval.ts';
-import { Fleet, type FleetOptions, hostOf, type Process } from './fleet.ts';
+import { Fleet, type FleetOptions, hostOf, type Process } from '../support/fleet.ts';
 
 export type Discovery = 'dns' | 'static';
 

@@ -1,7 +1,7 @@
 // interop/releases/jobs-upgrade.release.ts upgrades from the real release.
 import { expect, test } from 'vitest';
 import { NoMajorityError } from '../../src/jobs/errors.ts';
-import { Fleet, type Process } from './fleet.ts';
+import { Fleet, type Process } from '../support/fleet.ts';
 
 /** One process that speaks for release f3c18ef, and two new ones. */
 async function upgrading() {

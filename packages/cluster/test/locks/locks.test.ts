@@ -1,6 +1,6 @@
 import { Deferred } from '@ml/runtime';
 import { describe, expect, test } from 'vitest';
-import { Fleet } from '../jobs/fleet.ts';
+import { Fleet } from '../support/fleet.ts';
 import { warningsOf } from '../support/world.ts';
 
 async function started(count = 3, options = {}, seed = 1) {

@@ -1,6 +1,6 @@
 import { seededRandom } from '@ml/runtime';
 import type { Lock } from '../../src/index.ts';
-import { Fleet, type Process } from '../jobs/fleet.ts';
+import { Fleet, type Process } from '../support/fleet.ts';
 
 const NAMES = ['a', 'b', 'c'];
 

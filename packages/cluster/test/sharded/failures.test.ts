@@ -1,7 +1,7 @@
 import { sleep } from '@ml/runtime';
 import { describe, expect, test } from 'vitest';
 import { hostOf } from '../../src/sharded/host.ts';
-import { Fleet } from '../jobs/fleet.ts';
+import { Fleet } from '../support/fleet.ts';
 import { DialFirewall } from '../support/dial-firewall.ts';
 import { warningsOf } from '../support/world.ts';
 

@@ -1,5 +1,5 @@
 import { seededRandom } from '@ml/runtime';
-import { Fleet, type Process } from '../jobs/fleet.ts';
+import { Fleet, type Process } from '../support/fleet.ts';
 
 /** A backup is at most this far behind its owner's increments. */
 const UNSAFE_MS = 100;

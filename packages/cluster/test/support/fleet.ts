@@ -8,7 +8,7 @@ import { SimNetwork } from '@ml/transport/sim';
 import type { Cluster } from '../../src/api.ts';
 import type { AnyOnceOptions, JobContext, Once } from '../../src/jobs/types.ts';
 import { openCluster } from '../../src/wiring/open-cluster.ts';
-import type { DialFirewall } from '../support/dial-firewall.ts';
+import type { DialFirewall } from './dial-firewall.ts';
 
 const PORT = 7946;
 
