@@ -1,7 +1,8 @@
 import { Deferred, type Random, seededRandom } from '@ml/runtime';
 import { contextOf } from '../../packages/cluster/src/peers/context.ts';
-import { Fleet, type Process } from '../../packages/cluster/test/support/fleet.ts';
+import { Changes, pick } from '../../packages/cluster/test/support/changes.ts';
 import { DialFirewall } from '../../packages/cluster/test/support/dial-firewall.ts';
+import { Fleet, type Process } from '../../packages/cluster/test/support/fleet.ts';
 import type { Call, History } from './history.ts';
 import { Workload, withReleases } from './workload.ts';
 
@@ -30,6 +31,7 @@ class Simulation {
   readonly #change: Change;
   readonly #random: Random;
   readonly #fleet: Fleet;
+  readonly #driver: Changes;
   readonly #firewall = new DialFirewall();
   readonly #backups: number;
   readonly #replicas = new Map<Process, { readonly workload: Workload; calls: readonly Call[] }>();
@@ -43,13 +45,15 @@ class Simulation {
     this.#change = change;
     this.#random = seededRandom(seed).fork(change);
     // Without a backup, only graceful changes keep the keys.
-    this.#backups = this.#pick(this.#isGraceful ? [0, 1, 1, 1, 2] : [1, 1, 1, 2]);
+    this.#backups = pick(this.#random, this.#isGraceful ? [0, 1, 1, 1, 2] : [1, 1, 1, 2]);
     this.#fleet = new Fleet({
       seed,
       once: () => undefined,
       firewall: this.#firewall,
       onStart: (process) => this.#onStart(process),
     });
+    const drain = (process: Process) => this.#replicas.get(process)?.workload.stop();
+    this.#driver = new Changes(this.#fleet, this.#random, drain);
     this.#firewall.runtime = this.#fleet.runtime;
   }
 
@@ -63,7 +67,7 @@ class Simulation {
     await this.#fleet.wait(0.3);
     const workloads = this.#fleet.living.map((each) => this.#replicas.get(each)?.workload);
     await this.#fleet.runtime.settle(Promise.all(workloads.map((each) => each?.stop())));
-    await this.#fleet.runtime.settle(Promise.resolve(this.#pick(workloads)?.readAll()));
+    await this.#fleet.runtime.settle(Promise.resolve(pick(this.#random, workloads)?.readAll()));
     return {
       calls: [...this.#replicas.values()].flatMap(({ calls }) => calls),
       failures: this.#isGraceful ? this.#failures : [],
@@ -79,30 +83,31 @@ class Simulation {
     return {
       scaling: async () => {
         await this.#start(1 + this.#random.int(2));
-        await this.#stop(this.#random.shuffle(fleet.living).slice(1 + this.#random.int(3)));
+        await this.#driver.stop(this.#random.shuffle(fleet.living).slice(1 + this.#random.int(3)));
         await this.#start(1 + this.#random.int(2));
       },
       rolling: async () => {
-        for (const old of fleet.living) await this.#start(1).then(() => this.#stop([old]));
+        for (const old of fleet.living) await this.#start(1).then(() => this.#driver.stop([old]));
       },
       'blue-green': () => this.#replace(fleet.living),
       crash: async () => {
         const [victim, other] = this.#random.shuffle(fleet.living);
-        const meanwhile = this.#pick(['nothing', 'join', 'leave']);
+        const meanwhile = pick(this.#random, ['nothing', 'join', 'leave']);
         if (meanwhile === 'join') await fleet.start(1);
-        const leaving = meanwhile === 'leave' && other !== undefined && this.#leave(other);
-        await this.#crash(victim ? [victim] : [], this.#pick(['kill', 'lose']));
+        const leaving =
+          meanwhile === 'leave' && other !== undefined && this.#driver.shutDown(other);
+        await this.#crash(victim ? [victim] : [], pick(this.#random, ['kill', 'lose']));
         await fleet.runtime.settle(Promise.resolve(leaving));
       },
       'lost-machine': async () => {
-        const { host } = this.#pick(fleet.living);
+        const { host } = pick(this.#random, fleet.living);
         await this.#crash(
           fleet.living.filter((each) => each.host === host),
           'lose',
         );
       },
       'half-connected': async () => {
-        const victim = this.#pick(fleet.living);
+        const victim = pick(this.#random, fleet.living);
         const isOutbound = this.#random.int(2) === 0;
         const blocks = (from: string, to: string): boolean =>
           (isOutbound ? from : to) === victim.host;
@@ -117,22 +122,13 @@ class Simulation {
 
   async #replace(old: readonly Process[]): Promise<void> {
     await this.#start(2 + this.#random.int(2));
-    await this.#stop(old);
+    await this.#driver.stop(old);
   }
 
   async #start(hosts: number | readonly string[]): Promise<void> {
     const started = await this.#fleet.start(hosts);
     await this.#fleet.runtime.settle(Promise.all(started.map((each) => this.#ready.get(each))));
     await this.#fleet.wait(this.#random.float() / 4);
-  }
-
-  async #stop(processes: readonly Process[]): Promise<void> {
-    await this.#fleet.runtime.settle(Promise.all(processes.map((each) => this.#leave(each))));
-  }
-
-  async #leave(process: Process): Promise<void> {
-    await process.cluster.shutdown({ drain: () => this.#replicas.get(process)?.workload.stop() });
-    process.kill();
   }
 
   async #crash(victims: readonly Process[], how: 'kill' | 'lose'): Promise<void> {
@@ -191,10 +187,5 @@ class Simulation {
   #now(): number {
     this.#step += 1;
     return this.#step;
-  }
-
-  #pick<const T>(items: readonly T[]): T {
-    // No list is empty.
-    return items[this.#random.int(items.length)] as T;
   }
 }

@@ -1,5 +1,6 @@
 import { type Random, seededRandom } from '@ml/runtime';
 import { Interval } from '../../src/jobs/interval.ts';
+import { Changes } from '../support/changes.ts';
 import { Fleet, type FleetOptions, hostOf, type Process } from '../support/fleet.ts';
 
 export type Discovery = 'dns' | 'static';
@@ -282,14 +283,7 @@ export async function tryHardConditions(seed: number, discovery: Discovery): Pro
       [`clock off by ${skewMs} ms`]: () => victims.map(({ node }) => node.setSkewMs(skewMs)),
       'clock right': () => victims.map(({ node }) => node.setSkewMs(0)),
       replace: () => fleet.stop([first]).then(() => fleet.start([first.host])),
-      slow: async () => {
-        for (let slices = 8; slices > 0; slices--) {
-          first.pause();
-          await fleet.wait(random.float() * 1.5);
-          first.resume();
-          await fleet.wait(0.02);
-        }
-      },
+      slow: () => new Changes(fleet, random).block([first], { maxS: 1.5 }),
     };
     for (const [name, inflict] of trial.some(Object.entries(faults), 1)) {
       trial.tell(name, victims);

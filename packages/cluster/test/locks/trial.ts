@@ -1,5 +1,6 @@
 import { seededRandom } from '@ml/runtime';
 import type { Lock } from '../../src/index.ts';
+import { Changes, pick } from '../support/changes.ts';
 import { Fleet, type Process } from '../support/fleet.ts';
 
 const NAMES = ['a', 'b', 'c'];
@@ -54,49 +55,29 @@ export async function tryLocks(seed: number, hasFaults: boolean) {
       working.set(process, contend(process));
     },
   });
-  const stop = (processes: readonly Process[]) => {
-    const leaving = processes.map(async (process) => {
-      stopping.add(process);
-      await process.cluster.shutdown({ drain: () => working.get(process) });
-      process.kill();
-    });
-    return fleet.runtime.settle(Promise.all(leaving));
-  };
-  const some = () => random.shuffle(fleet.living).slice(1 + random.int(fleet.living.length));
+  const driver = new Changes(fleet, random, (process) => {
+    stopping.add(process);
+    return working.get(process);
+  });
+  const some = () => driver.some();
   const lasting = async (fault: Disposable) => {
     await fleet.wait(random.float() * (random.int(4) === 0 ? 50 : 14));
     fault[Symbol.dispose]();
   };
-  const graceful = [
-    () => fleet.start(1 + random.int(seed % 20 === 0 ? 9 : 3)),
-    () => stop(some()),
-    async () => {
-      for (const old of fleet.living.slice(0, 3)) await fleet.start(1).then(() => stop([old]));
-    },
-    async () => {
-      const old = fleet.living;
-      await fleet.start(1 + random.int(3));
-      await stop(old);
-    },
-  ];
+  const graceful = driver.graceful(seed % 20 === 0 ? 9 : 3);
   const faults = [
     () => some().map((each) => each.kill()),
     () => some().map((each) => each.lose()),
-    () => some().map((each) => each.node.setSkewMs((random.float() - 0.5) * 6e10)),
+    () => some().map((each) => driver.stepClock(each)),
     () => lasting(fleet.isolate(some())),
     () => {
       const hosts = some().map(({ host }) => host);
       return lasting(fleet.network.cut((from, to) => hosts.includes(from) && !hosts.includes(to)));
     },
-    async () => {
+    () => {
       const victims = some();
-      const isSlow = random.int(2) === 0;
-      for (let slices = isSlow ? 8 : 1; slices > 0; slices--) {
-        for (const each of victims) each.pause();
-        await fleet.wait(random.float() * (isSlow ? 2 : 20));
-        for (const each of victims) each.resume();
-        await fleet.wait(0.001);
-      }
+      const [times, maxS] = random.int(2) === 0 ? [8, 2] : [1, 20];
+      return driver.block(victims, { times, maxS, gapS: 0.001 });
     },
   ];
   const changes = hasFaults ? [...graceful, ...faults, ...faults] : graceful;
@@ -104,7 +85,7 @@ export async function tryLocks(seed: number, hasFaults: boolean) {
   await fleet.start(2 + random.int(3));
   await fleet.wait(5);
   for (let step = 0; step < 5; step++) {
-    await changes[random.int(changes.length)]();
+    await pick(random, changes)();
     await fleet.wait(random.float() * 5);
   }
   const last = fleet.living[0].cluster.locks().request('last', { timeoutMs: 75_000 }, () => {});

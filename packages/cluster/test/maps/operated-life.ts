@@ -1,5 +1,6 @@
 import { StaticResolver } from '@ml/dns-discovery/testing';
 import { type Random, seededRandom, sleep } from '@ml/runtime';
+import { pick } from '../support/changes.ts';
 import { type Process, World } from '../support/world.ts';
 import { Ledger } from './ledger.ts';
 import { MemoryStore } from './memory-store.ts';
@@ -71,7 +72,7 @@ class Life {
     for (let count = 0; count < ACTIONS && this.#problems.length === 0; count += 1) {
       // Consecutive seeds start with each action in turn, so that a small sample has them all.
       const first = actions[Math.floor(this.#seed / 2) % actions.length];
-      const [name, action] = count === 0 ? first : this.#pick(actions);
+      const [name, action] = count === 0 ? first : pick(this.#random, actions);
       this.#actions.push(name);
       await action().catch((error) => this.#report(String(error)));
       if (this.#problems.length > 0) break;
@@ -112,7 +113,10 @@ class Life {
         for (const { contents } of this.#former) contents.secrets?.push(next);
       },
       'full disk': async () => {
-        const [replaced, { store }] = [this.#pick(this.#members), this.#pick(this.#members)];
+        const [replaced, { store }] = [
+          pick(this.#random, this.#members),
+          pick(this.#random, this.#members),
+        ];
         store.isFull = true;
         await this.#sleep(this.#random.int(6000));
         await this.#replace(replaced, replaced.store);
@@ -121,7 +125,7 @@ class Life {
       partition: async () => {
         const [one, ...others] = this.#random.shuffle([...this.#members]).map(({ host }) => host);
         using _cut = this.world.network.partition([one ?? ''], others);
-        await this.#sleep(this.#pick([3000, 20_000, 20_000]));
+        await this.#sleep(pick(this.#random, [3000, 20_000, 20_000]));
         if (this.#shared) await this.#checkAll('in a partition', this.#now - NOTICE_MS);
         if (this.#flip()) await this.#restart();
       },
@@ -143,7 +147,7 @@ class Life {
       database().contents = backup;
       const next = this.#random.int(3);
       if (next === 0) await this.#coldStart(await this.#stopAll('gracefully'));
-      if (next === 1) await this.#replace(this.#pick(this.#members), database(), 'crash');
+      if (next === 1) await this.#replace(pick(this.#random, this.#members), database(), 'crash');
     };
     return {
       'move to an empty database': () => moveTo(this.#emptyStore()),
@@ -155,7 +159,7 @@ class Life {
       'move back': async () => {
         while (this.#former.length === 0) await moveTo(database().copy());
         if (this.#flip()) await this.#outliveTombstones();
-        await moveTo(this.#pick(this.#former));
+        await moveTo(pick(this.#random, this.#former));
       },
       failover: () => loseWrites(() => this.#sleep(this.#random.int(3000))),
       'restore while running': () => loseWrites(() => this.#outliveTombstones()),
@@ -176,7 +180,7 @@ class Life {
 
   #volumeActions() {
     const retire = async () => {
-      const member = this.#pick(this.#members);
+      const member = pick(this.#random, this.#members);
       await this.#replace(member, this.#emptyStore(), this.#flip() ? 'crash' : 'gracefully');
       await this.#calm();
       if (this.#flip()) await this.#outliveTombstones();
@@ -190,13 +194,13 @@ class Life {
       'fresh volume': retire,
       'stale volume': async () => {
         const stale = await takeStale();
-        await this.#replace(this.#pick(this.#members), stale);
+        await this.#replace(pick(this.#random, this.#members), stale);
       },
       'stale volume starts first': async () => {
         const stale = await takeStale();
         const [, ...stores] = await this.#stopAll('crash');
-        await this.#sleep(this.#pick([0, BEYOND_TOMBSTONES_MS]));
-        await this.#coldStart([stale, ...stores], this.#pick([0, 10_000]));
+        await this.#sleep(pick(this.#random, [0, BEYOND_TOMBSTONES_MS]));
+        await this.#coldStart([stale, ...stores], pick(this.#random, [0, 10_000]));
       },
       'fresh volume starts with the others': async () => {
         const [, ...stores] = await this.#stopAll('crash');
@@ -207,10 +211,10 @@ class Life {
 
   /** With a shared database, the others crash before the paused member returns, and only the database has their writes. */
   async #pause(): Promise<void> {
-    const member = this.#pick(this.#members);
+    const member = pick(this.#random, this.#members);
     const frozen = member.freeze();
     member.isFrozen = true;
-    await this.#sleep(this.#pick([3000, 20_000]));
+    await this.#sleep(pick(this.#random, [3000, 20_000]));
     const mayCrash = this.#shared && this.#exclude.length === 0 && this.#flip();
     const crashing = mayCrash ? this.#members.filter((other) => other !== member) : [];
     for (const other of crashing) await this.#stop(other, 'crash');
@@ -293,17 +297,17 @@ class Life {
     while (this.#paceMs > 0) {
       await this.#sleep(MIN_GAP_MS + this.#random.int(this.#paceMs));
       const writers = this.#members.filter(({ isFrozen }) => !isFrozen);
-      if (writers.length > 0) void this.#write(this.#pick(writers));
+      if (writers.length > 0) void this.#write(pick(this.#random, writers));
     }
   }
 
   /** Keys are added all the time, so that most are left alone for longer than tombstones last. */
   async #write({ cluster }: Member): Promise<void> {
     this.#writes += 1;
-    const name = this.#pick(MAPS);
+    const name = pick(this.#random, MAPS);
     const [ledger, map] = [this.#ledgers[name], cluster.map(name)];
     const isNew = ledger.keys.length === 0 || this.#random.int(3) === 0;
-    const key = isNew ? `key-${this.#writes}` : this.#pick(ledger.keys);
+    const key = isNew ? `key-${this.#writes}` : pick(this.#random, ledger.keys);
     const value = isNew || this.#random.int(3) === 0 ? this.#writes : undefined;
     const write = ledger.write(key, value);
     const options = { waitForReplicas: true };
@@ -365,10 +369,6 @@ class Life {
 
   #flip(): boolean {
     return this.#random.int(2) === 0;
-  }
-
-  #pick<T>(list: readonly T[]): T {
-    return list[this.#random.int(list.length)] as T;
   }
 
   #sleep(ms: number): Promise<void> {

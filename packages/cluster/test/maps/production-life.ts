@@ -1,6 +1,7 @@
 import { StaticResolver } from '@ml/dns-discovery/testing';
 import { type Random, seededRandom, sleep } from '@ml/runtime';
 import type { ClusterMap } from '../../src/index.ts';
+import { pick } from '../support/changes.ts';
 import { type Process, World } from '../support/world.ts';
 import { MemoryStore } from './memory-store.ts';
 import { Model, type Write } from './model.ts';
@@ -77,7 +78,7 @@ class Life {
   async run(): Promise<Outcome> {
     for (let count = 0; count < 3; count += 1) await this.#add();
     // Catching up and handing over take several batches.
-    const ballast = this.#pick(this.#members).cluster.map('ballast');
+    const ballast = pick(this.#random, this.#members).cluster.map('ballast');
     for (let at = this.#random.int(5); at > 0; at -= 1)
       await ballast.set(`${at}`, 'x'.repeat(140_000));
     await this.#calm();
@@ -88,7 +89,7 @@ class Life {
       events.push(restart, restart, outage, outage);
     }
     for (let count = 0; count < EVENTS; count += 1) {
-      await this.#pick(events)();
+      await pick(this.#random, events)();
       await this.#sleep(this.#random.int(3000));
     }
     this.#isWriting = false;
@@ -109,7 +110,7 @@ class Life {
     const events = [...this.#events(), slowLinks, slowLinks, cutLinks, cutLinks];
     for (let count = 0; count < EVENTS; count += 1) {
       await this.#sleep(this.#random.int(1500));
-      await this.#pick(events)();
+      await pick(this.#random, events)();
       // No write leaves out one of two members.
       if (this.#members.length < 3) await Promise.all([this.#add(), this.#add()]);
     }
@@ -129,7 +130,7 @@ class Life {
       () => this.#partition(),
       () => this.#partition(),
       () => this.#pause(),
-      () => this.#pick(this.#members).setSkewMs(-this.#random.int(3_600_000)),
+      () => pick(this.#random, this.#members).setSkewMs(-this.#random.int(3_600_000)),
       () => this.#stepClock(),
       () => this.#slowDown(),
       () => this.#calm(),
@@ -159,13 +160,13 @@ class Life {
     while (this.#isWriting) {
       await this.#sleep(MIN_GAP_MS + this.#random.int(400));
       const writers = this.#members.filter(({ isFrozen }) => !isFrozen);
-      if (writers.length > 0) void this.#write(this.#pick(writers));
+      if (writers.length > 0) void this.#write(pick(this.#random, writers));
     }
   }
 
   async #write(writer: Member): Promise<void> {
     const key = `key-${this.#random.int(KEYS)}`;
-    const type = this.#pick(['set', 'set', 'set', 'expiring', 'delete', 'delete'] as const);
+    const type = pick(this.#random, ['set', 'set', 'set', 'expiring', 'delete', 'delete'] as const);
     const write = this.#model.write(key, type, writer.host);
     this.#lastWrite = write.number;
     const options = { waitForReplicas: this.#random.int(2) === 0 };
@@ -213,7 +214,7 @@ class Life {
       maps: { loadTimeoutMs: REUNITE_MS },
       ...(store && { persist: { store } }),
     };
-    const clockRate = this.#sessions && this.#pick([0.995, 1.005]);
+    const clockRate = this.#sessions && pick(this.#random, [0.995, 1.005]);
     const process = await this.world.startOne('web', options, host, clockRate);
     this.#sessions?.started(process);
     const member = { ...process, map: process.cluster.map('m'), departures: 0, isFrozen: false };
@@ -264,7 +265,7 @@ class Life {
   }
 
   #crash(): void {
-    const victim = this.#pick(this.#members);
+    const victim = pick(this.#random, this.#members);
     if (this.#members.length === 1 || victim.isFrozen) return;
     this.#members = this.#members.filter((member) => member !== victim);
     // Half of them take their machine with them.
@@ -293,7 +294,7 @@ class Life {
     const store = this.#store;
     if (store === undefined || store.isDown) return;
     store.isDown = true;
-    this.#until(this.#pick([500, 4000, 20_000]), () => {
+    this.#until(pick(this.#random, [500, 4000, 20_000]), () => {
       store.isDown = false;
     });
   }
@@ -301,8 +302,8 @@ class Life {
   /** While members are apart, the order of writes is that of their clocks, which the model does not know. */
   async #stepClock(): Promise<void> {
     await this.#calm();
-    const member = this.#pick(this.#members);
-    member.setSkewMs(this.#pick(SKEWS_MS));
+    const member = pick(this.#random, this.#members);
+    member.setSkewMs(pick(this.#random, SKEWS_MS));
     await member.cluster.map('ballast').set('clock', 1, { waitForReplicas: true });
     await this.#sleep(5000);
     member.setSkewMs(0);
@@ -310,7 +311,7 @@ class Life {
 
   /** Its event loop is blocked in slices. */
   async #slowDown(): Promise<void> {
-    const member = this.#pick(this.#members);
+    const member = pick(this.#random, this.#members);
     for (let slices = member.isFrozen ? 0 : 8; slices > 0; slices -= 1) {
       member.isFrozen = true;
       const frozen = member.freeze();
@@ -333,7 +334,7 @@ class Life {
     const { network } = this.world;
     const cut =
       this.#random.int(4) === 0 ? network.block(one, other) : network.partition(one, other);
-    this.#until(this.#pick([1500, 6000, 25_000]), () => cut[Symbol.dispose]());
+    this.#until(pick(this.#random, [1500, 6000, 25_000]), () => cut[Symbol.dispose]());
   }
 
   /** Some of the links to one member, or from it. */
@@ -347,24 +348,24 @@ class Life {
   #slowLinks(): void {
     const { network } = this.world;
     for (const [from, to] of this.#someLinks()) {
-      network.setLink(from, to, { latencyMs: this.#pick([60, 130, 240, 400, 900]) });
-      this.#until(this.#pick([1500, 5000]), () => network.setLink(from, to, undefined));
+      network.setLink(from, to, { latencyMs: pick(this.#random, [60, 130, 240, 400, 900]) });
+      this.#until(pick(this.#random, [1500, 5000]), () => network.setLink(from, to, undefined));
     }
   }
 
   #cutLinks(): void {
     for (const [from, to] of this.#someLinks()) {
       const cut = this.world.network.block([from], [to]);
-      this.#until(this.#pick([400, 1200, 4000]), () => cut[Symbol.dispose]());
+      this.#until(pick(this.#random, [400, 1200, 4000]), () => cut[Symbol.dispose]());
     }
   }
 
   #pause(): void {
-    const member = this.#pick(this.#members);
+    const member = pick(this.#random, this.#members);
     if (member.isFrozen) return;
     const frozen = member.freeze();
     member.isFrozen = true;
-    this.#until(this.#pick([1000, 3000, 9000]), () => {
+    this.#until(pick(this.#random, [1000, 3000, 9000]), () => {
       frozen[Symbol.dispose]();
       member.isFrozen = false;
       this.#sessions?.probe(member);
@@ -400,12 +401,6 @@ class Life {
   #publishAddresses(): void {
     const hosts = this.#members.map(({ host }) => host);
     this.#dns.setAddresses('shop', hosts);
-  }
-
-  #pick<T>(list: readonly T[]): T {
-    const element = list[this.#random.int(list.length)];
-    if (element === undefined) throw new RangeError('nothing to pick from');
-    return element;
   }
 
   #sleep(ms: number): Promise<void> {

@@ -1,5 +1,6 @@
 import { type Random, seededRandom, sleep } from '@ml/runtime';
 import type { LinkFaults } from '@ml/transport/sim';
+import { pick } from '../support/changes.ts';
 import { type Process, World } from '../support/world.ts';
 
 interface Replica<Stores> {
@@ -15,6 +16,8 @@ export class ChangingCluster<Stores> {
   readonly random: Random;
   readonly crashedAt: number[] = [];
   partitions = 0;
+  /** The clock of each new replica runs at one of these rates. Default: at the true speed. */
+  clockRates: readonly number[] | undefined;
   isPaused: boolean = false;
   isPartitioned: boolean = false;
   readonly #open: (process: Process) => Promise<Stores>;
@@ -140,7 +143,8 @@ export class ChangingCluster<Stores> {
   async start(): Promise<void> {
     await this.wait(20);
     const join = [...this.#serving].map(({ process }) => process.cluster.address);
-    const process = await this.world.startOne('web', { join });
+    const clockRate = this.clockRates && this.pick(this.clockRates);
+    const process = await this.world.startOne('web', { join }, undefined, clockRate);
     await this.wait(20);
     this.#serving.add({ process, stores: await this.#open(process), busy: 0 });
   }
@@ -166,7 +170,6 @@ export class ChangingCluster<Stores> {
   }
 
   pick<T>(items: readonly T[]): T {
-    // No list is empty.
-    return items[this.random.int(items.length)] as T;
+    return pick(this.random, items);
   }
 }

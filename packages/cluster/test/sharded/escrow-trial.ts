@@ -36,6 +36,7 @@ class EscrowTrial {
 
   constructor(life: Life, seed: number) {
     this.cluster = new ChangingCluster(seed, (process) => this.#open(process), { latencyMs: 0.2 });
+    this.cluster.clockRates = [0.995, 1.005];
     this.#life = life;
     this.#usesEscrow = life !== 'turning-on';
   }
@@ -70,10 +71,6 @@ class EscrowTrial {
   }
 
   async #open({ cluster }: Process): Promise<Store> {
-    const { clock } = cluster.kv.runtime;
-    const [now, startedAt] = [clock.now.bind(clock), clock.now()];
-    const rate = this.cluster.pick([0.995, 1.005]);
-    clock.now = () => startedAt + (now() - startedAt) * rate;
     const store = rateLimitStore(cluster, { escrow: this.#usesEscrow });
     await store.init?.({ windowMs: 3_600_000, limit: LIMIT } as never);
     return store;

@@ -1,4 +1,5 @@
 import { seededRandom } from '@ml/runtime';
+import { Changes, pick } from '../support/changes.ts';
 import { Fleet, type Process } from '../support/fleet.ts';
 
 /** A backup is at most this far behind its owner's increments. */
@@ -75,16 +76,8 @@ export async function tryHistory(seed: number) {
     stopping.add(process);
     return working.get(process);
   };
-  const stop = (processes: readonly Process[]) =>
-    settle(
-      Promise.all(
-        processes.map(async (process) => {
-          await process.cluster.shutdown({ drain: () => finish(process) });
-          process.kill();
-        }),
-      ),
-    );
-  const any = () => fleet.living[random.int(fleet.living.length)];
+  const driver = new Changes(fleet, random, finish);
+  const any = () => pick(random, fleet.living);
   const crash = async (how: 'kill' | 'lose') => {
     if (fleet.living.length === 1) await fleet.start(1);
     // One crash is covered while the backups are in sync.
@@ -94,34 +87,17 @@ export async function tryHistory(seed: number) {
     await fleet.wait(8);
   };
   const changes = [
-    () => fleet.start(1 + random.int(3)),
-    () => stop(random.shuffle(fleet.living).slice(1 + random.int(fleet.living.length))),
-    async () => {
-      for (const old of fleet.living.slice(0, 3)) await fleet.start(1).then(() => stop([old]));
-    },
-    async () => {
-      const old = fleet.living;
-      await fleet.start(1 + random.int(3));
-      await stop(old);
-    },
+    ...driver.graceful(),
     () => crash('kill'),
     () => crash('lose'),
-    () => any().node.setSkewMs((random.float() - 0.5) * 6e10),
-    async () => {
-      const victim = any();
-      for (let slices = 6; slices > 0; slices--) {
-        victim.pause();
-        await fleet.wait(random.float());
-        victim.resume();
-        await fleet.wait(0.05);
-      }
-    },
+    () => driver.stepClock(any()),
+    () => driver.block([any()], { times: 6, gapS: 0.05 }),
   ];
 
   await fleet.start(2 + random.int(3));
   await fleet.wait(3);
   for (let count = 0; count < 5; count++) {
-    await changes[random.int(changes.length)]();
+    await pick(random, changes)();
     await fleet.wait(random.float() * 2);
   }
   await settle(Promise.all(fleet.living.map(finish)));

@@ -1,0 +1,71 @@
+import type { Random } from '@ml/runtime';
+import type { Fleet, Process } from './fleet.ts';
+
+/** A random element of a list that is not empty. */
+export function pick<const T>(random: Random, items: readonly T[]): T {
+  if (items.length === 0) throw new RangeError('there is nothing to pick from');
+  return items[random.int(items.length)] as T;
+}
+
+/** The deploys and faults that simulations put a fleet through. Recorded seeds depend on the order of their draws. */
+export class Changes {
+  readonly #fleet: Fleet;
+  readonly #random: Random;
+  readonly #drain: (process: Process) => unknown;
+
+  /** @param drain ends the work of a process that shuts down */
+  constructor(fleet: Fleet, random: Random, drain: (process: Process) => unknown = () => {}) {
+    this.#fleet = fleet;
+    this.#random = random;
+    this.#drain = drain;
+  }
+
+  /** Any of the living processes, but never all. */
+  some(): Process[] {
+    const { living } = this.#fleet;
+    return this.#random.shuffle(living).slice(1 + this.#random.int(living.length));
+  }
+
+  /** Scaling up by at most so many, scaling down, a rolling deploy and a blue/green deploy. */
+  graceful(maxAdded = 3): (() => Promise<unknown>)[] {
+    const fleet = this.#fleet;
+    return [
+      () => fleet.start(1 + this.#random.int(maxAdded)),
+      () => this.stop(this.some()),
+      async () => {
+        for (const old of fleet.living.slice(0, 3))
+          await fleet.start(1).then(() => this.stop([old]));
+      },
+      async () => {
+        const old = fleet.living;
+        await fleet.start(1 + this.#random.int(3));
+        await this.stop(old);
+      },
+    ];
+  }
+
+  /** Shuts processes down together, and lets time pass until they have ended. */
+  async stop(processes: readonly Process[]): Promise<void> {
+    await this.#fleet.runtime.settle(Promise.all(processes.map((each) => this.shutDown(each))));
+  }
+
+  async shutDown(process: Process): Promise<void> {
+    await process.cluster.shutdown({ drain: () => this.#drain(process) });
+    process.kill();
+  }
+
+  /** Blocks their event loops so many times, for up to `maxS` seconds each, with `gapS` between. */
+  async block(victims: readonly Process[], { times = 8, maxS = 1, gapS = 0.02 }): Promise<void> {
+    for (let count = 0; count < times; count += 1) {
+      for (const each of victims) each.pause();
+      await this.#fleet.wait(this.#random.float() * maxS);
+      for (const each of victims) each.resume();
+      await this.#fleet.wait(gapS);
+    }
+  }
+
+  /** By up to a year, in either direction. */
+  stepClock({ node }: Process): void {
+    node.setSkewMs((this.#random.float() - 0.5) * 6e10);
+  }
+}
