@@ -1,5 +1,5 @@
-import { isRecord, throwIfAborted, validateOptions, warnUnknownOptions } from '@ml/runtime';
-import { type ArgumentWarnings, TTL_RULE } from '../arguments.ts';
+import { isRecord, throwIfAborted, warnUnknownOptions } from '@ml/runtime';
+import { type ArgumentWarnings, checkRules, TTL_RULE } from '../arguments.ts';
 import { isStandardSchema, type StandardSchema } from '../encoding/standard-schema.ts';
 import { ClusterOptionsError, MapValueError } from '../errors.ts';
 import type { ClusterMap, MapChange, MapSetOptions, MapWriteOptions } from './cluster-map.ts';
@@ -110,8 +110,7 @@ export class MapHandle<T> implements ClusterMap<T> {
   changes(
     options: { readonly signal?: AbortSignal | undefined } = {},
   ): AsyncIterableIterator<MapChange<T>> {
-    const error = validateOptions(options, { signal: [() => true, 'an AbortSignal'] });
-    if (error !== undefined) throw new ClusterOptionsError(`map.changes: ${error}`);
+    checkRules('map.changes', options, { signal: [() => true, 'an AbortSignal'] });
     const changes = this.#replica.feed.read(this.#name, { ...options, capacity: CHANGES_CAPACITY });
     return {
       next: async () => {

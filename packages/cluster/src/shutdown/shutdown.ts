@@ -5,9 +5,8 @@ import {
   TimeoutError,
   timeoutSignal,
   untilAborted,
-  validateOptions,
 } from '@ml/runtime';
-import { ClusterOptionsError } from '../errors.ts';
+import { checkRules } from '../arguments.ts';
 import type { DrainableServer } from './drainable-server.ts';
 import { drainServer, httpServerOf } from './node-drain-server.ts';
 
@@ -48,7 +47,7 @@ interface Steps {
 export function checkShutdownOptions(given: ShutdownOptions | undefined): ShutdownOptions {
   // As a signal listener, `shutdown` gets the name of the signal.
   const options: ShutdownOptions = isRecord(given) ? given : {};
-  const error = validateOptions(options, {
+  checkRules('shutdown', options, {
     timeoutMs: optionRules.nonNegative,
     drain: optionRules.function,
     server: [
@@ -56,7 +55,6 @@ export function checkShutdownOptions(given: ShutdownOptions | undefined): Shutdo
       'a server of node:http, node:https or Socket.IO, as app.listen() returns it',
     ],
   });
-  if (error !== undefined) throw new ClusterOptionsError(`shutdown: ${error}`);
   return options;
 }
 
