@@ -30,7 +30,7 @@ export default defineConfig({
   rewrites: (page) => page.replace(/README\.md$/, 'index.md').replace('docs/index.md', 'index.md'),
   cleanUrls: true,
   head: [['link', { rel: 'icon', href: 'data:,' }]],
-  markdown: { config: (md) => repositoryLinks(md, root, host) },
+  markdown: { anchor: { slugify }, config: (md) => repositoryLinks(md, root, host) },
   themeConfig: {
     search: {
       provider: 'local',
@@ -106,4 +106,12 @@ function section(text: string, folder: string, pages?: string): DefaultTheme.Sid
     link: `/${folder}/${file.replace(/(README)?\.md$/, '')}`,
   }));
   return { text, items };
+}
+
+/** A heading's anchor as on a code host, so that one link works in both places. VitePress would make `_3-shut-down` of "3. Shut down". */
+function slugify(heading: string): string {
+  return heading
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N}_ -]/gu, '')
+    .replaceAll(' ', '-');
 }
