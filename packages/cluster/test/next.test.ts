@@ -71,3 +71,13 @@ test('without shareCache, one warning says what to do', async () => {
   expect(await new CacheHandler().get('page', {})).toBeNull();
   expect(warn.mock.calls).toEqual([[expect.stringContaining('call shareCache()')]]);
 });
+
+test('builds that differ only in their deploymentId share no pages', async () => {
+  const { call } = await start();
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv('NEXT_DEPLOYMENT_ID', 'first');
+  await call(0, 'set', '/prices', PAGE);
+  expect(await call(1, 'get', '/prices')).not.toBeNull();
+  vi.stubEnv('NEXT_DEPLOYMENT_ID', 'second');
+  expect(await call(1, 'get', '/prices')).toBeNull();
+});

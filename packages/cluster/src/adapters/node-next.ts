@@ -2,10 +2,42 @@ import process from 'node:process';
 import { deserialize, serialize } from 'node:v8';
 import { LimitedLog, optionRules, type Runtime } from '@ml/runtime';
 import type { Cluster } from '../api.ts';
-import { checkCluster, checkRules } from '../arguments.ts';
+import { checkCluster, checkRules, TTL_RULE } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { ClusterMap } from '../maps/cluster-map.ts';
 import type { ShardedMap } from '../sharded/types.ts';
+import { nextInternals } from './next/node-internals.ts';
+import { Revalidations, SHARE_CACHE_TAGS } from './next/revalidations.ts';
+
+const REVALIDATION_TTL_MS = 90 * 24 * 3_600_000;
+
+/** Options of {@link shareRevalidations}. */
+export interface ShareRevalidationsOptions {
+  /**
+   * How long a revalidation is kept for replicas that start later, in milliseconds. They start with the pages of the build,
+   * so keep it above the age that a build can reach. Default 90 days.
+   */
+  readonly ttlMs?: number | undefined;
+}
+
+/**
+ * Makes `revalidateTag`, `updateTag`, `revalidatePath` and `res.revalidate` of Next.js 16 take effect in all replicas. The
+ * entries stay in each replica's own cache. Await it in `register()` of `instrumentation.js`, and set no `cacheHandler`.
+ * @throws {ClusterOptionsError} outside a Next.js server, with a `cacheHandler`, or at a second call
+ * @throws {NotReadyInTimeError} when the earlier revalidations cannot be loaded
+ */
+export async function shareRevalidations(
+  cluster: Cluster,
+  options: ShareRevalidationsOptions = {},
+): Promise<void> {
+  const where = 'shareRevalidations';
+  checkCluster(where, cluster);
+  checkRules(where, options, { ttlMs: TTL_RULE });
+  const { ttlMs = REVALIDATION_TTL_MS } = options;
+  const revalidations = new Revalidations(cluster, nextInternals(where), ttlMs);
+  await cluster.ready();
+  await revalidations.start();
+}
 
 const ENTRY_TTL_MS = 24 * 3_600_000;
 /** A revalidation must outlive the entries that it hides. */
@@ -24,10 +56,13 @@ interface Shared {
   readonly revalidatedAt: ClusterMap<number>;
 }
 
+// biome-ignore lint/suspicious/noExplicitAny: Next.js gets back what it has stored, and its types differ between versions
+type Stored = any;
+
 interface Entry {
-  readonly value: unknown;
+  readonly value: Stored;
   readonly lastModified: number;
-  readonly cacheControl?: unknown;
+  readonly cacheControl?: Stored;
 }
 
 /** Options of {@link shareCache}. */
@@ -35,12 +70,13 @@ export interface ShareCacheOptions {
   /** The contents of `.next/BUILD_ID`. Each build has its own entries, since its pages refer to its scripts. */
   readonly buildId: string;
   /** Memory for the entries that this process holds. Beyond it, the least recently used are evicted. Default 256 MiB. */
-  readonly maxBytes?: number;
+  readonly maxBytes?: number | undefined;
 }
 
 /**
  * Makes {@link CacheHandler} keep this process's Next.js cache in the cluster. Call it in a custom server, right after
  * `joinCluster`. @throws {ClusterOptionsError}
+ * @deprecated Use {@link shareRevalidations}, which also works with middleware, prerendered pages and `next start`.
  */
 export function shareCache(cluster: Cluster, options: ShareCacheOptions): void {
   checkCluster('shareCache', cluster);
@@ -57,7 +93,7 @@ export function shareCache(cluster: Cluster, options: ShareCacheOptions): void {
     log: new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS }),
     buildId,
     entries: cluster.shardedMap('next:entries', { evict: true, backups: 0, ...memory }),
-    revalidatedAt: cluster.map<number>('next:revalidated'),
+    revalidatedAt: cluster.map<number>(SHARE_CACHE_TAGS),
   };
 }
 
@@ -70,6 +106,7 @@ export function shareCache(cluster: Cluster, options: ShareCacheOptions): void {
  * ```
  *
  * It caches nothing until {@link shareCache} is called. A failed read is logged, and counts as a miss.
+ * @deprecated Use {@link shareRevalidations}, which needs no handler.
  */
 export class CacheHandler {
   /** An entry is as old as the read that led to it, so that a revalidation during a slow load counts. One instance serves one request. */
@@ -77,7 +114,11 @@ export class CacheHandler {
 
   async get(
     key: string,
-    context: { readonly tags?: readonly string[]; readonly softTags?: readonly string[] } = {},
+    context: {
+      readonly kind?: unknown;
+      readonly tags?: readonly string[] | undefined;
+      readonly softTags?: readonly string[] | undefined;
+    } = {},
   ): Promise<Entry | null> {
     const cache = shared();
     if (cache === undefined) return null;
@@ -93,14 +134,14 @@ export class CacheHandler {
   async set(
     key: string,
     value: unknown,
-    { cacheControl }: { readonly cacheControl?: unknown } = {},
+    { cacheControl }: { readonly cacheControl?: unknown; readonly fetchCache?: unknown } = {},
   ): Promise<void> {
     const cache = shared();
     if (cache === undefined) return;
     const lastModified = this.#readAt.get(key) ?? cache.runtime.clock.unixMs();
     // A page holds `Map`s, which MessagePack would empty.
     const bytes = serialize({ value, lastModified, cacheControl } satisfies Entry);
-    await cache.entries.set(`${cache.buildId} ${key}`, bytes, { ttlMs: ENTRY_TTL_MS });
+    await cache.entries.set(keyOf(cache, key), bytes, { ttlMs: ENTRY_TTL_MS });
   }
 
   /** The entries expire at once, whatever the profile: a handler cannot mark one as stale. */
@@ -115,8 +156,13 @@ export class CacheHandler {
   resetRequestCache(): void {}
 }
 
+/** With a `deploymentId`, all builds have the same BUILD_ID. Next.js sets the variable when it starts. */
+function keyOf({ buildId }: Shared, key: string): string {
+  return `${buildId}${process.env['NEXT_DEPLOYMENT_ID'] ?? ''} ${key}`;
+}
+
 async function read(cache: Shared, key: string, tags: readonly string[]): Promise<Entry | null> {
-  const bytes = await cache.entries.get(`${cache.buildId} ${key}`);
+  const bytes = await cache.entries.get(keyOf(cache, key));
   if (bytes === undefined) return null;
   const entry: Entry = deserialize(bytes);
   const pageTags: string[] = Object(entry.value).headers?.['x-next-cache-tags']?.split(',') ?? [];

@@ -1,0 +1,95 @@
+// Faults and timing, in virtual time. `interop/nextjs.interop.ts` compares with Next.js itself.
+import { expect, test } from 'vitest';
+import { Revalidations } from '../src/adapters/next/revalidations.ts';
+import { shareRevalidations } from '../src/adapters/node-next.ts';
+import { type Process, World, warningsOf } from './support/world.ts';
+
+const TTL_MS = 600_000;
+
+/** `calls` lists the revalidations that reach the process's own cache, which applies them as of now. */
+async function replicaOf(world: World, { cluster }: Process, build = 'one', ageMs = 0) {
+  const calls = [];
+  let Installed: typeof FileCache;
+  class FileCache {
+    revalidateTag(tags, durations) {
+      calls.push([[tags].flat().join(), durations]);
+      return Promise.resolve();
+    }
+  }
+  const install = (given) => {
+    Installed = given;
+  };
+  const next = { build, builtAtUnixMs: world.runtime.clock.unixMs() - ageMs, FileCache, install };
+  await world.runtime.settle(new Revalidations(cluster, next, TTL_MS).start());
+  const revalidate = (tag: string, durations?: object) =>
+    world.runtime.settle(new Installed().revalidateTag([tag], durations));
+  return { calls, revalidate };
+}
+
+async function start() {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b'], { detector: 'dskit' });
+  /** A replica that starts a second from now, with a build whose files are `ageMs` old. */
+  const late = async (name: string, build?: string, ageMs?: number) => {
+    await world.runtime.runFor(1000);
+    return await replicaOf(world, (await world.start([name]))[0], build, ageMs);
+  };
+  return { world, a, b, late, here: await replicaOf(world, a), there: await replicaOf(world, b) };
+}
+
+test('each revalidation is applied once in each replica, with its profile, whatever the clocks', async () => {
+  const { world, b, here, there } = await start();
+  b.setSkewMs(-60_000);
+  await here.revalidate('prices');
+  await here.revalidate('prices');
+  await there.revalidate('prices', { expire: 30 });
+  await there.revalidate('news', { expire: Number.POSITIVE_INFINITY });
+  await world.runtime.runFor(120_000);
+  const prices = [undefined, undefined, { expire: 30 }].map((each) => ['prices', each]);
+  expect(here.calls).toEqual([...prices, ['news', { expire: 0xff_ff_ff_fe }]]);
+  expect(there.calls).toEqual([...prices, ['news', { expire: Number.POSITIVE_INFINITY }]]);
+});
+
+test('a partition delays a revalidation by 2 s, and both sides get what they missed', async () => {
+  const { world, a, b, here, there } = await start();
+  const cut = world.network.partition([a.host], [b.host]);
+  const before = world.runtime.clock.unixMs();
+  await here.revalidate('prices');
+  expect(world.runtime.clock.unixMs() - before).toBeLessThanOrEqual(2000);
+  expect(warningsOf(a)).toContain('a replica serves old pages until it gets a revalidation');
+  await world.runtime.runFor(120_000);
+  await there.revalidate('news');
+  expect(there.calls.flat()).not.toContain('prices');
+  cut[Symbol.dispose]();
+  await world.runtime.runFor(120_000);
+  expect(here.calls.map(([tag]) => tag)).toEqual(['prices', 'news']);
+  expect(there.calls.map(([tag]) => tag)).toEqual(['news', 'prices']);
+});
+
+test('a late replica expires what was revalidated since its build, until the TTL ends', async () => {
+  const { world, b, there, late } = await start();
+  await there.revalidate('prices', { expire: 30 });
+  expect((await late('c', 'older', TTL_MS)).calls).toEqual([['prices', undefined]]);
+  expect((await late('d', 'newer')).calls).toEqual([]);
+
+  b.setSkewMs(-TTL_MS / 2);
+  await there.revalidate('prices');
+  expect((await late('e')).calls).toEqual([['prices', undefined]]);
+  await world.runtime.runFor(TTL_MS);
+  expect((await late('f')).calls).toEqual([]);
+});
+
+test('a fresh copy of a build is as old as its first replica', async () => {
+  const { here, late } = await start();
+  await here.revalidate('before');
+  const first = await late('c', 'two');
+  await here.revalidate('after');
+  const second = await late('d', 'two');
+  expect([first.calls, second.calls]).toEqual([[['after', undefined]], [['after', undefined]]]);
+});
+
+test('a call outside Next.js, or with a wrong option, says what to do', async () => {
+  const [{ cluster }] = await new World().start(['a']);
+  await expect(shareRevalidations(cluster)).rejects.toThrow('register() in instrumentation.js');
+  await expect(shareRevalidations(cluster, { ttlMs: -1 })).rejects.toThrow('ttlMs');
+});
