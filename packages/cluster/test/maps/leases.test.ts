@@ -95,6 +95,15 @@ describe('a blocked minority', () => {
   });
 });
 
+test('a save waits for the lease that a member has from somebody other than the writer', async () => {
+  const { world, processes, stores, timeOf } = await start(3);
+  using _cut = world.network.partition([processes[0].host], [processes[2].host]);
+  await world.runtime.runFor(400);
+  await timeOf(stores[2].read());
+  await timeOf(stores[0].save(2));
+  expect(await world.runtime.settle(stores[2].read())).toBe(2);
+});
+
 test('one of two members reads without the other, and saves with it', async () => {
   const { world, processes, stores, timeOf } = await start(2);
   const frozen = processes[1].freeze();
