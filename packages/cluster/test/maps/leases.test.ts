@@ -1,9 +1,11 @@
 import { promisify } from 'node:util';
+import { sleep } from '@ml/runtime';
 import { describe, expect, test, vi } from 'vitest';
 import { sessionStore } from '../../src/adapters/express-session.ts';
 import { LeaseGrants } from '../../src/maps/core/lease-grants.ts';
 import { ReadLease } from '../../src/maps/core/read-lease.ts';
 import { leaseQuorum, revokeQuorum } from '../../src/maps/core/view.ts';
+import { TOPIC } from '../../src/maps/replication/protocol.ts';
 import { contextOf } from '../../src/peers/context.ts';
 import { type Process, World } from '../support/world.ts';
 import { MemoryStore } from './memory-store.ts';
@@ -70,6 +72,59 @@ describe('a blocked minority', () => {
     void save(1).then(saved);
     await world.runtime.runFor(110);
     expect(saved).toHaveBeenCalled();
+  });
+
+  test.each([0, 5, 9, 15])(
+    'can be a newcomer, which blocks %i ms after its start',
+    async (afterMs) => {
+      const { world, stores, timeOf } = await start(3);
+      const starting = world.startOne('d').then(async (process) => {
+        const store = storeOf(process);
+        if (afterMs > 0) await sleep(world.runtime, afterMs);
+        return { store, frozen: process.freeze() };
+      });
+      const { store, frozen } = await world.runtime.settle(starting);
+      await world.runtime.runFor(300);
+      expect(await timeOf(stores[0].save(2))).toBeLessThan(260);
+      frozen[Symbol.dispose]();
+      expect(await world.runtime.settle(store.read())).toBe(2);
+    },
+  );
+
+  test('is waited for if it has no view, and has not told the others that it is a newcomer', async () => {
+    const { world, processes, stores, timeOf } = await start(3);
+    using _cut = world.network.block(['10.0.0.4'], [processes[0].host]);
+    const older = await world.runtime.settle(world.startOne('d', { join: ['10.0.0.2:7946'] }));
+    // As release 0.1.0, it announces no view and sends short envelopes. The writer never hears from it.
+    const { messages } = contextOf(older.cluster, 'test');
+    const request = messages.request.bind(messages);
+    messages.request = (to, topic, data, options) => {
+      if (topic === TOPIC.view) return new Promise(() => {});
+      return request(to, topic, topic.startsWith('@ml/maps/') ? data.slice(0, 3) : data, options);
+    };
+    await world.runtime.runFor(100);
+    using _frozen = older.freeze();
+    await world.runtime.runFor(400);
+    expect(await timeOf(stores[0].save(2))).toBeGreaterThan(500);
+  });
+
+  test('does not hold up the catch-up from another member', async () => {
+    const { processes, stores, timeOf } = await start(3);
+    const [a, b, c] = processes;
+    const frozen = a.freeze();
+    await timeOf(stores[1].save(2));
+    // The first member to be pulled from blocks.
+    const { messages } = contextOf(a.cluster, 'test');
+    const request = messages.request.bind(messages);
+    const blocked = [];
+    messages.request = (to, topic, ...rest) => {
+      if (topic === TOPIC.branches && blocked.length === 0)
+        blocked.push([b, c].find(({ cluster }) => cluster.self.id === to.id).freeze());
+      return request(to, topic, ...rest);
+    };
+    frozen[Symbol.dispose]();
+    expect(await timeOf(stores[0].read())).toBeLessThan(260);
+    expect(blocked).toHaveLength(1);
   });
 
   test('is still waited for by waitForReplicas', async () => {

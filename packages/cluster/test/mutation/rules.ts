@@ -183,6 +183,7 @@ export const RULES: Readonly<Record<string, readonly (readonly [string, string, 
     ['sessions: a save waits for the end of a lease', 'holder.grantedUntil - now', '0'],
   ],
   'maps/replication/leases.ts': [
+    ['sessions: only a newcomer needs no view', '!links.isNewcomer(holder)', 'false'],
     [
       'sessions: catch up after a revocation',
       'revocations !== (this.#caughtUp.get(link) ?? 0)',

@@ -16,7 +16,7 @@ interface Holder {
 export class LeaseGrants {
   readonly #holders = new BoundedMap<string, Holder>(MAX_HOLDERS);
 
-  /** Undefined if the member has told none. Then it may read without a lease, and each write has to wait for it. */
+  /** Undefined if the member has told none. Unless it is a newcomer, it may read without a lease, and each write has to wait for it. */
   viewOf(id: string): View | undefined {
     return this.#holders.get(id)?.view;
   }

@@ -1,5 +1,8 @@
 import { majority } from '../../consensus/core/configuration.ts';
 
+/** The number before a member's first view. */
+export const NO_VIEW = 0;
+
 /** The members from which one member takes its read leases: itself and its peers. */
 export interface View {
   /** Grows with each change of the peers. */

@@ -1,4 +1,4 @@
-import type { Runtime } from '@ml/runtime';
+import { Deferred, type Runtime } from '@ml/runtime';
 import { MapLimitError } from '../../errors.ts';
 import { Batch, decodeBatch, type EncodedBatch } from '../core/batch.ts';
 import { FAN_OUT } from '../core/hash-tree.ts';
@@ -53,9 +53,19 @@ export class AntiEntropy {
     }
   }
 
-  /** Resolves when this member has all that the peer had at the call. @throws as `Links.request`, and {MapLimitError} */
-  async pull(link: Link): Promise<void> {
-    const pull = this.#lastPull.then(async () => {
+  /**
+   * Resolves when this member has all that the peer had at the call.
+   * @param patienceMs how long to wait for earlier pulls, whose peers may be silent
+   * @throws as `Links.request`, and {MapLimitError}
+   */
+  async pull(link: Link, patienceMs?: number): Promise<void> {
+    const turn = new Deferred<void>();
+    void this.#lastPull.then(() => turn.resolve());
+    using _impatience =
+      patienceMs === undefined
+        ? undefined
+        : this.#runtime.timers.after(patienceMs, () => turn.resolve());
+    const pull = turn.promise.then(async () => {
       const gaps = await this.#gaps(link);
       // Two requests in flight, so that the peer encodes one batch while this member merges another.
       await Promise.all([this.#fill(link, gaps), this.#fill(link, gaps)]);

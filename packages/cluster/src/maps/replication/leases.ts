@@ -3,6 +3,7 @@ import { isUnhandled } from '../../messages/failure.ts';
 import type { FeatureContext } from '../../peers/context.ts';
 import { LeaseGrants } from '../core/lease-grants.ts';
 import { ReadLease } from '../core/read-lease.ts';
+import { NO_VIEW } from '../core/view.ts';
 import type { Link, Links } from './links.ts';
 import { countOf, idsOf, listOf, TOPIC } from './protocol.ts';
 
@@ -59,6 +60,8 @@ export class Leases {
       const [holder = ''] = idsOf([id]);
       // This member has acknowledged writes for which it had no memory, so the holder could not get them here.
       if (from.hasMore) return null;
+      // A member of release 0.1.0 has no view either, but reads without a lease once it has its copy.
+      if (viewNumber === NO_VIEW && !links.isNewcomer(holder)) return null;
       return this.grants.revoke(holder, countOf(viewNumber), clock.now()) ?? null;
     });
     links.peers.watch((change) => {

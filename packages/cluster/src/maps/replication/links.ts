@@ -18,6 +18,8 @@ export interface Link {
   readonly addedAt: number;
   /** What the peer said last. */
   phase: Phase | 'unknown';
+  /** It has not been heard yet, or has said that it is one. Either way it has yet to take a copy before it reads. */
+  isNewcomer: boolean;
   /** The current timeout for each kind of request. */
   readonly timeoutsMs: Map<Topic, number>;
   /** When the peer was declared dead, until it is heard again. */
@@ -65,6 +67,10 @@ export class Links {
 
   [Symbol.iterator](): Iterator<Link> {
     return this.#links.values();
+  }
+
+  isNewcomer(id: string): boolean {
+    return this.#links.get(id)?.isNewcomer ?? !this.peers.lost.has(id);
   }
 
   handle(topic: Topic, answer: (body: unknown, from: Link) => unknown): void {
@@ -121,6 +127,7 @@ export class Links {
         queue,
         addedAt: context.runtime.clock.now(),
         phase: 'unknown',
+        isNewcomer: this.isNewcomer(peer.id),
         timeoutsMs: new Map(),
         lostAt,
         hasMore: false,
@@ -139,14 +146,19 @@ export class Links {
   }
 
   #seal(body: unknown = 0): Envelope {
-    return [this.#options.phase(), this.#options.clock.read(), body];
+    const phase = this.#options.phase();
+    const now = this.#options.clock.read();
+    return phase === 'loading' || phase === 'waiting'
+      ? [phase, now, body, true]
+      : [phase, now, body];
   }
 
-  #open(link: Link, [phase, writeClock, body]: Envelope): unknown {
+  #open(link: Link, [phase, writeClock, body, isNewcomer = false]: Envelope): unknown {
     const { context, clock, onReunited } = this.#options;
     const lastContactAt = link.lostAt ?? this.#heardAt;
     link.lostAt = undefined;
     link.phase = phase;
+    link.isNewcomer &&= isNewcomer;
     clock.observe(writeClock);
     this.#heardAt = context.runtime.clock.now();
     if (phase === 'loaded' && lastContactAt !== undefined) {

@@ -39,8 +39,13 @@ const PHASES = ['loading', 'waiting', 'loaded', 'leaving'] as const;
  */
 export type Phase = (typeof PHASES)[number];
 
-/** Later versions may append fields. */
-export type Envelope = readonly [phase: Phase, writeClock: number, body: unknown];
+/** `isNewcomer`: the sender has never loaded, and reads no session before it has confirmed a view. Later versions may append fields. */
+export type Envelope = readonly [
+  phase: Phase,
+  writeClock: number,
+  body: unknown,
+  isNewcomer?: boolean,
+];
 
 /** The latest time that a `Date` holds. A later write clock could run out of safe integers. */
 const MAX_UNIX_MS = 8.64e15;
@@ -48,10 +53,10 @@ const MAX_IDS = 10_000;
 
 /** @throws {TypeError} when the data is something else */
 export function envelopeOf(data: unknown): Envelope {
-  const [name, clock, body] = listOf(data);
+  const [name, clock, body, isNewcomer] = listOf(data);
   const phase = PHASES.find((known) => known === name);
   if (phase !== undefined && typeof clock === 'number' && clock <= MAX_UNIX_MS) {
-    return [phase, clock, body];
+    return [phase, clock, body, isNewcomer === true];
   }
   throw new TypeError('not a message about maps');
 }

@@ -1,7 +1,7 @@
 import { Deferred, type Timer } from '@ml/runtime';
 import type { FeatureContext } from '../../peers/context.ts';
 import type { LeaseGrants } from '../core/lease-grants.ts';
-import { revokeQuorum, type View } from '../core/view.ts';
+import { NO_VIEW, revokeQuorum, type View } from '../core/view.ts';
 import type { Link, Links } from './links.ts';
 import { TOPIC } from './protocol.ts';
 
@@ -108,13 +108,21 @@ export class QuorumWrite {
     const { context, grants } = this.#options;
     this.#revocations = new Map();
     for (const link of this.#pending.keys()) {
-      const view = grants.viewOf(link.peer.id);
+      const view = grants.viewOf(link.peer.id) ?? this.#viewBeforeFirst(link);
       if (view === undefined) continue;
       const revocation = { view, ends: [] };
       this.#revocations.set(link, revocation);
       this.#count(revocation, context.members.id, grants.revoke(link.peer.id, view.number, now));
     }
     for (const link of this.#acknowledged) this.#askToRevoke(link);
+  }
+
+  /** A program often blocks just after it has joined, while it loads its modules. Its first view will have these peers. */
+  #viewBeforeFirst(link: Link): View | undefined {
+    if (!link.isNewcomer) return undefined;
+    const { context, links } = this.#options;
+    const others = links.all.filter((each) => each !== link).map(({ peer }) => peer.id);
+    return { number: NO_VIEW, peers: [context.members.id, ...others] };
   }
 
   /** Only a peer that has the writes is asked, because the holder of the lease will catch up from it. */

@@ -40,6 +40,8 @@ const RELOAD_LIMIT_MS = 5000;
 const RECENTLY_MS = 60_000;
 /** A copy that did not fit is tried again after this time, because each try transfers a batch for nothing. */
 const NO_ROOM_RETRY_MS = 1000;
+/** Reads wait for the pull that a lease needs, so it waits only this long for a pull from another member. */
+const LEASE_PATIENCE_MS = 100;
 const LOG_INTERVAL_MS = 60_000;
 
 /**
@@ -106,7 +108,7 @@ export class Replicator {
       links: this.#links,
       pull: async (link) => {
         if (link.hasMore) await sleep(runtime, NO_ROOM_RETRY_MS, { signal: context.signal });
-        await this.#antiEntropy.pull(link);
+        await this.#antiEntropy.pull(link, LEASE_PATIENCE_MS);
       },
     });
     this.#links.handle(TOPIC.push, (body, from) => {
