@@ -1,5 +1,6 @@
 import type { Counter } from '@ml/metrics';
 import { sleep } from '@ml/runtime';
+import { ClusterOptionsError } from '../errors.ts';
 import { contextOf, type FeatureContext } from '../peers/context.ts';
 
 const HANDOVER_POLL_MS = 10;
@@ -136,5 +137,10 @@ export class ShardedMaps {
 
 /** @param where the function that needs it @throws {ClusterOptionsError} */
 export function hostOf(cluster: { readonly kv: object }, where: string): StoreContext {
-  return contextOf<StoreContext>(cluster, where);
+  const context = contextOf<StoreContext>(cluster, where);
+  // Release 0.1.0 has a context too, but not all that a store needs.
+  if ('maps' in context) return context;
+  throw new ClusterOptionsError(
+    `${where}: the cluster is from an earlier version of @ml/cluster; install one version for both`,
+  );
 }
