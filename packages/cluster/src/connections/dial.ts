@@ -1,4 +1,4 @@
-import { onAbort, type Runtime } from '@ml/runtime';
+import { onAbort, type Runtime, TimeoutError } from '@ml/runtime';
 import { type Address, closeStream, DialError, type Stream, type Transport } from '@ml/transport';
 import type { DialResult, Endpoint } from '../members/endpoint.ts';
 import { FRAME, FrameReader, partsOf, valueFrame } from './frames.ts';
@@ -47,7 +47,11 @@ export async function dial(options: DialOptions, relay?: Endpoint): Promise<Dial
   const stream = await transport.dial(address, { type: 'messages', timeoutMs, signal });
   const close = (): void => void closeStream(stream, runtime.log);
   using _closing = onAbort(signal, close);
-  using _limit = runtime.timers.after(timeoutMs, close);
+  let isLate = false;
+  using _limit = runtime.timers.after(timeoutMs, () => {
+    isLate = true;
+    close();
+  });
   const welcomes = welcomesOf(stream, options.onReverse);
   const exchange = async (frame: Uint8Array, wanted: string): Promise<readonly unknown[]> => {
     await stream.write(frame);
@@ -65,7 +69,10 @@ export async function dial(options: DialOptions, relay?: Endpoint): Promise<Dial
     return { stream, welcomes, acknowledges: count !== undefined, via: relay?.name };
   } catch (error) {
     close();
-    throw error;
+    // The stream would only report that this side has closed it.
+    throw isLate
+      ? new TimeoutError('waiting for the member to answer the handshake', timeoutMs)
+      : error;
   }
 }
 
