@@ -1,4 +1,4 @@
-import { seededRandom, sleep } from '@ml/runtime';
+import { recordingLogger, seededRandom, sleep } from '@ml/runtime';
 import { describe, expect, test } from 'vitest';
 import { Fleet } from './support/fleet.ts';
 import { World, warningsOf } from './support/world.ts';
@@ -64,6 +64,22 @@ describe('a process keeps waiting, and says so after 3 s,', () => {
       ]),
     );
   });
+});
+
+const never = () => new Promise(() => {});
+
+test.each([
+  ['its join address', {}],
+  ['its store', { persist: { store: { openMaps: () => new Proxy({}, { get: () => never }) } } }],
+])('the log says after 3 s that a start waits for %s', async (_name, options) => {
+  const world = new World();
+  const log = recordingLogger();
+  using _cut = world.network.partition(['10.0.0.1'], ['10.0.0.2']);
+  const { clock, timers, random } = world.runtime;
+  const runtime = { clock, timers, random, log };
+  void world.startOne('a', { join: ['10.0.0.2:7946'], runtime, ...options });
+  await world.runtime.runFor(3100);
+  expect(warningsOf({ log })).toContain('this member is not ready yet');
 });
 
 test('a replica that restarts at the only listed port finds that the others still run', async () => {

@@ -2,7 +2,8 @@ import { sleep } from '@ml/runtime';
 import type { FeatureContext } from '../peers/context.ts';
 import type { ClusterStatus } from './status.ts';
 
-const FIRST_MS = 3000;
+/** A longer wait is explained in the log. */
+export const EXPLAIN_MS = 3000;
 const REPEAT_MS = 30_000;
 
 /** Logs what a member waits for, if it is not ready soon after its start. Never rejects. */
@@ -10,7 +11,7 @@ export async function explainSlowStart(
   { runtime, signal }: FeatureContext,
   status: () => ClusterStatus,
 ): Promise<void> {
-  for (let waitMs = FIRST_MS; ; waitMs = REPEAT_MS) {
+  for (let waitMs = EXPLAIN_MS; ; waitMs = REPEAT_MS) {
     await sleep(runtime, waitMs, { signal }).catch((_closed) => {});
     if (signal.aborted) return;
     const {

@@ -1,4 +1,5 @@
 import { AbortedError, assertNever, Deferred, type Runtime, sleep, type Timer } from '@ml/runtime';
+import { EXPLAIN_MS } from '../health/slow-start.ts';
 import type { Arbiter } from './arbiter.ts';
 import {
   type BlockedReason,
@@ -19,8 +20,6 @@ import type { AnyOnceOptions } from './types.ts';
 
 /** node-cron gives up on the answer for a background task after 5 s. */
 const ANSWER_MS = 4000;
-/** After this time the log says what a run waits for. */
-const EXPLAIN_MS = 3000;
 /** How long a run waits for a quorum or the store. */
 const WAIT_MS = 300_000;
 /** Processes that hold the callback of an interrupted run get this head start over those that only have `rerun`. */

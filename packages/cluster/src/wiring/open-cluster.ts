@@ -213,13 +213,13 @@ class OpenCluster implements Cluster {
 
   async start(options: { readonly signal?: AbortSignal | undefined }): Promise<void> {
     await this.#maps.persistence?.open(options.signal);
+    void explainSlowStart(this.#context, () => this.status());
     await this.#node.start(withoutUndefined(options));
     this.#members.start();
     this.#messages.start();
     this.#search.start();
     this.#maps.start();
     this.#clocks.start();
-    void explainSlowStart(this.#context, () => this.status());
   }
 
   get kv(): MemberlistKv {

@@ -1,4 +1,5 @@
 import { errorMessage, onAbort, timeoutSignal, untilAborted } from '@ml/runtime';
+import { EXPLAIN_MS } from '../../health/slow-start.ts';
 import type { FeatureContext } from '../../peers/context.ts';
 import type { Chronicle } from '../chronicle.ts';
 import { type Entry, ROW_BYTES, type Table } from '../core/table.ts';
@@ -91,6 +92,12 @@ export class Persistence {
     const what = 'opening the store of maps';
     const { runtime } = this.#options.context;
     using limit = timeoutSignal(runtime, { limitMs: OPEN_LIMIT_MS, what, signal });
+    using _slow = runtime.timers.after(EXPLAIN_MS, () =>
+      runtime.log.warn(
+        { reason: 'the store of maps has not answered' },
+        'this member is not ready yet',
+      ),
+    );
     const opening = this.#reconciler.open();
     opening.catch((_logged) => {});
     try {
