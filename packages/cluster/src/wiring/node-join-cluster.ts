@@ -220,6 +220,7 @@ function check(options: JoinClusterOptions): void {
       'joinCluster: log is no logger; use console, or one such as pino',
     );
   }
-  const fault = listenFault(options) ?? joinFault(join);
+  // A test's environment often has placeholders for the options that an isolated member ignores.
+  const fault = isolated ? undefined : (listenFault(options) ?? joinFault(join));
   if (fault !== undefined) throw new ClusterOptionsError(`joinCluster: ${fault}`);
 }

@@ -52,3 +52,9 @@ test('outside a test runner, isolation is a warning of the process', async () =>
   await member(true, { log: false });
   expect(warn).toHaveBeenCalledWith(expect.any(String), { code: 'ML_CLUSTER_ISOLATED' });
 });
+
+test('placeholders for the options of the network are ignored', async () => {
+  const options = { secret: 'test', join: 'dns+', port: Number.NaN };
+  await using cluster = await joinCluster({ ...options, isolated: true, log: false });
+  expect(cluster.members).toHaveLength(1);
+});
