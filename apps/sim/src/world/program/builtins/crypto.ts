@@ -1,10 +1,18 @@
 import realCrypto, { type KeyObject } from 'node:crypto';
-import { promisify } from 'node:util';
+import { promisify, types } from 'node:util';
 import type { Random } from '@ml/runtime';
 import { pooled } from './computation.ts';
 import { type Callback, callbackOf, type Exports, type Host } from './host.ts';
 import { bytesOfBigint, type KeyOptions, seedEcdh, seededPrime, seededPrivateKey } from './keys.ts';
 import { baseModule } from './refusal.ts';
+import {
+  bytesOf,
+  copyOf,
+  digestOf,
+  ecdsaSignature,
+  pssSignature,
+  rsaCiphertext,
+} from './signatures.ts';
 import { seededSubtle } from './web-crypto.ts';
 
 type Either = (make: (...args: never[]) => unknown, afterMs?: number) => Callback;
@@ -45,7 +53,7 @@ export function cryptoModule(host: Host): Exports {
     ...numbers,
     ...keyGenerators(random, either, unseeded),
     ...keyExchanges(random),
-    ...randomisedOperations(Object(inPool['sign']), unseeded),
+    ...randomisedOperations(random.fork('signatures'), Object(inPool['sign']), unseeded),
     ...webcrypto,
     webcrypto,
   };
@@ -169,40 +177,69 @@ function seededSafePrime(random: Random, bits: number): bigint {
   }
 }
 
-/** ECDSA, DSA and RSA's paddings draw their numbers inside OpenSSL. They work, with a warning. */
-function randomisedOperations(sign: Callback, unseeded: (what: string) => void): Exports {
-  const checkSigning = (given: unknown): void => {
-    const { key = given, padding } = Object(given);
-    const { asymmetricKeyType: type } =
-      key instanceof realCrypto.KeyObject
-        ? key
-        : realCrypto.createPrivateKey(Object(given) === given ? Object(given) : `${given}`);
-    const isPss = padding === realCrypto.constants.RSA_PKCS1_PSS_PADDING;
-    if (isPss) unseeded('signing with RSA-PSS');
-    else if (!['rsa', 'ed25519', 'ed448'].includes(`${type}`))
-      unseeded(`signing with a key of type ${type}`);
+/** Signing and encrypting, with seeded nonces and paddings. Rarer algorithms work with a warning. */
+function randomisedOperations(
+  random: Random,
+  signInPool: Callback,
+  unseeded: (what: string) => void,
+): Exports {
+  /** Undefined if the real signature has to do. */
+  const signatureOf = (hash: string, data: readonly Buffer[], given: unknown) => {
+    const { padding, saltLength, dsaEncoding } = Object(given);
+    const key = keyOf(given, realCrypto.createPrivateKey);
+    const type = `${key.asymmetricKeyType}`;
+    const isPss = type === 'rsa' && padding === realCrypto.constants.RSA_PKCS1_PSS_PADDING;
+    if (!isPss && ['rsa', 'ed25519', 'ed448'].includes(type)) return undefined;
+    const signing = { key, hash, digest: digestOf(hash, ...data), saltLength, dsaEncoding };
+    const signature = (isPss ? pssSignature : ecdsaSignature)(random, signing);
+    if (signature === undefined)
+      unseeded(`signing with a key of type ${key.asymmetricKeyDetails?.namedCurve ?? type}`);
+    return signature;
   };
-  function Sign(...args: Parameters<typeof realCrypto.createSign>): realCrypto.Sign {
-    const signer = realCrypto.createSign(...args);
-    const { sign: real } = signer;
-    const checked: Callback = (...given) => {
-      const signature = Reflect.apply(real, signer, given);
-      checkSigning(given[0]);
-      return signature;
-    };
-    return Object.assign(signer, { sign: checked });
+  function Sign(hash: string, options?: object): realCrypto.Sign {
+    const signer = realCrypto.createSign(hash, options);
+    const data: Buffer[] = [];
+    const { update, sign } = signer;
+    return Object.assign(signer, {
+      update(chunk: unknown, encoding?: BufferEncoding) {
+        Reflect.apply(update, signer, [chunk, encoding]);
+        data.push(Buffer.from(bytesOf(chunk, encoding)));
+        return signer;
+      },
+      sign(key: unknown, encoding?: BufferEncoding | 'buffer') {
+        const real = Reflect.apply(sign, signer, [key, encoding]);
+        const own = signatureOf(hash, data, key);
+        return (encoding && encoding !== 'buffer' ? own?.toString(encoding) : own) ?? real;
+      },
+    });
   }
   return {
     ...{ Sign, createSign: Sign },
-    sign(...args: unknown[]) {
-      const signature = sign(...args);
-      checkSigning(args[2]);
-      return signature;
+    sign(hash: string | null, data: Uint8Array, key: KeyObject, callback?: Callback) {
+      const copy = copyOf(data);
+      const result = (real: unknown): unknown =>
+        signatureOf(hash ?? 'sha256', [bytesOf(copy)], key) ?? real;
+      if (callback === undefined) return result(signInPool(hash, data, key));
+      return signInPool(hash, data, key, (error: unknown, real: unknown) =>
+        error ? callback(error) : callback(null, result(real)),
+      );
     },
     publicEncrypt(...args: Parameters<typeof realCrypto.publicEncrypt>) {
-      const encrypted = realCrypto.publicEncrypt(...args);
-      unseeded('encrypting with RSA');
-      return encrypted;
+      realCrypto.publicEncrypt(...args);
+      const { padding, oaepHash, oaepLabel, encoding } = Object(args[0]);
+      const key = keyOf(args[0], realCrypto.createPublicKey);
+      const label = oaepLabel === undefined ? undefined : bytesOf(oaepLabel, encoding);
+      const options = { key, padding, oaepHash, oaepLabel: label };
+      return rsaCiphertext(random, options, bytesOf(args[1], encoding));
     },
   };
+}
+
+/** The key in any of the forms that Node's functions take. */
+function keyOf(given: unknown, parse: (input: string) => KeyObject): KeyObject {
+  const { key = given } = Object(given);
+  if (types.isKeyObject(key)) return key;
+  return types.isCryptoKey(key)
+    ? realCrypto.KeyObject.from(key)
+    : Reflect.apply(parse, null, [given]);
 }

@@ -69,10 +69,14 @@ export function seedEcdh(random: Random, ecdh: realCrypto.ECDH): void {
 
 /** A prime whose two highest bits are set, so that the product of two has twice as many bits. */
 export function seededPrime(random: Random, bits: number): bigint {
-  const drawn = BigInt(`0x${Buffer.from(random.bytes(Math.ceil(bits / 8))).toString('hex')}`);
+  const drawn = bigintOfBytes(random.bytes(Math.ceil(bits / 8)));
   let candidate = BigInt.asUintN(bits, drawn) | (3n << BigInt(bits - 2)) | 1n;
   while (!realCrypto.checkPrimeSync(candidate)) candidate += 2n;
   return candidate < 1n << BigInt(bits) ? candidate : seededPrime(random, bits);
+}
+
+export function bigintOfBytes(bytes: Uint8Array): bigint {
+  return BigInt(`0x${Buffer.from(bytes).toString('hex')}`);
 }
 
 export function bytesOfBigint(value: bigint): Buffer {
@@ -114,7 +118,7 @@ function rsaKey(random: Random, options: KeyOptions): JsonWebKey | undefined {
 }
 
 /** The modular inverse, by the extended Euclidean algorithm; undefined if there is none. */
-function inverse(value: bigint, modulus: bigint): bigint | undefined {
+export function inverse(value: bigint, modulus: bigint): bigint | undefined {
   let [a, b, x, y] = [value % modulus, modulus, 1n, 0n];
   while (b !== 0n) [a, b, x, y] = [b, a % b, y, x - (a / b) * y];
   return a === 1n ? (x + modulus) % modulus : undefined;

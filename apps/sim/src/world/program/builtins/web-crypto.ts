@@ -2,10 +2,19 @@ import realCrypto, { type webcrypto } from 'node:crypto';
 import type { Random } from '@ml/runtime';
 import type { SimProcess } from '../process.ts';
 import { seededPrivateKey } from './keys.ts';
+import {
+  bytesOf,
+  copyOf,
+  digestOf,
+  ecdsaSignature,
+  pssSignature,
+  rsaCiphertext,
+} from './signatures.ts';
 
 type Key = webcrypto.CryptoKey;
 
-const RANDOMISED = /^(sign (ECDSA|RSA-PSS|ML-DSA.*)|(encrypt|wrapKey) RSA-OAEP|encapsulate.*)$/i;
+const UNSEEDED = /^(sign ML-DSA.*|wrapKey RSA-OAEP|encapsulate.*)$/i;
+const SEEDED = /^(sign (ECDSA|RSA-PSS)|encrypt RSA-OAEP)$/i;
 
 /** `crypto.subtle`, whose results arrive in virtual time, and whose keys come from the seed. */
 export function seededSubtle(
@@ -53,6 +62,7 @@ export function seededSubtle(
     };
   };
   let keys = 0;
+  const nonces = random.fork('nonces');
   return new Proxy(realCrypto.subtle, {
     get: (real, key) => {
       const member = Reflect.get(real, key);
@@ -63,9 +73,41 @@ export function seededSubtle(
           return owner.compute(generateKey(random.fork(`key ${keys++}`), args));
         const algorithm = args[key === 'wrapKey' ? 3 : 0];
         const name = typeof algorithm === 'string' ? algorithm : Object(algorithm).name;
-        if (RANDOMISED.test(`${String(key)} ${name}`)) unseeded(`${String(key)}() with ${name}`);
-        return owner.compute(member.apply(real, args));
+        const operation = `${String(key)} ${name}`;
+        if (UNSEEDED.test(operation)) unseeded(`${String(key)}() with ${name}`);
+        const work: Promise<unknown> = member.apply(real, args);
+        if (!SEEDED.test(operation)) return owner.compute(work);
+        const data = copyOf(args[2]);
+        return owner.compute(work).then(() => seededResult(nonces, args, data));
       };
     },
   });
+}
+
+/** The result of `sign` or `encrypt`, for arguments that the real method has accepted. */
+function seededResult(
+  random: Random,
+  [algorithm, given]: readonly unknown[],
+  data: unknown,
+): ArrayBuffer {
+  const key = realCrypto.KeyObject.from(Object(given));
+  const { name, hash: ofKey } = Object(given).algorithm;
+  const { hash: ofCall, saltLength, label } = Object(algorithm);
+  const hash = String(ofKey?.name ?? ofCall.name ?? ofCall).replace(/^SHA-/i, 'sha');
+  const message = bytesOf(data);
+  if (name === 'RSA-OAEP') {
+    const options = { key, oaepHash: hash, oaepLabel: label && bytesOf(label) };
+    return new Uint8Array(rsaCiphertext(random, options, message)).buffer;
+  }
+  const digest = digestOf(hash, message);
+  const sign = name === 'ECDSA' ? ecdsaSignature : pssSignature;
+  // Web Crypto has no curve that ecdsaSignature lacks.
+  const signature = sign(random, {
+    key,
+    hash,
+    digest,
+    saltLength,
+    dsaEncoding: 'ieee-p1363',
+  }) as Buffer;
+  return new Uint8Array(signature).buffer;
 }
