@@ -17,6 +17,7 @@ async function start(files: Record<string, string> = {}, migrate?: string) {
           return code + ' ' + message;
         }
       }
+      export const cancel = () => new pg.Client().cancel(client, client._getActiveQuery());
       setInterval(() => {}, 1e6);`,
     'sql/2_table.sql': '\\restrict abc\nCREATE TABLE t (n serial);\n-- migrate:down\nDROP TABLE t;',
     'sql/10_row.sql': `INSERT INTO t DEFAULT VALUES; SELECT set_config('search_path', '', false);`,
@@ -94,7 +95,22 @@ test('what one session cannot give is refused by name', async () => {
   expect(await a('TABLE mine')).toEqual(refused('temporary table or cursor mine'));
   expect(await a('DO $$ BEGIN LISTEN x; END $$')).toEqual(refused('LISTEN'));
   expect(await a('SELECT pg_terminate_backend(1)')).toEqual(refused('pg_terminate_backend'));
-  expect(sim.record().refusals).toHaveLength(6);
+  expect(await a('SELECT pg_listening_channels()')).toEqual(refused('pg_listening_channels'));
+  expect(await a('TABLE pg_prepared_statements')).toEqual(refused('pg_prepared_statements'));
+  expect(await b(`SELECT pid FROM pg_locks WHERE locktype = 'advisory'`)).toEqual(
+    refused('pg_locks'),
+  );
+  await a('BEGIN; SAVEPOINT s; LISTEN x');
+  expect(await a('ROLLBACK TO s')).toEqual(refused('SAVEPOINT'));
+  await a('ROLLBACK');
+  await Promise.all([
+    a('SELECT pg_sleep(1)'),
+    sim.advance(100).then(() => sim.replica('node-0').call('cancel')),
+  ]);
+  expect(sim.record().refusals.at(-1)?.text).toMatch(/^cancelling a statement in pg_sleep/);
+  expect(sim.record().refusals).toHaveLength(11);
+  await a('CREATE FUNCTION f() RETURNS int LANGUAGE plpgsql AS $$ BEGIN RETURN f(); END $$');
+  await expect(a('SELECT f()')).rejects.toThrow('the simulated PostgreSQL has crashed');
 });
 
 test('a schema or a migration that fails says where', async () => {

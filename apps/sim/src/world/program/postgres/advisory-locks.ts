@@ -52,6 +52,10 @@ export class AdvisoryLocks<Session> {
     this.#awaited.set(session, request);
   }
 
+  isWaiting(session: Session): boolean {
+    return this.#awaited.has(session);
+  }
+
   /** Returns whether it was waiting. */
   stopWaiting(session: Session): boolean {
     return this.#awaited.delete(session);

@@ -85,10 +85,13 @@ export class Database {
     this.#work();
   }
 
-  /** A CancelRequest. Only a wait for an advisory lock lasts long enough to be cancelled. */
+  /** A CancelRequest. It can end a wait for an advisory lock. A statement that sleeps has run already. */
   cancel(pid: number): void {
     const session = this.#sessions.get(pid);
-    if (session !== undefined) this.#interrupt(session, CANCELLED);
+    if (session === undefined) return;
+    if (session.isParked && !this.#locks.isWaiting(session))
+      this.#refuse(session, 'cancelling a statement in pg_sleep()');
+    else this.#interrupt(session, CANCELLED);
   }
 
   #work(): void {
@@ -128,7 +131,9 @@ export class Database {
         return;
       }
     }
-    const obstacle = batch.executed.map((each) => this.#backend.obstacleTo(each)).find(Boolean);
+    const obstacle =
+      batch.executed.map((each) => this.#backend.obstacleTo(each)).find(Boolean) ??
+      obstacleToSubscriptions(turn, batch);
     if (obstacle === undefined) {
       this.#execute(turn, batch);
       return;
@@ -314,4 +319,12 @@ export class Database {
     this.#journal.refuse(client.name, text, {});
     return text;
   }
+}
+
+/** Subscriptions take effect all together at the commit, so none can be undone alone. */
+function obstacleToSubscriptions(turn: Turn, { executed }: Batch): string | undefined {
+  const subscribes = [turn, ...executed].some(({ subscriptions }) => subscriptions.length > 0);
+  return subscribes && executed.some(({ rollsBackToSavepoint }) => rollsBackToSavepoint)
+    ? 'ROLLBACK TO SAVEPOINT in a transaction with LISTEN or UNLISTEN'
+    : undefined;
 }

@@ -18,6 +18,7 @@ export interface Effects {
   /** The settings with a dot in their name that it sets. */
   readonly customSettings: readonly string[];
   readonly subscriptions: readonly Subscription[];
+  readonly rollsBackToSavepoint: boolean;
   readonly namesPreparedStatements: boolean;
   /** Whether it calls `currval` or `lastval`, and whether it can call `nextval`. */
   readonly readsSequence: boolean;
@@ -65,6 +66,11 @@ function analysed(sql: string): Effects {
   const unsupported = {
     'CREATE DATABASE': has(/^create\s+database\b/i),
     'LISTEN or UNLISTEN inside a function': has(INNER_LISTEN, procedural),
+    'pg_listening_channels()': has(/\bpg_listening_channels\s*\(/i),
+    'the view pg_prepared_statements': has(
+      /\b(from|join|table)\s+(pg_catalog\.)?pg_prepared_statements\b/i,
+    ),
+    'looking for advisory locks in pg_locks': has(/\bpg_locks\b[\s\S]*('advisory'|\bobjid\b)/i),
   };
   const setting = texts.filter((text) => /^set\b/i.test(text) || PROCEDURAL.test(text));
   return {
@@ -83,6 +89,7 @@ function analysed(sql: string): Effects {
         channel: channel && nameOf(channel),
       };
     }),
+    rollsBackToSavepoint: has(/^rollback\s+((work|transaction)\s+)?to\b/i),
     namesPreparedStatements: has(NAMES_PREPARED),
     readsSequence: /\b(currval|lastval)\s*\(/i.test(sql) && procedural.length === 0,
     advancesSequence: /\b(insert|nextval|setval|merge)\b/i.test(sql),

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { types } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
 import { compileFunction, runInNewContext } from 'node:vm';
 import type * as Pglite from '@electric-sql/pglite';
@@ -43,13 +44,24 @@ let template: Promise<{ readonly create: Create; readonly dataDir: Blob }> | und
 /**
  * A new, empty database.
  * @param project a folder that may have PGlite installed
+ * @param onCrash hears of an error after which the database answers nothing more
  * @throws {SimUsageError} if PGlite is not installed
  */
-export async function openEngine(surroundings: Surroundings, project: string): Promise<Engine> {
+export async function openEngine(
+  surroundings: Surroundings,
+  project: string,
+  onCrash: (error: Error) => void,
+): Promise<Engine> {
   template ??= createTemplate(entryPoint(project));
   const { create, dataDir } = await template;
   await collectGarbage();
   let open: Pglite.PGlite | undefined = await create(surroundings, dataDir);
+  let hasCrashed = false;
+  watchCrashes(open, (cause) => {
+    hasCrashed = true;
+    const text = `the simulated PostgreSQL has crashed (${cause.message}): look for endless recursion in a function or trigger, or for deeply nested SQL`;
+    onCrash(new SimUsageError(text, { cause }));
+  });
   return {
     release() {
       open = undefined;
@@ -58,6 +70,7 @@ export async function openEngine(surroundings: Surroundings, project: string): P
       const database = open;
       if (database === undefined)
         throw new SimUsageError('this simulation is over: its search has gone on to the next');
+      if (hasCrashed) return [];
       const reader = new MessageReader();
       const output: Message[] = [];
       const onRawData = (bytes: Uint8Array): void => {
@@ -70,8 +83,22 @@ export async function openEngine(surroundings: Surroundings, project: string): P
       };
       // Without syncToFs, it has done all its work when it returns.
       void database.execProtocolRawStream(Buffer.concat(messages), { syncToFs: false, onRawData });
-      return output;
+      return hasCrashed ? [] : output;
     },
+  };
+}
+
+/** PGlite swallows a stack overflow or a trap of its WebAssembly, and then gives empty results or none. */
+function watchCrashes({ Module }: Pglite.PGlite, onCrash: (error: Error) => void): void {
+  const step = Module._PostgresMainLoopOnce;
+  Module._PostgresMainLoopOnce = () => {
+    try {
+      step();
+    } catch (error) {
+      // An ordinary SQL error unwinds the stack too, but not with an Error.
+      if (types.isNativeError(error)) onCrash(error);
+      throw error;
+    }
   };
 }
 

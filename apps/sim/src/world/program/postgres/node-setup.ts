@@ -64,7 +64,8 @@ export async function startPostgres(
   const owner = world.spawnServer(POSTGRES_MACHINE);
   const { scheduler, startUnixMs } = world;
   const surroundings = { unixMs: () => startUnixMs + scheduler.now, random: owner.random };
-  const server = new PostgresServer(owner, await openEngine(surroundings, program.root), world);
+  const engine = await openEngine(surroundings, program.root, (error) => scheduler.fail(error));
+  const server = new PostgresServer(owner, engine, world);
   world.postgres = server;
   await scheduler.drive(async () => {
     for (const file of files) await runFile(server.database, file);
