@@ -3,6 +3,7 @@ import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { simulate } from '../../src/test/index.ts';
+import { isProgramFile } from '../../src/world/program/modules/node-program.ts';
 import { program, programFiles } from './program.ts';
 
 async function resultOf(body: string, options: object = {}): Promise<unknown> {
@@ -135,14 +136,95 @@ test.each([
   [`import './data.json';`, "with { type: 'json' }"],
   [`import { hidden } from './plain.js';`, "Named export 'hidden' not found"],
   [`import './folder/module.js';`, 'module.js'],
+  [`import './notes.txt';`, 'no file with the extension .txt'],
+  [`import { nothing } from 'node:fs';`, "does not provide an export named 'nothing'"],
 ])('what Node would not load is refused: %s', async (source, message) => {
   const file = programFiles({
     'app.mjs': source,
     'plain.js': 'Object.assign(exports, { hidden: 1 });',
     'data.json': '1',
+    'notes.txt': '1',
     'folder/package.json': '{ "type": "commonjs" }',
     'folder/index.js': '',
     'folder/module.js': 'export default 1;',
   });
   await expect(simulate({ program: file })).rejects.toThrow(message);
+});
+
+test("Node's defaults, and the prototypes behind its objects, are each process's own", async () => {
+  const file = program(`
+    import { EventEmitter } from 'node:events';
+    import { getDefaultHighWaterMark, setDefaultHighWaterMark } from 'node:stream';
+    import { inspect } from 'node:util';
+    if (process.env.HOSTNAME === 'node-0') {
+      EventEmitter.defaultMaxListeners = inspect.defaultOptions.depth = Buffer.of().toJSON().__proto__.polluted = 7;
+      setDefaultHighWaterMark(true, 7);
+    }
+    export const read = () =>
+      [EventEmitter.defaultMaxListeners, inspect.defaultOptions.depth, new URL('a:b').polluted, getDefaultHighWaterMark(true)];`);
+  const sim = await simulate({ program: file, replicas: 2 });
+  expect(await Promise.all(sim.replicas.map((replica) => replica.call('read')))).toEqual([
+    [7, 7, 7, 7],
+    [10, 2, undefined, 16],
+  ]);
+  expect([EventEmitter.defaultMaxListeners, 'polluted' in {}]).toEqual([10, false]);
+  expect(sim.record().refusals).toEqual([]);
+});
+
+test('a patch from a timer goes to its author, with a warning, and can be changed later', async () => {
+  const file = program(`
+    setInterval(() => {}, 10);
+    const patch = (value) => (Buffer.prototype.late = () => value);
+    if (process.env.HOSTNAME === 'node-0') for (const at of [2005, 4005]) setTimeout(patch, at, at);
+    export const read = () => Buffer.of().late?.();`);
+  const sim = await simulate({ program: file, replicas: 2 });
+  for (const value of [2005, 4005]) {
+    await sim.advance('2s');
+    const seen = await Promise.all(sim.replicas.map((replica) => replica.call('read')));
+    expect(seen).toEqual([value, undefined]);
+  }
+  expect(sim.record().refusals).toMatchObject([
+    { replica: 'node-0', severity: 'warning', text: expect.stringContaining('"late"') },
+  ]);
+});
+
+test.each(['dist/main', 'dist', '.'])(
+  'the entry point %s is found as Node finds it',
+  async (name) => {
+    const source = `console.log('runs'); setInterval(() => {}, 1e6);`;
+    const file = programFiles({
+      'package.json': '{ "main": "dist/main.js" }',
+      'dist/main.js': source,
+      'dist/index.js': source,
+    });
+    const path = join(dirname(file), name);
+    expect(isProgramFile(path)).toBe(true);
+    expect((await simulate({ program: path, replicas: 1 })).logs('runs')).toHaveLength(1);
+  },
+);
+
+test('forms, consoles and new buffers show neither the real clock nor real memory', async () => {
+  const body = `
+    const form = new FormData();
+    form.append('a', new Blob(['x']));
+    form.set('b', new Blob(['x'], { type: 'a/b' }), 'b.txt');
+    let printed = '';
+    const { Writable } = await import('node:stream');
+    const own = new console.Console(new Writable({ write: (text, _, done) => done(void (printed += text)) }));
+    own.time('t');
+    await new Promise((resolve) => setTimeout(resolve, 500));
+    own.timeEnd('t');
+    Buffer.from(Buffer.allocUnsafe(1).buffer).fill(1, Buffer.allocUnsafe(1).byteOffset);
+    return [[...form.values()].map((file) => [file.name, file.type, Date.now() - file.lastModified]), printed, [...Buffer.allocUnsafe(2)]];`;
+  expect(await resultOf(body)).toEqual([
+    [
+      ['blob', '', 500],
+      ['b.txt', 'a/b', 500],
+    ],
+    't: 500ms\n',
+    [0, 0],
+  ]);
+  await expect(resultOf('Atomics.waitAsync()')).rejects.toThrow(
+    'Atomics.waitAsync() needs worker threads',
+  );
 });

@@ -79,6 +79,11 @@ export function classModule(name: string): unknown {
   return real;
 }
 
+/** Whether one of Node's modules is known not to have an export in this version. */
+export function lacksExport(name: string, key: string): boolean {
+  return NEVER_LOADED[name] === undefined && !(key in realModule(name));
+}
+
 /** A new object with a module's allowed exports, and `refuse(key)` in place of each other function. */
 export function allowedExports(
   name: string,

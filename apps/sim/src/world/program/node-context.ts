@@ -1,6 +1,6 @@
 import { types } from 'node:util';
 import { constants, createContext, Script } from 'node:vm';
-import { share } from './node-patches.ts';
+import { share, shareObject } from './node-patches.ts';
 import { realm } from './node-realm.ts';
 
 /** The global object of a realm. */
@@ -55,6 +55,8 @@ const ACCEPT_OTHER_REALMS = new Script(
 );
 
 register(realm);
+// Each object that Node creates for a program, such as `request.headers`, leads to these.
+for (const name of CROSSING) shareObject(Reflect.get(realm, name).prototype);
 
 /** A new realm: its own global object and built-in prototypes, and the named globals of Node, such as `URL`. */
 export function createRealm(nodeGlobals: readonly string[]): Global {

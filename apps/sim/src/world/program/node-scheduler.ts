@@ -14,6 +14,7 @@ export interface Owner {
   readonly objectUrls: Map<string, unknown>;
   createObjectUrl(blob: unknown): string;
   uptimeMs(): number;
+  unixMs(): number;
   uncaught(error: unknown, origin: 'uncaughtException' | 'unhandledRejection'): void;
 }
 
@@ -52,7 +53,7 @@ function switchTo(owner: Owner | undefined): void {
   if (owner === current) return;
   if (current?.timeZone !== undefined && current.watchedEvents > 0) {
     current.watchedEvents--;
-    current.patches.collect();
+    current.patches.collect({ isLate: false });
   }
   current?.patches.revert();
   current = owner;
@@ -64,10 +65,11 @@ function switchTo(owner: Owner | undefined): void {
   useTimeZone(owner.timeZone);
 }
 
-/** A patch from an event that was not watched must not reach the test. Its author is probably the latest process. */
+/** A patch from an event that was not watched must not reach the test. Unless it shows its author, it goes to the latest process. */
 function removeStrayPatches(): void {
+  switchTo(undefined);
   switchTo(latest);
-  if (latest !== undefined) latest.watchedEvents ||= 1;
+  latest?.patches.collect({ isLate: true });
   switchTo(undefined);
   latest = undefined;
 }

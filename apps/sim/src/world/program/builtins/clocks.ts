@@ -1,3 +1,4 @@
+import { Console } from 'node:console';
 import { type Global, setGlobals } from '../node-context.ts';
 import { share } from '../node-patches.ts';
 import { realm } from '../node-realm.ts';
@@ -45,13 +46,21 @@ export function installDate(owner: SimProcess, global: Global): void {
   });
 }
 
-/** `console.time()` and its relatives. */
-export function consoleTimers(owner: SimProcess): object {
+/** `Console`, whose `time()` and its relatives read the clock of a process. */
+export function consoleClass(owner: SimProcess): typeof Console {
+  const timed = (console: Console): Console => Object.assign(console, timersOf(owner, console));
+  return new Proxy(share(Console), {
+    construct: (...call) => timed(Reflect.construct(...call)),
+    apply: (real, _this, args) => timed(Reflect.construct(real, args)),
+  });
+}
+
+function timersOf(owner: SimProcess, console: Console): object {
   const starts = new Map<unknown, number>();
   const timeLog = (label: unknown = 'default', ...more: unknown[]): void => {
     const start = starts.get(label);
     if (start !== undefined)
-      owner.console?.log('%s: %sms', label, Number((owner.uptimeMs() - start).toFixed(3)), ...more);
+      console.log('%s: %sms', label, Number((owner.uptimeMs() - start).toFixed(3)), ...more);
   };
   return {
     timeLog,

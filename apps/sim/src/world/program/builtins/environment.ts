@@ -1,4 +1,3 @@
-import { Console } from 'node:console';
 import { EventEmitter } from 'node:events';
 import { ALLOWED_GLOBALS, classModule } from '../allowed.ts';
 import type { Namespace } from '../modules/bindings.ts';
@@ -7,7 +6,7 @@ import type { Program } from '../modules/node-program.ts';
 import { createRealm, type Global, setGlobals } from '../node-context.ts';
 import { share } from '../node-patches.ts';
 import { realm } from '../node-realm.ts';
-import { consoleTimers, installClocks } from './clocks.ts';
+import { consoleClass, installClocks } from './clocks.ts';
 import { cryptoModule } from './crypto.ts';
 import { fsModule } from './disk/fs.ts';
 import { dnsModule } from './dns.ts';
@@ -48,6 +47,10 @@ export function environment(host: Host, program: Program, imports: Imports): Loa
   const global = createRealm(ALLOWED_GLOBALS);
   // Some of Node's functions leave its stackTraceLimit at 0 when they throw.
   share(realm.Error);
+  owner.patches.belongTo(global, (key) => {
+    const text = `a change to "${key}" of one of Node's own classes came after the program had loaded, so other replicas may have seen it: make it while loading`;
+    host.journal.refuse(owner.name, text, { severity: 'warning' });
+  });
   const builtin = (name: string): Exports => modules(name);
   const loader = new Loader({
     ...{ global, builtin, sources: program.sources, shared: program.shared },
@@ -61,16 +64,17 @@ export function environment(host: Host, program: Program, imports: Imports): Loa
     imports.hasFake(name) ? imports.fake(name) : builtin(name),
   );
   const { stdout, stderr } = process;
-  owner.console = Object.assign(
-    new Console({ stdout, stderr, colorMode: false }),
-    { Console },
-    consoleTimers(owner),
-  );
+  const Console = consoleClass(owner);
+  owner.console = Object.assign(new Console({ stdout, stderr, colorMode: false }), { Console });
   const { promises: _, ...timers } = builtin('timers');
   const { performance, PerformanceMark, PerformanceObserver } = builtin('perf_hooks');
   const random = owner.random.fork('Math');
   global.Math.random = () => random.float();
   installClocks(owner, global);
+  // Its timeout is in real time, and only a worker thread could end the wait earlier.
+  Object.assign(global.Atomics, {
+    waitAsync: refuse(host, 'node:worker_threads', 'Atomics.waitAsync()'),
+  });
   setGlobals(global, {
     ...{ process, performance, PerformanceMark, PerformanceObserver, console: owner.console },
     ...timers,

@@ -5,7 +5,7 @@ import { errorMessage } from '@ml/runtime';
 import { SimUsageError } from '../../../errors.ts';
 import { ALLOWED_GLOBALS } from '../allowed.ts';
 import { createRealm, setGlobals } from '../node-context.ts';
-import { realModule } from '../node-realm.ts';
+import { realModule, realRequire } from '../node-realm.ts';
 import { currentOwner } from '../node-scheduler.ts';
 import { Loader } from './loader.ts';
 import { forgetPackages, packageOf } from './node-packages.ts';
@@ -34,18 +34,30 @@ const cache = new Map<string, Program>();
 
 /** Whether a file is a JavaScript or TypeScript program. Without an extension, its text decides. */
 export function isProgramFile(name: string): boolean {
-  if (extname(name) !== '') return EXTENSIONS.includes(extname(name));
-  return isFile(name) && LOOKS_LIKE_CODE.test(readFileSync(name, 'utf8'));
+  if (EXTENSIONS.includes(extname(name))) return true;
+  if (!isFile(name)) return completed(resolve(name)) !== undefined;
+  return extname(name) === '' && LOOKS_LIKE_CODE.test(readFileSync(name, 'utf8'));
 }
 
 function isFile(path: string): boolean {
   return existsSync(path) && statSync(path).isFile();
 }
 
+/** The file that Node runs for `node dist/main` or `node .`. */
+function completed(path: string): string | undefined {
+  try {
+    const file = realRequire.resolve(path);
+    return EXTENSIONS.includes(extname(file)) ? file : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
 /** The real path of a program. @throws {SimUsageError} if there is no such program */
 export function programPath(file: string | URL): string {
   const text = String(file);
-  const path = text.startsWith('file:') ? fileURLToPath(text) : resolve(text);
+  const given = text.startsWith('file:') ? fileURLToPath(text) : resolve(text);
+  const path = isFile(given) ? given : (completed(given) ?? given);
   if (!['', ...EXTENSIONS].includes(extname(path))) {
     const endings = EXTENSIONS.join(', ');
     throw new SimUsageError(`${path} is not a program: name a file that ends in one of ${endings}`);

@@ -2,7 +2,8 @@ import { isBuiltin } from 'node:module';
 import { dirname, extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type * as Oxc from 'oxc-resolver';
-import { isPureModule, realRequire as require, systemError } from '../node-realm.ts';
+import { lacksExport } from '../allowed.ts';
+import { isPureModule, realm, realRequire as require, systemError } from '../node-realm.ts';
 import { exportedNames } from './cjs-exports.ts';
 import { type Compiled, compileFile, versionOf } from './node-compile.ts';
 import { dependencyOf, isOurs, OUR_PACKAGES } from './node-packages.ts';
@@ -22,6 +23,7 @@ const OUR_CODECS = /^(@msgpack\/|@?protobufjs\b|long$)/;
 /** The lint rules keep clocks, randomness and I/O in files with such a name. `node-socket` only wraps what it is given. */
 const NODE_EDGE = /[/\\]node[-.](?!socket\.)[^/\\]+$/;
 const AMBIENT = /\b(set(Timeout|Interval|Immediate)|Date\.now|performance\.now|Math\.random)\(/;
+const IMPORTABLE = /^(\.([cm]?[jt]s|[jt]sx|json|node))?$/;
 const LITERAL_REQUEST = /\b(?:require|import)\s*\(\s*['"`]([^'"`\n]+)['"`]/g;
 
 /** The files of one program: how specifiers resolve, and the compiled code. The loaders of all its processes use it. */
@@ -103,7 +105,7 @@ export class Sources {
     for (const path of reached) this.checkImports(path);
   }
 
-  /** @throws if Node would not link an ES module: it imports JSON without saying so, or a name that CommonJS does not show */
+  /** @throws if Node would not link an ES module: it imports JSON without saying so, a file that is no code, or a name that is missing */
   checkImports(path: string): void {
     const { shape } = this.compiled(path);
     if (shape === undefined || this.#checked.has(path) || this.#isLenient(path)) return;
@@ -116,11 +118,21 @@ export class Sources {
       const text = `${path} must import '${specifier}' with { type: 'json' }`;
       throw systemError('ERR_IMPORT_ATTRIBUTE_MISSING', text);
     }
+    for (const file of shape.requests.map(fileOf)) {
+      if (file === undefined || IMPORTABLE.test(extname(file))) continue;
+      const text = `${path} imports ${file}, but Node imports no file with the extension ${extname(file)}`;
+      throw systemError('ERR_UNKNOWN_FILE_EXTENSION', text);
+    }
     const reexported = [...shape.exports.values()].filter((each) => typeof each !== 'number');
     for (const { specifier, name } of [...shape.imports, ...reexported]) {
-      const file = ['default', '*', 'module.exports'].includes(name)
-        ? undefined
-        : fileOf(specifier);
+      if (['default', '*', 'module.exports'].includes(name)) continue;
+      const { type, id } = this.resolve(specifier, path, 'import');
+      if (type === 'builtin' && lacksExport(id, name)) {
+        throw new SyntaxError(
+          `The requested module '${specifier}' does not provide an export named '${name}' in Node ${realm.process.version}, which ${path} imports`,
+        );
+      }
+      const file = fileOf(specifier);
       if (file === undefined || (this.#namesOf(file)?.has(name) ?? true)) continue;
       throw new SyntaxError(
         `Named export '${name}' not found. ${path} imports it from '${specifier}', which is no ES module, and in which Node cannot see that name. Import the default export instead`,
