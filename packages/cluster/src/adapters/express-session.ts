@@ -109,6 +109,15 @@ class ClusterSessions extends expressSession.Store {
     this.#acknowledge(() => this.#set(id, session), callback);
   }
 
+  compareAndSet(
+    id: string,
+    generation: string,
+    session: SessionData,
+    callback?: Callback<void>,
+  ): void {
+    this.#acknowledge(() => this.#set(id, session, String(generation)), callback);
+  }
+
   destroy(id: string, callback?: Callback<void>): void {
     this.#acknowledge(() => this.#leased(() => this.#destroy(id)), callback);
   }
@@ -162,10 +171,11 @@ class ClusterSessions extends expressSession.Store {
     return session;
   }
 
-  #set(id: string, session: SessionData): Soon<unknown> {
+  /** @param generation saves only over a live session of this generation */
+  #set(id: string, session: SessionData, generation?: string): Soon<unknown> {
     // `@fastify/session` has a class of its own, and saves after every request.
     const { isModified, sessionId } = session as { isModified?: unknown; sessionId?: unknown };
-    const isFastify = typeof isModified === 'function' && sessionId === id;
+    const isFastify = typeof isModified === 'function' && sessionId === (generation ?? id);
     const wasStored = isFastify || this.#stored.has(session);
     // As other stores do: now, and by the plain rules of JSON.
     const json: string | undefined = JSON.stringify(session);
@@ -175,6 +185,8 @@ class ClusterSessions extends expressSession.Store {
     const ttlMs = this.#ttlOf(session);
     const isUnchanged = isFastify && !isModified.call(session);
     return this.#leased(() => {
+      if (generation !== undefined && generationOf(this.#live(id), id) !== generation)
+        return Promise.resolve(this.#destroyed.recommit(id)).then(refuseSave);
       const isDestroyed = this.#destroyed.has(id);
       // The logout may still be on its way, and until it arrives the others would read the session from before this save.
       if (isDestroyed && wasStored) return this.#destroyed.recommit(id);
@@ -265,6 +277,16 @@ class ClusterSessions extends expressSession.Store {
   #acknowledge(work: () => unknown, callback: Callback<void> | undefined): void {
     this.#answer(work, callback && ((error) => callback(error)));
   }
+}
+
+/** `@fastify/session` 11.2 gives a session a new generation when it regenerates it. */
+function generationOf(session: SessionData | undefined, id: string): unknown {
+  return session && (Object(session)['__fastifySessionMetadata']?.generation ?? id);
+}
+
+/** `@fastify/session` knows this code, and clears the cookie. */
+function refuseSave(): never {
+  throw Object.assign(new Error('the session has ended or was regenerated'), { code: 'ENOENT' });
 }
 
 /** Turns an exception into a rejection. */

@@ -40,6 +40,13 @@ export interface SessionMethods<Session> {
     session: Session | { readonly cookie: object },
     callback?: (error?: Failure) => void,
   ): void;
+  /** For `@fastify/session` 11.2 and later. Fails with the code `ENOENT` if the session has ended or has another generation. */
+  compareAndSet(
+    id: string,
+    generation: string,
+    session: Session | { readonly cookie: object },
+    callback?: (error?: Failure) => void,
+  ): void;
   destroy(id: string, callback?: (error?: Failure) => void): void;
   /** Ends all sessions of a user, as after a password change. @throws {ClusterOptionsError} without the option `userOf` */
   destroyUser(user: string | number): Promise<void>;

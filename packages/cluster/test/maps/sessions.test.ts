@@ -16,6 +16,7 @@ function storeOf(world: World, { cluster }: Process, options?: SessionStoreOptio
     get: run(promisify(store.get.bind(store))),
     load: run(promisify(store.load.bind(store))),
     set: run(promisify(store.set.bind(store))),
+    compareAndSet: run(promisify(store.compareAndSet.bind(store))),
     touch: run(promisify(store.touch.bind(store))),
     destroyUser: run(store.destroyUser.bind(store)),
     destroy: run(promisify(store.destroy.bind(store))),
@@ -65,6 +66,22 @@ test('a logout holds although the other side of a partition saves the session la
 
   await other.set('id', ANN);
   expect(await one.get('id')).toEqual(ANN);
+});
+
+test('compareAndSet replaces only a live session of the expected generation', async () => {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b']);
+  const [one, other] = [storeOf(world, a), storeOf(world, b)];
+  const next = { ...ANN, __fastifySessionMetadata: { generation: 'next' } };
+  const refusal = { code: 'ENOENT' };
+  await expect(one.compareAndSet('id', 'id', ANN)).rejects.toMatchObject(refusal);
+  await one.set('id', ANN);
+  await other.compareAndSet('id', 'id', next);
+  await expect(one.compareAndSet('id', 'id', ANN)).rejects.toMatchObject(refusal);
+  expect(await one.get('id')).toEqual(next);
+  await one.destroy('id');
+  await expect(other.compareAndSet('id', 'next', next)).rejects.toMatchObject(refusal);
+  expect(await one.get('id')).toBeNull();
 });
 
 test('errors reach the callback, and wrong options are refused', async () => {
