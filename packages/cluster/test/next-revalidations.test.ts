@@ -1,5 +1,6 @@
 // Faults and timing, in virtual time. `interop/nextjs.interop.ts` compares with Next.js itself.
 import { expect, test } from 'vitest';
+import { publishingCache } from '../src/adapters/next/publishing-cache.ts';
 import { Revalidations } from '../src/adapters/next/revalidations.ts';
 import { shareRevalidations } from '../src/adapters/node-next.ts';
 import { type Process, World, warningsOf } from './support/world.ts';
@@ -87,6 +88,25 @@ test('a fresh copy of a build is as old as its first replica', async () => {
   const second = await late('d', 'two');
   expect([first.calls, second.calls]).toEqual([[['after', undefined]], [['after', undefined]]]);
 });
+
+test.each([
+  ['/p/2', 'APP_PAGE', '_N_T_/layout,_N_T_/p/[id]/page,_N_T_/p/2,prices', ['_N_T_/p/2']],
+  ['/café', 'APP_PAGE', '_N_T_/layout,_N_T_/[a]/page,_N_T_/caf%C3%A9', ['_N_T_/caf%C3%A9']],
+  ['/api', 'APP_ROUTE', '_N_T_/layout,_N_T_/api/route,_N_T_/api', []],
+  ['/pages-router', 'PAGES', undefined, []],
+])(
+  "res.revalidate() of %s expires 'use cache' only for a page",
+  async (path, kind, tags, wanted) => {
+    const published = [];
+    class FileCache {
+      set() {}
+    }
+    const next = { FileCache, isOnDemand: () => true };
+    const Cache = publishingCache(next, (given) => published.push(...given));
+    await new Cache({}).set(path, { kind, headers: tags && { 'x-next-cache-tags': tags } }, {});
+    expect(published).toEqual([`_ML_ENTRY_${path}`, ...wanted]);
+  },
+);
 
 test('a call outside Next.js, or with a wrong option, says what to do', async () => {
   const [{ cluster }] = await new World().start(['a']);

@@ -5,6 +5,18 @@ const pathOf = (key: string): string => key.replace(/^\/route-cache\/.*?\/\$/, '
 /** `res.revalidate()` replaces an entry without naming a tag, so each entry gets one. */
 const tagOfEntry = (key: string): string => `_ML_ENTRY_${pathOf(key)}`;
 
+/**
+ * The tag of an App Router page's path, which Next.js lists after those of its layouts and its route. For a page, though not
+ * for a route handler, `res.revalidate()` bypasses `'use cache'`. Without this tag, the other replicas would render the page
+ * again from their old results.
+ */
+function pathTagsOf(value: object | null): string[] {
+  const { kind, headers } = Object(value);
+  if (kind !== 'APP_PAGE') return [];
+  const tags: string[] = headers?.['x-next-cache-tags']?.split(',') ?? [];
+  return tags.filter((tag) => tag.startsWith('_N_T_')).slice(-1);
+}
+
 /** Next.js's own cache, which also publishes each revalidation. */
 export function publishingCache(
   next: NextInternals,
@@ -33,7 +45,7 @@ export function publishingCache(
       await super.set(key, value, context);
       // After a failed render, the other replicas would trade a good page for an error.
       if (value && this.#read.has(value)) return;
-      if (next.isOnDemand(this.#context)) await publish([tagOfEntry(key)]);
+      if (next.isOnDemand(this.#context)) await publish([tagOfEntry(key), ...pathTagsOf(value)]);
     }
 
     override async revalidateTag(tags: string | string[], durations?: Durations): Promise<void> {
