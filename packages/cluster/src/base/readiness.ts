@@ -59,6 +59,8 @@ const FIRST_MEMBER_GRACE_MS = 15_000;
  * `ready()` and reads wait by default, so that a dead address in `join` does not fail them.
  */
 export const SEARCH_LIMIT_MS = 45_000;
+/** A longer wait is explained in the log. */
+export const EXPLAIN_MS = 3000;
 
 /** How many addresses or problems a reason lists. */
 const MAX_LISTED = 5;

@@ -1,9 +1,8 @@
 import { sleep } from '@ml/runtime';
+import { EXPLAIN_MS } from '../base/readiness.ts';
 import type { FeatureContext } from '../peers/context.ts';
 import type { ClusterStatus } from './status.ts';
 
-/** A longer wait is explained in the log. */
-export const EXPLAIN_MS = 3000;
 const REPEAT_MS = 30_000;
 
 /** Logs what a member waits for, if it is not ready soon after its start. Never rejects. */

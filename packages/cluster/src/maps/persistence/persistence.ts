@@ -1,5 +1,5 @@
 import { errorMessage, onAbort, timeoutSignal, untilAborted } from '@ml/runtime';
-import { EXPLAIN_MS } from '../../health/slow-start.ts';
+import { EXPLAIN_MS } from '../../base/readiness.ts';
 import type { FeatureContext } from '../../peers/context.ts';
 import type { Chronicle } from '../chronicle.ts';
 import { type Entry, ROW_BYTES, type Table } from '../core/table.ts';
