@@ -71,6 +71,11 @@ const FOLDER_LAYERS = {
 };
 /** Above all layers of a package: the files that export, and what only earlier releases need. */
 const TOP = ['legacy', 'index.ts', 'core.ts', 'config.ts', 'node.ts', 'page.ts', 'main.ts'];
+/** The one import that installs the bridges to older wire versions. */
+const LEGACY_WIRING =
+  'packages/cluster/src/wiring/open-cluster.ts -> packages/cluster/src/legacy/index.ts';
+/** The simulator's classes still serve the shapes of the first release, and its first replay plans still open. */
+const SIM_BRIDGES = /^apps\/sim\/src\/legacy\/(first-release|plan-v1)\.ts$/;
 
 interface Import {
   readonly from: string;
@@ -120,8 +125,7 @@ function rowOf(layers: readonly (readonly string[])[], name: string): number {
 }
 
 describe('imports point down', () => {
-  // tools/without-legacy.ts checks those.
-  const all = imports().filter(({ to }) => partOf(to) !== 'legacy');
+  const all = imports().filter(({ to }) => !SIM_BRIDGES.test(to));
   const within = all.filter(({ from, to }) => to.startsWith(`${packageOf(from)}/src/`));
 
   test('the sources were found', () => {
@@ -147,6 +151,7 @@ describe('imports point down', () => {
     };
     const wrong = within.filter(({ from, to }) => {
       if (packageOf(from) !== name || nameOf(from) === nameOf(to)) return false;
+      if (`${from} -> ${to}` === LEGACY_WIRING) return false;
       const row = rowOf(layers, nameOf(to));
       return row < 0 || (row >= rowOf(layers, nameOf(from)) && !TOP.includes(nameOf(from)));
     });
@@ -154,7 +159,9 @@ describe('imports point down', () => {
   });
 
   test('no two folders of a package import each other', () => {
-    const edges = new Set(within.map(({ from, to }) => `${dirname(from)} -> ${dirname(to)}`));
+    // The file that exports a subpath adds that folder's legacy names.
+    const inner = within.filter(({ from }) => !from.endsWith('/index.ts'));
+    const edges = new Set(inner.map(({ from, to }) => `${dirname(from)} -> ${dirname(to)}`));
     const mutual = [...edges].filter((edge) => {
       const [from, to] = edge.split(' -> ');
       // The files beside a package's or a feature's folders are both its top and its bottom.

@@ -1,18 +1,14 @@
 export { ScenarioError, SimUsageError } from './errors.ts';
+export * from './legacy/index.ts';
+export type { Progress, RunResult, RunScenarioOptions } from './scenario/result.ts';
+export { runScenario } from './scenario/run.ts';
+export { readScenario, type Scenario, type ScenarioOverrides } from './scenario/scenario.ts';
 export {
-  type RunScenarioOptions,
-  readScenario,
-  runScenario,
-  type Scenario,
   SimCluster,
   type SimClusterOptions,
-  type SimNode,
+  type SimNetworkModel,
   type SimNodeOptions,
-  type SimNodeSpec,
-} from './legacy/cluster.ts';
-export * from './legacy/index.ts';
-export type { Progress, RunResult } from './scenario/result.ts';
-export type { ScenarioOverrides } from './scenario/scenario.ts';
-export type { SimNetworkModel, StartAllOptions } from './world/servers/cluster.ts';
+  type StartAllOptions,
+} from './world/servers/cluster.ts';
 export type { SimEvent, SimObserver } from './world/servers/events.ts';
-export type { NodeMode, NodeState } from './world/servers/member.ts';
+export type { NodeMode, NodeState, SimNode } from './world/servers/member.ts';

@@ -1,11 +1,12 @@
-// The shapes that SimCluster and SimNode took and returned in the first release.
+// The shapes that SimCluster and SimNode took and returned in the first release. Both classes still serve them.
 
-import type { JoinStage } from '@ml/cluster/core';
+import type { JoinStage, prepareCluster } from '@ml/cluster/core';
 import type { PartialConfig } from '@ml/config';
 import type { DnsProvider } from '@ml/dns-discovery';
 import { type MemberlistKv, type MemberlistKvConfig, memberlistKvConfig } from '@ml/kv';
 import {
   type BasicLifecycler,
+  type JoinedRing,
   type Lifecycler,
   legacyLifecycler,
   type Ring,
@@ -15,7 +16,8 @@ import { withoutUndefined } from '@ml/runtime';
 import { type Address, type TcpTransportConfig, tcpTransportConfig } from '@ml/transport';
 import type { SimConfig } from '../world/servers/config.ts';
 import type { SimEvent } from '../world/servers/events.ts';
-import type { ProcessParts } from '../world/servers/process.ts';
+
+type Cluster = ReturnType<typeof prepareCluster>;
 
 interface Nested {
   /** @deprecated Its keys are directly in `memberlist`. */
@@ -140,8 +142,12 @@ const STATES = {
 } as const;
 
 /** The cluster and the rings of a process as one object. */
-export function runningNode({ cluster, joined, observedRings, config }: ProcessParts): RunningNode {
-  const { prefix, heartbeatTimeoutMs } = config;
+export function runningNode(
+  cluster: Cluster,
+  joined: JoinedRing,
+  observedRings: readonly Ring[],
+  { prefix, heartbeatTimeoutMs }: SimConfig['ring'],
+): RunningNode {
   const { kv, dns, address: gossipAddress } = cluster;
   const { ring } = joined;
   const describe = (key: string): NodeRing => ({

@@ -94,6 +94,10 @@ export {
   /** @deprecated Use `cluster.links`. */
   Links,
 } from '../world/servers/links.ts';
+export type {
+  /** @deprecated Use `SimNode['spec']`. */
+  SimNodeSpec,
+} from '../world/servers/member.ts';
 export {
   /** @deprecated Use `cluster.trace`. */
   Trace,

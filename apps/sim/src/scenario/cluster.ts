@@ -14,8 +14,6 @@ import type { NodeGroup } from './schema.ts';
 export interface ScenarioClusterOptions {
   /** Codecs of values that nodes store besides the ring. */
   readonly codecs: readonly Codec<AnyMergeable>[];
-  /** Default: `SimCluster.create`. */
-  readonly create?: typeof SimCluster.create | undefined;
 }
 
 /** The nodes of a scenario, and the faults of its timeline. */
@@ -94,8 +92,7 @@ export class ScenarioCluster implements AsyncDisposable {
 function clusterOf({ text, config }: Scenario, options: ScenarioClusterOptions): SimCluster {
   const { mode, max_packet_bytes: maxPacketBytes, zones, ...link } = text.network;
   const normal = { latencyMs: [0.2, 1] as const, ...linkFaults(link) };
-  const { create = SimCluster.create } = options;
-  const cluster = create({
+  const cluster = SimCluster.create({
     seed: text.seed,
     mode: text.mode,
     config,

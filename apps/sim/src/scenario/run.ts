@@ -20,13 +20,11 @@ const PROGRESS_EVERY_MS = 2000;
 
 /**
  * Runs a scenario to its end, or until the signal aborts.
- * @param create makes the cluster
  * @throws {SimUsageError} when the timeline does something impossible, for example kills a node that is down
  */
 export async function runScenario(
   scenario: Scenario,
   options: RunScenarioOptions = {},
-  create?: typeof SimCluster.create,
 ): Promise<RunResult> {
   warnUnknownOptions('runScenario', options, {
     signal: true,
@@ -35,7 +33,7 @@ export async function runScenario(
     checkPlain: true,
   });
   if (scenario.text.program !== undefined) return await runProgramScenario(scenario, options);
-  await using run = new ScenarioRun(scenario, options, create);
+  await using run = new ScenarioRun(scenario, options);
   return await run.toEnd();
 }
 
@@ -50,13 +48,12 @@ class ScenarioRun implements AsyncDisposable {
   readonly #histories = new Map<string, NodeChange[]>();
   readonly #workload: Workload | undefined;
 
-  constructor(scenario: Scenario, options: RunScenarioOptions, create?: typeof SimCluster.create) {
+  constructor(scenario: Scenario, options: RunScenarioOptions) {
     const { text } = scenario;
     this.#scenario = scenario;
     this.#options = options;
     this.#prepared = new ScenarioCluster(scenario, {
       codecs: WORKLOAD_CODECS,
-      create,
     });
     this.#cluster = this.#prepared.cluster;
     this.#faults = this.#prepared.faults;

@@ -5,6 +5,7 @@ import type * as z from 'zod';
 import { type Assertion, parseAssertion } from '../checks/assertion.ts';
 import { problemText, ScenarioError, type ScenarioFault, SimUsageError } from '../errors.ts';
 import { versionProblem } from '../file-version.ts';
+import { type NodeConfig, withNested } from '../legacy/first-release.ts';
 import { type SimConfig, simSection } from '../world/servers/config.ts';
 import { allowedKeys } from './allowed-keys.ts';
 import { idleEntries } from './check-effects.ts';
@@ -36,7 +37,7 @@ export interface Scenario {
   readonly source?: string;
   readonly text: ScenarioText;
   /** The configuration that all nodes have in common. */
-  readonly config: SimConfig;
+  readonly config: NodeConfig;
   readonly assertions: readonly Assertion[];
 }
 
@@ -153,7 +154,7 @@ function read(
     name,
     source: name,
     text: parsed.data,
-    config: checkedConfig(name, parsed.data),
+    config: withNested(checkedConfig(name, parsed.data)),
     assertions: parsed.data.assert.map(parseAssertion),
   };
   return { scenario, placed };

@@ -4,7 +4,13 @@ import { type Random, warnUnknownOptions } from '@ml/runtime';
 import { type RunOptions, VirtualRuntime } from '@ml/runtime/virtual';
 import { type LinkFaults, SimNetwork } from '@ml/transport/sim';
 import { SimUsageError } from '../../errors.ts';
-import type { SimConfig } from './config.ts';
+import {
+  areFirstOptions,
+  type FirstEvent,
+  type FirstOptions,
+  firstEventOf,
+  type NodeConfig,
+} from '../../legacy/first-release.ts';
 import { type DnsFault, SimDns } from './dns.ts';
 import type { SimEvent, SimObserver } from './events.ts';
 import { Links } from './links.ts';
@@ -13,7 +19,7 @@ import type { SimClusterOptions, SimNodeOptions } from './options.ts';
 import { NodeSpecs } from './specs.ts';
 import { Trace } from './trace.ts';
 import { haveConverged, type SimView, viewOf } from './views.ts';
-import type { SimNodeSpec, SimWorld } from './world.ts';
+import type { SimWorld } from './world.ts';
 
 export type { SimClusterOptions, SimNetworkModel, SimNodeOptions } from './options.ts';
 export type { SimView } from './views.ts';
@@ -53,8 +59,7 @@ export class SimCluster implements AsyncDisposable {
   /** The DNS fault of all nodes, including those that are added later. */
   #dnsFault: DnsFault | undefined;
 
-  protected constructor(options: SimClusterOptions) {
-    warnOfUnknown(options);
+  private constructor(options: SimClusterOptions) {
     const { seed, network = {}, mode = 'full', record = true } = options;
     this.options = options;
     this.runtime = new VirtualRuntime({ seed });
@@ -84,9 +89,35 @@ export class SimCluster implements AsyncDisposable {
     };
   }
 
+  /** @deprecated Remove `checkPlain`, and move the keys of `memberlist.kv` and `memberlist.transport` up. */
+  static create(
+    options: SimClusterOptions & FirstOptions,
+  ): { observe(observer: (event: FirstEvent) => void): Disposable } & SimCluster;
   /** A cluster whose nodes are not started yet. @throws {ConfigError} when the configuration is wrong */
+  static create(options: SimClusterOptions): SimCluster;
   static create(options: SimClusterOptions): SimCluster {
-    return new SimCluster(options).withFirstNodes();
+    warnUnknownOptions('SimCluster.create, network', options.network, {
+      link: true,
+      mode: true,
+      maxPacketBytes: true,
+    });
+    warnUnknownOptions('SimCluster.create', options, {
+      seed: true,
+      nodes: true,
+      mode: true,
+      config: true,
+      gossip: true,
+      network: true,
+      codecs: true,
+      seeds: true,
+      record: true,
+      checkPlain: true,
+    });
+    const cluster = new SimCluster(options);
+    const { nodes = 0 } = options;
+    const list = typeof nodes === 'number' ? Array.from({ length: nodes }, () => ({})) : nodes;
+    for (const node of list) cluster.add(node);
+    return cluster;
   }
 
   /** All nodes ever added, in the order of their numbers. */
@@ -130,7 +161,7 @@ export class SimCluster implements AsyncDisposable {
     }
     const ip = options.ip ?? this.nextAddress();
     const zone = options.zone ?? '';
-    const node = this.newNode(this.#world, this.#specs.of(name, options), number, ip);
+    const node = new SimNode(this.#world, this.#specs.of(name, options), number, ip);
     this.links.place(ip, { name, zone });
     if (this.#dnsFault !== undefined) node.resolver.setFault(this.#dnsFault);
     this.#nodes.push(node);
@@ -180,7 +211,7 @@ export class SimCluster implements AsyncDisposable {
   }
 
   /** Changes some options of a node from its next start on. @throws {ConfigError} */
-  configure(name: string, config: PartialConfig<SimConfig>): void {
+  configure(name: string, config: PartialConfig<NodeConfig>): void {
     const node = this.node(name);
     node.configure({ config: this.#specs.changed(node.spec, config) });
   }
@@ -214,10 +245,12 @@ export class SimCluster implements AsyncDisposable {
 
   /** Calls `observer` with every event from now on. Disposing ends it. */
   observe(observer: SimObserver): Disposable {
-    return this.subscribe(observer);
+    if (!areFirstOptions(this.options)) return this.subscribe(observer);
+    // With these options, `create` declares the observer to take a FirstEvent.
+    return this.subscribe((event) => observer(firstEventOf(event) as SimEvent));
   }
 
-  /** @internal As {@link observe}, which a subclass may translate. */
+  /** @internal As {@link observe}, always with the current event names. */
   subscribe(observer: SimObserver): Disposable {
     this.#observers.add(observer);
     return { [Symbol.dispose]: () => this.#observers.delete(observer) };
@@ -273,18 +306,6 @@ export class SimCluster implements AsyncDisposable {
     await this.runtime.runFor(0);
   }
 
-  /** Adds the nodes of the options. Not in the constructor, where a subclass would not be ready for them. */
-  protected withFirstNodes(): this {
-    const { nodes = 0 } = this.options;
-    const list = typeof nodes === 'number' ? Array.from({ length: nodes }, () => ({})) : nodes;
-    for (const node of list) this.add(node);
-    return this;
-  }
-
-  protected newNode(world: SimWorld, spec: SimNodeSpec, number: number, ip: string): SimNode {
-    return new SimNode(world, spec, number, ip);
-  }
-
   #emit(event: SimEvent): void {
     this.trace.event(event.type === 'note' ? -1 : this.node(event.node).number, event);
     for (const observer of this.#observers) observer(event);
@@ -322,24 +343,4 @@ export class SimCluster implements AsyncDisposable {
     }
     return found.filter((ip) => ip !== own);
   }
-}
-
-function warnOfUnknown(options: SimClusterOptions): void {
-  warnUnknownOptions('SimCluster.create, network', options.network, {
-    link: true,
-    mode: true,
-    maxPacketBytes: true,
-  });
-  warnUnknownOptions('SimCluster.create', options, {
-    seed: true,
-    nodes: true,
-    mode: true,
-    config: true,
-    gossip: true,
-    network: true,
-    codecs: true,
-    seeds: true,
-    record: true,
-    checkPlain: true,
-  });
 }

@@ -6,10 +6,16 @@ import { memoryTokensStore, type TokensStore } from '@ml/ring/lifecycle';
 import { errorMessage } from '@ml/runtime';
 import type { VirtualNode } from '@ml/runtime/virtual';
 import { SimUsageError } from '../../errors.ts';
-import { type SimConfig, simSection } from './config.ts';
+import {
+  flattened,
+  type NodeConfig,
+  type RunningNode,
+  withNested,
+} from '../../legacy/first-release.ts';
+import { simSection } from './config.ts';
 import type { SimResolver } from './dns.ts';
 import type { SimEvent } from './events.ts';
-import { type ProcessParts, SimProcess } from './process.ts';
+import { SimProcess } from './process.ts';
 import { type NodeTraffic, noTraffic } from './traced-transport.ts';
 import { GOSSIP_PORT, type SimNodeSpec, type SimWorld } from './world.ts';
 
@@ -109,6 +115,11 @@ export class SimNode {
     return this.#process?.alive === true ? this.#process.ring : undefined;
   }
 
+  /** @deprecated Use {@link kv}, {@link ring} and the event `ready`. */
+  get node(): RunningNode | undefined {
+    return this.#process?.alive === true ? this.#process.node : undefined;
+  }
+
   /** The runtime of its last process; undefined before the first start. */
   get runtime(): VirtualNode | undefined {
     return this.#process?.runtime;
@@ -117,10 +128,10 @@ export class SimNode {
   /** Changes the node's options from its next start on. */
   configure(
     change: Partial<Pick<SimNodeSpec, 'gossip' | 'mode' | 'listed'>> & {
-      readonly config?: PartialConfig<SimConfig>;
+      readonly config?: PartialConfig<NodeConfig>;
     },
   ): void {
-    const config = change.config && resolveConfig(simSection, change.config);
+    const config = change.config && withNested(resolveConfig(simSection, flattened(change.config)));
     this.#spec = { ...this.#spec, ...change, config: config ?? this.#spec.config };
   }
 
@@ -234,11 +245,6 @@ export class SimNode {
   healed(): void {
     this.#cuts -= 1;
     if (this.#cuts === 0 && this.live) this.#reachableSinceMs = this.#world.runtime.now;
-  }
-
-  /** Undefined while it is down, and in mode `membership`. */
-  protected get parts(): ProcessParts | undefined {
-    return this.#process?.alive === true ? this.#process.parts : undefined;
   }
 
   #newProcess(): SimProcess {

@@ -15,6 +15,7 @@ import {
   sleep,
 } from '@ml/runtime';
 import type { VirtualNode } from '@ml/runtime/virtual';
+import { type RunningNode, runningNode } from '../../legacy/first-release.ts';
 import { Cpu, runtimeOn } from './cpu.ts';
 import type { SimResolver } from './dns.ts';
 import { type EventLogLevel, findingOf, repeatsFinding } from './events.ts';
@@ -24,14 +25,6 @@ import { GOSSIP_PORT, type SimNodeSpec, type SimWorld } from './world.ts';
 
 /** Time until a node that no seed has answered asks again. */
 const SEED_RETRY_MS = 1000;
-
-/** What a process in mode `full` runs. */
-export interface ProcessParts {
-  readonly cluster: Cluster;
-  readonly joined: JoinedRing;
-  readonly observedRings: readonly Ring[];
-  readonly config: SimNodeSpec['config']['ring'];
-}
 
 /** Options of a {@link SimProcess}. */
 export interface SimProcessOptions {
@@ -64,6 +57,7 @@ export class SimProcess {
   #cluster: Cluster | undefined;
   #ring: JoinedRing | undefined;
   readonly #observed: Ring[] = [];
+  #node: RunningNode | undefined;
   /** In mode `membership`. */
   #memberlist: Memberlist | undefined;
 
@@ -102,11 +96,11 @@ export class SimProcess {
     return this.#ring?.ring;
   }
 
-  /** Undefined until it has joined its ring. */
-  get parts(): ProcessParts | undefined {
-    const [cluster, joined] = [this.#cluster, this.#ring];
-    const config = this.#options.spec.config.ring;
-    return cluster && joined && { cluster, joined, observedRings: this.#observed, config };
+  get node(): RunningNode | undefined {
+    const { ring } = this.#options.spec.config;
+    this.#node ??=
+      this.#cluster && this.#ring && runningNode(this.#cluster, this.#ring, this.#observed, ring);
+    return this.#node;
   }
 
   /** Resolves when it takes part in the cluster. */

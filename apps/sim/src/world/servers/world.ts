@@ -2,7 +2,7 @@ import type { GossipConfig, MemberPool } from '@ml/gossip';
 import type { AnyMergeable, Codec } from '@ml/kv';
 import type { VirtualRuntime } from '@ml/runtime/virtual';
 import type { SimNetwork } from '@ml/transport/sim';
-import type { SimConfig } from './config.ts';
+import type { NodeConfig } from '../../legacy/first-release.ts';
 import type { SimDns } from './dns.ts';
 import type { SimEvent } from './events.ts';
 import type { Trace } from './trace.ts';
@@ -24,7 +24,7 @@ export interface SimNodeSpec {
   /** Decides which links it has, and is its availability zone in the ring unless the configuration names another. */
   readonly zone: string;
   readonly mode: NodeMode;
-  readonly config: SimConfig;
+  readonly config: NodeConfig;
   /** Settings of the gossip protocol that differ from the configuration, for experiments. */
   readonly gossip: Partial<GossipConfig>;
   /** Whether others find it through DNS. */
