@@ -92,12 +92,22 @@ describe.each(SEEDS)('seed %i', (seed) => {
     { rolling: false, saveUninitialized: false, cookie: { maxAge: 20_500 } },
   ])('@fastify/session with %j', async (options) => {
     const { clusters, pick, compare } = await start(seed);
+    /** A session holds its first id as its generation, so both sides count theirs. */
+    const issued = new Map();
     const appOn = (store, browser) => {
+      const idGenerator = () =>
+        `id-${issued.set(browser, (issued.get(browser) ?? 0) + 1).get(browser)}`;
       let act = (_session) => {};
       const cookie = { secure: false, ...options.cookie };
       const app = Fastify()
         .register(fastifyCookie)
-        .register(fastifySession, { secret: 'x'.repeat(32), ...options, cookie, store })
+        .register(fastifySession, {
+          secret: 'x'.repeat(32),
+          ...options,
+          cookie,
+          store,
+          idGenerator,
+        })
         .get('/', async (request) => {
           const { cookie: before, ...data } = request.session;
           const seen = { data: JSON.stringify(data), ...before.toJSON(), originalExpires: 0 };
