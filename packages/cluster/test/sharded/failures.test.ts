@@ -1,8 +1,8 @@
 import { sleep } from '@ml/runtime';
 import { describe, expect, test } from 'vitest';
 import { hostOf } from '../../src/sharded/host.ts';
-import { Fleet } from '../support/fleet.ts';
 import { DialFirewall } from '../support/dial-firewall.ts';
+import { Fleet } from '../support/fleet.ts';
 import { warningsOf } from '../support/world.ts';
 
 const KEYS = Array.from({ length: 60 }, (_, at) => `key-${at}`);
