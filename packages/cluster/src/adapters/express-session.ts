@@ -1,7 +1,7 @@
-import { LimitedLog, MlError, optionRules, type Runtime, validateOptions } from '@ml/runtime';
+import { LimitedLog, MlError, optionRules, type Runtime } from '@ml/runtime';
 import type { Session, SessionData, Store } from 'express-session';
 import type { Cluster } from '../api.ts';
-import { checkCluster, checkOptions, MAX_TTL_MS, TTL_RULE } from '../arguments.ts';
+import { checkCluster, checkOptions, checkRules, MAX_TTL_MS, TTL_RULE } from '../arguments.ts';
 import { ClusterOptionsError, MapValueError } from '../errors.ts';
 import { contextOf } from '../peers/context.ts';
 import { expressSession } from './node-session-classes.ts';
@@ -49,12 +49,11 @@ export function sessionStore<Data = DefaultSession>(
 ): SessionStore<Data> {
   checkCluster('sessionStore', cluster);
   checkOptions('sessionStore', options);
-  const error = validateOptions(options, {
+  checkRules('sessionStore', options, {
     name: optionRules.string,
     ttlMs: TTL_RULE,
     userOf: optionRules.function,
   });
-  if (error !== undefined) throw new ClusterOptionsError(`sessionStore: ${error}`);
   // Of a session, the store reads only the cookie, if there is one.
   return new ClusterSessions(cluster, options as SessionStoreOptions) as SessionStore<Data>;
 }
@@ -102,7 +101,7 @@ class ClusterSessions extends expressSession.Store {
   }
 
   get(id: string, callback: Callback<SessionData | null>): void {
-    this.#answer(() => this.#leased(() => this.#get(id)), callback);
+    this.#answer(() => this.#maps.read(() => this.#get(id)), callback);
   }
 
   set(id: string, session: SessionData, callback?: Callback<void>): void {
@@ -119,7 +118,7 @@ class ClusterSessions extends expressSession.Store {
   }
 
   destroy(id: string, callback?: Callback<void>): void {
-    this.#acknowledge(() => this.#leased(() => this.#destroy(id)), callback);
+    this.#acknowledge(() => this.#maps.read(() => this.#destroy(id)), callback);
   }
 
   override touch(id: string, session: SessionData, callback?: Callback<void>): void {
@@ -130,11 +129,11 @@ class ClusterSessions extends expressSession.Store {
   }
 
   override all(callback: Callback<Record<string, SessionData>>): void {
-    this.#answer(() => this.#leased(() => Object.fromEntries(this.#all())), callback);
+    this.#answer(() => this.#maps.read(() => Object.fromEntries(this.#all())), callback);
   }
 
   override length(callback: Callback<number>): void {
-    this.#answer(() => this.#leased(() => this.#all().length), callback);
+    this.#answer(() => this.#maps.read(() => this.#all().length), callback);
   }
 
   override clear(callback?: Callback<void>): void {
@@ -145,12 +144,7 @@ class ClusterSessions extends expressSession.Store {
     const revocations = this.#revocations;
     if (revocations === undefined)
       throw new ClusterOptionsError('destroyUser: give sessionStore the option userOf');
-    await this.#leased(() => revocations.revoke(user));
-  }
-
-  /** Writes need the lease too: one that is stamped without knowing the last version could lose to it. */
-  #leased<T>(work: () => Soon<T>): Soon<T> {
-    return this.#maps.read(work);
+    await this.#maps.read(() => revocations.revoke(user));
   }
 
   #live(id: string): SessionData | undefined {
@@ -184,7 +178,7 @@ class ClusterSessions extends expressSession.Store {
       this.#stored.set(session, copyOf(session.cookie));
     const ttlMs = this.#ttlOf(session);
     const isUnchanged = isFastify && !isModified.call(session);
-    return this.#leased(() => {
+    return this.#maps.read(() => {
       if (generation !== undefined && generationOf(this.#live(id), id) !== generation)
         return Promise.resolve(this.#destroyed.recommit(id)).then(refuseSave);
       const isDestroyed = this.#destroyed.has(id);
@@ -204,7 +198,7 @@ class ClusterSessions extends expressSession.Store {
   #touch(id: string, session: SessionData): Soon<unknown> {
     if (this.#stored.has(session) && isSameCookie(this.#stored.get(session), session.cookie))
       return this.#extend(id, session);
-    return this.#leased(() => {
+    return this.#maps.read(() => {
       const old = this.#sessions.get(id);
       return old && this.#renew(id, session, old);
     });
@@ -247,10 +241,10 @@ class ClusterSessions extends expressSession.Store {
   }
 
   async #clear(): Promise<void> {
-    const all = await this.#leased(() => this.#all());
+    const all = await this.#maps.read(() => this.#all());
     // In slices, so that the event loop continues and no wait for the replicas grows with the number of sessions.
     while (all.length > 0)
-      await Promise.all(all.splice(-1000).map(([id]) => this.#leased(() => this.#destroy(id))));
+      await Promise.all(all.splice(-1000).map(([id]) => this.#maps.read(() => this.#destroy(id))));
   }
 
   #ttlOf(session: Partial<SessionData>): number {

@@ -18,7 +18,10 @@ export type SessionMap<T> = Omit<LeasedMap<T>, 'touch'> & {
 /** The maps of one session store. */
 export interface SessionMaps {
   open<T>(name: string): SessionMap<T>;
-  /** Runs `work` when its reads find every committed write. It may run again, so it must read before it writes. */
+  /**
+   * Runs `work` when its reads find every committed write. It may run again, so it must read before it writes. Writes belong
+   * in it too: one that is stamped without knowing the last version could lose to it.
+   */
   read<T>(work: () => Soon<T>): Soon<T>;
   /** What a touch has to wait for, if anything. */
   loading(): Promise<void> | undefined;
