@@ -16,8 +16,9 @@ const HEAP_SHARE = 0.8;
  */
 const SURE_HEAP_SHARE = 0.6;
 /**
- * Beyond that, writes and then replication stop when the whole heap is this full. V8 ends a process at about 95 %. Each member
- * measures other garbage, so with a smaller gap one would refuse to replicate what another has accepted.
+ * Beyond that, writes and then replication stop when the whole heap is this full. Each member measures other garbage, so with a
+ * smaller gap one would refuse to replicate what another has accepted. Neither share is safe in a flood of writes: V8 has ended
+ * a process at 82 %, because its garbage collections took most of its time.
  */
 const FULL_FOR_WRITES = 0.8;
 const FULL_FOR_REPLICATION = 0.89;

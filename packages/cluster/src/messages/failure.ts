@@ -10,7 +10,7 @@ const STATUS = { failed: 0, noHandler: 1 } as const;
 /** Why a request has no answer, as a failure frame carries it. */
 type Failure = readonly [text: string, status: number];
 
-/** It never reaches a program, so no handler can pass it on as its own failure. */
+/** Not a `RemoteError`: a handler that passes on another member's refusal has run, and must not look missing itself. */
 export class NoHandlerError extends Error {
   constructor(topic: string) {
     super(`the member ${NO_HANDLER} ${JSON.stringify(topic)}; call handle() in all processes`);
