@@ -256,15 +256,16 @@ describe('SQLite', () => {
   });
 });
 
-test('text that takes two thirds of the heap fits, and a smaller replica is not ready', async () => {
+test('text that fills the heap to two thirds fits, and a smaller replica is not ready', async () => {
   const heap = (mib: number) => ({ flags: [`--max-old-space-size=${mib}`] });
   const old = await readyReplica({}, [], heap(128));
-  await old.call('fill', 'pages', 8700, 10_000, 'Grüße aus Köln. ');
-  const small = await startReplica({}, [old], heap(96));
+  // With the program itself, that is 88 MiB.
+  await old.call('fill', 'pages', 7400, 10_000, 'Grüße aus Köln. ');
+  const small = await startReplica({}, [old], heap(80));
   await small.process.line(/no memory for other members/, SOON.timeout);
   await expect(small.call('ready', 500)).rejects.toThrow('do not fit memory.maxBytes');
   await small.process.kill();
   const next = await replace(old, {}, heap(128));
   await next.call('set', 'ann');
-  expect(await next.call('size', 'pages')).toBe(8700);
+  expect(await next.call('size', 'pages')).toBe(7400);
 });

@@ -8,7 +8,7 @@ export const MIN_QUEUE_BYTES: number = 16 * 1024 * 1024;
 const KEPT_SHARE = 0.9;
 /** What other members have accepted is stored up to this share, so that replicas converge after writes that crossed. */
 const REPLICATED_SHARE = 1.2;
-/** The default budget, as a share of the heap limit. Writes are refused at 72 % of that at the latest. */
+/** The default budget, as a share of the heap limit. Writes are refused at 72 % of the heap at the latest. */
 const HEAP_SHARE = 0.8;
 /**
  * This share of the heap is granted without a look at the rest of the program. Caches and counters never get more by default,
@@ -16,12 +16,14 @@ const HEAP_SHARE = 0.8;
  */
 const SURE_HEAP_SHARE = 0.6;
 /**
- * Beyond that, writes and then replication stop when the whole heap is this full. Each member measures other garbage, so with a
- * smaller gap one would refuse to replicate what another has accepted. Neither share is safe in a flood of writes: V8 has ended
- * a process at 82 %, because its garbage collections took most of its time.
+ * Beyond that, writes and then replication stop when the whole heap is this full. From 80 % on, V8 ends a process that spends
+ * most of its time on garbage collection, so writes stop below that. Each member measures other garbage, so with a smaller gap
+ * one would refuse to replicate what another has accepted.
  */
-const FULL_FOR_WRITES = 0.8;
+const FULL_FOR_WRITES = 0.75;
 const FULL_FOR_REPLICATION = 0.89;
+/** The heap is measured from this share of the sure budget on. The first few samples may all be full of garbage. */
+const MEASURED_SHARE = 0.75;
 const BEYOND_LATIN_1 = /[^\0-\xff]/;
 
 /** The option `memory`. Use the same on all members. */
@@ -103,19 +105,25 @@ export class MemoryBudget {
 
   /** Whether an evictable store of this size has to evict. Small ones are spared, so that one cannot starve another. */
   mustEvict(bytes: number): boolean {
-    const maxBytes = this.#sureBytes;
-    const roomBytes = Math.max(maxBytes - this.keptBytes, maxBytes * (1 - KEPT_SHARE));
+    const roomBytes = Math.max(this.#sureBytes - this.keptBytes, this.#minEvictableBytes);
     return bytes > roomBytes / this.#evictable.length && this.evictableBytes > roomBytes;
   }
 
-  /** A share of the budget, less what would fill the heap beyond `fullShare`. That is measured only once it can matter. */
+  /** What caches and counters may fill, however large the rest is. */
+  get #minEvictableBytes(): number {
+    return this.#evictable.length === 0 ? 0 : this.#sureBytes * (1 - KEPT_SHARE);
+  }
+
+  /** A share of the budget, less what would fill the heap beyond `fullShare`. */
   #limit(share: number, fullShare: number, growthBytes: number): number {
     const [least, most] = [share * this.#sureBytes, share * this.settings.maxBytes];
     if (this.#headroom === undefined) return most;
     const { keptBytes } = this;
-    if (keptBytes + growthBytes <= KEPT_SHARE * least) return most;
+    if (keptBytes + growthBytes <= MEASURED_SHARE * this.#sureBytes) return most;
     const { evictableBytes } = this;
-    const roomBytes = this.#headroom.upTo(fullShare, keptBytes + evictableBytes) - evictableBytes;
+    const roomBytes =
+      this.#headroom.upTo(fullShare, keptBytes + evictableBytes) -
+      Math.max(evictableBytes, this.#minEvictableBytes);
     return Math.max(least, Math.min(most, roomBytes));
   }
 }

@@ -1,19 +1,19 @@
 /** The heap is measured again when the state has changed by this share of it. */
 const SAMPLE_SHARE = 1 / 256;
 
-/** V8's old space, where all that lasts ends up. */
 export interface Heap {
+  /** Of V8's old generation, where all that lasts ends up. */
   readonly limitBytes: number;
-  /** Includes garbage. */
-  readonly usedBytes: () => number;
+  /** What each generation holds, garbage included. */
+  readonly used: () => { readonly oldBytes: number; readonly youngBytes: number };
 }
 
 /** Estimates how much of the heap the rest of the program leaves to the shared state. */
 export class Headroom {
   readonly #heap: Heap;
-  /** The least that the rest has taken since the last major collection that was noticed. */
+  /** What the rest of the program takes, with as little garbage as the samples allow. */
   #restBytes: number = Number.POSITIVE_INFINITY;
-  #usedBytes = 0;
+  #oldBytes = 0;
   #stateBytes: number = Number.NEGATIVE_INFINITY;
 
   constructor(heap: Heap) {
@@ -31,11 +31,13 @@ export class Headroom {
   }
 
   #measure(stateBytes: number): void {
-    const usedBytes = this.#heap.usedBytes();
-    const restBytes = usedBytes - stateBytes;
-    const wasCollected = usedBytes < this.#usedBytes;
-    this.#restBytes = wasCollected ? restBytes : Math.min(this.#restBytes, restBytes);
-    this.#usedBytes = usedBytes;
+    const { oldBytes, youngBytes } = this.#heap.used();
+    // Garbage alone must not refuse writes, so the estimate rises only after a major collection.
+    if (oldBytes < this.#oldBytes)
+      this.#restBytes = Math.max(this.#restBytes, oldBytes - stateBytes);
+    // The newest state is still in the young generation. Without that, a flood of writes would look like room.
+    this.#restBytes = Math.min(this.#restBytes, oldBytes + youngBytes - stateBytes);
+    this.#oldBytes = oldBytes;
     this.#stateBytes = stateBytes;
   }
 }

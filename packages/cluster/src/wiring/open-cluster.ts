@@ -78,8 +78,13 @@ export interface OpenClusterOptions
   readonly maps?: Optional<MapSettings> | undefined;
   /** Default: no limit, and 16 MiB for each send queue. */
   readonly memory?: Optional<MemorySettings> | undefined;
-  /** V8's old space, from which the default of `memory` follows. Default: none. */
-  readonly heap?: { readonly limitBytes: number; readonly usedBytes: () => number } | undefined;
+  /** V8's heap, from which the default of `memory` follows. The limit is that of the old generation. Default: none. */
+  readonly heap?:
+    | {
+        readonly limitBytes: number;
+        readonly used: () => { readonly oldBytes: number; readonly youngBytes: number };
+      }
+    | undefined;
   /** A database for the maps, and the secrets that seal them. Default: none. */
   readonly persist?: PersistOptions<MapStore> & {
     readonly secrets?: readonly string[];

@@ -125,16 +125,24 @@ test('a serving member that runs out of memory for a write is not ready until it
   ]);
 });
 
+/** A heap of 1 MB that holds `rest` bytes and items of 1,000 bytes. The newest `young` of them are in the young generation. */
+const heapWith = (rest, items, young = 0) => ({
+  limitBytes: 1_000_000,
+  used: () => ({ oldBytes: rest + 1000 * (items() - young), youngBytes: 1000 * young }),
+});
+
 test.each([
-  ['a twentieth', 50_000, 720],
-  ['a quarter', 250_000, 550],
-  ['most', 800_000, 540],
+  ['a fiftieth', { rest: 20_000 }, 720],
+  ['a fifth', { rest: 200_000 }, 550],
+  ['most', { rest: 800_000 }, 540],
+  ['a fifth, in a flood', { rest: 200_000, young: 100 }, 550],
+  ['a tenth, and has an empty cache', { rest: 100_000, hasCache: true }, 590],
 ])(
-  'by default, maps fill what a program that takes %s of the heap leaves',
-  async (_what, rest, items) => {
+  'by default, maps fill the heap that a program leaves if it takes %s',
+  async (_what, { rest, young, hasCache }, items) => {
     let size = 0;
-    const heap = { limitBytes: 1_000_000, usedBytes: () => rest + 1000 * size };
-    const [a] = await new World().start(['a'], { heap });
+    const [a] = await new World().start(['a'], { heap: heapWith(rest, () => size, young) });
+    if (hasCache) await a.cluster.shardedMap('cache', { evict: true }).get('k');
     const fill = async () => {
       for (; ; size += 1) await a.cluster.map('m').set(`${1000 + size}`, 'x'.repeat(738));
     };
@@ -146,9 +154,8 @@ test.each([
 test('a member with more garbage in its heap holds all that another has accepted', async () => {
   const world = new World();
   let size = 0;
-  const heapWith = (rest) => ({ limitBytes: 1_000_000, usedBytes: () => rest + 1000 * size });
-  const [a] = await world.start(['a'], { heap: heapWith(120_000) });
-  const [b] = await world.start(['b'], { heap: heapWith(190_000) });
+  const [a] = await world.start(['a'], { heap: heapWith(120_000, () => size) });
+  const [b] = await world.start(['b'], { heap: heapWith(190_000, () => size) });
   const fill = async () => {
     const options = { waitForReplicas: true };
     for (; ; size += 1) await a.cluster.map('m').set(`${1000 + size}`, 'x'.repeat(738), options);
