@@ -1,4 +1,4 @@
-import type { Logger } from '@ml/runtime';
+import { type Logger, warnUnknownOptions } from '@ml/runtime';
 import { parseNetwork } from '@ml/transport';
 import { MAX_ZONE_BYTES, type ZoneRouting } from '@ml/wire';
 import { type GossipConfig, gossipPresets } from './config.ts';
@@ -120,4 +120,12 @@ function isWhole(value: number, min: number, max: number = Number.POSITIVE_INFIN
 /** Without the type, "200" would look like a valid value. */
 function shown(value: unknown): string {
   return typeof value === 'string' ? `the string ${JSON.stringify(value)}` : String(value);
+}
+
+export function warnOfUnknownSettings(config: GossipConfig, log: Logger): void {
+  const { lan } = gossipPresets;
+  const limits = { ...lan.limits, maxBufferedBytes: true };
+  warnUnknownOptions<object>('gossip settings', config, lan, log);
+  warnUnknownOptions<object>('gossip limits', config.limits, limits, log);
+  warnUnknownOptions('Lifeguard settings', config.lifeguard, lan.lifeguard, log);
 }

@@ -3,6 +3,7 @@ import {
   assert,
   Closer,
   LimitedLog,
+  type OptionNames,
   type Runtime,
   throwIfAborted,
   warnUnknownOptions,
@@ -12,7 +13,7 @@ import { toBytes } from '@ml/wire';
 import type { Memberlist, SpreadOptions } from './api.ts';
 import { checkRecipient, waitOf } from './arguments.ts';
 import type { GossipConfig } from './config.ts';
-import { checkGossipConfig, warnOfTextSwitches } from './config-check.ts';
+import { checkGossipConfig, warnOfTextSwitches, warnOfUnknownSettings } from './config-check.ts';
 import { GossipCore } from './core/core.ts';
 import type { MemberPool } from './core/identity.ts';
 import type { Delegates } from './delegate.ts';
@@ -68,12 +69,30 @@ export interface MemberlistOptions extends Delegates {
   readonly pool?: MemberPool;
 }
 
+const OPTIONS: OptionNames<MemberlistOptions> = {
+  name: true,
+  config: true,
+  runtime: true,
+  transport: true,
+  resolveHost: true,
+  metrics: true,
+  onEvent: true,
+  pool: true,
+  keyring: true,
+  delegate: true,
+  alive: true,
+  merge: true,
+  ping: true,
+};
+
 /**
  * Starts a member, alone in its cluster until {@link Memberlist.join}. When it rejects, the transport is not closed.
  * @throws {GossipConfigError | MetaTooLongError}
  */
 export async function createMemberlist(options: MemberlistOptions): Promise<Memberlist> {
   const { name, transport, pool, onEvent, keyring } = options;
+  warnUnknownOptions('createMemberlist', options, OPTIONS, options.runtime.log);
+  warnOfUnknownSettings(options.config, options.runtime.log);
   checkGossipConfig(options.config);
   warnOfTextSwitches(options.config, options.runtime.log);
   // Copied so that the configs of all simulated members share one hidden class. On Node 20, the result of

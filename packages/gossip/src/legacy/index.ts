@@ -1,6 +1,6 @@
 // One module, because every program that imports the package loads it.
 import type { Registerer } from '@ml/metrics';
-import { type Logger, type OptionNames, warnUnknownOptions, withoutUndefined } from '@ml/runtime';
+import { type Logger, warnUnknownOptions, withoutUndefined } from '@ml/runtime';
 import * as settings from '../config.ts';
 import { checkGossipConfig as checkCurrentConfig } from '../config-check.ts';
 import * as identities from '../core/identity.ts';
@@ -110,23 +110,6 @@ type OldOptions = AnyOptions &
     | { readonly conflict: ConflictDelegate }
   );
 
-const OPTIONS: OptionNames<MemberlistOptions> = {
-  name: true,
-  config: true,
-  runtime: true,
-  transport: true,
-  resolveHost: true,
-  metrics: true,
-  onEvent: true,
-  pool: true,
-  keyring: true,
-  delegate: true,
-  conflict: true,
-  alive: true,
-  merge: true,
-  ping: true,
-};
-
 /** @deprecated Use the current option names, and with them the current event types. */
 export function createMemberlist(options: OldOptions): Promise<LegacyMemberlist>;
 /**
@@ -137,17 +120,7 @@ export function createMemberlist(options: MemberlistOptions): Promise<current.Me
 export async function createMemberlist(options: AnyOptions): Promise<current.Memberlist> {
   const { delegate, conflict, ...rest } = options;
   const { log } = options.runtime;
-  const { lan } = settings.gossipPresets;
   const config = currentConfig(options.config);
-  warnUnknownOptions('createMemberlist', options, OPTIONS, log);
-  warnUnknownOptions<object>('gossip settings', config, lan, log);
-  warnUnknownOptions(
-    'gossip limits',
-    config.limits,
-    { ...lan.limits, maxBufferedBytes: true },
-    log,
-  );
-  warnUnknownOptions('Lifeguard settings', config.lifeguard, lan.lifeguard, log);
   const onEvent = (event: MemberEvent): void => {
     options.onEvent?.(event);
     if (event.type === 'conflicted') tellConflict(conflict, event, log);
