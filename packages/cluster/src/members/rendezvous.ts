@@ -17,13 +17,14 @@ export class Owners<T extends { readonly id: string }> {
     this.#members = members.map((member) => ({ member, idHash: hashOf(member.id) }));
   }
 
-  /** The owner of a key. Undefined if there are no members. */
-  first(key: string): T | undefined {
+  /** The owner of a key, among the members with the highest `priority`. Undefined if no member has one of 0 or more. */
+  first(key: string, priority?: (member: T) => number): T | undefined {
     const keyHash = hashOf(key);
     let owner: T | undefined;
     let highest = -1;
     for (const { member, idHash } of this.#members) {
-      const score = mix(keyHash ^ idHash);
+      const score =
+        mix(keyHash ^ idHash) + (priority === undefined ? 0 : priority(member) * 2 ** 32);
       if (score <= highest) continue;
       owner = member;
       highest = score;

@@ -143,9 +143,10 @@ export class Backups {
     this.#timer = undefined;
     for (const change of changes) {
       const { id } = change;
-      const [owner, ...to] = replicasOf(peers.view, keyOf(id), peers.rebalance.backups);
+      const replicas = replicasOf(peers.view, keyOf(id), peers.rebalance.backups);
+      const to = replicas.slice(1);
       const entry = table.peek(id, now);
-      const isOwner = owner === context.members.id && !context.signal.aborted;
+      const isOwner = replicas[0] === context.members.id && !context.signal.aborted;
       if (!isOwner) this.#orphans.add(id);
       if (!isOwner || entry === undefined || to.length === 0) {
         this.#settle(change, isOwner);
@@ -179,7 +180,8 @@ export class Backups {
         messages.request(member, this.#topic, data, { timeoutMs: 0 }).catch((_retried) => false)
       );
     });
-    const isConfirmed = (await Promise.all(answers)).every((each) => each === true);
+    let isConfirmed = true;
+    for (const each of answers) if ((await each) !== true) isConfirmed = false;
     if (!isConfirmed) await sleep(runtime, RETRY_MS);
     this.#inFlight.delete(batch);
     for (const change of batch.changes) {

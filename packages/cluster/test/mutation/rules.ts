@@ -164,7 +164,7 @@ export const RULES: Readonly<Record<string, readonly (readonly [string, string, 
   ],
   'sharded/core/operations.ts': [
     ['maps: a write is carried out once', 'last?.sequence === call.sequence', 'false'],
-    ['maps: records of other callers stay', '[...others, {', '[{'],
+    ['maps: records of other callers stay', 'entry.completions = records;', 'entry.completions = records.slice(-1);'],
     ['maps: no write that has ended', 'this.#table.hasEnded(call) ||', ''],
     ['maps: no write after a later one', '(last?.sequence ?? 0) > call.sequence', 'false'],
     ['maps: a new owner stamps later', 'wanted, this.#floor,', 'wanted,'],
@@ -208,7 +208,7 @@ export const RULES: Readonly<Record<string, readonly (readonly [string, string, 
     ['maps: several backups can differ', '!hasLeft && this.#backups > 1', 'false'],
   ],
   'sharded/core/view.ts': [
-    ['maps: backups are on other machines', "['zone', 'host', 'id']", "['id']"],
+    ['maps: backups are on other machines', 'isInNewZone ? 2 : Number(isOnNewHost)', '0'],
   ],
 };
 

@@ -76,8 +76,8 @@ export function readEntry({ value, shares }: Entry): Value | undefined {
   return total;
 }
 
-export function latestStamp({ stamp, shares = [] }: Entry): number {
-  return shares.reduce((latest, share) => Math.max(latest, share.stamp), stamp);
+export function latestStamp({ stamp, shares }: Entry): number {
+  return shares?.reduce((latest, share) => Math.max(latest, share.stamp), stamp) ?? stamp;
 }
 
 /** What counts against `maxBytes`. Completion records do not: they last about a second. */

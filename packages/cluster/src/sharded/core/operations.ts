@@ -70,6 +70,7 @@ export class Operations {
 
   apply(id: string, operation: Operation, origin: Origin, now: number): unknown {
     const entry = this.#table.get(id, now);
+    if (operation.type === 'increment') return this.#increment(id, entry, operation, origin, now);
     const value = entry && readEntry(entry);
     switch (operation.type) {
       case 'get':
@@ -78,8 +79,6 @@ export class Operations {
         return value !== undefined;
       case 'count':
         return entry && typeof value === 'number' ? countOf(entry, now) : undefined;
-      case 'increment':
-        return this.#increment(id, entry, operation, origin, now);
       case 'decrement':
         if (typeof value !== 'number' || value <= 0) return undefined;
         return this.#increment(id, entry, { type: 'increment', by: -1, ttlMs: 0 }, origin, now);
@@ -123,8 +122,9 @@ export class Operations {
     if (call !== undefined && hasEffect) {
       const { caller, sequence } = call;
       const result = write.type === 'take' ? (found ?? '') : '';
-      const others = old?.completions?.filter((each) => each !== last) ?? [];
-      entry.completions = [...others, { caller, sequence, result, expiresAt: now + COMPLETION_MS }];
+      const records = old?.completions?.filter((each) => each !== last) ?? [];
+      records.push({ caller, sequence, result, expiresAt: now + COMPLETION_MS });
+      entry.completions = records;
     }
     return this.#store(id, entry, now) ?? (write.type === 'take' ? found : hasEffect);
   }

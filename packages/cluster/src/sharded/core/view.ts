@@ -38,13 +38,24 @@ export function unionOf(one: View, other: View): View {
 
 /** The owner of a key, then its backups: by rank, but first from further zones, and then from further hosts. */
 export function replicasOf(view: View, key: string, backups: number): readonly string[] {
-  const ranked = view.owners.inOrder(key);
   const chosen: Owner[] = [];
-  for (const unit of ['zone', 'host', 'id'] as const) {
-    for (const owner of ranked) {
-      if (chosen.length > backups) break;
-      if (chosen.every((each) => each[unit] !== owner[unit] && each !== owner)) chosen.push(owner);
-    }
+  const priority = (owner: Owner): number => distance(owner, chosen);
+  while (chosen.length <= backups) {
+    const next = view.owners.first(key, priority);
+    if (next === undefined) break;
+    chosen.push(next);
   }
   return chosen.map(({ id }) => id);
+}
+
+/** 2 for a member in another zone than all others, 1 on another host, else 0; and -1 for one of the others. */
+function distance(owner: Owner, others: readonly Owner[]): number {
+  let isInNewZone = true;
+  let isOnNewHost = true;
+  for (const other of others) {
+    if (other === owner) return -1;
+    isInNewZone &&= other.zone !== owner.zone;
+    isOnNewHost &&= other.host !== owner.host;
+  }
+  return isInNewZone ? 2 : Number(isOnNewHost);
 }
