@@ -28,7 +28,20 @@ async function setUp(limit: unknown = 100) {
     return (await run(Promise.all(hits))).filter(({ totalHits }) => totalHits <= 100).length;
   };
   const freezeOwner = () => processes[ownerAt].freeze();
-  return { world, processes, owner, second, third, open, warmUp, run, hit, allowedOf, freezeOwner };
+  return {
+    world,
+    processes,
+    stores,
+    owner,
+    second,
+    third,
+    open,
+    warmUp,
+    run,
+    hit,
+    allowedOf,
+    freezeOwner,
+  };
 }
 
 test('a share is spent while the owner is blocked, and counted afterwards', async () => {
@@ -43,6 +56,20 @@ test('a share is spent while the owner is blocked, and counted afterwards', asyn
   await run(thirteenth);
   await world.runtime.runFor(100);
   expect(await run(owner.get('ann'))).toMatchObject({ totalHits: 13 });
+});
+
+test('beyond 5,000 keys with unsettled hits, a hit waits for its owner', async () => {
+  const { world, processes, stores } = await setUp();
+  const [[{ cluster }], [store]] = [processes, stores];
+  const keys = Array.from({ length: 9000 }, (_, at) => `${at}`).filter(
+    (key) => !cluster.isMine(key),
+  );
+  let allowed = 0;
+  const hits = keys.map((key) => store.increment(key).then(() => (allowed += 1)));
+  await world.runtime.runFor(0);
+  expect(allowed).toBe(5000);
+  await world.runtime.settle(Promise.all(hits));
+  expect(allowed).toBe(keys.length);
 });
 
 test('near the limit, the unsettled hits of other members count first', async () => {

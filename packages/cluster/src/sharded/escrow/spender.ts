@@ -9,6 +9,11 @@ import { type Terms, thresholdOf } from './terms.ts';
 const SETTLE_INTERVAL_MS = 50;
 /** For how many keys the owner's last answer is kept. It serves only to report a count, never to decide. */
 const MAX_KNOWN_KEYS = 10_000;
+/**
+ * For how many keys hits can be unsettled. Hits of further keys wait for their owner: without that backpressure, a flood of new
+ * keys would queue settlements faster than owners take them.
+ */
+const MAX_ACCOUNTS = 5000;
 const LOG_INTERVAL_MS = 600_000;
 
 /** The unsettled hits of a key. */
@@ -50,7 +55,10 @@ export class Spender {
   spend(key: string, share: number, now: number): Count | undefined {
     const account = this.#accounts.get(key) ?? { unsent: [], hits: 0, settling: undefined };
     if (account.hits >= share || this.closed.has(key, now)) return undefined;
-    if (account.hits === 0) this.#accounts.set(key, account);
+    if (account.hits === 0) {
+      if (this.#accounts.size >= MAX_ACCOUNTS) return undefined;
+      this.#accounts.set(key, account);
+    }
     account.hits += 1;
     account.unsent.push(now);
     // The share of a busy key is refilled before it runs out.
