@@ -215,7 +215,8 @@ describe('PostgreSQL', () => {
     const persist = postgresStore(admin, { table: 'odd' });
     const { cluster, map } = await open({ persist });
     await map.set('a', 1, WAIT);
-    await admin.query('DROP TABLE odd_maps, odd_maps_keys, odd_maps_writers');
+    // In the order in which a save locks them. Otherwise the two can deadlock.
+    await admin.query('DROP TABLE odd_maps_writers, odd_maps_keys, odd_maps');
     await map.set('b', 2, WAIT);
     await cluster.shutdown();
     expect(await stored({ persist })).toEqual({ a: 1, b: 2 });
