@@ -343,3 +343,19 @@ test('members without a vote run their share of jobs, and learn the outcome of a
     expect(outcomes).toEqual(Array(60).fill('succeeded'));
   }
 });
+
+test('runs beyond a full table wait, and each starts once', async () => {
+  const { fleet, all, settle } = await start(3);
+  const due = new Date(fleet.unixMs);
+  const started: number[] = [];
+  const runs = Array.from({ length: 2500 }, (_, at) =>
+    all[at % 3].once.run(`${at}`.padEnd(1024, '鍵'), due, () => {
+      started.push(at);
+      return all[at % 3].sleep(5);
+    }),
+  );
+  await fleet.wait(4);
+  expect(started.length).toSatisfy((count) => count > 2000 && count < 2500);
+  expect(new Set(await settle(Promise.all(runs)))).toEqual(new Set([true]));
+  expect([started.length, new Set(started).size]).toEqual([2500, 2500]);
+});

@@ -54,7 +54,7 @@ export class RunTable {
   }
 
   get isCrowded(): boolean {
-    return this.#size > CROWDED_RUNS;
+    return this.#size > this.#keptRuns;
   }
 
   get isFull(): boolean {
@@ -132,7 +132,7 @@ export class RunTable {
         else if (ageMs > MIN_RETAIN_MS) spare.push({ run, rank });
       });
     }
-    const excess = this.#size - pruned.length - CROWDED_RUNS;
+    const excess = this.#size - pruned.length - this.#keptRuns;
     if (excess > 0) {
       spare.sort((a, b) => b.rank - a.rank || a.run.at - b.run.at);
       for (const { run } of spare.slice(0, excess)) pruned.push(run);
@@ -143,6 +143,12 @@ export class RunTable {
       floor: endOf(floors),
       floors,
     };
+  }
+
+  /** Fewer if names are long: their history would otherwise fill the table, and no run could start until it expires. */
+  get #keptRuns(): number {
+    const fitting = Math.floor((this.#size * MAX_BYTES) / (2 * Math.max(1, this.#bytes)));
+    return Math.min(CROWDED_RUNS, fitting);
   }
 
   #job(name: string): Job {
