@@ -148,3 +148,11 @@ test('catchUp makes up the last run that was missed while all were down', async 
     await expect.poll(() => starts, { timeout: 20_000 }).toBe(1);
   });
 });
+
+test('a process holds 10,000 locks, and is refused more until it releases one', async () => {
+  const { locks } = await member('many', { leaseMs: 60_000 });
+  const held = await Promise.all(Array.from({ length: 10_000 }, (_, at) => locks.acquire(`${at}`)));
+  await expect(locks.acquire('more')).rejects.toMatchObject({ name: 'LockError' });
+  await held[0].release();
+  expect(await locks.request('more', () => 'granted')).toBe('granted');
+});

@@ -102,3 +102,14 @@ test('a typed topic validates what it publishes', async () => {
   await world.runtime.runFor(50);
   expect([heard, ours.subscribers().length]).toEqual([[{ cents: 5 }], 1]);
 });
+
+test('a name of 1,024 characters works, and a longer one is refused', async () => {
+  const { world, a, b, heard, listen } = await three();
+  const name = '鍵'.repeat(1024);
+  await listen(b, name);
+  a.publish(name, 1);
+  await world.runtime.runFor(50);
+  expect(heard).toEqual(['b 1']);
+  await expect(async () => b.subscribe(`${name}x`, () => {})).rejects.toThrow('1024');
+  expect(() => a.publish(`${name}x`, 1)).toThrow('1024');
+});

@@ -304,3 +304,21 @@ test('a blocked follower, or one that was sent no entries, delays no lock', asyn
   }
   expect(slow, 'only the leader is needed').toHaveLength(1);
 });
+
+test('a full table refuses further locks, and still reaches a new member', async () => {
+  const { fleet, locks, settle } = await started();
+  const nameOf = (at) => `${at}`.padEnd(1024, '鍵');
+  const claims = Array.from({ length: 5000 }, (_, at) => locks[at % 3].acquire(nameOf(at)));
+  const results = await settle(Promise.allSettled(claims));
+  const held = results.flatMap(({ value }) => value ?? []);
+  const errors = new Set(results.flatMap(({ reason }) => reason?.name ?? []));
+  expect([held.length > 4500, [...errors]]).toEqual([true, ['LockError']]);
+
+  const [newcomer] = await fleet.start(1);
+  await fleet.wait(4);
+  await settle(Promise.all(held.slice(-10).map((lock) => lock.release())));
+  const isFree = (name) =>
+    settle(newcomer.cluster.locks().request(name, { ifAvailable: true }, (lock) => lock !== null));
+  expect([await isFree(held[0].name), await isFree('other')]).toEqual([false, true]);
+  expect(held.slice(0, -10).some(({ signal }) => signal.aborted)).toBe(false);
+});

@@ -164,7 +164,11 @@ export const RULES: Readonly<Record<string, readonly (readonly [string, string, 
   ],
   'sharded/core/operations.ts': [
     ['maps: a write is carried out once', 'last?.sequence === call.sequence', 'false'],
-    ['maps: records of other callers stay', 'entry.completions = records;', 'entry.completions = records.slice(-1);'],
+    [
+      'maps: records of other callers stay',
+      'entry.completions = records;',
+      'entry.completions = records.slice(-1);',
+    ],
     ['maps: no write that has ended', 'this.#table.hasEnded(call) ||', ''],
     ['maps: no write after a later one', '(last?.sequence ?? 0) > call.sequence', 'false'],
     ['maps: a new owner stamps later', 'wanted, this.#floor,', 'wanted,'],
