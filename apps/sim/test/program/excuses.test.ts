@@ -22,9 +22,13 @@ async function start(env: Record<string, string> = {}, requests = ['GET /db', 'G
       }).listen(80, HOST);`,
   });
   const calls: string[] = [];
-  const db = { query: async (sql: string) => void calls.push(sql) };
-  const sim = await simulate({ program, env, replace: { db } });
-  return { sim, calls, traffic: await sim.traffic({ requests }) };
+  const db = { isOverloaded: false };
+  const query = async (sql: string) => {
+    if (db.isOverloaded) throw new Error('too many clients');
+    calls.push(sql);
+  };
+  const sim = await simulate({ program, env, replace: { db: { query } } });
+  return { sim, calls, db, traffic: await sim.traffic({ requests }) };
 }
 
 function unexcused(sim: Simulation) {
@@ -63,6 +67,18 @@ test('a fault excuses the requests at its replica, and those that need its depen
     'fake db is unreachable',
   ]);
   expect(Object.values(excusedBy).reduce((a, b) => a + b)).toBe(excused);
+});
+
+test('after a pause, the backlog of that replica can overload a dependency for all', async () => {
+  const { sim, db, traffic } = await start({}, ['GET /db']);
+  await sim.advance('1500ms');
+  await sim.pause('node-0', '20s');
+  db.isOverloaded = true;
+  await sim.advance('3s');
+  db.isOverloaded = false;
+  await traffic.stop();
+  const failedAt = sim.record().traffic?.problems.map(({ replica }) => replica);
+  expect(failedAt).toEqual(expect.arrayContaining(['node-1', 'node-2']));
 });
 
 test('a request that hangs on a silent dependency is a finding, and names the call', async () => {

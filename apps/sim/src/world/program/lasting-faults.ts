@@ -50,7 +50,12 @@ export class LastingFaults {
     const { owner, busyWith } = this.#fleet.find(replica);
     const reach = { type: 'replicas', isSilent: true, busyWith: new Set(busyWith) } as const;
     const label = `block the event loop of ${owner.name}`;
-    const fault = this.#begin({ label, replicas: [owner.name], reach }, owner.block());
+    const unblock = owner.block();
+    const fault = this.#begin({ label, replicas: [owner.name], reach }, () => {
+      // It now serves all requests that have queued up, and these can crowd others out of a lock in any dependency.
+      for (const { name } of this.#world.fakes) reach.busyWith.add(name);
+      unblock();
+    });
     this.#active.delete(fault);
     return fault;
   }
