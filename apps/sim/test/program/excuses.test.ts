@@ -22,7 +22,7 @@ async function start(env: Record<string, string> = {}, requests = ['GET /db', 'G
       }).listen(80, HOST);`,
   });
   const calls: string[] = [];
-  const db = { isOverloaded: false };
+  const db: { isOverloaded: boolean } = { isOverloaded: false };
   const query = async (sql: string) => {
     if (db.isOverloaded) throw new Error('too many clients');
     calls.push(sql);

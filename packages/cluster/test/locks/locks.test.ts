@@ -318,7 +318,7 @@ test('a full table refuses further locks, and still reaches a new member', async
   await fleet.wait(4);
   await settle(Promise.all(held.slice(-10).map((lock) => lock.release())));
   const isFree = (name) =>
-    settle(newcomer.cluster.locks().request(name, { ifAvailable: true }, (lock) => lock !== null));
+    settle(newcomer.cluster.locks().request(name, { ifAvailable: true }, Boolean));
   expect([await isFree(held[0].name), await isFree('other')]).toEqual([false, true]);
   expect(held.slice(0, -10).some(({ signal }) => signal.aborted)).toBe(false);
 });
