@@ -8,7 +8,7 @@ export const MIN_QUEUE_BYTES: number = 16 * 1024 * 1024;
 const KEPT_SHARE = 0.9;
 /** What other members have accepted is stored up to this share, so that replicas converge after writes that crossed. */
 const REPLICATED_SHARE = 1.2;
-/** The default budget, as a share of the heap limit. Writes are refused at 72 % of the heap at the latest. */
+/** The default budget, as a share of the heap limit. */
 const HEAP_SHARE = 0.8;
 /**
  * This share of the heap is granted without a look at the rest of the program. Caches and counters never get more by default,
@@ -16,11 +16,11 @@ const HEAP_SHARE = 0.8;
  */
 const SURE_HEAP_SHARE = 0.6;
 /**
- * Beyond that, writes and then replication stop when the whole heap is this full. From 80 % on, V8 ends a process that spends
- * most of its time on garbage collection, so writes stop below that. Each member measures other garbage, so with a smaller gap
- * one would refuse to replicate what another has accepted.
+ * Beyond that, writes and then replication stop when the whole heap is this full. From 75 % of a small heap on, V8 collects garbage
+ * without pause, and from 80 % on it ends a process for that. Each member measures other garbage, so with a smaller gap one would
+ * refuse to replicate what another has accepted.
  */
-const FULL_FOR_WRITES = 0.75;
+const FULL_FOR_WRITES = 0.72;
 const FULL_FOR_REPLICATION = 0.89;
 /** The heap is measured from this share of the sure budget on. The first few samples may all be full of garbage. */
 const MEASURED_SHARE = 0.75;

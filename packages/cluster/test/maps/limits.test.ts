@@ -132,11 +132,11 @@ const heapWith = (rest, items, young = 0) => ({
 });
 
 test.each([
-  ['a fiftieth', { rest: 20_000 }, 720],
-  ['a fifth', { rest: 200_000 }, 550],
+  ['a twentieth', { rest: 50_000 }, 670],
+  ['a sixth', { rest: 160_000 }, 560],
   ['most', { rest: 800_000 }, 540],
-  ['a fifth, in a flood', { rest: 200_000, young: 100 }, 550],
-  ['a tenth, and has an empty cache', { rest: 100_000, hasCache: true }, 590],
+  ['a sixth, in a flood', { rest: 160_000, young: 100 }, 560],
+  ['a tenth, and has an empty cache', { rest: 100_000, hasCache: true }, 560],
 ])(
   'by default, maps fill the heap that a program leaves if it takes %s',
   async (_what, { rest, young, hasCache }, items) => {
