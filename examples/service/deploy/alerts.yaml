@@ -20,7 +20,8 @@ groups:
         annotations:
           summary: A run of {{ $labels.job_name }} was lost. The replica's log says why.
       - alert: SharedStateNearlyFull
-        expr: ml_cluster_memory_bytes{job="shop",kind="kept"} > ignoring (kind) 0.75 * ml_cluster_memory_max_bytes{job="shop"}
+        # If the rest of the program fills the heap, writes are refused from 67.5 % of the default budget on.
+        expr: ml_cluster_memory_bytes{job="shop",kind="kept"} > ignoring (kind) 0.65 * ml_cluster_memory_max_bytes{job="shop"}
         for: 5m
         annotations:
           summary: The maps of {{ $labels.instance }} will soon refuse writes. Delete items, or raise the heap limit.
