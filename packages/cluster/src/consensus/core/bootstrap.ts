@@ -141,7 +141,8 @@ export class Bootstrap {
     // A survivor of the old group knows better whom to outnumber.
     if (!document && [...this.#joiners.values()].some((each) => each.hasDocument)) return false;
     const { outsiders, members } = this;
-    // The old group could still come back, which a group that grants nothing would only prevent.
+    // With outsiders a new group cannot be proven, so it is of no use to this application. Founding it would also take voters
+    // from the old group for good, which could otherwise regain its quorum.
     const isProven = document?.configuration.stage === 'proven';
     if (this.#context.options.needsProof && isProven && outsiders.length > 0) return false;
     // Otherwise both sides of a partition would found a group.

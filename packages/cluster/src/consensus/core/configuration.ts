@@ -16,7 +16,7 @@ export interface Member extends Peer {
 
 /** A process that is not in this group, and could be in another. */
 export interface Outsider extends Peer {
-  /** A group has gone on without it, so a later bootstrap need not outnumber it again. */
+  /** A group has gone on without it, so a later bootstrap need not outnumber it again, unless gossip or discovery shows it. */
   readonly wasOutnumbered: boolean;
 }
 

@@ -246,6 +246,7 @@ export class Consensus {
       ({ id, address }) => id === name || address === name,
     );
     for (const each of [name, ...named.flatMap(({ id, address }) => [id, address])]) {
+      // All outsiders that are known only by address share the empty id, so forgetting it would hide them all from `known`.
       if (each === '') continue;
       this.peers.forget(each);
       this.#announced.set(each, this.time.now + ANNOUNCE_MS);

@@ -43,7 +43,7 @@ export interface Application {
   lead(reply: (to: string, payload: Payload) => void): Proposer;
   /** A reply of the leader has arrived. */
   onReply(payload: Payload): void;
-  /** A leader with a quorum has heard this process within the last second. */
+  /** A leader with a quorum has heard this process within the last second, or three if it is quiescent and so holds no lease. */
   onHeard(): void;
   /** Sends requests with `Consensus.request`. `repeats`: all open ones, since they or their answers may be lost. */
   sendRequests(repeats: boolean): void;

@@ -154,7 +154,7 @@ export class Followers {
     this.#leadership.send(ids, { type: 'commit', index: commitIndex }, true);
   }
 
-  /** These members, and the voters that answered last to make a majority. Undefined if all have to get the next entry. */
+  /** These members, and the most up-to-date voters to make a majority. Undefined if all have to get the next entry. */
   #majorityWith(ids: ReadonlySet<string>): ReadonlySet<string> | undefined {
     const { options } = this.#context;
     const voters = this.#leadership.document.configuration.members.filter(({ voter }) => voter);
@@ -173,7 +173,8 @@ export class Followers {
   /**
    * Whether the latest entry is committed once this follower has it. It is an entry of this term, and the leader has it, so
    * this is the majority that the leader would count on the answer. Any later leader needs the vote of one of the two, and
-   * both refuse a candidate without the entry. `canCommit` is false in a release that would not check its incarnation.
+   * both refuse a candidate without the entry. A follower that does not send `canCommit` may run a version that would take
+   * the commit without checking that the configuration names its incarnation.
    */
   #commitsAt({ member, canCommit }: Follower): boolean {
     const { options } = this.#context;

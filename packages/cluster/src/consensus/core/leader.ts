@@ -18,7 +18,10 @@ const STEP_DOWN_MS = 3000;
 const REMOVE_MS = 5000;
 /** A new group waits this long for live peers to join. They may bring the record of a run that it would otherwise grant again. */
 const GATHER_MS = 2000;
-/** After this long, no process still repeats a request from before the group was proven. */
+/**
+ * How long a proven group waits before it moves `provenFrom` back. By then each member in reach has been refused its claims
+ * from before the proof. A process that was cut off can repeat one for longer, but `atMostOnce` runs are lost during this wait.
+ */
 const OLD_REQUEST_LIFE_MS = 45_000;
 /** A leader that hands over writes nothing for this long: a new entry would cost its successor the election. */
 const TRANSFER_MS = 1000;
@@ -27,7 +30,8 @@ const HEDGE_MS = 5;
 
 /**
  * Writes the entries of one term. Requests wait while an entry is in flight, and the next entry takes them all. So a change
- * of voters always follows an entry of this term that a majority holds.
+ * of voters always follows an entry of this term that a majority holds. Otherwise it could compete with an earlier leader's
+ * uncommitted change, and the two configurations could have majorities that do not overlap.
  */
 export class Leader {
   readonly #context: Context;
@@ -181,7 +185,7 @@ export class Leader {
       .sort((a, b) => b - a);
     const heldByMinimum = held[minimumOf(this.#context.options) - 1] ?? -1;
     this.#commitIndex = Math.max(this.#commitIndex, Math.min(this.#majorityIndex, heldByMinimum));
-    // After a thrifty entry, all who wait have it.
+    // After a thrifty entry, all who wait have it. After another awaited one, quiescent members get it now, with its commit.
     if (this.#hedgeAt !== undefined) this.#hedgeAt = undefined;
     else if (this.#commitIndex === this.#awaitedIndex) this.#followers.catchUp(this.#commitIndex);
     return this.#majorityIndex === index;
@@ -206,7 +210,10 @@ export class Leader {
     return true;
   }
 
-  /** Lets a leaver go once its removal and its last requests are committed. If it went earlier, the group could lose its majority. */
+  /**
+   * Lets a leaver go once a majority holds its removal and its last requests. If it went earlier, the group could lose its
+   * majority, or the outcome of a run. This is not yet a commit if the option `voters` asks for more members than are left.
+   */
   #release(): void {
     for (const id of this.#leavers) {
       if (this.#members.some((member) => member.id === id) || this.#proposer.hasRequests(id))

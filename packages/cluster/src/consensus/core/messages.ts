@@ -41,7 +41,7 @@ export type GroupBody =
   | { readonly type: 'request'; readonly payload: Payload }
   | { readonly type: 'reply'; readonly payload: Payload }
   | { readonly type: 'leave' }
-  /** The removal of a member that leaves is committed. */
+  /** A majority holds the removal of a member that leaves. */
   | { readonly type: 'release' };
 
 export type GroupMessage = GroupBody & {

@@ -123,6 +123,7 @@ export class PeerTable {
     const isNew = round.listed !== this.#round?.listed;
     this.#round = round;
     this.#noteListed(isNew ? [...this.#view.peers, ...round.sought] : round.sought);
+    // Only those known before the dialling: a process that started since could be declared dead on an answer older than itself.
     for (const { id, address } of round.sought) {
       const answer = round.answers.get(address);
       const isReplaced = answer?.type === 'member' && answer.id !== id;
@@ -142,7 +143,7 @@ export class PeerTable {
     this.#refusing.set(id, true);
   }
 
-  /** A message from a process disproves a refusal, and `forget()`. */
+  /** A message from a process disproves a refusal, and `forget()`. Proof of its end stands: the message may be a delayed one. */
   markAlive(id: string): void {
     this.#refusing.delete(id);
     if (this.#forgottenIds.delete(id)) this.#dead.delete(id);

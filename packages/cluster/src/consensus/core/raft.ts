@@ -93,7 +93,7 @@ export class Raft {
     return this.#leader?.commitIndex ?? this.#commitIndex;
   }
 
-  /** Whether the group has committed the removal that this process asked for. */
+  /** Whether a majority holds the removal that this process asked for. */
   get isReleased(): boolean {
     return this.#isReleased;
   }
@@ -299,7 +299,8 @@ export class Raft {
       document.position = { term: this.#term, index };
       this.#application.apply(entry.payload);
     }
-    // The leader may count on this process for the commit. If it means an earlier incarnation, that vote is void.
+    // With an entry, the commit index may count this process as a holder. If the configuration names an earlier incarnation,
+    // this copy counts in no majority, and the application would act on an entry that a later leader can lack.
     if (entry === undefined || this.member !== undefined)
       this.#commitIndex = Math.max(this.#commitIndex, commitIndex);
     // The leader ends the leases of a member that it has not heard, so that member must not renew them.

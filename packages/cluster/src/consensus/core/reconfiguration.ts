@@ -24,7 +24,7 @@ export interface MemberHealth extends VoterFacts {
   readonly joiners: readonly Joiner[];
   /** A new group waits a moment for the live peers, which may bring state. */
   readonly isGathering: boolean;
-  /** The group has been proven for so long that no request from before is still open. */
+  /** The group has been proven for so long that the members in reach have no request from before still open. */
   readonly hasOutlivedOldRequests: boolean;
 }
 
@@ -70,7 +70,8 @@ export function reconfigure(
       members.length === current.members.length &&
       members.every((member, at) => member === current.members[at]);
     // A leader whose clock was ahead must not keep the group from granting until that time has come. But the correction waits
-    // until the claims made by that clock have ended: an earlier group may have granted them, and they would pass again.
+    // for the claims made by that clock to be refused: an earlier group may have granted them, and they would pass again.
+    // The second margin keeps ordinary skew between two leaders from counting as a wrong clock.
     const provenFrom = context.time.unixMs + CLOCK_SKEW_MS;
     if (health.hasOutlivedOldRequests && current.provenFrom > provenFrom + CLOCK_SKEW_MS)
       return { ...current, members, provenFrom };

@@ -7,7 +7,7 @@ export interface VoterFacts {
   readonly isResponsive: (member: Member) => boolean;
   /** It holds an entry of this term. */
   readonly isInSync: (member: Member) => boolean;
-  /** It is leaving, probably dead or long silent. */
+  /** It is leaving, probably dead, long silent, or has asked to join as a new incarnation. */
   readonly isUnwanted: (member: Member) => boolean;
   /** Members in one zone fail together. */
   readonly zoneOf: (member: Member) => string;
