@@ -16,9 +16,14 @@ export function compareUtf8(a: string, b: string): number {
   return a.length - b.length;
 }
 
+/** A regular expression scans long text ten times as fast as a loop, but costs more to start. */
+const SHORT_TEXT = 32;
+const BEYOND_ASCII = /[^\0-\x7f]/;
+
 /** How many bytes `text` has in UTF-8. */
 export function utf8Length(text: string): number {
   if (!isText(text)) throw notText(text);
+  if (text.length > SHORT_TEXT && !BEYOND_ASCII.test(text)) return text.length;
   let length = 0;
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);
