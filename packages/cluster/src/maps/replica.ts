@@ -96,7 +96,7 @@ export class MapReplica {
       chronicle: this.#chronicle,
       clock: this.#clock,
       tombstoneTtlMs: settings.tombstoneTtlMs,
-      onLoaded: () => this.#restampEarlyWrites(),
+      onLoaded: () => this.#onLoaded(),
       search: options.search,
       context: options,
     });
@@ -111,7 +111,7 @@ export class MapReplica {
         tombstoneTtlMs: settings.tombstoneTtlMs,
         replicator: this.#replicator,
         chronicle: this.#chronicle,
-        onRestored: () => this.#restampEarlyWrites(),
+        onRestored: () => this.#onLoaded(),
       });
     this.#limits = new Limits({
       settings,
@@ -322,9 +322,15 @@ export class MapReplica {
     }
   }
 
+  /** The other members' copies or the store have been read. */
+  #onLoaded(): void {
+    if (!this.#isLoaded) return;
+    this.#options.memory.noteLoaded();
+    this.#restampEarlyWrites();
+  }
+
   /** If this machine's clock is behind the cluster's, its first writes were stamped too early, and would lose to older ones. */
   #restampEarlyWrites(): void {
-    if (!this.#isLoaded) return;
     const writes = [...this.#earlyWrites.values()];
     this.#earlyWrites.clear();
     for (const { item, offsetMs } of writes)

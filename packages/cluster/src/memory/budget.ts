@@ -22,6 +22,14 @@ const SURE_HEAP_SHARE = 0.6;
  */
 const FULL_FOR_WRITES = 0.72;
 const FULL_FOR_REPLICATION = 0.89;
+/**
+ * A new member can need a little more heap than the one that it replaces. It may add this share of the heap to the data that it
+ * has loaded, until the heap is as full as the second share. Otherwise a deploy would stop the writes of a nearly full cluster.
+ */
+const GROWTH_AFTER_LOADING = 0.01;
+const FULL_AFTER_LOADING = 0.78;
+/** Caches and counters may fill this share of the sure budget, however large the rest is. */
+const MIN_EVICTABLE_SHARE = 0.05;
 /** The heap is measured from this share of the sure budget on. The first few samples may all be full of garbage. */
 const MEASURED_SHARE = 0.75;
 const BEYOND_LATIN_1 = /[^\0-\xff]/;
@@ -55,12 +63,16 @@ export class MemoryBudget {
   readonly #sureBytes: number;
   /** Undefined if the program has set `maxBytes`. */
   readonly #headroom: Headroom | undefined;
+  readonly #heapLimitBytes: number;
+  /** {@link keptBytes} when this member had loaded the cluster's data. */
+  #loadedBytes: number | undefined;
 
   /** Without `maxBytes` and a heap there is no budget, as in a simulation. @throws {ClusterOptionsError} */
   constructor(given: Optional<MemorySettings> = {}, heap?: Heap) {
     checkRules('the option memory', given, RULES);
     const limitBytes = heap?.limitBytes ?? Number.POSITIVE_INFINITY;
     const { maxBytes = Math.floor(HEAP_SHARE * limitBytes) } = given;
+    this.#heapLimitBytes = limitBytes;
     this.#sureBytes = given.maxBytes ?? Math.floor(SURE_HEAP_SHARE * limitBytes);
     this.#headroom = given.maxBytes === undefined ? heap && new Headroom(heap) : undefined;
     const maxQueueBytes = Number.isFinite(maxBytes)
@@ -80,17 +92,21 @@ export class MemoryBudget {
 
   /** The limit of {@link keptBytes}. */
   get maxKeptBytes(): number {
-    return this.#limit(KEPT_SHARE, FULL_FOR_WRITES, 0);
+    return this.#writeLimit(0);
   }
 
   add(bytes: () => number, isEvictable: boolean): void {
     (isEvictable ? this.#evictable : this.#kept).push(bytes);
   }
 
+  /** Says that the cluster's data has been loaded. Only the first call counts. */
+  noteLoaded(): void {
+    this.#loadedBytes ??= this.keptBytes;
+  }
+
   /** Why a write that needs so many bytes is refused. */
   refusal(bytes: number): string | undefined {
-    if (bytes <= 0 || this.keptBytes + bytes <= this.#limit(KEPT_SHARE, FULL_FOR_WRITES, bytes))
-      return undefined;
+    if (bytes <= 0 || this.keptBytes + bytes <= this.#writeLimit(bytes)) return undefined;
     const rest =
       this.keptBytes + bytes > KEPT_SHARE * this.settings.maxBytes
         ? ''
@@ -109,9 +125,15 @@ export class MemoryBudget {
     return bytes > roomBytes / this.#evictable.length && this.evictableBytes > roomBytes;
   }
 
-  /** What caches and counters may fill, however large the rest is. */
   get #minEvictableBytes(): number {
-    return this.#evictable.length === 0 ? 0 : this.#sureBytes * (1 - KEPT_SHARE);
+    return this.#evictable.length === 0 ? 0 : this.#sureBytes * MIN_EVICTABLE_SHARE;
+  }
+
+  #writeLimit(growthBytes: number): number {
+    const usual = this.#limit(KEPT_SHARE, FULL_FOR_WRITES, growthBytes);
+    const granted = (this.#loadedBytes ?? 0) + GROWTH_AFTER_LOADING * this.#heapLimitBytes;
+    if (granted <= usual) return usual;
+    return Math.min(granted, this.#limit(KEPT_SHARE, FULL_AFTER_LOADING, growthBytes));
   }
 
   /** A share of the budget, less what would fill the heap beyond `fullShare`. */

@@ -136,7 +136,7 @@ test.each([
   ['a sixth', { rest: 160_000 }, 560],
   ['most', { rest: 800_000 }, 540],
   ['a sixth, in a flood', { rest: 160_000, young: 100 }, 560],
-  ['a tenth, and has an empty cache', { rest: 100_000, hasCache: true }, 560],
+  ['a tenth, and has an empty cache', { rest: 100_000, hasCache: true }, 590],
 ])(
   'by default, maps fill the heap that a program leaves if it takes %s',
   async (_what, { rest, young, hasCache }, items) => {
@@ -150,6 +150,23 @@ test.each([
     expect(size).toBe(items);
   },
 );
+
+test.each([
+  ['a little more heap takes writes', 140_000, 10],
+  ['much more heap takes none', 190_000, 0],
+])('the successor of a full member that needs %s', async (_what, rest, writes) => {
+  const world = new World();
+  let size = 0;
+  const fill = async ({ cluster }) => {
+    for (; ; size += 1) await cluster.map('m').set(`${1000 + size}`, 'x'.repeat(738));
+  };
+  const [old] = await world.start(['old'], { heap: heapWith(120_000, () => size) });
+  await expect(fill(old)).rejects.toThrow(MapLimitError);
+  const [next] = await world.start(['next'], { heap: heapWith(rest, () => size) });
+  expect(await world.runtime.settle(next.cluster.map('m').size())).toBe(600);
+  await expect(world.runtime.settle(fill(next))).rejects.toThrow(MapLimitError);
+  expect(size).toBe(600 + writes);
+});
 
 test('a member with more garbage in its heap holds all that another has accepted', async () => {
   const world = new World();
