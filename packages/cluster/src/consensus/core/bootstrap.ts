@@ -95,6 +95,7 @@ export class Bootstrap {
       (each) => each.hasDocument === hasDocument,
     );
     const rank = Math.min(otherFounders.filter(({ id }) => id < options.id).length, MAX_RANK);
+    // The conditions were noticed up to a tick after they began to hold.
     if (time.now - this.#readySince >= CONFIRM_MS - TICK_MS + rank * TICK_MS) this.#found();
   }
 
@@ -108,6 +109,7 @@ export class Bootstrap {
     if (lead > 0 || (lead === 0 && group < own.group)) return true;
     // A group in the middle of an election is not given up for a lesser one: it would lose its committed state, and a proven
     // one its right to grant `atMostOnce` runs. Its own successor is different, since a former member has given it up.
+    // After the subtraction below, any other group has `CONFIRM_MS` for its election.
     const patienceMs = own.stage === 'proven' && stage !== 'proven' ? RECOVERY_MS : 2 * CONFIRM_MS;
     // A group with a leader sends beacons too, and the lesser group dissolves on them. If both yielded, they would swap members.
     if (own.leaderId !== undefined) return false;
@@ -121,6 +123,7 @@ export class Bootstrap {
     const predecessors = outsidersOf(this.#peers.view.predecessors, false);
     if (document !== undefined) return [...predecessors, ...peersOf(document.configuration)];
     // A partition during a cold start: no configuration names the other side yet, but it may found a group too.
+    // They held no entry of ours, so `wasOutnumbered` spares the wait for them. They still keep the group from being proven.
     return [...outsidersOf(this.#peers.former, true), ...predecessors];
   }
 

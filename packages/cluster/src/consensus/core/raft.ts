@@ -32,6 +32,8 @@ export class Raft {
   #document: Document | undefined;
   /** Whether the group has committed the entry that adds this process, and with it the state that it brought. */
   #isAdmitted: boolean = false;
+  /** The index of the entry or snapshot that brought the configuration. */
+  #configuredAt = 0;
   /** Saves searching the configuration for each message. */
   #cached: {
     readonly configuration?: Configuration | undefined;
@@ -103,7 +105,7 @@ export class Raft {
     return this.#leader?.hedgeAt ?? this.#campaignAt;
   }
 
-  /** Until then {@link tick} has nothing to do. */
+  /** Until then {@link tick} has nothing to do. It is a tick early, so that ticks have resumed when the timeout ends. */
   get idleUntil(): number {
     const isFollowing = this.#leaderId !== undefined && this.#leader === undefined;
     return isFollowing ? this.#leaderHeardAt + this.#timeoutMs - TICK_MS : 0;
@@ -208,7 +210,8 @@ export class Raft {
   advance(): void {
     if (this.#context.time.now >= this.#campaignAt) this.#startElection(true);
     this.#leader?.advance();
-    if (this.commitIndex >= 0 && this.member !== undefined) this.#isAdmitted = true;
+    if (this.commitIndex >= this.#configuredAt && this.member !== undefined)
+      this.#isAdmitted = true;
   }
 
   send(to: readonly string[], body: GroupBody, isRoutine = false): void {
@@ -243,6 +246,7 @@ export class Raft {
     this.#group = group;
     this.#announced = 'forming';
     this.#isAdmitted = false;
+    this.#configuredAt = 0;
     this.#joinedAt = Number.NEGATIVE_INFINITY;
     this.#enterTerm(0);
   }
@@ -295,6 +299,7 @@ export class Raft {
       return;
     }
     if (entry !== undefined) {
+      if (entry.configuration !== undefined) this.#configuredAt = index;
       document.configuration = entry.configuration ?? document.configuration;
       document.position = { term: this.#term, index };
       this.#application.apply(entry.payload);
@@ -327,6 +332,7 @@ export class Raft {
     if (this.#own !== undefined && compare(snapshot, this.#own.position) < 0) return;
     const { term, index, configuration, payload } = snapshot;
     this.#document = { group: this.#group, position: { term, index }, configuration };
+    this.#configuredAt = index;
     this.#application.restore(payload);
     this.send([from], { type: 'ack', index });
   }
