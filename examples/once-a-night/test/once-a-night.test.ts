@@ -45,7 +45,9 @@ function runsOf(what: 'started' | 'finished'): readonly string[] {
 test('each run starts once on three processes, and a killed one is finished by another', async () => {
   const first = await start([]);
   await Promise.all([start([first.address]), start([first.address])]);
-  await vi.waitFor(() => expect(runsOf('finished').length).toBeGreaterThan(2), 30_000);
+  // Earlier runs say nothing of the newcomers. Until they vote, killing the first process would take the whole quorum.
+  const alone = runsOf('finished').length;
+  await vi.waitFor(() => expect(runsOf('finished').length).toBeGreaterThan(alone + 3), 30_000);
 
   const busy = await vi.waitFor(
     () => {
