@@ -82,7 +82,8 @@ export class ManagedProcess implements AsyncDisposable {
     const [command = '', ...args] = argv;
     const child = spawn(command, args, {
       cwd: options.cwd,
-      env: { ...process.env, ...options.env },
+      // Node reads the machine's extra certificates at each start, which takes up to 0.2 s. No child needs them.
+      env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined, ...options.env },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     const failed = await Promise.race([

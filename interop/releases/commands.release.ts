@@ -5,7 +5,17 @@ import { builtRelease, RELEASES } from '../harness/releases.ts';
 import { TsNode } from '../harness/ts-node.ts';
 import { mainOf, runProgram } from './programs.ts';
 
+/** Each takes seconds, and today's are compared with every release. */
+const helpPages = new Map<string, string>();
+
 function helpOf(checkout: string, command: string) {
+  const key = `${checkout} ${command}`;
+  const page = helpPages.get(key) ?? printHelp(checkout, command);
+  helpPages.set(key, page);
+  return page;
+}
+
+function printHelp(checkout: string, command: string) {
   const flag = command === 'ml-server' ? '-help-all' : '--help';
   const { status, output } = runProgram(checkout, [...command.split(' '), flag]);
   expect(status, `${command} ${flag}: ${output}`).toBe(0);
