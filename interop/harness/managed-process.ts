@@ -80,10 +80,11 @@ export class ManagedProcess implements AsyncDisposable {
       ...options.args,
     ];
     const [command = '', ...args] = argv;
+    // Node takes up to 0.2 s to read the machine's extra certificates. Only a shell may need them, to install packages.
+    const isNode = [process.execPath, 'node'].includes(options.command);
     const child = spawn(command, args, {
       cwd: options.cwd,
-      // Node reads the machine's extra certificates at each start, which takes up to 0.2 s. No child needs them.
-      env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined, ...options.env },
+      env: { ...process.env, ...(isNode && { NODE_EXTRA_CA_CERTS: undefined }), ...options.env },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     const failed = await Promise.race([
