@@ -29,8 +29,9 @@ export default defineConfig({
       }),
       // Whole clusters over minutes or hours of virtual time: too long for `npm test`.
       project('simulation', ['{packages,apps}/*/test/**/*.simulation.ts'], {
-        // CI runs them at the lowest priority, beside other steps.
-        testTimeout: 1_200_000,
+        // CI runs them at the lowest priority, where the wall-clock time of a test depends on the other steps. So only
+        // the time that all of CI may take counts as a hang.
+        testTimeout: 3_000_000,
         isolate: false,
       }),
       project('examples', ['examples/*/test/**/*.test.ts'], { testTimeout: 30_000 }),

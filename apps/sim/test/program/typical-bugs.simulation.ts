@@ -11,9 +11,9 @@ describe.each(Object.entries(BUGS))('%s', (_, bug) => {
     expect(code).toBe(1);
     for (const evidence of bug.evidence) expect(out).toMatch(evidence);
     expect(out.match(/Possible cause/g)).toHaveLength(1);
-  }, 600_000);
+  });
 
-  test('is gone after its repair', { timeout: SEEDS * 300_000 }, async () => {
+  test('is gone after its repair', { timeout: SEEDS * 3_000_000 }, async () => {
     const { code, out } = await searchOf(bug, 'repaired', `--seeds=${SEEDS}`, '--no-repeat');
     expect(out).not.toContain('FAIL');
     expect(out).toContain('Races between transactions were not explored');

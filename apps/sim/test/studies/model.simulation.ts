@@ -7,7 +7,7 @@ import { runCell } from '../../src/studies/sweep/cell.ts';
 
 // bench/advise.ts makes the whole comparison. This keeps the two from drifting apart.
 test.each([0, 0.02])(
-  'the model is within 15 %% of the full simulator at 20 members with loss %d',
+  'the model is within 15 percent of the full simulator at 20 members with loss %d',
   async (loss) => {
     const network = { zones: 1, rttMs: 1, zoneRttMs: 1, loss };
     const conditions = {
