@@ -169,6 +169,28 @@ test('counters take the same memory after each deploy', async () => {
   expect(sizes.size).toBe(1);
 });
 
+test('in a stalled handover, an increment counts without the earlier hits, and none is lost', async () => {
+  const { fleet, old, forAll } = await filled(2);
+  const { onStart } = fleet.options;
+  const stall = new AbortController();
+  fleet.options.onStart = (process) => {
+    const { messages } = hostOf(process.cluster, 'test');
+    const handle = messages.handle.bind(messages);
+    messages.handle = (topic, handler) =>
+      handle(topic, (...args) =>
+        !stall.signal.aborted && topic.startsWith('@ml/store/handover') ? false : handler(...args),
+      );
+    onStart(process);
+  };
+  await fleet.start(1);
+  await fleet.wait(10);
+  const counts = await forAll(old[0], (map, key) => map.increment(key));
+  expect(new Set(counts.map(({ value }) => value))).toEqual(new Set([1, 2]));
+  stall.abort();
+  await fleet.wait(2);
+  expect(new Set(await forAll(old[0], (map, key) => map.get(key)))).toEqual(new Set([2]));
+});
+
 test('an increment whose answer is lost with its owner counts once', async () => {
   const { fleet, old, mapOf, forAll } = await filled(3);
   fleet.network.setLink(old[1].host, old[0].host, { latencyMs: [500, 500] });
