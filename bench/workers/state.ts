@@ -54,6 +54,7 @@ export type StateRequest =
 
 /** After so many sets the writer waits for the others, so that their time includes replication. */
 const SETS_PER_WAIT = 1000;
+const CATCH_UP_LIMIT_MS = 300_000;
 const SECRET = '5f1c9a0be27d4c83a6e1907bd3f24c58';
 const TEXT = 'x'.repeat(100);
 const RELEASE =
@@ -101,6 +102,8 @@ async function answer(request: StateRequest): Promise<number> {
     case 'locks':
       return await cluster.locks().request('first', () => 0);
     case 'catchUp': {
+      // A read gives up after 30 s, which a slow machine needs for a million items.
+      await cluster.ready({ timeoutMs: CATCH_UP_LIMIT_MS });
       const size = await cluster.map(`map-${request.size}`).size();
       if (size !== request.size) throw new RangeError(`the first read found ${size} items`);
       return performance.now() - startedAt;
