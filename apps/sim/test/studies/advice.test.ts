@@ -182,7 +182,7 @@ test('the cost model is within a fifth of the measured processes', () => {
     receivedPacketsS: packets,
     dialsS: 0,
   });
-  // bench/results/cluster.md: seconds of CPU time per node and minute, bytes per second on the wire.
+  // The measurements behind the model: seconds of CPU time per node and minute, bytes per second on the wire.
   for (const [packets, bytes, seconds] of [
     [10.9, 14_025, 0.27],
     [13.2, 27_199, 0.318],

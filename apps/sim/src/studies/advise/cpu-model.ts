@@ -2,7 +2,7 @@ import type { TrafficRates } from '../sweep/heartbeat-watch.ts';
 
 /**
  * A model of the CPU time and the bandwidth of a node. The simulator counts packets and bytes. What each of them
- * costs was measured on real processes, see bench/results/cluster.md (Node.js 20 on an AMD EPYC): 20 nodes with
+ * costs was measured on real processes with bench/cluster.ts (Node.js 20 on an AMD EPYC): 20 nodes with
  * heartbeats of 15 s took 0.27 s of CPU time per node and minute at 10.9 packets/s and 14.0 kB/s; 50 nodes took
  * 0.318 s at 13.2 packets/s and 27.2 kB/s; idle nodes took 0.031 to 0.037 s. Another CPU changes all figures by
  * the same factor.
@@ -31,4 +31,4 @@ export function wireBytesS(rates: TrafficRates): number {
 /** A description of the model for reports. */
 export const CPU_MODEL: string =
   `${IDLE_SHARE * 100} % of a core idle, ${PACKET_S * 1e6} µs a packet and ${BYTE_S * 1e9} ns a byte, sent or received; ` +
-  `${PACKET_OVERHEAD_BYTES} bytes of TCP and IP headers a packet (from bench/results/cluster.md)`;
+  `${PACKET_OVERHEAD_BYTES} bytes of TCP and IP headers a packet (measured on an AMD EPYC)`;
