@@ -28,6 +28,23 @@ async function filled(hosts, options = {}, more = {}) {
   return { fleet, firewall, old, mapOf, forAll, count };
 }
 
+/** Starts a replica that refuses every handover, until `end` is aborted. */
+async function startRefusingEntries(fleet, end?: AbortSignal) {
+  const { onStart } = fleet.options;
+  fleet.options.onStart = (process) => {
+    const { messages } = hostOf(process.cluster, 'test');
+    const handle = messages.handle.bind(messages);
+    messages.handle = (topic, handler) =>
+      handle(topic, (...args) =>
+        !end?.aborted && topic.startsWith('@ml/store/handover') ? false : handler(...args),
+      );
+    onStart(process);
+  };
+  const [replica] = await fleet.start(1);
+  fleet.options.onStart = onStart;
+  return replica;
+}
+
 describe('the keys survive a deploy', () => {
   test.each(['dial out', 'be dialled'])(
     'and are served while one replica cannot %s',
@@ -44,16 +61,7 @@ describe('the keys survive a deploy', () => {
 
   test.each([1, 0])('with %i backups while a new replica takes no entries', async (backups) => {
     const { fleet, old, count } = await filled(2, { backups });
-    const { onStart } = fleet.options;
-    fleet.options.onStart = (process) => {
-      const { messages } = hostOf(process.cluster, 'test');
-      const handle = messages.handle.bind(messages);
-      messages.handle = (topic, handler) =>
-        handle(topic, topic.startsWith('@ml/store/handover') ? () => false : handler);
-      onStart(process);
-    };
-    const [broken] = await fleet.start(1);
-    fleet.options.onStart = onStart;
+    const broken = await startRefusingEntries(fleet);
     await fleet.start(2);
     await fleet.stop(old);
     broken.kill();
@@ -171,18 +179,8 @@ test('counters take the same memory after each deploy', async () => {
 
 test('in a stalled handover, an increment counts without the earlier hits, and none is lost', async () => {
   const { fleet, old, forAll } = await filled(2);
-  const { onStart } = fleet.options;
   const stall = new AbortController();
-  fleet.options.onStart = (process) => {
-    const { messages } = hostOf(process.cluster, 'test');
-    const handle = messages.handle.bind(messages);
-    messages.handle = (topic, handler) =>
-      handle(topic, (...args) =>
-        !stall.signal.aborted && topic.startsWith('@ml/store/handover') ? false : handler(...args),
-      );
-    onStart(process);
-  };
-  await fleet.start(1);
+  await startRefusingEntries(fleet, stall.signal);
   await fleet.wait(10);
   const counts = await forAll(old[0], (map, key) => map.increment(key));
   expect(new Set(counts.map(({ value }) => value))).toEqual(new Set([1, 2]));
