@@ -102,7 +102,7 @@ async function answer(request: StateRequest): Promise<number> {
     case 'locks':
       return await cluster.locks().request('first', () => 0);
     case 'catchUp': {
-      // A read gives up after 30 s, which a slow machine needs for a million items.
+      // A read alone waits 30 s at most, and a slow machine takes longer to load a million items.
       await cluster.ready({ timeoutMs: CATCH_UP_LIMIT_MS });
       const size = await cluster.map(`map-${request.size}`).size();
       if (size !== request.size) throw new RangeError(`the first read found ${size} items`);
