@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
-import { BUILD_LIMIT_MS, coreDnsBinary, goBinary, serverMain } from './harness/build.ts';
+import { BUILD_LIMIT_MS, goBinary, serverMain } from './harness/build.ts';
 import { Cleanup } from './harness/cleanup.ts';
 import { CoreDns, STANDARD_RECORDS, ZONE } from './harness/coredns.ts';
 import { eventually } from './harness/eventually.ts';
@@ -33,7 +33,7 @@ let seeds: readonly GoPeer[];
 let started = 0;
 
 beforeAll(async () => {
-  await Promise.all([serverMain(), goBinary('peer'), coreDnsBinary()]);
+  await Promise.all([serverMain(), goBinary('peer'), goBinary('coredns')]);
   namespace = cleanup.use(
     await Namespace.create({
       resolvConf: { nameservers: ['127.0.0.1'], search: [ZONE], ndots: 2 },

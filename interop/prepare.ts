@@ -1,5 +1,5 @@
 // Builds every program that the interop tests start, so that the tests need not wait for compilers.
-import { coreDnsBinary, type GoProgram, goBinary } from './harness/build.ts';
+import { type GoProgram, goBinary } from './harness/build.ts';
 import { builtRelease, RELEASES } from './harness/releases.ts';
 import { nodeBinary, sqliteDriverDir } from './harness/sqlite.ts';
 
@@ -12,9 +12,9 @@ const programs: readonly GoProgram[] = [
   'ringdiff',
   'linearizable',
   'hashicorp',
+  'coredns',
 ];
 
 for (const commit of RELEASES) console.log(await builtRelease(commit));
 for (const program of programs) console.log(await goBinary(program));
-console.log(await coreDnsBinary());
 console.log(await nodeBinary(22), await nodeBinary(24), await sqliteDriverDir());

@@ -1,6 +1,6 @@
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 
-import { BUILD_LIMIT_MS, coreDnsBinary, goBinary } from './harness/build.ts';
+import { BUILD_LIMIT_MS, goBinary } from './harness/build.ts';
 import { Certificates } from './harness/certificates.ts';
 import { Cleanup } from './harness/cleanup.ts';
 import { CoreDns, ZONE } from './harness/coredns.ts';
@@ -170,7 +170,7 @@ describe('the Go peer', () => {
 
 describe('CoreDNS in a network namespace', () => {
   beforeAll(async () => {
-    await Promise.all([coreDnsBinary(), goBinary('peer')]);
+    await Promise.all([goBinary('coredns'), goBinary('peer')]);
   }, BUILD_LIMIT_MS);
 
   async function dnsSite(): Promise<{ namespace: Namespace; dns: CoreDns }> {

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { access, mkdir } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
@@ -13,7 +13,7 @@ const run = promisify(execFile);
 
 /**
  * Programs under `go/cmd`. `peer-current` is `peer`, built against the dskit of `go/current.mod`. `hashicorp` is a
- * module of its own, since the others replace memberlist by Grafana's fork.
+ * module of its own, since the others replace memberlist by Grafana's fork, and so is `coredns`.
  */
 export type GoProgram =
   | 'peer'
@@ -23,13 +23,12 @@ export type GoProgram =
   | 'certs'
   | 'ringdiff'
   | 'linearizable'
-  | 'hashicorp';
+  | 'hashicorp'
+  | 'coredns';
 
 /** Time limit for a `beforeAll` that builds: cold and beside other work it takes minutes. */
 export const BUILD_LIMIT_MS = 900_000;
 
-/** Pinned: a newer one may answer differently. */
-const COREDNS_MODULE = 'github.com/coredns/coredns@v1.15.0';
 const MAX_OUTPUT_BYTES = 16 << 20;
 const built = new Map<GoProgram, Promise<string>>();
 let server: Promise<string> | undefined;
@@ -58,26 +57,6 @@ export function goBinary(program: GoProgram): Promise<string> {
 export function serverMain(): Promise<string> {
   server ??= buildServer();
   return server;
-}
-
-/**
- * Installs CoreDNS into the build folder unless it is there. Cold, this compiles for minutes.
- *
- * @returns the binary's path.
- * @throws {HarnessError} when Go is missing or the installation fails.
- */
-export async function coreDnsBinary(): Promise<string> {
-  await using _lock = await MachineLock.take(BUILD_DIR);
-  const path = join(BIN_DIR, 'coredns');
-  const installed = await access(path).then(
-    () => true,
-    () => false,
-  );
-  if (!installed) {
-    await mkdir(BIN_DIR, { recursive: true });
-    await go(['install', '-trimpath', COREDNS_MODULE], { GOBIN: BIN_DIR });
-  }
-  return path;
 }
 
 async function buildServer(): Promise<string> {
@@ -113,16 +92,16 @@ async function build(program: GoProgram): Promise<string> {
     program === 'peer-current'
       ? ['-modfile=current.mod', '-tags=current', './cmd/peer']
       : [`./cmd/${program}`];
-  if (program === 'hashicorp') await go(['build', '-C', program, '-trimpath', '-o', path], {});
-  else await go(['build', '-trimpath', '-o', path, ...source], {});
+  const isModule = program === 'hashicorp' || program === 'coredns';
+  if (isModule) await go(['build', '-C', program, '-trimpath', '-o', path]);
+  else await go(['build', '-trimpath', '-o', path, ...source]);
   return path;
 }
 
-async function go(args: readonly string[], env: Readonly<Record<string, string>>): Promise<void> {
+async function go(args: readonly string[]): Promise<void> {
   try {
     await run('go', args, {
       cwd: join(INTEROP_DIR, 'go'),
-      env: { ...process.env, ...env },
       maxBuffer: MAX_OUTPUT_BYTES,
     });
   } catch (error) {

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { coreDnsBinary } from './build.ts';
+import { goBinary } from './build.ts';
 import { HarnessError } from './errors.ts';
 import { eventually } from './eventually.ts';
 import { ManagedProcess } from './managed-process.ts';
@@ -80,9 +80,9 @@ export class CoreDns implements AsyncDisposable {
     this.#dir = dir;
   }
 
-  /** Installs CoreDNS if need be, and returns when it answers. */
+  /** Builds CoreDNS if need be, and returns when it answers. */
   static async start(options: CoreDnsOptions): Promise<CoreDns> {
-    const command = await coreDnsBinary();
+    const command = await goBinary('coredns');
     const dir = await mkdtemp(join(tmpdir(), 'ml-interop-coredns-'));
     await writeConfig({
       dir,
