@@ -1,25 +1,25 @@
+import { join } from 'node:path';
+import { execPath } from 'node:process';
 import { describe, expect, test } from 'vitest';
 
 import { REPOSITORY_DIR } from '../harness/paths.ts';
 import { builtRelease, RELEASES } from '../harness/releases.ts';
+import { runCommand } from '../harness/run-command.ts';
 import { TsNode } from '../harness/ts-node.ts';
-import { mainOf, runProgram } from './programs.ts';
+import { mainOf } from './programs.ts';
 
-/** Each takes seconds, and today's are compared with every release. */
-const helpPages = new Map<string, string>();
-
-function helpOf(checkout: string, command: string) {
-  const key = `${checkout} ${command}`;
-  const page = helpPages.get(key) ?? printHelp(checkout, command);
-  helpPages.set(key, page);
-  return page;
-}
-
-function printHelp(checkout: string, command: string) {
-  const flag = command === 'ml-server' ? '-help-all' : '--help';
-  const { status, output } = runProgram(checkout, [...command.split(' '), flag]);
-  expect(status, `${command} ${flag}: ${output}`).toBe(0);
-  return output;
+/** The help page of each command of a program; `''` stands for the program itself. */
+async function helpOf(checkout: string, app: 'server' | 'sim', commands: readonly string[]) {
+  const lines = commands.map((command) =>
+    app === 'server' && command === '' ? '-help-all' : `${command} --help`.trim(),
+  );
+  const main = join(checkout, 'apps', app, 'dist/main.js');
+  const printer = join(import.meta.dirname, 'print-help.mjs');
+  const results = JSON.parse(await runCommand([execPath, printer, main, ...lines], checkout));
+  return results.map(({ status, output }, at) => {
+    expect(status, `ml-${app} ${lines[at]}: ${output}`).toBe(0);
+    return output;
+  });
 }
 
 /** The flags that a help page defines, without those that its descriptions mention. */
@@ -63,21 +63,25 @@ const lost = (old: readonly string[], now: readonly string[]) =>
 describe.each(RELEASES)('release %s', (commit) => {
   test('its commands and flags remain', async () => {
     const release = await builtRelease(commit);
-    const server = helpOf(release, 'ml-server').matchAll(/^ {2}(ml-server(?: [a-z]+)*)/gm);
-    const sim = helpOf(release, 'ml-sim').matchAll(/^ {2}([a-z]+)/gm);
-    const commands = [
-      ...Array.from(server, ([, line = '']) => line),
-      ...Array.from(sim, ([, verb]) => `ml-sim ${verb}`),
-    ];
-    const flagsIn = (checkout: string) =>
-      commands.flatMap((command) =>
-        flagsOf(helpOf(checkout, command)).map((flag) => `${command}: ${flag}`),
-      );
-    const released = flagsIn(release);
+    const [serverHelp] = await helpOf(release, 'server', ['']);
+    const [simHelp] = await helpOf(release, 'sim', ['']);
+    const commands = {
+      server: serverHelp.match(/(?<=^ {2}ml-server)( [a-z]+)*/gm),
+      sim: simHelp.match(/(?<=^ ) [a-z]+/gm),
+    };
+    async function flagsIn(checkout: string) {
+      const flags: string[] = [];
+      for (const app of ['server', 'sim'] as const) {
+        for (const [at, help] of (await helpOf(checkout, app, commands[app])).entries())
+          flags.push(...flagsOf(help).map((flag) => `ml-${app}${commands[app][at]}: ${flag}`));
+      }
+      return flags;
+    }
+    const released = await flagsIn(release);
     expect(released).toEqual(
       expect.arrayContaining(['ml-server: memberlist.join', 'ml-sim run: seed']),
     );
-    expect(lost(released, flagsIn(REPOSITORY_DIR))).toEqual([]);
+    expect(lost(released, await flagsIn(REPOSITORY_DIR))).toEqual([]);
   });
 
   test('its routes, their top-level JSON fields and its metrics remain', async () => {
