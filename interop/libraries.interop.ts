@@ -8,7 +8,7 @@ import { beforeAll, expect, onTestFailed, onTestFinished, test } from 'vitest';
 import { eventually } from './harness/eventually.ts';
 import { installProject } from './harness/frameworks.ts';
 import { ManagedProcess } from './harness/managed-process.ts';
-import { FROM_SOURCE, INTEROP_DIR } from './harness/paths.ts';
+import { INTEROP_DIR } from './harness/paths.ts';
 import { freePort } from './harness/ports.ts';
 import { runCommand } from './harness/run-command.ts';
 
@@ -159,7 +159,7 @@ async function startReplica(gossipPort: number, seeds: number[], databaseUrl: st
   const child = await ManagedProcess.start({
     name: `replica ${gossipPort}`,
     command: node,
-    args: [...FROM_SOURCE, join(FOLDER, 'main.mjs')],
+    args: [join(FOLDER, 'main.mjs')],
     env: {
       GOSSIP_PORT: `${gossipPort}`,
       JOIN: seeds.map((port) => `127.0.0.1:${port}`).join(),

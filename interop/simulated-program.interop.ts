@@ -7,10 +7,11 @@ import { expect, onTestFinished, test } from 'vitest';
 import { codeBlocks } from '../tools/code-blocks.ts';
 import { eventually } from './harness/eventually.ts';
 import { ManagedProcess } from './harness/managed-process.ts';
-import { BUILD_DIR, FROM_SOURCE, REPOSITORY_DIR } from './harness/paths.ts';
+import { BUILD_DIR, REPOSITORY_DIR } from './harness/paths.ts';
 import { freePort } from './harness/ports.ts';
 
 const COUNTERS = join(REPOSITORY_DIR, 'apps/sim/test/program/programs/counters.mjs');
+const ML_SIM = join(REPOSITORY_DIR, 'apps/sim/bin/ml-sim.js');
 const USERS = Array.from({ length: 12 }, (_, at) => `user-${at}`);
 
 /** Three replicas of a service, simulated or real. */
@@ -56,7 +57,7 @@ test('a deploy has the same outcome in the simulator and on real processes', asy
   });
 
   const start = async (at: number) => {
-    const args = [...FROM_SOURCE, COUNTERS];
+    const args = [COUNTERS];
     const child = await ManagedProcess.start({
       name: `replica ${at}`,
       command: execPath,
@@ -94,9 +95,8 @@ test('the guide finds its bug as it says, and its fix holds', async () => {
   mkdirSync(BUILD_DIR, { recursive: true });
   const cwd = mkdtempSync(join(BUILD_DIR, 'guide-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
-  const main = join(REPOSITORY_DIR, 'apps/sim/src/main.ts');
   const node = async (...args: string[]) => {
-    const options = { name: 'the guide', command: execPath, args: [...FROM_SOURCE, ...args], cwd };
+    const options = { name: 'the guide', command: execPath, args, cwd };
     await using child = await ManagedProcess.start(options);
     const { code } = await child.endWithin(200_000);
     return { code, output: child.lines().join('\n') };
@@ -122,16 +122,16 @@ test('the guide finds its bug as it says, and its fix holds', async () => {
       const args = (text.match(/'[^']*'|\S+/g) ?? [])
         .slice(2)
         .map((arg) => arg.replaceAll("'", ''));
-      expect(await node(main, ...args)).toMatchObject({ code: 0 });
+      expect(await node(ML_SIM, ...args)).toMatchObject({ code: 0 });
       const source = readFileSync(join(cwd, 'orders.mjs'), 'utf8');
       writeFileSync(join(cwd, 'orders.mjs'), source.replace('if (draining)', 'if (false)'));
       const finding = expect.stringContaining('waits for a keep-alive connection');
-      expect(await node(main, ...args)).toEqual({ code: 1, output: finding });
+      expect(await node(ML_SIM, ...args)).toEqual({ code: 1, output: finding });
       ran++;
     }
     if (text.startsWith('npx ml-sim run billing')) {
       expect(await node('--test', 'billing.test.mjs')).toMatchObject({ code: 0 });
-      expect(await node(main, ...text.trim().split(' ').slice(2))).toMatchObject({ code: 0 });
+      expect(await node(ML_SIM, ...text.trim().split(' ').slice(2))).toMatchObject({ code: 0 });
       expect(readFileSync(join(cwd, 'billing.sim.html'), 'utf8')).toContain('charged 2024');
       ran++;
     }
@@ -140,7 +140,6 @@ test('the guide finds its bug as it says, and its fix holds', async () => {
 }, 400_000);
 
 test('ml-sim ends on SIGTERM as process 1 of a container', async () => {
-  const main = join(REPOSITORY_DIR, 'apps/sim/src/main.ts');
   await using container = await ManagedProcess.start({
     name: 'ml-sim',
     command: 'unshare',
@@ -149,8 +148,7 @@ test('ml-sim ends on SIGTERM as process 1 of a container', async () => {
       '--fork',
       '--kill-child',
       execPath,
-      ...FROM_SOURCE,
-      main,
+      ML_SIM,
       'run',
       'big-cluster',
       '--set=duration=100h',
