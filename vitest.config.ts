@@ -8,6 +8,7 @@ const conditions = ['@ml/source'];
 const REAL = { testTimeout: 60_000, hookTimeout: 180_000, retry: 1 };
 /** For those that also build or install. */
 const SLOW = { ...REAL, testTimeout: 900_000, hookTimeout: 900_000 };
+const INTEROP = { ...REAL, globalSetup: 'interop/harness/global-setup.ts' };
 const BROWSER = 'interop/{attach,browser-codecs,console,page,sim-report}.interop.ts';
 
 const project = (name: string, include: string[], more: object = {}) => ({
@@ -36,11 +37,11 @@ export default defineConfig({
       }),
       project('examples', ['examples/*/test/**/*.test.ts'], { testTimeout: 30_000 }),
       project('interop', ['interop/**/*.interop.ts'], {
-        ...REAL,
+        ...INTEROP,
         exclude: [...defaultExclude, BROWSER],
       }),
       // Apart from the others, which add and remove network interfaces: Chromium aborts its requests when that happens.
-      project('browser', [BROWSER], { ...REAL, sequence: { groupOrder: 1 } }),
+      project('browser', [BROWSER], { ...INTEROP, sequence: { groupOrder: 1 } }),
       // The working tree against each released commit.
       project('releases', ['interop/releases/*.release.ts'], SLOW),
       // Each way of installing and loading the packages, in empty projects.

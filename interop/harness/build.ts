@@ -8,6 +8,7 @@ import { errorMessage } from '@ml/runtime';
 import { HarnessError } from './errors.ts';
 import { MachineLock } from './machine-lock.ts';
 import { BIN_DIR, BUILD_DIR, INTEROP_DIR, REPOSITORY_DIR } from './paths.ts';
+import { bundleServer, SERVER_BUNDLE } from './server-bundle.ts';
 
 const run = promisify(execFile);
 
@@ -28,6 +29,9 @@ export type GoProgram =
 
 /** Time limit for a `beforeAll` that builds: cold and beside other work it takes minutes. */
 export const BUILD_LIMIT_MS = 900_000;
+
+/** The environment variable by which a test run tells its workers that {@link serverMain} has nothing to do. */
+export const IS_BUILT = 'ML_INTEROP_IS_BUILT';
 
 const MAX_OUTPUT_BYTES = 16 << 20;
 const built = new Map<GoProgram, Promise<string>>();
@@ -51,7 +55,7 @@ export function goBinary(program: GoProgram): Promise<string> {
  * Brings the build of the server, the simulator and the packages up to date, once a process and never twice at the same
  * time on a machine. Nothing is compiled while sources are as they were at the last build.
  *
- * @returns the path of the server's main program.
+ * @returns the path of the server's program, bundled.
  * @throws {HarnessError} when the build fails, with what the compiler said.
  */
 export function serverMain(): Promise<string> {
@@ -60,6 +64,7 @@ export function serverMain(): Promise<string> {
 }
 
 async function buildServer(): Promise<string> {
+  if (process.env[IS_BUILT] !== undefined) return SERVER_BUNDLE;
   await using _lock = await MachineLock.take(BUILD_DIR);
   const turbo = [
     'turbo',
@@ -81,7 +86,8 @@ async function buildServer(): Promise<string> {
       cause: error,
     });
   }
-  return join(REPOSITORY_DIR, 'apps/server/dist/main.js');
+  await bundleServer();
+  return SERVER_BUNDLE;
 }
 
 async function build(program: GoProgram): Promise<string> {

@@ -1,5 +1,6 @@
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 
 /** The interop workspace. */
 export const INTEROP_DIR: string = fileURLToPath(new URL('..', import.meta.url));
@@ -17,5 +18,6 @@ export const BIN_DIR: string = join(BUILD_DIR, 'bin');
 export const FROM_SOURCE: readonly string[] = [
   '--conditions=@ml/source',
   '--import',
-  import.meta.resolve('tsx'),
+  // Vitest's global setup has no `import.meta.resolve`.
+  pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href,
 ];
