@@ -41,10 +41,12 @@ export class DevCluster implements AsyncDisposable {
 
   /** Returns when it has printed how to use it. `httpPort` 0 takes any free ports. */
   static async start(options: { readonly httpPort?: number } = {}): Promise<DevCluster> {
+    await serverMain();
     const process = await ManagedProcess.start({
       name: 'ml-server dev',
       command: execPath,
-      args: [await serverMain(), 'dev', `-http-port=${options.httpPort ?? 0}`],
+      // Not the bundle: it prints a command with its own path.
+      args: ['apps/server/dist/main.js', 'dev', `-http-port=${options.httpPort ?? 0}`],
       cwd: REPOSITORY_DIR,
     });
     try {
