@@ -14,7 +14,8 @@ const run = promisify(execFile);
 
 /**
  * Programs under `go/cmd`. `peer-current` is `peer`, built against the dskit of `go/current.mod`. `hashicorp` is a
- * module of its own, since the others replace memberlist by Grafana's fork, and so is `coredns`.
+ * module of its own, since the others replace memberlist by Grafana's fork. `coredns` has its own module too, which
+ * pins the version: a newer one may answer differently.
  */
 export type GoProgram =
   | 'peer'
@@ -30,7 +31,7 @@ export type GoProgram =
 /** Time limit for a `beforeAll` that builds: cold and beside other work it takes minutes. */
 export const BUILD_LIMIT_MS = 900_000;
 
-/** The environment variable by which a test run tells its workers that {@link serverMain} has nothing to do. */
+/** The global setup sets this environment variable after it has built, so that test workers skip the build. */
 export const IS_BUILT = 'ML_INTEROP_IS_BUILT';
 
 const MAX_OUTPUT_BYTES = 16 << 20;

@@ -7,13 +7,13 @@ import { build, type Plugin } from 'esbuild';
 
 import { BUILD_DIR, REPOSITORY_DIR } from './paths.ts';
 
-/** The built server as one file. It starts in less than half the CPU time of its 1,000 modules, and tests start hundreds. */
+/** The built server as one file. Starting it takes less than half the CPU time of loading its modules one by one. */
 export const SERVER_BUNDLE: string = join(BUILD_DIR, 'ml-server.mjs');
 
 /** For the CommonJS libraries. */
 const DEFINE_REQUIRE = `const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);`;
 
-/** The server finds its console and its version relative to its modules. */
+/** Gives each module its original `import.meta.url`, from which the server locates its web console and version files. */
 const keepModuleUrls: Plugin = {
   name: 'keep module URLs',
   setup: ({ onLoad }) =>
@@ -25,7 +25,7 @@ const keepModuleUrls: Plugin = {
     })),
 };
 
-/** Writes {@link SERVER_BUNDLE} from the current build. A server that starts meanwhile reads a whole file. */
+/** Writes {@link SERVER_BUNDLE} from the current build. The file is replaced atomically, as a server may be starting. */
 export async function bundleServer(): Promise<void> {
   const partial = `${SERVER_BUNDLE}.${pid}`;
   await build({
