@@ -9,7 +9,7 @@ const REAL = { testTimeout: 60_000, hookTimeout: 180_000, retry: 1 };
 /** For those that also build or install. */
 const SLOW = { ...REAL, testTimeout: 900_000, hookTimeout: 900_000 };
 const INTEROP = { ...REAL, globalSetup: 'interop/harness/global-setup.ts' };
-const BROWSER = 'interop/{attach,browser-codecs,console,page,sim-report}.interop.ts';
+const BROWSER = 'interop/browser/*.interop.ts';
 
 const project = (name: string, include: string[], more: object = {}) => ({
   extends: true as const,
@@ -23,11 +23,19 @@ export default defineConfig({
     reporters: ['default', './tools/plain-summary-reporter.ts'],
     projects: [
       // The limits catch what hangs, on a machine that does other things too; no test measures time.
-      project('unit', ['{packages,apps,interop}/*/test/**/*.test.ts', 'tools/test/**/*.test.ts'], {
-        testTimeout: 30_000,
-        // Test files share one module cache, as no test changes global state. That halves the time of `npm test`.
-        isolate: false,
-      }),
+      project(
+        'unit',
+        [
+          '{packages,apps}/*/test/**/*.test.ts',
+          'interop/**/test/*.test.ts',
+          'tools/test/**/*.test.ts',
+        ],
+        {
+          testTimeout: 30_000,
+          // Test files share one module cache, as no test changes global state. That halves the time of `npm test`.
+          isolate: false,
+        },
+      ),
       // Whole clusters over minutes or hours of virtual time: too long for `npm test`.
       project('simulation', ['{packages,apps}/*/test/**/*.simulation.ts'], {
         // CI runs them at the lowest priority, where the wall-clock time of a test depends on the other steps. So only
@@ -45,7 +53,7 @@ export default defineConfig({
       // The working tree against each released commit.
       project('releases', ['interop/releases/*.release.ts'], SLOW),
       // Each way of installing and loading the packages, in empty projects.
-      project('install', ['interop/install/*.install.ts'], SLOW),
+      project('install', ['interop/packaging/*.install.ts'], SLOW),
       {
         extends: true,
         test: {

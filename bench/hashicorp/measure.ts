@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
+import { Host } from '../../interop/go-peers/hashicorp/host.ts';
+import type { HostEvent } from '../../interop/go-peers/hashicorp/protocol.ts';
 import { eventually } from '../../interop/harness/eventually.ts';
 import { Namespace } from '../../interop/harness/netns.ts';
-import { Host } from '../../interop/hashicorp/host.ts';
-import type { HostEvent } from '../../interop/hashicorp/protocol.ts';
 
 const KEYS = [randomBytes(32).toString('base64')];
 const FIRST_PORT = 7000;

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { Host } from '../../interop/go-peers/hashicorp/host.ts';
 import { Namespace } from '../../interop/harness/netns.ts';
-import { Host } from '../../interop/hashicorp/host.ts';
-import { workerFile } from '../lib/workers.ts';
+import { workerFile } from '../lib/compile.ts';
 
 /** The size of the cluster and of the work in both measurements. */
 export const SPREAD = { members: 20, writes: 500, bytes: 700, broadcasts: 100 } as const;
@@ -20,7 +20,9 @@ export async function burstMs(lossPercent: number): Promise<number> {
     );
   }
   const args = [SPREAD.members, SPREAD.writes, SPREAD.bytes].map(String);
-  return Number(await namespace.exec(process.execPath, workerFile('burst'), ...args));
+  return Number(
+    await namespace.exec(process.execPath, workerFile('hashicorp/workers/burst'), ...args),
+  );
 }
 
 /** The percentage of members that a relayed broadcast reaches. Members take turns to send, and alternate between the sides. */

@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import type { MemberAnswer, MemberRequest } from '../workers/member.ts';
-import { workerFile } from './workers.ts';
+import { workerFile } from './compile.ts';
+import type { MemberAnswer, MemberRequest } from './workers/member.ts';
 
 /** A process with a member of a cluster in it. It ends with its parent. */
 export class MemberProcess {
@@ -19,9 +19,13 @@ export class MemberProcess {
 
   /** Resolves when it has joined `others`. */
   static async start(host: string, others: readonly MemberProcess[]): Promise<MemberProcess> {
-    const child = fork(workerFile('member'), [host, ...others.map(({ address }) => address)], {
-      execArgv: [],
-    });
+    const child = fork(
+      workerFile('lib/workers/member'),
+      [host, ...others.map(({ address }) => address)],
+      {
+        execArgv: [],
+      },
+    );
     const [answer] = await once(child, 'message');
     return new MemberProcess(child, host, answer);
   }

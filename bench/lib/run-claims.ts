@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { workerArgs } from './compile.ts';
 import {
   type Claim,
   measurePair,
@@ -9,7 +10,6 @@ import {
   type Samples,
 } from './pair.ts';
 import { type Sampler, startSampler } from './sampler.ts';
-import { workerArgs } from './workers.ts';
 
 /** How a benchmark script was called. */
 export interface RunOptions {
@@ -47,7 +47,7 @@ export function readOptions(): RunOptions {
 
 /** A fresh process of ours. */
 function startOurs(): Sampler {
-  return startSampler(process.execPath, workerArgs('main'));
+  return startSampler(process.execPath, workerArgs('lib/workers/main'));
 }
 
 /**

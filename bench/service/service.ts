@@ -2,8 +2,8 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { Pool } from 'undici';
 import { freePort } from '../../interop/harness/ports.ts';
-import { workerFile } from '../lib/workers.ts';
-import type { ReplicaOptions, ReplicaRequest, Side } from '../workers/service.ts';
+import { workerFile } from '../lib/compile.ts';
+import type { ReplicaOptions, ReplicaRequest, Side } from './workers/service.ts';
 
 /** A client gets a new key for the rate limit after this many hits, a fifth of the limit. */
 const HITS_PER_KEY = 20;
@@ -36,7 +36,7 @@ export class Service implements Disposable {
   static async start(side: Side, { replicas, redis, isDelayed }: Deployment): Promise<Service> {
     services += 1;
     const service = new Service();
-    if (isDelayed) service.#proxy = fork(workerFile('delay'), { execArgv: [] });
+    if (isDelayed) service.#proxy = fork(workerFile('service/workers/delay'), { execArgv: [] });
     const redisAddress = await service.#addressOf(Number(redis.split(':')[1]));
     const join: string[] = [];
     while (join.length < replicas) {
@@ -85,7 +85,11 @@ export class Service implements Disposable {
 
   async #add(options: ReplicaOptions): Promise<void> {
     const settings = { env: { NODE_ENV: 'production' }, execArgv: ['--expose-gc'] };
-    const replica = fork(workerFile('service'), [JSON.stringify(options)], settings);
+    const replica = fork(
+      workerFile('service/workers/service'),
+      [JSON.stringify(options)],
+      settings,
+    );
     const [port] = await once(replica, 'message');
     this.#replicas.push(replica);
     this.#pools.push(new Pool(`http://127.0.0.1:${port}`));

@@ -82,7 +82,7 @@ export async function benchPrograms(tasks: readonly ProgramTask[]): Promise<numb
   const lines = [
     '# Speed of a simulated program',
     '',
-    `\`npx tsx bench/sim.ts --only program\` after a build, on Node ${process.version} and ${cpus().length} × ${cpus()[0]?.model}.`,
+    `\`npx tsx bench/sim/main.ts --only program\` after a build, on Node ${process.version} and ${cpus().length} × ${cpus()[0]?.model}.`,
     'The program is the node-cron example, with one job run each second. Each row is one process, with seed 1, measured after a',
     'warm-up. CPU time includes the garbage collector and the compiler. Held memory is what remains after a full collection. The',
     'peak must stay within 1 GiB, and held memory must not grow over the day.',

@@ -1,10 +1,10 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { workerFile } from '../lib/compile.ts';
 import { spread } from '../lib/pair.ts';
 import type { Figure } from '../lib/report.ts';
-import { workerFile } from '../lib/workers.ts';
-import type { StateOptions, StateRequest } from '../workers/state.ts';
+import type { StateOptions, StateRequest } from './workers/state.ts';
 
 const PROCESSES = 3;
 export const ROUNDS = 7;
@@ -23,7 +23,7 @@ export class Fleet implements Disposable {
     redis: string,
     persist?: string,
     execPath: string = process.execPath,
-    program: string = workerFile('state'),
+    program: string = workerFile('state/workers/state'),
   ) {
     this.#program = program;
     this.#options = { redis, persist, join: [] };

@@ -5,8 +5,8 @@ import { Postgres } from '../../interop/harness/postgres.ts';
 import { nodeBinary } from '../../interop/harness/sqlite.ts';
 import { startRedis } from '../lib/redis.ts';
 import type { Figure } from '../lib/report.ts';
-import type { StateRequest } from '../workers/state.ts';
 import { alternate, beside, Fleet, HUGE, LARGE } from './fleet.ts';
+import type { StateRequest } from './workers/state.ts';
 
 /** Maps with each database beside maps without one, and beside a Redis that syncs each write. All on Node 24. */
 export async function persistence(): Promise<Figure[]> {

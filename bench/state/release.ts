@@ -5,10 +5,10 @@ import { fileURLToPath } from 'node:url';
 import { Postgres } from '../../interop/harness/postgres.ts';
 import { programOnRelease } from '../../interop/harness/releases.ts';
 import { nodeBinary } from '../../interop/harness/sqlite.ts';
+import { workerFile } from '../lib/compile.ts';
 import type { Figure } from '../lib/report.ts';
-import { workerFile } from '../lib/workers.ts';
-import type { StateRequest } from '../workers/state.ts';
 import { alternate, Fleet, HUGE, LARGE, SMALL } from './fleet.ts';
+import type { StateRequest } from './workers/state.ts';
 
 const RELEASE = 'e94de747';
 const LEAST_RATIO = 0.9;
@@ -39,7 +39,7 @@ const STORED_ROWS: Readonly<Record<string, StateRequest>> = {
 
 function releasedProgram(): Promise<string> {
   const folder = fileURLToPath(new URL('../.build', import.meta.url));
-  return programOnRelease(RELEASE, workerFile('state'), folder);
+  return programOnRelease(RELEASE, workerFile('state/workers/state'), folder);
 }
 
 async function ratio(what: string, sides: readonly (() => Promise<number>)[]): Promise<Figure> {
@@ -67,7 +67,7 @@ export async function release(redis: string): Promise<Figure[]> {
 export async function releaseWithStores(redis: string): Promise<Figure[]> {
   const folder = mkdtempSync(join(tmpdir(), 'ml-bench-'));
   const node = await nodeBinary(24);
-  const programs = { ours: workerFile('state'), theirs: await releasedProgram() };
+  const programs = { ours: workerFile('state/workers/state'), theirs: await releasedProgram() };
   await using postgres = await Postgres.create();
   for (const side in programs) await postgres.pool().query(`CREATE DATABASE ${side}`);
   const stores: Readonly<Record<string, (side: string) => string>> = {

@@ -1,6 +1,6 @@
 # Alerts for ml-server. Each has its section in docs/guides/runbooks.md: put the address of your copy into runbook_url.
 # They expect one scrape job for each cluster, named ml-server or ml-server-<cluster>. Metrics that start with pyroscope_
-# have the prefix of -metrics.namespace. interop/alerts.interop.ts tests the rules with promtool.
+# have the prefix of -metrics.namespace. interop/processes/alerts.interop.ts tests the rules with promtool.
 groups:
   - name: ml-server
     rules:

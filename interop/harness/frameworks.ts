@@ -5,10 +5,10 @@ import { INTEROP_DIR } from './paths.ts';
 import { PNPM, runCommand } from './run-command.ts';
 
 /** Programs on other people's libraries. It is outside the workspace, so that `npm test` does not install those. */
-export const FRAMEWORKS_DIR: string = join(INTEROP_DIR, 'frameworks');
+export const FRAMEWORKS_DIR: string = join(INTEROP_DIR, 'frameworks/simulated');
 
 export function installFrameworks(): Promise<void> {
-  return installProject('frameworks');
+  return installProject('frameworks/simulated');
 }
 
 /** Installs a folder of `interop/` from its own lockfile. To change that, run `pnpm add` there with the first two flags. */

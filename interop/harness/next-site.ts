@@ -8,7 +8,7 @@ import { INTEROP_DIR, REPOSITORY_DIR } from './paths.ts';
 import { freePort } from './ports.ts';
 import { runCommand } from './run-command.ts';
 
-const PROJECT_DIR = join(INTEROP_DIR, 'nextjs');
+const PROJECT_DIR = join(INTEROP_DIR, 'frameworks/nextjs');
 const NEXT = '../node_modules/next/dist/bin/next';
 const ARGUMENTS = {
   start: [NEXT, 'start', '--hostname', '127.0.0.1'],

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { eventually } from '../harness/eventually.ts';
-import { Traffic } from '../production/traffic.ts';
+import { Traffic } from '../processes/production/traffic.ts';
 import { Namespace, WAIT_LIMIT_MS } from './namespace.ts';
 import { PodLogs } from './pod-logs.ts';
 

@@ -6,19 +6,19 @@ import { joinCluster } from '@ml/cluster';
 import { postgresStore } from '@ml/cluster/postgres';
 import { expect, test } from 'vitest';
 import { entryPointsOf } from '../../tools/packaging/workspace.ts';
+import { OPERATED, readyReplica, replace, storedKeys } from '../databases/persistence/operated.ts';
 import { INTEROP_DIR } from '../harness/paths.ts';
 import { Postgres } from '../harness/postgres.ts';
 import { builtRelease, programOnRelease } from '../harness/releases.ts';
 import { runCommand } from '../harness/run-command.ts';
 import { scratchFolder } from '../harness/scratch.ts';
 import { nodeBinary } from '../harness/sqlite.ts';
-import { OPERATED, readyReplica, replace, storedKeys } from '../persistence/operated.ts';
 
 const SECRET = 'the secret of the stored test files 0123456789';
 const stored = (name: string) => join(INTEROP_DIR, 'releases/stored-maps', name);
 
 async function expectSessions(options: object) {
-  const program = join(INTEROP_DIR, 'persistence/replica.mjs');
+  const program = join(INTEROP_DIR, 'databases/persistence/replica.mjs');
   const argument = JSON.stringify({ ...options, port: 0, secret: SECRET, read: true });
   const output = await runCommand([await nodeBinary(24), program, argument], INTEROP_DIR);
   expect(Object.fromEntries(JSON.parse(output).entries)).toEqual({

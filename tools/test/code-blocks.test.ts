@@ -29,19 +29,35 @@ const PAGES = [
 
 /** Pages of which a test runs every block in the given languages. */
 const RUN_BY_A_TEST: readonly (readonly [page: RegExp, languages: string, test: string])[] = [
-  // Its `npm install` lines have placeholders: interop/install runs them with real paths.
-  [/^README\.md$/, 'sh', 'interop/commands.interop.ts'],
-  [/^docs\/guides\/install\.md$/, 'sh', 'interop/install/git.install.ts'],
-  [/^docs\/guides\/console\.md$/, 'sh', 'interop/commands.interop.ts'],
-  [/^docs\/guides\/(operate|write-a-scenario)\.md$/, 'sh text', 'interop/commands.interop.ts'],
-  [/^docs\/guides\/test-your-program\.md$/, 'js sh text', 'interop/simulated-program.interop.ts'],
-  [/^docs\/guides\/persistence\.md$/, 'sh', 'interop/stored.interop.ts'],
-  [/^docs\/guides\/tutorial\.md$/, 'js sh text', 'interop/tutorial.interop.ts'],
+  // Its `npm install` lines have placeholders: interop/packaging runs them with real paths.
+  [/^README\.md$/, 'sh', 'interop/manual/commands.interop.ts'],
+  [/^docs\/guides\/install\.md$/, 'sh', 'interop/packaging/git.install.ts'],
+  [/^docs\/guides\/console\.md$/, 'sh', 'interop/manual/commands.interop.ts'],
+  [
+    /^docs\/guides\/(operate|write-a-scenario)\.md$/,
+    'sh text',
+    'interop/manual/commands.interop.ts',
+  ],
+  [
+    /^docs\/guides\/test-your-program\.md$/,
+    'js sh text',
+    'interop/manual/simulated-program.interop.ts',
+  ],
+  [/^docs\/guides\/persistence\.md$/, 'sh', 'interop/databases/stored.interop.ts'],
+  [/^docs\/guides\/tutorial\.md$/, 'js sh text', 'interop/manual/tutorial.interop.ts'],
   [/^docs\/guides\/write-a-scenario\.md$/, 'yaml', 'apps/sim/test/scenario/guide.simulation.ts'],
-  [/^docs\/guides\/configure-memberlist\.md$/, 'js sh yaml promql', 'interop/configure.interop.ts'],
-  [/^examples\/service\//, 'sh', 'interop/production.interop.ts'],
-  [/^examples\/(fastify|hono|nestjs|nextjs)\//, 'sh', 'interop/framework-examples.interop.ts'],
-  [/^examples\/(?!service)[^/]+\/README\.md$/, 'sh', 'interop/commands.interop.ts'],
+  [
+    /^docs\/guides\/configure-memberlist\.md$/,
+    'js sh yaml promql',
+    'interop/manual/configure.interop.ts',
+  ],
+  [/^examples\/service\//, 'sh', 'interop/processes/production.interop.ts'],
+  [
+    /^examples\/(fastify|hono|nestjs|nextjs)\//,
+    'sh',
+    'interop/frameworks/framework-examples.interop.ts',
+  ],
+  [/^examples\/(?!service)[^/]+\/README\.md$/, 'sh', 'interop/manual/commands.interop.ts'],
 ];
 
 /** Commands that CI cannot run, the pages that may have them, and the words in which CONTRIBUTING.md admits that. */
@@ -55,7 +71,7 @@ const SHELL_SYNTAX = /^(set -e|for \w+ in [\w -]+; do|done)$/;
 
 /** Programs that a test runs, and of which the manual may show excerpts. */
 const PROGRAMS = [
-  ...list('interop/manual'),
+  ...list('interop/manual/programs'),
   'examples/chat/src/main.ts',
   'apps/sim/test/scenario/programs/backup.mjs',
 ].map(read);
@@ -124,7 +140,9 @@ function check(page: string, block: CodeBlock): void {
   if (language === 'sh') {
     for (const command of linesOf(block)) checkCommand(page, command.trim());
   } else if (!PROGRAMS.some((program) => isExcerpt(code, program))) {
-    throw new TypeError('make it a complete program, or an excerpt of one in interop/manual');
+    throw new TypeError(
+      'make it a complete program, or an excerpt of one in interop/manual/programs',
+    );
   }
 }
 
@@ -138,9 +156,9 @@ test('every code block of the manual runs in CI, or CONTRIBUTING.md says that it
   }
 });
 
-test('every program in interop/manual is run', () => {
-  const runner = read('interop/manual.interop.ts');
-  const programs = list('interop/manual').filter((path) => !path.endsWith('.json'));
+test('every program in interop/manual/programs is run', () => {
+  const runner = read('interop/manual/manual.interop.ts');
+  const programs = list('interop/manual/programs').filter((path) => !path.endsWith('.json'));
   for (const path of programs) expect(runner).toContain(`'${basename(path)}'`);
 });
 

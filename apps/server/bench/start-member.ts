@@ -15,7 +15,7 @@ export interface BenchMember {
   sum(metric: string): Promise<number>;
 }
 
-/** Starts the gossip and the store of an ml-server with default flags, on loopback. For `bench/cluster.ts`. */
+/** Starts the gossip and the store of an ml-server with default flags, on loopback. For `bench/cluster/main.ts`. */
 export async function startMember(
   hostname: string,
   joinMembers: readonly string[],

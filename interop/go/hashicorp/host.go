@@ -16,7 +16,7 @@ import (
 
 const spreadTimeout = 20 * time.Second
 
-// The arguments of all commands. interop/hashicorp/protocol.ts says which takes what.
+// The arguments of all commands. interop/go-peers/hashicorp/protocol.ts says which takes what.
 type arguments struct {
 	Name, Label, To, Text string
 	Port                  int

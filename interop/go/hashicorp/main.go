@@ -1,4 +1,4 @@
-// Runs members of hashicorp/memberlist, driven over HTTP. interop/hashicorp/host-program.ts does the same with ours.
+// Runs members of hashicorp/memberlist, driven over HTTP. interop/go-peers/hashicorp/host-program.ts does the same with ours.
 package main
 
 import (

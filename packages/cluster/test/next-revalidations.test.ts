@@ -1,4 +1,4 @@
-// Faults and timing, in virtual time. `interop/nextjs.interop.ts` compares with Next.js itself.
+// Faults and timing, in virtual time. `interop/frameworks/nextjs.interop.ts` compares with Next.js itself.
 import { expect, test } from 'vitest';
 import { publishingCache } from '../src/adapters/next/publishing-cache.ts';
 import { Revalidations } from '../src/adapters/next/revalidations.ts';

@@ -4,7 +4,7 @@ import type { Timeline } from '../../src/report/model.ts';
 import { programHtml } from '../../src/report/program-html.ts';
 import { runHtml } from '../../src/report/run-html.ts';
 
-// interop/sim-report.interop.ts opens a report in a browser.
+// interop/browser/sim-report.interop.ts opens a report in a browser.
 
 function timelineOf(html: string): Timeline {
   return JSON.parse(/id="timeline-data">(.*?)<\/script>/s.exec(html)?.[1] ?? '');

@@ -13,7 +13,7 @@ const [zone = '', backup = ''] = codeBlocks(guide)
   .map(({ code }) => code);
 const SOURCE = fileURLToPath(new URL('programs/scenario.yaml', import.meta.url));
 
-// interop/commands.interop.ts runs the zone outage as it is.
+// interop/manual/commands.interop.ts runs the zone outage as it is.
 test.each([
   [
     'the zone outage without replicas',

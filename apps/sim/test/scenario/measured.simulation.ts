@@ -67,7 +67,7 @@ describe('five nodes', () => {
 });
 
 describe('nodes that spread changes as Pyroscope does', () => {
-  // Medians of three rounds with nodes of dskit on a quiet machine: bench/cluster.ts.
+  // Medians of three rounds with nodes of dskit on a quiet machine: bench/cluster/main.ts.
   test.each([
     { nodes: 20, one: { p50: 230, p99: 571 }, all: { p50: 443, p99: 663 } },
     { nodes: 50, one: { p50: 311, p99: 657 }, all: { p50: 561, p99: 883 } },

@@ -5,7 +5,7 @@ import { summarize } from '../../src/studies/advise/measure.ts';
 import { runModel } from '../../src/studies/advise/model/model.ts';
 import { runCell } from '../../src/studies/sweep/cell.ts';
 
-// bench/advise.ts makes the whole comparison. This keeps the two from drifting apart.
+// bench/advise/main.ts makes the whole comparison. This keeps the two from drifting apart.
 test.each([0, 0.02])(
   'the model is within 15 percent of the full simulator at 20 members with loss %d',
   async (loss) => {

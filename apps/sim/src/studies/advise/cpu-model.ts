@@ -2,7 +2,7 @@ import type { TrafficRates } from '../sweep/heartbeat-watch.ts';
 
 /**
  * A model of the CPU time and the bandwidth of a node. The simulator counts packets and bytes. What each of them
- * costs was measured on real processes with bench/cluster.ts (Node.js 20 on an AMD EPYC): 20 nodes with
+ * costs was measured on real processes with bench/cluster/main.ts (Node.js 20 on an AMD EPYC): 20 nodes with
  * heartbeats of 15 s took 0.27 s of CPU time per node and minute at 10.9 packets/s and 14.0 kB/s; 50 nodes took
  * 0.318 s at 13.2 packets/s and 27.2 kB/s; idle nodes took 0.031 to 0.037 s. Another CPU changes all figures by
  * the same factor.

@@ -1,4 +1,4 @@
-// All that we use of Next.js's internals. `interop/nextjs.interop.ts` runs it on the oldest and the newest version.
+// All that we use of Next.js's internals. `interop/frameworks/nextjs.interop.ts` runs it on the oldest and the newest version.
 import process from 'node:process';
 import { ClusterOptionsError } from '../../errors.ts';
 

@@ -1,0 +1,71 @@
+/** What an idle member costs its process, in a cluster of twenty with default options: `npx tsx bench/idle/main.ts`. */
+import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { compileWorkers } from '../lib/compile.ts';
+import { MemberProcess, untilTogether } from '../lib/members.ts';
+import { writeFigures } from '../lib/report.ts';
+
+const MEMBERS = 20;
+/** A process that has just started is still compiling. */
+const WARM_MS = 60_000;
+const WINDOW_MS = 60_000;
+/** Linux counts CPU time in these. */
+const TICK_MS = 10;
+
+function cpuMs(pid: number): number {
+  const [, fields = ''] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ');
+  const [user, system] = fields.split(' ').slice(11);
+  return (Number(user) + Number(system)) * TICK_MS;
+}
+
+/** Without the pages of the program file, which all processes share. */
+function memoryMiB(pid: number): number {
+  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+  return Number(/^RssAnon:\s*(\d+) kB/m.exec(status)?.[1]) / 1024;
+}
+
+function mean(values: readonly number[]): number {
+  return values.reduce((sum, value) => sum + value, 0) / values.length;
+}
+
+compileWorkers();
+const bare = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1e9)']);
+const members: MemberProcess[] = [];
+while (members.length < MEMBERS) {
+  members.push(await MemberProcess.start('127.0.0.1', members.slice(0, 1)));
+}
+await untilTogether(members);
+await sleep(WARM_MS);
+const before = members.map(({ pid }) => cpuMs(pid));
+await sleep(WINDOW_MS);
+const used = members.map(({ pid }, at) => cpuMs(pid) - (before[at] ?? 0));
+const bareMiB = memoryMiB(bare.pid ?? 0);
+writeFigures(
+  'idle',
+  {
+    title: 'An idle member',
+    command: 'npx tsx bench/idle/main.ts',
+    notes: [
+      `${MEMBERS} processes with default options, a minute after their start. Each figure is their mean.`,
+      'Memory is that of the process alone: the pages of the Node.js program itself, which all processes share, are not counted.',
+    ],
+  },
+  [
+    {
+      what: 'CPU time',
+      unit: '% of a core',
+      value: (mean(used) / WINDOW_MS) * 100,
+      atMost: 0.5,
+    },
+    { what: 'memory of a bare Node.js process', unit: 'MiB', value: bareMiB },
+    {
+      what: 'memory beyond that',
+      unit: 'MiB',
+      value: mean(members.map(({ pid }) => memoryMiB(pid))) - bareMiB,
+      atMost: 15,
+    },
+  ],
+);
+bare.kill();
+for (const member of members) member.kill('SIGKILL');

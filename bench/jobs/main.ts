@@ -1,0 +1,95 @@
+/** `once()` on three processes, in turns with a lock in Redis: `npx tsx bench/jobs/main.ts`. Needs `redis-server`. */
+import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
+import { compileWorkers, workerFile } from '../lib/compile.ts';
+import { startRedis } from '../lib/redis.ts';
+import { writeFigures } from '../lib/report.ts';
+import type { JobsRequest } from './workers/jobs.ts';
+
+const SINGLE_ROUNDS = 1000;
+const BURST_ROUNDS = 5;
+const MEMORY_ROUNDS = 100;
+const BURST = Array.from({ length: 1000 }, (_, i) => `digest ${i}`);
+const KINDS = ['redis', 'ours'] as const;
+
+compileWorkers();
+const redis = await startRedis();
+const children: ChildProcess[] = [];
+const addresses: string[] = [];
+while (children.length < 3) {
+  const child = fork(workerFile('jobs/workers/jobs'), [`redis://${redis.address}`, ...addresses], {
+    execArgv: ['--expose-gc'],
+  });
+  children.push(child);
+  addresses.push(...(await once(child, 'message')).slice(0, 1));
+}
+
+async function ask(request: JobsRequest): Promise<number[]> {
+  const answers = children.map(async (child): Promise<number[]> => {
+    child.send(request);
+    return (await once(child, 'message'))[0];
+  });
+  return (await Promise.all(answers)).flat();
+}
+
+/** Makes jobs due together, and returns how late each started. */
+async function round(by: 'redis' | 'ours', jobs: readonly string[], inMs = 10): Promise<number[]> {
+  const delays = await ask({ type: 'run', by, jobs, due: Date.now() + inMs });
+  if (delays.length === jobs.length) return delays;
+  throw new RangeError(`${jobs.length} jobs started ${delays.length} times`);
+}
+
+async function heapMiB(): Promise<number> {
+  return Math.max(...(await ask({ type: 'heap' }))) / 2 ** 20;
+}
+
+function quantile(values: readonly number[], q: number): number {
+  return values.toSorted((a, b) => a - b)[Math.ceil(q * values.length) - 1] ?? Number.NaN;
+}
+
+for (const by of KINDS) await round(by, BURST);
+const single = { redis: [] as number[], ours: [] as number[] };
+for (let i = 0; i < SINGLE_ROUNDS; i++) {
+  for (const by of KINDS) single[by].push(...(await round(by, [`job ${i % 20}`])));
+}
+const burst = { redis: 0, ours: 0 };
+for (let i = 0; i < BURST_ROUNDS; i++) {
+  for (const by of KINDS) burst[by] = Math.max(burst[by], ...(await round(by, BURST, 200)));
+}
+// The heap rises and falls with each pruning, so the two halves are compared by their peaks.
+const heaps: number[] = [];
+for (let i = 1; i <= MEMORY_ROUNDS; i++) {
+  await round('ours', BURST, 200);
+  if (i % 2 === 0) heaps.push(await heapMiB());
+}
+const [early, late] = [heaps.slice(0, heaps.length / 2), heaps.slice(heaps.length / 2)];
+for (const child of children) child.disconnect();
+redis.stop();
+
+const p99 = quantile(single.redis, 0.99);
+writeFigures(
+  'jobs',
+  {
+    title: 'Jobs with a quorum, and with a lock in Redis',
+    command: 'npx tsx bench/jobs/main.ts',
+    peers: redis.version,
+    notes: [
+      `Three processes on loopback ask for each run, in turns with \`once.run()\` and with \`SET NX PX\`. Delays count from the due time, over ${SINGLE_ROUNDS} single runs and ${BURST_ROUNDS} bursts. The heap is that of the largest process after garbage collection.`,
+    ],
+  },
+  [
+    { what: 'delay p50, Redis', unit: 'ms', value: quantile(single.redis, 0.5) },
+    { what: 'delay p50, ours', unit: 'ms', value: quantile(single.ours, 0.5) },
+    { what: 'delay p99, Redis', unit: 'ms', value: p99 },
+    { what: 'delay p99, ours', unit: 'ms', value: quantile(single.ours, 0.99), atMost: p99 + 20 },
+    { what: 'last of 1,000 jobs due together, Redis', unit: 'ms', value: burst.redis },
+    { what: 'last of 1,000 jobs due together, ours', unit: 'ms', value: burst.ours, atMost: 2000 },
+    { what: 'peak heap in the first 50,000 runs', unit: 'MiB', value: Math.max(...early) },
+    {
+      what: 'peak heap in the next 50,000',
+      unit: 'MiB',
+      value: Math.max(...late),
+      atMost: Math.max(...early) * 1.1,
+    },
+  ],
+);

@@ -1,0 +1,82 @@
+/**
+ * Measures how fast the simulator is, and how large clusters can be: `npx tsx bench/sim/main.ts`, after a build.
+ * `--only name` picks runs (`--only program`: the node-cron example), `--large` adds those that take hours, `--profile`
+ * prints hot spots and writes no report, and `--quick` tries the script. The report has the runs of the present code.
+ */
+import { parseArgs } from 'node:util';
+import { benchPrograms, PROGRAM_TASKS } from './programs.ts';
+import type { SimTask } from './protocol.ts';
+import { writeSimReport } from './report.ts';
+import { keptRun, runTask } from './run-task.ts';
+
+const { values } = parseArgs({
+  options: {
+    only: { type: 'string', default: '' },
+    quick: { type: 'boolean', default: false },
+    large: { type: 'boolean', default: false },
+    profile: { type: 'boolean', default: false },
+  },
+});
+
+const base = {
+  packets: 'tcp',
+  steadyS: 600,
+  partitionS: 0,
+  profile: values.profile,
+  heapMiB: 4096,
+} as const;
+const rings = { ...base, mode: 'full', listed: 3 } as const;
+const usual: readonly SimTask[] = [
+  { ...base, mode: 'membership', name: 'members-100', nodes: 100 },
+  { ...base, mode: 'membership', name: 'members-1000', nodes: 1000 },
+  { ...base, mode: 'full', name: 'rings-100', nodes: 100 },
+  { ...rings, name: 'rings-300', nodes: 300, steadyS: 30 },
+];
+const large: readonly SimTask[] = [
+  // Long enough for each side to declare the other dead. The sides then only find each other again if nodes rejoin.
+  {
+    ...rings,
+    name: 'rings-300-partition',
+    nodes: 300,
+    steadyS: 0,
+    partitionS: 200,
+    memberlist: { rejoinIntervalMs: 60_000 },
+  },
+  { ...rings, name: 'rings-1000', nodes: 1000, steadyS: 15, heapMiB: 12_288 },
+  {
+    ...base,
+    mode: 'membership',
+    name: 'members-5000',
+    nodes: 5000,
+    steadyS: 0,
+    partitionS: 20,
+    heapMiB: 14_336,
+  },
+];
+const tasks = values.large ? [...usual, ...large] : usual;
+
+if (values.quick) {
+  await runTask({
+    ...base,
+    mode: 'membership',
+    name: 'quick',
+    nodes: 20,
+    steadyS: 10,
+    partitionS: 5,
+    profile: true,
+  });
+} else {
+  const isChosen = ({ name }: { readonly name: string }): boolean => name.includes(values.only);
+  let missed = await benchPrograms(PROGRAM_TASKS.filter(isChosen));
+  for (const task of tasks.filter(isChosen)) await runTask(task);
+  if (tasks.some(isChosen) && !values.profile) {
+    const runs = [...usual, ...large]
+      .map(({ name }) => keptRun(name))
+      .filter((run) => run !== undefined);
+    missed += writeSimReport(runs);
+  }
+  if (missed > 0) {
+    console.error(`${missed} targets were missed`);
+    process.exitCode = 1;
+  }
+}

@@ -1,0 +1,38 @@
+import { beforeAll, expect, test } from 'vitest';
+import { PLANTED_IN_HISTORIES } from '../../packages/cluster/test/mutation/rules.ts';
+import { BUILD_LIMIT_MS, goBinary } from '../harness/build.ts';
+import { bundledSimulation } from './linearizability/bundle.ts';
+import { violationsOf } from './linearizability/history.ts';
+import { runReal } from './linearizability/real.ts';
+import { CHANGES } from './linearizability/simulated.ts';
+
+const SLOW = { timeout: 300_000 };
+/** `linearizability/sweep.ts` runs more. */
+const SAMPLE = [0, 1, 2, 3, 4].flatMap((seed) => CHANGES.map((change) => ({ change, seed })));
+
+beforeAll(() => goBinary('linearizable'), BUILD_LIMIT_MS);
+
+test('sharded maps and locks are linearizable through each kind of change', SLOW, async () => {
+  const simulate = await bundledSimulation();
+  for (const { change, seed } of SAMPLE) {
+    const { calls, failures } = await simulate(change, seed);
+    expect([...(await violationsOf(calls)), ...failures], `${change}, seed ${seed}`).toEqual([]);
+    expect(calls.length).toBeGreaterThan(100);
+  }
+});
+
+test.for(PLANTED_IN_HISTORIES)('that sample fails without the rule "%s"', SLOW, async (rule) => {
+  const simulate = await bundledSimulation(rule);
+  let violations: readonly string[] = [];
+  for (const { change, seed } of SAMPLE) {
+    violations = await violationsOf((await simulate(change, seed)).calls);
+    if (violations.length > 0) break;
+  }
+  expect(violations[0]).toContain('is not linearizable');
+});
+
+test('so are they on real processes, through deploys and the loss of a machine', SLOW, async () => {
+  const { calls, failures } = await runReal(0);
+  expect([...(await violationsOf(calls)), ...failures]).toEqual([]);
+  expect(calls.length).toBeGreaterThan(1000);
+});

@@ -1,0 +1,43 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { build, type Plugin } from 'esbuild';
+import { RULES } from '../../../packages/cluster/test/mutation/rules.ts';
+import { BUILD_DIR } from '../../harness/paths.ts';
+import type { simulate } from './simulated.ts';
+
+/**
+ * The simulation as one compiled file, which runs much faster than through a test's loader.
+ * @param planted the name of a mutation rule to switch off
+ */
+export async function bundledSimulation(planted = ''): Promise<typeof simulate> {
+  const name = `${process.pid}-${planted.replaceAll(/\W+/g, '-')}.mjs`;
+  const outfile = join(BUILD_DIR, 'linearizability', name);
+  const plugins = Object.entries(RULES).flatMap(([file, rules]) =>
+    rules
+      .filter(([rule]) => rule === planted)
+      .map(([, code, without]) => mutation(file, code, without)),
+  );
+  await build({
+    entryPoints: [join(import.meta.dirname, 'simulated.ts')],
+    outfile,
+    bundle: true,
+    conditions: ['@ml/source'],
+    platform: 'node',
+    target: 'node20',
+    format: 'esm',
+    plugins,
+  });
+  return (await import(pathToFileURL(outfile).href)).simulate;
+}
+
+function mutation(file: string, code: string, without: string): Plugin {
+  return {
+    name: 'mutation',
+    setup: ({ onLoad }) =>
+      onLoad({ filter: new RegExp(`cluster/src/${file}$`) }, async ({ path }) => ({
+        contents: (await readFile(path, 'utf8')).replace(code, without),
+        loader: 'ts',
+      })),
+  };
+}

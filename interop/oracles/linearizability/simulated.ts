@@ -1,0 +1,191 @@
+import { Deferred, type Random, seededRandom } from '@ml/runtime';
+import { contextOf } from '../../../packages/cluster/src/peers/context.ts';
+import { Changes, pick } from '../../../packages/cluster/test/support/changes.ts';
+import { DialFirewall } from '../../../packages/cluster/test/support/dial-firewall.ts';
+import { Fleet, type Process } from '../../../packages/cluster/test/support/fleet.ts';
+import type { Call, History } from './history.ts';
+import { Workload, withReleases } from './workload.ts';
+
+/** In the first three, no call may fail. */
+export const CHANGES = [
+  'scaling',
+  'rolling',
+  'blue-green',
+  'crash',
+  'lost-machine',
+  'half-connected',
+] as const;
+export type Change = (typeof CHANGES)[number];
+
+/** Callers hardly pause for this long after any change of the members. Otherwise they save CPU time. */
+const BURST_MS = 40;
+const CALM_THINK_MS = { map: 1500, locks: 4000 };
+const BURST_THINK_MS = { map: 2, locks: 30 };
+
+/** Runs the workload on replicas in virtual time while they go through one kind of change. */
+export async function simulate(change: Change, seed: number): Promise<History> {
+  return await new Simulation(change, seed).run();
+}
+
+class Simulation {
+  readonly #change: Change;
+  readonly #random: Random;
+  readonly #fleet: Fleet;
+  readonly #driver: Changes;
+  readonly #firewall = new DialFirewall();
+  readonly #backups: number;
+  readonly #replicas = new Map<Process, { readonly workload: Workload; calls: readonly Call[] }>();
+  readonly #ready = new Map<Process, Promise<void>>();
+  readonly #failures: string[] = [];
+  #burstEndsAt = 0;
+  #burstBegins = new Deferred<void>();
+  #step = 0;
+
+  constructor(change: Change, seed: number) {
+    this.#change = change;
+    this.#random = seededRandom(seed).fork(change);
+    // Without a backup, only graceful changes keep the keys.
+    this.#backups = pick(this.#random, this.#isGraceful ? [0, 1, 1, 1, 2] : [1, 1, 1, 2]);
+    this.#fleet = new Fleet({
+      seed,
+      once: () => undefined,
+      firewall: this.#firewall,
+      onStart: (process) => this.#onStart(process),
+    });
+    const drain = (process: Process) => this.#replicas.get(process)?.workload.stop();
+    this.#driver = new Changes(this.#fleet, this.#random, drain);
+    this.#firewall.runtime = this.#fleet.runtime;
+  }
+
+  async run(): Promise<History> {
+    const machines = ['10.1.0.1', '10.1.0.2', '10.1.0.3'].slice(this.#random.int(2));
+    const sharesMachines = this.#change === 'lost-machine';
+    await this.#start(sharesMachines ? [...machines, ...machines] : 3 + this.#random.int(2));
+    await this.#fleet.wait(2.5);
+    await this.#burst();
+    await this.#changes()[this.#change]();
+    await this.#fleet.wait(0.3);
+    const workloads = this.#fleet.living.map((each) => this.#replicas.get(each)?.workload);
+    await this.#fleet.runtime.settle(Promise.all(workloads.map((each) => each?.stop())));
+    await this.#fleet.runtime.settle(Promise.resolve(pick(this.#random, workloads)?.readAll()));
+    return {
+      calls: [...this.#replicas.values()].flatMap(({ calls }) => calls),
+      failures: this.#isGraceful ? this.#failures : [],
+    };
+  }
+
+  get #isGraceful(): boolean {
+    return CHANGES.indexOf(this.#change) < 3;
+  }
+
+  #changes(): Readonly<Record<Change, () => Promise<void>>> {
+    const fleet = this.#fleet;
+    return {
+      scaling: async () => {
+        await this.#start(1 + this.#random.int(2));
+        await this.#driver.stop(this.#random.shuffle(fleet.living).slice(1 + this.#random.int(3)));
+        await this.#start(1 + this.#random.int(2));
+      },
+      rolling: async () => {
+        for (const old of fleet.living) await this.#start(1).then(() => this.#driver.stop([old]));
+      },
+      'blue-green': () => this.#replace(fleet.living),
+      crash: async () => {
+        const [victim, other] = this.#random.shuffle(fleet.living);
+        const meanwhile = pick(this.#random, ['nothing', 'join', 'leave']);
+        if (meanwhile === 'join') await fleet.start(1);
+        const leaving =
+          meanwhile === 'leave' && other !== undefined && this.#driver.shutDown(other);
+        await this.#crash(victim ? [victim] : [], pick(this.#random, ['kill', 'lose']));
+        await fleet.runtime.settle(Promise.resolve(leaving));
+      },
+      'lost-machine': async () => {
+        const { host } = pick(this.#random, fleet.living);
+        await this.#crash(
+          fleet.living.filter((each) => each.host === host),
+          'lose',
+        );
+      },
+      'half-connected': async () => {
+        const victim = pick(this.#random, fleet.living);
+        const isOutbound = this.#random.int(2) === 0;
+        const blocks = (from: string, to: string): boolean =>
+          (isOutbound ? from : to) === victim.host;
+        this.#firewall.block(blocks, this.#random.int(2) === 0);
+        await fleet.wait(this.#random.float() * 4);
+        const staysOn = this.#random.int(2) === 0;
+        await this.#replace(fleet.living.filter((each) => each !== victim || !staysOn));
+        await fleet.wait(3);
+      },
+    };
+  }
+
+  async #replace(old: readonly Process[]): Promise<void> {
+    await this.#start(2 + this.#random.int(2));
+    await this.#driver.stop(old);
+  }
+
+  async #start(hosts: number | readonly string[]): Promise<void> {
+    const started = await this.#fleet.start(hosts);
+    await this.#fleet.runtime.settle(Promise.all(started.map((each) => this.#ready.get(each))));
+    await this.#fleet.wait(this.#random.float() / 4);
+  }
+
+  async #crash(victims: readonly Process[], how: 'kill' | 'lose'): Promise<void> {
+    await this.#burst();
+    for (const victim of victims) {
+      victim[how]();
+      const replica = this.#replicas.get(victim);
+      if (replica !== undefined) replica.calls = withReleases(replica.calls, this.#now());
+    }
+    await this.#fleet.wait(4);
+  }
+
+  /** Wakes all callers, and waits until many of their calls are under way. */
+  async #burst(): Promise<void> {
+    this.#beginBurst();
+    await this.#fleet.wait((this.#random.float() * BURST_MS) / 1000);
+  }
+
+  #beginBurst(): void {
+    this.#burstEndsAt = this.#fleet.runtime.now + BURST_MS;
+    this.#burstBegins.resolve();
+    this.#burstBegins = new Deferred();
+  }
+
+  #onStart(process: Process): void {
+    const { cluster } = process;
+    const calls: Call[] = [];
+    const environment = {
+      random: this.#random.fork(process.name),
+      now: () => this.#now(),
+      think: (subject: 'map' | 'locks') => this.#think(process, subject),
+      record: (call: Call) => void (call.end === undefined && process.isAlive && calls.push(call)),
+      onFailure: (message: string) => void this.#failures.push(`${process.name}: ${message}`),
+    };
+    const workload = new Workload(cluster, environment, { backups: this.#backups });
+    this.#replicas.set(process, { workload, calls });
+    this.#ready.set(
+      process,
+      cluster.ready({ timeoutMs: 0 }).then(() => workload.start()),
+    );
+    contextOf(cluster, 'a simulation').members.watch(() => {
+      if (this.#step > 0) this.#beginBurst();
+    });
+  }
+
+  async #think(process: Process, subject: 'map' | 'locks'): Promise<void> {
+    const sleep = (maxMs: number): Promise<void> =>
+      process.sleep((this.#random.float() * maxMs) / 1000);
+    if (this.#fleet.runtime.now >= this.#burstEndsAt) {
+      await Promise.race([sleep(CALM_THINK_MS[subject]), this.#burstBegins.promise]);
+    }
+    await sleep(BURST_THINK_MS[subject]);
+  }
+
+  /** Many calls start and end in one virtual instant, so the history counts events. */
+  #now(): number {
+    this.#step += 1;
+    return this.#step;
+  }
+}

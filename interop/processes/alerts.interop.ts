@@ -1,0 +1,327 @@
+import { execFile } from 'node:child_process';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { ringCodec } from '@ml/ring';
+import { InstanceDesc, RingDesc } from '@ml/ring/model';
+import { listen } from '@ml/transport/node';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+
+import { SimCluster, type SimMember } from '../../apps/server/test/support/cluster.ts';
+import {
+  DISTRIBUTORS,
+  many,
+  ProductCluster,
+  pyroscope,
+} from '../../apps/server/test/support/product-cluster.ts';
+import { Cleanup } from '../harness/cleanup.ts';
+import { Scrapes } from '../harness/scrapes.ts';
+
+const run = promisify(execFile);
+const rules = fileURLToPath(new URL('../../deploy/prometheus/alerts.yaml', import.meta.url));
+
+const SCRAPE_MS = 30_000;
+const HEALTHY_MS = 300_000;
+/** The most patient alerts wait for ten minutes, and look back at ten more. */
+const BROKEN_MS = 1_500_000;
+/** A small store, and settings with which half an hour takes a second. */
+const CONFIG = {
+  limits: { maxKeys: 5 },
+  memberlist: { gossipIntervalMs: 1000, compressionEnabled: false },
+  ring: { numTokens: 8, heartbeatPeriodMs: 15_000 },
+};
+
+/** Four nodes in virtual time, and what Prometheus scrapes from them. */
+interface Setup {
+  readonly cluster: SimCluster;
+  readonly members: readonly [SimMember, SimMember, SimMember, SimMember];
+  /** The nodes by the name of their target; undefined for one that does not answer. */
+  readonly targets: Map<string, SimMember | undefined>;
+}
+
+interface Trouble {
+  readonly when: string;
+  /** All alerts that fire. */
+  readonly alerts: readonly string[];
+  readonly breakIt: (setup: Setup) => void | Promise<void>;
+}
+
+const troubles: readonly Trouble[] = [
+  {
+    when: 'a node was stopped',
+    alerts: ['MlNodeDown', 'MlRolloutStuck'],
+    breakIt: async ({ cluster, members: [, , , d], targets }) => {
+      await cluster.during(d.member.leave());
+      targets.set('d', undefined);
+    },
+  },
+  {
+    when: 'a machine has failed, and its node is no longer scraped',
+    alerts: ['MlRingInstanceUnhealthy', 'MlWritesFail'],
+    breakIt: ({ cluster, members: [, , , d], targets }) => {
+      cluster.network.kill(d.ip);
+      targets.delete('d');
+    },
+  },
+  {
+    when: 'a node is cut off',
+    alerts: ['MlNodeIsolated', 'MlRingInstanceUnhealthy', 'MlWritesFail'],
+    breakIt: ({ cluster, members: [a, b, c, d] }) => {
+      cluster.network.partition([a.ip, b.ip, c.ip], [d.ip]);
+    },
+  },
+  {
+    when: 'two halves of one size do not reach each other',
+    alerts: ['MlClusterSplit', 'MlRingInstanceUnhealthy', 'MlWritesFail'],
+    breakIt: ({ cluster, members: [a, b, c, d] }) => {
+      cluster.network.partition([a.ip, b.ip], [c.ip, d.ip]);
+    },
+  },
+  {
+    when: 'the nodes of another cluster have joined',
+    alerts: ['MlClusterTooLarge'],
+    breakIt: async ({ cluster }) => {
+      await cluster.during(cluster.add('stranger', { config: CONFIG }).start());
+    },
+  },
+  {
+    when: 'a clock jumps two hours ahead, so that its node misses the heartbeats of all others',
+    alerts: ['MlClockAhead', 'MlRingInstanceUnhealthy'],
+    breakIt: ({ members: [, , , d] }) => d.runtime.setSkewMs(7_200_000),
+  },
+  {
+    when: 'a certificate ends in a week',
+    alerts: ['MlCertificateExpires'],
+    breakIt: async ({ members: [, , , d] }) => void (await useTls(d, 7)),
+  },
+  {
+    when: 'new TLS files are damaged',
+    alerts: ['MlCertificateNotReloaded'],
+    breakIt: async ({ cluster, members: [, , , d] }) => {
+      const certPath = await useTls(d, 365);
+      await cluster.runtime.runFor(60_000);
+      await writeFile(certPath, 'damaged');
+    },
+  },
+  {
+    when: 'the DNS server fails',
+    alerts: ['MlDnsFails'],
+    breakIt: ({ cluster }) => cluster.zone.fail('*', 'servfail'),
+  },
+  {
+    when: 'the name to join no longer exists',
+    alerts: ['MlDnsFails'],
+    breakIt: ({ cluster }) => cluster.list(),
+  },
+  {
+    when: 'a new node has the name of another',
+    alerts: ['MlNameConflict'],
+    breakIt: async ({ cluster }) => {
+      const twin = cluster.add('twin', {
+        config: { ...CONFIG, memberlist: { ...CONFIG.memberlist, nodeName: 'd' } },
+      });
+      await cluster.during(twin.start());
+    },
+  },
+  {
+    when: 'a new node writes more and more keys',
+    // Each key is a ring, whose instance sends no heartbeats.
+    alerts: ['MlStoreFull', 'MlRingInstanceUnhealthy'],
+    breakIt: async ({ cluster, targets }) => {
+      const writer = cluster.add('writer', { config: { ...CONFIG, limits: {} } });
+      targets.set('writer', writer);
+      await cluster.during(writer.start());
+      const client = writer.kv.client(ringCodec);
+      let written = 0;
+      cluster.runtime.timers.every(60_000, () => {
+        written += 1;
+        void client.cas(`junk-${written}`, () => RingDesc.of([InstanceDesc.of({ id: 'junk' })]));
+      });
+    },
+  },
+  {
+    when: 'most packets of a node are lost',
+    alerts: ['MlNodeSlow'],
+    breakIt: ({ cluster: { network }, members: [a, b, c, d] }) => {
+      for (const { ip } of [a, b, c]) {
+        network.setLink(ip, d.ip, { loss: 0.8, latencyMs: 50 });
+        network.setLink(d.ip, ip, { loss: 0.8, latencyMs: 50 });
+      }
+    },
+  },
+];
+
+/** Trouble in a product's ring of four ingesters, which one observer reports. */
+interface ProductTrouble {
+  readonly when: string;
+  /** Undefined: the observer has no configuration. */
+  readonly yaml: string | undefined;
+  readonly alerts: readonly string[];
+  readonly crashed: number;
+}
+
+const productTroubles: readonly ProductTrouble[] = [
+  { when: 'all ingesters run', yaml: pyroscope(), crashed: 0, alerts: [] },
+  {
+    when: 'one ingester is down',
+    yaml: pyroscope(),
+    crashed: 1,
+    alerts: ['MlNoSpareInstance', 'MlRingInstanceUnhealthy'],
+  },
+  {
+    when: 'two ingesters are down',
+    yaml: pyroscope(),
+    crashed: 2,
+    alerts: ['MlWritesFail', 'MlQueriesFail', 'MlNoSpareInstance', 'MlRingInstanceUnhealthy'],
+  },
+  {
+    when: 'two are down, with assumed settings',
+    yaml: undefined,
+    crashed: 2,
+    alerts: ['MlVerdictUnknown', 'MlRingInstanceUnhealthy'],
+  },
+  {
+    when: 'all are down, with assumed settings',
+    yaml: undefined,
+    crashed: 4,
+    alerts: ['MlWritesFail', 'MlQueriesFail', 'MlVerdictUnknown', 'MlRingInstanceUnhealthy'],
+  },
+];
+
+let cleanup = new Cleanup();
+let dir: string;
+
+beforeEach(async () => {
+  dir = await mkdtemp(join(tmpdir(), 'ml-alerts-'));
+  cleanup.defer(async () => await rm(dir, { recursive: true }));
+});
+
+afterEach(async () => {
+  await cleanup[Symbol.asyncDispose]();
+  cleanup = new Cleanup();
+});
+
+/** Gives a node a listener with a certificate that is valid for so many days. @returns the path of the certificate */
+async function useTls({ runtime, metrics }: SimMember, days: number): Promise<string> {
+  const [certPath, keyPath] = [join(dir, 'cert.pem'), join(dir, 'key.pem')];
+  const files = ['-keyout', keyPath, '-out', certPath, '-days', `${days}`];
+  const kind = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-subj', '/CN=d'];
+  await run('openssl', ['req', '-x509', ...kind, ...files]);
+  const tls = { certPath, keyPath, caPath: certPath };
+  cleanup.use(await listen({ host: '127.0.0.1', port: 0, tls, runtime, metrics }));
+  return certPath;
+}
+
+/** Lets a cluster run, breaks it, and resolves when exactly these alerts fire in the end. */
+async function expectFiring(
+  alerts: readonly string[],
+  breakIt: Trouble['breakIt'] = () => {},
+): Promise<void> {
+  await using cluster = new SimCluster();
+  const add = (name: string): SimMember => cluster.add(name, { config: CONFIG });
+  const members = [add('a'), add('b'), add('c'), add('d')] as const;
+  await cluster.start();
+  const targets: Setup['targets'] = new Map(
+    members.map((member) => [member.config.ring.instanceId, member]),
+  );
+  await expectAlerts(alerts, { cluster, targets }, () => breakIt({ cluster, members, targets }));
+}
+
+/** Scrapes the targets before and after `breakIt`, and has promtool evaluate the rules on that. */
+async function expectAlerts(
+  alerts: readonly string[],
+  { cluster, targets }: Pick<Setup, 'cluster' | 'targets'>,
+  breakIt: () => void | Promise<void>,
+): Promise<void> {
+  const scrapes = new Scrapes('ml-server');
+  const watch = async (ms: number): Promise<void> => {
+    for (let passed = 0; passed < ms; passed += SCRAPE_MS) {
+      scrapes.take(new Map([...targets].map(([name, member]) => [name, member?.metrics])));
+      await cluster.runtime.runFor(SCRAPE_MS);
+    }
+  };
+  await watch(HEALTHY_MS);
+  await breakIt();
+  await watch(BROKEN_MS);
+
+  const unit = {
+    interval: `${SCRAPE_MS}ms`,
+    input_series: scrapes.series(),
+    promql_expr_test: [
+      {
+        expr: 'group by (alertname) (ALERTS{alertstate="firing"})',
+        eval_time: `${HEALTHY_MS + BROKEN_MS - SCRAPE_MS}ms`,
+        exp_samples: alerts.map((alert) => ({ labels: `{alertname="${alert}"}`, value: 1 })),
+      },
+    ],
+  };
+  const file = join(dir, 'test.json');
+  // JSON is YAML.
+  await writeFile(file, JSON.stringify({ rule_files: [rules], tests: [unit] }));
+  await run('promtool', ['test', 'rules', file]);
+}
+
+test('promtool accepts the rules, and each has a test', async () => {
+  const { stdout } = await run('promtool', ['check', 'rules', rules]);
+  const alerts = new Set([...troubles, ...productTroubles].flatMap((trouble) => trouble.alerts));
+  expect(stdout).toContain(`${alerts.size} rules found`);
+});
+
+test('no alert fires in a healthy cluster', async () => {
+  await expectFiring([]);
+});
+
+test.for(troubles)('$alerts.0 fires when $when', async ({ alerts, breakIt }) => {
+  await expectFiring(alerts, breakIt);
+});
+
+test.for(productTroubles)(
+  'an observer raises $alerts when $when',
+  async ({ yaml, crashed, alerts }) => {
+    await using cluster = await ProductCluster.open(yaml);
+    await cluster.start(many('ingester', 4));
+    await cluster.observe();
+    const targets = new Map([['observer', cluster.observer]]);
+    await expectAlerts(alerts, { cluster: cluster.sim, targets }, () => {
+      for (const { id } of many('ingester', crashed)) cluster.crash(id);
+    });
+  },
+);
+
+test.for([
+  {
+    when: 'no distributor is left',
+    ids: ['distributor-0', 'distributor-1'],
+    alerts: ['MlWritesFail'],
+  },
+  { when: 'one distributor was scaled down', ids: ['distributor-1'], alerts: [] },
+  { when: 'an ingester never returns', ids: ['ingester-3'], alerts: ['MlRolloutStuck'] },
+])('an observer raises $alerts when $when', async ({ ids, alerts }) => {
+  await using cluster = await ProductCluster.open(pyroscope());
+  await cluster.start(many('ingester', 4));
+  await cluster.start(many('distributor', 2), [DISTRIBUTORS]);
+  await cluster.observe();
+  const targets = new Map([['observer', cluster.observer]]);
+  await expectAlerts(alerts, { cluster: cluster.sim, targets }, async () => {
+    for (const id of ids) await cluster.stop(id, { unregisters: true });
+  });
+});
+
+test('MlStoreFull fires for one burst of rejections, whose series is new', async () => {
+  const series = 'ml_kv_rejected_pairs_total{job="ml-server",instance="a",reason="too_many_keys"}';
+  const firingAt = (time: string, value: number) => ({
+    expr: 'count(ALERTS{alertname="MlStoreFull",alertstate="firing"}) or vector(0)',
+    eval_time: time,
+    exp_samples: [{ labels: '{}', value }],
+  });
+  const unit = {
+    interval: '1m',
+    input_series: [{ series, values: '_x10 7x30' }],
+    promql_expr_test: [firingAt('12m', 1), firingAt('30m', 0)],
+  };
+  const file = join(dir, 'test.json');
+  await writeFile(file, JSON.stringify({ rule_files: [rules], tests: [unit] }));
+  await run('promtool', ['test', 'rules', file]);
+});
