@@ -12,11 +12,19 @@ import { MachineLock } from './machine-lock.ts';
 import { BUILD_DIR, REPOSITORY_DIR } from './paths.ts';
 import { PNPM, runCommand } from './run-command.ts';
 
-/** The released commits, oldest first. `pnpm test:releases` checks the working tree against each. */
-export const RELEASES: readonly string[] = ['00260a4', 'f3c18ef', '5e3f288d', 'e94de747'];
+/** The released commits, oldest first. e94de747 is 0.1.0, and 4f25daee is 0.2.0. */
+const ALL_RELEASES = ['00260a4', 'f3c18ef', '5e3f288d', 'e94de747', '4f25daee'] as const;
 
-/** The releases that have `@ml/cluster`. A rolling upgrade is tested from each. */
-export const CLUSTER_RELEASES: readonly string[] = RELEASES.slice(1);
+/** A release and those after it; with ML_ONLY_NEWEST_RELEASE set, only the last of them. */
+export function releasesSince(first: (typeof ALL_RELEASES)[number]): readonly string[] {
+  return ALL_RELEASES.slice(env['ML_ONLY_NEWEST_RELEASE'] ? -1 : ALL_RELEASES.indexOf(first));
+}
+
+/** The releases that the working tree is checked against. */
+export const RELEASES: readonly string[] = releasesSince('00260a4');
+
+/** Those that have `@ml/cluster`. A rolling upgrade is tested from each. */
+export const CLUSTER_RELEASES: readonly string[] = releasesSince('f3c18ef');
 
 /** Set ML_RELEASES_DIR to share built releases between checkouts. */
 const { ML_RELEASES_DIR: CACHE_DIR = join(REPOSITORY_DIR, '.cache/releases') } = env;

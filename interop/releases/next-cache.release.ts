@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 
 import { ManagedProcess } from '../harness/managed-process.ts';
-import { programOnRelease } from '../harness/releases.ts';
+import { programOnRelease, releasesSince } from '../harness/releases.ts';
 
 async function start(...args: string[]) {
   const process = await ManagedProcess.start({ name: args[0], command: 'node', args });
@@ -13,17 +13,20 @@ async function start(...args: string[]) {
   return { address, ask };
 }
 
-test('shareCache shares pages and revalidations with 0.1.0', async () => {
-  const program = join(import.meta.dirname, 'next-cache.mjs');
-  const released = await start(await programOnRelease('e94de747', program));
-  const current = await start(program, released.address);
-  for (const [path, writer, reader] of [
-    ['/old', released, current],
-    ['/new', current, released],
-  ]) {
-    await writer.ask('PUT', path);
-    expect(await reader.ask('GET', path)).toBe(`page ${path}`);
-    await reader.ask('DELETE', path);
-    expect(await writer.ask('GET', path)).toBe('miss');
-  }
-});
+test.for(releasesSince('e94de747'))(
+  'shareCache shares pages and revalidations with %s',
+  async (release) => {
+    const program = join(import.meta.dirname, 'next-cache.mjs');
+    const released = await start(await programOnRelease(release, program));
+    const current = await start(program, released.address);
+    for (const [path, writer, reader] of [
+      ['/old', released, current],
+      ['/new', current, released],
+    ]) {
+      await writer.ask('PUT', path);
+      expect(await reader.ask('GET', path)).toBe(`page ${path}`);
+      await reader.ask('DELETE', path);
+      expect(await writer.ask('GET', path)).toBe('miss');
+    }
+  },
+);

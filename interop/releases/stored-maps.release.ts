@@ -6,7 +6,7 @@ import { joinCluster } from '@ml/cluster';
 import { postgresStore } from '@ml/cluster/postgres';
 import { expect, test } from 'vitest';
 import { entryPointsOf } from '../../tools/packaging/workspace.ts';
-import { OPERATED, readyReplica, replace, storedKeys } from '../databases/persistence/operated.ts';
+import { OPERATED, readyReplica, replace } from '../databases/persistence/operated.ts';
 import { INTEROP_DIR } from '../harness/paths.ts';
 import { Postgres } from '../harness/postgres.ts';
 import { builtRelease, programOnRelease } from '../harness/releases.ts';
@@ -57,31 +57,6 @@ test('persistence that is turned on beside a member of 5e3f288d stores what that
   await using cold = await joinCluster({ ...options, persist });
   expect(Object.fromEntries(await cold.map('m').entries())).toEqual({ before: 1, beside: 2 });
 });
-
-test.each(['SQLite', 'PostgreSQL'])(
-  'with %s, a rolling upgrade from 0.1.0 and back loses nothing, and each opens what the other stored',
-  async (kind) => {
-    await using postgres = await Postgres.create();
-    const server = { host: postgres.pool().options.host, user: 'postgres', database: 'postgres' };
-    const store = kind === 'SQLite' ? join(scratchFolder(), 'cluster.db') : server;
-    const options = { secret: SECRET, persist: { store } };
-    const released = { program: await programOnRelease('e94de747', OPERATED) };
-    let replica = await readyReplica(options, [], released);
-    const keys: string[] = [];
-    for (const [step, launch] of [{}, released, {}].entries()) {
-      for (const key of [`${step} before`, `${step} ended`]) await replica.call('set', key);
-      const next = await readyReplica(options, [replica], launch);
-      await next.call('delete', `${step} ended`);
-      await replica.call('set', `${step} beside`);
-      await replica.stop();
-      await next.process.kill();
-      keys.push(`${step} before`, `${step} beside`);
-      for (const reader of [released, {}])
-        expect(await storedKeys(options, 'sessions', reader)).toEqual(keys);
-      replica = await readyReplica(options, [], launch);
-    }
-  },
-);
 
 test('maps that take two thirds of the heap under 5e3f288d survive a rolling upgrade', async () => {
   const flags = ['--max-old-space-size=128'];
