@@ -137,6 +137,6 @@ export class RealCluster implements AsyncDisposable {
 export async function nodeProgram(): Promise<string> {
   await serverMain();
   const compiler = join(REPOSITORY_DIR, 'node_modules/typescript/bin/tsc');
-  await run(execPath, [compiler, '-p', join(INTEROP_DIR, 'go-peers/reality')]);
+  await run(execPath, [compiler, '-p', join(INTEROP_DIR, 'stress/reality')]);
   return join(BUILD_DIR, 'reality/member-program.js');
 }

@@ -108,7 +108,7 @@ const PROGRAM = join(BUILD_DIR, 'chaos/member-program.js');
 export async function buildMemberProgram(): Promise<void> {
   await serverMain();
   const compiler = join(REPOSITORY_DIR, 'node_modules/typescript/bin/tsc');
-  await run(execPath, [compiler, '-p', join(INTEROP_DIR, 'go-peers/chaos')]);
+  await run(execPath, [compiler, '-p', join(INTEROP_DIR, 'stress/chaos')]);
 }
 
 async function memoryOf(pid: number): Promise<number> {

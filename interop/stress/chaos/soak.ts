@@ -72,7 +72,7 @@ function reportOf(done: ChaosResult): string {
     ...(failures.length > 0
       ? ['Not as wanted:', '', ...failures.map((line) => `- ${line}`), '']
       : []),
-    '`pnpm soak` repeats this. `interop/go-peers/chaos.interop.ts` is a minute of it.',
+    '`pnpm soak` repeats this. `interop/stress/chaos.interop.ts` is a minute of it.',
     '',
   ];
   return lines.join('\n');
