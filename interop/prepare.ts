@@ -1,5 +1,5 @@
-// Builds every program that the interop tests start, so that the tests need not wait for compilers.
-import { type GoProgram, goBinary } from './harness/build.ts';
+// prepare.ts build|go|releases|sqlite: builds or downloads what the interop tests start, so that they need no network.
+import { type GoProgram, goBinary, serverMain } from './harness/build.ts';
 import { builtRelease, RELEASES } from './harness/releases.ts';
 import { nodeBinary, sqliteDriverDir } from './harness/sqlite.ts';
 
@@ -15,6 +15,19 @@ const programs: readonly GoProgram[] = [
   'coredns',
 ];
 
-for (const commit of RELEASES) console.log(await builtRelease(commit));
-for (const program of programs) console.log(await goBinary(program));
-console.log(await nodeBinary(22), await nodeBinary(24), await sqliteDriverDir());
+switch (process.argv[2]) {
+  case 'build':
+    console.log(await serverMain());
+    break;
+  case 'go':
+    for (const program of programs) console.log(await goBinary(program));
+    break;
+  case 'releases':
+    for (const commit of RELEASES) console.log(await builtRelease(commit));
+    break;
+  case 'sqlite':
+    console.log(await nodeBinary(22), await nodeBinary(24), await sqliteDriverDir());
+    break;
+  default:
+    throw new RangeError('name what to prepare: build, go, releases or sqlite');
+}

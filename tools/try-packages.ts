@@ -1,5 +1,5 @@
 /**
- * Tries all packages as a user would: installs the tarballs in packs/ with npm into an empty folder.
+ * Tries all packages as a user would: installs the tarballs in packs/ with npm into an empty folder. Needs root on Linux.
  *
  *   tsx tools/try-packages.ts [package ...]
  *
@@ -21,8 +21,11 @@ const run = promisify(execFile);
 const root = fileURLToPath(new URL('..', import.meta.url));
 /** How long a program runs. One that goes on gets a SIGTERM, and has to end well. */
 const PROGRAM_LIMIT_MS = 20_000;
-/** How long a command runs. A server that still runs then is well. */
+/** How long a command runs. A server that is still running at the limit passes. */
 const COMMAND_LIMIT_MS = 15_000;
+/** Examples mostly wait for these limits. They use the same ports, so each gets a network namespace. */
+const CONCURRENCY = 3;
+const ISOLATED = join(root, 'tools/isolated.sh');
 
 /** What the guides and `smoke.mjs` use beside our packages. */
 const LIBRARIES = [
@@ -104,7 +107,7 @@ async function runProgram(folder: string, { name, language, code }: Example): Pr
   const source = `${name}.m${language}`;
   await writeFile(join(folder, source), code);
   if (language === 'ts') await compile(folder, source);
-  await run(execPath, [`${name}.mjs`], { cwd: folder, timeout: PROGRAM_LIMIT_MS });
+  await run(ISOLATED, [execPath, `${name}.mjs`], { cwd: folder, timeout: PROGRAM_LIMIT_MS });
 }
 
 /** Also checks the types of our packages, without those of Node.js. @throws when something is wrong with them */
@@ -122,7 +125,11 @@ async function compile(folder: string, source: string): Promise<void> {
 /** @throws when the commands fail before they are stopped */
 async function runCommands(folder: string, { code }: Example): Promise<void> {
   // A group of its own, so that the signal reaches what npx has started.
-  const shell = spawn('sh', ['-ec', code], { cwd: folder, detached: true, stdio: 'pipe' });
+  const shell = spawn(ISOLATED, ['sh', '-ec', code], {
+    cwd: folder,
+    detached: true,
+    stdio: 'pipe',
+  });
   let said = '';
   for (const output of [shell.stdout, shell.stderr]) output.on('data', (text) => (said += text));
   let isStopped = false;
@@ -164,10 +171,14 @@ try {
   const manual = argv.length === 2 ? await guides() : [];
   const commands = [...texts, ...manual].flatMap(({ text }) => commandsOf(text));
   await install(folder, [...commands.flatMap(installedBy), ...LIBRARIES]);
-  for (const example of [...texts, ...manual].flatMap(examplesOf)) {
-    const work = (example.language === 'sh' ? runCommands : runProgram)(folder, example);
-    await attempt(example.name, work);
-  }
+  const queue = [...texts, ...manual].flatMap(examplesOf).values();
+  const worker = async (): Promise<void> => {
+    for (const example of queue) {
+      const work = (example.language === 'sh' ? runCommands : runProgram)(folder, example);
+      await attempt(example.name, work);
+    }
+  };
+  await Promise.all(Array.from({ length: CONCURRENCY }, worker));
   if (argv.length === 2) {
     const tests = [...RUNTIMES].map(([runtime, command]) =>
       attempt(runtime, smokeTest(folder, runtime, command)),

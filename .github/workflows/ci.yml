@@ -13,9 +13,26 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  ci:
+  parts:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - id: list
+        run: echo "names=$(.ci/run parts | jq --raw-input --null-input --compact-output '[inputs]')" >>"$GITHUB_OUTPUT"
+
+  full:
+    name: ${{ matrix.part }}
+    needs: parts
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.parts.outputs.names) }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
     container:
       image: node:20-bookworm
       # The interop tests create network namespaces.
@@ -30,11 +47,13 @@ jobs:
         with:
           go-version: "1.26"
           cache-dependency-path: interop/go/go.sum
-      # For the programs of the Kubernetes node.
       - uses: mamba-org/setup-micromamba@v2
+        if: matrix.part == 'kubernetes'
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - name: Own the checkout, so that git accepts it
         run: chown -R "$(id -u)" .
-      - run: .ci/run
+      - run: .ci/run full "$PART"
+        env:
+          PART: ${{ matrix.part }}

@@ -99,9 +99,11 @@ async function build(program: GoProgram): Promise<string> {
     program === 'peer-current'
       ? ['-modfile=current.mod', '-tags=current', './cmd/peer']
       : [`./cmd/${program}`];
+  // With the commit stamped in, each commit would link every program again.
+  const flags = ['-trimpath', '-buildvcs=false', '-o', path];
   const isModule = program === 'hashicorp' || program === 'coredns';
-  if (isModule) await go(['build', '-C', program, '-trimpath', '-o', path]);
-  else await go(['build', '-trimpath', '-o', path, ...source]);
+  if (isModule) await go(['build', '-C', program, ...flags]);
+  else await go(['build', ...flags, ...source]);
   return path;
 }
 

@@ -1,15 +1,22 @@
 import { existsSync } from 'node:fs';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MachineLock } from './machine-lock.ts';
 import { BUILD_DIR } from './paths.ts';
 import { runCommand } from './run-command.ts';
 
-/** The newest Node of a major version. From 22 on it has `node:sqlite`. */
+/** The newest Node of a major version. From 22 on it has `node:sqlite`. Only the first call needs a network. */
 export async function nodeBinary(major: number): Promise<string> {
+  const link = join(BUILD_DIR, `node-${major}`);
+  await using _lock = await MachineLock.take(link);
+  if (existsSync(link)) return await realpath(link);
   const argv = ['npx', '--yes', '--prefer-offline', '-p', `node@${major}`, '--', 'node'];
   await mkdir(BUILD_DIR, { recursive: true });
-  return (await runCommand([...argv, '--print', 'process.execPath'], BUILD_DIR)).trim();
+  const binary = (await runCommand([...argv, '--print', 'process.execPath'], BUILD_DIR)).trim();
+  // The link dangles after npm's cache has been cleared.
+  await rm(link, { force: true });
+  await symlink(binary, link);
+  return binary;
 }
 
 /** A folder in which programs find better-sqlite3. Without optimisation it compiles in a fraction of the time. */
