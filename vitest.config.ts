@@ -1,5 +1,7 @@
 import { defaultExclude, defineConfig } from 'vitest/config';
 
+import { UNIT } from './tools/vitest.package.mjs';
+
 const conditions = ['@ml/source'];
 /**
  * For tests with real processes. They cannot be seeded: gossip picks its peers at random, and the machine can stall. So a
@@ -7,7 +9,7 @@ const conditions = ['@ml/source'];
  */
 const REAL = { testTimeout: 60_000, hookTimeout: 180_000, retry: 1 };
 /** For those that also build or install. */
-const SLOW = { ...REAL, testTimeout: 900_000, hookTimeout: 900_000 };
+const SLOW = { ...REAL, testTimeout: 600_000, hookTimeout: 600_000 };
 const INTEROP = { ...REAL, globalSetup: 'interop/harness/global-setup.ts' };
 const BROWSER = 'interop/browser/*.interop.ts';
 
@@ -20,9 +22,10 @@ export default defineConfig({
   // Workspace imports resolve to src, so tests need no build.
   ssr: { resolve: { conditions } },
   test: {
-    reporters: ['default', './tools/plain-summary-reporter.ts'],
+    // CI takes silence for a hang, and the default reporter prints only when a file ends.
+    reporters: [process.env['CI'] ? 'verbose' : 'default', './tools/plain-summary-reporter.ts'],
     projects: [
-      // The limits catch what hangs, on a machine that does other things too; no test measures time.
+      // With the files named *.slow.test.ts, which `npm test` leaves out.
       project(
         'unit',
         [
@@ -30,19 +33,10 @@ export default defineConfig({
           'interop/**/test/*.test.ts',
           'tools/test/**/*.test.ts',
         ],
-        {
-          testTimeout: 30_000,
-          // Test files share one module cache, as no test changes global state. That halves the time of `npm test`.
-          isolate: false,
-        },
+        UNIT,
       ),
       // Whole clusters over minutes or hours of virtual time: too long for `npm test`.
-      project('simulation', ['{packages,apps}/*/test/**/*.simulation.ts'], {
-        // CI runs them at the lowest priority, where the wall-clock time of a test depends on the other steps. So only
-        // the time that all of CI may take counts as a hang.
-        testTimeout: 3_000_000,
-        isolate: false,
-      }),
+      project('simulation', ['{packages,apps}/*/test/**/*.simulation.ts'], { ...UNIT, testTimeout: 600_000 }),
       project('examples', ['examples/*/test/**/*.test.ts'], { testTimeout: 30_000 }),
       project('interop', ['interop/**/*.interop.ts'], {
         ...INTEROP,

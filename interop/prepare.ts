@@ -1,4 +1,4 @@
-// prepare.ts build|go|releases|sqlite: builds or downloads what the interop tests start, so that they need no network.
+// prepare.ts server|go|releases|sqlite: builds or downloads what the interop tests start, so that they need no network.
 import { type GoProgram, goBinary, serverMain } from './harness/build.ts';
 import { builtRelease, RELEASES } from './harness/releases.ts';
 import { nodeBinary, sqliteDriverDir } from './harness/sqlite.ts';
@@ -16,7 +16,7 @@ const programs: readonly GoProgram[] = [
 ];
 
 switch (process.argv[2]) {
-  case 'build':
+  case 'server':
     console.log(await serverMain());
     break;
   case 'go':
@@ -29,5 +29,5 @@ switch (process.argv[2]) {
     console.log(await nodeBinary(22), await nodeBinary(24), await sqliteDriverDir());
     break;
   default:
-    throw new RangeError('name what to prepare: build, go, releases or sqlite');
+    throw new RangeError('name what to prepare: server, go, releases or sqlite');
 }
