@@ -29,7 +29,7 @@ overrides:
   '@keyv/test-suite>sqlite3': '-'
   '@keyv/test-suite>@vitest/coverage-v8': '-'
 
-pnpmfileChecksum: sha256-7Y41fXWsve3FlDls4YQ45C9Q4pNUPkLPyBwq5TWjUKM=
+pnpmfileChecksum: sha256-L/ln+SICrRjAvNI0wKlOYc+ewBTVHqUMb3jjzNOlFRQ=
 
 importers:
 
@@ -54,7 +54,7 @@ importers:
         specifier: workspace:*
         version: link:apps/sim
       '@types/node':
-        specifier: ^20.19.0
+        specifier: 'catalog:'
         version: 20.19.43
       knip:
         specifier: 6.56.0
@@ -72,13 +72,13 @@ importers:
         specifier: 2.11.11
         version: 2.11.11
       typescript:
-        specifier: 7.0.2
+        specifier: 'catalog:'
         version: 7.0.2
       vitepress:
         specifier: 1.6.4
         version: 1.6.4(@algolia/client-search@5.67.0)(@types/node@20.19.43)(lightningcss@1.33.0)(postcss@8.5.33)(search-insights@2.17.3)(typescript@7.0.2)
       vitest:
-        specifier: 4.1.12
+        specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
       vue:
         specifier: 3.5.47
@@ -1166,6 +1166,54 @@ importers:
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
+
+  tools:
+    devDependencies:
+      '@arethetypeswrong/cli':
+        specifier: 0.18.5
+        version: 0.18.5
+      '@biomejs/biome':
+        specifier: 2.6.8
+        version: 2.6.8
+      '@changesets/cli':
+        specifier: 2.31.1
+        version: 2.31.1(@types/node@20.19.43)
+      '@microsoft/api-extractor':
+        specifier: 7.61.0
+        version: 7.61.0(@types/node@20.19.43)
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      knip:
+        specifier: 6.56.0
+        version: 6.56.0
+      publint:
+        specifier: 0.3.25
+        version: 0.3.25
+      rolldown:
+        specifier: 1.2.19
+        version: 1.2.19
+      tsx:
+        specifier: 4.23.15
+        version: 4.23.15
+      turbo:
+        specifier: 2.11.11
+        version: 2.11.11
+      typescript:
+        specifier: 'catalog:'
+        version: 7.0.2
+      vitepress:
+        specifier: 1.6.4
+        version: 1.6.4(@algolia/client-search@5.67.0)(@types/node@20.19.43)(lightningcss@1.33.0)(postcss@8.5.33)(search-insights@2.17.3)(typescript@7.0.2)
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
+      vue:
+        specifier: 3.5.47
+        version: 3.5.47(typescript@7.0.2)
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
 
 packages:
 

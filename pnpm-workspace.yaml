@@ -3,6 +3,7 @@ packages:
   - apps/*
   - interop
   - bench
+  - tools
   - examples/*
   # Next.js is large, so that example has a lockfile of its own.
   - "!examples/nextjs"

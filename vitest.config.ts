@@ -1,6 +1,6 @@
 import { defaultExclude, defineConfig } from 'vitest/config';
 
-import { UNIT } from './tools/vitest.package.mjs';
+import { UNIT } from './tools/vitest.package.ts';
 
 const conditions = ['@ml/source'];
 /**

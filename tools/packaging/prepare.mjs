@@ -2,6 +2,8 @@
 import { execSync } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 
+import { PNPM, PUBLISHED } from './pnpm.mjs';
+
 // pnpm has installed here: this is a development checkout, or the clone has been prepared already.
 if (existsSync('node_modules/.pnpm')) process.exit(0);
 
@@ -18,9 +20,9 @@ delete process.env.npm_config_force;
 
 rmSync('node_modules', { recursive: true, force: true });
 for (const command of [
-  'install --frozen-lockfile --prefer-offline --prod=false',
-  'run build',
+  `install --frozen-lockfile --prefer-offline --prod=false --filter=. ${PUBLISHED}`,
+  `run build ${PUBLISHED}`,
   'exec tsx tools/packaging/bundle.ts',
 ]) {
-  execSync(`npx --yes pnpm@10 ${command}`, { stdio: 'inherit' });
+  execSync(`${PNPM} ${command}`, { stdio: 'inherit' });
 }

@@ -37,11 +37,5 @@ export function syncedRootManifest(checkout: string): Manifest {
     ...root,
     version: packages[0]?.manifest.version ?? root.version,
     dependencies: Object.fromEntries([...ranges].sort(([a], [b]) => a.localeCompare(b, 'en'))),
-    devDependencies: Object.fromEntries(
-      Object.entries(root.devDependencies ?? {}).map(([name, range]) => [
-        name,
-        catalog[name] ?? range,
-      ]),
-    ),
   };
 }

@@ -3,6 +3,7 @@ import { rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 
 import { buildCommonJs } from './commonjs.ts';
+import { PNPM, PUBLISHED } from './pnpm.mjs';
 import { editReadme, standaloneReadme } from './readme-links.ts';
 import { type Manifest, packagesOf, ROOT, readManifest } from './workspace.ts';
 
@@ -22,7 +23,7 @@ export async function pack({ portable }: { readonly portable: boolean }): Promis
   for (const one of packagesOf(ROOT)) await buildCommonJs(one);
   rmSync(PACKS, { recursive: true, force: true });
   execSync(
-    'npx --yes pnpm@10 --recursive --filter "./packages/*" --filter "./apps/*" pack --pack-destination packs',
+    `${PNPM} --recursive ${PUBLISHED} pack --pack-destination packs`,
     {
       cwd: ROOT,
       env: { ...process.env, ML_LINK_TARBALLS: portable ? '' : '1' },

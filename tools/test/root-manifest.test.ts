@@ -9,8 +9,11 @@ test('the root lists what an install from git needs', () => {
 });
 
 test('the root has no range that npm cannot read', () => {
-  const { dependencies, devDependencies } = readManifest(ROOT);
-  expect(JSON.stringify([dependencies, devDependencies])).not.toMatch(/workspace:|catalog:/);
+  expect(JSON.stringify(readManifest(ROOT).dependencies)).not.toMatch(/workspace:|catalog:/);
+});
+
+test('the root lists no tool, which an install from git would resolve without the lockfile', () => {
+  expect(readManifest(ROOT).devDependencies, 'move them to tools/package.json').toBeUndefined();
 });
 
 test('every package has the version of the root, and its changelog begins with it', () => {
