@@ -6,6 +6,7 @@ export const UNIT = {
   testTimeout: 30_000,
   // Test files share one module cache, as no test changes global state. That halves their time.
   isolate: false,
+  setupFiles: [join(import.meta.dirname, 'vitest.setup.ts')],
   // Virtual clusters allocate fast. A larger young generation saves most of the collections.
   execArgv: ['--max-semi-space-size=64', '--min-semi-space-size=64'],
 };
