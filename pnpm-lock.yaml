@@ -313,6 +313,9 @@ importers:
       '@ml/transport':
         specifier: workspace:*
         version: link:../packages/transport
+      '@ml/wire':
+        specifier: workspace:*
+        version: link:../packages/wire
       '@socket.io/redis-adapter':
         specifier: 8.3.0
         version: 8.3.0(socket.io-adapter@2.5.9)
@@ -334,6 +337,9 @@ importers:
       pg:
         specifier: 8.23.1
         version: 8.23.1
+      protobufjs:
+        specifier: 'catalog:'
+        version: 8.8.1
       rate-limit-redis:
         specifier: 4.2.2
         version: 4.2.2(express-rate-limit@8.7.6(express@5.3.0))

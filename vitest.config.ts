@@ -36,7 +36,10 @@ export default defineConfig({
         UNIT,
       ),
       // Whole clusters over minutes or hours of virtual time: too long for `npm test`.
-      project('simulation', ['{packages,apps}/*/test/**/*.simulation.ts'], { ...UNIT, testTimeout: 600_000 }),
+      project('simulation', ['{packages,apps}/*/test/**/*.simulation.ts'], {
+        ...UNIT,
+        testTimeout: 600_000,
+      }),
       project('examples', ['examples/*/test/**/*.test.ts'], { testTimeout: 30_000 }),
       project('interop', ['interop/**/*.interop.ts'], {
         ...INTEROP,

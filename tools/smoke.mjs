@@ -14,7 +14,7 @@ for (const name of readdirSync('node_modules/@ml')) {
   const { exports = {} } = JSON.parse(
     readFileSync(`node_modules/@ml/${name}/package.json`, 'utf8'),
   );
-  for (const subpath of Object.keys(exports)) {
+  for (const subpath of Object.keys(exports).filter((key) => key !== './proto/*')) {
     const specifier = `@ml/${name}${subpath.slice(1)}`;
     const required = require(specifier);
     for (const [key, value] of Object.entries(await import(specifier))) {

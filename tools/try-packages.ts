@@ -34,6 +34,7 @@ const LIBRARIES = [
   'express-session',
   'keyv',
   'node-cron',
+  'protobufjs',
   'rate-limiter-flexible',
   'socket.io',
   'socket.io-adapter',

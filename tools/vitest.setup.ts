@@ -3,7 +3,9 @@ import { expect } from 'vitest';
 /** Vitest compares bytes one by one, which takes seconds for a large message. Unequal ones are still left to it. */
 function sameBytes(a: unknown, b: unknown): true | undefined {
   const areBytes = a instanceof Uint8Array && b instanceof Uint8Array;
-  return areBytes && a.constructor === b.constructor && Buffer.compare(a, b) === 0 ? true : undefined;
+  return areBytes && a.constructor === b.constructor && Buffer.compare(a, b) === 0
+    ? true
+    : undefined;
 }
 
 // A worker runs this file again before each of its test files, and would collect a tester each time.

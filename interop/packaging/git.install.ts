@@ -11,7 +11,8 @@ test('npm installs the libraries and both programs from a git URL', async () => 
   const commit = await runCommand(['git', 'rev-parse', 'HEAD'], REPOSITORY_DIR);
   await run('npm', 'install', `git+${pathToFileURL(REPOSITORY_DIR)}#${commit.trim()}`);
   // A later install must keep the links.
-  await run('npm', 'install', 'node-cron@4.6.0');
+  await run('npm', 'install', 'node-cron@4.6.0', 'protobufjs@8.8.1');
+  expect(await run('node', 'schemas.cjs')).toBe('.memberlist.KeyValuePair .ring.Desc\n');
   expect(await run('node', 'main.mjs')).toBe('Hello Ada\n');
   expect(await run('node_modules/.bin/ml-server', '-version')).toContain('revision');
   expect(await run('node_modules/.bin/ml-sim', 'list')).toContain('steady');

@@ -2,7 +2,7 @@
 import { execSync } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 
-import { PNPM, PUBLISHED } from './pnpm.mjs';
+import { PNPM, PUBLISHED } from './pnpm.mjs.mts';
 
 // pnpm has installed here: this is a development checkout, or the clone has been prepared already.
 if (existsSync('node_modules/.pnpm')) process.exit(0);

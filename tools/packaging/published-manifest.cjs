@@ -25,9 +25,10 @@ function entryPoints({ exports, files }) {
     .map(([subpath, { types }]) => [subpath.slice(2), [commonJs(types)]]);
   return {
     files: [...files, 'cjs'],
-    exports: Object.fromEntries(
-      subpaths.map(([subpath, targets]) => [subpath, conditions(targets)]),
-    ),
+    exports: {
+      ...Object.fromEntries(subpaths.map(([subpath, targets]) => [subpath, conditions(targets)])),
+      ...(files.includes('proto') && { './proto/*': './proto/*' }),
+    },
     // For TypeScript's `node10` resolution, which ignores `exports`.
     ...(main && { main: commonJs(main.default), types: commonJs(main.types) }),
     typesVersions: { '*': Object.fromEntries(typesBySubpath) },

@@ -11,7 +11,7 @@ import {
 import { fromHex, toHex, utf8 } from '../support/bytes.ts';
 import { vector } from '../support/vectors.ts';
 
-const proto = readFileSync(new URL('../../src/codecs/kv.proto', import.meta.url), 'utf8');
+const proto = readFileSync(new URL('../../proto/kv.proto', import.meta.url), 'utf8');
 /** The message in a general protobuf library, from the `.proto` file. */
 const oracle = protobuf.parse(proto).root.lookupType('memberlist.KeyValuePair');
 

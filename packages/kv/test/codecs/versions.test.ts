@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url';
 import { snappyDecode, snappyEncode } from '@ml/wire';
 import protobuf from 'protobufjs';
 import { describe, expect, test } from 'vitest';
@@ -9,13 +10,8 @@ import { fromHex, toHex } from '../support/bytes.ts';
 import { vectorFile } from '../support/vectors.ts';
 
 const oracle = protobuf
-  .parse(
-    `syntax = "proto3";
-     message InstanceVersion { string ID = 1; string addr = 2; int64 Timestamp = 3; uint64 QuerierAPI = 4; bool left = 5; }
-     message Versions { map<string, InstanceVersion> instances = 1; }`,
-    { keepCase: true },
-  )
-  .root.lookupType('Versions');
+  .loadSync(fileURLToPath(new URL('../../proto/pyroscope.proto', import.meta.url)))
+  .lookupType('Versions');
 
 const instance: InstanceVersion = {
   id: 'a',

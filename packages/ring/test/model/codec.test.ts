@@ -273,7 +273,7 @@ describe('the codec', () => {
 });
 
 describe('protobufjs as the oracle', () => {
-  const root = protobuf.loadSync(new URL('../../src/model/ring.proto', import.meta.url).pathname);
+  const root = protobuf.loadSync(new URL('../../proto/ring.proto', import.meta.url).pathname);
   const type = root.lookupType('ring.Desc');
 
   test('it reads what we write', () => {

@@ -15,7 +15,7 @@ const read = (hex: string): PartitionRingDesc =>
 const write = (ring: PartitionRingDesc): Uint8Array =>
   snappyDecode(partitionRingCodec.encode(ring), { maxBytes: 1e6 });
 const schema = await protobuf.load(
-  new URL('../../src/partition/partition-ring.proto', import.meta.url).pathname,
+  new URL('../../proto/partition-ring.proto', import.meta.url).pathname,
 );
 const oracle = schema.lookupType('ring.PartitionRingDesc');
 
