@@ -3,7 +3,6 @@ import { rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 
 import { buildCommonJs } from './commonjs.ts';
-import { PNPM, PUBLISHED } from './pnpm.mjs.mts';
 import { editReadme, standaloneReadme } from './readme-links.ts';
 import { type Manifest, packagesOf, ROOT, readManifest } from './workspace.ts';
 
@@ -22,11 +21,15 @@ export function tarballOf({ name, version }: Manifest): string {
 export async function pack({ portable }: { readonly portable: boolean }): Promise<void> {
   for (const one of packagesOf(ROOT)) await buildCommonJs(one);
   rmSync(PACKS, { recursive: true, force: true });
-  execSync(`${PNPM} --recursive ${PUBLISHED} pack --pack-destination packs`, {
-    cwd: ROOT,
-    env: { ...process.env, ML_LINK_TARBALLS: portable ? '' : '1' },
-    encoding: 'utf8',
-  });
+  const [pnpm] = readManifest(ROOT).packageManager?.split('+') ?? ['pnpm'];
+  execSync(
+    `npx --yes ${pnpm} --recursive --filter "./packages/*" --filter "./apps/*" pack --pack-destination packs`,
+    {
+      cwd: ROOT,
+      env: { ...process.env, ML_LINK_TARBALLS: portable ? '' : '1' },
+      encoding: 'utf8',
+    },
+  );
   const host = readManifest(ROOT).repository?.url.replace(/^git\+|\.git$/g, '');
   for (const { folder, manifest } of packagesOf(ROOT)) {
     const path = relative(ROOT, folder).replaceAll('\\', '/');

@@ -19,6 +19,7 @@ export interface Conditions {
 export interface Manifest {
   readonly name: string;
   readonly version: string;
+  readonly packageManager?: string;
   readonly repository?: { readonly url: string };
   readonly files: readonly string[];
   readonly bin?: Readonly<Record<string, string>>;

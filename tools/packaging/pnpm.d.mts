@@ -1,2 +1,0 @@
-export const PNPM: string;
-export const PUBLISHED: string;
