@@ -61,6 +61,10 @@ export interface DialOptions {
   readonly type?: 'gossip' | 'messages';
   /** 0: no limit. */
   readonly timeoutMs: number;
+  /** Replaces `timeoutMs` once the TCP connection stands: the TLS handshake needs the other side's event loop. */
+  readonly handshakeTimeoutMs?: number;
+  /** Only tests whether the other side's kernel accepts: there is no TLS, and nothing may be written. Default false. */
+  readonly isProbe?: boolean;
   readonly signal?: AbortSignal;
 }
 
@@ -93,6 +97,11 @@ export interface Transport extends AsyncDisposable {
    * Transports without such connections omit this.
    */
   heardAt?(from: Address): number | undefined;
+  /**
+   * Evidence about a member that does not answer in time. `slow`: its event loop or ours lags, so it is not suspected.
+   * `undecided`: it may be suspected, but not declared dead yet. Transports without such evidence omit this.
+   */
+  liveness?(of: Address): 'slow' | 'undecided' | undefined;
   /** Opens a stream. @throws {DialError} if that fails or takes too long. */
   dial(to: Address, options: DialOptions): Promise<Stream>;
 }

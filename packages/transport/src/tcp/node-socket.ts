@@ -27,6 +27,7 @@ export class NodeTcpSocket implements TcpSocket {
     if (this.#tls) {
       socket.once('connect', () => {
         this.#connected = true;
+        this.#events?.onHandshake?.();
       });
     }
     if (opened !== undefined) {

@@ -15,9 +15,9 @@ export function nodeSockets(security: Security | undefined): TcpSockets {
   return {
     lingerMs: security === undefined ? 0 : TLS_LINGER_MS,
     listen: (at, events) => listen(at, events, security),
-    dial: (to) => {
+    dial: (to, isPlain) => {
       const options = { host: to.host, port: to.port, noDelay: true, allowHalfOpen: true };
-      const tls = security?.connectOptions(to);
+      const tls = isPlain ? undefined : security?.connectOptions(to);
       if (security === undefined || tls === undefined) {
         return new NodeTcpSocket(connect(options).setKeepAlive(true, KEEPALIVE_MS), to, {});
       }

@@ -9,6 +9,8 @@ export interface SocketFailure {
 
 /** What happens on a socket. No function is called while a call on the socket is running, and none after `onClose`. */
 export interface SocketEvents {
+  /** The TCP connection of a dialled socket stands, and its TLS handshake begins. */
+  onHandshake?(): void;
   /** A dialled socket is connected. With TLS the certificate of the peer has been checked. */
   onOpen?(): void;
   onData?(chunk: Uint8Array): void;
@@ -61,8 +63,8 @@ export interface TcpSockets {
   readonly lingerMs: number;
   /** @throws {BindError} if the address cannot be listened on. */
   listen(at: Address, events: ListenerEvents): Promise<TcpListener>;
-  /** Starts to connect to an IP. Success and failure are told as events. */
-  dial(to: Address): TcpSocket;
+  /** Starts to connect to an IP. Success and failure are told as events. `isPlain`: without TLS. */
+  dial(to: Address, isPlain?: boolean): TcpSocket;
   /** Frees what the sockets share. Open sockets are not closed. */
   close(): void;
 }

@@ -187,7 +187,8 @@ class TcpTransport implements Transport {
     sockets.close();
   }
 
-  async #dial(to: Address, { type = 'gossip', timeoutMs, signal }: DialOptions): Promise<Stream> {
+  async #dial(to: Address, options: DialOptions): Promise<Stream> {
+    const { type = 'gossip', timeoutMs, handshakeTimeoutMs, isProbe, signal } = options;
     const { runtime, sockets } = this.#parts;
     const target = formatAddress(to);
     if (this.#closed !== undefined) throw new DialError('closed', 'the transport is closed');
@@ -200,17 +201,24 @@ class TcpTransport implements Transport {
       throw new DialError('invalid', `HashiCorp's network has no streams of type ${type}`);
     }
     const opened = new Deferred<Stream>();
-    const socket = sockets.dial(to);
+    const socket = sockets.dial(to, isProbe);
     const giveUp = (error: unknown): void => {
       opened.reject(error);
       socket.destroy();
     };
-    using _limit =
-      timeoutMs > 0
-        ? runtime.timers.after(timeoutMs, () =>
-            giveUp(new DialError('timeout', `${target} did not answer within ${timeoutMs} ms`)),
-          )
-        : undefined;
+    let limit: Disposable | undefined;
+    const limitTo = (ms: number): void => {
+      const expire = (): void =>
+        giveUp(new DialError('timeout', `${target} did not answer within ${ms} ms`));
+      limit?.[Symbol.dispose]();
+      if (!(ms > 0)) return;
+      limit = runtime.timers.after(ms, () => {
+        // After a blocked event loop, timers run before the connection that was made meanwhile is reported.
+        limit = runtime.timers.after(0, expire);
+      });
+    };
+    limitTo(timeoutMs);
+    using _limit = { [Symbol.dispose]: () => limitTo(0) };
     using _aborted = onAbort(signal, (aborted) =>
       giveUp(abortReason(aborted, `dialling ${target}`)),
     );
@@ -218,7 +226,10 @@ class TcpTransport implements Transport {
       giveUp(new DialError('closed', 'the transport is closed')),
     );
     socket.attach({
-      onOpen: () => opened.resolve(this.#openStream(socket, prefix)),
+      onHandshake: () => {
+        if (handshakeTimeoutMs !== undefined) limitTo(handshakeTimeoutMs);
+      },
+      onOpen: () => opened.resolve(this.#openStream(socket, isProbe ? undefined : prefix)),
       onClose: (failure) => {
         const text =
           failure?.reason === 'refused'
