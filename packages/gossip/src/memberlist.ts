@@ -122,6 +122,7 @@ export async function createMemberlist(options: MemberlistOptions): Promise<Memb
     metrics,
     delegates: options,
     heardAt: (from) => transport.heardAt?.(from),
+    liveness: (of) => transport.liveness?.(of),
     pool,
   });
   gauges = core;

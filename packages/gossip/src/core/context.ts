@@ -1,5 +1,5 @@
 import type { LimitedLog, Random } from '@ml/runtime';
-import type { Address } from '@ml/transport';
+import type { Address, Transport } from '@ml/transport';
 import type { GossipConfig } from '../config.ts';
 import type { Delegates } from '../delegate.ts';
 import type { MemberEvent } from '../events.ts';
@@ -46,6 +46,7 @@ export interface CoreContext {
   readonly delegates: Delegates;
   /** When the transport last heard the program at this address. */
   readonly heardAt: (from: Address) => number | undefined;
+  readonly liveness: NonNullable<Transport['liveness']>;
   readonly maxPacketBytes: number;
   /** Packets are UDP datagrams, which a path can drop for their size. */
   readonly hasDatagrams: boolean;

@@ -51,6 +51,8 @@ export interface GossipCoreOptions {
   readonly delegates?: Delegates;
   /** When the transport last heard the program at this address. Default: never. */
   readonly heardAt?: (from: Address) => number | undefined;
+  /** As `Transport.liveness`. Default: no evidence. */
+  readonly liveness?: (of: Address) => 'slow' | 'undecided' | undefined;
   readonly pool?: MemberPool | undefined;
 }
 
@@ -360,6 +362,7 @@ export class GossipCore {
       wireLimits: wireLimitsOf(config.limits),
       delegates: options.delegates ?? {},
       heardAt: options.heardAt ?? (() => undefined),
+      liveness: options.liveness ?? (() => undefined),
       maxPacketBytes: options.maxPacketBytes,
       hasDatagrams: options.hasDatagrams ?? false,
       random,

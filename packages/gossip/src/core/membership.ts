@@ -159,6 +159,11 @@ export class Membership {
     const entry = members.find(node);
     if (entry === undefined || this.#isForged(entry, message, 'accused')) return;
     if (judge(entry, message) !== 'replace') return;
+    if (from !== node && this.#context.liveness(entry.identity.address) !== undefined) {
+      // The accuser lacks this member's evidence. Following it would remove a member that is only busy, or holds a lease.
+      this.handleSuspect(now, { type: 'suspect', node, from, incarnation }, 'accused');
+      return;
+    }
     const suspicion = this.#markDead(now, entry, message);
     if (from === node) this.#tell({ type: 'left', member: memberOf(entry) });
     else this.#emitDeath(now, entry, suspicion, from);

@@ -225,7 +225,7 @@ export class Prober {
 
   /** Handles a probe that got no ack, direct or indirect. */
   #onDeadline(now: number, probe: Probe): void {
-    const { awareness, log } = this.#context;
+    const { awareness, log, liveness } = this.#context;
     if (probe.answeredOnStream) {
       if (this.#reachability.isSilentSince(probe.startedAt)) {
         // No member's packets arrive, so the fault is on this side.
@@ -237,7 +237,7 @@ export class Prober {
         );
       }
       awareness.change(-1);
-    } else {
+    } else if (liveness(probe.target.identity.address) !== 'slow') {
       // A missing nack means that this member itself may be the one that hears nothing. Lifeguard §IV-A
       awareness.change(
         probe.expectedNacks > 0 ? Math.max(0, probe.expectedNacks - probe.nacks) : 1,

@@ -3,6 +3,9 @@ import { type SuspicionPlan, suspicionPlan, suspicionTimeoutMs } from './formula
 import type { MemberEntry } from './member-table.ts';
 import type { TimerRow } from './timer-table.ts';
 
+/** How often a suspicion whose time is over looks whether the transport still holds it back. */
+const RECHECK_MS = 100;
+
 /** The suspicion of one member: who accuses it, and when it ends. */
 export class Suspicion {
   readonly plan: SuspicionPlan;
@@ -80,10 +83,14 @@ export class Suspicions {
     this.#notBefore = until;
   }
 
-  #run(entry: MemberEntry, suspicion: Suspicion): void {
+  #run(entry: MemberEntry, suspicion: Suspicion, at = this.#endOf(entry, suspicion)): void {
+    const { timers, liveness } = this.#context;
     this.end(entry);
-    const timer = this.#context.timers.set(this.#endOf(entry, suspicion), (now) => {
-      if (now < this.#endOf(entry, suspicion)) this.#extend(entry, suspicion);
+    const timer = timers.set(at, (now) => {
+      const evidence = liveness(entry.identity.address);
+      if (evidence !== 'slow' && now < this.#endOf(entry, suspicion))
+        this.#extend(entry, suspicion);
+      else if (evidence !== undefined) this.#run(entry, suspicion, now + RECHECK_MS);
       else this.#onTimeout(now, entry);
     });
     this.#running.set(entry, { suspicion, timer });

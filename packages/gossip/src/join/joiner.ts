@@ -7,6 +7,7 @@ import {
   TimeoutError,
   throwIfAborted,
   timeoutSignal,
+  untilAborted,
 } from '@ml/runtime';
 import { DialError } from '@ml/transport';
 import { retransmitLimit } from '../core/formulas.ts';
@@ -59,6 +60,11 @@ export interface JoinerOptions {
   readonly hasPeers?: () => boolean;
   /** How long a starting member that has peers waits for the remaining seeds. Default 2000. */
   readonly slowSeedMs?: number;
+  /**
+   * An address counts as silent after this time, but the exchange with it goes on, and later attempts wait for that one. A
+   * busy member would never finish an exchange that is started again and again. Default: an attempt lasts as its exchange.
+   */
+  readonly attemptLimitMs?: number | undefined;
   /** Called when an attempt to join has failed. Default: logs a warning. */
   readonly onAttemptFailed?: (error: unknown) => void;
 }
@@ -72,6 +78,8 @@ export class Joiner {
   readonly #options: JoinerOptions;
   /** The last error of each address. */
   readonly #failures = new BoundedMap<string, JoinFailure>(MAX_FAILURES);
+  /** With `attemptLimitMs`: the exchanges in progress, by address. */
+  readonly #exchanges = new Map<string, Promise<number>>();
 
   constructor(options: JoinerOptions) {
     this.#options = options;
@@ -228,10 +236,22 @@ export class Joiner {
     }
   }
 
+  async #attempt(address: string, wait: WaitOptions): Promise<number> {
+    const { join, runtime, attemptLimitMs: limitMs } = this.#options;
+    if (limitMs === undefined) return await join([address], wait);
+    const exchange =
+      this.#exchanges.get(address) ??
+      join([address], wait).finally(() => this.#exchanges.delete(address));
+    this.#exchanges.set(address, exchange);
+    const what = `a push/pull with ${address}`;
+    using limit = timeoutSignal(runtime, { limitMs, what });
+    return await untilAborted(exchange, limit.signal, what);
+  }
+
   async #joinOne(address: string, errors: unknown[], wait: WaitOptions): Promise<number> {
-    const { join, runtime } = this.#options;
+    const { runtime } = this.#options;
     try {
-      const reached = await join([address], wait);
+      const reached = await this.#attempt(address, wait);
       this.#failures.delete(address);
       return reached;
     } catch (thrown) {

@@ -41,6 +41,9 @@ import {
   statusOf,
 } from './status.ts';
 
+/** Two seconds to connect and two for the exchange, as in dskit. */
+const ATTEMPT_LIMIT_MS = 4000;
+
 /** Time between two log lines about the same problem with a value or a queue. */
 const LOG_INTERVAL_MS = 60_000;
 
@@ -147,6 +150,10 @@ export class MemberlistKv implements AsyncDisposable {
       join: (addresses, wait) => this.#requireMemberlist().join(addresses, wait),
       members: () => this.#memberlist?.members() ?? [],
       isEnough: () => options.startAfterFirstAnswer === true && !this.#isAlone,
+      attemptLimitMs:
+        options.startAfterFirstAnswer && !options.abortIfFastJoinFails
+          ? ATTEMPT_LIMIT_MS
+          : undefined,
       stoppedError: () => this.#lifecycle.closedError(),
       onRejoined: (addresses, reached) => this.#onEvent({ type: 'rejoined', addresses, reached }),
       onGivenUp: options.abortIfJoinFails ? (error) => void this.#fail(error) : undefined,
