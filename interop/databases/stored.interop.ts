@@ -145,7 +145,7 @@ describe('PostgreSQL', () => {
 
   test('a replica that was frozen reads what only the database has', async () => {
     const { options } = await database();
-    const writer = await readyReplica(options);
+    const writer = await readyReplica({ ...options, busyTimeoutMs: 1000 });
     const frozen = await readyReplica(options, [writer]);
     await useSessions(writer, async () => {
       frozen.process.pause();

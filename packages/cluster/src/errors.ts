@@ -50,6 +50,16 @@ export class QueueFullError extends MlError<'ML_CLUSTER_QUEUE_FULL'> {
   }
 }
 
+/** Too many calls wait already while a member is busy. Nothing was done. Retry later. */
+export class OverloadedError extends MlError<'ML_CLUSTER_OVERLOADED'> {
+  constructor(id: string, waiting: number) {
+    super(
+      'ML_CLUSTER_OVERLOADED',
+      `the member ${id} is busy, and ${waiting} calls wait already; retry later, or admit fewer requests at a time`,
+    );
+  }
+}
+
 /** A message's data cannot be sent: it contains a function or a cycle, is too large, or fails its topic's schema. */
 export class MessageDataError extends MlError<'ML_CLUSTER_MESSAGE_DATA'> {
   constructor(message: string, options?: ErrorOptions) {

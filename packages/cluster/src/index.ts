@@ -19,6 +19,7 @@ export {
   MapValueError,
   MemberGoneError,
   MessageDataError,
+  OverloadedError,
   QueueFullError,
   RemoteError,
 } from './errors.ts';

@@ -160,19 +160,21 @@ test('a pause of 1.5 s kills nobody', async () => {
   for (const seen of events) expect(seen).toEqual([]);
 });
 
-test('a frozen member is dead, comes back when it wakes, and refuses connections when it is killed', async () => {
+test('a frozen member is dead after 30 s, comes back when it wakes, and refuses connections when it is killed', async () => {
   const world = new World();
   const [a, b] = await world.start(['a', 'b', 'c']);
   const events = record(a.cluster);
   const frozen = b.freeze();
-  await world.runtime.runFor(20_000);
+  await world.runtime.runFor(30_000);
+  expect(events).toEqual([]);
+  await world.runtime.runFor(1500);
   expect(events).toEqual(['leave b dead']);
   frozen[Symbol.dispose]();
   await world.runtime.runFor(3000);
   expect(events).toEqual(['leave b dead', 'join b']);
   expect(b.cluster.members).toHaveLength(3);
   b.freeze();
-  await world.runtime.runFor(20_000);
+  await world.runtime.runFor(35_000);
   b.kill();
   await world.runtime.runFor(60_000);
   expect(events.slice(2)).toEqual(['leave b dead', 'leave b dead refused']);

@@ -208,7 +208,7 @@ test('messages that wait for a member that stays dead are counted as dropped', a
   const [b] = await world.start(['b']);
   b.freeze();
   for (let at = 0; at < 100; at += 1) a.cluster.broadcast('news', new Uint8Array(100_000));
-  await world.runtime.runFor(65_000);
+  await world.runtime.runFor(30_000 + 65_000);
   expect(metrics.value('ml_cluster_messages_dropped_total')).toBeGreaterThan(90);
   expect(a.log.lines).toContainEqual(
     expect.objectContaining({ message: expect.stringContaining('it is gone') }),

@@ -110,6 +110,15 @@ describe('an observer', () => {
     expect(reports[0]?.jobs).toMatchObject([{ job: 'backup', outcome: 'succeeded', dueUnixMs }]);
   });
 
+  test('waits for members that are all busy', async () => {
+    const world = new World();
+    const [a] = await world.start(['a'], shop);
+    const frozen = a.freeze();
+    world.runtime.timers.after(8000, () => frozen[Symbol.dispose]());
+    const { reports } = await world.runtime.settle(observer(world, '10.0.0.1').survey());
+    expect(reports[0]?.status.reasons.map(({ code }) => code)).toContain('busy');
+  });
+
   test('sees broken links and both sides of a partition, and forgets a member that left', async () => {
     const world = new World();
     const [a, b, c, d] = await world.start(['a', 'b', 'c', 'd'], shop);
@@ -132,7 +141,7 @@ describe('an observer', () => {
 
   test.each([
     ['10.0.0.1:7946', 'mail', /check that the label and the secret/],
-    ['10.9.9.9:7946', 'shop', /did not finish within 3000 ms|nobody listens/],
+    ['10.9.9.9:7946', 'shop', /did not answer within 3000 ms|nobody listens/],
     ['dns+nowhere.test:7946', 'shop', /no address/],
   ])('of %s with the label %s says why it gets no report', async (address, label, error) => {
     const world = new World();

@@ -1,11 +1,15 @@
-import type { Runtime, Timer } from '@ml/runtime';
+import type { Runtime } from '@ml/runtime';
 import { closeStream } from '@ml/transport';
+import { afterPoll } from '../members/event-loop.ts';
 import type { Dialled } from './dial.ts';
 import { bytesFrame, FRAME, joinFrames, valueFrame, weightOf } from './frames.ts';
+import type { Liveness } from './liveness.ts';
 import type { SendQueue } from './send-queue.ts';
 
 /** A connection is overdue when it has owed an acknowledgement for this long, which includes the receiver's delay. */
 const OVERDUE_MS = 1400;
+/** Between busy members, it gets so many turns more. */
+const OVERDUE_TURNS = 6;
 /**
  * How often a connection is checked. When a check has no answer until the next one, it is closed: firewalls forget
  * connections, and then nothing arrives and nothing fails.
@@ -13,6 +17,8 @@ const OVERDUE_MS = 1400;
 export const CHECK_INTERVAL_MS = 30_000;
 /** The same, when nothing was sent since the last check. Large clusters have many such connections. */
 const IDLE_CHECK_INTERVAL_MS = 4 * CHECK_INTERVAL_MS;
+/** What the socket may hold while the turns are long. */
+const BUSY_WRITING_BYTES = 1024 * 1024;
 
 const CHECK = bytesFrame(FRAME.check, new Uint8Array(0));
 
@@ -22,6 +28,7 @@ export interface ConnectionOptions {
   /** Identifies the numbering of `queue`. */
   readonly session: number;
   readonly runtime: Runtime;
+  readonly liveness: Liveness | undefined;
   /** It has become overdue, or the other side has closed it. */
   readonly onTrouble: () => void;
 }
@@ -34,14 +41,14 @@ export class Connection implements Disposable {
   /** Frames that have no number and are never resent. They overtake the queue. */
   #unnumbered: Uint8Array[] = [];
   #unnumberedBytes = 0;
-  /** The batch that is being written. 0: none. */
+  /** Of the batches that are being written. */
   #writingBytes = 0;
   #isScheduled: boolean = false;
   #isOpen: boolean = true;
   #isOverdue: boolean = false;
   /** Since when an answer is owed. */
   #owedSince: number | undefined;
-  #overdueTimer: Timer | undefined;
+  #overdueTimer: Disposable | undefined;
   #checkedAt: number;
   #isCheckAnswered: boolean = true;
   /** Whether something was sent since the last check. */
@@ -119,19 +126,21 @@ export class Connection implements Disposable {
   }
 
   #write(): void {
-    const { dialled, queue } = this.#options;
-    if (!this.#isOpen || this.#writingBytes > 0 || this.backlogBytes === 0) return;
+    const { dialled, queue, liveness } = this.#options;
+    // Node reports a TLS write at the end of the turn. Waiting for that saves system calls, but can cost a whole turn.
+    const maxWritingBytes = liveness?.hasLongTurns ? BUSY_WRITING_BYTES : 0;
+    if (!this.#isOpen || this.#writingBytes > maxWritingBytes || this.backlogBytes === 0) return;
     const batch = this.#unnumbered;
     this.#unnumbered = [];
     this.#unnumberedBytes = 0;
     queue.take(batch);
     if (batch.length === 0) return;
     const bytes = joinFrames(batch);
-    this.#writingBytes = bytes.length;
+    this.#writingBytes += bytes.length;
     this.#isUsed = true;
     dialled.stream.write(bytes).then(
       () => {
-        this.#writingBytes = 0;
+        this.#writingBytes -= bytes.length;
         if (this.#isOpen && !dialled.acknowledges) queue.acknowledge();
         this.#write();
       },
@@ -143,13 +152,14 @@ export class Connection implements Disposable {
 
   /** Never rejects. */
   async #read(): Promise<void> {
-    const { dialled, queue } = this.#options;
+    const { dialled, queue, liveness, runtime } = this.#options;
     try {
       for (;;) {
         const welcome = await dialled.welcomes.next();
         if (welcome.done === true || !this.#isOpen) break;
         const [, count] = welcome.value;
         if (Number.isSafeInteger(count)) queue.acknowledge(Number(count));
+        liveness?.onProgress(runtime.clock.now());
         this.#isCheckAnswered = true;
         this.#isOverdue = false;
         this.#owedSince = undefined;
@@ -170,15 +180,20 @@ export class Connection implements Disposable {
   }
 
   #watch(): void {
-    const { runtime, onTrouble } = this.#options;
+    const { runtime, liveness, onTrouble } = this.#options;
     this.#overdueTimer = undefined;
     if (this.#owedSince === undefined) return;
-    const leftMs = Math.ceil(this.#owedSince + OVERDUE_MS - runtime.clock.now());
+    const limitMs =
+      OVERDUE_MS + OVERDUE_TURNS * (liveness?.expectedLagMs(runtime.clock.now()) ?? 0);
+    const leftMs = Math.ceil(this.#owedSince + limitMs - runtime.clock.now());
     if (leftMs > 0) {
-      this.#overdueTimer = runtime.timers.after(leftMs, () => this.#watch());
+      this.#overdueTimer = afterPoll(runtime.timers, Math.min(leftMs, OVERDUE_MS), () =>
+        this.#watch(),
+      );
       return;
     }
     this.#isOverdue = true;
+    liveness?.onLate();
     onTrouble();
   }
 

@@ -1,5 +1,13 @@
 import { onAbort, type Runtime, TimeoutError } from '@ml/runtime';
-import { type Address, closeStream, DialError, type Stream, type Transport } from '@ml/transport';
+import {
+  type Address,
+  closeStream,
+  DialError,
+  type Stream,
+  type Transport,
+  type DialOptions as TransportDialOptions,
+} from '@ml/transport';
+import { BUSY_TIMEOUT_MS } from '../members/detector.ts';
 import type { DialResult, Endpoint } from '../members/endpoint.ts';
 import { FRAME, FrameReader, partsOf, valueFrame } from './frames.ts';
 import { type Handshake, handshakeFrame } from './handshake.ts';
@@ -15,6 +23,8 @@ export interface DialOptions {
   readonly signal: AbortSignal;
   /** Default {@link CONNECT_LIMIT_MS}. */
   readonly timeoutMs?: number;
+  /** For the answer to the handshake. Default: `timeoutMs`. With it, the TLS handshake waits for a busy member too. */
+  readonly answerLimit?: (onExpired: () => void) => Disposable;
   /** The member asks to be dialled once more, because it cannot dial this one. `isNew`: it never could. */
   readonly onReverse?: (isNew: boolean) => void;
 }
@@ -42,16 +52,29 @@ export class WrongMemberError extends TypeError {
 
 /** Connects to a member, directly or through `relay`. @throws when the member does not answer */
 export async function dial(options: DialOptions, relay?: Endpoint): Promise<Dialled> {
-  const { handshake, transport, runtime, signal, timeoutMs = CONNECT_LIMIT_MS } = options;
+  const {
+    handshake,
+    transport,
+    runtime,
+    signal,
+    answerLimit,
+    timeoutMs = CONNECT_LIMIT_MS,
+  } = options;
   const address = relay?.address ?? options.to;
-  const stream = await transport.dial(address, { type: 'messages', timeoutMs, signal });
+  const stream = await transport.dial(address, {
+    type: 'messages',
+    timeoutMs,
+    signal,
+    ...(answerLimit && { handshakeTimeoutMs: BUSY_TIMEOUT_MS }),
+  });
   const close = (): void => void closeStream(stream, runtime.log);
   using _closing = onAbort(signal, close);
   let isLate = false;
-  using _limit = runtime.timers.after(timeoutMs, () => {
+  const onExpired = (): void => {
     isLate = true;
     close();
-  });
+  };
+  using _limit = answerLimit?.(onExpired) ?? runtime.timers.after(timeoutMs, onExpired);
   const welcomes = welcomesOf(stream, options.onReverse);
   const exchange = async (frame: Uint8Array, wanted: string): Promise<readonly unknown[]> => {
     await stream.write(frame);
@@ -74,6 +97,13 @@ export async function dial(options: DialOptions, relay?: Endpoint): Promise<Dial
       ? new TimeoutError('waiting for the member to answer the handshake', timeoutMs)
       : error;
   }
+}
+
+/** A timeout that is long enough for a busy member applies only to its TLS handshake. Its kernel accepts at once. */
+export function withConnectLimit(options: TransportDialOptions): TransportDialOptions {
+  const { timeoutMs } = options;
+  if (timeoutMs < BUSY_TIMEOUT_MS) return options;
+  return { ...options, timeoutMs: CONNECT_LIMIT_MS, handshakeTimeoutMs: timeoutMs };
 }
 
 async function* welcomesOf(

@@ -1,4 +1,7 @@
-import { DialError } from '@ml/transport';
+import { Deferred } from '@ml/runtime';
+import { DialError, formatAddress } from '@ml/transport';
+import { BUSY_TIMEOUT_MS } from '../members/detector.ts';
+import { afterPoll } from '../members/event-loop.ts';
 import {
   CONNECT_LIMIT_MS,
   type DialOptions,
@@ -15,15 +18,38 @@ export type AddressProbe =
   | { readonly type: 'member'; readonly id: string }
   | { readonly type: 'vacant' | 'refused' | 'silent' };
 
+type IdentifyOptions = Omit<DialOptions, 'handshake'> & Omit<DialOptions['handshake'], 'to'>;
+
+/** By transport and address. Dialling a busy member again would only lengthen the queue of connections that it has to accept. */
+const overdue = new WeakMap<object, Map<string, Promise<AddressProbe>>>();
+
 /** Dials an address to learn which member of this cluster listens there. Never rejects. */
-export async function identify(
-  options: Omit<DialOptions, 'handshake'> & Omit<DialOptions['handshake'], 'to'>,
-): Promise<AddressProbe> {
+export async function identify(options: IdentifyOptions): Promise<AddressProbe> {
+  const { transport, runtime } = options;
+  const address = formatAddress(options.to);
+  const dials = overdue.get(transport) ?? new Map<string, Promise<AddressProbe>>();
+  overdue.set(transport, dials);
+  const answer = dials.get(address) ?? ask(options);
+  const result = new Deferred<AddressProbe>();
+  using _limit = afterPoll(runtime.timers, CONNECT_LIMIT_MS, () => {
+    dials.set(address, answer);
+    result.resolve({ type: 'silent' });
+  });
+  void answer.then((probe) => {
+    dials.delete(address);
+    result.resolve(probe);
+  });
+  return await result.promise;
+}
+
+async function ask(options: IdentifyOptions): Promise<AddressProbe> {
   const { label, from, to, runtime } = options;
   const startedAt = runtime.clock.now();
-  const error: unknown = await dial({ ...options, handshake: { label, from, to: NOBODY } }).catch(
-    (reason: unknown) => reason,
-  );
+  const error: unknown = await dial({
+    ...options,
+    handshake: { label, from, to: NOBODY },
+    answerLimit: (onExpired) => runtime.timers.after(BUSY_TIMEOUT_MS, onExpired),
+  }).catch((reason: unknown) => reason);
   if (error instanceof WrongMemberError) return { type: 'member', id: error.found };
   if (error instanceof DialError) {
     if (error.reason !== 'refused') return { type: 'silent' };

@@ -8,10 +8,13 @@ import {
   type TransportHandler,
 } from '@ml/transport';
 import type { DialResult, Endpoint } from '../members/endpoint.ts';
+import type { Lag, Load } from '../members/load.ts';
 import { CHECK_INTERVAL_MS } from './connection.ts';
+import { withConnectLimit } from './dial.ts';
 import { FRAME, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
 import { handshakeOf } from './handshake.ts';
 import { Incoming } from './incoming.ts';
+import { Liveness } from './liveness.ts';
 import { Outgoing, type SendOutcome } from './outgoing.ts';
 import { PeerLink } from './peer-link.ts';
 import { type Receipt, Receiver, welcomeFrame } from './receiver.ts';
@@ -51,6 +54,8 @@ export interface MessageTransportOptions {
    * cost more CPU time than all probes. Default false.
    */
   readonly isGossipOnly?: boolean;
+  /** Tells busy members from dead ones. Default: only gossip's probes decide. */
+  readonly overload?: { readonly load: Load; readonly busyTimeoutMs: number };
   /** For the queues of all members together. */
   readonly maxQueueBytes?: number;
   /** What an observer is told. Default: observers are turned away. */
@@ -74,6 +79,8 @@ export interface BrokenLink {
  */
 export class MessageTransport implements Transport {
   readonly #options: MessageTransportOptions;
+  /** For the timeouts of handshakes. */
+  readonly #progress: Runtime;
   readonly #log: LimitedLog;
   readonly #links = new Map<string, PeerLink>();
   readonly #byAddress = new Map<string, PeerLink>();
@@ -87,9 +94,11 @@ export class MessageTransport implements Transport {
   #checks: Timer | undefined;
 
   constructor(options: MessageTransportOptions) {
-    const { runtime, inner, label } = options;
+    const { runtime, inner, label, overload } = options;
+    const { clock, timers, random, log } = runtime;
+    this.#progress = { clock, random, log, timers: overload?.load.clock.timers ?? timers };
     this.#options = options;
-    this.#reversals = new Reversals(runtime, inner, label);
+    this.#reversals = new Reversals(this.#progress, inner, label);
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
   }
 
@@ -119,7 +128,8 @@ export class MessageTransport implements Transport {
     if (isGossipOnly || this.#isClosed) return;
     this.#checks = runtime.timers.every(CHECK_INTERVAL_MS, () => {
       const now = runtime.clock.now();
-      for (const { outgoing } of this.#links.values()) outgoing.connection?.checkRegularly(now);
+      for (const { outgoing, liveness } of this.#links.values())
+        if (liveness?.verdict(now) !== 'slow') outgoing.connection?.checkRegularly(now);
     });
   }
 
@@ -129,7 +139,8 @@ export class MessageTransport implements Transport {
   }
 
   async dial(to: Address, options: DialOptions): Promise<Stream> {
-    return await this.#options.inner.dial(to, options);
+    const { inner, overload } = this.#options;
+    return await inner.dial(to, overload ? withConnectLimit(options) : options);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -142,6 +153,31 @@ export class MessageTransport implements Transport {
 
   heardAt(from: Address): number | undefined {
     return this.#byAddress.get(formatAddress(from))?.heardAt;
+  }
+
+  liveness(of: Address): 'slow' | 'undecided' | undefined {
+    const now = this.#options.runtime.clock.now();
+    return this.#byAddress.get(formatAddress(of))?.liveness?.verdict(now);
+  }
+
+  livenessOf(name: string): Liveness | undefined {
+    return this.#links.get(name)?.liveness;
+  }
+
+  /** As {@link Outgoing.connectionNumber}. */
+  connectionNumber(name: string): number | undefined {
+    return this.#links.get(name)?.outgoing.connectionNumber;
+  }
+
+  /** The lag of each live member that is busy. */
+  get busyPeers(): ReadonlyMap<string, Lag> {
+    const now = this.#options.runtime.clock.now();
+    const busy = new Map<string, Lag>();
+    for (const { peer, liveness, outgoing } of this.#links.values()) {
+      const lag = liveness?.lag(now);
+      if (lag !== undefined && !outgoing.isDead) busy.set(peer.name, lag);
+    }
+    return busy;
   }
 
   /** The names of the members that take messages, including those that were declared dead a moment ago. */
@@ -179,7 +215,7 @@ export class MessageTransport implements Transport {
   connect(peer: Endpoint): void {
     const link = this.#connect(peer);
     link.isMember = true;
-    link.isSuspect = false;
+    this.suspect(peer.name, false);
     link.outgoing.revive();
     link.incoming?.closeAfter(undefined);
   }
@@ -188,6 +224,7 @@ export class MessageTransport implements Transport {
   suspect(name: string, isSuspect: boolean): void {
     const link = this.#links.get(name);
     if (link !== undefined) link.isSuspect = isSuspect;
+    link?.liveness?.setSuspect(isSuspect);
   }
 
   /** The member is dead for gossip, but its process may still run. */
@@ -195,6 +232,7 @@ export class MessageTransport implements Transport {
     const link = this.#links.get(name);
     if (link === undefined) return;
     link.outgoing.giveUp();
+    link.liveness?.[Symbol.dispose]();
     link.incoming?.[Symbol.dispose]();
     const gone = [...this.#links.values()].filter(({ outgoing }) => outgoing.isDead);
     const [first] = gone;
@@ -209,6 +247,7 @@ export class MessageTransport implements Transport {
     const address = formatAddress(link.peer.address);
     if (this.#byAddress.get(address) === link) this.#byAddress.delete(address);
     link.outgoing[Symbol.dispose]();
+    link.liveness?.[Symbol.dispose]();
     this.#reversals.abandon(name);
     link.incoming?.closeAfter(STRANGER_LIMIT_MS);
   }
@@ -225,7 +264,20 @@ export class MessageTransport implements Transport {
     // The member that had this address has probably ended, and dialling it proves that.
     this.#byAddress.get(address)?.outgoing.redial();
     const { inner, runtime, label, self, onReturned, onDropped, isGossipOnly } = this.#options;
+    const { overload } = this.#options;
+    const liveness =
+      overload &&
+      new Liveness({
+        runtime,
+        transport: inner,
+        address: peer.address,
+        loop: overload.load.loop,
+        busyTimeoutMs: overload.busyTimeoutMs,
+        hasHungUp: () => outgoing.connectionNumber === undefined && link.incoming === undefined,
+      });
     const outgoing: Outgoing = new Outgoing({
+      liveness,
+      progressTimers: this.#progress.timers,
       handshake: { label, to: peer.name, from: self() },
       to: peer.address,
       transport: inner,
@@ -242,7 +294,7 @@ export class MessageTransport implements Transport {
       onReturned: () => onReturned(peer),
       onDropped: (count) => onDropped(peer, count),
     });
-    const link = new PeerLink(peer, outgoing, runtime.clock, isGossipOnly === true);
+    const link: PeerLink = new PeerLink(peer, outgoing, runtime.clock, liveness);
     link.isMember = known?.isMember === true;
     this.#links.set(peer.name, link);
     this.#byAddress.set(address, link);
@@ -267,8 +319,7 @@ export class MessageTransport implements Transport {
 
   /** Receives what another member sends. Never rejects. */
   async #serve(stream: Stream): Promise<void> {
-    const { runtime } = this.#options;
-    const incoming = new Incoming(stream, runtime);
+    const incoming = new Incoming(stream, this.#progress);
     this.#incoming.add(incoming);
     incoming.closeAfter(HANDSHAKE_LIMIT_MS);
     let accepted: { readonly from: PeerLink; readonly receiver: Receiver } | undefined;

@@ -1,9 +1,10 @@
-import { Deferred, type LimitedLog, onAbort, type Timer } from '@ml/runtime';
+import { Deferred, type LimitedLog, onAbort, type Timer, type Timers } from '@ml/runtime';
 import { closeStream, formatAddress, type Stream } from '@ml/transport';
 import type { DialResult, Endpoint } from '../members/endpoint.ts';
 import { Connection } from './connection.ts';
 import { CONNECT_LIMIT_MS, type Dialled, type DialOptions, dial, dialResultOf } from './dial.ts';
 import { FRAME, typeOf } from './frames.ts';
+import type { Liveness } from './liveness.ts';
 import { SendQueue } from './send-queue.ts';
 
 /**
@@ -35,6 +36,9 @@ export type SendOutcome = 'sent' | 'gone' | 'full';
 export interface OutgoingOptions extends Omit<DialOptions, 'signal'> {
   readonly log: LimitedLog;
   readonly isGossipOnly?: boolean | undefined;
+  readonly liveness: Liveness | undefined;
+  /** For the timeouts that need the member's event loop. */
+  readonly progressTimers: Timers;
   /** As for `SendQueue`. */
   readonly hasRoom: (bytes: number) => boolean;
   /** The members that can be asked to relay. */
@@ -60,6 +64,7 @@ export class Outgoing implements Disposable {
   readonly #session: number;
   readonly #heldPackets: { readonly frame: Uint8Array; readonly at: number }[] = [];
   #connection: Connection | undefined;
+  #connections = 0;
   #relaying: Promise<void> | undefined;
   #wake = new Deferred<void>();
   #failures = 0;
@@ -74,7 +79,13 @@ export class Outgoing implements Disposable {
   #attempt: { readonly stop: AbortController; isSlow: boolean } | undefined;
 
   constructor(options: OutgoingOptions) {
-    this.#options = { ...options, signal: this.#closing.signal };
+    this.#options = {
+      ...options,
+      signal: this.#closing.signal,
+      ...(options.liveness && {
+        answerLimit: (onExpired) => options.progressTimers.after(this.timeoutMs, onExpired),
+      }),
+    };
     this.#queue = new SendQueue(options.hasRoom);
     this.#session = options.runtime.random.int(2 ** 31);
     void this.#keepConnected();
@@ -83,6 +94,11 @@ export class Outgoing implements Disposable {
   /** The open connection, if there is one. */
   get connection(): Connection | undefined {
     return this.#connection?.isOpen === true ? this.#connection : undefined;
+  }
+
+  /** Counts the connections so far. Undefined while the last one is closed. */
+  get connectionNumber(): number | undefined {
+    return this.#connection?.isOpen === false ? undefined : this.#connections;
   }
 
   /** Whether the member answers on a direct connection. */
@@ -229,6 +245,7 @@ export class Outgoing implements Disposable {
       using _closing = onAbort(signal, () => attempt.stop.abort());
       using _headStart = runtime.timers.after(timeoutMs * HEAD_START, () => {
         attempt.isSlow = true;
+        if (!this.#isDead) this.#options.liveness?.onLate();
         void this.#relay();
       });
       this.#adopt(await dial({ ...this.#options, signal: attempt.stop.signal, timeoutMs }));
@@ -265,12 +282,18 @@ export class Outgoing implements Disposable {
 
   /** Tries to reach the member through others, unless a connection works. Never rejects. */
   async #relay(): Promise<void> {
-    const { runtime, relays, signal } = this.#options;
+    const { runtime, relays, signal, liveness } = this.#options;
     if (this.#isHealthy || this.#isDead || signal.aborted) return;
+    // A relay would only lengthen the queue of connections that a busy member has to accept.
+    const isBusy = this.#failures === 0 && liveness?.lag(runtime.clock.now()) !== undefined;
+    if (isBusy && this.connection !== undefined) return;
     const attempt = async (relay: Endpoint): Promise<void> =>
       this.#adopt(await dial({ ...this.#options, timeoutMs: this.timeoutMs }, relay));
     this.#relaying ??= Promise.allSettled([
-      ...runtime.random.shuffle(relays()).slice(0, RELAYS_AT_ONCE).map(attempt),
+      ...runtime.random
+        .shuffle(relays())
+        .slice(0, isBusy ? 0 : RELAYS_AT_ONCE)
+        .map(attempt),
       this.#reverse(),
     ]).then(() => {
       this.#relaying = undefined;
@@ -288,7 +311,7 @@ export class Outgoing implements Disposable {
 
   /** Moves to a new connection if it is better than the current one. */
   #adopt(dialled: Dialled): void {
-    const { runtime, signal, onReturned } = this.#options;
+    const { runtime, signal, liveness, onReturned } = this.#options;
     // Without acknowledgements, the way back from a relay would lose messages.
     const isBetter =
       dialled.via === undefined ? !this.isDirect : !this.#isHealthy && dialled.acknowledges;
@@ -306,11 +329,14 @@ export class Outgoing implements Disposable {
     this.#dialResult = undefined;
     if (this.#isDead) this.#holdMessages();
     this.#connection?.[Symbol.dispose]();
+    this.#connections += 1;
+    liveness?.onProgress(runtime.clock.now());
     this.#connection = new Connection({
       dialled,
       queue: this.#queue,
       session: this.#session,
       runtime,
+      liveness,
       onTrouble: () => this.#wake.resolve(),
     });
     for (const { frame, at } of this.#heldPackets.splice(0)) {

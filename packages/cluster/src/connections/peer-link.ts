@@ -2,6 +2,7 @@ import type { Clock } from '@ml/runtime';
 import type { Endpoint } from '../members/endpoint.ts';
 import { bytesFrame, FRAME } from './frames.ts';
 import type { Incoming } from './incoming.ts';
+import type { Liveness } from './liveness.ts';
 import type { Outgoing } from './outgoing.ts';
 
 /** While more than this waits for a member, gossip packets take connections of their own. */
@@ -17,6 +18,8 @@ const GOSSIP_SILENCE_LIMIT_MS = 30_000;
 export class PeerLink {
   readonly peer: Endpoint;
   readonly outgoing: Outgoing;
+  /** Undefined if the link carries only gossip. */
+  readonly liveness: Liveness | undefined;
   incoming: Incoming | undefined;
   /** Whether its handshake was that of a release which dials back. */
   canReverse: boolean = false;
@@ -32,11 +35,12 @@ export class PeerLink {
   /** When the next gossip packet may take a connection of its own. */
   #aloneFrom = 0;
 
-  constructor(peer: Endpoint, outgoing: Outgoing, clock: Clock, isGossipOnly: boolean) {
+  constructor(peer: Endpoint, outgoing: Outgoing, clock: Clock, liveness: Liveness | undefined) {
     this.peer = peer;
     this.outgoing = outgoing;
     this.#clock = clock;
-    this.#isGossipOnly = isGossipOnly;
+    this.liveness = liveness;
+    this.#isGossipOnly = liveness === undefined;
   }
 
   /** When its last bytes arrived. */
@@ -47,22 +51,26 @@ export class PeerLink {
   hear(): void {
     this.#heardAt = this.#clock.now();
     this.#silentSince = undefined;
+    this.liveness?.onProgress(this.#heardAt);
   }
 
-  /** Sends a gossip packet on the lasting connection, or holds it. False if it needs a connection of its own, instead or as well. */
+  /** Sends a gossip packet on the lasting connection, holds it or drops it. False if it needs a connection of its own, instead or as well. */
   carry(bytes: Uint8Array): boolean {
     const { outgoing } = this;
     const { connection } = outgoing;
-    const isBusy = (connection?.backlogBytes ?? 0) > MAX_WAITING_BEFORE_PACKET;
-    if (isBusy || bytes.length > MAX_PACKET_BYTES) return false;
+    const now = this.#clock.now();
+    // A busy member would accept a new connection later than it reads this one.
+    const isSlow = this.liveness?.lag(now) !== undefined;
+    const hasBacklog = (connection?.backlogBytes ?? 0) > MAX_WAITING_BEFORE_PACKET;
+    if (hasBacklog || bytes.length > MAX_PACKET_BYTES) return isSlow;
     if (connection === undefined) {
       // A connection of its own would be no faster than the first attempt to connect.
-      if ((this.#isGossipOnly || outgoing.isBroken) && this.#maySendAlone()) return false;
+      if ((this.#isGossipOnly || outgoing.isBroken) && !isSlow && this.#maySendAlone())
+        return false;
       outgoing.holdPacket(bytesFrame(FRAME.packet, bytes));
       return true;
     }
     connection.sendUnnumbered(bytesFrame(FRAME.packet, bytes));
-    const now = this.#clock.now();
     const limitMs = this.#isGossipOnly ? GOSSIP_SILENCE_LIMIT_MS : SILENCE_LIMIT_MS;
     this.#silentSince ??= now;
     if (now - this.#silentSince >= limitMs) {
@@ -70,7 +78,7 @@ export class PeerLink {
       connection.check();
     }
     // A suspect gets it twice: the lasting connection may hang, and a new one may take too long to refute in time.
-    return !(this.isSuspect && this.#maySendAlone());
+    return !(this.isSuspect && !isSlow && this.#maySendAlone());
   }
 
   /** Rations the packets that take a connection of their own to one a second, or fewer for a slow member: each costs a TLS handshake. */

@@ -1,6 +1,7 @@
 import type { Runtime } from '@ml/runtime';
 import { type Address, closeStream, type Stream, type Transport } from '@ml/transport';
-import { CONNECT_LIMIT_MS } from './dial.ts';
+import { BUSY_TIMEOUT_MS } from '../members/detector.ts';
+import { withConnectLimit } from './dial.ts';
 import { welcomeFrame } from './receiver.ts';
 
 interface RelayOptions {
@@ -18,7 +19,10 @@ interface RelayOptions {
  */
 export async function relay(from: Stream, options: RelayOptions): Promise<void> {
   const { to, self, transport, runtime } = options;
-  const onward = await transport.dial(to, { type: 'messages', timeoutMs: CONNECT_LIMIT_MS });
+  const onward = await transport.dial(
+    to,
+    withConnectLimit({ type: 'messages', timeoutMs: BUSY_TIMEOUT_MS }),
+  );
   const close = (): void => {
     void closeStream(from, runtime.log);
     void closeStream(onward, runtime.log);

@@ -1,5 +1,6 @@
 import { Deferred, type Runtime } from '@ml/runtime';
 import type { Address, Stream, Transport } from '@ml/transport';
+import { BUSY_TIMEOUT_MS } from '../members/detector.ts';
 import { CONNECT_LIMIT_MS } from './dial.ts';
 import { FRAME, valueFrame } from './frames.ts';
 
@@ -51,7 +52,11 @@ export class Reversals {
     if (this.#dialling.has(name)) return undefined;
     this.#dialling.add(name);
     const stream = await this.#transport
-      .dial(to, { type: 'messages', timeoutMs: CONNECT_LIMIT_MS })
+      .dial(to, {
+        type: 'messages',
+        timeoutMs: CONNECT_LIMIT_MS,
+        handshakeTimeoutMs: BUSY_TIMEOUT_MS,
+      })
       .catch((_askedAgain) => undefined);
     this.#dialling.delete(name);
     // If it fails, reading fails too.

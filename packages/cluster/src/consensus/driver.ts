@@ -3,7 +3,7 @@ import { formatAddress } from '@ml/transport';
 import type { FeatureContext } from '../peers/context.ts';
 import type { PeerSet } from '../peers/peer-set.ts';
 import type { Consensus, Input } from './core/consensus.ts';
-import type { Effect, Time } from './core/context.ts';
+import type { ConsensusOptions, Effect, Time } from './core/context.ts';
 import type { Process, View } from './core/peer-table.ts';
 import { discover } from './discovery.ts';
 import { decoder, encode, type PayloadChecks, type PayloadCodecs } from './protocol.ts';
@@ -37,15 +37,16 @@ export interface DriverOptions<Version> {
 export function timeOf({ runtime, members }: FeatureContext): Time {
   const monotonicMs = runtime.clock.now();
   return {
-    now: members.pauses.runningMs(monotonicMs),
+    now: members.load.majorityClock.now(monotonicMs),
     monotonicMs,
     unixMs: runtime.clock.unixMs(),
   };
 }
 
-/** This member, as a core names it. */
-export function selfOf({ members }: FeatureContext): Process {
-  return { id: members.id, address: formatAddress(members.peer.address) };
+/** This member, as a core names it, and what it knows of the others' load. */
+export function selfOf({ members }: FeatureContext): Process & Pick<ConsensusOptions, 'isBusy'> {
+  const isBusy = (id: string): boolean => members.load.busyPeers.has(id);
+  return { id: members.id, address: formatAddress(members.peer.address), isBusy };
 }
 
 /** Connects a consensus core to messages, peers, discovery and timers. */

@@ -5,12 +5,13 @@ import {
   onAbort,
   type Runtime,
   refuseUnknownOptions,
+  TimeoutError,
   throwIfAborted,
-  timeoutSignal,
   untilAborted,
 } from '@ml/runtime';
 import { closeStream, parseAddress, type Transport } from '@ml/transport';
 import { FRAME, FrameReader, partsOf, valueFrame } from '../connections/frames.ts';
+import { BUSY_TIMEOUT_MS } from '../members/detector.ts';
 import { type MemberReport, parseReport } from './report.ts';
 
 /** The port of join entries without one. */
@@ -110,24 +111,34 @@ class Surveyor {
 
   /** Returns the addresses that the reports name. */
   async #ask(addresses: readonly string[]): Promise<readonly string[]> {
-    const answers = await Promise.all(
-      addresses.map((address) =>
-        this.#attempt(address, (signal) => fetchReport(address, this.#options, signal)),
-      ),
-    );
-    const reports = answers.filter((report) => report !== undefined);
-    for (const report of reports) this.#reports.set(report.id, report);
-    return reports.flatMap(addressesIn);
+    // Busy members accept, but need several turns to answer. The first report names them all.
+    const isWorthWaiting = (ms: number): boolean =>
+      this.#reports.size === 0 && ms < BUSY_TIMEOUT_MS;
+    const ask = async (address: string): Promise<readonly string[]> => {
+      const fetch = (signal: AbortSignal) => fetchReport(address, this.#options, signal);
+      const report = await this.#attempt(address, fetch, isWorthWaiting);
+      if (report === undefined) return [];
+      this.#reports.set(report.id, report);
+      return addressesIn(report);
+    };
+    return (await Promise.all(addresses.map(ask))).flat();
   }
 
   /** Undefined if the work fails or takes too long, which is recorded under `subject`. */
   async #attempt<T>(
     subject: string,
     work: (signal: AbortSignal) => Promise<T>,
+    isWorthWaiting?: (waitedMs: number) => boolean,
   ): Promise<T | undefined> {
     const what = `asking ${subject}`;
     const { runtime } = this.#options;
-    using limit = timeoutSignal(runtime, { limitMs: LIMIT_MS, what, signal: this.#signal });
+    const limit = new AbortController();
+    let waitedMs = 0;
+    using _aborted = onAbort(this.#signal, ({ reason }) => limit.abort(reason));
+    using _checks = runtime.timers.every(LIMIT_MS, () => {
+      waitedMs += LIMIT_MS;
+      if (!isWorthWaiting?.(waitedMs)) limit.abort(new TimeoutError(what, waitedMs));
+    });
     try {
       return await untilAborted(work(limit.signal), limit.signal, what);
     } catch (error) {
@@ -160,7 +171,12 @@ async function fetchReport(
 ): Promise<MemberReport> {
   const to = parseAddress(address);
   if (to === undefined) throw new TypeError('this is not an IP and a port');
-  const stream = await transport.dial(to, { type: 'messages', timeoutMs: 0, signal });
+  const stream = await transport.dial(to, {
+    type: 'messages',
+    timeoutMs: LIMIT_MS,
+    handshakeTimeoutMs: 0,
+    signal,
+  });
   const close = (): void => void closeStream(stream, runtime.log);
   using _aborted = onAbort(signal, close);
   const reader = new FrameReader();

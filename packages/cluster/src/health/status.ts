@@ -14,6 +14,7 @@ export interface StatusReason {
    *
    * These leave it ready, because restarting it or taking its traffic away would not help:
    *
+   * - `busy`: the event loop of a member, perhaps this one, lags by about a second or more.
    * - `suspect`: another member does not answer.
    * - `broken-link`: there is no direct connection to a live member.
    * - `jobs`: no job can run, for example without a quorum.
@@ -52,6 +53,8 @@ export interface StatusFacts {
   /** Why this member lacks items of the maps. */
   readonly mapsWaitingFor: string | undefined;
   readonly members: readonly ClusterMember[];
+  /** The lag of each busy member in milliseconds, by id. */
+  readonly busy: ReadonlyMap<string, number>;
   readonly brokenLinks: readonly BrokenLink[];
   /** What is wrong with each feature, by the code of its reason. */
   readonly features: Readonly<Record<string, string | undefined>>;
@@ -86,10 +89,15 @@ function notReadyReason(facts: StatusFacts): StatusReason | undefined {
   return message === undefined ? undefined : { code: 'loading', message };
 }
 
-function degradations({ members, brokenLinks, features }: StatusFacts): readonly StatusReason[] {
+function degradations(facts: StatusFacts): readonly StatusReason[] {
+  const { members, busy, brokenLinks, features } = facts;
   return [
+    ...Array.from(busy, ([id, lagMs]) => ({
+      code: 'busy',
+      message: `${id} is busy: its event loop lags by ${lagMs} ms`,
+    })),
     ...members
-      .filter(({ state }) => state === 'suspect')
+      .filter(({ id, state }) => state === 'suspect' && !busy.has(id))
       .map(({ id, host }) => ({ code: 'suspect', message: `${id} at ${host} does not answer` })),
     ...brokenLinks.map(({ member, via }) => ({
       code: 'broken-link',

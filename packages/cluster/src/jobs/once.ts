@@ -74,6 +74,7 @@ export class OnceService implements Once {
     this.#callbacks = callbacks;
     this.#runner = new Runner({
       runtime,
+      progress: context.members.load.clock,
       signal,
       options,
       arbiter,
@@ -154,6 +155,9 @@ export class OnceService implements Once {
     const tasks = callingTasks(id.job).catch((err: unknown) => {
       this.#context.runtime.log.debug({ job: id.job, err }, 'could not find the node-cron task');
       return [];
+    });
+    void tasks.then((found) => {
+      if (found.some(({ forkProcess }) => forkProcess)) this.#runner.markBackground(id);
     });
     const execution = await this.#runner.call(id, this.#callbacks.rerun(id.job, id.at), true);
     if (execution === undefined) return false;

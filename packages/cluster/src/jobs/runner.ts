@@ -39,10 +39,14 @@ interface Entry extends RunId {
   /** Whether the latest record says that the run needs another attempt. */
   isInterrupted: boolean;
   timer: Timer | undefined;
+  /** Its caller gives up after 5 s, however busy the members are. */
+  isBackground?: boolean;
 }
 
 export interface RunnerParts {
   readonly runtime: Runtime;
+  /** For the wait for a decision, which takes several turns of a majority. */
+  readonly progress: Pick<Runtime, 'timers'>;
   readonly signal: AbortSignal;
   readonly options: AnyOnceOptions;
   readonly arbiter: Arbiter;
@@ -91,6 +95,15 @@ export class Runner {
     this.#after(entry, EXPLAIN_MS, () => this.#explain(entry));
     this.#submit(entry);
     return await caller.promise;
+  }
+
+  /** The call that has just begun is that of a background task of node-cron. */
+  markBackground(id: RunId): void {
+    const entry = this.#entries.get(keyOf(id));
+    if (entry?.waiting === undefined) return;
+    entry.isBackground = true;
+    const waitedMs = this.#parts.runtime.clock.now() - entry.waiting.since;
+    this.#after(entry, EXPLAIN_MS - waitedMs, () => this.#explain(entry));
   }
 
   /** Runs the job of an execution. Rejects with its error. */
@@ -380,6 +393,8 @@ export class Runner {
 
   #after(entry: Entry, ms: number, run: () => void): void {
     entry.timer?.[Symbol.dispose]();
-    entry.timer = this.#parts.runtime.timers.after(ms, run);
+    const { runtime, progress } = this.#parts;
+    const { timers } = entry.waiting !== undefined && !entry.isBackground ? progress : runtime;
+    entry.timer = timers.after(ms, run);
   }
 }

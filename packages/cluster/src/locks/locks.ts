@@ -84,7 +84,7 @@ export class LockService implements Locks {
     // The public type of a store hides these two types.
     this.#arbiter = store
       ? (store.openLocks(parts as never) as LockArbiter)
-      : new LockQuorum(parts, voters);
+      : new LockQuorum(parts, options);
     for (const [name, help, claims] of [
       ['ml_cluster_locks_held', 'Locks that this process holds.', this.#held],
       ['ml_cluster_locks_waiting', 'Locks that this process waits for.', this.#waiters],

@@ -1,5 +1,6 @@
 import type { Shortfall } from '../consensus/core/consensus.ts';
 import { ConsensusDriver, selfOf, timeOf } from '../consensus/driver.ts';
+import { BUSY_LAG_MS, type Load } from '../members/load.ts';
 import { PeerSet } from '../peers/peer-set.ts';
 import type { ArbiterOptions, LockArbiter, LockClaim } from './arbiter.ts';
 import { LocksCore } from './core/core.ts';
@@ -10,6 +11,13 @@ import {
   PAYLOAD_CODECS,
   VERSION,
 } from './protocol.ts';
+import type { LocksOptions } from './types.ts';
+
+/**
+ * A renewal takes several turns, so the default lease grows while they are long. A new group is founded after this time at the
+ * earliest, and knows only the configured lease.
+ */
+const BUSY_LEASE_MS = 30_000;
 
 const ADVICE: Readonly<Record<Shortfall['type'], string>> = {
   starting: 'the processes are still finding each other, which takes 2 s, or 15 s for a single one',
@@ -23,7 +31,8 @@ export class LockQuorum implements LockArbiter {
   readonly #core: LocksCore;
   readonly #driver: ConsensusDriver<number>;
 
-  constructor({ context, leaseMs, onEvent }: ArbiterOptions, voters: number | undefined) {
+  constructor({ context, leaseMs, onEvent }: ArbiterOptions, given: LocksOptions) {
+    const { voters } = given;
     const random = context.runtime.random.fork('locks');
     const core = new LocksCore(
       { ...selfOf(context), voters, needsProof: false, leaseMs, random },
@@ -54,6 +63,7 @@ export class LockQuorum implements LockArbiter {
         for (const event of core.takeEvents()) onEvent(event);
       },
     });
+    if (given.leaseMs === undefined) this.#followLoad(context.members.load, leaseMs);
     peers.start();
     this.#driver.updateView();
   }
@@ -86,5 +96,15 @@ export class LockQuorum implements LockArbiter {
 
   leave(): Promise<void> {
     return this.#driver.leave();
+  }
+
+  #followLoad({ loop, majorityClock }: Load, leaseMs: number): void {
+    let wasBusy = false;
+    loop.watch((now) => {
+      const isBusy = loop.peakLagMs(now) >= BUSY_LAG_MS || majorityClock.isSlowed;
+      if (isBusy !== wasBusy)
+        this.#driver.run(() => this.#core.setLease(isBusy ? BUSY_LEASE_MS : leaseMs));
+      wasBusy = isBusy;
+    });
   }
 }

@@ -1,63 +1,96 @@
 import { KvClosedError } from '@ml/kv';
 import { Deferred, type Runtime, TimeoutError, untilAborted } from '@ml/runtime';
+import type { Load } from '../members/load.ts';
 import type { TurnEnd } from '../messages/turn-end.ts';
 import type { MapWriteOptions } from './cluster-map.ts';
 
 /** Longer than the failure detector needs for a lost machine. */
 const DEFAULT_TIMEOUT_MS = 10_000;
 
+/** The writes of one turn to a map. */
+export interface Writes {
+  readonly map: string;
+  /** When the wait of the first began. */
+  readonly writtenAt: number;
+  /** Undefined if one of them is unknown. */
+  keys: string[] | undefined;
+}
+
+interface Group extends Writes {
+  readonly result: Deferred<unknown>;
+  size: number;
+}
+
 interface AcknowledgementsOptions {
   readonly runtime: Runtime;
+  readonly load: Load;
   readonly turnEnd: TurnEnd;
   /** What a timeout says. */
   readonly what: string;
   /** To a member that is on its way out, the others look gone, so no wait succeeds unless this is true at its end. */
   readonly isRunning: () => boolean;
-  /** Resolves when all writes to a map so far are acknowledged. `writtenAt`: when the wait of the first began. */
-  readonly flush: (map: string, writtenAt: number) => Promise<unknown>;
+  /** Resolves when all writes to a map so far are acknowledged. */
+  readonly flush: (writes: Writes) => Promise<unknown>;
 }
 
 /** The waits of writes for other members. As in a group commit, the writes of one turn of the event loop share a flush and a timer. */
 export class Acknowledgements {
   readonly #options: AcknowledgementsOptions;
   /** By timeout and map. */
-  readonly #groups = new Map<string, Promise<unknown>>();
+  readonly #groups = new Map<string, Group>();
+  #waiting = 0;
 
   constructor(options: AcknowledgementsOptions) {
     this.#options = options;
   }
 
-  /** @throws {TimeoutError} @throws {KvClosedError} @throws what `flush` throws */
-  of(map: string, { timeoutMs = DEFAULT_TIMEOUT_MS, signal }: MapWriteOptions): Promise<unknown> {
-    const name = `${timeoutMs} ${map}`;
-    const group = this.#groups.get(name) ?? this.#begin(name, map, timeoutMs);
-    return signal === undefined ? group : untilAborted(group, signal, this.#options.what);
+  /** How many writes wait. */
+  get waiting(): number {
+    return this.#waiting;
   }
 
-  #begin(name: string, map: string, limitMs: number): Promise<unknown> {
-    const { runtime, turnEnd, what, isRunning, flush } = this.#options;
+  /** @throws {TimeoutError} @throws {KvClosedError} @throws what `flush` throws */
+  of(map: string, { timeoutMs, signal }: MapWriteOptions, key?: string): Promise<unknown> {
+    const name = `${timeoutMs} ${map}`;
+    const group = this.#groups.get(name) ?? this.#begin(name, map, timeoutMs);
+    const { promise } = group.result;
+    group.size += 1;
+    this.#waiting += 1;
+    if (key === undefined) group.keys = undefined;
+    else group.keys?.push(key);
+    return signal === undefined ? promise : untilAborted(promise, signal, this.#options.what);
+  }
+
+  #begin(name: string, map: string, timeoutMs: number | undefined): Group {
+    const { runtime, load, turnEnd, what, isRunning, flush } = this.#options;
     const result = new Deferred<unknown>();
-    const writtenAt = runtime.clock.now();
-    this.#groups.set(name, result.promise);
+    const group: Group = { map, writtenAt: runtime.clock.now(), keys: [], result, size: 0 };
+    const [{ timers }, limitMs] =
+      timeoutMs === undefined ? [load.clock, DEFAULT_TIMEOUT_MS] : [runtime, timeoutMs];
+    this.#groups.set(name, group);
     turnEnd.add(() => {
       this.#groups.delete(name);
       // No `timeoutSignal`: an AbortController costs as much as the rest of a write.
       const limit =
         limitMs > 0 && Number.isFinite(limitMs)
-          ? runtime.timers.after(limitMs, () => result.reject(new TimeoutError(what, limitMs)))
+          ? timers.after(limitMs, () => result.reject(new TimeoutError(what, limitMs)))
           : undefined;
-      flush(map, writtenAt).then(
+      const end = (): void => {
+        limit?.[Symbol.dispose]();
+        this.#waiting -= group.size;
+      };
+      flush(group).then(
         (done) => {
-          limit?.[Symbol.dispose]();
+          end();
           if (isRunning()) result.resolve(done);
           else result.reject(new KvClosedError());
         },
         (error: unknown) => {
-          limit?.[Symbol.dispose]();
+          end();
           result.reject(error);
         },
       );
     });
-    return result.promise;
+    return group;
   }
 }

@@ -38,21 +38,21 @@ export class LeasedMap<T> {
   set(key: string, json: string, ttlMs: number): Promise<unknown> {
     if (!isKey(key)) throw new MapValueError(`the key is ${typeof key}; use a string`);
     this.#replica.set({ map: this.#name, key: String(key) }, json, Math.ceil(ttlMs));
-    return this.#replica.committed(this.#name);
+    return this.#replica.committed(this.#name, String(key));
   }
 
   /** As {@link set}. */
   delete(key: string): Promise<unknown> | undefined {
     if (!isKey(key)) return undefined;
     this.#replica.delete({ map: this.#name, key: String(key) });
-    return this.#replica.committed(this.#name);
+    return this.#replica.committed(this.#name, String(key));
   }
 
   /** Commits the value of a key as it is here, although another member may have written it. Undefined if there is none. */
   recommit(key: string): Promise<unknown> | undefined {
     if (!this.has(key)) return undefined;
     this.touch(key, this.leftMs(key));
-    return this.#replica.committed(this.#name);
+    return this.#replica.committed(this.#name, String(key));
   }
 
   /** Needs no lease, because a touch loses to every write that this member has missed. */

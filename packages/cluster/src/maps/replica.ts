@@ -12,7 +12,7 @@ import {
 import type { WriteClock } from '../members/write-clock.ts';
 import type { FeatureContext } from '../peers/context.ts';
 import type { Search } from '../peers/search.ts';
-import { Acknowledgements } from './acknowledgements.ts';
+import { Acknowledgements, type Writes } from './acknowledgements.ts';
 import { ChangeFeed } from './change-feed.ts';
 import { Chronicle } from './chronicle.ts';
 import type { MapWriteOptions } from './cluster-map.ts';
@@ -24,7 +24,7 @@ import type { PersistOptions } from './persistence/options.ts';
 import { Persistence } from './persistence/persistence.ts';
 import type { MapStore } from './persistence/store.ts';
 import { Replicator } from './replication/replicator.ts';
-import type { MapSettings } from './settings.ts';
+import { DEFAULT_LOAD_TIMEOUT_MS, type MapSettings } from './settings.ts';
 
 /** How long leaving waits for the slowest member to acknowledge the last writes. */
 const FINISH_LIMIT_MS = 1000;
@@ -123,16 +123,17 @@ export class MapReplica {
     });
     const waits = {
       runtime: kv.runtime,
+      load: options.members.load,
       turnEnd: options.messages.turnEnd,
       what: `waiting for the other members${persist ? ' and the store' : ''} to acknowledge a write`,
       isRunning: () => kv.state.type === 'running',
     };
     this.#acknowledgements = new Acknowledgements({
-      flush: (map) => this.#flush(map, () => this.#replicator.flush(map)),
+      flush: ({ map }) => this.#flush(map, () => this.#replicator.flush(map)),
       ...waits,
     });
     this.#commits = new Acknowledgements({
-      flush: (map, writtenAt) => this.#flush(map, () => this.#commit(map, writtenAt)),
+      flush: (writes) => this.#flush(writes.map, () => this.#commit(writes)),
       ...waits,
     });
     onAbort(signal, () => {
@@ -196,7 +197,7 @@ export class MapReplica {
    */
   loading(options?: ReadyOptions): Promise<void> | undefined {
     this.#checkOpen();
-    const loading = this.#loading();
+    const loading = this.#loadingAfter(this.#options.lease.doubt());
     return loading && this.#waitFor(loading, options);
   }
 
@@ -209,7 +210,9 @@ export class MapReplica {
   leasing(): Promise<void> | undefined {
     this.#checkOpen();
     const { leases } = this.#replicator;
-    const awaited = this.#loading()?.then(() => leases.awaited()) ?? leases.awaited();
+    const leased = this.#loading()?.then(() => leases.awaited()) ?? leases.awaited();
+    const counted = this.#loadingAfter(this.#options.lease.awaited());
+    const awaited = leased?.then(() => counted) ?? counted;
     return awaited && this.#waitFor(awaited);
   }
 
@@ -234,10 +237,11 @@ export class MapReplica {
     }
   }
 
-  /** `ttlMs` 0: no TTL. @throws {MapLimitError} @throws {KvClosedError} */
+  /** `ttlMs` 0: no TTL. @throws {MapLimitError} @throws {OverloadedError} @throws {KvClosedError} */
   set(place: Place, json: string, ttlMs: number): void {
     const { map, key } = place;
     this.#checkOpen();
+    this.#options.members.load.admit(this.#commits.waiting + this.#acknowledgements.waiting);
     this.#limits.check(place, json);
     const endsAt = ttlMs > 0 ? this.#runtime.clock.now() + ttlMs : Number.POSITIVE_INFINITY;
     this.#write({ map, key, stamp: this.#nextStamp(place), json, ttlMs, endsAt });
@@ -268,14 +272,15 @@ export class MapReplica {
   }
 
   /** As {@link replicated}, but once a majority has the writes, it waits for the rest only until their read leases end. */
-  committed(map: string): Promise<unknown> {
-    return this.#commits.of(map, {});
+  committed(map: string, key?: string): Promise<unknown> {
+    return this.#commits.of(map, {}, key);
   }
 
-  #commit(map: string, writtenAt: number): Promise<unknown> {
+  #commit(writes: Writes): Promise<unknown> {
+    const { map } = writes;
     // A peer can save to a database of its own only what it has.
     if (this.persistence?.isSavedElsewhere(map)) return this.#replicator.flush(map);
-    return this.#replicator.commit(map, writtenAt);
+    return this.#replicator.commit(writes);
   }
 
   #flush(map: string, replicate: () => Promise<unknown>): Promise<unknown> {
@@ -295,6 +300,11 @@ export class MapReplica {
     const loading = this.#replicator.loading();
     const stored = this.persistence?.loading;
     return loading && stored ? stored.then(() => loading) : (stored ?? loading);
+  }
+
+  /** The answers that a membership lease waits for can show that this member has to catch up. */
+  #loadingAfter(answers: Promise<void> | undefined): Promise<void> | undefined {
+    return answers?.then(() => this.#loading()) ?? this.#loading();
   }
 
   #live(map: string, key: string): Entry | undefined {
@@ -351,7 +361,9 @@ export class MapReplica {
   async #waitFor(loading: Promise<void>, options: ReadyOptions = {}): Promise<void> {
     const { timeoutMs: limitMs = this.#options.settings.loadTimeoutMs, signal } = options;
     const what = 'catching up on the maps';
-    using limit = timeoutSignal(this.#runtime, { limitMs, what, signal });
+    const isDefault = options.timeoutMs === undefined && limitMs === DEFAULT_LOAD_TIMEOUT_MS;
+    const clock = isDefault ? this.#options.members.load.clock : this.#runtime;
+    using limit = timeoutSignal(clock, { limitMs, what, signal });
     try {
       await untilAborted(loading, limit.signal, what);
     } catch (cause) {

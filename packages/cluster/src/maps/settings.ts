@@ -7,6 +7,7 @@ const MAX_ITEM_BYTES = 15 * MIB;
 /** A JavaScript `Map` holds 2^24 entries, and tombstones are among them. */
 const MAX_MAP_ITEMS = 10_000_000;
 const MAX_TOMBSTONE_BYTES = 1024 * MIB;
+export const DEFAULT_LOAD_TIMEOUT_MS = 30_000;
 
 /** The limits of maps. Use the same on all members. Sizes count keys and JSON values in UTF-8. */
 export interface MapSettings {
@@ -23,7 +24,7 @@ export interface MapSettings {
    * `memory.maxBytes`, the map with the most drops its oldest, with a warning. Default 256 MiB, at most 1 GiB.
    */
   readonly maxTombstoneBytes: number;
-  /** How long a read waits for a new member to catch up before it rejects. Default 30 s. */
+  /** How long a read waits for a new member to catch up before it rejects. Default 30 s, and longer while a member is busy. */
   readonly loadTimeoutMs: number;
 }
 
@@ -34,7 +35,7 @@ const DEFAULTS: MapSettings = {
   // A day, and the time to find each other again.
   tombstoneTtlMs: 25 * 3_600_000,
   maxTombstoneBytes: 256 * MIB,
-  loadTimeoutMs: 30_000,
+  loadTimeoutMs: DEFAULT_LOAD_TIMEOUT_MS,
 };
 
 const RULES: OptionRules<MapSettings> = {

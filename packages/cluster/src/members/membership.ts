@@ -7,9 +7,9 @@ import type { ClusterNode } from '../base/cluster-node.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { Detector } from './detector.ts';
 import type { DialResult, Endpoint } from './endpoint.ts';
+import { type Lag, Load } from './load.ts';
 import { encodeMemberData } from './member-data.ts';
 import type { ClusterEvent, ClusterMember } from './members.ts';
-import { PauseDetector } from './pauses.ts';
 import { clusterMember, hasMessages, type Place, placeOf, Roster } from './roster.ts';
 import { WriteClock } from './write-clock.ts';
 
@@ -26,6 +26,7 @@ export interface Links {
   suspect(id: string, isSuspect: boolean): void;
   gone(id: string, reason: LeaveReason): void;
   dialResult(id: string): DialResult | undefined;
+  busyPeers(): ReadonlyMap<string, Lag>;
 }
 
 /** What happens to a member. `parting`: it is about to leave, and owns no keys any more. */
@@ -45,7 +46,7 @@ interface MembershipOptions {
 
 /** Turns what gossip and the connections report into the members, owners and events that a program sees. */
 export class Membership {
-  readonly pauses: PauseDetector;
+  readonly load: Load;
   /** The messages of maps keep it in step with the other members'. */
   readonly writeClock: WriteClock;
   readonly #options: MembershipOptions;
@@ -69,7 +70,12 @@ export class Membership {
     this.#log = new LimitedLog(options.runtime, { intervalMs: LOG_INTERVAL_MS });
     this.#meta = encodeMemberData(options.meta, options.runtime.log, options.zone);
     this.writeClock = new WriteClock(options.runtime.clock);
-    this.pauses = new PauseDetector(options.runtime, options.signal);
+    this.load = new Load({
+      runtime: options.runtime,
+      signal: options.signal,
+      busyPeers: () => options.links().busyPeers(),
+      size: () => this.members.length,
+    });
   }
 
   /** The id of this member. */
@@ -163,7 +169,6 @@ export class Membership {
 
   onEvent(event: KvEvent): void {
     this.#cachedRoster = undefined;
-    if (event.type === 'accused' && event.accusation.claim === 'dead') this.pauses.declaredDead();
     if (!('member' in event) || event.member.name === this.id) return;
     const { member } = event;
     switch (event.type) {
@@ -223,7 +228,7 @@ export class Membership {
   /** This member has joined. Those that joined at the same time may not know of it, nor it of them. */
   start(): void {
     const { node, runtime, signal } = this.#options;
-    this.pauses.start();
+    this.load.loop.start();
     const isOther = (member: Member): boolean => member.name !== this.id && hasMessages(member);
     const pick = () => runtime.random.shuffle(node().members().filter(isOther))[0];
     void catchUp(pick, { node: node().kv, signal });

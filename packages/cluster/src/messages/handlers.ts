@@ -72,7 +72,7 @@ export class Handlers {
   async #takeLate(from: ClusterMember, topic: string, data: unknown): Promise<void> {
     const handler = await this.#lateHandler(topic);
     if (handler !== undefined) this.#run(handler, from, topic, data);
-    else if (!isOptional(topic))
+    else if (!isInternal(topic))
       this.#log.warn({ member: from.id, topic }, 'ignored a message without a handler', topic);
   }
 
@@ -101,7 +101,7 @@ export class Handlers {
 
   /** Waits for the handler of a topic, but only until {@link settle}. */
   async #lateHandler(topic: string): Promise<MessageHandler | undefined> {
-    if (isOptional(topic)) return undefined;
+    if (isInternal(topic)) return undefined;
     this.#awaiting += 1;
     if (this.#awaiting > MAX_AWAITING) this.settle();
     if (this.#isSettled) return undefined;
@@ -113,10 +113,10 @@ export class Handlers {
 }
 
 /**
- * Whether a topic belongs to a part of this package that not every process uses: only some have a Socket.IO server, for
+ * Whether a topic belongs to a part of this package. Not every process uses each: only some have a Socket.IO server, for
  * example. Such parts tell the others when they start.
  */
-function isOptional(topic: string): boolean {
+export function isInternal(topic: string): boolean {
   // A JavaScript caller can send itself a topic of any type.
   return String(topic).startsWith('@ml/');
 }

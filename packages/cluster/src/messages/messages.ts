@@ -2,9 +2,15 @@ import type { ClusterMember } from '../members/members.ts';
 
 /** How long to wait for an answer. */
 export interface RequestOptions {
-  /** In milliseconds; 0: without limit. Default 5000. */
+  /** In milliseconds; 0: without limit. Default 5000, and longer while a member is busy. */
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
+}
+
+/** As {@link RequestOptions}, for a feature's own requests. */
+export interface FeatureRequestOptions extends RequestOptions {
+  /** Replaces the default of `timeoutMs`, and runs on the progress clock as that does. */
+  readonly defaultTimeoutMs?: number;
 }
 
 /** Called with each message or request of one topic. Its result is the response to a request. */

@@ -21,12 +21,18 @@ import { MessageTransport } from '../connections/message-transport.ts';
 import type { SendOutcome } from '../connections/outgoing.ts';
 import { ClusterOptionsError, MemberGoneError, QueueFullError, RemoteError } from '../errors.ts';
 import type { DialResult, Endpoint } from '../members/endpoint.ts';
+import type { Lag } from '../members/load.ts';
 import type { ClusterMember } from '../members/members.ts';
 import type { LeaveReason, Links, Membership } from '../members/membership.ts';
 import { DataWarnings } from './data-warnings.ts';
 import { failureOf, remoteError } from './failure.ts';
-import { Handlers, isThenable } from './handlers.ts';
-import type { MessageHandler, MulticastOptions, RequestOptions } from './messages.ts';
+import { Handlers, isInternal, isThenable } from './handlers.ts';
+import type {
+  FeatureRequestOptions,
+  MessageHandler,
+  MulticastOptions,
+  RequestOptions,
+} from './messages.ts';
 import { type MessageMetrics, messageMetrics } from './metrics.ts';
 import { describeRequest, PendingRequests } from './pending-requests.ts';
 import { TurnEnd } from './turn-end.ts';
@@ -48,6 +54,7 @@ interface MessengerOptions {
   readonly members: Membership;
   readonly metrics: Registerer;
   readonly maxQueueBytes: number;
+  readonly busyTimeoutMs: number;
   /** What an observer is told. */
   readonly report: () => unknown;
   /** Aborts when the cluster is closed. */
@@ -79,7 +86,7 @@ export class Messenger implements Links {
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
     this.#handlers = new Handlers(this.#log);
     this.#data = new DataWarnings(runtime);
-    this.#pending = new PendingRequests(runtime);
+    this.#pending = new PendingRequests(runtime, members.load.clock);
     this.turnEnd = new TurnEnd(runtime.timers);
     this.transport = new MessageTransport({
       inner: options.transport,
@@ -88,6 +95,7 @@ export class Messenger implements Links {
       self: () => members.peer,
       report: options.report,
       maxQueueBytes: options.maxQueueBytes,
+      overload: { load: members.load, busyTimeoutMs: options.busyTimeoutMs },
       onFrame: (from, frame) => this.#receive(members.sender(from), frame),
       onEnded: (member, dialResult) => members.onDialResult(member, dialResult),
       onReturned: (member) => members.onReturned(member),
@@ -117,13 +125,15 @@ export class Messenger implements Links {
     to: ClusterMember,
     topic: string,
     data: unknown,
-    options?: RequestOptions,
+    options?: FeatureRequestOptions,
   ): Promise<unknown> {
     const { members } = this.#options;
     // Not an async function: its extra promise is a measurable part of a request.
     try {
       checkReceiver('request', to);
       if (options?.signal?.aborted) throw abortReason(options.signal, describeRequest(topic));
+      // The features bound their own requests, and some of them keep this member in the cluster.
+      if (!isInternal(topic)) members.load.admit(this.#pending.size);
       return to.id === members.id
         ? this.#requestOwn(topic, data, options)
         : this.#request(to.id, topic, data, options);
@@ -169,11 +179,12 @@ export class Messenger implements Links {
   }
 
   /** Resolves when each member has all that was sent to it so far, or is gone. @throws {TimeoutError} */
-  async flush({ timeoutMs = FLUSH_LIMIT_MS, signal }: RequestOptions = {}): Promise<void> {
+  async flush({ timeoutMs, signal }: RequestOptions = {}): Promise<void> {
     const what = 'waiting for the other members to read their messages';
-    const limitMs = timeoutMs || Number.POSITIVE_INFINITY;
+    const limitMs =
+      (timeoutMs === undefined ? FLUSH_LIMIT_MS : timeoutMs) || Number.POSITIVE_INFINITY;
     const unconfirmed = await untilAborted(
-      this.askAll(FLUSH_TOPIC, undefined, limitMs),
+      this.askAll(FLUSH_TOPIC, undefined, limitMs, timeoutMs === undefined),
       signal,
       what,
     );
@@ -182,13 +193,24 @@ export class Messenger implements Links {
   }
 
   /** Sends a request to every member. Returns the live ones that have not answered in time. Never rejects. */
-  async askAll(topic: string, data: unknown, limitMs: number): Promise<readonly string[]> {
-    const { runtime } = this.#options;
-    const endsAt = runtime.clock.now() + limitMs;
+  async askAll(
+    topic: string,
+    data: unknown,
+    limitMs: number,
+    isDefault = false,
+  ): Promise<readonly string[]> {
+    const { runtime, members } = this.#options;
+    const clock = isDefault ? members.load.clock : runtime.clock;
+    const endsAt = clock.now() + limitMs;
     const tell = async (id: string): Promise<readonly string[]> => {
-      for (let timeoutMs = limitMs; timeoutMs > 0; timeoutMs = endsAt - runtime.clock.now()) {
+      for (let timeoutMs = limitMs; timeoutMs > 0; timeoutMs = endsAt - clock.now()) {
         try {
-          await this.#request(id, topic, data, { timeoutMs });
+          await this.#request(
+            id,
+            topic,
+            data,
+            isDefault ? { defaultTimeoutMs: timeoutMs } : { timeoutMs },
+          );
           return [];
         } catch (error) {
           if (MlError.is(error, 'ML_TIMEOUT')) break;
@@ -207,6 +229,10 @@ export class Messenger implements Links {
 
   dialResult(id: string): DialResult | undefined {
     return this.transport.dialResult(id);
+  }
+
+  busyPeers(): ReadonlyMap<string, Lag> {
+    return this.transport.busyPeers;
   }
 
   suspect(id: string, isSuspect: boolean): void {
@@ -231,7 +257,12 @@ export class Messenger implements Links {
   }
 
   /** @throws synchronously if the request cannot be sent */
-  #request(to: string, topic: string, data: unknown, options?: RequestOptions): Promise<unknown> {
+  #request(
+    to: string,
+    topic: string,
+    data: unknown,
+    options?: FeatureRequestOptions,
+  ): Promise<unknown> {
     if (this.#isClosed) throw new MemberGoneError(to, topic);
     const number = this.#nextNumber();
     const parts = data === undefined ? [number, topic] : [number, topic, data];

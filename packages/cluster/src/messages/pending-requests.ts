@@ -1,6 +1,7 @@
 import { abortReason, onAbort, type Runtime, TimeoutError, type Timer } from '@ml/runtime';
 import { MemberGoneError } from '../errors.ts';
-import type { RequestOptions } from './messages.ts';
+import type { ProgressClock } from '../members/progress-clock.ts';
+import type { FeatureRequestOptions } from './messages.ts';
 
 const DEFAULT_TIMEOUT_MS = 5000;
 /** Timeouts that are due within this time share one pass over the requests. */
@@ -11,7 +12,9 @@ export interface Pending {
   readonly to: string;
   readonly topic: string;
   readonly timeoutMs: number;
+  /** On the progress clock if the timeout is a default, and else on the monotonic clock. */
   readonly deadline: number;
+  readonly isDefault: boolean;
   readonly resolve: (answer: unknown) => void;
   readonly reject: (error: unknown) => void;
   abortLink?: Disposable;
@@ -20,22 +23,37 @@ export interface Pending {
 /** The requests of this member by number, with their timeouts. One timer serves all: one for each costs more than a request. */
 export class PendingRequests {
   readonly #runtime: Runtime;
+  readonly #progress: ProgressClock;
   readonly #pending = new Map<number, Pending>();
   #timer: Timer | undefined;
 
-  constructor(runtime: Runtime) {
+  constructor(runtime: Runtime, progress: ProgressClock) {
     this.#runtime = runtime;
+    this.#progress = progress;
+  }
+
+  get size(): number {
+    return this.#pending.size;
   }
 
   /** Waits for the answer. @throws {TimeoutError} @throws the reason of the signal */
-  add(number: number, to: string, topic: string, options?: RequestOptions): Promise<unknown> {
+  add(
+    number: number,
+    to: string,
+    topic: string,
+    options?: FeatureRequestOptions,
+  ): Promise<unknown> {
+    const given = options?.timeoutMs ?? undefined;
+    const isDefault = given === undefined;
     // JavaScript callers pass strings from the environment.
-    const timeoutMs = Number(options?.timeoutMs ?? DEFAULT_TIMEOUT_MS);
-    const deadline = timeoutMs > 0 ? this.#runtime.clock.now() + timeoutMs : Infinity;
+    const timeoutMs = Number(given ?? options?.defaultTimeoutMs ?? DEFAULT_TIMEOUT_MS);
+    const limitMs = timeoutMs > 0 ? timeoutMs : Infinity;
+    const now = this.#runtime.clock.now();
+    const deadline = (isDefault ? this.#progress.now(now) : now) + limitMs;
     return new Promise((resolve, reject) => {
-      const pending: Pending = { to, topic, timeoutMs, deadline, resolve, reject };
+      const pending: Pending = { to, topic, timeoutMs, deadline, isDefault, resolve, reject };
       this.#pending.set(number, pending);
-      this.#wakeAt(deadline);
+      this.#wakeAt(now + limitMs);
       if (options?.signal === undefined) return;
       pending.abortLink = onAbort(options.signal, (fired) => {
         this.take(number, to)?.reject(abortReason(fired, describeRequest(topic)));
@@ -79,10 +97,12 @@ export class PendingRequests {
 
   #sweep(): void {
     const now = this.#runtime.clock.now();
+    const progress = this.#progress.now(now);
     let next = Infinity;
     this.#timer = undefined;
-    for (const [number, { to, topic, timeoutMs, deadline }] of this.#pending) {
-      if (deadline > now) next = Math.min(next, deadline);
+    for (const [number, { to, topic, timeoutMs, deadline, isDefault }] of this.#pending) {
+      const leftMs = isDefault ? this.#progress.sleepMs(deadline - progress) : deadline - now;
+      if (leftMs > 0) next = Math.min(next, now + leftMs);
       else this.take(number, to)?.reject(new TimeoutError(describeRequest(topic), timeoutMs));
     }
     this.#wakeAt(Math.max(next, now + SWEEP_GAP_MS));

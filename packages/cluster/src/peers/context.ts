@@ -7,6 +7,7 @@ import { ClusterOptionsError } from '../errors.ts';
 import type { Membership } from '../members/membership.ts';
 import type { MemoryBudget } from '../memory/budget.ts';
 import type { Messenger } from '../messages/messenger.ts';
+import type { MembershipLease } from './membership-lease.ts';
 
 /** A registered symbol, so that each bundled copy of this package finds the same context. */
 const CONTEXT = Symbol.for('@ml/cluster/feature-context');
@@ -31,6 +32,7 @@ export interface FeatureContext {
   readonly seeds: Seeds;
   readonly members: Membership;
   readonly messages: Messenger;
+  readonly lease: MembershipLease;
   readonly memory: MemoryBudget;
   readonly legacy: Legacy;
 }

@@ -2,7 +2,7 @@ import { BoundedMap, MlError, sleep } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import type { ClusterEvent, ClusterMember } from '../members/members.ts';
 import { isUnhandled } from '../messages/failure.ts';
-import type { MessageHandler, RequestOptions } from '../messages/messages.ts';
+import type { FeatureRequestOptions, MessageHandler } from '../messages/messages.ts';
 import type { FeatureContext } from './context.ts';
 
 const PROBE_RETRY_MS = 250;
@@ -131,7 +131,7 @@ export class PeerSet<Version> {
     peer: Peer<Version>,
     topic: string,
     data: unknown,
-    options?: RequestOptions,
+    options?: FeatureRequestOptions,
   ): Promise<unknown> {
     try {
       return await this.#context.messages.request(peer.member, topic, data, options);

@@ -1,5 +1,5 @@
 import { errorMessage, isRecord } from '@ml/runtime';
-import { MapLimitError, MapValueError, quoted } from '../errors.ts';
+import { MapLimitError, MapValueError, OverloadedError, quoted } from '../errors.ts';
 import { Calls } from './calls.ts';
 import type { Count, Increment, Operation, SetOperation } from './core/operation.ts';
 import { fromStored, MAX_VALUE_BYTES, toStored, type Value, valueBytes } from './core/value.ts';
@@ -24,6 +24,7 @@ export class ShardedClient {
   readonly #calls: Calls;
   /** The last write of each id that has no answer yet. */
   readonly #writes = new Map<string, Promise<unknown>>();
+  #waiting = 0;
   /** The same object each time, so that a batch holds it once. */
   #increment: Increment = { type: 'increment', by: 1, ttlMs: 0 };
 
@@ -117,13 +118,21 @@ export class ShardedClient {
   }
 
   /** Waits for this member's earlier write of the id, which a retry could otherwise overtake. */
-  #read<T>(id: string, operation: Operation): Promise<T> {
+  async #read<T>(id: string, operation: Operation): Promise<T> {
+    this.#context.members.load.admit(this.#waiting);
     const earlier = this.#writes.get(id);
     const ask = (): Promise<T> => this.store.ask<T>(id, operation);
-    return earlier === undefined ? ask() : earlier.then(ask, ask);
+    this.#waiting += 1;
+    try {
+      return await (earlier === undefined ? ask() : earlier.then(ask, ask));
+    } finally {
+      this.#waiting -= 1;
+    }
   }
 
   async #write<T>(id: string, operation: Operation): Promise<T> {
+    // A refused write must not take the place of the earlier one, which later calls have to wait for.
+    this.#context.members.load.admit(this.#waiting);
     const written = this.#read<T>(id, operation);
     this.#writes.set(id, written);
     try {
@@ -164,7 +173,8 @@ export class ShardedClient {
 
 /** Marks the error and keeps its class, which programs test for. The calls of a batch share one. */
 function withUnknownOutcome(error: unknown): unknown {
-  if (!(error instanceof Error) || 'outcome' in error) return error;
+  if (!(error instanceof Error) || error instanceof OverloadedError || 'outcome' in error)
+    return error;
   error.message += '. The outcome is unknown: the write may have taken effect, or may yet';
   return Object.assign(error, { outcome: 'unknown' });
 }

@@ -7,8 +7,10 @@ import { EVACUATION } from './protocol.ts';
 /** A handover has stalled if within this time it delivers nothing, or has to begin again. */
 const STALL_MS = 1500;
 /** A successor has to answer an empty batch, and then each full one, within these times. */
-const PROBE = { digest: EVACUATION, timeoutMs: 1000 } as const;
+const PROBE_TIMEOUT_MS = 1000;
 const BATCH_TIMEOUT_MS = 4000;
+/** Each of these times grows by so many turns while this member or all its successors are busy. */
+const EXTRA_TURNS = 5;
 const RETRY_MS = 200;
 
 /**
@@ -76,7 +78,9 @@ export class Evacuation {
   async #sendAll(): Promise<boolean> {
     const { context, peers, keyOf } = this.#parts;
     const candidates = this.#candidates;
-    const answers = await Promise.all(candidates.map((id) => this.#handover.send(PROBE, id, [])));
+    const extraMs = EXTRA_TURNS * context.members.load.lagMsWith(candidates);
+    const probe = { digest: EVACUATION, timeoutMs: PROBE_TIMEOUT_MS + extraMs } as const;
+    const answers = await Promise.all(candidates.map((id) => this.#handover.send(probe, id, [])));
     const ids = candidates.filter((_id, at) => answers[at]);
     if (ids.length === 0) return false;
     const view = viewOf(
@@ -86,7 +90,7 @@ export class Evacuation {
     const { backups } = peers.rebalance;
     return await this.#handover.transfer({
       digest: EVACUATION,
-      timeoutMs: BATCH_TIMEOUT_MS,
+      timeoutMs: BATCH_TIMEOUT_MS + extraMs,
       receiversOf: (id) => replicasOf(view, keyOf(id), backups),
       holds: () => !context.signal.aborted,
     });

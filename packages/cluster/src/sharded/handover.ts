@@ -1,4 +1,5 @@
 import { MlError, sleep } from '@ml/runtime';
+import { BUSY_LAG_MS } from '../members/load.ts';
 import { BATCH_BYTES, type Backups, type ShardParts } from './backups.ts';
 import { canGoStale, type Entry, messageBytesOf } from './core/entry.ts';
 import { replicasOf } from './core/view.ts';
@@ -7,7 +8,15 @@ import { decodeEntries, EVACUATION, encodeEntry, listOf, topicsOf } from './prot
 /** How many keys to look at before other work gets its turn. */
 const KEYS_PER_TURN = 2000;
 const RETRY_MS = 10;
+/** Batches in flight between busy members, for whom each round trip takes several long turns. */
+const BUSY_WINDOW = 32;
 export const BATCH_LIMITS = { timeoutMs: 30_000 } as const;
+
+interface Batch {
+  readonly to: string;
+  readonly ids: string[];
+  bytes: number;
+}
 
 export type Entries = readonly (readonly [id: string, entry: Entry])[];
 
@@ -88,7 +97,6 @@ export class Handover {
   /** Takes a batch, but only in the sender's view: then all its entries belong here. */
   accept(digest: unknown, entries: Entries): boolean {
     const { peers } = this.#options;
-    peers.now();
     if (!peers.rebalance.hasReached('agreed') || digest !== peers.view.digest) return false;
     this.#merge(entries);
     return true;
@@ -96,33 +104,22 @@ export class Handover {
 
   /** False if it was interrupted, or a member has not taken its entries. */
   async transfer(transfer: Transfer): Promise<boolean> {
-    const { context, peers, table } = this.#options;
-    const { receiversOf, holds } = transfer;
-    const batches = new Map<string, { readonly ids: string[]; bytes: number }>();
-    let now = peers.now();
-    for (const [at, id] of table.ids().entries()) {
-      if (at % KEYS_PER_TURN === KEYS_PER_TURN - 1) {
-        await sleep(context.runtime, 0);
-        if (!holds()) return false;
-        now = peers.now();
+    const { runtime, members } = this.#options.context;
+    const inFlight: Promise<boolean>[] = [];
+    let isComplete = true;
+    for (const batch of this.#batchesOf(transfer)) {
+      if (!transfer.holds()) isComplete = false;
+      else if (batch === 'yield') await sleep(runtime, 0);
+      else {
+        inFlight.push(this.send(transfer, batch.to, batch.ids));
+        const window = members.load.lagMsWith([batch.to]) >= BUSY_LAG_MS ? BUSY_WINDOW : 1;
+        if (inFlight.length >= window) isComplete = (await inFlight.shift()) === true;
       }
-      for (const to of receiversOf(id)) {
-        const entry = table.peek(id, now);
-        const bytes = entry === undefined ? 0 : messageBytesOf(id, entry);
-        let batch = batches.get(to);
-        if (batch === undefined || batch.bytes + bytes > BATCH_BYTES) {
-          if (batch !== undefined && !(holds() && (await this.send(transfer, to, batch.ids))))
-            return false;
-          batch = { ids: [], bytes: 0 };
-          batches.set(to, batch);
-        }
-        batch.ids.push(id);
-        batch.bytes += bytes;
-      }
+      if (!isComplete) break;
     }
-    for (const [to, { ids }] of batches)
-      if (!(holds() && (await this.send(transfer, to, ids)))) return false;
-    return holds();
+    // Also after a failure: refused entries return to the table, where the next transfer has to find them.
+    const results = await Promise.all(inFlight);
+    return isComplete && !results.includes(false) && transfer.holds();
   }
 
   /** False if the member has not taken the entries. Never rejects. */
@@ -161,6 +158,34 @@ export class Handover {
       if (!mayBeStale || !canGoStale(entry)) table.merge(id, entry, now);
     }
     return false;
+  }
+
+  /** `yield`: other work should get its turn. */
+  *#batchesOf({ receiversOf }: Transfer): Generator<Batch | 'yield'> {
+    const { context, peers, table } = this.#options;
+    const isBusy = context.members.load.loop.sustainedLagMs >= BUSY_LAG_MS;
+    const keysPerTurn = KEYS_PER_TURN * (isBusy ? BUSY_WINDOW : 1);
+    const batches = new Map<string, Batch>();
+    let now = peers.now();
+    for (const [at, id] of table.ids().entries()) {
+      if (at % keysPerTurn === keysPerTurn - 1) {
+        yield 'yield';
+        now = peers.now();
+      }
+      for (const to of receiversOf(id)) {
+        const entry = table.peek(id, now);
+        const bytes = entry === undefined ? 0 : messageBytesOf(id, entry);
+        let batch = batches.get(to);
+        if (batch === undefined || batch.bytes + bytes > BATCH_BYTES) {
+          if (batch !== undefined) yield batch;
+          batch = { to, ids: [], bytes: 0 };
+          batches.set(to, batch);
+        }
+        batch.ids.push(id);
+        batch.bytes += bytes;
+      }
+    }
+    yield* batches.values();
   }
 
   get #isDue(): boolean {

@@ -1,5 +1,6 @@
-import { MlError, type Runtime, sleep, TimeoutError } from '@ml/runtime';
+import { MlError, sleep, TimeoutError } from '@ml/runtime';
 import { MemberGoneError, RemoteError } from '../errors.ts';
+import type { ProgressClock } from '../members/progress-clock.ts';
 import type { FeatureContext } from '../peers/context.ts';
 
 /** Backoff between attempts while keys move, and for how long to try: longer than it takes to detect a lost machine. */
@@ -15,10 +16,11 @@ const OVERDUE_MS = 3000;
  * @throws what the attempt throws, unless a member was gone @throws {RemoteError} when the members do not settle in 12 s
  */
 export async function untilServed<T>(
-  { runtime, members }: FeatureContext,
+  { members }: FeatureContext,
   topic: string,
   attempt: (isOverdue: boolean, isAnswerLost: boolean) => unknown,
 ): Promise<T> {
+  const { clock } = members.load;
   let since: number | undefined;
   let waitedMs = 0;
   let isAnswerLost = false;
@@ -43,21 +45,26 @@ export async function untilServed<T>(
         { cause: failure },
       );
     }
-    since ??= runtime.clock.now();
-    await sleep(runtime, backoffMs);
-    waitedMs = runtime.clock.now() - since;
+    since ??= clock.now();
+    await sleep(clock, backoffMs);
+    waitedMs = clock.now() - since;
   }
 }
 
 /** Limits an operation at its own owner, as the timeout of a request does for other callers. @throws {TimeoutError} */
 export function untilBackedUp<T>(
-  { timers }: Runtime,
+  { timers }: ProgressClock,
   topic: string,
   reply: Promise<T>,
 ): Promise<T> {
   return new Promise((resolve, reject) => {
     const limit = timers.after(RETRY_LIMIT_MS, () =>
-      reject(new TimeoutError(`waiting for a backup of ${JSON.stringify(topic)}`, RETRY_LIMIT_MS)),
+      reject(
+        new TimeoutError(
+          `waiting for a backup or a lease for ${JSON.stringify(topic)}`,
+          RETRY_LIMIT_MS,
+        ),
+      ),
     );
     void reply.then((result) => {
       limit[Symbol.dispose]();

@@ -11,8 +11,6 @@ import { isStamp, topicsOf, VERSION } from './protocol.ts';
 
 /** While the members are not synced, statuses are repeated this often: a full queue can drop one. */
 const REPEAT_MS = 1000;
-/** How long a new member waits for its counters before it counts without them. */
-const START_MS = 10_000;
 /** How long `ready()` waits for the first statuses, which say whether this member has room. A peer may never answer. */
 const MEETING_MS = 1000;
 /** How long a member that vanished without leaving is assumed to be alive behind a partition. */
@@ -59,7 +57,7 @@ export class ShardPeers {
   }
 
   start(): void {
-    const { members, messages, runtime, signal } = this.#options.context;
+    const { members, messages, lease, runtime, signal } = this.#options.context;
     messages.handle(this.#statusTopic, (data, from) => this.#onStatus(data, from));
     const ticks = runtime.timers.every(REPEAT_MS, () => this.#tick());
     onAbort(signal, () => ticks[Symbol.dispose]());
@@ -67,10 +65,10 @@ export class ShardPeers {
     members.watch((change) => {
       if (change.type === 'parting' && change.id === members.id) this.#review();
     });
-    members.pauses.watch((absence) => {
+    lease.watch((absence) => {
       // A member that has declared this one dead says so in its next status.
-      if (absence !== 'paused') return;
-      this.rebalance.divergence.markPaused();
+      if (absence !== 'excluded') return;
+      this.rebalance.divergence.markExcluded();
       this.update();
     });
     this.set.start();
@@ -79,10 +77,6 @@ export class ShardPeers {
 
   get view(): View {
     return this.rebalance.view;
-  }
-
-  get isStarting(): boolean {
-    return this.rebalance.settledView === undefined && this.now() - this.#startedAt < START_MS;
   }
 
   /** Whether it has just started, and has not heard all peers yet. */
@@ -106,9 +100,8 @@ export class ShardPeers {
     return now < this.#partitionedUntil;
   }
 
-  /** The time now. Call it before relying on the rebalance state: it notices if this process has been paused. */
   now(): number {
-    return this.#options.context.members.pauses.now();
+    return this.#options.context.runtime.clock.now();
   }
 
   /** Whether the requests of a member can be taken. If not, finds out more about it. */

@@ -5,13 +5,7 @@ import { Backups } from './backups.ts';
 import { Batches, type BatchServer } from './batches.ts';
 import { REPEAT_LIMIT_MS } from './core/completions.ts';
 import { canGoStale, type Entry, isTombstone } from './core/entry.ts';
-import {
-  type Increment,
-  isCounting,
-  type LostAttempt,
-  type Operation,
-  type Origin,
-} from './core/operation.ts';
+import type { Increment, LostAttempt, Operation, Origin } from './core/operation.ts';
 import { type Change, NOT_NOW, Operations } from './core/operations.ts';
 import { Table, type TableOptions } from './core/table.ts';
 import { valueBytes } from './core/value.ts';
@@ -206,7 +200,7 @@ export class ShardedStore implements HostedStore, BatchServer {
 
   /** The result of an operation at the owner of its key. @throws as {@link untilServed} */
   ask<T>(id: string, given: Operation): Promise<T> {
-    const { members, runtime } = this.#context;
+    const { members, runtime, lease } = this.#context;
     const repeatsUntil = 'call' in given ? runtime.clock.now() + REPEAT_LIMIT_MS : undefined;
     let operation = given;
     let last: LostAttempt | undefined;
@@ -219,8 +213,10 @@ export class ShardedStore implements HostedStore, BatchServer {
         operation = { ...operation, lost: [...(operation.lost ?? []), last] };
       const owner = this.peers.view.owners.first(this.#keyOf(id))?.id;
       if (owner === members.id) {
-        const reply = this.serve(id, operation, { member: owner, isOverdue, attempt: 0 });
-        return reply instanceof Promise ? untilBackedUp(runtime, this.topic, reply) : reply;
+        const serve = () => this.#apply(id, operation, { member: owner, isOverdue, attempt: 0 });
+        const reply = lease.awaited()?.then(serve) ?? serve();
+        const { clock } = members.load;
+        return reply instanceof Promise ? untilBackedUp(clock, this.topic, reply) : reply;
       }
       const member = owner === undefined ? undefined : members.get(owner);
       if (member === undefined) return REFUSED;
@@ -255,8 +251,15 @@ export class ShardedStore implements HostedStore, BatchServer {
     await this.askAll(['clear', Math.max(...stamps.map(Number))]);
   }
 
+  /** Answers an operation of another member. */
+  serve(id: string, operation: Operation, origin: Origin): Reply | Promise<Reply> {
+    const doubt = this.#context.lease.doubt();
+    if (doubt === undefined) return this.#apply(id, operation, origin);
+    return doubt.then(() => this.#apply(id, operation, origin));
+  }
+
   /** Applies an operation, if this member owns its key and has the latest entry. */
-  serve(given: string, operation: Operation, origin: Origin): Reply | Promise<Reply> {
+  #apply(given: string, operation: Operation, origin: Origin): Reply | Promise<Reply> {
     const { member: from, isOverdue } = origin;
     const { peers, table } = this;
     const self = this.#context.members.id;
@@ -266,11 +269,8 @@ export class ShardedStore implements HostedStore, BatchServer {
       return REFUSED;
     const id = this.#bridge?.localId(given) ?? given;
     const isHere = (): boolean => table.peek(id, now) !== undefined;
-    // Hits that are still on their way will be added.
-    const mayServe =
-      (isOverdue && isCounting(operation) && !peers.isStarting) ||
-      peers.rebalance.mayServe(key, isHere, isOverdue ? from : undefined);
-    if (!mayServe) return REFUSED;
+    // Also for a counter, however long its handover takes: counting without it would start a limit again from zero.
+    if (!peers.rebalance.mayServe(key, isHere, isOverdue ? from : undefined)) return REFUSED;
     const gate = this.escrow?.gate;
     const admitted =
       gate && operation.type === 'increment' ? gate.admit(id, operation, now) : operation;

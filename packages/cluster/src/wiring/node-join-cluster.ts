@@ -64,6 +64,8 @@ export interface JoinClusterOptions extends ListenOptions {
   readonly isolated?: boolean | string | undefined;
   /** Default `fast`. Use `grafana` if the cluster has members that do not use this package. */
   readonly detector?: Detector | undefined;
+  /** A member whose process runs, but whose event loop makes no progress for this long, is removed. Default 30,000. */
+  readonly busyTimeoutMs?: number | undefined;
   /** `console`, or a logger such as pino. `false`: no log. Default: warnings and errors go to `console`. */
   readonly log?: LogOption | undefined;
   /** Aborts startup. */
@@ -100,6 +102,7 @@ const OPTIONS: Readonly<Record<keyof JoinClusterOptions, true>> = {
   zone: true,
   isolated: true,
   detector: true,
+  busyTimeoutMs: true,
   log: true,
   signal: true,
   codecs: true,

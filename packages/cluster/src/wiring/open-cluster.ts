@@ -21,6 +21,7 @@ import {
 import type { JoinReadiness } from '../base/readiness.ts';
 import { isStandardSchema, type StandardSchema } from '../encoding/standard-schema.ts';
 import { Clocks } from '../health/clocks.ts';
+import { LagReporter } from '../health/lag.ts';
 import { memoryProblem, registerMemoryMetrics } from '../health/memory.ts';
 import {
   MAX_REPORTED_RUNS,
@@ -41,15 +42,17 @@ import type { PersistOptions } from '../maps/persistence/options.ts';
 import type { MapStore } from '../maps/persistence/store.ts';
 import { MapReplica } from '../maps/replica.ts';
 import { type MapSettings, mapSettings } from '../maps/settings.ts';
-import { type Detector, detectors } from '../members/detector.ts';
+import { BUSY_TIMEOUT_MS, type Detector, detectors } from '../members/detector.ts';
 import type { LeaveOptions } from '../members/leave-options.ts';
 import type { ClusterEvent, ClusterMember } from '../members/members.ts';
 import { Membership } from '../members/membership.ts';
 import { MemoryBudget, type MemorySettings } from '../memory/budget.ts';
+import { isInternal } from '../messages/handlers.ts';
 import type { MessageHandler, RequestOptions, Subscription } from '../messages/messages.ts';
 import { Messenger } from '../messages/messenger.ts';
 import { type Topic, type TopicSchema, typedTopic } from '../messages/topic.ts';
 import { attachContext, type FeatureContext, type Legacy } from '../peers/context.ts';
+import { MembershipLease } from '../peers/membership-lease.ts';
 import { Search } from '../peers/search.ts';
 import { Channels } from '../pubsub/channels.ts';
 import { ShardedMaps, type StoreContext } from '../sharded/host.ts';
@@ -60,6 +63,7 @@ import { LeaveNotices } from './leave-notices.ts';
 import { LeaveSequence } from './leave-sequence.ts';
 
 const WAIT_OPTIONS = ['timeoutMs', 'signal'];
+const RULES = { zone: optionRules.string, busyTimeoutMs: optionRules.integer(1, 3_600_000) };
 
 const legacy: Legacy = LEGACY;
 
@@ -74,6 +78,8 @@ export interface OpenClusterOptions
   readonly zone?: string | undefined;
   /** Default `fast`. */
   readonly detector?: Detector | undefined;
+  /** A member whose process runs, but whose event loop makes no progress for this long, is removed. Default 30,000. */
+  readonly busyTimeoutMs?: number | undefined;
   /** Limits of maps that differ from their defaults. */
   readonly maps?: Optional<MapSettings> | undefined;
   /** Default: no limit, and 16 MiB for each send queue. */
@@ -116,6 +122,7 @@ class OpenCluster implements Cluster {
   readonly #jobs: Jobs;
   readonly #channels: Channels;
   readonly #clocks: Clocks;
+  readonly #lag: LagReporter;
   readonly #context: StoreContext;
   #locks: LockService | undefined;
   readonly #warn: ArgumentWarnings;
@@ -127,6 +134,7 @@ class OpenCluster implements Cluster {
   constructor(options: OpenClusterOptions) {
     const {
       detector = 'fast',
+      busyTimeoutMs = BUSY_TIMEOUT_MS,
       meta = {},
       label,
       zone,
@@ -137,7 +145,7 @@ class OpenCluster implements Cluster {
       persist: persistence,
       ...base
     } = options;
-    checkRules('joinCluster', { zone }, { zone: optionRules.string });
+    checkRules('joinCluster', { zone, busyTimeoutMs }, RULES);
     const memory = new MemoryBudget(limits, heap);
     const gossip = { ...given, ...(label !== undefined && { label }) };
     const { runtime, transport, metrics = noMetrics } = base;
@@ -161,8 +169,11 @@ class OpenCluster implements Cluster {
       label: gossip.label ?? '',
       members: this.#members,
       maxQueueBytes: memory.settings.maxQueueBytes,
+      busyTimeoutMs,
       report: () => this.#report(),
     });
+    const [members, messages] = [this.#members, this.#messages];
+    const lease = new MembershipLease({ runtime, members, messages, busyTimeoutMs, signal });
     this.#node = prepareCluster({
       ...base,
       transport: this.#messages.transport,
@@ -172,7 +183,10 @@ class OpenCluster implements Cluster {
       randomizeName: true,
       startAfterFirstAnswer: true,
       meta: () => this.#members.peer.meta,
-      onEvent: (event) => this.#members.onEvent(event),
+      onEvent: (event) => {
+        members.onEvent(event);
+        if (event.type === 'accused' && event.accusation.claim === 'dead') lease.onDeclaredDead();
+      },
     });
     const context: FeatureContext = {
       runtime,
@@ -183,8 +197,9 @@ class OpenCluster implements Cluster {
       label: gossip.label ?? '',
       kv: this.kv,
       seeds: this.#node.seeds,
-      members: this.#members,
-      messages: this.#messages,
+      members,
+      messages,
+      lease,
     };
     const notices = new LeaveNotices(context);
     const search = new Search(context, () => this.#readiness().type === 'ready');
@@ -196,6 +211,7 @@ class OpenCluster implements Cluster {
     this.#jobs = new Jobs(context);
     this.#channels = new Channels(context);
     this.#clocks = new Clocks(context);
+    this.#lag = new LagReporter(context);
     registerMemoryMetrics(context);
     this.#shardedMaps = new ShardedMaps(context);
     this.#context = { stores: this.#shardedMaps, ...context };
@@ -263,7 +279,7 @@ class OpenCluster implements Cluster {
     options?: RequestOptions,
   ): Promise<unknown> {
     this.#warn.topic('request', topic);
-    this.#warn.options('request', options, WAIT_OPTIONS);
+    if (!isInternal(topic)) this.#warn.options('request', options, WAIT_OPTIONS);
     return this.#messages.request(to, topic, data, options);
   }
 
@@ -371,6 +387,7 @@ class OpenCluster implements Cluster {
       waitingFor: this.#search.waitingFor,
       mapsWaitingFor: this.#maps.waitingFor ?? this.#shardedMaps.shortage,
       members: this.members,
+      busy: this.#lag.busy,
       brokenLinks: this.#messages.transport.brokenLinks,
       features: {
         jobs: this.#jobs.blockedReason(),

@@ -108,11 +108,25 @@ describe('a blocked minority', () => {
     expect(await timeOf(stores[0].save(2))).toBeGreaterThan(500);
   });
 
+  test('gets what it has missed with its next lease, and compares no hashes', async () => {
+    const { world, processes, stores, timeOf } = await start(3);
+    const [a, b] = processes;
+    using _cut = world.network.block([b.host], [a.host]);
+    await timeOf(stores[1].save(2));
+    const request = vi.spyOn(contextOf(a.cluster, 'test').messages, 'request');
+    expect(await world.runtime.settle(stores[0].read())).toBe(2);
+    const topics = request.mock.calls.map(([, topic]) => topic);
+    expect(topics).toContain(TOPIC.renew);
+    expect(topics).not.toContain(TOPIC.branches);
+  });
+
   test('does not hold up the catch-up from another member', async () => {
     const { processes, stores, timeOf } = await start(3);
     const [a, b, c] = processes;
     const frozen = a.freeze();
-    await timeOf(stores[1].save(2));
+    // A revocation that names no keys, as in release 0.2.0, needs a comparison of hashes.
+    const unnamed = contextOf(b.cluster, 'test').maps.committed('express-session');
+    await timeOf(Promise.all([stores[1].save(2), unnamed]));
     // The first member to be pulled from blocks.
     const { messages } = contextOf(a.cluster, 'test');
     const request = messages.request.bind(messages);

@@ -211,6 +211,8 @@ class Life {
     const options = {
       join: ['dns+shop:7946'],
       resolver: this.#dns,
+      // Some pauses outlast it, and some do not.
+      busyTimeoutMs: 4000,
       maps: { loadTimeoutMs: REUNITE_MS },
       ...(store && { persist: { store } }),
     };

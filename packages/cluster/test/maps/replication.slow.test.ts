@@ -203,7 +203,7 @@ describe('leave()', () => {
 
   test('waits for the only other member while that is paused and declared dead', async () => {
     const world = new World(1, LAN);
-    const [a, b] = await world.start(['a', 'b']);
+    const [a, b] = await world.start(['a', 'b'], { busyTimeoutMs: 1000 });
     const frozen = b.freeze();
     await world.runtime.runFor(4000);
     await mapOf(a).set('x', 1);

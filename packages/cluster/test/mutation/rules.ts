@@ -106,7 +106,13 @@ export const RULES: Readonly<Record<string, readonly (readonly [string, string, 
   'jobs/core/request-sender.ts': [
     ['an early atMostOnce claim waits', 'Math.max(0, claim.at - unixMs)', '0'],
   ],
-  'members/pauses.ts': [['pauses are not silence', 'JITTER_MS = 100', 'JITTER_MS = Infinity']],
+  'members/event-loop.ts': [
+    ['long turns are not silence', 'MAX_TURN_MS = 200', 'MAX_TURN_MS = 1e9'],
+  ],
+  'peers/membership-lease.ts': [
+    ['membership: a call needs a lease', 'if (leftMs > 0) return doubt;', 'return doubt;'],
+    ['membership: an exclusion is reported', "if (wasExcluded) this.#report('excluded');", ''],
+  ],
   'jobs/switchover.ts': [
     ['upgrade: announced runs', '|| this.#bridge?.isAnnounced(run)', ''],
     ['upgrade: unknown runs', 'run.at < this.#unknownBeforeUnixMs', 'false'],
@@ -152,12 +158,12 @@ export const RULES: Readonly<Record<string, readonly (readonly [string, string, 
   'locks/core/session.ts': [
     [
       'locks: a lease counts from the request',
-      'sentAt + this.#leaseMs',
-      'this.#consensus.time.monotonicMs + this.#leaseMs',
+      'sentAt.monotonicMs + Math.min',
+      'this.#consensus.time.monotonicMs + Math.min',
     ],
     [
       'locks: no grant on an old lease',
-      'monotonicMs < this.#leaseMs * RENEW_SHARE) return;',
+      'monotonicMs < this.#baseMs * RENEW_SHARE) return;',
       'monotonicMs < 0) return;',
     ],
     ['locks: no renewal before the declaration', "if (state === 'held') return;", 'void state;'],
@@ -186,13 +192,12 @@ export const RULES: Readonly<Record<string, readonly (readonly [string, string, 
     ['sessions: no revocation in an old view', 'viewNumber < (holder.view?.number ?? 0)', 'false'],
     ['sessions: a save waits for the end of a lease', 'holder.grantedUntil - now', '0'],
   ],
-  'maps/replication/leases.ts': [
+  'maps/replication/lease-grantor.ts': [
     ['sessions: only a newcomer needs no view', '!links.isNewcomer(holder)', 'false'],
-    [
-      'sessions: catch up after a revocation',
-      'revocations !== (this.#caughtUp.get(link) ?? 0)',
-      'false',
-    ],
+    ['sessions: a grant brings the missed writes', 'table, missed.places,', 'table, [],'],
+  ],
+  'maps/replication/leases.ts': [
+    ['sessions: catch up after a revocation', 'revocations !== grantor.caughtUp', 'false'],
   ],
   'maps/replication/quorum-write.ts': [
     ['sessions: a majority revokes', 'revokeQuorum(revocation.view) - 1', '0'],
@@ -223,4 +228,5 @@ export const PLANTED_IN_HISTORIES: readonly string[] = [
   'maps: only unmoved keys are served early',
   'maps: backups are on other machines',
   'locks: one holder',
+  'membership: a call needs a lease',
 ];

@@ -144,7 +144,9 @@ export class ChangingCluster<Stores> {
     await this.wait(20);
     const join = [...this.#serving].map(({ process }) => process.cluster.address);
     const clockRate = this.clockRates && this.pick(this.clockRates);
-    const process = await this.world.startOne('web', { join }, undefined, clockRate);
+    // Some pauses outlast it, and some do not.
+    const options = { join, busyTimeoutMs: 3000 };
+    const process = await this.world.startOne('web', options, undefined, clockRate);
     await this.wait(20);
     this.#serving.add({ process, stores: await this.#open(process), busy: 0 });
   }

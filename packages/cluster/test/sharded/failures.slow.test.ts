@@ -177,14 +177,14 @@ test('counters take the same memory after each deploy', async () => {
   expect(sizes.size).toBe(1);
 });
 
-test('in a stalled handover, an increment counts without the earlier hits, and none is lost', async () => {
+test('in a stalled handover, an increment waits for the earlier hits', async () => {
   const { fleet, old, forAll } = await filled(2);
   const stall = new AbortController();
   await startRefusingEntries(fleet, stall.signal);
   await fleet.wait(10);
+  fleet.runtime.timers.after(8000, () => stall.abort());
   const counts = await forAll(old[0], (map, key) => map.increment(key));
-  expect(new Set(counts.map(({ value }) => value))).toEqual(new Set([1, 2]));
-  stall.abort();
+  expect(new Set(counts.map(({ value }) => value))).toEqual(new Set([2]));
   await fleet.wait(2);
   expect(new Set(await forAll(old[0], (map, key) => map.get(key)))).toEqual(new Set([2]));
 });

@@ -19,6 +19,7 @@ export interface FleetOptions {
   /** Without options, the process does not call `once()`. Default: the default options. */
   readonly once?: (process: Process) => AnyOnceOptions | undefined;
   readonly metrics?: Registerer;
+  readonly busyTimeoutMs?: number | undefined;
   /** Each clock is off by up to this much, in either direction. */
   readonly skewMs?: number;
   readonly firewall?: DialFirewall;
@@ -156,6 +157,7 @@ export class Process {
       runtime: { clock, timers, random, log: this.log },
       transport: this.#transport,
       resolver: this.#resolver(),
+      busyTimeoutMs: this.#fleet.options.busyTimeoutMs,
       ...(metrics && { metrics }),
       ...(zoneOf && { zone: zoneOf(this) }),
     });
@@ -199,6 +201,26 @@ export class Process {
     if (this.isAlive) this.node.resume();
     this.#pause[Symbol.dispose]();
     this.#pause = undefined;
+  }
+
+  /** Until the result is disposed, each turn of its event loop takes about so long, with timers and I/O in between. */
+  overload(turnMs: number): Disposable {
+    const { timers, random } = this.#fleet.runtime;
+    const turn = (): void => {
+      if (!this.isAlive) return;
+      this.pause();
+      next = timers.after(turnMs * (0.8 + 0.4 * random.float()), () => {
+        this.resume();
+        next = timers.after(0.01, turn);
+      });
+    };
+    let next = timers.after(0, turn);
+    return {
+      [Symbol.dispose]: () => {
+        next[Symbol.dispose]();
+        this.resume();
+      },
+    };
   }
 
   #resolver(): Resolver {

@@ -4,6 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { MlError } from '@ml/runtime';
 import type { Cluster } from '../../api.ts';
 import type { ClusterMember } from '../../members/members.ts';
+import type { FeatureRequestOptions } from '../../messages/messages.ts';
 import { type Fields, removeField, restoreClient } from './node-fields.ts';
 
 /** Names the member that forwarded a request. */
@@ -11,7 +12,7 @@ const SENDER = 'x-ml-forwarded-by';
 /** Proves it: a random token of that member, which only members can ask for. */
 const PROOF = 'x-ml-forward-token';
 const TOPIC = '@ml/http/token';
-const TOKEN_LIMIT_MS = 1000;
+const TOKEN_LIMIT: FeatureRequestOptions = { defaultTimeoutMs: 1000 };
 
 /** Requests whose mark was valid. One request can pass several routers of a process. */
 const verified = new WeakSet<IncomingMessage>();
@@ -64,12 +65,10 @@ export class Marks {
   #tokenOf(member: ClusterMember): Promise<string> {
     const token =
       this.#tokens.get(member.id) ??
-      this.#cluster
-        .request(member, TOPIC, undefined, { timeoutMs: TOKEN_LIMIT_MS })
-        .then(String, () => {
-          this.forget(member.id);
-          return '';
-        });
+      this.#cluster.request(member, TOPIC, undefined, TOKEN_LIMIT).then(String, () => {
+        this.forget(member.id);
+        return '';
+      });
     this.#tokens.set(member.id, token);
     return token;
   }

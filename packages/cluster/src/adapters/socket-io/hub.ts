@@ -41,7 +41,7 @@ export class Hub {
   constructor(context: FeatureContext, topic: string) {
     this.#context = context;
     this.timers = context.runtime.timers;
-    this.requests = new Requests(this.timers);
+    this.requests = new Requests(this.timers, context.members.load.clock.timers);
     this.servers = new Servers(context, topic, {
       message: (message, from) => this.#receive(message, from),
       gone: (id, nsp) => this.requests.gone(id, nsp),
@@ -78,11 +78,17 @@ export class Hub {
 
   #serve(server: SocketIoServer): void {
     const { servers, requests } = this;
-    const { runtime } = this.#context;
+    const { runtime, members } = this.#context;
     const maxDisconnectionMs = server.opts?.connectionStateRecovery?.maxDisconnectionDuration;
     this.#server = server;
     this.#recovery = maxDisconnectionMs
-      ? new Recovery({ runtime, servers, requests, maxDisconnectionMs })
+      ? new Recovery({
+          runtime,
+          progress: members.load.clock,
+          servers,
+          requests,
+          maxDisconnectionMs,
+        })
       : undefined;
   }
 

@@ -182,8 +182,9 @@ export class NamespaceAdapter extends Adapter {
   ): void {
     const { servers, requests } = this.#hub;
     const nsp = this.#name;
-    const timeoutMs = data.opts?.flags?.timeout || DEFAULT_TIMEOUT_MS;
-    requests.open({ ...callbacks, nsp, timeoutMs, to: servers.of(nsp) }, (requestId) =>
+    const given = data.opts?.flags?.timeout;
+    const limit = { timeoutMs: given || DEFAULT_TIMEOUT_MS, isExact: Boolean(given) };
+    requests.open({ ...callbacks, ...limit, nsp, to: servers.of(nsp) }, (requestId) =>
       servers.publish({ type, nsp, data: { ...data, requestId } }),
     );
   }

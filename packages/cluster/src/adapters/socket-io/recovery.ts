@@ -2,6 +2,7 @@ import { Buffer } from 'node:buffer';
 import { type Runtime, sleep } from '@ml/runtime';
 import { LRUCache } from 'lru-cache';
 import type { Session } from 'socket.io-adapter';
+import type { ProgressClock } from '../../members/progress-clock.ts';
 import { copied, pack } from './json.ts';
 import { type Entry, PacketLog, type Position } from './packet-log.ts';
 import { type Message, type Packet, TYPE } from './protocol.ts';
@@ -38,6 +39,7 @@ interface Missed {
 
 interface RecoveryOptions {
   readonly runtime: Runtime;
+  readonly progress: ProgressClock;
   readonly servers: Servers;
   readonly requests: Requests;
   readonly maxDisconnectionMs: number;
@@ -161,7 +163,7 @@ export class Recovery {
   async #catchUp(position: Position): Promise<boolean> {
     for (let waitedMs = 0; this.log.isBehind(position); waitedMs += POLL_MS) {
       if (waitedMs >= WAIT_LIMIT_MS) return false;
-      await sleep(this.#options.runtime, POLL_MS);
+      await sleep(this.#options.progress, POLL_MS);
     }
     return true;
   }

@@ -6,6 +6,8 @@ export interface Request {
   /** The members that have to answer. */
   readonly to: readonly string[];
   readonly timeoutMs: number;
+  /** The program has set the timeout, so it does not grow while members are busy. */
+  readonly isExact?: boolean;
   readonly onResponse: (data: MessageData) => void;
   /** Called once: with 0 when each member has answered or is gone, else at the timeout with the number that are missing. */
   readonly onDone: (missing: number) => void;
@@ -21,10 +23,12 @@ interface Pending extends Request {
 /** Requests to several servers that wait for responses. */
 export class Requests {
   readonly #timers: Timers;
+  readonly #progressTimers: Timers;
   readonly #pending = new Map<string, Pending>();
   #count = 0;
 
-  constructor(timers: Timers) {
+  constructor(timers: Timers, progressTimers: Timers) {
+    this.#progressTimers = progressTimers;
     this.#timers = timers;
   }
 
@@ -37,7 +41,8 @@ export class Requests {
       return;
     }
     const missing = new Set(request.to);
-    const timer = this.#timers.after(request.timeoutMs, () => {
+    const timers = request.isExact ? this.#timers : this.#progressTimers;
+    const timer = timers.after(request.timeoutMs, () => {
       this.#pending.delete(id);
       if (missing.size > 0) request.onDone(missing.size);
     });

@@ -56,6 +56,7 @@ export class Consensus {
   /** When to stop repeating each forgotten name. */
   readonly #announced = new Map<string, number>();
   #effects: Effect[] = [];
+  /** On the monotonic clock, so that heartbeats keep their pace while the timeouts are stretched. */
   #tickAt = 0;
   #repeatAt = 0;
   #sentTo: Addressee | undefined;
@@ -77,8 +78,10 @@ export class Consensus {
     const { dueAt, idleUntil } = this.#raft;
     const isIdle =
       this.#application.isIdle && this.#announced.size === 0 && this.#leaveBy === undefined;
-    const tickAt = isIdle ? Math.max(this.#tickAt, idleUntil) : this.#tickAt;
-    return Math.min(tickAt, dueAt, this.#requestsDueAt) - this.time.now;
+    const { now, monotonicMs } = this.time;
+    const tickMs = this.#tickAt - monotonicMs;
+    const sleepMs = isIdle ? Math.max(tickMs, idleUntil - now) : tickMs;
+    return Math.min(sleepMs, dueAt - now, this.#requestsDueAt - now);
   }
 
   /** The id of the group that this process is in or is joining. Empty before the first. */
@@ -177,7 +180,7 @@ export class Consensus {
   /** Acts on the inputs so far and on the time. Returns the effects in the order in which to apply them. */
   flush(): readonly Effect[] {
     if (!this.#hasLeft) {
-      if (this.time.now >= this.#tickAt) this.#tick();
+      if (this.time.monotonicMs >= this.#tickAt) this.#tick();
       do {
         this.#sendRequests();
         this.#raft.advance();
@@ -254,8 +257,8 @@ export class Consensus {
   }
 
   #tick(): void {
-    const { now } = this.time;
-    this.#tickAt = now + TICK_MS;
+    const { now, monotonicMs } = this.time;
+    this.#tickAt = monotonicMs + TICK_MS;
     this.#raft.tick();
     this.#bootstrap.tick();
     for (const [name, until] of this.#announced) if (now > until) this.#announced.delete(name);

@@ -12,6 +12,8 @@ export interface ConsensusOptions {
   /** The application can use only a proven group, so no other is founded while a proven one may come back. */
   readonly needsProof: boolean;
   readonly random: Random;
+  /** Whether a member is known to be alive although it answers late. Default: none is. */
+  readonly isBusy?: (id: string) => boolean;
 }
 
 export type Effect =
@@ -28,7 +30,7 @@ export type Effect =
 
 /** The clocks, in milliseconds. */
 export interface Time {
-  /** For timeouts. It stands still while this process is paused, or everyone else would seem silent afterwards. */
+  /** For timeouts. It counts turns while this process or the majority is busy, or everyone would seem silent. */
   readonly now: number;
   /** For the leases that this process holds, which end during a pause too. */
   readonly monotonicMs: number;

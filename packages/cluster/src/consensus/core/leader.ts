@@ -12,7 +12,7 @@ import { type Joiner, reconfigure } from './reconfiguration.ts';
  */
 const STEP_DOWN_MS = 3000;
 /**
- * A member that is silent for this long is removed, or lost voters would add up until no majority is left. It may still be
+ * A member that is silent for this long, and not just busy, is removed, or lost voters would add up until no majority is left. It may still be
  * running, so it keeps its leases until they end.
  */
 const REMOVE_MS = 5000;
@@ -273,7 +273,7 @@ export class Leader {
         (this.#leavers.has(member.id) ||
           this.#joiners.has(member.id) ||
           this.#peers.isProbablyDead(member.id) ||
-          this.#followers.silenceMs(member) > REMOVE_MS),
+          (this.#followers.silenceMs(member) > REMOVE_MS && !options.isBusy?.(member.id))),
       isGathering: time.now - this.#since < GATHER_MS,
       hasOutlivedOldRequests: time.now - this.#provenAt > OLD_REQUEST_LIFE_MS,
     });

@@ -19,7 +19,7 @@ export class LocksCore implements Application {
   /** The tickets of this process that have changed, with the index of the last entry that changed each. */
   readonly #uncommitted = new Map<number, number>();
   /** Renewals of this process's lease that wait for their commit, the oldest first. */
-  #renewals: { readonly sequence: number; readonly index: number }[] = [];
+  #renewals: { readonly sequence: number; readonly index: number; readonly leaseMs: number }[] = [];
   /** The entry that last changed the epoch, until it is committed. */
   #epochIndex: number | undefined;
   #table = new LockTable();
@@ -45,6 +45,11 @@ export class LocksCore implements Application {
   /** Until when nobody else can get the locks that this process holds, as `Time.monotonicMs`. */
   get validUntil(): number {
     return this.#session.validUntil;
+  }
+
+  /** The lease to ask for from now on. */
+  setLease(leaseMs: number): void {
+    this.#session.setLease(leaseMs);
   }
 
   acquire(claim: LockClaim): void {
@@ -128,7 +133,7 @@ export class LocksCore implements Application {
     const renewal = this.#renewals.findLast(({ index }) => index <= commitIndex);
     if (renewal === undefined) return;
     this.#renewals = this.#renewals.filter(({ index }) => index > commitIndex);
-    session.renew(renewal.sequence);
+    session.renew(renewal.sequence, renewal.leaseMs);
   }
 
   #awaitCommit({ epoch, operations, renewals }: LockUpdate, index: number): void {
@@ -141,7 +146,10 @@ export class LocksCore implements Application {
     }
     for (const { member, id } of operations) if (member === self) this.#uncommitted.set(id, index);
     for (const { member, sequence } of renewals) {
-      if (member === self) this.#renewals.push({ sequence, index });
+      if (member !== self) continue;
+      // An older leader does not lengthen the lease of tickets that it has written.
+      const leaseMs = this.#table.leaseOf(self) || this.#options.leaseMs;
+      this.#renewals.push({ sequence, index, leaseMs });
     }
   }
 }

@@ -90,6 +90,11 @@ export class LockGrants implements Proposer {
 
   #take(from: string, { sequence, intents, leaseMs, declaredIn }: Request, round: Round): void {
     this.#renewedAt.set(from, this.#options.consensus.time.now);
+    if (this.#table.leaseOf(from) !== leaseMs) {
+      // A later leader takes the length of the lease from the tickets.
+      for (const ticket of this.#table.byMember.get(from)?.values() ?? [])
+        this.#write({ ...ticket, leaseMs });
+    }
     const refusals: Refusal[] = [];
     for (const intent of intents) {
       const reason = this.#decide(from, intent, leaseMs, round);

@@ -9,7 +9,8 @@ export interface Ticket {
   readonly name: string;
   readonly member: string;
   readonly id: number;
-  readonly leaseMs: number;
+  /** The same in all tickets of a member, unless the leader was of release 0.2.0 or earlier. */
+  leaseMs: number;
 }
 
 export interface Epoch {
@@ -88,6 +89,12 @@ export class LockTable {
 
   put(ticket: Ticket): void {
     const { operation, name, member, id } = ticket;
+    const known = this.ticket(member, id);
+    if (known?.operation === operation) {
+      // In place, or a waiter would lose its turn.
+      known.leaseMs = ticket.leaseMs;
+      return;
+    }
     this.#remove(member, id);
     if (operation === 'drop') return;
     const queue = this.#queues.get(name) ?? { holder: undefined, waiters: new Set() };

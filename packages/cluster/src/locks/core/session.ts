@@ -1,4 +1,5 @@
 import type { Consensus } from '../../consensus/core/consensus.ts';
+import type { Time } from '../../consensus/core/context.ts';
 import type { LockClaim, LockEvent } from '../arbiter.ts';
 import type { Ticket } from './lock-table.ts';
 import type { Intent, Refusal, Request } from './messages.ts';
@@ -8,8 +9,8 @@ const MAX_INTENTS = 1000;
 const RENEW_SHARE = 0.2;
 
 interface Claim extends LockClaim {
-  /** `granted`: the table says so, and the lease has to be renewed first. */
-  state: 'wanted' | 'granted' | 'held' | 'releasing';
+  /** `granted`: the table says so, and the lease has to be renewed first. `lost`: its holder was told to stop. */
+  state: 'wanted' | 'granted' | 'held' | 'lost' | 'releasing';
   /** The first request of the last {@link Session.send} that had it. */
   sentFrom: number;
 }
@@ -20,24 +21,30 @@ interface Claim extends LockClaim {
  */
 export class Session {
   readonly #consensus: Pick<Consensus, 'time' | 'request'>;
-  readonly #leaseMs: number;
+  /** The configured lease, which sets the pace of renewals. */
+  readonly #baseMs: number;
+  #leaseMs: number;
   readonly #claims = new Map<number, Claim>();
   /** The claims that the committed table does not reflect. They are repeated until it does. */
   readonly #unconfirmed = new Set<Claim>();
   /** Those of them that were not sent yet. */
   readonly #unsent = new Set<Claim>();
   readonly #granted = new Set<Claim>();
+  readonly #lost = new Set<Claim>();
   /** When each request that may still renew the lease was sent, by sequence number. */
-  readonly #sentAt = new Map<number, number>();
+  readonly #sentAt = new Map<number, Pick<Time, 'now' | 'monotonicMs'>>();
   #events: LockEvent[] = [];
   #sequence = 0;
   #lastSentAt: number = Number.NEGATIVE_INFINITY;
   #validUntil: number = Number.NEGATIVE_INFINITY;
+  /** The end of the lease by `Time.now`, as the leader counts it. That is later while event loops lag. */
+  #keptUntil = 0;
   #hasExpired: boolean = true;
   #isResendDue: boolean = false;
 
   constructor(consensus: Pick<Consensus, 'time' | 'request'>, leaseMs: number) {
     this.#consensus = consensus;
+    this.#baseMs = leaseMs;
     this.#leaseMs = leaseMs;
   }
 
@@ -60,6 +67,16 @@ export class Session {
     const events = this.#events;
     this.#events = [];
     return events;
+  }
+
+  setLease(leaseMs: number): void {
+    if (leaseMs < this.#leaseMs) {
+      // The leader goes by the latest request, so earlier ones no longer hold for as long as they asked.
+      this.#validUntil = Math.min(this.#validUntil, this.#consensus.time.monotonicMs + leaseMs);
+      this.#sentAt.clear();
+    }
+    if (leaseMs !== this.#leaseMs) this.#lastSentAt = Number.NEGATIVE_INFINITY;
+    this.#leaseMs = leaseMs;
   }
 
   acquire({ id, name, ifAvailable }: LockClaim): void {
@@ -86,6 +103,7 @@ export class Session {
 
   /** The table may have been replaced. Returns the ids of all claims, for {@link observe}. */
   reconsider(): Iterable<number> {
+    for (const claim of this.#lost) this.#startRelease(claim);
     for (const claim of this.#granted) claim.state = 'wanted';
     this.#granted.clear();
     for (const claim of this.#claims.values()) this.#unconfirmed.add(claim);
@@ -102,6 +120,8 @@ export class Session {
     } else if (claim.state === 'releasing') {
       if (ticket === undefined) this.#end(claim, 'released');
       else this.#queue(claim);
+    } else if (claim.state === 'lost') {
+      if (ticket === undefined) this.#startRelease(claim);
     } else if (ticket === undefined) {
       // A lock that is held is declared again. Only a recovering group accepts that.
       if (this.#granted.delete(claim)) claim.state = 'wanted';
@@ -117,7 +137,7 @@ export class Session {
   }
 
   /** The leader's renewal of this request is committed. */
-  renew(sequence: number): void {
+  renew(sequence: number, leaseMs: number = this.#baseMs): void {
     const sentAt = this.#sentAt.get(sequence);
     if (sentAt === undefined) return;
     // A lock that this group does not know must not live on its lease.
@@ -126,21 +146,18 @@ export class Session {
       if (earlier > sequence) break;
       this.#sentAt.delete(earlier);
     }
-    this.#validUntil = sentAt + this.#leaseMs;
+    this.#validUntil = sentAt.monotonicMs + Math.min(leaseMs, this.#leaseMs);
+    if (this.#lost.size === 0) this.#keptUntil = sentAt.now + this.#baseMs;
     this.#hasExpired = false;
     this.#passOnGrants();
   }
 
   /** Gives up what is held, if the lease has ended. */
   expire(): void {
-    if (this.#hasExpired || this.#consensus.time.monotonicMs < this.#validUntil) return;
-    this.#hasExpired = true;
-    for (const claim of this.#claims.values()) {
-      if (claim.state === 'releasing') this.#events.push({ type: 'released', id: claim.id });
-      if (claim.state !== 'held') continue;
-      this.#events.push({ type: 'lost', id: claim.id });
-      this.#startRelease(claim);
-    }
+    const { now, monotonicMs } = this.#consensus.time;
+    if (!this.#hasExpired && monotonicMs >= this.#validUntil) this.#loseAll();
+    // A busy holder needs turns to stop. Releasing its lock before it does would let the next holder overlap with it.
+    if (now >= this.#keptUntil) for (const claim of this.#lost) this.#startRelease(claim);
   }
 
   /** Makes the next {@link send} repeat all that is unconfirmed. */
@@ -153,7 +170,7 @@ export class Session {
     const now = this.#consensus.time.monotonicMs;
     const repeats = isRepeat || this.#isResendDue;
     const claims = repeats ? this.#unconfirmed : this.#unsent;
-    const isRenewalDue = !this.isIdle && now - this.#lastSentAt >= this.#leaseMs * RENEW_SHARE;
+    const isRenewalDue = !this.isIdle && now - this.#lastSentAt >= this.#baseMs * RENEW_SHARE;
     const declares = repeats && declaredIn !== undefined;
     this.#isResendDue = false;
     // A renewal that went to a former leader cannot wait for the next one: after a pause, little of the lease is left.
@@ -164,12 +181,12 @@ export class Session {
     this.#unsent.clear();
     this.#lastSentAt = now;
     for (const [sequence, sentAt] of this.#sentAt) {
-      if (now - sentAt < this.#leaseMs) break;
+      if (now - sentAt.monotonicMs < this.#leaseMs) break;
       this.#sentAt.delete(sequence);
     }
     do {
       this.#sequence += 1;
-      this.#sentAt.set(this.#sequence, now);
+      this.#sentAt.set(this.#sequence, { now: this.#consensus.time.now, monotonicMs: now });
       const request: Request = {
         sequence: this.#sequence,
         leaseMs: this.#leaseMs,
@@ -181,9 +198,22 @@ export class Session {
     } while (intents.length > 0);
   }
 
+  #loseAll(): void {
+    this.#hasExpired = true;
+    for (const claim of this.#claims.values()) {
+      if (claim.state === 'releasing') this.#events.push({ type: 'released', id: claim.id });
+      if (claim.state !== 'held') continue;
+      this.#events.push({ type: 'lost', id: claim.id });
+      claim.state = 'lost';
+      this.#lost.add(claim);
+      // The table has no ticket to keep.
+      if (this.#unconfirmed.has(claim)) this.#startRelease(claim);
+    }
+  }
+
   #passOnGrants(): void {
     // The grant may have waited in a paused process while the leader ended its lease and gave the lock to another.
-    if (this.#validUntil - this.#consensus.time.monotonicMs < this.#leaseMs * RENEW_SHARE) return;
+    if (this.#validUntil - this.#consensus.time.monotonicMs < this.#baseMs * RENEW_SHARE) return;
     for (const claim of this.#granted) {
       claim.state = 'held';
       this.#events.push({ type: 'granted', id: claim.id });
@@ -194,6 +224,7 @@ export class Session {
   #startRelease(claim: Claim | undefined): void {
     if (claim === undefined || claim.state === 'releasing') return;
     claim.state = 'releasing';
+    this.#lost.delete(claim);
     this.#granted.delete(claim);
     this.#queue(claim);
   }

@@ -1,13 +1,24 @@
 import { BoundedMap } from '@ml/runtime';
+import type { Place } from './item.ts';
 import type { View } from './view.ts';
 
 /** Beyond this, the holder that was heard of longest ago is forgotten. */
 const MAX_HOLDERS = 4096;
+/** A holder that has missed more writes compares hashes instead. */
+const MAX_MISSED = 10_000;
+
+/** The writes for which a lease was revoked, after the first `since` revocations. */
+export interface Missed {
+  readonly since: number;
+  readonly places: Place[];
+}
 
 interface Holder {
   view: View | undefined;
   grantedUntil: number;
   revocations: number;
+  /** Undefined if one of them is unknown. */
+  missed: Missed | undefined;
 }
 
 /**
@@ -33,21 +44,39 @@ export class LeaseGrants {
     return holder.revocations;
   }
 
+  /** What the holder has missed since the last call, if that is known. */
+  takeMissed(id: string): Missed | undefined {
+    const holder = this.#holder(id);
+    const { missed } = holder;
+    holder.missed = { since: holder.revocations, places: [] };
+    return missed;
+  }
+
   /**
    * This member has a write that the holder lacks. Returns for how long the holder may still read without it, as far as this
    * grantor is concerned; undefined if the writer counts its quorum in an outdated view, which the holder may have retired.
    */
-  revoke(id: string, viewNumber: number, now: number): number | undefined {
+  revoke(
+    id: string,
+    viewNumber: number,
+    now: number,
+    places?: readonly Place[],
+  ): number | undefined {
     const holder = this.#holder(id);
     if (viewNumber < (holder.view?.number ?? 0)) return undefined;
     holder.revocations += 1;
+    const known = holder.missed?.places;
+    if (places && known && known.length + places.length <= MAX_MISSED) known.push(...places);
+    else holder.missed = undefined;
     return Math.max(0, holder.grantedUntil - now);
   }
 
   /** Writes no longer wait for a member that was declared dead, so it has to catch up if it returns. */
   lose(id: string): void {
     const holder = this.#holders.get(id);
-    if (holder !== undefined) holder.revocations += 1;
+    if (holder === undefined) return;
+    holder.revocations += 1;
+    holder.missed = undefined;
   }
 
   /** The member's process is gone. */
@@ -60,6 +89,7 @@ export class LeaseGrants {
       view: undefined,
       grantedUntil: Number.NEGATIVE_INFINITY,
       revocations: 0,
+      missed: { since: 0, places: [] },
     };
     this.#holders.set(id, holder);
     return holder;

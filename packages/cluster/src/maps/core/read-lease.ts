@@ -63,7 +63,8 @@ export class ReadLease {
    */
   grant(peer: string, askedAt: number, leaseMs: number): void {
     if (!this.#grants.has(peer)) return;
-    this.#grants.set(peer, askedAt + leaseMs * (1 - DRIFT_SHARE));
+    const until = askedAt + leaseMs * (1 - DRIFT_SHARE);
+    this.#grants.set(peer, Math.max(until, this.grantedUntil(peer)));
     this.#update();
   }
 

@@ -79,7 +79,7 @@ export class Persistence {
       this.#rounds.onDeparture();
       if (this.isRestored && this.#unsavedAtStop === undefined) void this.#run('full');
     });
-    members.pauses.watch((absence) => this.#onAbsence(absence === 'paused'));
+    options.context.lease.watch((absence) => this.#onAbsence(absence === 'excluded'));
     registerStoreMetrics(context, writer);
     onAbort(signal, () => {
       writer.queue[Symbol.dispose]();
@@ -312,8 +312,8 @@ export class Persistence {
 
   #tick(): void {
     if (!this.isRestored || this.#unsavedAtStop !== undefined) return;
-    // Reports a pause first.
-    this.#options.context.members.pauses.now();
+    // Reports a stall first.
+    void this.#options.context.lease.doubt();
     this.#parts.writer.tick();
     if (!this.#rounds.isBusy) void this.#run('routine');
   }

@@ -177,7 +177,7 @@ export class Savers {
   saveElsewhere(map: string, isSavedHere: boolean): Promise<unknown> | undefined {
     const asked = this.saversElsewhere(map, isSavedHere);
     if (asked.length === 0) return undefined;
-    const limits = { timeoutMs: SAVE_TIMEOUT_MS };
+    const limits = { defaultTimeoutMs: SAVE_TIMEOUT_MS };
     return Promise.allSettled(
       asked.map((peer) => this.#peers.request(peer, SAVE_TOPIC, map, limits)),
     );
@@ -199,7 +199,7 @@ export class Savers {
     const states = new Map<string, Partial<SaverState>>();
     await Promise.allSettled(
       this.#savers.map(async (peer) => {
-        const limits = { timeoutMs: TIMEOUT_MS };
+        const limits = { defaultTimeoutMs: TIMEOUT_MS };
         states.set(peer.id, stateOf(await this.#peers.request(peer, topic, bodyFor(peer), limits)));
       }),
     );

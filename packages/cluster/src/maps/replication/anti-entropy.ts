@@ -10,6 +10,9 @@ import { countsOf, listOf, TOPIC } from './protocol.ts';
 const MAX_LEAVES = 64;
 /** Hashes that a request lists for one leaf. Those left out only cause needless items in the answer. */
 const MAX_HASHES = 4096;
+/** Requests in flight. The peer encodes one batch while this member merges another; between busy members, round trips are what costs. */
+const WINDOW = 2;
+const BUSY_WINDOW = 32;
 
 /** A leaf that differs. `from`: its items with a lower hash have arrived already. */
 interface Gap {
@@ -67,8 +70,8 @@ export class AntiEntropy {
         : this.#runtime.timers.after(patienceMs, () => turn.resolve());
     const pull = turn.promise.then(async () => {
       const gaps = await this.#gaps(link);
-      // Two requests in flight, so that the peer encodes one batch while this member merges another.
-      await Promise.all([this.#fill(link, gaps), this.#fill(link, gaps)]);
+      const length = this.#links.isBusy(link) ? BUSY_WINDOW : WINDOW;
+      await Promise.all(Array.from({ length }, () => this.#fill(link, gaps)));
     });
     this.#lastPull = pull.catch((_rethrown) => {});
     await pull;

@@ -1,21 +1,42 @@
 import { Deferred, sleep } from '@ml/runtime';
 import { isUnhandled } from '../../messages/failure.ts';
 import type { FeatureContext } from '../../peers/context.ts';
-import { LeaseGrants } from '../core/lease-grants.ts';
+import type { LeaseGrants } from '../core/lease-grants.ts';
 import { ReadLease } from '../core/read-lease.ts';
-import { NO_VIEW } from '../core/view.ts';
+import type { Table } from '../core/table.ts';
+import { grantLeases, MAX_LEASE_MS } from './lease-grantor.ts';
 import type { Link, Links } from './links.ts';
 import { countOf, idsOf, listOf, TOPIC } from './protocol.ts';
 
 /** The longest that a silent member delays a write. It grows in large clusters, to bound the rate of renewals. */
 const MIN_LEASE_MS = 250;
 const LEASE_MS_PER_PEER = 25;
-const MAX_LEASE_MS = 2000;
+/** A read renews a lease once this share of it has passed. */
+const RENEW_SHARE = 0.45;
 const RETRY_MS = 100;
+/** A member whose event loop lags renews in each turn, without waiting for the answer before. */
+const MAX_RENEWALS = 8;
+
+/** What this member keeps about a peer that grants it leases. */
+interface Grantor {
+  /** How many of its revocations this member has caught up on. */
+  caughtUp: number;
+  /** When the last renewal that has not failed was sent. */
+  askedAt: number;
+  renewals: number;
+  /** The last renewal. Answers are applied in order, since each builds on the one before. Never rejects. */
+  renewed: Promise<unknown>;
+  isAnnouncing: boolean;
+  /** It knows no `renew`. */
+  isOlder: boolean;
+}
 
 export interface LeasesOptions {
   readonly context: FeatureContext;
   readonly links: Links;
+  readonly table: Table;
+  /** False if the table had no room for all of the batch. */
+  readonly merge: (batch: unknown, from: Link) => boolean;
   /** Resolves when this member has all that the peer had at the call. */
   readonly pull: (link: Link) => Promise<void>;
 }
@@ -25,14 +46,10 @@ export interface LeasesOptions {
  * cluster uses leases, and from then on only for reads and when members change.
  */
 export class Leases {
-  readonly grants: LeaseGrants = new LeaseGrants();
+  readonly grants: LeaseGrants;
   readonly #options: LeasesOptions;
   readonly #lease = new ReadLease();
-  /** Each link has at most one renewal and one announcement of a view in progress. */
-  readonly #renewing = new Set<Link>();
-  readonly #announcing = new Set<Link>();
-  /** How many of a peer's revocations this member has caught up on. */
-  readonly #caughtUp = new WeakMap<Link, number>();
+  readonly #grantors = new WeakMap<Link, Grantor>();
   /** The reads that wait for a lease, in the order of their start. */
   readonly #reads: { readonly startedAt: number; readonly allowed: Deferred<void> }[] = [];
   #lastReadAt: number = Number.NEGATIVE_INFINITY;
@@ -42,8 +59,8 @@ export class Leases {
   #hasStarted: boolean = false;
 
   constructor(options: LeasesOptions) {
-    const { context, links } = options;
-    const { clock } = context.runtime;
+    const { context, links, table } = options;
+    this.grants = grantLeases(context, links, table);
     this.#options = options;
     links.handle(TOPIC.view, (body, { peer }) => {
       const [number, peers] = listOf(body);
@@ -51,23 +68,6 @@ export class Leases {
       // A member without sessions takes part too, or each write would have to wait for it.
       this.use();
       return this.#peers;
-    });
-    links.handle(TOPIC.lease, (body, { peer }) =>
-      this.grants.grant(peer.id, clock.now(), countOf(body, MAX_LEASE_MS)),
-    );
-    links.handle(TOPIC.revoke, (body, from) => {
-      const [id, viewNumber] = listOf(body);
-      const [holder = ''] = idsOf([id]);
-      // This member has acknowledged writes for which it had no memory, so the holder could not get them here.
-      if (from.hasMore) return null;
-      // A member of release 0.1.0 has no view either, but reads without a lease once it has its copy.
-      if (viewNumber === NO_VIEW && !links.isNewcomer(holder)) return null;
-      return this.grants.revoke(holder, countOf(viewNumber), clock.now()) ?? null;
-    });
-    links.peers.watch((change) => {
-      if (change.type !== 'removed') return;
-      if (change.how === 'left' || change.how === 'ended') this.grants.forget(change.peer.id);
-      else this.grants.lose(change.peer.id);
     });
   }
 
@@ -92,7 +92,7 @@ export class Leases {
     this.#review();
   }
 
-  /** What a read that starts now has to wait for, if anything. Never rejects. */
+  /** What a read that starts now has to wait for, if anything. Never rejects. @throws {OverloadedError} */
   awaited(): Promise<void> | undefined {
     const now = this.#options.context.runtime.clock.now();
     this.#lastReadAt = now;
@@ -100,6 +100,7 @@ export class Leases {
       if (now >= this.#renewAt) this.#review();
       return undefined;
     }
+    this.#options.context.members.load.admit(this.#reads.length);
     const allowed = new Deferred<void>();
     this.#reads.push({ startedAt: now, allowed });
     this.#review();
@@ -127,43 +128,100 @@ export class Leases {
     const wantedMs = Math.max(MIN_LEASE_MS, view.peers.length * LEASE_MS_PER_PEER);
     const leaseMs = Math.min(MAX_LEASE_MS, wantedMs);
     this.#renewAt = Number.POSITIVE_INFINITY;
+    const lagMs = context.members.load.loop.sustainedLagMs;
+    const maxRenewals = lagMs > 0 ? MAX_RENEWALS : 1;
     for (const link of links) {
       const { id } = link.peer;
-      if (!this.#lease.hasConfirmed(id) && !this.#announcing.has(link))
-        void this.#attempt(this.#announcing, link, () => this.#announce(link));
-      if (validUntil === Number.POSITIVE_INFINITY || this.#renewing.has(link)) continue;
-      const renewAt = this.#lease.grantedUntil(id) - leaseMs / 2;
-      if (this.#lastReadAt <= renewAt) this.#renewAt = Math.min(this.#renewAt, renewAt);
-      else void this.#attempt(this.#renewing, link, () => this.#renew(link, leaseMs));
+      const grantor = this.#grantorOf(link);
+      if (!this.#lease.hasConfirmed(id) && !grantor.isAnnouncing) this.#startAnnouncement(link);
+      const isEndless = Math.max(validUntil, this.#lease.grantedUntil(id)) === Infinity;
+      if (isEndless || grantor.renewals >= maxRenewals) continue;
+      // A long lease is renewed as early as a short one, because its renewal takes long too.
+      const gapMs = Math.max(leaseMs * RENEW_SHARE, grantor.renewals > 0 ? lagMs / 2 : 0);
+      if (this.#lastReadAt > grantor.askedAt + gapMs) this.#startRenewal(link, leaseMs);
+      this.#renewAt = Math.min(this.#renewAt, grantor.askedAt + gapMs);
     }
   }
 
+  #grantorOf(link: Link): Grantor {
+    const grantor = this.#grantors.get(link) ?? {
+      caughtUp: 0,
+      askedAt: Number.NEGATIVE_INFINITY,
+      renewals: 0,
+      renewed: Promise.resolve(),
+      isAnnouncing: false,
+      isOlder: false,
+    };
+    this.#grantors.set(link, grantor);
+    return grantor;
+  }
+
+  #startAnnouncement(link: Link): void {
+    const grantor = this.#grantorOf(link);
+    grantor.isAnnouncing = true;
+    void this.#attempt(link, this.#announce(link), () => {
+      grantor.isAnnouncing = false;
+    });
+  }
+
+  #startRenewal(link: Link, leaseMs: number): void {
+    const grantor = this.#grantorOf(link);
+    grantor.askedAt = this.#options.context.runtime.clock.now();
+    grantor.renewals += 1;
+    grantor.renewed = this.#attempt(link, this.#renew(link, leaseMs), (hasFailed) => {
+      grantor.renewals -= 1;
+      if (hasFailed) grantor.askedAt = Number.NEGATIVE_INFINITY;
+    });
+  }
+
   /** Never rejects. */
-  async #attempt(busy: Set<Link>, link: Link, step: () => Promise<void>): Promise<void> {
-    const { runtime, signal } = this.#options.context;
-    busy.add(link);
+  async #attempt(
+    link: Link,
+    step: Promise<void>,
+    onEnd: (hasFailed: boolean) => void,
+  ): Promise<void> {
+    const { runtime, members, signal } = this.#options.context;
     try {
-      await step();
+      await step;
+      onEnd(false);
     } catch (err) {
       runtime.log.debug({ member: link.peer.id, err }, 'a step towards a read lease failed');
-      await sleep(runtime, RETRY_MS, { signal }).catch((_closed) => {});
+      await sleep(members.load.clock, RETRY_MS, { signal }).catch((_closed) => {});
+      onEnd(true);
     }
-    busy.delete(link);
     this.#review();
   }
 
   async #renew(link: Link, leaseMs: number): Promise<void> {
-    const { context, links, pull } = this.#options;
-    const askedAt = context.runtime.clock.now();
-    const revocations = await links.request(link, TOPIC.lease, leaseMs).then(countOf, ifUnhandled);
-    if (revocations === undefined) {
+    const { pull, merge } = this.#options;
+    const grantor = this.#grantorOf(link);
+    const { askedAt, renewed } = grantor;
+    const answer = await this.#ask(link, leaseMs);
+    if (answer === undefined) {
       // Release 0.1.0 never revokes.
       this.#lease.grant(link.peer.id, askedAt, Number.POSITIVE_INFINITY);
       return;
     }
-    if (revocations !== (this.#caughtUp.get(link) ?? 0)) await pull(link);
-    this.#caughtUp.set(link, revocations);
-    this.#lease.grant(link.peer.id, askedAt, leaseMs);
+    await renewed;
+    const [revocations, grantedMs, since, batches] = answer;
+    const hasMerged =
+      since === grantor.caughtUp && listOf(batches).every((each) => merge(each, link));
+    if (revocations !== grantor.caughtUp && !hasMerged) await pull(link);
+    grantor.caughtUp = countOf(revocations);
+    this.#lease.grant(link.peer.id, askedAt, countOf(grantedMs));
+  }
+
+  /** The answer to `renew`, also from a release that knows only `lease`. Undefined if it knows neither. */
+  async #ask(link: Link, leaseMs: number): Promise<readonly unknown[] | undefined> {
+    const { links } = this.#options;
+    const grantor = this.#grantorOf(link);
+    if (!grantor.isOlder) {
+      const answer = await links.request(link, TOPIC.renew, leaseMs).then(listOf, ifUnhandled);
+      if (answer !== undefined) return answer;
+      grantor.isOlder = true;
+    }
+    const asked = links.request(link, TOPIC.lease, leaseMs);
+    return await asked.then((revocations) => [revocations, leaseMs], ifUnhandled);
   }
 
   async #announce(link: Link): Promise<void> {

@@ -1,3 +1,4 @@
+import { BUSY_LAG_MS } from '../../members/load.ts';
 import type { ClusterMember } from '../../members/members.ts';
 import type { WriteClock } from '../../members/write-clock.ts';
 import type { MessageHandler } from '../../messages/messages.ts';
@@ -9,6 +10,8 @@ import { PushQueue } from './push-queue.ts';
 /** A request that got lost is repeated soon; the limit grows for a link that needs longer. */
 const MIN_TIMEOUT_MS = 2000;
 const MAX_TIMEOUT_MS = 60_000;
+/** Batches in flight while the turns are long. Waiting for the one before would double the turns of a write. */
+const BUSY_WINDOW = 8;
 
 /** The state of replication with one peer. */
 export interface Link {
@@ -73,17 +76,24 @@ export class Links {
     return this.#links.get(id)?.isNewcomer ?? !this.peers.lost.has(id);
   }
 
+  /** Whether the turns of either side are long. */
+  isBusy({ peer }: Link): boolean {
+    return this.#options.context.members.load.lagMsWith([peer.id]) >= BUSY_LAG_MS;
+  }
+
   handle(topic: Topic, answer: (body: unknown, from: Link) => unknown): void {
     this.#options.context.messages.handle(topic, this.#handlerOf(answer));
   }
 
   /** @throws as `Cluster.request`, and {TypeError} for a malformed answer */
   async request(link: Link, topic: Topic, body?: unknown): Promise<unknown> {
-    const { clock } = this.#options.context.runtime;
-    const timeoutMs = link.timeoutsMs.get(topic) ?? MIN_TIMEOUT_MS;
+    const { clock } = this.#options.context.members.load;
+    const defaultTimeoutMs = link.timeoutsMs.get(topic) ?? MIN_TIMEOUT_MS;
     const sentAt = clock.now();
     try {
-      const answer = await this.peers.request(link.peer, topic, this.#seal(body), { timeoutMs });
+      const answer = await this.peers.request(link.peer, topic, this.#seal(body), {
+        defaultTimeoutMs,
+      });
       return this.#open(link, envelopeOf(answer));
     } finally {
       const nextMs = 2 * (clock.now() - sentAt);
@@ -120,6 +130,7 @@ export class Links {
         context.runtime,
         (batch) => this.request(link, TOPIC.push, batch.encode(context.runtime.clock.now())),
         (drain) => context.messages.turnEnd.add(drain),
+        () => (context.members.load.loop.sustainedLagMs > 0 ? BUSY_WINDOW : 1),
       );
       const lostAt = this.peers.lost.get(peer.id)?.at;
       const link: Link = {

@@ -1,3 +1,5 @@
+import type { Place } from '../core/item.ts';
+
 /** Of this protocol. It is not sent: members of version 1 have no handler for its topics. */
 export const VERSION = 2;
 
@@ -17,11 +19,16 @@ export const TOPIC = {
   handover: '@ml/maps/handover',
   /** Answer: the `History` of the table. Release 0.1.0 has no handler for it. */
   history: '@ml/maps/history',
-  /** Body: the number and the peers of the sender's `View`. Answer: the receiver's peers. Release 0.1.0 lacks this and the next two. */
+  /** Body: the number and the peers of the sender's `View`. Answer: the receiver's peers. Release 0.1.0 lacks this and the following. */
   view: '@ml/maps/view',
   /** Body: the length of a read lease in milliseconds. Answer: how often the receiver has revoked the sender's lease. */
   lease: '@ml/maps/lease',
-  /** Body: a member that lacks a write, and the number of its view. Answer: the milliseconds left of its lease, or null for a refusal. */
+  /**
+   * As `lease`, which it replaces after release 0.2.0. Answer: the number of revocations, the length that was granted, and, if
+   * they are known, the number at the last answer and batches with the items that were missed since.
+   */
+  renew: '@ml/maps/renew',
+  /** Body: a member that lacks a write, the number of its view, and perhaps the write's map and keys as JSON. Answer: the milliseconds left of its lease, or null for a refusal. */
   revoke: '@ml/maps/revoke',
 } as const;
 
@@ -50,6 +57,7 @@ export type Envelope = readonly [
 /** The latest time that a `Date` holds. A later write clock could run out of safe integers. */
 const MAX_UNIX_MS = 8.64e15;
 const MAX_IDS = 10_000;
+const MAX_PLACES_LENGTH = 256 * 1024;
 
 /** @throws {TypeError} when the data is something else */
 export function envelopeOf(data: unknown): Envelope {
@@ -85,6 +93,19 @@ export function idsOf(data: unknown): string[] {
   const list = listOf(data, MAX_IDS);
   if (list.every((id) => typeof id === 'string')) return list;
   throw new TypeError('a message about maps has an id that is no string');
+}
+
+/** The keys of a map for a revocation, as JSON because UTF-8 cannot hold every key. Undefined if they are too many. */
+export function encodePlaces(map: string, keys: readonly string[]): string | undefined {
+  const text = keys.length < MAX_IDS ? JSON.stringify([map, ...keys]) : '';
+  return text.length > 0 && text.length <= MAX_PLACES_LENGTH ? text : undefined;
+}
+
+/** Reads {@link encodePlaces}. @throws {TypeError} @throws {SyntaxError} */
+export function placesOf(data: unknown): readonly Place[] | undefined {
+  if (typeof data !== 'string') return undefined;
+  const [map = '', ...keys] = idsOf(JSON.parse(data));
+  return keys.map((key) => ({ map, key }));
 }
 
 function isCount(value: unknown): value is number {

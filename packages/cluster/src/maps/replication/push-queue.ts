@@ -23,8 +23,15 @@ interface Lane {
   acknowledged: number;
 }
 
+interface Flight {
+  readonly sentAt: number;
+  /** How many entries it has of each lane. */
+  readonly taken: readonly (readonly [Lane, number])[];
+  hasArrived: boolean;
+}
+
 /**
- * The writes of this member that one peer has not acknowledged. One batch is in flight at a time, and is repeated until
+ * The writes of this member that one peer has not acknowledged. A batch is repeated until
  * it is acknowledged. A key waits at most once, so a slow peer costs bounded memory and no write is dropped. The maps take
  * turns, so an import into one delays a write to another by two batches at most.
  */
@@ -34,13 +41,21 @@ export class PushQueue implements Disposable {
   /** The next turn is the first one's. */
   readonly #lanes = new Map<string, Lane>();
   readonly #schedule: Schedule;
+  readonly #window: () => number;
   #size = 0;
-  #sentAt: number = Number.POSITIVE_INFINITY;
+  /** The batches that are not acknowledged, the oldest first. */
+  readonly #inFlight: Flight[] = [];
   #scheduled: Disposable | undefined;
-  #isSending: boolean = false;
   #isClosed: boolean = false;
 
-  constructor(runtime: Runtime, send: (batch: Batch) => Promise<unknown>, schedule: Schedule) {
+  /** @param window how many batches may be in flight when a write is waited for. Otherwise it is one */
+  constructor(
+    runtime: Runtime,
+    send: (batch: Batch) => Promise<unknown>,
+    schedule: Schedule,
+    window: () => number = () => 1,
+  ) {
+    this.#window = window;
     this.#runtime = runtime;
     this.#send = send;
     this.#schedule = schedule;
@@ -51,9 +66,9 @@ export class PushQueue implements Disposable {
     return this.#size;
   }
 
-  /** When the batch in flight was first sent. Infinity if there is none. */
+  /** When the oldest batch in flight was first sent. Infinity if there is none. */
   get sentAt(): number {
-    return this.#sentAt;
+    return this.#inFlight[0]?.sentAt ?? Number.POSITIVE_INFINITY;
   }
 
   /** The entry leaves as scheduled, together with all others written until then. */
@@ -69,7 +84,8 @@ export class PushQueue implements Disposable {
     lane.waiting.add(entry);
     lane.added += 1;
     this.#size += 1;
-    if (!this.#isSending) this.#scheduled ??= this.#schedule(() => void this.#drain());
+    if (this.#inFlight.length === 0)
+      this.#scheduled ??= this.#schedule(() => void this.#sendBatch());
   }
 
   /** Sends at once. Resolves when all that was added so far, to one map or to any, is acknowledged, or the queue is disposed. */
@@ -89,7 +105,7 @@ export class PushQueue implements Disposable {
     if (lane === undefined) return undefined;
     const barrier = { count: lane.added, onPassed };
     lane.barriers.add(barrier);
-    if (!this.#isSending) void this.#drain();
+    if (this.#inFlight.length < this.#window()) void this.#sendBatch();
     return { [Symbol.dispose]: () => lane.barriers.delete(barrier) };
   }
 
@@ -100,28 +116,29 @@ export class PushQueue implements Disposable {
   }
 
   /** Never rejects. */
-  async #drain(): Promise<void> {
-    if (this.#isSending) return;
-    this.#isSending = true;
+  async #sendBatch(): Promise<void> {
     this.#scheduled?.[Symbol.dispose]();
     this.#scheduled = undefined;
-    while (this.#lanes.size > 0) {
-      const batch = new Batch();
-      const taken = this.#fill(batch);
-      this.#sentAt = this.#runtime.clock.now();
-      while (!this.#isClosed) {
-        try {
-          await this.#send(batch);
-          break;
-        } catch (err) {
-          this.#runtime.log.debug({ err }, 'map writes were not acknowledged');
-          if (!this.#isClosed) await sleep(this.#runtime, RETRY_MS);
-        }
+    const batch = new Batch();
+    const taken = this.#fill(batch);
+    if (batch.size === 0) return;
+    const flight = { sentAt: this.#runtime.clock.now(), taken, hasArrived: false };
+    this.#inFlight.push(flight);
+    while (!this.#isClosed && !flight.hasArrived) {
+      try {
+        await this.#send(batch);
+        flight.hasArrived = true;
+      } catch (err) {
+        this.#runtime.log.debug({ err }, 'map writes were not acknowledged');
+        if (!this.#isClosed) await sleep(this.#runtime, RETRY_MS);
       }
-      this.#sentAt = Number.POSITIVE_INFINITY;
-      for (const [lane, count] of taken) this.#acknowledge(lane, count);
     }
-    this.#isSending = false;
+    // Lanes only count their acknowledgements, so a batch that has overtaken a repeated one must not be counted before it.
+    while (this.#inFlight[0]?.hasArrived) {
+      for (const [lane, count] of this.#inFlight.shift()?.taken ?? [])
+        this.#acknowledge(lane, count);
+    }
+    if (this.#lanes.size > 0 && this.#inFlight.length < this.#window()) void this.#sendBatch();
   }
 
   /** Returns how many entries it has taken of each lane. */

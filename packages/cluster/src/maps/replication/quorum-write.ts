@@ -1,12 +1,14 @@
 import { Deferred, type Timer } from '@ml/runtime';
 import type { FeatureContext } from '../../peers/context.ts';
+import type { Writes } from '../acknowledgements.ts';
 import type { LeaseGrants } from '../core/lease-grants.ts';
 import { NO_VIEW, revokeQuorum, type View } from '../core/view.ts';
 import type { Link, Links } from './links.ts';
-import { TOPIC } from './protocol.ts';
+import { encodePlaces, placesOf, TOPIC } from './protocol.ts';
 
-/** A peer that is only busy acknowledges sooner. Revoking its lease would cost it a comparison of the maps. */
+/** A peer is silent after this time and so many of this member's turns. Before that, its acknowledgement comes sooner than a revocation. */
 const SILENCE_MS = 100;
+const SILENCE_TURNS = 6;
 
 export interface QuorumWriteOptions {
   readonly context: FeatureContext;
@@ -28,7 +30,9 @@ interface Revocation {
 export class QuorumWrite {
   readonly #options: QuorumWriteOptions;
   readonly #done = new Deferred<void>();
-  readonly #writtenAt: number;
+  readonly #writes: Writes;
+  /** The keys, as a revocation names them. */
+  #places: string | undefined;
   /** The peers that have not acknowledged, each with the wait for that. */
   readonly #pending = new Map<Link, Disposable>();
   readonly #acknowledged: Link[] = [];
@@ -36,10 +40,10 @@ export class QuorumWrite {
   #revocations: Map<Link, Revocation> | undefined;
   #timer: Timer | undefined;
 
-  /** @param writtenAt the time of the earliest write that is waited for */
-  constructor(options: QuorumWriteOptions, map: string, writtenAt: number) {
+  constructor(options: QuorumWriteOptions, writes: Writes) {
+    const { map } = writes;
     this.#options = options;
-    this.#writtenAt = writtenAt;
+    this.#writes = writes;
     for (const link of options.links) {
       const wait = link.queue.onFlushed(map, (hasArrived) => this.#onFlushed(link, hasArrived));
       if (wait === undefined) this.#onArrived(link);
@@ -61,7 +65,7 @@ export class QuorumWrite {
 
   #onArrived(link: Link): void {
     // A peer that has joined since may lack the writes, although its queue is empty.
-    if (link.addedAt >= this.#writtenAt) return;
+    if (link.addedAt >= this.#writes.writtenAt) return;
     this.#acknowledged.push(link);
     this.#askToRevoke(link);
   }
@@ -96,7 +100,8 @@ export class QuorumWrite {
   }
 
   #silentAt({ queue }: Link): number {
-    return Math.min(this.#writtenAt, queue.sentAt) + SILENCE_MS;
+    const turnsMs = SILENCE_TURNS * this.#options.context.members.load.loop.sustainedLagMs;
+    return Math.min(this.#writes.writtenAt, queue.sentAt) + SILENCE_MS + turnsMs;
   }
 
   #leaseEndOf(link: Link): number {
@@ -106,13 +111,16 @@ export class QuorumWrite {
 
   #revoke(now: number): void {
     const { context, grants } = this.#options;
+    const { map, keys } = this.#writes;
+    this.#places = keys && encodePlaces(map, keys);
     this.#revocations = new Map();
     for (const link of this.#pending.keys()) {
       const view = grants.viewOf(link.peer.id) ?? this.#viewBeforeFirst(link);
       if (view === undefined) continue;
       const revocation = { view, ends: [] };
       this.#revocations.set(link, revocation);
-      this.#count(revocation, context.members.id, grants.revoke(link.peer.id, view.number, now));
+      const leftMs = grants.revoke(link.peer.id, view.number, now, placesOf(this.#places));
+      this.#count(revocation, context.members.id, leftMs);
     }
     for (const link of this.#acknowledged) this.#askToRevoke(link);
   }
@@ -129,7 +137,7 @@ export class QuorumWrite {
   #askToRevoke(grantor: Link): void {
     for (const [link, revocation] of this.#revocations ?? []) {
       if (!this.#pending.has(link)) continue;
-      const body = [link.peer.id, revocation.view.number];
+      const body = [link.peer.id, revocation.view.number, this.#places];
       this.#options.links.request(grantor, TOPIC.revoke, body).then(
         (leftMs) => {
           this.#count(revocation, grantor.peer.id, leftMs);

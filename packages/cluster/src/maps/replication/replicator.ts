@@ -11,6 +11,7 @@ import type { WriteClock } from '../../members/write-clock.ts';
 import { isUnhandled } from '../../messages/failure.ts';
 import type { FeatureContext } from '../../peers/context.ts';
 import type { Search } from '../../peers/search.ts';
+import type { Writes } from '../acknowledgements.ts';
 import type { Chronicle } from '../chronicle.ts';
 import { historyOf } from '../core/history.ts';
 import type { Entry, Table } from '../core/table.ts';
@@ -86,7 +87,7 @@ export class Replicator {
 
   constructor(options: ReplicatorOptions) {
     const { context, table, clock } = options;
-    const { runtime, members } = context;
+    const { runtime, lease } = context;
     this.#options = options;
     this.#runtime = runtime;
     this.#random = runtime.random.fork('maps');
@@ -106,6 +107,8 @@ export class Replicator {
     this.leases = new Leases({
       context,
       links: this.#links,
+      table,
+      merge: (batch, from) => this.#antiEntropy.merge(batch, from),
       pull: async (link) => {
         if (link.hasMore) await sleep(runtime, NO_ROOM_RETRY_MS, { signal: context.signal });
         await this.#antiEntropy.pull(link, LEASE_PATIENCE_MS);
@@ -124,9 +127,10 @@ export class Replicator {
     });
     peers.watch(() => this.#syncWithin(SYNC_INTERVAL_MS));
     // The others have stopped waiting for this member, and may have acknowledged writes that it lacks.
-    members.pauses.watch((absence) => {
-      if (absence === 'paused') this.#reload();
-      else for (const link of this.#links) void this.#syncUnwatched(link);
+    lease.watch((absence) => {
+      if (absence === 'excluded') this.#reload();
+      if (absence === 'declaredDead')
+        for (const link of this.#links) void this.#syncUnwatched(link);
     });
   }
 
@@ -172,7 +176,6 @@ export class Replicator {
 
   /** What a read has to wait for, if anything. Never rejects. */
   loading(): Promise<void> | undefined {
-    this.#options.context.members.pauses.now();
     const lacksCopy = this.isLoaded && !this.isComplete && this.#loading === undefined;
     if (lacksCopy && this.#hasSearched) this.#load(Number.POSITIVE_INFINITY);
     return this.#loading;
@@ -201,13 +204,13 @@ export class Replicator {
   }
 
   /** As {@link flush}, but waits for a silent member only until its read lease has ended. */
-  commit(map: string, writtenAt: number): Promise<unknown> {
+  commit(writes: Writes): Promise<unknown> {
     const options = {
       context: this.#options.context,
       links: this.#links,
       grants: this.leases.grants,
     };
-    return this.#andBridge(new QuorumWrite(options, map, writtenAt).done);
+    return this.#andBridge(new QuorumWrite(options, writes).done);
   }
 
   /**
@@ -359,7 +362,11 @@ export class Replicator {
   #load(limitMs: number): void {
     const { context, table, search, onLoaded } = this.#options;
     const { runtime, signal } = context;
-    const limit = timeoutSignal(runtime, { limitMs, what: 'catching up', signal });
+    const limit = timeoutSignal(context.members.load.clock, {
+      limitMs,
+      what: 'catching up',
+      signal,
+    });
     const rounds = catchUp({
       runtime,
       copies: () => this.#copies,

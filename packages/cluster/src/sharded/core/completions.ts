@@ -1,8 +1,8 @@
 import { BoundedMap } from '@ml/runtime';
 import type { Value } from './value.ts';
 
-/** A caller does not repeat a write after this long. */
-export const REPEAT_LIMIT_MS = 30_000;
+/** A caller does not repeat a write after this long. It outlasts the removal of an owner that is blocked for good. */
+export const REPEAT_LIMIT_MS = 45_000;
 /** How long a record is kept if its caller never acknowledges it. The margin is for an attempt that is delayed. */
 export const COMPLETION_MS: number = 2 * REPEAT_LIMIT_MS;
 const MAX_CALLERS = 4096;

@@ -11,19 +11,19 @@ interface Peer {
 }
 
 /**
- * Finds out whether others have served this member's keys, after a pause or a partition. Synchronous, without I/O.
+ * Finds out whether others have served this member's keys, after an exclusion or a partition. Synchronous, without I/O.
  *
- * Invariant: a peer that echoes the current nonce has answered after they met and after this member's last pause. If it had
+ * Invariant: a peer that echoes the current nonce has answered after they met and after this member's last exclusion. If it had
  * dropped this member meanwhile, that answer has said so.
  */
 export class Divergence {
   readonly #peers = new Map<string, Peer>();
-  /** The peers that have not yet said whether they went on during this member's pause. */
+  /** The peers that have not yet said whether they went on without this member. */
   readonly #witnesses = new Set<string>();
   /** For each former peer, `#writesHeard` when it was dropped. */
   readonly #dropped = new BoundedMap<string, number>(MAX_DROPPED);
-  /** Others may have served this member's keys (`paused`), or say that they have (`apart`). */
-  #state: 'current' | 'paused' | 'apart' = 'current';
+  /** Others may have served this member's keys (`excluded`), or say that they have (`apart`). */
+  #state: 'current' | 'excluded' | 'apart' = 'current';
   #lastNonce = 0;
   #writes = 0;
   #hasWrittenInView: boolean = false;
@@ -37,7 +37,7 @@ export class Divergence {
 
   /** @param witness a peer that has asked about a key. If that never dropped this member, nobody else has served the key */
   mayBeStale(witness?: string): boolean {
-    if (this.#state !== 'paused') return this.#state === 'apart';
+    if (this.#state !== 'excluded') return this.#state === 'apart';
     return witness === undefined || !this.#witnesses.has(witness);
   }
 
@@ -80,8 +80,8 @@ export class Divergence {
   }
 
   /** The others may have declared this member dead, so no earlier answer counts. */
-  markPaused(): void {
-    if (this.#state === 'current') this.#state = 'paused';
+  markExcluded(): void {
+    if (this.#state === 'current') this.#state = 'excluded';
     for (const [id, peer] of this.#peers) {
       peer.nonce = this.#newNonce();
       this.#witnesses.add(id);

@@ -73,8 +73,3 @@ export interface Failure {
   readonly failure: 'full' | 'type';
   readonly reason: string;
 }
-
-/** Whether an operation concerns only the counter of a key, which merges whatever happened elsewhere. */
-export function isCounting({ type }: Operation): boolean {
-  return type === 'increment' || type === 'decrement' || type === 'count';
-}

@@ -260,7 +260,7 @@ export class Rebalance {
     // Newcomers that know only each other would serve keys that a member which has not answered yet holds. Members that
     // hold the keys do not wait for it, or one that never answers would stop them.
     if (!knowsAll && !this.#isInUse) return 'changing';
-    // A status from before a pause says nothing about who owns the keys now.
+    // A status from before an exclusion says nothing about who owns the keys now.
     if (![...this.#peers.keys()].every((id) => this.divergence.isAnswered(id))) return 'changing';
     if (!all(({ digest }) => digest === this.#view.digest)) return 'changing';
     if (this.#progress === 'none' || !all(({ isClean }) => isClean)) return 'agreed';

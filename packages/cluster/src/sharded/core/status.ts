@@ -3,7 +3,7 @@ export type Apart = 'nothing' | 'served' | 'wrote';
 
 /** The part of a status by which two members learn what each did without the other. */
 export interface Meeting {
-  /** Changes whenever the sender needs a fresh answer: on meeting the receiver, and after a pause. */
+  /** Changes whenever the sender needs a fresh answer: on meeting the receiver, and after an exclusion. */
   readonly nonce: number;
   /** The receiver's last nonce. */
   readonly echo: number;

@@ -1,4 +1,5 @@
-import { LimitedLog, sleep } from '@ml/runtime';
+import { LimitedLog, MlError, sleep } from '@ml/runtime';
+import { isUnhandled } from '../../messages/failure.ts';
 import type { FeatureContext } from '../../peers/context.ts';
 import { readEntry } from '../core/entry.ts';
 import type { Count } from '../core/operation.ts';
@@ -9,8 +10,6 @@ import { Gate } from './gate.ts';
 import { Spender } from './spender.ts';
 import { MAX_KEY_LENGTH, shareOf, type Terms, thresholdOf } from './terms.ts';
 
-/** A member that has not answered by then is treated as partitioned: it may hold hits that are counted too late. */
-const REQUEST_LIMITS = { timeoutMs: 3000 } as const;
 /** Between attempts to get a share, as long as some member is not ready or has other terms. */
 const RETRY_MS = 1000;
 /** How many counters to look at before other work gets its turn. */
@@ -42,34 +41,38 @@ export class Escrow {
   readonly #log: LimitedLog;
   /** The share, and the round of the rebalance that it holds in. */
   #grant: { readonly round: number; readonly share: number } | undefined;
-  #pauses = 0;
+  #exclusions = 0;
   #nextAttemptAt = 0;
 
   constructor(context: FeatureContext, store: ShardedStore, terms: Terms) {
     this.#terms = terms;
-    this.gate = new Gate(store, terms, (key, leftMs) => this.#askAll(['recall', key, leftMs]));
+    this.gate = new Gate(store, terms, (key, leftMs) => this.#tellAll(['recall', key, leftMs]));
     this.spender = new Spender(context, store, terms);
     this.#context = context;
     this.#store = store;
     this.#topic = topicsOf(store.topic).escrow;
     this.#log = new LimitedLog(context.runtime, { intervalMs: Number.POSITIVE_INFINITY });
     context.messages.handle(this.#topic, (data) => this.#serve(listOf(data)));
-    context.members.pauses.watch(() => {
+    context.lease.watch((absence) => {
+      if (absence === 'stalled') return;
       // Owners may have given up on recalls meanwhile.
       this.#grant = undefined;
-      this.#pauses += 1;
+      this.#exclusions += 1;
     });
   }
 
   /** Allows a hit from this member's share. Undefined if the key's owner has to decide. */
   spend(key: string): Count | undefined {
-    const { members } = this.#context;
+    const { members, lease } = this.#context;
     const { peers } = this.#store;
     const now = peers.now();
     // A member that is leaving could not settle.
     if (!members.isOwner(members.id) || !this.#hasShareOf(key)) return undefined;
+    // Owners do not recall the share of a member that they have removed.
     if (this.#grant?.round === peers.rebalance.round)
-      return this.spender.spend(key, this.#grant.share, now);
+      return lease.awaited(now) === undefined
+        ? this.spender.spend(key, this.#grant.share, now)
+        : undefined;
     if (now >= this.#nextAttemptAt && peers.rebalance.hasReached('settled')) void this.#getShare();
     return undefined;
   }
@@ -79,16 +82,16 @@ export class Escrow {
     if (this.#hasShareOf(key)) this.spender.learn(key, count);
   }
 
-  /** For a reset or a decrement, which would otherwise miss the unsettled hits. Never rejects. @param key undefined: all keys */
+  /** For a reset or a decrement, which would otherwise miss the unsettled hits. @param key undefined: all keys @throws as `Cluster.request` */
   settleEverywhere(key?: string): Promise<unknown> {
-    return this.#askAll(key === undefined ? ['reset'] : ['reset', key]);
+    return this.#tellAll(key === undefined ? ['reset'] : ['reset', key]);
   }
 
   /** Never rejects. */
   async #getShare(): Promise<void> {
     const { clock } = this.#context.runtime;
     const { round, view } = this.#store.peers.rebalance;
-    const pauses = this.#pauses;
+    const exclusions = this.#exclusions;
     const share = shareOf(this.#terms, view.members.length);
     if (share === 0) {
       const fields = { store: this.#store.name, ...this.#terms, members: view.members.length };
@@ -99,7 +102,7 @@ export class Escrow {
     }
     this.#nextAttemptAt = Number.POSITIVE_INFINITY;
     const isGranted = share === 0 || (await this.#learnClosedKeys(view.digest));
-    if (isGranted && pauses === this.#pauses) this.#grant = { round, share };
+    if (isGranted && exclusions === this.#exclusions) this.#grant = { round, share };
     this.#nextAttemptAt = isGranted ? 0 : clock.now() + RETRY_MS;
   }
 
@@ -123,17 +126,25 @@ export class Escrow {
 
   /** The answer of each member, or undefined where there is none. */
   #askAll(request: Request): Promise<readonly unknown[]> {
+    return Promise.all(this.#send(request).map((answer) => answer?.catch((_noAnswer) => {})));
+  }
+
+  /** Rejects unless each member has carried it out, is gone or uses no escrow. Any other may still hold hits. */
+  #tellAll(request: Request): Promise<unknown> {
+    const ifHarmless = (error: unknown): void => {
+      if (!isUnhandled(error) && !MlError.is(error, 'ML_CLUSTER_MEMBER_GONE')) throw error;
+    };
+    return Promise.all(this.#send(request).map((answer) => answer?.catch(ifHarmless)));
+  }
+
+  #send(request: Request): readonly (Promise<unknown> | undefined)[] {
     const { members, messages } = this.#context;
     const { peers } = this.#store;
-    const ask = (id: string): Promise<unknown> | undefined => {
+    return peers.view.members.map((id) => {
       if (id === members.id) return this.#serve(request);
       const member = peers.isOlder(id) ? undefined : members.get(id);
-      return (
-        member &&
-        messages.request(member, this.#topic, request, REQUEST_LIMITS).catch((_noAnswer) => {})
-      );
-    };
-    return Promise.all(peers.view.members.map(ask));
+      return member && messages.request(member, this.#topic, request);
+    });
   }
 
   async #serve([type, first, second, third]: readonly unknown[]): Promise<unknown> {

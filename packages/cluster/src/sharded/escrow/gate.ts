@@ -7,7 +7,7 @@ import { MAX_KEY_LENGTH, type Terms, thresholdOf } from './terms.ts';
 /** For how many counters the end of the last window is kept. It is needed only until their hits are settled. */
 const MAX_ENDED_WINDOWS = 10_000;
 
-/** Has every member close a key and settle its hits. Never rejects. */
+/** Has every member close a key and settle its hits. Rejects if one has not. */
 export type Recall = (key: string, leftMs: number) => Promise<unknown>;
 
 /** The owner's part of escrow: near the limit, it counts a hit only after all shares of the key have been recalled. */
@@ -56,9 +56,13 @@ export class Gate {
     if (earlier?.round === round) return earlier.isDone;
     const recall = { round, isDone: false };
     this.#recalls.set(entry, recall);
-    void this.#recall(key, entry.expiresAt - now).then(() => {
-      recall.isDone = true;
-    });
+    void this.#recall(key, entry.expiresAt - now).then(
+      () => {
+        recall.isDone = true;
+      },
+      // The count may lack a member's hits, so the next hit recalls again.
+      () => this.#recalls.get(entry) === recall && this.#recalls.delete(entry),
+    );
     return false;
   }
 }

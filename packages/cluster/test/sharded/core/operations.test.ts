@@ -109,14 +109,14 @@ describe('a repeated write', () => {
   });
 });
 
-test('a key holds one record for each caller, until that acknowledges it or a minute has passed', () => {
+test('a key holds one record for each caller, until that acknowledges it or 90 s have passed', () => {
   const owner = new Owner();
   for (let sequence = 1; sequence <= 100; sequence++)
     for (const caller of 'pq') owner.apply(set(sequence, call(caller, sequence)));
   expect(owner.entry.completions).toHaveLength(2);
   owner.table.acknowledge({ caller: 'p', sequence: 100 }, owner.now);
   expect(owner.entry.completions).toMatchObject([{ caller: 'q' }]);
-  owner.table.sweep(owner.now + 60_000);
+  owner.table.sweep(owner.now + 90_000);
   expect(owner.entry.completions).toBeUndefined();
 });
 

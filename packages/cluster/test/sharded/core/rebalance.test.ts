@@ -131,10 +131,10 @@ test('a member that has not answered the handshake holds up newcomers, but not t
   expect([all(script.served('a')), script.served('c')[0]]).toEqual([true, 0]);
 });
 
-describe('after a pause', () => {
+describe('after an exclusion', () => {
   test('a member serves nothing until its peers have answered', () => {
     const script = new Script('ab');
-    script.of('a').divergence.markPaused();
+    script.of('a').divergence.markExcluded();
     script.of('a').recompute(true);
     expect(script.served('a')[0]).toBe(0);
     script.exchange('ab');
@@ -145,7 +145,7 @@ describe('after a pause', () => {
     const script = new Script('ab');
     script.drop('b', 'a');
     script.advance('b', 'synced');
-    script.of('a').divergence.markPaused();
+    script.of('a').divergence.markExcluded();
     script.meet('b', 'a');
     script.exchange('ab');
     expect([script.served('a')[0], script.of('a').progress]).toEqual([0, 'none']);

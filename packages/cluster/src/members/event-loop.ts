@@ -1,0 +1,103 @@
+import { onAbort, type Runtime, type Timers } from '@ml/runtime';
+
+const TICK_MS = 400;
+/** After a late tick the next one is due this soon, so that its delay is the length of one turn. */
+const SHORT_TICK_MS = 10;
+/** Less is the ordinary jitter of timers. */
+const MIN_LAG_MS = 20;
+/** A turn of the event loop counts as this long at most. The protocols' timeouts are made for shorter ones. */
+export const MAX_TURN_MS = 200;
+/** The windows of the peak and of the sustained lag, in running time. */
+const PEAK_WINDOW_MS = 3000;
+const SUSTAINED_WINDOW_MS = 600;
+
+/** Measures the lag of this process's event loop: how late its timers fire. */
+export class EventLoop {
+  readonly #runtime: Runtime;
+  readonly #signal: AbortSignal;
+  readonly #watchers: ((now: number) => void)[] = [];
+  /** The late ticks within the peak's window, by running time. */
+  #samples: { readonly at: number; readonly lagMs: number }[] = [];
+  #timer: Disposable | undefined;
+  #tickedAt: number;
+  /** Infinity while it does not measure. */
+  #dueAt: number = Number.POSITIVE_INFINITY;
+  /** All input that arrived before this time has been read. */
+  #polledAt: number = Number.POSITIVE_INFINITY;
+  #runningMs = 0;
+  #peakLagMs = 0;
+  #sustainedLagMs = 0;
+
+  constructor(runtime: Runtime, signal: AbortSignal) {
+    this.#runtime = runtime;
+    this.#signal = signal;
+    this.#tickedAt = runtime.clock.now();
+  }
+
+  start(): void {
+    this.#tick();
+    onAbort(this.#signal, () => {
+      this.#timer?.[Symbol.dispose]();
+      this.#dueAt = Number.POSITIVE_INFINITY;
+      this.#polledAt = Number.POSITIVE_INFINITY;
+    });
+  }
+
+  /** The watcher is called every 400 ms, and once a turn while the turns are long. */
+  watch(watcher: (now: number) => void): void {
+    this.#watchers.push(watcher);
+  }
+
+  /** The lag that several of the last turns have had. A single long turn leaves it at 0. */
+  get sustainedLagMs(): number {
+    return this.#sustainedLagMs;
+  }
+
+  /** The largest lag of the last 3 s or 15 turns, the current turn included. */
+  peakLagMs(now: number): number {
+    return Math.max(this.#peakLagMs, now - this.#dueAt);
+  }
+
+  /** For how long input may have been waiting unread. */
+  unreadMs(now: number): number {
+    return now - this.#polledAt;
+  }
+
+  /** The running time: a clock on which no turn takes longer than {@link MAX_TURN_MS}. */
+  runningMs(now: number): number {
+    return this.#runningMs + Math.min(now, this.#dueAt + MAX_TURN_MS) - this.#tickedAt;
+  }
+
+  #tick(): void {
+    const { clock, timers } = this.#runtime;
+    const now = clock.now();
+    const lagMs = now - this.#dueAt;
+    const isLate = lagMs >= MIN_LAG_MS;
+    const intervalMs = isLate ? SHORT_TICK_MS : TICK_MS;
+    this.#runningMs = this.runningMs(now);
+    // Timers run before I/O, so a late one shows only that the input up to the tick before has been read.
+    this.#polledAt = isLate ? this.#tickedAt : now;
+    this.#tickedAt = now;
+    this.#dueAt = now + intervalMs;
+    this.#timer = timers.after(intervalMs, () => this.#tick());
+    if (isLate) this.#samples.push({ at: this.#runningMs, lagMs });
+    if (this.#samples.length > 0) this.#summarise();
+    for (const watcher of this.#watchers) watcher(now);
+  }
+
+  #summarise(): void {
+    const within = (ms: number) => this.#samples.filter(({ at }) => this.#runningMs - at < ms);
+    this.#samples = within(PEAK_WINDOW_MS);
+    this.#peakLagMs = Math.max(0, ...this.#samples.map(({ lagMs }) => lagMs));
+    const recent = within(SUSTAINED_WINDOW_MS).map(({ lagMs }) => lagMs);
+    this.#sustainedLagMs = recent.sort((one, other) => other - one)[1] ?? 0;
+  }
+}
+
+/** As `timers.after`, but the sockets are read first. A plain timer would not see an answer that arrived during a long turn. */
+export function afterPoll(timers: Timers, ms: number, run: () => void): Disposable {
+  let timer = timers.after(ms, () => {
+    timer = timers.after(0, run);
+  });
+  return { [Symbol.dispose]: () => timer[Symbol.dispose]() };
+}
