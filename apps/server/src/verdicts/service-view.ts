@@ -9,6 +9,7 @@ import type {
 
 const REACH =
   'Check the address, -memberlist.cluster-label, the secret (ML_CLUSTER_SECRET or -secret.file) and firewalls.';
+const RELIEVE = 'Add replicas, or move synchronous work off the event loop. It stays a member.';
 /** What to do, by the code of a member's reason. Its other reasons are transient, or are findings of their own. */
 const FIXES: ReadonlyMap<string, string> = new Map([
   ['joining', 'If it lasts, compare its join, label and secret with those of the others.'],
@@ -58,6 +59,9 @@ function findingsOf(
       if (fix !== undefined) findings.push({ type: code, tone, cause: `${id}: ${message}`, fix });
     }
   }
+  const busy = busyMembers(reports, view.members);
+  for (const cause of busy.values())
+    findings.push({ type: 'busy', tone: 'warn', cause, fix: RELIEVE });
   for (const { from, to, via } of view.brokenLinks) {
     const cause = `${from} cannot reach ${to}; ${via === undefined ? 'messages are queued' : `${via} relays its messages`}`;
     findings.push({
@@ -68,6 +72,7 @@ function findingsOf(
     });
   }
   for (const { id, address } of view.members.filter(({ state }) => state === 'unknown')) {
+    if (busy.has(id)) continue;
     const error =
       failures.find((failure) => failure.address === address)?.error ?? 'it was not asked';
     const fix = 'Check that it runs, and that this machine can reach its address.';
@@ -89,6 +94,22 @@ function findingsOf(
     });
   }
   return findings.toSorted((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'));
+}
+
+/** One sentence for each busy member, by id. Its peers report it too, since it may be too busy to answer. */
+function busyMembers(
+  reports: readonly MemberReport[],
+  members: readonly ServiceMember[],
+): ReadonlyMap<string, string> {
+  const reasons = reports.flatMap(({ status }) =>
+    status.reasons.filter(({ code }) => code === 'busy'),
+  );
+  return new Map(
+    members.flatMap(({ id }) => {
+      const reason = reasons.find(({ message }) => message.startsWith(`${id} `));
+      return reason === undefined ? [] : [[id, reason.message] as const];
+    }),
+  );
 }
 
 /** The connected components of "one lists the other". A member that is shutting down has left on purpose. */
