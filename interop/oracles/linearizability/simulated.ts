@@ -6,14 +6,17 @@ import { Fleet, type Process } from '../../../packages/cluster/test/support/flee
 import type { Call, History } from './history.ts';
 import { Workload, withReleases } from './workload.ts';
 
-/** In the first three, no call may fail. */
+/** In the first four, no call may fail. */
 export const CHANGES = [
   'scaling',
   'rolling',
   'blue-green',
+  'busy',
   'crash',
   'lost-machine',
   'half-connected',
+  'busy-deploy',
+  'suspended',
 ] as const;
 export type Change = (typeof CHANGES)[number];
 
@@ -75,7 +78,7 @@ class Simulation {
   }
 
   get #isGraceful(): boolean {
-    return CHANGES.indexOf(this.#change) < 3;
+    return CHANGES.indexOf(this.#change) < 4;
   }
 
   #changes(): Readonly<Record<Change, () => Promise<void>>> {
@@ -90,6 +93,18 @@ class Simulation {
         for (const old of fleet.living) await this.#start(1).then(() => this.#driver.stop([old]));
       },
       'blue-green': () => this.#replace(fleet.living),
+      busy: () => this.#overloaded([100, 1000, 3000], () => fleet.wait(20)),
+      'busy-deploy': () =>
+        this.#overloaded([100, 500, 1000], async () => {
+          await fleet.wait(this.#random.float() * 5);
+          for (const old of fleet.living.slice(0, 2))
+            await this.#start(1).then(() => this.#driver.stop([old]));
+          await this.#crash(
+            [pick(this.#random, fleet.living)],
+            pick(this.#random, ['kill', 'lose']),
+          );
+        }),
+      suspended: () => this.#suspend(pick(this.#random, fleet.living)),
       crash: async () => {
         const [victim, other] = this.#random.shuffle(fleet.living);
         const meanwhile = pick(this.#random, ['nothing', 'join', 'leave']);
@@ -118,6 +133,31 @@ class Simulation {
         await fleet.wait(3);
       },
     };
+  }
+
+  /** Some or all of the replicas have long turns while `meanwhile` runs. */
+  async #overloaded(turnsMs: readonly number[], meanwhile: () => Promise<void>): Promise<void> {
+    const { living } = this.#fleet;
+    const victims = this.#random.shuffle(living).slice(this.#random.int(living.length));
+    const turnMs = pick(this.#random, turnsMs);
+    const spikes = victims.map((each) => each.overload(turnMs));
+    await meanwhile();
+    for (const spike of spikes) spike[Symbol.dispose]();
+  }
+
+  /** Its machine stands still, kernel and all, until the others have gone on. It reads before it has noticed anything. */
+  async #suspend(victim: Process): Promise<void> {
+    const workload = this.#replicas.get(victim)?.workload;
+    const { loop } = contextOf(victim.cluster, 'a simulation').members.load;
+    await this.#fleet.runtime.settle(Promise.resolve(workload?.stop()));
+    loop.unreadMs = () => 0;
+    victim.pause();
+    const cut = this.#fleet.isolate([victim]);
+    await this.#fleet.wait(6);
+    cut[Symbol.dispose]();
+    victim.resume();
+    await this.#fleet.runtime.settle(Promise.resolve(workload?.readAll()));
+    await this.#fleet.wait(3);
   }
 
   async #replace(old: readonly Process[]): Promise<void> {

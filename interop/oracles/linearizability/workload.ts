@@ -65,10 +65,9 @@ export class Workload {
 
   /** Reads every key, so that a loss at the end of a run shows too. */
   async readAll(): Promise<void> {
-    for (let at = 0; at < KEYS; at += 1) {
-      const key = `key-${at}`;
-      await this.#record({ type: 'get', key, value: '' }, () => this.#map.get(key));
-    }
+    const read = (key: string) =>
+      this.#record({ type: 'get', key, value: '' }, () => this.#map.get(key));
+    await Promise.all(Array.from({ length: KEYS }, (_, at) => read(`key-${at}`)));
   }
 
   async #repeat(subject: 'map' | 'locks', call: () => Promise<void>): Promise<void> {
