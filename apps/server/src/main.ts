@@ -1,6 +1,6 @@
 import { stdout } from 'node:process';
 import { renderYaml } from '@ml/config';
-import { assertNever, MlError } from '@ml/runtime';
+import { assertNever, MlError, redactSecrets } from '@ml/runtime';
 import { endWithReader } from '@ml/runtime/node';
 import { runAttach, runServiceDoctor } from './cli/attach.ts';
 import { type Command, exitCodeOf, readCommand } from './cli/command.ts';
@@ -65,7 +65,7 @@ function skippedText({ flags, keys, warnings }: Skipped): string {
 
 /** What is written to standard error. For a wrong flag the text must start as in the reference. S-4 */
 function failureText(error: unknown): string {
-  const text = error instanceof Error ? errorText(error) : String(error);
+  const text = redactSecrets(error instanceof Error ? errorText(error) : String(error));
   const isConfig = MlError.is(error, 'ML_CONFIG') || error instanceof ConfigFileError;
   return isConfig && exitCodeOf(error) === 1 ? `failed parsing config: ${text}\n` : `${text}\n`;
 }

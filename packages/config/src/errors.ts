@@ -1,4 +1,4 @@
-import { MlError } from '@ml/runtime';
+import { MlError, redactSecrets } from '@ml/runtime';
 
 /** One problem with a configuration. */
 export interface ConfigFault {
@@ -24,8 +24,9 @@ export class ConfigError extends MlError<'ML_CONFIG'> {
   readonly faults: readonly ConfigFault[];
 
   constructor(faults: readonly ConfigFault[], options?: ErrorOptions) {
-    super('ML_CONFIG', faults.map((fault) => fault.message).join('\n'), options);
-    this.faults = faults;
+    const shown = faults.map((fault) => ({ ...fault, message: redactSecrets(fault.message) }));
+    super('ML_CONFIG', shown.map((fault) => fault.message).join('\n'), options);
+    this.faults = shown;
   }
 
   /** Whether the command line is wrong. Programs then exit with code 2. */

@@ -1,4 +1,4 @@
-import { warnUnknownOptions } from '@ml/runtime';
+import { looksLikePath, redactSecrets, warnUnknownOptions } from '@ml/runtime';
 import { stringify } from 'yaml';
 import { defaultsOf, propertyAt, put } from './load.ts';
 import {
@@ -121,9 +121,19 @@ export function renderYaml<S extends Section>(
     const isDefault =
       JSON.stringify(yaml) === JSON.stringify(encodeValue(option.value, option.default));
     if (yamlPath === undefined || (options.show === 'changed' && isDefault)) continue;
-    put(root, yamlPath, shownValue(option.value, propertyAt(config, path)));
+    const shown = shownValue(option.value, propertyAt(config, path));
+    put(root, yamlPath, withoutMisplacedSecret(shown, option.flag));
   }
   return Object.keys(root).length === 0 ? '' : stringify(root);
+}
+
+/** A secret may have been put in an option that is not meant for one, most often in place of its file. */
+function withoutMisplacedSecret(value: unknown, flag: string): unknown {
+  if (Array.isArray(value)) return value.map((item) => withoutMisplacedSecret(item, flag));
+  if (typeof value !== 'string') return value;
+  const isForSecretFile = /\b(?:key|secret|token|password)[.-](?:file|path)$/.test(flag);
+  const isFileName = /^[a-z_.-]{0,24}$/.test(value) || looksLikePath(value);
+  return isForSecretFile && !isFileName ? HIDDEN_SECRET : redactSecrets(value);
 }
 
 /** The defaults of a section as YAML. */

@@ -1,3 +1,4 @@
+import { redactSecrets } from '@ml/runtime';
 import { DnsSpecError } from './errors.ts';
 
 /** How to look up a join entry: the text before its `+`. */
@@ -74,10 +75,13 @@ export function hasDnsPrefix(text: string): boolean {
 
 /** Splits strings of join entries at commas, semicolons or spaces. K-36 */
 export function joinEntries(given: string | readonly string[]): readonly string[] {
-  return [given]
-    .flat()
-    .flatMap((text) => text.split(/[,;\s]+/))
-    .filter((entry) => entry !== '');
+  return (
+    [given]
+      .flat()
+      // Entries are logged and sent to name servers, and the single lines of a key could not be recognised later.
+      .flatMap((text) => redactSecrets(text).split(/[,;\s]+/))
+      .filter((entry) => entry !== '')
+  );
 }
 
 /** Returns `host:port`, with brackets around IPv6. */

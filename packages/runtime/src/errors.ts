@@ -1,3 +1,5 @@
+import { redactSecrets } from './redact.ts';
+
 const brand = Symbol.for('@ml/error');
 
 /**
@@ -8,7 +10,8 @@ export class MlError<Code extends string = string> extends Error {
   readonly code: Code;
 
   constructor(code: Code, message: string, options?: ErrorOptions) {
-    super(message, options);
+    // Messages quote wrong options, and a key or a password can end up in any of them.
+    super(typeof message === 'string' ? redactSecrets(message) : message, options);
     this.name = new.target.name;
     this.code = code;
     brandError(this);

@@ -52,6 +52,7 @@ export { type Random, seededRandom } from './random.ts';
 export { everyFromRandomStart } from './random-start.ts';
 export type { ReadOptions } from './readers.ts';
 export { isRecord, type Optional, withoutUndefined } from './record.ts';
+export { looksLikePath, redactSecrets } from './redact.ts';
 export type { Clock, RepeatOptions, Runtime, Timer, TimerOptions, Timers } from './runtime.ts';
 export { sleep } from './sleep.ts';
 export { NotReadyInTimeError, type ReadyOptions, untilReady } from './until-ready.ts';

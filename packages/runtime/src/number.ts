@@ -1,4 +1,5 @@
 import { warnOfArgument } from './options.ts';
+import { redactSecrets } from './redact.ts';
 
 /**
  * A number that a JavaScript caller may have passed as text, as from an environment variable. Arithmetic would concatenate
@@ -9,6 +10,8 @@ export function numberOf(value: number, what: string, fallback: number = Number.
   if (typeof given !== 'string') return value;
   const number = Number(given);
   if (!Number.isNaN(number)) return number;
-  warnOfArgument(`${what} is text that is no number, and is ignored; pass a number`, { given });
+  warnOfArgument(`${what} is text that is no number, and is ignored; pass a number`, {
+    given: redactSecrets(given),
+  });
   return fallback;
 }

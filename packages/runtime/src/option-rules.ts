@@ -1,5 +1,6 @@
 import { unknownOption } from './options.ts';
 import { isRecord } from './record.ts';
+import { redactSecrets } from './redact.ts';
 
 /** Whether a value is valid, and what to use otherwise: `[Number.isInteger, 'an integer']`. */
 export type OptionRule = readonly [isValid: (value: unknown) => boolean, wanted: string];
@@ -41,5 +42,5 @@ export const optionRules: {
 function shown(value: unknown): string {
   if (typeof value === 'number' || value === null) return String(value);
   if (typeof value === 'object' || typeof value === 'function') return 'invalid';
-  return `the ${typeof value} ${String(value)}`;
+  return `the ${typeof value} ${redactSecrets(String(value))}`;
 }

@@ -1,12 +1,13 @@
 import { readFile } from 'node:fs/promises';
 import { decodeFile } from '@ml/config';
-import { errorMessage, MlError } from '@ml/runtime';
+import { errorCode, errorMessage, looksLikePath, MlError } from '@ml/runtime';
 import { withoutComments } from '../config/token-text.ts';
 
 /** The file of `-server.admin-token-file` cannot be read, or has no token in it. */
 class AdminTokenError extends MlError<'ML_SERVER_ADMIN_TOKEN'> {
-  constructor(path: string, reason: string, options?: ErrorOptions) {
-    const message = `no token in -server.admin-token-file ${JSON.stringify(path)}: ${reason}`;
+  constructor(path: string | undefined, reason: string, options?: ErrorOptions) {
+    const file = path === undefined ? '' : ` ${JSON.stringify(path)}`;
+    const message = `no token in -server.admin-token-file${file}: ${reason}`;
     super('ML_SERVER_ADMIN_TOKEN', message, options);
   }
 }
@@ -17,9 +18,10 @@ export async function readAdminToken(path: string): Promise<string> {
   try {
     text = decodeFile(await readFile(path));
   } catch (cause) {
-    throw new AdminTokenError(path, errorMessage(cause), {
-      cause,
-    });
+    if (looksLikePath(path)) throw new AdminTokenError(path, errorMessage(cause), { cause });
+    // Neither the value nor the cause, which quotes it: it may be the token itself.
+    const reason = `${errorCode(cause) ?? 'not text'}; give the path of a file that holds the token`;
+    throw new AdminTokenError(undefined, reason);
   }
   const token = withoutComments(text);
   if (/^\S+$/.test(token)) return token;

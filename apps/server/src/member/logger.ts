@@ -1,4 +1,4 @@
-import type { Logger } from '@ml/runtime';
+import { type Logger, redactSecrets } from '@ml/runtime';
 import { pino } from 'pino';
 import { LOG_LEVELS, type LogFormat, type LogLevel } from '../config/server-config.ts';
 import { printable } from '../contract/printable.ts';
@@ -15,7 +15,8 @@ export function nodeLogger(options: {
   /** Takes one line with its line break. Default: standard error. */
   readonly write?: (line: string) => void;
 }): NodeLogger {
-  const write = options.write ?? standardError();
+  const sink = options.write ?? standardError();
+  const write: Write = (line) => sink(`${redactSecrets(line.slice(0, -1))}\n`);
   let lowest = LOG_LEVELS.indexOf(options.level);
   const all = options.format === 'logfmt' ? logfmtLogger(write) : jsonLogger(write);
   return {

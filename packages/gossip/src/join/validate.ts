@@ -1,5 +1,5 @@
 import { isDynamic, joinEntries, parseSpec } from '@ml/dns-discovery';
-import { errorMessage } from '@ml/runtime';
+import { errorMessage, redactSecrets } from '@ml/runtime';
 import { parseJoinAddress } from './address.ts';
 
 /** Why the option `join` can never lead to a member, or undefined if it can. A name that does not resolve yet is valid. */
@@ -7,6 +7,9 @@ export function joinFault(join: string | readonly string[] = []): string | undef
   const given: readonly unknown[] = [join].flat();
   const texts = given.filter((text) => typeof text === 'string');
   if (texts.length < given.length) return 'join needs strings such as "10.0.0.1:7946"';
+  if (texts.some((text) => redactSecrets(text) !== text)) {
+    return 'join holds a key or a password; give addresses such as "10.0.0.1:7946"';
+  }
   try {
     for (const entry of joinEntries(texts)) {
       if (isDynamic(entry)) parseSpec(entry);
