@@ -1,4 +1,4 @@
-import { unknownOption, warnUnknownOptions } from '@ml/runtime';
+import { redactSecrets, unknownOption, warnUnknownOptions } from '@ml/runtime';
 import { parseAddress, withoutBrackets } from './address.ts';
 import { isPortInUse } from './bind.ts';
 import { BindError } from './errors.ts';
@@ -37,7 +37,7 @@ export interface ListenOptions {
 
 /** Certificates of a member. The files are read again when they change. */
 export interface ClusterTls {
-  /** PEM file with the certificate of this member. */
+  /** PEM file with the certificate of this member, followed by its intermediate CAs. */
   readonly certPath: string;
   /** PEM file with its private key. */
   readonly keyPath: string;
@@ -88,6 +88,11 @@ const OPTION_OF_FLAG: ReadonlyMap<string, string> = new Map([
 
 /** What is wrong with these options: `port is the number 70000; use a number from 0 to 65535`. Undefined if nothing is. */
 export function listenFault(options: ListenOptions): string | undefined {
+  const fault = firstFault(options);
+  return fault && redactSecrets(fault);
+}
+
+function firstFault(options: ListenOptions): string | undefined {
   const { port = 0, host, advertise, secret, tls } = options;
   if (secret !== undefined && tls) return 'secret and tls exclude each other; use one of them';
   const unknown = unknownOption(tls ?? {}, Object.keys(TLS_OPTIONS));

@@ -7,5 +7,6 @@ export {
   listenFault,
   listenOptions,
 } from './node-listen.ts';
+export { certificateFaults } from './tcp/node-tls-faults.ts';
 export { PLAINTEXT, secretEntries } from './tcp/secret.ts';
 export { parseSecret, type SecretText } from './tcp/secret-text.ts';

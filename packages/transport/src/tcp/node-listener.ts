@@ -3,7 +3,7 @@ import type { TLSSocket, Server as TlsServer } from 'node:tls';
 import { bindAnyFamily, bindError } from '../bind.ts';
 import { canonicalIp } from '../ip.ts';
 import type { Address } from '../transport.ts';
-import type { Security } from './node-security.ts';
+import type { Security, Supervisor } from './node-security.ts';
 import { NodeTcpSocket } from './node-socket.ts';
 import type { ListenerEvents, TcpListener } from './sockets.ts';
 import { plaintextError } from './tls-failure.ts';
@@ -53,6 +53,7 @@ class Handshakes {
   readonly #pending = new Map<Socket, NodeJS.Timeout>();
   /** A socket forgets its peer when it is destroyed, which is before a refusal is reported. */
   readonly #remotes = new WeakMap<Socket, Address>();
+  readonly #supervisors = new WeakMap<Socket, Supervisor>();
   #isAborted: boolean = false;
 
   constructor(security: Security, events: ListenerEvents) {
@@ -80,6 +81,7 @@ class Handshakes {
       if (first[0] === TLS_HANDSHAKE_RECORD) {
         // A client that refuses our certificate just hangs up. That must fail the handshake, not stall it.
         raw.allowHalfOpen = false;
+        this.#supervisors.set(raw, this.#security.supervisor(remote, 'server'));
         this.#server.emit('connection', raw);
       } else if (this.#security.acceptsPlaintext) {
         this.#settle(raw);
@@ -106,7 +108,7 @@ class Handshakes {
     }
     const remote = this.#remoteOf(socket);
     this.#events.onSocket(new NodeTcpSocket(socket, remote));
-    this.#security.supervise(socket, remote, 'server');
+    this.#supervisors.get(rawOf(socket))?.(socket);
   }
 
   #refuse(socket: TLSSocket, error: Error): void {

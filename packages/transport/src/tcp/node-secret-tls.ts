@@ -37,7 +37,7 @@ export function secretTls({ entries, comments }: SecretText): Security {
     createServer: () => createServer({ ...options, requestCert: true, rejectUnauthorized: true }),
     connectOptions: () => (entries[0] === PLAINTEXT ? undefined : client),
     refusalOf: () => undefined,
-    supervise: () => {},
+    supervisor: () => () => {},
     explain: (cause, refusal) => explainTlsFailure(cause, refusal, advice),
     [Symbol.dispose]: () => {},
   };

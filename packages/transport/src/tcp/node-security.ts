@@ -2,6 +2,9 @@ import type { ConnectionOptions, Server, TLSSocket } from 'node:tls';
 import type { TlsHandshakeError } from '../errors.ts';
 import type { Address } from '../transport.ts';
 
+/** Takes an established connection, to end it if its peer loses our trust. */
+export type Supervisor = (socket: TLSSocket) => void;
+
 /** How connections are secured: by certificate files, or by a shared secret. */
 export interface Security extends Disposable {
   /** Whether peers may connect without TLS. */
@@ -12,8 +15,8 @@ export interface Security extends Disposable {
   connectOptions(to: Address): ConnectionOptions | undefined;
   /** Why a client is refused although its handshake succeeded. Undefined if it is accepted. */
   refusalOf(socket: TLSSocket): Error | undefined;
-  /** Takes an established connection, to end it if its peer loses our trust. */
-  supervise(socket: TLSSocket, remote: Address, role: 'client' | 'server'): void;
+  /** To be called as a handshake begins, since the CAs that it is verified with may change before it ends. */
+  supervisor(remote: Address, role: 'client' | 'server'): Supervisor;
   /** Turns a handshake failure into advice. `refusal` is the socket's `authorizationError`. */
   explain(cause: Error, refusal?: unknown): TlsHandshakeError;
 }

@@ -24,7 +24,8 @@ export function nodeSockets(security: Security | undefined): TcpSockets {
       const socket = connectTls({ ...options, ...tls }).setKeepAlive(true, KEEPALIVE_MS);
       // tls.connect() ignores the option. With Nagle's algorithm, a request can wait 40 ms for a delayed ACK.
       socket.setNoDelay(true);
-      socket.once('secureConnect', () => security.supervise(socket, to, 'client'));
+      const supervise = security.supervisor(to, 'client');
+      socket.once('secureConnect', () => supervise(socket));
       return new NodeTcpSocket(socket, to, { security });
     },
     close: () => security?.[Symbol.dispose](),

@@ -1,5 +1,5 @@
 import { promises as dns } from 'node:dns';
-import { numberOf, warnUnknownOptions } from '@ml/runtime';
+import { numberOf, redactSecrets, warnUnknownOptions } from '@ml/runtime';
 import { formatAddress, withoutBrackets } from '../address.ts';
 import { isWildcard } from '../advertise.ts';
 import { TlsConfigError } from '../errors.ts';
@@ -22,6 +22,7 @@ import {
 import { secretFault } from './secret.ts';
 import { ambiguityOf, parseSecret } from './secret-text.ts';
 import { openTcpTransport } from './tcp-transport.ts';
+import { readAllowedNames } from './tls.ts';
 
 type Settings = TcpTransportOptions & TcpTransportSettings;
 
@@ -84,6 +85,8 @@ function normalised(settings: Settings): Settings {
     ...Object.fromEntries(numbers),
     bindAddresses: [settings.bindAddresses].flat().map(withoutBrackets),
     advertiseAddress: withoutBrackets(settings.advertiseAddress),
+    tlsServerName: settings.tlsServerName || '',
+    tlsAllowedNames: readAllowedNames(settings.tlsAllowedNames),
   };
 }
 
@@ -132,7 +135,7 @@ function warnIfOpen(settings: Settings, security: Security | undefined, advertis
     );
   } else if (security === undefined && tlsCertPath !== '') {
     runtime.log.warn(
-      { certificate: tlsCertPath },
+      { certificate: redactSecrets(String(tlsCertPath)) },
       'TLS is off although there is a certificate, so traffic is not encrypted; set -memberlist.tls-enabled',
     );
   } else if (

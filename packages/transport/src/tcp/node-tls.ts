@@ -1,50 +1,38 @@
 import { X509Certificate } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
-import { isIP } from 'node:net';
 import * as nodeTls from 'node:tls';
 import { type Counter, noMetrics, type Registerer } from '@ml/metrics';
 import { errorMessage, type Runtime, type Timer } from '@ml/runtime';
 import { formatAddress } from '../address.ts';
 import { TlsConfigError, TlsHandshakeError } from '../errors.ts';
 import type { Address } from '../transport.ts';
-import type { Security } from './node-security.ts';
-import { certificatesOf, isVouchedFor } from './node-trust.ts';
-import { readTlsPolicy, type TlsConfig, type TlsPolicy } from './tls.ts';
+import type { Security, Supervisor } from './node-security.ts';
+import { credentialsExpiryUnixMs, faultsOf } from './node-tls-faults.ts';
+import { type Credentials, parseCredentials, readTlsFiles } from './node-tls-files.ts';
+import { hasName, nameMismatch, sniOf } from './node-tls-names.ts';
+import { isVouchedFor } from './node-trust.ts';
+import {
+  readTlsPolicy,
+  type TlsPolicy,
+  type TlsSettings,
+  verifiesClients,
+  verifiesServers,
+} from './tls.ts';
 import { explainTlsFailure } from './tls-failure.ts';
 
 /** Before we connect, the files are read again if they were last read longer ago than this. */
 const MAX_AGE_MS = 1000;
 /** How often the files are read again for listeners. */
 const RELOAD_INTERVAL_MS = 10_000;
-/** Where systems have their certificate authorities, in the order in which Go looks for them. */
-const SYSTEM_BUNDLES = [
-  '/etc/ssl/certs/ca-certificates.crt',
-  '/etc/pki/tls/certs/ca-bundle.crt',
-  '/etc/ssl/ca-bundle.pem',
-  '/etc/pki/tls/cacert.pem',
-  '/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem',
-  '/etc/ssl/cert.pem',
-];
 
 /** What {@link NodeTls} needs. */
-export interface NodeTlsOptions extends TlsConfig {
+export interface NodeTlsOptions extends TlsSettings {
   readonly runtime: Runtime;
   readonly metrics?: Registerer | undefined;
-  readonly requireClientCertificate: boolean;
-  readonly tlsAllowedNames: readonly string[];
-}
-
-/** The contents of the files. */
-interface Certificates {
-  readonly cert: string;
-  readonly key: string;
-  /** Undefined if none are configured and none are found. The root CAs of Node.js are trusted then. */
-  readonly ca: string | undefined;
 }
 
 /**
  * The certificate, its key and the trusted CAs, for listening and for connecting. Changed files are used without
- * a restart, and connections that the new CAs do not vouch for are closed. Unusable files are ignored. T-42
+ * a restart, and connections that the new CAs do not vouch for are closed. A reload is all or nothing. T-42
  */
 export class NodeTls implements Security {
   readonly acceptsPlaintext: boolean = false;
@@ -54,28 +42,32 @@ export class NodeTls implements Security {
   readonly #reloadErrors: Counter;
   readonly #end = new AbortController();
   readonly #timer: Timer;
-  #certificates: Certificates;
+  #credentials: Credentials;
   #context: nodeTls.SecureContext;
   #readAt: number;
-  #failing = false;
+  /** Why the last reload failed. Each reason is logged once. */
+  #reloadFailure: string | undefined;
   /** Open connections whose peer was verified. */
   readonly #verified = new Map<nodeTls.TLSSocket, Address>();
-  /** The CAs in use. Undefined until the file has changed. */
-  #changedAuthorities: readonly X509Certificate[] | undefined;
+  /** How many reloads have removed a CA. */
+  #removals = 0;
 
   /** @throws {TlsConfigError} if the settings or the files cannot be used. */
   constructor(options: NodeTlsOptions) {
     const { runtime, metrics = noMetrics } = options;
     this.#options = options;
-    if (this.#asksClients && options.tlsCaPath === '') {
+    if (verifiesClients(options) && options.tlsCaPath === '') {
       throw new TlsConfigError(
         'client certificates are required but -memberlist.tls-ca-path is not set; without it, a certificate from any public CA would be accepted',
       );
     }
     this.#policy = readTlsPolicy(options);
     this.#warnOfMissingCiphers();
-    this.#certificates = readFiles(options);
-    this.#context = this.#createContext(this.#certificates);
+    this.#credentials = parseCredentials(readTlsFiles(options), options);
+    this.#context = this.#createContext(this.#credentials);
+    for (const fault of faultsOf(this.#credentials, options)) {
+      runtime.log.warn({ fault }, 'tls handshakes may fail with these files');
+    }
     this.#readAt = runtime.clock.now();
     this.#reloadErrors = metrics.counter({
       name: 'ml_tcp_transport_tls_reload_errors_total',
@@ -84,19 +76,21 @@ export class NodeTls implements Security {
     metrics.gauge({
       name: 'ml_tcp_transport_tls_certificate_expiry_timestamp_seconds',
       aggregator: 'min',
-      help: 'When the certificate in use expires, in Unix seconds.',
-      collect: (gauge) => gauge.set(expiryUnixS(this.#certificates.cert)),
+      help: 'When the certificate in use, its chain or its CA first expires, in Unix seconds.',
+      collect: (gauge) => gauge.set(credentialsExpiryUnixMs(this.#credentials) / 1000),
       signal: this.#end.signal,
     });
     this.#timer = runtime.timers.every(RELOAD_INTERVAL_MS, () => this.#reload());
   }
 
   createServer(): nodeTls.Server {
+    const verifies = verifiesClients(this.#options);
     const server = nodeTls.createServer({
-      ...this.#contextOptions(this.#certificates),
-      requestCert: this.#asksClients,
-      rejectUnauthorized: this.#asksClients,
+      ...this.#contextOptions(this.#credentials),
+      requestCert: verifies,
+      rejectUnauthorized: verifies,
     });
+    allowPartialTrustChain(server);
     this.#servers.add(server);
     return server;
   }
@@ -110,25 +104,33 @@ export class NodeTls implements Security {
       port: to.port,
       secureContext: this.#context,
       minVersion: this.#policy.minVersion,
-      rejectUnauthorized: this.#verifiesServers,
-      // TLS does not allow an IP here. The certificate must contain it anyway.
-      servername: isIP(name) === 0 ? name : '',
-      checkServerIdentity: (_, cert) =>
-        (tlsInsecureSkipVerify ? undefined : checkIdentity(name, cert)) ??
-        this.#checkAllowedNames(new X509Certificate(cert.raw)),
+      rejectUnauthorized: verifiesServers(this.#options),
+      servername: sniOf(name),
+      checkServerIdentity: (_, { raw }) => {
+        const cert = new X509Certificate(raw);
+        const mismatch = tlsInsecureSkipVerify ? undefined : nameMismatch(cert, name);
+        return mismatch ? new TlsHandshakeError(mismatch) : this.#checkAllowedNames(cert);
+      },
     };
   }
 
   refusalOf(socket: nodeTls.TLSSocket): Error | undefined {
-    return this.#checkAllowedNames(socket.getPeerX509Certificate());
+    if (this.#options.tlsAllowedNames.length === 0) return undefined;
+    // Not getPeerX509Certificate(), which takes the intermediate CAs off the socket. A change of CAs needs them.
+    const { raw } = socket.getPeerCertificate();
+    return this.#checkAllowedNames(raw && new X509Certificate(raw));
   }
 
-  supervise(socket: nodeTls.TLSSocket, remote: Address, role: 'client' | 'server'): void {
-    if (!(role === 'server' ? this.#asksClients : this.#verifiesServers)) return;
-    this.#verified.set(socket, remote);
-    socket.once('close', () => this.#verified.delete(socket));
-    // The handshake may have begun before the CAs changed.
-    this.#endIfUntrusted(socket, remote);
+  supervisor(remote: Address, role: 'client' | 'server'): Supervisor {
+    const verifies = role === 'server' ? verifiesClients : verifiesServers;
+    const removals = this.#removals;
+    return (socket) => {
+      if (!verifies(this.#options)) return;
+      this.#verified.set(socket, remote);
+      socket.once('close', () => this.#verified.delete(socket));
+      // Otherwise a peer could outlast the removal of its CA by a slow handshake.
+      if (removals !== this.#removals) this.#endIfUntrusted(socket, remote);
+    };
   }
 
   explain(cause: Error, refusal?: unknown): TlsHandshakeError {
@@ -145,18 +147,14 @@ export class NodeTls implements Security {
   #checkAllowedNames(cert: X509Certificate | undefined): Error | undefined {
     const { tlsAllowedNames } = this.#options;
     if (tlsAllowedNames.length === 0) return undefined;
-    const contains = (name: string): boolean =>
-      (isIP(name) === 0 ? cert?.checkHost(name, { subject: 'never' }) : cert?.checkIP(name)) !==
-      undefined;
-    if (tlsAllowedNames.some(contains)) return undefined;
+    if (cert && tlsAllowedNames.some((name) => hasName(cert, name))) return undefined;
     return new TlsHandshakeError(
-      `the certificate of the peer is for ${cert?.subjectAltName ?? 'no name'}, and none of that is in -cluster.tls-allowed-names`,
+      `the certificate of the peer is for ${cert?.subjectAltName ?? 'no name'}, and none of that is in -cluster.tls-allowed-names; if the peer is a member, add its name there`,
     );
   }
 
   #endIfUntrusted(socket: nodeTls.TLSSocket, remote: Address): void {
-    const authorities = this.#changedAuthorities;
-    if (authorities === undefined || socket.destroyed || isVouchedFor(socket, authorities)) return;
+    if (socket.destroyed || isVouchedFor(socket, this.#credentials.authorities)) return;
     this.#options.runtime.log.warn(
       { remote: formatAddress(remote) },
       'closed a connection: the CA that issued the certificate of the peer is no longer trusted',
@@ -164,50 +162,53 @@ export class NodeTls implements Security {
     socket.destroy();
   }
 
-  /** Allowed names need a verified certificate, because anybody can put any name in a self-signed one. T-48 */
-  get #verifiesServers(): boolean {
-    const { tlsInsecureSkipVerify, tlsAllowedNames } = this.#options;
-    return !tlsInsecureSkipVerify || tlsAllowedNames.length > 0;
-  }
-
-  /** Whether members that connect to us must show a certificate. */
-  get #asksClients(): boolean {
-    const { requireClientCertificate, tlsAllowedNames } = this.#options;
-    return requireClientCertificate || tlsAllowedNames.length > 0;
-  }
-
   #reload(): void {
-    const { runtime, tlsCertPath } = this.#options;
+    const { runtime } = this.#options;
     this.#readAt = runtime.clock.now();
     try {
-      const read = readFiles(this.#options);
-      const { cert, key, ca } = this.#certificates;
-      this.#failing = false;
-      if (read.cert === cert && read.key === key && read.ca === ca) return;
-      const authorities = read.ca === ca ? this.#changedAuthorities : certificatesOf(read.ca ?? '');
-      this.#context = this.#createContext(read);
-      this.#changedAuthorities = authorities;
-      this.#certificates = read;
-      for (const server of this.#servers) server.setSecureContext(this.#contextOptions(read));
-      runtime.log.info({ cert: tlsCertPath }, 'tls files changed and are in use');
-      for (const [socket, remote] of this.#verified) this.#endIfUntrusted(socket, remote);
+      const read = readTlsFiles(this.#options);
+      const { cert, key, ca } = this.#credentials.texts;
+      if (read.cert !== cert || read.key !== key || read.ca !== ca) {
+        this.#switchTo(parseCredentials(read, this.#options));
+      }
+      this.#reloadFailure = undefined;
     } catch (err) {
       this.#reloadErrors.inc();
-      if (!this.#failing) {
-        runtime.log.warn({ err }, 'changed tls files are unusable, keeping the former');
-      }
-      this.#failing = true;
+      if (this.#reloadFailure === errorMessage(err)) return;
+      this.#reloadFailure = errorMessage(err);
+      runtime.log.warn({ err }, 'changed tls files are unusable, keeping the former');
     }
   }
 
-  #contextOptions({ cert, key, ca }: Certificates): nodeTls.SecureContextOptions {
-    const { minVersion, ciphers } = this.#policy;
-    return { cert, key, minVersion, ...(ca && { ca }), ...(ciphers && { ciphers }) };
+  /** @throws {TlsConfigError} before anything has changed */
+  #switchTo(next: Credentials): void {
+    const { runtime, tlsCertPath } = this.#options;
+    const former = this.#credentials;
+    const [fault] = faultsOf(next, this.#options, former);
+    if (fault !== undefined) throw new TlsConfigError(fault);
+    this.#context = this.#createContext(next);
+    this.#credentials = next;
+    for (const server of this.#servers) {
+      server.setSecureContext(this.#contextOptions(next));
+      allowPartialTrustChain(server);
+    }
+    runtime.log.info({ cert: tlsCertPath }, 'tls files changed and are in use');
+    const trusted = new Set(next.authorities.map((ca) => ca.fingerprint256));
+    if (former.authorities.every((ca) => trusted.has(ca.fingerprint256))) return;
+    this.#removals++;
+    for (const [socket, remote] of this.#verified) this.#endIfUntrusted(socket, remote);
   }
 
-  #createContext(certificates: Certificates): nodeTls.SecureContext {
+  #contextOptions({ pem: { cert, key, ca } }: Credentials): nodeTls.SecureContextOptions {
+    const { minVersion, ciphers } = this.#policy;
+    // As in Go, every certificate of the CA file is a trust anchor, not only the self-signed ones. T-44
+    const trust = ca && { ca, allowPartialTrustChain: true };
+    return { cert, key, minVersion, ...trust, ...(ciphers && { ciphers }) };
+  }
+
+  #createContext(credentials: Credentials): nodeTls.SecureContext {
     try {
-      return nodeTls.createSecureContext(this.#contextOptions(certificates));
+      return nodeTls.createSecureContext(this.#contextOptions(credentials));
     } catch (cause) {
       const { tlsCertPath, tlsKeyPath, tlsCaPath } = this.#options;
       const files = [tlsCertPath, tlsKeyPath, tlsCaPath].filter(Boolean).join(', ');
@@ -226,54 +227,8 @@ export class NodeTls implements Security {
   }
 }
 
-function readFiles({ tlsCertPath, tlsKeyPath, tlsCaPath }: TlsConfig): Certificates {
-  return {
-    ca:
-      tlsCaPath === ''
-        ? systemAuthorities()
-        : readPem('-memberlist.tls-ca-path', tlsCaPath, 'certificate'),
-    cert: readPem('-memberlist.tls-cert-path', tlsCertPath, 'certificate'),
-    key: readPem('-memberlist.tls-key-path', tlsKeyPath, 'private key'),
-  };
-}
-
-function readPem(setting: string, path: string, content: 'certificate' | 'private key'): string {
-  let text: string;
-  try {
-    text = readFileSync(path, 'latin1');
-  } catch (cause) {
-    throw new TlsConfigError(`cannot read ${path} (${setting}): ${errorMessage(cause)}`, { cause });
-  }
-  // Keys have lines such as "BEGIN EC PRIVATE KEY".
-  if (text.includes(`${content.toUpperCase()}-----`)) return text;
-  throw new TlsConfigError(`${path} (${setting}) holds no PEM ${content}`);
-}
-
-let systemBundle: string | undefined;
-
-function systemAuthorities(): string | undefined {
-  const path = SYSTEM_BUNDLES.find((candidate) => existsSync(candidate));
-  systemBundle ??= path === undefined ? undefined : readFileSync(path, 'latin1');
-  return systemBundle;
-}
-
-/** Accepts subject alternative names only, never the common name, as Go does. */
-function checkIdentity(name: string, cert: nodeTls.PeerCertificate): Error | undefined {
-  const names = cert.subjectaltname;
-  if (names === undefined || names === '') {
-    return new TlsHandshakeError(
-      'the certificate of the peer has no subject alternative name, and its common name does not count; issue it with the IPs or a name of the members',
-    );
-  }
-  if (isIP(name) !== 0 && !names.includes('IP Address:')) {
-    return new TlsHandshakeError(
-      `the certificate of the peer is for ${names} and for no IP, but ${name} was dialled; set the TLS server name to one that the certificates contain`,
-    );
-  }
-  // Node.js falls back to the common name if no alternative name is a DNS name.
-  return nodeTls.checkServerIdentity(name, { ...cert, subject: { ...cert.subject, CN: '' } });
-}
-
-function expiryUnixS(pem: string): number {
-  return Date.parse(new X509Certificate(pem).validTo) / 1000;
+/** A server of Node.js does not pass the option of this name on to its context, and has no public way to set it. */
+function allowPartialTrustChain(server: nodeTls.Server): void {
+  const shared: nodeTls.SecureContext | undefined = Reflect.get(server, '_sharedCreds');
+  shared?.context?.setAllowPartialTrustChain?.();
 }

@@ -12,7 +12,7 @@ interface Advice {
 
 const CERTIFICATE_ADVICE: Advice = {
   untrusted:
-    'the certificate of the peer was not issued by a trusted CA; set the CA path to the file of the CA that issued the certificates of all members',
+    'the certificate of the peer was not issued by a trusted CA; set the CA path to the file of the CA that issued the certificates of all members, and append intermediate CAs to their certificate files',
   anonymous: 'the peer presents no certificate; give it a certificate and its key',
   plaintext: 'the peer does not speak TLS; use TLS on all members or on none',
   cut: 'the peer aborted the TLS handshake: it timed out or stopped, has no TLS, or refused our certificate; if this repeats, read its log, and use TLS on all members or on none',
@@ -46,7 +46,6 @@ const KINDS: ReadonlyMap<string, keyof Advice> = new Map([
   ['UNABLE_TO_GET_ISSUER_CERT_LOCALLY', 'untrusted'],
   ['SELF_SIGNED_CERT_IN_CHAIN', 'untrusted'],
   ['DEPTH_ZERO_SELF_SIGNED_CERT', 'untrusted'],
-  ['CERT_SIGNATURE_FAILURE', 'untrusted'],
   ['ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE', 'anonymous'],
   [NOT_TLS, 'plaintext'],
   ['ECONNRESET', 'cut'],
@@ -55,20 +54,37 @@ const KINDS: ReadonlyMap<string, keyof Advice> = new Map([
 
 /** Faults that only issued certificates can have. */
 const CERTIFICATE_FAULTS: ReadonlyMap<string, string> = new Map([
-  ['CERT_HAS_EXPIRED', 'the certificate of the peer has expired; renew it'],
+  ['CERT_HAS_EXPIRED', 'the certificate of the peer, or a CA above it, has expired; renew it'],
   [
     'CERT_NOT_YET_VALID',
     'the certificate of the peer is not valid yet; compare the clocks of both machines',
   ],
   [
-    'ERR_TLS_CERT_ALTNAME_INVALID',
-    'the certificate of the peer is for another name or IP; set the TLS server name to one that the certificates of all members contain',
+    'INVALID_PURPOSE',
+    'the key usage of the certificate of the peer, or of a CA above it, does not allow this use; issue certificates with digitalSignature, serverAuth and clientAuth, and CAs with CA:TRUE and keyCertSign',
+  ],
+  [
+    'INVALID_CA',
+    'an issuer of the certificate of the peer is not a CA; reissue it with CA:TRUE and keyCertSign',
+  ],
+  [
+    'PATH_LENGTH_EXCEEDED',
+    'the chain of the peer exceeds the path length of a CA; issue its certificate from a higher CA',
+  ],
+  [
+    'CERT_SIGNATURE_FAILURE',
+    'the certificate of the peer was not signed by the first trusted CA of that name; trust the right CA, and give CAs of one name key identifiers',
+  ],
+  // Node.js has no codes for these.
+  [
+    'UNSPECIFIED',
+    'the chain of the peer violates a name constraint, or has a weak key, a weak signature or an unknown critical extension; reissue the certificate that `openssl verify -auth_level 2` names',
   ],
 ]);
 
 /** What OpenSSL says if the peer refuses our certificate. */
 const REFUSALS =
-  /alert (bad certificate|unknown ca|certificate (expired|unknown|revoked|required))/;
+  /alert ((bad|unsupported) certificate|unknown ca|certificate (expired|unknown|revoked|required))/;
 
 /**
  * The error of a failed handshake, with a message that says what to do about it. `refusal` is why we refused the
@@ -85,7 +101,8 @@ export function explainTlsFailure(
     return kind === undefined ? CERTIFICATE_FAULTS.get(code) : advice[kind];
   };
   if (typeof refusal === 'string') {
-    const reason = reasonOf(refusal) ?? advice.untrusted;
+    const reason =
+      reasonOf(refusal) ?? 'the certificate of the peer is invalid; check it with `openssl verify`';
     return new TlsHandshakeError(`${reason} (${refusal})`, { cause });
   }
   const detail = opensslReason(cause) ?? cause.message.trim();

@@ -32,6 +32,12 @@ export interface TlsConfig {
   readonly tlsMinVersion: string;
 }
 
+/** {@link TlsConfig} with our additions. T-43 T-48 */
+export interface TlsSettings extends TlsConfig {
+  readonly requireClientCertificate: boolean;
+  readonly tlsAllowedNames: readonly string[];
+}
+
 /** The version and the ciphers as OpenSSL wants them. */
 export interface TlsPolicy {
   readonly minVersion: TlsVersion;
@@ -91,6 +97,9 @@ export const CIPHER_SUITES: ReadonlyMap<string, string> = new Map([
  */
 export function readTlsPolicy(settings: TlsConfig): TlsPolicy {
   checkKeyPair(settings);
+  if (typeof settings.tlsServerName !== 'string') {
+    throw new TlsConfigError('-memberlist.tls-server-name is not a string; give one name');
+  }
   const minVersion = MIN_VERSIONS.get(settings.tlsMinVersion);
   if (minVersion === undefined) {
     throw new TlsConfigError(
@@ -112,6 +121,29 @@ export function readTlsPolicy(settings: TlsConfig): TlsPolicy {
   });
   const requestedCiphers = mapped.filter((suite) => !TLS13_CIPHERS.includes(suite));
   return { minVersion, ciphers: cipherList(requestedCiphers, named, minVersion), requestedCiphers };
+}
+
+/** Allowed names need a verified certificate, because anybody can put any name in a self-signed one. T-48 */
+export function verifiesServers(settings: TlsSettings): boolean {
+  return !settings.tlsInsecureSkipVerify || settings.tlsAllowedNames.length > 0;
+}
+
+/** Whether members that connect to us must show a certificate. */
+export function verifiesClients(settings: TlsSettings): boolean {
+  return settings.requireClientCertificate || settings.tlsAllowedNames.length > 0;
+}
+
+/**
+ * Reads allowed names as a JavaScript caller may pass them: a list, or a string with commas.
+ * @throws {TlsConfigError} if there are entries but no name, since an empty list would admit everybody
+ */
+export function readAllowedNames(given: unknown): readonly string[] {
+  const entries = [given || []].flat();
+  const names = entries
+    .flatMap((entry) => (typeof entry === 'string' ? entry.split(',') : []))
+    .map((name) => name.trim());
+  if (names.length > 0 || entries.length === 0) return names;
+  throw new TlsConfigError('-cluster.tls-allowed-names holds no name; give a list of strings');
 }
 
 function checkKeyPair({ tlsCertPath, tlsKeyPath }: TlsConfig): void {

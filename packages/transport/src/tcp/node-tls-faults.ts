@@ -1,0 +1,122 @@
+import type { X509Certificate } from 'node:crypto';
+import {
+  type Credentials,
+  describeFile,
+  parseCredentials,
+  readTlsFiles,
+} from './node-tls-files.ts';
+import { hasAnyIp, hasName } from './node-tls-names.ts';
+import { certificationPath, expiryUnixMs } from './node-trust.ts';
+import { type TcpTransportSettings, tcpTransportDefaults } from './options.ts';
+import { type TlsSettings, verifiesClients, verifiesServers } from './tls.ts';
+
+/** The object identifiers of extended key usages (RFC 5280). */
+const USAGES = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2' } as const;
+
+/** A reason why a peer with our own settings would refuse us. */
+interface Fault {
+  readonly type: 'untrusted' | 'expired' | 'notYetValid' | 'name' | keyof typeof USAGES;
+  /** The cause, a semicolon, and the remedy. */
+  readonly message: string;
+}
+
+/**
+ * Why members with the same TLS settings would refuse this one: for each fault its cause and its remedy. Empty without TLS.
+ * @throws {TlsConfigError} if the files cannot be used at all
+ */
+export function certificateFaults(options: Partial<TcpTransportSettings>): readonly string[] {
+  const settings = { ...tcpTransportDefaults, ...options };
+  if (!settings.tlsEnabled) return [];
+  return faultsOf(parseCredentials(readTlsFiles(settings), settings), settings);
+}
+
+/**
+ * What is wrong with some credentials. Faults that those `inUse` have too are left out: peers may have other settings and
+ * accept them, and they must not block a renewal. T-42
+ */
+export function faultsOf(
+  credentials: Credentials,
+  settings: TlsSettings,
+  inUse?: Credentials,
+): readonly string[] {
+  const known = inUse === undefined ? [] : refusals(inUse, settings).map(({ type }) => type);
+  return [
+    ...credentials.damaged
+      .filter((file) => credentials.texts[file] !== inUse?.texts[file])
+      .map((file) => `${describeFile(file, settings)} is truncated or damaged; copy it again`),
+    ...refusals(credentials, settings)
+      .filter(({ type }) => !known.includes(type))
+      .map(({ message }) => message),
+  ];
+}
+
+/** When handshakes begin to fail. CAs that are not on the certificate's path do not count while it has one. */
+export function credentialsExpiryUnixMs(credentials: Credentials): number {
+  const { leaf, intermediates, authorities } = credentials;
+  const path = certificationPath(leaf, credentials);
+  if (path !== undefined) return expiryUnixMs(...path);
+  const lastCa = authorities.toSorted((a, b) => expiryUnixMs(a) - expiryUnixMs(b)).slice(-1);
+  return expiryUnixMs(leaf, ...intermediates, ...lastCa);
+}
+
+function refusals(credentials: Credentials, settings: TlsSettings): readonly Fault[] {
+  const usages: (keyof typeof USAGES)[] = [];
+  if (verifiesServers(settings)) usages.push('serverAuth');
+  if (verifiesClients(settings)) usages.push('clientAuth');
+  if (usages.length === 0) return [];
+  const { leaf, authorities } = credentials;
+  const own = `the certificate in ${describeFile('cert', settings)}`;
+  const path = certificationPath(leaf, credentials);
+  const faults = (path ?? [leaf]).flatMap((cert) => [
+    ...unfitness(cert, cert === leaf ? own : `the CA ${quoted(cert.subject)}`, usages),
+  ]);
+  if (path === undefined && authorities.length > 0) {
+    const message = `${own} is from ${quoted(leaf.issuer)} and has no chain to a trusted CA; append its intermediate CAs to that file, or add its CA to -memberlist.tls-ca-path`;
+    faults.push({ type: 'untrusted', message });
+  }
+  const missing = missingName(leaf, settings);
+  if (missing !== undefined) {
+    const message = `${own} is for ${leaf.subjectAltName ?? 'no alternative name'} and lacks ${missing}; reissue it, or change that setting`;
+    faults.push({ type: 'name', message });
+  }
+  return faults;
+}
+
+function* unfitness(
+  cert: X509Certificate,
+  name: string,
+  usages: readonly (keyof typeof USAGES)[],
+): Generator<Fault> {
+  // OpenSSL reads the system's clock, not the runtime's.
+  const now = Date.now();
+  if (expiryUnixMs(cert) < now) {
+    yield { type: 'expired', message: `${name} expired on ${cert.validTo}; renew it` };
+  }
+  if (Date.parse(cert.validFrom) > now) {
+    const message = `${name} is not valid before ${cert.validFrom}; wait, or check the clock`;
+    yield { type: 'notYetValid', message };
+  }
+  for (const type of usages) {
+    // In spite of its name this is the extended key usage. Without one, every use is allowed.
+    if (cert.keyUsage?.includes(USAGES[type]) !== false) continue;
+    const message = `${name} lacks the extended key usage ${type}; reissue it with serverAuth and clientAuth`;
+    yield { type, message };
+  }
+}
+
+function missingName(leaf: X509Certificate, settings: TlsSettings): string | undefined {
+  const { tlsAllowedNames, tlsServerName, tlsInsecureSkipVerify } = settings;
+  if (tlsAllowedNames.length > 0 && !tlsAllowedNames.some((name) => hasName(leaf, name))) {
+    return 'a name of -cluster.tls-allowed-names';
+  }
+  if (tlsInsecureSkipVerify) return undefined;
+  if (tlsServerName === '') {
+    return hasAnyIp(leaf) ? undefined : 'an IP, which it needs without -memberlist.tls-server-name';
+  }
+  return hasName(leaf, tlsServerName) ? undefined : 'the name of -memberlist.tls-server-name';
+}
+
+/** A distinguished name on one line. Node.js gives undefined for an empty one. */
+function quoted(name = ''): string {
+  return JSON.stringify(name.replaceAll('\n', ', '));
+}
