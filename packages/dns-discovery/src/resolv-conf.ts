@@ -26,14 +26,14 @@ export const DEFAULT_RESOLV_CONF: ResolvConf = {
 const MAX_SERVERS = 8;
 const MAX_SEARCH = 32;
 
-/** Reads the text of a resolv.conf(5), and ignores what it does not know. */
-export function parseResolvConf(text: string): ResolvConf {
+/** Reads the text of a resolv.conf(5), and ignores what it does not know. The default search list is the host's domain. */
+export function parseResolvConf(text: string, hostname = ''): ResolvConf {
   const servers: string[] = [];
-  let search: readonly string[] = [];
+  let search = domains([hostname.split('.').slice(1).join('.')]);
   let { ndots, timeoutMs, attempts } = DEFAULT_RESOLV_CONF;
   for (const line of text.split('\n')) {
     const [word = '', ...rest] = line
-      .replace(/[#;].*$/, '')
+      .replace(/[#;].*/, '')
       .trim()
       .split(/\s+/);
     if (word === 'nameserver') servers.push(...rest.slice(0, 1).filter((ip) => isIP(ip) !== 0));

@@ -4,13 +4,15 @@ import { createServer } from 'node:net';
 
 /** DNS record types and response codes (RFC 1035, 2782, 3596). */
 export const TYPE = { A: 1, CNAME: 5, AAAA: 28, SRV: 33 } as const;
-export const RCODE = { NOERROR: 0, SERVFAIL: 2, NXDOMAIN: 3 } as const;
+export const RCODE = { NOERROR: 0, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP: 4, REFUSED: 5 } as const;
 
 export interface Answer {
   readonly rcode?: number;
   readonly records?: readonly ResourceRecord[];
   /** Over UDP: no records and the TC bit, so that the client asks again over TCP. */
   readonly truncate?: boolean;
+  /** Without the bit "recursion available". */
+  readonly isReferral?: boolean;
 }
 
 export interface ResourceRecord {
@@ -34,6 +36,7 @@ export interface DnsServer extends AsyncDisposable {
 /** A name server on loopback, over UDP and TCP on one port; `undefined` as answer means silence. */
 export async function dnsServer(
   answer: (question: Question) => Answer | undefined,
+  at: { readonly host: string; readonly port: number } = { host: '127.0.0.1', port: 0 },
 ): Promise<DnsServer> {
   const questions: Question[] = [];
   const reply = (query: Buffer, over: 'udp' | 'tcp') => {
@@ -58,7 +61,7 @@ export async function dnsServer(
       }
     });
   });
-  tcp.listen(0, '127.0.0.1');
+  tcp.listen(at);
   await once(tcp, 'listening');
   const bound = tcp.address();
   const port = bound !== null && typeof bound === 'object' ? bound.port : 0;
@@ -67,10 +70,10 @@ export async function dnsServer(
     const bytes = reply(query, 'udp');
     if (bytes !== undefined) udp.send(bytes, from.port, from.address);
   });
-  udp.bind(port, '127.0.0.1');
+  udp.bind(port, at.host);
   await once(udp, 'listening');
   return {
-    address: `127.0.0.1:${port}`,
+    address: `${at.host}:${port}`,
     questions,
     async [Symbol.asyncDispose]() {
       udp.close();
@@ -129,7 +132,8 @@ function writeAnswer(query: Buffer, answer: Answer, over: 'udp' | 'tcp'): Buffer
   const records = cut ? [] : (answer.records ?? []);
   const header = Buffer.alloc(12);
   query.copy(header, 0, 0, 2);
-  header.writeUInt16BE(0x8180 | (cut ? 0x0200 : 0) | (answer.rcode ?? RCODE.NOERROR), 2);
+  const flags = answer.isReferral === true ? 0x8100 : 0x8180;
+  header.writeUInt16BE(flags | (cut ? 0x0200 : 0) | (answer.rcode ?? RCODE.NOERROR), 2);
   header.writeUInt16BE(1, 4);
   header.writeUInt16BE(records.length, 6);
   return Buffer.concat([

@@ -24,7 +24,7 @@ const WRITES = /^(write|writev|writeFile|appendFile)$/;
 const FIRST_DESCRIPTOR = 17;
 /** Libraries probe these for optional facts about the machine, and do without. */
 const PROBED =
-  /^\/(proc|sys|dev|\.dockerenv|run|var\/lib\/dbus|etc\/(machine-id|[\w-]*release))(\/|$)/;
+  /^\/(proc|sys|dev|\.dockerenv|run|var\/lib\/dbus|etc\/(machine-id|hosts|(resolv|nsswitch)\.conf|[\w-]*release))(\/|$)/;
 
 /** The synchronous functions of `node:fs` for one process, by their name without `Sync`. */
 export function fileOperations(host: Host): Readonly<Record<string, Callback>> {

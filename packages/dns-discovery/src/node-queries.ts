@@ -1,0 +1,137 @@
+import { promises as dns } from 'node:dns';
+import { Deferred, errorCode, onAbort, untilAborted } from '@ml/runtime';
+import { DnsQueryError } from './errors.ts';
+import { candidateNames, type ResolvConf } from './resolv-conf.ts';
+
+/** Callers give a lookup 2 to 5 s, which a silent first server would use up each time. D-30 */
+const HEDGING_DELAY_MS = 1000;
+
+/** What a server did, by the error codes of c-ares. */
+const FAILURES: ReadonlyMap<string | undefined, string> = new Map([
+  ['EREFUSED', 'refuses the query'],
+  ['ESERVFAIL', 'answers SERVFAIL'],
+  ['ETIMEOUT', 'does not answer'],
+  ['ECONNREFUSED', 'cannot be reached'],
+]);
+
+/** Asks for the records of one type. */
+export type Query<T> = (resolver: dns.Resolver, name: string) => Promise<readonly T[]>;
+
+interface Search<T> {
+  readonly name: string;
+  readonly queries: readonly Query<T>[];
+  readonly conf: ResolvConf;
+  readonly signal: AbortSignal | undefined;
+}
+
+type Reply<T> =
+  | { readonly type: 'final'; readonly records: readonly T[] }
+  | { readonly type: 'empty' }
+  | { readonly type: 'failed'; readonly cause: unknown };
+
+/**
+ * Looks a name up at the name servers, without the thread pool. A slow lookup is hedged with the later servers. Only their
+ * records count then, not their "no such name": a public fallback knows no private zone. @throws {DnsQueryError}
+ */
+export async function queryServers<T>(given: Search<T>): Promise<readonly T[]> {
+  const { conf } = given;
+  const result = new Deferred<readonly T[]>();
+  const done = new AbortController();
+  const from = (first: number): Promise<readonly T[]> =>
+    search({
+      ...given,
+      conf: { ...conf, servers: conf.servers.slice(first) },
+      signal: done.signal,
+    });
+  const hedge = async (first: number): Promise<void> => {
+    const records = await from(first).catch((_reportedByTheFullSearch) => []);
+    if (records.length > 0) result.resolve(records);
+  };
+  const timers = conf.servers
+    .slice(1)
+    .map((_, at) => setTimeout(() => void hedge(at + 1), (at + 1) * HEDGING_DELAY_MS));
+  from(0).then(
+    (records) => result.resolve(records),
+    (error) => result.reject(error),
+  );
+  try {
+    return await untilAborted(result.promise, given.signal, 'a DNS query');
+  } finally {
+    for (const timer of timers) clearTimeout(timer);
+    done.abort();
+  }
+}
+
+/** The error of a lookup that has neither found records nor learnt that there are none. */
+export function queryError(name: string, reason: string, cause: unknown): DnsQueryError {
+  return new DnsQueryError(name, `no valid answer for ${JSON.stringify(name)}: ${reason}`, {
+    cause,
+  });
+}
+
+/** Returns the records of the first complete name that has some. Throws only if none has any and a query failed. D-28 */
+async function search<T>(options: Search<T>): Promise<readonly T[]> {
+  let failure: DnsQueryError | undefined;
+  for (const candidate of candidateNames(options.name, options.conf)) {
+    const found = await askInTurn(candidate, options);
+    if (found instanceof DnsQueryError) failure ??= found;
+    else if (found.length > 0) return found;
+  }
+  if (failure !== undefined) throw failure;
+  return [];
+}
+
+/** Asks server after server until each query is answered. Given all at once, Node.js would stop at the first error. D-16 */
+async function askInTurn<T>(
+  candidate: string,
+  options: Search<T>,
+): Promise<readonly T[] | DnsQueryError> {
+  const { name, queries, conf } = options;
+  const answers = new Map<Query<T>, readonly T[]>();
+  const failures = new Map<string, unknown>();
+  const unanswered = (): readonly Query<T>[] => queries.filter((query) => !answers.has(query));
+  let isFinal = false;
+  let attempts = 0;
+  do {
+    for (const server of conf.servers) {
+      // An empty answer may be the referral of a server that does not recurse, so the next one gets all queries again.
+      const asking = (isFinal ? unanswered() : queries).map(async (query) => {
+        const reply = await ask(server, (resolver) => query(resolver, candidate), options);
+        if (reply.type === 'failed') failures.set(server, reply.cause);
+        else answers.set(query, reply.type === 'final' ? reply.records : []);
+        isFinal ||= reply.type === 'final';
+      });
+      await Promise.all(asking);
+    }
+  } while (unanswered().length > 0 && ++attempts < conf.attempts);
+  const records = queries.flatMap((query) => answers.get(query) ?? []);
+  if (records.length > 0 || unanswered().length === 0) return records;
+  const reasons = [...failures].map(([server, cause]) => {
+    const code = errorCode(cause);
+    return `name server ${server} ${FAILURES.get(code) ?? 'gives no usable answer'} (${code})`;
+  });
+  return queryError(
+    name,
+    reasons.join(', ') || 'there is no name server',
+    [...failures.values()][0],
+  );
+}
+
+async function ask<T>(
+  server: string,
+  send: (resolver: dns.Resolver) => Promise<readonly T[]>,
+  { conf, signal }: Search<T>,
+): Promise<Reply<T>> {
+  signal?.throwIfAborted();
+  const resolver = new dns.Resolver({ timeout: conf.timeoutMs, tries: 1 });
+  resolver.setServers([server]);
+  using _link = onAbort(signal, () => resolver.cancel());
+  try {
+    return { type: 'final', records: await send(resolver) };
+  } catch (cause) {
+    const code = errorCode(cause);
+    // A search domain can make a name too long to exist.
+    if (code === 'ENOTFOUND' || code === 'EBADNAME') return { type: 'final', records: [] };
+    return code === 'ENODATA' ? { type: 'empty' } : { type: 'failed', cause };
+  }
+}
