@@ -10,6 +10,7 @@ export { parseDuration } from './duration.ts';
 export { ConfigError, type ConfigFault } from './errors.ts';
 export { type ParsedFlags, parseFlags } from './flags.ts';
 export { defaultsOf, loadConfig, resolveConfig } from './load.ts';
+export { quoteAddresses } from './quote-addresses.ts';
 export {
   describeOptions,
   renderDefaultYaml,

@@ -15,6 +15,7 @@ import {
   type YAMLMap,
 } from 'yaml';
 import type { ConfigFault } from './errors.ts';
+import { quoteAddresses } from './quote-addresses.ts';
 import type { Leaf } from './section.ts';
 import { firstLine, syntaxFaults } from './syntax-faults.ts';
 
@@ -36,6 +37,7 @@ export interface YamlValue {
 const MAX_MERGE_DEPTH = 32;
 /** Keys that merges may add in all. Merges of merges multiply them. */
 const MAX_MERGED_KEYS = 100_000;
+const IPV6 = /^(?:[\da-f]{0,4}:){2,8}[\da-f.]*$/i;
 
 /**
  * Finds the options of a section in a YAML text. Unknown and repeated keys are faults. A key without a value keeps the
@@ -43,7 +45,7 @@ const MAX_MERGED_KEYS = 100_000;
  */
 export function readYaml(leaves: readonly Leaf[], text: string): YamlSettings {
   const lines = new LineCounter();
-  const document = parseDocument(text, {
+  const document = parseDocument(quoteAddresses(text), {
     lineCounter: lines,
     prettyErrors: false,
     uniqueKeys: false,
@@ -179,7 +181,10 @@ class Reader implements YamlSettings {
     const isList = type === 'list of strings';
     if (isList && isSeq(node)) {
       const items = node.items.map((item) => (isAlias(item) ? this.#targets.get(item) : item));
-      if (items.every(isScalar)) return items.map((item) => sourceOf(item) ?? item.value);
+      const values = items.map(
+        (item) => sourceOf(item) ?? (isScalar(item) ? item.value : undefined),
+      );
+      if (!values.includes(undefined)) return values;
     }
     return (isList || type === 'string' ? sourceOf(node) : undefined) ?? node.toJS(this.#document);
   }
@@ -228,8 +233,12 @@ function aliasTargets(document: Document): ReadonlyMap<Alias, Node | undefined> 
   return targets;
 }
 
-/** A number or a word such as `true` as it is written. Undefined for all other nodes. */
+/** A number, a word such as `true`, or an address such as `[fd00::1]` as it is written. Undefined for all other nodes. */
 function sourceOf(node: unknown): string | undefined {
+  if (isSeq(node) && node.flow && node.items.length === 1) {
+    const [item] = node.items;
+    return isScalar(item) && IPV6.test(String(item.value)) ? `[${item.value}]` : undefined;
+  }
   return isScalar(node) && typeof node.value !== 'string' && node.value !== null
     ? node.source
     : undefined;

@@ -1,4 +1,4 @@
-import { ConfigError, syntaxFaults } from '@ml/config';
+import { ConfigError, quoteAddresses, syntaxFaults } from '@ml/config';
 import { errorMessage, isRecord } from '@ml/runtime';
 import { LineCounter, parseAllDocuments, parseDocument } from 'yaml';
 import type { ProductFacts } from './facts.ts';
@@ -47,7 +47,8 @@ export function chartOf(text: string): ProductFacts | undefined {
 }
 
 /** @throws {ConfigError} for mistakes of syntax, with their lines */
-export function parseYaml(text: string, where = ''): unknown {
+export function parseYaml(given: string, where = ''): unknown {
+  const text = quoteAddresses(given);
   const lineCounter = new LineCounter();
   const document = parseDocument(text, { lineCounter, prettyErrors: false, uniqueKeys: false });
   const errors = syntaxFaults(document).map(({ offset, message }) => {
