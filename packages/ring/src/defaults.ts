@@ -1,3 +1,4 @@
+import { HEARTBEAT_RESOLUTION_MS } from './lifecycle/contradictions.ts';
 import type { LifecyclerConfig } from './lifecycle/types.ts';
 import type { RingConfig } from './ring.ts';
 
@@ -33,3 +34,24 @@ export const JOIN_DEFAULTS: RingConfig & LifecyclerConfig = {
   maxHeartbeatAheadMs: 3000,
   maxHeartbeatBehindMs: 3000,
 };
+
+/** As Mimir's 15 seconds and 1 minute. */
+const HEARTBEATS_PER_TIMEOUT = 4;
+
+/**
+ * The settings of `joinRing()`. If only one of the heartbeat's period and timeout is given, and the default of the other
+ * leaves no room for two heartbeats, the other is derived. R-52
+ */
+export function withJoinDefaults(
+  given: Partial<RingConfig & LifecyclerConfig>,
+): RingConfig & LifecyclerConfig {
+  const all = { ...JOIN_DEFAULTS, ...given };
+  const { heartbeatPeriodMs: periodMs, heartbeatTimeoutMs: timeoutMs } = all;
+  if (!(timeoutMs > 0 && 2 * periodMs > timeoutMs)) return all;
+  return {
+    ...all,
+    heartbeatTimeoutMs: periodMs * HEARTBEATS_PER_TIMEOUT,
+    heartbeatPeriodMs: Math.max(timeoutMs / HEARTBEATS_PER_TIMEOUT, HEARTBEAT_RESOLUTION_MS),
+    ...given,
+  };
+}

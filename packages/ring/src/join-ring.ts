@@ -13,7 +13,7 @@ import {
   warnUnknownOptions,
   withoutUndefined,
 } from '@ml/runtime';
-import { JOIN_DEFAULTS } from './defaults.ts';
+import { withJoinDefaults } from './defaults.ts';
 import { type ForeignRingError, ForeignRingGuard } from './foreign.ts';
 import { IdDetector } from './id-detector.ts';
 import { createAutoForget } from './lifecycle/auto-forget.ts';
@@ -77,7 +77,8 @@ export interface JoinRingOptions {
   readonly lifecycler?: LifecyclerKind | undefined;
   /**
    * Overrides of the defaults: three replicas, 128 tokens, a heartbeat every 2 seconds, and unhealthy after 10 seconds
-   * without one. All members of a ring should use the same values. R-52
+   * without one. A period above 5 seconds raises the default timeout to four periods, and a timeout below 4 seconds lowers
+   * the default period to 1. All members of a ring should use the same values. R-52
    */
   readonly config?: Optional<RingConfig & LifecyclerConfig> | undefined;
   /** How many replicas of a key must be healthy. Default: `ignoreUnhealthyStrategy`, one is enough. */
@@ -161,7 +162,7 @@ export async function joinRing(options: JoinRingOptions): Promise<JoinedRing> {
   const { kv, name, key = `collectors/${name}-ring`, signal } = options;
   const metrics = registererOf(options.metrics ?? noMetrics, kv.label);
   const { runtime } = kv;
-  const config = { ...JOIN_DEFAULTS, ...withoutUndefined(options.config ?? {}) };
+  const config = withJoinDefaults(withoutUndefined(options.config ?? {}));
   const { strategy = ignoreUnhealthyStrategy } = options;
   const partOf = (part: 'ring' | 'lifecycler') => ({
     name,

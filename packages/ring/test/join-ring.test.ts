@@ -233,3 +233,14 @@ describe("a ring of Pyroscope's ingesters", () => {
     expect(at.entry()?.state).toBe('ACTIVE');
   });
 });
+
+test('a key always has an owner if only a long heartbeat period is set', async () => {
+  const at = world();
+  const ring = await at.settle(
+    joinRing({ ...optionsOf(at), config: { heartbeatPeriodMs: 15_000 } }),
+  );
+  for (let second = 0; second < 60; second++) {
+    await at.runtime.runFor(1000);
+    expect(ring.owner('key').id).toBe('a');
+  }
+});

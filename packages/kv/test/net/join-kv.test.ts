@@ -1,3 +1,4 @@
+import { recordingLogger } from '@ml/runtime';
 import { expect, test, vi } from 'vitest';
 import { jsonLww, LwwMap } from '../../src/index.ts';
 import { joinKv } from '../../src/node.ts';
@@ -54,4 +55,20 @@ test("on HashiCorp's network, changes of any size are gossiped", async () => {
   }
   await vi.waitFor(() => expect(b.keysOf(flags)).toHaveLength(sizes.length), 20_000);
   expect((await b.client(flags).get('k200000'))?.get('x')).toHaveLength(200_000);
+});
+
+test.each([
+  [{}, /^$/],
+  [{ minJoinBackoffMs: 120_000 }, /minimum join backoff/],
+  [{ casMinBackoffMs: 20_000 }, /minimum CAS backoff/],
+  [{ abortIfJoinFails: true, maxJoinRetries: 0 }, /retried forever/],
+  [{ rejoinSeeds: ['127.0.0.1:1'], rejoinMissingIntervalMs: 0 }, /never used/],
+  [{ gossip: { pushPullIntervalMs: 600_000 } }, /tombstones expire/],
+  [{ gossip: { pushPullIntervalMs: 0, gossipIntervalMs: 0 } }, /both off/],
+  [{ gossip: { probeIntervalMs: 1000 } }, /probe timeout/],
+])('the settings %j warn %s', async (settings, warning) => {
+  const log = recordingLogger();
+  await using _kv = await joinKv({ ...local, ...settings, log });
+  const warnings = log.lines.filter(({ level }) => level === 'warn');
+  expect(warnings.map(({ message }) => message).join()).toMatch(warning);
 });

@@ -5,6 +5,7 @@ import type { KnownInstanceState } from '../model/instance-state.ts';
 import { Tokens } from '../model/tokens.ts';
 import { INSTANCE_OPTIONS, KEY_OPTIONS, warnUnknownSettings } from '../options.ts';
 import type { AutoForget } from './auto-forget.ts';
+import { warnOfContradictions } from './contradictions.ts';
 import { JoinRingError, LifecyclerClosedError } from './errors.ts';
 import { type BasicMetrics, basicMetrics } from './metrics.ts';
 import { OwnEntry } from './own-entry.ts';
@@ -39,6 +40,7 @@ export async function createBasicLifecycler(options: BasicLifecyclerOptions): Pr
     options.runtime.log,
   );
   warnUnknownSettings(`ring ${JSON.stringify(options.name)}`, options.config, options.runtime.log);
+  warnOfContradictions(options);
   const instance = new BasicInstance(options);
   await instance.start();
   return instance;

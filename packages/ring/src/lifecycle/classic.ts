@@ -6,6 +6,7 @@ import type { InstanceState, KnownInstanceState } from '../model/instance-state.
 import { nearestIds } from '../model/nearest.ts';
 import { Tokens } from '../model/tokens.ts';
 import { INSTANCE_OPTIONS, KEY_OPTIONS, warnUnknownSettings } from '../options.ts';
+import { warnOfContradictions } from './contradictions.ts';
 import { JoinRingError, LifecyclerClosedError, StateTransitionError } from './errors.ts';
 import { classicMetrics } from './metrics.ts';
 import { type MakeChange, OwnEntry } from './own-entry.ts';
@@ -56,6 +57,7 @@ export async function createClassicLifecycler(
     options.runtime.log,
   );
   warnUnknownSettings(`ring ${JSON.stringify(options.name)}`, options.config, options.runtime.log);
+  warnOfContradictions(options);
   const instance = new ClassicInstance(options);
   await instance.start();
   return instance;

@@ -1,0 +1,39 @@
+import type { Logger } from '@ml/runtime';
+import type { InstanceIdentity, LifecyclerConfig } from './types.ts';
+
+/** A heartbeat's timestamp has whole seconds, so it can look this much older than it is. */
+export const HEARTBEAT_RESOLUTION_MS = 1000;
+
+/** A lifecycler often shares its settings with the ring. */
+interface Settings extends LifecyclerConfig {
+  readonly zoneAwarenessEnabled: boolean;
+  readonly excludedZones: readonly string[];
+}
+
+/** Warns of settings of an instance that contradict each other. Released programs run with them, so they are not refused. */
+export function warnOfContradictions(instance: {
+  readonly name: string;
+  readonly config: Partial<Settings>;
+  readonly identity: InstanceIdentity;
+  readonly runtime: { readonly log: Logger };
+}): void {
+  const { name: ring, config, identity, runtime } = instance;
+  const periodMs = Number(config.heartbeatPeriodMs);
+  const timeoutMs = Number(config.heartbeatTimeoutMs);
+  if (timeoutMs > 0 && (periodMs === 0 || periodMs + HEARTBEAT_RESOLUTION_MS > timeoutMs)) {
+    runtime.log.warn(
+      { ring, periodMs, timeoutMs },
+      'this instance will look unhealthy while it runs: set the heartbeat timeout to several heartbeat periods, or to 0 without heartbeats',
+    );
+  }
+  const { zone } = identity;
+  if (config.zoneAwarenessEnabled === true && !zone) {
+    runtime.log.warn(
+      { ring },
+      'zone awareness is on, but this instance has no zone: give it one, or replicas may share a zone',
+    );
+  }
+  if ([config.excludedZones ?? []].flat().includes(zone)) {
+    runtime.log.warn({ ring, zone }, 'the zone of this instance is excluded, so it owns no keys');
+  }
+}
