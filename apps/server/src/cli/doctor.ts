@@ -1,19 +1,34 @@
 import { stdout } from 'node:process';
 import { nodeResolver } from '@ml/dns-discovery/node';
 import { nodeRuntime } from '@ml/runtime/node';
-import { type Address, BindError, type TcpTransportOptions, type Transport } from '@ml/transport';
-import { createTcpTransport } from '@ml/transport/node';
+import {
+  type Address,
+  BindError,
+  type TcpTransportOptions,
+  TlsConfigError,
+  type Transport,
+} from '@ml/transport';
+import { certificateFaults, createTcpTransport } from '@ml/transport/node';
 import type { ServerConfig } from '../config/server-config.ts';
-import { diagnosisText } from '../doctor/diagnosis.ts';
+import { type Diagnosis, diagnosisText } from '../doctor/diagnosis.ts';
 import { DialBack } from '../doctor/dial-back.ts';
 import { nodeJoinDoctor } from '../doctor/node-join-doctor.ts';
+import { withCertificateFaults } from '../doctor/own-certificate.ts';
 import { transportOptions } from '../member/node-network.ts';
 import type { DoctorCall } from './command.ts';
 import { json as jsonText } from './verbs/text.ts';
 
 /** Says why a node cannot join. Resolves to the exit code: 0 if it can, 1 if it cannot. */
 export async function runDoctor(call: DoctorCall): Promise<number> {
-  const { entries, config, json, hasProduct } = call;
+  const diagnosis = await examine(call).catch((error: unknown) => {
+    if (!(error instanceof TlsConfigError)) throw error;
+    return withCertificateFaults({ problem: undefined, checks: [] }, [error.message]);
+  });
+  stdout.write(call.json ? jsonText(diagnosis) : diagnosisText(diagnosis, 'this node can join'));
+  return diagnosis.problem === undefined ? 0 : 1;
+}
+
+async function examine({ entries, config, hasProduct }: DoctorCall): Promise<Diagnosis> {
   const runtime = nodeRuntime();
   const resolver = nodeResolver({ random: runtime.random });
   const joining = { ...config, memberlist: { ...config.memberlist, joinMembers: entries } };
@@ -31,9 +46,7 @@ export async function runDoctor(call: DoctorCall): Promise<number> {
     resolver,
     dialBack: isOwnPort ? await DialBack.open(transport, runtime) : undefined,
   });
-  const diagnosis = await doctor.examine(entries);
-  stdout.write(json ? jsonText(diagnosis) : diagnosisText(diagnosis, 'this node can join'));
-  return diagnosis.problem === undefined ? 0 : 1;
+  return withCertificateFaults(await doctor.examine(entries), certificateFaults(options));
 }
 
 /** The address that the node itself advertises, even if its port was taken. */

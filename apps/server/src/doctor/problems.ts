@@ -65,7 +65,7 @@ export const problems = {
     'other-label',
     (at) =>
       `${at} hangs up without an answer: it has another cluster label, or refuses our certificate`,
-    'Compare -memberlist.cluster-label and the secret or -memberlist.tls-ca-path of both. The log of that member says which it is.',
+    'Compare -memberlist.cluster-label and the secret or -memberlist.tls-ca-path of both, and check that our certificate allows clientAuth. The log of that member says which it is.',
   ),
   mute: problem(
     'mute',
@@ -167,7 +167,7 @@ export function tlsProblem(message: string): Problem {
 export function described(type: 'address' | 'dns' | 'tls' | 'refusal', cause: string): Problem {
   const fixes = {
     address: 'Write host:port, such as 10.0.0.1:7946, or dns+name:port.',
-    dns: 'Check the name, and the DNS servers of this machine.',
+    dns: 'Check the name, and that the DNS servers of this machine are up and resolve its zone for this client.',
     tls: 'Compare the certificates and the -memberlist.tls-* flags of both members.',
     refusal: 'Read the log of that member.',
   };
