@@ -9,6 +9,7 @@ const programs: readonly GoProgram[] = [
   'faultnet',
   'netprobe',
   'certs',
+  'discover',
   'ringdiff',
   'linearizable',
   'hashicorp',

@@ -23,6 +23,7 @@ export type GoProgram =
   | 'faultnet'
   | 'netprobe'
   | 'certs'
+  | 'discover'
   | 'ringdiff'
   | 'linearizable'
   | 'hashicorp'
