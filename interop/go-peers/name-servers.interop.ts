@@ -19,7 +19,7 @@ beforeAll(async () => {
   const isolated = ['unshare', '--net', '--mount', 'sh', '-ec', SET_UP, 'sh'];
   const tsx = [join(REPOSITORY_DIR, 'node_modules/.bin/tsx'), '--conditions=@ml/source'];
   const program = [
-    join(import.meta.dirname, 'name-servers/program.ts'),
+    join(import.meta.dirname, 'name-servers/lookup-program.ts'),
     await goBinary('discover'),
   ];
   report = JSON.parse(await runCommand([...isolated, ...tsx, ...program], folder));

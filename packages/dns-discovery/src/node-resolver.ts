@@ -87,8 +87,10 @@ async function systemLookup(
     [RESOLV_CONF, '/etc/nsswitch.conf', '/etc/hosts'].map(readIfPossible),
   );
   const listed = inHostsFile(host, hosts);
-  const { platform, env } = process;
-  if (needsLibc(host, { platform, env, hostname: hostname(), resolvConf, nsswitchConf })) {
+  const { platform, env, versions } = process;
+  const machine = { platform, env, hostname: hostname(), resolvConf, nsswitchConf };
+  // Deno's queries report SERVFAIL as a name that does not exist.
+  if ('deno' in versions || needsLibc(host, machine)) {
     // The C library finds no name with a dot at the end in the hosts file. Go does.
     const isMissed = listed.length > 0 && host.endsWith('.');
     return await getaddrinfo(isMissed ? host.slice(0, -1) : host, signal);

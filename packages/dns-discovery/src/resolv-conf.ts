@@ -15,7 +15,7 @@ export interface ResolvConf {
 }
 
 /** The defaults of resolv.conf(5). */
-export const DEFAULT_RESOLV_CONF: ResolvConf = {
+const DEFAULT_RESOLV_CONF: ResolvConf = {
   servers: ['127.0.0.1', '::1'],
   search: [],
   ndots: 1,

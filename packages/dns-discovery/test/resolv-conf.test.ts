@@ -1,5 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { candidateNames, DEFAULT_RESOLV_CONF, parseResolvConf } from '../src/resolv-conf.ts';
+import { candidateNames, parseResolvConf } from '../src/resolv-conf.ts';
+
+const DEFAULT_RESOLV_CONF = {
+  servers: ['127.0.0.1', '::1'],
+  search: [],
+  ndots: 1,
+  timeoutMs: 5000,
+  attempts: 2,
+};
 
 describe('resolv.conf', () => {
   test('of a Kubernetes pod is read', () => {
@@ -51,4 +59,9 @@ describe('names to try', () => {
   ])('for %s are %j', (name, names) => {
     expect(candidateNames(name, conf)).toEqual(names);
   });
+});
+
+test('the search list defaults to the domain of the host', () => {
+  expect(parseResolvConf('', 'web.shop.test').search).toEqual(['shop.test']);
+  expect(parseResolvConf('search .', 'web.shop.test').search).toEqual([]);
 });

@@ -25,7 +25,7 @@ export const RING_DEFAULTS: RingConfig & LifecyclerConfig = {
  * The defaults of `joinRing()`. They are made for keys that get a new owner within 15 seconds of a crash: a heartbeat
  * every 2 seconds, a timeout of 10, and no trust in clocks that are off by more than 3. R-52
  */
-export const JOIN_DEFAULTS: RingConfig & LifecyclerConfig = {
+const JOIN_DEFAULTS: RingConfig & LifecyclerConfig = {
   ...RING_DEFAULTS,
   replicationFactor: 3,
   heartbeatTimeoutMs: 10_000,

@@ -96,9 +96,10 @@ function* unfitness(
     const message = `${name} is not valid before ${cert.validFrom}; wait, or check the clock`;
     yield { type: 'notYetValid', message };
   }
+  // Node.js lists the identifiers of the extended key usages here, and Deno the names of the basic ones.
+  const extended = cert.keyUsage?.filter((usage) => /^\d/.test(usage)) ?? [];
   for (const type of usages) {
-    // In spite of its name this is the extended key usage. Without one, every use is allowed.
-    if (cert.keyUsage?.includes(USAGES[type]) !== false) continue;
+    if (extended.length === 0 || extended.includes(USAGES[type])) continue;
     const message = `${name} lacks the extended key usage ${type}; reissue it with serverAuth and clientAuth`;
     yield { type, message };
   }
