@@ -9,7 +9,7 @@ import { GoPeers } from '../harness/go-peer.ts';
 import { flagArguments } from '../harness/managed-process.ts';
 import { REPOSITORY_DIR } from '../harness/paths.ts';
 import { runCommand } from '../harness/run-command.ts';
-import { nodeBinary } from '../harness/sqlite.ts';
+import { NODE_RANGE, nodeBinary } from '../harness/sqlite.ts';
 
 beforeAll(async () => {
   await goBinary('peer');
@@ -94,7 +94,7 @@ test('without a CA file, SSL_CERT_FILE and SSL_CERT_DIR name the CAs', async () 
   }
 });
 
-test.each(['20.19.0', '26'])(
+test.each(NODE_RANGE)(
   'the unit tests of TLS and DNS pass on Node %s',
   async (version) => {
     const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--project=unit', '--maxWorkers=1'];

@@ -5,12 +5,15 @@ import { MachineLock } from './machine-lock.ts';
 import { BUILD_DIR } from './paths.ts';
 import { runCommand } from './run-command.ts';
 
-/** The newest Node of a major version. From 22 on it has `node:sqlite`. Only the first call needs a network. */
-export async function nodeBinary(major: number): Promise<string> {
-  const link = join(BUILD_DIR, `node-${major}`);
+/** The oldest Node that we admit, and the newest. */
+export const NODE_RANGE: readonly string[] = ['20.19.0', '26'];
+
+/** A version of Node, or the newest of a major one. From 22 on it has `node:sqlite`. Only the first call needs a network. */
+export async function nodeBinary(version: number | string): Promise<string> {
+  const link = join(BUILD_DIR, `node-${version}`);
   await using _lock = await MachineLock.take(link);
   if (existsSync(link)) return await realpath(link);
-  const argv = ['npx', '--yes', '--prefer-offline', '-p', `node@${major}`, '--', 'node'];
+  const argv = ['npx', '--yes', '--prefer-offline', '-p', `node@${version}`, '--', 'node'];
   await mkdir(BUILD_DIR, { recursive: true });
   const binary = (await runCommand([...argv, '--print', 'process.execPath'], BUILD_DIR)).trim();
   // The link dangles after npm's cache has been cleared.
