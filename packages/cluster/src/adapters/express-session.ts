@@ -133,7 +133,7 @@ class ClusterSessions extends expressSession.Store {
   }
 
   override length(callback: Callback<number>): void {
-    this.#answer(() => this.#maps.read(() => this.#all().length), callback);
+    this.#answer(() => this.#maps.read(() => this.#ids().length), callback);
   }
 
   override clear(callback?: Callback<void>): void {
@@ -233,6 +233,11 @@ class ClusterSessions extends expressSession.Store {
     return Promise.all([deleted, Promise.resolve(remembered).catch(onFull)]);
   }
 
+  /** Keeps no session: parsed, they would not fit a heap that their text has filled. */
+  #ids(): string[] {
+    return this.#sessions.keys().filter((id) => this.#live(id) !== undefined);
+  }
+
   #all(): (readonly [id: string, session: SessionData])[] {
     return this.#sessions.keys().flatMap((id) => {
       const session = this.#live(id);
@@ -241,10 +246,10 @@ class ClusterSessions extends expressSession.Store {
   }
 
   async #clear(): Promise<void> {
-    const all = await this.#maps.read(() => this.#all());
+    const all = await this.#maps.read(() => this.#ids());
     // In slices, so that the event loop continues and no wait for the replicas grows with the number of sessions.
     while (all.length > 0)
-      await Promise.all(all.splice(-1000).map(([id]) => this.#maps.read(() => this.#destroy(id))));
+      await Promise.all(all.splice(-1000).map((id) => this.#maps.read(() => this.#destroy(id))));
   }
 
   #ttlOf(session: Partial<SessionData>): number {
