@@ -11,7 +11,7 @@ const REPLICATED_SHARE = 1.2;
 /** The default budget, as a share of the heap limit. */
 const HEAP_SHARE = 0.8;
 /**
- * This share of the heap is granted without a look at the rest of the program. Caches and counters never get more by default,
+ * This share of the heap is granted unless the heap is certain to run out. Caches and counters never get more by default,
  * because they would fill any room.
  */
 const SURE_HEAP_SHARE = 0.6;
@@ -32,6 +32,11 @@ const FULL_AFTER_LOADING = 0.78;
 const MIN_EVICTABLE_SHARE = 0.05;
 /** The heap is measured from this share of the sure budget on. The first few samples may all be full of garbage. */
 const MEASURED_SHARE = 0.75;
+/** A state within these shares of the heap is never refused for what the rest of the program takes. */
+const SMALL_FOR_WRITES = 0.05;
+const SMALL_FOR_REPLICATION = 0.06;
+/** A single sample after a collection can be full of new garbage. */
+const CERTAIN_AFTER_COLLECTIONS = 3;
 const BEYOND_LATIN_1 = /[^\0-\xff]/;
 
 /** The option `memory`. Use the same on all members. */
@@ -63,6 +68,8 @@ export class MemoryBudget {
   readonly #sureBytes: number;
   /** Undefined if the program has set `maxBytes`. */
   readonly #headroom: Headroom | undefined;
+  /** Errs towards room, and so may overrule the sure budget. */
+  readonly #ceiling: Headroom | undefined;
   readonly #heapLimitBytes: number;
   /** {@link keptBytes} when this member had loaded the cluster's data. */
   #loadedBytes: number | undefined;
@@ -75,6 +82,9 @@ export class MemoryBudget {
     this.#heapLimitBytes = limitBytes;
     this.#sureBytes = given.maxBytes ?? Math.floor(SURE_HEAP_SHARE * limitBytes);
     this.#headroom = given.maxBytes === undefined ? heap && new Headroom(heap) : undefined;
+    this.#ceiling = heap && new Headroom(heap, CERTAIN_AFTER_COLLECTIONS);
+    // The first sample, before a load fills the heap with garbage.
+    this.#ceiling?.upTo(1, 0);
     const maxQueueBytes = Number.isFinite(maxBytes)
       ? Math.min(this.#sureBytes / 2, 32 * MIN_QUEUE_BYTES)
       : MIN_QUEUE_BYTES;
@@ -116,7 +126,17 @@ export class MemoryBudget {
 
   hasRoomToReplicate(bytes: number): boolean {
     const share = this.#headroom === undefined ? REPLICATED_SHARE : 1;
-    return bytes <= 0 || this.keptBytes + bytes <= this.#limit(share, FULL_FOR_REPLICATION, bytes);
+    if (bytes <= 0) return true;
+    const ceilingBytes = this.#ceilingAt(FULL_FOR_REPLICATION, SMALL_FOR_REPLICATION);
+    return (
+      this.keptBytes + bytes <=
+      Math.min(ceilingBytes, this.#limit(share, FULL_FOR_REPLICATION, bytes))
+    );
+  }
+
+  /** Whether the heap is so full that V8 spends most of a bulk load collecting garbage. */
+  get isTight(): boolean {
+    return this.keptBytes > this.#ceilingAt(FULL_FOR_WRITES, 0);
   }
 
   /** Whether an evictable store of this size has to evict. Small ones are spared, so that one cannot starve another. */
@@ -131,9 +151,19 @@ export class MemoryBudget {
 
   #writeLimit(growthBytes: number): number {
     const usual = this.#limit(KEPT_SHARE, FULL_FOR_WRITES, growthBytes);
+    if (this.#headroom === undefined) return usual;
+    // With a fuller heap, a replica could not load its maps again.
+    const ceiling = this.#ceilingAt(FULL_AFTER_LOADING, SMALL_FOR_WRITES);
     const granted = (this.#loadedBytes ?? 0) + GROWTH_AFTER_LOADING * this.#heapLimitBytes;
-    if (granted <= usual) return usual;
-    return Math.min(granted, this.#limit(KEPT_SHARE, FULL_AFTER_LOADING, growthBytes));
+    if (granted <= usual) return Math.min(ceiling, usual);
+    return Math.min(ceiling, granted, this.#limit(KEPT_SHARE, FULL_AFTER_LOADING, growthBytes));
+  }
+
+  /** The {@link keptBytes} at which a share of the heap is in use, even if the caches give way. */
+  #ceilingAt(fullShare: number, leastShare: number): number {
+    if (this.#ceiling === undefined) return Number.POSITIVE_INFINITY;
+    const roomBytes = this.#ceiling.upTo(fullShare, this.keptBytes + this.evictableBytes);
+    return Math.max(leastShare * this.#heapLimitBytes, roomBytes);
   }
 
   /** A share of the budget, less what would fill the heap beyond `fullShare`. */

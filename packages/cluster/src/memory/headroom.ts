@@ -13,11 +13,14 @@ export class Headroom {
   readonly #heap: Heap;
   /** What the rest of the program takes, with as little garbage as the samples allow. */
   #restBytes: number = Number.POSITIVE_INFINITY;
+  #afterCollections: readonly number[];
   #oldBytes = 0;
   #stateBytes: number = Number.NEGATIVE_INFINITY;
 
-  constructor(heap: Heap) {
+  /** @param collections after how many major collections in a row the rest must have been larger, for the estimate to rise */
+  constructor(heap: Heap, collections = 1) {
     this.#heap = heap;
+    this.#afterCollections = new Array(collections).fill(0);
   }
 
   /** What a state that now takes `stateBytes` can grow to before a share of the heap is in use. */
@@ -33,8 +36,10 @@ export class Headroom {
   #measure(stateBytes: number): void {
     const { oldBytes, youngBytes } = this.#heap.used();
     // Garbage alone must not refuse writes, so the estimate rises only after a major collection.
-    if (oldBytes < this.#oldBytes)
-      this.#restBytes = Math.max(this.#restBytes, oldBytes - stateBytes);
+    if (oldBytes < this.#oldBytes) {
+      this.#afterCollections = [...this.#afterCollections.slice(1), oldBytes - stateBytes];
+      this.#restBytes = Math.max(this.#restBytes, Math.min(...this.#afterCollections));
+    }
     // The newest state is still in the young generation. Without that, a flood of writes would look like room.
     this.#restBytes = Math.min(this.#restBytes, oldBytes + youngBytes - stateBytes);
     this.#oldBytes = oldBytes;

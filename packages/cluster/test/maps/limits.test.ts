@@ -134,7 +134,9 @@ const heapWith = (rest, items, young = 0) => ({
 test.each([
   ['a twentieth', { rest: 50_000 }, 670],
   ['a sixth', { rest: 160_000 }, 560],
-  ['most', { rest: 800_000 }, 540],
+  ['a fifth', { rest: 200_000 }, 540],
+  ['half', { rest: 500_000 }, 280],
+  ['most', { rest: 800_000 }, 50],
   ['a sixth, in a flood', { rest: 160_000, young: 100 }, 560],
   ['a tenth, and has an empty cache', { rest: 100_000, hasCache: true }, 590],
 ])(

@@ -15,7 +15,8 @@ export interface Hashed {
  * the order of changes does not matter. An empty node has the hash 0.
  */
 export class HashTree<T extends Hashed> {
-  readonly #contents = new Map<number, Set<T>>();
+  /** A set takes three times the heap of an array, and a leaf has only some hundred of a million elements. */
+  readonly #contents = new Map<number, T[]>();
   readonly #leaves = new Float64Array(LEAVES);
   readonly #branches = new Float64Array(FAN_OUT);
   #root = 0;
@@ -43,8 +44,8 @@ export class HashTree<T extends Hashed> {
 
   add(element: T): void {
     const contents = this.#contents.get(element.leaf);
-    if (contents === undefined) this.#contents.set(element.leaf, new Set([element]));
-    else contents.add(element);
+    if (contents === undefined) this.#contents.set(element.leaf, [element]);
+    else contents.push(element);
     this.#sum(element.leaf, element.hash);
   }
 
@@ -54,7 +55,9 @@ export class HashTree<T extends Hashed> {
   }
 
   remove(element: T): void {
-    this.#contents.get(element.leaf)?.delete(element);
+    const contents = this.#contents.get(element.leaf) ?? [];
+    const at = contents.indexOf(element);
+    if (at >= 0) contents.splice(at, 1);
     this.#sum(element.leaf, HASH_RANGE - element.hash);
   }
 
