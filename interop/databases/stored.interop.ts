@@ -1,5 +1,5 @@
 // What operators do to databases, on real processes. The simulation in packages/cluster/test/maps combines these at random.
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -24,6 +24,7 @@ const maps = { tombstoneTtlMs: 500 };
 /** Tombstones are purged once a second. */
 const outliveTombstones = () => sleep(2500);
 const [OLD, NEXT] = ['0123456789abcdef', 'fedcba9876543210'].map((text) => `x${text}${text}`);
+const heap = (mib: number) => ({ flags: [`--max-old-space-size=${mib}`] });
 
 const read = (page: string) => readFileSync(join(REPOSITORY_DIR, 'docs', page), 'utf8');
 /** The block of the guide that follows these words. */
@@ -40,6 +41,11 @@ async function useSessions(replica: Replica, between: () => unknown) {
   await between();
   await replica.call('delete', 'bob');
   await replica.call('set', 'cem');
+}
+
+async function droppedBatch({ process }: Replica) {
+  const pattern = /batch\W+([\w:.-]+)/;
+  return pattern.exec(String(await process.line(pattern, SOON.timeout)))?.[1];
 }
 
 describe('PostgreSQL', () => {
@@ -65,32 +71,35 @@ describe('PostgreSQL', () => {
     return { run, cwd, store, options: { maps, persist: { store } } };
   }
   const backUp = commandsAfter('Back up PostgreSQL');
-  const restores = {
-    owner: commandsAfter('as the role that owns the tables'),
-    grants: commandsAfter('only the documented grants'),
-  };
+  const restore = commandsAfter('Restore one label');
 
   test.each(['owner', 'grants'] as const)(
-    "the guide's commands restore into a used and an empty database, or fail, with the role's %s",
+    "the guide's commands restore one label into a used and an empty database, or fail, with the role's %s",
     async (role) => {
       const used = await database(role);
       const empty = await database(role, used.cwd);
-      expect(used.run(restores[role])).not.toBe(0);
+      expect(used.run(restore)).not.toBe(0);
       const replica = await readyReplica(used.options);
+      const other = { ...used.options, label: 'shop 2' };
+      const neighbour = await readyReplica(other);
+      await neighbour.call('set', 'before');
       await useSessions(replica, () => expect(used.run(backUp)).toBe(0));
       await replica.stop();
-      if (role === 'grants') expect(used.run(restores.owner)).not.toBe(0);
+      await neighbour.call('set', 'after');
+      await neighbour.stop();
+      expect(used.run(restore.replace('=shop', '=sho'))).not.toBe(0);
 
       const file = join(used.cwd, 'backup.dump');
       const whole = readFileSync(file);
       truncateSync(file, whole.length - 100);
-      expect(used.run(restores[role])).not.toBe(0);
+      expect(used.run(restore)).not.toBe(0);
       expect(await storedKeys(used.options)).toEqual(['ann', 'cem']);
       writeFileSync(file, whole);
       for (const { run, options } of [used, empty]) {
-        expect(run(restores[role])).toBe(0);
+        expect(run(restore)).toBe(0);
         expect(await storedKeys(options)).toEqual(['ann', 'bob']);
       }
+      expect(await storedKeys(other)).toEqual(['after', 'before']);
     },
   );
 
@@ -99,7 +108,7 @@ describe('PostgreSQL', () => {
     const [copy, empty] = [await database('owner', first.cwd), await database()];
     let replica = await readyReplica(first.options);
     await useSessions(replica, () =>
-      expect([first.run(backUp), copy.run(restores.owner)]).toEqual([0, 0]),
+      expect([first.run(backUp), copy.run(restore)]).toEqual([0, 0]),
     );
     await outliveTombstones();
     for (const [{ options }, key, keys] of [
@@ -116,12 +125,49 @@ describe('PostgreSQL', () => {
     }
   });
 
+  test("staging's database is refused and stays as it is, until it is merged on purpose", async () => {
+    const [production, staging] = [await database(), await database()];
+    const replica = await readyReplica({ ...production.options, secret: OLD });
+    const tester = await readyReplica(staging.options);
+    await replica.call('set', 'ann');
+    await tester.call('set', 'tester');
+    await tester.stop();
+    const dump = "psql -c 'TABLE ml_maps' -c 'TABLE ml_maps_keys' -c 'TABLE ml_maps_writers'";
+    expect(staging.run(`${dump} >before`)).toBe(0);
+    const mistaken = await startReplica({ ...staging.options, secret: OLD }, [replica]);
+    const refusal = await mistaken.call('ready', SOON.timeout).catch(String);
+    const [, mergeLineage] = /PersistError.*mergeLineage: "(\w+)"/.exec(refusal);
+    await mistaken.stop();
+    expect(staging.run(`${dump} | cmp - before`)).toBe(0);
+    expect(await replica.call('keys')).toEqual(['ann']);
+    await readyReplica({ secret: OLD, persist: { store: staging.store, mergeLineage } }, [replica]);
+    expect(await replica.call('keys')).toEqual(['ann', 'tester']);
+  });
+
+  test.each([
+    [6, ['ann', 'bob', 'cem']],
+    [8, ['ann', 'cem']],
+  ])('dropped values can be recovered for 7 days: after %i', async (days, keys) => {
+    const { run, options, store } = await database('grants');
+    const replica = await readyReplica(options);
+    await useSessions(replica, () => expect(run(backUp)).toBe(0));
+    await outliveTombstones();
+    expect(run(restore)).toBe(0);
+    const recoverDropped = await droppedBatch(replica);
+    await replica.stop();
+    expect(run(`psql -c 'UPDATE ml_maps SET saved = saved - ${days * 86_400_000}'`)).toBe(0);
+    const pruning = await readyReplica(options);
+    await outliveTombstones();
+    await (await replace(pruning, { persist: { store, recoverDropped } })).stop();
+    expect(await storedKeys(options)).toEqual(keys);
+  });
+
   test('a failover that loses the last writes is repaired, even by a replica that stops at once', async () => {
     const { run, options } = await database();
     const replica = await readyReplica(options);
     await useSessions(replica, () => expect(run(backUp)).toBe(0));
     await outliveTombstones();
-    expect(run(restores.owner)).toBe(0);
+    expect(run(restore)).toBe(0);
     await replica.stop();
     expect(await storedKeys(options)).toEqual(['ann', 'cem']);
   });
@@ -181,6 +227,32 @@ describe('SQLite', () => {
       expect(await storedKeys(options)).toEqual(['ann', 'bob']);
       rmSync(join(cwd, 'data'), { recursive: true });
     }
+  });
+
+  test("the guide's backup finishes under traffic, and replaces the last one", async () => {
+    const cwd = scratchFolder();
+    const replica = await readyReplica(using(join(cwd, 'data/cluster.db')));
+    for (let at = 0; at < 20; at += 1) {
+      await replica.call('fill', `pages ${at}`, 30, 50_000, '.');
+      await replica.call('set', 'last', `pages ${at}`);
+    }
+    writeFileSync(join(cwd, 'backup.db'), 'the last one');
+    const backup = spawn('timeout', ['60', 'sh', '-c', commandsAfter('Back up SQLite')], { cwd });
+    while (backup.exitCode === null) await replica.call('set', 'ann');
+    expect(backup.exitCode).toBe(0);
+    expect(await storedKeys(using(join(cwd, 'backup.db')), 'pages 19')).toHaveLength(31);
+  });
+
+  test('a full replica loads its maps with the same heap, and fails cleanly with less', async () => {
+    const options = using(join(scratchFolder(), 'cluster.db'));
+    const full = await readyReplica(options, [], heap(64));
+    const count = await full.call('logInUntilFull');
+    expect(count).toBeGreaterThan(60_000);
+    await full.stop();
+    await expect(readyReplica(options, [], heap(48))).rejects.toThrow(/PersistError.*heap/);
+    const restarted = await readyReplica(options, [], heap(64));
+    const moved = await replace(restarted, using(join(scratchFolder(), 'cluster.db')), heap(64));
+    expect(await moved.call('countSessions')).toBe(count);
   });
 
   test('a stale volume undoes no delete, whether it joins or starts first after a long downtime', async () => {
@@ -257,7 +329,6 @@ describe('SQLite', () => {
 });
 
 test('text that fills the heap to two thirds fits, and a smaller replica is not ready', async () => {
-  const heap = (mib: number) => ({ flags: [`--max-old-space-size=${mib}`] });
   const old = await readyReplica({}, [], heap(128));
   // With the program itself, that is 88 MiB.
   await old.call('fill', 'pages', 7400, 10_000, 'Grüße aus Köln. ');

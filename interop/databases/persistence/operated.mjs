@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
+import { promisify } from 'node:util';
 import { joinCluster } from '@ml/cluster';
 import { postgresStore } from '@ml/cluster/postgres';
 import pg from 'pg';
@@ -23,6 +24,24 @@ const commands = {
   async fill(map, count, length, filler) {
     for (let at = 0; at < count; at += 1)
       await cluster.map(map).set(`${at}`, `${at}`.padEnd(length, filler));
+  },
+  async logInUntilFull() {
+    const sessions = cluster.map('express-session');
+    const session = { cookie: { path: '/', expires: new Date() }, user: 'x'.repeat(45) };
+    for (let count = 0; ; count += 1) {
+      const options = { ttlMs: 30 * 86_400_000, waitForReplicas: count % 200 === 0 };
+      try {
+        await sessions.set(count.toString(2).padStart(32, '0'), session, options);
+      } catch (error) {
+        if (error.name === 'MapLimitError') return count;
+        throw error;
+      }
+    }
+  },
+  async countSessions() {
+    const { sessionStore } = await import('@ml/cluster/express-session');
+    const store = sessionStore(cluster);
+    return await promisify(store.length).call(store);
   },
   shutdown: () => cluster.shutdown(),
 };

@@ -1,4 +1,4 @@
-import { FIRST_GENERATION } from '../maps/persistence/store.ts';
+import { DROPPED_TTL_MS, FIRST_GENERATION } from '../maps/persistence/store.ts';
 import type { Schema } from './database.ts';
 
 /** The rank of a delete: above every TTL. Ranks are doubled, so that they are integers. */
@@ -8,11 +8,14 @@ const PAGE_ROWS = 500;
 const PAGE_BYTES = 512 * 1024;
 /** How long the record of a member outlives it. The latest one stays, to tell the age of the data. */
 const WRITER_TTL_MS = 7 * 86_400_000;
+/** Far longer than the time between two saves of a running member. */
+const RECENT_MS = 60_000;
 
 const DIALECTS = {
   postgres: {
     now: 'CAST(extract(epoch FROM now()) * 1000 AS bigint)',
-    rowsOf: (json: string): string => `json_array_elements(${json}::json)`,
+    // With `json`, each `->>` would parse the row again.
+    rowsOf: (json: string): string => `jsonb_array_elements(${json}::jsonb)`,
     binary: ' COLLATE "C"',
     clustered: '',
     lineFeed: 'chr(10)',
@@ -34,7 +37,7 @@ const DIALECTS = {
 /** `$1` is always the label. Times are Unix milliseconds by the database's clock. */
 export interface MapStatements {
   readonly schema: Schema;
-  /** Takes a key's id and its wrapped copies, in case there is no key. Returns `key id copies now idleMs`, `legacy at` and `checkpoint at data`. */
+  /** Takes a key's id and its wrapped copies, in case there is no key. Returns `key id copies now idleMs`, `legacy at`, `checkpoint at data` and the recent writers. */
   readonly open: readonly string[];
   /** Takes the key's id, new copies, and those that they replace. Returns the copies that are stored. */
   readonly rewrap: readonly string[];
@@ -42,17 +45,27 @@ export interface MapStatements {
   readonly load: string;
   /**
    * Takes the key's id, the member, `[id, stamp, rank, leftMs, data]` rows, and as `$6` a generation, which is negative for a
-   * member that stops. Returns `before|after generation at`. The next three statements go in front of these.
+   * member that stops. Returns `before|after generation at`. Stores nothing if the database lacks the previous generation, `$8`.
+   * The next three statements go in front of these.
    */
   readonly save: readonly string[];
   /** Takes as `$5` the rows that beat another value of their stamp. */
   readonly dropTies: string;
   /** Takes a time as `$7`. Returns `copies copies`, and `writer generation at member` for the others that have saved since. */
   readonly writers: readonly string[];
-  /** Takes as `$8` the member's previous generation, and the data as `$9`. */
+  /** Takes the data as `$9`. */
   readonly checkpoint: string;
+  /** Takes the key's id, a {@link droppedLabel}, and rows as `save` does. */
+  readonly saveDropped: readonly string[];
+  /** `$1` is a {@link droppedLabel}. */
+  readonly deleteDropped: string;
   /** Takes a time. Returns a row for each deleted item. */
   readonly prune: readonly string[];
+}
+
+/** Dropped values are rows of another label, which earlier releases ignore, and which needs no new table. */
+export function droppedLabel(label: string, batch: string): string {
+  return `${label}\ndropped ${batch}`;
 }
 
 /** @param tableOf gives the quoted identifier for a suffix */
@@ -66,6 +79,18 @@ export function mapStatements(
   const lastSave = `(SELECT max(saved) FROM ${writers} WHERE label = $1)`;
   // After a restore, the database can have another key than the one that sealed these rows.
   const hasKey = `EXISTS (SELECT 1 FROM ${keys} WHERE label = $1 AND id = $2)`;
+  const isIntact = `${hasKey} AND CAST($8 AS bigint) <=
+    coalesce((SELECT abs(generation) FROM ${writers} WHERE label = $1 AND member = $3), 0)`;
+  const writerRows = `SELECT 'writer ' || generation || ' ' || saved || ' ' || member AS run FROM ${writers} WHERE label = $1`;
+  // In the order of ids, so that concurrent batches do not deadlock.
+  const upsert = (label: string, condition: string): string => `
+    INSERT INTO ${items} AS r (label, id, stamp, rank, expires, saved, data)
+    SELECT ${label}, value ->> 0, ${number(1)}, ${number(2)}, ${now} + ${number(3)}, ${now}, value ->> 4
+    FROM ${rowsOf('$4')} WHERE ${condition} ORDER BY 2
+    ON CONFLICT (label, id) DO UPDATE SET
+      stamp = excluded.stamp, rank = excluded.rank, expires = excluded.expires, saved = excluded.saved,
+      data = excluded.data
+    WHERE (excluded.stamp, excluded.rank) >= (r.stamp, r.rank)`;
   // A row of the table of keys, so that release 0.1.0 and roles that cannot create tables need no new schema.
   const checkpoint = `$1 || ${lineFeed} || 'checkpoint'`;
   const wanted = 'saved >= CAST($4 AS bigint)';
@@ -93,6 +118,7 @@ export function mapStatements(
       `SELECT 'legacy ' || saved AS run FROM ${writers} WHERE label = $1 AND abs(generation) < ${FIRST_GENERATION}
         ORDER BY saved DESC LIMIT 1`,
       `SELECT 'checkpoint ' || id || ' ' || copies AS run FROM ${keys} WHERE label = ${checkpoint}`,
+      `${writerRows} AND saved >= ${now} - ${RECENT_MS}`,
     ],
     rewrap: [
       `UPDATE ${keys} SET copies = $3 WHERE label = $1 AND id = $2 AND copies = $4`,
@@ -108,33 +134,28 @@ export function mapStatements(
     save: [
       ...durable,
       `SELECT 'before ' || generation || ' ' || saved AS run FROM ${writers} WHERE label = $1 AND member = $3`,
-      `INSERT INTO ${writers} (label, member, generation, saved) SELECT $1, $3, CAST($6 AS bigint), ${now} WHERE ${hasKey}
+      `INSERT INTO ${writers} (label, member, generation, saved) SELECT $1, $3, CAST($6 AS bigint), ${now} WHERE ${isIntact}
         ON CONFLICT (label, member) DO UPDATE SET generation = excluded.generation, saved = excluded.saved
         RETURNING 'after ' || generation || ' ' || saved AS run`,
-      // In the order of ids, so that concurrent batches do not deadlock.
-      `INSERT INTO ${items} AS r (label, id, stamp, rank, expires, saved, data)
-        SELECT $1, value ->> 0, ${number(1)}, ${number(2)}, ${now} + ${number(3)}, ${now}, value ->> 4
-        FROM ${rowsOf('$4')} WHERE ${hasKey} ORDER BY 2
-        ON CONFLICT (label, id) DO UPDATE SET
-          stamp = excluded.stamp, rank = excluded.rank, expires = excluded.expires, saved = excluded.saved,
-          data = excluded.data
-        WHERE (excluded.stamp, excluded.rank) >= (r.stamp, r.rank)`,
+      upsert('$1', isIntact),
     ],
     dropTies: `
-      DELETE FROM ${items} WHERE label = $1 AND rank < ${DELETE_RANK} AND ${hasKey}
+      DELETE FROM ${items} WHERE label = $1 AND rank < ${DELETE_RANK} AND ${isIntact}
         AND (id, stamp) IN (SELECT value ->> 0, ${number(1)} FROM ${rowsOf('$5')})`,
     writers: [
       `SELECT 'copies ' || copies AS run FROM ${keys} WHERE label = $1 AND id = $2`,
-      `SELECT 'writer ' || generation || ' ' || saved || ' ' || member AS run FROM ${writers}
-        WHERE label = $1 AND member <> $3 AND saved >= CAST($7 AS bigint)`,
+      `${writerRows} AND member <> $3 AND saved >= CAST($7 AS bigint)`,
     ],
-    // A restored backup must keep its own checkpoint, which says what it lacks.
     checkpoint: `
       INSERT INTO ${keys} (label, id, copies) SELECT ${checkpoint}, CAST(${now} AS text), $9
-      WHERE ${hasKey} AND CAST($8 AS bigint) <=
-        coalesce((SELECT abs(generation) FROM ${writers} WHERE label = $1 AND member = $3), 0)
+      WHERE ${isIntact}
       ON CONFLICT (label) DO UPDATE SET id = excluded.id, copies = excluded.copies`,
+    saveDropped: [...durable, upsert('$3', hasKey)],
+    deleteDropped: `DELETE FROM ${items} WHERE label = $1`,
     prune: [
+      `DELETE FROM ${items} WHERE (label, id) IN (
+        SELECT label, id FROM ${items} WHERE label > $1 || ${lineFeed} || 'dropped ' AND label < $1 || ${lineFeed} || 'dropped!'
+          AND saved < ${now} - ${DROPPED_TTL_MS} LIMIT ${PRUNE_LIMIT}) RETURNING '' AS run`,
       `DELETE FROM ${writers} WHERE label = $1 AND saved < ${lastSave} - ${WRITER_TTL_MS}`,
       // The condition stands twice, because PostgreSQL rechecks only the outer one after a concurrent write.
       `DELETE FROM ${items} WHERE label = $1 AND expires < CAST($2 AS bigint) AND id IN (

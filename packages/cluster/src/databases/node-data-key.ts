@@ -62,6 +62,11 @@ export class DataKey {
 
   /** Undefined if it is damaged, or was sealed with another key. */
   open(sealed: string): string | undefined {
+    return this.openBytes(sealed)?.toString();
+  }
+
+  /** As {@link open}, in UTF-8. */
+  openBytes(sealed: string): Buffer | undefined {
     const bytes = Buffer.from(sealed, 'base64');
     if (bytes.length < HEAD_BYTES + TAG_BYTES) return undefined;
     const nonce = bytes.subarray(SALT_BYTES, HEAD_BYTES);
@@ -73,7 +78,7 @@ export class DataKey {
     } catch (_notAuthentic) {
       return undefined;
     }
-    return text.toString();
+    return text;
   }
 
   #subkey(head: Buffer): Buffer {

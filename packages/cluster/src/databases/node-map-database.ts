@@ -1,9 +1,11 @@
+import type { Buffer } from 'node:buffer';
 import { PLAINTEXT } from '@ml/transport/node';
 import { rankOf } from '../maps/core/item.ts';
 import {
   type Generation,
   type MapDatabase,
   type MapDatabaseOptions,
+  NOT_SAVED,
   type Opened,
   type Page,
   PersistError,
@@ -12,7 +14,7 @@ import {
   type StoredItem,
 } from '../maps/persistence/store.ts';
 import type { Database } from './database.ts';
-import { DELETE_RANK, type MapStatements, PRUNE_LIMIT } from './map-statements.ts';
+import { DELETE_RANK, droppedLabel, type MapStatements, PRUNE_LIMIT } from './map-statements.ts';
 import { DataKey } from './node-data-key.ts';
 
 type Row = readonly [id: string, stamp: number, rank: number, leftMs: number | null, data: string];
@@ -24,6 +26,7 @@ const END = '~';
  * stay within the statement timeout, and let saves pass in between.
  */
 const SCAN_BOUNDS = [...'37BFJNRVZcgkosw', END];
+const LINE_FEED = 0x0a;
 const FIRST_SAVE: SaveOptions = { count: 1, previous: 0, hasStopped: false };
 
 /** The maps of one label as sealed rows, in SQLite or PostgreSQL. */
@@ -33,8 +36,9 @@ export class SqlMapDatabase implements MapDatabase {
   readonly #options: MapDatabaseOptions;
   readonly #secrets: readonly string[];
   #key = new DataKey();
-  /** The copies of the key that the database had when they were last checked. */
+  /** The copies of the key that the database had at the last look, and the last that had all of this member's secrets. */
   #copies = '';
+  #admitted = '';
 
   constructor(database: Database, sql: MapStatements, options: MapDatabaseOptions) {
     this.#database = database;
@@ -55,7 +59,7 @@ export class SqlMapDatabase implements MapDatabase {
       );
     }
     this.#key = key;
-    await this.#admitSecrets(copies);
+    this.#copies = copies;
     const [at, sealed = ''] = fieldsOf(rows, 'checkpoint');
     const text = key.open(sealed);
     const [legacySavedAt] = fieldsOf(rows, 'legacy');
@@ -65,23 +69,12 @@ export class SqlMapDatabase implements MapDatabase {
       idleMs: idleMs ? Math.max(0, Number(idleMs)) : undefined,
       legacySavedAt: legacySavedAt === undefined ? undefined : Number(legacySavedAt),
       checkpoint: text === undefined ? undefined : { text, at: Number(at) },
+      writers: writersOf(rows),
     };
   }
 
-  async load(after: string, savedSince = 0): Promise<Page> {
-    const bound = (savedSince > 0 && SCAN_BOUNDS.find((each) => each > after)) || END;
-    const values = [this.#options.label, after, bound, String(savedSince)];
-    const items: StoredItem[] = [];
-    const damaged: string[] = [];
-    let next = bound === END ? undefined : bound;
-    for (const row of await this.#database.transaction([this.#sql.load], values)) {
-      const [id = '', leftMs = '', data = ''] = row.split(' ');
-      const text = this.#key.open(data);
-      if (text === undefined) damaged.push(id);
-      else items.push(itemOf(text, leftMs));
-      next = id;
-    }
-    return { items, damaged, next };
+  load(after: string, savedSince = 0): Promise<Page> {
+    return this.#load(this.#options.label, after, savedSince);
   }
 
   async save(items: readonly StoredItem[], options: SaveOptions = FIRST_SAVE): Promise<Saved> {
@@ -113,15 +106,27 @@ export class SqlMapDatabase implements MapDatabase {
       checkpoint && this.#key.seal(checkpoint),
     ]);
     const after = generationOf(fieldsOf(results, 'after'));
-    if (after === undefined) {
-      // The database was emptied or replaced, and has another key or none.
-      await this.open();
-      return await this.save(items, options);
-    }
-    const [copies] = fieldsOf(results, 'copies');
-    if (copies !== undefined) await this.#admitSecrets(copies);
     const before = generationOf(fieldsOf(results, 'before'));
+    if (after === undefined) return { before, after: NOT_SAVED, writers: new Map() };
+    this.#copies = fieldsOf(results, 'copies')[0] ?? this.#copies;
+    await this.#admitSecrets();
     return { before, after, writers: writersOf(results) };
+  }
+
+  async saveDropped(batch: string, items: readonly StoredItem[]): Promise<void> {
+    const { label } = this.#options;
+    const rows = JSON.stringify(items.map((item) => this.#rowOf(item)));
+    const values = [label, this.#key.id, droppedLabel(label, batch), rows];
+    await this.#database.transaction(this.#sql.saveDropped, values);
+  }
+
+  loadDropped(batch: string, after: string): Promise<Page> {
+    return this.#load(droppedLabel(this.#options.label, batch), after, 0);
+  }
+
+  async deleteDropped(batch: string): Promise<void> {
+    const label = droppedLabel(this.#options.label, batch);
+    await this.#database.transaction([this.#sql.deleteDropped], [label]);
   }
 
   async prune(expiredBefore: number): Promise<boolean> {
@@ -140,16 +145,37 @@ export class SqlMapDatabase implements MapDatabase {
     return this.#database.close();
   }
 
+  async #load(label: string, after: string, savedSince: number): Promise<Page> {
+    const bound = (savedSince > 0 && SCAN_BOUNDS.find((each) => each > after)) || END;
+    const values = [label, after, bound, String(savedSince)];
+    const rows = await this.#database.transaction([this.#sql.load], values);
+    let next = bound === END ? undefined : bound;
+    const items: StoredItem[] = [];
+    const damaged: string[] = [];
+    for (const row of rows) {
+      const [id = '', leftMs = '', data = ''] = row.split(' ');
+      const bytes = this.#key.openBytes(data);
+      if (bytes === undefined) damaged.push(id);
+      else items.push(itemOf(bytes, leftMs));
+      next = id;
+    }
+    return { items, damaged, next };
+  }
+
   /** Adds a copy of the key for each secret that has none. The other copies stay, because a running cluster may need them. */
-  async #admitSecrets(copies: string): Promise<void> {
-    if (copies === this.#copies) return;
+  async #admitSecrets(): Promise<void> {
+    const copies = this.#copies;
+    if (copies === this.#admitted) return;
     const { secretComments = [] } = this.#options;
     const stored = copies.split(',');
     const kept = stored.filter((copy) => DataKey.unwrap(copy, secretComments) === undefined);
     const missing = this.#secrets.filter((secret) => !DataKey.unwrap(kept.join(','), [secret]));
     const wanted = [...kept, ...missing.map((secret) => this.#key.wrap([secret]))].join(',');
-    if (wanted === copies) this.#copies = copies;
-    else if (!(await this.#rewrap(wanted, copies))) await this.open();
+    if (wanted === copies || (await this.#rewrap(wanted, copies))) this.#admitted = wanted;
+    else {
+      await this.open();
+      await this.#admitSecrets();
+    }
   }
 
   /** False if another member has changed the copies meanwhile. */
@@ -181,11 +207,12 @@ export class SqlMapDatabase implements MapDatabase {
   }
 }
 
-function itemOf(text: string, left: string): StoredItem {
-  const end = text.indexOf('\n');
-  const [map, key, stamp, ttlMs] = JSON.parse(text.slice(0, end));
+/** The value is decoded on its own. A slice of the row's text would keep all of that on the heap. */
+function itemOf(bytes: Buffer, left: string): StoredItem {
+  const end = bytes.indexOf(LINE_FEED);
+  const [map, key, stamp, ttlMs] = JSON.parse(bytes.toString('utf8', 0, end));
   const leftMs = left === '' ? Number.POSITIVE_INFINITY : Number(left);
-  return { map, key, stamp, ttlMs, leftMs, json: text.slice(end + 1) || undefined };
+  return { map, key, stamp, ttlMs, leftMs, json: bytes.toString('utf8', end + 1) || undefined };
 }
 
 /** The words of the first row that starts with a tag, without that. */

@@ -97,6 +97,7 @@ export class MapReplica {
       clock: this.#clock,
       tombstoneTtlMs: settings.tombstoneTtlMs,
       onLoaded: () => this.#onLoaded(),
+      guard: () => this.persistence?.guard,
       search: options.search,
       context: options,
     });
@@ -318,6 +319,8 @@ export class MapReplica {
   }
 
   #write(item: Item): void {
+    // Neither a peer nor a database would get it.
+    if (this.persistence?.guard.isQuarantined) throw this.persistence.fatal;
     this.#isWriting = true;
     const entry = this.#table.merge(item);
     this.#isWriting = false;

@@ -5,7 +5,7 @@ import { type MapDatabase, PersistError } from '../../src/maps/persistence/store
 const LATENCY_MS = 2;
 
 /** `secrets` are those that open it. */
-type Contents = MemoryMaps & { secrets?: string[] };
+type Contents = MemoryMaps & { id?: string; secrets?: string[] };
 
 /** A database in virtual time, with faults. */
 export class MemoryStore {
@@ -55,8 +55,8 @@ export class MemoryStore {
         const { secrets: admitted = own } = this.contents;
         hasKey ||= admitted.some((secret) => secret === 'none' || own.includes(secret));
         if (!hasKey) throw new PersistError('written with another secret');
-        admit();
-        return opened;
+        this.contents.id ??= `key-of-${member}`;
+        return { ...opened, id: this.contents.id };
       },
       load: async (after, savedSince) => {
         const page = await database.load(after, savedSince);
@@ -66,7 +66,8 @@ export class MemoryStore {
       save: async (items, options) => {
         if (this.isFull) await query(() => Promise.reject(new Error('the disk is full')));
         const saved = await database.save(items, options);
-        if (options?.writersSince !== undefined) admit();
+        if (saved.after.count === 0) return saved;
+        admit();
         this.savedItems += items.length;
         return saved;
       },

@@ -4,6 +4,7 @@ import { pick } from '../support/changes.ts';
 import { type Process, World } from '../support/world.ts';
 import { Ledger } from './ledger.ts';
 import { MemoryStore } from './memory-store.ts';
+import { Staging } from './staging.ts';
 
 const ACTIONS = 6;
 /** Longer than any partition here, and than it takes to find each other afterwards. */
@@ -130,6 +131,9 @@ class Life {
         if (this.#flip()) await this.#restart();
       },
       pause: () => this.#pause(),
+      "staging's database": () => this.#mixUp(this.#emptyStore()),
+      'a staging made from a dump': () =>
+        this.#mixUp(pick(this.#random, this.#members).store.copy()),
     };
   }
 
@@ -224,6 +228,21 @@ class Life {
     for (const { store } of crashing) await this.#add(store);
   }
 
+  /** A second environment runs on a database, and then a process of one environment is started with the other's. */
+  async #mixUp(store: MemoryStore): Promise<void> {
+    const staging = new Staging(this.world, store, this.#optionsFor(store), this.#actions.length);
+    await staging.diverge(this.#ledgers.kept.keys);
+    if (this.#flip()) await this.#restart();
+    if (this.#flip()) await this.#outliveTombstones();
+    const production = pick(this.#random, this.#members);
+    for (const problem of await staging.mixUp(production, this.#random)) this.#report(problem);
+  }
+
+  #optionsFor(store: MemoryStore) {
+    const persist = { store, exclude: this.#exclude, secrets: this.#secrets };
+    return { maps: { tombstoneTtlMs: TOMBSTONE_TTL_MS }, persist };
+  }
+
   async #deploy(): Promise<void> {
     for (const old of [...this.#members]) await this.#replace(old, this.#shared ?? old.store);
   }
@@ -280,12 +299,7 @@ class Life {
     // Members that start together are listed together.
     await this.#sleep(1);
     this.#dns.setAddresses('shop', [...this.#listed]);
-    const options = {
-      join: ['dns+shop:7946'],
-      resolver: this.#dns,
-      maps: { tombstoneTtlMs: TOMBSTONE_TTL_MS },
-      persist: { store, exclude: this.#exclude, secrets: this.#secrets },
-    };
+    const options = { join: ['dns+shop:7946'], resolver: this.#dns, ...this.#optionsFor(store) };
     const member = { ...(await this.world.startOne('web', options, host)), store, isFrozen: false };
     if (this.#shared === undefined && store.contents.rows.size === 0) await member.cluster.ready();
     await this.#check(member, 'at its start', startedAt);

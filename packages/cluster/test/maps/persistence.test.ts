@@ -146,26 +146,22 @@ test('running members rewrite a restored backup, also where their tombstones are
   expect(await survivors()).toEqual({ kept: 1, later: 1 });
 });
 
-test.each(['none', 'another store'])(
-  'a rolling deploy from members with %s stores what they hold, and keeps what they never had',
-  async (before) => {
-    const maps = { tombstoneTtlMs: 10_000 };
-    const { world, store, processes, settle, wait, survivors, ...first } = await started(['a']);
-    await settle(first.maps[0].set('unseen', 1, WAIT));
-    processes[0].kill();
-    await wait(60);
-    const persist = before === 'another store' && { store: new MemoryStore(world.runtime) };
-    const [old] = await world.start(['old'], { join: [], maps, ...(persist && { persist }) });
-    await settle(old.cluster.map('m').set('a', 1, WAIT));
-    await old.cluster.map('m').delete('forgotten');
-    await wait(20);
-    processes.push(...(await world.start(['b'], { join: [old.host], maps, persist: { store } })));
-    await old.cluster.map('m').set('b', 2);
-    await settle(old.cluster.shutdown());
-    await wait(1);
-    expect(await survivors()).toEqual({ unseen: 1, a: 1, b: 2 });
-  },
-);
+test('a rolling deploy that turns persistence on stores what the members hold, and keeps what they never had', async () => {
+  const maps = { tombstoneTtlMs: 10_000 };
+  const { world, store, processes, settle, wait, survivors, ...first } = await started(['a']);
+  await settle(first.maps[0].set('unseen', 1, WAIT));
+  processes[0].kill();
+  await wait(60);
+  const [old] = await world.start(['old'], { join: [], maps });
+  await settle(old.cluster.map('m').set('a', 1, WAIT));
+  await old.cluster.map('m').delete('forgotten');
+  await wait(20);
+  processes.push(...(await world.start(['b'], { join: [old.host], maps, persist: { store } })));
+  await old.cluster.map('m').set('b', 2);
+  await settle(old.cluster.shutdown());
+  await wait(1);
+  expect(await survivors()).toEqual({ unseen: 1, a: 1, b: 2 });
+});
 
 test('a delete holds when persistence is turned off and on again by rolling deploys', async () => {
   const maps = { tombstoneTtlMs: 10_000 };

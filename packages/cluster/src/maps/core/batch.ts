@@ -20,7 +20,7 @@ export class Batch {
   #bytes = 0;
 
   /** Takes the entry's present version. False if the batch is full; an empty batch takes an entry of any size. */
-  add(entry: Entry): boolean {
+  add(entry: Item & Pick<Entry, 'bytes'>): boolean {
     const { map, key, stamp, json, ttlMs, endsAt } = entry;
     const count = this.#items.length;
     const bytes = this.#bytes + map.length + entry.bytes;

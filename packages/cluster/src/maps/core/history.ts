@@ -45,6 +45,27 @@ export function deletedAccordingTo(witness: History, holder: History): (stamp: n
     stamp >= earliest && stamp <= missedUntil && spanAt(witness, stamp) !== undefined;
 }
 
+/** Of a copy that has only fallen behind since a time. What it lacks proves no delete. */
+export function historyUntil({ spans }: History, end: number): History {
+  const earlier = spans.filter(([from]) => from <= end);
+  return { spans: earlier.map(([from, to]) => [from, Math.min(to, end)]), forgotten: 0 };
+}
+
+/** For copies without a lineage: the cold starts of `one` that `other` has not had. Its first span may continue anything. */
+export function ownStarts(one: History, other: History): number[] {
+  const [earliest = Number.POSITIVE_INFINITY] = other.spans[0] ?? [];
+  const isOwn = (start: number): boolean =>
+    start > earliest && other.spans.every(([from]) => Math.abs(from - start) > MIN_GAP_MS);
+  return one.spans
+    .slice(1)
+    .map(([from]) => from)
+    .filter(isOwn);
+}
+
+export function covers(history: History, time: number): boolean {
+  return spanAt(history, time) !== undefined;
+}
+
 /** @throws {TypeError} when the data is something else */
 export function historyOf(data: unknown): History {
   const { spans, forgotten } = Object(data);

@@ -6,6 +6,7 @@ import {
   NO_HISTORY,
   type Span,
 } from '../core/history.ts';
+import { type Lineage, lineageOf } from '../core/lineage.ts';
 import type { Opened } from './store.ts';
 
 /** Checkpoints are written more often. Later rows came from members that had not reconciled, and prove nothing. */
@@ -14,6 +15,8 @@ const MAX_TAIL_MS = 15_000;
 /** What a database says about itself. It is stored as JSON, and later releases may add fields. */
 export interface Checkpoint {
   readonly history: History;
+  /** Releases up to 0.2.0 write none. */
+  readonly lineage?: Lineage | undefined;
   /** How many members with other databases were running. They may have gone on without this one. */
   readonly peers: number;
   /** Maps that have changed while they were excluded. Their rows are void. */
@@ -37,11 +40,12 @@ export function checkpointOf(opened: Opened, tombstoneTtlMs: number): Checkpoint
     return { history, peers: 0, voidMaps: [] };
   }
   // It is authenticated, so a member has written it.
-  const { history, peers, voidMaps }: Checkpoint = JSON.parse(checkpoint.text);
+  const { history, lineage, peers, voidMaps }: Checkpoint = JSON.parse(checkpoint.text);
   // After a rollback, release 0.1.0 may have stored the maps that were void.
   const isOutdated = (legacySavedAt ?? 0) > checkpoint.at;
   return {
     history: historyOf(history),
+    lineage: isOutdated ? undefined : lineageOf(lineage),
     peers: isOutdated ? 0 : peers,
     voidMaps: isOutdated ? [] : voidMaps,
   };

@@ -19,9 +19,20 @@ export interface PersistOptions<Store = string | MapStore> {
    * without them. `Infinity` never serves stale data, but blocks the start when a volume is lost. Default 25 s.
    */
   readonly peerWaitMs?: number | undefined;
+  /**
+   * Merges a database of another cluster into the running one, for good: of two writes to a key, the later one wins. Give the
+   * lineage that the `PersistError` names. Any other is still refused. Default: none.
+   */
+  readonly mergeLineage?: string | undefined;
+  /**
+   * Writes the items again that were dropped from this database without a tombstone, within the last 7 days. Give the `batch` of
+   * the warning in the log. A batch is recovered once. Default: none.
+   */
+  readonly recoverDropped?: string | undefined;
 }
 
 const WANTED = 'the path of a SQLite file, or postgresStore(pool) from @ml/cluster/postgres';
+const isId = (value: unknown): boolean => typeof value === 'string' && /^[\w:.-]+$/.test(value);
 const RULES: OptionRules<PersistOptions<MapStore>> = {
   store: [(value) => typeof Object(value).openMaps === 'function', WANTED],
   exclude: [
@@ -30,6 +41,8 @@ const RULES: OptionRules<PersistOptions<MapStore>> = {
   ],
   onOutage: [(value) => value === 'reject' || value === 'continue', '"reject" or "continue"'],
   peerWaitMs: [(value) => typeof value === 'number' && value >= 0, 'a non-negative number'],
+  mergeLineage: [isId, 'the lineage that the PersistError names, as a string'],
+  recoverDropped: [isId, 'the batch that the log names, as a string'],
 };
 
 /** @throws {ClusterOptionsError} */

@@ -1,19 +1,17 @@
 import { errorMessage, onAbort, timeoutSignal, untilAborted } from '@ml/runtime';
 import { EXPLAIN_MS } from '../../base/readiness.ts';
-import type { FeatureContext } from '../../peers/context.ts';
-import type { Chronicle } from '../chronicle.ts';
-import { type Entry, ROW_BYTES, type Table } from '../core/table.ts';
-import type { Replicator } from '../replication/replicator.ts';
+import { type Entry, ROW_BYTES } from '../core/table.ts';
+import { Admission } from './admission.ts';
+import { LineageError } from './kinship.ts';
+import { LineageGuard } from './lineage-guard.ts';
 import { registerStoreMetrics } from './metrics.ts';
-import { checkPersist, type PersistOptions } from './options.ts';
-import { Reader } from './reader.ts';
-import { type Parts, Reconciler } from './reconciler.ts';
+import { checkPersist } from './options.ts';
+import { assemble, type Parts, type PersistenceOptions } from './parts.ts';
+import { Reconciler } from './reconciler.ts';
 import { type RoundKind, Rounds } from './rounds.ts';
-import { type SaverState, Savers } from './savers.ts';
+import type { SaverState } from './savers.ts';
 import { Startup } from './startup.ts';
-import { type MapDatabase, type MapDatabaseOptions, type MapStore, PersistError } from './store.ts';
-import { Strangers } from './strangers.ts';
-import { Writer } from './writer.ts';
+import { PersistError } from './store.ts';
 
 const TICK_MS = 1000;
 /** How long a start waits for the database's first answer, to fail fast on a wrong secret or a damaged file. */
@@ -25,23 +23,10 @@ const VOID_LIMIT_MS = 2000;
 const STOP_LIMIT_MS = 2000;
 const MAX_LAG_MS = 5000;
 
-export interface PersistenceOptions {
-  readonly context: FeatureContext;
-  readonly persist: PersistOptions<MapStore>;
-  readonly secrets: readonly string[];
-  readonly secretComments?: readonly string[] | undefined;
-  readonly table: Table;
-  readonly replicator: Replicator;
-  readonly chronicle: Chronicle;
-  readonly tombstoneTtlMs: number;
-  /** Called once, before reads continue. */
-  readonly onRestored: () => void;
-}
-
 /** Treats a database as one more replica of the maps. See docs/design/persistence.md. */
 export class Persistence {
+  readonly guard: LineageGuard;
   readonly #options: PersistenceOptions;
-  readonly #excluded: ReadonlySet<string>;
   readonly #parts: Parts;
   readonly #reconciler: Reconciler;
   readonly #rounds: Rounds;
@@ -62,13 +47,22 @@ export class Persistence {
     const { members, memory, signal } = context;
     checkPersist(persist);
     this.#options = options;
-    this.#excluded = new Set(persist.exclude);
     this.#parts = this.#assemble();
-    this.#reconciler = new Reconciler(this.#parts);
-    this.#rounds = new Rounds(this.#parts, this.#reconciler);
+    const { mergeLineage } = persist;
+    const admission = new Admission(this.#parts, mergeLineage);
+    this.guard = new LineageGuard(this.#parts, {
+      admission,
+      mergeLineage,
+      state: () => this.#state(),
+      onMerged: () => this.#runIfServing(),
+      onRefused: (error) => this.#fail(error),
+    });
+    this.#reconciler = new Reconciler(this.#parts, admission);
+    this.#rounds = new Rounds(this.#parts, this.#reconciler, persist.recoverDropped);
     this.#startup = new Startup(this.#parts, {
       reconciler: this.#reconciler,
       rounds: this.#rounds,
+      guard: this.guard,
       peerWaitMs: persist.peerWaitMs,
     });
     const { writer, database } = this.#parts;
@@ -77,7 +71,7 @@ export class Persistence {
     members.watch(({ type }) => {
       if (type !== 'leave') return;
       this.#rounds.onDeparture();
-      if (this.isRestored && this.#unsavedAtStop === undefined) void this.#run('full');
+      this.#runIfServing();
     });
     options.context.lease.watch((absence) => this.#onAbsence(absence === 'excluded'));
     registerStoreMetrics(context, writer);
@@ -156,7 +150,7 @@ export class Persistence {
 
   /** This member has written an entry. */
   written(entry: Entry): void {
-    if (this.#covers(entry.map)) this.#parts.writer.queue.add(entry);
+    if (this.#parts.covers(entry.map)) this.#parts.writer.queue.add(entry);
     else this.#onExcludedChange(entry.map);
   }
 
@@ -167,7 +161,7 @@ export class Persistence {
     // The stored value expires by itself.
     const hasExpired = hadSameStamp && entry.json === undefined && entry.ttlMs > 0;
     if (reader.isMerging || hasExpired) return;
-    if (!this.#covers(entry.map)) this.#onExcludedChange(entry.map);
+    if (!this.#parts.covers(entry.map)) this.#onExcludedChange(entry.map);
     else if (hadSameStamp && entry.json !== undefined && entry.json !== oldJson) {
       writer.noteTie(entry);
       writer.queue.add(entry);
@@ -181,7 +175,7 @@ export class Persistence {
 
   /** Whether a peer may save a map to a database that this member does not save it to. */
   isSavedElsewhere(map: string): boolean {
-    return this.#parts.savers.saversElsewhere(map, this.#covers(map)).length > 0;
+    return this.#parts.savers.saversElsewhere(map, this.#parts.covers(map)).length > 0;
   }
 
   /**
@@ -190,7 +184,7 @@ export class Persistence {
    * @throws {PersistError}
    */
   saved(map: string, replicated: Promise<unknown>): Promise<unknown> {
-    const isCovered = this.#covers(map);
+    const isCovered = this.#parts.covers(map);
     return Promise.all([
       isCovered ? this.#savedHere(map) : this.#voiding,
       replicated.then(() => this.#parts.savers.saveElsewhere(map, isCovered)),
@@ -205,7 +199,8 @@ export class Persistence {
         await this.#loading;
       if (!this.isRestored) return;
       // Even an idle member has to notice a restore, but a database that has gone silent must not hold it up.
-      if (this.#unsaved === 0 && !(await this.#within(STOP_LIMIT_MS, writer.save([])))) return;
+      const isIdle = this.#unsaved === 0 && writer.generation > 0;
+      if (isIdle && !(await this.#within(STOP_LIMIT_MS, writer.save([])))) return;
       await this.#run('last');
     };
     await this.#within(limitMs, save());
@@ -233,44 +228,23 @@ export class Persistence {
     return this.#parts.writer.queue.size + this.#rounds.unconfirmed;
   }
 
-  #covers(map: string): boolean {
-    return !this.#excluded.has(map);
-  }
-
   #assemble(): Parts {
-    const { context, persist, secrets, secretComments, table } = this.#options;
-    const { replicator, chronicle, tombstoneTtlMs } = this.#options;
-    const { label, members, runtime } = context;
-    const scope: MapDatabaseOptions = { label, member: members.id, secrets, secretComments };
-    // The public type of a store hides these two types.
-    const database = persist.store.openMaps(scope as never) as MapDatabase;
-    const covers = (map: string): boolean => this.#covers(map);
-    const onLoss = (): void => {
-      runtime.log.warn(
-        {},
-        'the store of maps has lost writes, as after a restore or a failover: rewriting it from memory',
-      );
-      this.#reconciler.invalidate();
-    };
-    const writer = new Writer({ context, database, table, onLoss });
-    const reader = new Reader({ context, database, table, writer, covers });
-    const strangers = new Strangers();
-    const savers = new Savers({
-      context,
+    return assemble(this.#options, {
       state: () => this.#state(),
+      onLoss: () => this.#reconciler.reclaim(this.#state()),
       flush: async (needsNewSave) => {
+        const { writer } = this.#parts;
+        if (this.guard.isQuarantined) return;
         await writer.flush();
         if (needsNewSave && writer.generation > 0) await writer.save([]);
       },
       save: async (map) => {
+        const { writer } = this.#parts;
         if (!this.isRestored || !this.#reconciler.isReconciled) return;
         this.#rounds.adopt(map);
         if (writer.failure === undefined) await writer.flush(map);
       },
-      onGone: (id, hasLeft) => strangers.onGone(id, hasLeft),
     });
-    const own = { database, reader, writer, savers, strangers, covers };
-    return { context, replicator, chronicle, tombstoneTtlMs, ...own };
   }
 
   #state(): SaverState {
@@ -279,12 +253,13 @@ export class Persistence {
     return {
       id: opened?.id,
       isRestored: this.isRestored,
-      isReconciled,
-      wantsTurn,
+      isReconciled: isReconciled && !this.guard.isQuarantined,
+      wantsTurn: wantsTurn && !this.guard.isQuarantined,
+      keepsLineage: true,
       isFailing: (writer.failure ?? this.#obstacle) !== undefined,
       generation: writer.generation,
       openedAt: opened?.now ?? 0,
-      exclude: [...this.#excluded],
+      exclude: this.#options.persist.exclude ?? [],
       lookedAt: strangers.lookedAt,
       unreadSince: strangers.unreadSince,
     };
@@ -293,21 +268,36 @@ export class Persistence {
   async #restore(): Promise<void> {
     const { writer } = this.#parts;
     try {
-      this.#obstacle = await this.#startup.run();
+      const obstacle = await this.#startup.run();
+      if (this.guard.isQuarantined) throw this.#obstacle;
+      this.#obstacle = obstacle;
     } catch (error) {
-      if (error instanceof PersistError) {
-        this.#obstacle = error;
-        this.#options.context.runtime.log.error({}, error.message);
-      }
+      if (error instanceof PersistError) this.#fail(error);
       throw error;
     }
-    this.#stage = this.#unsaved > 0 && this.#reconciler.isReconciled ? 'filling' : 'serving';
+    const hasWork = this.#unsaved > 0 || this.#options.persist.recoverDropped !== undefined;
+    this.#stage = hasWork && this.#reconciler.isReconciled ? 'filling' : 'serving';
     this.#loading = undefined;
     this.#options.onRestored();
     writer.start();
     void this.#run('full').then(() => {
-      this.#stage = 'serving';
+      if (this.#stage === 'filling') this.#stage = 'serving';
     });
+  }
+
+  /** This member will never serve, or never again. */
+  #fail(error: PersistError): void {
+    if (this.guard.isQuarantined) return;
+    this.guard.isQuarantined = error instanceof LineageError;
+    this.#stage = 'restoring';
+    this.#obstacle = error;
+    this.#loading = Promise.reject(error);
+    this.#loading.catch((_readsReportIt) => {});
+    this.#options.context.runtime.log.error({}, error.message);
+  }
+
+  #runIfServing(): void {
+    if (this.isRestored && this.#unsavedAtStop === undefined) void this.#run('full');
   }
 
   #tick(): void {
@@ -322,12 +312,15 @@ export class Persistence {
   async #run(kind: RoundKind): Promise<boolean> {
     try {
       await this.#rounds.run(kind);
+      if (!this.isRestored) return false;
       const isComplete = this.#parts.strangers.unreadSince === undefined;
       if (isComplete && this.#reconciler.isReconciled) this.#obstacle = undefined;
       return true;
     } catch (error) {
       const isOfQuery = error === this.#parts.writer.failure?.error;
-      if (error instanceof PersistError && !isOfQuery) this.#obstacle = error;
+      const isObstacle =
+        error instanceof LineageError || (error instanceof PersistError && !isOfQuery);
+      if (isObstacle && this.isRestored) this.#obstacle = error;
       return false;
     }
   }

@@ -3,8 +3,11 @@ import type { FeatureContext } from '../../peers/context.ts';
 import { deletedAccordingTo, type History } from '../core/history.ts';
 import { type Item, supersedes } from '../core/item.ts';
 import type { Entry, Table } from '../core/table.ts';
+import { paceLoad } from '../pace.ts';
 import type { Checkpoint } from './checkpoint.ts';
-import { type MapDatabase, PersistError, type StoredItem } from './store.ts';
+import { Dropped } from './dropped.ts';
+import type { Survey } from './kinship.ts';
+import { type MapDatabase, type Page, PersistError, type StoredItem } from './store.ts';
 import type { Writer } from './writer.ts';
 
 const ENTRIES_PER_TURN = 5000;
@@ -24,6 +27,8 @@ export interface Sides {
   readonly checkpoint: Checkpoint;
   /** For how long nobody has used the database. */
   readonly idleMs: number;
+  /** Names the values that this comparison drops. */
+  readonly batch: string;
   /** False if the database has been replaced since `checkpoint` was read. */
   readonly isIntact: () => Promise<boolean>;
   /** Whether a damaged row is an error. Otherwise the table is a copy of a running member's, and stands in for it. */
@@ -62,6 +67,20 @@ export class Reader {
     });
   }
 
+  /** Reads every row, and changes nothing. */
+  async survey(): Promise<Survey> {
+    const survey: Survey = { shared: 0, different: 0, unseen: 0 };
+    await this.#scan(0, (row, now) => {
+      const item = this.#itemOf(row, now);
+      const known = this.#options.table.get(row.map, row.key);
+      const kind = known?.stamp === row.stamp && known.json === item.json ? 'shared' : 'different';
+      survey[kind] = Math.max(survey[kind], row.stamp);
+      if (known === undefined ? item.json !== undefined : supersedes(item, known))
+        survey.unseen = Math.max(survey.unseen, row.stamp);
+    });
+    return survey;
+  }
+
   /**
    * Reads every row, and makes the table and the database equal, once the writer's queue is flushed. Of two versions the
    * later one wins. A value that only one side has is copied, unless the other side's history shows that it was deleted.
@@ -75,12 +94,13 @@ export class Reader {
     const isDeletedHere = deletedAccordingTo(history, checkpoint.history);
     const isDeletedThere = deletedAccordingTo(checkpoint.history, history);
     const outcome: Outcome = { loaded: 0, deleted: 0, latestStamp: 0 };
+    using dropped = new Dropped(this.#options, sides.batch, (item) => this.#delete(item));
     const unsaved = new Set<Entry>();
     const maps = table.sizes().filter(({ name }) => covers(name));
     for (const { name } of maps)
       await this.#each(table.entriesOf(name), (entry) => unsaved.add(entry));
 
-    const damaged = await this.#scan(0, (row, now) => {
+    const compare = (row: StoredItem, now: number): void => {
       const item = this.#itemOf(row, now);
       const known = table.get(row.map, row.key);
       outcome.latestStamp = Math.max(outcome.latestStamp, row.stamp);
@@ -91,7 +111,7 @@ export class Reader {
         item.json !== undefined && (known === undefined || supersedes(item, known));
       const isLone = known?.json === undefined;
       if (isNewValue && (voidMaps.has(row.map) || (isLone && isDeletedHere(row.stamp)))) {
-        this.#delete(item);
+        dropped.add(item);
         outcome.deleted += 1;
       } else if (known !== undefined && supersedes(known, item)) {
         if (known.stamp === row.stamp && known.json !== undefined) writer.noteTie(known);
@@ -100,18 +120,22 @@ export class Reader {
         // A tombstone has to reach the other copies, so downtime does not count towards its life.
         this.#delete(item);
       } else if (this.#merge(item)) outcome.loaded += 1;
-    });
+    };
+    const damaged = await this.#scan(0, compare, () => dropped.flush());
     // Otherwise the rows that a restore has taken away would count as deleted.
     if (!(await sides.isIntact())) return undefined;
     if (damaged.length > 0) this.#onDamage(damaged, sides.needsEveryRow);
 
     const isWitness = (map: string): boolean => damaged.length === 0 && !voidMaps.has(map);
     await this.#each(unsaved, (entry) => {
+      // The set shrinks as the queue grows. A full heap has no room for both.
+      unsaved.delete(entry);
       if (entry.json !== undefined && isDeletedThere(entry.stamp) && isWitness(entry.map)) {
-        this.#delete(entry);
+        dropped.add(entry);
         outcome.deleted += 1;
       } else writer.queue.add(entry);
     });
+    await dropped.flush();
     return outcome;
   }
 
@@ -119,16 +143,25 @@ export class Reader {
   async #scan(
     savedSince: number,
     visit: (row: StoredItem, now: number) => void,
+    afterPage?: () => Promise<void>,
   ): Promise<readonly string[]> {
     const { context, database, writer, covers } = this.#options;
     const damaged: string[] = [];
-    for (let cursor: string | undefined = ''; cursor !== undefined; ) {
-      const after: string = cursor;
-      const page = await writer.query(() => database.load(after, savedSince));
+    const load = (after: string): Promise<Page> =>
+      writer.query(() => database.load(after, savedSince));
+    for (let next: Promise<Page> | undefined = load(''); next !== undefined; ) {
+      const startedAt = context.runtime.clock.now();
+      const page: Page = await next;
+      // The database reads the next page while this one is merged.
+      next = page.next === undefined ? undefined : load(page.next);
+      next?.catch((_awaitedUnlessThisPageFails) => {});
       const now = context.runtime.clock.now();
       for (const row of page.items) if (covers(row.map)) visit(row, now);
       damaged.push(...page.damaged);
-      cursor = page.next;
+      await afterPage?.();
+      // Otherwise it would be decrypted during the pause.
+      await next;
+      await paceLoad(context, startedAt);
     }
     return damaged;
   }

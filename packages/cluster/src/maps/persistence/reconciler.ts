@@ -1,27 +1,12 @@
-import type { FeatureContext } from '../../peers/context.ts';
-import type { Chronicle } from '../chronicle.ts';
+import { sleep } from '@ml/runtime';
 import { assumedHistory, type History, mergeHistories } from '../core/history.ts';
-import type { Replicator } from '../replication/replicator.ts';
+import type { Admission } from './admission.ts';
 import { type Checkpoint, checkpointOf, withTail } from './checkpoint.ts';
-import type { Reader } from './reader.ts';
-import type { SaverState, Savers, States } from './savers.ts';
-import type { MapDatabase, Opened } from './store.ts';
-import type { Strangers } from './strangers.ts';
-import type { Writer } from './writer.ts';
+import type { Parts } from './parts.ts';
+import type { SaverState, States } from './savers.ts';
+import type { Opened } from './store.ts';
 
-/** What the parts of persistence share. */
-export interface Parts {
-  readonly context: FeatureContext;
-  readonly database: MapDatabase;
-  readonly replicator: Replicator;
-  readonly chronicle: Chronicle;
-  readonly reader: Reader;
-  readonly writer: Writer;
-  readonly savers: Savers;
-  readonly strangers: Strangers;
-  readonly tombstoneTtlMs: number;
-  readonly covers: (map: string) => boolean;
-}
+const CLAIM_POLL_MS = 250;
 
 /** `followed`: it has copied a peer that shares its database. `postponed`: try again soon. */
 export type Result = 'followed' | 'compared' | 'postponed';
@@ -42,6 +27,7 @@ export class Reconciler {
   /** Excluded maps whose rows are void. */
   readonly voidMaps: Set<string> = new Set();
   readonly #parts: Parts;
+  readonly #admission: Admission;
   readonly #startedAt: number;
   /** `proof`: it is enough that a reconciled peer shares the database. `comparison`: every row has to be read. */
   #need: 'proof' | 'comparison' | 'nothing' = 'proof';
@@ -51,7 +37,8 @@ export class Reconciler {
   /** What the database said before this member's first save. */
   #opened: Opened | undefined;
 
-  constructor(parts: Parts) {
+  constructor(parts: Parts, admission: Admission) {
+    this.#admission = admission;
     this.#parts = parts;
     this.#startedAt = parts.context.runtime.clock.now();
   }
@@ -74,6 +61,32 @@ export class Reconciler {
     this.#need = 'comparison';
   }
 
+  /**
+   * The database lacks this member's last save. Returns the checkpoint with which to claim it again.
+   * @throws as `Admission.claim`
+   */
+  async reclaim(own: SaverState): Promise<string | undefined> {
+    const { runtime, members, signal } = this.#parts.context;
+    this.invalidate();
+    const evidence = {
+      states: new Map<string, Partial<SaverState>>([[members.id, own]]),
+      hasCopy: own.isRestored,
+      hasLiveData: () => true,
+    };
+    for (;;) {
+      const claim = await this.#admission.claim(evidence);
+      if (claim !== undefined) {
+        runtime.log.warn(
+          {},
+          'the store of maps has lost writes, as after a restore or a failover: rewriting it from memory',
+        );
+        return claim.checkpoint;
+      }
+      await sleep(runtime, CLAIM_POLL_MS, { signal });
+      for (const [id, state] of await this.#parts.savers.states()) evidence.states.set(id, state);
+    }
+  }
+
   /** The checkpoint that the database had at this member's start. @throws the error of the database */
   async open(): Promise<Checkpoint> {
     const { database, writer, tombstoneTtlMs } = this.#parts;
@@ -92,16 +105,14 @@ export class Reconciler {
   }
 
   async #attempt(attempt: Attempt): Promise<Result> {
-    const { context, savers, writer, strangers } = this.#parts;
+    const { context, chronicle, savers, writer } = this.#parts;
     await this.open();
-    // Only a member that has saved can tell that the database was replaced since.
-    if (writer.generation === 0 || writer.failure !== undefined)
-      strangers.resume({ lookedAt: (await writer.save([])).after.at, unreadSince: undefined });
+    const isShared = writer.generation === 0 && (await this.#admission.isShared());
+    // A timeline is begun only in a turn, or else two members could each begin one.
+    const needsSave = writer.generation === 0 ? isShared && chronicle.lineage : writer.failure;
+    if (needsSave) await this.#register();
     const before = await savers.states();
-    if (this.#need === 'proof' && (await this.#followPeer(before))) {
-      this.#wantsTurn = false;
-      return 'followed';
-    }
+    if (await this.#followPeer(before)) return 'followed';
 
     // Lamport's one-bit mutual exclusion: yield to a lower id, or else raise the flag and wait until no other is up.
     const wanting = (states: States): string[] =>
@@ -110,9 +121,29 @@ export class Reconciler {
     if (!this.#wantsTurn) return 'postponed';
     const states = await savers.states();
     if (wanting(states).length > 0) return 'postponed';
-    const isDone = await this.#compare(states, attempt);
+    const result = await this.#takeTurn(states, attempt, isShared);
     this.#wantsTurn = false;
-    return isDone ? 'compared' : 'postponed';
+    return result;
+  }
+
+  async #takeTurn(states: States, attempt: Attempt, isShared: boolean): Promise<Result> {
+    const { replicator, writer } = this.#parts;
+    const pulls = await Promise.all(sourcesIn(states).map((id) => replicator.pull(id)));
+    if (!attempt.hasCopy && pulls.includes(false)) return 'postponed';
+    if (writer.generation === 0) {
+      const claim = await this.#admission.claim({ states, ...attempt }, isShared);
+      if (claim === undefined) return 'postponed';
+      await this.#register(claim.checkpoint);
+      if (await this.#followPeer(states)) return 'followed';
+    }
+    return (await this.#compare(states, attempt)) ? 'compared' : 'postponed';
+  }
+
+  /** Only a member that has saved can tell that the database was replaced since. */
+  async #register(checkpoint?: string): Promise<void> {
+    const { strangers, writer } = this.#parts;
+    const { after } = await writer.save([], { checkpoint });
+    strangers.resume({ lookedAt: after.at, unreadSince: undefined });
   }
 
   /** A copy of a reconciled peer that saves the same maps to the same database needs no comparison. */
@@ -120,6 +151,7 @@ export class Reconciler {
     const { savers, writer, strangers, replicator, reader, covers } = this.#parts;
     const isSource = ({ isReconciled, exclude }: Partial<SaverState>): boolean =>
       isReconciled === true && exclude?.some(covers) === false;
+    if (this.#need !== 'proof' || writer.generation === 0) return false;
     if (![...states.values()].some(isSource)) return false;
     const flushed = await savers.flush();
     const { writers } = await writer.save([], { writersSince: strangers.writersSince });
@@ -133,17 +165,15 @@ export class Reconciler {
     strangers.see(saved, (other) => flushed.has(other), false);
     await strangers.read((since) => reader.readSince(since));
     await this.#readCheckpoint();
-    if (this.#need === 'proof') this.#need = 'nothing';
-    return this.isReconciled;
+    if (this.#need !== 'proof') return false;
+    this.#need = 'nothing';
+    this.#wantsTurn = false;
+    return true;
   }
 
   async #compare(states: States, { hasCopy, hasLiveData }: Attempt): Promise<boolean> {
     const { context, replicator, chronicle, reader, writer, strangers } = this.#parts;
     const { runtime, members } = context;
-    const sources = [...states].filter(([, state]) => state.isReconciled || state.isRestored);
-    const pulls = await Promise.all(sources.map(([id]) => replicator.pull(id)));
-    if (!hasCopy && pulls.includes(false)) return false;
-
     const losses = this.#losses;
     const { checkpoint, now } = await this.#readCheckpoint();
     const history = hasLiveData() ? this.#withLegacyPeers(states) : chronicle.read();
@@ -153,6 +183,7 @@ export class Reconciler {
       history,
       checkpoint,
       idleMs,
+      batch: new Date(now).toISOString(),
       needsEveryRow: !hasCopy,
       isIntact: async () => {
         const saved = await writer.save([], { writersSince: strangers.writersSince });
@@ -167,9 +198,12 @@ export class Reconciler {
     // Every write of a first member, even one that came before the load, is later than those stored.
     members.writeClock.observe(latest + (hasCopy ? 0 : runtime.clock.now() - this.#startedAt + 2));
     chronicle.add(withTail(checkpoint.history, latestStamp));
-    if (loaded + deleted > 0 && sources.length > 0) await replicator.spread();
+    this.#admission.onLoaded(latestStamp);
+    const hasNews = loaded + deleted > 0 && sourcesIn(states).length > 0;
+    // Members without a database carry the lineage too, in case they outlive the others.
+    if (hasNews || this.#parts.savers.hasOutsider) await replicator.spread();
     if (this.#losses === losses) this.#need = 'nothing';
-    this.#log({ loaded, deleted, idleMs });
+    this.#log(loaded, idleMs);
     return this.isReconciled;
   }
 
@@ -190,15 +224,15 @@ export class Reconciler {
     return mergeHistories(chronicle.read(), assumed);
   }
 
-  #log({ loaded, deleted, idleMs }: Record<'loaded' | 'deleted' | 'idleMs', number>): void {
+  #log(loaded: number, idleMs: number): void {
     const { context, tombstoneTtlMs } = this.#parts;
     const { log } = context.runtime;
     const fields = { items: loaded, lastSavedSecondsAgo: Math.round(idleMs / 1000) };
     log[idleMs > tombstoneTtlMs ? 'warn' : 'info'](fields, 'loaded the maps from their store');
-    if (deleted === 0) return;
-    log.warn(
-      { items: deleted },
-      'dropped map items that were deleted while their copy was out of use, or whose map was excluded',
-    );
   }
+}
+
+/** The members that have loaded the maps. */
+function sourcesIn(states: States): string[] {
+  return [...states].flatMap(([id, state]) => (state.isReconciled || state.isRestored ? id : []));
 }

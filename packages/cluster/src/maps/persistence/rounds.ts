@@ -1,7 +1,9 @@
 import { LimitedLog, sleep } from '@ml/runtime';
 import type { Entry } from '../core/table.ts';
 import type { Checkpoint } from './checkpoint.ts';
-import type { Parts, Reconciler, Result } from './reconciler.ts';
+import type { Parts } from './parts.ts';
+import type { Reconciler, Result } from './reconciler.ts';
+import { recoverDropped } from './recovery.ts';
 import type { Saved } from './store.ts';
 
 /** An idle member writes a checkpoint this often, and so notices an outage, a restore or a stranger. */
@@ -26,6 +28,8 @@ export class Rounds {
   #unconfirmed = new Set<Entry>();
   /** Those that the peers are being asked about. */
   #confirming = new Set<Entry>();
+  /** Maps that were copied before the first save, and are unconfirmed as a whole. A full heap has no room to list their entries. */
+  readonly #copiedMaps = new Set<string>();
   /** A member has gone since the last confirmation, and cannot confirm its writes. */
   #hasLostMember: boolean = false;
   #wasAbsent: boolean = false;
@@ -39,8 +43,11 @@ export class Rounds {
   #checkpointAt: number = Number.NEGATIVE_INFINITY;
   #prunedAt: number = Number.NEGATIVE_INFINITY;
   #scanAfter: number = Number.NEGATIVE_INFINITY;
+  /** The batch of dropped values that has yet to be recovered. */
+  #toRecover: string | undefined;
 
-  constructor(parts: Parts, reconciler: Reconciler) {
+  constructor(parts: Parts, reconciler: Reconciler, toRecover: string | undefined) {
+    this.#toRecover = toRecover;
     this.#parts = parts;
     this.#reconciler = reconciler;
     this.#log = new LimitedLog(parts.context.runtime, { intervalMs: LOG_INTERVAL_MS });
@@ -51,12 +58,13 @@ export class Rounds {
   }
 
   get unconfirmed(): number {
-    return this.#unconfirmed.size + this.#confirming.size;
+    return this.#unconfirmed.size + this.#confirming.size + this.#copiedMaps.size;
   }
 
   /** A peer has sent an entry. */
   receive(entry: Entry): void {
-    this.#unconfirmed.add(entry);
+    if (this.#parts.writer.generation === 0) this.#copiedMaps.add(entry.map);
+    else this.#unconfirmed.add(entry);
   }
 
   onDeparture(): void {
@@ -84,14 +92,15 @@ export class Rounds {
   async reconcile(hasCopy: boolean): Promise<boolean> {
     const reconciler = this.#reconciler;
     const earlier = this.#takeUnconfirmed();
-    const hasLiveData = (): boolean => earlier.size + this.#unconfirmed.size > 0;
+    const hasLiveData = (): boolean => earlier.size + this.unconfirmed > 0;
     let result: Result = 'postponed';
     try {
       result = await reconciler.attempt({ hasCopy, hasLiveData });
       return result !== 'postponed';
     } finally {
       // A comparison has queued those that the database lacks.
-      if (result !== 'compared') {
+      if (result === 'compared') this.#copiedMaps.clear();
+      else {
         for (const entry of this.#unconfirmed) earlier.add(entry);
         this.#unconfirmed = earlier;
       }
@@ -129,7 +138,7 @@ export class Rounds {
       // The checkpoint may claim only what has been saved by the time that it is written.
       const history = chronicle.read();
       const needsPeers = wasAbsent || savers.hasNewcomer || (isDue && savers.elsewhere > 0);
-      if (this.#unconfirmed.size > 0 || needsPeers) await this.#confirm(wasAbsent);
+      if (this.unconfirmed > 0 || needsPeers) await this.#confirm(wasAbsent);
       else this.#hasLostMember = false;
       await writer.flush();
       if (reconciler.isReconciled) await this.#checkpoint(history, isDue);
@@ -137,6 +146,8 @@ export class Rounds {
     if (wasAbsent) this.#wasAbsent = false;
     if (kind !== 'last' && mayScan && strangers.unreadSince !== undefined)
       await this.#paced(() => strangers.read((since) => reader.readSince(since)));
+    if (this.#toRecover !== undefined) await recoverDropped(this.#parts, this.#toRecover);
+    this.#toRecover = undefined;
     if (kind === 'routine') this.#pruneIfDue();
   }
 
@@ -162,14 +173,21 @@ export class Rounds {
         if (verdicts.get(entry.map) === false) writer.queue.add(entry);
       }
       entries.clear();
+      if (![...this.#copiedMaps].every(isSaved)) this.#reconciler.invalidate();
+      this.#copiedMaps.clear();
     }
   }
 
   async #checkpoint(history: Checkpoint['history'], isDue: boolean): Promise<void> {
-    const { context, database, savers, writer, strangers } = this.#parts;
+    const { context, chronicle, database, savers, writer, strangers } = this.#parts;
     const { voidMaps, opened } = this.#reconciler;
     for (const map of voidMaps) if (savers.someoneSaves(map)) voidMaps.delete(map);
-    const checkpoint: Checkpoint = { history, peers: savers.elsewhere, voidMaps: [...voidMaps] };
+    const checkpoint: Checkpoint = {
+      history,
+      lineage: chronicle.lineage,
+      peers: savers.elsewhere,
+      voidMaps: [...voidMaps],
+    };
     const marks = JSON.stringify([checkpoint.peers, checkpoint.voidMaps]);
     if (!isDue && marks === this.#marks) return;
     await this.#look({ checkpoint: JSON.stringify(checkpoint) });

@@ -23,6 +23,8 @@ export interface SaverState {
   /** It is reconciling, or about to. */
   readonly wantsTurn: boolean;
   readonly isFailing: boolean;
+  /** Releases up to 0.2.0 lack it. */
+  readonly keepsLineage: true;
   readonly generation: number;
   /** When it first reached its database, by the clock of that. */
   readonly openedAt: number;
@@ -35,7 +37,7 @@ export interface SaverState {
 /** The members that have answered, by id. */
 export type States = ReadonlyMap<string, Partial<SaverState>>;
 
-interface SaversOptions {
+export interface SaversOptions {
   readonly context: FeatureContext;
   readonly state: () => SaverState;
   /** Resolves when the database has all that this member was to save. */
@@ -98,6 +100,10 @@ export class Savers {
 
   has(id: string): boolean {
     return this.#peers.get(id) !== undefined;
+  }
+
+  areAllIn(states: States): boolean {
+    return this.#savers.every(({ id }) => states.has(id));
   }
 
   /** Whether another member is known to run without persistence. */

@@ -1,5 +1,8 @@
 import { sleep } from '@ml/runtime';
-import type { Parts, Reconciler } from './reconciler.ts';
+import type { LinkGuard } from '../replication/guard.ts';
+import { LineageError } from './kinship.ts';
+import type { Parts } from './parts.ts';
+import type { Reconciler } from './reconciler.ts';
 import type { Rounds } from './rounds.ts';
 import type { SaverState, States } from './savers.ts';
 import { PersistError } from './store.ts';
@@ -12,6 +15,7 @@ const DEFAULT_PEER_WAIT_MS = 25_000;
 interface StartupOptions {
   readonly reconciler: Reconciler;
   readonly rounds: Rounds;
+  readonly guard: LinkGuard;
   readonly peerWaitMs: number | undefined;
 }
 
@@ -35,7 +39,7 @@ export class Startup {
 
   /**
    * Retries through outages. Returns why the table lacks rows of a database that works.
-   * @throws {PersistError} when no peer serves and waiting will not help, and when the cluster is closed
+   * @throws {PersistError} for another cluster's database, when no peer serves and waiting will not help, and when the cluster is closed
    */
   async run(): Promise<PersistError | undefined> {
     const { context, replicator, savers, writer } = this.#parts;
@@ -45,6 +49,8 @@ export class Startup {
       await replicator.loading();
       const states = await savers.states();
       const hasCopy = await this.#copyFromPeer(states);
+      // Its copies are no real ones, so it could take any database for its own.
+      if (this.#options.guard.isQuarantined) return;
       // A deploy has to work during an outage. The rounds reconcile later.
       if (hasCopy && (reconciler.opened === undefined || writer.failure !== undefined)) return;
       try {
@@ -55,6 +61,7 @@ export class Startup {
         }
         await sleep(runtime, POLL_MS, { signal });
       } catch (error) {
+        if (error instanceof LineageError) throw error;
         const isFinal = error instanceof PersistError;
         if (hasCopy) return isFinal && error !== writer.failure?.error ? error : undefined;
         if (isFinal) throw error;

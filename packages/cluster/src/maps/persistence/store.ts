@@ -33,6 +33,9 @@ export interface StoredItem extends Omit<Item, 'endsAt'> {
 /** Members of release 0.1.0 count their saves from 1, and later ones from here. */
 export const FIRST_GENERATION: number = 2 ** 40;
 
+/** How long a database keeps the values that were dropped without a tombstone. */
+export const DROPPED_TTL_MS: number = 7 * 86_400_000;
+
 /** The last save of one member that a database holds. Times are by the database's clock. */
 export interface Generation {
   /** Grows with each save. The member chooses it, so two copies of a database cannot agree by chance. */
@@ -41,6 +44,8 @@ export interface Generation {
   /** The member was stopping. */
   readonly hasStopped?: boolean;
 }
+
+export const NOT_SAVED: Generation = { count: 0, at: 0 };
 
 /** What {@link MapDatabase.open} finds. */
 export interface Opened {
@@ -53,6 +58,8 @@ export interface Opened {
   readonly legacySavedAt: number | undefined;
   /** The last checkpoint, and its time. */
   readonly checkpoint: { readonly text: string; readonly at: number } | undefined;
+  /** Other members that have saved lately, by id. */
+  readonly writers: ReadonlyMap<string, Generation>;
 }
 
 /** A part of the rows. */
@@ -73,13 +80,13 @@ export interface SaveOptions {
   readonly hasStopped: boolean;
   /** Asks for the members that have saved since this time. */
   readonly writersSince?: number | undefined;
-  /** Is stored only if the database still has the previous save. */
   readonly checkpoint?: string | undefined;
 }
 
 /** The result of {@link MapDatabase.save}. */
 export interface Saved {
   readonly before: Generation | undefined;
+  /** {@link NOT_SAVED} if the database lacks the previous save. */
   readonly after: Generation;
   /** Other members, by id. */
   readonly writers: ReadonlyMap<string, Generation>;
@@ -90,13 +97,21 @@ export interface Saved {
  * waiting will not help.
  */
 export interface MapDatabase {
-  /** Creates what is missing. */
+  /** Creates what is missing, and changes nothing else. */
   open(): Promise<Opened>;
   /** The page after a cursor, which starts as `''`, of all rows or of those that were saved since a time. */
   load(after: string, savedSince?: number): Promise<Page>;
-  /** In one transaction, stores the items unless it has later versions, and sets this member's generation. */
+  /**
+   * In one transaction, stores the items unless it has later versions, and sets this member's generation. A database that lacks the
+   * previous save may be another cluster's: it stays as it is.
+   */
   save(items: readonly StoredItem[], options?: SaveOptions): Promise<Saved>;
-  /** Deletes items that expired before a time. False if there may be more. */
+  /** Keeps values apart from the maps, for {@link DROPPED_TTL_MS}. */
+  saveDropped(batch: string, items: readonly StoredItem[]): Promise<void>;
+  /** As {@link load}. */
+  loadDropped(batch: string, after: string): Promise<Page>;
+  deleteDropped(batch: string): Promise<void>;
+  /** Deletes items that expired before a time, and old dropped ones. False if there may be more. */
   prune(expiredBefore: number): Promise<boolean>;
   /** From now on, only this member's secrets open the database. */
   revokeOtherSecrets(): Promise<void>;

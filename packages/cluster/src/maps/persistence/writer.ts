@@ -3,6 +3,7 @@ import { Deferred, errorMessage, LimitedLog, sleep, throwIfAborted } from '@ml/r
 import type { FeatureContext } from '../../peers/context.ts';
 import type { Batch } from '../core/batch.ts';
 import type { Entry, Table } from '../core/table.ts';
+import { paceLoad } from '../pace.ts';
 import { PushQueue } from '../replication/push-queue.ts';
 import {
   FIRST_GENERATION,
@@ -14,15 +15,17 @@ import {
 
 /** How long writes are collected when nobody waits for them. */
 const DELAY_MS = 100;
+/** A queue of this length comes from filling a database, or from an import. */
+const BULK_ITEMS = 5000;
 const RETRY_MS = 500;
 const LOG_INTERVAL_MS = 60_000;
 
-interface WriterOptions {
+export interface WriterOptions {
   readonly context: FeatureContext;
   readonly database: MapDatabase;
   readonly table: Table;
-  /** The database lacks a save that it has confirmed. */
-  readonly onLoss: () => void;
+  /** The database lacks a save that it has confirmed. Resolves to the checkpoint that claims it again, or rejects. */
+  readonly onLoss: () => Promise<string | undefined>;
 }
 
 /** Brings entries to the database in batches, retries through outages, and notices when the database has lost a save. */
@@ -32,6 +35,8 @@ export class Writer {
   readonly #log: LimitedLog;
   readonly #errors: Counter;
   readonly #started = new Deferred<void>();
+  /** Resolves with the first save, which only an admitted database gets. */
+  readonly #admitted = new Deferred<void>();
   /** The stamps at which a key had two values. */
   readonly #ties = new WeakMap<Entry, number>();
   readonly #onFailure = new Set<(error: unknown) => void>();
@@ -139,14 +144,20 @@ export class Writer {
     const save = async (): Promise<Saved> => {
       this.#attempts += 1;
       const [count, previous, hasStopped] = [this.#attempts, this.#generation, this.#hasStopped];
-      const saved = await this.query(() =>
-        database.save(items, { count, previous, hasStopped, ...options }),
-      );
+      const wanted = { count, previous, hasStopped, ...options };
+      let saved = await this.query(() => database.save(items, wanted));
+      while (saved.after.count !== count) {
+        // A restored backup must keep its own history, which says what it lacks.
+        const checkpoint = await this.query(onLoss);
+        saved = await this.query(() =>
+          database.save(items, { ...wanted, previous: 0, checkpoint }),
+        );
+      }
       if (this.#failure !== undefined)
         context.runtime.log.info({}, 'the store of maps works again');
       this.#failure = undefined;
       this.#generation = count;
-      if ((saved.before?.count ?? 0) < previous) onLoss();
+      this.#admitted.resolve();
       return saved;
     };
     const saved = this.#saving.then(save, save);
@@ -158,6 +169,7 @@ export class Writer {
     const { context, table } = this.#options;
     const { runtime, signal } = context;
     await this.#started.promise;
+    await this.#admitted.promise;
     const now = runtime.clock.now();
     const items = batch.items.map(({ map, key, stamp, json, ttlMs, endsAt }): StoredItem => {
       const entry = table.get(map, key);
@@ -166,6 +178,7 @@ export class Writer {
     });
     try {
       await this.save(items);
+      if (this.queue.size > BULK_ITEMS) await paceLoad(context, now);
     } catch (error) {
       await sleep(runtime, RETRY_MS, { signal });
       throw error;

@@ -1,8 +1,10 @@
 import { Deferred, type Runtime } from '@ml/runtime';
 import { MapLimitError } from '../../errors.ts';
+import type { FeatureContext } from '../../peers/context.ts';
 import { Batch, decodeBatch, type EncodedBatch } from '../core/batch.ts';
 import { FAN_OUT } from '../core/hash-tree.ts';
 import type { Table } from '../core/table.ts';
+import { paceLoad } from '../pace.ts';
 import type { Link, Links } from './links.ts';
 import { countsOf, listOf, TOPIC } from './protocol.ts';
 
@@ -26,14 +28,16 @@ type Progress = readonly [complete: number, from: number];
 
 /** Finds what a peer has and this member lacks by comparing hash trees, and pulls it in bounded batches. */
 export class AntiEntropy {
+  readonly #context: FeatureContext;
   readonly #runtime: Runtime;
   readonly #table: Table;
   readonly #links: Links;
   /** One pull runs at a time, so that the same items do not come from several peers. */
   #lastPull: Promise<unknown> = Promise.resolve();
 
-  constructor(runtime: Runtime, table: Table, links: Links) {
-    this.#runtime = runtime;
+  constructor(context: FeatureContext, table: Table, links: Links) {
+    this.#context = context;
+    this.#runtime = context.runtime;
     this.#table = table;
     this.#links = links;
     const { tree } = table;
@@ -109,11 +113,13 @@ export class AntiEntropy {
         const held = tree.contentsOf(leaf).slice(0, MAX_HASHES);
         return [leaf, from, ...held.map(({ hash }) => hash)];
       });
+      const startedAt = this.#runtime.clock.now();
       const [batch, progress] = listOf(await this.#links.request(link, TOPIC.items, wanted));
       if (!this.merge(batch, link)) {
         gaps.length = 0;
         throw new MapLimitError('this member has no memory for all items of the maps');
       }
+      if (gaps.length > 0) await paceLoad(this.#context, startedAt);
       const [complete = 0, from = 0] = countsOf(progress);
       const [next, ...later] = asked.slice(complete);
       if (next === undefined) continue;

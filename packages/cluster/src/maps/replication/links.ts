@@ -4,6 +4,7 @@ import type { WriteClock } from '../../members/write-clock.ts';
 import type { MessageHandler } from '../../messages/messages.ts';
 import type { FeatureContext } from '../../peers/context.ts';
 import { type Peer, type PeerChange, PeerSet } from '../../peers/peer-set.ts';
+import { GUARDED, type LinkGuard } from './guard.ts';
 import { type Envelope, envelopeOf, type Phase, TOPIC, type Topic, VERSION } from './protocol.ts';
 import { PushQueue } from './push-queue.ts';
 
@@ -29,11 +30,14 @@ export interface Link {
   lostAt: number | undefined;
   /** The peer has a value for which this member had no memory. A pull that takes everything clears it. */
   hasMore: boolean;
+  /** The guard's check of the peer, once it has begun. */
+  check?: Promise<void> | 'passed' | undefined;
 }
 
 export interface LinksOptions {
   readonly context: FeatureContext;
   readonly clock: WriteClock;
+  readonly guard: () => LinkGuard | undefined;
   /** The phase of this member. */
   readonly phase: () => Phase;
   /** The root hash of its copy, which is also the answer to the handshake. */
@@ -58,7 +62,7 @@ export class Links {
       feature: 'maps',
       topic: TOPIC.root,
       hello: () => this.#seal(),
-      answer: this.#handlerOf(options.root),
+      answer: this.#handlerOf(TOPIC.root, options.root),
       versionOf: () => VERSION,
     });
     this.peers.watch((change) => this.#onChange(change));
@@ -82,7 +86,7 @@ export class Links {
   }
 
   handle(topic: Topic, answer: (body: unknown, from: Link) => unknown): void {
-    this.#options.context.messages.handle(topic, this.#handlerOf(answer));
+    this.#options.context.messages.handle(topic, this.#handlerOf(topic, answer));
   }
 
   /** @throws as `Cluster.request`, and {TypeError} for a malformed answer */
@@ -91,6 +95,9 @@ export class Links {
     const defaultTimeoutMs = link.timeoutsMs.get(topic) ?? MIN_TIMEOUT_MS;
     const sentAt = clock.now();
     try {
+      const check = this.#check(link, topic);
+      if (check !== undefined) await check;
+      if (this.#isBarred(topic)) return GUARDED.get(topic);
       const answer = await this.peers.request(link.peer, topic, this.#seal(body), {
         defaultTimeoutMs,
       });
@@ -113,13 +120,39 @@ export class Links {
   }
 
   /** Whoever asks gets a link at once, so that it gets every write that the answer lacks. */
-  #handlerOf(answer: (body: unknown, from: Link) => unknown): MessageHandler {
+  #handlerOf(topic: Topic, answer: (body: unknown, from: Link) => unknown): MessageHandler {
     return (data, member) => {
       const envelope = envelopeOf(data);
       const link = this.#linkTo(member);
-      const body = answer(this.#open(link, envelope), link);
+      const request = this.#open(link, envelope);
+      const respond = (): unknown =>
+        this.#isBarred(topic) ? GUARDED.get(topic) : answer(request, link);
+      const body = this.#check(link, topic)?.then(respond) ?? respond();
       return body instanceof Promise ? body.then((each) => this.#seal(each)) : this.#seal(body);
     };
+  }
+
+  /** What a request has to wait for, if anything. */
+  #check(link: Link, topic: Topic): Promise<void> | undefined {
+    const guard = this.#options.guard();
+    if (link.check === 'passed' || guard === undefined || !GUARDED.has(topic)) return undefined;
+    const limits = { defaultTimeoutMs: link.timeoutsMs.get(topic) ?? MIN_TIMEOUT_MS };
+    link.check ??= guard
+      .check(link.peer.id, (name, body) => this.peers.request(link.peer, name, body, limits))
+      .then(
+        () => {
+          link.check = 'passed';
+        },
+        (error: unknown) => {
+          link.check = undefined;
+          throw error;
+        },
+      );
+    return link.check;
+  }
+
+  #isBarred(topic: Topic): boolean {
+    return this.#options.guard()?.isQuarantined === true && GUARDED.has(topic);
   }
 
   #onChange({ type, peer }: PeerChange<number>): void {

@@ -17,7 +17,7 @@ export const TOPIC = {
   push: '@ml/maps/push',
   /** The sender is leaving, or has loaded a database. Answered when all that it holds has been pulled. */
   handover: '@ml/maps/handover',
-  /** Answer: the `History` of the table. Release 0.1.0 has no handler for it. */
+  /** Answer: the `History` of the table, with the field `lineage` if it has one. Release 0.1.0 has no handler for it. */
   history: '@ml/maps/history',
   /** Body: the number and the peers of the sender's `View`. Answer: the receiver's peers. Release 0.1.0 lacks this and the following. */
   view: '@ml/maps/view',

@@ -14,10 +14,12 @@ import type { Search } from '../../peers/search.ts';
 import type { Writes } from '../acknowledgements.ts';
 import type { Chronicle } from '../chronicle.ts';
 import { historyOf } from '../core/history.ts';
+import { lineageOf } from '../core/lineage.ts';
 import type { Entry, Table } from '../core/table.ts';
 import { AntiEntropy } from './anti-entropy.ts';
 import { catchUp } from './catch-up.ts';
 import type { Copy, MapsBridge, MapsBridgeTarget } from './copy.ts';
+import type { LinkGuard } from './guard.ts';
 import { handOver } from './handover.ts';
 import { Leases } from './leases.ts';
 import { type Link, Links } from './links.ts';
@@ -58,6 +60,7 @@ export interface ReplicatorOptions {
   readonly chronicle: Chronicle;
   readonly clock: WriteClock;
   readonly tombstoneTtlMs: number;
+  readonly guard: () => LinkGuard | undefined;
   /** Called whenever the member has caught up, before reads continue. */
   readonly onLoaded: () => void;
 }
@@ -95,6 +98,7 @@ export class Replicator {
     this.#links = new Links({
       context,
       clock,
+      guard: options.guard,
       phase: () => this.#phase,
       root: () => table.tree.root,
       onAdded: (link) => this.#onAdded(link),
@@ -103,7 +107,7 @@ export class Replicator {
     });
     const { peers } = this.#links;
     this.bridge = peers.bridge<MapsBridgeTarget, MapsBridge>({ context, peers, table, clock });
-    this.#antiEntropy = new AntiEntropy(runtime, table, this.#links);
+    this.#antiEntropy = new AntiEntropy(context, table, this.#links);
     this.leases = new Leases({
       context,
       links: this.#links,
@@ -117,7 +121,10 @@ export class Replicator {
     this.#links.handle(TOPIC.push, (body, from) => {
       this.#antiEntropy.merge(body, from);
     });
-    this.#links.handle(TOPIC.history, () => options.chronicle.read());
+    this.#links.handle(TOPIC.history, () => {
+      const { lineage } = options.chronicle;
+      return { ...(lineage && { lineage }), ...options.chronicle.read() };
+    });
     this.#links.handle(TOPIC.handover, async (_body, from) => {
       if (this.#isLeaving) return;
       // The sender would leave with the only copy of what does not fit here, so that must fail.
@@ -222,7 +229,7 @@ export class Replicator {
     const { runtime, signal } = context;
     const { lost } = this.#links.peers;
     this.#isLeaving = true;
-    if (this.#stage === 'new') return;
+    if (this.#stage === 'new' || this.#options.guard()?.isQuarantined) return;
     this.bridge?.update();
     if (table.isEmpty) return;
     using limit = timeoutSignal(runtime, { limitMs, what: 'handing over the maps', signal });
@@ -266,7 +273,7 @@ export class Replicator {
   }
 
   get #phase(): Phase {
-    if (this.#isLeaving) return 'leaving';
+    if (this.#isLeaving || this.#options.guard()?.isQuarantined) return 'leaving';
     if (this.isLoaded) return 'loaded';
     const hasSource = this.#links.all.some(({ phase }) => phase === 'loaded');
     return this.#hasSearched && !hasSource ? 'waiting' : 'loading';
@@ -291,13 +298,14 @@ export class Replicator {
 
   /** Takes over a peer's history with its items. The history is asked for first, so it claims no more than they hold. */
   async #copy(link: Link, pull: () => Promise<boolean>): Promise<boolean> {
-    const asked = this.#links.request(link, TOPIC.history).then(historyOf, (error: unknown) => {
+    const asked = this.#links.request(link, TOPIC.history).catch((error: unknown) => {
       if (!isUnhandled(error)) throw error;
     });
     const [history, hasAll] = await Promise.all([asked, pull()]);
     if (!hasAll) return false;
     if (history === undefined) this.#sourcesWithoutHistory.add(link.peer.id);
-    else this.#options.chronicle.add(history);
+    else this.#options.chronicle.add(historyOf(history));
+    this.#options.chronicle.join(lineageOf(Object(history).lineage));
     return true;
   }
 

@@ -1,0 +1,138 @@
+import { covers, type History, historyUntil, NO_HISTORY, ownStarts } from '../core/history.ts';
+import {
+  findTimeline,
+  forkOf,
+  type Lineage,
+  missingFrom,
+  nameOf,
+  ranConcurrently,
+  timelinesOf,
+} from '../core/lineage.ts';
+import { PersistError } from './store.ts';
+
+/** A database that has been used. */
+export interface StoredSide {
+  readonly lineage: Lineage;
+  readonly history: History;
+  /** An earlier release wrote it last, so its lineage is only the id of its data key. */
+  readonly isLegacy: boolean;
+  /** It may be one of several databases of its cluster. */
+  readonly hasSiblings: boolean;
+}
+
+/** The running cluster. */
+export interface ClusterSide {
+  /** Undefined while members of an earlier release save, and if no member ever has. */
+  readonly lineage: Lineage | undefined;
+  readonly history: History;
+  /** It has never held an item. */
+  readonly isBlank: boolean;
+  /** Whether it uses or has used a database with the same data key. */
+  readonly knowsKey: boolean;
+  /** How many members with a database have loaded it, and how many of them answer reads. */
+  readonly loaded: number;
+  readonly serving: number;
+}
+
+/** How the rows of a database compare with the table. Each time is the latest stamp of such a row, or 0. */
+export interface Survey {
+  /** The table has the same version. */
+  shared: number;
+  /** The table has another version, or none. */
+  different: number;
+  /** It would change the table. */
+  unseen: number;
+}
+
+/** The database holds the maps of another cluster. Neither was changed. */
+export class LineageError extends PersistError {
+  constructor(stored: string, cluster: string) {
+    super(
+      `the store of maps holds the lineage ${stored}, but the running cluster has the lineage ${cluster}, so they were not merged; give this process the cluster's database or an empty one, or merge the two with persist.mergeLineage: "${stored}"`,
+    );
+    this.name = 'PersistError';
+  }
+}
+
+/**
+ * Accepts a database by its lineage alone. Returns the part of its history from which deletes may be inferred, or undefined if
+ * its rows have to decide.
+ */
+export function acceptByLineage(stored: StoredSide, cluster: ClusterSide): History | undefined {
+  const { lineage, loaded, serving } = cluster;
+  if (lineage === undefined) return undefined;
+  const name = nameOf(stored.lineage);
+  if (name === nameOf(lineage)) return stored.history;
+  // A cold start has begun with this database, and has not loaded it yet.
+  if (loaded === 0 && findTimeline(lineage, name) !== undefined) return stored.history;
+  if (stored.isLegacy || areConcurrent(stored, cluster)) return undefined;
+  // With a file for each replica, the one that started first may have had a stale file, or have lost it.
+  if (forkOf(stored.lineage, lineage) !== undefined)
+    return stored.hasSiblings || lineage.hasSiblings ? stored.history : undefined;
+  const mayHaveLostFile = stored.hasSiblings && lineage.past.length === 0 && serving <= 1;
+  return mayHaveLostFile ? stored.history : undefined;
+}
+
+/** As {@link acceptByLineage}, for a database that nobody has written to since it left the cluster. Undefined is a refusal. */
+export function acceptByRows(
+  stored: StoredSide,
+  cluster: ClusterSide,
+  rows: Survey,
+): History | undefined {
+  if (cluster.isBlank && !areConcurrent(stored, cluster)) return stored.history;
+  if (stored.isLegacy || cluster.lineage === undefined) return acceptLegacy(stored, cluster, rows);
+  return acceptUntil(forkOf(stored.lineage, cluster.lineage) ?? 0, stored, rows);
+}
+
+/** Whether a cluster that has started apart from an older one began with data that the older one would have accepted. */
+export function mayJoin(younger: Lineage, older: Lineage): boolean {
+  const { past, hasSiblings } = younger;
+  if (missingFrom(timelinesOf(older), past).length === 0) return true;
+  if (ranConcurrently(past, timelinesOf(older))) return false;
+  if (forkOf(younger, older) !== undefined) return hasSiblings || older.hasSiblings;
+  const isUpgrade = past.every(([, from, until]) => from === until);
+  return hasSiblings && (older.past.length === 0 || (isUpgrade && older.hasSiblings));
+}
+
+function areConcurrent(stored: StoredSide, { lineage, serving }: ClusterSide): boolean {
+  // Until a member serves, the new timeline can overlap another only through clock skew.
+  const timelines = timelinesOf(lineage).slice(0, serving === 0 ? -1 : undefined);
+  return ranConcurrently(timelinesOf(stored.lineage), timelines);
+}
+
+function acceptUntil(fork: number, { history }: StoredSide, rows: Survey): History | undefined {
+  if (rows.shared === 0 && rows.different === 0) return NO_HISTORY;
+  // A delete leaves no row in the end.
+  const hasDiverged = Math.max(rows.different, history.forgotten) > fork;
+  return hasDiverged ? undefined : historyUntil(history, fork);
+}
+
+/** One side has no lineage, so a common data key or a common write has to show that they are related. */
+function acceptLegacy(stored: StoredSide, cluster: ClusterSide, rows: Survey): History | undefined {
+  // The last replica to stop had no siblings left, but the others' files count it.
+  const isAwaited = cluster.serving === 0 && cluster.lineage?.hasSiblings === true;
+  const hasSiblings = stored.hasSiblings || isAwaited;
+  if (cluster.knowsKey || rows.shared > 0) {
+    // A sibling may have had cold starts that the cluster has missed, but none while that was running.
+    const fork = Math.min(
+      ...ownStarts(stored.history, cluster.history).filter(
+        (at) => !hasSiblings || covers(cluster.history, at),
+      ),
+      ...ownStarts(cluster.history, stored.history).filter(
+        (at) => cluster.serving > 0 && covers(stored.history, at),
+      ),
+    );
+    // A later common write shows that they have been together since.
+    if (!Number.isFinite(fork) || rows.shared > fork) return stored.history;
+    return acceptUntil(fork, stored, rows);
+  }
+  if (rows.different === 0) return NO_HISTORY;
+  if (cluster.loaded === 0) {
+    // Persistence is being turned on. The cluster would know the writes of its own lifetime.
+    const [startedAt = 0] = cluster.history.spans[0] ?? [];
+    return rows.unseen < startedAt ? NO_HISTORY : undefined;
+  }
+  // Each file of a cluster has its own data key, and all its keys may have been overwritten since.
+  const mayBeSibling = hasSiblings && (rows.unseen === 0 || cluster.serving === 0);
+  return mayBeSibling ? NO_HISTORY : undefined;
+}

@@ -1,0 +1,61 @@
+import type { FeatureContext } from '../../peers/context.ts';
+import type { Chronicle } from '../chronicle.ts';
+import type { Table } from '../core/table.ts';
+import type { Replicator } from '../replication/replicator.ts';
+import type { PersistOptions } from './options.ts';
+import { Reader } from './reader.ts';
+import { Savers, type SaversOptions } from './savers.ts';
+import type { MapDatabase, MapDatabaseOptions, MapStore } from './store.ts';
+import { Strangers } from './strangers.ts';
+import { Writer, type WriterOptions } from './writer.ts';
+
+export interface PersistenceOptions {
+  readonly context: FeatureContext;
+  readonly persist: PersistOptions<MapStore>;
+  readonly secrets: readonly string[];
+  readonly secretComments?: readonly string[] | undefined;
+  readonly table: Table;
+  readonly replicator: Replicator;
+  readonly chronicle: Chronicle;
+  readonly tombstoneTtlMs: number;
+  /** Called once, before reads continue. */
+  readonly onRestored: () => void;
+}
+
+/** What the parts of persistence share. */
+export interface Parts {
+  readonly context: FeatureContext;
+  readonly database: MapDatabase;
+  readonly table: Table;
+  readonly replicator: Replicator;
+  readonly chronicle: Chronicle;
+  readonly reader: Reader;
+  readonly writer: Writer;
+  readonly savers: Savers;
+  readonly strangers: Strangers;
+  readonly tombstoneTtlMs: number;
+  readonly covers: (map: string) => boolean;
+}
+
+type Callbacks = Pick<SaversOptions, 'state' | 'flush' | 'save'> & Pick<WriterOptions, 'onLoss'>;
+
+export function assemble(options: PersistenceOptions, { onLoss, ...answers }: Callbacks): Parts {
+  const { context, persist, secrets, secretComments, table } = options;
+  const { replicator, chronicle, tombstoneTtlMs } = options;
+  const { label, members } = context;
+  const scope: MapDatabaseOptions = { label, member: members.id, secrets, secretComments };
+  // The public type of a store hides these two types.
+  const database = persist.store.openMaps(scope as never) as MapDatabase;
+  const excluded = new Set(persist.exclude);
+  const covers = (map: string): boolean => !excluded.has(map);
+  const writer = new Writer({ context, database, table, onLoss });
+  const reader = new Reader({ context, database, table, writer, covers });
+  const strangers = new Strangers();
+  const savers = new Savers({
+    context,
+    onGone: (id, hasLeft) => strangers.onGone(id, hasLeft),
+    ...answers,
+  });
+  const own = { database, reader, writer, savers, strangers, covers };
+  return { context, table, replicator, chronicle, tombstoneTtlMs, ...own };
+}
