@@ -4,7 +4,6 @@ import type { Schema } from './database.ts';
 /** The rank of a delete: above every TTL. Ranks are doubled, so that they are integers. */
 export const DELETE_RANK: number = Number.MAX_SAFE_INTEGER;
 export const PRUNE_LIMIT = 5000;
-const PAGE_ROWS = 500;
 const PAGE_BYTES = 512 * 1024;
 /** How long the record of a member outlives it. The latest one stays, to tell the age of the data. */
 const WRITER_TTL_MS = 7 * 86_400_000;
@@ -41,7 +40,7 @@ export interface MapStatements {
   readonly open: readonly string[];
   /** Takes the key's id, new copies, and those that they replace. Returns the copies that are stored. */
   readonly rewrap: readonly string[];
-  /** Takes the ids before and after the page, and the earliest time of a save. Returns `id leftMs data` for each row. */
+  /** Takes the ids before and after the page, the earliest time of a save, and the most rows. Returns `id leftMs data` for each row. */
   readonly load: string;
   /**
    * Takes the key's id, the member, `[id, stamp, rank, leftMs, data]` rows, and as `$6` a generation, which is negative for a
@@ -98,7 +97,7 @@ export function mapStatements(
   const page = `
     SELECT label, id, octet_length(data) AS size FROM ${items} WHERE (label, id) > ($1, $2)
       AND (label, id) < ($1, $3) AND ${wanted}
-    ORDER BY label, id LIMIT ${PAGE_ROWS}`;
+    ORDER BY label, id LIMIT CAST($5 AS bigint)`;
   const create = [
     `CREATE TABLE ${items} (
       label text${binary}, id text${binary}, stamp bigint NOT NULL, rank bigint NOT NULL, expires bigint,

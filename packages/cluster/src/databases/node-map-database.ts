@@ -26,6 +26,7 @@ const END = '~';
  * stay within the statement timeout, and let saves pass in between.
  */
 const SCAN_BOUNDS = [...'37BFJNRVZcgkosw', END];
+const PAGE_ROWS = 500;
 const LINE_FEED = 0x0a;
 const FIRST_SAVE: SaveOptions = { count: 1, previous: 0, hasStopped: false };
 
@@ -73,8 +74,8 @@ export class SqlMapDatabase implements MapDatabase {
     };
   }
 
-  load(after: string, savedSince = 0): Promise<Page> {
-    return this.#load(this.#options.label, after, savedSince);
+  load(after: string, savedSince = 0, maxRows: number = PAGE_ROWS): Promise<Page> {
+    return this.#load(this.#options.label, after, savedSince, maxRows);
   }
 
   async save(items: readonly StoredItem[], options: SaveOptions = FIRST_SAVE): Promise<Saved> {
@@ -121,7 +122,7 @@ export class SqlMapDatabase implements MapDatabase {
   }
 
   loadDropped(batch: string, after: string): Promise<Page> {
-    return this.#load(droppedLabel(this.#options.label, batch), after, 0);
+    return this.#load(droppedLabel(this.#options.label, batch), after, 0, PAGE_ROWS);
   }
 
   async deleteDropped(batch: string): Promise<void> {
@@ -145,9 +146,9 @@ export class SqlMapDatabase implements MapDatabase {
     return this.#database.close();
   }
 
-  async #load(label: string, after: string, savedSince: number): Promise<Page> {
+  async #load(label: string, after: string, savedSince: number, maxRows: number): Promise<Page> {
     const bound = (savedSince > 0 && SCAN_BOUNDS.find((each) => each > after)) || END;
-    const values = [label, after, bound, String(savedSince)];
+    const values = [label, after, bound, String(savedSince), String(maxRows)];
     const rows = await this.#database.transaction([this.#sql.load], values);
     let next = bound === END ? undefined : bound;
     const items: StoredItem[] = [];

@@ -70,6 +70,7 @@ export class MemoryBudget {
   readonly #headroom: Headroom | undefined;
   /** Errs towards room, and so may overrule the sure budget. */
   readonly #ceiling: Headroom | undefined;
+  readonly #heap: Heap | undefined;
   readonly #heapLimitBytes: number;
   /** {@link keptBytes} when this member had loaded the cluster's data. */
   #loadedBytes: number | undefined;
@@ -79,6 +80,7 @@ export class MemoryBudget {
     checkRules('the option memory', given, RULES);
     const limitBytes = heap?.limitBytes ?? Number.POSITIVE_INFINITY;
     const { maxBytes = Math.floor(HEAP_SHARE * limitBytes) } = given;
+    this.#heap = heap;
     this.#heapLimitBytes = limitBytes;
     this.#sureBytes = given.maxBytes ?? Math.floor(SURE_HEAP_SHARE * limitBytes);
     this.#headroom = given.maxBytes === undefined ? heap && new Headroom(heap) : undefined;
@@ -134,9 +136,9 @@ export class MemoryBudget {
     );
   }
 
-  /** Whether the heap is so full that V8 spends most of a bulk load collecting garbage. */
+  /** Whether the heap is so full that V8 spends most of a bulk load collecting garbage. An estimate would tell that too late. */
   get isTight(): boolean {
-    return this.keptBytes > this.#ceilingAt(FULL_FOR_WRITES, 0);
+    return (this.#heap?.used().oldBytes ?? 0) > FULL_FOR_WRITES * this.#heapLimitBytes;
   }
 
   /** Whether an evictable store of this size has to evict. Small ones are spared, so that one cannot starve another. */

@@ -11,6 +11,8 @@ import { type MapDatabase, type Page, PersistError, type StoredItem } from './st
 import type { Writer } from './writer.ts';
 
 const ENTRIES_PER_TURN = 5000;
+/** On a tight heap, a usual page causes several major collections with no pause in between. */
+const TIGHT_PAGE_ROWS = 50;
 
 interface ReaderOptions {
   readonly context: FeatureContext;
@@ -148,7 +150,9 @@ export class Reader {
     const { context, database, writer, covers } = this.#options;
     const damaged: string[] = [];
     const load = (after: string): Promise<Page> =>
-      writer.query(() => database.load(after, savedSince));
+      writer.query(() =>
+        database.load(after, savedSince, context.memory.isTight ? TIGHT_PAGE_ROWS : undefined),
+      );
     for (let next: Promise<Page> | undefined = load(''); next !== undefined; ) {
       const startedAt = context.runtime.clock.now();
       const page: Page = await next;

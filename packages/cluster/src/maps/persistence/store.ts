@@ -99,8 +99,8 @@ export interface Saved {
 export interface MapDatabase {
   /** Creates what is missing, and changes nothing else. */
   open(): Promise<Opened>;
-  /** The page after a cursor, which starts as `''`, of all rows or of those that were saved since a time. */
-  load(after: string, savedSince?: number): Promise<Page>;
+  /** The page after a cursor, which starts as `''`, of all rows or of those that were saved since a time. `maxRows` is a hint. */
+  load(after: string, savedSince?: number, maxRows?: number): Promise<Page>;
   /**
    * In one transaction, stores the items unless it has later versions, and sets this member's generation. A database that lacks the
    * previous save may be another cluster's: it stays as it is.
