@@ -241,6 +241,7 @@ describe('PostgreSQL', () => {
   test('the later version stays, whatever the order of the saves', async () => {
     const scope = { label: 'order', member: 'a', secrets: [] };
     const database = postgresStore(admin).openMaps(scope as never) as {
+      open(): Promise<unknown>;
       save(items: object[]): Promise<unknown>;
       prune(before: number): Promise<boolean>;
     };
@@ -248,6 +249,7 @@ describe('PostgreSQL', () => {
       ...{ map: 'm', key, stamp, json, ttlMs, leftMs: 600_000 },
       ...more,
     });
+    await database.open();
     await database.save([
       item('a', 2, '2'),
       item('b', 1),
