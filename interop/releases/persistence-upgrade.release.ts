@@ -1,7 +1,12 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 
-import { OPERATED, readyReplica, storedKeys } from '../databases/persistence/operated.ts';
+import {
+  OPERATED,
+  readyReplica,
+  startReplica,
+  storedKeys,
+} from '../databases/persistence/operated.ts';
 import { Postgres } from '../harness/postgres.ts';
 import { programOnRelease, releasesSince } from '../harness/releases.ts';
 import { scratchFolder } from '../harness/scratch.ts';
@@ -33,4 +38,34 @@ describe.each(releasesSince('e94de747'))('release %s', (release) => {
       }
     },
   );
+
+  test("with a file for each replica, a rolling upgrade and rollback loses nothing, and staging's file is refused", async () => {
+    const folder = scratchFolder();
+    const using = (name, more = {}) => ({
+      secret: SECRET,
+      persist: { store: join(folder, `${name}.db`), ...more },
+    });
+    const released = { program: await programOnRelease(release, OPERATED) };
+    const replicas = [await readyReplica(using(0), [], released)];
+    replicas.push(await readyReplica(using(1), replicas, released));
+    const staging = await readyReplica(using('staging'), [], released);
+    await staging.call('set', 'tester');
+    await staging.stop();
+    const keys: string[] = [];
+    for (const [step, launch] of [{}, released, {}].entries()) {
+      for (const at of [0, 1]) {
+        keys.push(`${step} ${at}`);
+        await replicas[at].call('set', 'ended');
+        await replicas[at].stop();
+        await replicas[1 - at].call('set', keys.at(-1));
+        await replicas[1 - at].call('delete', 'ended');
+        replicas[at] = await readyReplica(using(at), [replicas[1 - at]], launch);
+      }
+      const mistaken = await startReplica(using('staging'), replicas);
+      await expect(mistaken.call('ready', 60_000)).rejects.toThrow('holds the lineage');
+      await mistaken.stop();
+    }
+    for (const replica of replicas) await replica.stop();
+    for (const at of [0, 1]) expect(await storedKeys(using(at, { peerWaitMs: 0 }))).toEqual(keys);
+  });
 });
