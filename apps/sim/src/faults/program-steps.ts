@@ -38,6 +38,7 @@ export interface ProgramAction {
         readonly up_for?: number | undefined;
       }
     | undefined;
+  readonly overload?: { readonly nodes: Selector; readonly turn?: number | undefined } | undefined;
   readonly break_link?: { readonly from: Selector; readonly to: Selector } | undefined;
   readonly break_dns?: DnsFault | 'down' | undefined;
   readonly break_fake?:
@@ -98,6 +99,10 @@ export const programActionKeys: {
     })
     .optional()
     .meta({ description: 'Kill replicas repeatedly, with a growing backoff.' }),
+  overload: z.strictObject({ nodes: selector, turn: duration.optional() }).optional().meta({
+    description:
+      'Make each turn of the event loop of a program take long, as in a traffic spike. Default 1s.',
+  }),
   break_link: z.strictObject({ from: selector, to: selector }).optional().meta({
     description: 'Break the link between nodes: in both directions, unless "mode" is one-way.',
   }),

@@ -63,6 +63,7 @@ function effectProblem(entry: TimelineEntry, scenario: ScenarioText): string | u
   if (scale?.add === 0 && scale.remove === 0)
     return 'this changes nothing: write add or remove with a number of nodes';
   if (slow?.turn === 0 && alone('slow_cpu')) return 'this slows nothing down: write a turn above 0';
+  if ((entry.overload?.turn ?? 1) < 1) return 'this overloads nothing: write a turn of 1ms or more';
   if (skew?.by === 0 && alone('clock_skew'))
     return 'this moves no clock: write a duration other than 0';
   if (scenario.mode === 'full' || (dns ?? forget) === undefined) return undefined;

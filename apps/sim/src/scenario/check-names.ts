@@ -87,6 +87,7 @@ function selectorsOf(entry: TimelineEntry): readonly NamedAt[] {
     'replace_machine',
     'crash_loop',
     'break_fake',
+    'overload',
   ] as const)
     list([key, 'nodes'], entry[key]?.nodes);
   for (const [at, group] of (entry.partition ?? []).entries()) list(['partition', at], group);

@@ -62,6 +62,7 @@ function whyNoHeal({ timeline, duration }: ScenarioText): string | undefined {
           entry.dns ??
           entry.break_link ??
           entry.break_dns ??
+          entry.overload ??
           entry.break_fake) !== undefined
       : at + (times - 1) * every + lasting > duration,
   );

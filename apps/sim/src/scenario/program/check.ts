@@ -88,9 +88,16 @@ function isPlainCount({ nodes }: ScenarioText): boolean {
 }
 
 function serverEntryProblem(entry: TimelineEntry): string | undefined {
-  const { deploy, blue_green: blueGreen, break_fake: fake, mode } = entry;
+  const { deploy, blue_green: blueGreen, break_fake: fake, mode, overload } = entry;
   const { program, env, grace } = deploy ?? blueGreen ?? {};
-  const forPrograms = { program, env, grace, surge: deploy?.surge || undefined, break_fake: fake };
+  const forPrograms = {
+    program,
+    env,
+    grace,
+    surge: deploy?.surge || undefined,
+    break_fake: fake,
+    overload,
+  };
   const [word] = Object.entries(forPrograms).find(([, value]) => value !== undefined) ?? [];
   if (word !== undefined) return `${word} needs a scenario with "program"`;
   return mode === 'reject'

@@ -90,8 +90,12 @@ export class Steps {
     );
   }
 
-  #onCpus({ pause, resume, slow_cpu: slow }: TimelineEntry): Step | undefined {
+  #onCpus({ pause, resume, slow_cpu: slow, overload }: TimelineEntry): Step | undefined {
     const sim = this.#sim;
+    if (overload !== undefined) {
+      const replicas = this.#select(overload.nodes, sim.machines);
+      return lasting([sim.overload(replicas, given({ turn: overload.turn }))]);
+    }
     if (slow !== undefined) {
       return lasting([sim.slowCpu(this.#select(slow.nodes, sim.machines), { turn: slow.turn })]);
     }

@@ -28,7 +28,7 @@ export interface SearchOptions {
   readonly firstSeed?: number;
   /** Steps in each fault schedule, from 1 to 100. Default 6. */
   readonly steps?: number;
-  /** Default: all that suit the program. Steps with slow CPUs, faults of fakes and aimed kills are then added. */
+  /** Default: all that suit the program, except `overload`. Steps with slow CPUs, faults of fakes and aimed kills are then added. */
   readonly verbs?: readonly Verb[];
   /** Time to recover after the last fault. Default `30s`. */
   readonly settle?: Duration;

@@ -26,7 +26,7 @@ const EXTRA_VERBS = ['slowCpu', 'breakFake'] as const;
 const AIMED_VERBS = ['killAfterCall', 'killAfterResponse'] as const;
 const ALIASES = { blockEventLoop: 'pause', stepClock: 'clockSkew' } as const;
 
-type CurrentVerb = (typeof VERBS | typeof EXTRA_VERBS | typeof AIMED_VERBS)[number];
+type CurrentVerb = (typeof VERBS | typeof EXTRA_VERBS | typeof AIMED_VERBS)[number] | 'overload';
 
 /** A kind of step in a random fault schedule. `blockEventLoop` and `stepClock` are earlier names of `pause` and `clockSkew`. */
 export type Verb = CurrentVerb | keyof typeof ALIASES;
@@ -36,6 +36,7 @@ export const VERB_NAMES: readonly Verb[] = [
   ...VERBS,
   ...EXTRA_VERBS,
   ...AIMED_VERBS,
+  'overload',
   'blockEventLoop',
   'stepClock',
 ];
@@ -74,6 +75,13 @@ type Action =
       readonly forMs: number;
     }
   | {
+      readonly verb: 'overload';
+      readonly at: number;
+      readonly size: number;
+      readonly turnMs: number;
+      readonly forMs: number;
+    }
+  | {
       readonly verb: 'breakFake';
       readonly at: number;
       /** How many replicas it affects; 0 for all. */
@@ -91,6 +99,7 @@ const FAULT_MS = [2000, 5000, 15_000, 15_000, 45_000, 45_000, 400_000];
 const PAUSE_MS = [1000, 5000, 15_000];
 const CLOCK_STEP_MS = [-3_600_000, -90_000, -2000, 2000, 90_000, 3_600_000];
 const TURN_MS = [5, 20, 100];
+const OVERLOADED_TURN_MS = [100, 1000, 3000, 5000];
 /** Longer than a client waits. */
 const SILENCE_MS = 15_000;
 /** Long enough to see what has not recovered. */
@@ -252,6 +261,14 @@ function randomAction(random: Random, verb: CurrentVerb, replicas: number): Acti
       return { verb, at, forMs, byMs: pick(random, CLOCK_STEP_MS) };
     case 'slowCpu':
       return { verb, at, forMs, turnMs: pick(random, TURN_MS) };
+    case 'overload':
+      return {
+        verb,
+        at,
+        forMs,
+        size: 1 + random.int(replicas),
+        turnMs: pick(random, OVERLOADED_TURN_MS),
+      };
     case 'breakFake':
       return {
         verb,
@@ -313,6 +330,10 @@ async function take(sim: Simulation, step: Step): Promise<void> {
       return await healAfter(sim, sim.breakDns(step.fault), step.forMs);
     case 'slowCpu':
       return await healAfter(sim, sim.slowCpu(first, { turn: step.turnMs }), step.forMs);
+    case 'overload': {
+      const fault = sim.overload([first, ...others].slice(0, step.size), { turn: step.turnMs });
+      return await healAfter(sim, fault, step.forMs);
+    }
     case 'breakFake': {
       const name = sim.fakes[step.at % sim.fakes.length] ?? '';
       const options = step.size === 0 ? {} : { replicas: [first, ...others].slice(0, step.size) };

@@ -7,6 +7,7 @@ import type { Fleet, ReplicaRef } from './fleet.ts';
 import type { DnsFault } from './name-service.ts';
 import type { Rule } from './network.ts';
 import { checkOptions, type Duration, milliseconds, oneOf } from './options.ts';
+import type { Slowdown } from './replica.ts';
 import type { World } from './world.ts';
 
 /** One replica or several. */
@@ -34,6 +35,11 @@ export interface FakeFaultOptions {
   readonly delay?: Duration;
 }
 
+const SLOWDOWNS = {
+  slowCpu: { title: 'slow CPU on', defaultMs: 20, leastMs: 0.001 },
+  overload: { title: 'overload', defaultMs: 1000, leastMs: 1 },
+};
+
 /** The faults of networks, CPUs, clocks, DNS and fakes. `Simulation` describes each. */
 export class LastingFaults {
   readonly #world: World;
@@ -60,12 +66,17 @@ export class LastingFaults {
     return fault;
   }
 
-  slowCpu(replicas: Replicas, options: { readonly turn?: Duration }): LastingFault {
-    checkOptions('slowCpu', options, { turn: 0 });
-    const turnMs = milliseconds('turn', options.turn ?? '20ms', 0.001);
-    const names = this.#names('slowCpu', replicas);
-    const undos = names.map((name) => this.#fleet.find(name).slowDown(turnMs));
-    const label = `slow CPU on ${names.join(', ')} (${turnMs}ms a turn)`;
+  slowDown(
+    type: Slowdown['type'],
+    replicas: Replicas,
+    options: { readonly turn?: Duration },
+  ): LastingFault {
+    checkOptions(type, options, { turn: 0 });
+    const { title, defaultMs, leastMs } = SLOWDOWNS[type];
+    const turnMs = milliseconds('turn', options.turn ?? defaultMs, leastMs);
+    const names = this.#names(type, replicas);
+    const undos = names.map((name) => this.#fleet.find(name).slowDown({ type, turnMs }));
+    const label = `${title} ${names.join(', ')} (${turnMs}ms a turn)`;
     return this.#begin({ label, replicas: names, reach: this.#stillRunning }, () => {
       for (const undo of undos) undo();
     });

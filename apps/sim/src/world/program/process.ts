@@ -3,6 +3,7 @@ import { EventEmitter } from 'node:events';
 import { constants } from 'node:os';
 import type { Random, Timer } from '@ml/runtime';
 import { Activity, type Moment } from './activity.ts';
+import { LongTurns } from './long-turns.ts';
 import { Patches } from './node-patches.ts';
 import { ENDED, type Owner, type Scheduler } from './node-scheduler.ts';
 
@@ -49,6 +50,7 @@ export class SimProcess implements Owner {
   readonly startedAt: number;
   readonly unixMs: () => number;
   readonly activity: Activity;
+  readonly longTurns: LongTurns;
   readonly patches: Patches = new Patches();
   /** How many of its next events are followed by a search for patches. */
   watchedEvents: number = STARTING_EVENTS;
@@ -97,10 +99,12 @@ export class SimProcess implements Owner {
     this.#print = options.print;
     this.random = options.scheduler.random.fork(`process ${options.pid}`);
     this.startedAt = options.scheduler.now;
+    this.longTurns = new LongTurns(this.scheduler, this.random, () => this.block());
   }
 
+  /** An overloaded process makes progress, so it does not count as blocked. */
   get blocked(): boolean {
-    return this.#blocks > 0;
+    return this.#blocks > (this.longTurns.isBlocking ? 1 : 0);
   }
 
   /** Virtual time as the program sees it. It stands still within an event, unless the program waits for it in a loop. */
@@ -285,6 +289,7 @@ export class SimProcess implements Owner {
     this.#held.timers.length = 0;
     this.#held.io.length = 0;
     this.#backlog.length = 0;
+    this.longTurns.setLength(0);
     for (const listener of [...this.#onEnd]) listener(ending);
     this.#onEnd.clear();
     this.release();

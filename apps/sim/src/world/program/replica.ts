@@ -21,7 +21,7 @@ export interface Replica {
   readonly address: string;
   /** `stopping` lasts from SIGTERM until the process ends. */
   readonly state: 'running' | 'stopping' | 'down';
-  /** Whether its event loop is blocked. */
+  /** Whether its event loop is blocked. An overloaded one is not. */
   readonly blocked: boolean;
   /** `cluster.self.id`. Undefined while it is down, and until `joinCluster()` has resolved. */
   readonly memberId: string | undefined;
@@ -39,6 +39,12 @@ export interface Release {
   readonly program: Program;
   readonly env: Env;
   readonly args: readonly string[];
+}
+
+/** `slowCpu`: each callback takes `turnMs`. `overload`: each turn of the event loop does, with all its callbacks. */
+export interface Slowdown {
+  readonly type: 'slowCpu' | 'overload';
+  readonly turnMs: number;
 }
 
 /** One process of a replica. */
@@ -67,8 +73,8 @@ export class SupervisedReplica implements Replica {
   release: Release;
   /** How far its wall clock is ahead. */
   skewMs = 0;
-  /** The CPU time of a turn of the event loop, for each fault that slows its machine. */
-  readonly #slowdowns = new Set<{ readonly turnMs: number }>();
+  /** The latest of each type applies. */
+  readonly #slowdowns = new Set<Slowdown>();
   readonly #world: World;
   readonly #index: number;
   readonly #machine: Machine;
@@ -238,8 +244,7 @@ export class SupervisedReplica implements Replica {
   }
 
   /** Slows its machine until the result is called. */
-  slowDown(turnMs: number): () => void {
-    const slowdown = { turnMs };
+  slowDown(slowdown: Slowdown): () => void {
     this.#slowdowns.add(slowdown);
     this.#applySlowdowns();
     return () => {
@@ -249,7 +254,10 @@ export class SupervisedReplica implements Replica {
   }
 
   #applySlowdowns(): void {
-    if (this.#run !== undefined) this.#run.owner.turnMs = [...this.#slowdowns].at(-1)?.turnMs ?? 0;
+    if (this.#run === undefined) return;
+    const turnsMs = new Map([...this.#slowdowns].map(({ type, turnMs }) => [type, turnMs]));
+    this.#run.owner.turnMs = turnsMs.get('slowCpu') ?? 0;
+    this.#run.owner.longTurns.setLength(turnsMs.get('overload') ?? 0);
   }
 
   /** Takes the machine away. A process that still runs vanishes without closing its connections. */

@@ -308,7 +308,12 @@ export class Simulation {
 
   /** Makes each timer and I/O callback on these machines take `turn` of CPU time, by default `20ms`. */
   slowCpu(replicas: Replicas, options: { readonly turn?: Duration } = {}): LastingFault {
-    return this.#faults.slowCpu(replicas, options);
+    return this.#faults.slowDown('slowCpu', replicas, options);
+  }
+
+  /** Makes each turn of the event loop take about `turn`, by default `1s`, as in a traffic spike. Timers and I/O run in between. */
+  overload(replicas: Replicas, options: { readonly turn?: Duration } = {}): LastingFault {
+    return this.#faults.slowDown('overload', replicas, options);
   }
 
   /** Separates some replicas from all others, including those that start later. */

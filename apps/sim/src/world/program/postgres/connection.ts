@@ -63,11 +63,12 @@ export class Connection implements Client {
   }
 
   isImpaired(): boolean {
-    const { blocked, turnMs, ending } = this.#process;
+    const { blocked, turnMs, longTurns, ending } = this.#process;
     const isHeld = this.#outbox.length > 0 && this.#session?.isParked !== true;
     return (
       blocked ||
       turnMs > 0 ||
+      longTurns.isBlocking ||
       ending !== undefined ||
       isHeld ||
       this.#context.fake.isBrokenFor(this.name)
