@@ -1,5 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { Pool } from 'undici';
 import { freePort } from '../../interop/harness/ports.ts';
 import { workerFile } from '../lib/compile.ts';
@@ -7,12 +8,15 @@ import type { ReplicaOptions, ReplicaRequest, Side } from './workers/service.ts'
 
 /** A client gets a new key for the rate limit after this many hits, a fifth of the limit. */
 const HITS_PER_KEY = 20;
+export const WORKER = 'service/workers/service';
 
 export interface Deployment {
   readonly replicas: number;
   readonly redis: string;
   /** Whether all traffic to Redis and between members takes 1 ms longer each way. */
   readonly isDelayed: boolean;
+  /** The replica, compiled against a release. Default: against the working tree. */
+  readonly program?: string;
 }
 
 interface User {
@@ -33,7 +37,8 @@ export class Service implements Disposable {
   #proxy: ChildProcess | undefined;
   #turn = 0;
 
-  static async start(side: Side, { replicas, redis, isDelayed }: Deployment): Promise<Service> {
+  static async start(side: Side, deployment: Deployment): Promise<Service> {
+    const { replicas, redis, isDelayed, program = workerFile(WORKER) } = deployment;
     services += 1;
     const service = new Service();
     if (isDelayed) service.#proxy = fork(workerFile('service/workers/delay'), { execArgv: [] });
@@ -42,7 +47,7 @@ export class Service implements Disposable {
     while (join.length < replicas) {
       const port = await freePort();
       const advertise = await service.#addressOf(port);
-      await service.#add({ side, redis: redisAddress, port, advertise, join });
+      await service.#add(program, { side, redis: redisAddress, port, advertise, join });
       join.push(advertise);
     }
     return service;
@@ -50,6 +55,12 @@ export class Service implements Disposable {
 
   get replicas(): number {
     return this.#replicas.length;
+  }
+
+  /** The CPU time that the replicas have used, in clock ticks of Linux. */
+  get cpuTicks(): number {
+    const userAndSystem = ({ pid }: ChildProcess) => readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ').slice(13, 15);
+    return this.#replicas.flatMap(userAndSystem).reduce((sum, ticks) => sum + Number(ticks), 0);
   }
 
   /** Sends a request to the next of the first `serving` replicas. @throws {RangeError} for a denial or a stale session */
@@ -83,10 +94,10 @@ export class Service implements Disposable {
     for (const child of [...this.#replicas, this.#proxy]) child?.kill('SIGKILL');
   }
 
-  async #add(options: ReplicaOptions): Promise<void> {
+  async #add(program: string, options: ReplicaOptions): Promise<void> {
     const settings = { env: { NODE_ENV: 'production' }, execArgv: ['--expose-gc'] };
     const replica = fork(
-      workerFile('service/workers/service'),
+      program,
       [JSON.stringify(options)],
       settings,
     );

@@ -1,0 +1,51 @@
+/** Whole requests beside the last release: `npx tsx bench/service/release.ts`. Needs Linux and a build. */
+import { fileURLToPath } from 'node:url';
+import { programOnRelease } from '../../interop/harness/releases.ts';
+import { compileWorkers, workerFile } from '../lib/compile.ts';
+import { type Figure, writeFigures } from '../lib/report.ts';
+import { alternate, ROUNDS } from '../state/fleet.ts';
+import { BUSY_USERS, closedLoop, logIn } from './loads.ts';
+import { Service, WORKER } from './service.ts';
+
+const RELEASE = { commit: '4f25daee', version: '0.2.0' } as const;
+const ROUND_MS = 700;
+const WARM_UP_MS = 3000;
+/** The warm-up ends when a round saves less than this share of the CPU time of a request, twice in a row. */
+const LEVEL_SHARE = 0.03;
+const WRITE_RATIO = 1.2;
+
+async function warmUp(service: Service): Promise<void> {
+  await logIn(service, BUSY_USERS);
+  await closedLoop(service, { path: '/read', clients: 32, users: BUSY_USERS })(WARM_UP_MS);
+  const round = closedLoop(service, { path: '/write', clients: 32, users: BUSY_USERS });
+  for (let least = Number.POSITIVE_INFINITY, level = 0; level < 2; ) {
+    const before = service.cpuTicks;
+    const rate = await round(WARM_UP_MS);
+    const cost = (service.cpuTicks - before) / rate;
+    level = cost > least * (1 - LEVEL_SHARE) ? level + 1 : 0;
+    least = Math.min(least, cost);
+  }
+}
+
+compileWorkers();
+const folder = fileURLToPath(new URL('../.build', import.meta.url));
+const program = await programOnRelease(RELEASE.commit, workerFile(WORKER), folder);
+const deployment = { replicas: 3, redis: '', isDelayed: false };
+const services = [await Service.start('default', deployment), await Service.start('default', { program, ...deployment })];
+for (const service of services) await warmUp(service);
+const figures: Figure[] = [];
+for (const path of ['/write', '/read'] as const) {
+  for (const clients of [32, 1]) {
+    const rounds = services.map((each) => closedLoop(each, { path, clients, users: BUSY_USERS }));
+    const [now = 0, before = 0] = await alternate(rounds.map((round) => () => round(ROUND_MS)));
+    const atLeast = path === '/write' ? WRITE_RATIO : 1;
+    figures.push({ what: `\`${path}\`, ${clients} in flight`, unit: '×', value: now / before, atLeast });
+  }
+}
+const notes = [
+  `The [service](service.md) on three replicas, warmed until the CPU time of a request is level. "×" is the rate divided by that of ${RELEASE.version},`,
+  `from the medians of ${ROUNDS} alternating rounds of ${ROUND_MS} ms.`,
+];
+const title = `Whole requests beside ${RELEASE.version}`;
+writeFigures('service-release', { title, command: 'npx tsx bench/service/release.ts', notes }, figures);
+process.exit();
