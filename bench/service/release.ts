@@ -31,7 +31,10 @@ compileWorkers();
 const folder = fileURLToPath(new URL('../.build', import.meta.url));
 const program = await programOnRelease(RELEASE.commit, workerFile(WORKER), folder);
 const deployment = { replicas: 3, redis: '', isDelayed: false };
-const services = [await Service.start('default', deployment), await Service.start('default', { program, ...deployment })];
+const services = [
+  await Service.start('default', deployment),
+  await Service.start('default', { program, ...deployment }),
+];
 for (const service of services) await warmUp(service);
 const figures: Figure[] = [];
 for (const path of ['/write', '/read'] as const) {
@@ -39,7 +42,12 @@ for (const path of ['/write', '/read'] as const) {
     const rounds = services.map((each) => closedLoop(each, { path, clients, users: BUSY_USERS }));
     const [now = 0, before = 0] = await alternate(rounds.map((round) => () => round(ROUND_MS)));
     const atLeast = path === '/write' ? WRITE_RATIO : 1;
-    figures.push({ what: `\`${path}\`, ${clients} in flight`, unit: '×', value: now / before, atLeast });
+    figures.push({
+      what: `\`${path}\`, ${clients} in flight`,
+      unit: '×',
+      value: now / before,
+      atLeast,
+    });
   }
 }
 const notes = [
@@ -47,5 +55,9 @@ const notes = [
   `from the medians of ${ROUNDS} alternating rounds of ${ROUND_MS} ms.`,
 ];
 const title = `Whole requests beside ${RELEASE.version}`;
-writeFigures('service-release', { title, command: 'npx tsx bench/service/release.ts', notes }, figures);
+writeFigures(
+  'service-release',
+  { title, command: 'npx tsx bench/service/release.ts', notes },
+  figures,
+);
 process.exit();

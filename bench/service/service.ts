@@ -59,7 +59,8 @@ export class Service implements Disposable {
 
   /** The CPU time that the replicas have used, in clock ticks of Linux. */
   get cpuTicks(): number {
-    const userAndSystem = ({ pid }: ChildProcess) => readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ').slice(13, 15);
+    const userAndSystem = ({ pid }: ChildProcess) =>
+      readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ').slice(13, 15);
     return this.#replicas.flatMap(userAndSystem).reduce((sum, ticks) => sum + Number(ticks), 0);
   }
 
@@ -96,11 +97,7 @@ export class Service implements Disposable {
 
   async #add(program: string, options: ReplicaOptions): Promise<void> {
     const settings = { env: { NODE_ENV: 'production' }, execArgv: ['--expose-gc'] };
-    const replica = fork(
-      program,
-      [JSON.stringify(options)],
-      settings,
-    );
+    const replica = fork(program, [JSON.stringify(options)], settings);
     const [port] = await once(replica, 'message');
     this.#replicas.push(replica);
     this.#pools.push(new Pool(`http://127.0.0.1:${port}`));

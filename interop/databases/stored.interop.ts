@@ -243,7 +243,7 @@ describe('SQLite', () => {
     expect(await storedKeys(using(join(cwd, 'backup.db')), 'pages 19')).toHaveLength(31);
   });
 
-  test('a full replica loads its database with the same heap, and fails cleanly with less', async () => {
+  test('a full replica loads its maps with the same heap, and fails cleanly with less', async () => {
     const options = using(join(scratchFolder(), 'cluster.db'));
     const full = await readyReplica(options, [], heap(64));
     const count = await full.call('logInUntilFull');
@@ -251,7 +251,8 @@ describe('SQLite', () => {
     await full.stop();
     await expect(readyReplica(options, [], heap(48))).rejects.toThrow(/PersistError.*heap/);
     const restarted = await readyReplica(options, [], heap(64));
-    expect(await restarted.call('countSessions')).toBe(count);
+    const moved = await replace(restarted, using(join(scratchFolder(), 'cluster.db')), heap(64));
+    expect(await moved.call('countSessions')).toBe(count);
   });
 
   test('a stale volume undoes no delete, whether it joins or starts first after a long downtime', async () => {

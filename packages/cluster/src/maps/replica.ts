@@ -90,6 +90,7 @@ export class MapReplica {
       onDropped: () => this.#onTombstoneDropped(),
     });
     memory.add(() => this.#table.heapBytes, false);
+    if (persist !== undefined) memory.noteDatabase();
     this.#chronicle = new Chronicle(kv.runtime.clock, this.#clock, this.#table);
     this.#replicator = new Replicator({
       table: this.#table,

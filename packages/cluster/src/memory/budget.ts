@@ -28,6 +28,11 @@ const FULL_FOR_REPLICATION = 0.89;
  */
 const GROWTH_AFTER_LOADING = 0.01;
 const FULL_AFTER_LOADING = 0.78;
+/**
+ * The limit of all writes to stored maps. Comparing them with a database, or filling one, takes sets of all entries: with small
+ * items 5 % of the heap, which has to stay below 80 %.
+ */
+const FULL_WITH_DATABASE = 0.73;
 /** Caches and counters may fill this share of the sure budget, however large the rest is. */
 const MIN_EVICTABLE_SHARE = 0.05;
 /** The heap is measured from this share of the sure budget on. The first few samples may all be full of garbage. */
@@ -72,6 +77,7 @@ export class MemoryBudget {
   readonly #ceiling: Headroom | undefined;
   readonly #heap: Heap | undefined;
   readonly #heapLimitBytes: number;
+  #loadableShare: number = FULL_AFTER_LOADING;
   /** {@link keptBytes} when this member had loaded the cluster's data. */
   #loadedBytes: number | undefined;
 
@@ -111,6 +117,11 @@ export class MemoryBudget {
     (isEvictable ? this.#evictable : this.#kept).push(bytes);
   }
 
+  /** Says that the maps are stored in a database. */
+  noteDatabase(): void {
+    this.#loadableShare = FULL_WITH_DATABASE;
+  }
+
   /** Says that the cluster's data has been loaded. Only the first call counts. */
   noteLoaded(): void {
     this.#loadedBytes ??= this.keptBytes;
@@ -138,7 +149,7 @@ export class MemoryBudget {
 
   /** Whether the heap is so full that V8 spends most of a bulk load collecting garbage. An estimate would tell that too late. */
   get isTight(): boolean {
-    return (this.#heap?.used().oldBytes ?? 0) > FULL_FOR_WRITES * this.#heapLimitBytes;
+    return (this.#heap?.used().oldBytes ?? 0) > FULL_AFTER_LOADING * this.#heapLimitBytes;
   }
 
   /** Whether an evictable store of this size has to evict. Small ones are spared, so that one cannot starve another. */
@@ -155,7 +166,7 @@ export class MemoryBudget {
     const usual = this.#limit(KEPT_SHARE, FULL_FOR_WRITES, growthBytes);
     if (this.#headroom === undefined) return usual;
     // With a fuller heap, a replica could not load its maps again.
-    const ceiling = this.#ceilingAt(FULL_AFTER_LOADING, SMALL_FOR_WRITES);
+    const ceiling = this.#ceilingAt(this.#loadableShare, SMALL_FOR_WRITES);
     const granted = (this.#loadedBytes ?? 0) + GROWTH_AFTER_LOADING * this.#heapLimitBytes;
     if (granted <= usual) return Math.min(ceiling, usual);
     return Math.min(ceiling, granted, this.#limit(KEPT_SHARE, FULL_AFTER_LOADING, growthBytes));

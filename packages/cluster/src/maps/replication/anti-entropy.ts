@@ -15,6 +15,8 @@ const MAX_HASHES = 4096;
 /** Requests in flight. The peer encodes one batch while this member merges another; between busy members, round trips are what costs. */
 const WINDOW = 2;
 const BUSY_WINDOW = 32;
+/** What those requests and their answers can take of the heap. */
+const BUSY_WINDOW_BYTES = 64 * 1024 * 1024;
 
 /** A leaf that differs. `from`: its items with a lower hash have arrived already. */
 interface Gap {
@@ -74,7 +76,10 @@ export class AntiEntropy {
         : this.#runtime.timers.after(patienceMs, () => turn.resolve());
     const pull = turn.promise.then(async () => {
       const gaps = await this.#gaps(link);
-      const length = this.#links.isBusy(link) ? BUSY_WINDOW : WINDOW;
+      const length =
+        this.#links.isBusy(link) && this.#context.memory.hasRoomToReplicate(BUSY_WINDOW_BYTES)
+          ? BUSY_WINDOW
+          : WINDOW;
       await Promise.all(Array.from({ length }, () => this.#fill(link, gaps)));
     });
     this.#lastPull = pull.catch((_rethrown) => {});
