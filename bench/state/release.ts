@@ -17,6 +17,7 @@ const LONE_LOCK = 'a lock and its release';
 const LONE_LOCK_RATIO = 1.5;
 
 const ROWS: Readonly<Record<string, StateRequest>> = {
+  '`set` with `waitForReplicas`': { run: 'setReplicated', size: SMALL, count: 1000 },
   "a rate limit's `increment`": { run: 'increment', size: SMALL, count: 3000 },
   'the same, 64 in flight': { run: 'increment', size: SMALL, count: 30_000, inFlight: 64 },
   "a sharded map's `get`": { run: 'shardedGet', size: SMALL, count: 3000 },
@@ -48,7 +49,7 @@ async function ratio(what: string, sides: readonly (() => Promise<number>)[]): P
   return { what: `${what}: rate ÷ 0.1.0's`, unit: '×', value: before / now, atLeast };
 }
 
-/** Sharded maps and locks beside the last release. Each member takes a turn, since a leader's locks are faster. */
+/** Maps, sharded maps and locks beside the last release. Each member takes a turn, since a leader's locks are faster. */
 export async function release(redis: string): Promise<Figure[]> {
   const program = await releasedProgram();
   using ours = await Fleet.start(redis);
