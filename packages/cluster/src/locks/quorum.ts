@@ -13,11 +13,11 @@ import {
 } from './protocol.ts';
 import type { LocksOptions } from './types.ts';
 
-/**
- * A renewal takes several turns, so the default lease grows while they are long. A new group is founded after this time at the
- * earliest, and knows only the configured lease.
- */
-const BUSY_LEASE_MS = 30_000;
+/** A renewal takes several turns, so the default lease grows by so many. It does so in steps, since each is written to all tickets. */
+const LEASE_TURNS = 7;
+const LEASE_STEP_MS = 5000;
+/** A new group is founded after this time at the earliest, and knows only the configured lease. */
+const MAX_LEASE_MS = 30_000;
 
 const ADVICE: Readonly<Record<Shortfall['type'], string>> = {
   starting: 'the processes are still finding each other, which takes 2 s, or 15 s for a single one',
@@ -99,12 +99,15 @@ export class LockQuorum implements LockArbiter {
   }
 
   #followLoad({ loop, majorityClock }: Load, leaseMs: number): void {
-    let wasBusy = false;
+    let currentMs = leaseMs;
     loop.watch((now) => {
-      const isBusy = loop.peakLagMs(now) >= BUSY_LAG_MS || majorityClock.isSlowed;
-      if (isBusy !== wasBusy)
-        this.#driver.run(() => this.#core.setLease(isBusy ? BUSY_LEASE_MS : leaseMs));
-      wasBusy = isBusy;
+      const lagMs = Math.max(loop.peakLagMs(now), majorityClock.peerLagMs);
+      const extraMs = Math.round((LEASE_TURNS * lagMs) / LEASE_STEP_MS) * LEASE_STEP_MS;
+      // Shortening a lease voids the renewals on their way, so that waits for the end of the load.
+      const leastMs = lagMs < BUSY_LAG_MS ? leaseMs : currentMs;
+      const wantedMs = Math.max(leastMs, Math.min(MAX_LEASE_MS, leaseMs + extraMs));
+      if (wantedMs !== currentMs) this.#driver.run(() => this.#core.setLease(wantedMs));
+      currentMs = wantedMs;
     });
   }
 }

@@ -16,6 +16,7 @@ export class ProgressClock {
   readonly #loop: EventLoop;
   /** The share of the running time that counts. */
   #rate = 1;
+  #peerLagMs = 0;
   /** The running time and this clock's time when the rate last changed. */
   #origin = { runningMs: 0, ms: 0 };
 
@@ -28,9 +29,9 @@ export class ProgressClock {
     };
   }
 
-  /** Whether peers slow it down. */
-  get isSlowed(): boolean {
-    return this.#rate < 1;
+  /** The lag of the peer that it follows. */
+  get peerLagMs(): number {
+    return this.#peerLagMs;
   }
 
   now(monotonicMs: number = this.#runtime.clock.now()): number {
@@ -44,6 +45,7 @@ export class ProgressClock {
   }
 
   setPeerLag(now: number, lagMs: number): void {
+    this.#peerLagMs = lagMs;
     // The running time leaves out this member's own lag already.
     const rate = Math.min(1, Math.max(MAX_TURN_MS, this.#loop.sustainedLagMs) / lagMs);
     if (rate === this.#rate) return;

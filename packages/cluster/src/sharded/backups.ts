@@ -51,6 +51,8 @@ export class Backups {
   readonly #orphans = new Set<string>();
   #isFlushQueued: boolean = false;
   #timer: Timer | undefined;
+  /** While the turns are long: resolves when the increments of this one have been sent. */
+  #sent: Promise<boolean> | undefined;
 
   constructor(parts: ShardParts) {
     this.#parts = parts;
@@ -78,10 +80,22 @@ export class Backups {
     this.#orphans.clear();
   }
 
-  /** Sends the entry within 50 ms. */
+  /** Sends the entry within 50 ms, or at the end of a longer turn. */
   pushSoon(id: string): void {
     this.#unsentChange(id);
-    this.#timer ??= this.#parts.context.runtime.timers.after(DELAY_MS, () => this.#flush());
+    const { runtime, members, messages } = this.#parts.context;
+    if (members.load.loop.sustainedLagMs < DELAY_MS) {
+      this.#timer ??= runtime.timers.after(DELAY_MS, () => this.#flush());
+      return;
+    }
+    // The answers wait for this, or a crash would lose the hits of several long turns.
+    this.#sent ??= new Promise((resolve) => {
+      messages.turnEnd.add(() => {
+        this.#sent = undefined;
+        this.#flush();
+        resolve(true);
+      });
+    });
   }
 
   /** Sends the entry at once. While other batches are in flight, it waits for the other writes of this event-loop turn. */
@@ -99,7 +113,9 @@ export class Backups {
    */
   confirmation(id: string): Promise<boolean> | undefined {
     const change = this.#writes.size > 0 ? this.#writes.get(id) : undefined;
-    return change && new Promise((resolve) => change.waiters.push(resolve));
+    if (change === undefined)
+      return this.#sent !== undefined && this.#unsent.has(id) ? this.#sent : undefined;
+    return new Promise((resolve) => change.waiters.push(resolve));
   }
 
   /** Another member has served these keys too, so no write that is under way may be confirmed. */

@@ -58,6 +58,36 @@ test("node-cron's run is decided among busy members, although that takes over 4 
   expect((await fleet.runtime.settle(Promise.all(calls))).sort()).toEqual([false, false, true]);
 });
 
+describe('when one of three busy members crashes', () => {
+  async function overloaded(open) {
+    const fleet = new Fleet({ once: () => undefined });
+    const all = await fleet.start(3);
+    const opened = all.map(({ cluster }) => open(cluster));
+    await fleet.wait(6);
+    for (const each of all) each.overload(1000);
+    await fleet.wait(6);
+    return { fleet, all, opened };
+  }
+
+  test('the hits that it has answered a moment ago still count', async () => {
+    const { fleet, all, opened } = await overloaded((cluster) => cluster.shardedMap('hits'));
+    const key = KEYS.find((each) => all[0].cluster.isMine(each));
+    await fleet.runtime.settle(all[0].sleep(0).then(() => opened[0].increment(key)));
+    await fleet.wait(0.1);
+    all[0].lose();
+    expect(await fleet.runtime.settle(opened[1].get(key))).toBe(1);
+  });
+
+  test.each([0, 1, 2])('its lock is free after a lease of real time: member %i', async (at) => {
+    const { fleet, all, opened } = await overloaded((cluster) => cluster.locks());
+    await fleet.runtime.settle(opened[at].acquire('stock'));
+    all[at].kill();
+    const granted = vi.fn();
+    void opened[(at + 1) % 3].acquire('stock').then(granted);
+    expect(await timeUntil(fleet, () => granted.mock.calls.length > 0)).toBeLessThan(40_000);
+  });
+});
+
 describe('the failure detector', () => {
   test('removes a blocked member after busyTimeoutMs', async () => {
     const world = new World();

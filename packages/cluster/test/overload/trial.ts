@@ -147,9 +147,9 @@ export class SpikeTrial {
     const wave = () => Promise.all(Array.from({ length: LIMIT - 4 }, hit));
     const hits = [...(await wave()), ...(await wave())];
     const allowed = hits.filter(({ totalHits }) => totalHits <= LIMIT).length;
-    // A crash takes along the hits that have not reached a backup.
-    const isExact = this.#spike.meanwhile === undefined || this.#spike.meanwhile === 'deploy';
-    this.#check(allowed === LIMIT || !isExact, `limit ${id} has allowed ${allowed} hits`);
+    // A crash takes along hits from escrow, and those of the last 50 ms. One whose answer it cuts off can count twice.
+    const hasCrash = this.#spike.meanwhile === 'kill' || this.#spike.meanwhile === 'lose';
+    this.#check(allowed === LIMIT || hasCrash, `limit ${id} has allowed ${allowed} hits`);
   }
 
   /** The holder ignores its signal. */

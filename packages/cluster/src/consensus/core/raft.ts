@@ -9,10 +9,12 @@ import type { PeerTable } from './peer-table.ts';
 const ELECTION_TIMEOUT_MS = 1200;
 /** How long a learner waits for the leader: twice the interval of a quiescent member's heartbeats. */
 const LEARNER_TIMEOUT_MS = 4000;
-/** After its timeout a voter waits a random time up to this before each campaign, so that voters rarely campaign together. */
+/** After its timeout a voter waits a random time up to this before its first campaign, so that voters rarely campaign together. */
 const CAMPAIGN_SPREAD_MS = 300;
 /** How long a campaign gets for its votes. Another one before that would raise the term and void them. */
 const CAMPAIGN_MS = 300;
+/** The same among busy voters. Their round trip takes up to four turns, of which each counts as 200 ms. */
+const BUSY_CAMPAIGN_MS = 1200;
 /** A request to join can carry a whole snapshot, so it is not repeated for each heartbeat. */
 const JOIN_INTERVAL_MS = 1000;
 
@@ -240,6 +242,13 @@ export class Raft {
     return this.#isLearner ? LEARNER_TIMEOUT_MS : ELECTION_TIMEOUT_MS;
   }
 
+  get #campaignMs(): number {
+    const { isBusy } = this.#context.options;
+    const { peers } = this.#peers;
+    const busy = peers.filter(({ id }) => isBusy?.(id)).length;
+    return 2 * busy > peers.length ? BUSY_CAMPAIGN_MS : CAMPAIGN_MS;
+  }
+
   #enter(group: string): void {
     // The vote is forgotten below. As the same server, this process could return to its old group and vote twice in a term.
     this.#incarnation += 1;
@@ -256,7 +265,7 @@ export class Raft {
     this.#votedFor = undefined;
     this.#loseLeader();
     // Whoever began the term is campaigning or leading. A campaign of our own would void its votes before they arrive.
-    this.#campaignAt += CAMPAIGN_MS;
+    this.#campaignAt += this.#campaignMs;
   }
 
   #loseLeader(): void {
@@ -363,7 +372,7 @@ export class Raft {
       this.#votedFor = options.id;
     }
     this.#campaign = { isPreVote, votes: new Map() };
-    this.#campaignAt = time.now + CAMPAIGN_MS + options.random.float() * CAMPAIGN_SPREAD_MS;
+    this.#campaignAt = time.now + this.#campaignMs * (1 + options.random.float());
     const voters = document.configuration.members.filter(
       ({ id, voter }) => voter && id !== options.id,
     );

@@ -1,4 +1,5 @@
 import type { Consensus } from '../../consensus/core/consensus.ts';
+import type { Time } from '../../consensus/core/context.ts';
 import type { Proposal, Proposer, Round } from '../../consensus/core/document.ts';
 import type { Epoch, LockTable, LockUpdate, Renewal, Ticket } from './lock-table.ts';
 import type { Intent, Refusal, Reply, Request } from './messages.ts';
@@ -11,7 +12,7 @@ const MAX_BATCH = 2000;
 const MAX_THRIFTY_BATCH = 16;
 
 interface GrantsOptions {
-  readonly consensus: Pick<Consensus, 'group' | 'time' | 'peers'>;
+  readonly consensus: Pick<Consensus, 'group' | 'time' | 'peers' | 'options'>;
   readonly table: LockTable;
   readonly leaseMs: number;
   readonly reply: (to: string, reply: Reply) => void;
@@ -23,10 +24,10 @@ interface GrantsOptions {
 export class LockGrants implements Proposer {
   readonly #options: GrantsOptions;
   readonly #table: LockTable;
-  readonly #since: number;
+  readonly #since: Time;
   readonly #inbox: { readonly from: string; readonly request: Request }[] = [];
   /** When each member last sent a request. A new leader starts every lease again. */
-  readonly #renewedAt = new Map<string, number>();
+  readonly #renewedAt = new Map<string, Time>();
   /** The members that have declared their locks to this recovering group. */
   readonly #declared = new Set<string>();
   /** Locks that may have a waiter and no holder. */
@@ -36,7 +37,7 @@ export class LockGrants implements Proposer {
   constructor(options: GrantsOptions) {
     this.#options = options;
     this.#table = options.table;
-    this.#since = options.consensus.time.now;
+    this.#since = { ...options.consensus.time };
     this.#vacant = new Set(options.table.names);
   }
 
@@ -89,7 +90,7 @@ export class LockGrants implements Proposer {
   }
 
   #take(from: string, { sequence, intents, leaseMs, declaredIn }: Request, round: Round): void {
-    this.#renewedAt.set(from, this.#options.consensus.time.now);
+    this.#renewedAt.set(from, { ...this.#options.consensus.time });
     if (this.#table.leaseOf(from) !== leaseMs) {
       // A later leader takes the length of the lease from the tickets.
       for (const ticket of this.#table.byMember.get(from)?.values() ?? [])
@@ -135,10 +136,13 @@ export class LockGrants implements Proposer {
 
   /** Drops the tickets of members that are dead, or whose lease has ended. */
   #expire(): void {
-    const { time, peers } = this.#options.consensus;
+    const { time, peers, options } = this.#options.consensus;
     for (const [member, tickets] of this.#table.byMember) {
       const leaseMs = this.#table.leaseOf(member);
-      const silentMs = time.now - (this.#renewedAt.get(member) ?? this.#since);
+      // A busy member's renewal may be on its way, so it gets the slower clock. One that gossip has removed sends none.
+      const isLive = member === options.id || peers.peers.some(({ id }) => id === member);
+      const clock = isLive ? 'now' : 'monotonicMs';
+      const silentMs = time[clock] - (this.#renewedAt.get(member) ?? this.#since)[clock];
       if (silentMs <= leaseMs + LEASE_MARGIN_MS && !peers.isDead(member)) continue;
       for (const ticket of tickets.values()) this.#drop(ticket);
     }
@@ -152,7 +156,7 @@ export class LockGrants implements Proposer {
     const { consensus, leaseMs } = this.#options;
     const { members, outsiders } = configuration;
     if (!mayGrant) return false;
-    if (consensus.time.now - this.#since > leaseMs + LEASE_MARGIN_MS) return true;
+    if (consensus.time.now - this.#since.now > leaseMs + LEASE_MARGIN_MS) return true;
     const haveDeclared = members.every(({ id }) => this.#declared.has(id));
     return haveDeclared && consensus.peers.outsiders(outsiders, members).length === 0;
   }

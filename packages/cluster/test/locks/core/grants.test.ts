@@ -10,8 +10,9 @@ function leader(group = 'g') {
   const time = { now: 0 };
   const refusals: string[] = [];
   table.setEpoch({ group, isRecovering: false });
+  const peers = { peers: [{ id: 'a' }, { id: 'b' }], isDead: () => false, outsiders: () => [] };
   const grants = new LockGrants({
-    consensus: { group: 'g', time, peers: { isDead: () => false, outsiders: () => [] } },
+    consensus: { group: 'g', time, peers, options: { id: 'c' } },
     table,
     leaseMs: LEASE_MS,
     reply: (to, reply) => refusals.push(...reply.refusals.map(({ reason }) => `${to} ${reason}`)),
