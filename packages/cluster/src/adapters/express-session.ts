@@ -6,8 +6,15 @@ import { ClusterOptionsError, MapValueError } from '../errors.ts';
 import { contextOf } from '../peers/context.ts';
 import { expressSession } from './node-session-classes.ts';
 import { copyOf, isSameCookie, MIN_DRIFT_MS, type SessionCookie } from './session-cookie.ts';
+import {
+  Generations,
+  generationOf,
+  type Regeneration,
+  type SessionView,
+} from './session-generations.ts';
 import { type SessionMap, type SessionMaps, type Soon, sessionMaps } from './session-maps.ts';
 import { Revocations } from './session-revocations.ts';
+import { type AwaitRivals, rivalsOf } from './session-rivals.ts';
 import type { DefaultSession, ExpressSessionStore, SessionMethods } from './store-types.ts';
 
 const DAY_MS = 24 * 3_600_000;
@@ -21,7 +28,7 @@ const LOG_INTERVAL_MS = 60_000;
 
 /** Options of {@link sessionStore}. */
 export interface SessionStoreOptions<Data = DefaultSession> {
-  /** The map that holds the sessions. Destroyed sessions are listed in `<name>:destroyed`. Default `express-session`. */
+  /** The map that holds the sessions. Destroyed and regenerated ones are recorded in `<name>:destroyed`. Default `express-session`. */
   readonly name?: string | undefined;
   /** How long a session whose cookie has no `maxAge` lives after its last request, in milliseconds. Default 1 day. */
   readonly ttlMs?: number | undefined;
@@ -68,6 +75,8 @@ class ClusterSessions extends expressSession.Store {
   readonly #revocations: Revocations | undefined;
   /** A tombstone would lose to a later save. These entries hide the session whatever is saved. */
   readonly #destroyed: SessionMap<true>;
+  readonly #generations: Generations;
+  readonly #awaitRivals: AwaitRivals | undefined;
   readonly #ttlMs: number;
   /** Session objects that were in the store before, with the cookie that they had there. Any other one starts a new session, even under a destroyed id. */
   readonly #stored = new WeakMap<object, SessionCookie | undefined>();
@@ -83,6 +92,16 @@ class ClusterSessions extends expressSession.Store {
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
     this.#sessions = maps.open(name);
     this.#destroyed = maps.open(destroyed);
+    // In that map, because a program that persists or wraps the store's maps by name would miss a new one.
+    this.#generations = new Generations({
+      sessions: this.#sessions,
+      lineages: maps.open(destroyed),
+      copies: maps.open(destroyed),
+      ifRoom: (record) => this.#ifRoom(record),
+    });
+    this.#awaitRivals = rivalsOf(cluster, name, (id, generation) =>
+      maps.read(() => this.#generations.hasLost(id, generation) && this.#generations.recommit(id)),
+    );
     this.#revocations =
       userOf &&
       new Revocations(
@@ -147,19 +166,20 @@ class ClusterSessions extends expressSession.Store {
     await this.#maps.read(() => revocations.revoke(user));
   }
 
-  #live(id: string): SessionData | undefined {
-    const session = this.#destroyed.has(id) ? undefined : this.#sessions.get(id);
+  #live(id: string, view: SessionView = this.#generations.viewOf(id)): SessionData | undefined {
+    const session = this.#destroyed.has(id) ? undefined : view.get(id);
     return session && this.#revocations?.admit(session) === false ? undefined : session;
   }
 
   #get(id: string): SessionData | null {
-    const session = this.#live(id);
+    const view = this.#generations.viewOf(id);
+    const session = this.#live(id, view);
     if (session === undefined) return null;
     // A touch moves the expiry of the item, but not that of the cookie in it.
     const { cookie }: { cookie?: { expires?: unknown; originalMaxAge?: unknown } } = session;
     const isFixed = cookie?.originalMaxAge === null;
     if (typeof cookie?.expires !== 'string' || isFixed) return session;
-    const endsAt = this.#runtime.clock.unixMs() + this.#sessions.leftMs(id);
+    const endsAt = this.#runtime.clock.unixMs() + view.leftMs(id);
     if (endsAt > Date.parse(cookie.expires) + MIN_DRIFT_MS && endsAt < MAX_DATE_MS)
       cookie.expires = new Date(endsAt).toISOString();
     return session;
@@ -179,58 +199,93 @@ class ClusterSessions extends expressSession.Store {
     const ttlMs = this.#ttlOf(session);
     const isUnchanged = isFastify && !isModified.call(session);
     return this.#maps.read(() => {
-      if (generation !== undefined && generationOf(this.#live(id), id) !== generation)
-        return Promise.resolve(this.#destroyed.recommit(id)).then(refuseSave);
+      const view = generation === undefined ? this.#sessions : this.#generations.viewOf(id);
+      if (generation !== undefined) {
+        const live = this.#live(id, view);
+        if (live === undefined || generationOf(live, id) !== generation) return this.#refuse(id);
+        const to = generationOf(session, id);
+        if (to !== generation) {
+          return this.#regenerate(id, {
+            from: generation,
+            to,
+            json: this.#revocations?.stamp(json, view.get(id)) ?? json,
+            ttlMs: Math.max(1, ttlMs),
+            recordTtlMs: this.#recordTtlOf(live, view.leftMs(id)),
+          });
+        }
+      }
       const isDestroyed = this.#destroyed.has(id);
       // The logout may still be on its way, and until it arrives the others would read the session from before this save.
       if (isDestroyed && wasStored) return this.#destroyed.recommit(id);
-      const old = isUnchanged || this.#revocations ? this.#sessions.get(id) : undefined;
-      if (isUnchanged && ttlMs > 0 && old) return this.#renew(id, session, old);
-      const saved = this.#write(id, this.#revocations?.stamp(json, old) ?? json, ttlMs);
-      return isDestroyed ? Promise.all([saved, this.#destroyed.delete(id)]) : saved;
+      const old = isUnchanged || this.#revocations ? view.get(id) : undefined;
+      if (isUnchanged && ttlMs > 0 && old) return this.#renew(view, id, session, old);
+      const saved = write(view, id, this.#revocations?.stamp(json, old) ?? json, ttlMs);
+      if (!isDestroyed) return saved;
+      return Promise.all([saved, this.#generations.forget(id), this.#destroyed.delete(id)]);
     });
   }
 
-  #write(id: string, json: string, ttlMs: number): Soon<unknown> {
-    return ttlMs > 0 ? this.#sessions.set(id, json, ttlMs) : this.#sessions.delete(id);
+  #regenerate(id: string, regeneration: Regeneration): Promise<unknown> {
+    const check = (): Soon<unknown> =>
+      this.#generations.hasLost(id, regeneration.to) && this.#refuse(id);
+    return this.#generations
+      .regenerate(id, regeneration)
+      .then(() => this.#awaitRivals?.(id, regeneration.to))
+      .then(() => this.#maps.read(check));
+  }
+
+  /** What ended the session may still be on its way, and until it arrives the others would accept the cookie. */
+  #refuse(id: string): Promise<never> {
+    return Promise.all([this.#destroyed.recommit(id), this.#generations.recommit(id)]).then(
+      refuseSave,
+    );
   }
 
   #touch(id: string, session: SessionData): Soon<unknown> {
     if (this.#stored.has(session) && isSameCookie(this.#stored.get(session), session.cookie))
-      return this.#extend(id, session);
+      return this.#extend(this.#sessions, id, session);
     return this.#maps.read(() => {
       const old = this.#sessions.get(id);
-      return old && this.#renew(id, session, old);
+      return old && this.#renew(this.#sessions, id, session, old);
     });
   }
 
   /** Takes only the cookie of `session`, whose data can be older than the stored one. */
-  #renew(id: string, session: SessionData, old: SessionData): Soon<unknown> {
+  #renew(view: SessionView, id: string, session: SessionData, old: SessionData): Soon<unknown> {
     const { cookie } = session;
-    if (!cookie || isSameCookie(old.cookie, cookie)) return this.#extend(id, session);
-    return this.#write(id, JSON.stringify({ ...old, cookie }), this.#ttlOf(session));
+    if (!cookie || isSameCookie(old.cookie, cookie)) return this.#extend(view, id, session);
+    return write(view, id, JSON.stringify({ ...old, cookie }), this.#ttlOf(session));
   }
 
-  #extend(id: string, session: SessionData): Soon<void> {
+  #extend(view: SessionView, id: string, session: SessionData): Soon<void> {
     const ttlMs = Math.max(1, this.#ttlOf(session));
-    const shiftMs = Math.abs(ttlMs - this.#sessions.leftMs(id));
+    const shiftMs = Math.abs(ttlMs - view.leftMs(id));
     if (shiftMs < Math.min(MAX_TOUCH_MS, ttlMs * TOUCH_SHARE)) return undefined;
-    const touch = (): Soon<void> => this.#sessions.touch(id, ttlMs);
+    const touch = (): Soon<void> => view.touch(id, ttlMs);
     return this.#maps.loading()?.then(touch) ?? touch();
   }
 
   #destroy(id: string): Soon<unknown> {
-    const session = this.#sessions.get(id);
-    const deleted = this.#sessions.delete(id);
+    const view = this.#generations.viewOf(id);
+    const session = view.get(id);
+    const leftMs = view.leftMs(id);
+    const deleted = view.delete(id);
     // A login regenerates a session that was never saved, which needs no record.
     if (session === undefined) return Promise.all([deleted, this.#destroyed.recommit(id)]);
-    const ttlMs = Math.min(MAX_TTL_MS, Math.max(maxAgeOf(session), this.#ttlMs) + PARTITION_MS);
-    const onFull = (err: unknown): void => {
+    const ttlMs = this.#recordTtlOf(session, leftMs);
+    return Promise.all([deleted, this.#ifRoom(() => this.#destroyed.set(id, 'true', ttlMs))]);
+  }
+
+  /** The record of a session's end must outlive every save of that session. */
+  #recordTtlOf(session: SessionData, leftMs: number): number {
+    return Math.min(MAX_TTL_MS, Math.max(maxAgeOf(session) || leftMs, this.#ttlMs) + PARTITION_MS);
+  }
+
+  #ifRoom(record: () => Soon<unknown>): Promise<unknown> {
+    return Promise.resolve(attempt(record)).catch((err: unknown) => {
       if (!MlError.is(err, 'ML_CLUSTER_MAP_LIMIT')) throw err;
       this.#log.warn({ err }, 'no room to remember a logout: a slower request could undo it');
-    };
-    const remembered = attempt(() => this.#destroyed.set(id, 'true', ttlMs));
-    return Promise.all([deleted, Promise.resolve(remembered).catch(onFull)]);
+    });
   }
 
   /** Keeps no session: parsed, they would not fit a heap that their text has filled. */
@@ -260,7 +315,12 @@ class ClusterSessions extends expressSession.Store {
       return Math.min(MAX_TTL_MS, Number(cookie.originalMaxAge));
     const { clock } = this.#runtime;
     const leftMs = cookie.maxAge ?? new Date(cookie.expires).getTime() - clock.unixMs();
-    return Number.isNaN(leftMs) ? this.#ttlMs : Math.min(MAX_TTL_MS, leftMs);
+    if (!Number.isNaN(leftMs)) return Math.min(MAX_TTL_MS, leftMs);
+    this.#log.warn(
+      { ttlMs: this.#ttlMs },
+      "sessionStore: the cookie's maxAge or expires is invalid, so the session lasts for ttlMs; check where its value comes from",
+    );
+    return this.#ttlMs;
   }
 
   /** Calls back soon, but not within this call. */
@@ -278,9 +338,8 @@ class ClusterSessions extends expressSession.Store {
   }
 }
 
-/** `@fastify/session` 11.2 gives a session a new generation when it regenerates it. */
-function generationOf(session: SessionData | undefined, id: string): unknown {
-  return session && (Object(session)['__fastifySessionMetadata']?.generation ?? id);
+function write(view: SessionView, id: string, json: string, ttlMs: number): Soon<unknown> {
+  return ttlMs > 0 ? view.set(id, json, ttlMs) : view.delete(id);
 }
 
 /** `@fastify/session` knows this code, and clears the cookie. */
@@ -299,5 +358,5 @@ function attempt<T>(work: () => Soon<T>): Soon<T> {
 
 /** 0 if the cookie has none. A program can also save a session without a cookie. */
 function maxAgeOf({ cookie }: Partial<SessionData>): number {
-  return cookie?.originalMaxAge ?? 0;
+  return Number(cookie?.originalMaxAge) || 0;
 }

@@ -151,3 +151,39 @@ test('destroyUser ends the sessions of one user for good, and lets that user log
   expect(sessions).toEqual([null, null, bob, ANN]);
   await expect(storeOf(world, a).destroyUser('ann')).rejects.toThrow('userOf');
 });
+
+const inGeneration = (generation: string, user: string) => ({
+  ...ANN,
+  user,
+  __fastifySessionMetadata: { generation },
+});
+
+test('a regenerated session outlasts later saves of the old one across a partition', async () => {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b']);
+  const [one, other] = [storeOf(world, a), storeOf(world, b)];
+  await one.set('id', inGeneration('0', 'ann'));
+  await one.compareAndSet('id', '0', inGeneration('1', 'ann'));
+  const cut = world.network.partition([a.host], [b.host]);
+  await world.runtime.runFor(20_000);
+  for (let at = 1; at < 9; at += 1)
+    await one.compareAndSet('id', `${at}`, inGeneration(`${at + 1}`, 'nobody'));
+  await one.compareAndSet('id', '9', inGeneration('9', 'bob'));
+  await world.runtime.runFor(1000);
+  await other.compareAndSet('id', '1', inGeneration('1', 'ann'));
+  cut[Symbol.dispose]();
+  await world.runtime.runFor(120_000);
+  for (const store of [one, other]) expect(await store.get('id')).toEqual(inGeneration('9', 'bob'));
+});
+
+test('a member that knows only the map of sessions shares their regenerations', async () => {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b']);
+  const [store, map] = [storeOf(world, a), b.cluster.map('express-session')];
+  await store.set('id', ANN);
+  await store.compareAndSet('id', 'id', inGeneration('1', 'bob'));
+  await world.runtime.runFor(1000);
+  expect(await world.runtime.settle(map.get('id'))).toEqual(inGeneration('1', 'bob'));
+  await world.runtime.settle(map.set('id', inGeneration('2', 'nobody'), { waitForReplicas: true }));
+  expect(await store.get('id')).toEqual(inGeneration('2', 'nobody'));
+});
