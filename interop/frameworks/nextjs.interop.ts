@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { execPath } from 'node:process';
+import { seededRandom } from '@ml/runtime';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 
 import { BUILD_LIMIT_MS, serverMain } from '../harness/build.ts';
@@ -63,7 +64,10 @@ async function get({ url }: NextServer, path: string) {
   // A crawler gets the metadata in the head. Otherwise its place depends on timing, as the order of React's scripts does.
   const headers = { 'user-agent': 'Twitterbot' };
   const response = await fetch(url + path, { headers, redirect: 'manual' });
-  const body = (await response.text()).replaceAll(/<script>.*?<\/script>/gs, '');
+  const html = (await response.text()).replaceAll(/<script>.*?<\/script>/gs, '');
+  // The 404 page is cached with empty placeholders for that metadata, unless it was rendered for a crawler.
+  const placeholders = /<div hidden=""><!--\$--><!--\/\$--><\/div>|<!--\$--><!--\/\$-->/g;
+  const body = response.status === 404 ? html.replaceAll(placeholders, '') : html;
   return { status: response.status, text: /<p>(.*?)<\/p>/.exec(body)?.[1], body };
 }
 
@@ -180,8 +184,45 @@ test.for(['oldest', 'newest'])('three replicas of the %s answer as one', SLOW, a
     await onDemand('/pages-router/missing')(server);
   }
   expect((await compare(built, found)).text).toBe('found 1');
-  expect((await compare(built, '/pages-router/missing', true)).text).toBe('missing 1');
+  expect((await compare(built, '/pages-router/missing')).text).toBe('missing 1');
 });
+
+test.for(['oldest', 'newest'])(
+  'seeded concurrent calls of res.revalidate in the %s',
+  SLOW,
+  async (version) => {
+    const stock = await startServer(version, 'start');
+    const replicas = [
+      await startReplica(version, 'start'),
+      await startReplica(version, 'standalone'),
+    ];
+    const random = seededRandom(Number(process.env.SEED ?? 1));
+    const pick = (items) => items[random.int(items.length)];
+    const paths = new Set<string>();
+    for (let step = 0; step < 40; step += 1) {
+      const name = pick(['built', 'often', `rare-${step}`]);
+      const path = `/on-demand/${name}`;
+      const isVisited = pick([true, false]);
+      if (isVisited) expect(await get(pick(replicas), path)).toEqual(await get(stock, path));
+      change(name);
+      const isOnlyGenerated = pick([true, false]);
+      const revalidate = onDemand(isOnlyGenerated ? `${path}&only` : path);
+      await Promise.all(
+        [stock, ...pick([replicas, [pick(replicas)]])].map((each) => revalidate(each)),
+      );
+      // What was rendered must outlast both a change and an outage of its source. What was not must show the change.
+      const isRendered = isVisited || !isOnlyGenerated;
+      if (isRendered) paths.add(path);
+      if (pick([true, false])) change(name);
+      counts.set('outage', Number(isRendered && pick([true, false])));
+      await compare([stock, ...replicas], path);
+      counts.delete('outage');
+    }
+    replicas.push(await startReplica(version, 'standalone'));
+    change('outage');
+    for (const path of paths) await compare([stock, ...replicas], path);
+  },
+);
 
 test('each build serves its own pages in a deploy, and misses no revalidation', SLOW, async () => {
   const page = '/static/late';

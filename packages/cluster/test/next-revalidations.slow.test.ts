@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { publishingCache } from '../src/adapters/next/publishing-cache.ts';
 import { Revalidations } from '../src/adapters/next/revalidations.ts';
 import { shareRevalidations } from '../src/adapters/node-next.ts';
+import { Fleet } from './support/fleet.ts';
 import { type Process, World, warningsOf } from './support/world.ts';
 
 const TTL_MS = 600_000;
@@ -67,6 +68,47 @@ test('a partition delays a revalidation by 2 s, and both sides get what they mis
   expect(there.calls.map(([tag]) => tag)).toEqual(['news', 'prices']);
 });
 
+test('a revalidation waits for a replica that is only busy', async () => {
+  const fleet = new Fleet({ once: () => undefined });
+  const all = await fleet.start(2);
+  const [here, there] = [await replicaOf(fleet, all[0]), await replicaOf(fleet, all[1])];
+  all[1].overload(5000);
+  await fleet.wait(12);
+  for (const count of [1, 2, 3]) {
+    await here.revalidate('prices');
+    expect(there.calls).toHaveLength(count);
+  }
+});
+
+test("a visitor's render is dropped if a revalidation overtakes it, and shared if one joins it", async () => {
+  const [stored, shared, tagsManifest] = [[], [], new Map()];
+  class FileCache {
+    get() {
+      return null;
+    }
+    set(key) {
+      stored.push(key);
+    }
+  }
+  const no = () => false;
+  const next = {
+    FileCache,
+    tagsManifest,
+    isOnDemand: (who) => who === 'webhook',
+    isOnlyGenerated: no,
+    wasNotFound: no,
+  };
+  const Cache = publishingCache(next, {
+    publishPage: (tag, _page, store) => shared.push(tag) && store(),
+  });
+  const [visitor, paths] = [new Cache('visitor'), ['/plain', '/overtaken', '/joined']];
+  for (const path of paths) await visitor.get(path, { kind: 'PAGES' });
+  tagsManifest.set('_ML_ENTRY_/overtaken', { expired: 1 });
+  await new Cache('webhook').get('/joined', { kind: 'PAGES' });
+  for (const path of paths) await visitor.set(path, { kind: 'PAGES' }, {});
+  expect([stored, shared]).toEqual([['/plain', '/joined'], ['_ML_ENTRY_/joined']]);
+});
+
 test('a late replica expires what was revalidated since its build, until the TTL ends', async () => {
   const { world, b, there, late } = await start();
   await there.revalidate('prices', { expire: 30 });
@@ -102,7 +144,7 @@ test.each([
       set() {}
     }
     const next = { FileCache, isOnDemand: () => true };
-    const Cache = publishingCache(next, (given) => published.push(...given));
+    const Cache = publishingCache(next, { publish: (given) => published.push(...given) });
     await new Cache({}).set(path, { kind, headers: tags && { 'x-next-cache-tags': tags } }, {});
     expect(published).toEqual([`_ML_ENTRY_${path}`, ...wanted]);
   },

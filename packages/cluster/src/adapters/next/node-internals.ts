@@ -14,6 +14,14 @@ export interface CacheEntry {
   readonly value: object | null;
 }
 
+export interface EntryContext {
+  /** Of a read: `PAGES`, `APP_PAGE`, `APP_ROUTE` or `FETCH`. */
+  readonly kind?: string;
+  readonly isFallback?: boolean;
+  /** Of a write: when the page becomes stale and expires. */
+  readonly cacheControl?: unknown;
+}
+
 export interface Durations {
   /** For how many seconds entries are still served stale. */
   readonly expire?: number | undefined;
@@ -21,8 +29,8 @@ export interface Durations {
 
 /** Next.js's own cache of pages and data. One instance serves one request. */
 interface FileCache {
-  get(key: string, context: unknown): Promise<CacheEntry | null>;
-  set(key: string, value: object | null, context: unknown): Promise<void>;
+  get(key: string, context: EntryContext): Promise<CacheEntry | null>;
+  set(key: string, value: object | null, context: EntryContext): Promise<void>;
   /** Without `durations`, the entries expire at once. */
   revalidateTag(tags: string | string[], durations?: Durations): Promise<void>;
 }
@@ -43,6 +51,10 @@ export interface NextInternals {
   readonly tagsManifest: Map<string, { readonly stale?: number; readonly expired?: number }>;
   /** Whether `res.revalidate()` made this request. */
   isOnDemand(context: FileCacheContext): boolean;
+  /** Whether such a request has the option `unstable_onlyGenerated`. */
+  isOnlyGenerated(context: FileCacheContext): boolean;
+  /** Next.js 16.0 keeps this apart from the entry, and without it would render a page again after a second. */
+  setCacheControl(key: string, cacheControl: unknown): void;
   /** Whether `getStaticProps` found nothing for this page during the build. */
   wasNotFound(path: string): boolean;
   install(cache: FileCacheClass): void;
@@ -55,6 +67,7 @@ interface Preview {
 const globals = globalThis as {
   [PLATFORM_HANDLERS]?: { readonly FetchCache?: unknown };
   __incrementalCache?: {
+    readonly cacheControls?: { set(key: string, cacheControl: unknown): void };
     readonly previewProps?: Preview;
     readonly prerenderManifest?: { readonly preview?: Preview; readonly notFoundRoutes?: string[] };
   };
@@ -92,6 +105,11 @@ export function nextInternals(where: string): NextInternals {
       const { previewProps, prerenderManifest } = globals.__incrementalCache ?? {};
       const secret = (previewProps ?? prerenderManifest?.preview)?.previewModeId;
       return secret !== undefined && headers?.['x-prerender-revalidate'] === secret;
+    },
+    isOnlyGenerated: ({ _requestHeaders: headers }) =>
+      headers?.['x-prerender-revalidate-if-generated'] !== undefined,
+    setCacheControl(key, cacheControl) {
+      globals.__incrementalCache?.cacheControls?.set(key === '/index' ? '/' : key, cacheControl);
     },
     wasNotFound(path) {
       const paths = globals.__incrementalCache?.prerenderManifest?.notFoundRoutes ?? [];

@@ -1,4 +1,14 @@
-import type { CacheEntry, Durations, FileCacheContext, NextInternals } from './node-internals.ts';
+import type {
+  CacheEntry,
+  Durations,
+  EntryContext,
+  FileCacheContext,
+  NextInternals,
+} from './node-internals.ts';
+import type { Page } from './node-pages.ts';
+
+/** Makes Next.js render a page, and take it for one that it has generated before. */
+const EXPIRED: CacheEntry = { value: null, lastModified: -1 };
 
 /** Later versions of Next.js put the route before the path. Replicas on different versions need the same name. */
 const pathOf = (key: string): string => key.replace(/^\/route-cache\/.*?\/\$/, '');
@@ -17,39 +27,119 @@ function pathTagsOf(value: object | null): string[] {
   return tags.filter((tag) => tag.startsWith('_N_T_')).slice(-1);
 }
 
-/** Next.js's own cache, which also publishes each revalidation. */
-export function publishingCache(
-  next: NextInternals,
-  publish: (tags: readonly string[], durations?: Durations) => Promise<void>,
-): NextInternals['FileCache'] {
+/** The other replicas, as the cache sees them. */
+export interface Replicas {
+  publish(tags: readonly string[], durations?: Durations): Promise<void>;
+  /** Publishes a tag with its page. Calls `store` in the same turn, so that no other revalidation comes in between. */
+  publishPage(tag: string, page: Page, store: () => Promise<void>): Promise<void>;
+  /** The page of a tag's last revalidation, if this build has rendered it. */
+  pageOf(tag: string): Promise<(Page & { readonly atUnixMs: number }) | undefined>;
+  isCachedByPeer(key: string): Promise<boolean>;
+}
+
+interface Read {
+  readonly entry: CacheEntry | null;
+  readonly isPagesRouter: boolean;
+  readonly replacedAt: number | undefined;
+}
+
+type PublishingCache = NextInternals['FileCache'] & {
+  /** Whether this replica has rendered a page of the Pages Router. */
+  isCached(key: string): Promise<boolean>;
+};
+
+/** Next.js's own cache, which also publishes each revalidation, and adopts the pages that others have rendered on demand. */
+export function publishingCache(next: NextInternals, replicas: Replicas): PublishingCache {
+  /** When each adopted page was rendered. Its `revalidate` counts from then. */
+  const renderedAt = new WeakMap<object, number>();
+  /** Keys for which `res.revalidate()` awaits a render. If a visitor's render is under way, it joins that one. */
+  const demanded = new Set<string>();
+  const replacedAt = (key: string): number | undefined =>
+    next.tagsManifest.get(tagOfEntry(key))?.expired;
+  let lastContext: FileCacheContext | undefined;
+
   return class extends next.FileCache {
     readonly #context: FileCacheContext;
-    /** The values that this request has read. When a render fails, Next.js stores the old page again. */
-    readonly #read = new WeakSet<object>();
+    readonly #reads = new Map<string, Read>();
 
     constructor(context: FileCacheContext) {
       super(context);
       this.#context = context;
+      lastContext = context;
     }
 
-    override async get(key: string, context: unknown): Promise<CacheEntry | null> {
-      const entry = await super.get(key, context);
-      if (entry?.value) this.#read.add(entry.value);
-      const replacedAt = next.tagsManifest.get(tagOfEntry(key))?.expired;
-      if (replacedAt === undefined || (entry && entry.lastModified >= replacedAt)) return entry;
-      // After a plain miss, Next.js would store the build's 404 again.
-      return next.wasNotFound(pathOf(key)) ? { value: null, lastModified: -1 } : null;
+    static async isCached(key: string): Promise<boolean> {
+      const cache = lastContext && new next.FileCache(lastContext);
+      return Boolean(await cache?.get(key, { kind: 'PAGES', isFallback: false }));
     }
 
-    override async set(key: string, value: object | null, context: unknown): Promise<void> {
-      await super.set(key, value, context);
-      // After a failed render, the other replicas would trade a good page for an error.
-      if (value && this.#read.has(value)) return;
-      if (next.isOnDemand(this.#context)) await publish([tagOfEntry(key), ...pathTagsOf(value)]);
+    override async get(key: string, context: EntryContext): Promise<CacheEntry | null> {
+      const isPagesRouter = context.kind === 'PAGES';
+      const own = await super.get(key, context);
+      const isReplaced = (replacedAt(key) ?? -1) >= (own?.lastModified ?? 0);
+      let entry = isReplaced ? await this.#replacement(key, context) : own;
+      if (context.kind !== 'FETCH' && next.isOnDemand(this.#context)) {
+        if (!entry && isPagesRouter && (await this.#isGenerated(key, own))) entry = EXPIRED;
+        if (entry || !next.isOnlyGenerated(this.#context)) demanded.add(key);
+        // Next.js will render nothing, but a replica that could not tell us may have the page.
+        else await replicas.publish([tagOfEntry(key)]);
+      }
+      this.#reads.set(key, { entry, isPagesRouter, replacedAt: replacedAt(key) });
+      const lastModified = entry?.value && renderedAt.get(entry.value);
+      return entry && lastModified ? { ...entry, lastModified } : entry;
+    }
+
+    override async set(key: string, value: object | null, context: EntryContext): Promise<void> {
+      const read = this.#reads.get(key);
+      const store = (): Promise<void> => super.set(key, value, context);
+      const isDemanded = demanded.delete(key) || next.isOnDemand(this.#context);
+      // When a render fails, Next.js stores the old page again, and dates its retry from now.
+      const hasFailed = value !== null && value === read?.entry?.value;
+      if (hasFailed) renderedAt.delete(value);
+      if (hasFailed || !isDemanded) {
+        // A render that began before a revalidation would pass for newer than it.
+        if (read === undefined || read.replacedAt === replacedAt(key)) await store();
+      } else if (value === null && read?.entry === EXPIRED) {
+        // Either the page is gone or its render has failed. A 404 must not replace the good page of another replica.
+        await replicas.publish([tagOfEntry(key)]);
+      } else if (read?.isPagesRouter) {
+        await replicas.publishPage(
+          tagOfEntry(key),
+          { value, cacheControl: context.cacheControl },
+          store,
+        );
+      } else {
+        await store();
+        await replicas.publish([tagOfEntry(key), ...pathTagsOf(value)]);
+      }
     }
 
     override async revalidateTag(tags: string | string[], durations?: Durations): Promise<void> {
-      await Promise.all([super.revalidateTag(tags, durations), publish([tags].flat(), durations)]);
+      await Promise.all([
+        super.revalidateTag(tags, durations),
+        replicas.publish([tags].flat(), durations),
+      ]);
+    }
+
+    /** Only the Pages Router's are adopted: a page of the App Router has tags, which may have been revalidated since. */
+    async #replacement(key: string, context: EntryContext): Promise<CacheEntry | null> {
+      const page = context.kind === 'PAGES' && (await replicas.pageOf(tagOfEntry(key)));
+      // After a plain miss, Next.js would store the build's 404 again.
+      if (!page) return next.wasNotFound(pathOf(key)) ? EXPIRED : null;
+      const { value, cacheControl, atUnixMs } = page;
+      if (value) renderedAt.set(value, atUnixMs);
+      next.setCacheControl(key, cacheControl);
+      // On a read-only file system this fails after it has stored the page in memory.
+      await Promise.allSettled([super.set(key, value, { ...context, cacheControl })]);
+      return { value, lastModified: atUnixMs };
+    }
+
+    async #isGenerated(key: string, own: CacheEntry | null): Promise<boolean> {
+      if (next.wasNotFound(pathOf(key))) return true;
+      return (
+        next.isOnlyGenerated(this.#context) &&
+        (own !== null || (await replicas.isCachedByPeer(key)))
+      );
     }
   };
 }

@@ -1,15 +1,15 @@
-import { LimitedLog, MlError, type Runtime } from '@ml/runtime';
+import { LimitedLog, MlError, type Runtime, timeoutSignal } from '@ml/runtime';
 import type { Cluster } from '../../api.ts';
 import type { ClusterMap } from '../../maps/cluster-map.ts';
+import { type FeatureContext, findContext } from '../../peers/context.ts';
 import type { Durations, NextInternals } from './node-internals.ts';
-import { publishingCache } from './publishing-cache.ts';
+import { type Page, PEER_TIMEOUT_MS, SharedPages } from './node-pages.ts';
+import { publishingCache, type Replicas } from './publishing-cache.ts';
 
 /** The map in which `shareCache` keeps the time of each tag's last revalidation. */
 export const SHARE_CACHE_TAGS = 'next:revalidated';
 /** Next.js's "never", in seconds. JSON has no Infinity. */
 const NEVER_S = 0xff_ff_ff_fe;
-/** How long a revalidation waits for a replica that does not answer. */
-const ACK_TIMEOUT_MS = 2000;
 const LOG_INTERVAL_MS = 60_000;
 
 /** The last revalidation of a tag. */
@@ -24,10 +24,12 @@ interface Revalidation {
 }
 
 /** Keeps the tags of this process's Next.js in step with those of the other members. */
-export class Revalidations {
+export class Revalidations implements Replicas {
   readonly #cluster: Cluster;
   readonly #next: NextInternals;
   readonly #runtime: Runtime;
+  readonly #progress: Pick<Runtime, 'timers'>;
+  readonly #pages: SharedPages;
   readonly #log: LimitedLog;
   readonly #ttlMs: number;
   readonly #shared: ClusterMap<Revalidation>;
@@ -39,6 +41,9 @@ export class Revalidations {
     this.#cluster = cluster;
     this.#next = next;
     this.#runtime = cluster.kv.runtime;
+    // A test double and a cluster of an earlier release have no progress clock.
+    this.#progress = findContext<FeatureContext>(cluster)?.members.load?.clock ?? this.#runtime;
+    this.#pages = new SharedPages(cluster, this.#progress);
     this.#log = new LimitedLog(this.#runtime, { intervalMs: LOG_INTERVAL_MS });
     this.#ttlMs = ttlMs;
     this.#shared = cluster.map<Revalidation>('next:revalidations');
@@ -48,13 +53,50 @@ export class Revalidations {
   /** Resolves when Next.js knows all earlier revalidations. */
   async start(): Promise<void> {
     const builtAt = await this.#dateOfBuild();
-    this.#next.install(publishingCache(this.#next, this.#publish.bind(this)));
+    const Cache = publishingCache(this.#next, this);
+    this.#next.install(Cache);
+    this.#pages.serve(Cache.isCached);
     await this.#follow(this.#shared, builtAt, (revalidation) => revalidation);
     // Otherwise, what the old replicas revalidate during the deploy that replaces `shareCache` would stay cached here.
     await this.#follow(this.#cluster.map<number>(SHARE_CACHE_TAGS), builtAt, (atUnixMs) => ({
       id: String(atUnixMs),
       atUnixMs,
     }));
+  }
+
+  publish(tags: readonly string[], durations?: Durations): Promise<void> {
+    return this.#write(this.#nextId(), tags, durations);
+  }
+
+  async publishPage(tag: string, page: Page, store: () => Promise<void>): Promise<void> {
+    const id = this.#nextId();
+    await this.#pages.set(id, page, this.#ttlMs);
+    const previous = await this.#shared.get(tag);
+    const written = this.#write(id, [tag]).then(() => {
+      if (previous) void this.#pages.delete(previous.id);
+    });
+    // The caller must wait for the replicas even if its disk is read-only.
+    const writes = [store(), written];
+    await Promise.allSettled(writes);
+    await Promise.all(writes);
+  }
+
+  async pageOf(tag: string): ReturnType<Replicas['pageOf']> {
+    try {
+      const last = await this.#shared.get(tag);
+      // The page of another build refers to scripts that this one lacks.
+      if (last?.build !== this.#next.build) return undefined;
+      const page = await this.#pages.get(last.id);
+      if ((await this.#shared.get(tag))?.id !== last.id) return await this.pageOf(tag);
+      return page && { atUnixMs: Math.min(last.atUnixMs, this.#runtime.clock.unixMs()), ...page };
+    } catch (err) {
+      this.#log.warn({ err }, 'could not look for a revalidated page, so this replica renders it');
+      return undefined;
+    }
+  }
+
+  isCachedByPeer(key: string): Promise<boolean> {
+    return this.#pages.isCachedByPeer(key);
   }
 
   /**
@@ -112,17 +154,25 @@ export class Revalidations {
     void new this.#next.FileCache({}).revalidateTag(tag, durations);
   }
 
-  async #publish(tags: readonly string[], given?: Durations): Promise<void> {
+  #nextId(): string {
     this.#count += 1;
+    return this.#self + this.#count;
+  }
+
+  async #write(id: string, tags: readonly string[], given?: Durations): Promise<void> {
     const revalidation = {
-      id: this.#self + this.#count,
+      id,
       build: this.#next.build,
       atUnixMs: this.#runtime.clock.unixMs(),
       ...(given && {
         durations: given.expire === undefined ? {} : { expire: Math.min(given.expire, NEVER_S) },
       }),
     };
-    const options = { ttlMs: this.#ttlMs, waitForReplicas: true, timeoutMs: ACK_TIMEOUT_MS };
+    using limit = timeoutSignal(this.#progress, {
+      limitMs: PEER_TIMEOUT_MS,
+      what: 'a revalidation',
+    });
+    const options = { ttlMs: this.#ttlMs, waitForReplicas: true, signal: limit.signal };
     const unlessLate = (err: unknown): void => {
       if (!MlError.is(err, 'ML_TIMEOUT')) throw err;
       this.#log.warn({ err }, 'a replica serves old pages until it gets a revalidation');
