@@ -83,6 +83,53 @@ describe.concurrent('an inline task', () => {
   });
 });
 
+test.concurrent.for([
+  ['4.4', oldest],
+  ['4.6', newest],
+])(
+  'without rerun, node-cron %s restarts the interrupted task with its due time',
+  async ([, cron], { expect, onTestFinished }) => {
+    const warnings = [];
+    const log = { ...SILENT, warn: (...line) => warnings.push(JSON.stringify(line)) };
+    const common = { host: '127.0.0.1', port: 0, log, detector: 'grafana' } as const;
+    const a = await joinCluster(common);
+    const b = await joinCluster({ ...common, join: a.address });
+    onTestFinished(() => Promise.all([a.close(), b.close()]));
+    const [here, there] = [a.once(), b.once()];
+    await expect.poll(() => here.run('probe', new Date(), () => {}), SOON).toBe(true);
+    const runs = [];
+    const schedule = (name: string, when: string) => {
+      const options = {
+        name,
+        distributed: true,
+        runCoordinator: there,
+        logger: SILENT,
+        missedExecutionTolerance: 20_000,
+      };
+      const task = cron.schedule(when, ({ date }) => runs.push([name, date]), options);
+      onTestFinished(() => task.destroy());
+      return task;
+    };
+
+    // The first member claims the run just before it is due, and never ends it.
+    const due = new Date(Math.ceil(Date.now() / 1000) * 1000 + 3000);
+    schedule('yearly', '0 3 29 2 *');
+    const invoice = schedule('invoice', `${due.getSeconds()} ${due.getMinutes()} * * * *`);
+    const skipped = new Promise((resolve) => invoice.once('execution:skipped', resolve));
+    await expect.poll(() => due - Date.now(), SOON).toBeLessThan(1400);
+    void here.run('invoice', due, () => new Promise(() => {}));
+    await skipped;
+    await expect.poll(() => Date.now() - due, SOON).toBeGreaterThan(1000);
+    expect(runs).toEqual([]);
+    await a.leave();
+    await expect.poll(() => runs, SOON).toEqual([['invoice', due]]);
+
+    expect(warnings.join()).not.toContain('the same name');
+    schedule('invoice', '* * * * * *');
+    await expect.poll(() => warnings.join(), SOON).toContain('the same name');
+  },
+);
+
 describe.concurrent.for([
   ['4.4', oldest],
   ['4.6', newest],

@@ -14,10 +14,7 @@ const cluster = await joinCluster({
 });
 console.log(`listens at ${cluster.address}`);
 
-const jobs = cluster.once({
-  // Starts a run that was interrupted in another process, or that had to wait for a quorum.
-  rerun: (_job, date) => backUp({ date }),
-});
+const jobs = cluster.once();
 cron.setRunCoordinator(jobs);
 cron.schedule(SCHEDULE, backUp, { name: 'backup', distributed: true });
 

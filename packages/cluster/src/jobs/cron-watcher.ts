@@ -1,6 +1,13 @@
 import type { Clock } from '@ml/runtime';
 import { keyOf, type RunId } from './core/run.ts';
-import type { Child, CronTask, TaskEvent } from './node-cron-tasks.ts';
+import type { Job } from './execution.ts';
+import {
+  type Child,
+  type CronTask,
+  executorOf,
+  isScheduled,
+  type TaskEvent,
+} from './node-cron-tasks.ts';
 import type { Runner } from './runner.ts';
 
 /** A run of a background task that has not been reported as complete. */
@@ -43,6 +50,14 @@ export class CronWatcher {
     const run = { child, delayEndsBy: Number.POSITIVE_INFINITY, hasEnded: false, ...id };
     this.#background.set(keyOf(id), run);
     if (this.#isNew(child)) child.on('disconnect', () => this.#onDisconnect(child));
+  }
+
+  /** Starts an interrupted or delayed run through its task. Undefined unless the name tells which task that is. */
+  rerun(id: RunId, tasks: readonly CronTask[]): Job | undefined {
+    const [task, ...others] = tasks.filter(isScheduled);
+    if (task === undefined || others.length > 0) return undefined;
+    const execute = executorOf(task, new Date(id.at));
+    return execute && (() => (isScheduled(task) ? execute() : this.#runner.abandon(id)));
   }
 
   complete(id: RunId): void {

@@ -10,6 +10,7 @@ interface IntervalOptions {
   readonly intervalMs: number;
   /** Rejects with the job's error, or with one of ours that is logged already. */
   readonly run: (dueUnixMs: number) => Promise<unknown>;
+  readonly onStop: () => void;
 }
 
 /** Calls `run` at each multiple of the interval since 1970, so that all processes agree on the due times. */
@@ -30,6 +31,7 @@ export class Interval implements JobSchedule {
 
   stop(): void {
     this.#timer?.[Symbol.dispose]();
+    this.#options.onStop();
   }
 
   [Symbol.dispose](): void {

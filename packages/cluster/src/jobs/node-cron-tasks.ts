@@ -22,11 +22,19 @@ export interface TaskEvent {
 export interface CronTask {
   readonly name: string;
   /** Of an inline task. It has a field `jitterTimeout` since 4.6, where `stop()` began to clear that timer. */
-  readonly runner?: object;
+  readonly runner?: InlineRunner;
   /** Of a background task. */
   readonly forkProcess?: Child;
   readonly options?: { readonly maxRandomDelay?: number };
   on(event: string, listener: (event: TaskEvent) => void): void;
+  getStatus(): string;
+}
+
+interface InlineRunner {
+  /** Calls the task's function. */
+  onMatch?(date: Date, execution: unknown): unknown;
+  /** Calls `onMatch` between the task's events, without asking the coordinator. Never rejects. */
+  execute?(): Promise<void>;
 }
 
 interface NodeCron {
@@ -50,6 +58,28 @@ export async function callingTasks(name: string): Promise<readonly CronTask[]> {
   const cron = copies.get(entry) ?? loadCopy(entry);
   copies.set(entry, cron);
   return [...(await cron).getTasks().values()].filter((task) => task.name === name);
+}
+
+export function isScheduled(task: CronTask): boolean {
+  return !['stopped', 'destroyed'].includes(task.getStatus());
+}
+
+/**
+ * Runs an inline task as `task.execute()` does, but with the due time as its `date`, which may be its idempotency key.
+ * Undefined for a background task, whose child process cannot be given a date.
+ */
+export function executorOf({ runner }: CronTask, due: Date): (() => Promise<unknown>) | undefined {
+  if (!(runner?.onMatch && runner.execute)) return undefined;
+  return async () => {
+    let result: Promise<unknown> | undefined;
+    const backdated: Required<InlineRunner> = Object.create(runner);
+    backdated.onMatch = (_now, execution) => {
+      result = Promise.resolve().then(() => runner.onMatch?.(due, execution));
+      return result;
+    };
+    await backdated.execute();
+    return await result;
+  };
 }
 
 function loadCopy(entry: string): Promise<NodeCron> {

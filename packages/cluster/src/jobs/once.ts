@@ -12,8 +12,15 @@ import { CronWatcher } from './cron-watcher.ts';
 import { FireError } from './errors.ts';
 import type { Job } from './execution.ts';
 import { Interval } from './interval.ts';
-import { callingTasks } from './node-cron-tasks.ts';
-import { checkEvery, claimOf, DEFAULT_LEASE_MS, drainLimitMs } from './options.ts';
+import { JobNames } from './names.ts';
+import { callingTasks, isScheduled } from './node-cron-tasks.ts';
+import {
+  checkEvery,
+  claimOf,
+  DEFAULT_LEASE_MS,
+  drainLimitMs,
+  warnOfEmptyFilters,
+} from './options.ts';
 import { Quorum } from './quorum.ts';
 import { fieldsOf, historyOf, Reporter } from './reporter.ts';
 import { Runner } from './runner.ts';
@@ -46,6 +53,7 @@ export class OnceService implements Once {
   readonly #arbiter: Arbiter;
   readonly #runner: Runner;
   readonly #callbacks: Callbacks;
+  readonly #names: JobNames;
   readonly #cron: CronWatcher;
   readonly #warnings: ArgumentWarnings;
   readonly #isClosed: () => boolean;
@@ -69,6 +77,8 @@ export class OnceService implements Once {
     this.#reporter = reporter;
     this.#arbiter = arbiter;
     this.#warnings = new ArgumentWarnings(runtime);
+    this.#names = new JobNames(runtime);
+    warnOfEmptyFilters(options, runtime);
     this.#isClosed = isClosed;
     const callbacks = new Callbacks(runtime, options);
     this.#callbacks = callbacks;
@@ -101,6 +111,7 @@ export class OnceService implements Once {
       const advice = 'it is ignored: give options such as atMostOnce to cluster.once()';
       this.#warnings.wrong('once.run: the fourth argument', surplus[0], advice);
     }
+    this.#names.checkRun(id, run);
     const start = this.#callbacks.job(id.job, run);
     const execution = await this.#runner.call(id, start, false);
     if (execution !== undefined) await this.#runner.execute(execution, start);
@@ -123,12 +134,14 @@ export class OnceService implements Once {
       const execution = await this.#runner.call(id, withDue, false);
       if (execution !== undefined) await this.#runner.execute(execution, withDue);
     };
-    const interval = new Interval({
+    const interval: Interval = new Interval({
       runtime,
       name: job,
       intervalMs,
       run: async (at) => await start(this.#checked({ job, at })),
+      onStop: () => this.#names.removeInterval(job, interval),
     });
+    this.#names.addInterval(job, interval);
     onAbort(this.#draining.signal, () => interval.stop());
     const catchUp = async (at: number): Promise<void> => {
       const { signal } = this.#draining;
@@ -156,10 +169,15 @@ export class OnceService implements Once {
       this.#context.runtime.log.debug({ job: id.job, err }, 'could not find the node-cron task');
       return [];
     });
+    const rerun =
+      this.#options.rerun === undefined
+        ? this.#cron.rerun(id, await tasks)
+        : this.#callbacks.rerun(id.job, id.at);
     void tasks.then((found) => {
+      this.#names.checkTasks(id.job, found.filter(isScheduled).length);
       if (found.some(({ forkProcess }) => forkProcess)) this.#runner.markBackground(id);
     });
-    const execution = await this.#runner.call(id, this.#callbacks.rerun(id.job, id.at), true);
+    const execution = await this.#runner.call(id, rerun, true);
     if (execution === undefined) return false;
     if (ttlMs > 0 && Number.isFinite(ttlMs)) {
       this.#runner.limit(execution, ttlMs, ttlMs !== NODE_CRON_LEASE_MS);

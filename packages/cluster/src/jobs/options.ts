@@ -3,6 +3,7 @@ import {
   type OptionRule,
   type OptionRules,
   optionRules,
+  type Runtime,
   warnUnknownOptions,
 } from '@ml/runtime';
 import { checkRules, FLAG_RULE } from '../arguments.ts';
@@ -42,6 +43,21 @@ export function checkOnceOptions(options: AnyOnceOptions): void {
   checkRules('once', options, ONCE_RULES);
   if (options.store !== undefined && options.voters !== undefined) {
     throw new ClusterOptionsError('once: a store needs no quorum, so leave out voters');
+  }
+}
+
+/** A variable gives `'true'`, `''` or `[undefined]`. Each is taken for the name of a job, and so protects none. */
+export function warnOfEmptyFilters(options: AnyOnceOptions, { log }: Runtime): void {
+  for (const option of ['atMostOnce', 'noOverlap'] as const) {
+    const filter = options[option] ?? false;
+    if (typeof filter === 'boolean') continue;
+    const isName = (name: unknown): boolean =>
+      typeof name === 'string' && !/^(|true|1|yes|on|undefined)$/i.test(name);
+    if ([filter].flat().every(isName)) continue;
+    log.warn(
+      { value: JSON.stringify(filter) },
+      `once: ${option} has a value that names no job; use the boolean true, or an array of job names`,
+    );
   }
 }
 

@@ -130,7 +130,7 @@ function whyLost({ atMostOnce, attempt, maxAttempts }: Run): string {
   if (atMostOnce) return 'it was interrupted, and atMostOnce jobs are not restarted';
   return attempt >= maxAttempts
     ? `it was interrupted ${attempt} times; check whether the job crashes or blocks its process`
-    : 'it did not complete, and no process could restart it; node-cron tasks need the option rerun';
+    : 'it did not complete, and no process could restart it; the option rerun lets any process do so';
 }
 
 /** The newest runs of each job, newest first. */

@@ -54,7 +54,8 @@ export interface OnceOptions<Context extends [] | [JobContext] = []> {
   readonly voters?: number | undefined;
   /**
    * Starts a run for which this process has no callback: a node-cron task that was interrupted or delayed, or an
-   * interrupted job that no remaining process has passed to {@link Once.run}. Without it, such runs are lost.
+   * interrupted job that no remaining process has passed to {@link Once.run}. By default, a process in which an inline
+   * node-cron task was due runs that task, and the other such runs are lost.
    */
   readonly rerun?: ((job: string, due: Date, ...context: Context) => unknown) | undefined;
   /**
@@ -145,7 +146,7 @@ export interface Once {
   ): JobSchedule;
   /**
    * For node-cron: whether the task of a key is to run here. Answers within 4 seconds; a run that is still undecided then
-   * starts later through `rerun`.
+   * starts later: see {@link OnceOptions.rerun}.
    * @throws {NoMajorityError} @throws {JobStoreError} @throws {FireError}
    */
   shouldRun(key: string, ttlMs: number): Promise<boolean>;
