@@ -2,6 +2,11 @@ import type { Cluster } from '../api.ts';
 import { type ShardedClient, wireKey } from '../sharded/client.ts';
 import type { Count } from '../sharded/core/operation.ts';
 import { openCounters, type RateLimitStoreOptions, ttlOf } from './counters.ts';
+import { HostSettings } from './host-settings.ts';
+import { WindowRenewals } from './window-renewals.ts';
+
+/** Time for several round trips, in which a window must be renewed before it ends. */
+const MIN_LEFT_MS = 5000;
 
 type Callback = (error: Error | null, result?: { current: number; ttl: number }) => void;
 
@@ -45,6 +50,8 @@ export function fastifyRateLimitStore(
   settings: object,
 ) => Store {
   const counters = openCounters('fastifyRateLimitStore', 'fastify-rate-limit', cluster, options);
+  const renewals = new WindowRenewals(counters);
+  const checks = new HostSettings('fastifyRateLimitStore', cluster.kv.runtime);
 
   /** The plugin does not pass its `nameSpace` on, so registrations without a name are told apart by their order. */
   function register(settings: Settings): string {
@@ -78,10 +85,18 @@ export function fastifyRateLimitStore(
       this.#settings = settings;
       this.#registration = registration;
       this.#scope = registration + scopeOf(settings);
+      if (settings.routeInfo === undefined || settings.routeInfo.url !== undefined) return;
+      checks.claim(
+        this.#scope,
+        this,
+        'limits of rateLimit() or createRateLimit() with the same max and timeWindow share their counters; to count apart, give their keys different prefixes',
+      );
     }
 
     incr(key: string, callback: Callback, windowMs: number, max: number): void {
-      answer(this.#hit(this.#idOf(key), ttlOf(windowMs), max), callback);
+      checks.checkNumber('max', max, 'the limiter cannot apply it');
+      const ttlMs = ttlOf(checks.windowMs('timeWindow', windowMs));
+      answer(this.#hit(this.#idOf(key), ttlMs, max), callback);
     }
 
     read(key: string, callback: Callback): void {
@@ -103,8 +118,7 @@ export function fastifyRateLimitStore(
       const [hits, leftMs] = await counters.increment(id, 1, windowMs);
       if (hits <= max || !(continueExceeding || exponentialBackoff)) return [hits, leftMs];
       const ttlMs = continueExceeding ? windowMs : ttlOf(windowMs * 2 ** (hits - max - 1));
-      // This can overwrite concurrent hits, but only those that were refused too.
-      await counters.set(id, hits, ttlMs);
+      await renewals.renew(id, { hits, ttlMs, minLeftMs: Math.min(windowMs / 2, MIN_LEFT_MS) });
       return [hits, ttlMs];
     }
 

@@ -7,6 +7,7 @@ import { ShardedClient, wireKey } from '../sharded/client.ts';
 import type { Lease } from '../sharded/fills.ts';
 import { hostOf } from '../sharded/host.ts';
 import { keyOf, namespacedId } from '../sharded/namespaces.ts';
+import { type HostSettings, settingsOf } from './host-settings.ts';
 
 const DEFAULT_MAX_BYTES = 64 * 1024 * 1024;
 /** A registered symbol, because a `Keyv` can hold the store of another bundled copy of this package. */
@@ -82,14 +83,18 @@ class Store implements ClusterStore {
   readonly #cache: ShardedClient;
   readonly #runtime: Runtime;
   readonly #warnings: ArgumentWarnings;
+  readonly #settings: HostSettings;
   /** Each namespace that was ever set, since several `Keyv` may share this store. The longest first. */
   #namespaces: readonly string[] = [];
   #namespace: string | undefined;
   #keyv6Count = 0;
+  #listenerCount = 0;
+  #hasWritten: boolean = false;
 
   constructor(cache: ShardedClient, runtime: Runtime) {
     this.#runtime = runtime;
     this.#warnings = new ArgumentWarnings(runtime);
+    this.#settings = settingsOf(cache, 'keyvStore', runtime);
     this.#cache = cache;
   }
 
@@ -121,6 +126,13 @@ class Store implements ClusterStore {
   }
 
   set namespace(namespace: string | undefined) {
+    // Each Keyv 5 adds a listener and then sets its namespace. A single one may change its own.
+    if (this.#listenerCount > 1 && this.#keyv6Count === 0 && namespace !== this.#namespace) {
+      this.#settings.warn(
+        { namespaces: [this.#namespace, namespace] },
+        'instances of Keyv share a store, so clear() and iterator() of each act on the last namespace; call keyvStore() for each',
+      );
+    }
     this.#namespace = namespace;
     if (!namespace || this.#namespaces.includes(namespace)) return;
     this.#namespaces = [...this.#namespaces, namespace].sort((a, b) => b.length - a.length);
@@ -133,6 +145,7 @@ class Store implements ClusterStore {
 
   async set(key: string, value: unknown, ttl?: number): Promise<boolean> {
     const id = this.#idOf(key);
+    this.#checkWrite(ttl);
     try {
       return await this.#cache.set(id, value, ttlOf(ttl));
     } catch (error) {
@@ -167,6 +180,7 @@ class Store implements ClusterStore {
 
   /** Keyv listens for errors. There are none beside those that the methods throw. */
   on(): this {
+    this.#listenerCount += 1;
     return this;
   }
 
@@ -212,10 +226,25 @@ class Store implements ClusterStore {
         fill.id = this.#idOf(key);
         return this.get(key);
       },
-      set: async (_key, value, time) => (await fill.lease?.set(value, leftMs(time))) ?? false,
+      set: async (_key, value, time) => {
+        this.#checkWrite(time);
+        return (await fill.lease?.set(value, leftMs(time))) ?? false;
+      },
       delete: (key) => this.delete(key),
       clear: () => this.clear(),
     };
+  }
+
+  #checkWrite(ttl: unknown): void {
+    this.#settings.checkNumber('ttl', ttl ?? 0, 'values never expire');
+    if (this.#hasWritten) return;
+    this.#hasWritten = true;
+    // Not earlier: a wrapper of Keyv can set the namespace after the constructor has set the default.
+    this.#settings.claim(
+      this.#namespace ?? '',
+      this,
+      'two caches have the same namespace, so they share their keys and clear each other; give each a namespace of its own',
+    );
   }
 
   #idOf(given: unknown): string {

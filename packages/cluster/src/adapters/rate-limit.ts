@@ -10,7 +10,9 @@ import {
   type RateLimitStoreOptions as CounterOptions,
   DEFAULT_MAX_BYTES,
   newCounters,
+  ttlOf,
 } from './counters.ts';
+import { HostSettings } from './host-settings.ts';
 import type { ClientRateLimitInfo, LimitMethods, LimitStore } from './store-types.ts';
 
 /** Options of `rateLimitStore`. */
@@ -69,6 +71,7 @@ class RateLimitStore implements LimitMethods {
   readonly prefix: string;
   readonly #host: StoreContext;
   readonly #counters: ShardedClient;
+  readonly #settings: HostSettings;
   readonly #wantsEscrow: boolean;
   #escrow: Escrow | undefined;
   #windowMs = 60_000;
@@ -76,6 +79,7 @@ class RateLimitStore implements LimitMethods {
   constructor(host: StoreContext, name: string, maxBytes: number, wantsEscrow: boolean) {
     this.prefix = `${name}:`;
     this.#host = host;
+    this.#settings = new HostSettings('rateLimitStore', host.runtime);
     this.#wantsEscrow = wantsEscrow;
     this.#counters = newCounters(host, `rate-limit/${name}`, maxBytes);
   }
@@ -86,8 +90,14 @@ class RateLimitStore implements LimitMethods {
     readonly max?: unknown;
   }): void {
     const { windowMs, max, limit = max } = options;
-    // 0 would mean no expiry here, and means an empty window there.
-    this.#windowMs = Number(windowMs) > 0 ? Number(windowMs) : Number.MIN_VALUE;
+    this.#windowMs = ttlOf(this.#settings.windowMs('windowMs', windowMs));
+    if (limit !== undefined && typeof limit !== 'function')
+      this.#settings.checkNumber('limit', limit, 'the limiter cannot apply it');
+    this.#settings.claim(
+      this.#counters.store.name,
+      this.#windowMs,
+      'limiters with different windows share a store, and the last window applies to all; give each a store with a name of its own',
+    );
     if (this.#wantsEscrow) this.#startEscrow(limit);
   }
 

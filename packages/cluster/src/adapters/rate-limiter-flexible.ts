@@ -9,6 +9,7 @@ import { type ShardedClient, wireKey } from '../sharded/client.ts';
 import type { Count } from '../sharded/core/operation.ts';
 import { hostOf } from '../sharded/host.ts';
 import { DEFAULT_MAX_BYTES, newCounters } from './counters.ts';
+import { settingsOf } from './host-settings.ts';
 
 const StoreLimiter: typeof RateLimiterStoreAbstract = untypedBase;
 
@@ -26,6 +27,13 @@ const KNOWN_OPTIONS = {
   insuranceLimiter: true,
   maxBytes: true,
 } as const;
+const NUMBERS = [
+  'points',
+  'duration',
+  'blockDuration',
+  'inMemoryBlockOnConsumed',
+  'inMemoryBlockDuration',
+] as const;
 
 /** Options of {@link rateLimiter}: those that all stores of rate-limiter-flexible have, and `maxBytes`. */
 export interface RateLimiterOptions
@@ -70,7 +78,18 @@ export function rateLimiter(
       `${where}: all limiters share one maxBytes, which is ${counters.store.options.maxBytes}; give it to the first limiter`,
     );
   }
-  return new ShardedLimiter(counters, options);
+  const limiter = new ShardedLimiter(counters, options);
+  const settings = settingsOf(counters, where, host.runtime);
+  for (const name of NUMBERS) {
+    if (options[name] !== undefined)
+      settings.checkNumber(name, options[name], 'the limiter cannot apply it');
+  }
+  settings.claim(
+    limiter.keyPrefix,
+    `${limiter.points}/${limiter.duration}`,
+    'different limits share their counters; give each a keyPrefix of its own',
+  );
+  return limiter;
 }
 
 /** The methods that the base class leaves to a store. */

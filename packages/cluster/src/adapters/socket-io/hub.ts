@@ -1,4 +1,5 @@
 import type { FeatureContext } from '../../peers/context.ts';
+import { HostSettings } from '../host-settings.ts';
 import { type Message, TYPE } from './protocol.ts';
 import { Recovery } from './recovery.ts';
 import { Requests } from './requests.ts';
@@ -80,6 +81,13 @@ export class Hub {
     const { servers, requests } = this;
     const { runtime, members } = this.#context;
     const maxDisconnectionMs = server.opts?.connectionStateRecovery?.maxDisconnectionDuration;
+    if (server.opts?.connectionStateRecovery) {
+      new HostSettings('socketIoAdapter', runtime).checkNumber(
+        'maxDisconnectionDuration',
+        maxDisconnectionMs,
+        'connection state recovery cannot apply it',
+      );
+    }
     this.#server = server;
     this.#recovery = maxDisconnectionMs
       ? new Recovery({

@@ -1,0 +1,50 @@
+import { MlError } from '@ml/runtime';
+import type { ShardedClient } from '../sharded/client.ts';
+
+interface Renewal {
+  /** The count after the refused hit. */
+  readonly hits: number;
+  readonly ttlMs: number;
+  /** With less time left than this, the renewal may overwrite later hits. */
+  readonly minLeftMs: number;
+}
+
+/** Restarts the windows of refused clients. A plain write would lose concurrent hits, which count towards a ban or a backoff. */
+export class WindowRenewals {
+  readonly #counters: ShardedClient;
+  /** The last renewal of each key. Those before it are skipped, or a flood would queue them without bound. */
+  readonly #last = new Map<string, Promise<void>>();
+
+  constructor(counters: ShardedClient) {
+    this.#counters = counters;
+  }
+
+  renew(id: string, renewal: Renewal): Promise<void> {
+    const isLast = (): boolean => this.#last.get(id) === done;
+    const run = async (): Promise<void> => {
+      try {
+        if (isLast()) await this.#write(id, renewal);
+      } finally {
+        if (isLast()) this.#last.delete(id);
+      }
+    };
+    const done: Promise<void> = Promise.resolve(this.#last.get(id)).then(run, run);
+    this.#last.set(id, done);
+    return done;
+  }
+
+  async #write(id: string, { hits, ttlMs, minLeftMs }: Renewal): Promise<void> {
+    const counters = this.#counters;
+    const isRenewed = await counters
+      .set(id, hits, ttlMs, { condition: { expected: hits } })
+      .catch((error: unknown) => {
+        // An owner of release 0.1.0 refuses conditions.
+        if (!MlError.is(error, 'ML_CLUSTER_MAP_LIMIT')) throw error;
+        return counters.set(id, hits, ttlMs);
+      });
+    if (isRenewed) return;
+    // A later hit renews the window. But in a flood each hit has a later one, and the window would run out.
+    const [count, leftMs] = (await counters.count(id)) ?? [hits, 0];
+    if (leftMs < minLeftMs) await counters.set(id, count, ttlMs);
+  }
+}
