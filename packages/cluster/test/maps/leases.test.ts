@@ -99,7 +99,7 @@ describe('a blocked minority', () => {
     const { messages } = contextOf(older.cluster, 'test');
     const request = messages.request.bind(messages);
     messages.request = (to, topic, data, options) => {
-      if (topic === TOPIC.view) return new Promise(() => {});
+      if (topic === TOPIC.viewChange) return new Promise(() => {});
       return request(to, topic, topic.startsWith('@ml/maps/') ? data.slice(0, 3) : data, options);
     };
     await world.runtime.runFor(100);

@@ -196,6 +196,9 @@ export const RULES: Readonly<Record<string, readonly (readonly [string, string, 
     ['sessions: only a newcomer needs no view', '!links.isNewcomer(holder)', 'false'],
     ['sessions: a grant brings the missed writes', 'table, missed.places,', 'table, [],'],
   ],
+  'maps/replication/announcements.ts': [
+    ['sessions: a delta needs its base', 'base.number !== baseNumber', 'false'],
+  ],
   'maps/replication/leases.ts': [
     ['sessions: catch up after a revocation', 'revocations !== grantor.caughtUp', 'false'],
   ],

@@ -1,12 +1,12 @@
 import { Deferred, sleep } from '@ml/runtime';
-import { isUnhandled } from '../../messages/failure.ts';
 import type { FeatureContext } from '../../peers/context.ts';
 import type { LeaseGrants } from '../core/lease-grants.ts';
 import { ReadLease } from '../core/read-lease.ts';
 import type { Table } from '../core/table.ts';
+import { Announcements, ifUnhandled } from './announcements.ts';
 import { grantLeases, MAX_LEASE_MS } from './lease-grantor.ts';
 import type { Link, Links } from './links.ts';
-import { countOf, idsOf, listOf, TOPIC } from './protocol.ts';
+import { countOf, listOf, TOPIC } from './protocol.ts';
 
 /** The longest that a silent member delays a write. It grows in large clusters, to bound the rate of renewals. */
 const MIN_LEASE_MS = 250;
@@ -48,6 +48,7 @@ export interface LeasesOptions {
 export class Leases {
   readonly grants: LeaseGrants;
   readonly #options: LeasesOptions;
+  readonly #announcements: Announcements;
   readonly #lease = new ReadLease();
   readonly #grantors = new WeakMap<Link, Grantor>();
   /** The reads that wait for a lease, in the order of their start. */
@@ -62,12 +63,14 @@ export class Leases {
     const { context, links, table } = options;
     this.grants = grantLeases(context, links, table);
     this.#options = options;
-    links.handle(TOPIC.view, (body, { peer }) => {
-      const [number, peers] = listOf(body);
-      this.grants.setView(peer.id, { number: countOf(number), peers: idsOf(peers) });
-      // A member without sessions takes part too, or each write would have to wait for it.
-      this.use();
-      return this.#peers;
+    this.#announcements = new Announcements({
+      links,
+      root: () => table.tree.root,
+      onView: (holder, view) => {
+        this.grants.setView(holder, view);
+        // A member without sessions takes part too, or each write would have to wait for it.
+        this.use();
+      },
     });
   }
 
@@ -225,23 +228,16 @@ export class Leases {
   }
 
   async #announce(link: Link): Promise<void> {
-    const { context, links, pull } = this.#options;
+    const { context, links, table, pull } = this.#options;
     const { view } = this.#lease;
-    const theirs = await links
-      .request(link, TOPIC.view, [view.number, view.peers])
-      .then(idsOf, ifUnhandled);
+    const { peers, root } = await this.#announcements.send(link, view);
     if (view !== this.#lease.view) return;
     // Two members that join at the same time would not wait for each other's acknowledgements until they have met.
-    const unmet = theirs?.find(
+    const unmet = peers.find(
       (id) => id !== context.members.id && !links.peers.get(id) && !links.peers.lost.has(id),
     );
     if (unmet !== undefined) throw new RangeError(`this member has not met ${unmet} yet`);
-    await pull(link);
+    if (root !== table.tree.root) await pull(link);
     this.#lease.confirm(link.peer.id, view);
   }
-}
-
-/** For the answer of a member that knows no leases. */
-function ifUnhandled(error: unknown): undefined {
-  if (!isUnhandled(error)) throw error;
 }

@@ -21,6 +21,11 @@ export const TOPIC = {
   history: '@ml/maps/history',
   /** Body: the number and the peers of the sender's `View`. Answer: the receiver's peers. Release 0.1.0 lacks this and the following. */
   view: '@ml/maps/view',
+  /**
+   * As `view`, which it replaces after release 0.2.0. Body: the number of the view, that of an earlier one or 0, and the peers added
+   * and removed since. Answer: the receiver's other peers and its root hash; an empty list if it lacks the earlier view.
+   */
+  viewChange: '@ml/maps/view-change',
   /** Body: the length of a read lease in milliseconds. Answer: how often the receiver has revoked the sender's lease. */
   lease: '@ml/maps/lease',
   /**
