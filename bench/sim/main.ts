@@ -1,9 +1,11 @@
 /**
  * Measures how fast the simulator is, and how large clusters can be: `npx tsx bench/sim/main.ts`, after a build.
- * `--only name` picks runs (`--only program`: the node-cron example), `--large` adds those that take hours, `--profile`
+ * `--only name` picks runs (`program`, `command`: the node-cron example), `--large` adds those that take hours, `--profile`
  * prints hot spots and writes no report, and `--quick` tries the script. The report has the runs of the present code.
  */
+
 import { parseArgs } from 'node:util';
+import { benchCommands, COMMAND_TASKS } from './command.ts';
 import { benchPrograms, PROGRAM_TASKS } from './programs.ts';
 import type { SimTask } from './protocol.ts';
 import { writeSimReport } from './report.ts';
@@ -68,6 +70,7 @@ if (values.quick) {
 } else {
   const isChosen = ({ name }: { readonly name: string }): boolean => name.includes(values.only);
   let missed = await benchPrograms(PROGRAM_TASKS.filter(isChosen));
+  missed += await benchCommands(COMMAND_TASKS.filter(isChosen));
   for (const task of tasks.filter(isChosen)) await runTask(task);
   if (tasks.some(isChosen) && !values.profile) {
     const runs = [...usual, ...large]

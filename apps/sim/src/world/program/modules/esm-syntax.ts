@@ -41,6 +41,9 @@ export const DEFAULT_EXPORT = '__default';
 /** Stands for `import` in `import()`, and is as long, so columns stay right. */
 export const IMPORT_CALL = '__load';
 
+/** This file. Cached results are valid only for its present content. */
+export const REWRITER_URL: string = import.meta.url;
+
 const OPTIONS = { ecmaVersion: 'latest', preserveParens: true } as const;
 
 /** CommonJS code whose `import()` calls go to the loader. */

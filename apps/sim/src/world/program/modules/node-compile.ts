@@ -1,10 +1,11 @@
 import { readFileSync, statSync } from 'node:fs';
 import { SourceMap } from 'node:module';
-import { extname } from 'node:path';
+import { extname, join } from 'node:path';
 import { Script } from 'node:vm';
 import { errorMessage } from '@ml/runtime';
 import { IMPORT_CALL, type ModuleShape, rewriteImportCalls, rewriteModule } from './esm-syntax.ts';
 import { isOurs, packageOf } from './node-packages.ts';
+import { rewriteCached } from './node-rewrite-cache.ts';
 import { type Transpiled, transpile } from './node-typescript.ts';
 
 /** A file, compiled once for all processes. Its script evaluates to a function. */
@@ -58,7 +59,7 @@ export function compileText(path: string, source: string): Compiled {
       const plain: Transpiled = transpiles
         ? transpile(path, code, { format: keepsFormat ? 'esm' : format, keepsNames: !isOurs(path) })
         : { code };
-      const { text, shape } = wrap(plain.code, format, isTypeScript);
+      const { text, shape } = wrap(path, plain.code, format, isTypeScript);
       const script = new Script(text, { filename: path, lineOffset: -1 });
       const sourceMap = plain.map === undefined ? undefined : new SourceMap(JSON.parse(plain.map));
       return { path, script, shape, isTypeScript, source, sourceMap, version: '' };
@@ -78,7 +79,7 @@ function formatsOf(path: string, needsModule: boolean): readonly ('cjs' | 'esm')
   return isModule ? ['esm'] : ['cjs', 'esm'];
 }
 
-function wrap(code: string, format: 'cjs' | 'esm', isTypeScript: boolean) {
+function wrap(path: string, code: string, format: 'cjs' | 'esm', isTypeScript: boolean) {
   if (format === 'cjs') {
     const parameters = `exports, require, module, __filename, __dirname, ${IMPORT_CALL}`;
     return {
@@ -86,7 +87,17 @@ function wrap(code: string, format: 'cjs' | 'esm', isTypeScript: boolean) {
       shape: undefined,
     };
   }
-  const { text, shape } = rewriteModule(code);
+  const folder = cacheFolderOf(path);
+  const { text, shape } =
+    folder === undefined ? rewriteModule(code) : rewriteCached(folder, path, code);
   // Bundlers let TypeScript mix both module systems.
   return { text: `(${isTypeScript ? 'require, __filename, __dirname' : ''}) => ${text}`, shape };
+}
+
+/** Only packages are cached, in their `node_modules`: whoever can write there can change their code anyway. */
+function cacheFolderOf(path: string): string | undefined {
+  const project =
+    /^(.*?[/\\])node_modules[/\\]/.exec(path)?.[1] ??
+    (isOurs(path) ? packageOf(path)?.folder : undefined);
+  return project === undefined ? undefined : join(project, 'node_modules/.cache/ml-sim');
 }

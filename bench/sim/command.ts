@@ -1,0 +1,104 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { REPOSITORY_DIR } from '../../interop/harness/paths.ts';
+import { builtRelease } from '../../interop/harness/releases.ts';
+
+/** A run of `ml-sim run`. */
+export interface CommandTask {
+  readonly name: string;
+  readonly source: string;
+  readonly replicas: number;
+}
+
+const BASELINE = '4f25daee';
+const LEAST_RATIO = 1.3;
+const FIRST_LINE_S = 2;
+const ROUNDS = 3;
+/** Preloaded into the command, whose parent cannot read its CPU time. */
+const REPORT_CPU = `process.on('exit', () => require('node:fs').writeFileSync('cpu.json', JSON.stringify(process.cpuUsage())));`;
+
+const read = (path: string): string => readFileSync(join(REPOSITORY_DIR, path), 'utf8');
+const [, readme = ''] = /#region cron -->\s*```js\n(.*?)```/s.exec(read('README.md')) ?? [];
+
+export const COMMAND_TASKS: readonly CommandTask[] = [
+  { name: 'command-readme', source: readme, replicas: 3 },
+  { name: 'command-50', source: read('bench/sim/cron-program.ts'), replicas: 50 },
+];
+
+/** Runs the tasks, and writes `bench/results/sim-command.md` if that was all of them. Returns how many missed a target. */
+export async function benchCommands(tasks: readonly CommandTask[]): Promise<number> {
+  const rows: string[] = [];
+  let misses = 0;
+  for (const task of tasks) {
+    const baseline = await builtRelease(BASELINE);
+    const ratios: number[] = [];
+    let firstLineS = 0;
+    for (let round = 0; round < ROUNDS; round++) {
+      const before = await measure(task, baseline);
+      const cost = await measure(task, REPOSITORY_DIR);
+      ratios.push(before.cpuS / cost.cpuS);
+      firstLineS = Math.max(firstLineS, cost.firstLineS);
+    }
+    const [least, median, most] = ratios.sort((a, b) => a - b).map((ratio) => ratio.toFixed(2));
+    const missed = [
+      ...(Number(median) < LEAST_RATIO ? ['ratio'] : []),
+      ...(firstLineS > FIRST_LINE_S ? ['first line'] : []),
+    ];
+    if (missed.length > 0) misses++;
+    rows.push(
+      `| ${task.replicas} | ${firstLineS.toFixed(1)} | ${median} (${least} to ${most}) | ${missed.join(', ') || 'none'} |`,
+    );
+    console.log(`${task.name}: ${rows.at(-1)}`);
+  }
+  const lines = [
+    '# Speed of `ml-sim run`',
+    '',
+    `\`npx tsx bench/sim/main.ts --only command\` after a build, on Node ${process.version}: the node-cron example with the default steps.`,
+    `The ratio is that of CPU time, the median of ${ROUNDS} rounds. It must reach ${LEAST_RATIO}, and the first line must appear within ${FIRST_LINE_S} s.`,
+    '',
+    `| replicas | first line, s | speed over ${BASELINE} | targets missed |`,
+    '|---|---|---|---|',
+    ...rows,
+  ];
+  if (tasks.length === COMMAND_TASKS.length) {
+    writeFileSync(new URL('../results/sim-command.md', import.meta.url), `${lines.join('\n')}\n`);
+  }
+  return misses;
+}
+
+async function measure(
+  { name, source, replicas }: CommandTask,
+  checkout: string,
+): Promise<{ cpuS: number; firstLineS: number }> {
+  const cwd = mkdtempSync(join(tmpdir(), 'ml-bench-'));
+  try {
+    symlinkSync(join(checkout, 'apps/sim/node_modules'), join(cwd, 'node_modules'));
+    writeFileSync(join(cwd, 'app.mjs'), source);
+    writeFileSync(join(cwd, 'cpu.cjs'), REPORT_CPU);
+    const command = [
+      join(checkout, 'apps/sim/dist/main.js'),
+      'run',
+      'app.mjs',
+      `--nodes=${replicas}`,
+    ];
+    const startMs = performance.now();
+    const child = spawn(process.execPath, ['--require', './cpu.cjs', ...command], { cwd });
+    let firstLineS = 0;
+    let output = '';
+    for (const stream of [child.stdout, child.stderr]) {
+      stream.on('data', (bytes) => {
+        firstLineS ||= (performance.now() - startMs) / 1000;
+        output += bytes;
+      });
+    }
+    const [code] = await once(child, 'close');
+    if (code !== 0) throw new TypeError(`${name} ended with ${code} in ${checkout}:\n${output}`);
+    const { user, system } = JSON.parse(readFileSync(join(cwd, 'cpu.json'), 'utf8'));
+    return { cpuS: (user + system) / 1e6, firstLineS };
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+}
