@@ -35,7 +35,8 @@ test.each(Object.entries(PROGRAMS))(
     expect(first.answers.map(({ status }) => status)).toEqual(
       entry.statuses ?? entry.calls.map(() => 200),
     );
-    expect(first.sim.record().refusals).toEqual([]);
+    // Some programs let transactions overlap. The comparison with a real server decides those.
+    expect(first.sim.record().refusals?.filter(({ undecided }) => !undecided)).toEqual([]);
     expect(firstDifference(first.sim, second.sim)).toBeUndefined();
     expect(first.answers).toEqual(await real(folder, entry));
   },

@@ -87,6 +87,8 @@ export interface Findings {
   /** Writes that were accepted, and then overwritten by a write that did not know them. */
   readonly lostWrites: number;
   readonly unseenWrites: number;
+  /** Writes that were too recent at the end to count as unseen. */
+  readonly writesInFlight?: number;
   /** When the last fault began or ended, in virtual milliseconds; 0 when there was none. */
   readonly healedAtMs: number;
   /** Why the faults were not over when the run ended; absent if they were. */

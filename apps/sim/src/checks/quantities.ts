@@ -1,4 +1,5 @@
 import { seconds } from '../format.ts';
+import { bytesPerNodeS, durationsOf } from './figures.ts';
 import type { Distribution, Findings, Sample } from './findings.ts';
 
 /** The unit of a quantity. */
@@ -91,12 +92,14 @@ export const TOTALS: ReadonlyMap<string, TotalQuantity> = new Map(
     writes: total('cluster', ({ writes }) => writes),
     'cas failures': total('writes', ({ casFailures }) => casFailures),
     'lost writes': total('writes', ({ lostWrites }) => lostWrites),
-    'unseen writes': total('writes', ({ unseenWrites }) => unseenWrites),
-    'bytes per node': total(
-      'nodes',
-      ({ samples, endMs }) => bytesPerNodeS(samples, endMs),
-      'bytes',
-    ),
+    'unseen writes': {
+      ...total('writes', ({ unseenWrites }) => unseenWrites),
+      remark: ({ writesInFlight }: Findings) =>
+        writesInFlight
+          ? `${writesInFlight} in flight at the end, which the workload's "until" avoids`
+          : undefined,
+    },
+    'bytes per node': total('nodes', bytesPerNodeS, 'bytes'),
   }),
 );
 
@@ -128,35 +131,21 @@ export function distributionQuantity(subject: string): TotalQuantity | undefined
   return undefined;
 }
 
-/** Unfinished measurements are lower bounds, so they can raise a statistic but never lower it. */
 function statisticOf(
   key: Distribution,
   statistic: (typeof STATISTICS)[number],
 ): Omit<TotalQuantity, 'source'> {
-  const bound = (findings: Findings) => findings.withUnfinished?.[key] ?? findings[key];
   return {
     unit: 'duration',
     value: (findings) =>
-      findings[key].count === 0
-        ? Number.NaN
-        : Math.max(findings[key][statistic], bound(findings)[statistic]),
+      findings[key].count === 0 ? Number.NaN : durationsOf(findings, key)[statistic],
     remark: (findings) => {
-      const { count, max, [statistic]: value } = bound(findings);
+      const { count, max, [statistic]: value } = durationsOf(findings, key);
       if (value <= findings[key][statistic]) return undefined;
       const longest = findings[key].count === 0 ? `, after up to ${seconds(max)}` : '';
       return `${count - findings[key].count} of ${count} never finished${longest}`;
     },
   };
-}
-
-function bytesPerNodeS(samples: readonly Sample[], endMs: number): number {
-  let bytes = 0;
-  let before = 0;
-  for (const { atMs, bytesPerNodeS: rate } of samples) {
-    bytes += (rate * (atMs - before)) / 1000;
-    before = atMs;
-  }
-  return endMs === 0 ? 0 : (bytes * 1000) / endMs;
 }
 
 function sampled(

@@ -10,6 +10,8 @@ export interface Verdict {
   readonly found: string;
   /** The virtual time of the sample that decided it, in milliseconds. Absent for figures of the whole run. */
   readonly atMs?: number;
+  /** Why the run cannot tell whether it really holds, although no sample says otherwise. */
+  readonly doubt?: string;
 }
 
 /** Evaluates one assertion during one run, in constant memory. */
@@ -118,46 +120,80 @@ function watchPeriod(
   };
 }
 
+/** What has been seen since a window opened. */
+interface Window {
+  readonly fromMs: number;
+  readonly followsFault: boolean;
+  good?: Seen | undefined;
+  bad?: Seen;
+  last?: Seen;
+  /** The first of the bad samples that last from after the window until the next fault or the end. */
+  lateBad?: Seen | undefined;
+}
+
 /**
- * One sample of the window must be good. After a heal, a value that is good at first and bad from then on does not count:
+ * One sample of the window must be good. After a fault, a value that is good at first and bad from then on does not count:
  * the fault had not taken effect yet.
  */
 function watchWindow(
   rule: SampleRule,
   { afterMs, forMs }: Extract<Timing, { type: 'within' }>,
 ): Watch {
-  let window: { fromMs: number; good?: Seen; bad?: Seen; last?: Seen } | undefined;
-  const outcome = ({ unhealed }: Findings): Outcome => {
+  let window: Window | undefined;
+  const outcome = ({ unhealed, endMs }: Findings): Outcome => {
     if (afterMs === 'heal' && unhealed !== undefined) {
       return { held: false, found: `there was no heal: ${unhealed}` };
     }
-    const { good, last } = window ?? {};
-    if (good !== undefined) {
-      return {
-        held: true,
-        found: `${good.shown ?? ''} at ${seconds(good.atMs)}`.trim(),
-        atMs: good.atMs,
-      };
-    }
-    if (last === undefined) return TOO_LATE;
-    if (last.blind !== undefined) return outcomeOf(last);
-    return { held: false, found: last.shown ?? 'never in that time', atMs: last.atMs };
+    return window === undefined ? TOO_LATE : windowOutcome(window, endMs < window.fromMs + forMs);
   };
   return {
     see: (sample, healedAtMs) => {
       const fromMs = afterMs === 'heal' ? healedAtMs : afterMs;
-      if (window?.fromMs !== fromMs) window = { fromMs };
-      if (sample.atMs < fromMs || sample.atMs > fromMs + forMs) return false;
+      const toMs = fromMs + forMs;
+      if (sample.atMs < fromMs) return false;
+      if (window?.fromMs !== fromMs)
+        window = { fromMs, followsFault: afterMs === 'heal' || healedAtMs > 0 };
       const now = seen(rule, sample);
-      if (now.good && now.blind === undefined) window.good ??= now;
+      const isGood = now.good && now.blind === undefined;
+      if (sample.atMs > toMs) {
+        if (healedAtMs <= toMs) window.lateBad = isGood ? undefined : (window.lateBad ?? now);
+        return false;
+      }
+      if (isGood) window.good ??= now;
       else if (window.bad === undefined) {
-        window = afterMs === 'heal' ? { fromMs, bad: now } : { ...window, bad: now };
+        window.bad = now;
+        if (window.followsFault) window.good = undefined;
       }
       window.last = now;
-      return window.good === undefined && sample.atMs === fromMs + forMs;
+      return window.good === undefined && sample.atMs === toMs;
     },
     verdict: (findings) => ({ text: rule.text, ...outcome(findings) }),
   };
+}
+
+function windowOutcome(window: Window, isCutShort: boolean): Outcome {
+  const { fromMs, followsFault, good, bad, last, lateBad } = window;
+  if (last === undefined) return TOO_LATE;
+  if (good === undefined) {
+    if (last.blind !== undefined) return outcomeOf(last);
+    return { held: false, found: last.shown ?? 'never in that time', atMs: last.atMs };
+  }
+  const { atMs, shown = '' } = good;
+  const held = { held: true, found: `${shown} at ${seconds(atMs)}`.trim(), atMs };
+  if (bad !== undefined) {
+    const heldOnlyAtFirst = fromMs > 0 && atMs < bad.atMs && !last.good;
+    return heldOnlyAtFirst
+      ? { ...held, doubt: `it held at first, but not at ${seconds(last.atMs)}` }
+      : held;
+  }
+  if (!followsFault) return held;
+  if (lateBad !== undefined) {
+    const late = outcomeOf(lateBad);
+    return { ...late, found: `only until the fault took effect: ${late.found}` };
+  }
+  const doubt =
+    'the run ended within that time, perhaps before the fault took effect; raise duration';
+  return isCutShort ? { ...held, doubt } : held;
 }
 
 function seen({ read, source }: SampleRule, sample: Sample): Seen {

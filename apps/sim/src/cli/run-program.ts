@@ -5,6 +5,8 @@ import { SimUsageError } from '../errors.ts';
 import { FILE_VERSIONS } from '../file-version.ts';
 import { counted, jsonText, seconds } from '../format.ts';
 import { programHtml } from '../report/program-html.ts';
+import { refusalText } from '../report/program-warnings.ts';
+import { progressBar } from '../report/progress.ts';
 import { given } from '../scenario/program/steps.ts';
 import { shellWord } from '../shell-word.ts';
 import { type CheckedRun, type FinalCheck, runAndCheck } from '../swarm/program/checks.ts';
@@ -14,10 +16,12 @@ import { defaultSchedule, live, stepLines } from '../swarm/program/schedule.ts';
 import { programPath } from '../world/program/modules/node-program.ts';
 import { MAX_REPLICAS, type SimulateOptions } from '../world/program/options.ts';
 import type { TrafficRecord } from '../world/program/record.ts';
-import { firstDifference, release } from '../world/program/simulation.ts';
+import { firstDifference, release, type Simulation } from '../world/program/simulation.ts';
 import type { CommandContext } from './command.ts';
 import type { Flags, FlagTable } from './flags.ts';
+import { LiveOutput } from './live-output.ts';
 import { writeOutput } from './output.ts';
+import { followRun } from './program-progress.ts';
 import { trafficArguments, trafficFlags } from './traffic-arguments.ts';
 
 const SETTLE_MS = 30_000;
@@ -39,6 +43,10 @@ export const programFlags: FlagTable = {
   migrate: {
     value: 'COMMAND',
     help: "Program: a Node command that prepares that database, such as 'knex migrate:latest'. Implies --postgres.",
+  },
+  'max-connections': {
+    value: 'N',
+    help: 'Program: the connection limit of that database. Default 100. Implies --postgres.',
   },
   file: {
     value: 'PATH',
@@ -81,7 +89,10 @@ export async function runProgram(
     throw new SimUsageError('--set is for a scenario; configure a program with --env');
   }
   const options = simulateOptions(program, flags);
+  using output = new LiveOutput(context, flags.has('progress'));
   const plan = {
+    isStrict: flags.has('strict'),
+    onProgress: (sim: Simulation) => output.status(`rerun, ${seconds(sim.now)} of virtual time`),
     traffic: trafficArguments(flags),
     allowsRefusals: flags.has('allow-refusals'),
     own: await ownChecks(flags.text('check')),
@@ -90,10 +101,12 @@ export async function runProgram(
   if (flags.has('no-repeat') && (flags.has('repeat') || flags.text('seeds') === undefined)) {
     throw new SimUsageError('--no-repeat belongs with --seeds, and without --repeat');
   }
+  output.line(`Simulating ${program} on ${counted(options.replicas ?? 0, 'replica')}`);
   const found = isRandom
-    ? await runRandom({ options, plan }, flags, context)
-    : await runDefault({ options, plan }, flags.has('repeat'));
+    ? await runRandom({ options, plan }, flags, context, output)
+    : await runDefault({ options, plan }, flags.has('repeat'), output);
   const { sim, checks, warnings } = await examined(found, { options, plan });
+  output.clear();
   const record = sim.record();
   const command = [
     'ml-sim',
@@ -155,24 +168,29 @@ interface Found {
   readonly excusedUntilMs: number;
 }
 
-async function runDefault({ options, plan }: Setup, repeats: boolean): Promise<Found> {
-  const once = async (): Promise<CheckedRun> => {
+async function runDefault(
+  { options, plan }: Setup,
+  repeats: boolean,
+  output: LiveOutput,
+): Promise<Found> {
+  const once = async (followed: Setup['plan']): Promise<CheckedRun> => {
     const run = await runAndCheck(
       { ...options, tracePayloads: repeats },
       async (sim) => {
         await sim.advance(SETTLE_MS);
         await live(sim, defaultSchedule(sim), 0);
       },
-      plan,
+      followed,
     );
     release(run.sim);
     return run;
   };
   const flags = [`--seed=${options.seed}`, ...(repeats ? ['--repeat'] : [])];
-  const run = await once();
+  const onProgress = followRun(output, (sim) => defaultSchedule(sim).length);
+  const run = await once({ ...plan, onProgress });
   const found = { run, flags, excusedUntilMs: lastExcusedMs(run) };
   if (!repeats) return found;
-  return { ...found, run: withRepeat(run, firstDifference(run.sim, (await once()).sim)) };
+  return { ...found, run: withRepeat(run, firstDifference(run.sim, (await once(plan)).sim)) };
 }
 
 /** The shrunk failure, or else the last schedule that was tried. */
@@ -180,26 +198,42 @@ async function runRandom(
   { options, plan }: Setup,
   flags: Flags,
   context: CommandContext,
+  output: LiveOutput,
 ): Promise<Found> {
   const text = flags.text('replay');
   if (text !== undefined && (flags.text('seeds') ?? flags.text('seed')) !== undefined) {
     throw new SimUsageError('--replay names its seed: leave out --seed and --seeds');
   }
   const replay = text === undefined ? undefined : parseReplay('--replay', text);
-  const showsProgress = context.showsProgress || flags.has('progress');
   const seeds = flags.number('seeds', { least: 1, most: 1e6 }) ?? 1;
   const runs: CheckedRun[] = [];
   let excusedUntilMs = 0;
-  const explorer = new Explorer({ seeds, firstSeed: options.seed ?? 1 }, async (trial) => {
-    if (showsProgress) context.stderr(`\r\u001b[Kseed ${trial.seed}`);
+  let hasFailed = false;
+  /** Of all seeds, since only the last one is reported. */
+  const undecided = new Map<string, string>();
+  const firstSeed = options.seed ?? 1;
+  const explorer = new Explorer({ seeds, firstSeed }, async (trial) => {
+    const stage = hasFailed
+      ? 'shrinking'
+      : progressBar(replay ? 0 : (trial.seed - firstSeed) / seeds);
     const run = await runAndCheck({ ...options, seed: trial.seed }, trial.live, {
       ...plan,
+      onProgress:
+        replay !== undefined && runs.length === 0
+          ? followRun(output, () => replay.kept.length)
+          : (sim) => output.status(`${stage} seed ${trial.seed}, ${seconds(sim.now)}`),
       stopsAtFailure: true,
     });
     runs[0] = run;
     excusedUntilMs = Math.max(excusedUntilMs, lastExcusedMs(run));
     const failed = run.checks.find(({ held }) => !held);
-    if (failed !== undefined) throw new Error(`${failed.text}: ${failed.detail}`);
+    for (const each of run.sim.journal.refusals) {
+      if (each.undecided) undecided.set(each.text, `With seed ${trial.seed}: ${refusalText(each)}`);
+    }
+    if (failed === undefined) return;
+    if (!hasFailed) output.line(`Seed ${trial.seed} fails the check "${failed.text}"`);
+    hasFailed = true;
+    throw new Error(`${failed.text}: ${failed.detail}`);
   });
   const repeats = replay === undefined ? !flags.has('no-repeat') : flags.has('repeat');
   const first = replay ?? explorer.whole(explorer.seeds[0] ?? 1);
@@ -209,11 +243,13 @@ async function runRandom(
   const isOver = replay !== undefined || difference !== undefined;
   const failure = isOver ? first : await explorer.searchAfterFirst(found);
   if (!isOver && failure !== undefined) await explorer.run(failure);
-  if (showsProgress) context.stderr('\r\u001b[K');
+  output.clear();
   if (failure === undefined) context.stdout(`All ${seeds} seeds passed. The last one:\n`);
   const flag = `--replay=${replayText(failure ?? explorer.whole(explorer.seeds.at(-1) ?? 1))}`;
   // The property has run at least once.
-  const run = runs[0] as CheckedRun;
+  const last = runs[0] as CheckedRun;
+  for (const { text } of last.sim.journal.refusals) undecided.delete(text);
+  const run = hasFailed ? last : { ...last, warnings: [...undecided.values(), ...last.warnings] };
   if (!repeats || (!isOver && failure !== undefined)) return { run, flags: [flag], excusedUntilMs };
   return { run: withRepeat(run, difference), flags: [flag, '--repeat'], excusedUntilMs };
 }
@@ -230,7 +266,11 @@ function withRepeat(run: CheckedRun, difference: string | undefined): CheckedRun
 
 function simulateOptions(program: string, flags: Flags): SimulateOptions {
   const startAt = flags.text('start-at');
-  const postgres = given({ schema: flags.text('schema'), migrate: flags.text('migrate') });
+  const postgres = given({
+    schema: flags.text('schema'),
+    migrate: flags.text('migrate'),
+    maxConnections: flags.number('max-connections', { least: 1 }),
+  });
   return {
     program,
     args: flags.rest,
@@ -269,7 +309,9 @@ async function ownChecks(file: string | undefined): Promise<readonly FinalCheck[
 /** The flags that a replay needs again. */
 function repeated(flags: Flags): readonly string[] {
   const selecting = ['seeds', 'replay', 'repeat', 'no-repeat'];
-  const names = ['nodes', ...Object.keys(programFlags)].filter((name) => !selecting.includes(name));
+  const names = ['nodes', 'strict', ...Object.keys(programFlags)].filter(
+    (name) => !selecting.includes(name),
+  );
   return names.flatMap((name) =>
     flags.has(name) ? [`--${name}`] : flags.texts(name).map((value) => `--${name}=${value}`),
   );

@@ -1,22 +1,21 @@
 import { SimUsageError } from '../errors.ts';
+import { seconds } from '../format.ts';
 import { wallMs } from '../node-wall-clock.ts';
 import { runJson } from '../report/json.ts';
 import { progressLine } from '../report/progress.ts';
 import { runHtml } from '../report/run-html.ts';
 import { summaryText } from '../report/summary.ts';
 import { builtInNames, scenarioFile } from '../scenario/node-files.ts';
-import type { Progress } from '../scenario/result.ts';
+import type { Progress, RunResult } from '../scenario/result.ts';
 import { runScenario, timelineLines } from '../scenario/run.ts';
 import { inspectScenario, type Scenario, type ScenarioOverrides } from '../scenario/scenario.ts';
 import { isProgramFile } from '../world/program/modules/node-program.ts';
-import { type Command, type CommandContext, INTERRUPTED } from './command.ts';
+import { type Command, INTERRUPTED } from './command.ts';
 import { Flags, type FlagTable } from './flags.ts';
+import { LiveOutput } from './live-output.ts';
 import { commit } from './node-commit.ts';
 import { writeOutput } from './output.ts';
 import { programFlags, runProgram } from './run-program.ts';
-
-/** Real milliseconds between two updates of the progress bar. */
-const PROGRESS_EVERY_MS = 200;
 
 const flagTable: FlagTable = {
   seed: { value: 'N', help: 'The random seed. Default: that of the scenario, or 1.' },
@@ -28,7 +27,10 @@ const flagTable: FlagTable = {
   },
   html: { value: 'FILE', help: 'Write a report with a timeline, the log and charts.' },
   json: { value: 'FILE', help: 'Write all measurements as JSON.' },
-  progress: { help: 'Show progress even if standard error is not a terminal.' },
+  strict: {
+    help: 'Fail if the run cannot tell something, as when transactions overlap or a deploy does not finish.',
+  },
+  progress: { help: 'Show a progress bar even if standard error is not a terminal.' },
   ...programFlags,
 };
 
@@ -65,18 +67,19 @@ export const runCommand: Command = {
     for (const line of [...unsatisfiable, ...warnings]) context.stderr(`warning: ${line}\n`);
     context.stdout(headText(scenario, given, commit(context.env)));
     const started = wallMs();
-    const showsProgress = context.showsProgress || given.progress;
-    const result = await runScenario(scenario, {
+    using output = new LiveOutput(context, given.progress);
+    const ran = await runScenario(scenario, {
       signal: context.signal,
-      ...(showsProgress && { onProgress: progressBar(context, started) }),
+      onProgress: followScenario(output, started),
     });
-    if (showsProgress) context.stderr('\r\u001b[K');
+    output.clear();
+    const result = given.isStrict && ran.undecided?.length ? failedAsUndecided(ran) : ran;
     if (given.json !== undefined) writeOutput('json', given.json, runJson(result));
     if (given.html !== undefined)
       writeOutput('html', given.html, runHtml(result, commandOf(given, result.seed)));
-    const seconds = (wallMs() - started) / 1000;
-    const ratio = result.findings.endMs / 1000 / Math.max(seconds, 0.001);
-    context.stderr(`took ${seconds.toFixed(1)}s, ${ratio.toFixed(0)} times real time\n`);
+    const tookS = (wallMs() - started) / 1000;
+    const ratio = result.findings.endMs / 1000 / Math.max(tookS, 0.001);
+    context.stderr(`took ${tookS.toFixed(1)}s, ${ratio.toFixed(0)} times real time\n`);
     context.stdout(summaryText(result));
     if (result.interrupted) return INTERRUPTED;
     return result.passed ? 0 : 1;
@@ -91,6 +94,7 @@ interface RunArguments {
   readonly html: string | undefined;
   /** Whether to show progress even if standard error is not a terminal. */
   readonly progress: boolean;
+  readonly isStrict: boolean;
 }
 
 /** In `run -- FILE`, the dashes only end the flags. */
@@ -129,18 +133,20 @@ function runArguments(flags: Flags): RunArguments {
     json: flags.text('json'),
     html: flags.text('html'),
     progress: flags.has('progress'),
+    isStrict: flags.has('strict'),
   };
 }
 
 /** The command line that repeats a run. */
 function commandOf(
-  { scenario, overrides: { nodes, set = [] } }: RunArguments,
+  { scenario, isStrict, overrides: { nodes, set = [] } }: RunArguments,
   seed: number,
 ): string {
   const words = [
     ...['ml-sim', 'run', scenario, '--seed', String(seed)],
     ...(nodes === undefined ? [] : ['--nodes', String(nodes)]),
     ...set.flatMap((each) => ['--set', each]),
+    ...(isStrict ? ['--strict'] : []),
   ];
   return words
     .map((word) => (/^[\w./=%,:-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
@@ -162,12 +168,23 @@ function headText(scenario: Scenario, given: RunArguments, revision: string): st
   return `${lines.join('\n')}\n`;
 }
 
-function progressBar(context: CommandContext, started: number): (progress: Progress) => void {
-  let shownAt = 0;
+function failedAsUndecided(result: RunResult): RunResult {
+  const verdict = {
+    text: 'the simulation can tell every outcome',
+    held: false,
+    found: 'see the warnings',
+  };
+  return { ...result, passed: false, verdicts: [...result.verdicts, verdict] };
+}
+
+function followScenario(output: LiveOutput, started: number): (progress: Progress) => void {
+  let hasFailed = false;
   return (progress) => {
-    const now = wallMs();
-    if (now - shownAt < PROGRESS_EVERY_MS) return;
-    shownAt = now;
-    context.stderr(`\r\u001b[K${progressLine(progress, now - started)}`);
+    const { violated, nowMs } = progress;
+    if (violated !== undefined && !hasFailed) {
+      hasFailed = true;
+      output.line(`First failure, at ${seconds(nowMs)}: ${violated}`);
+    }
+    output.status(progressLine(progress, wallMs() - started));
   };
 }

@@ -36,6 +36,7 @@ const flagTable: FlagTable = {
   nodes: { value: 'N', help: 'The number of nodes, or that of the first group.' },
   set: { value: 'path=value', repeatable: true, help: 'Change a value in all runs.' },
   workers: { value: 'N', help: 'Parallel runs. Default: one for each CPU core.' },
+  strict: { help: 'Also exit with 1 if a run cannot tell something.' },
   html: { value: 'FILE', help: 'Write a report.' },
   json: { value: 'FILE', help: 'Write all measurements as JSON.' },
 };
@@ -55,7 +56,8 @@ export const sweepCommand: Command = {
     const { text } = readScenario(scenario.source, scenario.yaml, scenario.overrides);
     checkVaried(scenario, varied);
     const rows = combinations(varied);
-    for (const settings of rows) checkSettings(scenario, settings);
+    const warnings = new Set(rows.flatMap((settings) => checkSettings(scenario, settings)));
+    for (const line of warnings) context.stderr(`warning: ${line}\n`);
     const revision = commit(context.env);
     context.stdout(
       `commit ${revision}\nscenario ${given.name}: ${text.description}\nruns ${rows.length} rows, seeds ${seeds.join(', ')}\n\n`,
@@ -79,6 +81,10 @@ export const sweepCommand: Command = {
     if (given.html !== undefined) writeOutput('html', given.html, sweepHtml(report));
     context.stdout(sweepText(report));
     const held = report.rows.every((row) => row.held === row.runs.length);
+    if (given.isStrict && report.rows.some(({ undecided }) => undecided.length > 0)) {
+      context.stderr('failed because of --strict: see what the runs cannot tell\n');
+      return 1;
+    }
     return held && isComplete(report) ? 0 : 1;
   },
 };
@@ -89,6 +95,7 @@ interface SweepArguments {
   readonly varied: readonly Varied[];
   readonly seeds: readonly number[];
   readonly workers: number;
+  readonly isStrict: boolean;
   readonly json: string | undefined;
   readonly html: string | undefined;
 }
@@ -124,6 +131,7 @@ function sweepArguments(argv: readonly string[]): SweepArguments {
     varied,
     seeds: Array.from({ length: count }, (_, index) => first + index),
     workers: flags.number('workers', { least: 1, most: 256 }) ?? availableParallelism(),
+    isStrict: flags.has('strict'),
     json: flags.text('json'),
     html: flags.text('html'),
   };

@@ -44,7 +44,7 @@ export class Faults {
   /** Ends of the faults that are in force. */
   readonly #ends = new Set<() => void>();
   /** Work that takes virtual time: nodes that shut down, rolling updates. */
-  readonly #pending = new Set<Promise<void>>();
+  readonly #pending = new Map<Promise<void>, TimelineEntry>();
   readonly #history: Occurrence[] = [];
   readonly #open = new Set<Occurrence>();
   /** The entry that begins or ends now. */
@@ -113,13 +113,22 @@ export class Faults {
     return open && `"${described(open.entry)}" lasted until the end of the run`;
   }
 
+  /** @internal The entries that have begun, and whose work or `for` has not ended. */
+  get unfinished(): readonly TimelineEntry[] {
+    const open = [...this.#open].map(({ entry }) => entry);
+    return [
+      ...this.#pending.values(),
+      ...open.filter((entry) => entry.for !== undefined && entry.note === undefined),
+    ];
+  }
+
   /** What has happened so far. */
   get records(): readonly FaultRecord[] {
     return this.#history.map(({ entry, fromMs, toMs, nodes, condition }) => ({
       label: described(entry),
       fromMs,
       ...(toMs !== undefined && { toMs }),
-      nodes: (condition?.nodes() ?? nodes).map(({ name }) => name),
+      nodes: (condition === undefined ? nodes : condition.nodes()).map(({ name }) => name),
     }));
   }
 
@@ -255,7 +264,7 @@ export class Faults {
     const watched = work.catch((error: unknown) => {
       this.#failure ??= error;
     });
-    this.#pending.add(watched);
+    this.#pending.set(watched, occurrence.entry);
     void watched.then(() => {
       assert(this.#pending.delete(watched), 'work ends once');
       this.#changed();

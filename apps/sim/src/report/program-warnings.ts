@@ -4,19 +4,34 @@ import type { ProgramRecord, Refusal } from '../world/program/record.ts';
 /** 143 is how a process says that it ended because of SIGTERM. */
 const FAILED_EXIT = /^(exit (?!0$|143$)|uncaught)/;
 
-/** What heads the report of a scenario: refused calls and failed shutdowns, which no assertion can see. */
-export function programWarnings(record: ProgramRecord | undefined): readonly string[] {
-  if (record === undefined) return [];
-  return [...(record.refusals ?? []).map(refusalText), shutdownErrors(record) ?? []].flat();
+/** What heads the report of a scenario, because no assertion can see it. */
+export function runWarnings({
+  program,
+  undecided = [],
+}: {
+  readonly program?: ProgramRecord;
+  readonly undecided?: readonly string[];
+}): readonly string[] {
+  if (program === undefined) return undecided;
+  const refused = program.refusals?.filter((each) => !each.undecided) ?? [];
+  return [...undecided, ...refused.map(refusalText), shutdownErrors(program) ?? []].flat();
 }
 
-/** A refused call in one line. */
-export function refusalText({ text, replica, atMs, count }: Refusal): string {
-  return `Refused ${counted(count, 'time')}, first on ${replica} at ${seconds(atMs)}: ${text}`;
+/** Where the model could not decide what would really happen. */
+export function undecidedTexts(record: ProgramRecord | undefined): readonly string[] {
+  return record?.refusals?.filter(({ undecided }) => undecided).map(refusalText) ?? [];
+}
+
+/** A refused call, or an undecided outcome, in one line. */
+export function refusalText({ text, replica, atMs, count, undecided }: Refusal): string {
+  return `${undecided ? 'Cannot tell,' : 'Refused'} ${counted(count, 'time')}, first on ${replica} at ${seconds(atMs)}: ${text}`;
 }
 
 /** Describes the shutdowns that ended with an error; undefined if none did. */
-export function shutdownErrors({ lives, logs }: ProgramRecord): string | undefined {
+export function shutdownErrors({
+  lives,
+  logs,
+}: Pick<ProgramRecord, 'lives' | 'logs'>): string | undefined {
   const stopped = lives.filter(({ stoppingMs }) => stoppingMs !== undefined);
   const failed = stopped.filter(({ end = '' }) => FAILED_EXIT.test(end));
   const [first] = failed;

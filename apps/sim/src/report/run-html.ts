@@ -1,4 +1,5 @@
 import { compileAssertion, type Verdict } from '../checks/assertion.ts';
+import { durationsOf } from '../checks/figures.ts';
 import type { KeptEvent, Sample } from '../checks/findings.ts';
 import { seconds } from '../format.ts';
 import type { NodeResult, RunResult } from '../scenario/result.ts';
@@ -6,7 +7,7 @@ import { eventText } from './event-text.ts';
 import { reportHtml } from './html.ts';
 import type { Chart, Lane, Report, ReportCheck, ReportLine, Span, Table } from './model.ts';
 import { programParts } from './program-html.ts';
-import { programWarnings } from './program-warnings.ts';
+import { runWarnings } from './program-warnings.ts';
 
 const MAX_NODE_ROWS = 500;
 
@@ -33,6 +34,7 @@ export function runHtml(result: RunResult, command?: string): string {
     lanes: result.nodes.map((node) => laneOf(node, endMs)),
     log: events.map(lineOf),
     droppedLines: result.droppedEvents - laterEvents.length,
+    warnings: runWarnings(result),
     charts: chartsOf(result),
     tables: [durationsTable(result), nodesTable(result)].filter(({ rows }) => rows.length > 1),
   };
@@ -44,7 +46,6 @@ export function runHtml(result: RunResult, command?: string): string {
     ...parts,
     faults: steps,
     tables: [],
-    warnings: programWarnings(result.program),
   });
 }
 
@@ -206,10 +207,9 @@ function durationsTable({ findings }: RunResult): Table {
     ['fullPropagation', 'a write to all nodes'],
   ] as const;
   const rows = names.flatMap(([key, name]) => {
-    const { count, p50, p90, p99, max } = findings[key];
-    const unfinished = (findings.withUnfinished?.[key]?.count ?? count) - count;
-    const times = [p50, p90, p99, max].map((ms) => (count === 0 ? '–' : seconds(ms)));
-    return count + unfinished === 0 ? [] : [[name, ...times, String(count), String(unfinished)]];
+    const { count, unfinished, p50, p90, p99, max } = durationsOf(findings, key);
+    const times = [p50, p90, p99, max].map(seconds);
+    return count === 0 ? [] : [[name, ...times, String(count - unfinished), String(unfinished)]];
   });
   return {
     title: 'Durations',

@@ -1,7 +1,7 @@
-import type { HistogramSummary } from '../checks/histogram.ts';
+import { type Durations, durationsOf } from '../checks/figures.ts';
 import { seconds } from '../format.ts';
 import type { RunResult } from '../scenario/result.ts';
-import { programWarnings } from './program-warnings.ts';
+import { runWarnings } from './program-warnings.ts';
 
 /** The result of a run, for a terminal. The last line is `trace sha256` and 64 hexadecimal digits. */
 export function summaryText(result: RunResult): string {
@@ -13,12 +13,12 @@ export function summaryText(result: RunResult): string {
       : `${result.program.logs.length + result.program.droppedLogs} lines of output`;
   const lines = [
     // Warnings quote the program, whose escape sequences are not for this terminal.
-    ...programWarnings(result.program).map((text) => `WARN   ${text.replace(/\p{Cc}/gu, ' ')}`),
+    ...runWarnings(result).map((text) => `WARN   ${text.replace(/\p{Cc}/gu, ' ')}`),
     `virtual time ${seconds(findings.endMs)}, ${events}, ${nodes.length} nodes (${last?.live ?? 0} live at the end)`,
     ...(result.program === undefined ? [totalsLine(findings.totals)] : []),
-    ...distributionLine('propagation to one node', findings.propagation),
-    ...distributionLine('propagation to all nodes', findings.fullPropagation),
-    ...distributionLine('detection of crashes', findings.detection),
+    ...distributionLine('propagation to one node', durationsOf(findings, 'propagation')),
+    ...distributionLine('propagation to all nodes', durationsOf(findings, 'fullPropagation')),
+    ...distributionLine('detection of crashes', durationsOf(findings, 'detection')),
     `members seen at the end ${last?.membersMin ?? 0} to ${last?.membersMax ?? 0}, views ${last?.viewsEqual === true ? 'equal' : 'not equal'}`,
     ...verdicts.map(({ held, text, found }) => `${held ? 'ok    ' : 'FAILED'} ${text}  (${found})`),
     ...(result.interrupted
@@ -26,7 +26,7 @@ export function summaryText(result: RunResult): string {
       : []),
     verdicts.length === 0
       ? 'nothing was checked: the scenario has no assertions'
-      : `${conclusion(result)}: ${verdicts.filter(({ held }) => held).length} of ${verdicts.length} assertions held`,
+      : `${conclusion(result)}: ${verdicts.filter(({ held }) => held).length} of ${verdicts.length} assertions held${result.undecided?.length ? ', but see what the run cannot tell' : ''}`,
     `trace sha256 ${result.traceSha256}`,
   ];
   return `${lines.join('\n')}\n`;
@@ -47,10 +47,10 @@ function totalsLine(totals: RunResult['findings']['totals']): string {
   return `deaths ${totals.deaths} (${totals.falseDeaths} false, ${totals.unreachableDeaths} of unreachable members), suspicions ${totals.suspicions} (${totals.falseSuspicions} false), refutations ${totals.refutations}, left ${totals.left}, rejoins ${totals.rejoins}`;
 }
 
-function distributionLine(name: string, summary: HistogramSummary): readonly string[] {
+function distributionLine(name: string, summary: Durations): readonly string[] {
   if (summary.count === 0) return [];
-  const { p50, p90, p99, max, count } = summary;
+  const { p50, p90, p99, max, count, unfinished } = summary;
   return [
-    `${name}: p50 ${seconds(p50)}, p90 ${seconds(p90)}, p99 ${seconds(p99)}, max ${seconds(max)} (${count})`,
+    `${name}: p50 ${seconds(p50)}, p90 ${seconds(p90)}, p99 ${seconds(p99)}, max ${seconds(max)} (${count}${unfinished > 0 ? `, ${unfinished} unfinished` : ''})`,
   ];
 }

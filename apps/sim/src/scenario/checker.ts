@@ -61,6 +61,13 @@ export class Checker {
     }
   }
 
+  /** An assertion that is certain to fail. One that counts from the heal is not, since another fault restarts its window. */
+  get violated(): string | undefined {
+    return [...this.#violations.keys()]
+      .map((watch) => this.#assertions[this.#watches.indexOf(watch)])
+      .find((assertion) => assertion?.afterHealMs === undefined)?.text;
+  }
+
   read(line: OutputLine): void {
     for (const watch of this.#watches) watch.read?.(line);
   }

@@ -6,7 +6,7 @@ import { SimCluster } from '../world/servers/cluster.ts';
 import { overlaid } from '../world/servers/config.ts';
 import type { SimNode } from '../world/servers/member.ts';
 import { type ConfigTree, configOf, memberlistBlock } from './config-tree.ts';
-import { gossipSettings } from './gossip-block.ts';
+import { type GossipBlock, gossipSettings } from './gossip-block.ts';
 import type { Scenario } from './scenario.ts';
 import type { NodeGroup } from './schema.ts';
 
@@ -21,7 +21,10 @@ export class ScenarioCluster implements AsyncDisposable {
   readonly cluster: SimCluster;
   readonly faults: Faults;
   readonly #scenario: Scenario;
-  readonly #configs = new Map<SimNode, ConfigTree>();
+  readonly #configs = new Map<
+    SimNode,
+    { readonly tree: ConfigTree; readonly gossip: GossipBlock }
+  >();
   /** Nodes that the timeline starts. */
   readonly #waiting = new Set<SimNode>();
 
@@ -74,18 +77,23 @@ export class ScenarioCluster implements AsyncDisposable {
       ...(cluster !== undefined && { cluster }),
       ...(listed !== undefined && { listed }),
       ...(config !== undefined && { config: configOf(tree) }),
-      ...((gossip !== undefined || config !== undefined) && {
-        gossip: gossipSettings({ ...text.gossip, ...gossip }, memberlistBlock(tree)),
-      }),
     });
-    this.#configs.set(node, tree);
+    this.#applyGossip(node, tree, { ...text.gossip, ...gossip });
     return node;
   }
 
   #configure(node: SimNode, change: ConfigTree): void {
-    const tree = overlaid(this.#configs.get(node) ?? {}, change);
-    this.#configs.set(node, tree);
+    const { tree: before = {}, gossip = this.#scenario.text.gossip } =
+      this.#configs.get(node) ?? {};
+    const tree = overlaid(before, change);
+    this.#applyGossip(node, tree, gossip);
     this.cluster.configure(node.name, configOf(tree));
+  }
+
+  /** Replaces the cluster's settings, whose preset would otherwise win over the node's own options. */
+  #applyGossip(node: SimNode, tree: ConfigTree, gossip: GossipBlock): void {
+    this.#configs.set(node, { tree, gossip });
+    node.configure({ gossip: gossipSettings(gossip, memberlistBlock(tree)) });
   }
 }
 

@@ -24,6 +24,26 @@ export function withValue(tree: ConfigTree, path: readonly string[], value: unkn
   return { ...tree, [key]: next };
 }
 
+/** The value at a path of keys and indexes; undefined if there is none. */
+export function valueAt(tree: unknown, path: readonly PropertyKey[]): unknown {
+  return path.reduce((below, key) => Reflect.get(Object(below), key), tree);
+}
+
+/** Deeper than any option. A YAML alias can make a block contain itself. */
+const MAX_DEPTH = 5;
+
+/** Each value of a tree with its path. Lists and empty blocks are values. */
+export function leavesOf(
+  tree: ConfigTree,
+  above: readonly string[] = [],
+): readonly (readonly [path: readonly string[], value: unknown])[] {
+  return Object.entries(tree).flatMap(([key, value]) => {
+    const path = [...above, key];
+    const isBlock = isRecord(value) && !Array.isArray(value) && Object.keys(value).length > 0;
+    return isBlock && path.length < MAX_DEPTH ? leavesOf(value, path) : [[path, value] as const];
+  });
+}
+
 /** The `memberlist` block of a configuration. */
 export function memberlistBlock({ memberlist }: ConfigTree): ConfigTree {
   return isRecord(memberlist) ? memberlist : {};

@@ -14,6 +14,8 @@ export interface Progress {
   readonly live: number;
   readonly nodes: number;
   readonly events: number;
+  /** The first assertion that is certain to fail. */
+  readonly violated?: string | undefined;
 }
 
 /** Options of `runScenario`. */
@@ -57,6 +59,8 @@ export interface RunResult {
   readonly passed: boolean;
   readonly interrupted: boolean;
   readonly verdicts: readonly Verdict[];
+  /** What the run cannot tell, such as the outcome of a deploy that did not finish. It does not change {@link passed}. */
+  readonly undecided?: readonly string[];
   readonly findings: Omit<Findings, 'samples'>;
   readonly samples: readonly Sample[];
   readonly propagationCdf: readonly { readonly value: number; readonly share: number }[];

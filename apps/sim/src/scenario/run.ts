@@ -13,6 +13,7 @@ import { ScenarioCluster } from './cluster.ts';
 import { runProgramScenario } from './program/run.ts';
 import type { NodeChange, NodeResult, RunResult, RunScenarioOptions } from './result.ts';
 import type { Scenario } from './scenario.ts';
+import { undecidedOf } from './undecided.ts';
 import { WORKLOAD_CODECS, Workload } from './workload.ts';
 
 /** Virtual milliseconds between two calls of `onProgress`, if no sample is taken before. */
@@ -120,6 +121,7 @@ class ScenarioRun implements AsyncDisposable {
       live: live.length,
       nodes: nodes.length,
       events: runtime.executedEvents,
+      violated: this.#checker.violated,
     });
   }
 
@@ -151,6 +153,7 @@ class ScenarioRun implements AsyncDisposable {
       passed: !interrupted && verdicts.every(({ held }) => held),
       interrupted,
       verdicts,
+      undecided: interrupted ? [] : undecidedOf(verdicts, this.#faults.unfinished),
       findings: rest,
       samples: this.#checker.withViolations(samples),
       propagationCdf: this.#workload?.propagation.cumulative() ?? [],
@@ -193,7 +196,8 @@ class ScenarioRun implements AsyncDisposable {
       writes: workload?.writes ?? 0,
       casFailures: workload?.failures ?? 0,
       lostWrites: workload?.lost ?? 0,
-      unseenWrites: workload?.unseen ?? 0,
+      unseenWrites: workload === undefined ? 0 : workload.unseen - workload.inFlight,
+      writesInFlight: workload?.inFlight ?? 0,
       healedAtMs: this.#faults.lastChangeMs,
       ...(unhealed !== undefined && { unhealed }),
       endMs: this.#cluster.now,

@@ -1,9 +1,9 @@
 import { ConfigError, loadConfig, syntaxFaults } from '@ml/config';
 import { errorMessage, isRecord, warnUnknownOptions } from '@ml/runtime';
-import { type Document, isMap, isNode, LineCounter, type Node, parse, parseDocument } from 'yaml';
+import { type Document, isMap, isNode, LineCounter, type Node, parseDocument } from 'yaml';
 import type * as z from 'zod';
 import { type Assertion, parseAssertion } from '../checks/assertion.ts';
-import { problemText, ScenarioError, type ScenarioFault, SimUsageError } from '../errors.ts';
+import { problemText, ScenarioError, type ScenarioFault } from '../errors.ts';
 import { versionProblem } from '../file-version.ts';
 import { type NodeConfig, withNested } from '../legacy/first-release.ts';
 import { type SimConfig, simSection } from '../world/servers/config.ts';
@@ -11,24 +11,17 @@ import { allowedKeys } from './allowed-keys.ts';
 import { idleEntries } from './check-effects.ts';
 import { emptySides, unknownNames } from './check-names.ts';
 import { lateEntries } from './check-times.ts';
-import { CONFIG_BLOCKS, type ConfigTree, configOf, withValue } from './config-tree.ts';
+import { CONFIG_BLOCKS, type ConfigTree, configOf, valueAt } from './config-tree.ts';
+import { idleSettings } from './idle-settings.ts';
 import { beyondLimits, LIMITS } from './limits.ts';
+import { withYamlNames } from './option-names.ts';
+import { overridden, type ScenarioOverrides } from './overrides.ts';
 import type { Problem } from './problem.ts';
 import { programProblems } from './program/check.ts';
 import { type ScenarioText, scenarioSchema } from './schema.ts';
 import { unsatisfiableAssertions, warnings } from './warnings.ts';
 
-/** Changes to a scenario from the command line. */
-export interface ScenarioOverrides {
-  readonly seed?: number | undefined;
-  /** The number of nodes. If the scenario has groups, that of the first group. */
-  readonly nodes?: number | undefined;
-  /**
-   * Strings `path=value`, for options of ml-server (`memberlist.gossip_interval=500ms`) and keys of the scenario
-   * (`network.loss=1%`).
-   */
-  readonly set?: readonly string[] | undefined;
-}
+export type { ScenarioOverrides } from './overrides.ts';
 
 /** A scenario that was read and checked. */
 export interface Scenario {
@@ -80,7 +73,7 @@ export function inspectScenario(
   return {
     scenario,
     unsatisfiable: unsatisfiableAssertions(text).map(line),
-    warnings: warnings(text).map(line),
+    warnings: [...warnings(text), ...idleSettings(text, overrides.set ?? [])].map(line),
   };
 }
 
@@ -129,12 +122,13 @@ function read(
       { ...places.of(['version']), path: 'version', message: problem },
     ]);
   }
+  const configErrors = readConfigBlocks(present, { yaml, document, lines });
   const tree = overridden(present, overrides);
   const parsed = scenarioSchema.safeParse(tree);
   const errors = parsed.success
     ? []
     : parsed.error.issues.flatMap(inEntries).map((issue) => problemOf(issue, places));
-  errors.push(...configProblems(yaml, document, lines));
+  errors.push(...configErrors);
   const placed = ({ path, message }: Problem): ScenarioFault => ({
     ...places.of(path),
     path: path.map(String).join('.'),
@@ -198,34 +192,6 @@ function checkedConfig(name: string, text: ScenarioText): SimConfig {
 }
 
 const PLACE = /^line \d+, column \d+: /;
-
-function overridden(given: ConfigTree, overrides: ScenarioOverrides): ConfigTree {
-  const { seed, nodes, set = [] } = overrides;
-  let tree = given;
-  for (const text of set) {
-    const [, path = '', value = ''] = /^([^=\s]+)=(.*)$/s.exec(text) ?? [];
-    if (path === '') {
-      throw new SimUsageError(
-        `--set takes path=value, as in memberlist.gossip_interval=500ms, not ${JSON.stringify(text)}`,
-      );
-    }
-    const keys = path.split('.');
-    const inConfig = CONFIG_BLOCKS.includes(keys[0] ?? '');
-    const parsed: unknown = parse(value);
-    tree = withValue(tree, inConfig ? ['config', ...keys] : keys, parsed);
-  }
-  if (seed !== undefined) tree = { ...tree, seed };
-  if (nodes === undefined) return tree;
-  const { nodes: groups } = tree;
-  return { ...tree, nodes: withCount(groups, nodes) };
-}
-
-function withCount(nodes: unknown, count: number): unknown {
-  if (!Array.isArray(nodes)) return count;
-  const groups: readonly unknown[] = nodes;
-  const [first, ...rest] = groups;
-  return [isRecord(first) ? { ...first, count } : first, ...rest];
-}
 
 /** Finds the lines and columns of values in the file. */
 class Places {
@@ -302,29 +268,36 @@ function messageOf(issue: z.core.$ZodIssue): string {
   return `write ${TYPES[issue.expected] ?? issue.expected}`;
 }
 
-/** Checks each block of ml-server options by itself, so that errors get their place in the file. */
-function configProblems(
-  yaml: string,
-  document: Document,
-  lines: LineCounter,
+/** Replaces the flags in each block of ml-server options, and checks it by itself, so that errors get their place in the file. */
+function readConfigBlocks(
+  content: ConfigTree,
+  { yaml, document, lines }: { yaml: string; document: Document; lines: LineCounter },
 ): readonly ScenarioFault[] {
   const errors: ScenarioFault[] = [];
   for (const path of configPaths(document)) {
     const node: unknown = document.getIn(path, true);
-    if (!isMap(node) || node.range === undefined || node.range === null) continue;
-    const [from, to] = node.range;
+    const given = valueAt(content, path);
+    if (!isRecord(given) || Array.isArray(given)) continue;
+    const [from, to] = (isNode(node) && node.range) || [0, 0];
     const { line, col } = lines.linePos(from);
-    // Blank lines in front keep the line numbers right.
-    const block = `${'\n'.repeat(line - 1)}${' '.repeat(col - 1)}${yaml.slice(from, to)}`;
+    const renamed = withYamlNames(given, (option) => {
+      const message = `${option} is set twice, under two names: remove one`;
+      errors.push({ line, column: col, path: path.join('.'), message });
+    });
+    Reflect.set(Object(valueAt(content, path.slice(0, -1))), path.at(-1) ?? '', renamed);
+    if (!isMap(node)) continue;
+    // Blank lines in front keep the line numbers right. In a block with flags, errors point to its start.
+    const isAsWritten = renamed === given;
+    const text = isAsWritten ? yaml.slice(from, to) : JSON.stringify(renamed);
     try {
-      loadConfig(simSection, { yaml: block });
+      loadConfig(simSection, { yaml: `${'\n'.repeat(line - 1)}${' '.repeat(col - 1)}${text}` });
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
       for (const each of error.faults) {
         const message = each.message.replace(PLACE, '');
         errors.push({
           line: each.line ?? line,
-          column: each.column,
+          column: isAsWritten ? each.column : col,
           path: path.join('.'),
           message,
         });

@@ -37,7 +37,11 @@ export interface ScenarioText {
   readonly env?: EnvText | undefined;
   readonly postgres?:
     | boolean
-    | { readonly schema?: string | undefined; readonly migrate?: string | undefined }
+    | {
+        readonly schema?: string | undefined;
+        readonly migrate?: string | undefined;
+        readonly max_connections?: number | undefined;
+      }
     | undefined;
   readonly replace?: Readonly<Record<string, string>> | undefined;
   readonly start_at?: string | undefined;
@@ -173,7 +177,11 @@ export const scenarioSchema: z.ZodType<ScenarioText, unknown> = z.strictObject({
   postgres: z
     .union([
       z.boolean(),
-      z.strictObject({ schema: z.string().optional(), migrate: z.string().optional() }),
+      z.strictObject({
+        schema: z.string().optional(),
+        max_connections: z.int().min(1).max(100_000).optional(),
+        migrate: z.string().optional(),
+      }),
     ])
     .optional()
     .meta({

@@ -26,6 +26,8 @@ export interface WorkloadOptions {
 
 /** Number of writes that are followed until all nodes have seen them. When there are more, the oldest are given up. */
 const MAX_OPEN_WRITES = 2000;
+/** Without a limit, one slow write during a partition would excuse all those of the next partition. */
+const MAX_FLIGHT_MS = 5000;
 
 interface OpenWrite {
   readonly item: string;
@@ -93,6 +95,12 @@ export class Workload implements Disposable {
   /** Number of writes that a node has not seen although it has been live ever since, and of those that were given up. */
   get unseen(): number {
     return this.#givenUp + this.#open.length;
+  }
+
+  /** @internal How many of the {@link unseen} writes have had less than twice the time that the slowest other one took. */
+  get inFlight(): number {
+    const sinceMs = this.#cluster.now - Math.min(2 * this.fullPropagation.max, MAX_FLIGHT_MS);
+    return this.#open.filter(({ atMs }) => atMs > sinceMs).length;
   }
 
   /** @internal The measurements that have not finished, each with the time that it has lasted. */

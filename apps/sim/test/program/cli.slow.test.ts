@@ -86,3 +86,10 @@ test('commands for our own benchmark pages work, but are not listed', async () =
   expect((await mlSim(['--help'])).out).not.toMatch(/^ {2}(theory|lifeguard|tuning|docs)/m);
   expect(await mlSim(['theory', '--help'])).toMatchObject({ code: 0 });
 });
+
+test('steps and the first failure are printed as they happen', async () => {
+  const { err } = await run(program('process.on("SIGTERM", () => process.exit(1));'));
+  expect(err).toMatch(
+    /^Simulating .*rolling deploy\n.*First failure: .*exit 1\n.*scale to 5\n.*\[#+\.+\]/s,
+  );
+});

@@ -29,7 +29,7 @@ test('a failure is shrunk to the steps that matter, and its command replays it',
     expect.stringContaining('blue/green deploy'),
   ]);
   const [, replay = ''] =
-    /ML_SIM_REPLAY=(\S+) npx vitest run \S*search\.test\.ts$/.exec(found.message) ?? [];
+    /ML_SIM_REPLAY=(\S+) npx vitest run \S*search\.slow\.test\.ts$/.exec(found.message) ?? [];
   vi.stubEnv('ML_SIM_REPLAY', replay);
   const property = vi.fn(needsTwoSteps());
   expect((await failure(property)).record).toEqual(found.record);

@@ -16,7 +16,6 @@ describe.each(Object.entries(BUGS))('%s', (_, bug) => {
   test('is gone after its repair', { timeout: SEEDS * 3_000_000 }, async () => {
     const { code, out } = await searchOf(bug, 'repaired', `--seeds=${SEEDS}`, '--no-repeat');
     expect(out).not.toContain('FAIL');
-    expect(out).toContain('Races between transactions were not explored');
     expect(code).toBe(0);
   });
 });

@@ -14,6 +14,7 @@ import { Checker } from '../checker.ts';
 import { pathFrom } from '../node-files.ts';
 import type { NodeResult, RunResult, RunScenarioOptions } from '../result.ts';
 import type { Scenario } from '../scenario.ts';
+import { undecidedOf } from '../undecided.ts';
 import { given, Steps } from './steps.ts';
 import { ProgramTimeline } from './timeline.ts';
 
@@ -54,6 +55,7 @@ export async function runProgramScenario(
         live: sim.replicas.length,
         nodes: sim.machines.length,
         events: 0,
+        violated: checker.violated,
       });
     }
   };
@@ -62,6 +64,8 @@ export async function runProgramScenario(
   let crash: Error | undefined;
   try {
     await sampleToEnd();
+    // A fault that ends with the run has finished.
+    await sim.advance(0);
   } catch (error) {
     if (!MlError.is(error, 'ML_SIM_PROGRAM')) throw error;
     crash = error;
@@ -80,6 +84,10 @@ export async function runProgramScenario(
     passed: !interrupted && verdicts.every(({ held }) => held),
     interrupted,
     verdicts,
+    undecided:
+      crash !== undefined || interrupted
+        ? undecidedOf([], [], record)
+        : undecidedOf(verdicts, timeline.unfinished, record),
     findings,
     samples: checker.withViolations(samples),
     faults: timeline.notes,
@@ -117,7 +125,11 @@ function optionsOf(
       env,
       postgres:
         typeof postgres === 'object'
-          ? given({ schema: postgres.schema && pathOf(postgres.schema), migrate: postgres.migrate })
+          ? given({
+              schema: postgres.schema && pathOf(postgres.schema),
+              migrate: postgres.migrate,
+              maxConnections: postgres.max_connections,
+            })
           : postgres,
       hostnames,
       files: text.files?.map(pathOf),

@@ -21,6 +21,8 @@ export class ProgramTimeline {
   readonly #due: Due[];
   /** An element for each thing that must end before the cluster has healed. */
   readonly #open = new Set<{ readonly entry: TimelineEntry; readonly isOver?: Step['isOver'] }>();
+  /** Those of them that are work, such as a deploy. */
+  readonly #working = new Set<object>();
   #lastChangeMs: number | undefined;
   #failure: unknown;
 
@@ -50,6 +52,15 @@ export class ProgramTimeline {
     if (this.#lastChangeMs === undefined) return 'the timeline has no fault';
     const open = [...this.#open].find(({ isOver }) => !isOver?.());
     return open && `"${described(open.entry)}" lasted until the end of the run`;
+  }
+
+  /** The entries that have begun, and whose work or `for` has not ended. */
+  get unfinished(): readonly TimelineEntry[] {
+    return [...this.#open]
+      .filter(
+        (each) => this.#working.has(each) || (each.entry.for !== undefined && !each.isOver?.()),
+      )
+      .map(({ entry }) => entry);
   }
 
   /** The first error of an entry; undefined when there was none. */
@@ -94,6 +105,7 @@ export class ProgramTimeline {
   async #track(entry: TimelineEntry, name: string, work: () => unknown): Promise<void> {
     const underWay = { entry };
     this.#open.add(underWay);
+    this.#working.add(underWay);
     this.#lastChangeMs = this.#now();
     try {
       await work();
@@ -104,6 +116,7 @@ export class ProgramTimeline {
         : error;
     }
     this.#open.delete(underWay);
+    this.#working.delete(underWay);
     this.#lastChangeMs = this.#now();
   }
 }

@@ -1,4 +1,6 @@
-import type { Verdict } from '../../checks/assertion.ts';
+import { parseAssertion, type Verdict } from '../../checks/assertion.ts';
+import { bytesPerNodeS, durationsOf } from '../../checks/figures.ts';
+import type { Findings } from '../../checks/findings.ts';
 import type { HistogramSummary } from '../../checks/histogram.ts';
 import type { Progress, RunResult } from '../../scenario/result.ts';
 import { runScenario } from '../../scenario/run.ts';
@@ -25,9 +27,10 @@ export interface Cell {
 /** The figures of a run that tables show. The same {@link Cell} gives the same figures. */
 export interface CellOutcome {
   readonly verdicts: readonly Verdict[];
+  readonly undecided: readonly string[];
   readonly endMs: number;
   readonly executedEvents: number;
-  /** Propagation of the workload's writes. */
+  /** Propagation of the workload's writes, including those that never arrived. */
   readonly propagation: HistogramSummary;
   readonly heartbeats: HeartbeatFigures | undefined;
   /** The largest age of a heartbeat in any ring at any sample, in milliseconds; 0 without rings. */
@@ -79,33 +82,29 @@ export async function runCell(
 }
 
 function outcomeOf(result: RunResult, heartbeats: HeartbeatFigures | undefined): CellOutcome {
-  const { findings, samples, nodes, verdicts } = result;
-  const { totals, propagation, endMs } = findings;
-  const sent = nodes.reduce(
-    (sum, { traffic }) => sum + traffic.sentPacketBytes + traffic.sentStreamBytes,
-    0,
-  );
+  const { samples, verdicts, undecided = [] } = result;
+  const findings = { samples, ...result.findings };
+  const { totals, endMs } = findings;
   return {
     verdicts,
+    undecided,
     endMs,
     executedEvents: result.executedEvents,
-    propagation,
+    propagation: durationsOf(findings, 'propagation'),
     heartbeats,
     oldestHeartbeatMs: samples.reduce((most, each) => Math.max(most, each.oldestHeartbeatMs), 0),
-    bytesPerNodeS: nodes.length > 0 && endMs > 0 ? (sent * 1000) / endMs / nodes.length : 0,
+    bytesPerNodeS: bytesPerNodeS(findings),
     suspicions: totals.suspicions,
     deaths: totals.deaths,
     falseDeaths: totals.falseDeaths,
-    convergedMs: convergedMs(result),
+    convergedMs: convergedMs(findings),
     traceSha256: result.traceSha256,
   };
 }
 
-function convergedMs({ findings, samples }: RunResult): number | undefined {
-  const { healedAtMs, unhealed } = findings;
-  if (healedAtMs > 0 && unhealed !== undefined) return undefined;
-  const first = samples.find(
-    ({ atMs, viewsEqual, live }) => atMs >= healedAtMs && viewsEqual && live > 0,
-  );
-  return first === undefined ? undefined : first.atMs - healedAtMs;
+function convergedMs(findings: Findings): number | undefined {
+  const { healedAtMs, endMs } = findings;
+  const text = `all views equal within ${Math.ceil(endMs)}ms after ${healedAtMs > 0 ? 'heal' : '0s'}`;
+  const { held, atMs = endMs } = parseAssertion(text).check(findings);
+  return held ? atMs - healedAtMs : undefined;
 }

@@ -1,7 +1,7 @@
 import { wallMs } from '../../node-wall-clock.ts';
+import { progressBar } from '../../report/progress.ts';
 import type { Cell } from './cell.ts';
 
-const BAR_WIDTH = 24;
 /** Real milliseconds between two updates. */
 const EVERY_MS = 200;
 
@@ -50,11 +50,9 @@ export class SweepProgress {
     let virtualMs = this.#doneMs;
     for (const ms of this.#underWay.values()) virtualMs += ms;
     const share = Math.min(1, virtualMs / Math.max(1, this.#totalMs));
-    const filled = Math.round(share * BAR_WIDTH);
-    const bar = `${'#'.repeat(filled)}${'.'.repeat(BAR_WIDTH - filled)}`;
     const ratio = virtualMs / Math.max(1, now - this.#startedMs);
     this.#write(
-      `\r\u001b[K[${bar}] ${Math.round(share * 100)}% ${this.#done} of ${this.#runs} runs, ${ratio.toFixed(0)}x real time`,
+      `\r\u001b[K${progressBar(share)} ${this.#done} of ${this.#runs} runs, ${ratio.toFixed(0)}x real time`,
     );
   }
 }

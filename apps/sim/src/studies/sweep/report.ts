@@ -30,7 +30,7 @@ export function sweepText(report: SweepReport): string {
   const lines = [
     textTable(cellsOf(report)),
     '',
-    'p50, p99: time until another node has seen a write; needs a workload in the scenario',
+    'p50, p99: time until another node has seen a write, or the run has ended; needs a workload in the scenario',
     'false: deaths of members that ran and could be reached',
     'converged: time from the last fault until all nodes see each other',
     '',
@@ -125,11 +125,14 @@ function cellsOf(report: SweepReport): readonly (readonly string[])[] {
   return [head, ...body];
 }
 
-function failureLines({ settings, failed, held, runs }: SweepRow): readonly string[] {
-  return failed.map(
-    ({ text, found, seed }) =>
-      `FAILED ${settings.join(' ')}: ${text}  (${found}, seed ${seed}; ${runs.length - held} of ${runs.length} runs failed)`,
-  );
+function failureLines({ settings, failed, undecided, held, runs }: SweepRow): readonly string[] {
+  return [
+    ...failed.map(
+      ({ text, found, seed }) =>
+        `FAILED ${settings.join(' ')}: ${text}  (${found}, seed ${seed}; ${runs.length - held} of ${runs.length} runs failed)`,
+    ),
+    ...undecided.map((text) => `WARN   ${settings.join(' ')}: ${text.replace(/\p{Cc}/gu, ' ')}`),
+  ];
 }
 
 function time(ms: number | undefined): string {

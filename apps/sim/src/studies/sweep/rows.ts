@@ -14,6 +14,8 @@ export interface SweepRow {
     readonly found: string;
     readonly seed: number;
   }[];
+  /** What some run could not tell. */
+  readonly undecided: readonly string[];
   /** Mean over all seeds; undefined when the scenario has no workload. */
   readonly p50Ms: number | undefined;
   readonly p99Ms: number | undefined;
@@ -44,6 +46,7 @@ export function sweepRow(settings: readonly string[], runs: readonly CellResult[
     runs,
     held: outcomes.filter(({ verdicts }) => verdicts.every(({ held }) => held)).length,
     failed: [...failed.values()],
+    undecided: [...new Set(outcomes.flatMap(({ undecided }) => undecided))],
     p50Ms: meanOfAny(measured.map(({ propagation }) => propagation.p50)),
     p99Ms: meanOfAny(measured.map(({ propagation }) => propagation.p99)),
     oldestHeartbeatMs: outcomes.reduce((most, each) => Math.max(most, each.oldestHeartbeatMs), 0),

@@ -1,11 +1,10 @@
-import { describeOptions } from '@ml/config';
 import { nearest } from '@ml/runtime';
 import { ScenarioError, SimUsageError } from '../../errors.ts';
 import { allowedKeys } from '../../scenario/allowed-keys.ts';
 import { CONFIG_BLOCKS } from '../../scenario/config-tree.ts';
-import { readScenario, type ScenarioOverrides } from '../../scenario/scenario.ts';
+import { YAML_PATHS, yamlPathOf } from '../../scenario/option-names.ts';
+import { inspectScenario, type ScenarioOverrides } from '../../scenario/scenario.ts';
 import { scenarioSchema } from '../../scenario/schema.ts';
-import { simSection } from '../../world/servers/config.ts';
 
 /** The value of one `--vary` flag. */
 export interface Varied {
@@ -21,9 +20,6 @@ export interface VariedScenario {
   readonly yaml: string;
   readonly overrides: ScenarioOverrides;
 }
-
-const OPTIONS = describeOptions(simSection);
-const YAML_PATHS = OPTIONS.flatMap(({ yamlPath }) => yamlPath ?? []);
 
 /**
  * Parses `path=value,value,…`. The path is an option of ml-server, by its YAML path or its flag, or a key of the scenario.
@@ -54,13 +50,14 @@ export function checkVaried(scenario: VariedScenario, varied: readonly Varied[])
   }
 }
 
-/** Checks that the scenario can be read with these values. @throws {SimUsageError} that names them */
+/** Checks that the scenario can be read with these values, and returns its warnings. @throws {SimUsageError} that names them */
 export function checkSettings(
   { source, yaml, overrides }: VariedScenario,
   settings: readonly string[],
-): void {
+): readonly string[] {
   try {
-    readScenario(source, yaml, { ...overrides, set: [...(overrides.set ?? []), ...settings] });
+    const set = [...(overrides.set ?? []), ...settings];
+    return inspectScenario(source, yaml, { ...overrides, set }).warnings;
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
     const reasons = error.faults.map(({ message }) => message).join('; ');
@@ -99,13 +96,10 @@ function splitValues(list: string): readonly string[] {
 /** The path in the form that overrides need. */
 function knownPath(given: string): string {
   const path = given.replace(/^config\./, '');
-  const byFlag = OPTIONS.find(({ flag, yamlPath }) => flag === path && yamlPath !== undefined);
-  if (byFlag?.yamlPath !== undefined) return byFlag.yamlPath;
+  const option = yamlPathOf(path);
+  if (option !== undefined) return option;
   const keys = path.split('.');
-  if (CONFIG_BLOCKS.includes(keys[0] ?? '')) {
-    if (YAML_PATHS.includes(path)) return path;
-    throw unknownPath(given, path, YAML_PATHS);
-  }
+  if (CONFIG_BLOCKS.includes(keys[0] ?? '')) throw unknownPath(given, path, YAML_PATHS);
   for (const [depth, key] of keys.entries()) {
     const before = keys.slice(0, depth).map((each) => `${each}.`);
     const allowed = allowedKeys(scenarioSchema, keys.slice(0, depth));

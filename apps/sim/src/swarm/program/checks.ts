@@ -1,8 +1,8 @@
 import { errorMessage, MlError } from '@ml/runtime';
 import { ProgramError } from '../../errors.ts';
-import { counted, seconds } from '../../format.ts';
+import { seconds } from '../../format.ts';
 import type { ProgramCheck } from '../../report/program-html.ts';
-import { refusalText, shutdownErrors } from '../../report/program-warnings.ts';
+import { refusalText, shutdownErrors, undecidedTexts } from '../../report/program-warnings.ts';
 import type { SimulateOptions } from '../../world/program/options.ts';
 import type { ProgramRecord } from '../../world/program/record.ts';
 import { prepareSimulation } from '../../world/program/simulate.ts';
@@ -23,6 +23,10 @@ export interface RunPlan {
   /** Undefined for no traffic. */
   readonly traffic: TrafficOptions | undefined;
   readonly allowsRefusals: boolean;
+  /** Whether what the simulation cannot tell fails the run. */
+  readonly isStrict?: boolean;
+  /** Called twice in each virtual second. */
+  readonly onProgress?: (sim: Simulation) => void;
   readonly own: readonly FinalCheck[];
   /** Whether the run ends soon after a request has failed, which makes a search much faster. */
   readonly stopsAtFailure?: boolean;
@@ -38,7 +42,7 @@ export interface CheckedRun {
 
 /** How long a program can take to open its HTTP port. */
 const LISTEN_MS = 30_000;
-const POLL_MS = 100;
+const PROGRESS_MS = 500;
 /** How long a run goes on after a request has failed, to see whether the replica serves it later. */
 const AFTER_FAILURE_MS = 5000;
 
@@ -55,6 +59,7 @@ export async function runAndCheck(
   plan: RunPlan,
 ): Promise<CheckedRun> {
   const { sim, started } = await prepareSimulation(options);
+  sim.every(PROGRESS_MS, () => plan.onProgress?.(sim));
   let isComplete = true;
   const runs = await check(sim, {
     text: options.allowCrashes ? 'the program starts' : 'no replica crashes or exits by itself',
@@ -76,12 +81,13 @@ export async function runAndCheck(
   const checks = [runs];
   for (const each of [
     ...(plan.allowsRefusals ? [] : [NOTHING_REFUSED]),
+    ...(plan.isStrict ? [ALL_DECIDED] : []),
     ...(runs.held ? (isComplete ? afterwards : [SERVES]) : []),
   ]) {
     checks.push(await check(sim, each));
   }
-  const allowed = record.refusals?.filter(
-    ({ severity }) => plan.allowsRefusals || severity === 'warning',
+  const allowed = record.refusals?.filter(({ severity, undecided }) =>
+    undecided ? !plan.isStrict : plan.allowsRefusals || severity === 'warning',
   );
   const warnings = [
     ...(allowed ?? []).map(refusalText),
@@ -97,8 +103,9 @@ async function withTraffic(
   work: () => Promise<void>,
 ): Promise<boolean> {
   const { traffic: options, stopsAtFailure = false } = plan;
-  for (const endMs = sim.now + LISTEN_MS; options && !sim.servesHttp && sim.now < endMs; )
-    await sim.advance(POLL_MS);
+  const endMs = sim.now + LISTEN_MS;
+  if (options !== undefined && !sim.servesHttp)
+    await sim.until(() => sim.servesHttp || sim.now >= endMs);
   const traffic = options && sim.servesHttp ? await sim.traffic(options) : undefined;
   const stop = new ProgramError('a request has failed');
   let hadFailed = false;
@@ -123,7 +130,7 @@ async function withTraffic(
 
 function unchecked(sim: Simulation, plan: RunPlan, isComplete: boolean): readonly string[] {
   if (!isComplete) return ['The run ended early, so nothing else was checked.'];
-  const { traffic, postgres, faults } = sim.record();
+  const { traffic, faults } = sim.record();
   const lines: string[] = [];
   if (plan.traffic === undefined) lines.push('No request was sent, because of --no-traffic.');
   else if (traffic === undefined)
@@ -133,11 +140,6 @@ function unchecked(sim: Simulation, plan: RunPlan, isComplete: boolean): readonl
     if (failure !== undefined) lines.push(`GET / was sent to try the program: ${failure}`);
     lines.push("Nothing checked that requests succeed: name one, as in --request 'GET /orders'.");
   } else lines.push(...[excusesText(traffic) ?? []].flat());
-  if (postgres !== undefined) {
-    lines.push(
-      `Races between transactions were not explored: PostgreSQL ran its ${counted(postgres.transactions, 'transaction')} one at a time.`,
-    );
-  }
   if (sim.fakes.length > 0 && faults.every(({ dependency }) => dependency === undefined)) {
     lines.push(`No fault hit ${sim.fakes.join(' or ')}: add --seeds to try that.`);
   }
@@ -154,6 +156,15 @@ const NOTHING_REFUSED: FinalCheck = {
     if (refused.length === 0) return;
     const way = 'If the program does not need these calls, add --allow-refusals.';
     throw new Error([...refused.map(refusalText), way].join('\n'));
+  },
+};
+
+const ALL_DECIDED: FinalCheck = {
+  text: 'the simulation can tell every outcome',
+  failedAtMs: ({ refusals }) => refusals?.find(({ undecided }) => undecided)?.atMs,
+  run(sim) {
+    const texts = undecidedTexts(sim.record());
+    if (texts.length > 0) throw new Error(texts.join('\n'));
   },
 };
 

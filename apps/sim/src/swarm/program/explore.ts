@@ -1,12 +1,7 @@
 import { errorMessage, MlError } from '@ml/runtime';
 import { SimUsageError } from '../../errors.ts';
 import { type Duration, integer, milliseconds, oneOf } from '../../world/program/options.ts';
-import {
-  firstDifference,
-  release,
-  type Simulation,
-  tracePayloads,
-} from '../../world/program/simulation.ts';
+import { firstDifference, release, type Simulation } from '../../world/program/simulation.ts';
 import { drawSchedule, extraSteps, live, VERB_NAMES, type Verb } from './schedule.ts';
 
 /** What a property gets for one run. */
@@ -123,7 +118,7 @@ export class Explorer {
       live: async (given) => {
         if (sim !== undefined) throw new SimUsageError('live() was called twice in one run');
         sim = given;
-        if (traces) tracePayloads(sim);
+        if (traces) sim.journal.tracePayloads();
         const steps = drawSchedule(sim, seed, { verbs: this.#verbs, steps: this.#steps });
         const taken = steps.filter(({ number }) => kept.includes(number));
         await live(sim, tracked(taken, unreached), this.#settleMs);

@@ -4,7 +4,7 @@ import type { ProgramCheck } from '../../report/program-html.ts';
 import type { SimulateOptions } from '../../world/program/options.ts';
 import type { RequestProblem, TrafficRecord } from '../../world/program/record.ts';
 import { release } from '../../world/program/simulation.ts';
-import { trafficFailure } from '../../world/program/traffic/failure-text.ts';
+import { OWN_LIMIT, trafficFailure } from '../../world/program/traffic/failure-text.ts';
 import { type CheckedRun, type RunPlan, runAndCheck, SERVES_TEXT } from './checks.ts';
 
 /** What every run of one command line has in common. */
@@ -27,6 +27,8 @@ export async function withReruns(run: CheckedRun, setup: Setup): Promise<Checked
   const first = traffic?.problems.find(({ excused }) => !excused);
   const failed = run.checks.find(({ text, held }) => text === SERVES_TEXT && !held);
   if (traffic === undefined || first === undefined || failed === undefined) return run;
+  // One request at a time would avoid the limit, which would then look like a race.
+  if (first.cause === OWN_LIMIT) return run;
   const { options, plan } = { ...setup, options: { ...setup.options, seed } };
   const fails = async (changed: Setup): Promise<boolean> => {
     const again = await calmTraffic(changed, first.atMs + MARGIN_MS);

@@ -1,11 +1,16 @@
+import { ProgramError } from '../../errors.ts';
+import { seconds } from '../../format.ts';
 import { Sha256 } from '../node-sha256.ts';
 import { type Disruption, RECOVERY_MS, type Reach } from './disruption.ts';
+import { excerptOf } from './log-excerpt.ts';
 import type { Network } from './network.ts';
 import type { Scheduler } from './node-scheduler.ts';
 import { PayloadTrace } from './payload-trace.ts';
 import type { Fault, Life, LogLine, Refusal } from './record.ts';
 
 const MAX_REFUSALS = 100;
+/** An inspected error of an HTTP client has hundreds. */
+const EXCERPTED_LINES = 2000;
 
 /** Writes down what happens in a run. Of the log it keeps the newest lines. */
 export class Journal {
@@ -15,6 +20,10 @@ export class Journal {
   readonly listeners: Set<(line: LogLine) => void> = new Set();
   /** Undefined until {@link tracePayloads}. */
   payloads: PayloadTrace | undefined;
+  /** Whether {@link cannotTell} fails the simulation. */
+  isStrict: boolean = false;
+  /** When each replica last got an error that a real system would not have given it. */
+  readonly lastRefusedMs: Map<string, number> = new Map();
   /** By text. One with `unless` turns out to be none if that becomes true. */
   readonly #refusals = new Map<string, { refusal: Refusal; unless: (() => boolean) | undefined }>();
   readonly #scheduler: Scheduler;
@@ -40,15 +49,19 @@ export class Journal {
     return this.#logCount - this.#logs.length;
   }
 
-  /** The newest `count` lines that a replica has written since then, oldest first. */
+  /** At most `count` of the lines that a replica has written since then, oldest first. */
   linesOf(replica: string, sinceMs: number, count: number): readonly string[] {
     const lines: string[] = [];
-    for (let at = this.#logCount - 1; at >= this.droppedLogs && lines.length < count; at--) {
+    for (
+      let at = this.#logCount - 1;
+      at >= this.droppedLogs && lines.length < EXCERPTED_LINES;
+      at--
+    ) {
       const line = this.#logs[at % this.#keepLogs];
       if (line === undefined || line.atMs < sinceMs) break;
       if (line.replica === replica) lines.push(line.text);
     }
-    return lines.reverse();
+    return excerptOf(lines.reverse(), count);
   }
 
   get sha256(): string {
@@ -66,10 +79,26 @@ export class Journal {
     text: string,
     { severity = 'error', unless }: { severity?: Refusal['severity']; unless?: () => boolean },
   ): void {
+    if (severity === 'error' && !unless?.()) this.lastRefusedMs.set(replica, this.#scheduler.now);
+    this.#count({ replica, text, severity }, unless);
+  }
+
+  /** Records that the simulation goes on in one way, where a real system might take another. */
+  cannotTell(replica: string, text: string): void {
+    this.#count({ replica, text, severity: 'warning', undecided: true }, undefined);
+    if (!this.isStrict) return;
+    const where = `on ${replica} at ${seconds(this.#scheduler.now)}`;
+    this.#scheduler.fail(
+      new ProgramError(`the simulation cannot tell what happens ${where}: ${text}`),
+    );
+  }
+
+  #count(facts: Omit<Refusal, 'atMs' | 'count'>, unless: (() => boolean) | undefined): void {
+    const { text } = facts;
     const known = this.#refusals.get(text);
     if (known !== undefined) known.refusal.count++;
     else if (this.#refusals.size < MAX_REFUSALS || this.refusals.length < MAX_REFUSALS) {
-      const refusal = { text, severity, replica, atMs: this.#scheduler.now, count: 1 };
+      const refusal = { ...facts, atMs: this.#scheduler.now, count: 1 };
       this.#refusals.set(text, { refusal, unless });
     }
   }

@@ -21,6 +21,8 @@ export interface PostgresOptions {
   readonly schema?: string | URL;
   /** A command that runs in the simulation: `node FILE`, a package's command such as `knex migrate:latest`, or `npm run SCRIPT`. */
   readonly migrate?: string;
+  /** The server's `max_connections`. Default 100. */
+  readonly maxConnections?: number;
 }
 
 /** What to simulate. */
@@ -52,6 +54,8 @@ export interface SimulateOptions {
   readonly hostnames?: readonly string[];
   /** Restart a replica 1 s after it crashes or exits by itself. Default false: that fails the simulation. */
   readonly allowCrashes?: boolean;
+  /** Fails the simulation where it cannot tell what would happen, as when transactions overlap. Default false: a warning. */
+  readonly strict?: boolean;
   /** How many of the newest log lines are kept. Default 100,000. */
   readonly keepLogs?: number;
   /** Keeps every byte that replicas send, write or log, for `firstDifference()`. Default false. */

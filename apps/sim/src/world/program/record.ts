@@ -38,6 +38,8 @@ export interface Refusal {
   readonly text: string;
   /** A `warning` is for what programs often try and can do without: a native addon, or a file outside the project. */
   readonly severity: 'error' | 'warning';
+  /** Marks a warning that the simulation has gone on, but cannot tell what would really have happened. */
+  readonly undecided?: true;
   /** Where and when it first happened. */
   readonly replica: string;
   readonly atMs: number;

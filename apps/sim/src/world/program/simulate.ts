@@ -30,7 +30,7 @@ export async function prepareSimulation(
   checkOptions('simulate', options, {
     ...{ program: 0, replicas: 0, seed: 0, env: 0, replace: 0, startAt: 0, timeZone: 0 },
     ...{ files: 0, hostnames: 0, allowCrashes: 0, keepLogs: 0, tracePayloads: 0 },
-    ...{ args: 0, postgres: 0 },
+    ...{ args: 0, postgres: 0, strict: 0 },
   });
   if (!options.program) throw new SimUsageError('simulate: program is missing; name its file');
   const count = integer('replicas', options.replicas ?? 3, 1, MAX_REPLICAS);

@@ -4,6 +4,7 @@ import { ProgramError, SimUsageError } from '../../errors.ts';
 import { seconds } from '../../format.ts';
 import type { FakeFault } from './fakes.ts';
 import type { BlueGreenOptions, DeployOptions, Fleet, ReplicaRef, StopOptions } from './fleet.ts';
+import type { Journal } from './journal.ts';
 import {
   type FakeFaultOptions,
   type LastingFault,
@@ -101,6 +102,11 @@ export class Simulation {
   /** @internal Whether a named request has failed or was slow, and no fault excuses that. */
   get hasFailedRequests(): boolean {
     return this.#clients?.hasFailed ?? false;
+  }
+
+  /** @internal Unlike {@link record}, it copies nothing. */
+  get journal(): Journal {
+    return this.#world.journal;
   }
 
   /** @internal */
@@ -381,11 +387,6 @@ export function firstDifference(first: Simulation, second: Simulation): string |
   const [a, b] = [first, second].map((sim) => worlds.get(sim)?.journal.payloads);
   if (a !== undefined && b !== undefined) return a.firstDifference(b);
   throw new SimUsageError('firstDifference needs two simulations with tracePayloads: true');
-}
-
-/** Turns on `tracePayloads` in a simulation that has started. */
-export function tracePayloads(sim: Simulation): void {
-  worlds.get(sim)?.journal.tracePayloads();
 }
 
 /** For a search, which runs many simulations: this one will not advance again. */

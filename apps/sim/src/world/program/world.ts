@@ -88,6 +88,7 @@ export class World {
     this.network = new Network(this.scheduler);
     this.names = new NameService(this.network);
     this.journal = new Journal(this.scheduler, this.network, integer('keepLogs', keepLogs, 1, 1e7));
+    this.journal.isStrict = options.strict ?? false;
     if (options.tracePayloads) this.journal.tracePayloads();
     for (const name of options.hostnames ?? []) this.names.addService(name);
     this.client = this.#hostOf(this.spawnServer({ name: 'the test', address: OUTSIDE }), undefined);

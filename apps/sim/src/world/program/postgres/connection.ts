@@ -6,6 +6,8 @@ import type { SimProcess } from '../process.ts';
 import type { Database } from './database.ts';
 import { effectsOf } from './effects.ts';
 import { REFUSED_CODE } from './execution.ts';
+import { type Logins, SUPERUSER } from './logins.ts';
+import { SERIALIZED } from './overlaps.ts';
 import {
   errorResponse,
   type Message,
@@ -22,6 +24,7 @@ import { settingOf } from './shared-backend.ts';
 /** What all connections of a server share. */
 export interface ServerContext {
   readonly database: Database;
+  readonly logins: Logins;
   readonly fake: Fake;
   /** What a new connection is told about the server. */
   readonly parameters: Settings;
@@ -29,7 +32,7 @@ export interface ServerContext {
 }
 
 const PROTOCOL_VIOLATION = '08P01';
-/** Parameters of a startup packet that are no settings. Every user is the superuser of the one database. */
+/** Parameters of a startup packet that are no settings. Every name stands for the one database. */
 const NO_SETTINGS = ['user', 'database', 'options', 'replication', 'client_encoding'];
 /** Text format, and no columns: the engine has not seen the statement yet. */
 const COPY_IN_RESPONSE = message('G', Buffer.alloc(3));
@@ -110,7 +113,7 @@ export class Connection implements Client {
   }
 
   #onStartup(packet: Buffer): void {
-    const { database, parameters } = this.#context;
+    const { database } = this.#context;
     const code = packet.readUInt32BE(4);
     if (code === REQUEST_CODES.cancel && packet.length >= 12) {
       this.#whenReachable(() => {
@@ -122,13 +125,25 @@ export class Connection implements Client {
     const { end } = this.#wait(() => 'a new connection');
     if (code === REQUEST_CODES.ssl || code === REQUEST_CODES.gss) this.send([Buffer.from('N')]);
     else if (code >> 16 !== 3) this.terminate(REFUSED_CODE, 'unsupported frontend protocol');
-    else {
-      this.#session = database.open(this, startupSettings(packet));
-      const { pid } = this.#session;
-      const told = [...parameters].map(([name, value]) => message('S', name, value));
-      this.send([message('R', 0), ...told, message('K', pid, pid), readyForQuery('I')]);
-    }
+    else this.#logIn(startupParameters(packet));
     this.#inOrder(0, end);
+  }
+
+  #logIn(given: Settings): void {
+    const { database, logins, parameters } = this.#context;
+    const role = logins.roleOf(this, given.get('user') ?? SUPERUSER.name, database.roles);
+    const rejection = logins.rejection(this, role, database.sessions);
+    if (rejection !== undefined) {
+      this.terminate(...rejection);
+      return;
+    }
+    this.#session = database.open(this, startupSettings(given), role.name);
+    const { pid } = this.#session;
+    const reported = new Map(parameters)
+      .set('session_authorization', role.name)
+      .set('is_superuser', role.isSuperuser ? 'on' : 'off');
+    const statuses = [...reported].map(([name, value]) => message('S', name, value));
+    this.send([message('R', 0), ...statuses, message('K', pid, pid), readyForQuery('I')]);
   }
 
   #onMessage(session: Session, next: Message): void {
@@ -172,8 +187,7 @@ export class Connection implements Client {
     const sql = (): string => translation.executed.map((each) => each.sql).join('; ');
     const { call, end } = this.#wait(() => `${abridged(sql()) || 'preparing a statement'}${note}`);
     const onAnswered = ({ hasRun, waitedMs }: { hasRun: boolean; waitedMs: number }): void => {
-      if (waitedMs >= 50)
-        note = ` (waited ${seconds(waitedMs)} because transactions run one at a time)`;
+      if (waitedMs >= 50) note = ` (waited ${seconds(waitedMs)} because ${SERIALIZED})`;
       if (hasRun) this.#process.activity.tookEffect(call);
       this.#inOrder(0, end);
     };
@@ -229,16 +243,20 @@ export class Connection implements Client {
   }
 }
 
-/** The settings in a startup packet, with those of `options`, such as `-c search_path=shop`. */
-function startupSettings(packet: Buffer): Settings {
+function startupParameters(packet: Buffer): Settings {
   const words = packet.toString('utf8', 8).split('\0');
   const pairs = words.flatMap((name, at) =>
     at % 2 === 0 && name !== '' ? [[name.toLowerCase(), words[at + 1] ?? ''] as const] : [],
   );
-  const options = new Map(pairs).get('options') ?? '';
+  return new Map(pairs);
+}
+
+/** The settings in a startup packet, with those of `options`, such as `-c search_path=shop`. */
+function startupSettings(parameters: Settings): Settings {
+  const options = parameters.get('options') ?? '';
   const switches = [...options.matchAll(/(?:-c\s*|--)((?:\\.|\S)+)/g)].map(([, text = '']) => {
     const [name, value] = settingOf(text.replace(/\\(.)/g, '$1'));
     return [name.replaceAll('-', '_'), value] as const;
   });
-  return new Map([...switches, ...pairs.filter(([name]) => !NO_SETTINGS.includes(name))]);
+  return new Map([...switches, ...[...parameters].filter(([name]) => !NO_SETTINGS.includes(name))]);
 }

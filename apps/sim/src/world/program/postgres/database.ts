@@ -10,7 +10,9 @@ import {
   REFUSED_CODE,
   STATEMENT_TIMEOUT,
 } from './execution.ts';
+import { type Role, SUPERUSER } from './logins.ts';
 import type { Engine } from './node-pglite.ts';
+import { Overlaps } from './overlaps.ts';
 import {
   errorResponse,
   type Message,
@@ -47,6 +49,7 @@ export class Database {
   readonly #backend: SharedBackend;
   readonly #scheduler: Scheduler;
   readonly #journal: Journal;
+  readonly #overlaps: Overlaps;
   readonly #locks = new AdvisoryLocks<Session>();
   readonly #sessions = new Map<number, Session>();
   /** The sessions that have a batch to run, longest waiting first. */
@@ -59,10 +62,20 @@ export class Database {
     this.#backend = new SharedBackend(engine);
     this.#scheduler = scheduler;
     this.#journal = journal;
+    this.#overlaps = new Overlaps(journal);
   }
 
-  open(client: Client, parameters: Settings): Session {
-    const startup = new Map([...this.#backend.defaults, ...parameters]);
+  get roles(): ReadonlyMap<string, Role> {
+    return this.#backend.roles;
+  }
+
+  get sessions(): readonly Session[] {
+    return [...this.#sessions.values()];
+  }
+
+  open(client: Client, parameters: Settings, user: string = SUPERUSER.name): Session {
+    const defaults = this.roles.get(user)?.defaults ?? [];
+    const startup = new Map([...defaults, ...parameters, ['session_authorization', user]]);
     const session = new Session(++this.#lastPid, client, startup);
     this.#sessions.set(session.pid, session);
     return session;
@@ -172,6 +185,7 @@ export class Database {
       this.#awaitLock(session, batch, execution.blockedBy);
       return;
     }
+    this.#overlaps.onExecuted(session, executed);
     turn.lastSql = executed.at(-1)?.sql ?? turn.lastSql;
     turn.subscriptions.push(...executed.flatMap(({ subscriptions }) => subscriptions));
     const answer = this.#follow(turn, output);
@@ -253,6 +267,7 @@ export class Database {
 
   #endTurn(session: Session): void {
     this.#turn = undefined;
+    this.#overlaps.onEnded(session, this.#waiting);
     this.#backend.leave(session);
   }
 
@@ -299,7 +314,7 @@ export class Database {
     const { session: holder, sinceMs, lastSql = '' } = this.#turn;
     if (holder.client.isImpaired()) {
       if (now - sinceMs < IMPAIRED_LIMIT_MS) return;
-      this.#journal.refuse(holder.client.name, ROLLED_BACK, { severity: 'warning' });
+      this.#journal.cannotTell(holder.client.name, ROLLED_BACK);
       holder.wasRolledBack = true;
       this.#rollBack(holder);
       return;

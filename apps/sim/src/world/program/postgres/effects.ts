@@ -11,7 +11,7 @@ export interface Subscription {
 export interface Effects {
   readonly sql: string;
   readonly statements: readonly Statement[];
-  /** Whether settings, temporary tables or cursors may have changed for longer than the transaction. */
+  /** Whether roles, settings, temporary tables or cursors may have changed for longer than the transaction. */
   readonly changesSession: boolean;
   /** Whether it defines a function that may do so. */
   readonly definesSessionChange: boolean;
@@ -36,7 +36,7 @@ export const NAMES_PREPARED: RegExp = new RegExp(
 
 const SESSION_SET = 'set\\s+(?!local\\b|transaction\\b|constraints\\b)';
 const CHANGES_SESSION = new RegExp(
-  `^(${SESSION_SET}|(reset|discard|do|close|declare|drop)\\b|alter\\s+(database|role|user)\\b)|\\b(temp|temporary|pg_temp)\\b`,
+  `^(${SESSION_SET}|(reset|discard|do|close|declare|drop)\\b|(alter|create)\\s+(database|role|user)\\b)|\\b(temp|temporary|pg_temp)\\b`,
   'i',
 );
 const PROCEDURAL = /^(do|create\s+(or\s+replace\s+)?(function|procedure))\b/i;

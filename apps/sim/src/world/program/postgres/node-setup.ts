@@ -6,7 +6,7 @@ import { Deferred, errorMessage } from '@ml/runtime';
 import { SimUsageError } from '../../../errors.ts';
 import { POSTGRES } from '../activity.ts';
 import type { Program } from '../modules/node-program.ts';
-import { checkOptions, type Env, type SimulateOptions } from '../options.ts';
+import { checkOptions, type Env, integer, type SimulateOptions } from '../options.ts';
 import type { Ending } from '../process.ts';
 import type { World } from '../world.ts';
 import type { Database } from './database.ts';
@@ -21,6 +21,7 @@ import { statementsOf } from './sql.ts';
 export interface PostgresSetup {
   readonly files: readonly { readonly path: string; readonly sql: string }[];
   readonly migrate: string | undefined;
+  readonly maxConnections: number | undefined;
 }
 
 const MAX_SCHEMA_BYTES = 64 * 2 ** 20;
@@ -39,8 +40,9 @@ export function postgresSetup({
 }: SimulateOptions): PostgresSetup | undefined {
   if (postgres === false) return undefined;
   const options = postgres === true ? {} : postgres;
-  checkOptions('postgres', options, { schema: 0, migrate: 0 });
-  const { schema, migrate } = options;
+  checkOptions('postgres', options, { schema: 0, migrate: 0, maxConnections: 0 });
+  const { schema, migrate, maxConnections } = options;
+  if (maxConnections !== undefined) integer('maxConnections', maxConnections, 1, 100_000);
   if (migrate !== undefined && typeof migrate !== 'string') {
     throw new SimUsageError(
       `migrate is ${inspect(migrate)}; use a command such as "node migrate.js"`,
@@ -51,13 +53,17 @@ export function postgresSetup({
       'with the option postgres, the package postgres needs no fake: leave it out of replace',
     );
   }
-  return { files: schema === undefined ? [] : schemaFiles(String(schema)), migrate };
+  return {
+    files: schema === undefined ? [] : schemaFiles(String(schema)),
+    migrate,
+    maxConnections,
+  };
 }
 
 /** Starts the database, and gives it its schema. @throws {SimUsageError} if that fails */
 export async function startPostgres(
   world: World,
-  { files, migrate }: PostgresSetup,
+  { files, migrate, maxConnections }: PostgresSetup,
   { program, env }: { readonly program: Program; readonly env: Env },
 ): Promise<void> {
   const commands = migrate === undefined ? [] : commandsOf(migrate, program.root);
@@ -65,7 +71,7 @@ export async function startPostgres(
   const { scheduler, startUnixMs } = world;
   const surroundings = { unixMs: () => startUnixMs + scheduler.now, random: owner.random };
   const engine = await openEngine(surroundings, program.root, (error) => scheduler.fail(error));
-  const server = new PostgresServer(owner, engine, world);
+  const server = new PostgresServer(owner, engine, world, maxConnections);
   world.postgres = server;
   await scheduler.drive(async () => {
     for (const file of files) await runFile(server.database, file);

@@ -5,6 +5,7 @@ import type { Network } from '../network.ts';
 import type { Machine, SimProcess } from '../process.ts';
 import { Connection } from './connection.ts';
 import { Database } from './database.ts';
+import { Logins } from './logins.ts';
 import type { Engine } from './node-pglite.ts';
 import { columnsOf, message, typeOf } from './protocol.ts';
 
@@ -35,6 +36,7 @@ export class PostgresServer {
     owner: SimProcess,
     engine: Engine,
     { network, journal }: { network: Network; journal: Journal },
+    maxConnections: number | undefined,
   ) {
     const { scheduler } = owner;
     const fake = new Fake(POSTGRES, undefined, scheduler);
@@ -43,6 +45,7 @@ export class PostgresServer {
     this.database = new Database(engine, scheduler, journal);
     const context = {
       ...{ fake, database: this.database, parameters: reportedSettings(engine) },
+      logins: new Logins(journal, maxConnections),
       onClosed: (connection: Connection) => void connections.delete(connection),
     };
     owner.cleanups.add(engine.release);

@@ -59,6 +59,11 @@ export class Session {
     this.prepared = new PreparedStatements(pid);
   }
 
+  /** The role that has logged in. */
+  get user(): string | undefined {
+    return this.startup.get('session_authorization');
+  }
+
   subscribe({ listens, channel }: Subscription): void {
     if (channel === undefined) this.channels.clear();
     else if (listens) this.channels.add(channel);

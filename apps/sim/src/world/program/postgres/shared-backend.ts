@@ -1,5 +1,6 @@
 import type { Effects } from './effects.ts';
 import type { Question } from './functions.ts';
+import { type Role, SUPERUSER } from './logins.ts';
 import type { Engine } from './node-pglite.ts';
 import { columnsOf, fieldsOf, type Message, message, typeOf } from './protocol.ts';
 import type { Session, Settings } from './session.ts';
@@ -16,14 +17,17 @@ const RESET = 'SET SESSION AUTHORIZATION postgres; RESET ROLE; RESET ALL';
 const TEMPORARY = `
   SELECT relname::text FROM pg_catalog.pg_class WHERE relnamespace = pg_catalog.pg_my_temp_schema()
   UNION ALL SELECT name FROM pg_catalog.pg_cursors WHERE is_holdable`;
-const DEFAULTS = `
-  SELECT pg_catalog.unnest(setconfig) FROM pg_catalog.pg_db_role_setting
-  WHERE setrole IN (0, 'postgres'::regrole) ORDER BY setrole, setdatabase`;
+const ROLES = `
+  SELECT rolname, rolsuper, rolcanlogin, rolconnlimit, datconnlimit, pg_catalog.to_json(ARRAY(
+    SELECT pg_catalog.unnest(setconfig) FROM pg_catalog.pg_db_role_setting
+    WHERE setrole IN (0, roles.oid) ORDER BY setrole, setdatabase
+  )) FROM pg_catalog.pg_roles AS roles, pg_catalog.pg_database
+  WHERE datname = pg_catalog.current_database() AND rolname !~ '^pg_'`;
 
 /** PGlite's one session, made to look like that of whichever connection uses it. Sessions change only between transactions. */
 export class SharedBackend {
-  /** What `ALTER DATABASE` and `ALTER ROLE` have set for new sessions. */
-  defaults: Settings = new Map();
+  /** A copy of the catalog, because a client can connect while another's transaction has the engine. */
+  roles: ReadonlyMap<string, Role> = new Map([[SUPERUSER.name, SUPERUSER]]);
   readonly #engine: Engine;
   readonly #customSettings = new Set<string>();
   #current: Session | undefined;
@@ -111,8 +115,11 @@ export class SharedBackend {
     this.#applied = undefined;
     session.settings = new Map([...session.startup, ...changed]);
     session.temporary = this.#rows(TEMPORARY).flat();
-    const defaults = this.#rows(DEFAULTS).flat();
-    this.defaults = new Map(defaults.map(settingOf));
+    this.roles = new Map(
+      this.#rows(ROLES)
+        .map(roleOf)
+        .map((role) => [role.name, role]),
+    );
   }
 
   /** Sends messages whose answer no client may see. */
@@ -158,6 +165,18 @@ export class SharedBackend {
 export function settingOf(text: string): readonly [string, string] {
   const [name = '', ...value] = text.split('=');
   return [name.toLowerCase(), value.join('=')];
+}
+
+function roleOf(row: readonly string[]): Role {
+  const [name = '', isSuperuser, canLogIn, connectionLimit, databaseLimit, defaults = '[]'] = row;
+  return {
+    name,
+    isSuperuser: isSuperuser === 't',
+    canLogIn: canLogIn === 't',
+    connectionLimit: Number(connectionLimit),
+    databaseLimit: Number(databaseLimit),
+    defaults: new Map(JSON.parse(defaults).map(settingOf)),
+  };
 }
 
 function isError(each: Message): boolean {

@@ -4,6 +4,10 @@ import type { RequestProblem, TrafficRecord } from '../record.ts';
 const MAX_EXAMPLES = 4;
 const MAX_EXCUSES = 5;
 
+/** The cause of a request during which the simulation refused or delayed a call. */
+export const OWN_LIMIT =
+  'A limit of the simulator, which refused or delayed a call meanwhile. The program may be correct.';
+
 /** Problems of one kind need only one example. */
 export function problemKind({ text, cause }: Pick<RequestProblem, 'text' | 'cause'>): string {
   return `${text.replace(/ took .*/, '')} ${cause.replace(/".*"/, '')}`;

@@ -1,11 +1,12 @@
 import { abridged, seconds } from '../../../format.ts';
 import { type Disruption, RECOVERY_MS } from '../disruption.ts';
 import type { Journal } from '../journal.ts';
+import { SERIALIZED } from '../postgres/overlaps.ts';
 import type { SimProcess } from '../process.ts';
 import type { Evidence, Life, RequestProblem, TrafficRecord } from '../record.ts';
 import type { Backend, Outcome } from './backend.ts';
 import { type Judgement, judge, judgeOutage } from './excuses.ts';
-import { problemKind } from './failure-text.ts';
+import { OWN_LIMIT, problemKind } from './failure-text.ts';
 import { type LoadBalancer, REMOVAL_LAG_MS } from './load-balancer.ts';
 import type { PlannedRequest, TrafficPlan } from './options.ts';
 
@@ -96,7 +97,10 @@ export class Problems {
     }
     this.#counts[type]++;
     if (this.unexcused > MAX_PROBLEMS) return;
-    const problem = { cause: causeOf(exchange, judgement, history), excused: false, ...facts };
+    const cause = this.#hasMetLimit(exchange, type)
+      ? OWN_LIMIT
+      : causeOf(exchange, judgement, history);
+    const problem = { cause, excused: false, ...facts };
     const seen = this.#kinds.get(problemKind(problem)) ?? 0;
     if (seen < EVIDENCE_OF_EACH_KIND && this.#kinds.size < MAX_KINDS) {
       this.#kinds.set(problemKind(problem), seen + 1);
@@ -123,6 +127,14 @@ export class Problems {
     return judgement.type === 'unexplained' && firstTry !== undefined
       ? at(firstTry, false)
       : judgement;
+  }
+
+  #hasMetLimit({ backend, atMs }: Exchange, type: RequestProblem['type']): boolean {
+    if (backend === undefined) return false;
+    if ((this.#journal.lastRefusedMs.get(backend.owner.name) ?? -1) >= atMs) return true;
+    return (
+      type === 'slow' && callsOf(backend.owner, atMs).some((call) => call.includes(SERIALIZED))
+    );
   }
 
   #onSuccess({ backend, request, atMs }: Exchange, history: History): void {
@@ -178,20 +190,10 @@ function evidenceOf({ request, backend, outcome, atMs }: Exchange, journal: Jour
   return {
     request: abridged(`${request.label} ${request.body ?? ''}`, BODY_CHARACTERS),
     ...(outcome.error === undefined && { body: abridged(outcome.body, BODY_CHARACTERS) }),
-    log: backend === undefined ? [] : logOf(backend.owner, atMs, journal),
+    log: backend === undefined ? [] : journal.linesOf(backend.owner.name, atMs, QUOTED_LINES),
     calls: backend === undefined ? [] : callsOf(backend.owner, atMs),
     faults: inForce.map(({ label }) => label),
   };
-}
-
-/** The message of an error says more than the end of its stack, so frames give way first. */
-function logOf({ name }: SimProcess, sinceMs: number, journal: Journal): readonly string[] {
-  const isFrame = (line = ''): boolean => /^\s+at /.test(line);
-  const lines = journal.linesOf(name, sinceMs, 10 * QUOTED_LINES);
-  return lines
-    .filter((line, at) => !isFrame(line) || !isFrame(lines[at - 1]))
-    .slice(-QUOTED_LINES)
-    .map((line) => abridged(line, BODY_CHARACTERS));
 }
 
 function callsOf({ activity }: SimProcess, sinceMs: number): readonly string[] {

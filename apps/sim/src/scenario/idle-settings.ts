@@ -1,0 +1,46 @@
+import { isDeepStrictEqual } from 'node:util';
+import { seconds } from '../format.ts';
+import { leavesOf, valueAt } from './config-tree.ts';
+import { parseSetting } from './overrides.ts';
+import type { Problem } from './problem.ts';
+import type { ScenarioText } from './schema.ts';
+
+/** The settings that reach no node, and those of the command line (`set`) that the timeline replaces. */
+export function idleSettings(scenario: ScenarioText, set: readonly string[]): readonly Problem[] {
+  const { config, gossip } = scenario;
+  const reasons = [
+    ...leavesOf({ config, gossip })
+      .filter(([path]) => path.length > 1)
+      .map(([path, value]) => [path, whyUnused(scenario, path, value)] as const),
+    ...set.map(parseSetting).map(({ path }) => [path, whyOverrideIsLost(scenario, path)] as const),
+  ];
+  return reasons.flatMap(([path, message]) => (message === undefined ? [] : [{ path, message }]));
+}
+
+function whyUnused(
+  { mode, nodes, timeline }: ScenarioText,
+  path: readonly string[],
+  value: unknown,
+): string | undefined {
+  if (mode === 'membership' && path[1] === 'ring')
+    return 'this reaches no node: nodes in mode membership have no ring';
+  const addsNodes = timeline.some(
+    (entry) => entry.scale?.add || entry.ip_reuse || entry.replace_machine || entry.blue_green,
+  );
+  const isUsed = nodes.some((group) => isDeepStrictEqual(valueAt(group, path) ?? value, value));
+  return addsNodes || isUsed ? undefined : 'this reaches no node: every group sets another value';
+}
+
+function whyOverrideIsLost(
+  { timeline }: ScenarioText,
+  [top, ...option]: readonly string[],
+): string | undefined {
+  if (top !== 'config') return undefined;
+  if (option[0] === 'server' || option[0] === 'metrics')
+    return 'this changes nothing: a simulated node serves no pages, log or metrics';
+  const replacing = timeline.find(
+    ({ config, deploy, rolling_update: update, ip_reuse: reuse }) =>
+      valueAt(config?.set ?? (deploy ?? update ?? reuse)?.config, option) !== undefined,
+  );
+  return replacing && `the timeline replaces this value at ${seconds(replacing.at)}`;
+}
