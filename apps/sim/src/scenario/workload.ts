@@ -208,7 +208,7 @@ export class Workload implements Disposable {
       }
     } catch (error) {
       // A watch ends with an error when its store closes, or when this workload ends.
-      if (node.live && !signal.aborted) throw error;
+      if (node.live && node.kv?.state.type !== 'failed' && !signal.aborted) throw error;
     }
   }
 

@@ -50,7 +50,7 @@ const BROKEN = {
       'full propagation max < 5s',
     ],
   ],
-  'a restart': [{ ...FAST, timeline: [{ ...KILL, for: '30s' }] }, ['rejoins == 0']],
+  'a healed partition': [{ duration: '7m', timeline: [{ ...CUT, for: '4m' }] }, ['rejoins == 0']],
   'packet loss': [
     {
       gossip: { preset: 'lan', stream_ping: false },

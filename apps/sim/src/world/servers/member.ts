@@ -267,6 +267,10 @@ export class SimNode {
     if (this.#state === 'starting') this.#state = 'up';
     if (this.#state === 'up') this.#reachableSinceMs = this.#world.runtime.now;
     this.#event('started');
+    // With abort_if_cluster_join_fails, the store gives up after the start.
+    void child.kv?.ended().then((state) => {
+      if (state.type === 'failed') this.#failed(child, state.error);
+    });
     void child.ready().then((ready) => {
       if (ready && child.alive) this.#event('ready');
     });
@@ -276,6 +280,7 @@ export class SimNode {
     if (!child.alive || this.#process !== child) return;
     child.end();
     this.#startedAtMs = Number.POSITIVE_INFINITY;
+    this.#reachableSinceMs = Number.POSITIVE_INFINITY;
     this.#state = 'failed';
     this.#event('failed', errorMessage(error));
   }
