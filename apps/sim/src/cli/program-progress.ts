@@ -1,6 +1,7 @@
 import { seconds } from '../format.ts';
-import { refusalText, shutdownErrors } from '../report/program-warnings.ts';
+import { shutdownErrors } from '../report/program-warnings.ts';
 import { progressBar } from '../report/progress.ts';
+import { refusalText } from '../world/program/refusal-text.ts';
 import type { Simulation } from '../world/program/simulation.ts';
 import type { LiveOutput } from './live-output.ts';
 

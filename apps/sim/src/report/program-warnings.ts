@@ -1,5 +1,6 @@
 import { counted, seconds } from '../format.ts';
-import type { ProgramRecord, Refusal } from '../world/program/record.ts';
+import type { ProgramRecord } from '../world/program/record.ts';
+import { refusalText } from '../world/program/refusal-text.ts';
 
 /** 143 is how a process says that it ended because of SIGTERM. */
 const FAILED_EXIT = /^(exit (?!0$|143$)|uncaught)/;
@@ -15,16 +16,6 @@ export function runWarnings({
   if (program === undefined) return undecided;
   const refused = program.refusals?.filter((each) => !each.undecided) ?? [];
   return [...undecided, ...refused.map(refusalText), shutdownErrors(program) ?? []].flat();
-}
-
-/** Where the model could not decide what would really happen. */
-export function undecidedTexts(record: ProgramRecord | undefined): readonly string[] {
-  return record?.refusals?.filter(({ undecided }) => undecided).map(refusalText) ?? [];
-}
-
-/** A refused call, or an undecided outcome, in one line. */
-export function refusalText({ text, replica, atMs, count, undecided }: Refusal): string {
-  return `${undecided ? 'Cannot tell,' : 'Refused'} ${counted(count, 'time')}, first on ${replica} at ${seconds(atMs)}: ${text}`;
 }
 
 /** Describes the shutdowns that ended with an error; undefined if none did. */

@@ -2,8 +2,8 @@ import type { Verdict } from '../checks/watch.ts';
 import { described } from '../faults/describe.ts';
 import type { TimelineEntry } from '../faults/timeline.ts';
 import { seconds } from '../format.ts';
-import { undecidedTexts } from '../report/program-warnings.ts';
 import type { ProgramRecord } from '../world/program/record.ts';
+import { undecidedTexts } from '../world/program/refusal-text.ts';
 
 /** What the run of a scenario cannot tell, a line for each. */
 export function undecidedOf(
