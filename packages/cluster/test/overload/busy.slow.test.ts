@@ -222,7 +222,9 @@ describe('while a peer is blocked', () => {
       () => flags.set('key', 1, { waitForReplicas: true }),
     ];
     for (const call of calls) {
-      for (let count = 0; count < 50_000; count += 1) void call();
+      for (let count = 0; count < 49_990; count += 1) void call();
+      // The cluster's own requests to the blocked peer take a few places.
+      void Promise.allSettled(Array.from({ length: 10 }, () => call()));
       await expect(call()).rejects.toMatchObject({ code: 'ML_CLUSTER_OVERLOADED' });
     }
   });
