@@ -10,6 +10,8 @@ interface IntervalOptions {
   readonly intervalMs: number;
   /** Rejects with the job's error, or with one of ours that is logged already. */
   readonly run: (dueUnixMs: number) => Promise<unknown>;
+  /** So many runs were due while this process could not look. */
+  readonly onSkipped: (count: number) => void;
   readonly onStop: () => void;
 }
 
@@ -55,13 +57,15 @@ export class Interval implements JobSchedule {
 
   /** After a pause or a step of the clock, only the latest run is made up. */
   #wait(): void {
-    const { runtime, intervalMs, run } = this.#options;
+    const { runtime, intervalMs, run, onSkipped } = this.#options;
     const leftMs = this.#lastDue + intervalMs - runtime.clock.unixMs();
     this.#timer = runtime.timers.after(
       Math.min(RECHECK_MS, intervalMs, Math.max(1, leftMs)),
       () => {
         const due = this.#latestDue();
         const isNew = due > this.#lastDue;
+        const skipped = Math.round((due - this.#lastDue) / intervalMs) - 1;
+        if (skipped > 0) onSkipped(skipped);
         this.#lastDue = due;
         this.#wait();
         if (isNew) this.report(run(due));

@@ -139,6 +139,7 @@ export class OnceService implements Once {
       name: job,
       intervalMs,
       run: async (at) => await start(this.#checked({ job, at })),
+      onSkipped: (count) => this.#reporter.skipped(job, count),
       onStop: () => this.#names.removeInterval(job, interval),
     });
     this.#names.addInterval(job, interval);

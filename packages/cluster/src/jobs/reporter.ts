@@ -85,6 +85,14 @@ export class Reporter {
     this.#log.error(fields, 'a scheduled run is lost, unless another process has started it');
   }
 
+  skipped(job: string, count: number): void {
+    this.#limitedLog.warn(
+      { job, count },
+      'scheduled runs are skipped, unless another process has started them: the event loop was blocked, or the clock has jumped',
+      job,
+    );
+  }
+
   delayed(run: RunId, reason: string): void {
     this.#limitedLog.warn({ ...fieldsOf(run), reason }, 'scheduled runs are delayed');
   }

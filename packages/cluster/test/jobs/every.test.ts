@@ -23,6 +23,18 @@ test('each multiple of the interval runs once, through a deploy', async () => {
   expect(fleet.logged.filter((line) => line.includes('lost'))).toEqual([]);
 });
 
+test('runs that a blocked event loop skips are logged', async () => {
+  const { fleet } = ticking(2000);
+  const [only] = await fleet.start(1);
+  await fleet.wait(21);
+  only.pause();
+  await fleet.wait(6);
+  only.resume();
+  await fleet.wait(1);
+  const lines = only.log.lines.filter(({ message }) => message.includes('runs are skipped'));
+  expect(lines).toMatchObject([{ fields: { job: 'tick', count: 2 } }]);
+});
+
 test('a run knows when it was due, also when another process takes it over', async () => {
   const seen = [];
   const fleet = new Fleet({
