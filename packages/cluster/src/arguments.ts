@@ -108,7 +108,6 @@ export class ArgumentWarnings {
 /** The option `maxBytes` of the function `where`. @throws {ClusterOptionsError} */
 export function checkMaxBytes(where: string, maxBytes: number): number {
   if (Number.isSafeInteger(maxBytes) && maxBytes > 0) return maxBytes;
-  throw new ClusterOptionsError(
-    `${where}: maxBytes must be a positive integer, but is ${JSON.stringify(maxBytes)}`,
-  );
+  const given = typeof maxBytes === 'number' ? maxBytes : JSON.stringify(maxBytes);
+  throw new ClusterOptionsError(`${where}: maxBytes must be a positive integer, but is ${given}`);
 }

@@ -153,3 +153,10 @@ test.each([
   expect((await run(program, wrong)).warnings).toEqual([expect.stringContaining(text)]);
   expect((await run(program, right)).warnings).toEqual([]);
 });
+
+test.each([
+  ['maxBytes', (cluster, maxBytes) => rateLimitStore(cluster, { maxBytes })],
+  ['intervalMs', (cluster, intervalMs) => cluster.once().every('backup', intervalMs, () => {})],
+])('the error for an unset %s names its value', async (option, program) => {
+  await expect(run(program, UNSET)).rejects.toThrow(new RegExp(`${option} .*is NaN`));
+});

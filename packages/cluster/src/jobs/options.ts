@@ -81,13 +81,13 @@ export function claimOf(options: AnyOnceOptions, { job, at }: RunId): Claim {
 
 /** @throws {ClusterOptionsError} */
 export function checkEvery(
-  intervalMs: number,
+  intervalMs: number | undefined,
   options: EveryOptions,
   { store }: AnyOnceOptions,
 ): void {
   checkRules(
     'once.every',
-    { intervalMs: intervalMs || 0 },
+    { intervalMs: intervalMs ?? Number.NaN },
     { intervalMs: optionRules.integer(100, MAX_INTERVAL_MS) },
   );
   checkRules('once.every', options, {
