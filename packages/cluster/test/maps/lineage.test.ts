@@ -214,6 +214,28 @@ test.each(['lost', 'stale'])(
   },
 );
 
+test.each(['at its start', 'later'])(
+  'a file that joins a new cluster %s is merged with one warning',
+  async (when) => {
+    const { start, empty, wait } = operator();
+    const one = await start();
+    const other = await start(empty(), one);
+    await one.set('ann', 1);
+    await wait(6);
+    for (const replica of [one, other]) replica.kill();
+    await wait(1);
+    const first = await start();
+    await first.set('bob', 1);
+    const second = await start(one.store, when === 'later' ? undefined : first);
+    await second.meet(first);
+    const third = await start(other.store, first);
+    expect(await third.read()).toEqual({ ann: 1, bob: 1 });
+    const count = (replica) =>
+      warningsOf(replica).filter((each) => /lost volume/.test(each)).length;
+    expect([second, third].map(count)).toEqual([1, 0]);
+  },
+);
+
 test('a cluster that has written to an empty database does not take the real one by itself', async () => {
   const { start } = operator();
   const real = await start();

@@ -7,6 +7,7 @@ import {
   type ClusterSide,
   LineageError,
   type StoredSide,
+  warnIfUnrelated,
 } from './kinship.ts';
 import type { Parts } from './parts.ts';
 import type { States } from './savers.ts';
@@ -65,7 +66,7 @@ export class Admission {
    * @throws {LineageError} and the error of the database
    */
   async claim(evidence: Evidence, isShared = false): Promise<Claim | undefined> {
-    const { chronicle, tombstoneTtlMs } = this.#parts;
+    const { context, chronicle, tombstoneTtlMs } = this.#parts;
     const opened = await this.#open();
     const checkpoint = checkpointOf(opened, tombstoneTtlMs);
     const stored = storedSide(opened, checkpoint);
@@ -73,8 +74,10 @@ export class Admission {
     const isColdStart = !chronicle.lineage && cluster.loaded === 0 && !evidence.hasLiveData();
     // Nothing is awaited between this test and the new timeline: a peer that is met in between would go unchecked.
     if (stored === undefined || isShared || isColdStart) return this.#accept(checkpoint, stored);
-    const history =
-      acceptByLineage(stored, cluster) ?? (await this.#examine(opened, stored, evidence));
+    const accepted = acceptByLineage(stored, cluster);
+    if (accepted && cluster.lineage && !cluster.isBlank)
+      warnIfUnrelated(context.runtime, stored.lineage, cluster.lineage);
+    const history = accepted ?? (await this.#examine(opened, stored, evidence));
     return history && this.#accept({ ...checkpoint, history }, stored);
   }
 

@@ -1,3 +1,4 @@
+import type { Runtime } from '@ml/runtime';
 import { covers, type History, historyUntil, NO_HISTORY, ownStarts } from '../core/history.ts';
 import {
   findTimeline,
@@ -92,6 +93,15 @@ export function mayJoin(younger: Lineage, older: Lineage): boolean {
   if (forkOf(younger, older) !== undefined) return hasSiblings || older.hasSiblings;
   const isUpgrade = past.every(([, from, until]) => from === until);
   return hasSiblings && (older.past.length === 0 || (isUpgrade && older.hasSiblings));
+}
+
+/** For an accepted lineage. A new cluster that is given a stopped cluster's file looks like one that has lost its own. */
+export function warnIfUnrelated({ log }: Runtime, accepted: Lineage, cluster: Lineage): void {
+  if (cluster.past.length > 0 || forkOf(accepted, cluster) !== undefined) return;
+  log.warn(
+    { lineage: nameOf(accepted), cluster: nameOf(cluster) },
+    "merging stored maps into a cluster that began with an empty database, as after a lost volume; if none was lost, check that this process has its own cluster's database",
+  );
 }
 
 function areConcurrent(stored: StoredSide, { lineage, serving }: ClusterSide): boolean {

@@ -2,7 +2,7 @@ import { isUnhandled } from '../../messages/failure.ts';
 import { findTimeline, isYounger, type Lineage, lineageOf, nameOf } from '../core/lineage.ts';
 import type { LinkGuard } from '../replication/guard.ts';
 import type { Admission } from './admission.ts';
-import { LineageError, mayJoin } from './kinship.ts';
+import { LineageError, mayJoin, warnIfUnrelated } from './kinship.ts';
 import type { Parts } from './parts.ts';
 import type { SaverState } from './savers.ts';
 
@@ -83,7 +83,11 @@ export class LineageGuard implements LinkGuard {
   async #mayJoin(id: string, ours: Lineage, theirs: Lineage, keyId: unknown): Promise<boolean> {
     const { admission, mergeLineage } = this.#options;
     const [parent] = ours.past.at(-1) ?? [];
-    if (mayJoin(ours, theirs) || parent === mergeLineage) return true;
+    if (parent === undefined || parent === mergeLineage) return true;
+    if (mayJoin(ours, theirs)) {
+      warnIfUnrelated(this.#parts.context.runtime, ours, theirs);
+      return true;
+    }
     // Another member of this side has joined already.
     if (findTimeline(theirs, nameOf(ours)) !== undefined) return true;
     if (typeof keyId === 'string' && keyId !== this.#options.state().id) return false;
