@@ -41,6 +41,10 @@ spec:
             # Port 4040 is read-only. Changes need kubectl exec or kubectl port-forward.
             - -server.admin-listen-address=127.0.0.1:4041
           env:
+            # Commands in this pod, such as ring forget, use the port that takes changes.
+            - name: ML_SERVER_URL
+              value: http://127.0.0.1:4041
+            # The URLs of the components, separated by commas.
             - name: PRODUCT_CONFIG
               valueFrom:
                 configMapKeyRef: { name: ml-observer, key: product-config }

@@ -23,13 +23,16 @@ export const SERVER_CHECKS: Readonly<Record<string, () => Promise<void>>> = {
     await using namespace = await Namespace.create('product');
     await namespace.apply('interop/kubernetes/product.yaml');
     await namespace.rolledOut('statefulset/pyroscope');
-    const url = 'http://pyroscope:4040/api/v1/status/config';
-    await namespace.kubectl(`create configmap ml-observer --from-literal=product-config=${url}`);
+    // Nothing listens on the second port, as with a component that is down.
+    const urls = 'http://pyroscope:4040,http://pyroscope-memberlist:4042';
+    await namespace.kubectl(`create configmap ml-observer --from-literal=product-config=${urls}`);
     await namespace.apply('deploy/kubernetes/observer.yaml');
     await namespace.rolledOut('deployment/ml-observer');
     await ringHolds(namespace, 'ml-observer', ['pyroscope-0', 'pyroscope-1', 'pyroscope-2']);
     const shown = await namespace.kubectl('exec deployment/ml-observer -- ml-server ring show');
     assert.match(shown, /pyroscope-2.*ACTIVE/);
+    const forget = 'exec deployment/ml-observer -- ml-server ring forget --force pyroscope-2';
+    assert.match(await namespace.kubectl(forget), /Forgotten here/);
   },
 };
 

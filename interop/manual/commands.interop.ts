@@ -134,7 +134,7 @@ describe.concurrent('as written', { timeout: 400_000 }, () => {
     await using distributor = createServer((_request, response) => response.end(config));
     await once(distributor.listen(0, namespace.hostAddress), 'listening');
     const { address, port } = distributor.address() as AddressInfo;
-    const command = observe.replace('pyroscope-distributor:4040', `${address}:${port}`);
+    const command = observe.replace(/pyroscope-\w+:4040/g, `${address}:${port}`);
 
     await terminals.start(command);
     await soon('readiness', terminals, () => terminals.run('curl --fail 127.0.0.1:4040/ready'));

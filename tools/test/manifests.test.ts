@@ -68,9 +68,12 @@ test.for([
       const argv = args.map((arg) =>
         arg.replace('$(PRODUCT_CONFIG)', url).replace('$(POD_IP)', '10.0.0.1'),
       );
-      expect(new URL(url).pathname).toBe(PRODUCTS[product as keyof typeof PRODUCTS].configRoute);
-      expect(readCommand(argv, {})).toEqual({ type: 'fetch', url });
-      expect(readCommand(argv, {}, running)).toMatchObject({
+      const requests = url.split(',').map((one) => ({ url: one }));
+      const routes = ['/', PRODUCTS[product as keyof typeof PRODUCTS].configRoute];
+      for (const request of requests) expect(routes).toContain(new URL(request.url).pathname);
+      expect(readCommand(argv, {})).toEqual({ type: 'fetch', requests });
+      const answers = requests.map(() => running);
+      expect(readCommand(argv, {}, answers)).toMatchObject({
         config: {
           ring: { mode: 'observer' },
           memberlist: { label: 'shop', joinMembers: ['dns+gossip:7946'] },

@@ -8,7 +8,7 @@ import { runDev } from './cli/dev.ts';
 import { runDoctor } from './cli/doctor.ts';
 import { runServer } from './cli/run.ts';
 import { runVerb } from './cli/verbs/run-verb.ts';
-import { ConfigFileError, fetchProductConfig } from './config/config-source.ts';
+import { ConfigFileError, fetchEach } from './config/config-source.ts';
 import { serverSection } from './config/server-config.ts';
 import type { Skipped } from './config/skipped.ts';
 import { printable } from './contract/printable.ts';
@@ -28,7 +28,7 @@ async function main(argv: readonly string[]): Promise<number> {
 async function run(command: Command, argv: readonly string[]): Promise<number> {
   switch (command.type) {
     case 'fetch':
-      return await run(readCommand(argv, process.env, await fetchProductConfig(command)), argv);
+      return await run(readCommand(argv, process.env, await fetchEach(command.requests)), argv);
     case 'help':
       stdout.write(command.text);
       return 0;
@@ -58,9 +58,11 @@ async function run(command: Command, argv: readonly string[]): Promise<number> {
 
 function skippedText({ flags, keys, warnings }: Skipped): string {
   const names = [...flags.map((flag) => `-${flag}`), ...keys];
-  if (names.length === 0) return '';
-  const lines = [`skipped: ${names.join(', ')}`, ...warnings.map((text) => `warning: ${text}`)];
-  return `${lines.map(printable).join('\n')}\n`;
+  const lines = [
+    ...(names.length > 0 ? [`skipped: ${names.join(', ')}`] : []),
+    ...warnings.map((text) => `warning: ${text}`),
+  ];
+  return lines.map((line) => `${printable(line)}\n`).join('');
 }
 
 /** What is written to standard error. For a wrong flag the text must start as in the reference. S-4 */

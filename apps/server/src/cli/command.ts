@@ -11,11 +11,11 @@ import {
   section,
 } from '@ml/config';
 import { joinEntries } from '@ml/dns-discovery';
-import type { ProductRequest } from '../config/config-source.ts';
+import type { Fetched, ProductRequest } from '../config/config-source.ts';
 import type { RingKnowledge } from '../config/ring-knowledge.ts';
 import { type ServerConfig, serverSection } from '../config/server-config.ts';
 import type { Skipped } from '../config/skipped.ts';
-import { isOn, productRequestOf, readConfig, readFlags } from './read-config.ts';
+import { isOn, productRequestsOf, readConfig, readFlags } from './read-config.ts';
 import { rootSection } from './root-section.ts';
 import { readVerb, unknownCommand, verbList } from './verbs/index.ts';
 import type { ParsedVerb } from './verbs/verb.ts';
@@ -29,8 +29,8 @@ export type Command =
       readonly knowledge: RingKnowledge;
       readonly skipped: Skipped;
     }
-  /** The command can be read only with what this URL answers. */
-  | ({ readonly type: 'fetch' } & ProductRequest)
+  /** The command can be read only with what these URLs answer. */
+  | { readonly type: 'fetch'; readonly requests: readonly ProductRequest[] }
   | { readonly type: 'dev'; readonly dev: DevConfig }
   | { readonly type: 'verb'; readonly verb: ParsedVerb }
   | { readonly type: 'doctor'; readonly doctor: DoctorCall }
@@ -133,13 +133,13 @@ const ATTACH_FLAGS =
 
 /**
  * Reads a command line, and the configuration file that it names. S-3 S-4
- * @param fetched what the URL of a `fetch` command has answered.
+ * @param fetched what the URLs of a `fetch` command have answered.
  * @throws {ConfigError} with all validation errors @throws {ConfigFileError}
  */
 export function readCommand(
   given: readonly string[],
   env: NodeJS.ProcessEnv,
-  fetched?: string,
+  fetched: readonly Fetched[] = [],
 ): Command {
   const argv = given.map((argument) => {
     // Chats and word processors make one long dash of two.
@@ -162,11 +162,11 @@ export function readCommand(
   const flags = readFlags(argv);
   const wanted = flags.faults.length === 0 ? informative(flags) : undefined;
   if (wanted !== undefined) return wanted;
-  const request = productRequestOf(flags);
-  if (request !== undefined && fetched === undefined) return { type: 'fetch', ...request };
-  const { isPrinted, config, knowledge, skipped } = readConfig(flags, env, fetched);
+  const requests = productRequestsOf(flags);
+  if (requests.length > fetched.length) return { type: 'fetch', requests };
+  const { isPrinted, config, knowledge, skipped } = readConfig(flags, env, ...fetched);
   if (isPrinted) return { type: 'printConfig', config, skipped };
-  const readAgain = (): ServerConfig => readConfig(flags, env, fetched).config;
+  const readAgain = (): ServerConfig => readConfig(flags, env, ...fetched).config;
   return { type: 'run', config, readAgain, knowledge, skipped };
 }
 
@@ -190,7 +190,7 @@ function readDevCommand(argv: readonly string[]): Command {
 function readDoctorCommand(
   argv: readonly string[],
   env: NodeJS.ProcessEnv,
-  fetched?: string,
+  fetched: readonly Fetched[] = [],
 ): Command {
   const [topic, ...rest] = argv.filter((argument) => !/^--?json$/.test(argument));
   if (topic === undefined || argv.some((argument) => /^--?help$/.test(argument))) {
@@ -200,9 +200,9 @@ function readDoctorCommand(
   const firstFlag = rest.findIndex((argument) => argument.startsWith('-'));
   const addresses = firstFlag < 0 ? rest : rest.slice(0, firstFlag);
   const flags = readFlags(rest.slice(addresses.length));
-  const request = productRequestOf(flags);
-  if (request !== undefined && fetched === undefined) return { type: 'fetch', ...request };
-  const { config, knowledge } = readConfig(flags, env, fetched);
+  const requests = productRequestsOf(flags);
+  if (requests.length > fetched.length) return { type: 'fetch', requests };
+  const { config, knowledge } = readConfig(flags, env, ...fetched);
   const entries = joinEntries(addresses.length > 0 ? addresses : config.memberlist.joinMembers);
   if (entries.length === 0) throw doctorError('there is no address to join');
   const json = argv.length > rest.length + 1;

@@ -8,7 +8,12 @@ import {
   parseFlags,
 } from '@ml/config';
 import { ringKeyOf } from '@ml/ring/config';
-import { isUrl, type ProductRequest, readConfigFile } from '../config/config-source.ts';
+import {
+  type Fetched,
+  isUrl,
+  type ProductRequest,
+  readConfigFile,
+} from '../config/config-source.ts';
 import type { RingKnowledge } from '../config/ring-knowledge.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { type Skipped, skippedOf } from '../config/skipped.ts';
@@ -18,6 +23,7 @@ import { PRODUCT_NAMES, type ProductFacts } from '../products/facts.ts';
 import { PRODUCTS, type Product, productOf } from '../products/product.ts';
 import { chartOf, parseYaml, productIn } from '../products/product-file.ts';
 import { ProductSettings } from '../products/settings.ts';
+import { productPlaces, readProductTexts } from './product-texts.ts';
 import { rootSection } from './root-section.ts';
 
 /** The flags of a node. */
@@ -66,14 +72,14 @@ export function isOn({ texts }: ParsedFlags, flag: string): boolean {
   return text !== undefined && bool().readText(text) === true;
 }
 
-/** The request that {@link readConfig} needs the answer to, if any. @throws {ConfigError} */
-export function productRequestOf(flags: ParsedFlags): ProductRequest | undefined {
-  if (flags.faults.length > 0) return undefined;
-  const url = last(flags, 'product.config');
+/** The requests that {@link readConfig} needs the answers to. @throws {ConfigError} */
+export function productRequestsOf(flags: ParsedFlags): readonly ProductRequest[] {
+  if (flags.faults.length > 0) return [];
+  const urls = productPlaces(flags).filter(isUrl);
   const bearerTokenFile = last(flags, 'product.bearer-token-file') || undefined;
   const tenant = last(flags, 'product.tenant') || undefined;
-  if (isUrl(url)) return { url, bearerTokenFile, tenant };
-  if (bearerTokenFile === undefined && tenant === undefined) return undefined;
+  if (urls.length > 0) return urls.map((url) => ({ url, bearerTokenFile, tenant }));
+  if (bearerTokenFile === undefined && tenant === undefined) return [];
   const flag = tenant === undefined ? 'product.bearer-token-file' : 'product.tenant';
   const message = `-${flag} has no effect unless -product.config is a URL`;
   throw new ConfigError([{ source: 'flag', flag, message }]);
@@ -81,10 +87,14 @@ export function productRequestOf(flags: ParsedFlags): ProductRequest | undefined
 
 /**
  * Reads the files that the flags name. S-3
- * @param fetched what the URL of `-product.config` has answered.
+ * @param fetched what the URLs of `-product.config` have answered.
  * @throws {ConfigError} with all validation errors @throws {ConfigFileError}
  */
-export function readConfig(flags: NodeFlags, env: NodeJS.ProcessEnv, fetched?: string): Loaded {
+export function readConfig(
+  flags: NodeFlags,
+  env: NodeJS.ProcessEnv,
+  ...fetched: readonly Fetched[]
+): Loaded {
   // With wrong flags no file is read: the errors in the flags come first.
   const read = (flag: string): string | undefined => {
     const path = last(flags, flag);
@@ -98,7 +108,8 @@ export function readConfig(flags: NodeFlags, env: NodeJS.ProcessEnv, fetched?: s
 
   const ignoreUnknownKeys = isOn(flags, 'config.ignore-unknown');
   const file = read('config.file');
-  const otherFile = fetched ?? read('product.config');
+  const given = readProductTexts(flags, fetched);
+  const otherFile = given.texts.at(-1)?.text;
   const canBeShared = file !== undefined && ignoreUnknownKeys;
   const shared = canBeShared ? ((otherFile ? undefined : named) ?? productIn(file)) : undefined;
   const yaml = shared ? expand(shared, file ?? '') : (file ?? '');
@@ -127,20 +138,26 @@ export function readConfig(flags: NodeFlags, env: NodeJS.ProcessEnv, fetched?: s
   for (const [flag, texts] of flags.texts) productFlags.set(flag, texts.join());
   const texts = new Map(flags.texts);
   let product: Product | undefined;
-  let settings = new ProductSettings(tree, productFlags);
+  let sources = [new ProductSettings(tree, productFlags)];
   const chart = otherFile === undefined ? undefined : chartOf(otherFile);
-  if (chart !== undefined) product = productOf(chart, undefined);
+  if (chart !== undefined) product = productOf(chart);
   else if (otherFile !== undefined) {
     const facts = named ?? productIn(otherFile) ?? unrecognised(otherFile);
-    const theirs = parseYaml(fetched ?? expand(facts, otherFile), IN_PRODUCT_FILE);
-    settings = new ProductSettings(theirs, productFlags);
-    product = productOf(facts, settings);
+    sources = given.texts.map(({ place, text }) => {
+      const where =
+        given.texts.length > 1 ? `-product.config ${redacted(place)}, ` : IN_PRODUCT_FILE;
+      const theirs = parseYaml(isUrl(place) ? text : expand(facts, text), where);
+      return new ProductSettings(theirs, productFlags);
+    });
+    product = productOf(facts, sources);
     for (const { flag, yamlPath = '' } of options.filter((one) => !isSet(one))) {
-      const text = INHERITED.test(flag) && settings.text({ yaml: yamlPath });
+      const text =
+        INHERITED.test(flag) &&
+        sources.map((one) => one.text({ yaml: yamlPath })).findLast(Boolean);
       if (text) texts.set(flag, flag === 'memberlist.join' ? text.split(',') : [text]);
     }
-  } else if (shared) product = productOf(shared, settings);
-  else if (named) product = productOf(named, undefined);
+  } else if (shared) product = productOf(shared, sources);
+  else if (named) product = productOf(named);
 
   const { program, ...config } = load({ ...flags, texts });
   const ringOptions = explicit.filter((flag) => flag.startsWith('ring.'));
@@ -152,11 +169,14 @@ export function readConfig(flags: NodeFlags, env: NodeJS.ProcessEnv, fetched?: s
     flags: options.map(({ flag }) => flag),
     keys: options.flatMap(({ yamlPath }) => yamlPath ?? []),
   };
-  const unusedFlags = [...flags.foreign.keys()].filter((flag) => !settings.usedFlags.has(flag));
+  const unusedFlags = [...flags.foreign.keys()].filter((flag) =>
+    sources.every(({ usedFlags }) => !usedFlags.has(flag)),
+  );
   const skipped = skippedOf(unusedFlags, unknownKeys, known, own);
   const isSecretEmpty = explicit.includes('secret.file') && config.secret.file === '';
   const warnings = [
     ...skipped.warnings,
+    ...given.warnings,
     ...(isSecretEmpty ? [EMPTY_SECRET_FILE] : []),
     ...(chart ? [HELM_VALUES] : []),
   ];

@@ -31,6 +31,9 @@ export interface ProductRequest {
   readonly tenant?: string | undefined;
 }
 
+/** What a URL has answered, or why it has not. */
+export type Fetched = string | ConfigFileError;
+
 export function isUrl(place: string): boolean {
   return /^https?:\/\//i.test(place);
 }
@@ -59,12 +62,19 @@ function readLimited(path: string): Uint8Array {
   }
 }
 
+/** Asks all URLs at once. */
+export async function fetchEach(requests: readonly ProductRequest[]): Promise<readonly Fetched[]> {
+  return await Promise.all(
+    requests.map((request) => fetchProductConfig(request).catch((error: ConfigFileError) => error)),
+  );
+}
+
 /**
  * The running configuration of a product. For a URL without a path, the routes of all products are tried. A user and
  * password in the URL are sent as basic auth.
  * @throws {ConfigFileError}
  */
-export async function fetchProductConfig(request: ProductRequest): Promise<string> {
+async function fetchProductConfig(request: ProductRequest): Promise<string> {
   const { url, basicAuth } = splitCredentials(request.url);
   try {
     const headers = headersOf(request, basicAuth);
@@ -80,7 +90,7 @@ export async function fetchProductConfig(request: ProductRequest): Promise<strin
         answers.push(`${route}: ${error.message}`);
       }
     }
-    throw new RangeError(`${answers.join('; ')}. Name the HTTP port of a distributor`);
+    throw new RangeError(`${answers.join('; ')}. Name the HTTP port of the component`);
   } catch (cause) {
     throw new ConfigFileError('product.config', request.url, { cause });
   }

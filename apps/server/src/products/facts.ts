@@ -19,6 +19,8 @@ export type SettingName =
 export interface Place {
   readonly yaml: string;
   readonly flag?: string | undefined;
+  /** The component that acts on it. Default: the distributor, or for a ring's setting its {@link RingFacts.users}. */
+  readonly component?: string;
 }
 
 export type Places = Readonly<Partial<Record<SettingName, Place>>>;
@@ -47,7 +49,7 @@ export interface Voters {
   readonly blocksWrites: boolean;
 }
 
-/** The components that each path needs, and that gossip does not show. */
+/** The components that each path needs, and that no ring shows. */
 export type Unchecked = Readonly<Record<'writes' | 'queries', readonly string[]>>;
 
 /** Every write passes one distributor. */
@@ -63,6 +65,10 @@ export const ANY_ONE: Needs = { queries: 'one', isStateless: true };
 export interface RingFacts {
   /** As the product's own pages and metrics name it. */
   readonly name: string;
+  /** The component whose processes register in it. */
+  readonly component: string;
+  /** The components that route requests by it, and so have its settings. The first decides. */
+  readonly users: readonly string[];
   /** Its key without the prefix. */
   readonly key: string;
   readonly prefix: string;
@@ -154,9 +160,22 @@ const USUAL = {
   strategy: 'list',
 } as const;
 
+/** The users of the rings that other components read. Ingesters are none: a chart may give zone awareness to their clients alone. */
+const USERS: Readonly<Record<string, readonly string[]>> = {
+  ingester: ['distributor', 'querier'],
+  'segment-writer': ['distributor'],
+  'pattern-ingester': ['distributor', 'querier'],
+  'store-gateway': ['querier', 'store-gateway'],
+  'index-gateway': ['querier', 'index-gateway'],
+  'query-scheduler': ['querier', 'query-frontend', 'query-scheduler'],
+  querier: ['querier', 'query-frontend'],
+};
+
 /** A row of a table: a ring that only lists its processes, unless `facts` say otherwise. */
 export function ring(name: string, places: Places, facts: Partial<RingFacts> = {}): RingFacts {
-  return { ...USUAL, name, key: name, places, ...facts };
+  const { component = name } = facts;
+  const users = USERS[component] ?? [component];
+  return { ...USUAL, name, key: name, component, users, places, ...facts };
 }
 
 /** The default shard size of a component, in the `limits` block of Mimir and Pyroscope. */

@@ -52,6 +52,7 @@ export const loki: ProductFacts = {
     // These two only elect leaders, by one fixed token.
     ring('compactor', flat('compactor.compactor_ring', 'compactor.ring.', 'zones')),
     ring('scheduler', flat('query_scheduler.scheduler_ring', 'query-scheduler.ring.', 'zones'), {
+      component: 'query-scheduler',
       factor: 2,
       needs: ANY_ONE,
     }),
@@ -72,6 +73,7 @@ export const loki: ProductFacts = {
       hash: 'fnv1a-32',
     }),
     ring('pattern-ring', lifecycler('pattern_ingester', 'pattern-ingester.'), {
+      component: 'pattern-ingester',
       periodMs: 5000,
       strategy: 'quorum',
       hash: 'tenant-labels',
@@ -79,7 +81,7 @@ export const loki: ProductFacts = {
     listed('ingest-limits', 'ingest_limits'),
     listed('ingest-limits-frontend', 'ingest_limits_frontend'),
     listed('dataobj-consumer', 'dataobj.consumer'),
-    ring('ui', flat('ui.ring', 'ui.ring.')),
+    ring('ui', flat('ui.ring', 'ui.ring.'), { users: ['distributor', 'querier'] }),
   ],
   unchecked: (settings) => ({
     writes: ingestionOf(settings).partitions === undefined ? [] : ['Kafka'],
@@ -102,6 +104,7 @@ function ingestionOf(settings: Settings): Partial<RingFacts> {
   const readsPartitions = settings.bool({
     yaml: 'querier.query_partition_ingesters',
     flag: 'querier.query-partition-ingesters',
+    component: 'querier',
   });
   if (writesDirectly && readsPartitions !== true) return { strategy: 'quorum' };
   const prefix = settings.text({
@@ -111,6 +114,7 @@ function ingestionOf(settings: Settings): Partial<RingFacts> {
   const withinMs = settings.durationMs({
     yaml: 'querier.query_ingesters_within',
     flag: 'querier.query-ingesters-within',
+    component: 'querier',
   });
   return {
     strategy: writesDirectly ? 'quorum' : 'list',

@@ -53,7 +53,13 @@ export const mimir: ProductFacts = {
     ring('distributor', flat('distributor.ring', 'distributor.ring.'), DISTRIBUTORS),
     ring(
       'store-gateway',
-      flat('store_gateway.sharding_ring', 'store-gateway.sharding-ring.', 'factor', 'zones'),
+      flat(
+        'store_gateway.sharding_ring',
+        'store-gateway.sharding-ring.',
+        'factor',
+        'zones',
+        'excludedZones',
+      ),
       {
         factor: 3,
         operation: 'BlocksRead',
@@ -98,12 +104,12 @@ export const mimir: ProductFacts = {
     ring(
       'usage-tracker-instances',
       flat('usage_tracker.instance_ring', 'usage-tracker.instance-ring.'),
-      { hasGuessedPath: true },
+      { component: 'usage-tracker', hasGuessedPath: true },
     ),
   ],
   unchecked: (settings) => ({
     writes: ingestionOf(settings).partitions === undefined ? [] : ['Kafka'],
-    queries: ['query-frontends', 'object storage'],
+    queries: ['query-frontends', 'queriers', 'object storage'],
   }),
 };
 
@@ -113,6 +119,7 @@ function ingestionOf(settings: Settings): Partial<RingFacts> {
     settings.durationMs({
       yaml: 'blocks_storage.tsdb.retention_period',
       flag: 'blocks-storage.tsdb.retention-period',
+      component: 'querier',
     }) ?? 13 * HOUR_MS;
   const usesKafka = settings.bool({
     yaml: 'ingest_storage.enabled',
@@ -127,6 +134,7 @@ function ingestionOf(settings: Settings): Partial<RingFacts> {
     const readsShard = settings.bool({
       yaml: 'querier.shuffle_sharding_ingesters_enabled',
       flag: 'querier.shuffle-sharding-ingesters-enabled',
+      component: 'querier',
     });
     return {
       strategy: 'quorum',
@@ -145,6 +153,7 @@ function ingestionOf(settings: Settings): Partial<RingFacts> {
     settings.durationMs({
       yaml: 'limits.query_ingesters_within',
       flag: 'querier.query-ingesters-within',
+      component: 'querier',
     }) ?? 13 * HOUR_MS;
   return {
     partitions: `${prefix ?? 'collectors/'}ingester-partitions`,

@@ -5,6 +5,7 @@ import { loki } from './loki.ts';
 import { mimir } from './mimir.ts';
 import { pyroscope } from './pyroscope.ts';
 import { booleanOf, durationOf, type Found, ProductSettings, wrongValue } from './settings.ts';
+import { ProductSources } from './sources.ts';
 import { tempo } from './tempo.ts';
 
 export const PRODUCTS: Readonly<Record<ProductName, ProductFacts>> = {
@@ -55,6 +56,8 @@ export interface Product {
   readonly facts: ProductFacts;
   /** False: we were only told its name. */
   readonly hasConfig: boolean;
+  /** Whether its components are known to run in separate processes. */
+  readonly isSplit: boolean;
   /** The tenant of all data, if multi-tenancy is off. */
   readonly onlyTenant: string | undefined;
   /** The ring that takes the data first. */
@@ -76,16 +79,18 @@ export function recognise(yaml: unknown): ProductFacts | undefined {
 }
 
 /** Works out the settings of all rings of a product. @throws {ConfigError} for a value that makes no sense */
-export function productOf(facts: ProductFacts, given: ProductSettings | undefined): Product {
-  const settings = given ?? new ProductSettings({});
+export function productOf(facts: ProductFacts, given: readonly ProductSettings[] = []): Product {
+  const sources = new ProductSources(given);
+  const settings = sources.main;
   const { tenant, places, isOn } = facts.tenancy;
-  const isShared = given === undefined || places.some((place) => settings.bool(place) ?? isOn);
+  const isShared = given.length === 0 || places.some((place) => settings.bool(place) ?? isOn);
   return {
     facts,
-    hasConfig: given !== undefined,
+    hasConfig: given.length > 0,
+    isSplit: sources.isSplit,
     onlyTenant: isShared ? undefined : (settings.text(NO_AUTH_TENANT) ?? tenant),
-    rings: facts.rings(settings).map((ring) => ringOf(facts, ring, settings)),
-    unchecked: facts.unchecked(settings),
+    rings: facts.rings(sources.settings).map((ring) => ringOf(facts, ring, sources)),
+    unchecked: facts.unchecked(sources.settings),
     joinsService: [...settings.below({ yaml: 'memberlist.join_members' }).values()].some(
       (address) => /\.svc\b/.test(address),
     ),
@@ -127,7 +132,55 @@ function gossipOf({ gossip }: ProductFacts, settings: ProductSettings): GossipSe
   };
 }
 
-function ringOf(product: ProductFacts, facts: RingFacts, settings: ProductSettings): ProductRing {
+/** A ring by the configuration of a component that uses it. Another component's defaults prove nothing: it may lack a flag. */
+function ringOf(product: ProductFacts, facts: RingFacts, sources: ProductSources): ProductRing {
+  const ofUser = sources.of(facts.users);
+  const ofMembers = sources.of([facts.component]);
+  const ring = ringIn(product, facts, ofUser ?? ofMembers ?? sources.main);
+  const users = facts.users.flatMap((name) => {
+    const settings = sources.own(name);
+    return settings ? [{ name, ring: ringIn(product, facts, settings) }] : [];
+  });
+  const mayLackFlag = (name: SettingName, source: ProductSettings | undefined): boolean =>
+    sources.isSplit && source === undefined && facts.places[name]?.flag !== undefined;
+  const checked = <T>(name: SettingName, setting: Sourced<T>, fallback: T): Sourced<T> => {
+    const isFlag = setting.origin?.startsWith('-') === true;
+    if (!mayLackFlag(name, ofUser) || isFlag || setting.value !== fallback) return setting;
+    return assumed(setting.value, `another -product.config=<URL of the ${facts.users[0]}>`);
+  };
+  // As during a migration to zones. One set of rules cannot judge both their requests.
+  const agreed = <T>(of: (ring: ProductRing) => Sourced<T>): Sourced<T> => {
+    const { value } = of(ring);
+    if (users.every((user) => of(user.ring).value === value)) return of(ring);
+    const values = users.map((user) => `${user.name} ${of(user.ring).value}`).join(', ');
+    return assumed(value, `-product.config of components that agree (now ${values})`);
+  };
+  const { periodMs } = ofMembers ? ringIn(product, facts, ofMembers) : ring;
+  const isPeriodOpen = mayLackFlag('period', ofMembers) && periodMs.value === facts.periodMs;
+  return {
+    ...ring,
+    factor: checked(
+      'factor',
+      agreed(({ factor }) => factor),
+      facts.factor,
+    ),
+    zones: checked(
+      'zones',
+      agreed(({ zones }) => zones),
+      false,
+    ),
+    timeoutMs: checked('timeout', ring.timeoutMs, facts.timeoutMs),
+    // The observed period replaces a default.
+    periodMs: isPeriodOpen ? { value: facts.periodMs, source: 'product-default' } : periodMs,
+  };
+}
+
+/** @param origin what would settle it. */
+export function assumed<T>(value: T, origin?: string): Sourced<T> {
+  return { value, source: 'assumed', origin };
+}
+
+function ringIn(product: ProductFacts, facts: RingFacts, settings: ProductSettings): ProductRing {
   const read = <T>(name: SettingName, fallback: T, parse: (found: Found) => T): Sourced<T> => {
     const place = facts.places[name];
     const from =

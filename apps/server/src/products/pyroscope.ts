@@ -50,6 +50,7 @@ export const pyroscope: ProductFacts = {
         },
       }),
       ring('segment-writer-ring', segmentWriter, {
+        component: 'segment-writer',
         periodMs: 5000,
         takesData: path !== 'ingester',
         needs: { writes: shares.segmentWriters, voters: votersOf(settings) },
@@ -103,8 +104,20 @@ export const pyroscope: ProductFacts = {
       : undefined,
 };
 
+/** Pyroscope 2 has this setting. With `v1` or `v2`, the other architecture's components do not run. */
+function storageOf(settings: Settings): 'v1' | 'v2' | undefined {
+  const storage = settings.text({ yaml: 'architecture_storage', flag: 'architecture.storage' });
+  return storage === 'v1' || storage === 'v2' ? storage : undefined;
+}
+
 function usesBackend(settings: Settings): boolean | undefined {
-  return settings.bool({ yaml: 'limits.enable_query_backend', flag: 'enable-query-backend' });
+  const storage = storageOf(settings);
+  if (storage !== undefined) return storage === 'v2';
+  return settings.bool({
+    yaml: 'limits.enable_query_backend',
+    flag: 'enable-query-backend',
+    component: 'query-frontend',
+  });
 }
 
 /** The component that takes the data. Undefined if the configuration does not say. */
@@ -119,7 +132,10 @@ function writePathOf(settings: Settings): 'ingester' | 'segment-writer' | undefi
  * is the ingesters in Pyroscope 1, and the segment writers in Pyroscope 2.
  */
 function writeSharesOf(settings: Settings): { ingesters: number; segmentWriters: number } {
-  const path = settings.text({ yaml: 'limits.write_path', flag: 'write-path' });
+  const storage = storageOf(settings);
+  const path =
+    settings.text({ yaml: 'limits.write_path', flag: 'write-path' }) ??
+    (storage && { v1: 'ingester', v2: 'segment-writer' }[storage]);
   if (path === undefined) return { ingesters: 1, segmentWriters: 1 };
   if (path === 'segment-writer') return { ingesters: 0, segmentWriters: 1 };
   if (path !== 'combined') return { ingesters: 1, segmentWriters: 0 };

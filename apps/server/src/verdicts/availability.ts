@@ -40,12 +40,13 @@ export function certainlyFails(snapshot: ClusterSnapshot, availability: Availabi
   return availability.outage || (fails(availability) && assumptionsOf(snapshot).length === 0);
 }
 
-/** Whether this is an observer that has never seen another member or an instance. */
+/** Whether this is an observer that has not received the ring yet. */
 export function isBlind({ watch, ring }: ClusterSnapshot): boolean {
-  return watch.ownId === undefined && watch.members.length < 2 && !ring.hasHadInstances;
+  return watch.ownId === undefined && !watch.hasSynced && !ring.hasHadInstances;
 }
 
-function isOutage(snapshot: ClusterSnapshot): boolean {
+/** Whether no instance of a ring can serve, whatever the settings are. */
+export function isOutage(snapshot: ClusterSnapshot): boolean {
   const { watch, ring, observed } = snapshot;
   const { rules } = ring;
   const { instances } = observed.inspection;

@@ -130,7 +130,7 @@ function forgetting(snapshot: ClusterSnapshot, now: Availability): readonly Caus
     kind: 'forget',
     ids,
     cause: `Forgetting ${named(ids)} would restore ${restored.join(' and ')}.`,
-    fix: `Do so with ml-server ring forget if ${isOne ? 'it' : 'they'} cannot return soon. Queries then miss what only ${isOne ? 'it holds' : 'they hold'}.`,
+    fix: `Do so with ml-server ring forget --ring=${ring.name} and ${isOne ? 'its name' : 'their names'} if ${isOne ? 'it' : 'they'} cannot return soon. Queries then miss what only ${isOne ? 'it holds' : 'they hold'}.`,
   };
   const causes = restored.length > 0 && inspection.instances.length > 0 ? [advice] : [];
   forgetAdvice.set(ring, { of, causes });

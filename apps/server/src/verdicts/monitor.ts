@@ -103,7 +103,7 @@ function exportProduct(
 ): void {
   metrics.gauge({
     name: 'ml_product_failing_ratio',
-    help: 'Share of the writes or queries (path) that fail because of a ring or Raft group (name), from 0 to 1. Absent where that is unknown.',
+    help: 'Share of the writes or queries (path) that fail because of a ring, component or Raft group (name), from 0 to 1. Absent where that is unknown.',
     labels: ['path', 'name'],
     collect: (gauge) => {
       gauge.reset();

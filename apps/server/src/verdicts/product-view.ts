@@ -2,6 +2,14 @@ import type { PartView, PathView, ProductView } from '../contract/schema/cluster
 import type { Needs, Voters } from '../products/facts.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import { availabilityOf, isBlind } from './availability.ts';
+import {
+  type Components,
+  componentsOf,
+  hasSingleBinary,
+  isRunning,
+  lostComponents,
+  neededComponents,
+} from './components.ts';
 import { judgePartitions, quorumOf, shareOf } from './judgement.ts';
 import { holdsData, isNeeded, isRuledOut, needsOf } from './needs.ts';
 import { queryFailure } from './ring-words.ts';
@@ -13,6 +21,13 @@ type Path = 'writes' | 'queries';
 
 /** An instance can be ACTIVE and send heartbeats although its `/ready` never says yes. Only the restart gate asks that. */
 const READINESS = 'readiness of instances';
+
+/** Where a path needs one of these, it always gossips. So if the members' names show components, one that is absent may be down. */
+const ALWAYS_GOSSIP = ['distributor', 'querier', 'store-gateway'];
+
+const UNSEEN = 'this node has never seen an instance';
+const SUSPECTED = 'all remaining members are suspected';
+const FAILS_IF_ASSUMED = 'settings are assumed, by which they fail';
 
 /**
  * Can the product take writes, and answer queries? The console, `ring show`, the metrics and the restart gate all take
@@ -29,31 +44,65 @@ export function productView(watch: ClusterWatch, rings: readonly ClusterSnapshot
       // Without the configuration, a ring is recognised under any prefix.
       rings.every(({ ring }) => ring.key !== key && ring.rules.needs !== facts.needs),
   );
+  const components = componentsOf(rings[0]);
+  const isExpected = (name: string): boolean =>
+    product?.isSplit === true && components.size > 0 && ALWAYS_GOSSIP.includes(name);
+  const leavesOpen = ({ name, state, reason }: PartView): boolean =>
+    state === 'unknown' &&
+    (name === mainName ||
+      reason === FAILS_IF_ASSUMED ||
+      reason === SUSPECTED ||
+      (reason === UNSEEN && isExpected(name)));
   const pathOf = (path: Path): PathView => {
-    const parts = [
+    const ofRings = [
       ...rings.flatMap((snapshot) => partsOf(snapshot, path)),
       ...unwatched
         .filter(({ facts }) => facts.needs?.[path])
         .map(({ facts }) => unseen(facts.name)),
     ];
-    const isKnown =
-      parts.some(({ state }) => state === 'work') &&
-      parts.every(({ name, state }) => name !== mainName || state === 'work');
+    const ofMembers = neededComponents(product, path)
+      .filter((name) => components.has(name) || isExpected(name))
+      .filter(
+        (name) => !rings.some(({ ring }) => ring.rules.component === name && ring.hasHadInstances),
+      )
+      .map((name) => componentPart(name, components, rings));
+    const parts = [
+      ...ofRings.filter(({ name }) => ofMembers.every((part) => part.name !== name)),
+      ...ofMembers,
+    ];
+    const isKnown = ofRings.some(({ state }) => state === 'work') && !parts.some(leavesOpen);
     // Each write passes the distributors and then one of the other rings, whose shares do not overlap.
     const failing = shareOf(parts.reduce((sum, part) => sum + part.failing, 0));
     const state = failing > 0 ? 'fail' : isKnown ? 'work' : 'unknown';
-    const notChecked = product === undefined ? [] : [...product.unchecked[path], READINESS];
+    const notChecked = (
+      product === undefined ? [] : [...product.unchecked[path], READINESS]
+    ).filter((what) => parts.every(({ name }) => `${name}s` !== what));
     return { state, failing, parts, notChecked };
   };
   return {
     name: product?.facts.title,
     writes: pathOf('writes'),
     queries: pathOf('queries'),
+    lost: lostComponents(rings, components),
     unavailable: rings
       .filter(holdsData)
       .flatMap((snapshot) => unavailableOf(snapshot))
       .map(({ ring, id, trouble }) => ({ ring: ring.name, id, trouble })),
   };
+}
+
+/** A component without a ring, by its gossip members. */
+function componentPart(
+  name: string,
+  components: Components,
+  rings: readonly ClusterSnapshot[],
+): PartView {
+  const members = components.get(name);
+  if (members === undefined) return unseen(name);
+  if (members.some(({ state }) => state === 'alive')) return { name, state: 'work', failing: 0 };
+  if (members.some(isRunning)) return unknown(name, SUSPECTED);
+  if (hasSingleBinary(rings)) return unknown(name, 'only a single binary may still run it');
+  return { name, state: 'fail', failing: 1, reason: 'all members are dead or have left' };
 }
 
 function partsOf(snapshot: ClusterSnapshot, path: Path): readonly PartView[] {
@@ -72,7 +121,7 @@ function ringPart(snapshot: ClusterSnapshot, needs: Needs, path: Path): PartView
   const { name, rules } = snapshot.ring;
   const { failingWrites, queries, outage } = availabilityOf(snapshot, snapshot.isDown);
   const isEmpty = snapshot.observed.inspection.instances.length === 0;
-  if (isBlind(snapshot)) return unknown(name, 'this node has seen no other member');
+  if (isBlind(snapshot)) return unknown(name, 'this node has not received the rings yet');
   if (isEmpty && !outage) return unseen(name);
   if (path === 'writes' && failingWrites === undefined) return undefined;
   if (path === 'queries' && queries === undefined) {
@@ -83,7 +132,10 @@ function ringPart(snapshot: ClusterSnapshot, needs: Needs, path: Path): PartView
       ? shareOf((failingWrites ?? 0) * (needs.writes ?? 0))
       : Number(queries === 'fail');
   if (!outage && assumptionsOf(snapshot).length > 0) {
-    return unknown(name, `settings are assumed, by which they ${failing > 0 ? 'fail' : 'work'}`);
+    return unknown(
+      name,
+      failing > 0 ? FAILS_IF_ASSUMED : 'settings are assumed, by which they work',
+    );
   }
   if (failing === 0) return { name, state: 'work', failing };
   const reason = isEmpty ? 'the ring is empty' : reasonOf(snapshot, path, outage);
@@ -123,7 +175,7 @@ function votersPart(snapshot: ClusterSnapshot, voters: Voters): PartView {
 }
 
 function unseen(name: string): PartView {
-  return unknown(name, 'this node has never seen an instance');
+  return unknown(name, UNSEEN);
 }
 
 function unknown(name: string, reason: string): PartView {

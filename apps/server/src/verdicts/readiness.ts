@@ -11,6 +11,9 @@ export type Readiness =
   | { readonly type: 'ready' }
   | { readonly type: 'notReady' | 'unknown'; readonly text: string };
 
+type Process = Pick<InstanceDesc, 'id' | 'addr'>;
+type Endpoints = Pick<RingRules, 'http' | 'hasHttpAddress'>;
+
 /** A host name or an IP, and a port. Addresses come from gossip, so one must not smuggle a path into the URL. */
 const ADDRESS = /^([\w.-]+|\[[\da-f:.]+\]):(\d{1,5})$/i;
 
@@ -20,8 +23,18 @@ export async function askReadiness(
   instances: readonly InstanceDesc[],
   askReady: AskReady,
 ): Promise<ReadonlyMap<string, Readiness>> {
-  const byUrl = groupBy(observed.inspection.instances, (one) => urlOf(one, rules, false) ?? '');
-  const readinessOf = async (instance: InstanceDesc): Promise<Readiness> => {
+  return await askEach(rules, observed.inspection.instances, instances, askReady);
+}
+
+/** Asks `/ready` of some of `all` processes. */
+export async function askEach(
+  rules: Endpoints,
+  all: readonly Process[],
+  instances: readonly Process[],
+  askReady: AskReady,
+): Promise<ReadonlyMap<string, Readiness>> {
+  const byUrl = groupBy(all, (one) => urlOf(one, rules, false) ?? '');
+  const readinessOf = async (instance: Process): Promise<Readiness> => {
     const configured = urlOf(instance, rules, false);
     if (configured === undefined) return { type: 'unknown', text: 'has no known HTTP address' };
     // Instances on one host cannot all have the configured port, and one must not answer for another.
@@ -44,11 +57,7 @@ export async function askReadiness(
   );
 }
 
-function urlOf(
-  { addr }: InstanceDesc,
-  { http }: RingRules,
-  atOwnPort: boolean,
-): string | undefined {
+function urlOf({ addr }: Process, { http }: Endpoints, atOwnPort: boolean): string | undefined {
   const [, host, ownPort] = ADDRESS.exec(addr) ?? [];
   if (http === undefined || host === undefined) return undefined;
   return `${http.scheme}://${host}:${atOwnPort ? ownPort : (http.port ?? ownPort)}${http.pathPrefix}/ready`;

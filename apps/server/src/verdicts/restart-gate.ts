@@ -5,6 +5,8 @@ import type { SafeToRestart } from '../contract/schema/restart.ts';
 import { type AskReady, askReadiness, type Readiness } from './readiness.ts';
 import { type Refusal, type RestartOptions, Restarts, type Target } from './restart.ts';
 import { doubtOf } from './restart-doubt.ts';
+import { cannotTell, failsAlready, IF_UNREACHABLE, notSafe } from './restart-problems.ts';
+import { checkRingless, type RinglessRequest } from './restart-ringless.ts';
 import { named, sentence } from './ring-words.ts';
 import { allRings, type ClusterSnapshot } from './snapshot.ts';
 import { missingOf, type Unavailable } from './unavailable.ts';
@@ -15,16 +17,9 @@ const LOOKBACK_MS = 240_000;
 const MAX_AWAITED = 20;
 
 /** A question to the restart gate. */
-export interface RestartRequest extends Omit<RestartOptions, 'notReady'> {
-  /** An instance, or else a zone. */
-  readonly target: string;
+export interface RestartRequest extends Omit<RestartOptions, 'notReady'>, RinglessRequest {
   /** The ring that the caller has named, if any. */
   readonly ring?: string | undefined;
-  /** Judges by gossip alone. */
-  readonly skipReady?: boolean | undefined;
-  readonly onlyRing?: boolean | undefined;
-  /** How many instances the target's ring must have. */
-  readonly replicas?: number | undefined;
   /** For how long the caller has had no word of who is missing. */
   readonly awaitedAgeMs?: number | undefined;
 }
@@ -43,7 +38,12 @@ export async function checkRestart(
   request: RestartRequest,
   askReady: AskReady,
 ): Promise<SafeToRestart> {
-  const { home, target, restarts } = judge(now(), request, undefined);
+  const shown = now();
+  if (request.ring === undefined && !allRings(shown).some((one) => knows(one, request.target))) {
+    const answer = await checkRingless(shown, request, askReady);
+    if (answer !== undefined) return answer;
+  }
+  const { home, target, restarts } = judge(shown, request, undefined);
   const ring = home.ring.name;
   if (request.skipReady === true) return { ring, ids: target.ids };
   if (restarts.isDown(target)) {
@@ -195,10 +195,7 @@ function problemOf(
     case 'unknown':
       return cannotTell(sentence(refusal.reason), refusal.next);
     case 'failsNow':
-      return notSafe(
-        `Requests fail already, because ${refusal.reasons}.`,
-        'Repair that first. See ml-server ring show.',
-      );
+      return failsAlready(refusal.reasons);
     case 'tooMany': {
       const lead = `At most ${maxUnavailable} may be unavailable, ${target} included`;
       return waitFor(lead, refusal.others, home, answers);
@@ -235,7 +232,7 @@ function waitFor(
       `This node cannot ask /ready, and ${detail.charAt(0).toLowerCase()}${detail.slice(1)}`,
       isReachable(answers, home.ring.key)
         ? 'Other instances answer, so it has probably just crashed. Check that it runs.'
-        : 'Check that they run and that this node can reach that port, or set -product.http-port. If they run, --skip-ready (skipReady=true) judges by gossip alone.',
+        : IF_UNREACHABLE,
     );
   }
   const isMissing = others.some((one) => one.isMissing);
@@ -243,12 +240,4 @@ function waitFor(
     detail,
     `Wait until they are back and ready.${isMissing ? ' If one will not return, as after a scale-down, run ml-server ring forget with its name.' : ''}`,
   );
-}
-
-function notSafe(detail: string, next: string): ProblemInit {
-  return { status: 409, title: 'Not safe', detail, next };
-}
-
-function cannotTell(detail: string, next: string): ProblemInit {
-  return { status: 503, title: 'Cannot tell', detail, next };
 }

@@ -5,7 +5,7 @@ import { holdsData, needsOf, ownNeeds } from './needs.ts';
 import { productView } from './product-view.ts';
 import { type Doubt, doubtOf } from './restart-doubt.ts';
 import { failureOf } from './restart-failure.ts';
-import { named, productFails, reasonsOf } from './ring-words.ts';
+import { failureReasons, named, productFails } from './ring-words.ts';
 import type { ClusterSnapshot } from './snapshot.ts';
 import {
   gapsOf,
@@ -78,9 +78,8 @@ export class Restarts {
     this.#isServing = options.isServing === true;
     this.#parts = rings.flatMap((snapshot) => partOf(snapshot, snapshot === home, options) ?? []);
     const product = productView(home.watch, rings);
-    const reasons = [product.writes, product.queries].map((path) => reasonsOf(path, 'fail'));
     this.#failsNow = productFails(product)
-      ? { type: 'failsNow', reasons: [...new Set(reasons.filter(Boolean))].join('; ') }
+      ? { type: 'failsNow', reasons: failureReasons(product) }
       : undefined;
     const isWaiting = options.returnsWithinMs === undefined;
     this.unknown = doubtOf(home) ?? (isWaiting ? this.#gapDoubt() : undefined);

@@ -87,6 +87,20 @@ export function reasonsOf({ parts }: PathView, state: PartView['state']): string
     .join('; ');
 }
 
+/** Why writes or queries fail. */
+export function failureReasons({ writes, queries }: ProductView): string {
+  const reasons = [writes, queries].map((path) => reasonsOf(path, 'fail'));
+  return [...new Set(reasons.filter(Boolean))].join('; ');
+}
+
+/** Names the components that have lost all their members. Undefined if there are none. */
+export function lostWords(product: ProductView | undefined): string | undefined {
+  const lost = product?.lost ?? [];
+  return lost.length === 0 ? undefined : `No ${lost.join(' and no ')} runs`;
+}
+
+export const IF_LOST = 'If that is intended, restart this observer.';
+
 /** A sentence for each path of the product, then one that says what they leave out. */
 export function productWords(
   { writes, queries }: ProductView,
@@ -95,7 +109,7 @@ export function productWords(
   const words = (path: PathView, share: string): string => {
     if (path.state === 'work') return 'work';
     if (path.state === 'fail') return `${share}fail, because ${reasonsOf(path, 'fail')}`;
-    return path.parts.length === 0
+    return path.parts.every(({ state }) => state !== 'unknown')
       ? 'not checked'
       : `unknown, because ${reasonsOf(path, 'unknown')}`;
   };

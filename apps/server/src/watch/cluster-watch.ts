@@ -19,6 +19,8 @@ import { SERIES_STEP_MS } from './series.ts';
 
 /** How often this node polls the rings. Heartbeats in joined rings are recorded on arrival. */
 const POLL_MS = 1000;
+/** A join delivers the members before the values, and the first poll may fall between the two. */
+const POLLS_TO_SYNC = 2;
 /** Rings that are watched: the configured ones, then those in the store, by key. */
 const MAX_RINGS = 20;
 /** Gone members that are remembered. */
@@ -42,6 +44,7 @@ export class ClusterWatch implements MemberObserver {
   readonly #gone = new Map<string, Member>();
   #timer: Timer | undefined;
   #nextSampleMs = 0;
+  #pollsSinceJoin = 0;
   /** The key of the ring in which the product's data was first seen to go. */
   #dataKey: string | undefined;
 
@@ -96,6 +99,11 @@ export class ClusterWatch implements MemberObserver {
         retransmitFactor: own.retransmitFactor,
       }
     );
+  }
+
+  /** Whether this node has joined and read the cluster's rings. Until then, an empty ring proves nothing. */
+  get hasSynced(): boolean {
+    return this.#pollsSinceJoin >= POLLS_TO_SYNC;
   }
 
   /** An observer with no address to join, which no member has joined either. */
@@ -167,6 +175,10 @@ export class ClusterWatch implements MemberObserver {
 
   #poll(): void {
     const unixMs = this.#now();
+    if (!this.hasSynced && this.members.length > 1 && this.cluster.kv.state.type === 'running') {
+      this.#pollsSinceJoin++;
+      this.#findRings();
+    }
     const isSampled = this.cluster.kv.runtime.clock.now() >= this.#nextSampleMs;
     if (isSampled) {
       this.#nextSampleMs = this.cluster.kv.runtime.clock.now() + SERIES_STEP_MS;

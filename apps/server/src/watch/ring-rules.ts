@@ -5,6 +5,7 @@ import type { KeyHash } from '../contract/schema/owners.ts';
 import type { ToldRing } from '../member/shared-settings.ts';
 import { type Needs, READ, type ReadStates } from '../products/facts.ts';
 import {
+  assumed,
   type HttpEndpoint,
   PRODUCTS,
   type Product,
@@ -17,6 +18,8 @@ import {
 export interface RingRules {
   /** The product that the ring is known to belong to. */
   readonly product: string | undefined;
+  /** The product's component whose processes register in it. */
+  readonly component?: string | undefined;
   /** Whether it is, or by its key seems to be, the ring of a Grafana product. */
   readonly isForeign: boolean;
   readonly factor: Sourced<number>;
@@ -67,7 +70,7 @@ const PERIODS_IN_TIMEOUT = 5;
 const ADVERTISED_HTTP: HttpEndpoint = { scheme: 'http', port: undefined, pathPrefix: '' };
 
 const DEFAULT_RINGS: readonly ProductRing[] = Object.values(PRODUCTS).flatMap(
-  (facts) => productOf(facts, undefined).rings,
+  (facts) => productOf(facts).rings,
 );
 
 /** Our flags win for the node's own ring. Then come the product, what the instances announce, and assumptions. */
@@ -91,13 +94,19 @@ export function rulesOf(
       : ((isMember ? undefined : unknownProductRules(key, evidence)) ??
         ourRules(flags, isMember, evidence));
   const canSet = isOwn && observesByDefault !== true;
-  const config = product?.hasConfig ? '-product.config=<URL of a distributor>' : '-product.config';
+  const [user = 'distributor'] = known?.facts.users ?? [];
+  const config = product?.hasConfig
+    ? `another -product.config=<URL of the ${user}>`
+    : '-product.config';
   const ofFlag = <T>(flag: string, value: T): Sourced<T> | undefined =>
     isOwn && explicit.has(flag) ? { value, source: 'flag', origin: `-${flag}` } : undefined;
   const settle = <T>(setting: Sourced<T>, flag: string, value: T): Sourced<T> => {
     const given = ofFlag(flag, value) ?? setting;
     if (given.source !== 'assumed') return given;
-    const ways = [...(rules.isForeign ? [config] : []), ...(canSet ? [`-${flag}`] : [])];
+    const ways = [
+      ...(rules.isForeign ? [given.origin ?? config] : []),
+      ...(canSet ? [`-${flag}`] : []),
+    ];
     return {
       value: explicit.has(flag) && flags.observe.includes(key) ? value : setting.value,
       source: 'assumed',
@@ -146,9 +155,13 @@ function productRules(product: Product, ring: ProductRing, evidence: Evidence): 
   const mayUseKafka = !hasConfig && evidence.hasPartitionRing && facts.key === 'ring';
   return {
     product: product.facts.title,
+    component: facts.component,
     isForeign: true,
     factor: doubted(ring.factor, facts.places.factor && (!hasConfig || facts.hasHelmFactor)),
-    zones: doubted(ring.zones, facts.places.zones && evidence.hasZones),
+    zones:
+      ring.zones.source === 'assumed' && !ring.zones.value && !evidence.hasZones
+        ? guesses(evidence).zones
+        : doubted(ring.zones, facts.places.zones && evidence.hasZones),
     excludedZones: ring.excludedZones,
     timeoutMs: isRefuted || isUnread ? assumedTimeout(evidence) : ring.timeoutMs,
     periodMs: isPeriodSet ? ring.periodMs : (observedPeriod(evidence) ?? ring.periodMs),
@@ -180,7 +193,7 @@ function unknownProductRules(key: string, evidence: Evidence): RingRules | undef
     exact.length > 0 && rings.every((ring) => of(ring) === of(first))
       ? { value: of(first), source: 'product-default' }
       : assumed(guess, '-product.config');
-  const isFixed = rings.every(({ facts }) => facts.places.factor === undefined);
+  const isFixed: boolean = rings.every(({ facts }) => facts.places.factor === undefined);
   const strategy = common(({ facts }) => facts.strategy);
   const mayUseKafka = evidence.hasPartitionRing && first.facts.key === 'ring';
   return {
@@ -267,8 +280,4 @@ function assumedTimeout({ periodMs }: Evidence): Sourced<number> {
 
 function observedPeriod({ periodMs }: Evidence): Sourced<number> | undefined {
   return periodMs === undefined ? undefined : { value: periodMs, source: 'observed' };
-}
-
-function assumed<T>(value: T, origin?: string): Sourced<T> {
-  return { value, source: 'assumed', origin };
 }

@@ -61,7 +61,7 @@ describe('with all instances of another ring gone', () => {
       });
       const fails = writes + queries > 0;
       expect((await cluster.cli('ring show')).code).toBe(fails ? 3 : 0);
-      expect(verdictOf(view).tone).toBe(fails ? 'bad' : 'ok');
+      expect(verdictOf(view).tone).toBe(fails ? 'bad' : 'warn');
     },
   );
 

@@ -3,7 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describeOptions, loadConfig, renderYaml } from '@ml/config';
 import { afterAll, describe, expect, test } from 'vitest';
-import { type Loaded, productRequestOf, readConfig, readFlags } from '../../src/cli/read-config.ts';
+import {
+  type Loaded,
+  productRequestsOf,
+  readConfig,
+  readFlags,
+} from '../../src/cli/read-config.ts';
 import { serverSection } from '../../src/config/server-config.ts';
 import type { ProductRing } from '../../src/products/product.ts';
 
@@ -212,6 +217,6 @@ describe('input as operators type it', () => {
 
   test('a tenant header needs a URL', () => {
     const flags = readFlags(['-product.config=file.yaml', '-product.tenant=shop']);
-    expect(() => productRequestOf(flags)).toThrow('-product.tenant has no effect');
+    expect(() => productRequestsOf(flags)).toThrow('-product.tenant has no effect');
   });
 });

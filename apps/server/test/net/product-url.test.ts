@@ -3,12 +3,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fastify } from 'fastify';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { fetchProductConfig, readConfigFile } from '../../src/config/config-source.ts';
+import { fetchEach, type ProductRequest, readConfigFile } from '../../src/config/config-source.ts';
 import { errorText } from '../../src/member/logger.ts';
 
 const app = fastify({ forceCloseConnections: true });
 let url: string;
 const read = (place: string) => fetchProductConfig({ url: place });
+
+async function fetchProductConfig(request: ProductRequest) {
+  const [answer] = await fetchEach([request]);
+  if (typeof answer !== 'string') throw answer;
+  return answer;
+}
 
 beforeAll(async () => {
   app.get('/api/v1/status/config', async () => ({ status: 'success', data: {} }));

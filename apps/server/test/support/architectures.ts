@@ -158,8 +158,17 @@ export async function deploy(
     heartbeat_timeout: timeout,
   };
   const [main] = Object.values(roles).flat();
-  const yaml = JSON.stringify(config(ring, factor * perZone), undefined, 1);
-  const cluster = await ProductCluster.open(yaml, main?.key);
+  const shared = config(ring, factor * perZone);
+  // As in Pyroscope's chart, distributors do not get the store-gateways' settings.
+  const components =
+    'gateway' in roles
+      ? [
+          { ...shared, ...gateways({ replication_factor: 1 }), target: 'distributor' },
+          { ...shared, target: 'querier' },
+        ]
+      : [shared];
+  const configs = components.map((one) => JSON.stringify(one, undefined, 1));
+  const cluster = await ProductCluster.open(configs, main?.key);
   for (const [role, uses] of Object.entries(roles)) {
     const keys = uses.map(({ key }) => key);
     const instances =

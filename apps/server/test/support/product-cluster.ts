@@ -36,6 +36,9 @@ export interface Process {
   isReady: boolean;
 }
 
+/** A running configuration, or one for each of some components. Undefined: the observer knows no product. */
+type Configs = string | readonly string[] | undefined;
+
 /** Stand-ins for the instances of a product, and an observer, in virtual time. */
 export class ProductCluster implements AsyncDisposable {
   readonly sim: SimCluster = new SimCluster();
@@ -43,23 +46,22 @@ export class ProductCluster implements AsyncDisposable {
   /** The URLs that the restart gate has asked. */
   readonly asked: string[] = [];
   readonly key: string;
-  readonly #yaml: string | undefined;
+  readonly #configs: readonly string[];
   /** The rings of each instance that is not only in {@link key}. */
   readonly #keys = new Map<string, readonly string[]>();
   readonly #standIns: Cluster[] = [];
   readonly #seed: StandIn;
   #observer: { readonly node: SimMember; readonly app: FastifyInstance } | undefined;
 
-  /** @param yaml the running configuration. Undefined: the observer knows no product. */
-  private constructor(yaml: string | undefined, key: string) {
-    this.#yaml = yaml;
+  private constructor(configs: Configs, key: string) {
+    this.#configs = [configs ?? []].flat();
     this.key = key;
-    this.#seed = this.#standIn('distributor');
+    this.#seed = this.#standIn('seed');
     this.sim.list(this.#seed.ip);
   }
 
-  static async open(yaml: string | undefined, key = 'collectors/ring'): Promise<ProductCluster> {
-    const cluster = new ProductCluster(yaml, key);
+  static async open(configs: Configs, key = 'collectors/ring'): Promise<ProductCluster> {
+    const cluster = new ProductCluster(configs, key);
     await cluster.sim.during(cluster.#seed.cluster.start());
     return cluster;
   }
@@ -78,16 +80,22 @@ export class ProductCluster implements AsyncDisposable {
   async observe({
     flags = [],
     onlyAt,
+    whileStarting,
   }: {
     flags?: readonly string[];
     onlyAt?: string;
+    whileStarting?: () => Promise<void>;
   } = {}): Promise<void> {
     this.killObserver();
     const source =
-      this.#yaml === undefined
+      this.#configs.length === 0
         ? ['-ring.mode=observer', `-ring.observe=${this.key}`]
-        : ['-product.config=http://distributor'];
-    const { config, knowledge } = readConfig(readFlags([...source, ...flags]), {}, this.#yaml);
+        : this.#configs.map((_, at) => `-product.config=http://component-${at}`);
+    const { config, knowledge } = readConfig(
+      readFlags([...source, ...flags]),
+      {},
+      ...this.#configs,
+    );
     const node = this.sim.add(`observer-${this.sim.members.length}`, {
       config: { memberlist: MEMBERLIST, ring: config.ring },
       knowledge,
@@ -104,7 +112,9 @@ export class ProductCluster implements AsyncDisposable {
       node,
       app: pagesOf(node, this.sim, { askReady, ...(onlyAt && { onlyAt }) }),
     };
-    await this.sim.during(node.start());
+    const starting = node.start();
+    await whileStarting?.();
+    await this.sim.during(starting);
   }
 
   killObserver(): void {

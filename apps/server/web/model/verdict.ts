@@ -1,6 +1,13 @@
 import type { ClusterView, Issue, ProductView } from '../../src/contract/schema/cluster.ts';
 import type { InstanceView } from '../../src/contract/schema/instances.ts';
-import { productFails, queryFailure, reasonsOf } from '../../src/verdicts/ring-words.ts';
+import {
+  failureReasons,
+  IF_LOST,
+  lostWords,
+  productFails,
+  queryFailure,
+  reasonsOf,
+} from '../../src/verdicts/ring-words.ts';
 import type { Tone } from './condition.ts';
 import { count, keyShare, list } from './format.ts';
 
@@ -39,10 +46,30 @@ export function verdictOf(cluster: Judged): Verdict {
   if (product !== undefined && failsElsewhere(cluster) && !isPartitioned(issues))
     return productVerdict(product);
   const verdict = judge(cluster);
+  if (verdict.tone === 'ok' && assumed === undefined) return beyondRing(verdict, product);
   if (assumed === undefined || isPartitioned(issues) || cluster.outage === true) return verdict;
   const headline = `${share(healthy, total)} ${healthy === 1 ? 'looks' : 'look'} healthy; the rest is assumed`;
   const detail = `If the assumptions hold: ${verdict.headline}.`;
   return { tone: verdict.tone === 'ok' ? 'move' : 'warn', word: 'Assumed', headline, detail };
+}
+
+/** One healthy ring does not make a healthy product. */
+function beyondRing(verdict: Verdict, product: ProductView | undefined): Verdict {
+  if (product?.name === undefined) return verdict;
+  const detail = `In this ring: ${verdict.headline}.`;
+  const lost = lostWords(product);
+  if (lost !== undefined)
+    return { tone: 'warn', word: 'Degraded', headline: lost, detail: `${IF_LOST} ${detail}` };
+  const open = (['writes', 'queries'] as const).filter(
+    (path) => product[path].state === 'unknown' && reasonsOf(product[path], 'unknown') !== '',
+  );
+  if (open.length === 0) return verdict;
+  return {
+    tone: 'move',
+    word: 'Unsure',
+    headline: `It is unknown whether ${list(open)} work`,
+    detail,
+  };
 }
 
 /** Whether the product fails in a way that the verdict on this ring does not tell. */
@@ -56,7 +83,8 @@ function failsElsewhere({ product, ring, failingWrites = 0, queries }: Judged): 
   );
 }
 
-function productVerdict({ writes, queries }: ProductView): Verdict {
+function productVerdict(product: ProductView): Verdict {
+  const { writes, queries } = product;
   const some = writes.failing === 1 ? 'All writes' : `${keyShare(writes.failing)} of the writes`;
   const failing =
     writes.state !== 'fail'
@@ -64,8 +92,7 @@ function productVerdict({ writes, queries }: ProductView): Verdict {
       : queries.state === 'fail'
         ? `${some} and all queries`
         : some;
-  const reasons = new Set([reasonsOf(writes, 'fail'), reasonsOf(queries, 'fail')].filter(Boolean));
-  const detail = `They fail because ${[...reasons].join('; ')}.`;
+  const detail = `They fail because ${failureReasons(product)}.`;
   return { tone: 'bad', word: 'Failing', headline: `${failing} fail`, detail };
 }
 
@@ -90,7 +117,7 @@ function judge(cluster: Judged): Verdict {
     return {
       tone: 'warn',
       word: 'Not joined',
-      headline: `${self} has seen no other member`,
+      headline: `${self} has not received the rings yet`,
       detail,
     };
   }

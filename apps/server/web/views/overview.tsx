@@ -167,7 +167,7 @@ function NothingToDo(): JSX.Element {
     <article class="issue">
       <Icon name="check" colour="ok" />
       <div>
-        <h3>Nothing needs attention</h3>
+        <h3>Nothing that was checked needs attention</h3>
         <p>{lastTrouble(entries, live.now.value)}</p>
       </div>
     </article>

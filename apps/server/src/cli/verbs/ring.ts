@@ -6,13 +6,16 @@ import type { OwnersView } from '../../contract/schema/owners.ts';
 import { relative, rfc3339 } from '../../contract/time.ts';
 import {
   elsewhereWords,
+  IF_LOST,
   ifDownWords,
+  lostWords,
   productFails,
   productWords,
   replayCaveat,
   sourceWords,
   unreadable,
 } from '../../verdicts/ring-words.ts';
+import type { ApiClient } from './api-client.ts';
 import { json, lines, percent, table } from './text.ts';
 import { exitCodes, usageError, type Verb } from './verb.ts';
 
@@ -41,13 +44,16 @@ export function ringText(cluster: ClusterView, instances: readonly InstanceView[
   const troubles = [
     ...(cluster.causes ?? []).flatMap(({ cause, fix }) => [`! ${cause}`, `  ${fix}`]),
     ...issues.flatMap((issue) => issueLines(issue, now)),
+    ...[lostWords(cluster.product) ?? []].flat().map((line) => `! ${line}. ${IF_LOST}`),
     ...[elsewhereWords(cluster) ?? []].flat().map((line) => `! ${line}`),
   ];
   if (total === 0) {
     const others = cluster.rings.filter(({ key }) => key !== ring.key).map(({ name }) => name);
     return lines([
       `Ring ${ring.name} has no instances: its key ${ring.key} is empty or missing on ${cluster.self}.`,
-      ...(cluster.outage === true || productFails(cluster.product) ? serviceLines(cluster) : []),
+      ...(cluster.outage || cluster.blind || productFails(cluster.product)
+        ? serviceLines(cluster)
+        : []),
       others.length === 0
         ? 'This node knows no other ring.'
         : `Other rings, for --ring: ${others.join(', ')}.`,
@@ -205,10 +211,11 @@ export const ringForget: Verb = {
   summary: 'Remove dead instances from the ring',
   options: ['force', 'silent-for'],
   run: async ({ api, terminal, args, options }) => {
-    const { ring, 'silent-for': silentFor } = options;
+    const { 'silent-for': silentFor } = options;
     if (args.length === 0 && silentFor === undefined) {
       throw usageError(ringForget, 'name the instances, or add --silent-for');
     }
+    const ring = options.ring ?? (silentFor === undefined ? await ringWith(api, args) : undefined);
     const instances = await api.get<readonly InstanceView[]>('/instances', { ring });
     const { now, ring: about } = await api.get<ClusterView>('/cluster', { ring });
     const ids = silentFor === undefined ? args : [...args, ...silentIds(instances, now, silentFor)];
@@ -235,6 +242,18 @@ export const ringForget: Verb = {
     return exitCodes.done;
   },
 };
+
+/** The first ring of a product that has one of some instances: advice names an instance without its ring. Undefined: the main ring. */
+async function ringWith(api: ApiClient, ids: readonly string[]): Promise<string | undefined> {
+  const { product, rings, issues } = await api.get<ClusterView>('/cluster');
+  const isMain = issues.some((issue) => issue.ids.some((id) => ids.includes(id)));
+  if (product?.name === undefined || isMain) return undefined;
+  for (const { key } of rings) {
+    const instances = await api.get<readonly InstanceView[]>('/instances', { ring: key });
+    if (instances.some(({ id }) => ids.includes(id))) return key;
+  }
+  return undefined;
+}
 
 /** Ids of the instances that have sent no heartbeat for a time such as `1h30m`. @throws {ConfigError} */
 function silentIds(

@@ -138,7 +138,7 @@ const stateSchema = z.enum(['work', 'fail', 'unknown']);
 
 const partSchema = z
   .object({
-    name: z.string().describe('A ring, or a Raft group whose voters are the instances of one.'),
+    name: z.string().describe('A ring, a Raft group, or a component without a ring.'),
     state: stateSchema,
     failing: share.describe("The share of the path's requests that fail because of it."),
     reason: z.string().optional().describe('Why they fail, or why that is unknown.'),
@@ -149,7 +149,7 @@ export type PartView = Described<typeof partSchema>;
 const pathSchema = z
   .object({
     state: stateSchema.describe(
-      'fail: a part fails. unknown: no part is known to work, or the main ring is unknown.',
+      'fail: a part fails. unknown: no ring is known to work, the main ring is unknown, or a part may be failing.',
     ),
     failing: share.describe('The share of the requests that fail.'),
     parts: z.array(partSchema).describe('What the path needs, as far as gossip can show it.'),
@@ -163,6 +163,7 @@ const productSchema = z
     name: z.string().optional().describe('Absent if no Grafana product is known.'),
     writes: pathSchema,
     queries: pathSchema,
+    lost: z.array(z.string()).optional().describe('Components that have lost all their members.'),
     unavailable: z
       .array(z.object({ ring: z.string(), id: z.string(), trouble: z.string() }))
       .describe('Instances that hold data and cannot be relied on. They keep the gate closed.'),
@@ -227,7 +228,7 @@ export const clusterSchema = z
     blind: z
       .boolean()
       .optional()
-      .describe('This observer has never seen another member, so it cannot judge.'),
+      .describe('This observer has not received the rings yet, so it cannot judge.'),
     failingSince: z
       .object({
         t: unixMs,

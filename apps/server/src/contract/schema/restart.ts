@@ -5,7 +5,7 @@ import { count, type Described } from './common.ts';
 
 export const safeToRestartSchema = z
   .object({
-    ring: z.string(),
+    ring: z.string().describe('For a process in no ring, its component.'),
     ids: z.array(z.string()).describe('The instances that may restart now, all at once.'),
     ready: count
       .optional()

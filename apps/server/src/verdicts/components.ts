@@ -1,0 +1,74 @@
+import { withoutSuffix } from '../member/member-name.ts';
+import { identityOf } from '../member/shared-settings.ts';
+import { componentsOfPod } from '../products/components.ts';
+import type { Product } from '../products/product.ts';
+import type { MemberSnapshot } from '../watch/member-snapshots.ts';
+import { isOutage } from './availability.ts';
+import { type ClusterSnapshot, isPartitioned } from './snapshot.ts';
+
+/** The members of each component that this node has seen, the dead included. */
+export type Components = ReadonlyMap<string, readonly MemberSnapshot[]>;
+
+/** Empty without a product, and on a partitioned node, to which every member looks dead. */
+export function componentsOf(snapshot: ClusterSnapshot | undefined): Components {
+  const components = new Map<string, MemberSnapshot[]>();
+  if (snapshot?.watch.knowledge.product === undefined || isPartitioned(snapshot)) return components;
+  for (const one of snapshot.everyone) {
+    if (identityOf(one.member) !== undefined) continue;
+    for (const name of componentsOfPod(one.member.name)) {
+      const members = components.get(name) ?? [];
+      members.push(one);
+      components.set(name, members);
+    }
+  }
+  return components;
+}
+
+export function isRunning({ state }: MemberSnapshot): boolean {
+  return state === 'alive' || state === 'suspect';
+}
+
+export function podOf({ member }: MemberSnapshot): string {
+  return withoutSuffix(member.name);
+}
+
+/** The stateless components of which a path needs one process. */
+export function neededComponents(
+  product: Product | undefined,
+  path: 'writes' | 'queries',
+): readonly string[] {
+  if (product === undefined) return [];
+  const ofRings = product.rings
+    .filter(({ facts: { needs } }) => needs?.isStateless && needs[path])
+    .map(({ facts }) => facts.component);
+  const ringless = ['query-frontend', 'querier'].filter((name) =>
+    product.unchecked[path].includes(`${name}s`),
+  );
+  return [...new Set([...ofRings, ...ringless])];
+}
+
+/** The components of which this node has seen a process, and none runs now. A ring knows better than the members' names. */
+export function lostComponents(
+  rings: readonly ClusterSnapshot[],
+  components: Components,
+): readonly string[] {
+  const isLost = new Map([...components].map(([name, all]) => [name, !all.some(isRunning)]));
+  for (const snapshot of rings) {
+    const { ring, observed } = snapshot;
+    const { component } = ring.rules;
+    if (component === undefined || !ring.hasHadInstances || isPartitioned(snapshot)) continue;
+    const isEmpty = observed.inspection.instances.length === 0;
+    isLost.set(component, isEmpty || isOutage(snapshot));
+  }
+  return [...isLost.keys()].filter((name) => isLost.get(name)).sort((a, b) => a.localeCompare(b));
+}
+
+/** A running instance of several rings whose name shows no component. It may run any of them. */
+export function hasSingleBinary([main, ...others]: readonly ClusterSnapshot[]): boolean {
+  return (main?.observed.inspection.instances ?? []).some(
+    ({ id }) =>
+      componentsOfPod(id).length === 0 &&
+      !main?.isDown(id) &&
+      others.some(({ ring }) => ring.rules.component !== 'distributor' && ring.stored.has(id)),
+  );
+}
