@@ -25,6 +25,7 @@ import {
   zoneRoutingOf,
 } from './nested-config.ts';
 
+export { kvContradictions } from './gossip/contradictions.ts';
 export { memberlistKvDefaults } from './gossip/options.ts';
 export type { PropagationDelayTrackerConfig, ZoneAwareRoutingConfig } from './nested-config.ts';
 

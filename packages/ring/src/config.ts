@@ -1,5 +1,6 @@
 import { type Address, formatAddress } from '@ml/transport';
 import type { RingFlags } from './flags.ts';
+import { warnOfContradictions } from './lifecycle/contradictions.ts';
 import type { InstanceIdentity } from './lifecycle/types.ts';
 
 export { afterCrash } from './after-crash.ts';
@@ -23,4 +24,17 @@ export function instanceOf(
     }),
     zone: flags.instanceAvailabilityZone,
   };
+}
+
+/** The warnings, as `cause: remedy`, that an instance with these flags logs about contradictions in them. */
+export function ringContradictions(flags: RingFlags): readonly string[] {
+  if (flags.mode === 'observer') return [];
+  const warnings: string[] = [];
+  warnOfContradictions({
+    name: flags.name,
+    config: flags,
+    identity: { zone: flags.instanceAvailabilityZone },
+    runtime: { log: { warn: (_fields, warning) => warnings.push(warning) } },
+  });
+  return warnings;
 }

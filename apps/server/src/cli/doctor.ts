@@ -14,16 +14,18 @@ import { type Diagnosis, diagnosisText } from '../doctor/diagnosis.ts';
 import { DialBack } from '../doctor/dial-back.ts';
 import { nodeJoinDoctor } from '../doctor/node-join-doctor.ts';
 import { withCertificateFaults } from '../doctor/own-certificate.ts';
+import { withContradictions } from '../doctor/own-settings.ts';
 import { transportOptions } from '../member/node-network.ts';
 import type { DoctorCall } from './command.ts';
 import { json as jsonText } from './verbs/text.ts';
 
 /** Says why a node cannot join. Resolves to the exit code: 0 if it can, 1 if it cannot. */
 export async function runDoctor(call: DoctorCall): Promise<number> {
-  const diagnosis = await examine(call).catch((error: unknown) => {
+  const found = await examine(call).catch((error: unknown) => {
     if (!(error instanceof TlsConfigError)) throw error;
     return withCertificateFaults({ problem: undefined, checks: [] }, [error.message]);
   });
+  const diagnosis = withContradictions(found, call.config);
   stdout.write(call.json ? jsonText(diagnosis) : diagnosisText(diagnosis, 'this node can join'));
   return diagnosis.problem === undefined ? 0 : 1;
 }

@@ -16,6 +16,7 @@ export interface Diagnosis {
 }
 
 const MARKS = { ok: 'ok     ', wrong: 'WRONG  ', unknown: '?      ' } as const;
+const WRONG_SETTINGS = 'No obstacle to joining was found, but correct the settings marked WRONG.';
 
 /** The checks, then the cause and the fix. `well` is said only if every check has passed. */
 export function diagnosisText({ problem, checks }: Diagnosis, well: string): string {
@@ -28,7 +29,12 @@ export function diagnosisText({ problem, checks }: Diagnosis, well: string): str
     unknown.length === 0
       ? `All is well: ${well}.`
       : `No problem found, but this could not be checked: ${[...new Set(unknown)].join(', ')}.`;
+  const hasWrongSettings = checks.some(
+    ({ what, result }) => what === 'config' && result === 'wrong',
+  );
   const end =
-    problem === undefined ? [verdict] : [`Cause: ${problem.cause}.`, `Fix:   ${problem.fix}`];
+    problem === undefined
+      ? [hasWrongSettings ? WRONG_SETTINGS : verdict]
+      : [`Cause: ${problem.cause}.`, `Fix:   ${problem.fix}`];
   return [...lines, '', ...end, ''].map(printable).join('\n');
 }

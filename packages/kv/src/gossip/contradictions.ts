@@ -1,7 +1,15 @@
-import type { AllKvOptions } from './options.ts';
+import { type GossipConfig, gossipPresets } from '@ml/gossip';
+import { withoutUndefined } from '@ml/runtime';
+import {
+  type MemberlistKvOptions,
+  type MemberlistKvSettings,
+  memberlistKvDefaults,
+} from './options.ts';
+
+type Settings = Required<MemberlistKvSettings> & { readonly gossip: GossipConfig };
 
 /** Whether some settings contradict each other, and the warning. It must suit options, flags and YAML keys alike. */
-type Rule = readonly [applies: (options: AllKvOptions) => boolean, warning: string];
+type Rule = readonly [applies: (settings: Settings) => boolean, warning: string];
 
 const RULES: readonly Rule[] = [
   [
@@ -36,9 +44,11 @@ const RULES: readonly Rule[] = [
   ],
 ];
 
-/** Warns of settings that contradict each other. Released programs run with them, so they are not refused. */
-export function warnOfContradictions(options: AllKvOptions): void {
-  for (const [applies, warning] of RULES) {
-    if (applies(options)) options.runtime.log.warn({}, warning);
-  }
+/** A warning, as `cause: remedy`, for each contradiction in these settings. Released programs run with them, so they are not refused. */
+export function kvContradictions(
+  given: Pick<MemberlistKvOptions, keyof MemberlistKvSettings | 'gossip'>,
+): readonly string[] {
+  const gossip = { ...gossipPresets.dskit, ...withoutUndefined(given.gossip ?? {}) };
+  const settings = { ...memberlistKvDefaults, ...withoutUndefined(given), gossip };
+  return RULES.filter(([applies]) => applies(settings)).map(([, warning]) => warning);
 }

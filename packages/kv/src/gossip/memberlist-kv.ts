@@ -20,7 +20,7 @@ import type { AnyMergeable, Mergeable } from '../codecs/mergeable.ts';
 import { KvOptionsError } from '../errors.ts';
 import { type KvMetrics, kvMetrics } from '../metrics.ts';
 import { KvStore } from '../store/store.ts';
-import { warnOfContradictions } from './contradictions.ts';
+import { kvContradictions } from './contradictions.ts';
 import { KvDelegate, maxMessageBytes } from './delegate.ts';
 import { startHousekeeping } from './housekeeping.ts';
 import { deletionEntry, entryOf, Journal } from './journal.ts';
@@ -101,7 +101,7 @@ export class MemberlistKv implements AsyncDisposable {
     const options = withDefaults(given);
     const { runtime } = options;
     if (options.name === '') throw new KvOptionsError('the name of this member is empty');
-    warnOfContradictions(options);
+    for (const warning of kvContradictions(options)) runtime.log.warn({}, warning);
     this.name = options.randomizeName ? uniqueName(options.name, runtime.random) : options.name;
     this.runtime = runtime;
     this.#share = `${this.name}-${runtime.clock.unixMs()}`;

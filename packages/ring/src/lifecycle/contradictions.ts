@@ -14,8 +14,8 @@ interface Settings extends LifecyclerConfig {
 export function warnOfContradictions(instance: {
   readonly name: string;
   readonly config: Partial<Settings>;
-  readonly identity: InstanceIdentity;
-  readonly runtime: { readonly log: Logger };
+  readonly identity: Pick<InstanceIdentity, 'zone'>;
+  readonly runtime: { readonly log: Pick<Logger, 'warn'> };
 }): void {
   const { name: ring, config, identity, runtime } = instance;
   const periodMs = Number(config.heartbeatPeriodMs);
@@ -34,6 +34,9 @@ export function warnOfContradictions(instance: {
     );
   }
   if ([config.excludedZones ?? []].flat().includes(zone)) {
-    runtime.log.warn({ ring, zone }, 'the zone of this instance is excluded, so it owns no keys');
+    runtime.log.warn(
+      { ring, zone },
+      'the zone of this instance is excluded, so it owns no keys: change its zone or the excluded zones',
+    );
   }
 }
