@@ -23,8 +23,8 @@ import { GossipConfigError, MemberlistClosedError } from './errors.ts';
 import type { Member } from './events.ts';
 import { keepJoined } from './join/keep-joined.ts';
 import { listenToJoin } from './join/node-listen.ts';
+import { joinFault } from './join/node-validate.ts';
 import { Seeds, seedLookups } from './join/seeds.ts';
-import { joinFault } from './join/validate.ts';
 import { type NetworkOptions, networkKeysFault } from './keys.ts';
 import { createMemberlist, type Memberlist } from './memberlist.ts';
 import { uniqueName } from './unique-name.ts';
@@ -194,7 +194,7 @@ function check(options: JoinMemberlistOptions): void {
     metaFault(options.meta) ??
     listenFault(options) ??
     networkKeysFault(options) ??
-    joinFault(options.join);
+    joinFault(options.join, options.secret ?? options.keys);
   if (validationError !== undefined) throw new GossipConfigError([validationError]);
 }
 

@@ -107,6 +107,6 @@ function check(options: JoinKvOptions): void {
     unknownOption(options.gossip ?? {}, Object.keys(gossipPresets.dskit)) ??
     listenFault(options) ??
     networkKeysFault(options) ??
-    joinFault(options.join);
+    joinFault(options.join, options.secret ?? options.keys);
   if (validationError !== undefined) throw new KvOptionsError(`joinKv: ${validationError}`);
 }

@@ -6,7 +6,7 @@ import { isHostName } from './host-names.ts';
 import { parseIp } from './ip.ts';
 import { createTransport } from './tcp/node-tcp-transport.ts';
 import type { TcpTransportOptions } from './tcp/options.ts';
-import { secretFault } from './tcp/secret.ts';
+import { hideSecret, secretFault } from './tcp/secret.ts';
 import type { Address, Network, Transport } from './transport.ts';
 
 /** The addresses that a process listens on and advertises, and how it secures connections. All are optional. */
@@ -88,8 +88,19 @@ const OPTION_OF_FLAG: ReadonlyMap<string, string> = new Map([
 
 /** What is wrong with these options: `port is the number 70000; use a number from 0 to 65535`. Undefined if nothing is. */
 export function listenFault(options: ListenOptions): string | undefined {
-  const fault = firstFault(options);
+  const fault = misplacedSecret(options) ?? firstFault(options);
   return fault && redactSecrets(fault);
+}
+
+/** Other errors would quote the value, and a host name is sent to the name servers. */
+function misplacedSecret(
+  options: ListenOptions & Pick<OpenOptions, 'network'> & { readonly keys?: unknown },
+): string | undefined {
+  const option = (['port', 'host', 'advertise', 'network'] as const).find((name) => {
+    const text = String(options[name]);
+    return hideSecret(text, options.secret ?? options.keys) !== text;
+  });
+  return option && `${option} holds this member's secret or key; check which variable sets it`;
 }
 
 function firstFault(options: ListenOptions): string | undefined {

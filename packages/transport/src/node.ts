@@ -8,5 +8,5 @@ export {
   listenOptions,
 } from './node-listen.ts';
 export { certificateFaults } from './tcp/node-tls-faults.ts';
-export { PLAINTEXT, secretEntries } from './tcp/secret.ts';
+export { hideSecret, PLAINTEXT, secretEntries } from './tcp/secret.ts';
 export { parseSecret, type SecretText } from './tcp/secret-text.ts';

@@ -12,6 +12,7 @@ import {
 } from '@ml/config';
 import { joinEntries } from '@ml/dns-discovery';
 import type { Fetched, ProductRequest } from '../config/config-source.ts';
+import { seedsWithoutSecret } from '../config/own-secret.ts';
 import type { RingKnowledge } from '../config/ring-knowledge.ts';
 import { type ServerConfig, serverSection } from '../config/server-config.ts';
 import type { Skipped } from '../config/skipped.ts';
@@ -203,7 +204,11 @@ function readDoctorCommand(
   const requests = productRequestsOf(flags);
   if (requests.length > fetched.length) return { type: 'fetch', requests };
   const { config, knowledge } = readConfig(flags, env, ...fetched);
-  const entries = joinEntries(addresses.length > 0 ? addresses : config.memberlist.joinMembers);
+  const entries = joinEntries(
+    addresses.length > 0
+      ? seedsWithoutSecret(addresses, config, env)
+      : config.memberlist.joinMembers,
+  );
   if (entries.length === 0) throw doctorError('there is no address to join');
   const json = argv.length > rest.length + 1;
   const hasProduct = knowledge.product !== undefined;

@@ -14,6 +14,7 @@ import {
   type ProductRequest,
   readConfigFile,
 } from '../config/config-source.ts';
+import { configWithoutSecret } from '../config/own-secret.ts';
 import type { RingKnowledge } from '../config/ring-knowledge.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { type Skipped, skippedOf } from '../config/skipped.ts';
@@ -159,7 +160,8 @@ export function readConfig(
   } else if (shared) product = productOf(shared, sources);
   else if (named) product = productOf(named);
 
-  const { program, ...config } = load({ ...flags, texts });
+  const { program, ...loaded } = load({ ...flags, texts });
+  const config = configWithoutSecret(loaded, env);
   const ringOptions = explicit.filter((flag) => flag.startsWith('ring.'));
   const isAskedFor = otherFile !== undefined || named !== undefined;
   const observes =

@@ -5,9 +5,8 @@ import type { Resolver } from '@ml/dns-discovery';
 import { seedIps } from '@ml/gossip/node';
 import { errorCode, type Runtime } from '@ml/runtime';
 import { type TcpTransportOptions, TlsConfigError } from '@ml/transport';
+import { SECRET_VARIABLE } from '../config/own-secret.ts';
 import type { ServerConfig } from '../config/server-config.ts';
-
-const SECRET_VARIABLE = 'ML_CLUSTER_SECRET';
 
 /** All options of this node's transport. @throws as {@link readSecret} */
 export async function transportOptions(

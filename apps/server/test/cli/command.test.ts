@@ -235,3 +235,16 @@ describe('doctor join', () => {
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80);
   });
 });
+
+test("the node's secret is hidden among its seeds", () => {
+  const secret = '6f1d0c9a7b3e4d5f8a2c1b0e9d8f7a6b';
+  const seeds = [`-memberlist.join=${secret}`, '-memberlist.join=seed:7946'];
+  for (const command of [
+    readCommand(seeds, { ML_CLUSTER_SECRET: secret }),
+    readCommand([...seeds, `-secret.file=${yamlFile(secret)}`], {}),
+    readCommand(['doctor', 'join', secret, 'seed:7946'], { ML_CLUSTER_SECRET: secret }),
+  ]) {
+    expect(JSON.stringify(command)).toContain('["********","seed:7946"]');
+    expect(JSON.stringify(command)).not.toContain(secret);
+  }
+});

@@ -224,6 +224,6 @@ function check(options: JoinClusterOptions): void {
     );
   }
   // A test's environment often has placeholders for the options that an isolated member ignores.
-  const fault = isolated ? undefined : (listenFault(options) ?? joinFault(join));
+  const fault = isolated ? undefined : (listenFault(options) ?? joinFault(join, options.secret));
   if (fault !== undefined) throw new ClusterOptionsError(`joinCluster: ${fault}`);
 }

@@ -3,7 +3,7 @@ import { nodeResolver } from '@ml/dns-discovery/node';
 import { noMetrics, type PromRegistry, type Registerer, registererOf } from '@ml/metrics';
 import { type Runtime, splitOptions } from '@ml/runtime';
 import { formatAddress, isLoopback, parseIp, type Transport } from '@ml/transport';
-import { type ListenOptions, listen, listenOptions } from '@ml/transport/node';
+import { hideSecret, type ListenOptions, listen, listenOptions } from '@ml/transport/node';
 import type { NetworkOptions } from '../keys.ts';
 import { createKeyring } from '../node-keyring.ts';
 import type { Keyring } from '../wire/encryption.ts';
@@ -39,7 +39,7 @@ export async function listenToJoin(
   const keyring = network === 'hashicorp' ? createKeyring(keys) : undefined;
   const metrics = registererOf(options.metrics || noMetrics, label);
   const resolver = options.resolver ?? nodeResolver({ random: runtime.random.fork('dns') });
-  const entries = joinEntries([options.join ?? []].flat());
+  const entries = entriesOf(options, runtime);
   const [listening] = splitOptions(options, listenOptions);
   const seeds = (): Promise<readonly string[]> => seedIps(entries, { runtime, resolver });
   const resolveHost = (host: string): Promise<readonly string[]> =>
@@ -58,4 +58,17 @@ export async function listenToJoin(
   const own = transport.advertised.port;
   const join = mayWiden ? withSkippedPorts(entries, { first: FIRST_PORT, own }) : entries;
   return { transport, resolver, join, metrics, keyring };
+}
+
+/**
+ * The entries of `join`. A secret among them would reach logs and name servers, so it becomes a seed that never resolves.
+ * If it were dropped, a member without other seeds would take itself for the whole cluster.
+ */
+function entriesOf({ join, secret, keys }: JoinOptions, { log }: Runtime): readonly string[] {
+  const given = [join ?? []].flat();
+  const hidden = given.map((text) => hideSecret(text, secret ?? keys));
+  if (hidden.some((text, at) => text !== given[at])) {
+    log.warn({}, "join holds this member's secret or key: give only addresses there");
+  }
+  return joinEntries(hidden);
 }

@@ -34,3 +34,17 @@ export function secretFault(secret: unknown): string | undefined {
   }
   return undefined;
 }
+
+/** A key of 128 bits in base64. Shorter entries, such as "plaintext", could be ordinary words of a text. */
+const MIN_HIDDEN_LENGTH = 22;
+
+/**
+ * The text with asterisks in place of each entry of `secret`, which may be unchecked. A part of a longer host name stays,
+ * or that name would no longer resolve.
+ */
+export function hideSecret(text: string, secret: unknown): string {
+  return secretEntries([secret].flat().filter((entry) => typeof entry === 'string'))
+    .filter((entry) => entry.length >= MIN_HIDDEN_LENGTH)
+    .map((entry) => new RegExp(`(?<![\\w.-])${entry.replace(/\W/g, '\\$&')}(?![\\w.-])`, 'g'))
+    .reduce((rest, pattern) => rest.replace(pattern, '********'), text);
+}

@@ -1,9 +1,16 @@
 import { isDynamic, joinEntries, parseSpec } from '@ml/dns-discovery';
 import { errorMessage, redactSecrets } from '@ml/runtime';
+import { hideSecret } from '@ml/transport/node';
 import { parseJoinAddress } from './address.ts';
 
-/** Why the option `join` can never lead to a member, or undefined if it can. A name that does not resolve yet is valid. */
-export function joinFault(join: string | readonly string[] = []): string | undefined {
+/**
+ * Why the option `join` can never lead to a member, or undefined if it can. A name that does not resolve yet is valid.
+ * The reason does not quote `secret`.
+ */
+export function joinFault(
+  join: string | readonly string[] = [],
+  secret?: unknown,
+): string | undefined {
   const given: readonly unknown[] = [join].flat();
   const texts = given.filter((text) => typeof text === 'string');
   if (texts.length < given.length) return 'join needs strings such as "10.0.0.1:7946"';
@@ -11,7 +18,7 @@ export function joinFault(join: string | readonly string[] = []): string | undef
     return 'join holds a key or a password; give addresses such as "10.0.0.1:7946"';
   }
   try {
-    for (const entry of joinEntries(texts)) {
+    for (const entry of joinEntries(texts.map((text) => hideSecret(text, secret)))) {
       if (isDynamic(entry)) parseSpec(entry);
       else parseJoinAddress(entry, 0);
     }
