@@ -127,7 +127,10 @@ function totalAssertion(quantity: TotalQuantity, compare: Comparison): CompiledA
           return { text, held: false, found: 'no node was ever up' };
         }
         const found = [show(value, unit), quantity.remark?.(findings)].filter(Boolean).join('; ');
-        return { text, held: compares(value, operator, wanted), found };
+        const held = compares(value, operator, wanted);
+        const isOpen = held && !operator.startsWith('>') && quantity.isLowerBound?.(findings);
+        const doubt = 'the longest measurements never finished, so the value is a lower bound';
+        return { text, held, found, ...(isOpen && { doubt }) };
       },
     };
   });

@@ -34,6 +34,8 @@ export interface TotalQuantity {
   readonly value: (findings: Findings) => number;
   /** What a reader must know beside the value. */
   readonly remark?: (findings: Findings) => string | undefined;
+  /** Whether the true value is unknown, and may be far higher. */
+  readonly isLowerBound?: (findings: Findings) => boolean;
 }
 
 /** A property that each sample has or has not. */
@@ -139,6 +141,8 @@ function statisticOf(
     unit: 'duration',
     value: (findings) =>
       findings[key].count === 0 ? Number.NaN : durationsOf(findings, key)[statistic],
+    // Writes are in flight at the end of a healthy run too, but not for longer than any that arrived.
+    isLowerBound: (findings) => durationsOf(findings, key)[statistic] > findings[key].max,
     remark: (findings) => {
       const { count, max, [statistic]: value } = durationsOf(findings, key);
       if (value <= findings[key][statistic]) return undefined;

@@ -199,3 +199,17 @@ test.each([
 ])('oversized input is refused: %#', (part, message) => {
   expect(() => readScenario('test', `description: x\nduration: 1m\n${part}`)).toThrow(message);
 });
+
+test.each([
+  ['{at: 16s, partition: [node-0, rest]}', [expect.stringMatching(/max < 5s.*lower bound/)]],
+  ['', []],
+])('a limit is undecided only if writes are stuck at the end: [%s]', async (entry, expected) => {
+  const { undecided = [] } = await run(`
+description: x
+nodes: 3
+duration: 20s
+workload: {every: 1s}
+timeline: [${entry}]
+assert: [propagation max < 5s, propagation max > 0s]`);
+  expect(undecided).toEqual(expected);
+});
