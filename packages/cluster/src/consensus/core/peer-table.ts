@@ -218,8 +218,9 @@ export class PeerTable {
   }
 
   #noteListed(processes: readonly Process[]): void {
+    const listed = new Set(this.listed);
     for (const { id, address } of processes) {
-      if (this.listed.includes(address)) this.#wasListed.set(id, true);
+      if (listed.has(address)) this.#wasListed.set(id, true);
     }
   }
 
