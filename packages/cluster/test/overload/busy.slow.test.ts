@@ -271,3 +271,19 @@ test('a recall of escrow that fails is repeated before a hit is counted', async 
   for (let count = 0; count < 40; count += 1) await hit(owner);
   expect(await hit(spender)).toBe(41);
 });
+
+test.each([0, 1, 2])(
+  'after a block, member %i refuses no lock that was freed meanwhile',
+  async (at) => {
+    const fleet = new Fleet({ once: () => undefined });
+    const all = await fleet.start(3);
+    const locks = all.map(({ cluster }) => cluster.locks());
+    await fleet.wait(6);
+    const lock = await fleet.runtime.settle(locks[(at + 1) % 3].acquire('stock'));
+    all[at].pause();
+    await fleet.runtime.settle(lock.release());
+    all[at].resume();
+    const taken = await fleet.runtime.settle(locks[at].acquire('stock', { ifAvailable: true }));
+    expect(taken).not.toBeNull();
+  },
+);

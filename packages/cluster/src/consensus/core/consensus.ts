@@ -211,8 +211,9 @@ export class Consensus {
 
   #sendRequests(): void {
     const { group, term, leaderId, stage, member } = this.#raft;
-    const repeats = this.time.now >= this.#repeatAt || this.#hasNewAddressee;
-    this.#application.sendRequests(repeats);
+    const isNew = this.#hasNewAddressee;
+    const repeats = this.time.now >= this.#repeatAt || isNew;
+    this.#application.sendRequests(repeats, isNew);
     if (!repeats) return;
     this.#repeatAt = this.time.now + REPEAT_MS;
     this.#sentTo = { group, term, leaderId, stage, isMember: member !== undefined };

@@ -46,7 +46,7 @@ export interface Application {
   /** A leader with a quorum has heard this process within the last second, or three if it is quiescent and so holds no lease. */
   onHeard(): void;
   /** Sends requests with `Consensus.request`. `repeats`: all open ones, since they or their answers may be lost. */
-  sendRequests(repeats: boolean): void;
+  sendRequests(repeats: boolean, hasNewLeader: boolean): void;
   /** The state up to this index is committed. Can be repeated. */
   onCommit(index: number): void;
   /** When {@link sendRequests} next has something to send, as `Time.now`. */

@@ -111,7 +111,8 @@ export class LocksCore implements Application {
   /** A heartbeat can be delayed, so only a committed renewal extends the lease. */
   onHeard(): void {}
 
-  sendRequests(repeats: boolean): void {
+  sendRequests(repeats: boolean, hasNewLeader: boolean): void {
+    if (hasNewLeader) this.#session.forgetRefusals();
     const { group, isRecovering } = this.#table.epoch;
     const hasSeen = isRecovering && this.#epochIndex === undefined;
     this.#session.send(repeats, hasSeen ? group : undefined);

@@ -31,6 +31,11 @@ export class Session {
   readonly #unsent = new Set<Claim>();
   readonly #granted = new Set<Claim>();
   readonly #lost = new Set<Claim>();
+  /** The refusals that wait for the commit of their request. Their claims are not repeated meanwhile. */
+  readonly #refused = new Map<
+    Claim,
+    { readonly reason: Refusal['reason']; readonly sequence: number }
+  >();
   /** When each request that may still renew the lease was sent, by sequence number. */
   readonly #sentAt = new Map<number, Pick<Time, 'now' | 'monotonicMs'>>();
   #events: LockEvent[] = [];
@@ -98,7 +103,16 @@ export class Session {
     if (claim === undefined || !this.#unconfirmed.has(claim) || claim.state === 'releasing') return;
     // A repeat is on its way, and may be granted. The lock would then be refused to others although nobody holds it.
     if (claim.state === 'wanted' && sequence < claim.sentFrom) return;
-    this.#end(claim, claim.state === 'held' ? 'lost' : reason);
+    if (claim.state === 'held') this.#end(claim, 'lost');
+    // Release 0.1.0 names no request.
+    else if (sequence === Number.POSITIVE_INFINITY) this.#end(claim, reason);
+    // A leader that was deposed during a long turn still answers from its old table, in which a free lock can look taken.
+    else this.#refused.set(claim, { reason, sequence });
+  }
+
+  /** The leader has changed, so its refusals may never commit. */
+  forgetRefusals(): void {
+    this.#refused.clear();
   }
 
   /** The table may have been replaced. Returns the ids of all claims, for {@link observe}. */
@@ -129,6 +143,7 @@ export class Session {
     } else {
       this.#unconfirmed.delete(claim);
       this.#unsent.delete(claim);
+      this.#refused.delete(claim);
       if (ticket.operation !== 'grant' || claim.state !== 'wanted') return;
       claim.state = 'granted';
       this.#granted.add(claim);
@@ -138,6 +153,8 @@ export class Session {
 
   /** The leader's renewal of this request is committed. */
   renew(sequence: number, leaseMs: number = this.#baseMs): void {
+    for (const [claim, refusal] of this.#refused)
+      if (refusal.sequence <= sequence) this.#end(claim, refusal.reason);
     const sentAt = this.#sentAt.get(sequence);
     if (sentAt === undefined) return;
     // A lock that this group does not know must not live on its lease.
@@ -169,16 +186,18 @@ export class Session {
   send(isRepeat: boolean, declaredIn: string | undefined): void {
     const now = this.#consensus.time.monotonicMs;
     const repeats = isRepeat || this.#isResendDue;
-    const claims = repeats ? this.#unconfirmed : this.#unsent;
+    const claims = [...(repeats ? this.#unconfirmed : this.#unsent)].filter(
+      (claim) => !this.#refused.has(claim),
+    );
     const isRenewalDue = !this.isIdle && now - this.#lastSentAt >= this.#baseMs * RENEW_SHARE;
     const declares = repeats && declaredIn !== undefined;
     this.#isResendDue = false;
+    this.#unsent.clear();
     // A renewal that went to a former leader cannot wait for the next one: after a pause, little of the lease is left.
     const awaitsRenewal = this.#granted.size > 0 || (!this.isIdle && this.#sentAt.size > 0);
-    if (claims.size === 0 && !isRenewalDue && !declares && !(repeats && awaitsRenewal)) return;
-    const intents = Array.from(claims, intentOf);
+    if (claims.length === 0 && !isRenewalDue && !declares && !(repeats && awaitsRenewal)) return;
+    const intents = claims.map(intentOf);
     for (const claim of claims) claim.sentFrom = this.#sequence + 1;
-    this.#unsent.clear();
     this.#lastSentAt = now;
     for (const [sequence, sentAt] of this.#sentAt) {
       if (now - sentAt.monotonicMs < this.#leaseMs) break;
@@ -193,7 +212,7 @@ export class Session {
         intents: intents.splice(0, MAX_INTENTS),
       };
       // A part can be lost, so only a request without open declarations says that there are none.
-      const isComplete = declares && ![...claims].some(({ state }) => state === 'held');
+      const isComplete = declares && !claims.some(({ state }) => state === 'held');
       this.#consensus.request(isComplete ? { declaredIn, ...request } : request);
     } while (intents.length > 0);
   }
@@ -236,6 +255,7 @@ export class Session {
 
   #end(claim: Claim, type: Exclude<LockEvent['type'], 'granted'>): void {
     this.#claims.delete(claim.id);
+    this.#refused.delete(claim);
     this.#unconfirmed.delete(claim);
     this.#unsent.delete(claim);
     this.#events.push({ type, id: claim.id });

@@ -67,12 +67,15 @@ test('a refused declaration loses the lock', () => {
   expect(events()).toEqual(['lost']);
 });
 
-test('only the answer to its last request refuses a claim that was repeated', () => {
+test('only the committed answer to its last request refuses a claim that was repeated', () => {
   const { session, events, send } = asking();
   const { sequence } = send();
   session.refuse({ id: 1, reason: 'taken' }, 1);
+  session.renew(1);
   expect(events()).toEqual([]);
   session.refuse({ id: 1, reason: 'taken' }, sequence);
+  expect(events()).toEqual([]);
+  session.renew(sequence);
   expect(events()).toEqual(['taken']);
 });
 
