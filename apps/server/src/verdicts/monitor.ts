@@ -63,7 +63,7 @@ export function monitorVerdicts(watch: ClusterWatch, metrics: Registerer): void 
     for (const snapshot of snapshotsOf(watch, count)) recordFailure(snapshot);
   });
   const snapshots = (): readonly ClusterSnapshot[] => {
-    scraped ??= snapshotsOf(watch);
+    if (scraped === undefined || scraped.some(predatesInstances)) scraped = snapshotsOf(watch);
     return scraped;
   };
   const register = (
@@ -128,6 +128,11 @@ function exportProduct(
       }
     },
   });
+}
+
+/** Whether an empty ring has been filled since. Its snapshot would count as a ring that has lost all its instances. */
+function predatesInstances({ ring, observed }: ClusterSnapshot): boolean {
+  return observed.inspection.instances.length === 0 && ring.stored.size > 0;
 }
 
 /** The first `count` rings now. Default: all. */

@@ -85,6 +85,20 @@ test('a starting observer says unknown, and then that writes work', async () => 
   expect([...states]).toEqual(['unknown', 'work']);
 });
 
+test('the metrics of a starting observer show no failure', async () => {
+  await using cluster = await installChart();
+  const ratios = new Set();
+  const labels = { path: 'writes', name: 'ingester' };
+  const whileStarting = async () => {
+    for (let ms = 1; ms < 3000; ms *= 1.5) {
+      ratios.add(cluster.observer.metrics.value('ml_product_failing_ratio', labels));
+      await cluster.runFor(Math.round(ms));
+    }
+  };
+  await cluster.observe({ whileStarting });
+  expect([...ratios]).toEqual([undefined, 0]);
+});
+
 test("commands in the manifest's pod go to the port that takes changes", () => {
   const [, deployment] = parseAllDocuments(repositoryFile('deploy/kubernetes/observer.yaml'));
   const [{ args, env }] = deployment.toJS().spec.template.spec.containers;
