@@ -1,7 +1,7 @@
 import { joinEntries, type Resolver } from '@ml/dns-discovery';
 import { nodeResolver } from '@ml/dns-discovery/node';
 import { noMetrics, type PromRegistry, type Registerer, registererOf } from '@ml/metrics';
-import { type Runtime, splitOptions } from '@ml/runtime';
+import { type Runtime, redactSecrets, splitOptions } from '@ml/runtime';
 import { formatAddress, isLoopback, parseIp, type Transport } from '@ml/transport';
 import { hideSecret, type ListenOptions, listen, listenOptions } from '@ml/transport/node';
 import type { NetworkOptions } from '../keys.ts';
@@ -15,6 +15,7 @@ const FIRST_PORT = 7946;
 /** The options that `joinMemberlist`, `joinKv` and `joinCluster` share. */
 interface JoinOptions extends ListenOptions, NetworkOptions {
   readonly join?: string | readonly string[] | undefined;
+  readonly name?: string | undefined;
   readonly label?: string | undefined;
   readonly resolver?: Resolver | undefined;
   readonly metrics?: Registerer | PromRegistry | undefined;
@@ -40,6 +41,7 @@ export async function listenToJoin(
   const metrics = registererOf(options.metrics || noMetrics, label);
   const resolver = options.resolver ?? nodeResolver({ random: runtime.random.fork('dns') });
   const entries = entriesOf(options, runtime);
+  warnOfPublicSecret(options, runtime);
   const [listening] = splitOptions(options, listenOptions);
   const seeds = (): Promise<readonly string[]> => seedIps(entries, { runtime, resolver });
   const resolveHost = (host: string): Promise<readonly string[]> =>
@@ -58,6 +60,18 @@ export async function listenToJoin(
   const own = transport.advertised.port;
   const join = mayWiden ? withSkippedPorts(entries, { first: FIRST_PORT, own }) : entries;
   return { transport, resolver, join, metrics, keyring };
+}
+
+/** Peers know a member by these two, so they cannot be replaced. */
+function warnOfPublicSecret(options: JoinOptions, { log }: Runtime): void {
+  for (const option of ['name', 'label'] as const) {
+    const text = String(options[option]);
+    if (redactSecrets(hideSecret(text, options.secret ?? options.keys)) === text) continue;
+    log.warn(
+      { option },
+      'an option that logs and pages show holds a secret or a key: change the option, and rotate the secret',
+    );
+  }
 }
 
 /**

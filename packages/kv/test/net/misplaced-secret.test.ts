@@ -42,3 +42,8 @@ test.each(['join', 'host', 'advertise', 'port', 'network'])(
     expect(inspect(error)).not.toContain(secret);
   },
 );
+
+test.each(['name', 'label'])('a secret in the public %s gets a warning', async (option) => {
+  expect(await outputOf({ secret, [option]: secret })).toContain('rotate the secret');
+  expect(await outputOf({ secret, [option]: 'shop' })).not.toContain('rotate the secret');
+});
