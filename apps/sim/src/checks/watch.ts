@@ -51,6 +51,8 @@ interface Seen extends Reading {
 
 type Outcome = Omit<Verdict, 'text'>;
 
+/** A ring shows a fault only after its heartbeat timeout, by default a minute. */
+const RING_DELAY_MS = 60_000;
 const TOO_LATE: Outcome = { held: false, found: 'the run ended before' };
 
 /** Watches an assertion about samples. */
@@ -144,7 +146,9 @@ function watchWindow(
     if (afterMs === 'heal' && unhealed !== undefined) {
       return { held: false, found: `there was no heal: ${unhealed}` };
     }
-    return window === undefined ? TOO_LATE : windowOutcome(window, endMs < window.fromMs + forMs);
+    if (window === undefined) return TOO_LATE;
+    const delayMs = rule.source === 'rings' && unhealed !== undefined ? RING_DELAY_MS : 0;
+    return windowOutcome(window, endMs < window.fromMs + Math.max(forMs, delayMs));
   };
   return {
     see: (sample, healedAtMs) => {
@@ -191,8 +195,7 @@ function windowOutcome(window: Window, isCutShort: boolean): Outcome {
     const late = outcomeOf(lateBad);
     return { ...late, found: `only until the fault took effect: ${late.found}` };
   }
-  const doubt =
-    'the run ended within that time, perhaps before the fault took effect; raise duration';
+  const doubt = 'the run ended early, perhaps before the fault took effect; raise duration';
   return isCutShort ? { ...held, doubt } : held;
 }
 

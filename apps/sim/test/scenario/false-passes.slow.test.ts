@@ -213,3 +213,13 @@ timeline: [${entry}]
 assert: [propagation max < 5s, propagation max > 0s]`);
   expect(undecided).toEqual(expected);
 });
+
+test('a ring that looks healthy is undecided if the run ends before its heartbeat timeout', async () => {
+  const { undecided } = await run(`
+description: x
+nodes: 3
+duration: 60s
+timeline: [{at: 20s, partition: [node-0, rest]}]
+assert: [unhealthy instances == 0 within 20s after 20s]`);
+  expect(undecided).toEqual([expect.stringContaining('before the fault took effect')]);
+});
