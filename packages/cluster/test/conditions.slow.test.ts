@@ -177,6 +177,7 @@ describe.each([DAY_MS, -DAY_MS, 365 * DAY_MS, -365 * DAY_MS])(
               runtime: node,
               name: 'tick',
               intervalMs: 5000,
+              onSkipped: () => {},
               run: (due) => once.run('tick', new Date(due), () => starts.push(due / 5000)),
             }),
         });

@@ -265,7 +265,7 @@ export async function tryHardConditions(seed: number, discovery: Discovery): Pro
     ['plain', 'strict'].map((name) => {
       const count = (key: string) => () => starts.set(key, (starts.get(key) ?? 0) + 1);
       const run = (due: number) => once.run(name, new Date(due), count(`${name} ${due}`));
-      return new Interval({ runtime: node, name, intervalMs: 2000, run });
+      return new Interval({ runtime: node, name, intervalMs: 2000, run, onSkipped: () => {} });
     });
   const hosts = [1, 2, 3].map(hostOf);
   const trial = new Trial(seed, {
