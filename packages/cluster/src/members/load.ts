@@ -7,6 +7,8 @@ import { ProgressClock } from './progress-clock.ts';
 export const BUSY_LAG_MS = 250;
 /** Calls of one kind that can wait while a peer is busy. Default timeouts no longer bound their number then. */
 const MAX_WAITING_CALLS = 50_000;
+/** A past peak slows the clock as a lag of this much at most, because backoffs run on it too. */
+const MAX_PAST_LAG_MS = 2000;
 
 /** The event-loop lag of a busy member, in milliseconds. */
 export interface Lag {
@@ -62,10 +64,12 @@ export class Load {
   }
 
   #setClocks(now: number): void {
-    const lags = Array.from(this.busyPeers.values(), ({ currentMs }) => currentMs);
-    lags.sort((one, other) => other - one);
+    const busy = [...this.busyPeers.values()];
+    const lags = busy.map(({ currentMs }) => currentMs).sort((one, other) => other - one);
+    // The first turns of a spike are not sustained yet. Without the peaks, each would use up over 1 s of a timeout.
+    const peaks = busy.map(({ peakMs }) => Math.min(peakMs, MAX_PAST_LAG_MS));
     const minority = lags.length > 0 ? Math.floor((this.#options.size() - 1) / 2) : 0;
-    this.clock.setPeerLag(now, lags[0] ?? 0);
+    this.clock.setPeerLag(now, Math.max(lags[0] ?? 0, ...peaks));
     this.majorityClock.setPeerLag(now, lags[minority] ?? 0);
   }
 }

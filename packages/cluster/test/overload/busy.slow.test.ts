@@ -35,6 +35,22 @@ test('with turns of 3 s on all replicas, every answer is right and takes few tur
     expect(slowestMs[kind], kind).toBeLessThan(turns * 1.2 * spike.turnMs);
 });
 
+test('a default timeout outlasts long turns that alternate with short ones', async () => {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b']);
+  const ready = new Deferred();
+  b.cluster.handle('report', () => ready.promise);
+  const answer = a.cluster.request(b.cluster.self, 'report', null).catch((error) => error);
+  for (let block = 0; block < 5; block += 1) {
+    const frozen = b.freeze();
+    await world.runtime.runFor(3000);
+    frozen[Symbol.dispose]();
+    await world.runtime.runFor(500);
+  }
+  ready.resolve('done');
+  expect(await world.runtime.settle(answer)).toBe('done');
+});
+
 test('busy members that scale down to one keep their keys, also without backups', async () => {
   const fleet = new Fleet({ once: () => undefined });
   const all = await fleet.start(3);
