@@ -24,6 +24,7 @@ let ours: Host;
 let go: Host;
 /** The live members. */
 const live = new Map<string, { host: Host; port: number; meta: string }>();
+const stoppedPorts: number[] = [];
 const events: HostEvent[] = [];
 let serial = 0;
 
@@ -183,6 +184,7 @@ describe('a mixed cluster', { retry: 0, timeout: 4 * withinMs }, () => {
   test.each(['leave', 'kill'] as const)('agrees after a %s on each side', async (command) => {
     for (const host of [ours, go]) {
       const name = namesOn(host).at(-1);
+      stoppedPorts.push(live.get(name).port);
       live.delete(name);
       await host.run(command, { name });
     }
@@ -192,7 +194,9 @@ describe('a mixed cluster', { retry: 0, timeout: 4 * withinMs }, () => {
 
   test('logs nothing that it cannot read', () => {
     const lines = [ours, go].flatMap((host) => host.process.lines('stderr'));
-    expect(lines.filter((line) => !EXPECTED_LINES.test(line))).toEqual([]);
+    const isToStopped = (line) =>
+      stoppedPorts.includes(Number(/Failed fallback TCP ping.*->\S+:(\d+):/.exec(line)?.[1]));
+    expect(lines.filter((line) => !EXPECTED_LINES.test(line) && !isToStopped(line))).toEqual([]);
   });
 
   test.each([
