@@ -21,6 +21,16 @@ describe('with one store-gateway down', () => {
     expect((await cluster.view('store-gateway')).total).toBe(2);
   });
 
+  test('the journal names the ring that waited for one that has left', async () => {
+    await using cluster = await installChart();
+    await cluster.stop('pyroscope-store-gateway-1', { unregisters: true });
+    await cluster.runFor(3000);
+    await cluster.cli('ring forget pyroscope-store-gateway-1');
+    const { entries } = (await cluster.app.inject('/api/v1/journal')).json();
+    const forgotten = entries.filter(({ kind }) => kind === 'instanceForgotten');
+    expect(forgotten.map(({ ring }) => ring)).toEqual(['store-gateway']);
+  });
+
   test("a distributor's default is an assumption, and the gate says what to pass", async () => {
     await using cluster = await installChart(['distributor']);
     await crash(cluster, 'store-gateway-1');

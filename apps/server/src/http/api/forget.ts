@@ -39,7 +39,9 @@ export async function forget(
   }
   watch.refresh();
   const wanted = new Set(ids);
-  const absent = watch.rings.flatMap((one) => awaitedIn(watch, one, wanted));
+  const absent = [ring, ...watch.rings].flatMap((one) =>
+    awaitedIn(watch, one, wanted).map((id) => ({ id, from: one.name })),
+  );
   let forgotten: readonly string[] = [];
   await kv.client(ringCodec).cas(ring.key, (desc) => {
     const found = desc?.instances.filter(({ id }) => wanted.has(id)) ?? [];
@@ -83,10 +85,12 @@ export async function forget(
     }
     return desc?.filter(({ id }) => !wanted.has(id));
   });
-  forgotten = [...new Set([...forgotten, ...absent])];
+  const ringById = new Map(forgotten.map((id) => [id, ring.name]));
+  for (const { id, from } of absent) if (!ringById.has(id)) ringById.set(id, from);
+  forgotten = [...ringById.keys()];
   await markForgotten(watch, forgotten);
-  for (const id of forgotten) {
-    recordForgotten({ log, cluster: watch.cluster, client }, ring.name, id);
+  for (const [id, from] of ringById) {
+    recordForgotten({ log, cluster: watch.cluster, client }, from, id);
   }
   return { ring: ring.name, ids: forgotten };
 }
