@@ -43,9 +43,10 @@ function trialOf(replicas: number, turnMs: number, suffix = ''): Trial {
 }
 
 const TRIALS: readonly Trial[] = [
+  // First, so that a low limit on open files shows at once.
+  { ...trialOf(3, 1000, ', ten times the clients'), scale: 10 },
   ...[2, 3, 6].flatMap((replicas) => [100, 1000, 3000, 5000].map((ms) => trialOf(replicas, ms))),
   { ...trialOf(3, 1000, ' of CPU time'), work: 'cpu' },
-  { ...trialOf(3, 1000, ', ten times the clients'), scale: 10 },
 ];
 
 async function run({ replicas, turnMs, work, scale }: Trial, redis?: string): Promise<Outcome> {
@@ -74,9 +75,9 @@ async function run({ replicas, turnMs, work, scale }: Trial, redis?: string): Pr
 }
 
 async function compare(trial: Trial, redis: string): Promise<readonly Figure[]> {
-  // Replicas that sleep leave the cores to the other side.
+  // Replicas that sleep leave the cores to the other side. With ten times the clients, each side needs 11,000 open files.
   const [ours, theirs] =
-    trial.work === 'sleep'
+    trial.work === 'sleep' && trial.scale === 1
       ? await Promise.all([run(trial), run(trial, redis)])
       : [await run(trial), await run(trial, redis)];
   const target = (atMost: number) => trial.turnMs <= MAX_PROMISED_TURN_MS && { atMost };
@@ -109,8 +110,11 @@ const [pattern] = process.argv.slice(2);
 compileWorkers();
 const redis = await startRedis();
 const figures: Figure[] = [];
-for (const trial of TRIALS.filter(({ name }) => name.match(pattern ?? '')))
-  figures.push(...(await compare(trial, redis.address)));
+for (const trial of TRIALS.filter(({ name }) => name.match(pattern ?? ''))) {
+  const found = await compare(trial, redis.address);
+  printFigures(found);
+  figures.push(...found);
+}
 const notes = [
   'Express replicas keep sessions, a login limit and one-time codes in our stores with a secret, or in Redis through node-redis.',
   `For ${SPIKE_MS / 1000} s, so many clients ask each replica for a page of ${PAGE_MS} ms of synchronous work that a turn of its event loop takes the given time.`,
@@ -120,5 +124,4 @@ const notes = [
 const report = { title: 'A traffic spike beside Redis', command: 'npx tsx bench/overload/main.ts' };
 if (pattern === undefined)
   writeFigures('overload', { ...report, notes, peers: redis.version }, figures);
-else printFigures(figures);
 process.exit();
