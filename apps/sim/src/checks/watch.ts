@@ -129,7 +129,7 @@ interface Window {
   good?: Seen | undefined;
   bad?: Seen;
   last?: Seen;
-  /** The first of the bad samples that last from after the window until the next fault or the end. */
+  /** Set if the value is bad after the window and stays bad until the next fault or the end: the first such sample. */
   lateBad?: Seen | undefined;
 }
 

@@ -61,7 +61,7 @@ export class Checker {
     }
   }
 
-  /** An assertion that is certain to fail. One that counts from the heal is not, since another fault restarts its window. */
+  /** The first assertion that can no longer pass. Those timed from the heal are left out: a later fault restarts their window. */
   get violated(): string | undefined {
     return [...this.#violations.keys()]
       .map((watch) => this.#assertions[this.#watches.indexOf(watch)])

@@ -16,7 +16,7 @@ export class EventLoop {
   readonly #runtime: Runtime;
   readonly #signal: AbortSignal;
   readonly #watchers: ((now: number) => void)[] = [];
-  /** The late ticks within the peak's window, by running time. */
+  /** The ticks that fired late in the last {@link PEAK_WINDOW_MS}. `at` is on the clock of {@link runningMs}. */
   #samples: { readonly at: number; readonly lagMs: number }[] = [];
   #timer: Disposable | undefined;
   #tickedAt: number;

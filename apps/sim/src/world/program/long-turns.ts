@@ -3,7 +3,7 @@ import type { Scheduler } from './node-scheduler.ts';
 
 /** Turns vary by this share, so that busy replicas do not run in lockstep. */
 const JITTER = 0.2;
-/** Time for the callbacks that have become due. It is shorter than any link, so an answer waits for a later turn. */
+/** The gap between two turns, in which due callbacks run. It is below any link's latency, so a reply arrives in a later turn. */
 const GAP_MS = 0.01;
 
 /** The event loop of an overloaded process: synchronous work, then the timers and I/O that are due, and so on. */
