@@ -5,13 +5,13 @@ import type { Place } from './core/item.ts';
 import { bytesOf, heapOf, type Table } from './core/table.ts';
 import type { MapMetrics } from './metrics.ts';
 import type { MapsBridge } from './replication/copy.ts';
-import type { MapSettings } from './settings.ts';
+import type { ResolvedMapSettings } from './settings.ts';
 
 /** In UTF-16 code units. With every one escaped, the largest item still fits a message. */
 const MAX_KEY_LENGTH = 65_536;
 
 interface LimitsOptions {
-  readonly settings: MapSettings;
+  readonly settings: ResolvedMapSettings;
   readonly memory: MemoryBudget;
   readonly table: Table;
   readonly clock: Clock;

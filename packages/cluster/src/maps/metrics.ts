@@ -1,6 +1,6 @@
 import type { Counter, Gauge, Registerer } from '@ml/metrics';
 import type { MapSize } from './core/table.ts';
-import type { MapSettings } from './settings.ts';
+import type { ResolvedMapSettings } from './settings.ts';
 
 /** Maps with a series of their own. The smaller ones share one. */
 const MAX_SERIES = 100;
@@ -23,7 +23,7 @@ export interface MapMetrics {
 
 interface MapMetricsOptions {
   readonly metrics: Registerer;
-  readonly settings: MapSettings;
+  readonly settings: ResolvedMapSettings;
   /** Read at each scrape, until the signal aborts. */
   readonly status: () => MapsStatus;
   readonly signal: AbortSignal;

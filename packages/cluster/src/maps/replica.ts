@@ -24,8 +24,9 @@ import type { PersistOptions } from './persistence/options.ts';
 import { Persistence } from './persistence/persistence.ts';
 import type { MapStore } from './persistence/store.ts';
 import { Replicator } from './replication/replicator.ts';
-import { DEFAULT_LOAD_TIMEOUT_MS, type MapSettings } from './settings.ts';
+import type { ResolvedMapSettings } from './settings.ts';
 
+const DEFAULT_LOAD_TIMEOUT_MS = 30_000;
 /** How long leaving waits for the slowest member to acknowledge the last writes. */
 const FINISH_LIMIT_MS = 1000;
 const SWEEP_INTERVAL_MS = 1000;
@@ -37,7 +38,7 @@ const LOG_INTERVAL_MS = 60_000;
 
 export interface MapReplicaOptions extends FeatureContext {
   readonly search: Search;
-  readonly settings: MapSettings;
+  readonly settings: ResolvedMapSettings;
   readonly persist: PersistOptions<MapStore> | undefined;
   readonly secrets: readonly string[];
   readonly secretComments?: readonly string[] | undefined;
@@ -363,10 +364,11 @@ export class MapReplica {
   }
 
   async #waitFor(loading: Promise<void>, options: ReadyOptions = {}): Promise<void> {
-    const { timeoutMs: limitMs = this.#options.settings.loadTimeoutMs, signal } = options;
+    const { timeoutMs = this.#options.settings.loadTimeoutMs, signal } = options;
     const what = 'catching up on the maps';
-    const isDefault = options.timeoutMs === undefined && limitMs === DEFAULT_LOAD_TIMEOUT_MS;
-    const clock = isDefault ? this.#options.members.load.clock : this.#runtime;
+    const { load } = this.#options.members;
+    const [clock, limitMs] =
+      timeoutMs === undefined ? [load.clock, DEFAULT_LOAD_TIMEOUT_MS] : [this.#runtime, timeoutMs];
     using limit = timeoutSignal(clock, { limitMs, what, signal });
     try {
       await untilAborted(loading, limit.signal, what);

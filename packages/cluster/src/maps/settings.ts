@@ -7,7 +7,6 @@ const MAX_ITEM_BYTES = 15 * MIB;
 /** A JavaScript `Map` holds 2^24 entries, and tombstones are among them. */
 const MAX_MAP_ITEMS = 10_000_000;
 const MAX_TOMBSTONE_BYTES = 1024 * MIB;
-export const DEFAULT_LOAD_TIMEOUT_MS = 30_000;
 
 /** The limits of maps. Use the same on all members. Sizes count keys and JSON values in UTF-8. */
 export interface MapSettings {
@@ -28,14 +27,16 @@ export interface MapSettings {
   readonly loadTimeoutMs: number;
 }
 
-const DEFAULTS: MapSettings = {
+/** A load timeout that was not given stays undefined, because only the default runs on the progress clock. */
+export type ResolvedMapSettings = Omit<MapSettings, 'loadTimeoutMs'> & Partial<MapSettings>;
+
+const DEFAULTS: ResolvedMapSettings = {
   maxItemBytes: MAX_ITEM_BYTES,
   maxMapBytes: 256 * MIB,
   maxMapItems: 2_000_000,
   // A day, and the time to find each other again.
   tombstoneTtlMs: 25 * 3_600_000,
   maxTombstoneBytes: 256 * MIB,
-  loadTimeoutMs: DEFAULT_LOAD_TIMEOUT_MS,
 };
 
 const RULES: OptionRules<MapSettings> = {
@@ -48,7 +49,7 @@ const RULES: OptionRules<MapSettings> = {
 };
 
 /** @throws {ClusterOptionsError} */
-export function mapSettings(given: Optional<MapSettings> = {}): MapSettings {
+export function mapSettings(given: Optional<MapSettings> = {}): ResolvedMapSettings {
   checkRules('the option maps', given, RULES);
   return { ...DEFAULTS, ...withoutUndefined(given) };
 }

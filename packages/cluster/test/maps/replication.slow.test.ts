@@ -130,6 +130,24 @@ describe('a new member', () => {
     expect(await world.runtime.settle(mapOf(b).size())).toBe(2000);
   });
 
+  test.each([
+    [30_000, 1],
+    [undefined, 0],
+  ])('waits longer for a blocked peer only by default: %s', async (loadTimeoutMs, failures) => {
+    const world = new World(1, LAN);
+    const [a] = await world.start(['a']);
+    await fill(a, 2000);
+    const options = { maps: { loadTimeoutMs }, busyTimeoutMs: 120_000 };
+    const b = await world.runtime.settle(world.startOne('b', options));
+    using _frozen = a.freeze();
+    const errors = [];
+    mapOf(b)
+      .size()
+      .catch((error) => errors.push(error));
+    await world.runtime.runFor(30_100);
+    expect(errors).toHaveLength(failures);
+  });
+
   test('whose clock is behind overwrites an item with its very first write', async () => {
     const world = new World(1, LAN);
     const [a] = await world.start(['a']);
