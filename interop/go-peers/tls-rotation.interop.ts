@@ -65,7 +65,7 @@ test('a mixed cluster rotates leaf, intermediate and root without a lost write o
     written.push(theirs, ours);
   };
   const traffic = (async () => {
-    for (; isWriting; await sleep(1000)) {
+    for (; isWriting; await sleep(200)) {
       round = write();
       await round;
     }
