@@ -35,8 +35,8 @@ jobs:
     timeout-minutes: 45
     container:
       image: node:20-bookworm
-      # The interop tests create network namespaces.
-      options: --privileged --init
+      # The interop tests create network namespaces, and the Kubernetes node a top-level cgroup.
+      options: --privileged --init --cgroupns host
     steps:
       - uses: actions/checkout@v5
         with:

@@ -10,16 +10,28 @@ pod_range=10.244.0.0/24
 service_range=10.96.0.0/24
 export KUBECONFIG=$run/kubeconfig KUBECACHEDIR=$run/cache PATH=$PATH:$state/tools/bin:/usr/sbin:/sbin
 
-# Outside the namespaces. The node's cgroups lie below those of the caller, whose limits still apply.
+# Outside the namespaces.
 supervise() {
-  [ -d /sys/fs/cgroup/memory ] || { echo 'the node needs cgroup v1' >&2 && exit 2; }
   [ -e "$state/images/product.tar" ] || { echo "run $here/images.sh first" >&2 && exit 2; }
   exec 9>"$state/lock"
   flock 9
   rm -rf "$run" && mkdir -p "$run"/{cni,log,lib,sysctl}
-  local controllers path group
+  local group
   groups=()
   trap remove_node EXIT
+  if has_cgroup_v1; then create_v1_cgroups; else create_v2_cgroup; fi
+  (
+    for group in "${groups[@]}"; do echo "$BASHPID" >"$group/cgroup.procs"; done
+    exec unshare --cgroup "$0" --isolate "$@"
+  ) &
+  wait $!
+}
+
+has_cgroup_v1() { grep -qE '^[0-9]+:memory:' /proc/self/cgroup; }
+
+# They lie below those of the caller, whose limits still apply.
+create_v1_cgroups() {
+  local controllers path group
   while IFS=: read -r _ controllers path; do
     controllers=${controllers#name=}
     group=/sys/fs/cgroup/${controllers:-unified}${path%/}
@@ -32,11 +44,24 @@ supervise() {
       cpu | cpu,*) echo 20480 >"$group/ml-node-$$/cpu.shares" ;;
     esac
   done </proc/self/cgroup
-  (
-    for group in "${groups[@]}"; do echo "$BASHPID" >"$group/cgroup.procs"; done
-    exec unshare --cgroup --ipc --mount --net --pid --uts --kill-child --mount-proc "$0" --inside "$@"
-  ) &
-  wait $!
+}
+
+# It lies at the top, because in v2 a cgroup that has processes, as the caller's does, cannot delegate controllers.
+create_v2_cgroup() {
+  export ML_NODE_CGROUP=/sys/fs/cgroup/ml-node-$$
+  echo '+cpu +cpuset +memory +pids' >/sys/fs/cgroup/cgroup.subtree_control ||
+    { echo 'cannot enable the cgroup controllers; start a container with --privileged --cgroupns host' >&2 && exit 2; }
+  mkdir -p "$ML_NODE_CGROUP/daemons"
+  groups+=("$ML_NODE_CGROUP")
+}
+
+# In the cgroup namespace only. In v2, its root has to be empty before the pods can get controllers.
+isolate() {
+  if ! has_cgroup_v1; then
+    echo $$ >"$ML_NODE_CGROUP/daemons/cgroup.procs"
+    sed -E 's/\S+/+&/g' "$ML_NODE_CGROUP/cgroup.controllers" >"$ML_NODE_CGROUP/cgroup.subtree_control"
+  fi
+  exec unshare --ipc --mount --net --pid --uts --kill-child --mount-proc "$0" --inside "$@"
 }
 
 remove_node() {
@@ -64,16 +89,8 @@ mount_private_files() {
   mount --bind "$run/log" /var/log
   mount --bind /dev/null /dev/kmsg
   mount -t sysfs -o ro sysfs /sys
-  mount -t tmpfs tmpfs /sys/fs/cgroup
-  local controllers name setting
-  while IFS=: read -r _ controllers _; do
-    name=${controllers#name=}
-    case $controllers in
-      '') mount --mkdir -t cgroup2 none /sys/fs/cgroup/unified ;;
-      name=*) mount --mkdir -t cgroup -o "none,$controllers" none "/sys/fs/cgroup/$name" ;;
-      *) mount --mkdir -t cgroup -o "$controllers" none "/sys/fs/cgroup/$name" ;;
-    esac
-  done </proc/self/cgroup
+  if has_cgroup_v1; then mount_v1_cgroups; else mount -t cgroup2 none /sys/fs/cgroup; fi
+  local name setting
   for name in fs kernel vm; do mount --bind --read-only "/proc/sys/$name" "/proc/sys/$name"; done
   # The kubelet insists on these values, so it reads them from plain files.
   for setting in kernel.keys.root_maxbytes=25000000 kernel.keys.root_maxkeys=1000000 kernel.panic=10 \
@@ -83,6 +100,19 @@ mount_private_files() {
     [ ! -e "/proc/sys/${name//.//}" ] || mount --bind "$run/sysctl/$name" "/proc/sys/${name//.//}"
   done
   mount --make-rshared /
+}
+
+mount_v1_cgroups() {
+  local controllers name
+  mount -t tmpfs tmpfs /sys/fs/cgroup
+  while IFS=: read -r _ controllers _; do
+    name=${controllers#name=}
+    case $controllers in
+      '') mount --mkdir -t cgroup2 none /sys/fs/cgroup/unified ;;
+      name=*) mount --mkdir -t cgroup -o "none,$controllers" none "/sys/fs/cgroup/$name" ;;
+      *) mount --mkdir -t cgroup -o "$controllers" none "/sys/fs/cgroup/$name" ;;
+    esac
+  done </proc/self/cgroup
 }
 
 create_network() {
@@ -170,7 +200,9 @@ start_kubernetes() {
   retry 'starting the cluster DNS' kubectl --namespace kube-system rollout status deployment/coredns --timeout 10s
 }
 
-if [ "${1:-}" != --inside ]; then
+if [ "${1:-}" = --isolate ]; then
+  isolate "${@:2}"
+elif [ "${1:-}" != --inside ]; then
   supervise "$@"
 else
   # This shell is process 1: when it ends, the kernel ends all other processes of the node.
