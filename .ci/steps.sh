@@ -69,6 +69,7 @@ step_for_each() (
 
 # Prints failures, times and the closing line, and exits.
 finish() {
+  wait
   sed 's/^/| /' "$logs/failures"
   printf '\n=== %s s in all\n wall   CPU  step\n%s\n\n' "$SECONDS" "$(<"$logs/times")"
   awk '{ p += $1; f += $2; s += $3 } END { print p " passed, " f " failed" (s ? ", " s " skipped" : ""); exit f > 0 }' "$logs/counts"
