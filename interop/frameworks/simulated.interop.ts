@@ -20,7 +20,7 @@ beforeAll(installFrameworks);
 
 test('the manual lists exactly these programs', () => {
   const page = readFileSync(join(REPOSITORY_DIR, 'docs/reference/sim-programs.md'), 'utf8');
-  const listed = [...page.matchAll(/frameworks\/programs\/([\w-]+)\)/g)].map(([, name]) => name);
+  const listed = [...page.matchAll(/simulated\/programs\/([\w-]+)\)/g)].map(([, name]) => name);
   expect(listed).toEqual(Object.keys(PROGRAMS));
 });
 
