@@ -97,7 +97,13 @@ writeFigures(
     ],
   },
   [
-    { what: 'from a save to the first booking, slowest', unit: 'ms', value: saveMs, atMost: 2000 },
+    {
+      what: 'from a save to the first booking, slowest',
+      unit: 'ms',
+      value: saveMs,
+      atMost: 2000,
+      limit: 'starts',
+    },
     {
       what: 'starts without exactly one run and one lock holder',
       unit: '',

@@ -64,6 +64,7 @@ writeFigures(
       unit: 'MiB',
       value: mean(members.map(({ pid }) => memoryMiB(pid))) - bareMiB,
       atMost: 15,
+      limit: 'idle-cost',
     },
   ],
 );

@@ -39,7 +39,7 @@ for (const { cpu, scenarios, slowestMs } of RUNS) {
       what: `slowest request, ${limit}`,
       unit: 'ms',
       value: slowest,
-      ...(slowestMs && { atMost: slowestMs }),
+      ...(slowestMs && { atMost: slowestMs, limit: 'cpu-limits' }),
     },
   );
 }

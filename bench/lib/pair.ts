@@ -1,4 +1,5 @@
 import type { Sampler } from './sampler.ts';
+import { type StatedLimit, verdict } from './verdict.ts';
 
 /** A claim: how many times faster ours must be than the peer, on one benchmark with one set of parameters. */
 export interface Claim {
@@ -6,6 +7,8 @@ export interface Claim {
   readonly params: Readonly<Record<string, number | string | boolean>>;
   /** Peer's time divided by ours; the run fails below it. */
   readonly atLeast: number;
+  /** Where the manual tells users that this target can be missed. */
+  readonly limit?: StatedLimit | undefined;
 }
 
 interface Spread {
@@ -84,7 +87,7 @@ function cell({ median, low, high }: Spread): string {
 
 /** One row of a Markdown table. */
 export function row(result: PairResult): string {
-  return `${rowWithoutVerdict(result)} ${result.ratio >= result.claim.atLeast ? 'held' : 'MISSED'} |`;
+  return `${rowWithoutVerdict(result)} ${verdict(result.ratio >= result.claim.atLeast, result.claim.limit)} |`;
 }
 
 /** {@link row} of a run that is too short to judge. */

@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { cpus, loadavg, totalmem } from 'node:os';
 import { type PairResult, row, tableHead } from './pair.ts';
+import { type StatedLimit, verdict } from './verdict.ts';
 
 export interface Report {
   readonly title: string;
@@ -34,6 +35,8 @@ export interface Figure {
   readonly value: number;
   readonly atMost?: number;
   readonly atLeast?: number;
+  /** Where the manual tells users that this target can be missed. */
+  readonly limit?: StatedLimit | undefined;
 }
 
 /** Prints figures and writes them to `bench/results/<name>.md`. The process ends with 1 when a promise is not kept. */
@@ -55,8 +58,7 @@ export function printFigures(figures: readonly Figure[]): readonly string[] {
       ...(atMost < Infinity ? [`≤ ${short(atMost)}`] : []),
       ...(atLeast > -Infinity ? [`≥ ${short(atLeast)}`] : []),
     ].join(', ');
-    const verdict = promised && (isKept ? 'held' : 'MISSED');
-    return `| ${what} | ${short(value)} ${unit} | ${promised} | ${verdict} |`;
+    return `| ${what} | ${short(value)} ${unit} | ${promised} | ${promised && verdict(isKept, figure.limit)} |`;
   });
   const table = ['| figure | measured | target | |', '|---|---|---|---|', ...rows];
   console.log(table.join('\n'));

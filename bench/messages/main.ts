@@ -2,15 +2,19 @@
 
 import { compileWorkers } from '../lib/compile.ts';
 import { buildGoPeer, startGoPeer } from '../lib/go-peer.ts';
+import type { Claim } from '../lib/pair.ts';
 import { writeReport } from '../lib/report.ts';
 import { readOptions, runClaims, settle } from '../lib/run-claims.ts';
 
 const claims = ['ping', 'alive', 'states100'].flatMap((message) =>
-  ['encode', 'decode'].map((direction) => ({
-    bench: `message.${direction}.${message}`,
-    params: {},
-    atLeast: 2,
-  })),
+  ['encode', 'decode'].map(
+    (direction): Claim => ({
+      bench: `message.${direction}.${message}`,
+      params: {},
+      atLeast: 2,
+      limit: message === 'states100' ? 'codecs' : undefined,
+    }),
+  ),
 );
 
 const options = readOptions();

@@ -22,6 +22,8 @@ function floors(
   ];
 }
 
+const withCodecLimit = (claim: Claim): Claim => ({ limit: 'codecs', ...claim });
+
 const claims: readonly Claim[] = [
   ...floors('ring.get', [10, 8]),
   ...floors('ring.get', [4, 4], 0),
@@ -31,11 +33,11 @@ const claims: readonly Claim[] = [
   ...floors('ring.tokenVisible', [5, 3]),
   ...floors('kv.cas', [4, 20]),
   ...floors('ring.decodeMergeNothingNew', [4, 8]),
-  ...floors('ring.decode', [1.2, 1.2]),
+  ...floors('ring.decode', [1.2, 1.2]).map(withCodecLimit),
   ...floors('ring.encode', [0.8, 0.8]),
   ...floors('ring.mergeHeartbeat', [0.8, 0.8]),
   ...floors('ring.mergeToken', [0.8, 0.8]),
-  ...floors('kv.applyMessage', [1.2, 1.2]),
+  ...floors('kv.applyMessage', [1.2, 1.2]).map(withCodecLimit),
 ];
 
 /** How long a turn of the event loop may take while a ring changes, in milliseconds. */

@@ -47,6 +47,7 @@ for (const path of ['/write', '/read'] as const) {
       unit: '×',
       value: now / before,
       atLeast,
+      limit: 'writes',
     });
   }
 }

@@ -152,7 +152,13 @@ writeFigures(
       atMost: normal + 10,
     },
     { what: 'its maximum', unit: 'ms', value: besideSlowest },
-    { what: 'memory for that process, of 100 MB sent', unit: 'MiB', value: queueMiB, atMost: 33 },
+    {
+      what: 'memory for that process, of 100 MB sent',
+      unit: 'MiB',
+      value: queueMiB,
+      atMost: 33,
+      limit: 'queues',
+    },
   ],
 );
 ours.stop();

@@ -89,10 +89,11 @@ export function beside(
   what: string,
   [ours = 0, theirs = 0]: readonly number[],
   atLeast: number,
+  limit?: Figure['limit'],
 ): Figure[] {
   return [
     { what: `${what}: ours`, unit: 'µs', value: ours },
     { what: `${what}: Redis`, unit: 'µs', value: theirs },
-    { what: `${what}: our rate ÷ Redis's`, unit: '×', value: theirs / ours, atLeast },
+    { what: `${what}: our rate ÷ Redis's`, unit: '×', value: theirs / ours, atLeast, limit },
   ];
 }

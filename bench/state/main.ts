@@ -30,7 +30,7 @@ async function maps(): Promise<Figure[]> {
   return [
     ...beside('`set`, `HSET`', [set, hset], 2),
     { what: '`set`: time at 100,000 ÷ at 1,000 items', unit: '×', value: set / small, atMost: 2 },
-    ...beside('`set` with `waitForReplicas`, `HSET`', [replicated, hset], 0.25),
+    ...beside('`set` with `waitForReplicas`, `HSET`', [replicated, hset], 0.25, 'writes'),
     ...beside('`get`, `HGET`', reads, 20),
   ];
 }
@@ -43,7 +43,7 @@ async function limits(): Promise<Figure[]> {
       { run: 'incr', size: SMALL, count, inFlight },
     ]);
   return [
-    ...beside('`increment`, `INCR`', await pair(5000, 1), 0.7),
+    ...beside('`increment`, `INCR`', await pair(5000, 1), 0.7, 'writes'),
     ...beside('the same, 64 in flight', await pair(40_000, 64), 0.5),
   ];
 }
@@ -104,7 +104,13 @@ async function idle(): Promise<Figure[]> {
   const [ofEmpty, ofFull] = await Promise.all([kbPerMinute(empty), kbPerMinute(full)]);
   return [
     { what: 'idle traffic of all members', unit: 'kB/min', value: ofFull },
-    { what: "idle traffic ÷ an empty cluster's", unit: '×', value: ofFull / ofEmpty, atMost: 1.2 },
+    {
+      what: "idle traffic ÷ an empty cluster's",
+      unit: '×',
+      value: ofFull / ofEmpty,
+      atMost: 1.2,
+      limit: 'idle-cost',
+    },
   ];
 }
 

@@ -56,7 +56,12 @@ async function rates(
   return [
     { what: '`get`: rate ÷ that without a store', unit: '×', value: get, atLeast: 0.9 },
     { what: '`set`: rate ÷ that without a store', unit: '×', value: set },
-    ...beside('`set` with `waitForReplicas`, `HSET`, 64 in flight', acknowledged, atLeast),
+    ...beside(
+      '`set` with `waitForReplicas`, `HSET`, 64 in flight',
+      acknowledged,
+      atLeast,
+      'writes',
+    ),
   ];
 }
 
@@ -75,8 +80,14 @@ async function coldStarts(empty: () => Fleet): Promise<Figure[]> {
   const [largeMs, turnMs] = await start(LARGE, HUGE - LARGE);
   const [hugeMs] = await start(HUGE - LARGE, 0);
   return [
-    { what: 'a cold start', unit: 'ms', value: largeMs, atMost: 2000 },
-    { what: 'longest event-loop turn meanwhile', unit: 'ms', value: turnMs, atMost: 50 },
+    { what: 'a cold start', unit: 'ms', value: largeMs, atMost: 2000, limit: 'starts' },
+    {
+      what: 'longest event-loop turn meanwhile',
+      unit: 'ms',
+      value: turnMs,
+      atMost: 50,
+      limit: 'starts',
+    },
     {
       what: 'time per item at 1,000,000 ÷ at 100,000',
       unit: '×',
