@@ -7,8 +7,13 @@ import { runReal } from './linearizability/real.ts';
 import { CHANGES } from './linearizability/simulated.ts';
 
 const SLOW = { timeout: 300_000 };
-/** `linearizability/sweep.ts` runs more. */
-const SAMPLE = [0, 1, 2, 3, 4].flatMap((seed) => CHANGES.map((change) => ({ change, seed })));
+/** Only one lost machine in four exposes a misplaced backup, so that change gets more seeds. `linearizability/sweep.ts` runs hundreds. */
+const SAMPLE = [...Array(20).keys()].flatMap((seed) =>
+  CHANGES.filter((change) => seed < 5 || change === 'lost-machine').map((change) => ({
+    change,
+    seed,
+  })),
+);
 
 beforeAll(() => goBinary('linearizable'), BUILD_LIMIT_MS);
 
