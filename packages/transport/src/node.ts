@@ -7,6 +7,6 @@ export {
   listenFault,
   listenOptions,
 } from './node-listen.ts';
-export { certificateFaults } from './tcp/node-tls-faults.ts';
+export { certificateFaults } from './tcp/node-certificate-faults.ts';
 export { hideSecret, PLAINTEXT, secretEntries } from './tcp/secret.ts';
 export { parseSecret, type SecretText } from './tcp/secret-text.ts';

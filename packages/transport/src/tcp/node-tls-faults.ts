@@ -1,13 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
-import {
-  type Credentials,
-  describeFile,
-  parseCredentials,
-  readTlsFiles,
-} from './node-tls-files.ts';
+import { type Credentials, describeFile } from './node-tls-files.ts';
 import { hasAnyIp, hasName } from './node-tls-names.ts';
 import { certificationPath, expiryUnixMs } from './node-trust.ts';
-import { type TcpTransportSettings, tcpTransportDefaults } from './options.ts';
 import { type TlsSettings, verifiesClients, verifiesServers } from './tls.ts';
 
 /** The object identifiers of extended key usages (RFC 5280). */
@@ -18,16 +12,6 @@ interface Fault {
   readonly type: 'untrusted' | 'expired' | 'notYetValid' | 'name' | keyof typeof USAGES;
   /** The cause, a semicolon, and the remedy. */
   readonly message: string;
-}
-
-/**
- * Why members with the same TLS settings would refuse this one: for each fault its cause and its remedy. Empty without TLS.
- * @throws {TlsConfigError} if the files cannot be used at all
- */
-export function certificateFaults(options: Partial<TcpTransportSettings>): readonly string[] {
-  const settings = { ...tcpTransportDefaults, ...options };
-  if (!settings.tlsEnabled) return [];
-  return faultsOf(parseCredentials(readTlsFiles(settings), settings), settings);
 }
 
 /**

@@ -1,0 +1,14 @@
+// A module of its own, so that the package's public declarations compile without @types/node.
+import { faultsOf } from './node-tls-faults.ts';
+import { parseCredentials, readTlsFiles } from './node-tls-files.ts';
+import { type TcpTransportSettings, tcpTransportDefaults } from './options.ts';
+
+/**
+ * Why members with the same TLS settings would refuse this one: for each fault its cause and its remedy. Empty without TLS.
+ * @throws {TlsConfigError} if the files cannot be used at all
+ */
+export function certificateFaults(options: Partial<TcpTransportSettings>): readonly string[] {
+  const settings = { ...tcpTransportDefaults, ...options };
+  if (!settings.tlsEnabled) return [];
+  return faultsOf(parseCredentials(readTlsFiles(settings), settings), settings);
+}
