@@ -14,17 +14,30 @@ const WARM_UP_MS = 3000;
 const LEVEL_SHARE = 0.03;
 const WRITE_RATIO = 1.2;
 
-async function warmUp(service: Service): Promise<void> {
-  await logIn(service, BUSY_USERS);
-  await closedLoop(service, { path: '/read', clients: 32, users: BUSY_USERS })(WARM_UP_MS);
-  const round = closedLoop(service, { path: '/write', clients: 32, users: BUSY_USERS });
-  for (let least = Number.POSITIVE_INFINITY, level = 0; level < 2; ) {
-    const before = service.cpuTicks;
-    const rate = await round(WARM_UP_MS);
-    const cost = (service.cpuTicks - before) / rate;
-    level = cost > least * (1 - LEVEL_SHARE) ? level + 1 : 0;
-    least = Math.min(least, cost);
+/** The sides take turns and end together. The cost falls in steps, so alone one of them could stop a step earlier. */
+async function warmUp(sides: readonly Service[]): Promise<void> {
+  for (const service of sides) {
+    await logIn(service, BUSY_USERS);
+    await closedLoop(service, { path: '/read', clients: 32, users: BUSY_USERS })(WARM_UP_MS);
   }
+  const least = new Map<Service, number>();
+  for (let level = 0; level < 2; ) {
+    level += 1;
+    for (const service of sides) {
+      const cost = await costOfWrite(service);
+      const before = least.get(service) ?? Number.POSITIVE_INFINITY;
+      if (cost <= before * (1 - LEVEL_SHARE)) level = 0;
+      least.set(service, Math.min(before, cost));
+    }
+  }
+}
+
+/** Runs a round of the warm-up. The result is proportional to the CPU time of a request. */
+async function costOfWrite(service: Service): Promise<number> {
+  const round = closedLoop(service, { path: '/write', clients: 32, users: BUSY_USERS });
+  const before = service.cpuTicks;
+  const rate = await round(WARM_UP_MS);
+  return (service.cpuTicks - before) / rate;
 }
 
 compileWorkers();
@@ -35,7 +48,7 @@ const services = [
   await Service.start('default', deployment),
   await Service.start('default', { program, ...deployment }),
 ];
-for (const service of services) await warmUp(service);
+await warmUp(services);
 const figures: Figure[] = [];
 for (const path of ['/write', '/read'] as const) {
   for (const clients of [32, 1]) {
@@ -52,7 +65,7 @@ for (const path of ['/write', '/read'] as const) {
   }
 }
 const notes = [
-  `The [service](service.md) on three replicas, warmed until the CPU time of a request is level. "×" is the rate divided by that of ${RELEASE.version},`,
+  `The [service](service.md) on three replicas, warmed in turns until the CPU time of a request is level on both sides. "×" is the rate divided by that of ${RELEASE.version},`,
   `from the medians of ${ROUNDS} alternating rounds of ${ROUND_MS} ms.`,
 ];
 const title = `Whole requests beside ${RELEASE.version}`;
