@@ -57,6 +57,7 @@ writeFigures(
       unit: '% of a core',
       value: (mean(used) / WINDOW_MS) * 100,
       atMost: 0.5,
+      limit: 'idle-cost',
     },
     { what: 'memory of a bare Node.js process', unit: 'MiB', value: bareMiB },
     {

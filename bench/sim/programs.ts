@@ -87,6 +87,7 @@ export async function benchPrograms(tasks: readonly ProgramTask[]): Promise<numb
     'warm-up. CPU time includes the garbage collector and the compiler. Held memory is what remains after a full collection. The',
     'peak must stay within 1 GiB, and held memory must not grow over the day.',
     `A row with a ratio is the median of ${ROUNDS} rounds, each right after release ${BASELINE}. The ratio must be at least ${LEAST_RATIO}.`,
+    'Speed is a [stated limit](../../docs/reference/performance.md#simulator).',
     '',
     `| replicas | virtual s | job runs | virtual s per CPU s | target | ratio to ${BASELINE} | held, MiB | peak, MiB | targets missed |`,
     '|---|---|---|---|---|---|---|---|---|',

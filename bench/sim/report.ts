@@ -25,6 +25,7 @@ ${phases.map(({ run, phase }) => phaseRow(run, phase)).join('\n')}
 \`members\` runs only gossip; \`rings\` runs full servers with 128 tokens, which join through three of them from 300 nodes on. The targets:
 all views are equal after each phase but a partition, memory stays within 16 GiB, and ten steady minutes take at most 60 s for 1,000
 members and 180 s for 100 rings. \`--large\` adds 300 rings under a long partition, 1,000 rings and 5,000 members, which takes hours.
+Speed is a [stated limit](../../docs/reference/performance.md#simulator).
 `;
   writeFileSync(new URL('../results/sim.md', import.meta.url), text);
   return phases.filter(({ run, phase }) => !meetsTargets(run, phase)).length;

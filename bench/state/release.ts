@@ -49,7 +49,7 @@ async function ratio(what: string, sides: readonly (() => Promise<number>)[]): P
   return { what: `${what}: rate ÷ 0.1.0's`, unit: '×', value: before / now, atLeast };
 }
 
-/** Maps, sharded maps and locks beside the last release. Each member takes a turn, since a leader's locks are faster. */
+/** Maps, sharded maps and locks beside 0.1.0. Each member takes a turn, since a leader's locks are faster. */
 export async function release(redis: string): Promise<Figure[]> {
   const program = await releasedProgram();
   using ours = await Fleet.start(redis);
@@ -59,12 +59,12 @@ export async function release(redis: string): Promise<Figure[]> {
   for (const [what, request] of Object.entries(ROWS)) {
     const inTurn = (fleet: Fleet) => async (): Promise<number> =>
       (await fleet.ask(request, 0)) + (await fleet.ask(request, 1)) + (await fleet.ask(request, 2));
-    figures.push(await ratio(what, [ours, theirs].map(inTurn)));
+    figures.push({ ...(await ratio(what, [ours, theirs].map(inTurn))), limit: 'writes' });
   }
   return figures;
 }
 
-/** Maps with each database beside the last release, on Node 24. */
+/** Maps with each database beside 0.1.0, on Node 24. */
 export async function releaseWithStores(redis: string): Promise<Figure[]> {
   const folder = mkdtempSync(join(tmpdir(), 'ml-bench-'));
   const node = await nodeBinary(24);

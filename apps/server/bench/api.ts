@@ -11,6 +11,7 @@ import { ringCodec } from '@ml/ring';
 import { InstanceDesc, RingDesc, Tokens } from '@ml/ring/model';
 import { seededRandom } from '@ml/runtime';
 import { type FastifyInstance, fastify } from 'fastify';
+import { type StatedLimit, verdict } from '../../../bench/lib/verdict.ts';
 import { SimCluster, type SimMember } from '../test/support/cluster.ts';
 import { pagesOf } from '../test/support/pages.ts';
 import { type Load, sendLoads } from './load.ts';
@@ -31,6 +32,7 @@ interface Row {
   readonly value: string;
   readonly claim: string;
   readonly holds: boolean;
+  readonly limit?: StatedLimit;
 }
 
 /** A node that observes a ring with 128 tokens an instance, and another one that writes it, in virtual time. */
@@ -148,6 +150,7 @@ async function heartbeats(): Promise<readonly Row[]> {
       value: `${(share * 100).toFixed(1)}%`,
       claim: 'below 2%',
       holds: share < 0.02,
+      limit: 'idle-cost',
     },
   ];
 }
@@ -158,8 +161,8 @@ async function main(): Promise<number> {
     '| figure | measured | claim | |',
     '|---|---|---|---|',
     ...rows.map(
-      ({ what, value, claim, holds }) =>
-        `| ${what} | ${value} | ${claim} | ${holds ? 'holds' : 'MISSED'} |`,
+      ({ what, value, claim, holds, limit }) =>
+        `| ${what} | ${value} | ${claim} | ${verdict(holds, limit)} |`,
     ),
   ].join('\n');
   console.log(table);
