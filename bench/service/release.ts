@@ -14,7 +14,7 @@ const WARM_UP_MS = 3000;
 const LEVEL_SHARE = 0.03;
 const WRITE_RATIO = 1.2;
 
-/** The sides take turns and end together. The cost falls in steps, so alone one of them could stop a step earlier. */
+/** Gives both services the same number of rounds. CPU time per request falls in steps, so separate warm-ups could end on different plateaus. */
 async function warmUp(sides: readonly Service[]): Promise<void> {
   for (const service of sides) {
     await logIn(service, BUSY_USERS);
