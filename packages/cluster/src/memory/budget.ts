@@ -35,8 +35,8 @@ const FULL_AFTER_LOADING = 0.78;
 const FULL_WITH_DATABASE = 0.73;
 /** Caches and counters may fill this share of the sure budget, however large the rest is. */
 const MIN_EVICTABLE_SHARE = 0.05;
-/** The heap is measured from this share of the sure budget on. The first few samples may all be full of garbage. */
-const MEASURED_SHARE = 0.75;
+/** Up to this share of the sure budget, the estimate of the headroom only warms up. */
+const WARM_UP_SHARE = 0.75;
 /** A state within these shares of the heap is never refused for what the rest of the program takes. */
 const SMALL_FOR_WRITES = 0.05;
 const SMALL_FOR_REPLICATION = 0.06;
@@ -183,9 +183,11 @@ export class MemoryBudget {
   #limit(share: number, fullShare: number, growthBytes: number): number {
     const [least, most] = [share * this.#sureBytes, share * this.settings.maxBytes];
     if (this.#headroom === undefined) return most;
-    const { keptBytes } = this;
-    if (keptBytes + growthBytes <= MEASURED_SHARE * this.#sureBytes) return most;
-    const { evictableBytes } = this;
+    const { keptBytes, evictableBytes } = this;
+    if (keptBytes + growthBytes <= WARM_UP_SHARE * this.#sureBytes) {
+      this.#headroom.warmUp(keptBytes + evictableBytes);
+      return most;
+    }
     const roomBytes =
       this.#headroom.upTo(fullShare, keptBytes + evictableBytes) -
       Math.max(evictableBytes, this.#minEvictableBytes);

@@ -23,14 +23,29 @@ export class Headroom {
     this.#afterCollections = new Array(collections).fill(0);
   }
 
+  /**
+   * Samples the heap before the state is large. Otherwise {@link upTo} might see only samples that are full of garbage, because
+   * a large young generation is rarely collected.
+   */
+  warmUp(stateBytes: number): void {
+    if (!this.#isSampleDue(stateBytes)) return;
+    // Whatever was promoted may be the program's. Without this, the estimate would stay at the program's size at its start.
+    this.#restBytes += Math.max(0, this.#heap.used().oldBytes - this.#oldBytes);
+    this.#measure(stateBytes);
+  }
+
   /** What a state that now takes `stateBytes` can grow to before a share of the heap is in use. */
   upTo(share: number, stateBytes: number): number {
     const { limitBytes } = this.#heap;
     const step = SAMPLE_SHARE * limitBytes;
     // Near the limit each call measures, because a refusal may be due to garbage that has been collected since.
     const isNear = stateBytes + this.#restBytes + step > share * limitBytes;
-    if (isNear || Math.abs(stateBytes - this.#stateBytes) > step) this.#measure(stateBytes);
+    if (isNear || this.#isSampleDue(stateBytes)) this.#measure(stateBytes);
     return share * limitBytes - this.#restBytes;
+  }
+
+  #isSampleDue(stateBytes: number): boolean {
+    return Math.abs(stateBytes - this.#stateBytes) > SAMPLE_SHARE * this.#heap.limitBytes;
   }
 
   #measure(stateBytes: number): void {

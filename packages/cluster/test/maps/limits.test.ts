@@ -182,3 +182,29 @@ test('a member with more garbage in its heap holds all that another has accepted
   await expect(world.runtime.settle(fill())).rejects.toThrow(MapLimitError);
   expect(await b.cluster.map('m').size()).toBe(size);
 });
+
+/** A heap of 1 MB that is collected after every 400 items. Each write leaves as much garbage as data. */
+const rarelyCollected = (rest, items) => ({
+  limitBytes: 1_000_000,
+  used: () => {
+    const young = items() % 400;
+    return { oldBytes: rest() + 1000 * (items() - young), youngBytes: 2000 * young };
+  },
+});
+
+test.each([
+  ['keeps its size', 50_000, 670],
+  ['has grown since the first writes', 160_000, 560],
+])(
+  'garbage in the young generation refuses no write of a program that %s',
+  async (_what, later, items) => {
+    let size = 0;
+    const rest = () => (size < 200 ? 50_000 : later);
+    const [a] = await new World().start(['a'], { heap: rarelyCollected(rest, () => size) });
+    const fill = async () => {
+      for (; ; size += 1) await a.cluster.map('m').set(`${1000 + size}`, 'x'.repeat(738));
+    };
+    await expect(fill()).rejects.toThrow(MapLimitError);
+    expect(size).toBe(items);
+  },
+);
