@@ -1,3 +1,4 @@
+import { verdict } from '../lib/verdict.ts';
 import type { ClusterFigures, Load, Pair } from './measure.ts';
 
 /** One line of the table: a figure of both sides, and what is claimed of it. */
@@ -97,8 +98,7 @@ function line(row: Row): string {
   const { what, unit, go, ours } = row;
   const ratio = go.value === 0 ? '' : `${(ours.value / go.value).toFixed(2)}×`;
   const claimed = claim(row);
-  const verdict = holds(row) ? 'holds' : 'MISSED';
-  return `| ${what} | ${unit} | ${cell(go)} | ${cell(ours)} | ${ratio} | ${claimed} | ${claimed && verdict} |`;
+  return `| ${what} | ${unit} | ${cell(go)} | ${cell(ours)} | ${ratio} | ${claimed} | ${claimed && verdict(holds(row))} |`;
 }
 
 function claim({ atMost, atLeast }: Row): string {

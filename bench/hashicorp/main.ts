@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { holds, pooled, type Row, table } from '../cluster/report.ts';
 import { compileWorkers } from '../lib/compile.ts';
+import { verdict } from '../lib/verdict.ts';
 import { type Figures, measure } from './measure.ts';
 import { burstMs, reachPercent, SPREAD } from './spread.ts';
 
@@ -103,7 +104,7 @@ share one process, and push/pulls are off. Each of the ${SPREAD.broadcasts} broa
 
 | figure | ours | claimed | |
 |---|---|---|---|
-${spread.map(([what, figure, claim, isHeld]) => `| ${what} | ${figure} | ${claim} | ${isHeld ? 'holds' : 'MISSED'} |`).join('\n')}
+${spread.map(([what, figure, claim, isHeld]) => `| ${what} | ${figure} | ${claim} | ${verdict(isHeld)} |`).join('\n')}
 `;
 await writeFile(join(import.meta.dirname, '../results/hashicorp.md'), text);
 process.stdout.write(text);

@@ -5,6 +5,7 @@ import { buildGoPeer, startGoPeer } from '../lib/go-peer.ts';
 import { type Claim, spread } from '../lib/pair.ts';
 import { writeReport } from '../lib/report.ts';
 import { readOptions, runClaims, settle } from '../lib/run-claims.ts';
+import { verdict } from '../lib/verdict.ts';
 import type { Turns } from './workers/turns.ts';
 
 const small = { instances: 100, tokens: 128 } as const;
@@ -85,7 +86,7 @@ function measureTurns(): { readonly notes: readonly string[]; readonly missed: n
       if (!held) missed += 1;
       const times = [compiling, median, longest].map((ms) => `${ms.toFixed(1)} ms`).join(' | ');
       notes.push(
-        `| ${what} | ${instances} | ${tokens} | ${times} | ≤ ${maxMs} ms | ${held ? 'held' : 'MISSED'} |`,
+        `| ${what} | ${instances} | ${tokens} | ${times} | ≤ ${maxMs} ms | ${verdict(held)} |`,
       );
     }
   }

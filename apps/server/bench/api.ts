@@ -6,6 +6,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
+import { availableParallelism, cpus } from 'node:os';
 import type { KvClient } from '@ml/kv';
 import { ringCodec } from '@ml/ring';
 import { InstanceDesc, RingDesc, Tokens } from '@ml/ring/model';
@@ -170,7 +171,7 @@ async function main(): Promise<number> {
     const text = [
       '# What the API of ml-server costs',
       '',
-      `- Node ${process.version}`,
+      `- Node ${process.version} on ${availableParallelism()} × ${cpus()[0]?.model.trim()}`,
       '- `pnpm --filter @ml/server bench`',
       '',
       'Counted in CPU time of the serving process, all in one run. Requests come from another process over loopback, in',
