@@ -1,4 +1,4 @@
-import { verdict } from '../lib/verdict.ts';
+import { type StatedLimit, verdict } from '../lib/verdict.ts';
 import type { ClusterFigures, Load, Pair } from './measure.ts';
 
 /** One line of the table: a figure of both sides, and what is claimed of it. */
@@ -11,6 +11,7 @@ export interface Row {
   readonly atMost: number | undefined;
   /** Ours must be this many times Go's at least: the work that the sides are compared by. */
   readonly atLeast?: number;
+  readonly limit?: StatedLimit;
 }
 
 /** The figure of all rounds together, and the smallest and largest of the rounds. */
@@ -98,7 +99,7 @@ function line(row: Row): string {
   const { what, unit, go, ours } = row;
   const ratio = go.value === 0 ? '' : `${(ours.value / go.value).toFixed(2)}×`;
   const claimed = claim(row);
-  return `| ${what} | ${unit} | ${cell(go)} | ${cell(ours)} | ${ratio} | ${claimed} | ${claimed && verdict(holds(row))} |`;
+  return `| ${what} | ${unit} | ${cell(go)} | ${cell(ours)} | ${ratio} | ${claimed} | ${claimed && verdict(holds(row), row.limit)} |`;
 }
 
 function claim({ atMost, atLeast }: Row): string {

@@ -48,7 +48,10 @@ async function rowsOf(members: number): Promise<readonly Row[]> {
   });
   return [
     row('a crash known to all, p50', 'ms', 1.1, (side) => side.detectionMs),
-    row('new metadata known to all, p50', 'ms', 1.1, (side) => side.disseminationMs),
+    {
+      ...row('new metadata known to all, p50', 'ms', 1.1, (side) => side.disseminationMs),
+      limit: 'gossip',
+    },
     row('bytes, idle', 'B/s per member', 1.1, (side) => [side.idle.bytes]),
     row('bytes, with updates', 'B/s per member', 1.1, (side) => [side.busy.bytes]),
     row('CPU time, idle', 'ms/s per member', 1.8, (side) => [side.idle.cpuMs]),
