@@ -12,8 +12,15 @@ import { MachineLock } from './machine-lock.ts';
 import { BUILD_DIR, REPOSITORY_DIR } from './paths.ts';
 import { PNPM, runCommand } from './run-command.ts';
 
-/** The released commits, oldest first. e94de747 is 0.1.0, and 4f25daee is 0.2.0. */
-const ALL_RELEASES = ['00260a4', 'f3c18ef', '5e3f288d', 'e94de747', '4f25daee'] as const;
+/** The released commits, oldest first. e94de747 is 0.1.0, 4f25daee is 0.2.0, and 9067563f is 0.3.0. */
+const ALL_RELEASES = [
+  '00260a4',
+  'f3c18ef',
+  '5e3f288d',
+  'e94de747',
+  '4f25daee',
+  '9067563f',
+] as const;
 
 /** A release and those after it; with ML_ONLY_NEWEST_RELEASE set, only the last of them. */
 export function releasesSince(first: (typeof ALL_RELEASES)[number]): readonly string[] {
