@@ -38,7 +38,8 @@ export type RingMode = 'member' | 'observer';
 
 /**
  * Which lifecycler keeps an instance in its ring. `basic`: it is ACTIVE and ready at once, and forgets others that are
- * silent for 10 heartbeat timeouts. `classic`: it goes through PENDING and perhaps JOINING before it is ACTIVE, is ready
+ * silent for 10 heartbeat timeouts, or for 20 if so many are silent that a partition is likely.
+ * `classic`: it goes through PENDING and perhaps JOINING before it is ACTIVE, is ready
  * when the whole ring is healthy, and forgets nobody: after a crash no other process gets ready until the instance is
  * back or somebody forgets it. S-32
  */

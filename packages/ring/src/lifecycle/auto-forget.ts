@@ -2,6 +2,7 @@ import { type Logger, type Runtime, warnUnknownOptions } from '@ml/runtime';
 import { RingOptionsError } from '../lookup/errors.ts';
 import type { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
+import { SeenHeartbeats } from './seen-heartbeats.ts';
 
 /** How many decisions are kept. */
 const MAX_EVENTS = 100;
@@ -15,13 +16,15 @@ export interface AutoForgetOptions {
   readonly heartbeatTimeoutMs: number;
   /** An instance is forgotten after this many timeouts without a heartbeat; at least 1. Default 10. */
   readonly timeouts?: number;
-  /** No instance is forgotten while fewer than this many are healthy and ACTIVE. */
+  /** Forgetting is held back while fewer than this many instances are healthy and ACTIVE. */
   readonly replicationFactor: number;
   /**
-   * No instance is forgotten while more than this fraction of the ring would be removed together, since a local network
+   * Forgetting is held back while more than this fraction of the ring would be removed together, since a local network
    * fault is then the likelier cause. One instance may always be removed. 1: no limit. Default 1/3.
    */
   readonly maxShare?: number;
+  /** Forgetting is held back for at most this many timeouts; `Infinity`: without limit. Default 10. */
+  readonly holdTimeouts?: number;
   /** Only record which instances would be forgotten. Default false. */
   readonly dryRun?: boolean;
   readonly runtime: Pick<Runtime, 'clock' | 'log'>;
@@ -60,8 +63,8 @@ export interface RecordedAutoForget extends AutoForget {
 
 /**
  * Forgets instances whose heartbeat has not changed for many heartbeat timeouts. It counts from when it saw the last
- * heartbeat, so clock skew cannot make a live instance look dead. Unlike dskit's auto-forget it also holds back when too
- * few healthy instances would be left. Every member of a ring may run it. R-77
+ * heartbeat, so clock skew cannot make a live instance look dead. Unlike dskit's auto-forget it holds back for a while
+ * when so many are silent that a partition is the likelier cause. Every member of a ring may run it. R-77
  * @throws {RingOptionsError} when the options are invalid
  */
 export function createAutoForget(options: AutoForgetOptions): RecordedAutoForget {
@@ -74,6 +77,7 @@ export function createAutoForget(options: AutoForgetOptions): RecordedAutoForget
       timeouts: true,
       replicationFactor: true,
       maxShare: true,
+      holdTimeouts: true,
       dryRun: true,
       runtime: true,
     },
@@ -81,7 +85,11 @@ export function createAutoForget(options: AutoForgetOptions): RecordedAutoForget
   );
   checkOptions(options);
   const events: AutoForgetEvent[] = [];
-  const heartbeats = new SeenHeartbeats(options.heartbeatTimeoutMs);
+  const heartbeats = new SeenHeartbeats({
+    instanceId: options.instanceId,
+    heartbeatTimeoutMs: options.heartbeatTimeoutMs,
+    overdueAfterMs: (options.timeouts ?? DEFAULT_TIMEOUTS) * options.heartbeatTimeoutMs,
+  });
   const record = (event: AutoForgetEvent): void => {
     if (events.some((known) => isRepeated(known, event))) return;
     events.push(event);
@@ -116,7 +124,7 @@ function logEvent(log: Logger, event: AutoForgetEvent): void {
 
 function checkOptions(options: AutoForgetOptions): void {
   const { heartbeatTimeoutMs, timeouts = DEFAULT_TIMEOUTS, replicationFactor } = options;
-  const { maxShare = DEFAULT_MAX_SHARE } = options;
+  const { maxShare = DEFAULT_MAX_SHARE, holdTimeouts = DEFAULT_TIMEOUTS } = options;
   if (!(heartbeatTimeoutMs > 0)) {
     throw new RingOptionsError(
       `auto-forget with a heartbeat timeout of ${heartbeatTimeoutMs} ms; it must be above 0`,
@@ -124,6 +132,11 @@ function checkOptions(options: AutoForgetOptions): void {
   }
   if (!(timeouts >= 1)) {
     throw new RingOptionsError(`auto-forget after ${timeouts} timeouts; it must be 1 or more`);
+  }
+  if (!(holdTimeouts >= 0)) {
+    throw new RingOptionsError(
+      `auto-forget with holdTimeouts ${holdTimeouts}; it must be 0 or more`,
+    );
   }
   if (!(Number.isInteger(replicationFactor) && replicationFactor > 0)) {
     throw new RingOptionsError(
@@ -137,51 +150,6 @@ function checkOptions(options: AutoForgetOptions): void {
   }
 }
 
-/** The latest heartbeat of an instance. */
-interface SeenHeartbeat {
-  readonly heartbeatUnixS: number;
-  /** When it was first seen, on the monotonic clock. */
-  readonly atMs: number;
-  /** How old it was then, if it is the first one that we saw of the instance. */
-  readonly ageMs: number;
-}
-
-/**
- * How long each instance has been silent. This counts from when we first saw its latest heartbeat, on the
- * monotonic clock, so wrong clocks do not matter.
- *
- * If we have seen only one heartbeat of an instance, and no other for a whole timeout, the age of that heartbeat by its
- * timestamp is added. Otherwise processes that run only for a short time would never forget an instance.
- */
-class SeenHeartbeats {
-  readonly #heartbeatTimeoutMs: number;
-  #seen: ReadonlyMap<string, SeenHeartbeat> = new Map();
-  #nowMs = 0;
-
-  constructor(heartbeatTimeoutMs: number) {
-    this.#heartbeatTimeoutMs = heartbeatTimeoutMs;
-  }
-
-  see(ring: RingDesc, { nowMs, nowUnixMs }: { nowMs: number; nowUnixMs: number }): void {
-    this.#nowMs = nowMs;
-    this.#seen = new Map(
-      ring.instances.map(({ id, heartbeatUnixS }) => {
-        const known = this.#seen.get(id);
-        if (known?.heartbeatUnixS === heartbeatUnixS) return [id, known];
-        const ageMs = known === undefined ? Math.max(0, nowUnixMs - heartbeatUnixS * 1000) : 0;
-        return [id, { heartbeatUnixS, atMs: nowMs, ageMs }];
-      }),
-    );
-  }
-
-  /** How long an instance had been silent at the last look, in milliseconds. */
-  silenceMs({ id }: InstanceDesc): number {
-    const { atMs = this.#nowMs, ageMs = 0 } = this.#seen.get(id) ?? {};
-    const seenMs = this.#nowMs - atMs;
-    return seenMs > this.#heartbeatTimeoutMs ? seenMs + ageMs : seenMs;
-  }
-}
-
 /** What to do with the silent instances of a ring; `undefined` when there are none. */
 function decide(
   seen: {
@@ -192,25 +160,27 @@ function decide(
   options: AutoForgetOptions,
 ): AutoForgetEvent | undefined {
   const { ring, heartbeats, nowUnixMs } = seen;
-  const { heartbeatTimeoutMs, timeouts = DEFAULT_TIMEOUTS, dryRun = false } = options;
-  const instances = ring.instances.filter(
-    (instance) =>
-      instance.id !== options.instanceId &&
-      heartbeats.silenceMs(instance) > timeouts * heartbeatTimeoutMs,
-  );
+  const { heartbeatTimeoutMs, holdTimeouts = DEFAULT_TIMEOUTS, dryRun = false } = options;
+  const instances = ring.instances.filter((one) => heartbeats.overdueMs(one) !== undefined);
   if (instances.length === 0) return undefined;
   const healthy = ring.instances.filter(
     (instance) =>
       instance.state === 'ACTIVE' && heartbeats.silenceMs(instance) <= heartbeatTimeoutMs,
   ).length;
   const most = Math.max(1, Math.floor(ring.size * (options.maxShare ?? DEFAULT_MAX_SHARE)));
-  if (healthy < options.replicationFactor) {
-    return { type: 'held-back', unixMs: nowUnixMs, reason: 'too-few-healthy', instances };
+  const areTooFew = healthy < options.replicationFactor;
+  if (!areTooFew && instances.length <= most) {
+    return { type: 'forgotten', unixMs: nowUnixMs, dryRun, instances };
   }
-  if (instances.length > most) {
-    return { type: 'held-back', unixMs: nowUnixMs, reason: 'too-many', instances };
+  const expired = instances.filter(
+    (one) => (heartbeats.overdueMs(one) ?? 0) >= holdTimeouts * heartbeatTimeoutMs,
+  );
+  // Tombstones from a clock that is ahead would beat the heartbeats of live instances when a partition heals.
+  if (expired.length > 0 && !heartbeats.isOwnClockAhead) {
+    return { type: 'forgotten', unixMs: nowUnixMs, dryRun, instances: expired };
   }
-  return { type: 'forgotten', unixMs: nowUnixMs, dryRun, instances };
+  const reason = areTooFew ? 'too-few-healthy' : 'too-many';
+  return { type: 'held-back', unixMs: nowUnixMs, reason, instances };
 }
 
 /** Whether both are the same decision about the same instances with the same last heartbeats. */

@@ -1,4 +1,5 @@
 import { recordingLogger } from '@ml/runtime';
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type AutoForgetOptions, createAutoForget } from '../../src/lifecycle/auto-forget.ts';
 import { InstanceDesc, RingDesc } from '../../src/model/index.ts';
@@ -108,6 +109,45 @@ describe('nothing is forgotten', () => {
   });
 });
 
+describe('holding back', () => {
+  const named = (prefix: string, count: number, unixS: number) =>
+    Object.fromEntries(Array.from({ length: count }, (_, i) => [`${prefix}${i}`, unixS]));
+
+  test('ends after ten more timeouts, however many crashed and however few are left', () => {
+    const counts = [fc.integer({ min: 1, max: 30 }), fc.nat(6)] as const;
+    const forgetsTheDead = (dead: number, alive: number) => {
+      const { look } = forget({ replicationFactor: 3 });
+      for (let s = 0; s <= 1320; s += 30) {
+        const now = startUnixS + s;
+        const crashed = named('dead', dead, startUnixS + Math.min(s, 60));
+        const left = look(s, { me: now, ...named('alive', alive, now), ...crashed });
+        if (s <= 660) expect(left).toHaveLength(1 + alive + dead);
+        if (s === 1320) expect(left).toEqual([...Object.keys(named('alive', alive, 0)), 'me']);
+      }
+    };
+    fc.assert(fc.property(...counts, forgetsTheDead), { seed: 1, numRuns: 30 });
+  });
+
+  test('lasts its whole time for a newcomer to which the heartbeats look old', () => {
+    const { look } = forget();
+    for (const s of [0, 61, 660]) expect(look(s, { me: s, b: 0, c: 0 })).toHaveLength(3);
+    expect(look(661, { me: 661, b: 0, c: 0 })).toEqual(['me']);
+  });
+
+  test('goes on while our clock is ahead of all others, until another instance confirms it', () => {
+    const { look } = forget();
+    look(0, { me: 0, b: 0, c: 0 });
+    for (const s of [1, 700, 9000]) expect(look(s, { me: s, b: 1, c: 1 })).toHaveLength(3);
+    look(9001, { me: 9001, b: 1, c: 1, d: startUnixS + 9001 });
+    expect(look(9002, { me: 9002, b: 1, c: 1, d: startUnixS + 9002 })).toEqual(['d', 'me']);
+  });
+
+  test('can be without limit', () => {
+    const { look } = forget({ holdTimeouts: Number.POSITIVE_INFINITY });
+    for (const s of [0, 700, 1e6]) expect(look(s, { me: s, b: 0, c: 0 })).toHaveLength(3);
+  });
+});
+
 test('a larger share goes at once when told so', () => {
   const { look } = forget({ maxShare: 1 });
   look(0, { me: 0, b: 0, c: 0, d: 0 });
@@ -136,6 +176,7 @@ test.each([
   [{ heartbeatTimeoutMs: 0 }, /timeout of 0 ms/],
   [{ timeouts: 0.5 }, /after 0.5 timeouts/],
   [{ replicationFactor: 0 }, /replication factor 0/],
+  [{ holdTimeouts: -1 }, /holdTimeouts -1/],
   [{ maxShare: 1.5 }, /fraction of 1.5/],
 ])('options %j are refused', (options, message) => {
   expect(() => forget(options)).toThrow(message);
