@@ -10,6 +10,7 @@ export {
 } from './abort.ts';
 export { Backoff, type BackoffOptions } from './backoff.ts';
 export { BoundedMap } from './bounded-map.ts';
+export { callHandler } from './call-handler.ts';
 export { CloseError, Closer } from './closer.ts';
 export { Deferred } from './deferred.ts';
 export {
@@ -23,6 +24,7 @@ export {
   TimeoutError,
 } from './errors.ts';
 export { EventReaders } from './event-readers.ts';
+export { withGraceTurns } from './grace-turns.ts';
 export { Latest } from './latest.ts';
 export * from './legacy/index.ts';
 export { LimitedLog } from './limited-log.ts';
