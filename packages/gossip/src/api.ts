@@ -103,6 +103,11 @@ export interface Memberlist extends AsyncDisposable {
    * Ends when the memberlist is closed.
    */
   events(options?: { readonly signal?: AbortSignal }): AsyncIterableIterator<MemberEvent>;
+  /**
+   * Fetches a member's full state with a push/pull that pushes nothing, and merges it. Resolves to the application's part.
+   * @throws {DialError | TimeoutError | ExchangeError | RemoteRefusalError | MergeRefusedError}
+   */
+  pullState(from: Member): Promise<Uint8Array>;
   /** Call it when the delegate has new messages to gossip. Allowed at any time, also during a call of a delegate. */
   wakeGossip(): void;
   /**

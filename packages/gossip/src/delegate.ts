@@ -32,6 +32,11 @@ export interface Delegate {
   longBroadcasts?(packetBytes: number): readonly Uint8Array[];
   /** The full state of the application, for a push/pull. Empty: none. */
   localState(isJoin: boolean): Uint8Array;
+  /**
+   * Bytes to append to {@link localState} in the answer to a push/pull, which waits for them. Not called for
+   * `Memberlist.pullState`, so it may use that. Default, or `undefined`: none.
+   */
+  proxiedState?(isJoin: boolean): Promise<Uint8Array> | undefined;
   /** The full state of the application on another member. Not called if it is empty. */
   mergeRemoteState(bytes: Uint8Array, isJoin: boolean, from: Address): void;
 }

@@ -17,6 +17,7 @@ import { type GossipConfig, wireLimitsOf } from './config.ts';
 import type { Effect } from './core/context.ts';
 import type { GossipCore } from './core/core.ts';
 import { CPU_LIMIT_TEXT, CpuBudget } from './cpu-budget.ts';
+import type { Delegate } from './delegate.ts';
 import { MemberlistClosedError } from './errors.ts';
 import { recordEvent } from './event-record.ts';
 import type { MemberEvent } from './events.ts';
@@ -41,6 +42,7 @@ export interface DriverOptions {
   readonly runtime: Runtime;
   readonly transport: Transport;
   readonly keyring?: Keyring | undefined;
+  readonly delegate?: Delegate | undefined;
   readonly metrics: GossipMetrics;
   /** For lines that other members can provoke. */
   readonly limitedLog: LimitedLog;

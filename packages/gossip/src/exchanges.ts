@@ -10,6 +10,7 @@ import {
 import { type GossipConfig, wireLimitsOf } from './config.ts';
 import type { GossipCore } from './core/core.ts';
 import type { CpuBudget } from './cpu-budget.ts';
+import type { Delegate } from './delegate.ts';
 import { ExchangeError, MergeRefusedError, RemoteRefusalError } from './errors.ts';
 import type { GossipMetrics } from './metrics.ts';
 import { cutOnAbort, readMessage } from './stream-io.ts';
@@ -33,6 +34,14 @@ const SILENT_PEER_HINTS = {
 /** First byte of `HTTP/1.1 400 Bad Request`. No message of memberlist has this type. */
 const HTTP_BYTE = 0x48;
 
+/** A push/pull that pushes nothing. Any other has at least the record of its sender. */
+const PULL: StreamMessage = {
+  type: 'pushPull',
+  join: false,
+  records: [],
+  userState: new Uint8Array(0),
+};
+
 /** What exchanges over streams need. */
 export interface ExchangeContext {
   readonly core: GossipCore;
@@ -40,6 +49,7 @@ export interface ExchangeContext {
   readonly runtime: Runtime;
   readonly transport: Transport;
   readonly keyring?: Keyring | undefined;
+  readonly delegate?: Delegate | undefined;
   readonly metrics: GossipMetrics;
   readonly cpu: CpuBudget;
   readonly limitedLog: LimitedLog;
@@ -58,20 +68,28 @@ export class Exchanges {
   }
 
   /**
-   * Exchanges full states with another member. When it rejects, nothing was merged here.
+   * Exchanges full states with another member, and returns its application state. When it rejects, nothing was merged here.
    * @throws {DialError | TimeoutError | ExchangeError | RemoteRefusalError | MergeRefusedError}
    */
   async pushPull(
     to: Address,
-    { join, signal }: { readonly join: boolean; readonly signal?: AbortSignal | undefined },
-  ): Promise<void> {
+    {
+      join,
+      signal,
+      isPullOnly,
+    }: {
+      readonly join: boolean;
+      readonly signal?: AbortSignal | undefined;
+      readonly isPullOnly?: boolean;
+    },
+  ): Promise<Uint8Array> {
     const { core, metrics, runtime, turn } = this.#context;
     const startedAt = runtime.clock.now();
     const peer = formatAddress(to);
     metrics.pushPullsDialled.inc();
     const what = `a push/pull with ${peer}`;
     const answer = await this.#withStream({ to, what, signal }, (stream) => {
-      const state = turn((now) => core.localState(now, join));
+      const state = isPullOnly ? PULL : turn((now) => core.localState(now, join));
       return this.#ask(stream, state, peer);
     });
     metrics.pushPullSeconds.observe((runtime.clock.now() - startedAt) / 1000);
@@ -85,6 +103,7 @@ export class Exchanges {
     if (refusal !== undefined) {
       throw new MergeRefusedError(`the state of ${peer} was not merged: ${refusal.text}`);
     }
+    return answer.userState;
   }
 
   /** Sends an application message. Resolves when it is sent; the other member does not confirm it. */

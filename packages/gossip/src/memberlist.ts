@@ -127,7 +127,7 @@ export async function createMemberlist(options: MemberlistOptions): Promise<Memb
   });
   gauges = core;
   const parts = { name, core, config, runtime, transport, metrics, limitedLog, onEvent, closer };
-  const driver = new Driver({ keyring, ...parts });
+  const driver = new Driver({ keyring, delegate: options.delegate, ...parts });
   try {
     await driver.start();
   } catch (error) {
@@ -242,6 +242,12 @@ class OpenMemberlist implements Memberlist {
       (now, done) => this.#core.leave(now, done),
       waitOf(options),
     );
+  }
+
+  async pullState(from: Member): Promise<Uint8Array> {
+    checkRecipient('pullState', from);
+    this.#assertOpen('a pull');
+    return await this.#driver.exchanges.pushPull(from.address, { join: false, isPullOnly: true });
   }
 
   hasten(): void {

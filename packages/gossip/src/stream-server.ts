@@ -104,7 +104,7 @@ export class StreamServer {
 
   /** Sends the state of this member first. If that fails, the state of the other one is not merged. G-8 */
   async #pushPull(stream: Stream, request: PushPull): Promise<void> {
-    const { core, config } = this.#context;
+    const { core, config, delegate } = this.#context;
     const { join, records, userState } = request;
     if (this.#pushPulls >= config.limits.maxPushPulls) {
       throw new StreamRefusal('push_pull_limit', 'too many push/pulls at the same time');
@@ -113,8 +113,11 @@ export class StreamServer {
     try {
       // The request stays in memory until the other member has read our state.
       stream.hold?.(records.length * RECORD_BYTES + userState.length);
+      // Two proxies that proxied each other's pulls would never stop.
+      const proxying = records.length > 0 ? delegate?.proxiedState?.(join) : undefined;
+      const proxied = proxying && (await proxying);
       const state = this.#work(stream, (now) => core.localState(now, join));
-      await this.#write(stream, state);
+      await this.#write(stream, proxied ? withAppended(state, proxied) : state);
     } finally {
       this.#pushPulls -= 1;
     }
@@ -182,6 +185,13 @@ export class StreamServer {
   #warn(stream: Stream, err: unknown, message: string): void {
     this.#context.limitedLog.warn({ from: formatAddress(stream.remote), err }, message);
   }
+}
+
+function withAppended(state: PushPull, more: Uint8Array): PushPull {
+  const userState = new Uint8Array(state.userState.length + more.length);
+  userState.set(state.userState);
+  userState.set(more, state.userState.length);
+  return { ...state, userState };
 }
 
 function reasonOf(error: unknown): RejectReason {

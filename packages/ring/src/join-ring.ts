@@ -58,6 +58,8 @@ export interface RingStore {
   readonly memberlist?: Pick<Memberlist, 'self' | 'members'> | undefined;
   /** A client of the store, whose codecs must include {@link ringCodec}. */
   client(codec: Codec<RingDesc>): KvClient<RingDesc>;
+  /** Called in mode `observer`, see `MemberlistKv.observe`. */
+  observe?(codec: Codec<RingDesc>): void;
 }
 
 /** Options of {@link joinRing}. */
@@ -68,7 +70,7 @@ export interface JoinRingOptions {
   readonly name: string;
   /** The full key of the ring in the store, the same for all its members. Default: `collectors/<name>-ring`. */
   readonly key?: string | undefined;
-  /** Default: `member`. */
+  /** Default: `member`. A process with an `observer` keeps only those rings alive that it writes to. K-65 */
   readonly mode?: RingMode | undefined;
   /**
    * The instance to register. Default: the name of the cluster member, the address that other members dial, and no zone.
@@ -178,6 +180,7 @@ export async function joinRing(options: JoinRingOptions): Promise<JoinedRing> {
     metrics,
     ...(signal && { signal }),
   });
+  if (options.mode === 'observer') kv.observe?.(ringCodec);
   const ring = await createRing({ ...partOf('ring'), config, strategy, journal: kv.journal });
   if (options.mode === 'observer') return new FollowedRing(ring, undefined, { runtime, strategy });
   try {

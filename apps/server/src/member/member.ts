@@ -178,6 +178,7 @@ export class ClusterMember implements AsyncDisposable {
   async start({ address, tokensStore, signal }: MemberStart): Promise<void> {
     const { hostname } = this.#options;
     const waiting = signal && { signal };
+    if (this.ringFlags.mode === 'observer') this.cluster.kv.observe();
     await this.cluster.start(waiting);
     for (const observer of this.#observers) observer.start();
     const common = { kv: this.cluster.kv, ...waiting };

@@ -9,6 +9,7 @@ import { MAX_KEY_BYTES } from '../store/key.ts';
 import { OpaquePairs } from '../store/opaque-pairs.ts';
 import type { KvStore, ReceivedPair } from '../store/store.ts';
 import { MergeQueue, type MergeQueueOptions } from './merge-queue.ts';
+import type { Observer } from './observer.ts';
 import { RecentMessages } from './recent-messages.ts';
 
 const MINUTE_MS = 60_000;
@@ -25,6 +26,7 @@ export interface KvDelegateOptions extends MergeQueueOptions {
   readonly handOverUnknownCodecs: boolean;
   readonly tombstoneTimeoutMs: number;
   readonly isStarting: () => boolean;
+  readonly observer: () => Observer | undefined;
 }
 
 /** What a pair came in: a gossip message, a scheduled push/pull, or the push/pull of a join. */
@@ -82,10 +84,12 @@ export class KvDelegate implements Delegate, Disposable {
 
   broadcasts(overheadBytes: number, maxBytes: number): readonly Uint8Array[] {
     if (this.#closed) return [];
+    this.#options.observer()?.checkForPause();
     return this.#options.store.broadcasts.take(overheadBytes, maxBytes);
   }
 
   get broadcastQueues(): readonly BroadcastQueue[] {
+    this.#options.observer()?.checkForPause();
     return this.#closed ? [] : this.#options.store.broadcasts.queues;
   }
 
@@ -93,7 +97,13 @@ export class KvDelegate implements Delegate, Disposable {
   localState(isJoin: boolean): Uint8Array {
     if (this.#closed) return new Uint8Array(0);
     this.#queue.mergeNow();
-    return this.#options.store.fullState(isJoin ? this.#opaque?.pairs() : []);
+    const handsOver = isJoin && this.#options.observer() === undefined;
+    return this.#options.store.fullState(handsOver ? this.#opaque?.pairs() : []);
+  }
+
+  /** What an observer leaves out of {@link localState}, as other members have it now. K-65 */
+  proxiedState(isJoin: boolean): Promise<Uint8Array> | undefined {
+    return this.#options.observer()?.proxiedState(isJoin, (isJoin && this.#opaque?.keys()) || []);
   }
 
   /** Merges a peer's full state. Of a malformed one, the pairs before the damage are merged. K-10 */

@@ -26,6 +26,7 @@ import { startHousekeeping } from './housekeeping.ts';
 import { deletionEntry, entryOf, Journal } from './journal.ts';
 import { announceLeave, flushChanges } from './leaving.ts';
 import { type KvState, Lifecycle } from './lifecycle.ts';
+import { Observer } from './observer.ts';
 import {
   type AllKvOptions,
   type KvEvent,
@@ -93,6 +94,7 @@ export class MemberlistKv implements AsyncDisposable {
   readonly #stopping = new AbortController();
   readonly #timers: Disposable[] = [];
   #memberlist: Memberlist | undefined;
+  #observer: Observer | undefined;
   #starting: Promise<void> | undefined;
   #leaving: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
@@ -128,8 +130,10 @@ export class MemberlistKv implements AsyncDisposable {
       retransmitFactor,
       maxMessageBytes: maxMessageBytes(options.transport, label),
       members: () => this.#memberlist?.memberCount ?? 1,
-      isWithheld: (value) =>
-        options.propagationTracker === false && areAbandoned(value, runtime.clock.unixMs()),
+      isWithheld: (key, { value, codecId }) =>
+        this.#observer?.observes(key, codecId) === true ||
+        (options.propagationTracker === false && areAbandoned(value, runtime.clock.unixMs())),
+      mayRelay: (key, codecId) => this.#observer?.mayRelay(key, codecId) ?? true,
       onDeleted: (key, isOwn) => {
         const by = isOwn ? this.name : undefined;
         this.journal.add(deletionEntry(key, by, runtime.clock.unixMs()));
@@ -141,6 +145,7 @@ export class MemberlistKv implements AsyncDisposable {
       store: this.#store,
       metrics: this.#metrics,
       isStarting: () => this.#lifecycle.state.type === 'starting',
+      observer: () => this.#observer,
       onWork: (ip, ms) => this.#memberlist?.countWork(ip, ms),
     });
     this.seeds = new Seeds({ ...options, entries: options.join, defaultPort });
@@ -214,6 +219,17 @@ export class MemberlistKv implements AsyncDisposable {
    */
   counter(key: string): SharedCounter {
     return new SharedCounter(this.client(counterCodec), key, this.#share);
+  }
+
+  /**
+   * Makes this member an observer of a codec's keys, except those that it writes; without a codec, of all keys. It reads
+   * and relays their values, but is no replica: they end with the last other member that holds them. K-65
+   */
+  observe(codec?: Pick<Codec<AnyMergeable>, 'id'>): void {
+    if (this.#lifecycle.closed.aborted) return;
+    const memberlist = (): Memberlist | undefined => this.#memberlist;
+    this.#observer ??= new Observer({ ...this.#options, store: this.#store, memberlist });
+    this.#observer.add(codec?.id);
   }
 
   /** Replaces the encryption keys, as {@link Memberlist.setKeys}. */
@@ -365,6 +381,7 @@ export class MemberlistKv implements AsyncDisposable {
 
   #onEvent(event: KvEvent): void {
     this.journal.add(entryOf(event, this.runtime.clock.unixMs()));
+    this.#observer?.onEvent(event);
     this.#options.onEvent?.(event);
   }
 
@@ -408,6 +425,7 @@ export class MemberlistKv implements AsyncDisposable {
   async #release(last: KvState): Promise<void> {
     if (this.#lifecycle.closed.aborted) return;
     for (const timer of this.#timers) timer[Symbol.dispose]();
+    this.#observer?.[Symbol.dispose]();
     this.#delegate[Symbol.dispose]();
     this.#lifecycle.end(last);
     this.#stopping.abort();

@@ -66,6 +66,10 @@ export class Broadcasts {
     return { type: 'full', dropped };
   }
 
+  clear(name: QueueName): void {
+    this.#queues[name].prune(0);
+  }
+
   /** Messages for one packet: each costs its length and `overheadBytes`, all together at most `maxBytes`. */
   take(overheadBytes: number, maxBytes: number): readonly Uint8Array[] {
     const { local, gossip } = this.#queues;

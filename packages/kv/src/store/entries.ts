@@ -183,6 +183,14 @@ export class Entries {
     return purged;
   }
 
+  /** Sets the value of a stored key without a merge. */
+  replace(key: string, value: AnyMergeable): void {
+    const row = this.#rows.get(key);
+    if (row === undefined) return;
+    row.entry = { ...row.entry, value, version: row.entry.version + 1 };
+    row.visible = undefined;
+  }
+
   /** Forgets a key at once, without telling anybody. */
   remove(key: string): void {
     this.#rows.delete(key);

@@ -53,12 +53,21 @@ export class OpaquePairs {
     return this.#whole.byId.has(key);
   }
 
+  /** The keys that have a recent copy. */
+  keys(): readonly string[] {
+    return [...new Set(this.#copies().map(({ key }) => key))];
+  }
+
   /** The encoded pairs for a joining member. */
   pairs(): readonly Uint8Array[] {
+    return this.#copies().map(({ bytes }) => bytes);
+  }
+
+  #copies(): readonly Copy[] {
     this.#expire();
-    return [...this.#whole.byId.values(), ...this.#changes.byId.values()]
-      .filter(({ key }) => !this.#isDeleted(key))
-      .map(({ bytes }) => bytes);
+    return [...this.#whole.byId.values(), ...this.#changes.byId.values()].filter(
+      ({ key }) => !this.#isDeleted(key),
+    );
   }
 
   #isDeleted(key: string): boolean {

@@ -54,7 +54,9 @@ export interface KvStoreOptions extends BudgetLimits {
   /** Members that are alive or suspect, this one included. */
   readonly members: () => number;
   /** Whether a value is left out of full states. Default: none is. */
-  readonly isWithheld?: (value: AnyMergeable) => boolean;
+  readonly isWithheld?: (key: string, entry: Entry) => boolean;
+  /** Whether a peer's change is gossiped on. Default: each is. */
+  readonly mayRelay?: (key: string, codecId: string) => boolean;
   /** Called when a key was deleted: by a program on this member, or by another member. */
   readonly onDeleted: (key: string, isOwn: boolean) => void;
   /** Called when there is a new message to gossip. */
@@ -78,6 +80,7 @@ export class KvStore {
   readonly #budgets: Budgets;
   /** Keys with a series of their own in the counter of removed tombstones. */
   readonly #countedKeys = new Set<string>();
+  readonly #written = new Set<string>();
   #leaving = false;
 
   constructor(options: KvStoreOptions) {
@@ -118,6 +121,11 @@ export class KvStore {
   /** When a key last changed, by the clock of this member. */
   changedUnixMs(key: string): number | undefined {
     return this.#entries.changedUnixMs(key);
+  }
+
+  /** Whether a program on this member has added or changed an item of the key. Removing one does not count. */
+  isWrittenHere(key: string): boolean {
+    return this.#written.has(key);
   }
 
   entries(): Iterable<readonly [key: string, entry: Entry]> {
@@ -174,6 +182,7 @@ export class KvStore {
     switch (result.type) {
       case 'changed':
         this.#budgets.keep(key);
+        if (!this.#written.has(key) && hasLiveItems(result.change.value)) this.#written.add(key);
         this.#publish('local', result.change, encoded);
         return 'stored';
       case 'codecMismatch':
@@ -239,7 +248,8 @@ export class KvStore {
       if (change.entry.deleted && stored?.deleted === false) {
         this.#options.onDeleted(pair.key, false);
       }
-      this.#publish('gossip', change, encoded ?? encode(change));
+      if (this.#options.mayRelay?.(pair.key, pair.codec) === false) this.watchers.changed(pair.key);
+      else this.#publish('gossip', change, encoded ?? encode(change));
     }
     return result;
   }
@@ -248,14 +258,23 @@ export class KvStore {
   purge(): void {
     const { runtime, metrics } = this.#options;
     for (const key of this.#entries.purge()) {
+      this.#written.delete(key);
       this.#budgets.remove(key);
       metrics.tombstones.remove({ key });
       runtime.log.debug({ key }, 'deleted key purged');
     }
   }
 
+  /** Sets or removes a stored value on this member only, without a merge, and tells the watchers. */
+  replace(key: string, value: AnyMergeable | undefined): void {
+    if (value === undefined) this.forget(key);
+    else this.#entries.replace(key, value);
+    this.watchers.changed(key);
+  }
+
   /** Removes a key here, without telling watchers or other members. */
   forget(key: string): void {
+    this.#written.delete(key);
     this.#entries.remove(key);
     this.#budgets.remove(key);
     this.#options.metrics.tombstones.remove({ key });
@@ -271,7 +290,7 @@ export class KvStore {
     const { metrics, isWithheld } = this.#options;
     const pairs: Uint8Array[] = [];
     for (const [key, entry] of this.#entries) {
-      if (isWithheld?.(entry.value) === true) continue;
+      if (isWithheld?.(key, entry) === true) continue;
       const bytes = this.encode(key, entry);
       if (bytes === undefined) continue;
       pairs.push(bytes);
@@ -402,6 +421,10 @@ function writeOf(
   value: AnyMergeable,
 ): Write {
   return { key, value, codecId: codec, deleted, updateUnixMs: updateTimeMillis };
+}
+
+function hasLiveItems(value: AnyMergeable): boolean {
+  return value.removeTombstones(undefined).value.mergeContent().length > 0;
 }
 
 function hasSameMark(entry: Entry, pair: KeyValuePair): boolean {

@@ -1,0 +1,185 @@
+import type { Memberlist } from '@ml/gossip';
+import type { Runtime } from '@ml/runtime';
+import { joinPairs } from '../codecs/full-state.ts';
+import type { KvStore } from '../store/store.ts';
+import type { KvEvent } from './options.ts';
+import { type LiveItems, liveItems, ReplicaAudit } from './replica-audit.ts';
+import { type Pulled, StatePuller } from './state-puller.ts';
+
+const TICK_MS = 1000;
+/** A longer gap between two ticks means that this process was paused. */
+const PAUSE_MS = 2500;
+/** Time to drain what sockets have buffered during a pause or a partition. */
+const MUTE_MS = 5000;
+/** Half of dskit's default stream timeout, within which the asking member needs the answer. */
+const PROXY_LIMIT_MS = 1000;
+const AUDIT_INTERVAL_MS = 60_000;
+/** A new member may belong to a new installation, and a suspect to the old one. */
+const AUDIT_SOON_MS = 5000;
+const AUDIT_LIMIT_MS = 10_000;
+/** Time for an item that this member got first to reach the others. */
+const SPREAD_MS = 3000;
+
+export interface ObserverOptions {
+  readonly runtime: Runtime;
+  readonly store: KvStore;
+  readonly memberlist: () => Memberlist | undefined;
+  readonly handOverUnknownCodecs: boolean;
+}
+
+/**
+ * The observer rule (K-65): a member sends an observed value only as it receives it, never from memory. Its replica can
+ * outlive the cluster or miss a tombstone, and a ring entry from it would then stay in the cluster for good.
+ *
+ * - Full states leave observed keys out. A member that asks for one gets a third member's, pulled for that request.
+ * - Changes are relayed, except around a pause or isolation, when queues and sockets hold old ones.
+ * - A periodic audit drops from the replica what the cluster no longer has.
+ */
+export class Observer implements Disposable {
+  readonly #options: ObserverOptions;
+  readonly #puller: StatePuller;
+  readonly #timer: Disposable;
+  readonly #codecIds = new Set<string>();
+  #observesAll: boolean = false;
+  #isIsolated: boolean = false;
+  #tickedAt: number;
+  #tickedUnixMs: number;
+  #mutedUntil = Number.NEGATIVE_INFINITY;
+  #auditAt: number;
+  /** The items that the next audit checks, and when it may start. */
+  #pending: { readonly items: LiveItems; readonly at: number } | undefined;
+  #isAuditing: boolean = false;
+  #proxying: Promise<Pulled> | undefined;
+
+  constructor(options: ObserverOptions) {
+    const { clock, timers } = options.runtime;
+    this.#options = options;
+    this.#puller = new StatePuller(options.runtime);
+    this.#tickedAt = clock.now();
+    this.#tickedUnixMs = clock.unixMs();
+    this.#auditAt = clock.now() + AUDIT_INTERVAL_MS;
+    this.#timer = timers.every(TICK_MS, () => this.#tick());
+  }
+
+  /** Observes the keys of a codec that this member does not write. Without an id: all keys. */
+  add(codecId: string | undefined): void {
+    if (codecId === undefined) this.#observesAll = true;
+    else this.#codecIds.add(codecId);
+  }
+
+  observes(key: string, codecId: string): boolean {
+    if (this.#observesAll) return true;
+    return this.#codecIds.has(codecId) && !this.#options.store.isWrittenHere(key);
+  }
+
+  /** Whether a received change may be queued for others. */
+  mayRelay(key: string, codecId: string): boolean {
+    return this.#tickedAt >= this.#mutedUntil || !this.observes(key, codecId);
+  }
+
+  /** Call it before queued changes are sent: after a pause, gossip may run before the next tick. */
+  checkForPause(): void {
+    if (this.#options.runtime.clock.now() - this.#tickedAt > PAUSE_MS) this.#mute();
+  }
+
+  onEvent({ type }: KvEvent): void {
+    const { memberlist, runtime } = this.#options;
+    if (type === 'left' || type === 'died')
+      this.#isIsolated = (memberlist()?.memberCount ?? 0) <= 1;
+    if (type !== 'joined' && type !== 'suspected') return;
+    // The queue does not drain while this member is alone.
+    if (this.#isIsolated) this.#mute();
+    this.#isIsolated = false;
+    this.#auditAt = Math.min(this.#auditAt, runtime.clock.now() + AUDIT_SOON_MS);
+  }
+
+  /** The observed pairs as other members have them now, for the answer to a push/pull. Never rejects. */
+  async proxiedState(isJoin: boolean, unknownKeys: readonly string[]): Promise<Uint8Array> {
+    const { store, handOverUnknownCodecs } = this.#options;
+    this.#proxying ??= this.#pullAll(unknownKeys).finally(() => {
+      this.#proxying = undefined;
+    });
+    const { states } = await this.#proxying;
+    const pairs = [...new Map(states.flatMap((state) => [...state])).values()];
+    return joinPairs(
+      pairs
+        .filter(({ pair }) => store.codecs.has(pair.codec) || (isJoin && handOverUnknownCodecs))
+        .map(({ bytes }) => bytes),
+    );
+  }
+
+  [Symbol.dispose](): void {
+    this.#timer[Symbol.dispose]();
+  }
+
+  async #pullAll(unknownKeys: readonly string[]): Promise<Pulled> {
+    const { store, runtime } = this.#options;
+    const memberlist = this.#options.memberlist();
+    const none = { states: [], haveAllAnswered: false };
+    const keys = [...this.#liveItems().keys(), ...unknownKeys];
+    if (memberlist === undefined || keys.length === 0) return none;
+    const startedAt = runtime.clock.now();
+    const pulled = await this.#puller.pull(memberlist, {
+      limitMs: PROXY_LIMIT_MS,
+      isWanted: ({ key, codec }) => this.observes(key, codec) || !store.codecs.has(codec),
+      isEnough: (states) => keys.every((key) => states.some((state) => state.has(key))),
+    });
+    // An answer from before a pause is as old as the pause.
+    return runtime.clock.now() - startedAt > PAUSE_MS ? none : pulled;
+  }
+
+  #tick(): void {
+    const { clock } = this.#options.runtime;
+    this.checkForPause();
+    // The monotonic clock stands still while the machine is suspended.
+    if (clock.unixMs() - this.#tickedUnixMs > PAUSE_MS) this.#mute();
+    const now = clock.now();
+    this.#tickedAt = now;
+    this.#tickedUnixMs = clock.unixMs();
+    if (this.#isAuditing) return;
+    if (this.#pending === undefined && now >= this.#auditAt) {
+      this.#auditAt = now + AUDIT_INTERVAL_MS;
+      this.#pending = { items: this.#liveItems(), at: now + SPREAD_MS };
+    } else if (this.#pending !== undefined && now >= this.#pending.at) {
+      void this.#audit(this.#pending.items);
+      this.#pending = undefined;
+    }
+  }
+
+  #mute(): void {
+    const { runtime, store } = this.#options;
+    this.#mutedUntil = runtime.clock.now() + MUTE_MS;
+    this.#auditAt = Math.min(this.#auditAt, this.#mutedUntil);
+    store.broadcasts.clear('gossip');
+  }
+
+  /** Never rejects. */
+  async #audit(items: LiveItems): Promise<void> {
+    const { store, runtime } = this.#options;
+    const memberlist = this.#options.memberlist();
+    if (memberlist === undefined || items.size === 0) return;
+    const audit = new ReplicaAudit(store, items, runtime);
+    this.#isAuditing = true;
+    try {
+      const pulled = await this.#puller.pull(memberlist, {
+        limitMs: AUDIT_LIMIT_MS,
+        isWanted: ({ key, codec }) => this.observes(key, codec),
+        isEnough: (states) => audit.isDecided(states),
+      });
+      audit.apply(pulled, (key, codecId) => this.observes(key, codecId));
+    } catch (err) {
+      runtime.log.warn({ err }, 'observed values could not be compared with the cluster');
+    } finally {
+      this.#isAuditing = false;
+    }
+  }
+
+  #liveItems(): LiveItems {
+    return new Map(
+      [...this.#options.store.entries()]
+        .filter(([key, { codecId }]) => this.observes(key, codecId))
+        .map(([key, entry]) => [key, liveItems(entry)] as const)
+        .filter(([, items]) => items.length > 0),
+    );
+  }
+}

@@ -1,0 +1,91 @@
+import type { Runtime } from '@ml/runtime';
+import type { KeyValuePair } from '../codecs/key-value-pair.ts';
+import type { AnyMergeable } from '../codecs/mergeable.ts';
+import type { Entry } from '../store/entries.ts';
+import type { KvStore } from '../store/store.ts';
+import type { Pulled, PulledState } from './state-puller.ts';
+
+/** Members that must lack an item, unless all have answered. One alone may have just started. */
+const WITNESSES = 3;
+/** A key that no sampled member has may live on others, and then it keeps changing. */
+const IDLE_MS = 300_000;
+
+/** The names of the items of each key, without tombstones. */
+export type LiveItems = ReadonlyMap<string, readonly string[]>;
+
+export function liveItems({ value, deleted }: Entry): readonly string[] {
+  return deleted ? [] : value.removeTombstones(undefined).value.mergeContent();
+}
+
+/** Finds the items that only an observer's replica still has. No merge removes them, as nobody has a tombstone. K-65 */
+export class ReplicaAudit {
+  readonly #store: KvStore;
+  readonly #items: LiveItems;
+  readonly #runtime: Pick<Runtime, 'clock' | 'log'>;
+  readonly #decoded = new Map<KeyValuePair, AnyMergeable | undefined>();
+
+  constructor(store: KvStore, items: LiveItems, runtime: Pick<Runtime, 'clock' | 'log'>) {
+    this.#store = store;
+    this.#items = items;
+    this.#runtime = runtime;
+  }
+
+  /** Whether these states confirm or refute every item. */
+  isDecided(states: readonly PulledState[]): boolean {
+    return [...this.#items.keys()].every((key) => {
+      const values = this.#valuesOf(key, states);
+      return values.length >= WITNESSES || this.#unconfirmed(key, values).length === 0;
+    });
+  }
+
+  /** Replaces each value that has a refuted item with the cluster's. */
+  apply(
+    { states, haveAllAnswered }: Pulled,
+    isObserved: (key: string, codecId: string) => boolean,
+  ): void {
+    // Only observers are left. The last known state explains the outage best.
+    if (states.length === 0) return;
+    const nowUnixMs = this.#runtime.clock.unixMs();
+    for (const key of this.#items.keys()) {
+      const values = this.#valuesOf(key, states);
+      const stale = this.#unconfirmed(key, values);
+      // A program may have begun to write the key meanwhile.
+      if (stale.length === 0 || !isObserved(key, this.#store.get(key)?.codecId ?? '')) continue;
+      const isIdle = nowUnixMs - (this.#store.changedUnixMs(key) ?? 0) > IDLE_MS;
+      if (!haveAllAnswered && (isIdle ? states : values).length < WITNESSES) continue;
+      const merged = values.reduce<AnyMergeable | undefined>(
+        (all, value) => all?.merge(value, { localCas: false, nowUnixMs }).value ?? value,
+        undefined,
+      );
+      this.#store.replace(key, merged);
+      this.#runtime.log.info(
+        { key, items: stale.length },
+        'dropped items that the cluster no longer has',
+      );
+    }
+  }
+
+  #unconfirmed(key: string, values: readonly AnyMergeable[]): readonly string[] {
+    const entry = this.#store.get(key);
+    const ours = new Set(entry && liveItems(entry));
+    const theirs = new Set(values.flatMap((value) => value.mergeContent()));
+    return (this.#items.get(key) ?? []).filter((item) => ours.has(item) && !theirs.has(item));
+  }
+
+  #valuesOf(key: string, states: readonly PulledState[]): readonly AnyMergeable[] {
+    return states.flatMap((state) => {
+      const pair = state.get(key)?.pair;
+      if (pair === undefined || pair.codec !== this.#store.get(key)?.codecId) return [];
+      if (!this.#decoded.has(pair)) this.#decoded.set(pair, this.#decode(pair));
+      return this.#decoded.get(pair) ?? [];
+    });
+  }
+
+  #decode(pair: KeyValuePair): AnyMergeable | undefined {
+    try {
+      return this.#store.codecs.decode(pair);
+    } catch (_reportedByTheMerge) {
+      return undefined;
+    }
+  }
+}

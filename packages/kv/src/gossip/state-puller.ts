@@ -1,0 +1,106 @@
+import type { Member, Memberlist } from '@ml/gossip';
+import { Deferred, onAbort, type Random, type Runtime, timeoutSignal } from '@ml/runtime';
+import { splitPairs } from '../codecs/full-state.ts';
+import { decodeKeyValuePair, type KeyValuePair } from '../codecs/key-value-pair.ts';
+
+/** After this long without an answer, the next member is asked too. */
+const HEDGE_MS = 200;
+const MAX_ASKED = 30;
+/** States with a wanted pair that one pull collects. Each can have megabytes. */
+const MAX_STATES = 5;
+
+/** The order in which members are asked, by their last answer. */
+const RANK = { enough: 0, unasked: 1, partial: 2, nothing: 3 } as const;
+
+/** The wanted pairs of one member's full state, by key. */
+export type PulledState = ReadonlyMap<
+  string,
+  { readonly pair: KeyValuePair; readonly bytes: Uint8Array }
+>;
+
+export interface Pull {
+  readonly limitMs: number;
+  readonly isWanted: (pair: KeyValuePair) => boolean;
+  readonly isEnough: (states: readonly PulledState[]) => boolean;
+}
+
+export interface Pulled {
+  /** Without empty ones. */
+  readonly states: readonly PulledState[];
+  /** Suspects need not: after a full stop, nobody confirms a suspicion and it lasts minutes. */
+  readonly haveAllAnswered: boolean;
+}
+
+/** Fetches the full states of other members with hedged requests. It usually takes one. */
+export class StatePuller {
+  readonly #runtime: Runtime;
+  readonly #random: Random;
+  readonly #ranks = new Map<string, number>();
+
+  constructor(runtime: Runtime) {
+    this.#runtime = runtime;
+    this.#random = runtime.random.fork('pull');
+  }
+
+  /** Never rejects. */
+  async pull(memberlist: Memberlist, { limitMs, isWanted, isEnough }: Pull): Promise<Pulled> {
+    const { timers, log } = this.#runtime;
+    const members = this.#inOrder(memberlist);
+    const waiting = members.slice(0, MAX_ASKED);
+    const states: PulledState[] = [];
+    const done = new Deferred<void>();
+    using limit = timeoutSignal(this.#runtime, {
+      limitMs,
+      what: 'a pull',
+      signal: memberlist.closed,
+    });
+    using _expiry = onAbort(limit.signal, () => done.resolve());
+    let unsettled = waiting.length;
+    const awaited = new Set(members.filter(({ state }) => state === 'alive'));
+    const askNext = async (): Promise<void> => {
+      const member = waiting.shift();
+      if (member === undefined) return;
+      this.#ranks.set(member.name, RANK.nothing);
+      try {
+        const state = parse(await memberlist.pullState(member), isWanted);
+        awaited.delete(member);
+        if (state.size > 0) {
+          states.push(state);
+          this.#ranks.set(member.name, isEnough([state]) ? RANK.enough : RANK.partial);
+        }
+      } catch (err) {
+        log.debug({ member: member.name, err }, 'the state of a member could not be pulled');
+      }
+      unsettled -= 1;
+      const isDone = states.length >= MAX_STATES || (states.length > 0 && isEnough(states));
+      if (isDone || unsettled === 0) done.resolve();
+      else void askNext();
+    };
+    using _hedge = timers.every(HEDGE_MS, () => void askNext());
+    void askNext();
+    if (members.length > 0) await done.promise;
+    waiting.length = 0;
+    return { states: [...states], haveAllAnswered: awaited.size === 0 };
+  }
+
+  #inOrder(memberlist: Memberlist): readonly Member[] {
+    for (const name of this.#ranks.keys()) {
+      if (memberlist.member(name) === undefined) this.#ranks.delete(name);
+    }
+    const rankOf = ({ name }: Member): number => this.#ranks.get(name) ?? RANK.unasked;
+    const others = memberlist.members().filter(({ name }) => name !== memberlist.self.name);
+    return this.#random.shuffle(others).sort((a, b) => rankOf(a) - rankOf(b));
+  }
+}
+
+/** @throws if the state is malformed: the keys that it lacks then prove nothing */
+function parse(state: Uint8Array, isWanted: Pull['isWanted']): PulledState {
+  const { pairs, problem } = splitPairs(state);
+  if (problem !== undefined) throw new RangeError(problem);
+  return new Map(
+    pairs
+      .map((bytes) => ({ bytes, pair: decodeKeyValuePair(bytes) }))
+      .filter(({ pair }) => isWanted(pair))
+      .map((one) => [one.pair.key, one]),
+  );
+}
