@@ -67,6 +67,8 @@ spec:
             - -memberlist.cluster-label=$(NAMESPACE)-ml-server
             - -memberlist.advertise-addr=$(POD_IP)
             - -ring.instance-addr=$(POD_IP)
+            # With the default of 1, each restart fails writes.
+            - -ring.replication-factor=3
             # The names of the Services. Requests that change something are refused under other names: add that of your Ingress.
             - -server.allowed-hosts=ml-server
             - -server.allowed-hosts=ml-server.$(NAMESPACE)

@@ -53,12 +53,14 @@ groups:
           runbook_url: docs/guides/runbooks.md#mlnospareinstance
 
       - alert: MlVerdictUnknown
-        expr: group by (job, name) (ml_ring_main) unless group by (job, name) (ml_ring_settings_assumed == 0)
+        expr: |
+          (group by (job, name) (ml_ring_main) unless group by (job, name) (ml_ring_settings_assumed == 0))
+            or min by (job, name) (ml_product_unchecked) == 1
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: "No node can tell whether requests to the ring {{ $labels.name }} work"
+          summary: "No node can tell whether requests to {{ $labels.name }} work"
           runbook_url: docs/guides/runbooks.md#mlverdictunknown
 
       - alert: MlNodeDown
@@ -69,6 +71,18 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer"
           runbook_url: docs/guides/runbooks.md#mlnodedown
+
+      # A pod that is deleted or cannot be scheduled has no `up` series, and its verdict alerts resolve as if all were well.
+      - alert: MlNoVerdict
+        expr: |
+          (group by (job) (last_over_time(ml_ring_main[1d])) unless group by (job) (ml_ring_main))
+            or absent_over_time(ml_ring_main[1d])
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No ml-server reports{{ with $labels.job }} for {{ . }}{{ end }}, so the alerts on writes and queries cannot fire"
+          runbook_url: docs/guides/runbooks.md#mlnoverdict
 
       - alert: MlNodeIsolated
         expr: ml_cluster_isolated == 1
@@ -82,7 +96,7 @@ groups:
       # Every node that answers Prometheus must be known to each of the others. A node alone has its own alert.
       - alert: MlClusterSplit
         expr: |
-          min by (job) (memberlist_client_cluster_members_count{job=~"ml-server.*"} unless on (job, instance) ml_cluster_isolated == 1)
+          min by (job) ({__name__=~".*memberlist_client_cluster_members_count", job=~"ml-server.*"} unless on (job, instance) ml_cluster_isolated == 1)
             < count by (job) (ml_cluster_isolated == 0)
         for: 5m
         labels:

@@ -6,5 +6,7 @@ server:
   # Requests that change something are accepted at IPs, localhost, the host name and these names.
   allowed_hosts: [ml-server.example.com]
 ring:
+  # With the default of 1, each restart fails writes.
+  replication_factor: 3
   # The instance takes its old place in the ring after a restart.
   tokens_file_path: /var/lib/ml-server/tokens

@@ -16,7 +16,10 @@ groups:
         annotations:
           summary: The job "report" has not succeeded for 25 hours.
       - alert: JobRunLost
-        expr: increase(ml_cluster_job_lost_total{job="shop"}[15m]) > 0
+        # increase() does not see the first value of a series.
+        expr: >-
+          increase(ml_cluster_job_lost_total{job="shop"}[15m]) > 0
+          or (ml_cluster_job_lost_total{job="shop"} > 0 unless ml_cluster_job_lost_total offset 15m)
         annotations:
           summary: A run of {{ $labels.job_name }} was lost. The replica's log says why.
       - alert: SharedStateNearlyFull

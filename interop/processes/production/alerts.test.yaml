@@ -36,3 +36,17 @@ tests:
         exp_alerts:
           - exp_annotations:
               summary: The job "report" has not succeeded for 25 hours.
+  - name: the first lost run creates the series
+    interval: 1m
+    input_series:
+      - series: ml_cluster_job_lost_total{job="shop",job_name="report"}
+        values: _x20 1x40
+    alert_rule_test:
+      - eval_time: 22m
+        alertname: JobRunLost
+        exp_alerts:
+          - exp_labels: { job: shop, job_name: report }
+            exp_annotations:
+              summary: A run of report was lost. The replica's log says why.
+      - eval_time: 40m
+        alertname: JobRunLost
