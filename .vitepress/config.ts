@@ -63,7 +63,7 @@ export default defineConfig({
       section(
         'Operate',
         'docs/guides',
-        'observe observe-pyroscope observe-mimir observe-loki observe-tempo console restart operate configure-memberlist runbooks',
+        'observe observe-pyroscope console restart operate configure-memberlist runbooks',
       ),
       section(
         'Simulate',

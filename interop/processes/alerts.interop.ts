@@ -9,6 +9,7 @@ import { InstanceDesc, RingDesc } from '@ml/ring/model';
 import { listen } from '@ml/transport/node';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 
+import { ChartV2 } from '../../apps/server/test/support/chart-v2.ts';
 import { SimCluster, type SimMember } from '../../apps/server/test/support/cluster.ts';
 import {
   DISTRIBUTORS,
@@ -64,6 +65,11 @@ const troubles: readonly Trouble[] = [
       cluster.network.kill(d.ip);
       targets.delete('d');
     },
+  },
+  {
+    when: 'all targets have vanished',
+    alerts: ['MlNoVerdict'],
+    breakIt: ({ targets }) => targets.clear(),
   },
   {
     when: 'a node is cut off',
@@ -306,6 +312,20 @@ test.for([
   const targets = new Map([['observer', cluster.observer]]);
   await expectAlerts(alerts, { cluster: cluster.sim, targets }, async () => {
     for (const id of ids) await cluster.stop(id, { unregisters: true });
+  });
+});
+
+test.for([
+  { when: 'the metastore has no quorum', config: {}, alerts: ['MlQueriesFail'] },
+  { when: 'it cannot find the metastore', config: { metastore: {} }, alerts: ['MlVerdictUnknown'] },
+])('an observer of v2 raises $alerts when $when', async ({ config, alerts }) => {
+  await using chart = await ChartV2.install(
+    { distributor: 1, 'segment-writer': 1, 'query-frontend': 1 },
+    config,
+  );
+  const targets = new Map([['observer', chart.cluster.observer]]);
+  await expectAlerts(alerts, { cluster: chart.cluster.sim, targets }, async () => {
+    for (const id of ['metastore-1', 'metastore-2']) await chart.set(id, 'crashed');
   });
 });
 

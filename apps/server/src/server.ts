@@ -22,6 +22,7 @@ import type { Playground } from './http/playground.ts';
 import { httpServer } from './http/server.ts';
 import { instanceAddress } from './member/instance-address.ts';
 import { ClusterMember, type ClusterMemberOptions } from './member/member.ts';
+import { withMemberlistPrefix } from './member/metric-names.ts';
 import { transportOptions } from './member/node-network.ts';
 import { buildInfo } from './member/version.ts';
 import { monitorVerdicts } from './verdicts/monitor.ts';
@@ -81,7 +82,7 @@ async function open(options: ServerOptions, closer: Closer): Promise<Server> {
   let shown = config;
   const registry = new Registry();
   collectDefaultMetrics({ register: registry });
-  const metrics = promRegisterer(registry);
+  const metrics = withMemberlistPrefix(promRegisterer(registry), config.metrics.memberlistPrefix);
   const resolver = options.resolver ?? nodeResolver({ random: runtime.random.fork('dns') });
   const listening = await transportOptions(config, { runtime, resolver });
   const hasProduct = options.knowledge?.product !== undefined;
@@ -105,14 +106,15 @@ async function open(options: ServerOptions, closer: Closer): Promise<Server> {
       ...network,
     }),
   );
-  const watch = new ClusterWatch(member, options.knowledge);
+  const askReady = nodeAskReady();
+  const watch = new ClusterWatch(member, options.knowledge, { resolver, askReady });
   monitorVerdicts(watch, member.metrics);
   const context: HttpContext = {
     clock: runtime.clock,
     log,
     member,
     watch,
-    askReady: nodeAskReady(),
+    askReady,
     metrics: async () => await exposition(registry),
     config: (view) => configText(shown, view),
     build,

@@ -5,6 +5,7 @@ import {
   describeOptions,
   loadConfig,
   type ParsedFlags,
+  parseDuration,
   parseFlags,
 } from '@ml/config';
 import { ringKeyOf } from '@ml/ring/config';
@@ -47,6 +48,8 @@ const HELM_VALUES =
   '-product.config holds Helm values, which lack what the chart sets, so all settings are assumed: give the URL of a distributor';
 /** What every member of the product's cluster shares. Addresses and names are those of one process. */
 const INHERITED = /^memberlist\.(join$|cluster-label|tls-)/;
+/** With other values, an observer would time out sooner than the product, or keep other tombstones. */
+const INHERITED_DURATIONS = /^memberlist\.(stream|left-ingesters)-timeout$/;
 /** Options that an observer uses. Any other `-ring.*` option asks for a member. */
 const OF_OBSERVERS =
   /^ring\.(prefix|heartbeat-timeout|partition-rings|observe|replication-factor|zone-awareness-enabled|excluded-zones)$/;
@@ -152,9 +155,7 @@ export function readConfig(
     });
     product = productOf(facts, sources);
     for (const { flag, yamlPath = '' } of options.filter((one) => !isSet(one))) {
-      const text =
-        INHERITED.test(flag) &&
-        sources.map((one) => one.text({ yaml: yamlPath })).findLast(Boolean);
+      const text = inherited(flag, yamlPath, sources);
       if (text) texts.set(flag, flag === 'memberlist.join' ? text.split(',') : [text]);
     }
   } else if (shared) product = productOf(shared, sources);
@@ -195,6 +196,21 @@ export function readConfig(
     skipped: { ...skipped, warnings },
     isPrinted: program.printConfig,
   };
+}
+
+/** The product's value for one of our options, if we take it over. */
+function inherited(
+  flag: string,
+  yaml: string,
+  sources: readonly ProductSettings[],
+): string | undefined {
+  if (INHERITED.test(flag)) return sources.map((one) => one.text({ yaml })).findLast(Boolean);
+  if (!INHERITED_DURATIONS.test(flag)) return undefined;
+  // A value that we cannot use, such as a variable, must not keep the observer from starting.
+  const leastMs = flag === 'memberlist.stream-timeout' ? 1 : 0;
+  return sources
+    .map((one) => one.below({ yaml }).get('') ?? '')
+    .findLast((text) => (parseDuration(text) ?? -1) >= leastMs);
 }
 
 /** Makes an observer watch the product's main ring, and keeps a member out of all its rings. */

@@ -86,18 +86,35 @@ const httpSection: SectionOf<HttpConfig> = section(
 export interface ServerConfig extends ClusterConfig {
   readonly server: HttpConfig;
   readonly ring: RingFlags;
-  readonly metrics: { readonly namespace: string };
+  readonly metrics: MetricsConfig;
   readonly secret: { readonly file: string };
 }
 
-const metricsSection = section({
-  namespace: option(string(), {
-    flag: 'metrics.namespace',
-    default: 'pyroscope',
-    category: 'advanced',
-    help: 'Prefix for the names of the metrics about rings, DNS and requests to the store. Metrics that start with memberlist_ or ml_ have no prefix.',
-  }),
-});
+interface MetricsConfig {
+  readonly namespace: string;
+  readonly memberlistPrefix: string;
+}
+
+const metricsSection: SectionOf<MetricsConfig> = section(
+  {
+    namespace: option(string(), {
+      flag: 'metrics.namespace',
+      default: 'pyroscope',
+      category: 'advanced',
+      help: 'Prefix for the names of the metrics about rings, DNS and requests to the store.',
+    }),
+    memberlistPrefix: option(string(), {
+      flag: 'metrics.memberlist-prefix',
+      default: '',
+      category: 'advanced',
+      help: 'Prefix for the metrics memberlist_client_* and memberlist_tcp_transport_*. With pyroscope they are named as in Pyroscope 1.19 and later.',
+    }),
+  },
+  ({ memberlistPrefix }: MetricsConfig, report) => {
+    if (!/^([a-z_]\w*)?$/i.test(memberlistPrefix))
+      report('memberlistPrefix', 'must be letters, digits and underscores, such as pyroscope');
+  },
+);
 
 const secretSection = section({
   file: option(string(), {

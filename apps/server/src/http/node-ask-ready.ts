@@ -1,7 +1,7 @@
 import { get as httpGet } from 'node:http';
 import { get as httpsGet } from 'node:https';
 import { errorCode } from '@ml/runtime';
-import type { AskReady } from '../verdicts/readiness.ts';
+import type { AskReady } from '../watch/pod-watch.ts';
 
 const ANSWER_LIMIT_MS = 2000;
 /** Requests in flight. At the time limit, 1,000 silent instances take 8 s. */

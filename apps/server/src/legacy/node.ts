@@ -32,7 +32,8 @@ import {
   warnUnknownOptions,
 } from '@ml/runtime';
 import type { Address, Transport } from '@ml/transport';
-import { serviceState, withNamespace } from '../member/member.ts';
+import { serviceState } from '../member/member.ts';
+import { withNamespace } from '../member/metric-names.ts';
 import { checkServerConfig, clusterConfigOf, type ServerConfig } from './server-config.ts';
 
 /** @deprecated Use `ClusterOptions` of `@ml/cluster/core`. */

@@ -48,7 +48,7 @@ export const serverConfig: SectionOf<ServerConfig> = {
     { yaml: 'memberlist' },
   ),
   ring: mount({ ...ringConfig, joinForeign: ringSection.joinForeign }, { yaml: 'ring' }),
-  metrics: serverSection.metrics,
+  metrics: mount({ namespace: serverSection.metrics.section.namespace }, { yaml: 'metrics' }),
   cluster: { ...cluster, section: { rejoinIntervalMs: cluster.section.rejoinIntervalMs } },
   dns,
   limits: { ...limits, section: { dropBadDigest: limits.section.dropBadDigest } },

@@ -9,7 +9,7 @@ import {
 import type { Resolver } from '@ml/dns-discovery';
 import type { KvState } from '@ml/kv';
 import { electedReplicaCodec } from '@ml/kv/grafana';
-import { noMetrics, type Registerer, withMetricPrefix } from '@ml/metrics';
+import { noMetrics, type Registerer } from '@ml/metrics';
 import { createRingCodec, type JoinedRing, joinRing } from '@ml/ring';
 import { instanceOf, observedRingsOf, ownRingOf, type RingFlags } from '@ml/ring/config';
 import type { TokensStore } from '@ml/ring/lifecycle';
@@ -17,6 +17,7 @@ import { partitionRingCodec } from '@ml/ring/partition';
 import { assertNever, Closer, onAbort, type Runtime } from '@ml/runtime';
 import type { Address, Transport } from '@ml/transport';
 import type { ServerConfig } from '../config/server-config.ts';
+import { withNamespace } from './metric-names.ts';
 import { RoundTrips } from './round-trips.ts';
 import { decodeSettings, encodeSettings, keepsConnections } from './shared-settings.ts';
 
@@ -292,19 +293,4 @@ export function serviceState(state: KvState): ServiceStatus['state'] {
     default:
       return assertNever(state);
   }
-}
-
-/**
- * Puts the namespace before the names of metrics: `ring_members` becomes `pyroscope_ring_members`. Names that start with
- * `memberlist_` or `ml_` stay. An empty namespace changes nothing. S-7
- */
-export function withNamespace(metrics: Registerer, namespace: string): Registerer {
-  if (namespace === '') return metrics;
-  const inside = withMetricPrefix(metrics, `${namespace}_`);
-  const of = (name: string): Registerer => (/^(memberlist|ml)_/.test(name) ? metrics : inside);
-  return {
-    counter: (spec) => of(spec.name).counter(spec),
-    gauge: (spec) => of(spec.name).gauge(spec),
-    histogram: (spec) => of(spec.name).histogram(spec),
-  };
 }

@@ -10,6 +10,7 @@ export const STATELESS: readonly string[] = [
   'overrides-exporter',
   'tenant-settings',
   'ad-hoc-profiles',
+  'compaction-worker',
 ];
 
 const STATEFUL = [

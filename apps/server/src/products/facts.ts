@@ -1,5 +1,6 @@
 import type { GossipSettings, RingOperation, RingStrategy } from '../contract/schema/cluster.ts';
 import type { KeyHash } from '../contract/schema/owners.ts';
+import type { PodSource } from './service-address.ts';
 
 export const PRODUCT_NAMES = ['pyroscope', 'mimir', 'loki', 'tempo'] as const;
 
@@ -49,6 +50,18 @@ export interface Voters {
   readonly blocksWrites: boolean;
 }
 
+/** A component that does not gossip. Requests need one ready pod of it, or a quorum. */
+export interface ServiceFacts {
+  readonly component: string;
+  /** The YAML path of its address. */
+  readonly setting: string;
+  /** Empty: the configuration does not say where it runs. */
+  readonly sources: readonly PodSource[];
+  readonly needs: Readonly<Record<'writes' | 'queries', boolean>>;
+  /** For a Raft group: the least number of its voters. */
+  readonly voters?: number;
+}
+
 /** The components that each path needs, and that no ring shows. */
 export type Unchecked = Readonly<Record<'writes' | 'queries', readonly string[]>>;
 
@@ -67,6 +80,8 @@ export interface RingFacts {
   readonly name: string;
   /** The component whose processes register in it. */
   readonly component: string;
+  /** Another component, which runs this one as a dependency and so registers in it too. */
+  readonly host?: string;
   /** The components that route requests by it, and so have its settings. The first decides. */
   readonly users: readonly string[];
   /** Its key without the prefix. */
@@ -88,6 +103,8 @@ export interface RingFacts {
   readonly needs?: Needs | undefined;
   /** A write tries one instance after another, and works while any is healthy. */
   readonly writesToAny?: boolean;
+  /** With {@link writesToAny}: how many instances a write tries. Default: all. */
+  readonly writeAttempts?: number;
   /** Series are stored with other labels than they are hashed with, as in Pyroscope. */
   readonly rewritesLabels?: boolean;
   /** An instance's address in the ring has its HTTP port, not its gRPC port. */
@@ -142,6 +159,11 @@ export interface ProductFacts {
   /** Its rings, the one that takes the data first. */
   rings(settings: Settings): readonly RingFacts[];
   unchecked(settings: Settings): Unchecked;
+  services?(settings: Settings): readonly ServiceFacts[];
+  /** The components that only queries of older data need. */
+  olderData?(settings: Settings): readonly string[];
+  /** Components that no request needs, and that may not gossip. */
+  readonly background?: readonly string[];
   /** Where `/ready` is, if that is not on the HTTP port of `server`. */
   adminPort?(settings: Settings): number | undefined;
   /** Where a setting comes from that a ring does not set itself: another place, or another default. */

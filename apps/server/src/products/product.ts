@@ -1,6 +1,13 @@
 import { parseDuration } from '@ml/config';
 import type { GossipSettings, SettingSource } from '../contract/schema/cluster.ts';
-import type { ProductFacts, ProductName, RingFacts, SettingName, Unchecked } from './facts.ts';
+import type {
+  ProductFacts,
+  ProductName,
+  RingFacts,
+  ServiceFacts,
+  SettingName,
+  Unchecked,
+} from './facts.ts';
 import { loki } from './loki.ts';
 import { mimir } from './mimir.ts';
 import { pyroscope } from './pyroscope.ts';
@@ -63,6 +70,9 @@ export interface Product {
   /** The ring that takes the data first. */
   readonly rings: readonly ProductRing[];
   readonly unchecked: Unchecked;
+  readonly services: readonly ServiceFacts[];
+  /** The components that only queries of older data need. */
+  readonly olderData: readonly string[];
   /** Whether its members find each other through a Kubernetes Service. */
   readonly joinsService: boolean;
   readonly http: HttpEndpoint;
@@ -91,6 +101,8 @@ export function productOf(facts: ProductFacts, given: readonly ProductSettings[]
     onlyTenant: isShared ? undefined : (settings.text(NO_AUTH_TENANT) ?? tenant),
     rings: facts.rings(sources.settings).map((ring) => ringOf(facts, ring, sources)),
     unchecked: facts.unchecked(sources.settings),
+    services: facts.services?.(sources.settings) ?? [],
+    olderData: facts.olderData?.(sources.settings) ?? [],
     joinsService: [...settings.below({ yaml: 'memberlist.join_members' }).values()].some(
       (address) => /\.svc\b/.test(address),
     ),

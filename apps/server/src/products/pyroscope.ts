@@ -6,14 +6,16 @@ import {
   type ProductFacts,
   type RingFacts,
   ring,
+  type ServiceFacts,
   type Settings,
   shardSizeOf,
   type Voters,
 } from './facts.ts';
+import { podSources } from './service-address.ts';
 
 const { factor: _factor, ...segmentWriter } = lifecycler('segment_writer', 'segment-writer.');
 
-/** As read in Pyroscope v1.18.0. */
+/** As read in Pyroscope v1.18.0 and 2. */
 export const pyroscope: ProductFacts = {
   name: 'pyroscope',
   title: 'Pyroscope',
@@ -28,9 +30,7 @@ export const pyroscope: ProductFacts = {
   rings: (settings) => {
     const path = writePathOf(settings);
     const shares = writeSharesOf(settings);
-    // The v2 query backend reads from object storage.
-    const isV2 = path === 'segment-writer' && usesBackend(settings) !== false;
-    const reads: RingFacts['reads'] = isV2 ? undefined : ['ACTIVE'];
+    const reads: RingFacts['reads'] = readsV1(settings) ? ['ACTIVE'] : undefined;
     const queries = reads && 'quorum';
     const writers = [
       ring('ingester', lifecycler('ingester', ''), {
@@ -55,6 +55,7 @@ export const pyroscope: ProductFacts = {
         takesData: path !== 'ingester',
         needs: { writes: shares.segmentWriters, voters: votersOf(settings) },
         writesToAny: true,
+        writeAttempts: 6,
       }),
     ];
     return [
@@ -80,7 +81,10 @@ export const pyroscope: ProductFacts = {
       ring('query-scheduler', flat('query_scheduler.ring', 'query-scheduler.ring.'), {
         needs: reads && ANY_ONE,
       }),
-      ring('overrides-exporter', flat('overrides_exporter.ring', 'overrides-exporter.ring.')),
+      ring('overrides-exporter', flat('overrides_exporter.ring', 'overrides-exporter.ring.'), {
+        host: 'query-frontend',
+        users: ['overrides-exporter', 'query-frontend'],
+      }),
     ];
   },
   unchecked: (settings) => {
@@ -89,14 +93,21 @@ export const pyroscope: ProductFacts = {
     const mayWrite = writeSharesOf(settings).segmentWriters > 0;
     const mayRead = usesBackend(settings) ?? mayWrite;
     return {
-      writes: mayWrite ? ['object storage', ...metastore] : [],
+      writes: mayWrite ? ['object storage', ...(hasQueue(settings) ? [] : metastore)] : [],
       queries: [
         'query-frontends',
-        ...(mayRead ? ['query backends', ...metastore] : ['queriers']),
+        ...(mayRead ? ['query-backends', ...metastore] : []),
+        ...(readsV1(settings) ? ['queriers'] : []),
         'object storage',
       ],
     };
   },
+  services: servicesOf,
+  olderData: (settings) =>
+    writePathOf(settings) === 'segment-writer' && usesBackend(settings) !== false
+      ? ['ingester', 'store-gateway', 'querier', 'query-scheduler']
+      : [],
+  background: ['compaction-worker', 'tenant-settings', 'ad-hoc-profiles', 'admin'],
   // From v2.2.0 on.
   adminPort: (settings) =>
     settings.text({ yaml: 'admin_server.mode', flag: 'admin-server.mode' }) === 'exclusive'
@@ -105,19 +116,33 @@ export const pyroscope: ProductFacts = {
 };
 
 /** Pyroscope 2 has this setting. With `v1` or `v2`, the other architecture's components do not run. */
-function storageOf(settings: Settings): 'v1' | 'v2' | undefined {
+function storageOf(settings: Settings): 'v1' | 'v2' | 'v1-v2-dual' | undefined {
   const storage = settings.text({ yaml: 'architecture_storage', flag: 'architecture.storage' });
-  return storage === 'v1' || storage === 'v2' ? storage : undefined;
+  return storage === 'v1' || storage === 'v2' || storage === 'v1-v2-dual' ? storage : undefined;
 }
 
 function usesBackend(settings: Settings): boolean | undefined {
   const storage = storageOf(settings);
-  if (storage !== undefined) return storage === 'v2';
+  if (storage === 'v1' || storage === 'v2') return storage === 'v2';
   return settings.bool({
     yaml: 'limits.enable_query_backend',
     flag: 'enable-query-backend',
     component: 'query-frontend',
   });
+}
+
+/** Whether any query goes to the queriers. With both read paths, the query-frontend sends them the time before the migration. */
+function readsV1(settings: Settings): boolean {
+  if (writePathOf(settings) !== 'segment-writer' || usesBackend(settings) === false) return true;
+  const storage = storageOf(settings);
+  if (storage !== undefined) return storage !== 'v2';
+  const from = settings.text({
+    yaml: 'limits.enable_query_backend_from',
+    flag: 'enable-query-backend-from',
+    component: 'query-frontend',
+  });
+  // Unset, it is Go's zero time, in the year 1.
+  return from === 'auto' || /\b2\d{3}\b/.test(from ?? '');
 }
 
 /** The component that takes the data. Undefined if the configuration does not say. */
@@ -135,7 +160,7 @@ function writeSharesOf(settings: Settings): { ingesters: number; segmentWriters:
   const storage = storageOf(settings);
   const path =
     settings.text({ yaml: 'limits.write_path', flag: 'write-path' }) ??
-    (storage && { v1: 'ingester', v2: 'segment-writer' }[storage]);
+    (storage && (storage === 'v1' ? 'ingester' : 'segment-writer'));
   if (path === undefined) return { ingesters: 1, segmentWriters: 1 };
   if (path === 'segment-writer') return { ingesters: 0, segmentWriters: 1 };
   if (path !== 'combined') return { ingesters: 1, segmentWriters: 0 };
@@ -149,20 +174,56 @@ function writeSharesOf(settings: Settings): { ingesters: number; segmentWriters:
   return { ingesters, segmentWriters: Math.max(0, weightOf('segment-writer', 0) - ingesters) };
 }
 
-/** A single binary is a segment writer and a voter of the metastore. A metastore of its own pods is in no ring. */
-function votersOf(settings: Settings): Voters | undefined {
-  const targets = (settings.text({ yaml: 'target', flag: 'target' }) ?? 'all').split(',');
-  const runs = (name: string): boolean => targets.includes('all') || targets.includes(name);
+/** Whether the distributor's process runs a component too. Undefined if the configuration names no target. */
+function runs(settings: Settings, component: string): boolean | undefined {
+  const targets = settings.text({ yaml: 'target', flag: 'target' })?.split(',');
+  return targets?.some((target) => target === 'all' || target === component);
+}
+
+function expectedVoters(settings: Settings): number {
   const expected = settings.text({
     yaml: 'metastore.raft.bootstrap_expect_peers',
     flag: 'metastore.raft.bootstrap-expect-peers',
+    component: 'metastore',
   });
-  const count = Number(expected);
-  if (!runs('metastore') || !runs('segment-writer') || !(count > 1)) return undefined;
-  const hasQueue = settings.bool({
+  return Math.max(1, Number(expected) || 1);
+}
+
+/** Without the metastore, a segment writer puts its metadata into a dead-letter queue, and the push succeeds. */
+function hasQueue(settings: Settings): boolean {
+  const place = {
     yaml: 'segment_writer.metadata_dlq_enabled',
     flag: 'segment-writer.metadata-dlq-enabled',
-  });
-  // Without the metastore, a segment writer puts its metadata into a dead-letter queue, and the push succeeds.
-  return { name: 'metastore', count, blocksWrites: hasQueue === false };
+    component: 'segment-writer',
+  };
+  return settings.bool(place) ?? true;
+}
+
+/** A single binary is a segment writer and a voter of the metastore. A metastore of its own pods is in no ring. */
+function votersOf(settings: Settings): Voters | undefined {
+  const count = expectedVoters(settings);
+  const isShared = ['metastore', 'segment-writer'].every(
+    (name) => runs(settings, name) ?? count > 1,
+  );
+  if (!isShared || (count === 1 && writePathOf(settings) !== 'segment-writer')) return undefined;
+  return { name: 'metastore', count, blocksWrites: !hasQueue(settings) };
+}
+
+/** The components of v2 that have pods of their own, and do not gossip. */
+function servicesOf(settings: Settings): readonly ServiceFacts[] {
+  const path = writePathOf(settings);
+  const queries = usesBackend(settings) ?? path === 'segment-writer';
+  const writes =
+    path !== undefined && writeSharesOf(settings).segmentWriters > 0 && !hasQueue(settings);
+  if (!queries && !writes) return [];
+  const at = (component: string) => {
+    const setting = `${component.replace('-', '_')}.address`;
+    const place = { yaml: setting, flag: `${component}.address`, component: 'query-frontend' };
+    return { component, setting, sources: podSources(settings.text(place) ?? '') };
+  };
+  const isShared = votersOf(settings) !== undefined;
+  return [
+    { ...at('metastore'), needs: { writes, queries }, voters: expectedVoters(settings) },
+    ...(queries ? [{ ...at('query-backend'), needs: { writes: false, queries } }] : []),
+  ].filter(({ component }) => !(isShared && runs(settings, component) !== false));
 }

@@ -15,13 +15,38 @@ export function componentsOf(snapshot: ClusterSnapshot | undefined): Components 
   if (snapshot?.watch.knowledge.product === undefined || isPartitioned(snapshot)) return components;
   for (const one of snapshot.everyone) {
     if (identityOf(one.member) !== undefined) continue;
-    for (const name of componentsOfPod(one.member.name)) {
+    for (const name of componentsOfMember(snapshot, one)) {
       const members = components.get(name) ?? [];
       members.push(one);
       components.set(name, members);
     }
   }
   return components;
+}
+
+/** By the pod's name, or else by the only ring that it is in. */
+function componentsOfMember({ watch }: ClusterSnapshot, member: MemberSnapshot): readonly string[] {
+  const named = componentsOfPod(member.member.name);
+  if (named.length > 0) return named;
+  const pod = podOf(member);
+  const [only, other] = watch.rings.filter(({ stored }) => stored.has(pod));
+  return other === undefined && only?.rules.host !== undefined ? [only.rules.host] : [];
+}
+
+/** The pods that are the only live member of a component that requests need. */
+export function irreplaceablePods(snapshot: ClusterSnapshot): ReadonlySet<string> {
+  const components = componentsOf(snapshot);
+  const { knowledge, rings } = snapshot.watch;
+  return new Set(
+    (['writes', 'queries'] as const)
+      .flatMap((path) => neededComponents(knowledge.product, path))
+      // A component's own ring knows its processes better.
+      .filter((name) => rings.every(({ rules }) => rules.component !== name))
+      .map((name) =>
+        (components.get(name) ?? []).filter(({ state }) => state === 'alive').map(podOf),
+      )
+      .flatMap((pods) => (new Set(pods).size === 1 ? pods : [])),
+  );
 }
 
 export function isRunning({ state }: MemberSnapshot): boolean {
@@ -55,7 +80,8 @@ export function lostComponents(
   const isLost = new Map([...components].map(([name, all]) => [name, !all.some(isRunning)]));
   for (const snapshot of rings) {
     const { ring, observed } = snapshot;
-    const { component } = ring.rules;
+    const { component, host } = ring.rules;
+    if (host !== undefined && components.has(host)) continue;
     if (component === undefined || !ring.hasHadInstances || isPartitioned(snapshot)) continue;
     const isEmpty = observed.inspection.instances.length === 0;
     isLost.set(component, isEmpty || isOutage(snapshot));

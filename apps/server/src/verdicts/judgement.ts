@@ -55,10 +55,27 @@ export function judgeQueries(ring: ReplicationSnapshot, isDown: IsDown): boolean
 /** The share of writes that fail. Undefined if none depends on this ring, or they go to Kafka. */
 export function judgeWrites(ring: ReplicationSnapshot, isDown: IsDown): number | undefined {
   const { rules, partitions } = ring;
-  if (rules.writesToAny === true) return Number(healthyOf(ring, isDown).length === 0);
+  if (rules.writesToAny === true) return allAttemptsFail(ring, isDown);
   if (rules.strategy.value !== 'list') return judgeKeys(ring, isDown).keys[0];
   // Distributors pick an active partition before they write to Kafka.
   return partitions?.activePartitionIds.length === 0 ? 1 : undefined;
+}
+
+/** The instances that are down, but still get writes because their heartbeats have not timed out. */
+function countUndetected(ring: ReplicationSnapshot, isDown: IsDown): number {
+  return healthyOf(ring, () => false).length - healthyOf(ring, isDown).length;
+}
+
+/** The probability that a write draws only instances that are down. Their order is pseudo-random, without repeats. */
+function allAttemptsFail(ring: ReplicationSnapshot, isDown: IsDown): number {
+  const { writeAttempts } = ring.rules;
+  const up = healthyOf(ring, isDown).length;
+  if (up === 0 || writeAttempts === undefined) return Number(up === 0);
+  const down = countUndetected(ring, isDown);
+  if (down < writeAttempts) return 0;
+  let share = 1;
+  for (let tried = 0; tried < writeAttempts; tried++) share *= (down - tried) / (up + down - tried);
+  return share;
 }
 
 /** Rounds off the floating-point error that a summed share has accumulated. */
@@ -67,7 +84,7 @@ export function shareOf(sum: number): number {
 }
 
 /** The majority of a Raft group. */
-export function quorumOf({ count }: Voters): number {
+export function quorumOf({ count }: Pick<Voters, 'count'>): number {
   return Math.floor(count / 2) + 1;
 }
 
@@ -84,10 +101,11 @@ export function voterMargin(ring: ReplicationSnapshot, isDown: IsDown, missing =
 
 /** How many more instances can be lost, whichever they are, with all writes and queries working. */
 export function judgeSpare(ring: ReplicationSnapshot, isDown: IsDown): number {
-  const { reads, strategy } = ring.rules;
+  const { reads, strategy, writeAttempts } = ring.rules;
   const margins = [
     healthyOf(ring, isDown).length - 1,
     voterMargin(ring, isDown),
+    ...(writeAttempts === undefined ? [] : [writeAttempts - 1 - countUndetected(ring, isDown)]),
     ...(strategy.value === 'list' ? [] : [keyMargin(ring, isDown)]),
     ...[(reads && queriesOf(ring, reads, isDown)?.([])) ?? []].flat(),
   ];

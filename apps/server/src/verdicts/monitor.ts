@@ -3,6 +3,7 @@ import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import { availabilityOf, fails, isBlind } from './availability.ts';
 import { judgeSpare } from './judgement.ts';
 import { holdsData } from './needs.ts';
+import { servicePart } from './pods.ts';
 import { productView } from './product-view.ts';
 import { assumptionsOf } from './settings-view.ts';
 import { type ClusterSnapshot, isHealthy, membersAt, snapshotOf } from './snapshot.ts';
@@ -112,6 +113,16 @@ function exportProduct(
         for (const { name, state, failing } of product[path].parts) {
           if (state !== 'unknown') gauge.labels({ path, name }).set(failing);
         }
+      }
+    },
+  });
+  metrics.gauge({
+    name: 'ml_product_unchecked',
+    help: '1 if this node cannot probe a component that does not gossip, else 0.',
+    labels: ['name'],
+    collect: (gauge) => {
+      for (const { name, state } of watch.services.map(servicePart)) {
+        gauge.labels({ name }).set(Number(state === 'unknown'));
       }
     },
   });

@@ -10,11 +10,12 @@ import {
   lostComponents,
   neededComponents,
 } from './components.ts';
-import { judgePartitions, quorumOf, shareOf } from './judgement.ts';
+import { healthyOf, judgePartitions, quorumOf, shareOf } from './judgement.ts';
 import { holdsData, isNeeded, isRuledOut, needsOf } from './needs.ts';
+import { podsView, servicePart } from './pods.ts';
 import { queryFailure } from './ring-words.ts';
 import { assumptionsOf } from './settings-view.ts';
-import type { ClusterSnapshot } from './snapshot.ts';
+import { type ClusterSnapshot, isPartitioned } from './snapshot.ts';
 import { unavailableOf } from './unavailable.ts';
 
 type Path = 'writes' | 'queries';
@@ -46,7 +47,9 @@ export function productView(watch: ClusterWatch, rings: readonly ClusterSnapshot
   );
   const components = componentsOf(rings[0]);
   const isExpected = (name: string): boolean =>
-    product?.isSplit === true && components.size > 0 && ALWAYS_GOSSIP.includes(name);
+    product?.isSplit === true &&
+    components.size > 0 &&
+    (ALWAYS_GOSSIP.includes(name) || product.rings.some(({ facts }) => facts.host === name));
   const leavesOpen = ({ name, state, reason }: PartView): boolean =>
     state === 'unknown' &&
     (name === mainName ||
@@ -66,17 +69,20 @@ export function productView(watch: ClusterWatch, rings: readonly ClusterSnapshot
         (name) => !rings.some(({ ring }) => ring.rules.component === name && ring.hasHadInstances),
       )
       .map((name) => componentPart(name, components, rings));
+    const ofServices = serviceParts(watch, rings[0], path);
     const parts = [
       ...ofRings.filter(({ name }) => ofMembers.every((part) => part.name !== name)),
       ...ofMembers,
-    ];
-    const isKnown = ofRings.some(({ state }) => state === 'work') && !parts.some(leavesOpen);
+      ...ofServices,
+    ].map((part) => (product?.olderData.includes(part.name) ? forOlderData(part) : part));
+    const isKnown =
+      [...ofRings, ...ofServices].some(works) && ofServices.every(works) && !parts.some(leavesOpen);
     // Each write passes the distributors and then one of the other rings, whose shares do not overlap.
     const failing = shareOf(parts.reduce((sum, part) => sum + part.failing, 0));
     const state = failing > 0 ? 'fail' : isKnown ? 'work' : 'unknown';
     const notChecked = (
       product === undefined ? [] : [...product.unchecked[path], READINESS]
-    ).filter((what) => parts.every(({ name }) => `${name}s` !== what));
+    ).filter((what) => parts.every(({ name }) => name !== what && `${name}s` !== what));
     return { state, failing, parts, notChecked };
   };
   return {
@@ -84,11 +90,43 @@ export function productView(watch: ClusterWatch, rings: readonly ClusterSnapshot
     writes: pathOf('writes'),
     queries: pathOf('queries'),
     lost: lostComponents(rings, components),
+    services:
+      watch.services.length > 0 && rings[0]?.observed.isNow
+        ? watch.services.map(podsView)
+        : undefined,
     unavailable: rings
       .filter(holdsData)
       .flatMap((snapshot) => unavailableOf(snapshot))
       .map(({ ring, id, trouble }) => ({ ring: ring.name, id, trouble })),
   };
+}
+
+function works({ state }: PartView): boolean {
+  return state === 'work';
+}
+
+function forOlderData(part: PartView): PartView {
+  if (part.state !== 'fail') return part;
+  return {
+    ...part,
+    reason: `${part.reason}, which affects only time ranges that begin before the v2 storage`,
+  };
+}
+
+function serviceParts(
+  { services }: ClusterWatch,
+  main: ClusterSnapshot | undefined,
+  path: Path,
+): readonly PartView[] {
+  return services
+    .filter(({ facts }) => facts.needs[path])
+    .map(servicePart)
+    .map((part) => {
+      if (main?.observed.isNow !== true) return unknown(part.name, 'past probes are not recorded');
+      return part.state === 'fail' && isPartitioned(main)
+        ? unknown(part.name, 'this node is partitioned')
+        : part;
+    });
 }
 
 /** A component without a ring, by its gossip members. */
@@ -145,6 +183,9 @@ function ringPart(snapshot: ClusterSnapshot, needs: Needs, path: Path): PartView
 function reasonOf({ judged, isDown }: ClusterSnapshot, path: Path, outage: boolean): string {
   const { rules, inspection } = judged;
   if (path === 'writes') {
+    if (rules.writeAttempts !== undefined && healthyOf(judged, isDown).length > 0) {
+      return `a write tries only ${rules.writeAttempts} instances, including dead ones until their heartbeats time out`;
+    }
     if (outage || rules.writesToAny === true) return 'no instance is healthy';
     return rules.strategy.value === 'list'
       ? 'no partition is active'

@@ -1,10 +1,8 @@
 import type { InstanceDesc } from '@ml/ring';
 import { groupBy } from '../contract/group-by.ts';
+import type { AskReady } from '../watch/pod-watch.ts';
 import type { RingRules } from '../watch/ring-rules.ts';
 import type { ClusterSnapshot } from './snapshot.ts';
-
-/** Sends a GET request. Resolves to the status, or to why there is none. Never rejects. */
-export type AskReady = (url: string) => Promise<number | string>;
 
 /** What an instance's `/ready` says. `text` continues a sentence that begins with its name. */
 export type Readiness =

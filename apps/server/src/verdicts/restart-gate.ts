@@ -2,17 +2,20 @@ import { nearestIds } from '@ml/ring/model';
 import { assertNever } from '@ml/runtime';
 import { ProblemError, type ProblemInit } from '../contract/problem.ts';
 import type { SafeToRestart } from '../contract/schema/restart.ts';
-import { type AskReady, askReadiness, type Readiness } from './readiness.ts';
+import type { AskReady } from '../watch/pod-watch.ts';
+import { needsOf } from './needs.ts';
+import { askReadiness, type Readiness } from './readiness.ts';
 import { type Refusal, type RestartOptions, Restarts, type Target } from './restart.ts';
 import { doubtOf } from './restart-doubt.ts';
+import { checkPod } from './restart-pods.ts';
 import { cannotTell, failsAlready, IF_UNREACHABLE, notSafe } from './restart-problems.ts';
 import { checkRingless, type RinglessRequest } from './restart-ringless.ts';
 import { named, sentence } from './ring-words.ts';
 import { allRings, type ClusterSnapshot } from './snapshot.ts';
 import { missingOf, type Unavailable } from './unavailable.ts';
 
-/** A new node learns of departures from their tombstones, which dskit keeps for five minutes by default. */
-const LOOKBACK_MS = 240_000;
+/** A new node learns of departures from their tombstones. It relies on this share of their lifetime. */
+const LOOKBACK_SHARE = 0.8;
 /** The caller sends them back in a URL. */
 const MAX_AWAITED = 20;
 
@@ -39,16 +42,29 @@ export async function checkRestart(
   askReady: AskReady,
 ): Promise<SafeToRestart> {
   const shown = now();
-  if (request.ring === undefined && !allRings(shown).some((one) => knows(one, request.target))) {
-    const answer = await checkRingless(shown, request, askReady);
-    if (answer !== undefined) return answer;
+  const rings = allRings(shown).filter((one) => knows(one, request.target));
+  if (request.ring === undefined || rings.includes(shown)) {
+    const answer =
+      (await checkRingless(shown, request, askReady)) ??
+      (rings.length === 0 ? checkPod(shown, request) : undefined);
+    // A ring that no request needs, as the one in which query-frontends register, has no say over another component's pod.
+    const isDecided = rings.every((one) => needsOf(one) === undefined);
+    if (answer !== undefined && isDecided) return answer;
   }
-  const { home, target, restarts } = judge(shown, request, undefined);
+  return await checkInstances(now, request, askReady);
+}
+
+async function checkInstances(
+  now: () => ClusterSnapshot,
+  request: RestartRequest,
+  askReady: AskReady,
+): Promise<SafeToRestart> {
+  const { home, target, restarts } = judge(now(), request, undefined);
   const ring = home.ring.name;
   if (request.skipReady === true) return { ring, ids: target.ids };
   if (restarts.isDown(target)) {
     return (await hasRecovered(home, target, askReady))
-      ? await checkRestart(now, { ...request, isServing: true }, askReady)
+      ? await checkInstances(now, { ...request, isServing: true }, askReady)
       : { ring, ids: target.ids };
   }
   const asked = restarts.rings.map(async (snapshot) => {
@@ -72,7 +88,9 @@ function judge(
 ): { readonly home: ClusterSnapshot; readonly target: Target; readonly restarts: Restarts } {
   const all = allRings(shown);
   const others = request.ring === undefined ? all : [];
-  const home = [shown, ...others].find((snapshot) => knows(snapshot, request.target)) ?? shown;
+  const homes = [shown, ...others].filter((snapshot) => knows(snapshot, request.target));
+  const home =
+    homes.find((one) => one === shown || needsOf(one) !== undefined) ?? homes[0] ?? shown;
   const rings = request.onlyRing === true ? [home] : all;
   const target = targetOf(home, request.target);
   const notReady = answers && rings.flatMap((snapshot) => notReadyOf(snapshot, target, answers));
@@ -137,7 +155,14 @@ function notReadyOf(
     const answer = answers.get(ring.key)?.get(id);
     if (answer?.type === 'ready' || ids.includes(id)) return [];
     return [
-      { ring, id, zone, trouble: answer?.text ?? 'has only just appeared', isMissing: false },
+      {
+        ring,
+        id,
+        zone,
+        trouble: answer?.text ?? 'has only just appeared',
+        isMissing: false,
+        hasStopped: false,
+      },
     ];
   });
 }
@@ -163,10 +188,11 @@ async function hasRecovered(
 /** An instance that left while no node watched, and whose tombstone is gone, has left no trace. */
 function refuseUnwatched({ watch, observed }: ClusterSnapshot, request: RestartRequest): void {
   const unwatchedMs = (request.awaitedAgeMs ?? 0) - (observed.unixMs - watch.startUnixMs);
-  if (unwatchedMs <= LOOKBACK_MS || request.replicas !== undefined) return;
+  const lookbackMs = LOOKBACK_SHARE * (watch.tombstoneTimeoutMs || Number.POSITIVE_INFINITY);
+  if (unwatchedMs <= lookbackMs || request.replicas !== undefined) return;
   throw new ProblemError(
     cannotTell(
-      `No node watched the rings for more than ${LOOKBACK_MS / 60_000} minutes, and an instance may have left meanwhile.`,
+      `No node watched the rings for more than ${Math.round(lookbackMs / 6000) / 10} minutes, and an instance may have left meanwhile.`,
       'Check that all instances run, and start the command again.',
     ),
   );
@@ -233,6 +259,13 @@ function waitFor(
       isReachable(answers, home.ring.key)
         ? 'Other instances answer, so it has probably just crashed. Check that it runs.'
         : IF_UNREACHABLE,
+    );
+  }
+  const stopped = [...new Set(others.filter((one) => one.hasStopped).map(({ id }) => id))];
+  if (stopped.length > 0) {
+    return notSafe(
+      detail,
+      `A stopped instance stays in its ring until it runs again. If it will not return, as after a scale-down, run ml-server ring forget ${stopped.slice(0, MAX_AWAITED).join(' ')}.`,
     );
   }
   const isMissing = others.some((one) => one.isMissing);

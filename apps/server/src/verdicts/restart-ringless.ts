@@ -2,9 +2,10 @@ import { formatAddress } from '@ml/transport';
 import { ProblemError } from '../contract/problem.ts';
 import type { SafeToRestart } from '../contract/schema/restart.ts';
 import { STATELESS } from '../products/components.ts';
+import type { AskReady } from '../watch/pod-watch.ts';
 import { componentsOf, isRunning, neededComponents, podOf } from './components.ts';
 import { productView } from './product-view.ts';
-import { type AskReady, askEach, type Readiness } from './readiness.ts';
+import { askEach, type Readiness } from './readiness.ts';
 import { cannotTell, failsAlready, IF_UNREACHABLE, notSafe } from './restart-problems.ts';
 import { failureReasons, named, productFails } from './ring-words.ts';
 import { allRings, type ClusterSnapshot } from './snapshot.ts';
@@ -22,7 +23,7 @@ export interface RinglessRequest {
 }
 
 /**
- * The restart gate for a stateless process that gossips but is in no ring, such as a querier. Undefined for other targets.
+ * The restart gate for a stateless process that gossips, but is in no ring of its component, such as a querier. Undefined for other targets.
  * @throws {ProblemError} 409 if it is not safe, 503 if this node cannot tell
  */
 export async function checkRingless(
@@ -30,8 +31,14 @@ export async function checkRingless(
   { target, skipReady, onlyRing, replicas = 0, maxUnavailable = 1 }: RinglessRequest,
   askReady: AskReady,
 ): Promise<SafeToRestart | undefined> {
+  const ofRings = snapshot.watch.rings
+    .filter(({ stored }) => stored.has(target))
+    .map(({ rules }) => rules.component);
   const found = [...componentsOf(snapshot)].find(
-    ([name, all]) => STATELESS.includes(name) && all.some((one) => podOf(one) === target),
+    ([name, all]) =>
+      STATELESS.includes(name) &&
+      !ofRings.includes(name) &&
+      all.some((one) => podOf(one) === target),
   );
   if (found === undefined) return undefined;
   const [component, members] = found;
@@ -46,9 +53,7 @@ export async function checkRingless(
   // It serves nothing, and the restart may be the cure.
   if (own === undefined || own.type === 'notReady') return open;
 
-  const product = productView(watch, allRings(snapshot));
-  if (!onlyRing && productFails(product))
-    throw new ProblemError(failsAlready(failureReasons(product)));
+  refuseWhileFailing(snapshot, { onlyRing });
   const others = [...answers].filter(([id]) => id !== target);
   const troubles = others.flatMap(([id, one]) => (one.type === 'ready' ? [] : `${id} ${one.text}`));
   const ready = others.length - troubles.length;
@@ -75,6 +80,16 @@ export async function checkRingless(
       `Wait until another ${component} is ready, or add one.`,
     ),
   );
+}
+
+/** @throws {ProblemError} while writes or queries fail, unless the caller accepts that */
+export function refuseWhileFailing(
+  snapshot: ClusterSnapshot,
+  { onlyRing }: Pick<RinglessRequest, 'onlyRing'>,
+): void {
+  const product = productView(snapshot.watch, allRings(snapshot));
+  if (!onlyRing && productFails(product))
+    throw new ProblemError(failsAlready(failureReasons(product)));
 }
 
 const READY: Readiness = { type: 'ready' };

@@ -1,5 +1,6 @@
 import type { Awaited } from '../contract/schema/common.ts';
 import type { Needs } from '../products/facts.ts';
+import { irreplaceablePods } from './components.ts';
 import { judgeRestarts } from './judgement.ts';
 import { holdsData, needsOf, ownNeeds } from './needs.ts';
 import { productView } from './product-view.ts';
@@ -66,6 +67,7 @@ export class Restarts {
   readonly #maxUnavailable: number;
   readonly #isServing: boolean;
   readonly #failsNow: Refusal | undefined;
+  #irreplaceable: ReadonlySet<string> | undefined;
   readonly #safe = new Map<Part, ReturnType<typeof judgeRestarts>>();
 
   constructor(
@@ -117,7 +119,7 @@ export class Restarts {
     return this.#failsNow ?? this.#tooMany(target);
   }
 
-  /** Whether {@link refusalOf} has none for an instance. It is fast enough to ask for all of a large ring. */
+  /** Whether the gate is open for an instance, as far as gossip shows. It is fast enough to ask for all of a large ring. */
   allows(id: string): boolean {
     return this.#allows({ ids: [id] });
   }
@@ -135,6 +137,8 @@ export class Restarts {
 
   #allows(target: Target): boolean {
     if (this.isDown(target)) return true;
+    this.#irreplaceable ??= irreplaceablePods(this.#home);
+    if (target.ids.some((id) => this.#irreplaceable?.has(id))) return false;
     const parts = this.#partsOf(target);
     if ((this.#doubtOf(parts) ?? this.#failsNow ?? this.#tooMany(target)) !== undefined)
       return false;

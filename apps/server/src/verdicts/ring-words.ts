@@ -99,6 +99,24 @@ export function lostWords(product: ProductView | undefined): string | undefined 
   return lost.length === 0 ? undefined : `No ${lost.join(' and no ')} runs`;
 }
 
+/** For each component that does not gossip and lacks a pod: how many are ready, and which are not. */
+export function podWords(
+  product: ProductView | undefined,
+): readonly { readonly count: string; readonly troubles: string }[] {
+  return (product?.services ?? []).flatMap(({ name, expected, pods }) => {
+    const troubles = pods.flatMap(({ id, trouble }) =>
+      trouble === undefined ? [] : `${id} ${trouble}`,
+    );
+    const ready = pods.length - troubles.length;
+    if (ready === expected || pods.length === 0) return [];
+    if (pods.length < expected) troubles.push(`${expected - pods.length} missing from DNS`);
+    return {
+      count: `${ready} of ${expected} ${name} pods ${ready === 1 ? 'is' : 'are'} ready`,
+      troubles: `${named(troubles)}.`,
+    };
+  });
+}
+
 export const IF_LOST = 'If that is intended, restart this observer.';
 
 /** A sentence for each path of the product, then one that says what they leave out. */

@@ -15,6 +15,8 @@ export interface Unavailable {
   readonly trouble: string;
   /** It is not in the ring. */
   readonly isMissing: boolean;
+  /** It is in the ring, but its process seems to be gone. */
+  readonly hasStopped: boolean;
 }
 
 /** The instances that have left a ring, and have neither returned nor been forgotten. */
@@ -44,11 +46,14 @@ export function unavailableOf(
       zone,
       trouble: 'left the ring',
       isMissing: true,
+      hasStopped: false,
     })),
     ...observed.inspection.instances.flatMap((instance, at) => {
       const { id, zone } = instance;
       const trouble = troubleOf(snapshot, instance, at);
-      return trouble === undefined ? [] : [{ ring, id, zone, trouble, isMissing: false }];
+      if (trouble === undefined) return [];
+      const hasStopped = forgetBlockedReason(snapshot, id) === undefined || snapshot.isDown(id);
+      return [{ ring, id, zone, trouble, isMissing: false, hasStopped }];
     }),
   ];
 }

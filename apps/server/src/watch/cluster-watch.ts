@@ -12,6 +12,7 @@ import { withoutSuffix } from '../member/member-name.ts';
 import type { RoundTrips } from '../member/round-trips.ts';
 import { identityOf, toldRing } from '../member/shared-settings.ts';
 import type { Member } from './member-snapshots.ts';
+import { PodWatch, type Probes, type ServiceState } from './pod-watch.ts';
 import { type RingRules, rulesOf } from './ring-rules.ts';
 import { RingWatch } from './ring-watch.ts';
 import { type KnownRing, knownRings, ringIn, ringNamed, storedRing } from './rings.ts';
@@ -19,6 +20,8 @@ import { SERIES_STEP_MS } from './series.ts';
 
 /** How often this node polls the rings. Heartbeats in joined rings are recorded on arrival. */
 const POLL_MS = 1000;
+/** How often it probes the pods that do not gossip. */
+const PROBE_MS = 5000;
 /** A join delivers the members before the values, and the first poll may fall between the two. */
 const POLLS_TO_SYNC = 2;
 /** Rings that are watched: the configured ones, then those in the store, by key. */
@@ -42,13 +45,25 @@ export class ClusterWatch implements MemberObserver {
   readonly #listeners = new Set<() => void>();
   /** Members that were dead or had left when last seen. Gossip forgets them after a while. */
   readonly #gone = new Map<string, Member>();
+  readonly #pods: readonly PodWatch[];
   #timer: Timer | undefined;
+  #nextProbeMs = 0;
   #nextSampleMs = 0;
   #pollsSinceJoin = 0;
   /** The key of the ring in which the product's data was first seen to go. */
   #dataKey: string | undefined;
 
-  constructor(member: ClusterMember, knowledge: RingKnowledge = knowledgeOf(member.ringFlags)) {
+  constructor(
+    member: ClusterMember,
+    knowledge: RingKnowledge = knowledgeOf(member.ringFlags),
+    probes?: Probes,
+  ) {
+    const { product, httpPort } = knowledge;
+    this.#pods =
+      product?.services.map((facts) => {
+        const http = { ...product.http, port: httpPort ?? product.http.port };
+        return new PodWatch(facts, http, member.cluster.kv.runtime, probes);
+      }) ?? [];
     this.knowledge = knowledge;
     this.#member = member;
     member.observe(this);
@@ -86,6 +101,16 @@ export class ClusterWatch implements MemberObserver {
   /** The ring that takes the product's data. Undefined without a product, or if it does not gossip that ring. */
   get dataRing(): RingWatch | undefined {
     return this.#rings.get(this.#dataKey ?? this.#dataKeys()[0] ?? '');
+  }
+
+  /** The product's components that do not gossip, as of the last probe. */
+  get services(): readonly ServiceState[] {
+    return this.#pods.map(({ state }) => state);
+  }
+
+  /** How long a ring keeps the tombstone of an instance; 0: forever. */
+  get tombstoneTimeoutMs(): number {
+    return this.#member.memberlistFlags.leftIngestersTimeoutMs;
   }
 
   /** The gossip settings of the product, or else of this node. */
@@ -153,6 +178,12 @@ export class ClusterWatch implements MemberObserver {
     this.#findData(this.#now());
   }
 
+  /** Brings {@link services} up to date. Never rejects. */
+  async probe(): Promise<void> {
+    this.#nextProbeMs = this.cluster.kv.runtime.clock.now() + PROBE_MS;
+    await Promise.all(this.#pods.map((pods) => pods.probe()));
+  }
+
   /** The partition ring of a key, as it is now. */
   partitionRing(key: string): PartitionRing | undefined {
     const { value, deleted } = this.cluster.kv.entry(key) ?? {};
@@ -179,6 +210,7 @@ export class ClusterWatch implements MemberObserver {
       this.#pollsSinceJoin++;
       this.#findRings();
     }
+    if (this.cluster.kv.runtime.clock.now() >= this.#nextProbeMs) void this.probe();
     const isSampled = this.cluster.kv.runtime.clock.now() >= this.#nextSampleMs;
     if (isSampled) {
       this.#nextSampleMs = this.cluster.kv.runtime.clock.now() + SERIES_STEP_MS;

@@ -20,6 +20,8 @@ export interface RingRules {
   readonly product: string | undefined;
   /** The product's component whose processes register in it. */
   readonly component?: string | undefined;
+  /** Another component whose processes register in it. */
+  readonly host?: string | undefined;
   /** Whether it is, or by its key seems to be, the ring of a Grafana product. */
   readonly isForeign: boolean;
   readonly factor: Sourced<number>;
@@ -41,6 +43,7 @@ export interface RingRules {
   readonly onlyTenant?: string | undefined;
   /** A write tries one instance after another, and works while any is healthy. */
   readonly writesToAny?: boolean | undefined;
+  readonly writeAttempts?: number | undefined;
   /** Series are stored with other labels than they are hashed with. */
   readonly rewritesLabels?: boolean | undefined;
   /** Where its instances serve `/ready`. Undefined: unknown. */
@@ -156,6 +159,7 @@ function productRules(product: Product, ring: ProductRing, evidence: Evidence): 
   return {
     product: product.facts.title,
     component: facts.component,
+    host: facts.host,
     isForeign: true,
     factor: doubted(ring.factor, facts.places.factor && (!hasConfig || facts.hasHelmFactor)),
     zones:
@@ -175,6 +179,7 @@ function productRules(product: Product, ring: ProductRing, evidence: Evidence): 
     lookbackMs: facts.lookbackMs,
     onlyTenant: product.onlyTenant,
     writesToAny: facts.writesToAny,
+    writeAttempts: facts.writeAttempts,
     rewritesLabels: facts.rewritesLabels,
     http: product.http,
     hasHttpAddress: facts.hasHttpAddress,
@@ -209,6 +214,7 @@ function unknownProductRules(key: string, evidence: Evidence): RingRules | undef
     needs: commonNeeds(rings),
     partitions: exact.length === 1 ? first.facts.partitions : undefined,
     writesToAny: rings.every(({ facts }) => facts.writesToAny),
+    writeAttempts: first.facts.writeAttempts,
     drains: true,
   };
 }

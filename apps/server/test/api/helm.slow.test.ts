@@ -1,5 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
+import { readConfig, readFlags } from '../../src/cli/read-config.ts';
+import { SimCluster } from '../support/cluster.ts';
+import { pagesOf } from '../support/pages.ts';
 import { verdictOf } from '../../web/model/verdict.ts';
 import { installChart, podsOf, RINGS, repositoryFile, runningConfig } from '../support/helm.ts';
 import { ProductCluster } from '../support/product-cluster.ts';
@@ -114,6 +117,21 @@ test("commands in the manifest's pod go to the port that takes changes", () => {
   const [{ args, env }] = deployment.toJS().spec.template.spec.containers;
   const url = env.find(({ name }) => name === 'ML_SERVER_URL')?.value;
   expect(args).toContain(url?.replace('http://', '-server.admin-listen-address='));
+});
+
+test('the members of our own manifest are safe to restart', async () => {
+  const { spec } = parseAllDocuments(repositoryFile('deploy/kubernetes/ml-server.yaml'))
+    .map((one) => one.toJS())
+    .find(({ kind }) => kind === 'StatefulSet');
+  const flags = spec.template.spec.containers[0].args.filter((flag) => !flag.includes('$('));
+  const { replicationFactor } = readConfig(readFlags(flags), {}).config.ring;
+  await using cluster = new SimCluster();
+  for (let i = 0; i < spec.replicas; i++)
+    cluster.add(`ml-server-${i}`, { config: { ring: { replicationFactor } } });
+  const [first] = await cluster.start();
+  expect(
+    (await pagesOf(first, cluster).inject('/api/v1/safe-to-restart?target=ml-server-1')).statusCode,
+  ).toBe(200);
 });
 
 test('the gate takes every component through a rollout, and waits for each pod', {

@@ -11,6 +11,7 @@ import { type ServerConfig, serverSection } from '../../src/config/server-config
 import { ClusterMember, type ClusterMemberOptions } from '../../src/member/member.ts';
 import { monitorVerdicts } from '../../src/verdicts/monitor.ts';
 import { ClusterWatch } from '../../src/watch/cluster-watch.ts';
+import type { Probes } from '../../src/watch/pod-watch.ts';
 
 export class SimMember {
   readonly member: ClusterMember;
@@ -27,9 +28,10 @@ export class SimMember {
     ip: string,
     runtime: VirtualNode,
     knowledge?: RingKnowledge,
+    probes?: Probes,
   ) {
     this.member = member;
-    this.watch = new ClusterWatch(member, knowledge);
+    this.watch = new ClusterWatch(member, knowledge, probes);
     monitorVerdicts(this.watch, member.metrics);
     this.config = config;
     this.metrics = metrics;
@@ -71,6 +73,7 @@ export class SimCluster implements AsyncDisposable {
     options: {
       config?: PartialConfig<ServerConfig>;
       knowledge?: RingKnowledge;
+      probes?: Probes;
       listed?: boolean;
       clockSkewMs?: number;
       /** The IP that it tells others; its own unless given. */
@@ -105,7 +108,15 @@ export class SimCluster implements AsyncDisposable {
       gossip: options.gossip,
       canKeepConnections: options.canKeepConnections ?? false,
     });
-    const made = new SimMember(member, config, metrics, ip, runtime, options.knowledge);
+    const made = new SimMember(
+      member,
+      config,
+      metrics,
+      ip,
+      runtime,
+      options.knowledge,
+      options.probes,
+    );
     this.members.push(made);
     if (listed) this.list(...this.members.map((each) => each.ip));
     return made;

@@ -9,7 +9,7 @@ export const RINGS = {
   distributor: [DISTRIBUTORS],
   'query-scheduler': ['collectors/query-scheduler'],
   querier: [],
-  'query-frontend': [],
+  'query-frontend': ['collectors/overrides-exporter'],
 };
 
 export function repositoryFile(path: string): string {

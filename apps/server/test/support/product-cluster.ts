@@ -45,6 +45,8 @@ export class ProductCluster implements AsyncDisposable {
   readonly processes: Map<string, Process> = new Map();
   /** The URLs that the restart gate has asked. */
   readonly asked: string[] = [];
+  /** What `/ready` of a pod that does not gossip answers. */
+  askPod: (ip: string) => number | string = () => 'ECONNREFUSED';
   readonly key: string;
   readonly #configs: readonly string[];
   /** The rings of each instance that is not only in {@link key}. */
@@ -100,6 +102,10 @@ export class ProductCluster implements AsyncDisposable {
       config: { memberlist: MEMBERLIST, ring: config.ring },
       knowledge,
       listed: false,
+      probes: {
+        resolver: this.sim.zone,
+        askReady: async (url) => this.askPod(new URL(url).hostname),
+      },
     });
     const askReady = async (url: string) => {
       this.asked.push(url);

@@ -46,8 +46,9 @@ export function wordsOf(instances: readonly InstanceView[]): (id: string) => str
   const byId = new Map(instances.map((instance) => [instance.id, instance]));
   return (id) => {
     const instance = byId.get(id);
-    return instance === undefined
-      ? 'not in the ring now'
+    if (instance === undefined) return 'not in the ring now';
+    return instance.holds === 0
+      ? conditionWord(instance)
       : `${conditionWord(instance)}, holds ${percent(instance.holds)} of all keys`;
   };
 }

@@ -4,9 +4,9 @@ import {
   failureReasons,
   IF_LOST,
   lostWords,
+  podWords,
   productFails,
   queryFailure,
-  reasonsOf,
 } from '../../src/verdicts/ring-words.ts';
 import type { Tone } from './condition.ts';
 import { count, keyShare, list } from './format.ts';
@@ -60,10 +60,11 @@ function beyondRing(verdict: Verdict, product: ProductView | undefined): Verdict
   const lost = lostWords(product);
   if (lost !== undefined)
     return { tone: 'warn', word: 'Degraded', headline: lost, detail: `${IF_LOST} ${detail}` };
-  const open = (['writes', 'queries'] as const).filter(
-    (path) => product[path].state === 'unknown' && reasonsOf(product[path], 'unknown') !== '',
-  );
-  if (open.length === 0) return verdict;
+  const open = (['writes', 'queries'] as const).filter((path) => product[path].state === 'unknown');
+  if (open.length === 0) {
+    const [pods] = podWords(product);
+    return pods ? { tone: 'warn', word: 'Degraded', headline: pods.count, detail } : verdict;
+  }
   return {
     tone: 'move',
     word: 'Unsure',
@@ -239,14 +240,15 @@ function listVerdict(cluster: Judged, suspected: readonly string[]): Verdict {
   const { total, healthy, ring, partitions, failingWrites } = cluster;
   if (failingWrites) {
     const detail = ring.writesToAny ? `${share(healthy, total)} ${isAre(healthy)} healthy.` : '';
-    return { tone: 'bad', word: 'Failing', headline: 'All writes fail', detail };
+    const some = failingWrites === 1 ? 'All' : `About ${keyShare(failingWrites)} of the`;
+    return { tone: 'bad', word: 'Failing', headline: `${some} writes fail`, detail };
   }
   if (ring.partitions !== undefined && partitions === undefined) {
     const detail = `This node has not received ${ring.partitions}, so it cannot tell whether queries work.`;
     return { tone: 'warn', word: 'Unsure', headline: 'The partitions are unknown', detail };
   }
   const detail = ring.writesToAny
-    ? 'Any one healthy instance can take the writes.'
+    ? 'A write that fails at one instance goes to another.'
     : partitions === undefined
       ? 'This ring only lists processes; it places no keys.'
       : 'Queries work: every partition has a healthy owner. Writes go to Kafka, and are not judged.';

@@ -10,6 +10,7 @@ import { clock, duration, percent } from '../model/format.ts';
 import { type Load, loadsOf } from '../model/load.ts';
 import { type Column, isColumn, sinceOf, sortMembers } from '../model/member-order.ts';
 import { Icon } from '../parts/icon.tsx';
+import { OtherMembers } from '../parts/other-members.tsx';
 import { hideTip, showTip } from '../parts/tooltip.tsx';
 import type { ViewProps } from './view.ts';
 
@@ -51,9 +52,12 @@ export function MembersPage({ snapshot }: ViewProps): JSX.Element {
   );
   if (instances.length === 0) {
     return (
-      <section class="card empty">
-        <h1 class="sub">This ring has no instances</h1>
-        <p class="small mute">Instances show up here as soon as they register.</p>
+      <section class="grid">
+        <div class="card empty">
+          <h1 class="sub">This ring has no instances</h1>
+          <p class="small mute">Instances show up here as soon as they register.</p>
+        </div>
+        <OtherMembers snapshot={snapshot} filter={text} />
       </section>
     );
   }
@@ -69,11 +73,12 @@ export function MembersPage({ snapshot }: ViewProps): JSX.Element {
         <Filters snapshot={snapshot} wanted={wanted} zones={names.length > 1 ? zones : new Map()} />
         <MemberTable
           instances={shown}
-          loads={loads}
+          loads={cluster.ring.strategy === 'list' ? undefined : loads}
           zones={names}
           isDense={instances.length > MANY}
         />
       </div>
+      <OtherMembers snapshot={snapshot} filter={text} />
     </section>
   );
 }
@@ -186,7 +191,8 @@ function Filters({
 
 interface MemberTableProps {
   readonly instances: readonly InstanceView[];
-  readonly loads: ReadonlyMap<string, Load>;
+  /** Undefined: the ring places no keys. */
+  readonly loads: ReadonlyMap<string, Load> | undefined;
   readonly zones: readonly string[];
   readonly isDense: boolean;
 }
@@ -198,7 +204,8 @@ function MemberTable({ instances, loads, zones, isDense }: MemberTableProps): JS
   const isDown = choices.get('down') !== null;
   const entries = live.journal.value?.entries ?? [];
   const sorted = sortMembers(instances, { column, isDown, heartbeatOf, entries });
-  const most = Math.max(0, ...[...loads.values()].map(({ holds }) => holds));
+  const most = loads && Math.max(0, ...[...loads.values()].map(({ holds }) => holds));
+  const columns = COLUMNS.filter((one) => one.column !== 'holds' || loads !== undefined);
   const sortBy = (next: Column): void => {
     const { sort: _, down: __, ...others } = Object.fromEntries(choices);
     const turns = next === column ? !isDown : ['holds', 'heartbeat', 'since'].includes(next);
@@ -210,7 +217,7 @@ function MemberTable({ instances, loads, zones, isDense }: MemberTableProps): JS
     <table data-dense={isDense}>
       <thead>
         <tr>
-          {COLUMNS.map((one) => (
+          {columns.map((one) => (
             <th
               key={one.column}
               class={one.css}
@@ -229,7 +236,7 @@ function MemberTable({ instances, loads, zones, isDense }: MemberTableProps): JS
           <MemberRow
             key={instance.id}
             instance={instance}
-            load={loads.get(instance.id)}
+            load={loads?.get(instance.id)}
             most={most}
             zone={zones.indexOf(instance.zone)}
             isDense={isDense}
@@ -237,7 +244,7 @@ function MemberTable({ instances, loads, zones, isDense }: MemberTableProps): JS
         ))}
         {sorted.length === 0 && (
           <tr>
-            <td colSpan={COLUMNS.length} class="none mute">
+            <td colSpan={columns.length} class="none mute">
               No instance matches.{' '}
               <a class="link" href={linkTo('members')}>
                 Show all
@@ -259,7 +266,8 @@ function MemberRow({
 }: {
   readonly instance: InstanceView;
   readonly load: Load | undefined;
-  readonly most: number;
+  /** Undefined: the table has no column for the load. */
+  readonly most: number | undefined;
   readonly zone: number;
   readonly isDense: boolean;
 }): JSX.Element {
@@ -280,17 +288,19 @@ function MemberRow({
         </span>
       </td>
       <td class="wide-only mute">{since > 0 && <Since t={since} />}</td>
-      <td class="wide-only">
-        {load !== undefined && (
-          <LoadBar
-            load={load}
-            most={most}
-            zone={zone}
-            isBad={tone === 'bad'}
-            digits={isDense ? 2 : 1}
-          />
-        )}
-      </td>
+      {most !== undefined && (
+        <td class="wide-only">
+          {load !== undefined && (
+            <LoadBar
+              load={load}
+              most={most}
+              zone={zone}
+              isBad={tone === 'bad'}
+              digits={isDense ? 2 : 1}
+            />
+          )}
+        </td>
+      )}
       <td class="right" data-tone={tone === 'bad' ? 'bad' : undefined}>
         <Age instance={instance} />
       </td>

@@ -5,6 +5,7 @@ import { zonesOf } from '../../src/verdicts/plan/ring-plan.ts';
 import {
   elsewhereWords,
   ifDownWords,
+  podWords,
   productWords,
   replayCaveat,
 } from '../../src/verdicts/ring-words.ts';
@@ -113,6 +114,15 @@ function Answer({
       ))}
       {issues.map((issue) => (
         <IssueRow key={`${issue.kind} ${issue.ids[0]}`} issue={issue} onPoint={onPoint} />
+      ))}
+      {podWords(product).map(({ count, troubles }) => (
+        <article key={count} class="issue">
+          <Icon name="warn" colour="warn" />
+          <div>
+            <h3>{count}</h3>
+            <p>{troubles}</p>
+          </div>
+        </article>
       ))}
       {elsewhere !== undefined && (
         <article class="issue">

@@ -91,10 +91,10 @@ function exitCodeOf({ problem }: ApiError): number {
   return problem?.status === 503 ? exitCodes.unknown : exitCodes.failed;
 }
 
-function safeText({ ids, ready }: SafeToRestart, skipsReady: boolean): string {
+function safeText({ ids, ready, note }: SafeToRestart, skipsReady: boolean): string {
   const unasked = skipsReady ? 'By gossip alone: /ready was not asked.' : 'It serves nothing now.';
   const basis = ready === undefined ? unasked : `Other instances that are ready: ${ready}.`;
-  return lines([`Safe to restart: ${named(ids)}. ${basis}`]);
+  return lines([`Safe to restart: ${named(ids)}. ${note ?? basis}`]);
 }
 
 /** @throws {ConfigError} */

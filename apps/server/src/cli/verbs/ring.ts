@@ -9,6 +9,7 @@ import {
   IF_LOST,
   ifDownWords,
   lostWords,
+  podWords,
   productFails,
   productWords,
   replayCaveat,
@@ -42,6 +43,7 @@ export const ringShow: Verb = {
 export function ringText(cluster: ClusterView, instances: readonly InstanceView[]): string {
   const { now, ring, total, healthy, assumed, issues } = cluster;
   const troubles = [
+    ...podWords(cluster.product).map(({ count, troubles }) => `! ${count}: ${troubles}`),
     ...(cluster.causes ?? []).flatMap(({ cause, fix }) => [`! ${cause}`, `  ${fix}`]),
     ...issues.flatMap((issue) => issueLines(issue, now)),
     ...[lostWords(cluster.product) ?? []].flat().map((line) => `! ${line}. ${IF_LOST}`),
@@ -72,7 +74,7 @@ export function ringText(cluster: ClusterView, instances: readonly InstanceView[
       one.zone,
       one.healthy ? one.ring.state : `${one.ring.state}, not healthy`,
       relative(one.ring.heartbeat, now),
-      percent(one.holds),
+      ring.strategy === 'list' ? '-' : percent(one.holds),
       one.gossip?.state ?? one.evidence ?? 'unknown',
       one.addr,
     ]);

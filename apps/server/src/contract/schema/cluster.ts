@@ -152,11 +152,26 @@ const pathSchema = z
       'fail: a part fails. unknown: no ring is known to work, the main ring is unknown, or a part may be failing.',
     ),
     failing: share.describe('The share of the requests that fail.'),
-    parts: z.array(partSchema).describe('What the path needs, as far as gossip can show it.'),
+    parts: z.array(partSchema).describe('What the path needs, as far as this node can check it.'),
     notChecked: z.array(z.string()).describe('What else it needs.'),
   })
   .meta({ id: 'Path' });
 export type PathView = Described<typeof pathSchema>;
+
+const podsSchema = z
+  .object({
+    name: z.string(),
+    expected: count.describe('How many pods it should have.'),
+    pods: z.array(
+      z.object({
+        id: z.string().describe('Its name if DNS has it, else its IP.'),
+        ip: z.string(),
+        trouble: z.string().optional().describe('Absent if it is ready.'),
+      }),
+    ),
+  })
+  .meta({ id: 'Pods' });
+export type PodsView = Described<typeof podsSchema>;
 
 const productSchema = z
   .object({
@@ -164,6 +179,7 @@ const productSchema = z
     writes: pathSchema,
     queries: pathSchema,
     lost: z.array(z.string()).optional().describe('Components that have lost all their members.'),
+    services: z.array(podsSchema).optional().describe('Components that do not gossip.'),
     unavailable: z
       .array(z.object({ ring: z.string(), id: z.string(), trouble: z.string() }))
       .describe('Instances that hold data and cannot be relied on. They keep the gate closed.'),
@@ -192,7 +208,7 @@ export const clusterSchema = z
       operation: operationSchema.optional(),
       strategy: strategySchema.optional(),
       partitions: z.string().optional().describe('Key of the partition ring that it owns.'),
-      writesToAny: z.boolean().optional().describe('Writes work while any instance is healthy.'),
+      writesToAny: z.boolean().optional().describe('A write tries one instance after another.'),
       settings: z.array(settingSchema).optional().describe('What it is judged by, with sources.'),
       version: z.string().describe('Changes with the tokens; the ETag of /tokens without quotes.'),
     }),

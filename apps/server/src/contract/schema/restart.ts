@@ -7,6 +7,7 @@ export const safeToRestartSchema = z
   .object({
     ring: z.string().describe('For a process in no ring, its component.'),
     ids: z.array(z.string()).describe('The instances that may restart now, all at once.'),
+    note: z.string().optional().describe('What was not checked.'),
     ready: count
       .optional()
       .describe('Other instances whose /ready answered 200. Absent if none was asked.'),

@@ -184,6 +184,7 @@ const safeToRestart = endpoint({
       const shown = ringOf(watch, query.ring);
       return snapshotOf(watch, shown, nowOf(watch, shown));
     };
+    await watch.probe();
     return await checkRestart(now, { ...query, awaited }, context.askReady);
   },
 });

@@ -1,0 +1,114 @@
+import { ProblemError } from '../contract/problem.ts';
+import type { SafeToRestart } from '../contract/schema/restart.ts';
+import { ORDINAL } from '../watch/departures.ts';
+import type { Pod, ServiceState } from '../watch/pod-watch.ts';
+import { quorumOf } from './judgement.ts';
+import { isReady, servicePart, sizeOf, troubleOf } from './pods.ts';
+import { doubtOf } from './restart-doubt.ts';
+import { cannotTell, notSafe } from './restart-problems.ts';
+import { type RinglessRequest, refuseWhileFailing } from './restart-ringless.ts';
+import { named, sentence } from './ring-words.ts';
+import { type ClusterSnapshot, isPartitioned } from './snapshot.ts';
+
+/**
+ * The restart gate for a pod that does not gossip, by the last probe of its Service. Undefined for other targets.
+ * @throws {ProblemError} 409 if it is not safe, 503 if this node cannot tell, 404 for an unknown pod
+ */
+export function checkPod(
+  snapshot: ClusterSnapshot,
+  request: RinglessRequest,
+): SafeToRestart | undefined {
+  const { target } = request;
+  const { services, knowledge, hasSynced } = snapshot.watch;
+  const isNamedFor = (component: string): boolean => `-${target}`.includes(`-${component}-`);
+  const service =
+    services.find(({ pods }) => pods.some((pod) => isTarget(pod, target))) ??
+    services.find(({ facts }) => isNamedFor(facts.component));
+  const ring = service?.facts.component ?? knowledge.product?.facts.background?.find(isNamedFor);
+  if (ring === undefined) return undefined;
+  // To a node that is cut off all pods look down, and each would be free to restart.
+  const doubt = isPartitioned(snapshot) || !hasSynced ? doubtOf(snapshot) : undefined;
+  if (doubt !== undefined) throw new ProblemError(cannotTell(sentence(doubt.reason), doubt.next));
+  const open = { ring, ids: [target] };
+  if (service === undefined) {
+    refuseWhileFailing(snapshot, request);
+    return {
+      ...open,
+      note: `No write or query needs the ${ring}. Its other pods were not checked.`,
+    };
+  }
+  const ready = readyWithout(service, request);
+  if (ready === undefined) return open;
+  refuseWhileFailing(snapshot, request);
+  return { ...open, ready };
+}
+
+/** How many pods stay ready. Undefined if the target serves nothing, so that a restart may be the cure. @throws {ProblemError} */
+function readyWithout(
+  service: ServiceState,
+  { target, replicas = 0, maxUnavailable = 1 }: RinglessRequest,
+): number | undefined {
+  const { facts, pods } = service;
+  const { state, reason } = servicePart(service);
+  // Pods that all time out may be healthy behind a new network policy.
+  const isSilent =
+    pods.length > 0 &&
+    pods.every(({ answer }) => typeof answer === 'string' && answer !== 'ECONNREFUSED');
+  if (state === 'unknown' || isSilent) {
+    throw new ProblemError(
+      cannotTell(
+        `The ${facts.component} cannot be checked, because ${isSilent ? 'no pod answers' : reason}.`,
+        'It does not gossip. Give -product.config the URL of the query-frontend, and allow DNS and HTTP from this node to its pods.',
+      ),
+    );
+  }
+  const size = Math.max(sizeOf(service), replicas);
+  const own = pods.find((pod) => isTarget(pod, target));
+  const isMissing = own === undefined && isMissingVoter(service, target, size);
+  if (state === 'fail') return undefined;
+  const isDown = isMissing || (own !== undefined && !isReady(own));
+  // A target that DNS does not name may be any of the ready pods.
+  const ready = pods.filter(isReady).length - Number(!isDown);
+  const needed = facts.voters === undefined ? 1 : quorumOf({ count: size });
+  // A voter that is not ready may still vote, so even its restart needs a quorum of the others.
+  if (ready >= needed && isDown) return undefined;
+  if (ready >= needed && size - ready <= maxUnavailable) return ready;
+  const lead =
+    ready >= needed
+      ? `At most ${maxUnavailable} may be unavailable, ${target} included`
+      : `Requests would fail without ${target}, as the ${facts.component} needs ${needed} of its ${size} pods`;
+  throw refusal(
+    lead,
+    pods.filter((pod) => pod !== own),
+    size - pods.length,
+  );
+}
+
+function refusal(lead: string, others: readonly Pod[], missing: number): ProblemError {
+  const troubles = [
+    ...others.filter((pod) => !isReady(pod)).map((pod) => `${pod.id} ${troubleOf(pod)}`),
+    ...(missing > 0 ? [`${missing} missing from DNS`] : []),
+  ];
+  if (troubles.length === 0)
+    return new ProblemError(notSafe(`${lead}.`, 'Wait until another pod is ready, or add one.'));
+  const next = `Wait until they are back and ready.${missing > 0 ? ' After a scale-down, restart this observer.' : ''}`;
+  return new ProblemError(notSafe(`${lead}: ${named(troubles)}.`, next));
+}
+
+/** For a target that DNS does not list. @throws {ProblemError} if the voters' StatefulSet has no such pod */
+function isMissingVoter({ facts, pods }: ServiceState, target: string, size: number): boolean {
+  const sets = pods.map(({ id }) => ORDINAL.exec(id)?.[1]);
+  if (facts.voters === undefined || sets.length === 0 || sets.includes(undefined)) return false;
+  const [, set, ordinal] = ORDINAL.exec(target) ?? [];
+  if (sets.includes(set) && Number(ordinal) < size) return true;
+  throw new ProblemError({
+    status: 404,
+    title: 'No such pod',
+    detail: `The ${facts.component} has no pod ${JSON.stringify(target)}.`,
+    next: `Name one of ${named(pods.map(({ id }) => id))}.`,
+  });
+}
+
+function isTarget({ id, ip }: Pod, target: string): boolean {
+  return id === target || ip === target;
+}

@@ -1,0 +1,143 @@
+import type { Resolver } from '@ml/dns-discovery';
+import { errorMessage, type Runtime, timeoutSignal } from '@ml/runtime';
+import { formatAddress, parseIp } from '@ml/transport';
+import type { ServiceFacts } from '../products/facts.ts';
+import type { HttpEndpoint } from '../products/product.ts';
+import type { PodSource } from '../products/service-address.ts';
+import { ORDINAL } from './departures.ts';
+
+const LOOKUP_LIMIT_MS = 3000;
+const MAX_PODS = 200;
+/** Kubernetes names the pods of a Deployment by their IPs in DNS. */
+const DASHED_IP = /^(\d+(-\d+){3}|[\da-f]{0,4}(-[\da-f]{0,4}){3,7})$/;
+
+/** Sends a GET request. Resolves to the status, or to why there is none. Never rejects. */
+export type AskReady = (url: string) => Promise<number | string>;
+
+/** The I/O that a {@link PodWatch} needs. */
+export interface Probes {
+  readonly resolver: Resolver;
+  readonly askReady: AskReady;
+}
+
+interface Listed {
+  /** The pod's name if DNS has it, else its IP. */
+  readonly id: string;
+  readonly ip: string;
+}
+
+export interface Pod extends Listed {
+  /** The status of its `/ready`, or why there is none. */
+  readonly answer: number | string;
+}
+
+/** The result of the last probe of a Service. */
+export interface ServiceState {
+  readonly facts: ServiceFacts;
+  readonly pods: readonly Pod[];
+  /** Why {@link pods} may be outdated or incomplete. */
+  readonly problem: string | undefined;
+  /** Whether a pod was ever ready. If not, a wrong port or a network policy may hide them. */
+  readonly wasReady: boolean;
+  /** The highest ordinal seen, plus one. DNS does not list a pod that has no IP. */
+  readonly ordinals: number;
+}
+
+/** Finds the pods of a component that does not gossip in DNS, and asks their `/ready`. */
+export class PodWatch {
+  readonly #http: HttpEndpoint;
+  readonly #runtime: Runtime;
+  readonly #probes: Probes | undefined;
+  #state: ServiceState;
+  #started = 0;
+  #finished = 0;
+
+  constructor(
+    facts: ServiceFacts,
+    http: HttpEndpoint,
+    runtime: Runtime,
+    probes: Probes | undefined,
+  ) {
+    const isNamed = facts.sources.length > 0;
+    const problem = isNamed
+      ? 'its pods have not been asked yet'
+      : `${facts.setting} in the configuration names no other host`;
+    this.#state = { facts, pods: [], problem, wasReady: false, ordinals: 0 };
+    this.#http = http;
+    this.#runtime = runtime;
+    this.#probes = isNamed ? probes : undefined;
+  }
+
+  get state(): ServiceState {
+    return this.#state;
+  }
+
+  /** Resolves when {@link state} is from a probe that began no earlier than this call. Never rejects. */
+  async probe(): Promise<void> {
+    if (this.#probes === undefined) return;
+    const { resolver, askReady } = this.#probes;
+    const { scheme, port = 0, pathPrefix } = this.#http;
+    const number = ++this.#started;
+    const { listed, problem } = await this.#list(resolver);
+    const pods = await Promise.all(
+      listed.map(async ({ id, ip }) => {
+        const url = `${scheme}://${formatAddress({ host: ip, port })}${pathPrefix}/ready`;
+        return { id, ip, answer: await askReady(url) };
+      }),
+    );
+    if (number < this.#finished) return;
+    this.#finished = number;
+    const { facts, wasReady, ordinals } = this.#state;
+    this.#state = {
+      facts,
+      pods,
+      problem,
+      wasReady: wasReady || pods.some(({ answer }) => answer === 200),
+      // A static list is complete, however its hosts are numbered.
+      ordinals: facts.sources.some(({ srv }) => srv === undefined)
+        ? facts.sources.length
+        : Math.max(ordinals, ...pods.map(({ id }) => Number(ORDINAL.exec(id)?.[2] ?? -1) + 1)),
+    };
+  }
+
+  async #list(
+    resolver: Resolver,
+  ): Promise<{ listed: readonly Listed[]; problem: string | undefined }> {
+    using limit = timeoutSignal(this.#runtime, { limitMs: LOOKUP_LIMIT_MS, what: 'the lookup' });
+    try {
+      const found = await Promise.all(
+        this.#state.facts.sources.map((source) => lookUp(source, resolver, limit.signal)),
+      );
+      // Two names of one IP must not count as two pods.
+      const unique = [...new Map(found.flat().map((pod) => [pod.ip, pod])).values()];
+      unique.sort((a, b) => a.id.localeCompare(b.id));
+      return { listed: unique.slice(0, MAX_PODS), problem: undefined };
+    } catch (error) {
+      return { listed: this.#state.pods, problem: `DNS fails: ${errorMessage(error)}` };
+    }
+  }
+}
+
+async function lookUp(
+  { host, srv }: PodSource,
+  resolver: Resolver,
+  signal: AbortSignal,
+): Promise<readonly Listed[]> {
+  const podsAt = async (name: string, isOnePod: boolean): Promise<readonly Listed[]> => {
+    const all = await resolver.lookupAddresses(name, { signal });
+    // A dual-stack pod has an address of each family.
+    const ips = all.filter((ip) => ip.includes(':') === all[0]?.includes(':'));
+    const [label = ''] = name.split('.');
+    const isNamed = isOnePod && ips.length === 1 && !parseIp(name) && !DASHED_IP.test(label);
+    return ips.map((ip) => ({ id: isNamed ? label : ip, ip }));
+  };
+  if (srv === undefined) return await podsAt(host, true);
+  const records = await resolver.lookupSrv(srv, { signal });
+  if (records.length === 0) return await podsAt(host, false);
+  const dot = resolver.hasSearchList === true ? '.' : '';
+  const pods = (
+    await Promise.all(records.slice(0, MAX_PODS).map(({ target }) => podsAt(target + dot, true)))
+  ).flat();
+  const hasIpv4 = pods.some(({ ip }) => !ip.includes(':'));
+  return pods.filter(({ id, ip }) => id !== ip || ip.includes(':') !== hasIpv4);
+}

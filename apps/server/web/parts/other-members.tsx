@@ -1,0 +1,109 @@
+import type { JSX } from 'preact';
+import type { MemberView } from '../../src/contract/schema/instances.ts';
+import { compareNames } from '../../src/verdicts/plan/names.ts';
+import { read } from '../data/api.ts';
+import type { Snapshot } from '../data/snapshot.ts';
+import { useAnswer } from '../data/use-answer.ts';
+import type { Tone } from '../model/condition.ts';
+import { Icon } from './icon.tsx';
+
+const REFRESH_MS = 3000;
+/** A member that is gone is listed this long. Each rollout leaves many behind. */
+const GONE_MS = 600_000;
+const TONES = { alive: 'ok', suspect: 'warn', dead: 'bad', left: 'move' } as const;
+
+interface Row {
+  readonly name: string;
+  readonly tone: Tone;
+  readonly state: string;
+  readonly addr: string;
+}
+
+/** The processes that are no instances of the ring shown: other gossip members, and pods that do not gossip. */
+export function OtherMembers({
+  snapshot: { cluster, instances },
+  filter,
+}: {
+  readonly snapshot: Snapshot;
+  readonly filter: string;
+}): JSX.Element {
+  const members = useAnswer('members', REFRESH_MS, (signal) =>
+    read<readonly MemberView[]>('members', {}, signal),
+  );
+  const inRing = new Set(instances.map(({ gossip }) => gossip?.name));
+  const gossiping = (members ?? [])
+    .filter(({ name }) => !inRing.has(name))
+    .filter(
+      ({ state, since = 0 }) =>
+        state === 'alive' || state === 'suspect' || cluster.now - since < GONE_MS,
+    )
+    .map(
+      ({ name, state, addr }): Row => ({
+        name: name === cluster.self ? `${name} (this node)` : name,
+        tone: TONES[state],
+        state,
+        addr,
+      }),
+    );
+  const probed = (cluster.product?.services ?? []).flatMap(({ name, pods }) =>
+    pods.map(
+      ({ id, ip, trouble }): Row => ({
+        name: id === ip ? `${name} at ${ip}` : id,
+        tone: trouble === undefined ? 'ok' : 'bad',
+        state: trouble ?? 'ready',
+        addr: ip,
+      }),
+    ),
+  );
+  const matches = ({ name, addr }: Row): boolean =>
+    name.toLowerCase().includes(filter) || addr.includes(filter);
+  return (
+    <>
+      <Rows title="Members outside this ring" rows={gossiping.filter(matches)} />
+      <Rows title="Pods that do not gossip" rows={probed.filter(matches)} />
+    </>
+  );
+}
+
+function Rows({
+  title,
+  rows,
+}: {
+  readonly title: string;
+  readonly rows: readonly Row[];
+}): JSX.Element | null {
+  if (rows.length === 0) return null;
+  return (
+    <div class="card">
+      <div class="card-head">
+        <h2>{title}</h2>
+        <span class="small mute">{rows.length}</span>
+      </div>
+      <table aria-label={title}>
+        <thead>
+          <tr>
+            <th>Name</th>
+            <th>State</th>
+            <th class="wide-only">Address</th>
+          </tr>
+        </thead>
+        <tbody>
+          {rows
+            .toSorted((a, b) => compareNames(a.name, b.name))
+            .map(({ name, tone, state, addr }) => (
+              <tr key={name}>
+                <td class="mono name">{name}</td>
+                <td>
+                  <span class="state" data-tone={tone}>
+                    <Icon name={tone} colour={tone} />
+                    {state}
+                  </span>
+                </td>
+                <td class="wide-only mono mute">{addr}</td>
+              </tr>
+            ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
