@@ -63,7 +63,7 @@ export default defineConfig({
       section(
         'Operate',
         'docs/guides',
-        'observe observe-pyroscope console restart operate configure-memberlist runbooks',
+        'observe observe-pyroscope console restart operate sidecar configure-memberlist runbooks',
       ),
       section(
         'Simulate',

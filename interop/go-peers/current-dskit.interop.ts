@@ -194,7 +194,10 @@ test.concurrent('a dskit member that joins through an observer starts with a val
     await using writer = await GoPeers.start({ ...options, name: 'writer' });
     await writer.first.putText('notes/1', 'note', note);
     await observer.process.line(/unknown codec/, 60_000);
+    await using reader = await GoPeers.start({ ...options, name: 'reader' });
+    expect(await reader.first.text('notes/1', 'note')).toEqual(note);
   }
-  await using reader = await GoPeers.start({ ...options, name: 'reader' });
-  expect(await reader.first.text('notes/1', 'note')).toEqual(note);
+  // The value has ended with the members that held it. K-65
+  await using fresh = await GoPeers.start({ ...options, name: 'fresh' });
+  expect(await fresh.first.text('notes/1', 'note')).toBeUndefined();
 });

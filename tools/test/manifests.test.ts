@@ -62,7 +62,8 @@ test.for([
       ({ kind }) => kind === 'Deployment',
     );
     const { args = [] } = deployment?.spec.template.spec.containers[0] ?? {};
-    const urls = read(`../docs/guides/observe-${product}.md`).match(/http:[^`]+/g) ?? [''];
+    const guide = read(`../docs/guides/observe${product === 'pyroscope' ? '-pyroscope' : ''}.md`);
+    const urls = guide.match(new RegExp(`http://${product}[^\`]+`, 'g')) ?? [''];
     const running = `${block}: {}\nmemberlist: { cluster_label: shop, join_members: [dns+gossip:7946] }`;
     for (const url of urls) {
       const argv = args.map((arg) =>

@@ -23,6 +23,7 @@ import { httpServer } from './http/server.ts';
 import { instanceAddress } from './member/instance-address.ts';
 import { ClusterMember, type ClusterMemberOptions } from './member/member.ts';
 import { withMemberlistPrefix } from './member/metric-names.ts';
+import { nodeHealthProbe } from './member/node-health-probe.ts';
 import { transportOptions } from './member/node-network.ts';
 import { buildInfo } from './member/version.ts';
 import { monitorVerdicts } from './verdicts/monitor.ts';
@@ -136,6 +137,7 @@ async function open(options: ServerOptions, closer: Closer): Promise<Server> {
           gossipAddress: member.cluster.address,
         }),
         tokensStore: tokensFilePath === '' ? undefined : tokensFile(tokensFilePath),
+        probe: config.healthCheck.url === '' ? undefined : nodeHealthProbe(config.healthCheck),
         signal,
       });
       const doctor = nodeJoinDoctor({ config, runtime, hasProduct, ...network });

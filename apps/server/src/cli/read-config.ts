@@ -183,6 +183,7 @@ export function readConfig(
     ...(isSecretEmpty ? [EMPTY_SECRET_FILE] : []),
     ...(chart ? [HELM_VALUES] : []),
   ];
+  checkHealthFlags(config, observes, explicit);
   return {
     config: product ? beside(product, config, observes, ringOptions) : config,
     knowledge: {
@@ -191,7 +192,7 @@ export function readConfig(
       observesByDefault: observes && !isAskedFor,
       followsData: (observes || config.ring.mode === 'observer') && !namesRing(config, ringOptions),
       isOnKubernetes: product?.joinsService === true || Boolean(env['KUBERNETES_SERVICE_HOST']),
-      httpPort: program.productHttpPort || undefined,
+      httpPort: program.productHttpPort || sidecarPort(config),
     },
     skipped: { ...skipped, warnings },
     isPrinted: program.printConfig,
@@ -211,6 +212,30 @@ function inherited(
   return sources
     .map((one) => one.below({ yaml }).get('') ?? '')
     .findLast((text) => (parseDuration(text) ?? -1) >= leastMs);
+}
+
+/** @throws {ConfigError} for options of the health check that would have no effect */
+function checkHealthFlags(
+  { healthCheck, ring }: ServerConfig,
+  observes: boolean,
+  explicit: readonly string[],
+): void {
+  const flag = 'health-check.url';
+  const refuse = (message: string): never => {
+    throw new ConfigError([{ source: 'check', flag, message }]);
+  };
+  const other = explicit.find((one) => one.startsWith('health-check.'));
+  if (other !== undefined && !explicit.includes(flag)) refuse(`-${other} needs -${flag}`);
+  if (healthCheck.url !== '' && (observes || ring.mode === 'observer')) {
+    refuse(
+      `-${flag} has no effect in an observer, which is in no ring: remove it, or set -ring.mode=member`,
+    );
+  }
+}
+
+/** A sidecar registers its service's port, but the restart gate needs the sidecar's `/ready`. */
+function sidecarPort({ healthCheck, ring, server }: ServerConfig): number | undefined {
+  return (healthCheck.url !== '' && ring.instancePort > 0 && server.httpListenPort) || undefined;
 }
 
 /** Makes an observer watch the product's main ring, and keeps a member out of all its rings. */

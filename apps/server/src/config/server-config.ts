@@ -2,6 +2,7 @@ import { type ClusterConfig, clusterSection, refuseDnsPrefix } from '@ml/cluster
 import { int, mount, oneOf, option, type SectionOf, section, string, stringList } from '@ml/config';
 import { type RingFlags, ringSection } from '@ml/ring/config';
 import { parseAddress } from '@ml/transport';
+import { type HealthCheckConfig, healthCheckSection } from './health-check-config.ts';
 
 /** The levels of `-log.level`, the least severe first. */
 export const LOG_LEVELS = ['debug', 'info', 'warn', 'error'] as const;
@@ -86,6 +87,7 @@ const httpSection: SectionOf<HttpConfig> = section(
 export interface ServerConfig extends ClusterConfig {
   readonly server: HttpConfig;
   readonly ring: RingFlags;
+  readonly healthCheck: HealthCheckConfig;
   readonly metrics: MetricsConfig;
   readonly secret: { readonly file: string };
 }
@@ -149,6 +151,7 @@ export const serverSection: SectionOf<ServerConfig> = section({
   server: mount(httpSection, { yaml: 'server' }),
   memberlist,
   ring: mount(checkedRingSection, { yaml: 'ring' }),
+  healthCheck: mount(healthCheckSection, { yaml: 'health_check' }),
   metrics: mount(metricsSection, { yaml: 'metrics' }),
   secret: mount(secretSection, { yaml: 'secret' }),
   ...ourAdditions,

@@ -1,4 +1,4 @@
-import type { AnyMergeable } from '@ml/kv';
+import { type AnyMergeable, LwwMap } from '@ml/kv';
 import { Beacons, ElectedReplica } from '@ml/kv/grafana';
 import { UsageStatsSeed, Versions } from '@ml/kv/pyroscope';
 import type { InstanceDesc } from '@ml/ring';
@@ -35,6 +35,7 @@ export function decodedJson(value: AnyMergeable): unknown {
     ]);
     return instances.length === 0 ? {} : { instances: Object.fromEntries(instances) };
   }
+  if (value instanceof LwwMap) return Object.fromEntries(value.entries());
   if (value instanceof UsageStatsSeed) return value.document;
   if (value instanceof PartitionRingDesc) return partitionRingStatus(value);
   if (value instanceof Beacons) return beaconsJson(value);

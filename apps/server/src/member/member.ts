@@ -10,13 +10,15 @@ import type { Resolver } from '@ml/dns-discovery';
 import type { KvState } from '@ml/kv';
 import { electedReplicaCodec } from '@ml/kv/grafana';
 import { noMetrics, type Registerer } from '@ml/metrics';
-import { createRingCodec, type JoinedRing, joinRing } from '@ml/ring';
+import { createRingCodec, type JoinedRing, joinRing, ringCodec } from '@ml/ring';
 import { instanceOf, observedRingsOf, ownRingOf, type RingFlags } from '@ml/ring/config';
 import type { TokensStore } from '@ml/ring/lifecycle';
 import { partitionRingCodec } from '@ml/ring/partition';
 import { assertNever, Closer, onAbort, type Runtime } from '@ml/runtime';
 import type { Address, Transport } from '@ml/transport';
 import type { ServerConfig } from '../config/server-config.ts';
+import { CheckedInstance, type HealthProbe } from './checked-instance.ts';
+import { valuesCodec } from './json-values.ts';
 import { withNamespace } from './metric-names.ts';
 import { RoundTrips } from './round-trips.ts';
 import { decodeSettings, encodeSettings, keepsConnections } from './shared-settings.ts';
@@ -45,6 +47,8 @@ export interface MemberStart {
   readonly address: Address;
   /** Keeps the tokens over a restart. Default: not kept. */
   readonly tokensStore?: TokensStore | undefined;
+  /** The instance is in the ring only while this passes. Default: always. */
+  readonly probe?: HealthProbe | undefined;
   /** Gives up the start. */
   readonly signal?: AbortSignal;
 }
@@ -90,6 +94,7 @@ export class ClusterMember implements AsyncDisposable {
   readonly #metrics: Registerer;
   readonly #closer = new Closer('the member');
   #ring: JoinedRing | undefined;
+  #checked: CheckedInstance | undefined;
   #leaving: Promise<void> | undefined;
 
   constructor(options: ClusterMemberOptions) {
@@ -113,6 +118,7 @@ export class ClusterMember implements AsyncDisposable {
         codecs: [
           rings,
           electedReplicaCodec,
+          valuesCodec,
           ...(config.ring.partitionRings ? [partitionRingCodec] : []),
         ],
         runtime,
@@ -176,8 +182,8 @@ export class ClusterMember implements AsyncDisposable {
    * {@link ClusterMember.readiness}. When it rejects, the member can only be left and closed.
    * @throws {FastJoinError} @throws {JoinRingError}
    */
-  async start({ address, tokensStore, signal }: MemberStart): Promise<void> {
-    const { hostname } = this.#options;
+  async start({ address, tokensStore, probe, signal }: MemberStart): Promise<void> {
+    const { hostname, config, runtime } = this.#options;
     const waiting = signal && { signal };
     if (this.ringFlags.mode === 'observer') this.cluster.kv.observe();
     await this.cluster.start(waiting);
@@ -194,16 +200,33 @@ export class ClusterMember implements AsyncDisposable {
         this.#closer.use(await joinRing({ ...common, ...observed, metrics: observing })),
       );
     }
-    this.#ring = this.#closer.use(
-      await joinRing({
-        ...common,
-        ...ownRingOf(this.ringFlags),
-        metrics: this.ringFlags.mode === 'member' ? this.#metrics : observing,
-        instance: instanceOf(this.ringFlags, { name: hostname, address }),
-        ...(tokensStore && { tokensStore }),
-      }),
-    );
-    void this.#follow(this.#ring);
+    const { kv } = this.cluster;
+    const own = ownRingOf(this.ringFlags);
+    const instance = instanceOf(this.ringFlags, { name: hostname, address });
+    const metrics = this.ringFlags.mode === 'member' ? this.#metrics : observing;
+    const join = async (
+      tokens: TokensStore | undefined,
+      until: AbortSignal | undefined,
+    ): Promise<JoinedRing> => {
+      this.#ring = await joinRing({
+        ...own,
+        kv,
+        metrics,
+        instance,
+        tokensStore: tokens,
+        signal: until,
+      });
+      void this.#follow(this.#ring);
+      return this.#ring;
+    };
+    if (probe === undefined) this.#closer.use(await join(tokensStore, signal));
+    else {
+      const entry = { identity: instance, key: own.key, client: kv.client(ringCodec), tokensStore };
+      this.#checked = this.#closer.use(
+        new CheckedInstance({ ...entry, config: config.healthCheck, probe, runtime, join }),
+      );
+      await this.#checked.start(signal);
+    }
     this.#watchReadiness();
   }
 
@@ -215,7 +238,8 @@ export class ClusterMember implements AsyncDisposable {
     const joined = this.cluster.readiness();
     if (joined.type !== 'ready') return joined;
     const reason =
-      this.#ring === undefined ? 'the ring is being read' : await this.#ring.waitingFor();
+      this.#checked?.waitingFor ??
+      (this.#ring === undefined ? 'the ring is being read' : await this.#ring.waitingFor());
     return reason === undefined ? joined : { type: 'waiting', stage: 'ring', reason };
   }
 
@@ -252,6 +276,7 @@ export class ClusterMember implements AsyncDisposable {
 
   async #leave(): Promise<void> {
     try {
+      await this.#checked?.stop();
       await this.#ring?.leave();
     } catch (err) {
       this.#options.runtime.log.warn({ err }, 'the instance could not be taken out of its ring');

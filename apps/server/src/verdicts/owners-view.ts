@@ -36,7 +36,10 @@ export function ownersOf(
     if (step.skipped !== undefined) return { id, token: step.token, skipped: step.skipped };
     return { id, token: step.token, replica: ++replica, healthy: step.healthy };
   });
-  return { ring: name, token, hash, assumed, note, needed, healthy, walk };
+  const first = steps.find((step) => step.skipped === undefined && step.healthy);
+  const instance = first && inspection.instances[first.position];
+  const owner = instance && { id: instance.id, addr: instance.addr };
+  return { ring: name, token, owner, hash, assumed, note, needed, healthy, walk };
 }
 
 /** The answer of `/owners` for many keys. @throws {ProblemError} */

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { readConfig, readFlags } from '../../src/cli/read-config.ts';
-import { SimCluster } from '../support/cluster.ts';
-import { pagesOf } from '../support/pages.ts';
 import { verdictOf } from '../../web/model/verdict.ts';
+import { SimCluster } from '../support/cluster.ts';
 import { installChart, podsOf, RINGS, repositoryFile, runningConfig } from '../support/helm.ts';
+import { pagesOf } from '../support/pages.ts';
 import { ProductCluster } from '../support/product-cluster.ts';
 
 const gate = (cluster: ProductCluster, pod: string, more = '') =>

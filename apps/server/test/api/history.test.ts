@@ -194,6 +194,9 @@ test('the OpenAPI document describes every path', async () => {
       '/events',
       '/store',
       '/store/{key}',
+      '/kv',
+      '/kv/{key}',
+      '/kv-events',
     ]);
     const refs = JSON.stringify(document).matchAll(/"#\/components\/schemas\/([^"]*)"/g);
     for (const [, name = ''] of refs) expect(document.components.schemas).toHaveProperty(name);

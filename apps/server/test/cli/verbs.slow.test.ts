@@ -13,7 +13,7 @@ async function run(app: FastifyInstance, line: string, waits = 0) {
   let left = waits;
   const fetch = async (url: string | URL | Request, init: RequestInit = {}) => {
     const answer = await app.inject({
-      method: init.method === 'POST' || init.method === 'DELETE' ? init.method : 'GET',
+      method: init.method ?? 'GET',
       url: String(url).replace('http://node', ''),
       headers: { ...Object.fromEntries(new Headers(init.headers)), host },
       ...(typeof init.body === 'string' && { payload: init.body }),
@@ -119,6 +119,18 @@ describe('the verbs', () => {
       expect(code).toBe(3);
       expect(text).toContain('Safe to restart now: unknown, because this node sees no other');
       expect(text).toMatch(/^! \d+s ago: b<script> is gone\. .*\n {2}Restart it if it stopped: /m);
+    });
+  });
+
+  test('kv takes JSON values too', async () => {
+    await withPages(async (app) => {
+      await run(app, 'kv put flags/a?b null');
+      expect((await run(app, 'kv get flags/a?b')).text).toBe('null\n');
+      expect((await run(app, 'kv watch flags/a?b', 2)).text).toBe('null\n');
+      expect((await run(app, 'kv list flags/')).text).toMatch(/\nflags\/a\?b +json +4 B\n$/);
+      await expect(run(app, 'kv put flags/a?b dark')).rejects.toThrow('double quotes');
+      await run(app, 'kv delete flags/a?b');
+      await expect(run(app, 'kv get flags/a?b')).rejects.toThrow('No such key');
     });
   });
 

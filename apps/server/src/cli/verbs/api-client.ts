@@ -58,6 +58,12 @@ export class ApiClient {
     return await jsonOf(await this.#send(path, init));
   }
 
+  /** @param body JSON, which the node validates. @throws {ApiError} */
+  async put<T>(path: string, body: string): Promise<T> {
+    const headers = { 'content-type': 'application/json' };
+    return await jsonOf(await this.#send(path, { method: 'PUT', headers, body }));
+  }
+
   /** @throws {ApiError} */
   async delete<T>(path: string): Promise<T> {
     return await jsonOf(await this.#send(path, { method: 'DELETE' }));

@@ -2,7 +2,7 @@ import { ConfigError } from '@ml/config';
 import { nearest } from '@ml/runtime';
 import { redacted } from '../../contract/credentials.ts';
 import { doctorCluster } from './doctor-cluster.ts';
-import { kvDelete, kvGet, kvList, kvWatch } from './kv.ts';
+import { kvDelete, kvGet, kvList, kvPut, kvWatch } from './kv.ts';
 import { members } from './members.ts';
 import { ringForget, ringOwner, ringShow } from './ring.ts';
 import { ringPlan } from './ring-plan.ts';
@@ -19,6 +19,7 @@ const verbs: readonly Verb[] = [
   ringForget,
   kvList,
   kvGet,
+  kvPut,
   kvWatch,
   kvDelete,
   doctorCluster,

@@ -1,5 +1,7 @@
 import type { StoreEntry, StoreValue } from '../../contract/schema/store.ts';
+import type { JsonValue } from '../../contract/schema/values.ts';
 import { byteSize, relative } from '../../contract/time.ts';
+import { type ApiClient, ApiError } from './api-client.ts';
 import { json, lines, table } from './text.ts';
 import { exitCodes, type Verb } from './verb.ts';
 
@@ -13,11 +15,12 @@ export const kvList: Verb = {
   run: async ({ api, terminal, args, options }) => {
     const [prefix = ''] = args;
     const keys = await api.get<readonly StoreEntry[]>('/store');
-    const found = keys.filter(({ key }) => key.startsWith(prefix));
+    const values = (await api.get<readonly JsonValue[]>('/kv', { prefix }).catch(ifNoValues)) ?? [];
+    const found = [...keys.filter(({ key }) => key.startsWith(prefix)), ...values.map(entryOf)];
     const rows = found.map(({ key, codec, version, bytes, changed, deleted }) => [
       key,
       deleted ? 'deleted' : codec,
-      String(version),
+      version === 0 ? '' : String(version),
       byteSize(bytes),
       changed === undefined ? '' : relative(changed, Date.now()),
     ]);
@@ -32,8 +35,22 @@ export const kvGet: Verb = {
   args: '<key>',
   summary: 'Print a value as JSON',
   run: async ({ api, terminal, args, options }) => {
-    const found = await api.get<StoreValue>(pathOf(args));
+    const found = await read(api, args);
     terminal.write(json(options.json ? found : shownOf(found)));
+    return exitCodes.done;
+  },
+};
+
+export const kvPut: Verb = {
+  name: 'kv put',
+  args: '<key> <json>',
+  summary: 'Set a JSON value for all members',
+  details: [`ml-server kv put flags/theme '"dark"'`],
+  run: async ({ api, terminal, args, options }) => {
+    const written = await api.put<JsonValue>(pathOf('kv', args), args[1] ?? '');
+    terminal.write(
+      options.json ? json(written) : lines([`Written here, spreading: ${written.key}`]),
+    );
     return exitCodes.done;
   },
 };
@@ -43,12 +60,17 @@ export const kvWatch: Verb = {
   args: '<key>',
   summary: 'Print a value after each change',
   run: async ({ api, terminal, args, options }) => {
-    let version = 0;
+    let last: string | undefined;
     do {
-      const found = await api.get<StoreValue>(pathOf(args));
-      if (found.version === version) continue;
-      version = found.version;
-      terminal.write(lines([JSON.stringify(options.json ? found : shownOf(found))]));
+      // A key that is missing from the start is more likely a typo.
+      const found = await read(api, args).catch(last === undefined ? undefined : ifNotFound);
+      const version = JSON.stringify(
+        found && 'version' in found ? found.version : (found ?? 'deleted'),
+      );
+      if (version === last) continue;
+      last = version;
+      if (found === undefined) terminal.warn(lines([`Deleted: ${args[0]}`]));
+      else terminal.write(lines([JSON.stringify(options.json ? found : shownOf(found))]));
     } while (await terminal.wait(WATCH_MS));
     return exitCodes.done;
   },
@@ -62,7 +84,10 @@ export const kvDelete: Verb = {
   run: async ({ api, terminal, args, options }) => {
     const [key = ''] = args;
     const query = options.force ? `?confirm=${encodeURIComponent(key)}` : '';
-    const deleted = await api.delete<StoreEntry>(pathOf(args) + query);
+    const deleted = await either(
+      () => api.delete<StoreEntry>(pathOf('store', args) + query),
+      () => api.delete<JsonValue>(pathOf('kv', args)),
+    );
     terminal.write(
       options.json ? json(deleted) : lines([`Deleted here, spreading: ${deleted.key}`]),
     );
@@ -70,11 +95,53 @@ export const kvDelete: Verb = {
   },
 };
 
-function pathOf([key = '']: readonly string[]): string {
-  return `/store/${encodeURIComponent(key)}`;
+function pathOf(route: 'store' | 'kv', [key = '']: readonly string[]): string {
+  return `/${route}/${encodeURIComponent(key)}`;
 }
 
-/** What there is to print of a value that the node cannot decode: where to get its bytes. */
-function shownOf({ value, download }: StoreValue): unknown {
-  return value ?? { download };
+function read(api: ApiClient, args: readonly string[]): Promise<StoreValue | JsonValue> {
+  return either(
+    () => api.get<StoreValue>(pathOf('store', args)),
+    () => api.get<JsonValue>(pathOf('kv', args)),
+  );
+}
+
+/** Acts on a key of the store or, if there is none, on a JSON value. @throws {ApiError} */
+async function either<T>(
+  onStore: () => Promise<T>,
+  onValue: () => Promise<JsonValue>,
+): Promise<T | JsonValue> {
+  try {
+    return await onStore();
+  } catch (error) {
+    const value = ifNotFound(error) ?? (await onValue().catch(ifNotFound));
+    if (value === undefined) throw error;
+    return value;
+  }
+}
+
+function ifNotFound(error: unknown): undefined {
+  if (!(error instanceof ApiError && error.problem?.status === 404)) throw error;
+  return undefined;
+}
+
+/** An older or a starting node serves no JSON values, but lists its store. */
+function ifNoValues(error: unknown): undefined {
+  return error instanceof ApiError && error.problem?.status === 503 ? undefined : ifNotFound(error);
+}
+
+/** A JSON value has no version of its own. */
+function entryOf({ key, value }: JsonValue): StoreEntry {
+  return {
+    key,
+    codec: 'json',
+    version: 0,
+    bytes: Buffer.byteLength(JSON.stringify(value)),
+    deleted: false,
+  };
+}
+
+/** Of a value that the node cannot decode, there is only where to get its bytes. */
+function shownOf(found: StoreValue | JsonValue): unknown {
+  return 'download' in found ? (found.value ?? { download: found.download }) : found.value;
 }

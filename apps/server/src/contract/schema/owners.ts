@@ -33,6 +33,10 @@ export const ownersSchema = z
   .object({
     ring: z.string(),
     token: token.describe('The token of the key.'),
+    owner: z
+      .object({ id: z.string(), addr: z.string() })
+      .optional()
+      .describe('Its first healthy replica. Absent if it has none, and in a partition ring.'),
     hash: keyHashSchema.optional(),
     partition: count.optional().describe('In a partition ring; walk then lists its owners.'),
     assumed,

@@ -5,21 +5,26 @@ import { ProblemError } from '../../contract/problem.ts';
 import type { ClusterWatch } from '../../watch/cluster-watch.ts';
 import type { HttpContext } from '../context.ts';
 import type { EventFeeds } from './event-feed.ts';
+import type { JsonStore } from './values/json-store.ts';
 
 /** What an endpoint answers that is not JSON. */
-interface OtherContent {
+export interface OtherContent {
   readonly contentType: string;
   readonly description: string;
+  /** For server-sent events: the data of each. */
+  readonly events?: Readonly<Record<string, z.ZodType>>;
 }
 
 /** What describes an endpoint in the OpenAPI document. */
 export interface EndpointSpec<Q extends z.ZodObject, B extends z.ZodType> {
-  readonly method: 'GET' | 'POST' | 'DELETE';
+  readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   /** Below `/api/v1`. A last part in braces stands for all that follows. */
   readonly path: string;
   readonly summary: string;
   readonly query: Q;
   readonly body?: B;
+  /** The body stays bytes, whatever its content type: `curl -d` calls JSON a form. */
+  readonly hasRawBody?: boolean;
   readonly answer: z.ZodType | OtherContent;
   /** Whether a POST only reads, so that anybody who may read may send it. */
   readonly readsOnly?: boolean;
@@ -30,6 +35,7 @@ interface Sources {
   readonly context: HttpContext;
   readonly watch: ClusterWatch;
   readonly feeds: EventFeeds;
+  readonly values: JsonStore;
 }
 
 /** A request that fits the description. */

@@ -1,7 +1,6 @@
 import * as z from 'zod';
 import { problemSchema } from '../../contract/schema/common.ts';
-import { eventSchemas } from '../../contract/schema/events.ts';
-import type { Endpoint } from './endpoint.ts';
+import type { Endpoint, OtherContent } from './endpoint.ts';
 
 /** The OpenAPI 3.1 document of the endpoints, made of their schemas. */
 export function openApi(endpoints: readonly Endpoint[], version: string): object {
@@ -55,10 +54,10 @@ function jsonContent(description: string, answer: z.ZodType): object {
   return { description, content: { 'application/json': { schema: refTo(answer) } } };
 }
 
-function otherContent(answer: { readonly contentType: string; readonly description: string }) {
+function otherContent(answer: OtherContent) {
   const { contentType, description } = answer;
-  if (contentType !== 'text/event-stream') return { description, content: { [contentType]: {} } };
-  const events = Object.entries(eventSchemas).map(([name, schema]) => [name, refTo(schema)]);
+  if (answer.events === undefined) return { description, content: { [contentType]: {} } };
+  const events = Object.entries(answer.events).map(([name, schema]) => [name, refTo(schema)]);
   return {
     description,
     content: { [contentType]: { 'x-events': Object.fromEntries(events) } },

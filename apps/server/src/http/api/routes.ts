@@ -1,9 +1,11 @@
 import type { FastifyInstance } from 'fastify';
 import type { HttpContext } from '../context.ts';
 import { sendJson } from '../page.ts';
+import type { Endpoint } from './endpoint.ts';
 import { endpoints } from './endpoints/index.ts';
 import { EventFeeds } from './event-feed.ts';
 import { openApi } from './openapi.ts';
+import { JsonStore } from './values/json-store.ts';
 
 declare module 'fastify' {
   interface FastifyContextConfig {
@@ -18,9 +20,17 @@ const MAX_BODY_BYTES = 1024 * 1024;
 /** Everything below `/api/v1` but Pyroscope's own routes. S-44 */
 export function apiRoutes(app: FastifyInstance, context: HttpContext): void {
   const { watch } = context;
-  const sources = { context, watch, feeds: new EventFeeds(watch) };
-  for (const { method, path, readsOnly = false, handle } of endpoints) {
-    app.route({
+  const sources = {
+    context,
+    watch,
+    feeds: new EventFeeds(watch),
+    values: new JsonStore(context.member),
+  };
+  const add = (
+    scope: FastifyInstance,
+    { method, path, readsOnly = false, handle }: Endpoint,
+  ): void => {
+    scope.route({
       method,
       url: `/api/v1${path.replace(/\{\w+\}$/, '*')}`,
       bodyLimit: MAX_BODY_BYTES,
@@ -33,7 +43,15 @@ export function apiRoutes(app: FastifyInstance, context: HttpContext): void {
         return JSON.stringify(answer);
       },
     });
-  }
+  };
+  for (const one of endpoints) if (!one.hasRawBody) add(app, one);
+  void app.register(async (raw) => {
+    raw.removeAllContentTypeParsers();
+    raw.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) =>
+      done(null, body),
+    );
+    for (const one of endpoints) if (one.hasRawBody) add(raw, one);
+  });
   const document = openApi(endpoints, context.build.version);
   app.get('/api/v1/openapi.json', async (_request, reply) => await sendJson(reply, document));
 }

@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import * as z from 'zod';
 import { ProblemError } from '../../../contract/problem.ts';
+import { eventSchemas } from '../../../contract/schema/events.ts';
 import { type JournalView, journalSchema, seriesSchema } from '../../../contract/schema/history.ts';
 import { isMemberOf } from '../../../member/member-name.ts';
 import { journalViews } from '../../../verdicts/journal-view.ts';
@@ -49,6 +50,7 @@ const events = endpoint({
   query: z.object({ ring }),
   answer: {
     contentType: 'text/event-stream',
+    events: eventSchemas,
     description:
       'The first event has the whole answer of /cluster. Open the stream before you read the rest, so that no change is missed.',
   },

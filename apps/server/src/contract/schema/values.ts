@@ -1,0 +1,28 @@
+import * as z from 'zod';
+import type { Described } from './common.ts';
+
+// ---- /kv, /kv/<key>, GET /kv-events ----
+
+export const anyJsonSchema = z
+  .unknown()
+  .describe('Any JSON value, of at most 64 KiB.')
+  .meta({ id: 'Json' });
+
+export const jsonValueSchema = z
+  .object({ key: z.string(), value: z.unknown() })
+  .meta({ id: 'JsonValue' });
+export type JsonValue = Described<typeof jsonValueSchema>;
+
+export const jsonValuesSchema = z
+  .array(jsonValueSchema)
+  .describe('By key.')
+  .meta({ id: 'JsonValues' });
+
+export const valueEventSchemas = {
+  put: jsonValueSchema,
+  delete: z.object({ key: z.string() }).meta({ id: 'DeletedKey' }),
+  synced: z
+    .object({})
+    .describe('All values that existed at the start have been sent.')
+    .meta({ id: 'Synced' }),
+};

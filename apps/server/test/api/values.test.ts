@@ -1,0 +1,97 @@
+import { LwwMap } from '@ml/kv';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { VALUES_KEY, valuesCodec } from '../../src/member/json-values.ts';
+import { SimCluster } from '../support/cluster.ts';
+import { host, pagesOf } from '../support/pages.ts';
+
+let cluster: SimCluster;
+const at = (index: number, options = {}) => {
+  const app = pagesOf(cluster.members[index], cluster, options);
+  return async (method, path: string, payload?: string | Buffer) => {
+    const answer = await app.inject({
+      method,
+      url: `/api/v1/kv${path}`,
+      payload,
+      headers: { host },
+    });
+    return answer.statusCode === 200 ? answer.json() : answer.statusCode;
+  };
+};
+
+beforeEach(async () => {
+  cluster = new SimCluster();
+  cluster.add('a');
+  cluster.add('b');
+  cluster.add('observer', { config: { ring: { mode: 'observer' } } });
+  await cluster.start(1000);
+});
+afterEach(() => cluster[Symbol.asyncDispose]());
+
+test('any JSON reaches the others, and a deleted key can be written again at once', async () => {
+  const [a, b] = [at(0), at(1)];
+  const texts = {
+    'a/null': 'null',
+    'a/false': 'false',
+    'ä ?': '"[[9007199254740993"',
+    ['__proto__']: '{"__proto__":1e+30}',
+  };
+  for (const [key, text] of Object.entries(texts)) {
+    await a('PUT', `/${encodeURIComponent(key)}`, text);
+    await cluster.runtime.runFor(500);
+    expect(JSON.stringify((await b('GET', `/${encodeURIComponent(key)}`)).value)).toBe(text);
+  }
+  await b('DELETE', '/a/null');
+  await b('DELETE', '/a/false');
+  await b('PUT', '/a/false', '0');
+  await cluster.runtime.runFor(500);
+  expect(await a('GET', '?prefix=a/')).toEqual([{ key: 'a/false', value: 0 }]);
+  expect([await a('GET', '/a/null'), await a('DELETE', '/a/null')]).toEqual([404, 404]);
+});
+
+test('bad input is refused, and changes nothing', async () => {
+  const a = at(0);
+  await a('PUT', '/k', '1');
+  const deep = '['.repeat(20_000) + ']'.repeat(20_000);
+  for (const body of [
+    undefined,
+    '',
+    'dark',
+    '1 2',
+    '1e999',
+    '[9007199254740993]',
+    deep,
+    Buffer.of(34, 255, 34),
+  ]) {
+    expect(await a('PUT', '/k', body)).toBe(400);
+  }
+  for (const path of ['/a%0Ab', `/${'k'.repeat(257)}`, '/k?ttl=5'])
+    expect(await a('PUT', path, '2')).toBe(400);
+  for (const length of [65_535, 2_000_000])
+    expect(await a('PUT', '/k', `"${'x'.repeat(length)}"`)).toBe(413);
+  expect(await a('PUT', '/collectors/ml-ring', '2')).toBe(409);
+  expect(await a('GET', '')).toEqual([{ key: 'k', value: 1 }]);
+});
+
+test('an observer, a read-only listener and a leaving node take no writes', async () => {
+  await at(0)('PUT', '/k', '1');
+  await cluster.during(cluster.members[0].member.leave());
+  expect(await at(0)('PUT', '/k', '2')).toBe(503);
+  for (const node of [at(2), at(1, { onlyAt: 'http://127.0.0.1:4041' })]) {
+    expect([await node('PUT', '/k', '2'), await node('DELETE', '/k')]).toEqual([403, 403]);
+    expect(await node('GET', '/k')).toEqual({ key: 'k', value: 1 });
+  }
+});
+
+test.each([
+  [10_000, 2],
+  [64, 65_534],
+])('%i values of %i characters fill the store, and can still shrink', async (count, length) => {
+  const item = { type: 'value', value: 'x'.repeat(length), updatedUnixMs: 1 };
+  const items = new Map(Array.from({ length: count }, (_, i) => [`${i}`, item]));
+  await cluster.members[0].kv.client(valuesCodec).cas(VALUES_KEY, () => new LwwMap(items));
+  const a = at(0);
+  expect(await a('PUT', '/new', '1')).toBe(413);
+  expect(await a('PUT', '/0', '1')).toMatchObject({ value: 1 });
+  await a('DELETE', '/0');
+  expect(await a('PUT', '/new', '1')).toMatchObject({ value: 1 });
+});
