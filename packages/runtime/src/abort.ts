@@ -78,7 +78,8 @@ export async function untilAborted<T>(
   if (signal === undefined) return await promise;
   const outcome = new Deferred<T>();
   using _ = onAbort(signal, () => outcome.reject(abortReason(signal, what)));
-  promise.then(
+  // A user's function may return its value without a promise.
+  Promise.resolve(promise).then(
     (value) => outcome.resolve(value),
     (error: unknown) => outcome.reject(error),
   );

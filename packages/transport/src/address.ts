@@ -1,5 +1,5 @@
 import { canonicalIp, isIp } from './ip.ts';
-import type { Address } from './transport.ts';
+import type { Address, Sender } from './transport.ts';
 
 /** Formats an address as "10.0.0.1:7946", or "[2001:db8::1]:7946" for IPv6. As net.JoinHostPort in Go. */
 export function formatAddress({ host, port }: Address): string {
@@ -16,6 +16,11 @@ export function parseAddress(text: string): Address | undefined {
   const { ipv6, ipv4 = '', port } = ADDRESS.exec(text)?.groups ?? {};
   const host = canonicalIp(ipv6 ?? ipv4);
   return host === undefined || Number(port) > 65_535 ? undefined : { host, port: Number(port) };
+}
+
+/** The sender of a packet that came from `remote`, and claims to come from `claimed`. */
+export function senderOf(claimed: Address, remote: Address): Sender {
+  return claimed.host === remote.host ? claimed : { source: remote.host, ...claimed };
 }
 
 /** Whether a connection to the address can be tried: it is an IP and a port above 0. */

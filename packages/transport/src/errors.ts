@@ -35,7 +35,7 @@ export class TlsHandshakeError extends MlError<'ML_TRANSPORT_TLS_HANDSHAKE'> {
  * Why a member could not be reached:
  *
  * - `refused`: the connection was refused.
- * - `timeout`: no response in time.
+ * - `timeout`: no response in time. If only the TLS handshake was late, `cause` is a `TimeoutError`.
  * - `unreachable`: there is no route, or the host is down.
  * - `tls`: the handshake failed.
  * - `closed`: our transport is closed.

@@ -1,4 +1,4 @@
-import { errorMessage, type Logger } from '@ml/runtime';
+import { errorMessage, type Runtime, timeoutSignal, untilAborted } from '@ml/runtime';
 import { isWildcard } from './advertise.ts';
 import { AdvertiseError, BindError } from './errors.ts';
 import { isLoopback, type NetworkInterface } from './interfaces.ts';
@@ -10,12 +10,14 @@ type Addresses = Pick<TcpTransportSettings, 'bindAddresses' | 'advertiseAddress'
 interface Lookup {
   readonly resolveHost: (host: string) => Promise<readonly string[]>;
   readonly interfaces: readonly NetworkInterface[];
-  readonly log: Logger;
+  readonly runtime: Runtime;
 }
 
 /** The last label needs a letter, or a mistyped IP such as `10.0.1` would pass, and the system would complete it. */
 const HOST_NAME = /^(?:[\w-]{1,63}\.)*(?!\d+\.?$|0x)[\w-]{1,63}\.?$/;
 const MAX_NAME_LENGTH = 254;
+/** Longer than the two attempts of the system's resolver. A custom one may never answer. */
+const LOOKUP_LIMIT_MS = 30_000;
 
 /** Whether the text is a DNS name, without a port. */
 export function isHostName(text: string): boolean {
@@ -44,12 +46,12 @@ export async function resolveHostNames(given: Addresses, lookup: Lookup): Promis
   const ip = ours ?? remote[0] ?? found[0] ?? name;
   const [bound = ''] = bindAddresses;
   if (isLocal(ip) && name !== 'localhost' && (isWildcard(bound) || !isLocal(bound))) {
-    lookup.log.warn(
+    lookup.runtime.log.warn(
       { name, ip },
       'the name to advertise resolves to a loopback address here, which other machines cannot dial: advertise an IP',
     );
   } else if (ours === undefined && remote.filter(isIpv4).length > 1) {
-    lookup.log.warn(
+    lookup.runtime.log.warn(
       { name, ip, found },
       'the name to advertise has several addresses, and the first is used: advertise an IP or a name of this member alone',
     );
@@ -61,16 +63,20 @@ export async function resolveHostNames(given: Addresses, lookup: Lookup): Promis
 async function ipsOf(
   name: string,
   use: 'bind' | 'advertise',
-  { resolveHost }: Lookup,
+  { resolveHost, runtime }: Lookup,
 ): Promise<readonly string[]> {
   const refusal = (why: string, cause?: unknown): Error =>
     new (use === 'bind' ? BindError : AdvertiseError)(
       `${use} address ${JSON.stringify(name)} ${why}; set -memberlist.${use}-addr to an IP, or to a name that resolves on this machine`,
       { cause },
     );
-  const found = await resolveHost(name).catch((cause: unknown) => {
-    throw refusal(`cannot be resolved: ${errorMessage(cause)}`, cause);
-  });
+  const what = 'the DNS lookup';
+  using limit = timeoutSignal(runtime, { limitMs: LOOKUP_LIMIT_MS, what });
+  const found = await untilAborted(resolveHost(name), limit.signal, what).catch(
+    (cause: unknown) => {
+      throw refusal(`cannot be resolved: ${errorMessage(cause)}`, cause);
+    },
+  );
   const ips = found.flatMap((ip) => canonicalIp(ip) ?? []);
   if (ips.length === 0) throw refusal('has no IP address');
   return [...ips.filter(isIpv4), ...ips.filter((ip) => !isIpv4(ip))];

@@ -27,6 +27,8 @@ export type {
   DialOptions,
   Network,
   Packet,
+  PeerConnection,
+  PersistentConnections,
   Sender,
   Stream,
   Transport,

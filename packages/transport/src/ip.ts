@@ -51,6 +51,9 @@ export function toIpv6(ip: Uint8Array): Uint8Array | undefined {
 
 /** The canonical form of an IP address: "10.0.0.1" for "::FFFF:10.0.0.1". Undefined if the string is not an IP address. */
 export function canonicalIp(text: string): string | undefined {
+  // Each accepted connection asks, and a dual-stack listener gives IPv4 in its mapped form.
+  const unmapped = text.startsWith('::ffff:') ? text.slice('::ffff:'.length) : text;
+  if (IPV4.test(unmapped)) return unmapped;
   const ip = parseIp(text);
   return ip === undefined ? undefined : formatIp(ip);
 }

@@ -43,7 +43,10 @@ export interface Stream extends AsyncDisposable {
   closeWrite(): Promise<void>;
 }
 
-/** Receives packets and streams. The functions are called synchronously and must not throw. */
+/**
+ * Receives packets and streams. The functions are called synchronously. If one throws or rejects, the error is logged and
+ * its stream is closed.
+ */
 export interface TransportHandler {
   onPacket(packet: Packet): void;
   /** The handler has to close the stream. */
@@ -65,6 +68,11 @@ export interface DialOptions {
   readonly handshakeTimeoutMs?: number;
   /** Only tests whether the other side's kernel accepts: there is no TLS, and nothing may be written. Default false. */
   readonly isProbe?: boolean;
+  /**
+   * The caller writes before it reads, so the other side gets the stream together with those bytes. Otherwise a long turn
+   * between the two can use up that side's timeout. Default false.
+   */
+  readonly writesFirst?: boolean;
   readonly signal?: AbortSignal;
 }
 
@@ -74,6 +82,24 @@ export interface DialOptions {
  * - `hashicorp`: packets over UDP and streams over TCP, as in hashicorp/memberlist. It has no streams of type `messages`.
  */
 export type Network = 'dskit' | 'hashicorp';
+
+/** What the persistent connections show of one member. Disposing it closes them. */
+export interface PeerConnection extends Disposable {
+  /** When it was last heard, as {@link Clock.now}. Undefined while it is not connected. */
+  readonly heardAt: number | undefined;
+  /** Whether it has reported event-loop lag within its last few turns. */
+  readonly isBusy: boolean;
+}
+
+/** Carries packets over persistent connections. Ids tell apart the processes that have had one address. T-53 */
+export interface PersistentConnections {
+  /** Accepts such connections from now on. */
+  start(ownId: string): void;
+  /** Uses them for packets to this member. It must support them: dskit logs an error for each attempt. */
+  add(address: Address, id: string): PeerConnection;
+  /** Tells the added members this process's event-loop lag. Call it in each long turn, and with 0 afterwards. */
+  reportLag(lagMs: number): void;
+}
 
 /** How members exchange packets and streams. `@ml/transport/conformance` tests an implementation. */
 export interface Transport extends AsyncDisposable {
@@ -88,6 +114,13 @@ export interface Transport extends AsyncDisposable {
   readonly advertisedIp: Uint8Array;
   /** The size up to which gossip fills a packet: 10 MiB over TCP, and 1400 bytes over UDP, which avoids fragmentation. */
   readonly maxPacketBytes: number;
+  /** Transports without persistent connections omit this. */
+  readonly connections?: PersistentConnections | undefined;
+  /**
+   * Since when input has been queueing up in the kernel because the event loop is slow, as {@link Clock.now}; undefined while
+   * it keeps up. Transports without a kernel omit this.
+   */
+  readonly backlogSince?: (() => number | undefined) | undefined;
   /** Starts to receive. Call it once. */
   listen(handler: TransportHandler): Promise<void>;
   /** Sends a packet, fire and forget. Failures are counted, not thrown. Do not modify the bytes afterwards. */

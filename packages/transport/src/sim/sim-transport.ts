@@ -1,4 +1,4 @@
-import { abortReason, assert, Deferred, onAbort } from '@ml/runtime';
+import { abortReason, assert, callHandler, Deferred, onAbort } from '@ml/runtime';
 import { toBytes } from '@ml/wire';
 import { formatAddress } from '../address.ts';
 import { DialError } from '../errors.ts';
@@ -108,13 +108,15 @@ export class SimTransport implements HostTransport {
   }
 
   receive(packet: Packet): void {
-    this.#handler?.onPacket(packet);
+    this.#call(() => this.#handler?.onPacket(packet));
   }
 
   accept(stream: HostStream, type: StreamType): void {
     const handler = this.listening ? this.#handler : undefined;
-    if (handler !== undefined && type === 'gossip') handler.onStream(stream);
-    else if (handler?.onMessages !== undefined) handler.onMessages(stream);
+    if (handler !== undefined && type === 'gossip')
+      this.#call(() => handler.onStream(stream), stream);
+    else if (handler?.onMessages !== undefined)
+      this.#call(() => handler.onMessages?.(stream), stream);
     else stream.reset();
   }
 
@@ -124,6 +126,18 @@ export class SimTransport implements HostTransport {
 
   drop(stream: HostStream): void {
     this.#streams.delete(stream);
+  }
+
+  /** A throw ends the simulation, so that no failed assertion goes unseen. A rejection is logged, as on a real network. */
+  #call(handler: () => void, stream?: HostStream): void {
+    const result = handler();
+    callHandler(
+      () => result,
+      (err) => {
+        this.#paths.runtime.log.error({ err }, 'the handler of a packet or stream threw an error');
+        stream?.reset();
+      },
+    );
   }
 
   #rejectDials(): void {

@@ -1,33 +1,49 @@
-import { LimitedLog, type Runtime, type Timer } from '@ml/runtime';
+import {
+  callHandler,
+  LimitedLog,
+  type Runtime,
+  type Timer,
+  type Timers,
+  withGraceTurns,
+} from '@ml/runtime';
 import { concatBytes, md5, sameBytes } from '@ml/wire';
-import { formatAddress, parseAddress } from '../address.ts';
-import type { Address, Network, Sender, TransportHandler } from '../transport.ts';
-import { FOREIGN_HINTS, guessProtocol, HTTP_ANSWER } from './foreign-protocol.ts';
+import { formatAddress, parseAddress, senderOf } from '../address.ts';
+import type { Address, Network, Packet, TransportHandler } from '../transport.ts';
+import { AcceptQueue } from './accept-queue.ts';
+import { ForeignConnections } from './foreign-connections.ts';
 import type { InboundLimit, TcpTransportMetrics } from './metrics.ts';
 import type { TcpTransportSettings } from './options.ts';
 import { type HeldMessage, ReceiveBudget } from './receive-budget.ts';
 import type { ListenerEvents, SocketFailure, TcpSocket } from './sockets.ts';
 import { TcpStream } from './tcp-stream.ts';
-import { decodePacket, MESSAGES_TYPE, PACKET_TYPE, STREAM_TYPE } from './wire.ts';
+import { decodePacket, MESSAGES_TYPE, PACKET_TYPE, PERSISTENT_TYPE, STREAM_TYPE } from './wire.ts';
 
 /** Added to the timeouts of a sender, so that the sender gives up first. */
 const READ_SLACK_MS = 3000;
-/** How long a client may take to read the answer to an HTTP request. */
-const HTTP_ANSWER_LIMIT_MS = 1000;
 /** A problem with one peer is logged once in this time. */
 const LOG_INTERVAL_MS = 60_000;
-/** The same for port scanners, health checks and others that speak another protocol. T-25 */
-const FOREIGN_LOG_INTERVAL_MS = 3_600_000;
 
 /** A connection that has not sent its first byte, or that carries a packet. */
 interface Connection {
   readonly socket: TcpSocket;
   /** Closes the connection if the packet takes too long. */
-  deadline: Timer;
+  readonly deadline: Timer;
   /** The packet so far, without the first byte. Undefined while no packet is being received. */
   packet: Uint8Array[] | undefined;
   /** The memory that the packet takes. */
   readonly held: HeldMessage;
+}
+
+/** What {@link Inbound} needs. */
+export interface InboundOptions {
+  readonly settings: TcpTransportSettings;
+  readonly runtime: Runtime;
+  readonly metrics: TcpTransportMetrics;
+  readonly network: Network;
+  /** Takes over a persistent connection for packets, with the bytes that followed its first. */
+  readonly onPersistent: (socket: TcpSocket, received: Uint8Array) => void;
+  /** Resets the connections that wait to be accepted. */
+  readonly shed: () => void;
 }
 
 /**
@@ -36,36 +52,42 @@ interface Connection {
  * {@link Inbound.start} says who gets them.
  */
 export class Inbound implements ListenerEvents {
+  readonly budget: ReceiveBudget;
+  readonly queue: AcceptQueue;
   readonly #settings: TcpTransportSettings;
   readonly #network: Network;
   readonly #runtime: Runtime;
   readonly #metrics: TcpTransportMetrics;
   readonly #log: LimitedLog;
-  readonly #foreignLog: LimitedLog;
+  readonly #timeouts: Timers;
+  readonly #foreign: ForeignConnections;
+  readonly #onPersistent: InboundOptions['onPersistent'];
   /** Connections that came before {@link start}. */
   readonly #early = new Set<TcpSocket>();
   readonly #connections = new Set<Connection>();
   readonly #streams = { gossip: new Set<TcpStream>(), messages: new Set<TcpStream>() };
   #handler: TransportHandler | undefined;
-  readonly #budget: ReceiveBudget;
   /** Open connections by IP. */
   readonly #byHost = new Map<string, number>();
   #accepted = 0;
   #closed: boolean = false;
 
-  constructor(
-    settings: TcpTransportSettings,
-    runtime: Runtime,
-    metrics: TcpTransportMetrics,
-    network: Network = 'dskit',
-  ) {
+  constructor({ settings, runtime, metrics, network, onPersistent, shed }: InboundOptions) {
     this.#network = network;
     this.#settings = settings;
     this.#runtime = runtime;
     this.#metrics = metrics;
-    this.#budget = new ReceiveBudget(settings.maxBufferedBytes);
+    this.budget = new ReceiveBudget(settings.maxBufferedBytes);
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
-    this.#foreignLog = new LimitedLog(runtime, { intervalMs: FOREIGN_LOG_INTERVAL_MS });
+    this.#timeouts = withGraceTurns(runtime.timers);
+    this.#foreign = new ForeignConnections(runtime, metrics);
+    this.#onPersistent = onPersistent;
+    this.queue = new AcceptQueue(runtime, () => {
+      // Members that exchange messages would take the reset, or a refusal during it, for a crash.
+      if (this.#streams.messages.size > 0) return;
+      metrics.acceptQueueResets.inc();
+      shed();
+    });
   }
 
   /** Connections that are open, streams included. */
@@ -93,7 +115,19 @@ export class Inbound implements ListenerEvents {
     for (const stream of [...this.#streams.gossip, ...this.#streams.messages]) stream.destroy();
   }
 
+  /** Hands a packet to the handler. */
+  deliverPacket(packet: Packet): void {
+    this.#deliver(packet.from, (handler) => handler.onPacket(packet));
+  }
+
+  /** Counts and logs a connection that is closed for what it sent. */
+  reject(remote: Address, reason: InboundLimit | 'malformed'): void {
+    this.#metrics.rejected.labels({ reason }).inc();
+    this.#badPacket(remote, reason);
+  }
+
   onAccept(remote: Address): boolean {
+    this.queue.onAccept();
     const { maxInboundConnections, maxConnectionsPerAddress } = this.#settings;
     const ofHost = this.#byHost.get(remote.host) ?? 0;
     if (this.#accepted >= maxInboundConnections || ofHost >= maxConnectionsPerAddress) {
@@ -137,7 +171,7 @@ export class Inbound implements ListenerEvents {
     const limitMs = packetDialTimeoutMs + packetWriteTimeoutMs + READ_SLACK_MS;
     const connection: Connection = {
       socket,
-      deadline: this.#runtime.timers.after(limitMs, () => this.#timedOut(connection)),
+      deadline: this.#timeouts.after(limitMs, () => this.#timedOut(connection)),
       packet: undefined,
       held: { bytes: 0, cut: () => this.#cutPacket(connection, 'memory') },
     };
@@ -173,6 +207,11 @@ export class Inbound implements ListenerEvents {
         if (this.#handler?.onMessages === undefined) this.#refuseForeign(connection, chunk);
         else this.#open(connection, chunk.subarray(1), 'messages');
         return;
+      case PERSISTENT_TYPE:
+        this.#forget(connection);
+        this.queue.onStream();
+        this.#onPersistent(connection.socket, chunk.subarray(1));
+        return;
       default:
         this.#refuseForeign(connection, chunk);
     }
@@ -205,7 +244,7 @@ export class Inbound implements ListenerEvents {
     if (connection.held.bytes + chunk.length > this.#settings.maxInboundPacketBytes) {
       this.#cutPacket(connection, 'too_large');
     } else {
-      this.#budget.hold(connection.held, chunk.length);
+      this.budget.hold(connection.held, chunk.length);
     }
   }
 
@@ -227,12 +266,11 @@ export class Inbound implements ListenerEvents {
       if (this.#settings.dropBadDigest) return;
     }
     this.#metrics.packetsReceivedBytes.inc(frame.payload.length);
-    const packet = {
+    this.deliverPacket({
       bytes: frame.payload,
-      from: senderOf(frame.sender, remote),
+      from: senderOf(parseAddress(frame.sender) ?? remote, remote),
       receivedAt: this.#runtime.clock.now(),
-    };
-    this.#deliver(remote, (handler) => handler.onPacket(packet));
+    });
   }
 
   #receiveStream(connection: Connection, first: Uint8Array | undefined): void {
@@ -256,54 +294,33 @@ export class Inbound implements ListenerEvents {
     const { socket } = connection;
     const streams = this.#streams[type];
     this.#forget(connection);
+    this.queue.onStream();
     const held: HeldMessage = { bytes: 0, cut: () => this.#cutStream(stream) };
     const stream = new TcpStream({
       socket,
       received,
       timers: this.#runtime.timers,
       metrics: this.#metrics,
-      onHeld: (bytes) => this.#budget.hold(held, bytes),
+      onHeld: (bytes) => this.budget.hold(held, bytes),
       // A connection for messages lasts: only messages that are incomplete take memory, and its reader counts those.
       keepsReceived: type === 'gossip',
       onClosed: () => {
-        this.#budget.release(held);
+        this.budget.release(held);
         streams.delete(stream);
       },
     });
     streams.add(stream);
-    const isDelivered = this.#deliver(socket.remote, (handler) => {
-      if (type === 'gossip') handler.onStream(stream);
-      else handler.onMessages?.(stream);
-    });
-    if (!isDelivered) stream.destroy();
+    this.#deliver(
+      socket.remote,
+      (handler) => (type === 'gossip' ? handler.onStream(stream) : handler.onMessages?.(stream)),
+      stream,
+    );
   }
 
-  /** Somebody speaks another protocol. HTTP gets an answer, since a scrape of the wrong port is the usual reason. T-25 */
   #refuseForeign(connection: Connection, first: Uint8Array): void {
-    const { socket } = connection;
-    const { remote } = socket;
-    const protocol = guessProtocol(first);
-    const firstBytes = Array.from(first.subarray(0, 8), (byte) =>
-      byte.toString(16).padStart(2, '0'),
-    ).join(' ');
-    this.#metrics.unknownConnections.inc();
-    this.#foreignLog.error(
-      { remote: formatAddress(remote), protocol, firstBytes, hint: FOREIGN_HINTS[protocol] },
-      'unknown connection',
-      `${remote.host} ${protocol}`,
+    this.#foreign.refuse(connection.socket, first, (failure) =>
+      this.#closedBy(connection, failure),
     );
-    if (protocol !== 'http') {
-      socket.destroy();
-      return;
-    }
-    connection.deadline[Symbol.dispose]();
-    connection.deadline = this.#runtime.timers.after(HTTP_ANSWER_LIMIT_MS, () => socket.destroy());
-    socket.attach({
-      onEnd: () => socket.destroy(),
-      onClose: (failure) => this.#closedBy(connection, failure),
-    });
-    socket.write(HTTP_ANSWER, () => {});
-    socket.end(() => {});
   }
 
   #timedOut(connection: Connection): void {
@@ -319,8 +336,7 @@ export class Inbound implements ListenerEvents {
   /** A packet has reached a limit. */
   #cutPacket(connection: Connection, reason: InboundLimit): void {
     connection.packet = undefined;
-    this.#metrics.rejected.labels({ reason }).inc();
-    this.#badPacket(connection.socket.remote, reason);
+    this.reject(connection.socket.remote, reason);
     connection.socket.destroy();
   }
 
@@ -331,25 +347,27 @@ export class Inbound implements ListenerEvents {
     stream.destroy();
   }
 
-  #badPacket(remote: Address, reason: InboundLimit | 'incomplete' | 'broken'): void {
+  #badPacket(remote: Address, reason: InboundLimit | 'malformed' | 'incomplete' | 'broken'): void {
     this.#metrics.packetsReceivedErrors.inc();
     this.#warn(remote, { reason }, 'unusable packet');
   }
 
-  /** False if the receiver threw an error, or if we are closed. */
-  #deliver(remote: Address, call: (handler: TransportHandler) => void): boolean {
-    if (this.#closed || this.#handler === undefined) return false;
-    try {
-      call(this.#handler);
-      return true;
-    } catch (err) {
-      this.#metrics.handlerErrors.inc();
-      this.#runtime.log.error(
-        { remote: formatAddress(remote), err },
-        'the handler of a packet or stream threw an error',
-      );
-      return false;
+  /** Calls the handler. The stream is closed if that throws or rejects, or if we are closed. */
+  #deliver(remote: Address, call: (handler: TransportHandler) => void, stream?: TcpStream): void {
+    const handler = this.#handler;
+    if (this.#closed || handler === undefined) {
+      stream?.destroy();
+      return;
     }
+    callHandler(
+      () => call(handler),
+      (err) => {
+        this.#metrics.handlerErrors.inc();
+        const fields = { remote: formatAddress(remote), err };
+        this.#log.error(fields, 'the handler of a packet or stream threw an error');
+        stream?.destroy();
+      },
+    );
   }
 
   #closedBy(connection: Connection, failure: SocketFailure | undefined): void {
@@ -359,7 +377,7 @@ export class Inbound implements ListenerEvents {
 
   #forget(connection: Connection): void {
     connection.deadline[Symbol.dispose]();
-    this.#budget.release(connection.held);
+    this.budget.release(connection.held);
     this.#connections.delete(connection);
   }
 
@@ -372,11 +390,6 @@ export class Inbound implements ListenerEvents {
     const fields = { remote: formatAddress(remote), reason };
     this.#runtime.log.debug(fields, 'inbound connection ended');
   }
-}
-
-function senderOf(claimed: string, remote: Address): Sender {
-  const address = parseAddress(claimed) ?? remote;
-  return address.host === remote.host ? address : { ...address, source: remote.host };
 }
 
 /** Text of a peer for a log line: in quotes, at most 64 characters, and escaped unless it is printable ASCII. */

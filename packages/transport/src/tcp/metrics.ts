@@ -21,7 +21,8 @@ export interface TcpTransportMetrics {
   readonly digestMismatches: Counter;
   readonly handlerErrors: Counter;
   readonly acceptErrors: Counter;
-  /** Reasons: an {@link InboundLimit}, `connections`, `streams` or `handshake`. */
+  readonly acceptQueueResets: Counter;
+  /** Reasons: an {@link InboundLimit}, `connections`, `streams`, `handshake` or `malformed`. */
   readonly rejected: Counter<'reason'>;
 }
 
@@ -87,6 +88,10 @@ export function tcpTransportMetrics(registerer: Registerer): TcpTransportMetrics
       'accept_errors_total',
       'Connections that the operating system failed to accept.',
     ),
+    acceptQueueResets: own(
+      'accept_queue_resets_total',
+      'Times that this process dropped the connections that it was too busy to accept.',
+    ),
     rejected: registerer.counter({
       name: 'ml_tcp_transport_inbound_rejected_total',
       help: 'Inbound connections that were refused or closed, by reason.',
@@ -98,6 +103,7 @@ export function tcpTransportMetrics(registerer: Registerer): TcpTransportMetrics
 /** What the gauges show. */
 export interface TcpTransportGauges {
   readonly inboundConnections: number;
+  readonly persistentConnections: number;
   readonly openStreams: number;
   readonly busyWriters: number;
   readonly waitingPackets: number;
@@ -118,6 +124,11 @@ export function registerGauges(
     });
   };
   gauge('inboundConnections', 'inbound_connections', 'Open connections from other members.');
+  gauge(
+    'persistentConnections',
+    'persistent_connections',
+    'Persistent connections for packets, in both directions.',
+  );
   gauge('openStreams', 'open_streams', 'Open streams, in both directions.');
   gauge('busyWriters', 'busy_writers', 'Packets in flight on a connection of their own.');
   gauge('waitingPackets', 'waiting_packets', 'Packets that wait for a connection of their own.');

@@ -1,5 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { TLSSocket, Server as TlsServer } from 'node:tls';
+import { type Timers, withGraceTurns } from '@ml/runtime';
 import { bindAnyFamily, bindError } from '../bind.ts';
 import { canonicalIp } from '../ip.ts';
 import type { Address } from '../transport.ts';
@@ -9,18 +10,20 @@ import type { ListenerEvents, TcpListener } from './sockets.ts';
 import { plaintextError } from './tls-failure.ts';
 
 const BACKLOG = 1024;
-/** The first byte of a TLS connection. Those of our own protocol are 1 to 3. */
+/** The first byte of a TLS connection. Those of our own protocol are 1 to 4. */
 const TLS_HANDSHAKE_RECORD = 0x16;
 /** From accepting a connection to the end of its handshake. */
 const HANDSHAKE_LIMIT_MS = 10_000;
+/** If another process has taken the port while it was rebound. */
+const REBIND_RETRY_MS = 1000;
 
 /** Listens on one address. @throws {BindError} */
 export async function listen(
   at: Address,
   events: ListenerEvents,
-  security: Security | undefined,
+  { security, timers }: { readonly security: Security | undefined; readonly timers: Timers },
 ): Promise<TcpListener> {
-  const handshakes = security && new Handshakes(security, events);
+  const handshakes = security && new Handshakes(security, events, withGraceTurns(timers));
   const server = createServer({ allowHalfOpen: true, noDelay: true, pauseOnConnect: false });
   server.on('connection', (raw) => {
     const remote = remoteOf(raw);
@@ -34,10 +37,24 @@ export async function listen(
   });
   await bindAnyFamily(at, (address) => bindTo(server, address, at));
   server.on('error', (error) => events.onFailure(error, undefined));
+  const bound = addressOf(server) ?? at;
+  let retry: Disposable | undefined;
+  const rebind = (): void => {
+    bindTo(server, bound, at).catch((_reportedAsAFailure) => {
+      retry = timers.after(REBIND_RETRY_MS, rebind);
+    });
+  };
   return {
-    port: portOf(server) ?? at.port,
+    port: bound.port,
+    // Only closing a socket empties its queue. The port is bound again within this turn.
+    shed: () => {
+      if (!server.listening) return;
+      server.close();
+      rebind();
+    },
     close: () =>
       new Promise((resolve) => {
+        retry?.[Symbol.dispose]();
         server.close(() => resolve());
         handshakes?.abort();
       }),
@@ -48,15 +65,17 @@ export async function listen(
 class Handshakes {
   readonly #security: Security;
   readonly #events: ListenerEvents;
+  readonly #timers: Timers;
   readonly #server: TlsServer;
   /** Unfinished handshakes, each with its deadline. */
-  readonly #pending = new Map<Socket, NodeJS.Timeout>();
+  readonly #pending = new Map<Socket, Disposable>();
   /** A socket forgets its peer when it is destroyed, which is before a refusal is reported. */
   readonly #remotes = new WeakMap<Socket, Address>();
   readonly #supervisors = new WeakMap<Socket, Supervisor>();
   #isAborted: boolean = false;
 
-  constructor(security: Security, events: ListenerEvents) {
+  constructor(security: Security, events: ListenerEvents, timers: Timers) {
+    this.#timers = timers;
     this.#security = security;
     this.#events = events;
     this.#server = security.createServer();
@@ -70,7 +89,7 @@ class Handshakes {
     this.#remotes.set(raw, remote);
     this.#pending.set(
       raw,
-      setTimeout(() => raw.destroy(), HANDSHAKE_LIMIT_MS),
+      this.#timers.after(HANDSHAKE_LIMIT_MS, () => raw.destroy()),
     );
     raw.once('close', () => this.#settle(raw));
     // A TCP health check closes or resets without a byte, which is no failure. T-26
@@ -117,7 +136,7 @@ class Handshakes {
   }
 
   #settle(raw: Socket): void {
-    clearTimeout(this.#pending.get(raw));
+    this.#pending.get(raw)?.[Symbol.dispose]();
     this.#pending.delete(raw);
   }
 
@@ -151,7 +170,8 @@ function remoteOf(socket: Socket): Address {
   return { host: canonicalIp(host) ?? host, port: socket.remotePort ?? 0 };
 }
 
-function portOf(server: Server): number | undefined {
-  const address = server.address();
-  return typeof address === 'object' && address !== null ? address.port : undefined;
+function addressOf(server: Server): Address | undefined {
+  const bound = server.address();
+  if (typeof bound !== 'object' || bound === null) return undefined;
+  return { host: bound.address, port: bound.port };
 }

@@ -1,8 +1,11 @@
 import { connect } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import { nodeRuntime } from '@ml/runtime/node';
+import { formatAddress } from '../address.ts';
 import { listen } from './node-listener.ts';
 import type { Security } from './node-security.ts';
 import { NodeTcpSocket } from './node-socket.ts';
+import { TlsSessions } from './node-tls-sessions.ts';
 import type { TcpSockets } from './sockets.ts';
 
 /** With TLS, how long to wait for the receiver of a packet to close the connection. See packet-sender.ts. */
@@ -12,17 +15,28 @@ const KEEPALIVE_MS = 200_000;
 
 /** The sockets of the operating system. Closing them disposes `security`. */
 export function nodeSockets(security: Security | undefined): TcpSockets {
+  // Real sockets run on real time, whatever runtime the transport has. Nothing here is random.
+  const { clock, timers } = nodeRuntime({ seed: 0 });
+  const sessions = new TlsSessions(clock);
   return {
     lingerMs: security === undefined ? 0 : TLS_LINGER_MS,
-    listen: (at, events) => listen(at, events, security),
-    dial: (to, isPlain) => {
-      const options = { host: to.host, port: to.port, noDelay: true, allowHalfOpen: true };
-      const tls = isPlain ? undefined : security?.connectOptions(to);
+    listen: (at, events) => listen(at, events, { security, timers }),
+    dial: (to, use) => {
+      const { host, port } = to;
+      const tls = use === 'probe' ? undefined : security?.connectOptions(to);
       if (security === undefined || tls === undefined) {
-        return new NodeTcpSocket(connect(options).setKeepAlive(true, KEEPALIVE_MS), to, {});
+        const socket = connect({ host, port, allowHalfOpen: true });
+        // A packet is a single write, which needs neither option.
+        if (use !== 'packet') socket.setNoDelay(true).setKeepAlive(true, KEEPALIVE_MS);
+        return new NodeTcpSocket(socket, to, {});
       }
-      const socket = connectTls({ ...options, ...tls }).setKeepAlive(true, KEEPALIVE_MS);
-      // tls.connect() ignores the option. With Nagle's algorithm, a request can wait 40 ms for a delayed ACK.
+      const options = { host, port, allowHalfOpen: true, ...tls };
+      // A resumed connection lacks the certificate chain, by which a long-lived one is judged when the CAs change.
+      const socket =
+        use === 'packet'
+          ? sessions.connect(formatAddress(to), options)
+          : connectTls(options).setKeepAlive(true, KEEPALIVE_MS);
+      // With Nagle's algorithm, a request can wait 40 ms for a delayed ACK.
       socket.setNoDelay(true);
       const supervise = security.supervisor(to, 'client');
       socket.once('secureConnect', () => supervise(socket));

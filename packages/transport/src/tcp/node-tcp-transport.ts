@@ -43,6 +43,7 @@ export async function createTcpTransport(options: TcpTransportOptions): Promise<
     seeds: true,
     peersSupportSecret: true,
     resolveHost: true,
+    persistentConnections: true,
   };
   const known = { ...tcpTransportDefaults, ...wiring };
   warnUnknownOptions('createTcpTransport', options, known, options.runtime.log);
@@ -56,7 +57,7 @@ export async function createTransport(
 ): Promise<Transport> {
   const { interfaces = nodeInterfaces(), resolveHost = systemLookup, runtime } = options;
   const given = normalised({ ...tcpTransportDefaults, ...options });
-  const addresses = await resolveHostNames(given, { resolveHost, interfaces, log: runtime.log });
+  const addresses = await resolveHostNames(given, { resolveHost, interfaces, runtime });
   const settings = { ...given, ...addresses };
   const isDetected =
     settings.advertiseAddress === '' && isWildcard(settings.bindAddresses[0] ?? '');

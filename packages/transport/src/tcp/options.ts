@@ -43,6 +43,11 @@ export interface TcpTransportSettings extends TcpTransportConfig {
    * Port that other members dial. Used only with `advertiseAddress`. Default 7946. As -memberlist.advertise-port in dskit.
    */
   readonly advertisePort: number;
+  /**
+   * Keep connections open to members that run this package. Each takes two sockets, and saves a handshake per packet.
+   * Default true. T-53
+   */
+  readonly persistentConnections?: boolean;
   /** Drop packets with a wrong digest. False delivers them, as dskit does. Default true. T-22 */
   readonly dropBadDigest: boolean;
   /**
@@ -119,6 +124,7 @@ export const tcpTransportDefaults: TcpTransportSettings = {
   tlsMinVersion: '',
   advertiseAddress: '',
   advertisePort: 7946,
+  persistentConnections: true,
   dropBadDigest: true,
   requireClientCertificate: false,
   tlsAllowedNames: [],

@@ -1,4 +1,11 @@
-import { errorCode, LimitedLog, type Runtime, type Timer } from '@ml/runtime';
+import {
+  errorCode,
+  LimitedLog,
+  type Runtime,
+  type Timer,
+  type Timers,
+  withGraceTurns,
+} from '@ml/runtime';
 import { md5 } from '@ml/wire';
 import { formatAddress, isDialable } from '../address.ts';
 import type { DialFailure } from '../errors.ts';
@@ -28,6 +35,7 @@ export interface PacketSenderOptions {
 export class PacketSender {
   readonly #settings: TcpTransportSettings;
   readonly #runtime: Runtime;
+  readonly #timeouts: Timers;
   readonly #metrics: TcpTransportMetrics;
   readonly #sockets: TcpSockets;
   readonly #sender: string;
@@ -41,6 +49,7 @@ export class PacketSender {
   constructor(options: PacketSenderOptions) {
     this.#settings = options.settings;
     this.#runtime = options.runtime;
+    this.#timeouts = withGraceTurns(options.runtime.timers);
     this.#metrics = options.metrics;
     this.#sockets = options.sockets;
     this.#sender = options.sender;
@@ -108,7 +117,7 @@ export class PacketSender {
     const { packetDialTimeoutMs, packetWriteTimeoutMs } = this.#settings;
     const metrics = this.#metrics;
     this.#countAttempt(payload);
-    const socket = this.#sockets.dial(to);
+    const socket = this.#sockets.dial(to, 'packet');
     this.#sending.add(socket);
     let limit = this.#destroyAfter(socket, packetDialTimeoutMs);
     let isOpen = false;
@@ -145,7 +154,7 @@ export class PacketSender {
   }
 
   #destroyAfter(socket: TcpSocket, ms: number): Timer | undefined {
-    return ms > 0 ? this.#runtime.timers.after(ms, () => socket.destroy()) : undefined;
+    return ms > 0 ? this.#timeouts.after(ms, () => socket.destroy()) : undefined;
   }
 
   /**

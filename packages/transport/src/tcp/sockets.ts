@@ -53,6 +53,8 @@ export interface ListenerEvents {
 export interface TcpListener {
   /** The port that the system gave, if port 0 was asked for. */
   readonly port: number;
+  /** Resets the connections that wait to be accepted. */
+  shed(): void;
   /** Accepts no more connections. Those accepted stay open. */
   close(): Promise<void>;
 }
@@ -63,8 +65,8 @@ export interface TcpSockets {
   readonly lingerMs: number;
   /** @throws {BindError} if the address cannot be listened on. */
   listen(at: Address, events: ListenerEvents): Promise<TcpListener>;
-  /** Starts to connect to an IP. Success and failure are told as events. `isPlain`: without TLS. */
-  dial(to: Address, isPlain?: boolean): TcpSocket;
+  /** Starts to connect to an IP. Success and failure are told as events. A `probe` has no TLS. */
+  dial(to: Address, use: 'packet' | 'stream' | 'probe'): TcpSocket;
   /** Frees what the sockets share. Open sockets are not closed. */
   close(): void;
 }

@@ -1,5 +1,5 @@
 import { Deferred, type Timers } from '@ml/runtime';
-import { toBytes } from '@ml/wire';
+import { concatBytes, toBytes } from '@ml/wire';
 import { ChunkQueue } from '../chunk-queue.ts';
 import { StreamError } from '../errors.ts';
 import type { Address, Stream } from '../transport.ts';
@@ -16,6 +16,8 @@ export interface TcpStreamOptions {
   readonly socket: TcpSocket;
   /** Bytes that were read from the socket already. */
   readonly received?: Uint8Array | undefined;
+  /** Sent with the first write. */
+  readonly prefix?: Uint8Array | undefined;
   readonly timers: Timers;
   readonly metrics: TcpTransportMetrics;
   /** Called when the reader keeps more memory, or less. It may close the stream. Default: nobody counts that. */
@@ -40,6 +42,7 @@ export class TcpStream implements Stream {
   #connected: boolean = true;
   #disposed: boolean = false;
   #paused: boolean = false;
+  #prefix: Uint8Array | undefined;
   #pendingWrites = 0;
   #writeEnd: Deferred<void> | undefined;
 
@@ -54,6 +57,7 @@ export class TcpStream implements Stream {
     this.#received = new ChunkQueue(() => this.#resumeReading());
     this.source = this.#received;
     if (received !== undefined) this.#received.push(received);
+    this.#prefix = options.prefix;
     socket.attach({
       onData: (chunk) => this.#onData(chunk),
       onEnd: () => this.#received.end(),
@@ -78,9 +82,8 @@ export class TcpStream implements Stream {
       return Promise.reject(new StreamError('the stream is already closed for writing'));
     }
     this.#pendingWrites++;
-    this.#metrics.sentBytes.inc(bytes.length);
     const written = new Deferred<void>();
-    this.#socket.write(bytes, (error) => {
+    this.#send(bytes, (error) => {
       this.#pendingWrites--;
       if (error === undefined) written.resolve();
       else written.reject(new StreamError('the stream broke while writing', { cause: error }));
@@ -92,6 +95,7 @@ export class TcpStream implements Stream {
     if (this.#writeEnd === undefined) {
       const end = new Deferred<void>();
       this.#writeEnd = end;
+      this.flushPrefix();
       if (this.#connected) this.#socket.end(() => end.resolve());
       else end.resolve();
     }
@@ -106,10 +110,22 @@ export class TcpStream implements Stream {
     await this.#connectionClosed.promise;
   }
 
+  /** Sends the prefix without waiting for a write. */
+  flushPrefix(): void {
+    if (this.#prefix !== undefined && this.#connected) this.#send(new Uint8Array(0), () => {});
+  }
+
   /** Cuts the connection at once. */
   destroy(): void {
     this.#dispose();
     this.#socket.destroy();
+  }
+
+  #send(chunk: Uint8Array, done: (error: Error | undefined) => void): void {
+    const bytes = this.#prefix === undefined ? chunk : concatBytes([this.#prefix, chunk]);
+    this.#prefix = undefined;
+    this.#metrics.sentBytes.inc(bytes.length);
+    this.#socket.write(bytes, done);
   }
 
   #dispose(): void {

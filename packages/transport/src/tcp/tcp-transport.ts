@@ -1,5 +1,14 @@
 import { noMetrics, type Registerer } from '@ml/metrics';
-import { abortReason, assert, Deferred, onAbort, type Runtime, throwIfAborted } from '@ml/runtime';
+import {
+  abortReason,
+  assert,
+  Deferred,
+  onAbort,
+  type Runtime,
+  TimeoutError,
+  throwIfAborted,
+  withGraceTurns,
+} from '@ml/runtime';
 import { toBytes } from '@ml/wire';
 import { checkAddress, formatAddress, isDialable } from '../address.ts';
 import { type Advertised, chooseAdvertised, type Seed } from '../advertise.ts';
@@ -25,6 +34,7 @@ import {
 } from './metrics.ts';
 import { type TcpTransportOptions, tcpTransportDefaults } from './options.ts';
 import { PacketSender } from './packet-sender.ts';
+import { ConnectionPool } from './persistent/pool.ts';
 import type { TcpListener, TcpSocket, TcpSockets } from './sockets.ts';
 import { TcpStream } from './tcp-stream.ts';
 import { MESSAGES_TYPE, STREAM_TYPE } from './wire.ts';
@@ -58,8 +68,18 @@ export async function openTcpTransport(options: OpenTcpTransportOptions): Promis
   const metrics = tcpTransportMetrics(registerer);
   const udp = datagrams && new UdpPackets(settings, runtime, registerer);
   const network = udp ? 'hashicorp' : 'dskit';
-  const inbound = new Inbound(settings, runtime, metrics, network);
   const listeners: TcpListener[] = [];
+  let pool: ConnectionPool | undefined;
+  const inbound = new Inbound({
+    settings,
+    runtime,
+    metrics,
+    network,
+    onPersistent: (socket, received) => (pool ? pool.accept(socket, received) : socket.destroy()),
+    shed: () => {
+      for (const listener of listeners) listener.shed();
+    },
+  });
   try {
     const addresses = settings.bindAddresses.length > 0 ? settings.bindAddresses : ['0.0.0.0'];
     for (const host of addresses) checkBindAddress(host);
@@ -79,6 +99,20 @@ export async function openTcpTransport(options: OpenTcpTransportOptions): Promis
       seeds: options.seeds ?? [],
     });
     const sender = formatAddress(advertised.address);
+    const packets = udp ?? new PacketSender({ settings, runtime, metrics, sockets, sender });
+    if (udp === undefined && settings.persistentConnections !== false) {
+      pool = new ConnectionPool({
+        settings,
+        runtime,
+        metrics,
+        sockets,
+        advertised: advertised.address,
+        budget: inbound.budget,
+        onPacket: (packet) => inbound.deliverPacket(packet),
+        onRejected: (remote, reason) => inbound.reject(remote, reason),
+        sendAlone: (to, packet) => packets.send(to, packet),
+      });
+    }
     return new TcpTransport({
       network,
       runtime,
@@ -88,7 +122,8 @@ export async function openTcpTransport(options: OpenTcpTransportOptions): Promis
       listeners,
       advertised,
       inbound,
-      packets: udp ?? new PacketSender({ settings, runtime, metrics, sockets, sender }),
+      packets,
+      pool,
     });
   } catch (error) {
     inbound.close();
@@ -115,6 +150,7 @@ interface Parts {
   readonly advertised: Advertised;
   readonly inbound: Inbound;
   readonly packets: PacketSender | UdpPackets;
+  readonly pool: ConnectionPool | undefined;
 }
 
 class TcpTransport implements Transport {
@@ -122,6 +158,8 @@ class TcpTransport implements Transport {
   readonly advertisedIp: Uint8Array;
   readonly network: Network;
   readonly maxPacketBytes: number;
+  readonly connections: ConnectionPool | undefined;
+  readonly backlogSince: () => number | undefined;
   readonly #parts: Parts;
   /** Streams that we opened. */
   readonly #streams = new Set<TcpStream>();
@@ -130,14 +168,18 @@ class TcpTransport implements Transport {
   #closed: Promise<void> | undefined;
 
   constructor(parts: Parts) {
-    const { registerer, advertised, inbound, packets } = parts;
+    const { registerer, advertised, inbound, packets, pool } = parts;
     this.#parts = parts;
     this.network = parts.network;
     this.maxPacketBytes = MAX_PACKET_BYTES[parts.network];
     this.advertised = advertised.address;
     this.advertisedIp = advertised.ip;
+    this.connections = pool;
+    this.backlogSince = () =>
+      packets instanceof UdpPackets ? packets.backlog.since : inbound.queue.backlogSince;
     const gauges = (): TcpTransportGauges => ({
       inboundConnections: inbound.connections,
+      persistentConnections: pool?.size ?? 0,
       openStreams: inbound.streams + this.#streams.size,
       busyWriters: packets.sending,
       waitingPackets: packets.waiting,
@@ -156,7 +198,8 @@ class TcpTransport implements Transport {
 
   sendPacket(to: Address, bytes: Uint8Array): void {
     checkAddress('sendPacket', to);
-    this.#parts.packets.send(to, toBytes(bytes, 'sendPacket: the packet'));
+    const packet = toBytes(bytes, 'sendPacket: the packet');
+    if (this.connections?.send(to, packet) !== true) this.#parts.packets.send(to, packet);
   }
 
   async dial(to: Address, options: DialOptions = { timeoutMs: 0 }): Promise<Stream> {
@@ -182,7 +225,7 @@ class TcpTransport implements Transport {
     this.#closing.abort();
     inbound.close();
     for (const stream of this.#streams) stream.destroy();
-    await packets.close();
+    await Promise.all([this.connections?.close(), packets.close()]);
     await Promise.all(listenersClosed);
     sockets.close();
   }
@@ -201,24 +244,28 @@ class TcpTransport implements Transport {
       throw new DialError('invalid', `HashiCorp's network has no streams of type ${type}`);
     }
     const opened = new Deferred<Stream>();
-    const socket = sockets.dial(to, isProbe);
+    const socket = sockets.dial(to, isProbe ? 'probe' : 'stream');
     const giveUp = (error: unknown): void => {
       opened.reject(error);
       socket.destroy();
     };
-    let limit: Disposable | undefined;
-    const limitTo = (ms: number): void => {
-      const expire = (): void =>
-        giveUp(new DialError('timeout', `${target} did not answer within ${ms} ms`));
+    const timeOut = (ms: number, options?: ErrorOptions): void =>
+      giveUp(new DialError('timeout', `${target} did not answer within ${ms} ms`, options));
+    // The kernel connects by itself, so one turn is enough to hear of it.
+    let limit =
+      timeoutMs > 0
+        ? withGraceTurns(runtime.timers, 1).after(timeoutMs, () => timeOut(timeoutMs))
+        : undefined;
+    const limitHandshake = (): void => {
+      const ms = handshakeTimeoutMs ?? timeoutMs;
+      const leftMs = handshakeTimeoutMs ?? (limit?.deadline ?? 0) - runtime.clock.now();
       limit?.[Symbol.dispose]();
       if (!(ms > 0)) return;
-      limit = runtime.timers.after(ms, () => {
-        // After a blocked event loop, timers run before the connection that was made meanwhile is reported.
-        limit = runtime.timers.after(0, expire);
-      });
+      limit = withGraceTurns(runtime.timers).after(leftMs, () =>
+        timeOut(ms, { cause: new TimeoutError('the TLS handshake', ms) }),
+      );
     };
-    limitTo(timeoutMs);
-    using _limit = { [Symbol.dispose]: () => limitTo(0) };
+    using _limit = { [Symbol.dispose]: () => limit?.[Symbol.dispose]() };
     using _aborted = onAbort(signal, (aborted) =>
       giveUp(abortReason(aborted, `dialling ${target}`)),
     );
@@ -226,10 +273,12 @@ class TcpTransport implements Transport {
       giveUp(new DialError('closed', 'the transport is closed')),
     );
     socket.attach({
-      onHandshake: () => {
-        if (handshakeTimeoutMs !== undefined) limitTo(handshakeTimeoutMs);
+      onHandshake: limitHandshake,
+      onOpen: () => {
+        const stream = this.#openStream(socket, isProbe ? undefined : prefix);
+        if (options.writesFirst !== true) stream.flushPrefix();
+        opened.resolve(stream);
       },
-      onOpen: () => opened.resolve(this.#openStream(socket, isProbe ? undefined : prefix)),
       onClose: (failure) => {
         const text =
           failure?.reason === 'refused'
@@ -245,14 +294,11 @@ class TcpTransport implements Transport {
     return await opened.promise;
   }
 
-  #openStream(socket: TcpSocket, prefix: Uint8Array | undefined): Stream {
+  #openStream(socket: TcpSocket, prefix: Uint8Array | undefined): TcpStream {
     const { runtime, metrics } = this.#parts;
-    if (prefix !== undefined) {
-      metrics.sentBytes.inc(prefix.length);
-      socket.write(prefix, () => {});
-    }
     const stream = new TcpStream({
       socket,
+      prefix,
       timers: runtime.timers,
       metrics,
       onClosed: () => this.#streams.delete(stream),

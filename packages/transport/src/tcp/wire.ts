@@ -3,7 +3,6 @@
  * says which. A packet follows with the length of the sender's address (one byte), the address, the payload, the MD5 of
  * the payload, and the end of the connection. On a stream the gossip layer writes what it likes. T-1
  */
-import { concatBytes } from '@ml/wire';
 
 /** First byte of a packet connection. */
 export const PACKET_TYPE = 1;
@@ -11,6 +10,8 @@ export const PACKET_TYPE = 1;
 export const STREAM_TYPE = 2;
 /** First byte of a stream for messages. dskit does not have it. T-49 */
 export const MESSAGES_TYPE = 3;
+/** First byte of a persistent connection for packets. dskit does not have it. T-53 */
+export const PERSISTENT_TYPE = 4;
 
 const DIGEST_BYTES = 16;
 
@@ -28,8 +29,14 @@ export function encodePacket({ sender, payload, digest }: PacketFrame): Uint8Arr
   if (sender.length > 255) {
     throw new RangeError(`the sender address has ${sender.length} characters, more than 255`);
   }
-  const header = [PACKET_TYPE, sender.length, ...new TextEncoder().encode(sender)];
-  return concatBytes([Uint8Array.from(header), payload, digest]);
+  const payloadAt = 2 + sender.length;
+  const bytes = new Uint8Array(payloadAt + payload.length + digest.length);
+  bytes[0] = PACKET_TYPE;
+  bytes[1] = sender.length;
+  for (let at = 0; at < sender.length; at++) bytes[2 + at] = sender.charCodeAt(at);
+  bytes.set(payload, payloadAt);
+  bytes.set(digest, payloadAt + payload.length);
+  return bytes;
 }
 
 /** Reads what follows the first byte of a packet connection. Undefined if bytes are missing. The parts are no copies. */
@@ -38,7 +45,7 @@ export function decodePacket(bytes: Uint8Array): PacketFrame | undefined {
   const digestAt = bytes.length - DIGEST_BYTES;
   if (digestAt < payloadAt) return undefined;
   return {
-    sender: String.fromCharCode(...bytes.subarray(1, payloadAt)),
+    sender: Reflect.apply(String.fromCharCode, undefined, bytes.subarray(1, payloadAt)),
     payload: bytes.subarray(payloadAt, digestAt),
     digest: bytes.subarray(digestAt),
   };

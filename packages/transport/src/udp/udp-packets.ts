@@ -1,6 +1,7 @@
 import type { Counter, Registerer } from '@ml/metrics';
-import { Deferred, errorCode, LimitedLog, type Runtime } from '@ml/runtime';
+import { callHandler, Deferred, errorCode, LimitedLog, type Runtime } from '@ml/runtime';
 import { formatAddress, isDialable } from '../address.ts';
+import { Backlog } from '../backlog.ts';
 import type { Address, TransportHandler } from '../transport.ts';
 import type { BindDatagrams, DatagramEvents, DatagramSocket } from './sockets.ts';
 
@@ -8,6 +9,8 @@ import type { BindDatagrams, DatagramEvents, DatagramSocket } from './sockets.ts
 const LOG_INTERVAL_MS = 60_000;
 /** The payload of the largest IPv4 datagram. */
 const MAX_DATAGRAM_BYTES = 65_507;
+/** What libuv reads from one socket in a turn of the event loop. */
+const DATAGRAMS_PER_TURN = 32;
 
 /** As in the settings of the TCP transport. */
 interface UdpSettings {
@@ -21,6 +24,7 @@ type CounterName = 'sent' | 'sentBytes' | 'received' | 'receivedBytes' | 'droppe
 export class UdpPackets implements DatagramEvents {
   /** Packets never wait for each other. */
   readonly waiting: number = 0;
+  readonly backlog: Backlog;
   readonly #settings: UdpSettings;
   readonly #runtime: Runtime;
   readonly #counters: Readonly<Record<CounterName, Counter>>;
@@ -34,6 +38,7 @@ export class UdpPackets implements DatagramEvents {
   constructor(settings: UdpSettings, runtime: Runtime, registerer: Registerer) {
     this.#settings = settings;
     this.#runtime = runtime;
+    this.backlog = new Backlog(runtime, DATAGRAMS_PER_TURN);
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
     const counter = (name: string, help: string): Counter =>
       registerer.counter({ name: `ml_udp_transport_${name}_total`, help });
@@ -91,13 +96,15 @@ export class UdpPackets implements DatagramEvents {
     if (this.#idle !== undefined) return;
     this.#counters.received.inc();
     this.#counters.receivedBytes.inc(bytes.length);
-    try {
-      this.#handler?.onPacket({ bytes, from, receivedAt: this.#runtime.clock.now() });
-    } catch (err) {
-      this.#counters.errors.inc();
-      const fields = { remote: formatAddress(from), err };
-      this.#log.error(fields, 'the handler of a packet or stream threw an error');
-    }
+    this.backlog.take();
+    callHandler(
+      () => this.#handler?.onPacket({ bytes, from, receivedAt: this.#runtime.clock.now() }),
+      (err) => {
+        this.#counters.errors.inc();
+        const fields = { remote: formatAddress(from), err };
+        this.#log.error(fields, 'the handler of a packet or stream threw an error');
+      },
+    );
   }
 
   onError(error: Error): void {

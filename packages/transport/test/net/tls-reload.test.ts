@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect as connectTcp } from 'node:net';
 import { Duplex } from 'node:stream';
-import { connect } from 'node:tls';
+import { connect, createServer } from 'node:tls';
 import { recordingLogger } from '@ml/runtime';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { expect, onTestFinished, test } from 'vitest';
@@ -115,4 +115,44 @@ test.each([
   const member = await start(filesOf([leaf(issuing), ...chain], trusted));
   const unixS = member.count('ml_tcp_transport_tls_certificate_expiry_timestamp_seconds');
   expect(Math.round((unixS - Date.now() / 1000) / 86_400)).toBe(days);
+});
+
+const ofNext = filesOf([leaf(next)], [root, next]);
+
+test.each(['TLSv1.2', 'TLSv1.3'])(
+  'packets resume a session of %s, until its CA is removed, T-55',
+  async (maxVersion) => {
+    const member = await start({ ...usual, ca: ofNext.ca });
+    const resumed = [];
+    const server = createServer({ ...ofNext, maxVersion }, (socket) => {
+      socket.on('error', () => {}).once('data', () => resumed.push(socket.isSessionReused()));
+    });
+    onTestFinished(() => void server.close());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const outcomes = () => resumed.length + member.count('packets_sent_errors_total');
+    const send = async () => {
+      const before = outcomes();
+      member.transport.sendPacket({ host: '127.0.0.1', port: server.address().port }, 'hello');
+      await until(() => outcomes() > before);
+    };
+    for (let packet = 0; packet < 10; packet++) await send();
+    expect([resumed[0], resumed[9]]).toEqual([false, true]);
+    await member.reload({ ca: root.cert });
+    await send();
+    expect(resumed).toHaveLength(10);
+  },
+);
+
+test('a client cannot resume its session once its CA is removed, T-55', async () => {
+  const member = await start({ ...usual, ca: ofNext.ca }, { tlsAllowedNames: ['member.test'] });
+  const client = await start(ofNext);
+  const send = () => client.transport.sendPacket(member.transport.advertised, 'hello');
+  for (let packet = 1; packet <= 10; packet++) {
+    send();
+    await until(() => member.packets.length === packet);
+  }
+  await member.reload({ ca: root.cert });
+  send();
+  await until(() => member.messages().includes('tls handshake with a peer failed'));
+  expect(member.packets).toHaveLength(10);
 });

@@ -1,0 +1,46 @@
+import type { Runtime } from '@ml/runtime';
+
+/**
+ * Detects input that queues up in the kernel. In one turn of the event loop, libuv accepts one connection and reads 32
+ * datagrams. Node.js cannot tell how many are left, but none are if a turn takes fewer.
+ */
+export class Backlog {
+  readonly #runtime: Runtime;
+  readonly #perTurn: number;
+  /** Taken in this turn. */
+  #taken = 0;
+  /** Consecutive turns that took all they could. */
+  #fullTurns = 0;
+  /** When the first of those began. Undefined while no turn is being counted. */
+  #startedAt: number | undefined;
+
+  constructor(runtime: Runtime, perTurn: number) {
+    this.#runtime = runtime;
+    this.#perTurn = perTurn;
+  }
+
+  /** Since when the queue has not been seen empty. Undefined unless two turns in a row were full. */
+  get since(): number | undefined {
+    const isFull = this.#taken >= this.#perTurn;
+    return this.#fullTurns + Number(isFull) >= 2 ? this.#startedAt : undefined;
+  }
+
+  /** Counts one connection or datagram. */
+  take(): void {
+    this.#taken += 1;
+    if (this.#startedAt !== undefined) return;
+    this.#startedAt = this.#runtime.clock.now();
+    this.#runtime.timers.after(0, this.#endTurn);
+  }
+
+  readonly #endTurn = (): void => {
+    if (this.#taken >= this.#perTurn) {
+      this.#fullTurns += 1;
+      this.#runtime.timers.after(0, this.#endTurn);
+    } else {
+      this.#fullTurns = 0;
+      this.#startedAt = undefined;
+    }
+    this.#taken = 0;
+  };
+}

@@ -1,0 +1,49 @@
+import type { Runtime } from '@ml/runtime';
+import { Backlog } from '../backlog.ts';
+
+/** Gossip brings about 15 packets a second, which fill the kernel's queue of 1024 in a little over a minute. */
+const SHED_INTERVAL_MS = 30_000;
+
+/**
+ * The connections that wait in the kernel for a busy process. If peers dial for each packet, the queue never drains. Once
+ * full it drops SYNs, and each packet then blocks one of a dskit peer's three writers for 2 s. So it is shed before. T-54
+ */
+export class AcceptQueue {
+  readonly #runtime: Runtime;
+  readonly #backlog: Backlog;
+  readonly #shed: () => void;
+  #windowStartedAt = 0;
+  #accepted = 0;
+  #streams = 0;
+
+  /** @param shed resets all connections that wait */
+  constructor(runtime: Runtime, shed: () => void) {
+    this.#runtime = runtime;
+    this.#backlog = new Backlog(runtime, 1);
+    this.#shed = shed;
+  }
+
+  /** As {@link Backlog.since}. */
+  get backlogSince(): number | undefined {
+    return this.#backlog.since;
+  }
+
+  onAccept(): void {
+    const now = this.#runtime.clock.now();
+    this.#backlog.take();
+    this.#accepted += 1;
+    if (this.backlogSince !== undefined) {
+      if (now - this.#windowStartedAt < SHED_INTERVAL_MS) return;
+      // Packets may get lost, but a burst of joins or reliable messages must not. That drains by itself.
+      if (2 * this.#streams < this.#accepted) this.#shed();
+    }
+    this.#windowStartedAt = now;
+    this.#accepted = 0;
+    this.#streams = 0;
+  }
+
+  /** An accepted connection has turned out to be more than one packet. */
+  onStream(): void {
+    this.#streams += 1;
+  }
+}

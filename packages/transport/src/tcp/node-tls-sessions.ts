@@ -1,0 +1,40 @@
+import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
+import { BoundedMap, type Clock } from '@ml/runtime';
+
+/** A resumed handshake has no certificates, so one that has expired is noticed after this time at the latest. */
+const LIFETIME_MS = 600_000;
+const MAX_SESSIONS = 2048;
+
+interface Session {
+  readonly ticket: Buffer;
+  readonly expiresAt: number;
+  /** Each change of certificate or CAs makes a new context. Without this, a session would outlive a removed CA. */
+  readonly context: ConnectionOptions['secureContext'];
+}
+
+/** Resumes TLS sessions, which spares both sides the signatures. T-55 */
+export class TlsSessions {
+  readonly #clock: Clock;
+  readonly #sessions = new BoundedMap<string, Session>(MAX_SESSIONS);
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  connect(peer: string, options: ConnectionOptions): TLSSocket {
+    const now = this.#clock.now();
+    const { secureContext: context } = options;
+    const known = this.#sessions.get(peer);
+    if (known === undefined || known.context !== context || now >= known.expiresAt) {
+      // Node.js reports a session only after it has verified the peer.
+      return connect(options).once('session', (ticket) =>
+        this.#sessions.set(peer, { ticket, context, expiresAt: now + LIFETIME_MS }),
+      );
+    }
+    const socket = connect({ session: known.ticket, ...options });
+    const forget = (): void => void this.#sessions.delete(peer);
+    return socket.once('error', forget).once('secureConnect', () => {
+      if (!socket.isSessionReused()) forget();
+    });
+  }
+}

@@ -1,0 +1,155 @@
+import { Deferred, type Runtime, withGraceTurns } from '@ml/runtime';
+import { senderOf } from '../../address.ts';
+import type { Address, Packet, Sender } from '../../transport.ts';
+import type { InboundLimit, TcpTransportMetrics } from '../metrics.ts';
+import type { TcpTransportSettings } from '../options.ts';
+import type { HeldMessage, ReceiveBudget } from '../receive-budget.ts';
+import type { TcpSocket } from '../sockets.ts';
+import { encodeFrame, type Frame, FrameDecoder, MAX_BODY_BYTES } from './frames.ts';
+
+/** How long closing waits for unsent bytes. */
+const CLOSE_LIMIT_MS = 1000;
+
+/** What all persistent connections of a transport share. */
+export interface ConnectionContext {
+  readonly settings: TcpTransportSettings;
+  readonly runtime: Runtime;
+  readonly metrics: TcpTransportMetrics;
+  readonly budget: ReceiveBudget;
+  /** The event-loop lag of this process. */
+  readonly lagMs: () => number;
+  readonly onPacket: (packet: Packet) => void;
+  readonly onRejected: (remote: Address, reason: InboundLimit | 'malformed') => void;
+}
+
+/** The steps of a connection. The first two are those of a dialled socket. */
+export interface ConnectionEvents {
+  onHandshake?(): void;
+  onOpen?(): void;
+  onHello(): void;
+  onClose(): void;
+}
+
+/** One persistent connection, dialled or accepted. It delivers packets, answers pings, and records what it hears. */
+export class Connection {
+  /** The id in the other side's hello. Undefined until that has arrived. */
+  peerId: string | undefined;
+  /** When its last bytes arrived. */
+  heardAt: number = Number.NEGATIVE_INFINITY;
+  /** Its last status. */
+  status: { readonly lagMs: number; readonly at: number } | undefined;
+  /** Bytes that the operating system has not taken yet. */
+  unsentBytes = 0;
+  readonly #socket: TcpSocket;
+  readonly #context: ConnectionContext;
+  readonly #events: ConnectionEvents;
+  readonly #decoder: FrameDecoder;
+  readonly #held: HeldMessage = { bytes: 0, cut: () => this.#reject('memory') };
+  readonly #closed = new Deferred<void>();
+  #state: 'dialling' | 'open' | 'closing' | 'closed';
+  #sender: Sender | undefined;
+  #closeLimit: Disposable | undefined;
+
+  constructor(socket: TcpSocket, context: ConnectionContext, events: ConnectionEvents) {
+    this.#socket = socket;
+    this.#context = context;
+    this.#events = events;
+    this.#decoder = new FrameDecoder(context.settings.maxInboundPacketBytes);
+    this.#state = events.onOpen === undefined ? 'open' : 'dialling';
+    socket.attach({
+      onHandshake: () => events.onHandshake?.(),
+      onOpen: () => {
+        this.#state = 'open';
+        events.onOpen?.();
+      },
+      onData: (chunk) => {
+        context.metrics.receivedBytes.inc(chunk.length);
+        this.receive(chunk);
+      },
+      onEnd: () => this.destroy(),
+      onClose: () => {
+        this.#state = 'closed';
+        this.#closeLimit?.[Symbol.dispose]();
+        context.budget.release(this.#held);
+        this.#closed.resolve();
+        events.onClose();
+      },
+    });
+    socket.resume();
+  }
+
+  get isOpen(): boolean {
+    return this.#state === 'open';
+  }
+
+  get closed(): Promise<void> {
+    return this.#closed.promise;
+  }
+
+  /** Does nothing unless the connection is open. */
+  write(bytes: Uint8Array): void {
+    if (!this.isOpen) return;
+    this.#context.metrics.sentBytes.inc(bytes.length);
+    this.unsentBytes += bytes.length;
+    this.#socket.write(bytes, () => {
+      this.unsentBytes -= bytes.length;
+    });
+  }
+
+  sendStatus(): void {
+    // Otherwise a peer that pings and never reads would fill our memory.
+    if (this.unsentBytes > MAX_BODY_BYTES) return;
+    this.write(encodeFrame({ type: 'status', lagMs: this.#context.lagMs() }));
+  }
+
+  /** Takes bytes that were read from the socket. */
+  receive(chunk: Uint8Array): void {
+    const { runtime, budget } = this.#context;
+    this.heardAt = runtime.clock.now();
+    const frames = this.#decoder.push(chunk);
+    if (typeof frames === 'string') {
+      this.#reject(frames);
+      return;
+    }
+    const grownBytes = this.#decoder.bufferedBytes - this.#held.bytes;
+    if (grownBytes !== 0) budget.hold(this.#held, grownBytes);
+    for (const frame of frames) if (this.#state !== 'closed') this.#handle(frame);
+  }
+
+  /** Closes the connection once the operating system has taken what was written. */
+  close(): void {
+    if (this.#state === 'dialling') this.destroy();
+    if (!this.isOpen) return;
+    this.#state = 'closing';
+    const timers = withGraceTurns(this.#context.runtime.timers);
+    this.#closeLimit = timers.after(CLOSE_LIMIT_MS, () => this.destroy());
+    this.#socket.end(() => this.destroy());
+  }
+
+  destroy(): void {
+    this.#state = 'closed';
+    this.#socket.destroy();
+  }
+
+  #handle(frame: Frame): void {
+    const from = this.#sender;
+    if (from === undefined && frame.type === 'hello') {
+      this.#sender = senderOf(frame.address, this.#socket.remote);
+      this.peerId = frame.id;
+      this.#events.onHello();
+    } else if (from === undefined || frame.type === 'hello') {
+      this.#reject('malformed');
+    } else if (frame.type === 'packet') {
+      this.#context.onPacket({ bytes: frame.bytes, from, receivedAt: this.heardAt });
+    } else if (frame.type === 'status') {
+      this.status = { lagMs: frame.lagMs, at: this.heardAt };
+    } else {
+      this.sendStatus();
+    }
+  }
+
+  #reject(reason: InboundLimit | 'malformed'): void {
+    this.#context.onRejected(this.#socket.remote, reason);
+    this.destroy();
+  }
+}

@@ -1,0 +1,133 @@
+import { assert, withGraceTurns } from '@ml/runtime';
+import { concatBytes } from '@ml/wire';
+import { formatAddress, isDialable } from '../../address.ts';
+import type { Address, PeerConnection, PersistentConnections } from '../../transport.ts';
+import type { TcpSocket, TcpSockets } from '../sockets.ts';
+import { PERSISTENT_TYPE } from '../wire.ts';
+import { Connection, type ConnectionContext, type ConnectionEvents } from './connection.ts';
+import { encodeFrame } from './frames.ts';
+import { Peer, type PeerContext } from './peer.ts';
+
+/** An accepted connection is closed unless its dialler is a known member by then. A lost machine would never close it. */
+const UNKNOWN_PEER_LIMIT_MS = 30_000;
+
+export interface ConnectionPoolOptions extends Omit<ConnectionContext, 'lagMs'> {
+  readonly sockets: TcpSockets;
+  readonly advertised: Address;
+  readonly sendAlone: PeerContext['sendAlone'];
+}
+
+/** The persistent connections of a transport. A packet that they cannot carry takes a connection of its own. T-53 */
+export class ConnectionPool implements PersistentConnections {
+  readonly #context: ConnectionPoolOptions & ConnectionContext;
+  /** In each direction. The other half of the inbound connections stays free for joins, and for members that dial per packet. */
+  readonly #limit: number;
+  readonly #peersById = new Map<string, Peer>();
+  /** Of several members with one address, the newest. */
+  readonly #peersByAddress = new Map<string, Peer>();
+  readonly #dialled = new Set<Connection>();
+  readonly #accepted = new Set<Connection>();
+  readonly #acceptedById = new Map<string, Connection>();
+  #peerContext: PeerContext | undefined;
+  #lagMs = 0;
+  #isClosed: boolean = false;
+
+  constructor(options: ConnectionPoolOptions) {
+    const { maxInboundConnections, maxConnectionsPerAddress } = options.settings;
+    this.#context = { lagMs: () => this.#lagMs, ...options };
+    this.#limit = Math.floor(Math.min(maxInboundConnections, maxConnectionsPerAddress) / 2);
+  }
+
+  /** Connections in both directions. */
+  get size(): number {
+    return this.#dialled.size + this.#accepted.size;
+  }
+
+  start(id: string): void {
+    const { settings, runtime, advertised, sendAlone } = this.#context;
+    const hello = encodeFrame({ type: 'hello', address: advertised, id });
+    this.#peerContext = {
+      settings,
+      runtime,
+      sendAlone,
+      random: runtime.random.fork('redial'),
+      greeting: concatBytes([Uint8Array.of(PERSISTENT_TYPE), hello]),
+      dial: (to, events) => this.#dial(to, events),
+      acceptedFrom: (peerId) => this.#acceptedById.get(peerId),
+      onDisposed: (peer) => this.#remove(peer),
+    };
+  }
+
+  add(address: Address, id: string): PeerConnection {
+    assert(this.#peerContext !== undefined, 'start() comes before add()');
+    this.#peersById.get(id)?.[Symbol.dispose]();
+    const peer = new Peer(address, id, this.#peerContext);
+    this.#peersById.set(id, peer);
+    this.#peersByAddress.set(formatAddress(address), peer);
+    return peer;
+  }
+
+  reportLag(lagMs: number): void {
+    this.#lagMs = lagMs;
+    if (lagMs > 0) for (const peer of this.#peersById.values()) peer.sendStatus();
+  }
+
+  /** False if the packet needs a connection of its own. */
+  send(to: Address, packet: Uint8Array): boolean {
+    return this.#peersByAddress.get(formatAddress(to))?.send(packet) ?? false;
+  }
+
+  /** Takes a socket whose first byte has been read. If it is refused, the dialler sends its packets one by one. */
+  accept(socket: TcpSocket, received: Uint8Array): void {
+    const hello = this.#peerContext?.greeting.subarray(1);
+    if (hello === undefined || this.#accepted.size >= this.#limit) {
+      socket.destroy();
+      return;
+    }
+    const id = (): string => connection.peerId ?? '';
+    const limit = withGraceTurns(this.#context.runtime.timers).after(UNKNOWN_PEER_LIMIT_MS, () => {
+      if (!this.#peersById.has(id())) connection.close();
+    });
+    const connection: Connection = new Connection(socket, this.#context, {
+      onHello: () => {
+        this.#acceptedById.get(id())?.close();
+        this.#acceptedById.set(id(), connection);
+        connection.write(hello);
+      },
+      onClose: () => {
+        limit[Symbol.dispose]();
+        this.#accepted.delete(connection);
+        if (this.#acceptedById.get(id()) === connection) this.#acceptedById.delete(id());
+      },
+    });
+    this.#accepted.add(connection);
+    connection.receive(received);
+  }
+
+  /** Packets that still wait for a dial take connections of their own. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    for (const peer of this.#peersById.values()) peer[Symbol.dispose]();
+    for (const connection of this.#accepted) connection.close();
+    await Promise.all([...this.#dialled, ...this.#accepted].map(({ closed }) => closed));
+  }
+
+  #dial(to: Address, events: ConnectionEvents): Connection | undefined {
+    if (this.#isClosed || this.#dialled.size >= this.#limit || !isDialable(to)) return undefined;
+    const socket = this.#context.sockets.dial(to, 'stream');
+    const connection = new Connection(socket, this.#context, events);
+    this.#dialled.add(connection);
+    void connection.closed.then(() => this.#dialled.delete(connection));
+    return connection;
+  }
+
+  #remove(peer: Peer): void {
+    if (this.#peersById.get(peer.id) === peer) this.#peersById.delete(peer.id);
+    const address = formatAddress(peer.address);
+    this.#peersByAddress.delete(address);
+    // A restarted member shares its address with its predecessor, and gossip can bring them in either order.
+    for (const other of this.#peersById.values()) {
+      if (formatAddress(other.address) === address) this.#peersByAddress.set(address, other);
+    }
+  }
+}

@@ -1,0 +1,170 @@
+import { memoryMetrics } from '@ml/metrics';
+import { seededRandom } from '@ml/runtime';
+import { VirtualRuntime } from '@ml/runtime/virtual';
+import { concatBytes, decodeUtf8 } from '@ml/wire';
+import { describe, expect, test } from 'vitest';
+import { encodeFrame, FrameDecoder, MAX_BODY_BYTES } from '../../src/tcp/persistent/frames.ts';
+import { openTcpTransport } from '../../src/tcp/tcp-transport.ts';
+import { memoryMember } from '../helpers/memory-member.ts';
+import { MemoryNetwork } from '../helpers/memory-sockets.ts';
+
+const at = (port) => ({ host: '127.0.0.1', port });
+const HELLO = { type: 'hello', address: at(1), id: 'a b' };
+
+/** Members `a` on port 1 and `b` on port 2, which have added each other. */
+async function pair(settingsOfB = {}) {
+  const runtime = new VirtualRuntime({ seed: 1 });
+  const network = new MemoryNetwork(runtime.timers);
+  const start = async (id, bindPort, settings = {}) => {
+    const [metrics, received, dialled] = [memoryMetrics(), [], []];
+    const dial = (to) => dialled[dialled.push(network.dial(to)) - 1];
+    const sockets = { ...network.sockets(), dial };
+    const wiring = { runtime, metrics, sockets, interfaces: [], bindAddresses: ['127.0.0.1'] };
+    const transport = await openTcpTransport({ ...wiring, bindPort, ...settings });
+    transport.connections?.start(id);
+    await transport.listen({ onPacket: ({ bytes }) => received.push(decodeUtf8(bytes)) });
+    const send = async (port, ...texts) => {
+      for (const text of texts) transport.sendPacket(at(port), text);
+      await runtime.runFor(100);
+    };
+    const close = () => runtime.settle(transport[Symbol.asyncDispose]());
+    const alone = () => metrics.sum('memberlist_tcp_transport_packets_sent_total');
+    return { transport, received, dialled, send, close, alone };
+  };
+  const [a, b] = [await start('a', 1), await start('b', 2, settingsOfB)];
+  b.transport.connections?.add(at(1), 'a');
+  return { runtime, network, start, a, b, seenB: a.transport.connections.add(at(2), 'b') };
+}
+
+describe('persistent connections, T-53', () => {
+  test('one carries all packets to a member in order, and sets no timer while idle', async () => {
+    const { a, b, runtime } = await pair();
+    await a.send(2, '1', '2');
+    await runtime.runFor(50_000);
+    await a.send(2, '3');
+    expect([b.received, a.dialled.length, runtime.pendingEvents]).toEqual([['1', '2', '3'], 1, 0]);
+  });
+
+  test.each([
+    ['has them turned off', { persistentConnections: false }],
+    ['has no room for one', { maxConnectionsPerAddress: 1 }],
+  ])('a member that %s gets each packet once', async (_, settings) => {
+    const { a, b } = await pair(settings);
+    await a.send(2, '1');
+    await a.send(2, '2');
+    expect([b.received, a.alone(), a.dialled.length]).toEqual([['1', '2'], 2, 3]);
+  });
+
+  test('a packet that is too long for a frame takes a connection of its own', async () => {
+    const { a, b } = await pair();
+    await a.send(2, 'x'.repeat(MAX_BODY_BYTES + 1));
+    expect([b.received[0].length, a.alone()]).toEqual([MAX_BODY_BYTES + 1, 1]);
+  });
+
+  test.each([[[]], [['first']]])(
+    'a packet sent just before closing arrives, after %j',
+    async (before) => {
+      const { a, b, runtime } = await pair();
+      await a.send(2, ...before);
+      a.transport.sendPacket(at(2), 'last');
+      await a.close();
+      await runtime.runFor(100);
+      expect(b.received).toEqual([...before, 'last']);
+    },
+  );
+
+  test('a member that accepts nothing gets packets on the connection that it has dialled', async () => {
+    const { a, b, network } = await pair();
+    network.serve(2, () => {});
+    await b.send(1, 'hello');
+    await a.send(2, 'queued');
+    await a.send(2, 'direct');
+    expect(b.received).toEqual(['direct']);
+  });
+
+  test('a member that cannot be dialled gets none that way, and does not count as heard', async () => {
+    const { a, b, network, runtime, seenB } = await pair();
+    network.silence(2);
+    await b.send(1, 'hello');
+    await a.send(2, '1');
+    await runtime.runFor(3000);
+    await a.send(2, '2');
+    expect([a.received, b.received, seenB.heardAt]).toEqual([['hello'], [], undefined]);
+  });
+
+  test('a successor at the same address gets the packets, but does not keep its predecessor alive', async () => {
+    const { a, b, start, seenB } = await pair();
+    await a.send(2, '1');
+    expect(seenB.heardAt).toBeDefined();
+    await b.close();
+    const successor = await start('c', 2);
+    await a.send(2);
+    await a.send(2, '2');
+    expect([successor.received, seenB.heardAt]).toEqual([['2'], undefined]);
+  });
+
+  test('a connection that loses its bytes silently is replaced within 10 s', async () => {
+    const { a, b, runtime } = await pair();
+    await a.send(2, 'before');
+    a.dialled[0].write = (_lost, done) => done();
+    for (let second = 0; second < 10; second++) {
+      await a.send(2, `${second}`);
+      await runtime.runFor(900);
+    }
+    expect([b.received.at(-1), a.dialled.length, a.alone()]).toEqual(['9', 2, 0]);
+  });
+
+  test('a member counts as busy for three of its turns and a second, or until it closes', async () => {
+    const { b, runtime, seenB } = await pair();
+    const isBusyAfter = (ms) => runtime.runFor(ms).then(() => seenB.isBusy);
+    b.transport.connections.reportLag(2000);
+    expect([await isBusyAfter(6900), await isBusyAfter(200)]).toEqual([true, false]);
+    b.transport.connections.reportLag(2000);
+    expect(await isBusyAfter(100)).toBe(true);
+    await b.close();
+    expect(await isBusyAfter(100)).toBe(false);
+  });
+
+  test.each([
+    ['a packet before the hello', [...encodeFrame({ type: 'packet', bytes: Uint8Array.of(1) })]],
+    ['a hello without an address', [1, 0, 0, 0, 1, 65]],
+    ['a frame that is too long', [...encodeFrame(HELLO), 2, 255, 255, 255, 255]],
+    [
+      'more than the memory for inbound data',
+      [...encodeFrame(HELLO), 2, 0, 0, 9, 0, ...new Uint8Array(2000)],
+    ],
+  ])('%s closes the connection, and is counted', async (_, bytes) => {
+    const { transport, connect, runtime, count, packets } = await memoryMember({
+      maxBufferedBytes: 1000,
+    });
+    transport.connections.start('member');
+    (await connect()).send(4, ...bytes);
+    await runtime.runFor(100);
+    expect(count('ml_tcp_transport_inbound_rejected_total')).toBe(1);
+    expect([packets, count('ml_tcp_transport_persistent_connections')]).toEqual([[], 0]);
+  });
+
+  test('the connection of a process that never becomes a member is closed', async () => {
+    const { transport, connect, runtime, count } = await memoryMember();
+    transport.connections.start('member');
+    (await connect()).send(4, ...encodeFrame(HELLO));
+    const openAfter = (ms) =>
+      runtime.runFor(ms).then(() => count('ml_tcp_transport_persistent_connections'));
+    expect([await openAfter(29_000), await openAfter(2000)]).toEqual([1, 0]);
+  });
+});
+
+test('frames decode however they are split, and unknown types are skipped', () => {
+  const packet = { type: 'packet', bytes: Uint8Array.from({ length: 300 }, (_, i) => i) };
+  const frames = [HELLO, { type: 'ping' }, packet, { type: 'status', lagMs: 3000 }];
+  const bytes = concatBytes([Uint8Array.of(99, 0, 0, 0, 1, 7), ...frames.map(encodeFrame)]);
+  expect([...bytes.slice(-7)]).toEqual([4, 0, 0, 0, 2, 0x0b, 0xb8]);
+  for (let seed = 1; seed <= 50; seed++) {
+    const [random, decoder, decoded] = [seededRandom(seed), new FrameDecoder(1000), []];
+    for (let from = 0, to = 0; from < bytes.length; from = to) {
+      to = from + random.int(1 + seed * 3);
+      decoded.push(...decoder.push(bytes.subarray(from, to)));
+    }
+    expect([decoded, decoder.bufferedBytes]).toEqual([frames, 0]);
+  }
+});
