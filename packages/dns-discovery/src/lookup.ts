@@ -25,6 +25,8 @@ export interface LookupResult {
 export interface LookupOptions {
   readonly resolver: Resolver;
   readonly signal?: AbortSignal;
+  /** Gets the addresses of each SRV target as they arrive. */
+  readonly onTarget?: (addresses: readonly string[]) => void;
 }
 
 /**
@@ -98,6 +100,8 @@ async function resolveTargets(
 ): Promise<readonly Found[]> {
   const targets = [...new Set(records.map((record) => record.target))];
   const hostsOf = new Map<string, readonly string[]>();
+  const foundFor = (record: SrvRecord): readonly Found[] =>
+    (hostsOf.get(record.target) ?? []).map((host) => ({ host, port: spec.port ?? record.port }));
   let next = 0;
   const worker = async () => {
     for (;;) {
@@ -105,6 +109,8 @@ async function resolveTargets(
       if (target === undefined) return;
       try {
         hostsOf.set(target, await options.resolver.lookupAddresses(target, options));
+        const own = records.filter((record) => record.target === target);
+        options.onTarget?.(result(spec, own.flatMap(foundFor)).addresses);
       } catch (error) {
         next = targets.length; // so that the other workers stop
         throw error;
@@ -112,9 +118,7 @@ async function resolveTargets(
     }
   };
   await Promise.all(Array.from({ length: MAX_PARALLEL_LOOKUPS }, worker));
-  return records.flatMap((record) =>
-    (hostsOf.get(record.target) ?? []).map((host) => ({ host, port: spec.port ?? record.port })),
-  );
+  return records.flatMap(foundFor);
 }
 
 function result(spec: Spec, found: readonly Found[]): LookupResult {

@@ -5,6 +5,11 @@ import { candidateNames, type ResolvConf } from './resolv-conf.ts';
 
 /** Callers give a lookup 2 to 5 s, which a silent first server would use up each time. D-30 */
 const HEDGING_DELAY_MS = 1000;
+/**
+ * Once one record type has decided a name, how long the other may still take. Some firewalls drop AAAA queries. Four names
+ * of a search list must fit in 2 s. D-32
+ */
+const RESOLUTION_DELAY_MS = 400;
 
 /** What a server did, by the error codes of c-ares. */
 const FAILURES: ReadonlyMap<string | undefined, string> = new Map([
@@ -90,22 +95,38 @@ async function askInTurn<T>(
   const answers = new Map<Query<T>, readonly T[]>();
   const failures = new Map<string, unknown>();
   const unanswered = (): readonly Query<T>[] => queries.filter((query) => !answers.has(query));
+  const over = new Deferred<void>();
+  let delay: NodeJS.Timeout | undefined;
   let isFinal = false;
-  let attempts = 0;
-  do {
-    for (const server of conf.servers) {
-      // An empty answer may be the referral of a server that does not recurse, so the next one gets all queries again.
-      const asking = (isFinal ? unanswered() : queries).map(async (query) => {
-        const reply = await ask(server, (resolver) => query(resolver, candidate), options);
-        if (reply.type === 'failed') failures.set(server, reply.cause);
-        else answers.set(query, reply.type === 'final' ? reply.records : []);
-        isFinal ||= reply.type === 'final';
-      });
-      await Promise.all(asking);
+  const askOne = async (server: string, query: Query<T>): Promise<void> => {
+    const reply = await ask(server, (resolver) => query(resolver, candidate), options);
+    if (reply.type === 'failed') failures.set(server, reply.cause);
+    else answers.set(query, reply.type === 'final' ? reply.records : []);
+    if (reply.type !== 'final') return;
+    isFinal = true;
+    // Some servers deny a name that has no AAAA record, so only the first type can prove that it does not exist.
+    if (reply.records.length > 0 || query === queries[0]) {
+      delay ??= setTimeout(() => over.resolve(), RESOLUTION_DELAY_MS);
     }
-  } while (unanswered().length > 0 && ++attempts < conf.attempts);
+  };
+  const askAll = async (): Promise<void> => {
+    let attempts = 0;
+    do {
+      for (const server of conf.servers) {
+        // An empty answer may be the referral of a server that does not recurse, so the next one gets all queries again.
+        await Promise.all((isFinal ? unanswered() : queries).map((query) => askOne(server, query)));
+      }
+    } while (unanswered().length > 0 && ++attempts < conf.attempts);
+  };
+  // Queries that are still open are cancelled when the whole lookup ends.
+  askAll().then(
+    () => over.resolve(),
+    (error) => over.reject(error),
+  );
+  await over.promise.finally(() => clearTimeout(delay));
   const records = queries.flatMap((query) => answers.get(query) ?? []);
-  if (records.length > 0 || unanswered().length === 0) return records;
+  if (records.length > 0 || unanswered().length === 0 || (isFinal && failures.size === 0))
+    return records;
   const reasons = [...failures].map(([server, cause]) => {
     const code = errorCode(cause);
     return `name server ${server} ${FAILURES.get(code) ?? 'gives no usable answer'} (${code})`;

@@ -1,7 +1,14 @@
 import type { Gauge, Registerer } from '@ml/metrics';
-import { LimitedLog, numberOf, type Runtime, warnUnknownOptions } from '@ml/runtime';
+import {
+  LimitedLog,
+  numberOf,
+  onAbort,
+  type Runtime,
+  untilAborted,
+  warnUnknownOptions,
+} from '@ml/runtime';
 import { DnsLookupError } from './errors.ts';
-import { type LookupResult, lookup } from './lookup.ts';
+import { type LookupResult, lookup, MAX_RECORDS } from './lookup.ts';
 import { type DnsMetrics, registerDnsMetrics } from './metrics.ts';
 import type { Resolver } from './resolver.ts';
 import { isDynamic, joinEntries, parseSpec } from './spec.ts';
@@ -10,6 +17,7 @@ import { isDynamic, joinEntries, parseSpec } from './spec.ts';
 export const DEFAULT_KEEP_LAST_GOOD_MS = 600_000;
 /** A join that fails looks its names up again every few seconds. The same problem is logged once in this time. */
 const LOG_INTERVAL_MS = 60_000;
+const LOOKUP = 'a DNS lookup';
 
 /** Options of {@link DnsProvider}. */
 export interface DnsProviderOptions {
@@ -36,6 +44,11 @@ export interface Resolution {
   readonly notFound: readonly string[];
 }
 
+interface Limits {
+  readonly signal?: AbortSignal;
+  readonly deadline?: AbortSignal;
+}
+
 interface Entry {
   readonly addresses: readonly string[];
   /** When addresses were found last, as {@link Clock.now}. */
@@ -46,7 +59,12 @@ interface Entry {
 type Outcome =
   | { readonly type: 'found'; readonly result: LookupResult }
   | { readonly type: 'notFound' }
-  | { readonly type: 'failed'; readonly error: DnsLookupError };
+  /** `partial`: the addresses of the SRV targets that were answered before the deadline. */
+  | {
+      readonly type: 'failed';
+      readonly error: DnsLookupError;
+      readonly partial: readonly string[];
+    };
 
 /** Looks up join entries, and keeps the last addresses while that fails. As the DNS provider of dskit. D-8 D-9 D-20 */
 export class DnsProvider {
@@ -79,12 +97,13 @@ export class DnsProvider {
   /**
    * Looks up all entries that have a prefix, and returns the others as they are. Entries that are missing in this call
    * are forgotten. Failed lookups are in the result; only an aborted signal makes this throw.
+   * @param options.deadline when it aborts, open lookups count as failed, and the result has what the others found
    */
   async resolve(
     specs: readonly string[],
-    options: { readonly signal?: AbortSignal } = {},
+    options: { readonly signal?: AbortSignal; readonly deadline?: AbortSignal } = {},
   ): Promise<Resolution> {
-    warnUnknownOptions('resolve', options, { signal: true }, this.#runtime.log);
+    warnUnknownOptions('resolve', options, { signal: true, deadline: true }, this.#runtime.log);
     const given: unknown = specs;
     const names = [...new Set(typeof given === 'string' ? joinEntries(given) : specs)];
     const outcomes = await Promise.all(names.map((spec) => this.#lookUp(spec, options)));
@@ -112,17 +131,26 @@ export class DnsProvider {
     host: string,
     options: { readonly signal?: AbortSignal } = {},
   ): Promise<readonly string[]> {
-    return this.#resolver.lookupAddresses(host, options);
+    return untilAborted(this.#resolver.lookupAddresses(host, options), options.signal, LOOKUP);
   }
 
-  async #lookUp(text: string, options: { readonly signal?: AbortSignal }): Promise<Outcome> {
+  async #lookUp(text: string, limits: Limits): Promise<Outcome> {
+    const stop = new AbortController();
+    const { signal } = stop;
+    using _aborted = onAbort(limits.signal, ({ reason }) => stop.abort(reason));
+    using _late = onAbort(limits.deadline, ({ reason }) => stop.abort(reason));
+    const partial: string[] = [];
+    const onTarget = (addresses: readonly string[]): void => void partial.push(...addresses);
     try {
       if (isDynamic(text)) this.#metrics?.lookups.inc();
-      const result = await lookup(parseSpec(text), { resolver: this.#resolver, ...options });
+      const found = lookup(parseSpec(text), { resolver: this.#resolver, signal, onTarget });
+      // A custom resolver may ignore the signal.
+      const result = await untilAborted(found, isDynamic(text) ? signal : undefined, LOOKUP);
       return result.addresses.length === 0 ? { type: 'notFound' } : { type: 'found', result };
     } catch (cause) {
-      if (options.signal?.aborted !== true) this.#metrics?.failures.inc();
-      return { type: 'failed', error: new DnsLookupError(text, cause) };
+      if (limits.signal?.aborted !== true) this.#metrics?.failures.inc();
+      const error = new DnsLookupError(text, cause);
+      return { type: 'failed', error, partial: signal.aborted ? partial : [] };
     }
   }
 
@@ -147,7 +175,9 @@ export class DnsProvider {
         const kept = last?.addresses.length ?? 0;
         const fields = { entry: spec, err: outcome.error, kept };
         this.#limitedLog.warn(fields, 'dns lookup failed', `${spec} ${kept}`);
-        return last ?? NOTHING;
+        const entry = last ?? NOTHING;
+        const addresses = [...new Set([...outcome.partial, ...entry.addresses])];
+        return { ...entry, addresses: addresses.slice(0, MAX_RECORDS) };
       }
     }
   }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createDnsProvider } from '../../src/node.ts';
-import { dnsServer, RCODE, srv } from '../support/dns-server.ts';
+import { a, aaaa, dnsServer, RCODE, srv, TYPE } from '../support/dns-server.ts';
 
 const zone = ({ name }) => ({ records: [srv(name, '10.0.0.1', 7946)] });
 
@@ -22,5 +22,24 @@ test.each([
   async (_, answer) => {
     const { addresses } = await resolve(() => answer, zone, { timeoutMs: 3_600_000 });
     expect(addresses).toEqual(['10.0.0.1:7946']);
+  },
+);
+
+test.concurrent.each([
+  ['A records', TYPE.A, { records: [a('web.test', '10.0.0.1')] }, ['10.0.0.1:1']],
+  ['AAAA records', TYPE.AAAA, { records: [aaaa('web.test', [0xfd00, 1])] }, ['[fd00:1::]:1']],
+  ['"no such name" for A', TYPE.A, { rcode: RCODE.NXDOMAIN }, []],
+])(
+  'an answer with %s does not wait for the dropped query of the other type, D-32',
+  async (_, type, answer, addresses) => {
+    await using server = await dnsServer((question) =>
+      question.type === type ? answer : undefined,
+    );
+    const provider = createDnsProvider({
+      servers: [server.address],
+      log: false,
+      timeoutMs: 3_600_000,
+    });
+    expect(await provider.resolve(['dns+web.test.:1'])).toMatchObject({ addresses, failures: [] });
   },
 );
