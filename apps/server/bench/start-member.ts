@@ -37,7 +37,6 @@ export async function startMember(
     runtime,
     metrics,
     version: '0.0.0',
-    canKeepConnections: true,
     transport: await createTcpTransport({ ...tcpTransportOptions(config), runtime, metrics }),
     resolver: nodeResolver({ random: runtime.random }),
   });

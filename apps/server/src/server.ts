@@ -103,7 +103,6 @@ async function open(options: ServerOptions, closer: Closer): Promise<Server> {
       metrics,
       version,
       gossip,
-      canKeepConnections: true,
       ...network,
     }),
   );

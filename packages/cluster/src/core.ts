@@ -5,7 +5,6 @@ export {
   startCluster,
 } from './base/cluster-node.ts';
 export type { JoinReadiness, JoinStage } from './base/readiness.ts';
-export { prepareConnectedCluster } from './connections/gossip-connections.ts';
 export { type MemoryMaps, memoryMapDatabase } from './databases/memory-map-database.ts';
 export {
   type ClusterObserver,
@@ -15,4 +14,5 @@ export {
 } from './health/observer.ts';
 export type { MemberReport, ReportedMember, ReportedRun } from './health/report.ts';
 export type { Cluster } from './legacy/cluster.ts';
+export { prepareConnectedCluster } from './legacy/connected-cluster.ts';
 export { type OpenClusterOptions, openCluster } from './wiring/open-cluster.ts';

@@ -21,6 +21,11 @@ export interface Memberlist extends AsyncDisposable {
    * will declare it dead. The usual cause is a wrong advertised address. G-56
    */
   readonly isReachable: boolean;
+  /**
+   * For how many milliseconds gossip may have gone unread because this process's event loop is busy; 0 while it keeps up.
+   * Silence in that time is not the fault of another member. G-78
+   */
+  readonly behindMs: number;
   /** Number of members that are alive or suspect, this one included. */
   readonly memberCount: number;
   /** Aborts when the memberlist is closed. */
@@ -38,9 +43,13 @@ export interface Memberlist extends AsyncDisposable {
   /**
    * Does a push/pull with each address in turn; one that is silent holds up the next for 250 ms.
    * An address is `[name/]host[:port]`; the default port is `defaultPort`, not this member's. Returns how many succeeded.
+   * @param options.timeoutMs for each step of a push/pull. Default: `streamTimeoutMs`.
    * @throws {JoinError} if there are addresses but none succeeded
    */
-  join(addresses: readonly string[], options?: { readonly signal?: AbortSignal }): Promise<number>;
+  join(
+    addresses: readonly string[],
+    options?: { readonly signal?: AbortSignal; readonly timeoutMs?: number },
+  ): Promise<number>;
   /**
    * Broadcasts this member's leave; the others learn of it within a second. Waits for the broadcast to finish, unless
    * there are no others or this is a second call. The member keeps answering until it is closed.
@@ -108,8 +117,11 @@ export interface Memberlist extends AsyncDisposable {
    * @throws {DialError | TimeoutError | ExchangeError | RemoteRefusalError | MergeRefusedError}
    */
   pullState(from: Member): Promise<Uint8Array>;
-  /** Call it when the delegate has new messages to gossip. Allowed at any time, also during a call of a delegate. */
-  wakeGossip(): void;
+  /**
+   * Call it when the delegate has new messages to gossip. Allowed at any time, also during a call of a delegate.
+   * @param options.isRelay other members are already spreading them, so they may share packets with later ones. G-80
+   */
+  wakeGossip(options?: { readonly isRelay?: boolean }): void;
   /**
    * Reports CPU time that the delegate spent on an IP's messages after its methods returned. It is charged to that IP's
    * budget, see `limits.cpuPercentPerAddress`.

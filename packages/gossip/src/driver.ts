@@ -2,6 +2,7 @@ import {
   abortReason,
   assertNever,
   type Closer,
+  callHandler,
   Deferred,
   EventReaders,
   type LimitedLog,
@@ -16,13 +17,16 @@ import { WireError } from '@ml/wire';
 import { type GossipConfig, wireLimitsOf } from './config.ts';
 import type { Effect } from './core/context.ts';
 import type { GossipCore } from './core/core.ts';
+import { pushPullIntervalMs } from './core/formulas.ts';
 import { CPU_LIMIT_TEXT, CpuBudget } from './cpu-budget.ts';
 import type { Delegate } from './delegate.ts';
 import { MemberlistClosedError } from './errors.ts';
 import { recordEvent } from './event-record.ts';
 import type { MemberEvent } from './events.ts';
 import { Exchanges } from './exchanges.ts';
+import { LagMonitor } from './lag-monitor.ts';
 import type { GossipMetrics } from './metrics.ts';
+import type { PeerConnections } from './peer-connections.ts';
 import { StreamServer } from './stream-server.ts';
 import { type Keyring, openPacket, sealPacket } from './wire/encryption.ts';
 import type { WireLimits } from './wire/index.ts';
@@ -34,6 +38,8 @@ const SMALL_PACKET_BYTES = 64 * 1024;
 /** Streams with long broadcasts to one member. More are dropped, as packets would be. */
 const MAX_STREAMS_PER_PEER = 16;
 const FAILURES_TO_WARN = 3;
+/** Between the pulls of a member that is behind. It grows with the cluster, as that of push/pulls does. */
+const PULL_INTERVAL_MS = 1500;
 
 export interface DriverOptions {
   readonly name: string;
@@ -41,6 +47,7 @@ export interface DriverOptions {
   readonly config: GossipConfig;
   readonly runtime: Runtime;
   readonly transport: Transport;
+  readonly peers: PeerConnections;
   readonly keyring?: Keyring | undefined;
   readonly delegate?: Delegate | undefined;
   readonly metrics: GossipMetrics;
@@ -62,6 +69,7 @@ export interface WaitLimits {
 export class Driver {
   /** Exchanges over streams that this member starts. */
   readonly exchanges: Exchanges;
+  readonly lag: LagMonitor;
   readonly #options: DriverOptions;
   readonly #server: StreamServer;
   readonly #cpu: CpuBudget;
@@ -100,6 +108,13 @@ export class Driver {
     };
     this.exchanges = new Exchanges(context);
     this.#server = new StreamServer(context);
+    this.lag = new LagMonitor({
+      runtime: options.runtime,
+      transport: options.transport,
+      dueAt: () => this.#timer?.deadline ?? Number.POSITIVE_INFINITY,
+      pull: () => this.#pull(),
+      pullIntervalMs: () => pushPullIntervalMs(PULL_INTERVAL_MS, options.core.live),
+    });
   }
 
   /** Aborts when the driver is closed. */
@@ -130,8 +145,10 @@ export class Driver {
   /** Runs one turn of the core, and does what it asks for. */
   turn<T>(run: (now: number) => T): T {
     const { core, runtime } = this.#options;
+    const now = runtime.clock.now();
+    this.lag.check(now);
     try {
-      return run(runtime.clock.now());
+      return run(now);
     } finally {
       for (const effect of core.takeEffects()) this.#carryOut(effect);
       this.#lastSealed = undefined;
@@ -145,9 +162,9 @@ export class Driver {
   }
 
   /** The application has queued messages. It may say so at any time, also during a turn. */
-  notifyBroadcasts(): void {
+  notifyBroadcasts(isRelay: boolean): void {
     const { core, runtime } = this.#options;
-    core.notifyBroadcasts(runtime.clock.now());
+    core.notifyBroadcasts(runtime.clock.now(), isRelay);
     this.#setTimer();
   }
 
@@ -257,15 +274,20 @@ export class Driver {
   }
 
   #publish(event: MemberEvent): void {
-    const { name, metrics, limitedLog, runtime, onEvent } = this.#options;
+    const { name, metrics, limitedLog, runtime, onEvent, peers, core } = this.#options;
     recordEvent(event, { self: name, log: runtime.log, limitedLog, metrics });
-    try {
-      onEvent?.(event);
-    } catch (err) {
-      metrics.delegateFailures.labels({ call: 'onEvent' }).inc();
-      limitedLog.error({ call: 'onEvent', err }, 'the delegate threw an error');
-    }
+    callHandler(
+      () => onEvent?.(event),
+      (err) => {
+        metrics.delegateFailures.labels({ call: 'onEvent' }).inc();
+        limitedLog.error({ call: 'onEvent', err }, 'the delegate threw an error');
+      },
+    );
+    peers.follow(event);
     metrics.droppedEvents.inc(this.#readers.publish(event));
+    if (event.type !== 'accused' || !this.lag.isBehind) return;
+    // The next timer is a long turn away, which can be more than the suspicion has left.
+    void Promise.resolve().then(() => this.closed || this.turn((now) => core.gossipNow(now)));
   }
 
   async #pingOnStream(effect: Extract<Effect, { type: 'streamPing' }>): Promise<void> {
@@ -273,6 +295,19 @@ export class Driver {
     const { message, to, deadline } = effect;
     const answered = await this.exchanges.ping(to, message, deadline);
     if (!this.closed) this.turn((now) => core.handleStreamPing(now, message.seqNo, answered));
+  }
+
+  /** As {@link LagMonitorOptions.pull}. */
+  async #pull(): Promise<boolean> {
+    const { core, peers, runtime } = this.#options;
+    const [from] = runtime.random.shuffle(peers.toPullFrom(core.members()));
+    try {
+      if (from) await this.exchanges.pushPull(from.address, { join: false, isPullOnly: true });
+      return true;
+    } catch (err) {
+      runtime.log.debug({ member: from?.name, err }, 'could not catch up with a member');
+      return false;
+    }
   }
 
   /** Exchanges states with a member, unless the previous exchange with it is still running. G-54 */
@@ -314,9 +349,10 @@ export class Driver {
   #onTimer(): void {
     if (this.closed) return;
     const { core, runtime, metrics } = this.#options;
+    const startedAt = runtime.clock.now();
+    this.lag.check(startedAt);
     this.#timer = undefined;
     const { gossipRounds } = core;
-    const startedAt = runtime.clock.now();
     this.turn((now) => core.handleTimeout(now));
     if (core.gossipRounds > gossipRounds) {
       metrics.gossipSeconds.observe((runtime.clock.now() - startedAt) / 1000);
@@ -325,6 +361,7 @@ export class Driver {
 
   #stop(): void {
     this.#timer?.[Symbol.dispose]();
+    this.lag[Symbol.dispose]();
     this.#readers.close();
   }
 }

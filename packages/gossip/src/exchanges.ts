@@ -1,4 +1,4 @@
-import { type LimitedLog, onAbort, type Runtime, timeoutSignal } from '@ml/runtime';
+import { type LimitedLog, onAbort, type Runtime, timeoutSignal, withGraceTurns } from '@ml/runtime';
 import {
   type Address,
   closeStream,
@@ -7,6 +7,7 @@ import {
   StreamError,
   type Transport,
 } from '@ml/transport';
+import { concatBytes } from '@ml/wire';
 import { type GossipConfig, wireLimitsOf } from './config.ts';
 import type { GossipCore } from './core/core.ts';
 import type { CpuBudget } from './cpu-budget.ts';
@@ -76,10 +77,12 @@ export class Exchanges {
     {
       join,
       signal,
+      timeoutMs,
       isPullOnly,
     }: {
       readonly join: boolean;
       readonly signal?: AbortSignal | undefined;
+      readonly timeoutMs?: number | undefined;
       readonly isPullOnly?: boolean;
     },
   ): Promise<Uint8Array> {
@@ -88,7 +91,7 @@ export class Exchanges {
     const peer = formatAddress(to);
     metrics.pushPullsDialled.inc();
     const what = `a push/pull with ${peer}`;
-    const answer = await this.#withStream({ to, what, signal }, (stream) => {
+    const answer = await this.#withStream({ to, what, signal, timeoutMs }, (stream) => {
       const state = isPullOnly ? PULL : turn((now) => core.localState(now, join));
       return this.#ask(stream, state, peer);
     });
@@ -183,8 +186,7 @@ export class Exchanges {
     const { config, metrics } = this.#context;
     const header = labelHeader(config.label);
     const bytes = bytesOf(message, this.#context);
-    if (header.length > 0) await stream.write(header);
-    await stream.write(bytes);
+    await stream.write(header.length > 0 ? concatBytes([header, bytes]) : bytes);
     metrics.streamBytesSent.inc(bytes.length);
   }
 
@@ -195,7 +197,7 @@ export class Exchanges {
       readonly what: string;
       readonly signal?: AbortSignal | undefined;
       /** Default: `streamTimeoutMs` of the configuration. */
-      readonly timeoutMs?: number;
+      readonly timeoutMs?: number | undefined;
     },
     work: (stream: Stream) => Promise<T>,
   ): Promise<T> {
@@ -203,8 +205,9 @@ export class Exchanges {
     const { to, what, timeoutMs = config.streamTimeoutMs } = options;
     const { log } = runtime;
     using stop = firstOf(closing, options.signal);
-    const stream = await transport.dial(to, { timeoutMs, signal: stop.signal });
-    using limit = timeoutSignal(runtime, { limitMs: timeoutMs, what, signal: stop.signal });
+    const stream = await transport.dial(to, { timeoutMs, writesFirst: true, signal: stop.signal });
+    const timers = withGraceTurns(runtime.timers);
+    using limit = timeoutSignal({ timers }, { limitMs: timeoutMs, what, signal: stop.signal });
     try {
       return await cutOnAbort(stream, { signal: limit.signal, what, log }, () => work(stream));
     } finally {

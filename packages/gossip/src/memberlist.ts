@@ -5,10 +5,9 @@ import {
   LimitedLog,
   type OptionNames,
   type Runtime,
-  throwIfAborted,
   warnUnknownOptions,
 } from '@ml/runtime';
-import { type Address, parseIp, type Transport } from '@ml/transport';
+import type { Address, Transport } from '@ml/transport';
 import { toBytes } from '@ml/wire';
 import type { Memberlist, SpreadOptions } from './api.ts';
 import { checkRecipient, waitOf } from './arguments.ts';
@@ -18,17 +17,16 @@ import { GossipCore } from './core/core.ts';
 import type { MemberPool } from './core/identity.ts';
 import type { Delegates } from './delegate.ts';
 import { Driver } from './driver.ts';
-import {
-  GossipConfigError,
-  JoinAddressError,
-  JoinError,
-  MemberlistClosedError,
-  NoResponseError,
-} from './errors.ts';
+import { GossipConfigError, MemberlistClosedError, NoResponseError } from './errors.ts';
 import type { Member, MemberEvent } from './events.ts';
-import { parseJoinAddress } from './join/address.ts';
-import { staggered } from './join/staggered.ts';
-import { createGossipMetrics, type GossipGauges, zoneRoutingMetrics } from './metrics.ts';
+import { joinAddresses } from './join/join-addresses.ts';
+import {
+  createGossipMetrics,
+  type GossipGauges,
+  registerBehindGauge,
+  zoneRoutingMetrics,
+} from './metrics.ts';
+import { PeerConnections } from './peer-connections.ts';
 import { ENCRYPTION_OVERHEAD_BYTES, type Keyring } from './wire/encryption.ts';
 import { DEFAULT_WIRE_LIMITS } from './wire/index.ts';
 import { CRC_BYTES } from './wire/packet.ts';
@@ -110,6 +108,7 @@ export async function createMemberlist(options: MemberlistOptions): Promise<Memb
   const log = options.runtime.log.child({ component: 'memberlist' });
   const runtime = { clock, timers, random, log };
   const limitedLog = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
+  const peers = new PeerConnections(transport, { name, label: config.label });
   const core = new GossipCore({
     name,
     address: transport.advertised,
@@ -121,13 +120,16 @@ export async function createMemberlist(options: MemberlistOptions): Promise<Memb
     log: limitedLog,
     metrics,
     delegates: options,
-    heardAt: (from) => transport.heardAt?.(from),
-    liveness: (of) => transport.liveness?.(of),
+    keepsConnections: transport.connections !== undefined,
+    heardAt: (address, member) => peers.heardAt(address, member),
+    liveness: (address, member) => peers.liveness(address, member),
+    isBehind: (address) => driver.lag.isBehind && !peers.isWatchedByTransport(address),
     pool,
   });
   gauges = core;
   const parts = { name, core, config, runtime, transport, metrics, limitedLog, onEvent, closer };
-  const driver = new Driver({ keyring, delegate: options.delegate, ...parts });
+  const driver: Driver = new Driver({ keyring, peers, delegate: options.delegate, ...parts });
+  registerBehindGauge(registerer, () => driver.lag.behindMs, closer.signal);
   try {
     await driver.start();
   } catch (error) {
@@ -164,6 +166,10 @@ class OpenMemberlist implements Memberlist {
     return this.#core.isReachable;
   }
 
+  get behindMs(): number {
+    return this.#driver.lag.behindMs;
+  }
+
   get memberCount(): number {
     return this.#core.live;
   }
@@ -187,45 +193,19 @@ class OpenMemberlist implements Memberlist {
 
   async join(
     addresses: string | readonly string[],
-    options: { readonly signal?: AbortSignal } = {},
+    options: { readonly signal?: AbortSignal; readonly timeoutMs?: number } = {},
   ): Promise<number> {
-    warnUnknownOptions('join', options, { signal: true }, this.#options.runtime.log);
-    const { signal } = options;
     const { runtime } = this.#options;
-    const entries = [addresses].flat().map((text) => ({ text, failures: [] as Error[] }));
-    let joined = 0;
-    const joinEntry = async ({ text, failures }: (typeof entries)[number]): Promise<void> => {
-      const attempt = async <T>(work: () => Promise<T>): Promise<T | undefined> => {
-        this.#assertOpen('a join');
-        throwIfAborted(signal, 'a join');
-        try {
-          return await work();
-        } catch (error) {
-          throwIfAborted(signal, 'a join');
-          assert(error instanceof Error, 'only errors are thrown');
-          failures.push(error);
-          return undefined;
-        }
-      };
-      const joinAddress = (to: Address): Promise<void> =>
-        attempt(async () => {
-          await this.#driver.exchanges.pushPull(to, { join: true, signal });
-          joined += 1;
-        });
-      const found = await attempt(() => this.#resolve(text, signal));
-      await staggered(found ?? [], joinAddress, { runtime });
-    };
-    await staggered(entries, joinEntry, { runtime });
-    const failures = entries.flatMap((entry) => entry.failures);
-    if (joined === 0 && failures.length > 0) throw new JoinError(failures);
-    const [err] = failures;
-    if (err !== undefined) {
-      runtime.log.warn(
-        { joined, failed: failures.length, err },
-        'some addresses could not be joined',
-      );
-    }
-    return joined;
+    warnUnknownOptions('join', options, { signal: true, timeoutMs: true }, runtime.log);
+    const { signal, timeoutMs } = options;
+    return await joinAddresses([addresses].flat(), {
+      runtime,
+      signal,
+      resolveHost: this.#options.resolveHost,
+      defaultPort: this.#options.config.defaultPort,
+      assertOpen: () => this.#assertOpen('a join'),
+      pushPull: (to) => this.#driver.exchanges.pushPull(to, { join: true, signal, timeoutMs }),
+    });
   }
 
   async leave(options: Partial<SpreadOptions> = {}): Promise<void> {
@@ -342,8 +322,8 @@ class OpenMemberlist implements Memberlist {
     return this.#driver.events(options.signal);
   }
 
-  wakeGossip(): void {
-    if (!this.#driver.closed) this.#driver.notifyBroadcasts();
+  wakeGossip(options?: { readonly isRelay?: boolean }): void {
+    if (!this.#driver.closed) this.#driver.notifyBroadcasts(options?.isRelay === true);
   }
 
   countWork(ip: string, ms: number): void {
@@ -356,14 +336,6 @@ class OpenMemberlist implements Memberlist {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
-  }
-
-  async #resolve(text: string, signal: AbortSignal | undefined): Promise<readonly Address[]> {
-    const { host, port } = parseJoinAddress(text, this.#options.config.defaultPort);
-    if (parseIp(host) !== undefined) return [{ host, port }];
-    const found = await this.#options.resolveHost(host, signal ? { signal } : {});
-    if (found.length === 0) throw new JoinAddressError(text, 'the host has no address');
-    return found.map((ip) => ({ host: ip, port }));
   }
 
   #assertOpen(what: string): void {

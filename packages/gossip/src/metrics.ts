@@ -159,6 +159,21 @@ export function zoneRoutingMetrics(metrics: Registerer): NonNullable<GossipMetri
   };
 }
 
+/** Registers the gauge of `Memberlist.behindMs`, which is read until the signal aborts. */
+export function registerBehindGauge(
+  metrics: Registerer,
+  behindMs: () => number,
+  signal: AbortSignal,
+): void {
+  metrics.gauge({
+    name: 'ml_gossip_behind_seconds',
+    aggregator: 'max',
+    help: 'How far this member is behind its cluster because its own event loop is busy.',
+    collect: (gauge) => gauge.set(behindMs() / 1000),
+    signal,
+  });
+}
+
 function registerGauges(
   metrics: Registerer,
   gauges: () => GossipGauges | undefined,

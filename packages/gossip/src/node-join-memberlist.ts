@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import type { Resolver } from '@ml/dns-discovery';
 import type { PromRegistry, Registerer } from '@ml/metrics';
 import {
+  callHandler,
   errorMessage,
   type Logger,
   type LogOption,
@@ -171,6 +172,10 @@ function metaOf(result: unknown, log: Logger): Uint8Array {
   try {
     return toBytes(result, 'the result of meta()');
   } catch (error) {
+    callHandler(
+      () => result,
+      (err) => log.error({ call: 'meta', err }, 'the delegate threw an error'),
+    );
     warnOfArgument('this member announces no metadata', { err: errorMessage(error) }, log);
     return NOTHING;
   }

@@ -1,4 +1,4 @@
-import { assertNever, TimeoutError, timeoutSignal } from '@ml/runtime';
+import { assertNever, TimeoutError, timeoutSignal, withGraceTurns } from '@ml/runtime';
 import { closeStream, formatAddress, type Stream } from '@ml/transport';
 import { wireLimitsOf } from './config.ts';
 import { CPU_LIMIT_TEXT } from './cpu-budget.ts';
@@ -16,7 +16,7 @@ import {
 /** About how much memory a record of a push/pull takes. */
 const RECORD_BYTES = 300;
 /** The first bytes of connections on dskit's network. No stream of memberlist begins with one. T-1 T-49 */
-const DSKIT_TYPES: readonly (number | undefined)[] = [1, 2, 3];
+const DSKIT_TYPES: readonly (number | undefined)[] = [1, 2, 3, 4];
 const WRONG_NETWORK =
   "the peer is on dskit's network (TCP only), and this member on HashiCorp's: all members of a cluster need the same network";
 
@@ -178,7 +178,8 @@ export class StreamServer {
     const { log } = runtime;
     const what = `a stream from ${formatAddress(stream.remote)}`;
     const limitMs = config.streamTimeoutMs;
-    using limit = timeoutSignal(runtime, { limitMs, what, signal: closing });
+    const timers = withGraceTurns(runtime.timers);
+    using limit = timeoutSignal({ timers }, { limitMs, what, signal: closing });
     return await cutOnAbort(stream, { signal: limit.signal, what, log }, work);
   }
 

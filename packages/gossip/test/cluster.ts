@@ -1,5 +1,6 @@
 import type { Logger } from '@ml/runtime';
 import { type VirtualNode, VirtualRuntime } from '@ml/runtime/virtual';
+import type { Transport } from '@ml/transport';
 import { type LinkFaults, SimNetwork, type SimNetworkOptions } from '@ml/transport/sim';
 import { gossipPresets } from '../src/config.ts';
 import {
@@ -16,6 +17,8 @@ export interface NodeOptions {
   readonly host?: string;
   readonly config?: Partial<GossipConfig>;
   readonly options?: Partial<MemberlistOptions>;
+  /** Adds to the simulated transport what only a real one has. */
+  readonly extend?: (transport: Transport) => void;
 }
 
 /** One member of a {@link Cluster}. */
@@ -65,6 +68,7 @@ export class Cluster implements AsyncDisposable {
     const host = given.host ?? `10.0.${this.#hosts >> 8}.${this.#hosts & 0xff}`;
     const runtime = this.runtime.node(name);
     const transport = this.network.transport({ host, port: 7946 });
+    given.extend?.(transport);
     const memberlist = await createMemberlist({
       name,
       config: { ...gossipPresets.lan, compression: false, ...this.#config, ...given.config },

@@ -56,6 +56,8 @@ export interface RingStore {
   readonly journal?: Pick<Journal, 'add'>;
   /** Tells our own instances from those of a Grafana product. Default: none is recognised. R-53 */
   readonly memberlist?: Pick<Memberlist, 'self' | 'members'> | undefined;
+  /** Seeds that are running but have not answered yet. The ring is not ready while there are any. Default: none. */
+  readonly pendingSeeds?: readonly string[];
   /** A client of the store, whose codecs must include {@link ringCodec}. */
   client(codec: Codec<RingDesc>): KvClient<RingDesc>;
   /** Called in mode `observer`, see `MemberlistKv.observe`. */
@@ -182,7 +184,7 @@ export async function joinRing(options: JoinRingOptions): Promise<JoinedRing> {
   });
   if (options.mode === 'observer') kv.observe?.(ringCodec);
   const ring = await createRing({ ...partOf('ring'), config, strategy, journal: kv.journal });
-  if (options.mode === 'observer') return new FollowedRing(ring, undefined, { runtime, strategy });
+  if (options.mode === 'observer') return new FollowedRing(ring, undefined, { kv, strategy });
   try {
     const { instance, lifecycler: kind = 'basic', tokenGenerator, tokensStore, flush } = options;
     const identity = { ...kv.identity, zone: '', ...withoutUndefined(instance ?? {}) };
@@ -194,7 +196,7 @@ export async function joinRing(options: JoinRingOptions): Promise<JoinedRing> {
     if (refusal !== undefined) throw refusal;
     const member = { ...partOf('lifecycler'), identity, tokenGenerator, tokensStore, flush };
     const lifecycler = await register({ ...member, config }, kind, strategy);
-    const joined = new FollowedRing(ring, lifecycler, { runtime, strategy });
+    const joined = new FollowedRing(ring, lifecycler, { kv, strategy });
     void guard?.watch((reason) => joined.leaveBecause(reason));
     return joined;
   } catch (error) {
@@ -228,7 +230,7 @@ async function register(
 class FollowedRing implements JoinedRing {
   readonly ring: Ring;
   readonly lifecycler: Lifecycler | undefined;
-  readonly #runtime: Runtime;
+  readonly #kv: RingStore;
   readonly #ids: IdDetector;
   readonly #strategy: ReplicationStrategy;
   readonly #closed = new AbortController();
@@ -237,13 +239,13 @@ class FollowedRing implements JoinedRing {
   constructor(
     ring: Ring,
     lifecycler: JoinedRing['lifecycler'],
-    { runtime, strategy }: { readonly runtime: Runtime; readonly strategy: ReplicationStrategy },
+    { kv, strategy }: { readonly kv: RingStore; readonly strategy: ReplicationStrategy },
   ) {
     this.ring = ring;
     this.lifecycler = lifecycler;
-    this.#runtime = runtime;
+    this.#kv = kv;
     this.#strategy = strategy;
-    this.#ids = new IdDetector(runtime.log);
+    this.#ids = new IdDetector(kv.runtime.log);
   }
 
   owner(key: RingKey): InstanceDesc {
@@ -258,6 +260,8 @@ class FollowedRing implements JoinedRing {
   async waitingFor(): Promise<string | undefined> {
     const { ring, lifecycler } = this;
     if (this.#refusal !== undefined) return this.#refusal.message;
+    const [seed] = this.#kv.pendingSeeds ?? [];
+    if (seed !== undefined) return `the seed ${seed} accepts connections, but has not answered yet`;
     if (lifecycler === undefined) {
       return ring.desc.size > 0 ? undefined : `the ring ${JSON.stringify(ring.name)} is empty`;
     }
@@ -277,7 +281,7 @@ class FollowedRing implements JoinedRing {
       throwIfAborted(this.#closed.signal, 'waiting for the ring to be ready');
       return this.waitingFor();
     };
-    await untilReady(this.#runtime, waitingFor, options);
+    await untilReady(this.#kv.runtime, waitingFor, options);
   }
 
   async leave(): Promise<void> {

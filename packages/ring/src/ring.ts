@@ -1,8 +1,9 @@
 import type { Journal, KvClient } from '@ml/kv';
 import type { Registerer } from '@ml/metrics';
-import { Latest, type Runtime, warnUnknownOptions } from '@ml/runtime';
+import { type Clock, Latest, type Runtime, warnUnknownOptions } from '@ml/runtime';
 import { KeyFollower } from './follow-key.ts';
 import { RingOptionsError } from './lookup/errors.ts';
+import { HeartbeatClock } from './lookup/heartbeat-clock.ts';
 import { quorumStrategy, type ReplicationStrategy } from './lookup/replication-strategy.ts';
 import { RingView, type ViewOptions } from './lookup/view.ts';
 import { registerRingMetrics } from './metrics.ts';
@@ -21,7 +22,7 @@ export interface RingOptions {
   /** The full key in the KV store, `collectors/ring` for example. */
   readonly key: string;
   readonly config: RingConfig;
-  readonly client: Pick<KvClient<RingDesc>, 'watchKey'>;
+  readonly client: Pick<KvClient<RingDesc>, 'watchKey' | 'behindMs'>;
   readonly runtime: Runtime;
   readonly metrics?: Registerer | undefined;
   /** How many replicas of a key must answer. Default: a majority. */
@@ -97,6 +98,7 @@ class WatchedRing extends ViewReader implements Ring {
   readonly key: string;
   readonly #options: RingOptions;
   readonly #current: { view: RingView };
+  readonly #heartbeatClock: Clock;
   readonly #changes = new Latest<RingChange>();
   readonly #follower: KeyFollower<RingDesc>;
   #hasStarted = false;
@@ -105,7 +107,10 @@ class WatchedRing extends ViewReader implements Ring {
   constructor(options: RingOptions) {
     const { config, runtime, strategy = quorumStrategy } = options;
     const current = { view: RingView.of(RingDesc.empty, { ...config, strategy }) };
-    super(() => current.view, runtime.clock);
+    const { behindMs = () => 0 } = options.client;
+    const clock = new HeartbeatClock(runtime.clock, behindMs, config.heartbeatTimeoutMs);
+    super(() => current.view, clock);
+    this.#heartbeatClock = clock;
     this.#current = current;
     this.#options = options;
     this.name = options.name;
@@ -115,7 +120,7 @@ class WatchedRing extends ViewReader implements Ring {
       name: options.name,
       metrics: options.metrics,
       view: () => current.view,
-      nowUnixMs: () => runtime.clock.unixMs(),
+      nowUnixMs: () => clock.unixMs(),
       signal: this.#follower.closed,
     });
   }
@@ -163,7 +168,7 @@ class WatchedRing extends ViewReader implements Ring {
     this.#current.view = view;
     this.#reportAhead(view.aheadOf(nowUnixMs));
     if (difference === 'equal' && !isFirst) return;
-    const ring = new ViewReader(() => view, clock);
+    const ring = new ViewReader(() => view, this.#heartbeatClock);
     this.#changes.set({ topologyVersion: view.topologyVersion, ring });
   }
 

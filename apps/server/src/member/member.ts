@@ -4,7 +4,6 @@ import {
   type ClusterOptions,
   type JoinReadiness,
   prepareCluster,
-  prepareConnectedCluster,
 } from '@ml/cluster/core';
 import type { Resolver } from '@ml/dns-discovery';
 import type { KvState } from '@ml/kv';
@@ -21,7 +20,7 @@ import { CheckedInstance, type HealthProbe } from './checked-instance.ts';
 import { valuesCodec } from './json-values.ts';
 import { withNamespace } from './metric-names.ts';
 import { RoundTrips } from './round-trips.ts';
-import { decodeSettings, encodeSettings, keepsConnections } from './shared-settings.ts';
+import { decodeSettings, encodeSettings } from './shared-settings.ts';
 
 /** What a {@link ClusterMember} is made of. */
 export interface ClusterMemberOptions {
@@ -37,8 +36,6 @@ export interface ClusterMemberOptions {
   readonly version: string;
   /** Settings of the gossip protocol that have no flag. */
   readonly gossip?: ClusterOptions['gossip'];
-  /** Whether the transport can keep connections open for -cluster.persistent-connections. Default false. S-50 */
-  readonly canKeepConnections?: boolean;
 }
 
 /** How a {@link ClusterMember} is started. */
@@ -104,15 +101,9 @@ export class ClusterMember implements AsyncDisposable {
     this.#metrics = withNamespace(metrics, config.metrics.namespace);
     const rings = createRingCodec(config.ring);
     this.roundTrips = new RoundTrips(runtime.clock);
-    const isConnected =
-      options.canKeepConnections === true &&
-      config.cluster.persistentConnections === true &&
-      !config.compat.strict;
-    const prepare = (all: ClusterOptions) =>
-      isConnected ? prepareConnectedCluster(all, keepsConnections) : prepareCluster(all);
-    const settings = encodeSettings(config, version, hostname, isConnected);
+    const settings = encodeSettings(config, version, hostname);
     this.cluster = this.#closer.use(
-      prepare({
+      prepareCluster({
         ...own,
         gossip: { ...own.gossip, ...options.gossip },
         codecs: [

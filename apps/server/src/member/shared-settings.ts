@@ -23,7 +23,7 @@ const FIRST_BYTE = 0x5b;
 const MAX_BYTES = 480;
 
 const decoded = new WeakMap<Uint8Array, Settings | undefined>();
-/** Follows the settings of a node that keeps persistent connections. The number is the version of their frames. S-50 */
+/** Follows the settings of a node of release 0.2 or 0.3, and is none of them. */
 const CONNECTIONS = 'connections/1';
 
 /** The settings of a node as metadata of its member. */
@@ -31,7 +31,6 @@ export function encodeSettings(
   { ring, memberlist }: ServerConfig,
   version: string,
   hostname: string,
-  isConnected = false,
 ): Uint8Array {
   const settings: Record<(typeof SHARED)[number], string> = {
     'the version': version,
@@ -44,8 +43,7 @@ export function encodeSettings(
     '-memberlist.left-ingesters-timeout': seconds(memberlist.leftIngestersTimeoutMs),
   };
   const values = SHARED.map((name) => settings[name]);
-  const encode = (all: Settings): Uint8Array =>
-    new TextEncoder().encode(JSON.stringify(isConnected ? [...all, CONNECTIONS] : all));
+  const encode = (all: Settings): Uint8Array => new TextEncoder().encode(JSON.stringify(all));
   const id = ring.mode === 'member' ? ring.instanceId || hostname : '';
   const whole = encode([...values, ownRingOf(ring).key, id]);
   return whole.length <= MAX_BYTES ? whole : encode(values);
@@ -95,20 +93,11 @@ export function decodeSettings(meta: Uint8Array): Settings | undefined {
 }
 
 function parse(meta: Uint8Array): Settings | undefined {
-  return decodeValues(meta)?.filter((value) => value !== CONNECTIONS);
-}
-
-/** Whether the member is an ml-server that accepts persistent connections. */
-export function keepsConnections({ meta }: Pick<Member, 'meta'>): boolean {
-  return decodeValues(meta)?.includes(CONNECTIONS) === true;
-}
-
-function decodeValues(meta: Uint8Array): readonly string[] | undefined {
   const { rest } = decodeZoneMeta(meta);
   if (rest[0] !== FIRST_BYTE) return undefined;
   try {
     const values: readonly unknown[] = JSON.parse(new TextDecoder().decode(rest));
-    return values.map(String);
+    return values.map(String).filter((value) => value !== CONNECTIONS);
   } catch (_damaged) {
     return undefined;
   }

@@ -78,7 +78,6 @@ export class SimCluster implements AsyncDisposable {
       clockSkewMs?: number;
       /** The IP that it tells others; its own unless given. */
       advertised?: string;
-      canKeepConnections?: boolean;
       gossip?: ClusterMemberOptions['gossip'];
     } = {},
   ): SimMember {
@@ -106,7 +105,6 @@ export class SimCluster implements AsyncDisposable {
       metrics,
       version: '1.2.3',
       gossip: options.gossip,
-      canKeepConnections: options.canKeepConnections ?? false,
     });
     const made = new SimMember(
       member,

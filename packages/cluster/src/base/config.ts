@@ -90,7 +90,7 @@ export const clusterSection: SectionOf<ClusterConfig> = section({
         flag: 'cluster.persistent-connections',
         default: true,
         category: 'advanced',
-        help: 'Keep a connection open to each other ml-server for gossip packets, which saves CPU time. Members that run other software get one connection per packet, as in dskit.',
+        help: 'Keep a connection open to each other ml-server and @ml program for gossip packets, which saves CPU time. Members that run other software get one connection per packet, as in dskit.',
       }),
       tlsRequireClientCert: option(bool(), {
         flag: 'cluster.tls-require-client-cert',
@@ -206,6 +206,7 @@ export function tcpTransportOptions(config: ClusterConfig): Partial<TcpTransport
     ...transport,
     requireClientCertificate: cluster.tlsRequireClientCert,
     tlsAllowedNames: cluster.tlsAllowedNames,
+    persistentConnections: cluster.persistentConnections !== false && !compat.strict,
     dropBadDigest: limits.dropBadDigest && !compat.strict,
     maxBufferedBytes: limits.receivedBytes,
     maxConnectionsPerAddress: limits.connectionsPerAddress,

@@ -12,6 +12,7 @@ import type { Lag, Load } from '../members/load.ts';
 import { CHECK_INTERVAL_MS } from './connection.ts';
 import { withConnectLimit } from './dial.ts';
 import { FRAME, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
+import { exceptTo } from './gossip-connections.ts';
 import { handshakeOf } from './handshake.ts';
 import { Incoming } from './incoming.ts';
 import { Liveness } from './liveness.ts';
@@ -112,6 +113,15 @@ export class MessageTransport implements Transport {
 
   get maxPacketBytes(): number {
     return this.#options.inner.maxPacketBytes;
+  }
+
+  get backlogSince(): Transport['backlogSince'] {
+    return this.#options.inner.backlogSince;
+  }
+
+  get connections(): Transport['connections'] {
+    const { connections } = this.#options.inner;
+    return connections && exceptTo(connections, (to) => this.#byAddress.has(formatAddress(to)));
   }
 
   async listen(handler: TransportHandler): Promise<void> {

@@ -1,5 +1,5 @@
 import type { LimitedLog, Random } from '@ml/runtime';
-import type { Address, Transport } from '@ml/transport';
+import type { Address } from '@ml/transport';
 import type { GossipConfig } from '../config.ts';
 import type { Delegates } from '../delegate.ts';
 import type { MemberEvent } from '../events.ts';
@@ -11,6 +11,7 @@ import type { Identity } from './identity.ts';
 import type { MemberTable } from './member-table.ts';
 import type { PendingPings } from './pending-pings.ts';
 import type { TimerTable } from './timer-table.ts';
+import type { Verifier } from './verifier.ts';
 
 /** An action that the core asks its caller to perform after a turn. */
 export type Effect =
@@ -44,9 +45,11 @@ export interface CoreContext {
   readonly config: GossipConfig;
   readonly wireLimits: WireLimits;
   readonly delegates: Delegates;
-  /** When the transport last heard the program at this address. */
-  readonly heardAt: (from: Address) => number | undefined;
-  readonly liveness: NonNullable<Transport['liveness']>;
+  /** When the transport last heard this member. */
+  readonly heardAt: (from: Identity) => number | undefined;
+  /** As `Transport.liveness`. */
+  readonly liveness: (of: Identity) => 'slow' | 'undecided' | undefined;
+  readonly verifier: Verifier;
   readonly maxPacketBytes: number;
   /** Packets are UDP datagrams, which a path can drop for their size. */
   readonly hasDatagrams: boolean;

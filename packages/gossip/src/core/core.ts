@@ -1,9 +1,6 @@
-import { assert, assertNever, type LimitedLog, type Random } from '@ml/runtime';
+import { assert, assertNever } from '@ml/runtime';
 import { type Address, formatAddress, type Packet } from '@ml/transport';
-import { type GossipConfig, wireLimitsOf } from '../config.ts';
-import type { Delegates } from '../delegate.ts';
 import type { Member, MemberState } from '../events.ts';
-import type { GossipMetrics } from '../metrics.ts';
 import { looksEncrypted } from '../wire/encryption.ts';
 import {
   type Ack,
@@ -13,48 +10,19 @@ import {
   type PushPull,
   type WireLimits,
 } from '../wire/index.ts';
-import { Awareness } from './awareness.ts';
-import { BroadcastQueue } from './broadcast-queue.ts';
 import type { CoreContext, Effect, Self } from './context.ts';
+import { createContext, type GossipCoreOptions } from './create-context.ts';
 import { Gossiper } from './gossiper.ts';
-import { identityOf, type MemberPool, memberOf, understands } from './identity.ts';
-import { MemberTable } from './member-table.ts';
+import { memberOf, understands } from './identity.ts';
 import { Membership } from './membership.ts';
 import { Outbox } from './outbox.ts';
-import { PendingPings } from './pending-pings.ts';
 import { isGone } from './precedence.ts';
 import { Prober } from './prober.ts';
 import { type MergeRefusal, PushPuller } from './push-pull.ts';
 import { Reachability } from './reachability.ts';
 import { Responder } from './responder.ts';
-import { TimerTable } from './timer-table.ts';
 
-/** The oldest and the newest protocol version that this member understands. */
-const PROTOCOL_MIN = 1;
-const PROTOCOL_MAX = 5;
 const ENCRYPTED_HINT = 'it may be encrypted with a key that this member does not have';
-
-export interface GossipCoreOptions {
-  readonly name: string;
-  /** Where other members reach this one. */
-  readonly address: Address;
-  /** The IP of `address` as it is sent: 4 or 16 bytes. */
-  readonly ip: Uint8Array;
-  readonly config: GossipConfig;
-  /** Size of the largest packet. */
-  readonly maxPacketBytes: number;
-  /** Packets are UDP datagrams. Default false. */
-  readonly hasDatagrams?: boolean;
-  readonly random: Random;
-  readonly log: LimitedLog;
-  readonly metrics: GossipMetrics;
-  readonly delegates?: Delegates;
-  /** When the transport last heard the program at this address. Default: never. */
-  readonly heardAt?: (from: Address) => number | undefined;
-  /** As `Transport.liveness`. Default: no evidence. */
-  readonly liveness?: (of: Address) => 'slow' | 'undecided' | undefined;
-  readonly pool?: MemberPool | undefined;
-}
 
 /**
  * The gossip protocol as a state machine without I/O. Each method is one *turn*: it gets the time and an input, runs to
@@ -73,7 +41,7 @@ export class GossipCore {
   #inTurn = false;
 
   constructor(options: GossipCoreOptions) {
-    this.#context = this.#makeContext(options);
+    this.#context = createContext(options, (effect) => void this.#effects.push(effect));
     this.#outbox = new Outbox(this.#context);
     this.#membership = new Membership(this.#context);
     this.#reachability = new Reachability(this.#context, this.#outbox);
@@ -219,7 +187,10 @@ export class GossipCore {
 
   /** Handles the result of a `streamPing` effect. */
   handleStreamPing(now: number, seqNo: number, answered: boolean): void {
-    this.#turn(now, () => this.#prober.handleStreamPing(seqNo, answered));
+    this.#turn(now, () => {
+      this.#prober.handleStreamPing(seqNo, answered);
+      this.#context.verifier.handleStreamPing(now, seqNo, answered);
+    });
   }
 
   /** The answer to a ping that came on a stream. Undefined if it was meant for another member. */
@@ -268,9 +239,14 @@ export class GossipCore {
     this.#turn(now, () => this.#gossiper.hasten(now));
   }
 
+  /** Runs a round of gossip without waiting for its timer. */
+  gossipNow(now: number): void {
+    this.#turn(now, () => this.#gossiper.round(now));
+  }
+
   /** The application has queued messages. Unlike other methods, a delegate may call this one. */
-  notifyBroadcasts(now: number): void {
-    this.#gossiper.applicationHasNews();
+  notifyBroadcasts(now: number, isRelay: boolean = false): void {
+    this.#gossiper.applicationHasNews(isRelay);
     this.#gossiper.arm(now);
   }
 
@@ -348,51 +324,6 @@ export class GossipCore {
       this.#gossiper.arm(now);
       this.#inTurn = false;
     }
-  }
-
-  #makeContext(options: GossipCoreOptions): CoreContext {
-    const { name, address, ip, config, metrics, random, log, pool } = options;
-    const { min, max, current } = config.delegateVersions;
-    const versions = [PROTOCOL_MIN, PROTOCOL_MAX, config.protocolVersion, min, max, current];
-    const members = new MemberTable(random);
-    const timers = new TimerTable();
-    return {
-      self: { name, address, ip, versions: Uint8Array.from(versions) },
-      config,
-      wireLimits: wireLimitsOf(config.limits),
-      delegates: options.delegates ?? {},
-      heardAt: options.heardAt ?? (() => undefined),
-      liveness: options.liveness ?? (() => undefined),
-      maxPacketBytes: options.maxPacketBytes,
-      hasDatagrams: options.hasDatagrams ?? false,
-      random,
-      log,
-      metrics,
-      members,
-      timers,
-      pings: new PendingPings(timers),
-      awareness: new Awareness({
-        enabled: config.lifeguard.awareness,
-        maxMultiplier: config.awarenessMaxMultiplier,
-      }),
-      broadcasts: new BroadcastQueue({
-        retransmitFactor: config.retransmitFactor,
-        members: () => members.size,
-      }),
-      identityOf: (message) => pool?.identityOf(message) ?? identityOf(message),
-      emit: (effect) => {
-        this.#effects.push(effect);
-      },
-      ask: (call, fallback, run) => {
-        try {
-          return run();
-        } catch (err) {
-          metrics.delegateFailures.labels({ call }).inc();
-          log.error({ call, err }, 'the delegate threw an error');
-          return fallback;
-        }
-      },
-    };
   }
 }
 

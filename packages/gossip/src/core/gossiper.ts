@@ -3,6 +3,7 @@ import { nextTick } from './formulas.ts';
 import type { MemberEntry } from './member-table.ts';
 import type { Membership } from './membership.ts';
 import type { Outbox } from './outbox.ts';
+import { RelayPacing } from './relay-pacing.ts';
 import type { TimerRow } from './timer-table.ts';
 import { ZoneRouter } from './zone-router.ts';
 
@@ -12,6 +13,8 @@ const LEAVING_SPEED = 4;
 const LOSSLESS_INTERVALS = 2;
 /** Among the hundreds of messages of a burst, some would miss a member that has only one sure sender. G-74 */
 const BURST_NEIGHBOURS = 2;
+/** After a paced round, the intervals until one for a new broadcast (per target), and until one for retransmits alone. G-80 */
+const PACED_INTERVALS = { unsent: 1 / 3, retransmits: 5 } as const;
 
 /**
  * What the application has to send, as far as the core knows:
@@ -35,6 +38,7 @@ export class Gossiper {
   readonly #membership: Membership;
   readonly #outbox: Outbox;
   readonly #router: ZoneRouter;
+  readonly #pacing: RelayPacing;
   #intervalMs: number;
   #application: ApplicationQueue = 'unknown';
   /** The first tick after the last round. */
@@ -53,6 +57,7 @@ export class Gossiper {
     this.#membership = membership;
     this.#outbox = outbox;
     this.#router = new ZoneRouter(context);
+    this.#pacing = new RelayPacing(context);
     this.#intervalMs = context.config.gossipIntervalMs;
   }
 
@@ -75,7 +80,8 @@ export class Gossiper {
   }
 
   /** The application has queued messages. */
-  applicationHasNews(): void {
+  applicationHasNews(isRelay: boolean): void {
+    this.#pacing.onBroadcast(isRelay);
     this.#application = this.#context.config.newsAtOnce ? 'unsent' : 'unknown';
   }
 
@@ -97,7 +103,7 @@ export class Gossiper {
     const at = this.#nextRoundAt(now);
     if (at >= (this.#timer?.deadline ?? Number.POSITIVE_INFINITY)) return;
     timers.cancel(this.#timer);
-    this.#timer = timers.set(at, (roundAt) => this.#round(roundAt));
+    this.#timer = timers.set(at, (roundAt) => this.round(roundAt));
   }
 
   /** Infinity if nothing waits. */
@@ -112,10 +118,33 @@ export class Gossiper {
     return at;
   }
 
-  #round(now: number): void {
+  round(now: number): void {
+    if (this.#intervalMs === 0) return;
+    this.#context.timers.cancel(this.#timer);
     this.#timer = undefined;
     this.#rounds += 1;
     const hasBurst = this.#outbox.hasBurst();
+    const paced = this.#pacing.beginRound(this.#membership.updates, this.#application === 'unsent');
+    if (paced && !hasBurst && !this.#isLeaving) this.#pacedRound(now, paced);
+    else this.#fullRound(now, hasBurst);
+  }
+
+  get #isLeaving(): boolean {
+    return this.#intervalMs !== this.#context.config.gossipIntervalMs;
+  }
+
+  #pacedRound(now: number, targets: readonly MemberEntry[]): void {
+    if (this.#sendPackets(now, targets) === 0) {
+      this.#application = 'nothing';
+      return;
+    }
+    if (this.#application === 'unsent')
+      this.#unsentAt = now + PACED_INTERVALS.unsent * targets.length * this.#intervalMs;
+    this.#application = 'retransmits';
+    this.#retransmitAt = now + PACED_INTERVALS.retransmits * this.#intervalMs;
+  }
+
+  #fullRound(now: number, hasBurst: boolean): void {
     const isUrgent = hasBurst && this.#context.config.newsAtOnce;
     const hasUnsent = isUrgent || this.#application === 'unsent';
     if (hasUnsent) this.#application = 'retransmits';
@@ -156,13 +185,10 @@ export class Gossiper {
   }
 
   #isLossless(targets: readonly MemberEntry[]): boolean {
-    const { heardAt, config } = this.#context;
-    const isLeaving = this.#intervalMs !== config.gossipIntervalMs;
+    const { heardAt } = this.#context;
     return (
-      !isLeaving &&
-      targets.every(
-        ({ state, identity }) => state === 'alive' && heardAt(identity.address) !== undefined,
-      )
+      !this.#isLeaving &&
+      targets.every(({ state, identity }) => state === 'alive' && heardAt(identity) !== undefined)
     );
   }
 

@@ -26,6 +26,17 @@ export function understands({ versions }: Identity, what: keyof typeof SINCE): b
   return (versions[1] ?? 0) >= SINCE[what];
 }
 
+/**
+ * The lowest protocol version of a member that keeps persistent connections. All others announce 1, which nobody speaks on
+ * dskit's network. Every member relays versions unchanged, and the metadata stays the application's. G-77
+ */
+export const PERSISTENT_PROTOCOL_MIN = 2;
+
+/** Whether the member accepts persistent connections. */
+export function keepsConnections({ versions }: Pick<Identity, 'versions'>): boolean {
+  return versions[0] === PERSISTENT_PROTOCOL_MIN;
+}
+
 /** The identity that a member announces. */
 export function identityOf({ node, addr, port, meta, versions }: Alive): Identity {
   const host = formatIp(addr);

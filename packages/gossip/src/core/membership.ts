@@ -159,7 +159,7 @@ export class Membership {
     const entry = members.find(node);
     if (entry === undefined || this.#isForged(entry, message, 'accused')) return;
     if (judge(entry, message) !== 'replace') return;
-    if (from !== node && this.#context.liveness(entry.identity.address) !== undefined) {
+    if (from !== node && this.#context.liveness(entry.identity) !== undefined) {
       // The accuser lacks this member's evidence. Following it would remove a member that is only busy, or holds a lease.
       this.handleSuspect(now, { type: 'suspect', node, from, incarnation }, 'accused');
       return;
@@ -167,6 +167,13 @@ export class Membership {
     const suspicion = this.#markDead(now, entry, message);
     if (from === node) this.#tell({ type: 'left', member: memberOf(entry) });
     else this.#emitDeath(now, entry, suspicion, from);
+  }
+
+  /** A full state lists this suspect as dead. The message that says so may never leave our backlog. G-78 */
+  verifyIfBehind(now: number, name: string): void {
+    const { members, verifier } = this.#context;
+    const entry = members.find(name);
+    if (entry && verifier.isNeeded(entry.identity.address)) this.#suspicions.verify(now, entry);
   }
 
   /** Refutes a wrong claim about this member, unless the claim is old or this member has left. */

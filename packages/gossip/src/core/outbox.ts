@@ -1,4 +1,5 @@
 import type { Address } from '@ml/transport';
+import { CompressionBackoff } from '../wire/compress.ts';
 import {
   buildPackets,
   COMPOUND_HEADER_OVERHEAD,
@@ -23,6 +24,7 @@ const MAX_MEMBERSHIP_BYTES = 4096;
 /** Builds packets, and fills them up with broadcasts. G-15 */
 export class Outbox {
   readonly #context: CoreContext;
+  readonly #compression = new CompressionBackoff();
   readonly #maxBytes: number;
   readonly #pathMtu: PathMtuCheck | undefined;
   /**
@@ -114,7 +116,11 @@ export class Outbox {
 
   #build({ messages, payloads }: CompoundParts, crc: boolean): readonly Uint8Array[] {
     const { label, compression, compressionAlgorithm: algorithm } = this.#context.config;
-    return buildPackets(messages, { label, compress: compression, algorithm, crc }, payloads);
+    const plainBytes = lengthOf(messages) + lengthOf(payloads);
+    const compress = compression && this.#compression.shouldTry(plainBytes);
+    const packets = buildPackets(messages, { label, compress, algorithm, crc }, payloads);
+    if (compress) this.#compression.record(plainBytes, lengthOf(packets));
+    return packets;
   }
 
   #emit(to: Address, packets: readonly Uint8Array[]): void {
@@ -151,6 +157,10 @@ export class Outbox {
 }
 
 /** Whether both are made of the same messages. */
+function lengthOf(parts: readonly Uint8Array[]): number {
+  return parts.reduce((sum, { length }) => sum + length, 0);
+}
+
 function isSame(a: CompoundParts, b: CompoundParts): boolean {
   const isEqual = (one: readonly Uint8Array[], other: readonly Uint8Array[]): boolean =>
     one.length === other.length && one.every((bytes, at) => bytes === other[at]);

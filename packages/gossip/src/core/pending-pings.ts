@@ -28,10 +28,14 @@ export class PendingPings {
     return this.#pending.size;
   }
 
+  nextSeqNo(): number {
+    this.#lastSeqNo = (this.#lastSeqNo + 1) >>> 0;
+    return this.#lastSeqNo;
+  }
+
   /** Waits for the answer to a ping that is about to be sent. Returns the sequence number for that ping. */
   add(expiresAt: number, waiter: PingWaiter): number {
-    this.#lastSeqNo = (this.#lastSeqNo + 1) >>> 0;
-    const seqNo = this.#lastSeqNo;
+    const seqNo = this.nextSeqNo();
     const expiry = this.#timers.set(expiresAt, (now) => {
       this.#pending.delete(seqNo);
       waiter.onExpire(now);

@@ -217,7 +217,9 @@ export class Prober {
   }
 
   #mayPingOnStream({ entry, target }: Probe): boolean {
-    const { config, delegates, ask } = this.#context;
+    const { config, delegates, ask, liveness } = this.#context;
+    // It would only lengthen the accept queue of a busy member.
+    if (liveness(target.identity) === 'slow') return false;
     if (!config.streamPing || !understands(target.identity, 'streamPing')) return false;
     const { ping } = delegates;
     return ask('allowStreamPing', true, () => ping?.allowStreamPing?.(memberOf(entry)) ?? true);
@@ -225,19 +227,30 @@ export class Prober {
 
   /** Handles a probe that got no ack, direct or indirect. */
   #onDeadline(now: number, probe: Probe): void {
-    const { awareness, log, liveness } = this.#context;
+    const { awareness, log, liveness, verifier } = this.#context;
+    const { identity } = probe.target;
+    if (verifier.isNeeded(identity.address) && liveness(identity) !== 'slow') {
+      verifier.verify(now, identity, (at, isRunning) => {
+        if (isRunning) awareness.change(-1);
+        else if (liveness(identity) !== 'slow') {
+          this.#membership.handleSuspect(at, this.#accusation(probe), 'noAnswer');
+        }
+        this.#end(at, probe);
+      });
+      return;
+    }
     if (probe.answeredOnStream) {
       if (this.#reachability.isSilentSince(probe.startedAt)) {
         // No member's packets arrive, so the fault is on this side.
         this.#reachability.unanswered(now);
       } else {
         log.warn(
-          { member: probe.target.identity.name },
+          { member: identity.name },
           'member answers on streams but not to packets: check that packets reach it',
         );
       }
       awareness.change(-1);
-    } else if (liveness(probe.target.identity.address) !== 'slow') {
+    } else if (liveness(identity) !== 'slow') {
       // A missing nack means that this member itself may be the one that hears nothing. Lifeguard §IV-A
       awareness.change(
         probe.expectedNacks > 0 ? Math.max(0, probe.expectedNacks - probe.nacks) : 1,

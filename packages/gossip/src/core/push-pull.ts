@@ -86,6 +86,7 @@ export class PushPuller {
     } else {
       const message = { type: 'suspect', node, from: self.name, incarnation } as const;
       this.#membership.handleSuspect(now, message, 'pushPull');
+      if (state === 'dead') this.#membership.verifyIfBehind(now, node);
     }
   }
 

@@ -75,6 +75,11 @@ export class Reachability {
   exchanged(now: number, peer: Address): void {
     const { config, timers } = this.#context;
     if (this.#isOwn(peer) || config.probeIntervalMs === 0) return;
+    if (this.#context.verifier.isNeeded(peer)) {
+      // Packets may be arriving, and waiting unread.
+      this.#endSilence();
+      return;
+    }
     // After a pause, the answer can be read before the late timers run.
     const pauseMs = timers.pauseMs(now);
     if (pauseMs > 0) this.paused(now, pauseMs);

@@ -40,6 +40,7 @@ export class Suspicion {
 export class Suspicions {
   readonly #context: CoreContext;
   readonly #running = new Map<MemberEntry, { suspicion: Suspicion; timer: TimerRow }>();
+  readonly #verifying = new Set<Suspicion>();
   readonly #onTimeout: (now: number, entry: MemberEntry) => void;
   /** No suspicion ends earlier, unless it has taken twice its time. */
   #notBefore = 0;
@@ -83,14 +84,34 @@ export class Suspicions {
     this.#notBefore = until;
   }
 
+  /** Ends a running suspicion with the member's death, unless it answers a ping on a stream. G-78 */
+  verify(now: number, entry: MemberEntry): void {
+    const { verifier, liveness, config, emit } = this.#context;
+    const suspicion = this.#running.get(entry)?.suspicion;
+    if (suspicion === undefined || this.#verifying.has(suspicion)) return;
+    this.#verifying.add(suspicion);
+    verifier.verify(now, entry.identity, (at, isRunning) => {
+      this.#verifying.delete(suspicion);
+      if (this.#running.get(entry)?.suspicion !== suspicion) return;
+      if (!isRunning && liveness(entry.identity) === undefined) {
+        this.#onTimeout(at, entry);
+        return;
+      }
+      this.#run(entry, suspicion, at + config.suspicionMult * config.probeIntervalMs + RECHECK_MS);
+      // Its full state has the refutation, or ours prompts one.
+      emit({ type: 'pushPull', to: [entry.identity.address] });
+    });
+  }
+
   #run(entry: MemberEntry, suspicion: Suspicion, at = this.#endOf(entry, suspicion)): void {
-    const { timers, liveness } = this.#context;
+    const { timers, liveness, verifier } = this.#context;
     this.end(entry);
     const timer = timers.set(at, (now) => {
-      const evidence = liveness(entry.identity.address);
+      const evidence = liveness(entry.identity);
       if (evidence !== 'slow' && now < this.#endOf(entry, suspicion))
         this.#extend(entry, suspicion);
       else if (evidence !== undefined) this.#run(entry, suspicion, now + RECHECK_MS);
+      else if (verifier.isNeeded(entry.identity.address)) this.verify(now, entry);
       else this.#onTimeout(now, entry);
     });
     this.#running.set(entry, { suspicion, timer });
@@ -118,6 +139,6 @@ export class Suspicions {
 
   /** When the member was last heard, but not before the suspicion began. */
   #heardAt({ identity }: MemberEntry, { startedAt }: Suspicion): number {
-    return Math.max(startedAt, this.#context.heardAt(identity.address) ?? startedAt);
+    return Math.max(startedAt, this.#context.heardAt(identity) ?? startedAt);
   }
 }

@@ -1,7 +1,7 @@
-/** A timer that is later than this means that the process was paused. */
-const PAUSE_MS = 200;
-
 import { assert } from '@ml/runtime';
+
+/** A timer that is later than this means that the process was paused. */
+export const PAUSE_MS = 200;
 
 /** A callback with a deadline. */
 export interface TimerRow {

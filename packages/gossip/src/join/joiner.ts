@@ -1,4 +1,4 @@
-import { isDynamic, type Resolution } from '@ml/dns-discovery';
+import type { Resolution } from '@ml/dns-discovery';
 import {
   Backoff,
   BoundedMap,
@@ -12,18 +12,18 @@ import {
 import { DialError } from '@ml/transport';
 import { retransmitLimit } from '../core/formulas.ts';
 import { JoinError } from '../errors.ts';
+import { BusySeeds } from './busy-seeds.ts';
+import { Discovery } from './discovery.ts';
 import { ClusterJoinError, FastJoinError } from './errors.ts';
-import type { Seeds } from './seeds.ts';
+import type { Seeds, SeedView } from './seeds.ts';
 import { staggered } from './staggered.ts';
 
-/** Waits between two lookups of the join entries. K-35 */
-const DISCOVERY_BACKOFF = { minMs: 100, maxMs: 5000, maxRetries: 10 };
-/** How long a starting member waits for DNS. Longer than one lost query, which the resolver repeats after 5 s. */
-const START_DNS_LIMIT_MS = 8000;
 /** After this many addresses the join entries are looked up again. K-37 */
 const ADDRESSES_PER_DISCOVERY = 100;
 /** The stream timeout of dskit. That of memberlist's presets is up to 30 s. */
 const SLOW_SEED_MS = 2000;
+/** How long a starting member that has reached nobody waits for busy seeds. Then it waits in the background. */
+const BUSY_START_LIMIT_MS = 15_000;
 
 /** Addresses without an answer that are remembered. */
 const MAX_FAILURES = 50;
@@ -41,7 +41,7 @@ export interface JoinerOptions {
   /** Exchanges full states with the members at these addresses, and returns how many answered. */
   readonly join: (
     addresses: readonly string[],
-    options: { readonly signal?: AbortSignal },
+    options: { readonly signal?: AbortSignal; readonly timeoutMs?: number },
   ) => Promise<number>;
   readonly seeds: Seeds;
   readonly runtime: Runtime;
@@ -65,6 +65,10 @@ export interface JoinerOptions {
    * busy member would never finish an exchange that is started again and again. Default: an attempt lasts as its exchange.
    */
   readonly attemptLimitMs?: number | undefined;
+  /** Whether an address is this member's. Default: none is. */
+  readonly isOwn?: (address: string) => boolean;
+  /** Aborts when this member is to stop joining. */
+  readonly signal?: AbortSignal;
   /** Called when an attempt to join has failed. Default: logs a warning. */
   readonly onAttemptFailed?: (error: unknown) => void;
 }
@@ -80,9 +84,32 @@ export class Joiner {
   readonly #failures = new BoundedMap<string, JoinFailure>(MAX_FAILURES);
   /** With `attemptLimitMs`: the exchanges in progress, by address. */
   readonly #exchanges = new Map<string, Promise<number>>();
+  readonly #discovery: Discovery;
+  readonly #busy: BusySeeds;
+  /** The attempts of the fast join that are still running. It does not wait for them once it has peers. */
+  readonly #undecided = new Set<string>();
+  #hasJoined: boolean = false;
 
   constructor(options: JoinerOptions) {
+    const { seeds, runtime, signal } = options;
     this.#options = options;
+    this.#discovery = new Discovery(seeds, runtime);
+    this.#busy = new BusySeeds({
+      runtime,
+      join: (address, timeoutMs) =>
+        this.#exchange(address, { timeoutMs, ...(signal && { signal }) }),
+      hasJoined: () => this.#hasJoined,
+    });
+  }
+
+  /** Whether another member has answered a join. */
+  get hasJoined(): boolean {
+    return this.#hasJoined;
+  }
+
+  /** The seeds that have accepted a connection, and whose answer is overdue, and those that may turn out so. */
+  get busySeeds(): readonly string[] {
+    return [...this.#busy.addresses, ...this.#undecided];
   }
 
   /** Whether there are join entries. */
@@ -96,15 +123,13 @@ export class Joiner {
   }
 
   /** Looks up the join entries. While a lookup fails, it is tried again, up to ten times. K-35 */
-  async discover(wait: WaitOptions = {}): Promise<Resolution> {
-    const { seeds, runtime } = this.#options;
-    const backoff = new Backoff(DISCOVERY_BACKOFF, runtime.random);
-    for (;;) {
-      const found = await seeds.resolve(wait);
-      if (found.failures.length === 0) return found;
-      await backoff.wait(runtime, wait);
-      if (!backoff.ongoing) return found;
-    }
+  discover(wait: WaitOptions = {}): Promise<Resolution> {
+    return this.#discovery.withRetries(wait);
+  }
+
+  /** Looks up the join entries once, down to IPs. Never rejects. */
+  lookUp(wait: WaitOptions): Promise<SeedView> {
+    return this.#discovery.once(wait);
   }
 
   /**
@@ -117,7 +142,7 @@ export class Joiner {
     const { runtime, retransmitFactor, isEnough, fastJoinMinNodes: needed = 1 } = this.#options;
     const { addresses, failures } = this.#options.abortIfFastJoinFails
       ? await this.discover(wait)
-      : await this.#discoverInTime(wait);
+      : await this.#discovery.atStart(wait);
     if (addresses.length === 0 && needed > 0) {
       throw new FastJoinError(nothingFound(failures), causes(failures));
     }
@@ -126,12 +151,18 @@ export class Joiner {
     let reached = 0;
     const isOver = (): boolean => reached >= wanted || (needed <= 1 && isEnough?.() === true);
     const contact = async (address: string): Promise<void> => {
+      if (this.#options.attemptLimitMs === undefined) this.#undecided.add(address);
       const answered = await this.#joinOne(address, errors, wait);
+      this.#undecided.delete(address);
       reached += answered;
     };
     const { hasPeers, slowSeedMs: afterMs = SLOW_SEED_MS } = this.#options;
     const giveUp = { afterMs, when: () => reached >= needed && hasPeers?.() === true };
     await staggered(runtime.random.shuffle(addresses), contact, { runtime, isOver, giveUp });
+    if (!this.#hasJoined && needed > 0 && this.#busy.addresses.size > 0) {
+      await this.#busy.settled(BUSY_START_LIMIT_MS);
+      reached += Number(this.#hasJoined);
+    }
     if (reached >= needed || isOver()) return reached;
     const tooFew = `only ${reached} of the required ${needed} members answered`;
     throw new FastJoinError(
@@ -199,49 +230,26 @@ export class Joiner {
     return reached;
   }
 
-  /** As {@link discover}, without the names that DNS does not answer in time. The background join finds them later. */
-  async #discoverInTime(
-    wait: WaitOptions,
-  ): Promise<{ readonly addresses: readonly string[]; readonly failures: readonly Error[] }> {
-    const { runtime, seeds } = this.#options;
-    const what = 'the DNS lookup at startup';
-    using limit = timeoutSignal(runtime, {
-      limitMs: START_DNS_LIMIT_MS,
-      what,
-      signal: wait.signal,
-    });
-    const { signal } = limit;
+  async #exchange(address: string, limits: Parameters<JoinerOptions['join']>[1]): Promise<number> {
+    const { join, isOwn, hasPeers } = this.#options;
     try {
-      await this.discover({ signal });
-    } catch (error) {
-      if (!signal.aborted) throw error;
-    }
-    const plain = seeds.entries.filter((entry) => !isDynamic(entry));
-    const { addresses = plain, failures = [] } = seeds.resolution ?? {};
-    const isSilent = await Promise.all(addresses.map((one) => this.#isSilent(one, signal)));
-    throwIfAborted(wait.signal, 'joining the cluster');
-    return {
-      addresses: addresses.filter((_, at) => !isSilent[at]),
-      failures: failures.length === 0 && signal.aborted ? [signal.reason] : failures,
-    };
-  }
-
-  /** Whether the address has a host name whose lookup has not ended when the signal aborts. */
-  async #isSilent(address: string, signal: AbortSignal): Promise<boolean> {
-    try {
-      await this.#options.seeds.addressesOf(address, { signal });
-      return false;
-    } catch (_reportedByTheJoin) {
-      return signal.aborted;
+      const reached = await join([address], limits);
+      this.#hasJoined ||= isOwn?.(address) !== true && hasPeers?.() !== false;
+      this.#failures.delete(address);
+      return reached;
+    } catch (thrown) {
+      // Only one address was asked, so its own error says all.
+      const [error = thrown] = thrown instanceof JoinError ? thrown.failures : [];
+      throw error;
     }
   }
 
   async #attempt(address: string, wait: WaitOptions): Promise<number> {
-    const { join, runtime, attemptLimitMs: limitMs } = this.#options;
-    if (limitMs === undefined) return await join([address], wait);
+    const { runtime, attemptLimitMs: limitMs } = this.#options;
+    if (limitMs === undefined) return await this.#exchange(address, wait);
     const exchange =
       this.#exchanges.get(address) ??
-      join([address], wait).finally(() => this.#exchanges.delete(address));
+      this.#exchange(address, wait).finally(() => this.#exchanges.delete(address));
     this.#exchanges.set(address, exchange);
     const what = `a push/pull with ${address}`;
     using limit = timeoutSignal(runtime, { limitMs, what });
@@ -249,15 +257,12 @@ export class Joiner {
   }
 
   async #joinOne(address: string, errors: unknown[], wait: WaitOptions): Promise<number> {
-    const { runtime } = this.#options;
+    const { runtime, attemptLimitMs } = this.#options;
     try {
-      const reached = await this.#attempt(address, wait);
-      this.#failures.delete(address);
-      return reached;
-    } catch (thrown) {
+      return await this.#attempt(address, wait);
+    } catch (error) {
       throwIfAborted(wait.signal, 'joining the cluster');
-      // Only one address was asked, so its own error says all.
-      const [error = thrown] = thrown instanceof JoinError ? thrown.failures : [];
+      if (attemptLimitMs === undefined) this.#busy.onFailure(address, error);
       errors.push(error);
       this.#failures.set(address, failureOf(address, error));
       runtime.log.debug({ address, err: error }, 'address did not answer a join');

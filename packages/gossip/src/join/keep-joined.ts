@@ -1,4 +1,5 @@
 import { LimitedLog, type Runtime, timeoutSignal, untilAborted } from '@ml/runtime';
+import { formatAddress } from '@ml/transport';
 import type { Memberlist } from '../memberlist.ts';
 import { JoinSchedule, REJOIN_INTERVAL_MS } from './schedule.ts';
 import type { Seeds } from './seeds.ts';
@@ -26,6 +27,7 @@ export async function keepJoined(
     signal: memberlist.closed,
     join: (addresses, wait) => memberlist.join(addresses, wait),
     members: () => memberlist.members(),
+    isOwn: (address) => address === formatAddress(memberlist.self.address),
     // No store waits for data.
     slowSeedMs: ATTEMPT_DELAY_MS,
     minJoinBackoffMs: RETRY_MS,

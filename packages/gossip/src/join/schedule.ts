@@ -45,6 +45,9 @@ export class JoinSchedule {
   readonly #joiner: Joiner;
   readonly #joined = new Deferred<number>();
   readonly #timers: Disposable[] = [];
+  /** {@link pendingSeeds} has been empty after the start. Without this, a seed that hangs later would end readiness. */
+  #isSettled: boolean = false;
+  #hasStarted: boolean = false;
   #isRejoining: boolean = false;
   /** How many addresses have answered the last {@link #joinMissing}. */
   #answered = 0;
@@ -72,6 +75,20 @@ export class JoinSchedule {
     return this.#joiner.failures;
   }
 
+  /**
+   * The busy seeds that may have a cluster which this member has not seen. Two new members can find each other first, so
+   * having joined is enough only if those seeds are known members. G-79
+   */
+  get pendingSeeds(): readonly string[] {
+    const { hasJoined, busySeeds } = this.#joiner;
+    if (this.#isSettled) return [];
+    const members = hasJoined ? this.#options.members() : [];
+    const known = new Set(members.map(({ address }) => formatAddress(address)));
+    const pending = busySeeds.filter((seed) => !known.has(seed));
+    this.#isSettled = pending.length === 0 && this.#hasStarted;
+    return pending;
+  }
+
   /** @throws {FastJoinError} when too few answer and `abortIfFastJoinFails` is set */
   async atStart(): Promise<void> {
     const { runtime, signal, members, abortIfFastJoinFails, onAttemptFailed } = this.#options;
@@ -97,6 +114,7 @@ export class JoinSchedule {
   /** Never rejects. */
   async inBackground(): Promise<void> {
     const { runtime, signal, members, onGivenUp } = this.#options;
+    this.#hasStarted = true;
     if (!this.#joiner.configured) {
       this.#joined.resolve(0);
       this.#startRejoining();
@@ -181,11 +199,8 @@ export class JoinSchedule {
 
   /** Joins the addresses that are not members now. K-38 */
   async #joinMissing(): Promise<void> {
-    const { seeds, runtime, signal, members, onRejoined } = this.#options;
-    const { addresses, failures } = await seeds.resolveHosts(
-      await this.#joiner.discover({ signal }),
-      { signal },
-    );
+    const { runtime, signal, members, onRejoined } = this.#options;
+    const { addresses, failures } = await this.#joiner.lookUp({ signal });
     throwIfAborted(signal, 'rejoining the cluster');
     for (const err of failures) runtime.log.debug({ err }, 'join address cannot be looked up');
     const known = new Set(members().map(({ address }) => formatAddress(address)));

@@ -46,6 +46,8 @@ export interface SeedView {
 }
 
 const LOOKUP = 'looking up the join entries';
+/** The time that host names still get after a silent name has used up a lookup's limit. */
+export const HOSTS_GRACE_MS = 500;
 
 /** The lookups of one process, on top of a resolver. */
 export function seedLookups(options: DnsProviderOptions): SeedLookups<DnsProvider> {
@@ -97,9 +99,9 @@ export class Seeds {
 
   /**
    * Looks up the entries that have a discovery prefix. Plain entries come first in the result, and host names stay names.
-   * Rejects only when the signal aborts.
+   * Names that are not answered by the `deadline` count as failed. Rejects only when the signal aborts.
    */
-  async resolve(wait: Wait = {}): Promise<Resolution> {
+  async resolve(wait: Wait & { readonly deadline?: AbortSignal } = {}): Promise<Resolution> {
     const plain = this.#entries.filter((entry) => !isDynamic(entry));
     const found = await this.#options.dns.resolve(this.#entries.filter(isDynamic), wait);
     this.#resolution = { ...found, addresses: [...new Set([...plain, ...found.addresses])] };
@@ -108,12 +110,17 @@ export class Seeds {
 
   /** Resolves the entries down to IPs. Never rejects: a timeout or an abort is among the view's failures. */
   async lookUp(options: Wait & { readonly timeoutMs: number }): Promise<SeedView> {
-    const { timeoutMs: limitMs, signal: outer } = options;
-    using limit = timeoutSignal(this.#options.runtime, { limitMs, what: LOOKUP, signal: outer });
-    const { signal } = limit;
+    const { timeoutMs: limitMs, signal } = options;
+    const { runtime } = this.#options;
+    using limit = timeoutSignal(runtime, { limitMs, what: LOOKUP, signal });
+    const lastMs = limitMs > 0 ? limitMs + HOSTS_GRACE_MS : 0;
+    using grace = timeoutSignal(runtime, { limitMs: lastMs, what: LOOKUP, signal });
     try {
-      const resolution = await untilAborted(this.resolve({ signal }), signal, LOOKUP);
-      return await this.resolveHosts(resolution, { signal });
+      const resolving = this.resolve({ signal: grace.signal, deadline: limit.signal });
+      const resolution = await untilAborted(resolving, grace.signal, LOOKUP);
+      return await this.resolveHosts(resolution, {
+        signal: limit.signal.aborted ? grace.signal : limit.signal,
+      });
     } catch (error) {
       return { addresses: this.#view?.addresses ?? [], failures: [asError(error)], notFound: [] };
     }

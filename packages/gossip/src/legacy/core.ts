@@ -4,6 +4,7 @@ import type { Address } from '@ml/transport';
 import * as queues from '../core/broadcast-queue.ts';
 import type * as context from '../core/context.ts';
 import * as current from '../core/core.ts';
+import type { GossipCoreOptions as CurrentOptions } from '../core/create-context.ts';
 import type { MergeRefusal } from '../core/push-pull.ts';
 import { recordEvent } from '../event-record.ts';
 import type { Member, MemberEvent, MemberState } from '../events.ts';
@@ -84,8 +85,7 @@ export type Effect =
   | { readonly type: 'event'; readonly event: LegacyMemberEvent };
 
 /** @deprecated See {@link GossipCore}. */
-export interface GossipCoreOptions
-  extends Omit<current.GossipCoreOptions, 'config' | 'log' | 'delegates'> {
+export interface GossipCoreOptions extends Omit<CurrentOptions, 'config' | 'log' | 'delegates'> {
   readonly config: AnyConfig;
   readonly log: Logger;
   readonly pool?: MemberPool;

@@ -24,8 +24,11 @@ const HISTOGRAM_SAMPLES = 256;
 const RANDOM_VALUES = 140;
 /** For messages of at least this size, a few short pieces are compressed first. */
 const WINDOWS_FROM_BYTES = 16_384;
-const WINDOW_BYTES = 4096;
-const WINDOWS = 3;
+const WINDOW_BYTES = 2048;
+const WINDOWS = 4;
+/** Shorter packets are always tried: that is cheap, and they say little about the long ones. */
+const BACKOFF_FROM_BYTES = 256;
+const MAX_SKIPS = 63;
 
 /** How a member compresses what it sends. Every member decodes `lzw`; only recent versions of dskit decode `snappy`. G-61 */
 export type CompressionAlgorithm = 'lzw' | 'snappy';
@@ -41,6 +44,25 @@ export function compressIfShorter(
   if (packed === undefined) return undefined;
   const message = wrap(packed, algorithm);
   return message.length < plain.length ? message : undefined;
+}
+
+/**
+ * Skips compression, with exponential backoff, while it makes packets no shorter. Ring heartbeats pass the quick checks,
+ * and never shrink. G-58
+ */
+export class CompressionBackoff {
+  #skips = 0;
+  #left = 0;
+
+  shouldTry(plainBytes: number): boolean {
+    return plainBytes < BACKOFF_FROM_BYTES || this.#left-- <= 0;
+  }
+
+  record(plainBytes: number, packedBytes: number): void {
+    if (plainBytes < BACKOFF_FROM_BYTES) return;
+    this.#skips = packedBytes < plainBytes ? 0 : Math.min(MAX_SKIPS, 2 * this.#skips + 1);
+    this.#left = this.#skips;
+  }
 }
 
 export function wrap(packed: Uint8Array, algorithm: CompressionAlgorithm = 'lzw'): Uint8Array {
@@ -98,12 +120,13 @@ function looksRandom(bytes: Uint8Array): boolean {
   return values >= RANDOM_VALUES;
 }
 
+/** The windows count together: in a full state the members shrink, but a ring's tokens grow by more. */
 function windowsShrink(bytes: Uint8Array): boolean {
   if (bytes.length < WINDOWS_FROM_BYTES) return true;
+  let packedBytes = 0;
   for (let i = 0; i < WINDOWS; i += 1) {
-    const start = Math.floor(((bytes.length - WINDOW_BYTES) * i) / (WINDOWS - 1));
-    const window = bytes.subarray(start, start + WINDOW_BYTES);
-    if (lzwEncode(window, WINDOW_BYTES - WINDOW_BYTES / 32) !== undefined) return true;
+    const start = Math.floor((bytes.length * (i + 0.5)) / WINDOWS - WINDOW_BYTES / 2);
+    packedBytes += lzwEncode(bytes.subarray(start, start + WINDOW_BYTES)).length;
   }
-  return false;
+  return packedBytes < WINDOWS * WINDOW_BYTES;
 }

@@ -3,6 +3,8 @@
  * others usually see a change within half a second.
  */
 export interface KvClient<T> {
+  /** For how many milliseconds changes may have gone unread because this process is busy. Only gossiped stores have it. */
+  readonly behindMs?: (() => number) | undefined;
   /**
    * The value of a key as this member knows it, without tombstones; `undefined` if the key does not exist or was deleted.
    */

@@ -62,6 +62,7 @@ export function meteredKv<T>(client: KvClient<T>, options: MeteredKvOptions): Kv
     }
   }
   return {
+    behindMs: client.behindMs,
     get: (key) => timed('GET', () => client.get(key)),
     list: (prefix) => timed('List', () => client.list(prefix)),
     delete: (key) => timed('Delete', () => client.delete(key)),

@@ -8,6 +8,7 @@ export function withKeyPrefix<T>(client: KvClient<T>, prefix: string): KvClient<
   if (prefix === '') return client;
   const withoutPrefix = (key: string): string => key.slice(prefix.length);
   return {
+    behindMs: client.behindMs,
     get: (key) => client.get(prefix + key),
     list: async (inner) => (await client.list(prefix + inner)).map(withoutPrefix),
     delete: (key) => client.delete(prefix + key),

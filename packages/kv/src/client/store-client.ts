@@ -35,6 +35,7 @@ export interface StoreClientOptions<T> {
   readonly runtime: Runtime;
   readonly metrics: KvMetrics;
   readonly availability: Availability;
+  readonly behindMs?: () => number;
   readonly watchPrefixBufferSize: number;
   /** Waits after a conflict; `minMs` 0: none. */
   readonly backoff?: { readonly minMs: number; readonly maxMs: number };
@@ -47,6 +48,7 @@ export interface StoreClientOptions<T> {
  * the store runs, a write is stored before the call returns its promise.
  */
 export class StoreClient<T extends Mergeable<T>> implements KvClient<T> {
+  readonly behindMs: (() => number) | undefined;
   readonly #options: StoreClientOptions<T>;
   readonly #store: KvStore;
   readonly #codec: Codec<T>;
@@ -54,6 +56,7 @@ export class StoreClient<T extends Mergeable<T>> implements KvClient<T> {
 
   /** @throws {CodecNotRegisteredError} */
   constructor(options: StoreClientOptions<T>) {
+    this.behindMs = options.behindMs;
     this.#options = options;
     this.#store = options.store;
     this.#codec = options.codec;

@@ -138,7 +138,7 @@ export class MemberlistKv implements AsyncDisposable {
         const by = isOwn ? this.name : undefined;
         this.journal.add(deletionEntry(key, by, runtime.clock.unixMs()));
       },
-      onQueued: () => this.#memberlist?.wakeGossip(),
+      onQueued: (isRelay) => this.#memberlist?.wakeGossip({ isRelay }),
     });
     this.#delegate = new KvDelegate({
       ...options,
@@ -156,6 +156,7 @@ export class MemberlistKv implements AsyncDisposable {
       signal: this.#stopping.signal,
       join: (addresses, wait) => this.#requireMemberlist().join(addresses, wait),
       members: () => this.#memberlist?.members() ?? [],
+      isOwn: (address) => address === this.identity.addr,
       isEnough: () => options.startAfterFirstAnswer === true && !this.#isAlone,
       attemptLimitMs:
         options.startAfterFirstAnswer && !options.abortIfFastJoinFails
@@ -198,6 +199,11 @@ export class MemberlistKv implements AsyncDisposable {
     return this.#isAlone && this.seeds.entries.length > 0 ? this.#joins.failures : undefined;
   }
 
+  /** The seeds that accept connections but have not answered the first join, so this replica may lack the cluster's data. G-79 */
+  get pendingSeeds(): readonly string[] {
+    return this.#joins.pendingSeeds;
+  }
+
   /** Reads and writes the values of one codec. Calls wait until the store is started. @throws {CodecNotRegisteredError} */
   client<T extends Mergeable<T>>(codec: Codec<T>): KvClient<T> {
     const { watchPrefixBufferSize, casMinBackoffMs, casMaxBackoffMs } = this.#options;
@@ -208,6 +214,7 @@ export class MemberlistKv implements AsyncDisposable {
       runtime: this.runtime,
       metrics: this.#metrics,
       availability: this.#lifecycle,
+      behindMs: () => this.#memberlist?.behindMs ?? 0,
       watchPrefixBufferSize,
       backoff: { minMs: casMinBackoffMs, maxMs: casMaxBackoffMs },
     });

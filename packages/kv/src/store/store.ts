@@ -60,7 +60,7 @@ export interface KvStoreOptions extends BudgetLimits {
   /** Called when a key was deleted: by a program on this member, or by another member. */
   readonly onDeleted: (key: string, isOwn: boolean) => void;
   /** Called when there is a new message to gossip. */
-  readonly onQueued: () => void;
+  readonly onQueued: (isRelay: boolean) => void;
 }
 
 /**
@@ -353,10 +353,14 @@ export class KvStore {
     const bytes = encoded ?? this.encode(key, entry, change.value);
     if (bytes === undefined) return;
     this.#rememberSent(bytes, entry, items);
-    this.#queue(queue, { key, version: entry.version, items, bytes });
+    this.#queue(
+      queue,
+      { key, version: entry.version, items, bytes },
+      queue === 'gossip' && !entry.deleted,
+    );
   }
 
-  #queue(queue: QueueName, message: Message): void {
+  #queue(queue: QueueName, message: Message, isRelay: boolean): void {
     const { metrics, log, maxMessageBytes, onQueued } = this.#options;
     const { key, bytes } = message;
     const result = this.broadcasts.queue(queue, message);
@@ -375,7 +379,7 @@ export class KvStore {
         'too many changes wait to be gossiped, peers get the dropped ones with the next full state',
       );
     }
-    onQueued();
+    onQueued(isRelay);
   }
 
   #rememberSent(bytes: Uint8Array, { version }: Entry, changes: readonly string[]): void {

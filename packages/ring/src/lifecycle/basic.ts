@@ -166,10 +166,12 @@ export class BasicInstance implements Lifecycler {
   }
 
   async #heartbeat(): Promise<void> {
-    const { autoForget, runtime, name } = this.#options;
+    const { autoForget, runtime, name, client, config } = this.#options;
     let forgotten = 0;
     await this.#own.write('heartbeat', (entry, ring, nowUnixMs) => {
-      const kept = autoForget?.forget(ring, nowUnixMs) ?? ring;
+      // The heartbeats of the others may be waiting unread. R-90
+      const isBehind = (client.behindMs?.() ?? 0) > config.heartbeatPeriodMs;
+      const kept = isBehind ? ring : (autoForget?.forget(ring, nowUnixMs) ?? ring);
       forgotten = ring.size - kept.size;
       return { entry, ring: kept };
     });

@@ -1,0 +1,68 @@
+import type { CoreContext } from './context.ts';
+import { retransmitLimit } from './formulas.ts';
+import { keepsConnections } from './identity.ts';
+import type { MemberEntry } from './member-table.ts';
+
+/** With a larger share of members that pace, the last members would hear of a change noticeably later. */
+const MAX_SHARE = 1 / 6;
+/** Above this share, a new broadcast needs two targets to make up for its slower retransmissions. */
+const MAX_SHARE_FOR_ONE = 1 / 16;
+
+/**
+ * Decides when relayed broadcasts are paced. Among dskit's members each packet costs a connection. A change spreads so fast
+ * that one packet sent at once helps it as much as three sent at the next tick. So a paced round has one or two targets, and the
+ * retransmissions travel with later changes. Their number stays the same, and so does the chance to miss a member. G-80
+ */
+export class RelayPacing {
+  readonly #context: CoreContext;
+  /** Full rounds that the application's own broadcasts still need: nobody else spreads those yet. */
+  #ownRounds = 0;
+  /** The other alive members, in a random order. */
+  #targets: MemberEntry[] = [];
+  /** The share of the alive members that can pace. */
+  #share = 1;
+  #updates: number | undefined;
+  /** Only an application that marks its relays has them paced. */
+  #hasRelayed: boolean = false;
+
+  constructor(context: CoreContext) {
+    this.#context = context;
+  }
+
+  onBroadcast(isRelay: boolean): void {
+    this.#hasRelayed ||= isRelay;
+    if (isRelay) return;
+    const { config, members } = this.#context;
+    const transmissions = retransmitLimit(config.retransmitFactor, members.live);
+    this.#ownRounds = Math.ceil(transmissions / config.gossipNodes);
+  }
+
+  /**
+   * The targets of the round that begins; undefined for a full round. Targets take turns, so that no retransmission goes
+   * to a member that has had the message from us.
+   * @param updates changes whenever a member does
+   */
+  beginRound(updates: number, hasUnsent: boolean): readonly MemberEntry[] | undefined {
+    const { config, broadcasts, self } = this.#context;
+    // Within a zone, or as its bridge, this member may be one of few.
+    const mayPace = keepsConnections(self) && config.newsAtOnce && config.zoneRouting === undefined;
+    if (!mayPace || this.#ownRounds-- > 0 || !this.#hasRelayed || broadcasts.size > 0)
+      return undefined;
+    if (this.#updates !== updates) this.#survey();
+    this.#updates = updates;
+    if (!(this.#share <= MAX_SHARE)) return undefined;
+    const count = hasUnsent && this.#share > MAX_SHARE_FOR_ONE ? 2 : 1;
+    const targets = this.#targets.splice(0, Math.min(count, config.gossipNodes));
+    this.#targets.push(...targets);
+    return targets;
+  }
+
+  #survey(): void {
+    const { members, random, self } = this.#context;
+    const alive = members.all().filter(({ state }) => state === 'alive');
+    this.#share = alive.filter(({ identity }) => keepsConnections(identity)).length / alive.length;
+    this.#targets = [
+      ...random.shuffle(alive.filter(({ identity }) => identity.name !== self.name)),
+    ];
+  }
+}

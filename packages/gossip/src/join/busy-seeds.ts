@@ -1,0 +1,79 @@
+import { Deferred, type Runtime, TimeoutError } from '@ml/runtime';
+import { DialError } from '@ml/transport';
+import { ExchangeError } from '../errors.ts';
+
+/** A seed needs up to four turns of its event loop for a join, and one more for each connection in its accept queue. */
+const ANSWER_LIMIT_MS = 30_000;
+
+export interface BusySeedsOptions {
+  /** Joins one seed, and rejects with that seed's own error. */
+  readonly join: (address: string, timeoutMs: number) => Promise<unknown>;
+  /** Whether this member has copied the state of another. */
+  readonly hasJoined: () => boolean;
+  readonly runtime: Pick<Runtime, 'timers'>;
+}
+
+/**
+ * Waits for the seeds that accept a connection but do not answer within the stream timeout. A process runs there, so this
+ * member is not the first of its cluster, and attempts that are as short as the first would never reach it. G-79
+ */
+export class BusySeeds {
+  readonly #options: BusySeedsOptions;
+  readonly #addresses = new Set<string>();
+  #changed = new Deferred<void>();
+
+  constructor(options: BusySeedsOptions) {
+    this.#options = options;
+  }
+
+  get addresses(): ReadonlySet<string> {
+    return this.#addresses;
+  }
+
+  /** Takes the error of an ordinary attempt. */
+  onFailure(address: string, error: unknown): void {
+    if (isUnanswered(error) && !this.#addresses.has(address)) void this.#waitFor(address);
+  }
+
+  /** Resolves when this member has joined, when no seed is busy, or after `limitMs`. */
+  async settled(limitMs: number): Promise<void> {
+    const { runtime, hasJoined } = this.#options;
+    let isLate = false;
+    using _limit = runtime.timers.after(limitMs, () => {
+      isLate = true;
+      this.#changed.resolve();
+    });
+    while (this.#addresses.size > 0 && !hasJoined() && !isLate) {
+      this.#changed = new Deferred();
+      await this.#changed.promise;
+    }
+  }
+
+  /** Never rejects. */
+  async #waitFor(address: string): Promise<void> {
+    const { join, hasJoined } = this.#options;
+    this.#addresses.add(address);
+    let wasCut = false;
+    do {
+      try {
+        await join(address, ANSWER_LIMIT_MS);
+        break;
+      } catch (error) {
+        // A seed that sheds its accept queue cuts one attempt (T-54). A proxy without a backend cuts each.
+        if (!isUnanswered(error) && (wasCut || !isCut(error))) break;
+        wasCut = isCut(error);
+      }
+    } while (!hasJoined());
+    this.#addresses.delete(address);
+    this.#changed.resolve();
+  }
+}
+
+/** Whether the TCP handshake succeeded, and the TLS handshake or the exchange timed out. */
+function isUnanswered(error: unknown): boolean {
+  return (error instanceof DialError ? error.cause : error) instanceof TimeoutError;
+}
+
+function isCut(error: unknown): boolean {
+  return error instanceof ExchangeError || (error instanceof DialError && error.reason === 'tls');
+}

@@ -1,0 +1,89 @@
+import {
+  assert,
+  type Runtime,
+  TimeoutError,
+  throwIfAborted,
+  timeoutSignal,
+  untilAborted,
+} from '@ml/runtime';
+import { type Address, parseIp } from '@ml/transport';
+import { JoinAddressError, JoinError } from '../errors.ts';
+import type { ResolveHost } from '../memberlist.ts';
+import { parseJoinAddress } from './address.ts';
+import { staggered } from './staggered.ts';
+
+/** Longer than the two attempts of the system's resolver. A custom one may never answer. */
+const LOOKUP_LIMIT_MS = 30_000;
+
+interface JoinContext {
+  readonly runtime: Runtime;
+  readonly signal: AbortSignal | undefined;
+  readonly resolveHost: ResolveHost;
+  readonly defaultPort: number;
+  readonly assertOpen: () => void;
+  readonly pushPull: (to: Address) => Promise<unknown>;
+}
+
+/** As `Memberlist.join`. */
+export async function joinAddresses(
+  addresses: readonly string[],
+  context: JoinContext,
+): Promise<number> {
+  const { runtime, signal, assertOpen, pushPull } = context;
+  const entries = addresses.map((text) => ({ text, failures: [] as Error[] }));
+  let joined = 0;
+  const joinEntry = async ({ text, failures }: (typeof entries)[number]): Promise<void> => {
+    const attempt = async <T>(work: () => Promise<T>): Promise<T | undefined> => {
+      assertOpen();
+      throwIfAborted(signal, 'a join');
+      try {
+        return await work();
+      } catch (error) {
+        throwIfAborted(signal, 'a join');
+        assert(error instanceof Error, 'only errors are thrown');
+        failures.push(error);
+        return undefined;
+      }
+    };
+    const joinAddress = (to: Address): Promise<void> =>
+      attempt(async () => {
+        await pushPull(to);
+        joined += 1;
+      });
+    const found = await attempt(() => resolve(text, context));
+    await staggered(found ?? [], joinAddress, { runtime });
+  };
+  await staggered(entries, joinEntry, { runtime });
+  const failures = entries.flatMap((entry) => entry.failures);
+  if (joined === 0 && failures.length > 0) throw new JoinError(failures);
+  const [err] = failures;
+  if (err !== undefined) {
+    runtime.log.warn(
+      { joined, failed: failures.length, err },
+      'some addresses could not be joined',
+    );
+  }
+  return joined;
+}
+
+async function resolve(
+  text: string,
+  { runtime, signal, resolveHost, defaultPort }: JoinContext,
+): Promise<readonly Address[]> {
+  const { host, port } = parseJoinAddress(text, defaultPort);
+  if (parseIp(host) !== undefined) return [{ host, port }];
+  const what = `the DNS lookup of ${host}`;
+  using limit = timeoutSignal(runtime, { limitMs: LOOKUP_LIMIT_MS, what, signal });
+  const found = await untilAborted(
+    resolveHost(host, { signal: limit.signal }),
+    limit.signal,
+    what,
+  ).catch((cause: unknown) => {
+    // A bare TimeoutError would mean that a member has accepted the connection.
+    throw cause instanceof TimeoutError
+      ? new JoinAddressError(text, cause.message, { cause })
+      : cause;
+  });
+  if (found.length === 0) throw new JoinAddressError(text, 'the host has no address');
+  return found.map((ip) => ({ host: ip, port }));
+}

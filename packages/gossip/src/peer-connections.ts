@@ -1,0 +1,63 @@
+import type { Address, PeerConnection, Transport } from '@ml/transport';
+import { PERSISTENT_PROTOCOL_MIN } from './core/identity.ts';
+import type { Member, MemberEvent } from './events.ts';
+
+/** Keeps the transport connected to the live members that support it, and tells what it hears of them. G-77 */
+export class PeerConnections {
+  readonly #transport: Transport;
+  readonly #name: string;
+  readonly #label: string;
+  readonly #peers = new Map<string, PeerConnection>();
+
+  constructor(transport: Transport, self: { readonly name: string; readonly label: string }) {
+    this.#transport = transport;
+    this.#name = self.name;
+    this.#label = self.label;
+    transport.connections?.start(this.#idOf(self.name));
+  }
+
+  follow(event: MemberEvent): void {
+    const { connections } = this.#transport;
+    if (connections === undefined || !('member' in event)) return;
+    const { name, address, state, protocol } = event.member;
+    if (name === this.#name) return;
+    const isLive = state === 'alive' || state === 'suspect';
+    if (!isLive || protocol.pMin !== PERSISTENT_PROTOCOL_MIN) {
+      this.#peers.get(name)?.[Symbol.dispose]();
+      this.#peers.delete(name);
+    } else if (!this.#peers.has(name) && event.type !== 'reclaimed') {
+      this.#peers.set(name, connections.add(address, this.#idOf(name)));
+    }
+  }
+
+  /** The members that a member which is behind asks for their state: first those whose packets queue up. */
+  toPullFrom(members: readonly Member[]): readonly Member[] {
+    const responsive = members.filter(
+      ({ name, address, state }) =>
+        name !== this.#name &&
+        state === 'alive' &&
+        !this.isWatchedByTransport(address) &&
+        this.liveness(address, name) === undefined,
+    );
+    const unconnected = responsive.filter(({ name }) => !this.#peers.has(name));
+    return unconnected.length > 0 ? unconnected : responsive;
+  }
+
+  /** Whether the transport has a connection and a failure detector of its own for this member, as that of `@ml/cluster`. */
+  isWatchedByTransport(address: Address): boolean {
+    return this.#transport.heardAt?.(address) !== undefined;
+  }
+
+  heardAt(address: Address, name: string): number | undefined {
+    return this.#transport.heardAt?.(address) ?? this.#peers.get(name)?.heardAt;
+  }
+
+  liveness(address: Address, name: string): 'slow' | 'undecided' | undefined {
+    return this.#peers.get(name)?.isBusy ? 'slow' : this.#transport.liveness?.(address);
+  }
+
+  /** With the label: a namesake in another cluster ignores our packets, so it must not count as heard. */
+  #idOf(name: string): string {
+    return `${this.#label}/${name}`;
+  }
+}
