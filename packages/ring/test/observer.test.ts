@@ -47,6 +47,18 @@ describe.each(['server', 'program'] as const)('an observing %s (K-65)', (kind) =
     expect(ringOf(await cluster.addPod({ join: [cluster.watchers[0].ip] }))).toEqual(['pod-3']);
   });
 
+  test('repeats a forget whose gossip was lost', async () => {
+    const cluster = await twoPods(kind);
+    await cluster.stop('pod-1', true);
+    {
+      using _cut = cluster.network.partition(cluster.ips, [cluster.watchers[0].ip]);
+      await cluster.forget('pod-1', cluster.watchers);
+      await cluster.time.runFor(12_000);
+    }
+    await cluster.time.runFor(10_000);
+    expect(ringOf(cluster.pods.get('pod-2'))).toEqual(['pod-2']);
+  });
+
   test('relays a change between members that cannot reach each other', async () => {
     const cluster = await twoPods(kind);
     using _cut = cluster.network.partition(...cluster.ips.map((ip) => [ip]));

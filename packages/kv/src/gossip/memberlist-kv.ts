@@ -133,6 +133,7 @@ export class MemberlistKv implements AsyncDisposable {
       isWithheld: (key, { value, codecId }) =>
         this.#observer?.observes(key, codecId) === true ||
         (options.propagationTracker === false && areAbandoned(value, runtime.clock.unixMs())),
+      onRemoval: (key, codecId, resend) => this.#observer?.repeat(key, codecId, resend),
       mayRelay: (key, codecId) => this.#observer?.mayRelay(key, codecId) ?? true,
       onDeleted: (key, isOwn) => {
         const by = isOwn ? this.name : undefined;

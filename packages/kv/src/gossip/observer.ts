@@ -19,6 +19,8 @@ const AUDIT_SOON_MS = 5000;
 const AUDIT_LIMIT_MS = 10_000;
 /** Time for an item that this member got first to reach the others. */
 const SPREAD_MS = 3000;
+const REPEAT_EVERY_MS = 5000;
+const REPEAT_FOR_MS = 120_000;
 
 export interface ObserverOptions {
   readonly runtime: Runtime;
@@ -40,6 +42,8 @@ export class Observer implements Disposable {
   readonly #puller: StatePuller;
   readonly #timer: Disposable;
   readonly #codecIds = new Set<string>();
+  #removals: { readonly resend: () => void; readonly until: number }[] = [];
+  #repeatAt = 0;
   #observesAll: boolean = false;
   #isIsolated: boolean = false;
   #tickedAt: number;
@@ -75,6 +79,12 @@ export class Observer implements Disposable {
   /** Whether a received change may be queued for others. */
   mayRelay(key: string, codecId: string): boolean {
     return this.#tickedAt >= this.#mutedUntil || !this.observes(key, codecId);
+  }
+
+  /** Repeats this member's own tombstones for a while. No push/pull would repair their loss, and they add no entry. */
+  repeat(key: string, codecId: string, resend: () => void): void {
+    const until = this.#options.runtime.clock.now() + REPEAT_FOR_MS;
+    if (this.observes(key, codecId)) this.#removals.push({ resend, until });
   }
 
   /** Call it before queued changes are sent: after a pause, gossip may run before the next tick. */
@@ -136,6 +146,11 @@ export class Observer implements Disposable {
     const now = clock.now();
     this.#tickedAt = now;
     this.#tickedUnixMs = clock.unixMs();
+    if (now >= this.#repeatAt) {
+      this.#repeatAt = now + REPEAT_EVERY_MS;
+      this.#removals = this.#removals.filter(({ until }) => until > now);
+      for (const { resend } of this.#removals) resend();
+    }
     if (this.#isAuditing) return;
     if (this.#pending === undefined && now >= this.#auditAt) {
       this.#auditAt = now + AUDIT_INTERVAL_MS;

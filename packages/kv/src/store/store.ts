@@ -55,6 +55,8 @@ export interface KvStoreOptions extends BudgetLimits {
   readonly members: () => number;
   /** Whether a value is left out of full states. Default: none is. */
   readonly isWithheld?: (key: string, entry: Entry) => boolean;
+  /** Called when a program has only removed items of a key that it never wrote. `resend` gossips that change again. */
+  readonly onRemoval?: (key: string, codecId: string, resend: () => void) => void;
   /** Whether a peer's change is gossiped on. Default: each is. */
   readonly mayRelay?: (key: string, codecId: string) => boolean;
   /** Called when a key was deleted: by a program on this member, or by another member. */
@@ -182,7 +184,7 @@ export class KvStore {
     switch (result.type) {
       case 'changed':
         this.#budgets.keep(key);
-        if (!this.#written.has(key) && hasLiveItems(result.change.value)) this.#written.add(key);
+        if (!this.#written.has(key)) this.#noteWrite(result.change, encoded);
         this.#publish('local', result.change, encoded);
         return 'stored';
       case 'codecMismatch':
@@ -324,6 +326,14 @@ export class KvStore {
     metrics.tombstones.remove({ key });
     metrics.evictedKeys.inc();
     log.warn({ key }, 'the store is full: a key of a sender over its budget was evicted');
+  }
+
+  #noteWrite({ key, value, entry, items }: Change, bytes: Uint8Array | undefined): void {
+    if (hasLiveItems(value)) this.#written.add(key);
+    else if (bytes !== undefined) {
+      const message = { key, version: entry.version, items, bytes };
+      this.#options.onRemoval?.(key, entry.codecId, () => this.#queue('gossip', message));
+    }
   }
 
   #admitChange({ key, entry }: Change, encoded: Uint8Array | undefined, from: Source): boolean {
