@@ -1,5 +1,6 @@
 import { ProblemError } from '../contract/problem.ts';
 import type { SafeToRestart } from '../contract/schema/restart.ts';
+import { componentsOfPod } from '../products/components.ts';
 import { ORDINAL } from '../watch/departures.ts';
 import type { Pod, ServiceState } from '../watch/pod-watch.ts';
 import { quorumOf } from './judgement.ts';
@@ -20,7 +21,10 @@ export function checkPod(
 ): SafeToRestart | undefined {
   const { target } = request;
   const { services, knowledge, hasSynced } = snapshot.watch;
-  const isNamedFor = (component: string): boolean => `-${target}`.includes(`-${component}-`);
+  // The name of the release may contain that of a component too.
+  const isNamedFor = (component: string): boolean =>
+    `-${target}`.includes(`-${component}-`) &&
+    componentsOfPod(target).every((name) => name === component);
   const service =
     services.find(({ pods }) => pods.some((pod) => isTarget(pod, target))) ??
     services.find(({ facts }) => isNamedFor(facts.component));
@@ -65,7 +69,9 @@ function readyWithout(
   const size = Math.max(sizeOf(service), replicas);
   const own = pods.find((pod) => isTarget(pod, target));
   const isMissing = own === undefined && isMissingVoter(service, target, size);
-  if (state === 'fail') return undefined;
+  // During an election no voter is ready, and stopping one that runs would cost the quorum.
+  const mayVote = facts.voters !== undefined && !isMissing && own?.answer !== 'ECONNREFUSED';
+  if (state === 'fail' && !mayVote) return undefined;
   const isDown = isMissing || (own !== undefined && !isReady(own));
   // A target that DNS does not name may be any of the ready pods.
   const ready = pods.filter(isReady).length - Number(!isDown);

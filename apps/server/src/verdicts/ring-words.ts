@@ -174,7 +174,10 @@ export function ifDownWords(
 export function replayCaveat({
   ring,
   safeToRestart,
-}: Pick<ClusterView, 'ring' | 'safeToRestart'>): string | undefined {
+  product,
+}: Pick<ClusterView, 'ring' | 'safeToRestart' | 'product'>): string | undefined {
   if (ring.product === undefined || safeToRestart.instances === 0) return undefined;
+  if (product?.services !== undefined)
+    return `That covers only the ring ${ring.name}: ml-server ring wait also checks readiness and other pods.`;
   return 'Gossip does not show whether a restarted instance still replays its data: ml-server ring wait checks that.';
 }

@@ -45,6 +45,15 @@ describe('the metastore', () => {
     });
   });
 
+  test('keeps the gate closed for the remaining voters during an election', async () => {
+    await using chart = await ChartV2.install();
+    await chart.set('metastore-0', 'pending');
+    chart.cluster.askPod = () => 503;
+    expect(await codes(chart, 'metastore-0', 'metastore-1', 'admin-segment-writer-9')).toEqual([
+      0, 3, 1,
+    ]);
+  });
+
   test('fails writes too without the dead-letter queue', async () => {
     await using chart = await ChartV2.install(
       {},
