@@ -332,7 +332,7 @@ export class KvStore {
     if (hasLiveItems(value)) this.#written.add(key);
     else if (bytes !== undefined) {
       const message = { key, version: entry.version, items, bytes };
-      this.#options.onRemoval?.(key, entry.codecId, () => this.#queue('gossip', message));
+      this.#options.onRemoval?.(key, entry.codecId, () => this.#queue('gossip', message, false));
     }
   }
 
