@@ -35,7 +35,7 @@ const FOLDER_LAYERS = {
   ],
   'packages/cluster': [
     ['.'],
-    ['encoding', 'memory', 'shutdown'],
+    ['encoding', 'liveness', 'memory', 'shutdown'],
     ['base'],
     ['members'],
     ['connections'],

@@ -94,9 +94,14 @@ spec:
             periodSeconds: 1
             failureThreshold: 300
           # Liveness must not depend on the cluster, or a partition would restart every pod.
+          # It uses HTTP, because the kernel of a hung process still accepts connections. A busy pod gets 10 s to answer.
           livenessProbe:
-            tcpSocket:
+            httpGet:
+              path: /live
               port: http
+            periodSeconds: 10
+            timeoutSeconds: 10
+            failureThreshold: 3
           # No CPU limit: it would slow the start down, and stall the requests of other pods that wait for this one.
           resources:
             requests:

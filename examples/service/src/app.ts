@@ -16,7 +16,8 @@ declare module 'express-session' {
 export function createApp(cluster: Cluster, sessionSecret: string): Express {
   const app = express();
 
-  // Keep these two away from the public, at your ingress.
+  // Keep these three away from the public, at your ingress.
+  app.get('/live', (_request, response) => void response.end());
   app.get('/ready', (_request, response) => {
     const status = cluster.status();
     response.status(status.ready ? 200 : 503).json(status);

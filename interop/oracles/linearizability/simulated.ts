@@ -17,6 +17,7 @@ export const CHANGES = [
   'half-connected',
   'busy-deploy',
   'suspended',
+  'hung',
 ] as const;
 export type Change = (typeof CHANGES)[number];
 
@@ -40,6 +41,8 @@ class Simulation {
   readonly #replicas = new Map<Process, { readonly workload: Workload; calls: readonly Call[] }>();
   readonly #ready = new Map<Process, Promise<void>>();
   readonly #failures: string[] = [];
+  /** When each holder that has lost its lease had got its lock. */
+  readonly #lostLocks = new Map<string, number | undefined>();
   #burstEndsAt = 0;
   #burstBegins = new Deferred<void>();
   #step = 0;
@@ -63,7 +66,8 @@ class Simulation {
   async run(): Promise<History> {
     const machines = ['10.1.0.1', '10.1.0.2', '10.1.0.3'].slice(this.#random.int(2));
     const sharesMachines = this.#change === 'lost-machine';
-    await this.#start(sharesMachines ? [...machines, ...machines] : 3 + this.#random.int(2));
+    const fewest = this.#change === 'hung' ? 2 : 3;
+    await this.#start(sharesMachines ? [...machines, ...machines] : fewest + this.#random.int(2));
     await this.#fleet.wait(2.5);
     await this.#burst();
     await this.#changes()[this.#change]();
@@ -71,10 +75,24 @@ class Simulation {
     const workloads = this.#fleet.living.map((each) => this.#replicas.get(each)?.workload);
     await this.#fleet.runtime.settle(Promise.all(workloads.map((each) => each?.stop())));
     await this.#fleet.runtime.settle(Promise.resolve(pick(this.#random, workloads)?.readAll()));
+    const calls = [...this.#replicas.values()].flatMap((replica) => replica.calls);
     return {
-      calls: [...this.#replicas.values()].flatMap(({ calls }) => calls),
+      calls: this.#change === 'hung' ? this.#withExpiries(calls) : calls,
       failures: this.#isGraceful ? this.#failures : [],
     };
+  }
+
+  /**
+   * A hung holder's lock is freed at some time before its release, which its signal says. A hung waiter can be granted a lock
+   * without ever seeing it, so a refused try proves nothing.
+   */
+  #withExpiries(calls: readonly Call[]): readonly Call[] {
+    return calls
+      .filter(({ type, result }) => type !== 'tryLock' || result !== 'false')
+      .map((call) => {
+        const start = call.type === 'unlock' ? this.#lostLocks.get(call.value) : undefined;
+        return start === undefined ? call : { ...call, start };
+      });
   }
 
   get #isGraceful(): boolean {
@@ -105,6 +123,7 @@ class Simulation {
           );
         }),
       suspended: () => this.#suspend(pick(this.#random, fleet.living)),
+      hung: () => this.#driver.hangs(),
       crash: async () => {
         const [victim, other] = this.#random.shuffle(fleet.living);
         const meanwhile = pick(this.#random, ['nothing', 'join', 'leave']);
@@ -148,7 +167,7 @@ class Simulation {
   /** Its machine stands still, kernel and all, until the others have gone on. It reads before it has noticed anything. */
   async #suspend(victim: Process): Promise<void> {
     const workload = this.#replicas.get(victim)?.workload;
-    const { loop } = contextOf(victim.cluster, 'a simulation').members.load;
+    const { loop } = contextOf(victim.cluster, 'a simulation').members.health.core;
     await this.#fleet.runtime.settle(Promise.resolve(workload?.stop()));
     loop.unreadMs = () => 0;
     victim.pause();
@@ -201,6 +220,7 @@ class Simulation {
       now: () => this.#now(),
       think: (subject: 'map' | 'locks') => this.#think(process, subject),
       record: (call: Call) => void (call.end === undefined && process.isAlive && calls.push(call)),
+      onLockLost: ({ value, end }: Call) => void this.#lostLocks.set(value, end),
       onFailure: (message: string) => void this.#failures.push(`${process.name}: ${message}`),
     };
     const workload = new Workload(cluster, environment, { backups: this.#backups });

@@ -28,6 +28,8 @@ export interface Environment {
   readonly think: (subject: 'map' | 'locks') => Promise<void>;
   /** Called when a call starts, and again when it has succeeded. */
   readonly record: (call: Call) => void;
+  /** The lease of the lock that this call took has ended before its release. */
+  readonly onLockLost?: (call: Call) => void;
   readonly onFailure: (message: string) => void;
 }
 
@@ -110,6 +112,7 @@ export class Workload {
     record(call);
     if (lock === null) return;
     await sleep(this.#cluster.kv.runtime, random.int(MAX_HOLD_MS));
+    if (lock.signal.aborted) this.#environment.onLockLost?.(call);
     await this.#record({ type: 'unlock', ...holder }, () => lock.release());
   }
 

@@ -160,12 +160,12 @@ test('a pause of 1.5 s kills nobody', async () => {
   for (const seen of events) expect(seen).toEqual([]);
 });
 
-test('a frozen member is dead after 30 s, comes back when it wakes, and refuses connections when it is killed', async () => {
+test('a frozen member is dead after 6 s, comes back when it wakes, and refuses connections when it is killed', async () => {
   const world = new World();
   const [a, b] = await world.start(['a', 'b', 'c']);
   const events = record(a.cluster);
   const frozen = b.freeze();
-  await world.runtime.runFor(30_000);
+  await world.runtime.runFor(6000);
   expect(events).toEqual([]);
   await world.runtime.runFor(1500);
   expect(events).toEqual(['leave b dead']);

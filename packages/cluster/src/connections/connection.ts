@@ -1,15 +1,13 @@
 import type { Runtime } from '@ml/runtime';
 import { closeStream } from '@ml/transport';
-import { afterPoll } from '../members/event-loop.ts';
+import type { Health } from '../liveness/health.ts';
+import { afterPoll } from '../liveness/timers.ts';
 import type { Dialled } from './dial.ts';
 import { bytesFrame, FRAME, joinFrames, valueFrame, weightOf } from './frames.ts';
-import type { Liveness } from './liveness.ts';
 import type { SendQueue } from './send-queue.ts';
 
 /** A connection is overdue when it has owed an acknowledgement for this long, which includes the receiver's delay. */
 const OVERDUE_MS = 1400;
-/** Between busy members, it gets so many turns more. */
-const OVERDUE_TURNS = 6;
 /**
  * How often a connection is checked. When a check has no answer until the next one, it is closed: firewalls forget
  * connections, and then nothing arrives and nothing fails.
@@ -28,7 +26,9 @@ export interface ConnectionOptions {
   /** Identifies the numbering of `queue`. */
   readonly session: number;
   readonly runtime: Runtime;
-  readonly liveness: Liveness | undefined;
+  readonly health: Health | undefined;
+  /** The id of the member. */
+  readonly to: string;
   /** It has become overdue, or the other side has closed it. */
   readonly onTrouble: () => void;
 }
@@ -126,9 +126,9 @@ export class Connection implements Disposable {
   }
 
   #write(): void {
-    const { dialled, queue, liveness } = this.#options;
+    const { dialled, queue, health } = this.#options;
     // Node reports a TLS write at the end of the turn. Waiting for that saves system calls, but can cost a whole turn.
-    const maxWritingBytes = liveness?.hasLongTurns ? BUSY_WRITING_BYTES : 0;
+    const maxWritingBytes = health?.hasLongTurns() ? BUSY_WRITING_BYTES : 0;
     if (!this.#isOpen || this.#writingBytes > maxWritingBytes || this.backlogBytes === 0) return;
     const batch = this.#unnumbered;
     this.#unnumbered = [];
@@ -152,14 +152,14 @@ export class Connection implements Disposable {
 
   /** Never rejects. */
   async #read(): Promise<void> {
-    const { dialled, queue, liveness, runtime } = this.#options;
+    const { dialled, queue, health, to, runtime } = this.#options;
     try {
       for (;;) {
         const welcome = await dialled.welcomes.next();
         if (welcome.done === true || !this.#isOpen) break;
         const [, count] = welcome.value;
         if (Number.isSafeInteger(count)) queue.acknowledge(Number(count));
-        liveness?.onProgress(runtime.clock.now());
+        health?.onHeard(to, runtime.clock.now());
         this.#isCheckAnswered = true;
         this.#isOverdue = false;
         this.#owedSince = undefined;
@@ -180,11 +180,10 @@ export class Connection implements Disposable {
   }
 
   #watch(): void {
-    const { runtime, liveness, onTrouble } = this.#options;
+    const { runtime, health, to, onTrouble } = this.#options;
     this.#overdueTimer = undefined;
     if (this.#owedSince === undefined) return;
-    const limitMs =
-      OVERDUE_MS + OVERDUE_TURNS * (liveness?.expectedLagMs(runtime.clock.now()) ?? 0);
+    const limitMs = OVERDUE_MS + (health?.extraAckMs(to, runtime.clock.now()) ?? 0);
     const leftMs = Math.ceil(this.#owedSince + limitMs - runtime.clock.now());
     if (leftMs > 0) {
       this.#overdueTimer = afterPoll(runtime.timers, Math.min(leftMs, OVERDUE_MS), () =>
@@ -193,7 +192,7 @@ export class Connection implements Disposable {
       return;
     }
     this.#isOverdue = true;
-    liveness?.onLate();
+    health?.onLate(to);
     onTrouble();
   }
 

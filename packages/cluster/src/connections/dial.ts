@@ -7,7 +7,7 @@ import {
   type Transport,
   type DialOptions as TransportDialOptions,
 } from '@ml/transport';
-import { BUSY_TIMEOUT_MS } from '../members/detector.ts';
+import { MAX_HANG_TIMEOUT_MS } from '../liveness/core/timing.ts';
 import type { DialResult, Endpoint } from '../members/endpoint.ts';
 import { FRAME, FrameReader, partsOf, valueFrame } from './frames.ts';
 import { type Handshake, handshakeFrame } from './handshake.ts';
@@ -65,7 +65,7 @@ export async function dial(options: DialOptions, relay?: Endpoint): Promise<Dial
     type: 'messages',
     timeoutMs,
     signal,
-    ...(answerLimit && { handshakeTimeoutMs: BUSY_TIMEOUT_MS }),
+    ...(answerLimit && { handshakeTimeoutMs: MAX_HANG_TIMEOUT_MS }),
   });
   const close = (): void => void closeStream(stream, runtime.log);
   using _closing = onAbort(signal, close);
@@ -102,7 +102,7 @@ export async function dial(options: DialOptions, relay?: Endpoint): Promise<Dial
 /** A timeout that is long enough for a busy member applies only to its TLS handshake. Its kernel accepts at once. */
 export function withConnectLimit(options: TransportDialOptions): TransportDialOptions {
   const { timeoutMs } = options;
-  if (timeoutMs < BUSY_TIMEOUT_MS) return options;
+  if (timeoutMs < MAX_HANG_TIMEOUT_MS) return options;
   return { ...options, timeoutMs: CONNECT_LIMIT_MS, handshakeTimeoutMs: timeoutMs };
 }
 

@@ -1,7 +1,7 @@
 import { Deferred } from '@ml/runtime';
 import { DialError, formatAddress } from '@ml/transport';
-import { BUSY_TIMEOUT_MS } from '../members/detector.ts';
-import { afterPoll } from '../members/event-loop.ts';
+import { MAX_HANG_TIMEOUT_MS } from '../liveness/core/timing.ts';
+import { afterPoll } from '../liveness/timers.ts';
 import {
   CONNECT_LIMIT_MS,
   type DialOptions,
@@ -48,7 +48,7 @@ async function ask(options: IdentifyOptions): Promise<AddressProbe> {
   const error: unknown = await dial({
     ...options,
     handshake: { label, from, to: NOBODY },
-    answerLimit: (onExpired) => runtime.timers.after(BUSY_TIMEOUT_MS, onExpired),
+    answerLimit: (onExpired) => runtime.timers.after(MAX_HANG_TIMEOUT_MS, onExpired),
   }).catch((reason: unknown) => reason);
   if (error instanceof WrongMemberError) return { type: 'member', id: error.found };
   if (error instanceof DialError) {

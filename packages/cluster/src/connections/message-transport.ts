@@ -7,17 +7,18 @@ import {
   type Transport,
   type TransportHandler,
 } from '@ml/transport';
+import type { Link, ProbeResult } from '../liveness/core/messages.ts';
+import type { Health } from '../liveness/health.ts';
 import type { DialResult, Endpoint } from '../members/endpoint.ts';
-import type { Lag, Load } from '../members/load.ts';
 import { CHECK_INTERVAL_MS } from './connection.ts';
 import { withConnectLimit } from './dial.ts';
 import { FRAME, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
 import { exceptTo } from './gossip-connections.ts';
 import { handshakeOf } from './handshake.ts';
 import { Incoming } from './incoming.ts';
-import { Liveness } from './liveness.ts';
 import { Outgoing, type SendOutcome } from './outgoing.ts';
 import { PeerLink } from './peer-link.ts';
+import { probe } from './probe.ts';
 import { type Receipt, Receiver, welcomeFrame } from './receiver.ts';
 import { relay } from './relay.ts';
 import { Reversals } from './reverse.ts';
@@ -56,7 +57,7 @@ export interface MessageTransportOptions {
    */
   readonly isGossipOnly?: boolean;
   /** Tells busy members from dead ones. Default: only gossip's probes decide. */
-  readonly overload?: { readonly load: Load; readonly busyTimeoutMs: number };
+  readonly health?: Health;
   /** For the queues of all members together. */
   readonly maxQueueBytes?: number;
   /** What an observer is told. Default: observers are turned away. */
@@ -95,9 +96,9 @@ export class MessageTransport implements Transport {
   #checks: Timer | undefined;
 
   constructor(options: MessageTransportOptions) {
-    const { runtime, inner, label, overload } = options;
+    const { runtime, inner, label, health } = options;
     const { clock, timers, random, log } = runtime;
-    this.#progress = { clock, random, log, timers: overload?.load.clock.timers ?? timers };
+    this.#progress = { clock, random, log, timers: health?.clock.timers ?? timers };
     this.#options = options;
     this.#reversals = new Reversals(this.#progress, inner, label);
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
@@ -138,8 +139,8 @@ export class MessageTransport implements Transport {
     if (isGossipOnly || this.#isClosed) return;
     this.#checks = runtime.timers.every(CHECK_INTERVAL_MS, () => {
       const now = runtime.clock.now();
-      for (const { outgoing, liveness } of this.#links.values())
-        if (liveness?.verdict(now) !== 'slow') outgoing.connection?.checkRegularly(now);
+      for (const { outgoing, peer } of this.#links.values())
+        if (this.liveness(peer.address) !== 'slow') outgoing.connection?.checkRegularly(now);
     });
   }
 
@@ -149,8 +150,8 @@ export class MessageTransport implements Transport {
   }
 
   async dial(to: Address, options: DialOptions): Promise<Stream> {
-    const { inner, overload } = this.#options;
-    return await inner.dial(to, overload ? withConnectLimit(options) : options);
+    const { inner, health } = this.#options;
+    return await inner.dial(to, health ? withConnectLimit(options) : options);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -166,28 +167,31 @@ export class MessageTransport implements Transport {
   }
 
   liveness(of: Address): 'slow' | 'undecided' | undefined {
-    const now = this.#options.runtime.clock.now();
-    return this.#byAddress.get(formatAddress(of))?.liveness?.verdict(now);
+    const { health, runtime } = this.#options;
+    const link = this.#byAddress.get(formatAddress(of));
+    return link && health?.core.peer(link.peer.name)?.verdict(runtime.clock.now());
   }
 
-  livenessOf(name: string): Liveness | undefined {
-    return this.#links.get(name)?.liveness;
+  linkState(name: string): Link {
+    const { outgoing, incoming } = this.#links.get(name) ?? {};
+    return {
+      connection: outgoing?.connectionNumber,
+      hasIncoming: incoming !== undefined,
+      isBroken: outgoing?.isBroken === true && outgoing.connection?.isHealthy !== true,
+    };
   }
 
-  /** As {@link Outgoing.connectionNumber}. */
-  connectionNumber(name: string): number | undefined {
-    return this.#links.get(name)?.outgoing.connectionNumber;
+  /** Finds out whether a member's kernel accepts connections. */
+  probe(name: string, signal: AbortSignal, onResult: (result: ProbeResult) => void): void {
+    const { inner: transport, runtime } = this.#options;
+    const to = this.#links.get(name)?.peer.address;
+    if (to !== undefined) void probe({ transport, to, log: runtime.log, signal, onResult });
   }
 
-  /** The lag of each live member that is busy. */
-  get busyPeers(): ReadonlyMap<string, Lag> {
-    const now = this.#options.runtime.clock.now();
-    const busy = new Map<string, Lag>();
-    for (const { peer, liveness, outgoing } of this.#links.values()) {
-      const lag = liveness?.lag(now);
-      if (lag !== undefined && !outgoing.isDead) busy.set(peer.name, lag);
-    }
-    return busy;
+  /** Has gossip take back a member that it has declared dead. */
+  rejoin(name: string): void {
+    const link = this.#links.get(name);
+    if (link !== undefined) this.#options.onReturned(link.peer);
   }
 
   /** The names of the members that take messages, including those that were declared dead a moment ago. */
@@ -228,21 +232,22 @@ export class MessageTransport implements Transport {
     this.suspect(peer.name, false);
     link.outgoing.revive();
     link.incoming?.closeAfter(undefined);
+    this.#options.health?.step((core, now) => core.onJoin(now, peer.name));
   }
 
   /** Gossip accuses a member, or does not do so any more. */
   suspect(name: string, isSuspect: boolean): void {
     const link = this.#links.get(name);
     if (link !== undefined) link.isSuspect = isSuspect;
-    link?.liveness?.setSuspect(isSuspect);
+    this.#options.health?.step((core, now) => core.peer(name)?.onSuspect(now, isSuspect));
   }
 
   /** The member is dead for gossip, but its process may still run. */
   giveUp(name: string): void {
     const link = this.#links.get(name);
     if (link === undefined) return;
+    this.#options.health?.step((core, now) => core.onLeave(now, name));
     link.outgoing.giveUp();
-    link.liveness?.[Symbol.dispose]();
     link.incoming?.[Symbol.dispose]();
     const gone = [...this.#links.values()].filter(({ outgoing }) => outgoing.isDead);
     const [first] = gone;
@@ -253,11 +258,11 @@ export class MessageTransport implements Transport {
   forget(name: string): void {
     const link = this.#links.get(name);
     if (link === undefined) return;
+    if (!this.#isClosed) this.#options.health?.step((core, now) => core.onUnlinked(now, name));
     this.#links.delete(name);
     const address = formatAddress(link.peer.address);
     if (this.#byAddress.get(address) === link) this.#byAddress.delete(address);
     link.outgoing[Symbol.dispose]();
-    link.liveness?.[Symbol.dispose]();
     this.#reversals.abandon(name);
     link.incoming?.closeAfter(STRANGER_LIMIT_MS);
   }
@@ -274,19 +279,10 @@ export class MessageTransport implements Transport {
     // The member that had this address has probably ended, and dialling it proves that.
     this.#byAddress.get(address)?.outgoing.redial();
     const { inner, runtime, label, self, onReturned, onDropped, isGossipOnly } = this.#options;
-    const { overload } = this.#options;
-    const liveness =
-      overload &&
-      new Liveness({
-        runtime,
-        transport: inner,
-        address: peer.address,
-        loop: overload.load.loop,
-        busyTimeoutMs: overload.busyTimeoutMs,
-        hasHungUp: () => outgoing.connectionNumber === undefined && link.incoming === undefined,
-      });
+    const { health } = this.#options;
+    health?.step((core) => core.onLinked(peer.name));
     const outgoing: Outgoing = new Outgoing({
-      liveness,
+      health,
       progressTimers: this.#progress.timers,
       handshake: { label, to: peer.name, from: self() },
       to: peer.address,
@@ -304,7 +300,7 @@ export class MessageTransport implements Transport {
       onReturned: () => onReturned(peer),
       onDropped: (count) => onDropped(peer, count),
     });
-    const link: PeerLink = new PeerLink(peer, outgoing, runtime.clock, liveness);
+    const link: PeerLink = new PeerLink(peer, outgoing, runtime.clock, health);
     link.isMember = known?.isMember === true;
     this.#links.set(peer.name, link);
     this.#byAddress.set(address, link);
@@ -358,6 +354,7 @@ export class MessageTransport implements Transport {
     receiver[Symbol.dispose]();
     if (from.incoming === incoming) {
       from.incoming = undefined;
+      this.#options.health?.step((core, now) => core.onClosed(now, from.peer.name));
       this.#reversals.abandon(from.peer.name);
     }
     const isUnannounced = !from.isMember && from.incoming === undefined;

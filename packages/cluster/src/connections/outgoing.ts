@@ -1,10 +1,10 @@
 import { Deferred, type LimitedLog, onAbort, type Timer, type Timers } from '@ml/runtime';
 import { closeStream, formatAddress, type Stream } from '@ml/transport';
+import type { Health } from '../liveness/health.ts';
 import type { DialResult, Endpoint } from '../members/endpoint.ts';
 import { Connection } from './connection.ts';
 import { CONNECT_LIMIT_MS, type Dialled, type DialOptions, dial, dialResultOf } from './dial.ts';
 import { FRAME, typeOf } from './frames.ts';
-import type { Liveness } from './liveness.ts';
 import { SendQueue } from './send-queue.ts';
 
 /**
@@ -36,7 +36,7 @@ export type SendOutcome = 'sent' | 'gone' | 'full';
 export interface OutgoingOptions extends Omit<DialOptions, 'signal'> {
   readonly log: LimitedLog;
   readonly isGossipOnly?: boolean | undefined;
-  readonly liveness: Liveness | undefined;
+  readonly health: Health | undefined;
   /** For the timeouts that need the member's event loop. */
   readonly progressTimers: Timers;
   /** As for `SendQueue`. */
@@ -82,7 +82,7 @@ export class Outgoing implements Disposable {
     this.#options = {
       ...options,
       signal: this.#closing.signal,
-      ...(options.liveness && {
+      ...(options.health && {
         answerLimit: (onExpired) => options.progressTimers.after(this.timeoutMs, onExpired),
       }),
     };
@@ -245,7 +245,7 @@ export class Outgoing implements Disposable {
       using _closing = onAbort(signal, () => attempt.stop.abort());
       using _headStart = runtime.timers.after(timeoutMs * HEAD_START, () => {
         attempt.isSlow = true;
-        if (!this.#isDead) this.#options.liveness?.onLate();
+        if (!this.#isDead) this.#options.health?.onLate(this.#options.handshake.to);
         void this.#relay();
       });
       this.#adopt(await dial({ ...this.#options, signal: attempt.stop.signal, timeoutMs }));
@@ -282,10 +282,10 @@ export class Outgoing implements Disposable {
 
   /** Tries to reach the member through others, unless a connection works. Never rejects. */
   async #relay(): Promise<void> {
-    const { runtime, relays, signal, liveness } = this.#options;
+    const { runtime, relays, signal, health, handshake } = this.#options;
     if (this.#isHealthy || this.#isDead || signal.aborted) return;
     // A relay would only lengthen the queue of connections that a busy member has to accept.
-    const isBusy = this.#failures === 0 && liveness?.lag(runtime.clock.now()) !== undefined;
+    const isBusy = this.#failures === 0 && health?.isBusy(handshake.to);
     if (isBusy && this.connection !== undefined) return;
     const attempt = async (relay: Endpoint): Promise<void> =>
       this.#adopt(await dial({ ...this.#options, timeoutMs: this.timeoutMs }, relay));
@@ -311,7 +311,7 @@ export class Outgoing implements Disposable {
 
   /** Moves to a new connection if it is better than the current one. */
   #adopt(dialled: Dialled): void {
-    const { runtime, signal, liveness, onReturned } = this.#options;
+    const { runtime, signal, health, handshake, onReturned } = this.#options;
     // Without acknowledgements, the way back from a relay would lose messages.
     const isBetter =
       dialled.via === undefined ? !this.isDirect : !this.#isHealthy && dialled.acknowledges;
@@ -330,13 +330,14 @@ export class Outgoing implements Disposable {
     if (this.#isDead) this.#holdMessages();
     this.#connection?.[Symbol.dispose]();
     this.#connections += 1;
-    liveness?.onProgress(runtime.clock.now());
+    health?.onHeard(handshake.to, runtime.clock.now());
     this.#connection = new Connection({
       dialled,
       queue: this.#queue,
       session: this.#session,
       runtime,
-      liveness,
+      health,
+      to: handshake.to,
       onTrouble: () => this.#wake.resolve(),
     });
     for (const { frame, at } of this.#heldPackets.splice(0)) {

@@ -1,8 +1,8 @@
 import type { Clock } from '@ml/runtime';
+import type { Health } from '../liveness/health.ts';
 import type { Endpoint } from '../members/endpoint.ts';
 import { bytesFrame, FRAME } from './frames.ts';
 import type { Incoming } from './incoming.ts';
-import type { Liveness } from './liveness.ts';
 import type { Outgoing } from './outgoing.ts';
 
 /** While more than this waits for a member, gossip packets take connections of their own. */
@@ -19,7 +19,7 @@ export class PeerLink {
   readonly peer: Endpoint;
   readonly outgoing: Outgoing;
   /** Undefined if the link carries only gossip. */
-  readonly liveness: Liveness | undefined;
+  readonly #health: Health | undefined;
   incoming: Incoming | undefined;
   /** Whether its handshake was that of a release which dials back. */
   canReverse: boolean = false;
@@ -35,12 +35,12 @@ export class PeerLink {
   /** When the next gossip packet may take a connection of its own. */
   #aloneFrom = 0;
 
-  constructor(peer: Endpoint, outgoing: Outgoing, clock: Clock, liveness: Liveness | undefined) {
+  constructor(peer: Endpoint, outgoing: Outgoing, clock: Clock, health: Health | undefined) {
     this.peer = peer;
     this.outgoing = outgoing;
     this.#clock = clock;
-    this.liveness = liveness;
-    this.#isGossipOnly = liveness === undefined;
+    this.#health = health;
+    this.#isGossipOnly = health === undefined;
   }
 
   /** When its last bytes arrived. */
@@ -51,7 +51,7 @@ export class PeerLink {
   hear(): void {
     this.#heardAt = this.#clock.now();
     this.#silentSince = undefined;
-    this.liveness?.onProgress(this.#heardAt);
+    this.#health?.onHeard(this.peer.name, this.#heardAt);
   }
 
   /** Sends a gossip packet on the lasting connection, holds it or drops it. False if it needs a connection of its own, instead or as well. */
@@ -60,7 +60,7 @@ export class PeerLink {
     const { connection } = outgoing;
     const now = this.#clock.now();
     // A busy member would accept a new connection later than it reads this one.
-    const isSlow = this.liveness?.lag(now) !== undefined;
+    const isSlow = this.#health?.isBusy(this.peer.name) === true;
     const hasBacklog = (connection?.backlogBytes ?? 0) > MAX_WAITING_BEFORE_PACKET;
     if (hasBacklog || bytes.length > MAX_PACKET_BYTES) return isSlow;
     if (connection === undefined) {
@@ -77,7 +77,7 @@ export class PeerLink {
       this.#silentSince = undefined;
       connection.check();
     }
-    // A suspect gets it twice: the lasting connection may hang, and a new one may take too long to refute in time.
+    // Send to suspects on the persistent connection and a new one: the first may hang, and the second may be too slow.
     return !(this.isSuspect && !isSlow && this.#maySendAlone());
   }
 

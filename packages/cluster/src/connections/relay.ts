@@ -1,6 +1,6 @@
 import type { Runtime } from '@ml/runtime';
 import { type Address, closeStream, type Stream, type Transport } from '@ml/transport';
-import { BUSY_TIMEOUT_MS } from '../members/detector.ts';
+import { MAX_HANG_TIMEOUT_MS } from '../liveness/core/timing.ts';
 import { withConnectLimit } from './dial.ts';
 import { welcomeFrame } from './receiver.ts';
 
@@ -21,7 +21,7 @@ export async function relay(from: Stream, options: RelayOptions): Promise<void> 
   const { to, self, transport, runtime } = options;
   const onward = await transport.dial(
     to,
-    withConnectLimit({ type: 'messages', timeoutMs: BUSY_TIMEOUT_MS }),
+    withConnectLimit({ type: 'messages', timeoutMs: MAX_HANG_TIMEOUT_MS }),
   );
   const close = (): void => {
     void closeStream(from, runtime.log);

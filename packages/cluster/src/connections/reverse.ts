@@ -1,6 +1,6 @@
 import { Deferred, type Runtime } from '@ml/runtime';
 import type { Address, Stream, Transport } from '@ml/transport';
-import { BUSY_TIMEOUT_MS } from '../members/detector.ts';
+import { MAX_HANG_TIMEOUT_MS } from '../liveness/core/timing.ts';
 import { CONNECT_LIMIT_MS } from './dial.ts';
 import { FRAME, valueFrame } from './frames.ts';
 
@@ -55,7 +55,7 @@ export class Reversals {
       .dial(to, {
         type: 'messages',
         timeoutMs: CONNECT_LIMIT_MS,
-        handshakeTimeoutMs: BUSY_TIMEOUT_MS,
+        handshakeTimeoutMs: MAX_HANG_TIMEOUT_MS,
       })
       .catch((_askedAgain) => undefined);
     this.#dialling.delete(name);

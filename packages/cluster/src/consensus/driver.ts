@@ -37,7 +37,7 @@ export interface DriverOptions<Version> {
 export function timeOf({ runtime, members }: FeatureContext): Time {
   const monotonicMs = runtime.clock.now();
   return {
-    now: members.load.majorityClock.now(monotonicMs),
+    now: members.health.core.majorityProgress.at(monotonicMs),
     monotonicMs,
     unixMs: runtime.clock.unixMs(),
   };
@@ -45,7 +45,7 @@ export function timeOf({ runtime, members }: FeatureContext): Time {
 
 /** This member, as a core names it, and what it knows of the others' load. */
 export function selfOf({ members }: FeatureContext): Process & Pick<ConsensusOptions, 'isBusy'> {
-  const isBusy = (id: string): boolean => members.load.busyPeers.has(id);
+  const isBusy = (id: string): boolean => members.health.isBusy(id);
   return { id: members.id, address: formatAddress(members.peer.address), isBusy };
 }
 

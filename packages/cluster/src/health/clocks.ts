@@ -1,5 +1,6 @@
 import { LimitedLog, onAbort } from '@ml/runtime';
 import type { FeatureContext } from '../peers/context.ts';
+import type { Feature, Problems } from '../peers/feature.ts';
 import { PeerSet } from '../peers/peer-set.ts';
 
 const TOPIC = '@ml/clock';
@@ -11,7 +12,7 @@ const MEASURE_MS = 600_000;
 const LOG_INTERVAL_MS = 600_000;
 
 /** Compares this member's wall clock with each other member's, as NTP does. */
-export class Clocks {
+export class Clocks implements Feature {
   readonly #context: FeatureContext;
   readonly #peers: PeerSet<1>;
   readonly #log: LimitedLog;
@@ -43,7 +44,7 @@ export class Clocks {
     });
     this.#peers.watch(({ type, peer }) => {
       if (type === 'removed') this.#offsets.delete(peer.id);
-      const problem = type === 'identified' ? this.problem : undefined;
+      const problem = type === 'identified' ? this.#problem : undefined;
       if (problem !== undefined) this.#log.warn({ problem }, 'the clocks of the members disagree');
     });
     metrics.gauge({
@@ -76,8 +77,12 @@ export class Clocks {
     onAbort(signal, () => checks[Symbol.dispose]());
   }
 
+  problems(): Problems {
+    return { clock: this.#problem };
+  }
+
   /** Names the member whose clock is off: this one, if it differs from most others. */
-  get problem(): string | undefined {
+  get #problem(): string | undefined {
     const skews = this.#skews();
     const [first] = skews;
     if (first === undefined) return undefined;

@@ -1,4 +1,5 @@
 import type { FeatureContext } from '../peers/context.ts';
+import type { Feature, NotReady, Problems } from '../peers/feature.ts';
 
 /** A member is reported as busy from this lag on. Shorter blocks are common while a program starts. */
 const REPORTED_LAG_MS = 900;
@@ -6,7 +7,7 @@ const REPORTED_LAG_MS = 900;
 const CALM_MS = 10_000;
 
 /** Shows which members are busy: in `status()`, in a metric, and with one log line for each episode. */
-export class LagReporter {
+export class LagReporter implements Feature {
   readonly #context: FeatureContext;
   /** When each member that is in an episode was last busy. */
   readonly #busyAt = new Map<string, number>();
@@ -14,7 +15,7 @@ export class LagReporter {
   constructor(context: FeatureContext) {
     const { members, metrics, signal } = context;
     this.#context = context;
-    members.load.loop.watch((now) => this.#logEpisodes(now));
+    members.health.watchTicks((now) => this.#logEpisodes(now));
     metrics.gauge({
       name: 'ml_cluster_member_lag_seconds',
       help: 'Recent peak of the event-loop lag: of this member, and of each other one while it is busy.',
@@ -28,6 +29,22 @@ export class LagReporter {
     });
   }
 
+  notReady(): NotReady | undefined {
+    const { holder } = this.#context.members.health.core;
+    const id = holder.hasMetAll ? undefined : holder.unmet;
+    if (id === undefined) return undefined;
+    return { code: 'joining', message: `the other members count ${id}, which has not answered` };
+  }
+
+  problems(): Problems {
+    const { members, runtime } = this.#context;
+    const ids = members.health.core.withholders(runtime.clock.now());
+    if (ids.length === 0) return {};
+    return {
+      lease: `this member was blocked, and its calls wait for a lease from ${ids.join(', ')}; restart whichever hangs`,
+    };
+  }
+
   /** The lag of each busy member in milliseconds, by id. */
   get busy(): ReadonlyMap<string, number> {
     return new Map(this.#lags.filter(([, lagMs]) => lagMs >= REPORTED_LAG_MS));
@@ -35,10 +52,11 @@ export class LagReporter {
 
   get #lags(): readonly (readonly [id: string, lagMs: number])[] {
     const { members, runtime } = this.#context;
-    const { loop, busyPeers } = members.load;
+    const { core } = members.health;
+    const now = runtime.clock.now();
     return [
-      [members.id, Math.round(loop.peakLagMs(runtime.clock.now()))],
-      ...Array.from(busyPeers, ([id, { peakMs }]) => [id, Math.round(peakMs)] as const),
+      [members.id, Math.round(core.loop.peakLagMs(now))],
+      ...Array.from(core.busyPeers(now), ([id, { peakMs }]) => [id, Math.round(peakMs)] as const),
     ];
   }
 

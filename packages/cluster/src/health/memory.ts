@@ -1,9 +1,16 @@
 import type { FeatureContext } from '../peers/context.ts';
+import type { Feature } from '../peers/feature.ts';
 
 /** `status()` warns at this share of what maps may take. */
 const WARN_SHARE = 0.9;
 
-export function registerMemoryMetrics({ memory, metrics, signal }: FeatureContext): void {
+/** Shows the use of the memory budget, in metrics and in `status()`. */
+export function memoryReporter(context: FeatureContext): Feature {
+  registerMemoryMetrics(context);
+  return { problems: () => ({ memory: memoryProblem(context) }) };
+}
+
+function registerMemoryMetrics({ memory, metrics, signal }: FeatureContext): void {
   metrics.gauge({
     name: 'ml_cluster_memory_bytes',
     help: 'Estimated heap of the shared state. Maps, tombstones and sharded maps are "kept"; counters and caches are "evictable".',
@@ -24,7 +31,7 @@ export function registerMemoryMetrics({ memory, metrics, signal }: FeatureContex
     .set(memory.settings.maxBytes);
 }
 
-export function memoryProblem({ memory }: FeatureContext): string | undefined {
+function memoryProblem({ memory }: FeatureContext): string | undefined {
   const share = memory.keptBytes / memory.maxKeptBytes;
   if (share < WARN_SHARE) return undefined;
   return `the maps take ${Math.round(share * 100)} % of their memory, and refuse writes when it is full; delete items, or raise the heap limit`;

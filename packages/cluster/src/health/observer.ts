@@ -11,7 +11,7 @@ import {
 } from '@ml/runtime';
 import { closeStream, parseAddress, type Transport } from '@ml/transport';
 import { FRAME, FrameReader, partsOf, valueFrame } from '../connections/frames.ts';
-import { BUSY_TIMEOUT_MS } from '../members/detector.ts';
+import { MAX_HANG_TIMEOUT_MS } from '../liveness/core/timing.ts';
 import { type MemberReport, parseReport } from './report.ts';
 
 /** The port of join entries without one. */
@@ -113,7 +113,7 @@ class Surveyor {
   async #ask(addresses: readonly string[]): Promise<readonly string[]> {
     // Busy members accept, but need several turns to answer. The first report names them all.
     const isWorthWaiting = (ms: number): boolean =>
-      this.#reports.size === 0 && ms < BUSY_TIMEOUT_MS;
+      this.#reports.size === 0 && ms < MAX_HANG_TIMEOUT_MS;
     const ask = async (address: string): Promise<readonly string[]> => {
       const fetch = (signal: AbortSignal) => fetchReport(address, this.#options, signal);
       const report = await this.#attempt(address, fetch, isWorthWaiting);

@@ -1,6 +1,7 @@
 import type { JoinReadiness } from '../base/readiness.ts';
 import type { BrokenLink } from '../connections/message-transport.ts';
 import type { ClusterMember } from '../members/members.ts';
+import type { Feature } from '../peers/feature.ts';
 
 /** A problem with a member or its cluster. */
 export interface StatusReason {
@@ -15,6 +16,7 @@ export interface StatusReason {
    * These leave it ready, because restarting it or taking its traffic away would not help:
    *
    * - `busy`: the event loop of a member, perhaps this one, lags by about a second or more.
+   * - `lease`: this member was blocked, and its calls wait until the others have taken it back.
    * - `suspect`: another member does not answer.
    * - `broken-link`: there is no direct connection to a live member.
    * - `jobs`: no job can run, for example without a quorum.
@@ -47,17 +49,12 @@ export interface StatusFacts {
   readonly readiness: JoinReadiness;
   /** Why the latest attempt to join a seed failed. */
   readonly joinError: string | undefined;
-  /** Why the members that it knows may not be its whole cluster. */
-  readonly waitingFor: string | undefined;
   readonly isStopping: boolean;
-  /** Why this member lacks items of the maps. */
-  readonly mapsWaitingFor: string | undefined;
   readonly members: readonly ClusterMember[];
   /** The lag of each busy member in milliseconds, by id. */
   readonly busy: ReadonlyMap<string, number>;
   readonly brokenLinks: readonly BrokenLink[];
-  /** What is wrong with each feature, by the code of its reason. */
-  readonly features: Readonly<Record<string, string | undefined>>;
+  readonly features: readonly Feature[];
 }
 
 export function statusOf(facts: StatusFacts): ClusterStatus {
@@ -84,9 +81,7 @@ function notReadyReason(facts: StatusFacts): StatusReason | undefined {
     const cause = facts.joinError === undefined ? '' : `; last error: ${facts.joinError}`;
     return { code: 'joining', message: waiting.reason + cause };
   }
-  if (facts.waitingFor !== undefined) return { code: 'joining', message: facts.waitingFor };
-  const message = facts.mapsWaitingFor;
-  return message === undefined ? undefined : { code: 'loading', message };
+  return facts.features.map((feature) => feature.notReady?.()).find(Boolean);
 }
 
 function degradations(facts: StatusFacts): readonly StatusReason[] {
@@ -103,9 +98,9 @@ function degradations(facts: StatusFacts): readonly StatusReason[] {
       code: 'broken-link',
       message: `no direct connection to ${member}; messages ${routeOf(member, via)}`,
     })),
-    ...Object.entries(features).flatMap(([code, message]) =>
-      message === undefined ? [] : [{ code, message }],
-    ),
+    ...features
+      .flatMap((feature) => Object.entries(feature.problems?.() ?? {}))
+      .flatMap(([code, message]) => (message === undefined ? [] : [{ code, message }])),
   ];
 }
 

@@ -1,6 +1,7 @@
 import { onAbort } from '@ml/runtime';
 import { ClusterOptionsError } from '../errors.ts';
 import type { FeatureContext } from '../peers/context.ts';
+import type { Feature, HandoverTime, Problems } from '../peers/feature.ts';
 import { OnceService } from './once.ts';
 import { checkOnceOptions } from './options.ts';
 import type { AnyOnceOptions, JobRun, Once } from './types.ts';
@@ -9,7 +10,7 @@ import type { AnyOnceOptions, JobRun, Once } from './types.ts';
 const LEAVE_LIMIT_MS = 5500;
 
 /** The jobs of a cluster, which do nothing until the program calls `once()`. */
-export class Jobs {
+export class Jobs implements Feature {
   readonly #context: FeatureContext;
   /** Aborts when the cluster is closed, or this process has left the jobs to others. */
   readonly #stopped = new AbortController();
@@ -20,13 +21,8 @@ export class Jobs {
     onAbort(context.signal, () => this.#stopped.abort());
   }
 
-  /** Undefined before {@link start}. */
-  get once(): Once | undefined {
-    return this.#once;
-  }
-
   /** @throws {ClusterOptionsError} */
-  start(options: AnyOnceOptions): Once {
+  use(options: AnyOnceOptions): Once {
     if (this.#once !== undefined) {
       throw new ClusterOptionsError('once: it was called before; use its result for all jobs');
     }
@@ -41,21 +37,23 @@ export class Jobs {
     return this.#once?.lastRuns() ?? [];
   }
 
-  /** Why runs cannot start now, with advice. */
-  blockedReason(): string | undefined {
-    return this.#stopped.signal.aborted ? undefined : this.#once?.blockedReason();
+  problems(): Problems {
+    return { jobs: this.#stopped.signal.aborted ? undefined : this.#once?.blockedReason() };
   }
 
-  /** Tells the jobs that still run to stop. */
-  abort(): void {
+  drain(timeoutMs: number): Promise<unknown> | undefined {
+    return this.#once?.drain({ timeoutMs });
+  }
+
+  interrupt(): void {
     this.#once?.abort();
   }
 
   /** Hands over leadership and interrupted runs, within the limit. Never rejects. */
-  async leave(limitMs: number): Promise<void> {
+  async handOver({ stepMs, leftMs }: HandoverTime): Promise<void> {
     const stop = (): void => this.#stopped.abort();
     const { timers } = this.#context.runtime;
-    using _limit = timers.after(Math.min(limitMs, LEAVE_LIMIT_MS), stop);
+    using _limit = timers.after(Math.min(stepMs, leftMs(), LEAVE_LIMIT_MS), stop);
     if (!this.#stopped.signal.aborted) await this.#once?.leave();
     stop();
   }

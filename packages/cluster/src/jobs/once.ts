@@ -84,7 +84,7 @@ export class OnceService implements Once {
     this.#callbacks = callbacks;
     this.#runner = new Runner({
       runtime,
-      progress: context.members.load.clock,
+      progress: context.members.health.clock,
       signal,
       options,
       arbiter,

@@ -1,6 +1,6 @@
 import type { Shortfall } from '../consensus/core/consensus.ts';
 import { ConsensusDriver, selfOf, timeOf } from '../consensus/driver.ts';
-import { BUSY_LAG_MS, type Load } from '../members/load.ts';
+import type { Health } from '../liveness/health.ts';
 import { PeerSet } from '../peers/peer-set.ts';
 import type { ArbiterOptions, LockArbiter, LockClaim } from './arbiter.ts';
 import { LocksCore } from './core/core.ts';
@@ -13,8 +13,7 @@ import {
 } from './protocol.ts';
 import type { LocksOptions } from './types.ts';
 
-/** A renewal takes several turns, so the default lease grows by so many. It does so in steps, since each is written to all tickets. */
-const LEASE_TURNS = 7;
+/** Under load the default lease grows in steps, since each is written to all tickets. */
 const LEASE_STEP_MS = 5000;
 /** A new group is founded after this time at the earliest, and knows only the configured lease. */
 const MAX_LEASE_MS = 30_000;
@@ -63,7 +62,7 @@ export class LockQuorum implements LockArbiter {
         for (const event of core.takeEvents()) onEvent(event);
       },
     });
-    if (given.leaseMs === undefined) this.#followLoad(context.members.load, leaseMs);
+    if (given.leaseMs === undefined) this.#followLoad(context.members.health, leaseMs);
     peers.start();
     this.#driver.updateView();
   }
@@ -98,13 +97,13 @@ export class LockQuorum implements LockArbiter {
     return this.#driver.leave();
   }
 
-  #followLoad({ loop, majorityClock }: Load, leaseMs: number): void {
+  #followLoad(health: Health, leaseMs: number): void {
     let currentMs = leaseMs;
-    loop.watch((now) => {
-      const lagMs = Math.max(loop.peakLagMs(now), majorityClock.peerLagMs);
-      const extraMs = Math.round((LEASE_TURNS * lagMs) / LEASE_STEP_MS) * LEASE_STEP_MS;
+    health.watchTicks((now) => {
+      const neededMs = health.extraLockLeaseMs(now);
+      const extraMs = Math.round(neededMs / LEASE_STEP_MS) * LEASE_STEP_MS;
       // Shortening a lease voids the renewals on their way, so that waits for the end of the load.
-      const leastMs = lagMs < BUSY_LAG_MS ? leaseMs : currentMs;
+      const leastMs = neededMs === 0 ? leaseMs : currentMs;
       const wantedMs = Math.max(leastMs, Math.min(MAX_LEASE_MS, leaseMs + extraMs));
       if (wantedMs !== currentMs) this.#driver.run(() => this.#core.setLease(wantedMs));
       currentMs = wantedMs;

@@ -1,6 +1,6 @@
 import { KvClosedError } from '@ml/kv';
 import { Deferred, type Runtime, TimeoutError, untilAborted } from '@ml/runtime';
-import type { Load } from '../members/load.ts';
+import type { Health } from '../liveness/health.ts';
 import type { TurnEnd } from '../messages/turn-end.ts';
 import type { MapWriteOptions } from './cluster-map.ts';
 
@@ -23,7 +23,7 @@ interface Group extends Writes {
 
 interface AcknowledgementsOptions {
   readonly runtime: Runtime;
-  readonly load: Load;
+  readonly health: Health;
   readonly turnEnd: TurnEnd;
   /** What a timeout says. */
   readonly what: string;
@@ -62,11 +62,11 @@ export class Acknowledgements {
   }
 
   #begin(name: string, map: string, timeoutMs: number | undefined): Group {
-    const { runtime, load, turnEnd, what, isRunning, flush } = this.#options;
+    const { runtime, health, turnEnd, what, isRunning, flush } = this.#options;
     const result = new Deferred<unknown>();
     const group: Group = { map, writtenAt: runtime.clock.now(), keys: [], result, size: 0 };
     const [{ timers }, limitMs] =
-      timeoutMs === undefined ? [load.clock, DEFAULT_TIMEOUT_MS] : [runtime, timeoutMs];
+      timeoutMs === undefined ? [health.clock, DEFAULT_TIMEOUT_MS] : [runtime, timeoutMs];
     this.#groups.set(name, group);
     turnEnd.add(() => {
       this.#groups.delete(name);

@@ -11,6 +11,7 @@ import {
 } from '@ml/runtime';
 import type { WriteClock } from '../members/write-clock.ts';
 import type { FeatureContext } from '../peers/context.ts';
+import type { Feature, HandoverTime, NotReady, Problems } from '../peers/feature.ts';
 import type { Search } from '../peers/search.ts';
 import { Acknowledgements, type Writes } from './acknowledgements.ts';
 import { ChangeFeed } from './change-feed.ts';
@@ -45,7 +46,7 @@ export interface MapReplicaOptions extends FeatureContext {
 }
 
 /** This member's replica of all maps: stamps writes, enforces the limits and expires items. Values are JSON text. */
-export class MapReplica {
+export class MapReplica implements Feature {
   readonly feed: ChangeFeed = new ChangeFeed();
   readonly persistence: Persistence | undefined;
   /** The name behind each object that `cluster.map()` has returned. */
@@ -126,7 +127,7 @@ export class MapReplica {
     });
     const waits = {
       runtime: kv.runtime,
-      load: options.members.load,
+      health: options.members.health,
       turnEnd: options.messages.turnEnd,
       what: `waiting for the other members${persist ? ' and the store' : ''} to acknowledge a write`,
       isRunning: () => kv.state.type === 'running',
@@ -146,7 +147,10 @@ export class MapReplica {
     });
   }
 
-  /** Call it when gossip has started. */
+  open(signal: AbortSignal | undefined): Promise<void> | undefined {
+    return this.persistence?.open(signal);
+  }
+
   start(): void {
     if (this.#options.signal.aborted) return;
     this.#replicator.start();
@@ -168,6 +172,23 @@ export class MapReplica {
     return this.waitingFor;
   }
 
+  notReady(): NotReady | undefined {
+    const message = this.waitingFor;
+    return message === undefined ? undefined : { code: 'loading', message };
+  }
+
+  problems(): Problems {
+    return { store: this.persistence?.problem };
+  }
+
+  dependsOn(): boolean {
+    return this.#replicator.isCatchingUp;
+  }
+
+  close(): Promise<void> | undefined {
+    return this.persistence?.stop();
+  }
+
   status(): MapsStatus {
     const maps = this.#table.sizes().filter(({ items }) => items > 0);
     return {
@@ -178,7 +199,8 @@ export class MapReplica {
   }
 
   /** Returns when a member that stays has all that this one holds, or the time is up. Never rejects. */
-  async handOver(limitMs: number): Promise<void> {
+  async handOver(time: HandoverTime): Promise<void> {
+    const limitMs = time.leftMs();
     const isSaved = this.persistence?.finish(limitMs);
     await Promise.all([isSaved, this.#replicator.handOver(limitMs, isSaved)]);
   }
@@ -200,7 +222,7 @@ export class MapReplica {
    */
   loading(options?: ReadyOptions): Promise<void> | undefined {
     this.#checkOpen();
-    const loading = this.#loadingAfter(this.#options.lease.doubt());
+    const loading = this.#loadingAfter(this.#options.members.health.untilConfirmed());
     return loading && this.#waitFor(loading, options);
   }
 
@@ -214,7 +236,7 @@ export class MapReplica {
     this.#checkOpen();
     const { leases } = this.#replicator;
     const leased = this.#loading()?.then(() => leases.awaited()) ?? leases.awaited();
-    const counted = this.#loadingAfter(this.#options.lease.awaited());
+    const counted = this.#loadingAfter(this.#options.members.health.untilLeased());
     const awaited = leased?.then(() => counted) ?? counted;
     return awaited && this.#waitFor(awaited);
   }
@@ -244,7 +266,7 @@ export class MapReplica {
   set(place: Place, json: string, ttlMs: number): void {
     const { map, key } = place;
     this.#checkOpen();
-    this.#options.members.load.admit(this.#commits.waiting + this.#acknowledgements.waiting);
+    this.#options.members.health.admit(this.#commits.waiting + this.#acknowledgements.waiting);
     this.#limits.check(place, json);
     const endsAt = ttlMs > 0 ? this.#runtime.clock.now() + ttlMs : Number.POSITIVE_INFINITY;
     this.#write({ map, key, stamp: this.#nextStamp(place), json, ttlMs, endsAt });
@@ -292,7 +314,8 @@ export class MapReplica {
       return this.persistence?.saved(map, replicated) ?? replicated;
     };
     // Until it has caught up, a member does not know whom to wait for.
-    return this.#loading()?.then(flush) ?? flush();
+    const loading = this.#loadingAfter(this.#options.members.health.untilConfirmed());
+    return loading?.then(flush) ?? flush();
   }
 
   get #isLoaded(): boolean {
@@ -366,9 +389,11 @@ export class MapReplica {
   async #waitFor(loading: Promise<void>, options: ReadyOptions = {}): Promise<void> {
     const { timeoutMs = this.#options.settings.loadTimeoutMs, signal } = options;
     const what = 'catching up on the maps';
-    const { load } = this.#options.members;
+    const { health } = this.#options.members;
     const [clock, limitMs] =
-      timeoutMs === undefined ? [load.clock, DEFAULT_LOAD_TIMEOUT_MS] : [this.#runtime, timeoutMs];
+      timeoutMs === undefined
+        ? [health.clock, DEFAULT_LOAD_TIMEOUT_MS]
+        : [this.#runtime, timeoutMs];
     using limit = timeoutSignal(clock, { limitMs, what, signal });
     try {
       await untilAborted(loading, limit.signal, what);

@@ -1,4 +1,5 @@
 import type { GossipConfig } from '@ml/gossip';
+import { MAX_HANG_TIMEOUT_MS } from '../liveness/core/timing.ts';
 
 /**
  * The failure detector's preset.
@@ -9,9 +10,6 @@ import type { GossipConfig } from '@ml/gossip';
  *   Pyroscope: they would take too long to refute a suspicion.
  */
 export type Detector = 'fast' | 'grafana';
-
-/** The default of the option `busyTimeoutMs`, and the time that a handshake with a busy member gets. */
-export const BUSY_TIMEOUT_MS = 30_000;
 
 /**
  * With `fast`, each member is probed every 0.7 s. A probe waits 0.26 s for its answer, and the suspicion after it takes
@@ -27,7 +25,7 @@ export const detectors: Readonly<Record<Detector, Partial<GossipConfig>>> = {
     suspicionMaxTimeoutMult: 1,
     pauseGraceMs: 500,
     // A newcomer that gave up on busy members would serve alone. The TCP connection still has to stand within 2 s.
-    streamTimeoutMs: BUSY_TIMEOUT_MS,
+    streamTimeoutMs: MAX_HANG_TIMEOUT_MS,
     // With 12 members and 40 KV writes a second, a write spreads in 10 ms at p99, for no more bytes than at 100 ms.
     gossipIntervalMs: 10,
     // Packets are small, and compressing one takes longer than all else that is done to send it.

@@ -5,9 +5,9 @@ import { EventReaders, LimitedLog, type Runtime } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import type { ClusterNode } from '../base/cluster-node.ts';
 import { ClusterOptionsError } from '../errors.ts';
+import { Health } from '../liveness/health.ts';
 import type { Detector } from './detector.ts';
 import type { DialResult, Endpoint } from './endpoint.ts';
-import { type Lag, Load } from './load.ts';
 import { encodeMemberData } from './member-data.ts';
 import type { ClusterEvent, ClusterMember } from './members.ts';
 import { clusterMember, hasMessages, type Place, placeOf, Roster } from './roster.ts';
@@ -26,7 +26,6 @@ export interface Links {
   suspect(id: string, isSuspect: boolean): void;
   gone(id: string, reason: LeaveReason): void;
   dialResult(id: string): DialResult | undefined;
-  busyPeers(): ReadonlyMap<string, Lag>;
 }
 
 /** What happens to a member. `parting`: it is about to leave, and owns no keys any more. */
@@ -37,6 +36,7 @@ interface MembershipOptions {
   readonly detector: Detector;
   readonly meta: Readonly<Record<string, unknown>>;
   readonly zone: string | undefined;
+  readonly busyTimeoutMs: number | undefined;
   /** Aborts when the cluster is closed. */
   readonly signal: AbortSignal;
   /** Functions, because both are built on top of the membership. */
@@ -46,7 +46,7 @@ interface MembershipOptions {
 
 /** Turns what gossip and the connections report into the members, owners and events that a program sees. */
 export class Membership {
-  readonly load: Load;
+  readonly health: Health;
   /** The messages of maps keep it in step with the other members'. */
   readonly writeClock: WriteClock;
   readonly #options: MembershipOptions;
@@ -70,12 +70,7 @@ export class Membership {
     this.#log = new LimitedLog(options.runtime, { intervalMs: LOG_INTERVAL_MS });
     this.#meta = encodeMemberData(options.meta, options.runtime.log, options.zone);
     this.writeClock = new WriteClock(options.runtime.clock);
-    this.load = new Load({
-      runtime: options.runtime,
-      signal: options.signal,
-      busyPeers: () => options.links().busyPeers(),
-      size: () => this.members.length,
-    });
+    this.health = new Health(options);
   }
 
   /** The id of this member. */
@@ -169,6 +164,7 @@ export class Membership {
 
   onEvent(event: KvEvent): void {
     this.#cachedRoster = undefined;
+    if (event.type === 'accused' && event.accusation.claim === 'dead') this.health.onDeclaredDead();
     if (!('member' in event) || event.member.name === this.id) return;
     const { member } = event;
     switch (event.type) {
@@ -206,6 +202,23 @@ export class Membership {
     else if (detector === 'fast') node().kv.memberlist?.declareDead(member.name);
   }
 
+  /** Goes on without a hung member. With the detector `grafana`, a suspicion has to run out first. */
+  evict(id: string): void {
+    const { detector, node } = this.#options;
+    this.#log.warn(
+      { member: id },
+      'removing a member whose event loop is blocked; raise busyTimeoutMs if such blocks are expected',
+      id,
+    );
+    if (detector === 'fast') node().kv.memberlist?.declareDead(id);
+  }
+
+  /** As `AliveDelegate`. A member that is leaving needs any successor that it can get. */
+  refuseAlive({ name }: Member): string | undefined {
+    const mayReturn = this.health.mayReturn(name);
+    return mayReturn || this.#parting.has(this.id) ? undefined : 'it hangs again and again';
+  }
+
   /** Messages of a member did not arrive. */
   onLost(from: ClusterMember, count: number, topic: string | undefined): void {
     this.#log.warn({ member: from.id, count, topic }, 'messages of a member may be lost', from.id);
@@ -228,7 +241,7 @@ export class Membership {
   /** This member has joined. Those that joined at the same time may not know of it, nor it of them. */
   start(): void {
     const { node, runtime, signal } = this.#options;
-    this.load.loop.start();
+    this.health.start();
     const isOther = (member: Member): boolean => member.name !== this.id && hasMessages(member);
     const pick = () => runtime.random.shuffle(node().members().filter(isOther))[0];
     void catchUp(pick, { node: node().kv, signal });

@@ -21,7 +21,6 @@ import { MessageTransport } from '../connections/message-transport.ts';
 import type { SendOutcome } from '../connections/outgoing.ts';
 import { ClusterOptionsError, MemberGoneError, QueueFullError, RemoteError } from '../errors.ts';
 import type { DialResult, Endpoint } from '../members/endpoint.ts';
-import type { Lag } from '../members/load.ts';
 import type { ClusterMember } from '../members/members.ts';
 import type { LeaveReason, Links, Membership } from '../members/membership.ts';
 import { DataWarnings } from './data-warnings.ts';
@@ -54,7 +53,6 @@ interface MessengerOptions {
   readonly members: Membership;
   readonly metrics: Registerer;
   readonly maxQueueBytes: number;
-  readonly busyTimeoutMs: number;
   /** What an observer is told. */
   readonly report: () => unknown;
   /** Aborts when the cluster is closed. */
@@ -86,7 +84,7 @@ export class Messenger implements Links {
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
     this.#handlers = new Handlers(this.#log);
     this.#data = new DataWarnings(runtime);
-    this.#pending = new PendingRequests(runtime, members.load.clock);
+    this.#pending = new PendingRequests(runtime, members.health.clock);
     this.turnEnd = new TurnEnd(runtime.timers);
     this.transport = new MessageTransport({
       inner: options.transport,
@@ -95,7 +93,7 @@ export class Messenger implements Links {
       self: () => members.peer,
       report: options.report,
       maxQueueBytes: options.maxQueueBytes,
-      overload: { load: members.load, busyTimeoutMs: options.busyTimeoutMs },
+      health: members.health,
       onFrame: (from, frame) => this.#receive(members.sender(from), frame),
       onEnded: (member, dialResult) => members.onDialResult(member, dialResult),
       onReturned: (member) => members.onReturned(member),
@@ -122,7 +120,7 @@ export class Messenger implements Links {
   }
 
   request(
-    to: ClusterMember,
+    to: Pick<ClusterMember, 'id'>,
     topic: string,
     data: unknown,
     options?: FeatureRequestOptions,
@@ -133,7 +131,7 @@ export class Messenger implements Links {
       checkReceiver('request', to);
       if (options?.signal?.aborted) throw abortReason(options.signal, describeRequest(topic));
       // The features bound their own requests, and some of them keep this member in the cluster.
-      if (!isInternal(topic)) members.load.admit(this.#pending.size);
+      if (!isInternal(topic)) members.health.admit(this.#pending.size);
       return to.id === members.id
         ? this.#requestOwn(topic, data, options)
         : this.#request(to.id, topic, data, options);
@@ -200,7 +198,7 @@ export class Messenger implements Links {
     isDefault = false,
   ): Promise<readonly string[]> {
     const { runtime, members } = this.#options;
-    const clock = isDefault ? members.load.clock : runtime.clock;
+    const clock = isDefault ? members.health.clock : runtime.clock;
     const endsAt = clock.now() + limitMs;
     const tell = async (id: string): Promise<readonly string[]> => {
       for (let timeoutMs = limitMs; timeoutMs > 0; timeoutMs = endsAt - clock.now()) {
@@ -229,10 +227,6 @@ export class Messenger implements Links {
 
   dialResult(id: string): DialResult | undefined {
     return this.transport.dialResult(id);
-  }
-
-  busyPeers(): ReadonlyMap<string, Lag> {
-    return this.transport.busyPeers;
   }
 
   suspect(id: string, isSuspect: boolean): void {
@@ -377,7 +371,7 @@ export class Messenger implements Links {
 }
 
 /** An id or a name in place of the member would look like a member that is gone. */
-function checkReceiver(method: string, to: ClusterMember | undefined): void {
+function checkReceiver(method: string, to: Pick<ClusterMember, 'id'> | undefined): void {
   if (typeof to?.id === 'string') return;
   throw new ClusterOptionsError(
     `${method}: the receiver is not a member; pass an element of cluster.members, not its id or name`,

@@ -1,6 +1,6 @@
 import { abortReason, onAbort, type Runtime, TimeoutError, type Timer } from '@ml/runtime';
 import { MemberGoneError } from '../errors.ts';
-import type { ProgressClock } from '../members/progress-clock.ts';
+import type { TimeoutClock } from '../liveness/timers.ts';
 import type { FeatureRequestOptions } from './messages.ts';
 
 const DEFAULT_TIMEOUT_MS = 5000;
@@ -23,11 +23,11 @@ export interface Pending {
 /** The requests of this member by number, with their timeouts. One timer serves all: one for each costs more than a request. */
 export class PendingRequests {
   readonly #runtime: Runtime;
-  readonly #progress: ProgressClock;
+  readonly #progress: TimeoutClock;
   readonly #pending = new Map<number, Pending>();
   #timer: Timer | undefined;
 
-  constructor(runtime: Runtime, progress: ProgressClock) {
+  constructor(runtime: Runtime, progress: TimeoutClock) {
     this.#runtime = runtime;
     this.#progress = progress;
   }

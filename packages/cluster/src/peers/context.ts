@@ -7,7 +7,6 @@ import { ClusterOptionsError } from '../errors.ts';
 import type { Membership } from '../members/membership.ts';
 import type { MemoryBudget } from '../memory/budget.ts';
 import type { Messenger } from '../messages/messenger.ts';
-import type { MembershipLease } from './membership-lease.ts';
 
 /** A registered symbol, so that each bundled copy of this package finds the same context. */
 const CONTEXT = Symbol.for('@ml/cluster/feature-context');
@@ -32,7 +31,6 @@ export interface FeatureContext {
   readonly seeds: Seeds;
   readonly members: Membership;
   readonly messages: Messenger;
-  readonly lease: MembershipLease;
   readonly memory: MemoryBudget;
   readonly legacy: Legacy;
 }

@@ -6,6 +6,7 @@ import { type AddressProbe, identify } from '../connections/identify.ts';
 import { isUnhandled } from '../messages/failure.ts';
 import { isAlone } from './alone.ts';
 import type { FeatureContext } from './context.ts';
+import type { Feature, NotReady } from './feature.ts';
 
 /** Asks a member whether its own search has ended. */
 const TOPIC = '@ml/searched';
@@ -18,7 +19,7 @@ const MAX_ASKED = 3;
  * Finds out whether a starting member has met its cluster. Knowing other members is not enough, since they may be
  * newcomers too. It takes a member whose own search has ended, or an answer from every address that `join` resolves to.
  */
-export class Search {
+export class Search implements Feature {
   readonly #context: FeatureContext;
   readonly #hasJoined: () => boolean;
   readonly #random: Random;
@@ -62,7 +63,11 @@ export class Search {
     return `the join entries list ${silent}, which has not answered yet`;
   }
 
-  /** Call it when gossip has started. */
+  notReady(): NotReady | undefined {
+    const message = this.waitingFor;
+    return message === undefined ? undefined : { code: 'joining', message };
+  }
+
   start(): void {
     this.#endsAt = this.#context.runtime.clock.now() + SEARCH_LIMIT_MS;
     // Only closing the cluster rejects it.

@@ -84,7 +84,7 @@ export class Backups {
   pushSoon(id: string): void {
     this.#unsentChange(id);
     const { runtime, members, messages } = this.#parts.context;
-    if (members.load.loop.sustainedLagMs < DELAY_MS) {
+    if (!members.health.hasLongTurns(DELAY_MS)) {
       this.#timer ??= runtime.timers.after(DELAY_MS, () => this.#flush());
       return;
     }

@@ -119,7 +119,7 @@ export class ShardedClient {
 
   /** Waits for this member's earlier write of the id, which a retry could otherwise overtake. */
   async #read<T>(id: string, operation: Operation): Promise<T> {
-    this.#context.members.load.admit(this.#waiting);
+    this.#context.members.health.admit(this.#waiting);
     const earlier = this.#writes.get(id);
     const ask = (): Promise<T> => this.store.ask<T>(id, operation);
     this.#waiting += 1;
@@ -132,7 +132,7 @@ export class ShardedClient {
 
   async #write<T>(id: string, operation: Operation): Promise<T> {
     // A refused write must not take the place of the earlier one, which later calls have to wait for.
-    this.#context.members.load.admit(this.#waiting);
+    this.#context.members.health.admit(this.#waiting);
     const written = this.#read<T>(id, operation);
     this.#writes.set(id, written);
     try {

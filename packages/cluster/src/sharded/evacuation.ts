@@ -9,8 +9,6 @@ const STALL_MS = 1500;
 /** A successor has to answer an empty batch, and then each full one, within these times. */
 const PROBE_TIMEOUT_MS = 1000;
 const BATCH_TIMEOUT_MS = 4000;
-/** Each of these times grows by so many turns while this member or all its successors are busy. */
-const EXTRA_TURNS = 5;
 const RETRY_MS = 200;
 
 /**
@@ -78,7 +76,7 @@ export class Evacuation {
   async #sendAll(): Promise<boolean> {
     const { context, peers, keyOf } = this.#parts;
     const candidates = this.#candidates;
-    const extraMs = EXTRA_TURNS * context.members.load.lagMsWith(candidates);
+    const extraMs = context.members.health.extraMs('rebalance', candidates);
     const probe = { digest: EVACUATION, timeoutMs: PROBE_TIMEOUT_MS + extraMs } as const;
     const answers = await Promise.all(candidates.map((id) => this.#handover.send(probe, id, [])));
     const ids = candidates.filter((_id, at) => answers[at]);

@@ -1,5 +1,4 @@
 import { MlError, sleep } from '@ml/runtime';
-import { BUSY_LAG_MS } from '../members/load.ts';
 import { BATCH_BYTES, type Backups, type ShardParts } from './backups.ts';
 import { canGoStale, type Entry, messageBytesOf } from './core/entry.ts';
 import { replicasOf } from './core/view.ts';
@@ -112,7 +111,7 @@ export class Handover {
       else if (batch === 'yield') await sleep(runtime, 0);
       else {
         inFlight.push(this.send(transfer, batch.to, batch.ids));
-        const window = members.load.lagMsWith([batch.to]) >= BUSY_LAG_MS ? BUSY_WINDOW : 1;
+        const window = members.health.isSlow([batch.to]) ? BUSY_WINDOW : 1;
         if (inFlight.length >= window) isComplete = (await inFlight.shift()) === true;
       }
       if (!isComplete) break;
@@ -163,7 +162,7 @@ export class Handover {
   /** `yield`: other work should get its turn. */
   *#batchesOf({ receiversOf }: Transfer): Generator<Batch | 'yield'> {
     const { context, peers, table } = this.#options;
-    const isBusy = context.members.load.loop.sustainedLagMs >= BUSY_LAG_MS;
+    const isBusy = context.members.health.isSlow();
     const keysPerTurn = KEYS_PER_TURN * (isBusy ? BUSY_WINDOW : 1);
     const batches = new Map<string, Batch>();
     let now = peers.now();

@@ -2,6 +2,7 @@ import type { Counter } from '@ml/metrics';
 import { sleep } from '@ml/runtime';
 import { ClusterOptionsError } from '../errors.ts';
 import { contextOf, type FeatureContext } from '../peers/context.ts';
+import type { Feature, HandoverTime, NotReady, Problems } from '../peers/feature.ts';
 
 const HANDOVER_POLL_MS = 10;
 
@@ -25,6 +26,7 @@ export interface HostedStore {
   readonly isTooSmall: boolean;
   /** Whether it is too early to tell that. */
   readonly isMeeting: boolean;
+  dependsOn(id: string): boolean;
 }
 
 /** What a sharded store is built on. */
@@ -33,7 +35,7 @@ export interface StoreContext extends FeatureContext {
 }
 
 /** What the sharded maps, rate limits and caches of one member have in common. */
-export class ShardedMaps {
+export class ShardedMaps implements Feature {
   readonly #context: FeatureContext;
   readonly #stores: HostedStore[] = [];
   readonly #singletons = new Map<string, unknown>();
@@ -69,7 +71,8 @@ export class ShardedMaps {
   }
 
   /** Waits until a member that is leaving has moved its entries, and logs those that it could not. Never rejects. */
-  async handOver(limitMs: number): Promise<void> {
+  async handOver(time: HandoverTime): Promise<void> {
+    const limitMs = time.leftMs();
     const { runtime, signal, seeds } = this.#context;
     const endsAt = runtime.clock.now() + limitMs;
     const isDone = (): boolean => this.#stores.every(({ isHandedOver }) => isHandedOver);
@@ -94,20 +97,32 @@ export class ShardedMaps {
   }
 
   /** Why this member must not replace another. */
-  get shortage(): string | undefined {
+  notReady(): NotReady | undefined {
     const store = this.#stores.find(({ isTooSmall }) => isTooSmall);
     if (store === undefined) return undefined;
     const { maxBytes } = this.#context.memory.settings;
-    return `this member's share of ${store.name} does not fit memory.maxBytes, which is ${maxBytes}; delete keys, add members, or raise the heap limit`;
+    const message = `this member's share of ${store.name} does not fit memory.maxBytes, which is ${maxBytes}; delete keys, add members, or raise the heap limit`;
+    return { code: 'loading', message };
   }
 
   /** What `ready()` waits for. `status()` ignores a meeting, or a map that is opened late would fail a probe. */
   readyAfter(): string | undefined {
     const store = this.#stores.find(({ isMeeting }) => isMeeting);
-    return this.shortage ?? (store && `the other members have not answered about ${store.name}`);
+    return (
+      this.notReady()?.message ??
+      (store && `the other members have not answered about ${store.name}`)
+    );
   }
 
-  get backupProblem(): string | undefined {
+  problems(): Problems {
+    return { backups: this.#backupProblem };
+  }
+
+  dependsOn(id: string): boolean {
+    return this.#stores.some((store) => store.dependsOn(id));
+  }
+
+  get #backupProblem(): string | undefined {
     const { members } = this.#context;
     const names = this.#stores.filter(({ lacksBackups }) => lacksBackups).map(({ name }) => name);
     if (names.length > 0) return `the backups of ${names.join(', ')} are not in sync`;
@@ -138,8 +153,8 @@ export class ShardedMaps {
 /** @param where the function that needs it @throws {ClusterOptionsError} */
 export function hostOf(cluster: { readonly kv: object }, where: string): StoreContext {
   const context = contextOf<StoreContext>(cluster, where);
-  // Release 0.1.0 has a context too, but not all that a store needs.
-  if ('maps' in context) return context;
+  // An earlier release has a context too, but not all that a store needs.
+  if ('health' in Object(context.members)) return context;
   throw new ClusterOptionsError(
     `${where}: the cluster is from an earlier version of @ml/cluster; install one version for both`,
   );

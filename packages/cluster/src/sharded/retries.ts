@@ -1,6 +1,6 @@
 import { MlError, sleep, TimeoutError } from '@ml/runtime';
 import { MemberGoneError, RemoteError } from '../errors.ts';
-import type { ProgressClock } from '../members/progress-clock.ts';
+import type { TimeoutClock } from '../liveness/timers.ts';
 import type { FeatureContext } from '../peers/context.ts';
 
 /** Backoff between attempts while keys move, and for how long to try: longer than it takes to detect a lost machine. */
@@ -20,7 +20,7 @@ export async function untilServed<T>(
   topic: string,
   attempt: (isOverdue: boolean, isAnswerLost: boolean) => unknown,
 ): Promise<T> {
-  const { clock } = members.load;
+  const { clock } = members.health;
   let since: number | undefined;
   let waitedMs = 0;
   let isAnswerLost = false;
@@ -53,7 +53,7 @@ export async function untilServed<T>(
 
 /** Limits an operation at its own owner, as the timeout of a request does for other callers. @throws {TimeoutError} */
 export function untilBackedUp<T>(
-  { timers }: ProgressClock,
+  { timers }: TimeoutClock,
   topic: string,
   reply: Promise<T>,
 ): Promise<T> {

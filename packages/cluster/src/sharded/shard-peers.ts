@@ -34,10 +34,14 @@ export class ShardPeers {
   readonly rebalance: Rebalance;
   readonly capacity: Capacity;
   readonly set: PeerSet<number>;
+  /** How often this member has learnt that others went on without it. */
+  exclusions = 0;
   readonly #options: ShardPeersOptions;
   readonly #statusTopic: string;
   readonly #startedAt: number;
   #wasSynced: boolean = true;
+  /** The members have been synced since this one has met them or was excluded, and since the last crash. */
+  #isRedundant: boolean = false;
   #partitionedUntil = 0;
 
   constructor(options: ShardPeersOptions) {
@@ -57,7 +61,7 @@ export class ShardPeers {
   }
 
   start(): void {
-    const { members, messages, lease, runtime, signal } = this.#options.context;
+    const { members, messages, runtime, signal } = this.#options.context;
     messages.handle(this.#statusTopic, (data, from) => this.#onStatus(data, from));
     const ticks = runtime.timers.every(REPEAT_MS, () => this.#tick());
     onAbort(signal, () => ticks[Symbol.dispose]());
@@ -65,9 +69,11 @@ export class ShardPeers {
     members.watch((change) => {
       if (change.type === 'parting' && change.id === members.id) this.#review();
     });
-    lease.watch((absence) => {
+    members.health.watchAbsence((absence) => {
       // A member that has declared this one dead says so in its next status.
       if (absence !== 'excluded') return;
+      this.exclusions += 1;
+      this.#isRedundant = false;
       this.rebalance.divergence.markExcluded();
       this.update();
     });
@@ -94,6 +100,13 @@ export class ShardPeers {
 
   has(id: string): boolean {
     return this.rebalance.has(id);
+  }
+
+  /** Whether a member may hold the only current copy of a key that should have a backup. */
+  dependsOn(id: string): boolean {
+    const { rebalance } = this;
+    const isKept = this.#options.backups > 0 && rebalance.divergence.isUsed;
+    return isKept && !this.#isRedundant && rebalance.has(id);
   }
 
   mayBePartitioned(now: number): boolean {
@@ -127,7 +140,11 @@ export class ShardPeers {
   update(wantsReply = false): void {
     const { context, table, onChange } = this.#options;
     const { rebalance } = this;
-    rebalance.recompute(this.set.isComplete);
+    const knowsReachable = this.set.all.every(({ id, version }) => version !== 'unknown' || !context.messages.transport.linkState(id).connection);
+    rebalance.recompute(this.set.isComplete, knowsReachable);
+    // Being synced with nobody, just before joining, does not count.
+    if (rebalance.hasReached('synced'))
+      this.#isRedundant = rebalance.settledView !== undefined || this.view.members.length > 1;
     const { clearedAt, evictedUpTo } = table;
     const partitionedMs = Math.max(0, this.#partitionedUntil - context.runtime.clock.now());
     const facts = { wantsReply, version: VERSION, clearedAt, evictedUpTo, partitionedMs };
@@ -179,7 +196,10 @@ export class ShardPeers {
     // Its fields are only compared, so a malformed status merely fails to agree.
     const apart = this.rebalance.hear(id, data as unknown as Status);
     const untracedUpTo = table.keepsTombstones && isStamp(evictedUpTo) ? evictedUpTo : Infinity;
-    if (apart !== 'nothing') onApart(apart === 'wrote' ? untracedUpTo : 0);
+    if (apart !== 'nothing') {
+      this.#isRedundant = false;
+      onApart(apart === 'wrote' ? untracedUpTo : 0);
+    }
     if (wantsReply === true) this.rebalance.repeat(id);
     const hasChangedRole = this.capacity.hear(id, data);
     if (this.#withdrawIfTooSmall() || hasChangedRole) this.#review();
@@ -197,7 +217,10 @@ export class ShardPeers {
       const now = this.now();
       const hasLeft = change.how === 'left';
       this.capacity.drop(id);
-      if (!hasLeft && this.has(id)) this.#partitionedUntil = now + PARTITION_MS;
+      if (!hasLeft && this.has(id)) {
+        this.#partitionedUntil = now + PARTITION_MS;
+        this.#isRedundant = false;
+      }
       if (this.rebalance.drop(id, hasLeft)) this.#options.onApart(Infinity);
     }
     this.#review();

@@ -180,6 +180,10 @@ export class ShardedStore implements HostedStore, BatchServer {
     return !this.isCache && this.peers.isMeeting;
   }
 
+  dependsOn(id: string): boolean {
+    return this.peers.dependsOn(id);
+  }
+
   get lacksBackups(): boolean {
     const { rebalance, view } = this.peers;
     const isSynced = rebalance.hasReached('synced') && rebalance.backups === this.options.backups;
@@ -200,7 +204,7 @@ export class ShardedStore implements HostedStore, BatchServer {
 
   /** The result of an operation at the owner of its key. @throws as {@link untilServed} */
   ask<T>(id: string, given: Operation): Promise<T> {
-    const { members, runtime, lease } = this.#context;
+    const { members, runtime } = this.#context;
     const repeatsUntil = 'call' in given ? runtime.clock.now() + REPEAT_LIMIT_MS : undefined;
     let operation = given;
     let last: LostAttempt | undefined;
@@ -214,8 +218,8 @@ export class ShardedStore implements HostedStore, BatchServer {
       const owner = this.peers.view.owners.first(this.#keyOf(id))?.id;
       if (owner === members.id) {
         const serve = () => this.#apply(id, operation, { member: owner, isOverdue, attempt: 0 });
-        const reply = lease.awaited()?.then(serve) ?? serve();
-        const { clock } = members.load;
+        const reply = members.health.untilLeased()?.then(serve) ?? serve();
+        const { clock } = members.health;
         return reply instanceof Promise ? untilBackedUp(clock, this.topic, reply) : reply;
       }
       const member = owner === undefined ? undefined : members.get(owner);
@@ -253,9 +257,11 @@ export class ShardedStore implements HostedStore, BatchServer {
 
   /** Answers an operation of another member. */
   serve(id: string, operation: Operation, origin: Origin): Reply | Promise<Reply> {
-    const doubt = this.#context.lease.doubt();
-    if (doubt === undefined) return this.#apply(id, operation, origin);
-    return doubt.then(() => this.#apply(id, operation, origin));
+    const confirmed = this.#context.members.health.untilConfirmed();
+    if (confirmed === undefined) return this.#apply(id, operation, origin);
+    const { exclusions } = this.peers;
+    // A caller that has evicted this member has asked the backup since, so the operation would take effect twice.
+    return confirmed.then(() => exclusions === this.peers.exclusions ? this.#apply(id, operation, origin) : REFUSED);
   }
 
   /** Applies an operation, if this member owns its key and has the latest entry. */

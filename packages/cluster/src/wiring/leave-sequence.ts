@@ -1,13 +1,11 @@
 import { isDynamic } from '@ml/dns-discovery';
 import { BoundedMap, sleep, timeoutSignal } from '@ml/runtime';
 import { formatAddress, parseAddress } from '@ml/transport';
-import type { Jobs } from '../jobs/jobs.ts';
-import type { LockService } from '../locks/locks.ts';
 import type { MapReplica } from '../maps/replica.ts';
 import { type LeaveOptions, leaveLimitMs } from '../members/leave-options.ts';
 import type { FeatureContext } from '../peers/context.ts';
+import type { Feature } from '../peers/feature.ts';
 import { joinIfMember, type Search } from '../peers/search.ts';
-import type { ShardedMaps } from '../sharded/host.ts';
 import type { LeaveNotices } from './leave-notices.ts';
 
 /**
@@ -20,8 +18,6 @@ const HANDOVER_LIMIT_MS = 20_000;
 /** The part of the handover's time that the last member spends waiting for a replacement. */
 const REPLACEMENT_SHARE = 0.75;
 const REPLACEMENT_LIMIT_MS = HANDOVER_LIMIT_MS * REPLACEMENT_SHARE;
-/** Releases get this long even when handlers have used up the time. Otherwise the next holder would wait for a lease. */
-const MIN_LOCKS_MS = 250;
 const LOOKUP_LIMIT_MS = 2000;
 const LOOKUP_INTERVAL_MS = 500;
 /** How long DNS may still list a member that is gone. */
@@ -32,10 +28,8 @@ interface LeaveParts {
   readonly context: FeatureContext;
   readonly notices: LeaveNotices;
   readonly search: Search;
-  readonly jobs: Jobs;
-  readonly locks: () => LockService | undefined;
-  readonly maps: MapReplica;
-  readonly stores: ShardedMaps;
+  readonly maps: Pick<MapReplica, 'status'>;
+  readonly features: readonly Feature[];
 }
 
 /** The steps of a graceful leave: give up the keys, find a successor, hand over, say goodbye. */
@@ -45,7 +39,6 @@ export class LeaveSequence {
   readonly #addresses = new Map<string, string>();
   /** When the member at an address went. */
   readonly #departedAt = new BoundedMap<string, number>(MAX_DEPARTED);
-  #grantsLocks: boolean = true;
 
   constructor(parts: LeaveParts) {
     const { members, runtime } = parts.context;
@@ -62,39 +55,22 @@ export class LeaveSequence {
     });
   }
 
-  get grantsLocks(): boolean {
-    return this.#grantsLocks;
-  }
-
   /** Never rejects. */
   async run(options: LeaveOptions | undefined): Promise<void> {
-    const { context, notices, jobs, locks, maps, stores } = this.#parts;
+    const { context, notices, features } = this.#parts;
     const { runtime, messages, kv } = context;
     const limitMs = leaveLimitMs(options, runtime.log);
     const handoverMs = options?.timeoutMs === undefined ? HANDOVER_LIMIT_MS : limitMs;
     const startedAt = runtime.clock.now();
-    jobs.abort();
-    void locks()?.drain();
-    const handlers = notices.announce(limitMs);
-    // Running handlers may hold locks, and may take more.
-    const leaveLocks = async (): Promise<void> => {
-      await handlers;
-      this.#grantsLocks = false;
-      const leftMs = handoverMs - (runtime.clock.now() - startedAt);
-      await locks()?.leave(Math.min(limitMs, Math.max(MIN_LOCKS_MS, leftMs)));
+    for (const feature of features) feature.interrupt?.();
+    const time = {
+      stepMs: limitMs,
+      leftMs: () => Math.max(1, handoverMs - (runtime.clock.now() - startedAt)),
+      handlersDone: notices.announce(limitMs),
     };
-    const handOver = async (): Promise<void> => {
-      await this.#awaitSuccessor(limitMs, handoverMs).catch((_closedOrOutOfTime) => {});
-      const leftMs = Math.max(1, handoverMs - (runtime.clock.now() - startedAt));
-      await Promise.all([
-        jobs.leave(Math.min(limitMs, leftMs)),
-        leaveLocks(),
-        maps.handOver(leftMs),
-        stores.handOver(leftMs),
-      ]);
-    };
-    await handOver();
-    await maps.finish();
+    await this.#awaitSuccessor(limitMs, handoverMs).catch((_closedOrOutOfTime) => {});
+    await Promise.all(features.map((feature) => feature.handOver?.(time)));
+    await Promise.all(features.map((feature) => feature.finish?.()));
     await notices.farewell();
     await kv.leave();
     messages.close();

@@ -64,7 +64,10 @@ export interface JoinClusterOptions extends ListenOptions {
   readonly isolated?: boolean | string | undefined;
   /** Default `fast`. Use `grafana` if the cluster has members that do not use this package. */
   readonly detector?: Detector | undefined;
-  /** A member whose process runs, but whose event loop makes no progress for this long, is removed. Default 30,000. */
+  /**
+   * A member whose event loop is blocked for this long is removed, and its backups take over. Until then, calls that need it
+   * wait. While other members lag too, it gets up to 30 s. Default 6,000.
+   */
   readonly busyTimeoutMs?: number | undefined;
   /** `console`, or a logger such as pino. `false`: no log. Default: warnings and errors go to `console`. */
   readonly log?: LogOption | undefined;

@@ -22,7 +22,7 @@ import type { JoinReadiness } from '../base/readiness.ts';
 import { isStandardSchema, type StandardSchema } from '../encoding/standard-schema.ts';
 import { Clocks } from '../health/clocks.ts';
 import { LagReporter } from '../health/lag.ts';
-import { memoryProblem, registerMemoryMetrics } from '../health/memory.ts';
+import { memoryReporter } from '../health/memory.ts';
 import {
   MAX_REPORTED_RUNS,
   type MemberReport,
@@ -34,7 +34,7 @@ import { type ClusterStatus, statusOf } from '../health/status.ts';
 import { Jobs } from '../jobs/jobs.ts';
 import type { AnyOnceOptions, Once } from '../jobs/types.ts';
 import { LEGACY } from '../legacy/index.ts';
-import { LockService } from '../locks/locks.ts';
+import { LockHost } from '../locks/host.ts';
 import type { Locks, LocksOptions } from '../locks/types.ts';
 import type { ClusterMap } from '../maps/cluster-map.ts';
 import { MapHandle } from '../maps/map-handle.ts';
@@ -42,7 +42,7 @@ import type { PersistOptions } from '../maps/persistence/options.ts';
 import type { MapStore } from '../maps/persistence/store.ts';
 import { MapReplica } from '../maps/replica.ts';
 import { type MapSettings, mapSettings } from '../maps/settings.ts';
-import { BUSY_TIMEOUT_MS, type Detector, detectors } from '../members/detector.ts';
+import { type Detector, detectors } from '../members/detector.ts';
 import type { LeaveOptions } from '../members/leave-options.ts';
 import type { ClusterEvent, ClusterMember } from '../members/members.ts';
 import { Membership } from '../members/membership.ts';
@@ -52,13 +52,14 @@ import type { MessageHandler, RequestOptions, Subscription } from '../messages/m
 import { Messenger } from '../messages/messenger.ts';
 import { type Topic, type TopicSchema, typedTopic } from '../messages/topic.ts';
 import { attachContext, type FeatureContext, type Legacy } from '../peers/context.ts';
-import { MembershipLease } from '../peers/membership-lease.ts';
+import type { Feature } from '../peers/feature.ts';
 import { Search } from '../peers/search.ts';
 import { Channels } from '../pubsub/channels.ts';
 import { ShardedMaps, type StoreContext } from '../sharded/host.ts';
 import { shardedMap } from '../sharded/sharded-map.ts';
 import type { ShardedMap, ShardedMapOptions } from '../sharded/types.ts';
 import { checkShutdownOptions, type ShutdownOptions, shutDown } from '../shutdown/shutdown.ts';
+import { attachHealth } from './health-ports.ts';
 import { LeaveNotices } from './leave-notices.ts';
 import { LeaveSequence } from './leave-sequence.ts';
 
@@ -69,7 +70,10 @@ const legacy: Legacy = LEGACY;
 
 /** Options of {@link openCluster}. */
 export interface OpenClusterOptions
-  extends Omit<ClusterOptions, 'meta' | 'onEvent' | 'randomizeName' | 'startAfterFirstAnswer'> {
+  extends Omit<
+    ClusterOptions,
+    'alive' | 'meta' | 'onEvent' | 'randomizeName' | 'startAfterFirstAnswer'
+  > {
   /** Metadata that the other members see. At most 510 bytes as MessagePack. Default: none. */
   readonly meta?: Readonly<Record<string, unknown>> | undefined;
   /** Members with another label are ignored, as for `joinCluster`. Default: `gossip.label`, or none. */
@@ -78,7 +82,7 @@ export interface OpenClusterOptions
   readonly zone?: string | undefined;
   /** Default `fast`. */
   readonly detector?: Detector | undefined;
-  /** A member whose process runs, but whose event loop makes no progress for this long, is removed. Default 30,000. */
+  /** A member whose event loop is blocked for this long is removed, as for `joinCluster`. Default 6,000. */
   readonly busyTimeoutMs?: number | undefined;
   /** Limits of maps that differ from their defaults. */
   readonly maps?: Optional<MapSettings> | undefined;
@@ -115,16 +119,15 @@ class OpenCluster implements Cluster {
   readonly #node: ClusterNode;
   readonly #members: Membership;
   readonly #messages: Messenger;
-  readonly #shardedMaps: ShardedMaps;
+  readonly #features: readonly Feature[];
   readonly #maps: MapReplica;
   /** Aborts when the cluster is closed. */
   readonly #closed = new AbortController();
   readonly #jobs: Jobs;
   readonly #channels: Channels;
-  readonly #clocks: Clocks;
   readonly #lag: LagReporter;
   readonly #context: StoreContext;
-  #locks: LockService | undefined;
+  readonly #locks: LockHost;
   readonly #warn: ArgumentWarnings;
   readonly #search: Search;
   readonly #leaveSequence: LeaveSequence;
@@ -134,7 +137,7 @@ class OpenCluster implements Cluster {
   constructor(options: OpenClusterOptions) {
     const {
       detector = 'fast',
-      busyTimeoutMs = BUSY_TIMEOUT_MS,
+      busyTimeoutMs,
       meta = {},
       label,
       zone,
@@ -157,6 +160,7 @@ class OpenCluster implements Cluster {
       detector,
       meta,
       zone,
+      busyTimeoutMs,
       signal,
       node: () => this.#node,
       links: () => this.#messages,
@@ -169,11 +173,9 @@ class OpenCluster implements Cluster {
       label: gossip.label ?? '',
       members: this.#members,
       maxQueueBytes: memory.settings.maxQueueBytes,
-      busyTimeoutMs,
       report: () => this.#report(),
     });
     const [members, messages] = [this.#members, this.#messages];
-    const lease = new MembershipLease({ runtime, members, messages, busyTimeoutMs, signal });
     this.#node = prepareCluster({
       ...base,
       transport: this.#messages.transport,
@@ -183,10 +185,8 @@ class OpenCluster implements Cluster {
       randomizeName: true,
       startAfterFirstAnswer: true,
       meta: () => this.#members.peer.meta,
-      onEvent: (event) => {
-        members.onEvent(event);
-        if (event.type === 'accused' && event.accusation.claim === 'dead') lease.onDeclaredDead();
-      },
+      alive: members,
+      onEvent: (event) => members.onEvent(event),
     });
     const context: FeatureContext = {
       runtime,
@@ -199,7 +199,6 @@ class OpenCluster implements Cluster {
       seeds: this.#node.seeds,
       members,
       messages,
-      lease,
     };
     const notices = new LeaveNotices(context);
     const search = new Search(context, () => this.#readiness().type === 'ready');
@@ -210,20 +209,30 @@ class OpenCluster implements Cluster {
     this.#maps = new MapReplica({ settings, search, persist, secrets, secretComments, ...context });
     this.#jobs = new Jobs(context);
     this.#channels = new Channels(context);
-    this.#clocks = new Clocks(context);
+    this.#locks = new LockHost(context);
     this.#lag = new LagReporter(context);
-    registerMemoryMetrics(context);
-    this.#shardedMaps = new ShardedMaps(context);
-    this.#context = { stores: this.#shardedMaps, ...context };
+    const stores = new ShardedMaps(context);
+    // Their order is that of their start, and of their reasons in `status()`.
+    const features = [
+      search,
+      this.#lag,
+      this.#jobs,
+      this.#locks,
+      this.#maps,
+      stores,
+      memoryReporter(context),
+      new Clocks(context),
+    ];
+    this.#features = features;
+    this.#context = { stores, ...context };
     attachContext({ maps: this.#maps, ...this.#context });
+    attachHealth(context, search, features);
     this.#leaveSequence = new LeaveSequence({
       context,
       notices,
       search,
-      jobs: this.#jobs,
-      locks: () => this.#locks,
       maps: this.#maps,
-      stores: this.#shardedMaps,
+      features,
     });
     void this.kv.ended().then(() => {
       this.#closed.abort();
@@ -233,14 +242,12 @@ class OpenCluster implements Cluster {
   }
 
   async start(options: { readonly signal?: AbortSignal | undefined }): Promise<void> {
-    await this.#maps.persistence?.open(options.signal);
+    await Promise.all(this.#features.map((feature) => feature.open?.(options.signal)));
     void explainSlowStart(this.#context, () => this.status());
     await this.#node.start(withoutUndefined(options));
     this.#members.start();
     this.#messages.start();
-    this.#search.start();
-    this.#maps.start();
-    this.#clocks.start();
+    for (const feature of this.#features) feature.start?.();
   }
 
   get kv(): MemberlistKv {
@@ -352,15 +359,11 @@ class OpenCluster implements Cluster {
   }
 
   once(options: AnyOnceOptions = {}): Once {
-    return this.#jobs.start(options);
+    return this.#jobs.use(options);
   }
 
   locks(options?: LocksOptions): Locks {
-    if (this.#locks === undefined) {
-      this.#locks = new LockService(this.#context, options ?? {});
-      if (!this.#leaveSequence.grantsLocks) void this.#locks.leave(0);
-    } else if (options !== undefined) this.#locks.checkSame(options);
-    return this.#locks;
+    return this.#locks.use(options);
   }
 
   setMeta(meta: Readonly<Record<string, unknown>>): void {
@@ -372,10 +375,10 @@ class OpenCluster implements Cluster {
     this.#warn.options('ready', options, WAIT_OPTIONS);
     const [known] = splitOptions(options ?? {}, { timeoutMs: true, signal: true });
     const waiting = (): string | undefined =>
-      waitingFor(this.#node, this.#readiness()) ??
-      this.#search.waitingFor ??
-      this.#maps.readyAfter() ??
-      this.#shardedMaps.readyAfter();
+      this.#features.reduce(
+        (reason, feature) => reason ?? feature.readyAfter?.() ?? feature.notReady?.()?.message,
+        waitingFor(this.#node, this.#readiness()),
+      );
     await untilReady(this.kv.runtime, waiting, known);
   }
 
@@ -384,19 +387,10 @@ class OpenCluster implements Cluster {
       readiness: this.#readiness(),
       joinError: this.kv.isolation?.at(-1)?.error,
       isStopping: (this.#shutdown ?? this.#leaving) !== undefined,
-      waitingFor: this.#search.waitingFor,
-      mapsWaitingFor: this.#maps.waitingFor ?? this.#shardedMaps.shortage,
       members: this.members,
       busy: this.#lag.busy,
       brokenLinks: this.#messages.transport.brokenLinks,
-      features: {
-        jobs: this.#jobs.blockedReason(),
-        locks: this.#locks?.blockedReason(),
-        store: this.#maps.persistence?.problem,
-        backups: this.#shardedMaps.backupProblem,
-        memory: memoryProblem(this.#context),
-        clock: this.#clocks.problem,
-      },
+      features: this.#features,
     });
   }
 
@@ -408,7 +402,7 @@ class OpenCluster implements Cluster {
         {
           runtime: this.kv.runtime,
           drainJobs: async (timeoutMs) => {
-            await Promise.all([this.#jobs.once?.drain({ timeoutMs }), this.#locks?.drain()]);
+            await Promise.all(this.#features.map((feature) => feature.drain?.(timeoutMs)));
           },
           leave: (timeoutMs) => this.leave({ timeoutMs }),
           close: () => this.close(),
@@ -425,7 +419,9 @@ class OpenCluster implements Cluster {
   }
 
   async close(): Promise<void> {
-    if (this.#maps.persistence !== undefined) await this.#maps.persistence.stop();
+    const closing = this.#features.flatMap((feature) => feature.close?.() ?? []);
+    // With nothing to wait for, the member stops within this call.
+    if (closing.length > 0) await Promise.all(closing);
     await this.#node.close();
   }
 

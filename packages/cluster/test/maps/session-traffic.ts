@@ -43,6 +43,8 @@ export class SessionTraffic {
   readonly problems: string[] = [];
   /** `leftOut`: writes that completed while a member that counted as alive was paused. */
   readonly counts = { reads: 0, writes: 0, leftOut: 0, excused: 0 };
+  /** For a run without partitions and crashes: no stale read is excused, and any request may time out. */
+  isStrict: boolean = false;
   readonly #runtime: VirtualRuntime;
   readonly #random: Random;
   readonly #members: () => readonly (Process & { readonly isFrozen: boolean })[];
@@ -184,6 +186,7 @@ export class SessionTraffic {
 
   /** Whether the promise has lapsed for a reader, by anything that has happened from the start of a write until now. */
   #wasApart(reader: Replica, { by: writer, known, start, end }: Write): boolean {
+    if (this.isStrict) return false;
     const deaths = (replica: Replica) => replica.deaths.filter(({ until }) => until >= start);
     if (deaths(writer).some(({ id, from }) => id === reader.id && from <= end)) return true;
     // A write that leaves a member out is on at least two others.
@@ -206,7 +209,7 @@ export class SessionTraffic {
   /** Requests may fail only on a member that has ended, or in a partition. */
   #onFailure(replica: Replica, error: unknown): void {
     const isServing = this.#members().some(({ host }) => host === replica.process.host);
-    if (isServing && replica.deaths.length === 0) this.#report(replica, errorMessage(error));
+    if (isServing && !this.isStrict && replica.deaths.length === 0) this.#report(replica, errorMessage(error));
   }
 
   #report({ process }: Replica, problem: string): void {

@@ -106,12 +106,21 @@ export const RULES: Readonly<Record<string, readonly (readonly [string, string, 
   'jobs/core/request-sender.ts': [
     ['an early atMostOnce claim waits', 'Math.max(0, claim.at - unixMs)', '0'],
   ],
-  'members/event-loop.ts': [
+  'liveness/core/timing.ts': [
     ['long turns are not silence', 'MAX_TURN_MS = 200', 'MAX_TURN_MS = 1e9'],
   ],
-  'peers/membership-lease.ts': [
-    ['membership: a call needs a lease', 'if (leftMs > 0) return doubt;', 'return doubt;'],
-    ['membership: an exclusion is reported', "if (wasExcluded) this.#report('excluded');", ''],
+  'liveness/health.ts': [
+    ['membership: a call needs a lease', 'now < allowedUntil ||', 'true ||'],
+  ],
+  'liveness/core/holder.ts': [
+    ['membership: an exclusion is reported', 'wasRemoved || (isGranted && lease.isRevoked)', 'false'],
+    ['membership: a stall needs all leases', 'hasStalled || isDisconnected', 'false'],
+    ['membership: a closed connection grants nothing', '!isStillOpen || ', ''],
+  ],
+  'liveness/core/core.ts': [
+    ['membership: the evicted do not evict', ' || now >= lease.safeUntil) return false', ') return false'],
+    ['membership: a newcomer only follows', 'isNew && !this.#isColdStart', 'false'],
+    ['membership: probation', '!peer?.isOnProbation', 'true'],
   ],
   'jobs/switchover.ts': [
     ['upgrade: announced runs', '|| this.#bridge?.isAnnounced(run)', ''],

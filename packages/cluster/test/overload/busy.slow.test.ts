@@ -149,10 +149,11 @@ describe('the failure detector', () => {
     return { world, b, untilRemoved: () => timeUntil(world, () => a.cluster.members.length === 1) };
   }
 
-  test.each([1, 60_000])('finds a crash behind a proxy that hangs up after %i ms', async (ms) => {
+  // A proxy that keeps the connection makes a crash look like a hang.
+  test.each([[1, 3000], [60_000, 7500]])('finds a crash behind a proxy that hangs up after %i ms', async (ms, limitMs) => {
     const { b, untilRemoved } = await behindProxy(ms);
     b.kill();
-    expect(await untilRemoved()).toBeLessThan(3000);
+    expect(await untilRemoved()).toBeLessThan(limitMs);
   });
 
   test.each([1000, 10_000])(
@@ -160,7 +161,7 @@ describe('the failure detector', () => {
     async (ms) => {
       const { world, b, untilRemoved } = await behindProxy(ms);
       world.network.kill(b.host);
-      expect(await untilRemoved()).toBeLessThan(ms + 2000);
+      expect(await untilRemoved()).toBeLessThan(Math.min(3 * ms + 2000, 7500));
     },
   );
 });
@@ -180,7 +181,7 @@ describe('a member that its peers have removed', () => {
       const codes = all.map(({ cluster }) => cluster.shardedMap('codes'));
       await runtime.settle(sessions[1].set('id', { cookie: {} }));
       await runtime.settle(Promise.all(KEYS.map((key) => codes[1].set(key, 'valid'))));
-      if (!notices) contextOf(all[1].cluster, 'test').members.load.loop.unreadMs = () => 0;
+      if (!notices) contextOf(all[1].cluster, 'test').members.health.core.loop.unreadMs = () => 0;
       const frozen = all[1].freeze();
       await runtime.runFor(5000);
       await runtime.settle(sessions[0].destroy('id'));
@@ -195,7 +196,7 @@ describe('a member that its peers have removed', () => {
 describe('while a peer is blocked', () => {
   async function blocked(options = {}) {
     const world = new World();
-    const [a] = await world.start(['a'], options);
+    const [a] = await world.start(['a'], { busyTimeoutMs: 30_000, ...options });
     const [b] = await world.start(['b']);
     const [sessions] = [a, b].map(sessionsOf);
     const [map] = [a, b].map(({ cluster }) => cluster.shardedMap('keys'));

@@ -1,6 +1,8 @@
 import type { Random } from '@ml/runtime';
 import type { Fleet, Process } from './fleet.ts';
 
+const HANG_FAULTS = ['hang', 'hang', 'spike', 'spike', 'close', 'close', 'calm', 'join'];
+
 /** A random element of a list that is not empty. */
 export function pick<const T>(random: Random, items: readonly T[]): T {
   if (items.length === 0) throw new RangeError('there is nothing to pick from');
@@ -62,6 +64,44 @@ export class Changes {
       for (const each of victims) each.resume();
       await this.#fleet.wait(gapS);
     }
+  }
+
+  /**
+   * Hangs, long turns, closed connections and a join, in any order and overlapping. One process hangs for any time. A second
+   * hang is shorter than 30 s, after which two count as two crashes.
+   */
+  async hangs(beforeWaking: (process: Process) => void = () => {}): Promise<void> {
+    const [fleet, random] = [this.#fleet, this.#random];
+    const victims = fleet.living;
+    const spikes = new Map<Process, Disposable>();
+    const calm = (process: Process): void => {
+      if (process.isPaused) beforeWaking(process);
+      spikes.get(process)?.[Symbol.dispose]();
+      spikes.delete(process);
+      process.resume();
+    };
+    let hung: Process | undefined;
+    let joining: Promise<unknown> | undefined;
+    for (let step = 0; step < 7; step += 1) {
+      const victim = pick(random, victims);
+      const fault = step === 0 ? 'hang' : pick(random, HANG_FAULTS);
+      if (fault === 'close') fleet.options.firewall?.reset(pick(random, [victim.host, undefined]));
+      else if (fault === 'join') joining ??= fleet.launch(1);
+      else calm(victim);
+      if (fault === 'spike') spikes.set(victim, victim.overload(pick(random, [400, 1000, 2500])));
+      if (fault === 'hang') victim.pause();
+      if (fault === 'hang') hung ??= victim;
+      await fleet.wait(random.float() * pick(random, [0.5, 4, 12, 16]));
+      if (fault !== 'hang' || victim === hung) continue;
+      // The first one wakes while the one that has gone on without it hangs.
+      if (hung !== undefined && random.int(2) === 0) calm(hung);
+      await fleet.wait(random.float() * 10);
+      calm(victim);
+      await fleet.wait(0.5);
+    }
+    for (const victim of victims) calm(victim);
+    await fleet.runtime.settle(Promise.resolve(joining));
+    await fleet.wait(12);
   }
 
   /** By up to a year, in either direction. */

@@ -17,6 +17,12 @@ export class DialFirewall {
     }
   }
 
+  /** Closes the open connections of a host, or all, as a proxy does when it reloads. */
+  reset(host?: string): void {
+    for (const { from, to, stream } of this.#streams)
+      if ([undefined, from, to].includes(host)) void stream[Symbol.asyncDispose]();
+  }
+
   guard(inner: Transport): Transport {
     const from = inner.advertised.host;
     return changedTransport(inner, {

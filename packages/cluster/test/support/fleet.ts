@@ -71,6 +71,11 @@ export class Fleet {
 
   /** Starts processes together, on new hosts or on the given ones, and lets time pass until they have joined. */
   start(hosts: number | readonly string[]): Promise<Process[]> {
+    return this.runtime.settle(this.launch(hosts));
+  }
+
+  /** As {@link start}, but it lets no time pass. */
+  launch(hosts: number | readonly string[]): Promise<Process[]> {
     const places =
       typeof hosts === 'number' ? Array.from({ length: hosts }, () => undefined) : hosts;
     const started = places.map((host) => {
@@ -79,7 +84,7 @@ export class Fleet {
       this.processes.push(process);
       return process;
     });
-    return this.runtime.settle(Promise.all(started.map((process) => process.join())));
+    return Promise.all(started.map((process) => process.join()));
   }
 
   /** Drains processes together, and lets them leave. */

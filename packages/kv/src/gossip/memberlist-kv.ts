@@ -337,7 +337,7 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   async #start(): Promise<void> {
-    const { gossip, transport, resolveHost, ping, metrics, pool } = this.#options;
+    const { gossip, transport, resolveHost, ping, alive, metrics, pool } = this.#options;
     this.#lifecycle.enter('starting');
     try {
       this.#memberlist = await createMemberlist({
@@ -350,6 +350,7 @@ export class MemberlistKv implements AsyncDisposable {
         resolveHost,
         onEvent: (event) => this.#onEvent(event),
         ...(ping && { ping }),
+        ...(alive && { alive }),
         ...(metrics && { metrics }),
         ...(pool && { pool }),
       });

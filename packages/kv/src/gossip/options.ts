@@ -1,5 +1,6 @@
 import type { DnsProvider } from '@ml/dns-discovery';
 import {
+  type AliveDelegate,
   type GossipConfig,
   gossipPresets,
   type Keyring,
@@ -180,6 +181,8 @@ export interface MemberlistKvOptions extends Partial<MemberlistKvSettings> {
   readonly meta?: () => Uint8Array;
   /** Receives the round-trip time of each answered ping. Default: none. */
   readonly ping?: PingDelegate;
+  /** Can refuse to take a member in. Default: none. */
+  readonly alive?: AliveDelegate;
   /**
    * Whether `start` resolves as soon as this member knows one peer, and contacts the rest in the background. Peers send
    * it requests from the first contact on, and each unresponsive address takes 2 seconds. Default false, as in dskit.

@@ -107,6 +107,7 @@ const OPTIONS: OptionNames<MemberlistKvOptions> = {
   onEvent: true,
   meta: true,
   ping: true,
+  alive: true,
   startAfterFirstAnswer: true,
   metrics: true,
   gossip: true,

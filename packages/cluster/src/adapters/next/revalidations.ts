@@ -42,7 +42,7 @@ export class Revalidations implements Replicas {
     this.#next = next;
     this.#runtime = cluster.kv.runtime;
     // A test double and a cluster of an earlier release have no progress clock.
-    this.#progress = findContext<FeatureContext>(cluster)?.members.load?.clock ?? this.#runtime;
+    this.#progress = findContext<FeatureContext>(cluster)?.members.health?.clock ?? this.#runtime;
     this.#pages = new SharedPages(cluster, this.#progress);
     this.#log = new LimitedLog(this.#runtime, { intervalMs: LOG_INTERVAL_MS });
     this.#ttlMs = ttlMs;

@@ -42,7 +42,7 @@ export class Hub {
   constructor(context: FeatureContext, topic: string) {
     this.#context = context;
     this.timers = context.runtime.timers;
-    this.requests = new Requests(this.timers, context.members.load.clock.timers);
+    this.requests = new Requests(this.timers, context.members.health.clock.timers);
     this.servers = new Servers(context, topic, {
       message: (message, from) => this.#receive(message, from),
       gone: (id, nsp) => this.requests.gone(id, nsp),
@@ -92,7 +92,7 @@ export class Hub {
     this.#recovery = maxDisconnectionMs
       ? new Recovery({
           runtime,
-          progress: members.load.clock,
+          progress: members.health.clock,
           servers,
           requests,
           maxDisconnectionMs,

@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import { type Runtime, sleep } from '@ml/runtime';
 import { LRUCache } from 'lru-cache';
 import type { Session } from 'socket.io-adapter';
-import type { ProgressClock } from '../../members/progress-clock.ts';
+import type { TimeoutClock } from '../../liveness/timers.ts';
 import { copied, pack } from './json.ts';
 import { type Entry, PacketLog, type Position } from './packet-log.ts';
 import { type Message, type Packet, TYPE } from './protocol.ts';
@@ -39,7 +39,7 @@ interface Missed {
 
 interface RecoveryOptions {
   readonly runtime: Runtime;
-  readonly progress: ProgressClock;
+  readonly progress: TimeoutClock;
   readonly servers: Servers;
   readonly requests: Requests;
   readonly maxDisconnectionMs: number;

@@ -353,6 +353,8 @@ export class Raft {
     if (isPreVote) {
       // Otherwise a server that only cannot hear the leader would depose it again and again.
       if (this.#leaderId !== undefined) return;
+      // Two candidates that grant each other's pre-vote would split the vote, which among busy voters takes many seconds.
+      if (this.#campaign?.isPreVote && from < this.#context.options.id) this.#campaign = undefined;
     } else {
       // With two votes in a term, two candidates could both have a majority.
       if (this.#votedFor !== undefined && this.#votedFor !== from) return;

@@ -73,7 +73,9 @@ export class Persistence {
       this.#rounds.onDeparture();
       this.#runIfServing();
     });
-    options.context.lease.watch((absence) => this.#onAbsence(absence === 'excluded'));
+    options.context.members.health.watchAbsence((absence) =>
+      this.#onAbsence(absence === 'excluded'),
+    );
     registerStoreMetrics(context, writer);
     onAbort(signal, () => {
       writer.queue[Symbol.dispose]();
@@ -303,7 +305,7 @@ export class Persistence {
   #tick(): void {
     if (!this.isRestored || this.#unsavedAtStop !== undefined) return;
     // Reports a stall first.
-    void this.#options.context.lease.doubt();
+    void this.#options.context.members.health.untilConfirmed();
     this.#parts.writer.tick();
     if (!this.#rounds.isBusy) void this.#run('routine');
   }

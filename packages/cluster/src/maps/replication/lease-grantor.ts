@@ -9,8 +9,7 @@ import { countOf, idsOf, listOf, placesOf, TOPIC } from './protocol.ts';
 
 /** The longest lease that a member may ask for. */
 export const MAX_LEASE_MS = 2000;
-/** A busy grantor adds so many of its turns. Otherwise each lease would end before it arrives, and each read take a round trip. */
-const LEASE_TURNS = 8;
+/** What a busy grantor adds at most. */
 const MAX_EXTENSION_MS = 30_000;
 /** The missed items that one grant carries. */
 const MAX_MISSED_BYTES = 4 * 1024 * 1024;
@@ -18,13 +17,13 @@ const MAX_MISSED_BYTES = 4 * 1024 * 1024;
 /** Answers the peers' requests for read leases, and for their revocation. */
 export function grantLeases(context: FeatureContext, links: Links, table: Table): LeaseGrants {
   const { clock } = context.runtime;
-  const { loop } = context.members.load;
+  const { health } = context.members;
   const grants = new LeaseGrants();
   links.handle(TOPIC.lease, (body, { peer }) =>
     grants.grant(peer.id, clock.now(), countOf(body, MAX_LEASE_MS)),
   );
   links.handle(TOPIC.renew, (body, { peer }) => {
-    const extensionMs = Math.min(MAX_EXTENSION_MS, Math.ceil(LEASE_TURNS * loop.sustainedLagMs));
+    const extensionMs = Math.min(MAX_EXTENSION_MS, Math.ceil(health.extraMs('readLease')));
     const leaseMs = countOf(body, MAX_LEASE_MS) + extensionMs;
     const revocations = grants.grant(peer.id, clock.now(), leaseMs);
     const missed = grants.takeMissed(peer.id);

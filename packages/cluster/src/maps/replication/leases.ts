@@ -103,7 +103,7 @@ export class Leases {
       if (now >= this.#renewAt) this.#review();
       return undefined;
     }
-    this.#options.context.members.load.admit(this.#reads.length);
+    this.#options.context.members.health.admit(this.#reads.length);
     const allowed = new Deferred<void>();
     this.#reads.push({ startedAt: now, allowed });
     this.#review();
@@ -131,8 +131,8 @@ export class Leases {
     const wantedMs = Math.max(MIN_LEASE_MS, view.peers.length * LEASE_MS_PER_PEER);
     const leaseMs = Math.min(MAX_LEASE_MS, wantedMs);
     this.#renewAt = Number.POSITIVE_INFINITY;
-    const lagMs = context.members.load.loop.sustainedLagMs;
-    const maxRenewals = lagMs > 0 ? MAX_RENEWALS : 1;
+    const busyGapMs = context.members.health.extraMs('renewalGap');
+    const maxRenewals = busyGapMs > 0 ? MAX_RENEWALS : 1;
     for (const link of links) {
       const { id } = link.peer;
       const grantor = this.#grantorOf(link);
@@ -140,7 +140,7 @@ export class Leases {
       const isEndless = Math.max(validUntil, this.#lease.grantedUntil(id)) === Infinity;
       if (isEndless || grantor.renewals >= maxRenewals) continue;
       // A long lease is renewed as early as a short one, because its renewal takes long too.
-      const gapMs = Math.max(leaseMs * RENEW_SHARE, grantor.renewals > 0 ? lagMs / 2 : 0);
+      const gapMs = Math.max(leaseMs * RENEW_SHARE, grantor.renewals > 0 ? busyGapMs : 0);
       if (this.#lastReadAt > grantor.askedAt + gapMs) this.#startRenewal(link, leaseMs);
       this.#renewAt = Math.min(this.#renewAt, grantor.askedAt + gapMs);
     }
@@ -189,7 +189,7 @@ export class Leases {
       onEnd(false);
     } catch (err) {
       runtime.log.debug({ member: link.peer.id, err }, 'a step towards a read lease failed');
-      await sleep(members.load.clock, RETRY_MS, { signal }).catch((_closed) => {});
+      await sleep(members.health.clock, RETRY_MS, { signal }).catch((_closed) => {});
       onEnd(true);
     }
     this.#review();

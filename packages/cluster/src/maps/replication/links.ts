@@ -1,4 +1,3 @@
-import { BUSY_LAG_MS } from '../../members/load.ts';
 import type { ClusterMember } from '../../members/members.ts';
 import type { WriteClock } from '../../members/write-clock.ts';
 import type { MessageHandler } from '../../messages/messages.ts';
@@ -82,7 +81,7 @@ export class Links {
 
   /** Whether the turns of either side are long. */
   isBusy({ peer }: Link): boolean {
-    return this.#options.context.members.load.lagMsWith([peer.id]) >= BUSY_LAG_MS;
+    return this.#options.context.members.health.isSlow([peer.id]);
   }
 
   handle(topic: Topic, answer: (body: unknown, from: Link) => unknown): void {
@@ -91,7 +90,7 @@ export class Links {
 
   /** @throws as `Cluster.request`, and {TypeError} for a malformed answer */
   async request(link: Link, topic: Topic, body?: unknown): Promise<unknown> {
-    const { clock } = this.#options.context.members.load;
+    const { clock } = this.#options.context.members.health;
     const defaultTimeoutMs = link.timeoutsMs.get(topic) ?? MIN_TIMEOUT_MS;
     const sentAt = clock.now();
     try {
@@ -113,6 +112,9 @@ export class Links {
   }
 
   #linkTo(member: ClusterMember): Link {
+    // Writes would wait for it after each of its short wakings.
+    if (!this.#options.context.members.health.mayReturn(member.id))
+      throw new RangeError(`${member.id} was removed, and hangs again and again`);
     this.peers.admit(member, VERSION);
     const link = this.#links.get(member.id);
     if (link === undefined) throw new RangeError('the maps of this member are closed');
@@ -163,7 +165,7 @@ export class Links {
         context.runtime,
         (batch) => this.request(link, TOPIC.push, batch.encode(context.runtime.clock.now())),
         (drain) => context.messages.turnEnd.add(drain),
-        () => (context.members.load.loop.sustainedLagMs > 0 ? BUSY_WINDOW : 1),
+        () => (context.members.health.hasLongTurns() ? BUSY_WINDOW : 1),
       );
       const lostAt = this.peers.lost.get(peer.id)?.at;
       const link: Link = {

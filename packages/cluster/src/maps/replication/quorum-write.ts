@@ -6,9 +6,8 @@ import { NO_VIEW, revokeQuorum, type View } from '../core/view.ts';
 import type { Link, Links } from './links.ts';
 import { encodePlaces, placesOf, TOPIC } from './protocol.ts';
 
-/** A peer is silent after this time and so many of this member's turns. Before that, its acknowledgement comes sooner than a revocation. */
+/** A peer is silent after this time, or longer under load. Before that, its acknowledgement comes sooner than a revocation. */
 const SILENCE_MS = 100;
-const SILENCE_TURNS = 6;
 
 export interface QuorumWriteOptions {
   readonly context: FeatureContext;
@@ -100,7 +99,7 @@ export class QuorumWrite {
   }
 
   #silentAt({ queue }: Link): number {
-    const turnsMs = SILENCE_TURNS * this.#options.context.members.load.loop.sustainedLagMs;
+    const turnsMs = this.#options.context.members.health.extraMs('acknowledgement');
     return Math.min(this.#writes.writtenAt, queue.sentAt) + SILENCE_MS + turnsMs;
   }
 

@@ -83,6 +83,8 @@ export class Replicator {
   #stage: Stage = 'new';
   /** The one catch-up in progress, which reads wait for. Always defined in the stage `loading`. Never rejects. */
   #loading: Promise<void> | undefined;
+  /** This member was excluded during that catch-up, which may therefore miss writes. */
+  #mustReload: boolean = false;
   /** Set once. From then on this member takes no handover, and its peers offer none. */
   #isLeaving: boolean = false;
   /** The next comparison with a random peer. Defined whenever there is a link, until the cluster is closed. */
@@ -90,7 +92,7 @@ export class Replicator {
 
   constructor(options: ReplicatorOptions) {
     const { context, table, clock } = options;
-    const { runtime, lease } = context;
+    const { runtime, members } = context;
     this.#options = options;
     this.#runtime = runtime;
     this.#random = runtime.random.fork('maps');
@@ -134,8 +136,11 @@ export class Replicator {
     });
     peers.watch(() => this.#syncWithin(SYNC_INTERVAL_MS));
     // The others have stopped waiting for this member, and may have acknowledged writes that it lacks.
-    lease.watch((absence) => {
-      if (absence === 'excluded') this.#reload();
+    members.health.watchAbsence((absence) => {
+      if (absence === 'excluded') {
+        this.#mustReload = this.#loading !== undefined;
+        this.#reload();
+      }
       if (absence === 'declaredDead')
         for (const link of this.#links) void this.#syncUnwatched(link);
     });
@@ -149,6 +154,13 @@ export class Replicator {
   /** Whether it has caught up after its search, or has nobody to catch up with. */
   get isComplete(): boolean {
     return this.#options.search.hasEnded || (this.isLoaded && this.#copies.length === 0);
+  }
+
+  /** Whether it may lack writes that its peers have acknowledged. */
+  get isCatchingUp(): boolean {
+    return (
+      this.#loading !== undefined && !(this.#stage === 'meeting' && this.#options.search.hasEnded)
+    );
   }
 
   /** Whether it serves alone while it still looks for its cluster, or takes its first copy from that. */
@@ -370,7 +382,7 @@ export class Replicator {
   #load(limitMs: number): void {
     const { context, table, search, onLoaded } = this.#options;
     const { runtime, signal } = context;
-    const limit = timeoutSignal(context.members.load.clock, {
+    const limit = timeoutSignal(context.members.health.clock, {
       limitMs,
       what: 'catching up',
       signal,
@@ -384,7 +396,12 @@ export class Replicator {
       wasLoaded: this.isLoaded,
     });
     const isFirstCopy = this.#stage !== 'loaded' || !search.hasEnded;
-    const onEnd = (wasSearched: unknown): void => {
+    const onEnd = (wasSearched: unknown): Promise<void> | undefined => {
+      // Giving up on a peer that is only blocked would serve what it has revoked.
+      const isCutShort =
+        limit.signal.aborted && this.#copies.some(({ id }) => context.members.health.isBusy(id));
+      const mustRepeat = (this.#mustReload || isCutShort) && !signal.aborted;
+      this.#mustReload = false;
       limit[Symbol.dispose]();
       if (wasSearched === true && !search.hasEnded) search.end();
       if (!this.isLoaded && this.#links.peers.lost.size > 0 && this.#copies.length === 0) {
@@ -395,6 +412,8 @@ export class Replicator {
       this.#stage = 'loaded';
       this.#loading = undefined;
       onLoaded();
+      if (mustRepeat) this.#reload();
+      return this.#loading;
     };
     this.#loading = untilAborted(rounds, limit.signal, 'catching up').then(onEnd, onEnd);
   }

@@ -219,10 +219,16 @@ export class Rebalance {
     }
   }
 
-  /** Recomputes the phase. @param knowsAll each member has said whether it has the store */
-  recompute(knowsAll: boolean): void {
+  /**
+   * Recomputes the phase.
+   * @param knowsAll each member has said whether it has the store
+   * @param knowsReachable so has each that this one is connected to
+   */
+  recompute(knowsAll: boolean, knowsReachable = true): void {
     this.#adoptLowestBackups();
-    this.#phase = this.#phaseOf(knowsAll);
+    // A member that has joined during this one's exclusion may hold the later entries of its keys.
+    const isBlind = !knowsReachable && this.divergence.mayBeStale();
+    this.#phase = isBlind ? 'changing' : this.#phaseOf(knowsAll);
     const view = this.#view;
     if (this.hasReached('agreed')) this.#agreedMembers = view.members;
     if (!this.hasReached('settled')) return;

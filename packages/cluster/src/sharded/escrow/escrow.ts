@@ -53,7 +53,7 @@ export class Escrow {
     this.#topic = topicsOf(store.topic).escrow;
     this.#log = new LimitedLog(context.runtime, { intervalMs: Number.POSITIVE_INFINITY });
     context.messages.handle(this.#topic, (data) => this.#serve(listOf(data)));
-    context.lease.watch((absence) => {
+    context.members.health.watchAbsence((absence) => {
       if (absence === 'stalled') return;
       // Owners may have given up on recalls meanwhile.
       this.#grant = undefined;
@@ -63,14 +63,14 @@ export class Escrow {
 
   /** Allows a hit from this member's share. Undefined if the key's owner has to decide. */
   spend(key: string): Count | undefined {
-    const { members, lease } = this.#context;
+    const { members } = this.#context;
     const { peers } = this.#store;
     const now = peers.now();
     // A member that is leaving could not settle.
     if (!members.isOwner(members.id) || !this.#hasShareOf(key)) return undefined;
     // Owners do not recall the share of a member that they have removed.
     if (this.#grant?.round === peers.rebalance.round)
-      return lease.awaited(now) === undefined
+      return members.health.untilLeased(now) === undefined
         ? this.spender.spend(key, this.#grant.share, now)
         : undefined;
     if (now >= this.#nextAttemptAt && peers.rebalance.hasReached('settled')) void this.#getShare();

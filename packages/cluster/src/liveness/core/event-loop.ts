@@ -1,26 +1,20 @@
-import { onAbort, type Runtime, type Timers } from '@ml/runtime';
+import { MAX_TURN_MS } from './timing.ts';
 
 const TICK_MS = 400;
 /** After a late tick the next one is due this soon, so that its delay is the length of one turn. */
 const SHORT_TICK_MS = 10;
 /** Less is the ordinary jitter of timers. */
 const MIN_LAG_MS = 20;
-/** A turn of the event loop counts as this long at most. The protocols' timeouts are made for shorter ones. */
-export const MAX_TURN_MS = 200;
 /** The windows of the peak and of the sustained lag, in running time. */
 const PEAK_WINDOW_MS = 3000;
 const SUSTAINED_WINDOW_MS = 600;
 
-/** Measures the lag of this process's event loop: how late its timers fire. */
+/** Measures the lag of this process's event loop: how late its ticks come. */
 export class EventLoop {
-  readonly #runtime: Runtime;
-  readonly #signal: AbortSignal;
-  readonly #watchers: ((now: number) => void)[] = [];
-  /** The ticks that fired late in the last {@link PEAK_WINDOW_MS}. `at` is on the clock of {@link runningMs}. */
+  /** The late ticks of the last {@link PEAK_WINDOW_MS}. `at` is on the clock of {@link runningMs}. */
   #samples: { readonly at: number; readonly lagMs: number }[] = [];
-  #timer: Disposable | undefined;
   #tickedAt: number;
-  /** Infinity while it does not measure. */
+  /** Infinity before the first tick and after {@link stop}. */
   #dueAt: number = Number.POSITIVE_INFINITY;
   /** All input that arrived before this time has been read. */
   #polledAt: number = Number.POSITIVE_INFINITY;
@@ -28,24 +22,8 @@ export class EventLoop {
   #peakLagMs = 0;
   #sustainedLagMs = 0;
 
-  constructor(runtime: Runtime, signal: AbortSignal) {
-    this.#runtime = runtime;
-    this.#signal = signal;
-    this.#tickedAt = runtime.clock.now();
-  }
-
-  start(): void {
-    this.#tick();
-    onAbort(this.#signal, () => {
-      this.#timer?.[Symbol.dispose]();
-      this.#dueAt = Number.POSITIVE_INFINITY;
-      this.#polledAt = Number.POSITIVE_INFINITY;
-    });
-  }
-
-  /** The watcher is called every 400 ms, and once a turn while the turns are long. */
-  watch(watcher: (now: number) => void): void {
-    this.#watchers.push(watcher);
+  constructor(now: number) {
+    this.#tickedAt = now;
   }
 
   /** The lag that several of the last turns have had. A single long turn leaves it at 0. */
@@ -68,9 +46,8 @@ export class EventLoop {
     return this.#runningMs + Math.min(now, this.#dueAt + MAX_TURN_MS) - this.#tickedAt;
   }
 
-  #tick(): void {
-    const { clock, timers } = this.#runtime;
-    const now = clock.now();
+  /** Returns the delay of the next tick. */
+  tick(now: number): number {
     const lagMs = now - this.#dueAt;
     const isLate = lagMs >= MIN_LAG_MS;
     const intervalMs = isLate ? SHORT_TICK_MS : TICK_MS;
@@ -79,10 +56,14 @@ export class EventLoop {
     this.#polledAt = isLate ? this.#tickedAt : now;
     this.#tickedAt = now;
     this.#dueAt = now + intervalMs;
-    this.#timer = timers.after(intervalMs, () => this.#tick());
     if (isLate) this.#samples.push({ at: this.#runningMs, lagMs });
     if (this.#samples.length > 0) this.#summarise();
-    for (const watcher of this.#watchers) watcher(now);
+    return intervalMs;
+  }
+
+  stop(): void {
+    this.#dueAt = Number.POSITIVE_INFINITY;
+    this.#polledAt = Number.POSITIVE_INFINITY;
   }
 
   #summarise(): void {
@@ -92,12 +73,4 @@ export class EventLoop {
     const recent = within(SUSTAINED_WINDOW_MS).map(({ lagMs }) => lagMs);
     this.#sustainedLagMs = recent.sort((one, other) => other - one)[1] ?? 0;
   }
-}
-
-/** As `timers.after`, but the sockets are read first. A plain timer would not see an answer that arrived during a long turn. */
-export function afterPoll(timers: Timers, ms: number, run: () => void): Disposable {
-  let timer = timers.after(ms, () => {
-    timer = timers.after(0, run);
-  });
-  return { [Symbol.dispose]: () => timer[Symbol.dispose]() };
 }

@@ -1,0 +1,265 @@
+import { BoundedMap } from '@ml/runtime';
+import { EventLoop } from './event-loop.ts';
+import { Holder, type Member } from './holder.ts';
+import type { Action, Environment, LeaseAnswer, LeaseRequest, ProbeResult } from './messages.ts';
+import { Peer } from './peer.ts';
+import { Progress } from './progress.ts';
+import {
+  BUSY_LAG_MS,
+  HANG_TIMEOUT_MS,
+  type Lag,
+  leaseMsFor,
+  MAX_HANG_TIMEOUT_MS,
+  TURNS,
+} from './timing.ts';
+
+/** How often a blocked peer is checked for a hang. */
+const RECHECK_MS = 100;
+/** A past peak slows the progress time as a lag of this much at most, because backoffs run on it too. */
+const MAX_PAST_LAG_MS = 2000;
+const REJOIN_INTERVAL_MS = 5000;
+const MAX_REMOVED = 1024;
+
+/**
+ * The state machine that owns the health of this member and its peers. Synchronous, without I/O: events and the monotonic time
+ * go in, and {@link actions} come out. This class grants leases and evicts; its {@link holder} takes leases.
+ *
+ * Invariant: of two members that can reach each other's kernel, at most one goes on without the other, and the other serves
+ * nothing meanwhile. docs/design/overload.md has the argument.
+ */
+export class HealthCore {
+  /** The driver removes them. */
+  readonly actions: Action[] = [];
+  readonly loop: EventLoop;
+  readonly holder: Holder;
+  /** For default timeouts. It follows the slowest member, because an answer can depend on a third one, such as a backup. */
+  readonly progress: Progress;
+  /** For consensus. It follows the fastest majority, which can thus replace a leader that is blocked. */
+  readonly majorityProgress: Progress;
+  readonly #environment: Environment;
+  readonly #hangTimeoutMs: number;
+  /** Each process that there is a link to: members, removed ones that may return, and those that gossip has yet to bring. */
+  readonly #peers = new Map<string, Peer>();
+  /** Exactly the peers that have a `lease`. */
+  readonly #members = new Map<string, Member>();
+  /** How often this member has removed each other one. A change tells that one to catch up. */
+  readonly #removals = new BoundedMap<string, number>(MAX_REMOVED);
+  readonly #emit = (action: Action): void => void this.actions.push(action);
+  #recheckAt: number = Number.NEGATIVE_INFINITY;
+
+  constructor(now: number, environment: Environment, hangTimeoutMs: number = HANG_TIMEOUT_MS) {
+    this.#environment = environment;
+    this.#hangTimeoutMs = hangTimeoutMs;
+    this.loop = new EventLoop(now);
+    this.progress = new Progress(this.loop);
+    this.majorityProgress = new Progress(this.loop);
+    this.holder = new Holder({
+      loop: this.loop,
+      environment,
+      members: this.#members,
+      hasRemoved: (id) => this.#removals.has(id),
+      emit: this.#emit,
+    });
+  }
+
+  peer(id: string): Peer | undefined {
+    return this.#peers.get(id);
+  }
+
+  /** The lag of each member that is busy or blocked. */
+  busyPeers(now: number): ReadonlyMap<string, Lag> {
+    const busy = new Map<string, Lag>();
+    for (const member of this.#members.values()) {
+      const lag = member.lag(now);
+      if (lag !== undefined) busy.set(member.id, lag);
+    }
+    return busy;
+  }
+
+  /** The peers whose lease the calls wait for, and which are blocked or have removed this member. */
+  withholders(now: number): readonly string[] {
+    return [...this.#members.values()]
+      .filter(({ lease, isBlocked }) => now >= lease.safeUntil && (isBlocked || lease.isRevoked))
+      .map(({ id }) => id);
+  }
+
+  /** Whether gossip may take a removed peer back. */
+  mayReturn(now: number, id: string): boolean {
+    const peer = this.#peers.get(id);
+    if (!peer?.isOnProbation) return true;
+    return this.#toleranceMs(peer, now) > Math.max(HANG_TIMEOUT_MS, peer.reportedLag.peakMs);
+  }
+
+  /** Returns the delay of the next tick. */
+  tick(now: number): number {
+    const delayMs = this.loop.tick(now);
+    this.#setProgress(now);
+    this.holder.tick(now, this.progress.at(now));
+    return delayMs;
+  }
+
+  /** There is a link to this process now. */
+  onLinked(id: string): Peer {
+    const peer = this.#peers.get(id) ?? new Peer(id, this.loop, this.#emit);
+    this.#peers.set(id, peer);
+    return peer;
+  }
+
+  onUnlinked(now: number, id: string): void {
+    this.onLeave(now, id);
+    this.#peers.delete(id);
+  }
+
+  onJoin(now: number, id: string): void {
+    if (this.#members.has(id)) return;
+    const peer = this.onLinked(id);
+    peer.onJoin(now, this.#removals.has(id));
+    // Cast: `onJoin` has given it a lease.
+    const member = peer as Member;
+    this.#members.set(id, member);
+    this.holder.onJoin(now, member);
+  }
+
+  /** Gossip has removed a member, for whatever reason. The driver closes the connections with it. */
+  onLeave(now: number, id: string): void {
+    const member = this.#members.get(id);
+    if (member === undefined) return;
+    const { lease } = member;
+    this.holder.checkOwnLag(now);
+    this.#members.delete(id);
+    this.#removals.set(id, (this.#removals.get(id) ?? 0) + 1);
+    member.onLeave(now);
+    this.holder.onLeave(now, lease);
+  }
+
+  /** A peer's connection to this member was closed. That is no proof of a crash: a proxy does the same when it reloads. */
+  onClosed(now: number, id: string): void {
+    const member = this.#members.get(id);
+    if (member === undefined || this.loop.peakLagMs(now) < BUSY_LAG_MS) return;
+    // The peer counts a request to a lagging member as granted, and one may have been lost unread.
+    member.promisedUntil = Math.max(member.promisedUntil, now + HANG_TIMEOUT_MS);
+  }
+
+  onRequest(now: number, id: string, request: LeaseRequest): LeaseAnswer {
+    const peer = this.#peers.get(id);
+    const removals = this.#removals.get(id) ?? 0;
+    if (peer !== undefined) peer.reportedLag = request.lag;
+    // A newcomer can ask before gossip has brought it.
+    if (peer === undefined || (removals > 0 && !this.#members.has(id))) {
+      if (peer !== undefined) this.#rejoinIfDue(peer, now);
+      return { removals, leaseMs: 0, view: undefined };
+    }
+    // Never less than the default: a short `busyTimeoutMs` would end each lease of a busy member within its turn.
+    const maxMs = Math.max(HANG_TIMEOUT_MS, this.#hangTimeoutMs, this.#toleranceMs(peer, now));
+    const leaseMs = request.acceptsLess ? Math.min(request.leaseMs, maxMs) : request.leaseMs;
+    // An earlier, longer promise stands, as far as the holder still counts on it.
+    const earlier = Math.min(peer.promisedUntil, now + request.leaseMs);
+    peer.promisedUntil = Math.max(earlier, now + leaseMs);
+    peer.isFenced = false;
+    if (!request.wantsView) return { removals, leaseMs, view: undefined };
+    const { holder } = this;
+    holder.checkOwnLag(now);
+    const ids = [...this.#members.keys()].filter((each) => each !== id);
+    const joined = holder.isStale || now >= holder.safeUntil ? 'behind' : 'current';
+    return { removals, leaseMs, view: { ids, standing: holder.hasMetAll ? joined : 'new' } };
+  }
+
+  onProbed(now: number, id: string, result: ProbeResult): void {
+    const hasOtherLease = [...this.#members.values()].some(
+      (other) => other.id !== id && now < other.lease.until,
+    );
+    const isCredible = hasOtherLease || this.loop.peakLagMs(now) < BUSY_LAG_MS;
+    this.#members.get(id)?.onProbed(now, result, isCredible);
+    this.#recheckSoon(now, now);
+  }
+
+  /** All input that had arrived by `polledAt` has been read. Only this event judges a silence. */
+  onPolled(now: number, polledAt: number): void {
+    this.holder.onPolled(now, polledAt);
+    let hasEvicted = false;
+    for (const member of this.#members.values()) {
+      member.onPolled(now, polledAt);
+      // One at a time, because an eviction can leave the next peer with the only copy of a key.
+      if (!member.isBlocked || hasEvicted) continue;
+      const wasHung = member.state === 'hung';
+      member.state = this.#isHung(member, now, polledAt) ? 'hung' : 'blocked';
+      hasEvicted = member.state === 'hung' && !wasHung;
+      if (hasEvicted) this.#emit({ type: 'evict', id: member.id });
+      this.#recheckSoon(now, polledAt);
+    }
+  }
+
+  #isHung(member: Member, now: number, polledAt: number): boolean {
+    const { id, lease } = member;
+    // The peer still serves under that promise.
+    if (polledAt < member.promisedUntil) return false;
+    const silentMs = polledAt - member.silentSince;
+    const isOverdue = silentMs >= this.#timeoutMsOf(member, now);
+    const wasReached = this.#environment.link(id).connection !== 0;
+    if (this.#isEvictedElsewhere(member)) return isOverdue || !wasReached;
+    // The peer may have evicted this member first. Then it alone has the latest writes.
+    if (!isOverdue || now >= lease.safeUntil) return false;
+    // A newcomer would go on without members that have never heard of it, and so would not ask it for a lease.
+    const isNew = !this.holder.hasMetAll;
+    if (isNew && !this.#isColdStart) return false;
+    if (!isNew && !this.#environment.dependsOn(id)) return true;
+    // Going on loses keys, as a crash would. A stale member would even bring back what was deleted.
+    return !this.holder.isStale && silentMs >= MAX_HANG_TIMEOUT_MS;
+  }
+
+  /** Whether the peers that answer are all newcomers too, so that there is no eviction to follow. */
+  get #isColdStart(): boolean {
+    const views = [...this.#members.values()].flatMap(({ lease }) => lease.view ?? []);
+    return views.length > 0 && views.every(({ standing }) => standing === 'new');
+  }
+
+  /** Whether a peer with current data has gone on without this one since it fell silent. */
+  #isEvictedElsewhere({ id, silentSince }: Member): boolean {
+    return [...this.#members.values()].some(
+      ({ id: other, lease: { view } }) =>
+        other !== id && view?.standing === 'current' && view.askedAt >= silentSince && !view.ids.includes(id),
+    );
+  }
+
+  #timeoutMsOf(member: Member, now: number): number {
+    const timeoutMs = Math.max(this.#hangTimeoutMs, this.#toleranceMs(member, now));
+    if (this.#environment.link(member.id).hasIncoming) return timeoutMs;
+    // A peer cannot renew its lease until it has reconnected. Turns as long as a hang earn it no time for that.
+    const { peakMs, currentMs } = member.reportedLag;
+    const turnMs = [peakMs, currentMs].find((ms) => ms <= HANG_TIMEOUT_MS) ?? 0;
+    const reconnectMs = TURNS.reconnect * Math.max(turnMs, this.loop.peakLagMs(now));
+    return Math.max(timeoutMs, HANG_TIMEOUT_MS, Math.min(reconnectMs, MAX_HANG_TIMEOUT_MS));
+  }
+
+  /** The lease that the slowest other member needs. Only an outlier is evicted: a spike would otherwise split the cluster. */
+  #toleranceMs(peer: Peer, now: number): number {
+    let lagMs = this.loop.peakLagMs(now);
+    for (const other of this.#members.values())
+      if (other !== peer) lagMs = Math.max(lagMs, other.lag(now)?.peakMs ?? 0);
+    return leaseMsFor(lagMs);
+  }
+
+  /** Gossip does not repeat a refutation that it has refused during the probation. */
+  #rejoinIfDue(peer: Peer, now: number): void {
+    if (now < peer.nextRejoinAt || !this.mayReturn(now, peer.id)) return;
+    peer.nextRejoinAt = now + REJOIN_INTERVAL_MS;
+    this.#emit({ type: 'rejoin', id: peer.id });
+  }
+
+  #recheckSoon(now: number, polledAt: number): void {
+    if (polledAt < this.#recheckAt) return;
+    this.#recheckAt = now + RECHECK_MS;
+    this.#emit({ type: 'wake', at: this.#recheckAt });
+  }
+
+  #setProgress(now: number): void {
+    // A hung peer that cannot be evicted must not hold back the timeouts forever.
+    const maxLagMs = Math.max(this.#hangTimeoutMs, MAX_HANG_TIMEOUT_MS) + HANG_TIMEOUT_MS;
+    const busy = [...this.busyPeers(now).values()].filter(({ currentMs }) => currentMs < maxLagMs);
+    const lags = busy.map(({ currentMs }) => currentMs).sort((one, other) => other - one);
+    // The first turns of a spike are not sustained yet. Without the peaks, each would use up over 1 s of a timeout.
+    const peaks = busy.map(({ peakMs }) => Math.min(peakMs, MAX_PAST_LAG_MS));
+    this.progress.setPeerLag(now, Math.max(lags[0] ?? 0, ...peaks));
+    this.majorityProgress.setPeerLag(now, lags[Math.floor(this.#members.size / 2)] ?? 0);
+  }
+}

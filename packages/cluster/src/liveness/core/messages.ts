@@ -1,0 +1,79 @@
+import type { Lag } from './timing.ts';
+
+/** Asks a peer not to remove the sender for some time. */
+export interface LeaseRequest {
+  readonly leaseMs: number;
+  readonly lag: Lag;
+  readonly wantsView: boolean;
+  /** False for release 0.3.0, which assumes that it gets all of `leaseMs`. */
+  readonly acceptsLess: boolean;
+}
+
+/** The other members, as the sender of an answer sees them. */
+export interface PeerView {
+  readonly ids: readonly string[];
+  /** `new`: the sender is still joining. `behind`: one of its peers may have gone on without it. */
+  readonly standing: 'new' | 'behind' | 'current';
+}
+
+export interface LeaseAnswer {
+  /** How often the grantor has removed the member that asks. */
+  readonly removals: number;
+  /** 0 if the grantor does not count it as a member. */
+  readonly leaseMs: number;
+  readonly view: PeerView | undefined;
+}
+
+/** A lease request that has no answer yet. */
+export interface OpenRequest {
+  readonly sentAt: number;
+  /** As {@link Link.connection}, when it was sent. */
+  readonly connection: number | undefined;
+  /** The latest time to which its answer can extend the lease. */
+  until: number;
+}
+
+/** The connections with a peer. */
+export interface Link {
+  /** The number of this member's connection to the peer: 0 before the first one, undefined while the last one is closed. */
+  readonly connection: number | undefined;
+  /** Whether the peer's connection to this member is open. */
+  readonly hasIncoming: boolean;
+  /** Dialling has failed, and nobody relays. */
+  readonly isBroken: boolean;
+}
+
+/** `hungUp` follows `accepted`. */
+export type ProbeResult = 'accepted' | 'refused' | 'hungUp';
+
+/**
+ * - `stalled`: this member's event loop has stood still for longer than its lease, and the peers are being asked.
+ * - `excluded`: a peer has gone on without this member, or can no longer say.
+ * - `declaredDead`: gossip says so, also after a partition that this member has noticed.
+ */
+export type Absence = 'stalled' | 'excluded' | 'declaredDead';
+
+/** What the state machine asks its driver to do. */
+export type Action =
+  | {
+      readonly type: 'ask';
+      readonly id: string;
+      readonly request: LeaseRequest;
+      readonly open: OpenRequest;
+    }
+  /** `probe`: open a bare TCP connection. `evict`: declare the peer dead. `rejoin`: push/pull with it. */
+  | { readonly type: 'probe' | 'closeProbes' | 'evict' | 'rejoin'; readonly id: string }
+  /** Join the seeds again. */
+  | { readonly type: 'rediscover' }
+  /** Wait until `at`, read the sockets, and call `onPolled`. */
+  | { readonly type: 'wake'; readonly at: number }
+  | { readonly type: 'report'; readonly absence: Absence };
+
+/** What the state machine reads from the rest of its member. None of these may call it. */
+export interface Environment {
+  link(id: string): Link;
+  /** Whether this member has found its cluster and taken its first copy of the data. */
+  hasJoined(): boolean;
+  /** Whether this member may lack data that only the peer has. */
+  dependsOn(id: string): boolean;
+}

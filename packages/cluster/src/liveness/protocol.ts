@@ -1,0 +1,41 @@
+import type { LeaseAnswer, LeaseRequest } from './core/messages.ts';
+
+/**
+ * Request: `[leaseMs, peakLagMs, currentLagMs, wantsView]`. Answer: `[removals, isMember, leaseMs, ids, standing]`.
+ * Release 0.3.0 knows the first three and the first two fields. Earlier ones have no handler.
+ */
+export const LEASE_TOPIC = '@ml/membership';
+const MAX_DURATION_MS = 60_000;
+
+export function encodeRequest({ leaseMs, lag, wantsView }: LeaseRequest): unknown {
+  return [leaseMs, Math.ceil(lag.peakMs), Math.ceil(lag.currentMs), wantsView];
+}
+
+export function decodeRequest(data: unknown): LeaseRequest {
+  const [leaseMs, peakMs, currentMs, wantsView] = Array.isArray(data) ? data : [];
+  return {
+    leaseMs: durationOf(leaseMs),
+    lag: { peakMs: durationOf(peakMs), currentMs: durationOf(currentMs) },
+    wantsView: wantsView === true,
+    acceptsLess: wantsView !== undefined,
+  };
+}
+
+export function encodeAnswer({ removals, leaseMs, view }: LeaseAnswer): unknown {
+  return [removals, leaseMs > 0, leaseMs, ...(view ? [view.ids, view.standing] : [])];
+}
+
+export function decodeAnswer(data: unknown): LeaseAnswer {
+  const fields: readonly unknown[] = Array.isArray(data) ? data : [];
+  const [removals, isMember, leaseMs = MAX_DURATION_MS, ids, standing] = fields;
+  const hasView = Array.isArray(ids) && ids.every((id) => typeof id === 'string');
+  return {
+    removals: typeof removals === 'number' ? removals : 0,
+    leaseMs: isMember === true ? durationOf(leaseMs) : 0,
+    view: hasView ? { ids, standing: standing === 'new' || standing === 'current' ? standing : 'behind' } : undefined,
+  };
+}
+
+function durationOf(wire: unknown): number {
+  return typeof wire === 'number' && wire > 0 ? Math.min(wire, MAX_DURATION_MS) : 0;
+}

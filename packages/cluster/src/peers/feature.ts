@@ -1,0 +1,44 @@
+/** Why a member must get no traffic. */
+export interface NotReady {
+  readonly code: 'joining' | 'loading';
+  readonly message: string;
+}
+
+/** What is wrong although the member is ready, by the code of its reason in `status()`. */
+export type Problems = Readonly<Record<string, string | undefined>>;
+
+/** The time that a feature has for its handover. */
+export interface HandoverTime {
+  /** The limit of each step of the leave. */
+  readonly stepMs: number;
+  /** What is left of the limit of the whole handover. At least 1. */
+  leftMs(): number;
+  /** Resolves when the message handlers that were running have ended. */
+  readonly handlersDone: Promise<unknown>;
+}
+
+/** A part of a member. Its cluster calls these in the order in which they stand here. */
+export interface Feature {
+  /** Before gossip starts. A rejection fails the start. */
+  open?(signal: AbortSignal | undefined): Promise<void> | undefined;
+  /** Gossip has started. */
+  start?(): void;
+
+  notReady?(): NotReady | undefined;
+  /** What `ready()` waits for. Default: {@link notReady}. @throws when the member will never be ready */
+  readyAfter?(): string | undefined;
+  problems?(): Problems;
+  /** Whether this member may lack data that only that peer has. If so, a hang of the peer is waited out for longer. */
+  dependsOn?(id: string): boolean;
+
+  /** `shutdown()` has begun: takes no new background work, and waits for what runs. */
+  drain?(timeoutMs: number): Promise<unknown> | undefined;
+  /** `leave()` has begun: tells the background work to stop. */
+  interrupt?(): void;
+  /** Gives its data and roles to members that stay. Never rejects. */
+  handOver?(time: HandoverTime): Promise<void>;
+  /** All features have handed over. Never rejects. */
+  finish?(): Promise<void>;
+  /** Also without a leave. Never rejects. */
+  close?(): Promise<void> | undefined;
+}

@@ -1,0 +1,15 @@
+import { expect, test } from 'vitest';
+import { serveSessionsThroughHangs } from './trial.ts';
+
+/** `ML_HANG_SEEDS=300` for a long run; `ML_HANG_FIRST_SEED` to split it. */
+const SEEDS = Number(process.env['ML_HANG_SEEDS'] ?? 20);
+const FIRST_SEED = Number(process.env['ML_HANG_FIRST_SEED'] ?? 0);
+
+test.each(Array.from({ length: SEEDS }, (_, at) => FIRST_SEED + at))(
+  'hangs and closed connections undo no save or logout, and the cluster heals, seed %i',
+  async (seed) => {
+    const { problems, counts } = await serveSessionsThroughHangs(seed);
+    expect(problems).toEqual([]);
+    expect(Math.min(counts.reads, counts.writes)).toBeGreaterThan(10);
+  },
+);
