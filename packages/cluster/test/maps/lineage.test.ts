@@ -236,6 +236,26 @@ test.each(['at its start', 'later'])(
   },
 );
 
+test.each([
+  [2, 2, 'together'],
+  [2, 3, 'apart'],
+  [3, 1, 'together'],
+  [1, 2, 'together'],
+])('%i files are accepted after %i empty ones have started %s', async (before, added, how) => {
+  const { start, empty, wait } = operator();
+  const old = [await start()];
+  while (old.length < before) old.push(await start(empty(), old[0]));
+  await old[0].set('ann', 1);
+  for (const replica of old.toReversed()) await wait(6).then(replica.stop);
+  await wait(10);
+  const first = await start();
+  for (let count = 1; count < added; count += 1)
+    await (await start(empty(), how === 'apart' ? undefined : first)).meet(first);
+  await first.set('bob', 1);
+  for (const { store } of old)
+    expect(await (await start(store, first)).read()).toEqual({ ann: 1, bob: 1 });
+});
+
 test('a cluster that has written to an empty database does not take the real one by itself', async () => {
   const { start } = operator();
   const real = await start();

@@ -209,7 +209,8 @@ export class SessionTraffic {
   /** Requests may fail only on a member that has ended, or in a partition. */
   #onFailure(replica: Replica, error: unknown): void {
     const isServing = this.#members().some(({ host }) => host === replica.process.host);
-    if (isServing && !this.isStrict && replica.deaths.length === 0) this.#report(replica, errorMessage(error));
+    if (isServing && !this.isStrict && replica.deaths.length === 0)
+      this.#report(replica, errorMessage(error));
   }
 
   #report({ process }: Replica, problem: string): void {

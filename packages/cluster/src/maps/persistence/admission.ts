@@ -8,7 +8,7 @@ import {
   LineageError,
   type StoredSide,
   warnIfUnrelated,
-} from './kinship.ts';
+} from './lineage-rules.ts';
 import type { Parts } from './parts.ts';
 import type { States } from './savers.ts';
 import { type Opened, PersistError } from './store.ts';
@@ -153,6 +153,7 @@ export class Admission {
       knowsKey:
         findTimeline(lineage, id) !== undefined ||
         loaded.some((each) => each.id === id && each.generation !== 0),
+      databases: new Set(loaded.map((each) => each.id)).size,
       loaded: Math.max(Number(hasCopy), loaded.length),
       serving: Math.max(Number(hasCopy), loaded.filter(({ isRestored }) => isRestored).length),
     };

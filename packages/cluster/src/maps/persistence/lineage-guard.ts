@@ -2,7 +2,7 @@ import { isUnhandled } from '../../messages/failure.ts';
 import { findTimeline, isYounger, type Lineage, lineageOf, nameOf } from '../core/lineage.ts';
 import type { LinkGuard } from '../replication/guard.ts';
 import type { Admission } from './admission.ts';
-import { LineageError, mayJoin, warnIfUnrelated } from './kinship.ts';
+import { LineageError, mayJoin, warnIfUnrelated } from './lineage-rules.ts';
 import type { Parts } from './parts.ts';
 import type { SaverState } from './savers.ts';
 

@@ -2,8 +2,8 @@ import { errorMessage, onAbort, timeoutSignal, untilAborted } from '@ml/runtime'
 import { EXPLAIN_MS } from '../../base/readiness.ts';
 import { type Entry, ROW_BYTES } from '../core/table.ts';
 import { Admission } from './admission.ts';
-import { LineageError } from './kinship.ts';
 import { LineageGuard } from './lineage-guard.ts';
+import { LineageError } from './lineage-rules.ts';
 import { registerStoreMetrics } from './metrics.ts';
 import { checkPersist } from './options.ts';
 import { assemble, type Parts, type PersistenceOptions } from './parts.ts';

@@ -6,7 +6,7 @@ import type { Entry, Table } from '../core/table.ts';
 import { paceLoad } from '../pace.ts';
 import type { Checkpoint } from './checkpoint.ts';
 import { Dropped } from './dropped.ts';
-import type { Survey } from './kinship.ts';
+import type { Survey } from './lineage-rules.ts';
 import { type MapDatabase, type Page, PersistError, type StoredItem } from './store.ts';
 import type { Writer } from './writer.ts';
 

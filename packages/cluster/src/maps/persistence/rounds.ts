@@ -32,6 +32,8 @@ export class Rounds {
   readonly #copiedMaps = new Set<string>();
   /** A member has gone since the last confirmation, and cannot confirm its writes. */
   #hasLostMember: boolean = false;
+  /** The last replica to stop has no peers left, but its file is still one of several. */
+  #hadSiblings: boolean = false;
   #wasAbsent: boolean = false;
   /** False once another cluster has used the database, whose secrets have to stay. A deploy ends that. */
   #mayRevoke: boolean = true;
@@ -182,9 +184,11 @@ export class Rounds {
     const { context, chronicle, database, savers, writer, strangers } = this.#parts;
     const { voidMaps, opened } = this.#reconciler;
     for (const map of voidMaps) if (savers.someoneSaves(map)) voidMaps.delete(map);
+    const { lineage } = chronicle;
+    this.#hadSiblings ||= savers.elsewhere > 0;
     const checkpoint: Checkpoint = {
       history,
-      lineage: chronicle.lineage,
+      lineage: lineage && this.#hadSiblings ? { ...lineage, hasSiblings: true } : lineage,
       peers: savers.elsewhere,
       voidMaps: [...voidMaps],
     };

@@ -1,6 +1,6 @@
 import { sleep } from '@ml/runtime';
 import type { LinkGuard } from '../replication/guard.ts';
-import { LineageError } from './kinship.ts';
+import { LineageError } from './lineage-rules.ts';
 import type { Parts } from './parts.ts';
 import type { Reconciler } from './reconciler.ts';
 import type { Rounds } from './rounds.ts';

@@ -33,6 +33,8 @@ export interface ClusterSide {
   /** How many members with a database have loaded it, and how many of them answer reads. */
   readonly loaded: number;
   readonly serving: number;
+  /** How many different databases they have. */
+  readonly databases: number;
 }
 
 /** How the rows of a database compare with the table. Each time is the latest stamp of such a row, or 0. */
@@ -60,7 +62,7 @@ export class LineageError extends PersistError {
  * its rows have to decide.
  */
 export function acceptByLineage(stored: StoredSide, cluster: ClusterSide): History | undefined {
-  const { lineage, loaded, serving } = cluster;
+  const { lineage, loaded } = cluster;
   if (lineage === undefined) return undefined;
   const name = nameOf(stored.lineage);
   if (name === nameOf(lineage)) return stored.history;
@@ -70,7 +72,7 @@ export function acceptByLineage(stored: StoredSide, cluster: ClusterSide): Histo
   // With a file for each replica, the one that started first may have had a stale file, or have lost it.
   if (forkOf(stored.lineage, lineage) !== undefined)
     return stored.hasSiblings || lineage.hasSiblings ? stored.history : undefined;
-  const mayHaveLostFile = stored.hasSiblings && lineage.past.length === 0 && serving <= 1;
+  const mayHaveLostFile = (stored.hasSiblings || cluster.databases > 1) && beganEmpty(lineage);
   return mayHaveLostFile ? stored.history : undefined;
 }
 
@@ -92,16 +94,21 @@ export function mayJoin(younger: Lineage, older: Lineage): boolean {
   if (ranConcurrently(past, timelinesOf(older))) return false;
   if (forkOf(younger, older) !== undefined) return hasSiblings || older.hasSiblings;
   const isUpgrade = past.every(([, from, until]) => from === until);
-  return hasSiblings && (older.past.length === 0 || (isUpgrade && older.hasSiblings));
+  return hasSiblings && (beganEmpty(older) || (isUpgrade && older.hasSiblings));
 }
 
 /** For an accepted lineage. A new cluster that is given a stopped cluster's file looks like one that has lost its own. */
 export function warnIfUnrelated({ log }: Runtime, accepted: Lineage, cluster: Lineage): void {
-  if (cluster.past.length > 0 || forkOf(accepted, cluster) !== undefined) return;
+  if (!beganEmpty(cluster) || forkOf(accepted, cluster) !== undefined) return;
   log.warn(
     { lineage: nameOf(accepted), cluster: nameOf(cluster) },
     "merging stored maps into a cluster that began with an empty database, as after a lost volume; if none was lost, check that this process has its own cluster's database",
   );
+}
+
+/** Whether a cluster has no data from before its cold start. Members that started apart add timelines, but later ones. */
+function beganEmpty({ current: [, startedAt], past }: Lineage): boolean {
+  return past.every(([, from]) => from >= startedAt);
 }
 
 function areConcurrent(stored: StoredSide, { lineage, serving }: ClusterSide): boolean {
