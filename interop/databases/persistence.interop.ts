@@ -238,6 +238,32 @@ describe('PostgreSQL', () => {
     expect((await admin.query('SELECT setting FROM lax_maps')).rows).toEqual([{ setting: 'on' }]);
   });
 
+  test('so are the grants of jobs and locks', async () => {
+    const store = postgresStore(postgres.pool({ options: '-c synchronous_commit=off' }), {
+      table: 'slack',
+    });
+    const { cluster } = await open({});
+    const [once, locks] = [cluster.once({ store }), cluster.locks({ store })];
+    const work = (job) => locks.request('stock', () => once.run(job, new Date(), () => {}));
+    await work('creates the tables');
+    await admin.query(`
+      CREATE TABLE commits (what text);
+      CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+        INSERT INTO commits VALUES (concat_ws(' ', TG_TABLE_NAME, TG_OP, current_setting('synchronous_commit')));
+        RETURN NULL;
+      END $$;
+      CREATE TRIGGER note AFTER INSERT OR UPDATE ON slack FOR EACH ROW EXECUTE FUNCTION note();
+      CREATE TRIGGER note AFTER INSERT ON slack_locks FOR EACH ROW EXECUTE FUNCTION note()`);
+    await work('report');
+    await cluster.shutdown();
+    const { rows } = await admin.query('SELECT DISTINCT what FROM commits');
+    expect(rows.map(({ what }) => what).sort()).toEqual([
+      'slack INSERT on',
+      'slack UPDATE on',
+      'slack_locks INSERT on',
+    ]);
+  });
+
   test('the later version stays, whatever the order of the saves', async () => {
     const scope = { label: 'order', member: 'a', secrets: [] };
     const database = postgresStore(admin).openMaps(scope as never) as {

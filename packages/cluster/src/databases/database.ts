@@ -19,6 +19,13 @@ export interface Database {
   close(): Promise<void>;
 }
 
+/**
+ * A condition for PostgreSQL that is always true, and makes its transaction's commit durable. With `synchronous_commit=off`, a
+ * crash of the server would undo acknowledged writes and grants. Stricter settings stay.
+ */
+export const DURABLE =
+  "(SELECT set_config('synchronous_commit', replace(current_setting('synchronous_commit'), 'off', 'on'), true) <> '')";
+
 /** JSON that any database encoding can hold. */
 export function asciiJson(value: unknown): string {
   return JSON.stringify(value).replace(

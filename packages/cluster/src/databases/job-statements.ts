@@ -1,6 +1,6 @@
 import { UNCLAIMED_MS } from '../jobs/core/grants.ts';
 import { HISTORY_MS, HISTORY_RUNS } from '../jobs/core/run-table.ts';
-import type { Schema } from './database.ts';
+import { DURABLE, type Schema } from './database.ts';
 
 type Statement = 'insert' | 'skip' | 'retake' | 'renew' | 'report' | 'sweep' | 'history' | 'prune';
 
@@ -14,7 +14,7 @@ const UNCLAIMED = `${NOW} + ${ms(UNCLAIMED_MS)}`;
 /** `$1` is the label, `$2` the runner and `$3` a JSON array. Rows come back as JSON, which no type parser changes. */
 const CLAIMS = `
   -- Claims of one cluster take turns, so tokens grow in the order of their commits.
-  turn AS (SELECT pg_advisory_xact_lock(hashtext('ml-jobs'), hashtext($1))),
+  turn AS (SELECT pg_advisory_xact_lock(hashtext('ml-jobs'), hashtext($1)) WHERE ${DURABLE}),
   c AS (
     SELECT job, ${timestamp('"at"')} AS due, "atMostOnce", "noOverlap", "maxAttempts", "leaseMs"
     FROM turn, json_to_recordset($3::json) AS
@@ -91,7 +91,7 @@ export function jobStatements(table: string): JobStatements {
       UPDATE ${table} r SET expires = ${NOW} + ${ms('r.lease_ms')}
       FROM json_to_recordset($3::json) AS x(job text, "at" bigint, token bigint)
       WHERE r.label = $1 AND r.runner = $2 AND r.job = x.job AND r.due = ${timestamp('x."at"')}
-        AND r.token = x.token AND ${ACTIVE}
+        AND r.token = x.token AND ${ACTIVE} AND ${DURABLE}
       RETURNING ${record(true)}`,
 
     // As `reported` in jobs/core/run.ts.
@@ -106,7 +106,7 @@ export function jobStatements(table: string): JobStatements {
         expires = CASE WHEN x.outcome = 'overdue' THEN r.expires ELSE ${UNCLAIMED} END
       FROM json_to_recordset($3::json)
         AS x(job text, "at" bigint, token bigint, attempt int, outcome text, "startedAt" bigint)
-      WHERE r.label = $1 AND r.job = x.job AND r.due = ${timestamp('x."at"')} AND (
+      WHERE ${DURABLE} AND r.label = $1 AND r.job = x.job AND r.due = ${timestamp('x."at"')} AND (
         ${ACTIVE} AND r.token = x.token
         OR ${ACTIVE} AND x.outcome IN ('succeeded', 'finished')
         OR r.state IN ('interrupted', 'lost') AND x.outcome IN ('succeeded', 'finished', 'failed'))
@@ -117,7 +117,7 @@ export function jobStatements(table: string): JobStatements {
         UPDATE ${table} r SET
           state = CASE WHEN r.state = 'interrupted' THEN 'lost' ELSE ${interrupt('r.attempt')} END,
           ended = ${NOW}, expires = ${UNCLAIMED}
-        WHERE r.label = $1 AND ${OPEN} AND r.expires < ${NOW}
+        WHERE r.label = $1 AND ${OPEN} AND r.expires < ${NOW} AND ${DURABLE}
         RETURNING r.job, r.due, ${record(true)}
       )
       SELECT run FROM expired

@@ -1,5 +1,5 @@
 import type { LockQueues, Place, Ticket } from '../locks/store-arbiter.ts';
-import { asciiJson, type Database, type Schema } from './database.ts';
+import { asciiJson, type Database, DURABLE, type Schema } from './database.ts';
 
 const NOW = 'clock_timestamp()';
 
@@ -28,6 +28,7 @@ export class SqlLockQueues implements LockQueues {
     const lease = `$5::int * interval '1 millisecond'`;
     this.#database = database;
     this.#statements = [
+      `SELECT WHERE NOT ${DURABLE}`,
       // The members of a cluster take turns, so tokens grow in the order of their commits.
       `DO $$ BEGIN PERFORM pg_advisory_xact_lock(hashtext('ml-locks'), hashtext($1)); END $$`,
       // A query that its sender has given up can still arrive, and must leave later claims alone.

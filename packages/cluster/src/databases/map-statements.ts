@@ -1,5 +1,5 @@
 import { DROPPED_TTL_MS, FIRST_GENERATION } from '../maps/persistence/store.ts';
-import type { Schema } from './database.ts';
+import { DURABLE, type Schema } from './database.ts';
 
 /** The rank of a delete: above every TTL. Ranks are doubled, so that they are integers. */
 export const DELETE_RANK: number = Number.MAX_SAFE_INTEGER;
@@ -18,10 +18,7 @@ const DIALECTS = {
     binary: ' COLLATE "C"',
     clustered: '',
     lineFeed: 'chr(10)',
-    // With `off`, a crash of the server would undo acknowledged writes. Stricter settings stay. It returns no row.
-    durable: [
-      `SELECT WHERE CASE current_setting('synchronous_commit') WHEN 'off' THEN set_config('synchronous_commit', 'on', true) = '' END`,
-    ],
+    durable: [`SELECT WHERE NOT ${DURABLE}`] as readonly string[],
   },
   sqlite: {
     now: "CAST(unixepoch('subsec') * 1000 AS bigint)",
