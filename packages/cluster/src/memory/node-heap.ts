@@ -1,9 +1,9 @@
+import { totalmem } from 'node:os';
 import process from 'node:process';
 import type { Heap } from './headroom.ts';
+import { oldGenerationLimit } from './heap-limit.ts';
 
 const MIB = 1024 * 1024;
-/** V8's limit includes the young generation, where nothing stays. */
-const YOUNG_BYTES = 48 * MIB;
 /** For a runtime without a heap limit. */
 const UNLIMITED: Heap = { limitBytes: 4096 * MIB, used: () => ({ oldBytes: 0, youngBytes: 0 }) };
 
@@ -12,9 +12,17 @@ export function nodeHeap(): Heap {
   // Bun reports a limit that follows its use.
   const v8 = process.versions['bun'] ? undefined : process.getBuiltinModule?.('node:v8');
   if (v8 === undefined) return UNLIMITED;
-  const { heap_size_limit: limit } = v8.getHeapStatistics();
-  const flags = `${process.env['NODE_OPTIONS']} ${process.execArgv.join(' ')}`;
-  const flagMib = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1];
+  const limitBytes = oldGenerationLimit({
+    totalBytes: v8.getHeapStatistics().heap_size_limit,
+    flags: `${process.env['NODE_OPTIONS']} ${process.execArgv.join(' ')}`,
+    // Without a limit, Node reports 0, nothing or 2^64. Deno would ask for a permission.
+    memoryBytes: process.versions['deno']
+      ? Infinity
+      : Math.min(totalmem(), process.constrainedMemory?.() || Infinity),
+    nodeMajor: Number.parseInt(process.versions.node, 10),
+    workerOldMib:
+      process.getBuiltinModule('node:worker_threads').resourceLimits?.maxOldGenerationSizeMb,
+  });
   const used: Heap['used'] = () => {
     // Not every version of Deno implements the statistics of spaces.
     if (process.versions['deno'])
@@ -25,6 +33,5 @@ export function nodeHeap(): Heap {
         space.space_used_size;
     return bytes;
   };
-  const oldLimit = Math.max(limit - YOUNG_BYTES, limit / 2);
-  return { limitBytes: Math.min(oldLimit, Number(flagMib) * MIB || limit), used };
+  return { limitBytes, used };
 }
