@@ -134,8 +134,20 @@ export async function joinCluster(options: JoinClusterOptions = {}): Promise<Clu
   check(options);
   const log = loggerOf(options.log);
   const given = withStringNames(options, log);
+  warnOfOverridden(options, log);
   const join = (): Promise<Cluster> => start(given, nodeRuntime({ log }));
   return await (given.isolated ? join() : warnIfJoinedBefore(given, log, join));
+}
+
+/** The types omit these options, but earlier releases started with them. */
+function warnOfOverridden({ kv, gossip, label }: JoinClusterOptions, log: Logger): void {
+  const { join, randomizeName } = Object(kv);
+  const warn = (option: string, advice: string): void =>
+    log.warn({}, `joinCluster: ${option} is ignored; ${advice}`);
+  if (join?.length > 0) warn('kv.join', 'pass join beside kv, not in it');
+  if (randomizeName === false) warn('kv.randomizeName', 'ids always have a random suffix');
+  if (label !== undefined && (Object(gossip).label ?? label) !== label)
+    warn('gossip.label', 'the option label replaces it');
 }
 
 /** YAML and JSON turn `label: 2024` into a number. Earlier releases started with one, so it is converted, not refused. */
