@@ -1,6 +1,7 @@
 import {
   isRecord,
   LimitedLog,
+  type Logger,
   type OptionRule,
   type OptionRules,
   type Runtime,
@@ -110,4 +111,25 @@ export function checkMaxBytes(where: string, maxBytes: number): number {
   if (Number.isSafeInteger(maxBytes) && maxBytes > 0) return maxBytes;
   const given = typeof maxBytes === 'number' ? maxBytes : JSON.stringify(maxBytes);
   throw new ClusterOptionsError(`${where}: maxBytes must be a positive integer, but is ${given}`);
+}
+
+export const TIMEOUT_RULE: OptionRule = [
+  (value) => typeof value === 'number' && value >= 0 && value < 2 ** 31,
+  'milliseconds below 2^31, or 0 for none',
+];
+
+/** For a function that has always ignored what it did not know, and so must not refuse it now. */
+export function lenientTimeout(where: string, value: unknown, log: Logger): number | undefined {
+  const [isValid, wanted] = TIMEOUT_RULE;
+  if (isValid(value)) return Number(value);
+  if (value !== undefined)
+    log.warn({}, `${where}: timeoutMs is ${kindOf(value)} and is ignored; use ${wanted}`);
+  return undefined;
+}
+
+/** The result of a callback that has to answer at once. @throws {ClusterOptionsError} for a promise, whose rejection it handles */
+export function synchronous<T>(callback: string, result: T): T {
+  if (typeof Object(result).then !== 'function') return result;
+  Promise.resolve(result).catch((_refusedBelow) => {});
+  throw new ClusterOptionsError(`${callback} returned a promise; it must not be async`);
 }

@@ -49,6 +49,7 @@ export type { MemorySettings } from './memory/budget.ts';
 export type { MessageHandler, RequestOptions, Subscription } from './messages/messages.ts';
 export type { Topic, TopicSchema } from './messages/topic.ts';
 export type {
+  ShardedCallOptions,
   ShardedMap,
   ShardedMapOptions,
   ShardedUpdateOptions,

@@ -1,6 +1,6 @@
 import { optionRules } from '@ml/runtime';
 import type { Cluster } from '../api.ts';
-import { checkRules, MAX_TTL_MS } from '../arguments.ts';
+import { checkRules, MAX_TTL_MS, TIMEOUT_RULE } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import { ShardedClient } from '../sharded/client.ts';
 import { hostOf, type StoreContext } from '../sharded/host.ts';
@@ -16,6 +16,8 @@ export interface RateLimitStoreOptions {
    * are evicted, which is logged and counted. Default 256 MiB, about 850,000 counters.
    */
   readonly maxBytes?: number | undefined;
+  /** A hit fails after this many milliseconds at the latest, even if its owner is only busy. It may still be counted. Default: none. */
+  readonly timeoutMs?: number | undefined;
 }
 
 /** The store behind every kind of rate limit. @throws {HandlerExistsError} when this member has one of that name */
@@ -36,13 +38,15 @@ export function openCounters(
   const host = hostOf(cluster, where);
   checkRules(where, options, {
     name: optionRules.string,
+    timeoutMs: TIMEOUT_RULE,
     maxBytes: optionRules.integer(1, Number.MAX_SAFE_INTEGER),
   });
   const name = `${library}/${encodeURIComponent(options.name ?? 'default')}`;
   const maxBytes = options.maxBytes ?? DEFAULT_MAX_BYTES;
   const counters = host.stores.singleton(name, () => newCounters(host, name, maxBytes));
   const inForce = counters.store.options.maxBytes;
-  if (options.maxBytes === undefined || maxBytes === inForce) return counters;
+  if (options.maxBytes === undefined || maxBytes === inForce)
+    return counters.withTimeout(options.timeoutMs);
   throw new ClusterOptionsError(
     `${where}: the store of this name has a maxBytes of ${inForce}; give it to the first call, or use another name`,
   );

@@ -1,4 +1,4 @@
-import { LimitedLog, MlError, optionRules, type Runtime } from '@ml/runtime';
+import { callHandler, LimitedLog, MlError, optionRules, type Runtime } from '@ml/runtime';
 import type { Session, SessionData, Store } from 'express-session';
 import type { Cluster } from '../api.ts';
 import { checkCluster, checkOptions, checkRules, MAX_TTL_MS, TTL_RULE } from '../arguments.ts';
@@ -81,6 +81,9 @@ class ClusterSessions extends expressSession.Store {
   /** Session objects that were in the store before, with the cookie that they had there. Any other one starts a new session, even under a destroyed id. */
   readonly #stored = new WeakMap<object, SessionCookie | undefined>();
 
+  readonly #onCallbackFailed = (err: unknown): void =>
+    this.#runtime.log.error({ err }, 'a callback of the session store failed');
+
   constructor(cluster: Cluster, options: SessionStoreOptions) {
     super();
     const { name = 'express-session', ttlMs = DAY_MS, userOf } = options;
@@ -143,7 +146,8 @@ class ClusterSessions extends expressSession.Store {
   override touch(id: string, session: SessionData, callback?: Callback<void>): void {
     const touched = attempt(() => this.#touch(id, session));
     // Unless the callback comes within this call, express-session sends the response in two writes.
-    if (touched === undefined && this.#stored.has(session)) callback?.(null);
+    if (touched === undefined && this.#stored.has(session))
+      callHandler(() => callback?.(null), this.#onCallbackFailed);
     else this.#acknowledge(() => touched, callback);
   }
 
@@ -325,11 +329,13 @@ class ClusterSessions extends expressSession.Store {
 
   /** Calls back soon, but not within this call. */
   #answer<T>(work: () => Soon<T>, callback: Callback<T> | undefined): void {
-    void Promise.resolve(attempt(work)).then(
-      (result) => callback?.(null, result),
-      (err: unknown) =>
-        callback ? callback(err) : this.#runtime.log.error({ err }, 'the session store failed'),
-    );
+    void Promise.resolve(attempt(work))
+      .then(
+        (result) => callback?.(null, result),
+        (err: unknown) =>
+          callback ? callback(err) : this.#runtime.log.error({ err }, 'the session store failed'),
+      )
+      .catch(this.#onCallbackFailed);
   }
 
   /** As {@link #answer}, without a result. */

@@ -30,7 +30,7 @@ interface Settings {
 }
 
 /** The limits of the plugin's registrations so far, for each name. */
-const registered = new WeakMap<ShardedClient, string[]>();
+const registered = new WeakMap<ShardedClient['store'], string[]>();
 
 /**
  * A store for `@fastify/rate-limit` 10 and 11 that counts over all processes. Call it right after `joinCluster`:
@@ -55,8 +55,8 @@ export function fastifyRateLimitStore(
 
   /** The plugin does not pass its `nameSpace` on, so registrations without a name are told apart by their order. */
   function register(settings: Settings): string {
-    const limits = registered.get(counters) ?? [];
-    registered.set(counters, limits);
+    const limits = registered.get(counters.store) ?? [];
+    registered.set(counters.store, limits);
     const limit = numbersOf(settings);
     const position = limits.push(limit);
     const { log } = cluster.kv.runtime;

@@ -6,6 +6,7 @@ import { ClusterOptionsError, MessageDataError } from '../errors.ts';
 import { ShardedClient, wireKey } from '../sharded/client.ts';
 import type { Lease } from '../sharded/fills.ts';
 import { hostOf } from '../sharded/host.ts';
+import { pagedIds } from '../sharded/id-pages.ts';
 import { keyOf, namespacedId } from '../sharded/namespaces.ts';
 import { type HostSettings, settingsOf } from './host-settings.ts';
 
@@ -171,8 +172,9 @@ class Store implements ClusterStore {
   async *iterator<T>(
     namespace: string | undefined = this.#namespace,
   ): AsyncGenerator<Array<string | Awaited<T> | undefined>, void> {
-    const lists = await this.#cache.store.askAll(['ids', namespacedId(namespace ?? '', '')]);
-    for (const key of new Set(lists.flat().map((id) => keyOf(String(id))))) {
+    const prefix = namespacedId(namespace ?? '', '');
+    for await (const id of pagedIds((from) => this.#cache.store.askAll(['ids', prefix, from]))) {
+      const key = keyOf(id);
       const value = await this.#cache.get(namespacedId(namespace ?? '', key));
       if (value !== undefined) yield [key, value as Awaited<T>];
     }

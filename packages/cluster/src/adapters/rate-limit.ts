@@ -1,6 +1,6 @@
 import { MlError, warnUnknownOptions } from '@ml/runtime';
 import type { Cluster } from '../api.ts';
-import { checkMaxBytes, kindOf, refuseNull } from '../arguments.ts';
+import { checkMaxBytes, kindOf, lenientTimeout, refuseNull } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import { type ShardedClient, wireKey } from '../sharded/client.ts';
 import type { Count } from '../sharded/core/operation.ts';
@@ -46,7 +46,7 @@ export function rateLimitStore(cluster: Cluster, options: RateLimitStoreOptions 
   warnUnknownOptions(
     where,
     options,
-    { name: true, maxBytes: true, escrow: true },
+    { name: true, maxBytes: true, escrow: true, timeoutMs: true },
     host.runtime.log,
   );
   const { name = 'default', maxBytes = DEFAULT_MAX_BYTES, escrow = false } = options;
@@ -56,7 +56,9 @@ export function rateLimitStore(cluster: Cluster, options: RateLimitStoreOptions 
       `${where}: escrow is ${kindOf(escrow)} and stays off; use true or false`,
     );
   try {
-    return new RateLimitStore(host, name, checkMaxBytes(where, maxBytes), escrow === true);
+    const counters = newCounters(host, `rate-limit/${name}`, checkMaxBytes(where, maxBytes));
+    const timeoutMs = lenientTimeout(where, options.timeoutMs, host.runtime.log);
+    return new RateLimitStore(host, name, counters.withTimeout(timeoutMs), escrow === true);
   } catch (error) {
     if (!MlError.is(error, 'ML_CLUSTER_HANDLER_EXISTS')) throw error;
     throw new ClusterOptionsError(
@@ -76,12 +78,12 @@ class RateLimitStore implements LimitMethods {
   #escrow: Escrow | undefined;
   #windowMs = 60_000;
 
-  constructor(host: StoreContext, name: string, maxBytes: number, wantsEscrow: boolean) {
+  constructor(host: StoreContext, name: string, counters: ShardedClient, wantsEscrow: boolean) {
     this.prefix = `${name}:`;
     this.#host = host;
     this.#settings = new HostSettings('rateLimitStore', host.runtime);
     this.#wantsEscrow = wantsEscrow;
-    this.#counters = newCounters(host, `rate-limit/${name}`, maxBytes);
+    this.#counters = counters;
   }
 
   init(options: {
@@ -135,7 +137,7 @@ class RateLimitStore implements LimitMethods {
 
   async resetAll(): Promise<void> {
     if (this.#escrow !== undefined) await this.#escrow.settleEverywhere();
-    await this.#counters.store.clear();
+    await this.#counters.clear();
   }
 
   #startEscrow(limit: unknown): void {

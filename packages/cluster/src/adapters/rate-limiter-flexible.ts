@@ -3,7 +3,7 @@ import { RateLimiterRes, type RateLimiterStoreAbstract } from 'rate-limiter-flex
 // @ts-expect-error The package's index declares this class, but only this untyped file exports it.
 import untypedBase from 'rate-limiter-flexible/lib/RateLimiterStoreAbstract.js';
 import type { Cluster } from '../api.ts';
-import { checkMaxBytes, kindOf, refuseNull } from '../arguments.ts';
+import { checkMaxBytes, kindOf, lenientTimeout, refuseNull } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import { type ShardedClient, wireKey } from '../sharded/client.ts';
 import type { Count } from '../sharded/core/operation.ts';
@@ -26,6 +26,7 @@ const KNOWN_OPTIONS = {
   inMemoryBlockDuration: true,
   insuranceLimiter: true,
   maxBytes: true,
+  timeoutMs: true,
 } as const;
 const NUMBERS = [
   'points',
@@ -35,7 +36,7 @@ const NUMBERS = [
   'inMemoryBlockDuration',
 ] as const;
 
-/** Options of {@link rateLimiter}: those that all stores of rate-limiter-flexible have, and `maxBytes`. */
+/** Options of {@link rateLimiter}: those that all stores of rate-limiter-flexible have, and two more. */
 export interface RateLimiterOptions
   extends Omit<
     ConstructorParameters<typeof RateLimiterStoreAbstract>[0],
@@ -46,6 +47,8 @@ export interface RateLimiterOptions
    * used are evicted, blocks included, which is logged and counted. Default 256 MiB, about 850,000 counters.
    */
   readonly maxBytes?: number | undefined;
+  /** A hit fails after this many milliseconds at the latest, even if its owner is only busy. It may still be counted. Default: none. */
+  readonly timeoutMs?: number | undefined;
 }
 
 /**
@@ -78,7 +81,8 @@ export function rateLimiter(
       `${where}: all limiters share one maxBytes, which is ${counters.store.options.maxBytes}; give it to the first limiter`,
     );
   }
-  const limiter = new ShardedLimiter(counters, options);
+  const timeoutMs = lenientTimeout(where, options.timeoutMs, host.runtime.log);
+  const limiter = new ShardedLimiter(counters.withTimeout(timeoutMs), options);
   const settings = settingsOf(counters, where, host.runtime);
   for (const name of NUMBERS) {
     if (options[name] !== undefined)

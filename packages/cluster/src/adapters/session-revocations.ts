@@ -1,5 +1,5 @@
 import type { SessionData } from 'express-session';
-import { kindOf } from '../arguments.ts';
+import { kindOf, synchronous } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { WriteClock } from '../members/write-clock.ts';
 import type { SessionMap } from './session-maps.ts';
@@ -51,7 +51,7 @@ export class Revocations {
   }
 
   #idOf(session: SessionData): string | undefined {
-    const user: unknown = this.#userOf(session) ?? undefined;
+    const user: unknown = synchronous('sessionStore: userOf', this.#userOf(session)) ?? undefined;
     if (typeof user === 'object')
       throw new ClusterOptionsError(
         "sessionStore: userOf returned an object; return the user's id",

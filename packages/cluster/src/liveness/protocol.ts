@@ -32,7 +32,9 @@ export function decodeAnswer(data: unknown): LeaseAnswer {
   return {
     removals: typeof removals === 'number' ? removals : 0,
     leaseMs: isMember === true ? durationOf(leaseMs) : 0,
-    view: hasView ? { ids, standing: standing === 'new' || standing === 'current' ? standing : 'behind' } : undefined,
+    view: hasView
+      ? { ids, standing: standing === 'new' || standing === 'current' ? standing : 'behind' }
+      : undefined,
   };
 }
 

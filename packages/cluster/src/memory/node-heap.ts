@@ -12,6 +12,7 @@ export function nodeHeap(): Heap {
   // Bun reports a limit that follows its use.
   const v8 = process.versions['bun'] ? undefined : process.getBuiltinModule?.('node:v8');
   if (v8 === undefined) return UNLIMITED;
+  const threads = process.getBuiltinModule('node:worker_threads');
   const limitBytes = oldGenerationLimit({
     totalBytes: v8.getHeapStatistics().heap_size_limit,
     flags: `${process.env['NODE_OPTIONS']} ${process.execArgv.join(' ')}`,
@@ -20,8 +21,7 @@ export function nodeHeap(): Heap {
       ? Infinity
       : Math.min(totalmem(), process.constrainedMemory?.() || Infinity),
     nodeMajor: Number.parseInt(process.versions.node, 10),
-    workerOldMib:
-      process.getBuiltinModule('node:worker_threads').resourceLimits?.maxOldGenerationSizeMb,
+    workerOldMib: threads.isMainThread ? 0 : threads.resourceLimits?.maxOldGenerationSizeMb,
   });
   const used: Heap['used'] = () => {
     // Not every version of Deno implements the statistics of spaces.

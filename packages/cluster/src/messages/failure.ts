@@ -1,14 +1,21 @@
 import { errorMessage, MlError } from '@ml/runtime';
-import { RemoteError } from '../errors.ts';
+import { OverloadedError, RemoteError } from '../errors.ts';
+import { MAX_WAITING_CALLS } from '../liveness/health.ts';
 
 /** Longer error messages are truncated. */
 const MAX_TEXT_LENGTH = 10_000;
 /** Members of 0.1.0 neither send nor read a status. They recognise a missing handler by this text. */
 const NO_HANDLER = 'has no handler for';
-const STATUS = { failed: 0, noHandler: 1 } as const;
+const STATUS = { failed: 0, noHandler: 1, overloaded: 2 } as const;
 
 /** Why a request has no answer, as a failure frame carries it. */
 type Failure = readonly [text: string, status: number];
+
+/** The refusal of a request whose handler was not called. Releases up to 0.3.0 read it as a failure. */
+export const OVERLOADED: Failure = [
+  'the member has too many requests in flight',
+  STATUS.overloaded,
+];
 
 /** Not a `RemoteError`: a handler that passes on another member's refusal has run, and must not look missing itself. */
 export class NoHandlerError extends Error {
@@ -22,7 +29,13 @@ export function failureOf(error: unknown): Failure {
   return [errorMessage(error).slice(0, MAX_TEXT_LENGTH), status];
 }
 
-/** What the sender of the request gets. */
+/** What the sender of a request gets for a member's failure frame. */
+export function errorFrom(id: string, text: string, status: unknown): Error {
+  return status === STATUS.overloaded
+    ? new OverloadedError(id, MAX_WAITING_CALLS)
+    : remoteError(text, status);
+}
+
 export function remoteError(text: string, status: unknown, options?: ErrorOptions): RemoteError {
   const isMissing = status === undefined ? text.includes(NO_HANDLER) : status === STATUS.noHandler;
   return new RemoteError(text, { ...options, reason: isMissing ? 'no-handler' : 'failed' });

@@ -19,12 +19,14 @@ import {
 } from '../connections/frames.ts';
 import { MessageTransport } from '../connections/message-transport.ts';
 import type { SendOutcome } from '../connections/outgoing.ts';
-import { ClusterOptionsError, MemberGoneError, QueueFullError, RemoteError } from '../errors.ts';
+import { ClusterOptionsError, MemberGoneError, QueueFullError } from '../errors.ts';
+import { MAX_WAITING_CALLS } from '../liveness/health.ts';
+import { LEASE_TOPIC } from '../liveness/protocol.ts';
 import type { DialResult, Endpoint } from '../members/endpoint.ts';
 import type { ClusterMember } from '../members/members.ts';
 import type { LeaveReason, Links, Membership } from '../members/membership.ts';
 import { DataWarnings } from './data-warnings.ts';
-import { failureOf, remoteError } from './failure.ts';
+import { errorFrom, failureOf, OVERLOADED, remoteError } from './failure.ts';
 import { Handlers, isInternal, isThenable } from './handlers.ts';
 import type {
   FeatureRequestOptions,
@@ -36,8 +38,6 @@ import { type MessageMetrics, messageMetrics } from './metrics.ts';
 import { describeRequest, PendingRequests } from './pending-requests.ts';
 import { TurnEnd } from './turn-end.ts';
 
-/** Requests of others that are being answered. More are refused. */
-const MAX_REQUESTS = 10_000;
 /** How long messages wait for a handler that is set after the start. */
 const HANDLER_LIMIT_MS = 2000;
 /** It has no handler: the refusal comes after all earlier messages too. */
@@ -74,7 +74,8 @@ export class Messenger implements Links {
   readonly #data: DataWarnings;
   readonly #pending: PendingRequests;
   #lastNumber = 0;
-  #runningRequests = 0;
+  /** The requests of others that are being answered. Counted apart, so that the program's cannot crowd out the features'. */
+  readonly #answering = { program: 0, features: 0 };
   #runningOwnRequests = 0;
   #isClosed: boolean = false;
 
@@ -105,7 +106,8 @@ export class Messenger implements Links {
 
   /** How many handlers a leaving member has to wait for. */
   get running(): number {
-    return this.#runningRequests + this.#runningOwnRequests + this.#handlers.running;
+    const { program, features } = this.#answering;
+    return program + features + this.#runningOwnRequests + this.#handlers.running;
   }
 
   /** Starts the time in which messages wait for their handler. */
@@ -320,7 +322,7 @@ export class Messenger implements Links {
         return;
       case FRAME.failure:
         if (typeof first !== 'number' || typeof second !== 'string') return;
-        this.#pending.take(first, from.id)?.reject(remoteError(second, third));
+        this.#pending.take(first, from.id)?.reject(errorFrom(from.id, second, third));
         return;
       case FRAME.lost:
         if (typeof first !== 'number') return;
@@ -342,12 +344,15 @@ export class Messenger implements Links {
 
   /** Handles a request. Never rejects. */
   async #answer(from: ClusterMember, number: number, topic: string, data: unknown): Promise<void> {
+    const kind = isInternal(topic) ? 'features' : 'program';
+    // Without leases, the requests that wait here could never finish.
+    if (this.#answering[kind] >= MAX_WAITING_CALLS && topic !== LEASE_TOPIC) {
+      this.#send(from.id, valueFrame(FRAME.failure, [number, ...OVERLOADED]));
+      return;
+    }
     let frame: Uint8Array;
-    this.#runningRequests += 1;
+    this.#answering[kind] += 1;
     try {
-      if (this.#runningRequests > MAX_REQUESTS) {
-        throw new RemoteError('the member has too many requests in flight');
-      }
       const result = this.#handlers.call(topic, data, from);
       const answer = isThenable(result) ? await result : result;
       const parts = answer === undefined ? [number] : [number, answer];
@@ -355,7 +360,7 @@ export class Messenger implements Links {
     } catch (error) {
       frame = valueFrame(FRAME.failure, [number, ...failureOf(error)]);
     }
-    this.#runningRequests -= 1;
+    this.#answering[kind] -= 1;
     this.#send(from.id, frame);
   }
 

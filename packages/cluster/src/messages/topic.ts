@@ -105,7 +105,7 @@ function parser<T>(schema: StandardSchema<T>, what: string): Parse<T> {
   };
   return (value) => {
     const result = schema['~standard'].validate(value);
-    return result instanceof Promise ? result.then(valueOrThrow) : valueOrThrow(result);
+    return 'then' in result ? Promise.resolve(result).then(valueOrThrow) : valueOrThrow(result);
   };
 }
 

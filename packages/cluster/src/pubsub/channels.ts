@@ -3,6 +3,7 @@ import { kindOf } from '../arguments.ts';
 import { flag, list, MAX_TEXT_LENGTH, text, tuple } from '../encoding/shape.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { ClusterMember } from '../members/members.ts';
+import { isThenable } from '../messages/handlers.ts';
 import type { MessageHandler, Subscription } from '../messages/messages.ts';
 import type { FeatureContext } from '../peers/context.ts';
 import { type Peer, type PeerChange, PeerSet } from '../peers/peer-set.ts';
@@ -219,7 +220,7 @@ export class Channels {
     for (const { listener } of this.#listeners.get(channel) ?? []) {
       try {
         const result = listener(data, from);
-        if (result instanceof Promise) running = Promise.all([running, result.catch(fail)]);
+        if (isThenable(result)) running = Promise.all([running, result.then(undefined, fail)]);
       } catch (error) {
         fail(error);
       }

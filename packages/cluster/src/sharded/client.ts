@@ -5,6 +5,7 @@ import type { Count, Increment, Operation, SetOperation } from './core/operation
 import { fromStored, MAX_VALUE_BYTES, toStored, type Value, valueBytes } from './core/value.ts';
 import { Fills } from './fills.ts';
 import type { StoreContext } from './host.ts';
+import { Deadline } from './retries.ts';
 import { ShardedStore, type ShardedStoreOptions } from './sharded-store.ts';
 
 const MAX_ID_LENGTH = 65_536;
@@ -22,21 +23,33 @@ export class ShardedClient {
   readonly fills: Fills;
   readonly #context: StoreContext;
   readonly #calls: Calls;
-  /** The last write of each id that has no answer yet. */
-  readonly #writes = new Map<string, Promise<unknown>>();
-  #waiting = 0;
+  /** The number of operations without an answer, and the last such write of each id. One for all clients of a store. */
+  readonly #open: { count: number; readonly writes: Map<string, Promise<unknown>> };
+  /** 0: only the default timeouts apply. */
+  #timeoutMs = 0;
   /** The same object each time, so that a batch holds it once. */
   #increment: Increment = { type: 'increment', by: 1, ttlMs: 0 };
 
   /** @throws {HandlerExistsError} when this member has a store of that name */
-  constructor(context: StoreContext, options: ShardedStoreOptions) {
+  constructor(context: StoreContext, options: ShardedStoreOptions, sibling?: ShardedClient) {
     this.#context = context;
-    this.store = new ShardedStore(context, options);
-    this.#calls = new Calls(context, this.store);
-    this.fills = new Fills(context, this.store.topic, {
-      ask: (id, operation) => this.#read(id, operation),
-      store: (id, token, value, ttlMs) => this.#fill(id, token, value, ttlMs),
-    });
+    this.store = sibling?.store ?? new ShardedStore(context, options);
+    this.#calls = sibling ? sibling.#calls : new Calls(context, this.store);
+    this.#open = sibling ? sibling.#open : { count: 0, writes: new Map() };
+    this.fills =
+      sibling?.fills ??
+      new Fills(context, this.store.topic, {
+        ask: (id, operation) => this.#read(id, operation),
+        store: (id, token, value, ttlMs) => this.#fill(id, token, value, ttlMs),
+      });
+  }
+
+  /** A client of the same store whose operations reject with `TimeoutError` after this time. */
+  withTimeout(timeoutMs: number | undefined): ShardedClient {
+    if (timeoutMs === undefined || timeoutMs === this.#timeoutMs) return this;
+    const client = new ShardedClient(this.#context, this.store.options, this);
+    client.#timeoutMs = timeoutMs;
+    return client;
   }
 
   async get(id: string): Promise<unknown> {
@@ -93,6 +106,14 @@ export class ShardedClient {
     return this.#writeOnce(id, { type: 'delete' });
   }
 
+  async clear(): Promise<void> {
+    try {
+      await this.#limited(this.#newDeadline(), this.store.clear());
+    } catch (error) {
+      throw withUnknownOutcome(error);
+    }
+  }
+
   async #fill(id: string, token: string, value: Value, ttlMs: number): Promise<boolean> {
     if (valueBytes(value) > MAX_VALUE_BYTES || id.length > MAX_ID_LENGTH) return false;
     const stamp = this.#context.members.writeClock.read();
@@ -117,29 +138,44 @@ export class ShardedClient {
     }
   }
 
+  #read<T>(id: string, operation: Operation): Promise<T> {
+    const deadline = this.#newDeadline();
+    return this.#limited(deadline, this.#ask<T>(id, operation, deadline));
+  }
+
+  #write<T>(id: string, operation: Operation): Promise<T> {
+    const { count, writes } = this.#open;
+    // A refused write must not take the place of the earlier one, which later calls have to wait for.
+    this.#context.members.health.admit(count);
+    const deadline = this.#newDeadline();
+    const written = this.#ask<T>(id, operation, deadline);
+    const forget = (): boolean => writes.get(id) === written && writes.delete(id);
+    writes.set(id, written);
+    written.then(forget, forget);
+    return this.#limited(deadline, written);
+  }
+
   /** Waits for this member's earlier write of the id, which a retry could otherwise overtake. */
-  async #read<T>(id: string, operation: Operation): Promise<T> {
-    this.#context.members.health.admit(this.#waiting);
-    const earlier = this.#writes.get(id);
-    const ask = (): Promise<T> => this.store.ask<T>(id, operation);
-    this.#waiting += 1;
+  async #ask<T>(id: string, operation: Operation, deadline: Deadline | undefined): Promise<T> {
+    const open = this.#open;
+    this.#context.members.health.admit(open.count);
+    const earlier = open.writes.get(id);
+    const ask = (): Promise<T> => this.store.ask<T>(id, operation, deadline);
+    open.count += 1;
     try {
       return await (earlier === undefined ? ask() : earlier.then(ask, ask));
     } finally {
-      this.#waiting -= 1;
+      open.count -= 1;
     }
   }
 
-  async #write<T>(id: string, operation: Operation): Promise<T> {
-    // A refused write must not take the place of the earlier one, which later calls have to wait for.
-    this.#context.members.health.admit(this.#waiting);
-    const written = this.#read<T>(id, operation);
-    this.#writes.set(id, written);
-    try {
-      return await written;
-    } finally {
-      if (this.#writes.get(id) === written) this.#writes.delete(id);
-    }
+  #newDeadline(): Deadline | undefined {
+    const { timers } = this.#context.runtime;
+    return this.#timeoutMs > 0 ? new Deadline(timers, this.#timeoutMs) : undefined;
+  }
+
+  #limited<T>(deadline: Deadline | undefined, result: Promise<T>): Promise<T> {
+    return deadline?.limit(this.store.name, result) ?? result;
   }
 
   #storable(id: string, value: unknown): Value {

@@ -51,8 +51,8 @@ export type StoreOperation =
   /** `stamp`: the highest one so far. */
   | readonly [type: 'stamp']
   | readonly [type: 'clear', stamp: number]
-  /** By the beginning of the ids. `drop` is only for a store without backups. */
-  | readonly [type: 'ids' | 'drop', prefix: string];
+  /** By the beginning of the ids. `drop` is only for a store without backups. With `from`, the ids come in pages. */
+  | readonly [type: 'ids' | 'drop', prefix: string, from?: string];
 
 /** An entry between members. It has the times that are left, because clocks differ. `null` stands for `undefined`. */
 export type WireEntry = readonly [

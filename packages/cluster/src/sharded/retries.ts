@@ -1,6 +1,6 @@
-import { MlError, sleep, TimeoutError } from '@ml/runtime';
+import { MlError, sleep, TimeoutError, type Timers } from '@ml/runtime';
 import { MemberGoneError, RemoteError } from '../errors.ts';
-import type { TimeoutClock } from '../liveness/timers.ts';
+import { afterPoll, type TimeoutClock } from '../liveness/timers.ts';
 import type { FeatureContext } from '../peers/context.ts';
 
 /** Backoff between attempts while keys move, and for how long to try: longer than it takes to detect a lost machine. */
@@ -9,6 +9,34 @@ const MAX_RETRY_MS = 50;
 const RETRY_LIMIT_MS = 12_000;
 /** Handing over a full store takes a second or two, so after this long a member is slow. */
 const OVERDUE_MS = 3000;
+
+/** A caller's own timeout for one operation. Unlike the defaults, it does not grow under load. */
+export class Deadline {
+  readonly #timers: Timers;
+  readonly #timeoutMs: number;
+  #error: TimeoutError | undefined;
+
+  constructor(timers: Timers, timeoutMs: number) {
+    this.#timers = timers;
+    this.#timeoutMs = timeoutMs;
+  }
+
+  /** Keeps an operation that its caller has given up from being attempted again. @throws {TimeoutError} */
+  check(): void {
+    if (this.#error !== undefined) throw this.#error;
+  }
+
+  /** @throws {TimeoutError} */
+  limit<T>(store: string, result: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const timer = afterPoll(this.#timers, this.#timeoutMs, () => {
+        this.#error = new TimeoutError(`an operation on ${JSON.stringify(store)}`, this.#timeoutMs);
+        reject(this.#error);
+      });
+      void result.then(resolve, reject).then(() => timer[Symbol.dispose]());
+    });
+  }
+}
 
 /**
  * Repeats an attempt until it gives a `Reply` that is no refusal, and returns that answer. Its type is trusted: the owner

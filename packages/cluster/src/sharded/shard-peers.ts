@@ -140,7 +140,10 @@ export class ShardPeers {
   update(wantsReply = false): void {
     const { context, table, onChange } = this.#options;
     const { rebalance } = this;
-    const knowsReachable = this.set.all.every(({ id, version }) => version !== 'unknown' || !context.messages.transport.linkState(id).connection);
+    const knowsReachable = this.set.all.every(
+      ({ id, version }) =>
+        version !== 'unknown' || !context.messages.transport.linkState(id).connection,
+    );
     rebalance.recompute(this.set.isComplete, knowsReachable);
     // Being synced with nobody, just before joining, does not count.
     if (rebalance.hasReached('synced'))

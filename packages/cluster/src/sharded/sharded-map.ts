@@ -1,5 +1,5 @@
 import { type OptionRules, optionRules } from '@ml/runtime';
-import { checkRules, FLAG_RULE, kindOf, TTL_RULE } from '../arguments.ts';
+import { checkRules, FLAG_RULE, kindOf, TIMEOUT_RULE, TTL_RULE } from '../arguments.ts';
 import {
   describeIssues,
   isStandardSchema,
@@ -9,7 +9,12 @@ import { ClusterOptionsError, MapValueError, quoted } from '../errors.ts';
 import { ShardedClient, wireKey } from './client.ts';
 import type { Lease } from './fills.ts';
 import type { StoreContext } from './host.ts';
-import type { ShardedMap, ShardedMapOptions, ShardedWriteOptions } from './types.ts';
+import type {
+  ShardedCallOptions,
+  ShardedMap,
+  ShardedMapOptions,
+  ShardedWriteOptions,
+} from './types.ts';
 
 const DEFAULT_MAX_BYTES = 256 * 1024 * 1024;
 const MAX_NAME_LENGTH = 200;
@@ -19,12 +24,18 @@ const RULES: OptionRules<ShardedMapOptions> = {
   backups: optionRules.integer(0, 4),
   maxBytes: optionRules.integer(1, Number.MAX_SAFE_INTEGER),
   evict: FLAG_RULE,
+  timeoutMs: TIMEOUT_RULE,
 };
-const FILL_RULES = { ttlMs: TTL_RULE };
-const UPDATE_RULES = { ttlMs: TTL_RULE, keepTtl: FLAG_RULE };
+const CALL_RULES = { timeoutMs: TIMEOUT_RULE };
+const FILL_RULES = { timeoutMs: TIMEOUT_RULE, ttlMs: TTL_RULE };
+const UPDATE_RULES = { timeoutMs: TIMEOUT_RULE, ttlMs: TTL_RULE, keepTtl: FLAG_RULE };
 const SET_RULES = { ifAbsent: FLAG_RULE, ...UPDATE_RULES };
 const IF_ABSENT = { expected: undefined };
-const INCREMENT_RULES = { ttlMs: TTL_RULE, by: [Number.isFinite, 'a finite number'] } as const;
+const INCREMENT_RULES = {
+  timeoutMs: TIMEOUT_RULE,
+  ttlMs: TTL_RULE,
+  by: [Number.isFinite, 'a finite number'],
+} as const;
 
 /** The handles of one name share a store. @throws {ClusterOptionsError} */
 export function shardedMap<T>(
@@ -54,7 +65,7 @@ export function shardedMap<T>(
       `shardedMap: ${quoted(name)} was opened before with other options; give them to the first call`,
     );
   }
-  return new ShardedHandle(client, name, schema);
+  return new ShardedHandle(client.withTimeout(given?.timeoutMs), name, schema);
 }
 
 /** A sharded map as a program sees it: checks arguments and values. */
@@ -69,13 +80,13 @@ class ShardedHandle<T> implements ShardedMap<T> {
     this.#schema = schema;
   }
 
-  async get(key: string): Promise<T | undefined> {
+  async get(key: string, options?: ShardedCallOptions): Promise<T | undefined> {
     // The map gives back what it was given.
-    return (await this.#client.get(idOf(key))) as T | undefined;
+    return (await this.#clientFor(options).get(idOf(key))) as T | undefined;
   }
 
-  async has(key: string): Promise<boolean> {
-    return await this.#client.has(idOf(key));
+  async has(key: string, options?: ShardedCallOptions): Promise<boolean> {
+    return await this.#clientFor(options).has(idOf(key));
   }
 
   async set(
@@ -86,7 +97,7 @@ class ShardedHandle<T> implements ShardedMap<T> {
     checkRules('shardedMap.set', options, SET_RULES);
     const id = idOf(key);
     const valid = this.#validated(id, value);
-    return await this.#client.set(
+    return await this.#clientFor(options).set(
       id,
       valid instanceof Promise ? await valid : valid,
       options.ttlMs ?? 0,
@@ -103,7 +114,7 @@ class ShardedHandle<T> implements ShardedMap<T> {
     checkRules('shardedMap.compareAndSet', options, UPDATE_RULES);
     const id = idOf(key);
     const valid = value === undefined ? undefined : this.#validated(id, value);
-    return await this.#client.set(
+    return await this.#clientFor(options).set(
       id,
       valid instanceof Promise ? await valid : valid,
       options.ttlMs ?? 0,
@@ -111,12 +122,12 @@ class ShardedHandle<T> implements ShardedMap<T> {
     );
   }
 
-  async take(key: string): Promise<T | undefined> {
-    return (await this.#client.take(idOf(key))) as T | undefined;
+  async take(key: string, options?: ShardedCallOptions): Promise<T | undefined> {
+    return (await this.#clientFor(options).take(idOf(key))) as T | undefined;
   }
 
-  async delete(key: string): Promise<boolean> {
-    return await this.#client.delete(idOf(key));
+  async delete(key: string, options?: ShardedCallOptions): Promise<boolean> {
+    return await this.#clientFor(options).delete(idOf(key));
   }
 
   async increment(
@@ -124,7 +135,7 @@ class ShardedHandle<T> implements ShardedMap<T> {
     options?: Parameters<ShardedMap<T>['increment']>[1],
   ): ReturnType<ShardedMap<T>['increment']> {
     if (options !== undefined) checkRules('shardedMap.increment', options, INCREMENT_RULES);
-    const [value, ttlMs] = await this.#client.increment(
+    const [value, ttlMs] = await this.#clientFor(options).increment(
       idOf(key),
       options?.by ?? 1,
       options?.ttlMs ?? 0,
@@ -141,7 +152,7 @@ class ShardedHandle<T> implements ShardedMap<T> {
     if (typeof load !== 'function')
       throw new ClusterOptionsError(`shardedMap.fill: load is ${kindOf(load)}; pass a function`);
     const id = idOf(key);
-    const read = (): Promise<T | undefined> => this.get(key);
+    const read = (): Promise<T | undefined> => this.get(key, options);
     const make = async (): Promise<T | undefined> => {
       const made = await load();
       return made === undefined ? made : await this.#validated(id, made);
@@ -158,8 +169,15 @@ class ShardedHandle<T> implements ShardedMap<T> {
     return (await this.#client.fills.run(id, { read, make, loadUnder })) as T;
   }
 
-  async clear(): Promise<void> {
-    await this.#client.store.clear();
+  async clear(options?: ShardedCallOptions): Promise<void> {
+    await this.#clientFor(options).clear();
+  }
+
+  /** Reads only the timeout: as a callback of `Array.map`, a method gets an index in place of its options. */
+  #clientFor(options: ShardedCallOptions | undefined): ShardedClient {
+    const timeoutMs = options?.timeoutMs;
+    if (timeoutMs !== undefined) checkRules('shardedMap', { timeoutMs }, CALL_RULES);
+    return this.#client.withTimeout(timeoutMs);
   }
 
   /** A promise only if the schema is asynchronous, so that other writes keep the order of their calls. */

@@ -12,8 +12,9 @@ import { valueBytes } from './core/value.ts';
 import { Evacuation } from './evacuation.ts';
 import { type Entries, Handover } from './handover.ts';
 import type { HostedStore, StoreContext } from './host.ts';
+import { pageOf } from './id-pages.ts';
 import { isStamp, listOf, REFUSED, type Reply, type StoreOperation, topicsOf } from './protocol.ts';
-import { untilBackedUp, untilServed } from './retries.ts';
+import { type Deadline, untilBackedUp, untilServed } from './retries.ts';
 import { ShardPeers } from './shard-peers.ts';
 
 const LOG_INTERVAL_MS = 600_000;
@@ -203,13 +204,14 @@ export class ShardedStore implements HostedStore, BatchServer {
   }
 
   /** The result of an operation at the owner of its key. @throws as {@link untilServed} */
-  ask<T>(id: string, given: Operation): Promise<T> {
+  ask<T>(id: string, given: Operation, deadline?: Deadline): Promise<T> {
     const { members, runtime } = this.#context;
     const repeatsUntil = 'call' in given ? runtime.clock.now() + REPEAT_LIMIT_MS : undefined;
     let operation = given;
     let last: LostAttempt | undefined;
     let attempts = 0;
     return untilServed<T>(this.#context, this.topic, (isOverdue, isAnswerLost) => {
+      deadline?.check();
       // After a long pause of this process, the record of an earlier attempt may be gone.
       if (repeatsUntil !== undefined && runtime.clock.now() > repeatsUntil)
         throw new TimeoutError(`a write to ${JSON.stringify(this.topic)}`, REPEAT_LIMIT_MS);
@@ -261,7 +263,9 @@ export class ShardedStore implements HostedStore, BatchServer {
     if (confirmed === undefined) return this.#apply(id, operation, origin);
     const { exclusions } = this.peers;
     // A caller that has evicted this member has asked the backup since, so the operation would take effect twice.
-    return confirmed.then(() => exclusions === this.peers.exclusions ? this.#apply(id, operation, origin) : REFUSED);
+    return confirmed.then(() =>
+      exclusions === this.peers.exclusions ? this.#apply(id, operation, origin) : REFUSED,
+    );
   }
 
   /** Applies an operation, if this member owns its key and has the latest entry. */
@@ -295,15 +299,17 @@ export class ShardedStore implements HostedStore, BatchServer {
   serveAll(digest: unknown, operation: unknown): Reply {
     const { peers, table } = this;
     const now = peers.now();
-    const [type, argument] = listOf(operation);
+    const [type, argument, from] = listOf(operation);
     if (!peers.rebalance.hasReached('settled') || digest !== peers.view.digest) return REFUSED;
     if (type === 'stamp')
       return [Math.max(table.latestStamp, this.#context.members.writeClock.read())];
     const prefix =
       type === 'clear' ? '' : (this.#bridge?.localPrefix(String(argument)) ?? String(argument));
     const ids = type === 'clear' ? [] : table.ids().filter((id) => id.startsWith(prefix));
-    if (type === 'ids')
-      return [ids.filter((id) => !isTombstone(table.peek(id, now) ?? table.tombstone(0, now)))];
+    if (type === 'ids') {
+      const live = ids.filter((id) => !isTombstone(table.peek(id, now) ?? table.tombstone(0, now)));
+      return [typeof from === 'string' ? pageOf(live, from) : live];
+    }
     if (type === 'clear' && isStamp(argument)) table.clear(argument, now);
     if (type === 'drop') for (const id of ids) table.drop(id);
     this.#recordWrite();

@@ -1,7 +1,7 @@
 import type { StandardSchema } from '../encoding/standard-schema.ts';
 
 /** Options of `Cluster.shardedMap`. Give all processes the same. */
-export interface ShardedMapOptions<T = unknown> {
+export interface ShardedMapOptions<T = unknown> extends ShardedCallOptions {
   /** A Standard Schema (zod, valibot, …) that validates each value before it is written. */
   readonly schema?: StandardSchema<T> | undefined;
   /** How many further members hold a copy of each key, 0 to 4. Each costs as much memory again. Default 1. */
@@ -15,8 +15,17 @@ export interface ShardedMapOptions<T = unknown> {
   readonly evict?: boolean | undefined;
 }
 
+/** Options of any operation on a sharded map. */
+export interface ShardedCallOptions {
+  /**
+   * The operation rejects with `TimeoutError` after this many milliseconds at the latest, also under load. For `fill` it limits
+   * the reads. 0: only the default timeouts apply. Default: that of the map, or 0.
+   */
+  readonly timeoutMs?: number | undefined;
+}
+
 /** Options of a write to a sharded map. */
-export interface ShardedWriteOptions {
+export interface ShardedWriteOptions extends ShardedCallOptions {
   /** The key expires after this many milliseconds. Default: never. */
   readonly ttlMs?: number | undefined;
 }
@@ -32,13 +41,13 @@ export interface ShardedUpdateOptions extends ShardedWriteOptions {
  * hold. Reads and writes are linearizable through deploys, scaling and the loss of one process or machine. In a partition
  * each side has an owner.
  *
- * An operation costs a round trip. It waits while its key moves, and rejects with `RemoteError` after 12 s, or with
- * `TimeoutError` if the owner is silent for 5 s. If a write may then have taken effect, the error has `outcome: 'unknown'`.
+ * An operation costs a round trip. It waits while its key moves or its owner hangs, and rejects after 12 s, or later
+ * under load. If a write may then have taken effect, the error has `outcome: 'unknown'`.
  */
 export interface ShardedMap<T> {
   /** A copy of the value. A counter reads as its number. */
-  get(key: string): Promise<T | undefined>;
-  has(key: string): Promise<boolean>;
+  get(key: string, options?: ShardedCallOptions): Promise<T | undefined>;
+  has(key: string, options?: ShardedCallOptions): Promise<boolean>;
   /**
    * Stores a value, and resolves when the backups have it. False if `ifAbsent` found a value.
    * @throws {MapValueError} @throws {MapLimitError} when the value is too large or the map is full
@@ -60,9 +69,9 @@ export interface ShardedMap<T> {
     options?: ShardedUpdateOptions,
   ): Promise<boolean>;
   /** Gets and deletes: of several callers, one gets the value. */
-  take(key: string): Promise<T | undefined>;
+  take(key: string, options?: ShardedCallOptions): Promise<T | undefined>;
   /** False if there was no value. */
-  delete(key: string): Promise<boolean>;
+  delete(key: string, options?: ShardedCallOptions): Promise<boolean>;
   /**
    * Adds `by` (default 1) to a number, which starts at 0. Only the first increment sets the expiry. The result's `ttlMs` is
    * the time that is left, or `Infinity`. A crash can lose the last 100 ms of increments.
@@ -79,5 +88,5 @@ export interface ShardedMap<T> {
    */
   fill(key: string, load: () => T | Promise<T>, options?: ShardedWriteOptions): Promise<T>;
   /** Deletes all keys. */
-  clear(): Promise<void>;
+  clear(options?: ShardedCallOptions): Promise<void>;
 }

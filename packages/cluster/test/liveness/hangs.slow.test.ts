@@ -48,43 +48,49 @@ test.each([
   [3, 0],
   [3, 3000],
   [6, 0],
-])('of %i, one hangs after turns of %i ms: the others wait 7 s, and no hit counts twice', async (count, turnMs) => {
-  const { fleet, all, visit, forAll } = await shop(count);
-  const spike = turnMs > 0 ? all[1].overload(turnMs) : undefined;
-  await fleet.wait(10);
-  spike?.[Symbol.dispose]();
-  all[1].pause();
-  expect(Math.max(...(await visit(all[0], 9)))).toBeLessThan(7500);
-  all[1].resume();
-  await fleet.wait(5);
-  expect(await forAll((_, at) => all[1].codes.get(`hits ${at}`))).toEqual(KEYS.map(() => 3));
-});
+])(
+  'of %i, one hangs after turns of %i ms: the others wait 7 s, and no hit counts twice',
+  async (count, turnMs) => {
+    const { fleet, all, visit, forAll } = await shop(count);
+    const spike = turnMs > 0 ? all[1].overload(turnMs) : undefined;
+    await fleet.wait(10);
+    spike?.[Symbol.dispose]();
+    all[1].pause();
+    expect(Math.max(...(await visit(all[0], 9)))).toBeLessThan(7500);
+    all[1].resume();
+    await fleet.wait(5);
+    expect(await forAll((_, at) => all[1].codes.get(`hits ${at}`))).toEqual(KEYS.map(() => 3));
+  },
+);
 
 test.each([
   [2, 10_000, 100],
   [3, 10_000, 1000],
   [3, 20_000, 20],
   [3, 8000, 0.01],
-])('of %i, one that blocks for %i ms and runs for %d ms stays out until it recovers', async (count, blockMs, runMs) => {
-  const { fleet, all, visit, found, revoke } = await shop(count);
-  const { timers } = fleet.runtime;
-  let timer;
-  const block = () => {
-    all[1].pause();
-    timer = timers.after(blockMs, () => {
-      all[1].resume();
-      timer = timers.after(runMs, block);
-    });
-  };
-  block();
-  expect(Math.max(...(await visit(all[0], 70)))).toBeLessThan(7500);
-  expect(Math.max(...(await visit(all[0], 40)))).toBeLessThan(500);
-  await revoke(all[0]);
-  timer[Symbol.dispose]();
-  all[1].resume();
-  expect(await found(all[1])).toEqual([]);
-  expect(all[0].cluster.members).toHaveLength(count);
-});
+])(
+  'of %i, one that blocks for %i ms and runs for %d ms stays out until it recovers',
+  async (count, blockMs, runMs) => {
+    const { fleet, all, visit, found, revoke } = await shop(count);
+    const { timers } = fleet.runtime;
+    let timer: Disposable;
+    const block = () => {
+      all[1].pause();
+      timer = timers.after(blockMs, () => {
+        all[1].resume();
+        timer = timers.after(runMs, block);
+      });
+    };
+    block();
+    expect(Math.max(...(await visit(all[0], 70)))).toBeLessThan(7500);
+    expect(Math.max(...(await visit(all[0], 40)))).toBeLessThan(500);
+    await revoke(all[0]);
+    timer[Symbol.dispose]();
+    all[1].resume();
+    expect(await found(all[1])).toEqual([]);
+    expect(all[0].cluster.members).toHaveLength(count);
+  },
+);
 
 test.each([2, 3])('one of %i that wakes to a backlog serves nothing stale', async (count) => {
   const { fleet, all, revoke, found } = await shop(count);
@@ -155,14 +161,17 @@ test.each([
   [0.1, undefined],
   [4, undefined],
   [4, 30_000],
-])('a member that joins %d s after a hang serves once it is ready; timeout %s', async (seconds, busyTimeoutMs) => {
-  const { fleet, all, visit, found } = await shop(3, { busyTimeoutMs });
-  const onReady = vi.fn();
-  all[1].pause();
-  await fleet.wait(seconds);
-  void fleet.launch(1).then(([{ cluster }]) => cluster.ready().then(onReady));
-  const limitMs = (busyTimeoutMs ?? 6000) + 2500 - seconds * 1000;
-  await fleet.runtime.runUntil(() => onReady.mock.calls.length > 0, { limitMs });
-  expect(Math.max(...(await visit(fleet.living[3], 3)))).toBeLessThan(1000);
-  expect(await found(fleet.living[3])).toHaveLength(2 * KEYS.length);
-});
+])(
+  'a member that joins %d s after a hang serves once it is ready; timeout %s',
+  async (seconds, busyTimeoutMs) => {
+    const { fleet, all, visit, found } = await shop(3, { busyTimeoutMs });
+    const onReady = vi.fn();
+    all[1].pause();
+    await fleet.wait(seconds);
+    void fleet.launch(1).then(([{ cluster }]) => cluster.ready().then(onReady));
+    const limitMs = (busyTimeoutMs ?? 6000) + 2500 - seconds * 1000;
+    await fleet.runtime.runUntil(() => onReady.mock.calls.length > 0, { limitMs });
+    expect(Math.max(...(await visit(fleet.living[3], 3)))).toBeLessThan(1000);
+    expect(await found(fleet.living[3])).toHaveLength(2 * KEYS.length);
+  },
+);

@@ -95,7 +95,7 @@ class Process {
   #polledAt = undefined;
   #probes = new Set();
   #hasJoined = false;
-  #isReady = false;
+  #isReady: boolean = false;
   #tickAt;
   #ranAt;
   #inputAt = Infinity;
@@ -263,7 +263,11 @@ class Process {
     const { type, request, open, answer, pull, logouts } = message;
     this.core.peer(from.id).onHeard(now);
     if (type === 'ask')
-      this.#send(from, { type: 'answer', open, answer: this.core.onRequest(now, from.id, request) });
+      this.#send(from, {
+        type: 'answer',
+        open,
+        answer: this.core.onRequest(now, from.id, request),
+      });
     else if (type === 'answer') this.core.holder.onAnswer(from.id, open, answer);
     // The writes that follow the answer reach its receiver too.
     else if (type === 'pull') this.#send(from, { pull: message, logouts: this.logouts });

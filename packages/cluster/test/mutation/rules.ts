@@ -109,16 +109,22 @@ export const RULES: Readonly<Record<string, readonly (readonly [string, string, 
   'liveness/core/timing.ts': [
     ['long turns are not silence', 'MAX_TURN_MS = 200', 'MAX_TURN_MS = 1e9'],
   ],
-  'liveness/health.ts': [
-    ['membership: a call needs a lease', 'now < allowedUntil ||', 'true ||'],
-  ],
+  'liveness/health.ts': [['membership: a call needs a lease', 'now < allowedUntil ||', 'true ||']],
   'liveness/core/holder.ts': [
-    ['membership: an exclusion is reported', 'wasRemoved || (isGranted && lease.isRevoked)', 'false'],
+    [
+      'membership: an exclusion is reported',
+      'wasRemoved || (isGranted && lease.isRevoked)',
+      'false',
+    ],
     ['membership: a stall needs all leases', 'hasStalled || isDisconnected', 'false'],
     ['membership: a closed connection grants nothing', '!isStillOpen || ', ''],
   ],
   'liveness/core/core.ts': [
-    ['membership: the evicted do not evict', ' || now >= lease.safeUntil) return false', ') return false'],
+    [
+      'membership: the evicted do not evict',
+      ' || now >= lease.safeUntil) return false',
+      ') return false',
+    ],
     ['membership: a newcomer only follows', 'isNew && !this.#isColdStart', 'false'],
     ['membership: probation', '!peer?.isOnProbation', 'true'],
   ],

@@ -150,7 +150,10 @@ describe('the failure detector', () => {
   }
 
   // A proxy that keeps the connection makes a crash look like a hang.
-  test.each([[1, 3000], [60_000, 7500]])('finds a crash behind a proxy that hangs up after %i ms', async (ms, limitMs) => {
+  test.each([
+    [1, 3000],
+    [60_000, 7500],
+  ])('finds a crash behind a proxy that hangs up after %i ms', async (ms, limitMs) => {
     const { b, untilRemoved } = await behindProxy(ms);
     b.kill();
     expect(await untilRemoved()).toBeLessThan(limitMs);

@@ -2,7 +2,7 @@ import type { ClientRequest, IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { errorCode, LimitedLog, MlError, warnUnknownOptions } from '@ml/runtime';
 import type { Cluster } from '../../api.ts';
-import { checkCluster, refuseNull } from '../../arguments.ts';
+import { checkCluster, refuseNull, synchronous } from '../../arguments.ts';
 import { ClusterOptionsError } from '../../errors.ts';
 import type { ClusterMember } from '../../members/members.ts';
 import { forwardedFields, framing, hasBody, hopsOf } from './node-fields.ts';
@@ -69,13 +69,21 @@ export function ownerRouter(cluster: Cluster, options: OwnerRouterOptions): Owne
     );
   }
   const router = new Router(cluster, options);
+  const abandon = (client: { destroy(): unknown }) => (err: unknown) => {
+    cluster.kv.runtime.log.error({ err }, 'ownerRouter: the handler of a request failed');
+    client.destroy();
+  };
   return {
     middleware: (request, response, next) =>
-      void router.route(request, response).then((isMine) => isMine && next(), next),
+      void router
+        .route(request, response)
+        .then((isMine) => isMine && next(), next)
+        .catch(abandon(response)),
     upgrade: (handler) => (request, socket, head) =>
       void router
         .routeUpgrade(request, { socket, head })
-        .then((isMine) => isMine && handler(request, socket, head)),
+        .then((isMine) => isMine && handler(request, socket, head))
+        .catch(abandon(socket)),
   };
 }
 
@@ -152,7 +160,7 @@ class Router {
   ): Promise<string | undefined> {
     if (await this.#marks.verify(request, response)) return undefined;
     // `URLSearchParams.get` returns null for a missing key.
-    const key = this.#key(request) ?? undefined;
+    const key = (await this.#key(request)) ?? undefined;
     return key === undefined || this.#ownerOf(key) === undefined ? undefined : key;
   }
 
@@ -218,7 +226,7 @@ class Router {
   /** The first owner that has a server. Undefined if that is this process, or if nobody has one. */
   #ownerOf(key: string): Target | undefined {
     for (const member of this.#cluster.owners(key, Number.POSITIVE_INFINITY)) {
-      const port = this.#port(member);
+      const port = synchronous('ownerRouter: port', this.#port(member));
       if (port === undefined) continue;
       return member.id === this.#cluster.self.id
         ? undefined

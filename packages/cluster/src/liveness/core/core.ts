@@ -217,7 +217,10 @@ export class HealthCore {
   #isEvictedElsewhere({ id, silentSince }: Member): boolean {
     return [...this.#members.values()].some(
       ({ id: other, lease: { view } }) =>
-        other !== id && view?.standing === 'current' && view.askedAt >= silentSince && !view.ids.includes(id),
+        other !== id &&
+        view?.standing === 'current' &&
+        view.askedAt >= silentSince &&
+        !view.ids.includes(id),
     );
   }
 
