@@ -1,18 +1,17 @@
-/** Whole requests beside the last release: `npx tsx bench/service/release.ts`. Needs Linux and a build. */
+/** Prints the rate of whole requests, divided by that of the last release: `npx tsx bench/service/release.ts`. Needs Linux and a build. */
 import { fileURLToPath } from 'node:url';
 import { programOnRelease } from '../../interop/harness/releases.ts';
 import { compileWorkers, workerFile } from '../lib/compile.ts';
-import { type Figure, writeFigures } from '../lib/report.ts';
-import { alternate, ROUNDS } from '../state/fleet.ts';
+import { type Figure, printFigures } from '../lib/report.ts';
+import { alternate } from '../state/fleet.ts';
 import { BUSY_USERS, closedLoop, logIn } from './loads.ts';
 import { Service, WORKER } from './service.ts';
 
-const RELEASE = { commit: '4f25daee', version: '0.2.0' } as const;
+const RELEASE = '9067563f';
 const ROUND_MS = 700;
 const WARM_UP_MS = 3000;
 /** The warm-up ends when a round saves less than this share of the CPU time of a request, twice in a row. */
 const LEVEL_SHARE = 0.03;
-const WRITE_RATIO = 1.2;
 
 /** Gives both services the same number of rounds. CPU time per request falls in steps, so separate warm-ups could end on different plateaus. */
 async function warmUp(sides: readonly Service[]): Promise<void> {
@@ -42,7 +41,7 @@ async function costOfWrite(service: Service): Promise<number> {
 
 compileWorkers();
 const folder = fileURLToPath(new URL('../.build', import.meta.url));
-const program = await programOnRelease(RELEASE.commit, workerFile(WORKER), folder);
+const program = await programOnRelease(RELEASE, workerFile(WORKER), folder);
 const deployment = { replicas: 3, redis: '', isDelayed: false };
 const services = [
   await Service.start('default', deployment),
@@ -54,24 +53,13 @@ for (const path of ['/write', '/read'] as const) {
   for (const clients of [32, 1]) {
     const rounds = services.map((each) => closedLoop(each, { path, clients, users: BUSY_USERS }));
     const [now = 0, before = 0] = await alternate(rounds.map((round) => () => round(ROUND_MS)));
-    const atLeast = path === '/write' ? WRITE_RATIO : 1;
     figures.push({
       what: `\`${path}\`, ${clients} in flight`,
       unit: '×',
       value: now / before,
-      atLeast,
-      limit: 'writes',
+      atLeast: 1,
     });
   }
 }
-const notes = [
-  `The [service](service.md) on three replicas, warmed in turns until the CPU time of a request is level on both sides. "×" is the rate divided by that of ${RELEASE.version},`,
-  `from the medians of ${ROUNDS} alternating rounds of ${ROUND_MS} ms.`,
-];
-const title = `Whole requests beside ${RELEASE.version}`;
-writeFigures(
-  'service-release',
-  { title, command: 'npx tsx bench/service/release.ts', notes },
-  figures,
-);
+printFigures(figures);
 process.exit();

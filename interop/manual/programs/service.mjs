@@ -29,6 +29,10 @@ app.get('/ready', (_request, response) => {
   const status = cluster.status();
   response.status(status.ready ? 200 : 503).json(status);
 });
+app.get('/live', (_request, response) => response.end());
+app.get('/metrics', async (_request, response) => {
+  response.type(register.contentType).send(await register.metrics());
+});
 app.use(
   session({
     secret: process.env.SESSION_SECRET, // signs the cookies

@@ -24,12 +24,12 @@ test('timers and all waiting requests run once a turn, until the overload heals'
   expect(await ticksIn('1s')).toBeCloseTo(100, -1);
 });
 
-test('a paused replica stays a member for 30 s, because its kernel accepts connections', async () => {
+test('a paused replica stays a member for 6 s, because its kernel accepts connections', async () => {
   const sim = await simulate({ program: program(MEMBER) });
   void sim.pause('node-0', '1m');
-  await sim.advance('25s');
+  await sim.advance('5s');
   expect(sim.replica('node-1').members).toHaveLength(3);
-  await sim.advance('20s');
+  await sim.advance('3s');
   expect(sim.replica('node-1').members).toHaveLength(2);
 });
 
