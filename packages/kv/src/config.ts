@@ -255,7 +255,7 @@ export const memberlistKvSection: SectionOf<MemberlistKvConfig> = section({
     flag: 'memberlist.watch-prefix-buffer-size',
     default: defaults.watchPrefixBufferSize,
     ...advanced,
-    help: 'Number of changes that a prefix watch buffers for its reader. Further changes are dropped and counted.',
+    help: 'While more keys wait for the reader of a prefix watch, those that came and went unseen are skipped and counted.',
   }),
   receivedMessagesQueueSize: option(int({ min: 1, max: MAX_QUEUE_SIZE }), {
     flag: 'memberlist.received-messages-queue-size',

@@ -1,4 +1,4 @@
-import { MlError } from '@ml/runtime';
+import { errorMessage, MlError } from '@ml/runtime';
 
 /**
  * Bytes do not decode to the codec's type, or a value cannot be encoded. Nothing was stored. Expected when a peer sends
@@ -82,7 +82,7 @@ export class CasMergeError extends MlError<'ML_KV_CAS_MERGE'> {
   constructor(key: string, options: ErrorOptions) {
     super(
       'ML_KV_CAS_MERGE',
-      `could not update key ${JSON.stringify(key)}: the new value cannot be merged with the stored one`,
+      `could not update key ${JSON.stringify(key)}: the new value cannot be merged with the stored one: ${errorMessage(options.cause)}`,
       options,
     );
     this.key = key;
@@ -116,6 +116,22 @@ export class KeyDeletedError extends MlError<'ML_KV_KEY_DELETED'> {
     );
     this.key = key;
     this.writableUnixMs = writableUnixMs;
+  }
+}
+
+/**
+ * This member has left, and no remaining member confirmed that it holds the values of these keys. They can still be read
+ * here until `close()`. Expected in a partition, for the last member, and if the others are full or lack the codec.
+ */
+export class HandoverError extends MlError<'ML_KV_HANDOVER'> {
+  readonly keys: readonly string[];
+
+  constructor(keys: readonly string[], reason: string) {
+    super(
+      'ML_KV_HANDOVER',
+      `could not hand over ${keys.length} of the store's keys, such as ${JSON.stringify(keys[0])}: ${reason}`,
+    );
+    this.keys = keys;
   }
 }
 

@@ -7,10 +7,10 @@ export { type CounterShares, counterCodec } from './codecs/counter.ts';
 export {
   type JsonLwwOptions,
   jsonLww,
-  type LwwItem,
-  LwwMap,
   type ValueSchema,
 } from './codecs/json-lww.ts';
+export type { LwwItem } from './codecs/lww-item.ts';
+export { LwwMap } from './codecs/lww-map.ts';
 export type { AnyMergeable, Mergeable, MergeOutcome } from './codecs/mergeable.ts';
 export { type ProtobufCodecOptions, protobufCodec } from './codecs/protobuf.ts';
 export { stringCodec } from './codecs/string.ts';
@@ -22,6 +22,7 @@ export {
   CodecError,
   CodecMismatchError,
   CodecNotRegisteredError,
+  HandoverError,
   InvalidKeyError,
   KeyDeletedError,
   KvClosedError,

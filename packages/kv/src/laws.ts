@@ -1,13 +1,14 @@
 import { warnUnknownOptions } from '@ml/runtime';
 import type { Mergeable } from './codecs/mergeable.ts';
 
-/** A property that every mergeable type must satisfy. `check` throws a {@link LawBroken} if two values violate it. */
+/** A property that every mergeable type must satisfy. `check` throws a {@link LawBroken} if the values violate it. */
 export interface MergeLaw<T> {
   readonly name: string;
-  check(a: T, b: T): void;
+  /** @param c for associativity. Default: the `a` of the last call that passed. */
+  check(a: T, b: T, c?: T): void;
 }
 
-/** Two values violate a {@link MergeLaw}. The message shows the two results that should be equal. */
+/** Values violate a {@link MergeLaw}. The message shows the two results that should be equal. */
 export class LawBroken extends TypeError {
   constructor(law: string, left: string, right: string) {
     super(`${law} does not hold:\n  ${left}\nis not\n  ${right}`);
@@ -26,7 +27,7 @@ export interface MergeLawsOptions<T> {
 
 /**
  * The laws for values of a {@link Mergeable} type. Run them in a property-based test:
- * `for (const law of mergeLaws({ show })) test(law.name, () => fc.assert(fc.property(value, value, law.check)))`.
+ * `for (const law of mergeLaws({ show })) test(law.name, () => fc.assert(fc.property(value, value, value, law.check)))`.
  */
 export function mergeLaws<T extends Mergeable<T>>(
   options: MergeLawsOptions<T>,
@@ -57,6 +58,7 @@ export function mergeLaws<T extends Mergeable<T>>(
     law('the order of two values does not matter', (a, b, name) => {
       same(name, merge(a, b).value, merge(b, a).value);
     }),
+    associativity((a, b) => merge(a, b).value, same),
     law('the change alone is enough for another member to get the merged value', (a, b, name) => {
       const { value, change } = merge(a, b);
       same(name, change === undefined ? a : merge(a, change).value, value);
@@ -105,4 +107,20 @@ export function mergeLaws<T extends Mergeable<T>>(
       },
     ),
   ];
+}
+
+function associativity<T>(
+  merge: (a: T, b: T) => T,
+  same: (law: string, left: T, right: T) => void,
+): MergeLaw<T> {
+  const name = 'merging is associative: the grouping of three values does not matter';
+  // Without it, a test that generates only two values would pass without checking this law.
+  let previous: T | undefined;
+  return {
+    name,
+    check: (a, b, c = previous ?? b) => {
+      same(name, merge(merge(a, b), c), merge(a, merge(b, c)));
+      previous = a;
+    },
+  };
 }

@@ -41,6 +41,7 @@ export interface KvMetrics {
   readonly tombstones: Gauge<'key'>;
   readonly tombstonesRemoved: Counter<'key'>;
   readonly watchPrefixDropped: Counter<'prefix'>;
+  readonly prefixLabel: BoundedLabel;
   readonly pendingKeyNotifications: Gauge;
   /** Not in dskit. K-24 */
   readonly rejectedPairs: Counter<'via' | 'reason'>;
@@ -60,6 +61,20 @@ interface KvFigures {
 }
 
 const PREFIX = 'memberlist_client_';
+
+/** How many keys or prefixes get series of their own. */
+export const MAX_LABEL_VALUES = 100;
+export const OTHER_LABEL = '(other)';
+
+/** Bounds the cardinality of a label: values after the first {@link MAX_LABEL_VALUES} share one series. */
+export class BoundedLabel {
+  readonly #values = new Set<string>();
+
+  of(value: string): string {
+    if (this.#values.size < MAX_LABEL_VALUES) this.#values.add(value);
+    return this.#values.has(value) ? value : OTHER_LABEL;
+  }
+}
 
 export interface KvMetricsOptions {
   readonly registerer: Registerer;
@@ -155,19 +170,20 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
     tombstones: registerer.gauge({
       name: `${PREFIX}kv_store_value_tombstones`,
       aggregator: 'max',
-      help: 'Tombstones in the value of a key.',
+      help: 'Tombstones in the value of a key. Keys after the first 100 are summed as "(other)".',
       labels: ['key'],
     }),
     tombstonesRemoved: registerer.counter({
       name: `${PREFIX}kv_store_value_tombstones_removed_total`,
-      help: 'Expired tombstones that were removed from the value of a key. Keys beyond the limit of the store are summed as "(other)".',
+      help: 'Expired tombstones that were removed from the value of a key. Keys after the first 100 are summed as "(other)".',
       labels: ['key'],
     }),
     watchPrefixDropped: registerer.counter({
       name: `${PREFIX}watch_prefix_dropped_notifications`,
-      help: 'Changes that a watch of a prefix dropped because its reader was too slow.',
+      help: 'Keys that a watch of a prefix skipped because they came and went while its reader was busy.',
       labels: ['prefix'],
     }),
+    prefixLabel: new BoundedLabel(),
     pendingKeyNotifications: registerer.gauge({
       name: `${PREFIX}pending_key_notifications`,
       aggregator: 'max',

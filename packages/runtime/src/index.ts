@@ -57,4 +57,5 @@ export { isRecord, type Optional, withoutUndefined } from './record.ts';
 export { looksLikePath, redactSecrets } from './redact.ts';
 export type { Clock, RepeatOptions, Runtime, Timer, TimerOptions, Timers } from './runtime.ts';
 export { sleep } from './sleep.ts';
+export { synchronous } from './synchronous.ts';
 export { NotReadyInTimeError, type ReadyOptions, untilReady } from './until-ready.ts';

@@ -21,7 +21,7 @@ interface Entry {
   /** Grows with each message, and is never used twice. In memberlist it can be, and then messages get lost. G-30 */
   readonly id: number;
   transmits: number;
-  /** A newer message has replaced it. It is removed from the list later, together with others. */
+  /** A newer message has replaced it, or it was dropped by name. It is removed from the list later, together with others. */
   isReplaced: boolean;
 }
 
@@ -107,7 +107,8 @@ export class BroadcastQueue {
   /** Drops the queued message of that name, if there is one. */
   drop(name: string): void {
     const entry = this.#byName.get(name);
-    if (entry !== undefined) this.#remove([entry]);
+    this.#byName.delete(name);
+    if (entry !== undefined) this.#replace(entry);
   }
 
   /** Drops the messages that would be sent last, until `max` are left. */

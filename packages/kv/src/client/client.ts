@@ -21,8 +21,8 @@ export interface KvClient<T> {
   delete(key: string): Promise<void>;
   /**
    * Compare-and-swap: replaces a value only if nobody has written it since `update` read it. Otherwise `update` is called
-   * again with the new value, so it must have no side effects. To change nothing, return `undefined` or the value that it
-   * got. An error that it throws aborts the CAS and is rethrown.
+   * again with the new value, so it must be synchronous and have no side effects. To change nothing, return `undefined` or
+   * the value that it got. An error that it throws aborts the CAS and is rethrown.
    *
    * In a gossiped store this is atomic only within this process. Of concurrent changes to one item on several members, as
    * in a partition, only one survives: in most types the last write wins. To count, use `MemberlistKv.counter`.
@@ -36,9 +36,13 @@ export interface KvClient<T> {
   ): Promise<void>;
   /** The current value, then the newest after each change. A slow reader skips intermediate values. */
   watchKey(key: string, options?: { readonly signal?: AbortSignal }): AsyncIterable<T | undefined>;
-  /** Each change of a key that starts with `prefix`. If the reader is too slow, changes are dropped and counted. */
+  /**
+   * The newest value of each key under `prefix` that changes; `undefined` if it was deleted. A slow reader skips
+   * intermediate values, but always ends up with the store's state. The watch starts when its loop does.
+   * @param options.includeExisting whether to start with the keys that exist already. Default false.
+   */
   watchPrefix(
     prefix: string,
-    options?: { readonly signal?: AbortSignal },
+    options?: { readonly signal?: AbortSignal; readonly includeExisting?: boolean },
   ): AsyncIterable<{ readonly key: string; readonly value: T | undefined }>;
 }

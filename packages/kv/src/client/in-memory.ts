@@ -1,9 +1,11 @@
-import { Mailbox, throwIfAborted, warnUnknownOptions } from '@ml/runtime';
+import { Mailbox, synchronous, throwIfAborted, warnUnknownOptions } from '@ml/runtime';
 import type { Codec } from '../codecs/codec.ts';
 import { CasConflictError } from '../errors.ts';
 import { checkKey } from '../store/key.ts';
+import { refuseAsyncUpdate } from '../store/update.ts';
 import { type Watcher, Watchers } from '../store/watchers.ts';
 import type { KvClient } from './client.ts';
+import { PrefixWatch } from './prefix-watch.ts';
 
 const CAS_ATTEMPTS = 10;
 const DEFAULT_WATCH_PREFIX_BUFFER_SIZE = 128;
@@ -50,7 +52,7 @@ export class InMemoryStore {
 export interface InMemoryKvOptions {
   /** Clients over one store see each other's writes. Default: a new store. */
   readonly store?: InMemoryStore;
-  /** Changes that one `watchPrefix` buffers for its reader; more are dropped. Default 128. */
+  /** While more keys than this wait for the reader of a `watchPrefix`, those that came and went unseen are skipped. Default 128. */
   readonly watchPrefixBufferSize?: number;
 }
 
@@ -61,10 +63,10 @@ export interface InMemoryKvOptions {
 export function inMemoryKv<T>(codec: Codec<T>, options: InMemoryKvOptions = {}): KvClient<T> {
   warnUnknownOptions('inMemoryKv', options, { store: true, watchPrefixBufferSize: true });
   const store = options.store ?? new InMemoryStore();
-  const capacity = options.watchPrefixBufferSize ?? DEFAULT_WATCH_PREFIX_BUFFER_SIZE;
+  const bufferSize = options.watchPrefixBufferSize ?? DEFAULT_WATCH_PREFIX_BUFFER_SIZE;
   const read = (key: string): T | undefined => {
     const cell = store.get(key);
-    return cell && codec.decode(cell.bytes);
+    return cell && synchronous(codec.decode(cell.bytes), "the codec's decode()");
   };
   return {
     get: async (key) => read(key),
@@ -79,9 +81,11 @@ export function inMemoryKv<T>(codec: Codec<T>, options: InMemoryKvOptions = {}):
         const current = read(key);
         const next = update(current);
         if (next === undefined || next === current) return;
+        refuseAsyncUpdate(key, next);
         // The update itself can have written the key.
         if (store.get(key) !== before) continue;
-        store.set(key, codec.encode(next));
+        const value = codec.normalize?.(next, current) ?? next;
+        store.set(key, synchronous(codec.encode(value), "the codec's encode()"));
         return;
       }
       throw new CasConflictError(key, CAS_ATTEMPTS);
@@ -94,10 +98,16 @@ export function inMemoryKv<T>(codec: Codec<T>, options: InMemoryKvOptions = {}):
       for await (const key of changes.values({ signal })) yield read(key);
     },
 
-    async *watchPrefix(prefix, { signal } = {}) {
-      const changes = new Mailbox<string>({ capacity });
-      using _ = store.watchPrefix(prefix, { changed: (key) => changes.push(key) });
-      for await (const key of changes.values({ signal })) yield { key, value: read(key) };
+    async *watchPrefix(prefix, { signal, includeExisting = false } = {}) {
+      const exists = (key: string): boolean => store.get(key) !== undefined;
+      const watch = new PrefixWatch({
+        existing: store.keys(prefix),
+        includeExisting,
+        exists,
+        bufferSize,
+      });
+      using _ = store.watchPrefix(prefix, watch);
+      yield* watch.changes(read, signal);
     },
   };
 }

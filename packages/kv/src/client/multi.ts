@@ -165,11 +165,26 @@ class MultiClient<T> implements MultiKv<T> {
     return this.#watch(options?.signal, (client, signal) => client.watchKey(key, { signal }));
   }
 
-  watchPrefix(
+  async *watchPrefix(
     prefix: string,
-    options?: { readonly signal?: AbortSignal },
-  ): AsyncIterable<{ readonly key: string; readonly value: T | undefined }> {
-    return this.#watch(options?.signal, (client, signal) => client.watchPrefix(prefix, { signal }));
+    options?: { readonly signal?: AbortSignal; readonly includeExisting?: boolean },
+  ): AsyncGenerator<{ readonly key: string; readonly value: T | undefined }> {
+    const known = new Set<string>();
+    let hasSwitched = false;
+    // After a switch the reader holds the state of the other store.
+    const changes = this.#watch(options?.signal, async function* (client, signal) {
+      const includeExisting = hasSwitched || options?.includeExisting === true;
+      hasSwitched = true;
+      for (const key of [...known]) {
+        if ((await client.get(key)) === undefined) yield { key, value: undefined };
+      }
+      yield* client.watchPrefix(prefix, { signal, includeExisting });
+    });
+    for await (const change of changes) {
+      if (change.value === undefined) known.delete(change.key);
+      else known.add(change.key);
+      yield change;
+    }
   }
 
   /** Reads a watch of the primary store, and starts a new one when another store becomes the primary. */

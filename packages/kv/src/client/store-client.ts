@@ -14,6 +14,7 @@ import type { KvMetrics } from '../metrics.ts';
 import { checkKey } from '../store/key.ts';
 import type { CasResult, KvStore } from '../store/store.ts';
 import type { KvClient } from './client.ts';
+import { PrefixWatch } from './prefix-watch.ts';
 
 /** Attempts of one CAS. K-30 */
 const CAS_ATTEMPTS = 10;
@@ -132,25 +133,36 @@ export class StoreClient<T extends Mergeable<T>> implements KvClient<T> {
 
   async *watchPrefix(
     prefix: string,
-    options: { readonly signal?: AbortSignal } = {},
+    options: { readonly signal?: AbortSignal; readonly includeExisting?: boolean } = {},
   ): AsyncGenerator<{ readonly key: string; readonly value: T | undefined }> {
-    warnUnknownOptions('watchPrefix', options, { signal: true }, this.#options.runtime.log);
-    const { signal } = options;
-    await this.#availability.started(signal);
-    const { metrics, watchPrefixBufferSize: capacity } = this.#options;
-    const dropped = metrics.watchPrefixDropped.labels({ prefix });
-    const changes = new Mailbox<string>({ capacity });
-    using _watch = this.#store.watchers.addPrefix(prefix, {
+    const { metrics, runtime, watchPrefixBufferSize: bufferSize } = this.#options;
+    warnUnknownOptions(
+      'watchPrefix',
+      options,
+      { signal: true, includeExisting: true },
+      runtime.log,
+    );
+    const { signal, includeExisting = false } = options;
+    const { id } = this.#codec;
+    const store = this.#store;
+    const isOurs = (key: string): boolean => (store.get(key)?.codecId ?? id) === id;
+    const skipped = metrics.watchPrefixDropped.labels({ prefix: metrics.prefixLabel.of(prefix) });
+    const watch = new PrefixWatch({
+      existing: store.keys(prefix).filter(isOurs),
+      includeExisting,
+      exists: (key) => store.get(key)?.deleted === false && isOurs(key),
+      bufferSize,
+      onSkipped: () => skipped.inc(),
+    });
+    // Before the first await, or a write right after the start of the loop would be missed.
+    using _watch = store.watchers.addPrefix(prefix, {
       changed: (key) => {
-        if (!changes.push(key)) dropped.inc();
+        if (isOurs(key)) watch.changed(key);
       },
     });
-    using _end = onAbort(this.#availability.closed, () => changes.close());
-    for await (const key of changes.values({ signal })) {
-      // The key can be gone by now, or hold a value of another codec.
-      if (this.#store.get(key)?.codecId !== this.#codec.id) continue;
-      yield { key, value: this.#store.read(key, this.#codec) };
-    }
+    await this.#availability.started(signal);
+    using _end = onAbort(this.#availability.closed, () => watch.close());
+    yield* watch.changes((key) => store.read(key, this.#codec), signal);
   }
 
   /** Undefined if conflicts are retried at once. K-32 */

@@ -15,6 +15,11 @@ export interface Codec<T> {
    */
   decode(bytes: Uint8Array, known?: T, onSkipped?: OnSkipped): T;
   /**
+   * What a CAS stores instead of `next`, the result of its update: the value as other members will decode it.
+   * @param current what the update was given @throws {CodecError} to refuse the write
+   */
+  normalize?(next: T, current: T | undefined): T;
+  /**
    * Validates a local change before it is stored. For codecs that skip invalid items.
    * @throws {CodecError} when other members would skip a part of it
    */

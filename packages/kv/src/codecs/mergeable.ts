@@ -8,8 +8,8 @@ export interface MergeOutcome<T> {
 
 /**
  * A state-based CRDT: members can merge values in any order and converge. Values are immutable: each method returns a new
- * one, which may share structure with the old. With `localCas: false` a merge must be idempotent and commutative.
- * `@ml/kv/laws` tests that for a new type.
+ * one, which may share structure with the old. With `localCas: false` a merge must be idempotent, commutative and
+ * associative. `@ml/kv/laws` tests that for a new type.
  */
 export interface Mergeable<T> {
   /**

@@ -1,5 +1,5 @@
-import { errorMessage, MlError, warnUnknownOptions } from '@ml/runtime';
-import { snappyDecode, snappyEncode } from '@ml/wire';
+import { errorMessage, MlError, synchronous, warnUnknownOptions } from '@ml/runtime';
+import { sameBytes, snappyDecode, snappyEncode } from '@ml/wire';
 import { CodecError } from '../errors.ts';
 import type { Codec } from './codec.ts';
 
@@ -22,7 +22,12 @@ export interface ProtobufCodecOptions<T> {
   readonly maxValueBytes?: number;
 }
 
-/** A codec that writes protobuf messages and compresses them with snappy. As `codec.NewProtoCodec` in dskit. K-3 */
+/**
+ * A codec that writes protobuf messages and compresses them with snappy. As `codec.NewProtoCodec` in dskit. K-3
+ *
+ * A value that came from `decode` is relayed as the message that it came in, with the fields that this member's schema
+ * lacks. If `merge` builds a new value from parts of two, each part has to keep its own bytes.
+ */
 export function protobufCodec<T>(options: ProtobufCodecOptions<T>): Codec<T> {
   warnUnknownOptions('protobufCodec', options, {
     id: true,
@@ -31,16 +36,29 @@ export function protobufCodec<T>(options: ProtobufCodecOptions<T>): Codec<T> {
     maxValueBytes: true,
   });
   const { id, maxValueBytes = DEFAULT_MAX_VALUE_BYTES } = options;
+  const encode = (value: T): Uint8Array => synchronous(options.encode(value), 'encode()');
+  const decode = (message: Uint8Array): T => synchronous(options.decode(message), 'decode()');
+  const received = new WeakMap<object, Uint8Array>();
+  const messageOf = (value: T): Uint8Array => {
+    const encoded = encode(value);
+    const original = received.get(Object(value));
+    if (original === undefined || sameBytes(original, encoded)) return encoded;
+    // The two also differ if the program has modified the value since.
+    return sameBytes(encode(decode(original)), encoded) ? original : encoded;
+  };
   return {
     id,
     encode: (value) => {
-      const message = options.encode(value);
+      const message = messageOf(value);
       checkSize(id, message, maxValueBytes);
       return snappyEncode(message);
     },
     decode: (bytes) => {
       try {
-        return options.decode(snappyDecode(bytes, { maxBytes: maxValueBytes }));
+        const message = snappyDecode(bytes, { maxBytes: maxValueBytes });
+        const value = decode(message);
+        received.set(Object(value), message);
+        return value;
       } catch (error) {
         if (MlError.is(error, 'ML_KV_CODEC')) throw error;
         const why = errorMessage(error);

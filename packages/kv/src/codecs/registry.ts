@@ -1,3 +1,4 @@
+import { synchronous } from '@ml/runtime';
 import { CodecNotRegisteredError } from '../errors.ts';
 import type { Codec, OnSkipped } from './codec.ts';
 import type { KeyValuePair } from './key-value-pair.ts';
@@ -26,6 +27,11 @@ export class CodecRegistry {
     return codec;
   }
 
+  /** @throws {CodecNotRegisteredError} @throws {CodecError} */
+  encode(id: string, value: AnyMergeable): Uint8Array {
+    return synchronous(this.get(id).encode(value), "the codec's encode()");
+  }
+
   /**
    * The value in a pair. For the other parameters see {@link Codec.decode}. K-4
    * @throws {CodecNotRegisteredError} @throws {CodecError}
@@ -35,6 +41,7 @@ export class CodecRegistry {
     known?: AnyMergeable,
     onSkipped?: OnSkipped,
   ): AnyMergeable {
-    return this.get(codec).decode(value.length === 0 ? EMPTY_VALUE : value, known, onSkipped);
+    const bytes = value.length === 0 ? EMPTY_VALUE : value;
+    return synchronous(this.get(codec).decode(bytes, known, onSkipped), "the codec's decode()");
   }
 }

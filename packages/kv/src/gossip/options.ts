@@ -66,9 +66,9 @@ export interface MemberlistKvSettings {
    * Notifies watchers of changed keys at most this often; 0: at once. Default 0. As -memberlist.notify-interval in dskit.
    */
   readonly notifyIntervalMs: number;
-  /** Changes that one `watchPrefix` buffers for its reader; more are dropped and counted. Default 128. */
+  /** While more keys than this wait for the reader of a `watchPrefix`, those that came and went unseen are skipped. Default 128. */
   readonly watchPrefixBufferSize: number;
-  /** How long leaving waits for this member's changes to be gossiped; 0: without limit. Default 10 s. */
+  /** How long leaving waits for this member's changes to be gossiped, and again for a peer to confirm them; 0: without limit. Default 10 s. */
   readonly flushTimeoutMs: number;
   /**
    * How long leaving waits for the leave to be gossiped; 0: without limit. Default 20 s. As -memberlist.leave-timeout in

@@ -1,4 +1,7 @@
-import { type Broadcast, BroadcastQueue } from '@ml/gossip';
+import { BroadcastQueue } from '@ml/gossip';
+
+/** The share of a full queue that is dropped at once. Each pruning sorts the queue, which is too slow for every write. */
+const PRUNED_SHARE = 1 / 16;
 
 /** Two queues: `local` holds changes by a CAS on this member, `gossip` holds deletions and changes of peers. K-20 */
 export type QueueName = 'local' | 'gossip';
@@ -36,11 +39,11 @@ export class Broadcasts {
   /** Both queues, in the order of sending. */
   readonly queues: readonly BroadcastQueue[];
   readonly #options: BroadcastsOptions;
-  readonly #queues: Readonly<Record<QueueName, BroadcastQueue>>;
+  readonly #queues: Readonly<Record<QueueName, ChangeQueue>>;
 
   constructor(options: BroadcastsOptions) {
     this.#options = options;
-    this.#queues = { local: new BroadcastQueue(options), gossip: new BroadcastQueue(options) };
+    this.#queues = { local: new ChangeQueue(options), gossip: new ChangeQueue(options) };
     this.queues = [this.#queues.local, this.#queues.gossip];
   }
 
@@ -59,10 +62,11 @@ export class Broadcasts {
     const { maxMessageBytes, maxQueued } = this.#options;
     if (message.bytes.length > maxMessageBytes) return { type: 'tooLarge' };
     const queue = this.#queues[name];
-    queue.queue(new ChangeBroadcast(message));
-    const dropped = queue.size - maxQueued;
-    if (dropped <= 0) return { type: 'queued' };
-    queue.prune(maxQueued);
+    queue.add(message);
+    if (queue.size <= maxQueued) return { type: 'queued' };
+    const kept = maxQueued - Math.floor(maxQueued * PRUNED_SHARE);
+    const dropped = queue.size - kept;
+    queue.prune(kept);
     return { type: 'full', dropped };
   }
 
@@ -80,41 +84,39 @@ export class Broadcasts {
   }
 }
 
-/** Replaces a waiting message with the same key if it has all its items and no older version. K-21 */
-class ChangeBroadcast implements Broadcast {
-  readonly bytes: Uint8Array;
-  readonly #key: string;
-  readonly #version: number;
-  readonly #items: readonly string[];
-  /** A Bloom filter of the items. Each new change is compared with all queued ones, and this settles nearly all of those. */
-  readonly #filter: number;
-  #known: ReadonlySet<string> | undefined;
+/** The waiting messages of one key: by their first item, and then by their name in the queue. */
+type ItemIndex = Map<string | undefined, Map<string, Message>>;
 
-  constructor({ key, bytes, version, items }: Message) {
-    this.bytes = bytes;
-    this.#key = key;
-    this.#version = version;
-    this.#items = items;
-    this.#filter = items.reduce((filter, item) => filter | bitsOf(item), 0);
+/** A queue with an index, so that a new message is not compared with all that wait. */
+class ChangeQueue extends BroadcastQueue {
+  readonly #byKey = new Map<string, ItemIndex>();
+  #added = 0;
+
+  add(message: Message): void {
+    const { key, items, bytes } = message;
+    this.#dropInvalidatedBy(message);
+    const name = String(this.#added++);
+    const index: ItemIndex = this.#byKey.get(key) ?? new Map();
+    const alike = index.get(items[0]) ?? new Map<string, Message>();
+    this.#byKey.set(key, index.set(items[0], alike.set(name, message)));
+    const finished = (): void => {
+      alike.delete(name);
+      if (alike.size === 0) index.delete(items[0]);
+      if (index.size === 0) this.#byKey.delete(key);
+    };
+    this.queue({ name, bytes, finished });
   }
 
-  invalidates(older: Broadcast): boolean {
-    if (!(older instanceof ChangeBroadcast)) return false;
-    if ((older.#filter & ~this.#filter) !== 0) return false;
-    if (older.#key !== this.#key || older.#version > this.#version) return false;
-    this.#known ??= new Set(this.#items);
-    for (const item of older.#items) if (!this.#known.has(item)) return false;
-    return true;
+  /** A message invalidates one with the same key if it has all its items and no older version. K-21 */
+  #dropInvalidatedBy({ key, version, items }: Message): void {
+    const index = this.#byKey.get(key);
+    if (index === undefined) return;
+    const covered = new Set(items);
+    for (const first of [undefined, ...items]) {
+      for (const [name, older] of index.get(first) ?? []) {
+        if (older.version <= version && older.items.every((item) => covered.has(item)))
+          this.drop(name);
+      }
+    }
   }
-}
-
-/** Three of 30 bits, chosen by the FNV-1a hash of the name. */
-function bitsOf(item: string): number {
-  let hash = 0x811c9dc5;
-  for (let at = 0; at < item.length; at++) hash = Math.imul(hash ^ item.charCodeAt(at), 0x01000193);
-  return (
-    (1 << ((hash & 0x3ff) % 30)) |
-    (1 << (((hash >>> 10) & 0x3ff) % 30)) |
-    (1 << ((hash >>> 20) % 30))
-  );
 }

@@ -1,3 +1,4 @@
+import { synchronous } from '@ml/runtime';
 import type { AnyMergeable } from '../codecs/mergeable.ts';
 
 /** What the store holds under one key. Immutable: a write creates a new entry. */
@@ -52,6 +53,8 @@ export interface EntriesOptions {
   readonly deletedKeyTimeoutMs: number;
   /** Called after each merge with the tombstones that are left in the value, and those that were too old to keep. */
   readonly onTombstones?: (key: string, left: number, removed: number) => void;
+  /** Called when tombstones that are too old to keep or relay have removed items. The write counts as `unchanged`. */
+  readonly onExpiredDeletion?: (key: string) => void;
 }
 
 interface Row {
@@ -200,10 +203,12 @@ export class Entries {
     const { key, codecId } = write;
     if (write.value.mergeContent().length === 0) return UNCHANGED;
     guard.check(write.value);
-    const value = this.#withoutOldTombstones(key, write.value, nowUnixMs);
+    const { value, report } = this.#withoutOldTombstones(key, write.value, nowUnixMs);
     const items = value.mergeContent();
     if (items.length === 0) return UNCHANGED;
     if (!guard.admit()) return { type: 'full' };
+    // Only now, or each refused key would leave a series behind.
+    report();
     const entry = { value, version: 1, codecId, deleted: false, updateUnixMs: undefined };
     this.#rows.set(key, {
       entry,
@@ -222,19 +227,23 @@ export class Entries {
     const { key, codecId } = write;
     const { nowUnixMs } = options;
     const old = row.entry;
-    const merged = old.value.merge(write.value, options);
+    const merged = synchronous(old.value.merge(write.value, options), "the value's merge()");
     const changed = isEmpty(merged.change) ? undefined : merged.change;
     const deletion = deletionAfter(old, write);
     const newlyDeleted = deletion.deleted && !old.deleted;
     if (changed === undefined && !newlyDeleted) return UNCHANGED;
     if (changed !== undefined) options.guard.check(changed);
 
-    const value = this.#withoutOldTombstones(key, merged.value, nowUnixMs);
+    const { value, report } = this.#withoutOldTombstones(key, merged.value, nowUnixMs);
+    report();
     const delta = this.#worthSending(changed, nowUnixMs);
     if (delta === undefined && !newlyDeleted) {
       // The write brought nothing but tombstones that are too old to keep.
+      const held = new Set(this.visible(key)?.mergeContent());
       row.entry = { ...old, value };
       row.visible = undefined;
+      if (changed?.mergeContent().some((item) => held.has(item)))
+        this.#options.onExpiredDeletion?.(key);
       return UNCHANGED;
     }
     const entry = { value, version: old.version + 1, codecId, ...deletion };
@@ -265,12 +274,15 @@ export class Entries {
     return isEmpty(recent) ? undefined : recent;
   }
 
-  #withoutOldTombstones(key: string, value: AnyMergeable, nowUnixMs: number): AnyMergeable {
+  #withoutOldTombstones(
+    key: string,
+    value: AnyMergeable,
+    nowUnixMs: number,
+  ): { readonly value: AnyMergeable; report(): void } {
     const { tombstoneTimeoutMs, onTombstones } = this.#options;
-    if (tombstoneTimeoutMs <= 0) return value;
+    if (tombstoneTimeoutMs <= 0) return { value, report: () => {} };
     const rest = value.removeTombstones(nowUnixMs - tombstoneTimeoutMs);
-    onTombstones?.(key, rest.total, rest.removed);
-    return rest.value;
+    return { value: rest.value, report: () => onTombstones?.(key, rest.total, rest.removed) };
   }
 }
 

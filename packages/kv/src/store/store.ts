@@ -1,4 +1,4 @@
-import { type LimitedLog, MlError, type Runtime } from '@ml/runtime';
+import { type LimitedLog, MlError, type Runtime, synchronous } from '@ml/runtime';
 import type { Codec, OnSkipped } from '../codecs/codec.ts';
 import { joinPairs } from '../codecs/full-state.ts';
 import {
@@ -14,6 +14,8 @@ import { Broadcasts, type Message, type QueueName } from './broadcasts.ts';
 import { type BudgetLimits, Budgets, type Source } from './budgets.ts';
 import { type Change, Entries, type Entry, type Write, type WriteResult } from './entries.ts';
 import { History } from './history.ts';
+import { TombstoneMetrics } from './tombstone-metrics.ts';
+import { refuseAsyncUpdate } from './update.ts';
 import { Watchers } from './watchers.ts';
 
 /** Changes in each queue. Peers get the ones that are dropped with the next full state. */
@@ -80,9 +82,8 @@ export class KvStore {
   readonly #options: KvStoreOptions;
   readonly #entries: Entries;
   readonly #budgets: Budgets;
-  /** Keys with a series of their own in the counter of removed tombstones. */
-  readonly #countedKeys = new Set<string>();
   readonly #written = new Set<string>();
+  readonly #tombstones: TombstoneMetrics;
   #leaving = false;
 
   constructor(options: KvStoreOptions) {
@@ -94,6 +95,7 @@ export class KvStore {
       maxQueued: options.maxQueuedMessages ?? MAX_QUEUED,
     });
     this.history = new History(options.historyBytes);
+    this.#tombstones = new TombstoneMetrics(options.metrics);
     this.#budgets = new Budgets({
       ...options,
       random: options.runtime.random,
@@ -107,7 +109,8 @@ export class KvStore {
     this.#entries = new Entries({
       ...options,
       now: () => options.runtime.clock.now(),
-      onTombstones: (key, left, removed) => this.#countTombstones(key, left, removed),
+      onTombstones: (key, left, removed) => this.#tombstones.count(key, left, removed),
+      onExpiredDeletion: (key) => this.watchers.changed(key),
     });
   }
 
@@ -160,18 +163,22 @@ export class KvStore {
   ): CasResult {
     const version = this.#entries.get(key)?.version ?? 0;
     const current = this.read(key, codec);
-    const value = update(current);
-    if (value === undefined || value === current) return 'skipped';
+    const next = update(current);
+    if (next === undefined || next === current) return 'skipped';
+    refuseAsyncUpdate(key, next);
     this.#refuseDeleted(key);
     let result: WriteResult;
     let encoded: Uint8Array | undefined;
     try {
       const stored = this.codecs.get(codec.id);
+      const value =
+        synchronous(stored.normalize?.(next, current), "the codec's normalize()") ?? next;
       const write = { key, value, codecId: codec.id, deleted: false, updateUnixMs: undefined };
       result = this.#entries.write(write, version, this.#now(), {
-        check: (change) => stored.check?.(change),
+        check: (change) => synchronous(stored.check?.(change), "the codec's check()"),
         // The first value is not merged with anything: only encoding shows whether it is of the right type.
-        admit: () => this.#budgets.admit(key, stored.encode(value).length, undefined),
+        admit: () =>
+          this.#budgets.admit(key, this.codecs.encode(codec.id, value).length, undefined),
         admitChange: (change) => {
           encoded = this.encode(key, change.entry, change.value);
           return this.#admitChange(change, encoded, undefined);
@@ -258,11 +265,11 @@ export class KvStore {
 
   /** Forgets keys that were deleted long enough ago. */
   purge(): void {
-    const { runtime, metrics } = this.#options;
+    const { runtime } = this.#options;
     for (const key of this.#entries.purge()) {
       this.#written.delete(key);
       this.#budgets.remove(key);
-      metrics.tombstones.remove({ key });
+      this.#tombstones.remove(key);
       runtime.log.debug({ key }, 'deleted key purged');
     }
   }
@@ -279,7 +286,7 @@ export class KvStore {
     this.#written.delete(key);
     this.#entries.remove(key);
     this.#budgets.remove(key);
-    this.#options.metrics.tombstones.remove({ key });
+    this.#tombstones.remove(key);
   }
 
   /** From now on the changes of {@link cas} are not gossiped: this member leaves. K-33 */
@@ -309,7 +316,7 @@ export class KvStore {
   encode(key: string, entry: Entry, value: AnyMergeable = entry.value): Uint8Array | undefined {
     const { codecId: codec, deleted, updateUnixMs: updateTimeMillis } = entry;
     try {
-      const encoded = this.codecs.get(codec).encode(value);
+      const encoded = this.codecs.encode(codec, value);
       return encodeKeyValuePair({ key, value: encoded, codec, deleted, updateTimeMillis });
     } catch (err) {
       const { metrics, log } = this.#options;
@@ -322,8 +329,9 @@ export class KvStore {
   /** Removes a key because the store is full. Other members keep it. */
   #evict(key: string): void {
     const { metrics, log } = this.#options;
+    this.watchers.changed(key);
     this.#entries.remove(key);
-    metrics.tombstones.remove({ key });
+    this.#tombstones.remove(key);
     metrics.evictedKeys.inc();
     log.warn({ key }, 'the store is full: a key of a sender over its budget was evicted');
   }
@@ -413,16 +421,6 @@ export class KvStore {
       version: change?.entry.version ?? 0,
       changes: change?.items ?? [],
     });
-  }
-
-  /** Keys beyond `maxKeys` share one series, because the series of a counter stay forever. K-28 */
-  #countTombstones(key: string, left: number, removed: number): void {
-    const { metrics, maxKeys } = this.#options;
-    metrics.tombstones.labels({ key }).set(left);
-    if (removed === 0) return;
-    if (this.#countedKeys.size < maxKeys) this.#countedKeys.add(key);
-    const label = this.#countedKeys.has(key) ? key : '(other)';
-    metrics.tombstonesRemoved.labels({ key: label }).inc(removed);
   }
 
   #now(): number {

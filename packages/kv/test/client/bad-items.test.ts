@@ -55,9 +55,9 @@ test('one bad item in a full state costs only that item, and is counted and logg
   expect(lines).toMatchObject([
     { level: 'warn', fields: { reason: 'bad_items', key: 'k', items: 1 } },
   ]);
-  // The bad item is not passed on.
+  // Another version of the program may accept the item, so it is relayed.
   expect(node.kv.status().sentMessages.map(({ pair }) => decode(pair.value))).toEqual([
-    { a: { t: 1, v: { port: 1 } }, z: { t: 1, v: { port: 2 } } },
+    { a: { t: 1, v: { port: 1 } }, bad: { t: 1, v: {} }, z: { t: 1, v: { port: 2 } } },
   ]);
 });
 

@@ -137,7 +137,7 @@ describe('a deleted key', () => {
     ]);
   });
 
-  test('is not reported if it is purged before the next notification', async () => {
+  test('is reported even if it is purged before the next notification', async () => {
     const c = fresh();
     const node = await c.start({
       config: { obsoleteEntriesTimeoutMs: 1000, notifyIntervalMs: 60_000 },
@@ -150,7 +150,7 @@ describe('a deleted key', () => {
     await c.runtime.runFor(58_000);
     await put(c, node, 'kept', 'a', 1);
     await c.runtime.runFor(5000);
-    expect((await first).value).toMatchObject({ key: 'kept' });
+    expect((await first).value).toEqual({ key: 'gone', value: undefined });
     await watch.return?.();
   });
 

@@ -122,7 +122,7 @@ describe('an in-memory client', () => {
     await expect(watch).rejects.toBe(reason);
   });
 
-  test('watches a prefix, and drops changes that do not fit in the buffer', async () => {
+  test('watches a prefix, and keeps more keys than the buffer size', async () => {
     const kv = inMemoryKv(stringCodec, { watchPrefixBufferSize: 2 });
     const watch = kv.watchPrefix('a/')[Symbol.asyncIterator]();
     const first = watch.next();
@@ -132,6 +132,7 @@ describe('an in-memory client', () => {
     for (const key of ['a/2', 'a/3', 'a/4']) await kv.cas(key, () => key);
     expect((await watch.next()).value).toEqual({ key: 'a/2', value: 'a/2' });
     expect((await watch.next()).value).toEqual({ key: 'a/3', value: 'a/3' });
+    expect((await watch.next()).value?.key).toBe('a/4');
     const last = watch.next();
     await kv.cas('a/5', () => 'later');
     expect((await last).value).toEqual({ key: 'a/5', value: 'later' });

@@ -140,7 +140,7 @@ describe('a watch of a prefix', () => {
     ]);
   });
 
-  test('drops and counts changes that do not fit in the buffer', async () => {
+  test('coalesces by key for a stalled reader, and skips only keys that came and went', async () => {
     const c = fresh();
     const node = await c.start({ config: { watchPrefixBufferSize: 2 } });
     const watch = node.client.watchPrefix('a/')[Symbol.asyncIterator]();
@@ -148,11 +148,19 @@ describe('a watch of a prefix', () => {
     await c.runtime.runFor(1);
     await put(c, node, 'a/0', 'x', 0);
     await first;
-    for (const i of [1, 2, 3, 4]) await put(c, node, `a/${i}`, 'x', i);
+    await node.client.delete('a/0');
+    for (const i of [1, 2, 3, 1]) await put(c, node, `a/${i}`, `x`, i);
+    for (let i = 0; i < 100; i++) {
+      await put(c, node, `a/brief/${i}`, 'x', i);
+      await node.client.delete(`a/brief/${i}`);
+    }
+    await node.kv.close();
+    const keys: string[] = [];
+    for await (const { key } of { [Symbol.asyncIterator]: () => watch }) keys.push(key);
+    expect(keys.filter((key) => !key.includes('brief'))).toEqual(['a/0', 'a/1', 'a/2', 'a/3']);
+    expect(keys.length).toBeLessThanOrEqual(10);
     const dropped = 'memberlist_client_watch_prefix_dropped_notifications';
-    expect(node.metrics.value(dropped, { prefix: 'a/' })).toBe(2);
-    expect((await watch.next()).value?.key).toBe('a/1');
-    await watch.return?.();
+    expect(node.metrics.value(dropped, { prefix: 'a/' })).toBe(104 - keys.length);
   });
 
   test('skips keys of other codecs', async () => {

@@ -16,7 +16,7 @@ function sorted(value: object): string {
 
 function checkAll<T>(laws: readonly MergeLaw<T>[], value: fc.Arbitrary<T>): void {
   test.each(laws)('$name', ({ check }) => {
-    fc.assert(fc.property(value, value, check), { numRuns: 500 });
+    fc.assert(fc.property(value, value, value, check), { numRuns: 500 });
   });
 }
 
@@ -73,6 +73,26 @@ describe('UsageStatsSeed follows the merge rules', () => {
 });
 
 describe('the merge rules', () => {
+  test.each([2, 3])('reject a merge that is only not associative, given %i values', (count) => {
+    // Rock, paper, scissors.
+    const handOf = (sign: number) => ({
+      sign,
+      merge(other) {
+        const loses = other.sign === (sign + 1) % 3;
+        return loses ? { value: other, change: other } : { value: this, change: undefined };
+      },
+      mergeContent: () => ['hand'],
+      removeTombstones() {
+        return { value: this, total: 0, removed: 0 };
+      },
+    });
+    const hands = Array.from({ length: count }, () => fc.nat(2).map(handOf));
+    const broken = mergeLaws({ show: ({ sign }) => String(sign) }).filter(
+      ({ check }) => fc.check(fc.property(...hands, check), { seed: 1 }).failed,
+    );
+    expect(broken).toMatchObject([{ name: expect.stringContaining('associative') }]);
+  });
+
   test('reject a type that does not merge', () => {
     class Stubborn {
       readonly text: string;

@@ -1,0 +1,56 @@
+import { type Cell, type Edit, ItemTrie } from './item-trie.ts';
+import type { LwwItem } from './lww-item.ts';
+
+/** The items of an `LwwMap`. Immutable. Tombstones are kept apart, so that hiding them from a program costs nothing. */
+export class ItemTable<T> {
+  static readonly empty: ItemTable<never> = new ItemTable(ItemTrie.empty, ItemTrie.empty, 0);
+  readonly values: ItemTrie<T>;
+  /** No name is in both tries. */
+  readonly tombstones: ItemTrie<T>;
+  readonly #nextPosition: number;
+
+  private constructor(values: ItemTrie<T>, tombstones: ItemTrie<T>, nextPosition: number) {
+    this.values = values;
+    this.tombstones = tombstones;
+    this.#nextPosition = nextPosition;
+  }
+
+  get(name: string): LwwItem<T> | undefined {
+    return this.#cell(name)?.item;
+  }
+
+  /** A copy with these items, each name at most once. `undefined` removes a name. */
+  with(items: Iterable<readonly [name: string, item: LwwItem<T> | undefined]>): ItemTable<T> {
+    const edits: Record<LwwItem<T>['type'], Edit<T>[]> = { value: [], tombstone: [] };
+    let next = this.#nextPosition;
+    for (const [name, item] of items) {
+      const old = this.#cell(name);
+      if (old !== undefined && old.item.type !== item?.type)
+        edits[old.item.type].push([name, undefined]);
+      if (item !== undefined)
+        edits[item.type].push([name, { name, item, position: old?.position ?? next++ }]);
+    }
+    return new ItemTable(
+      this.values.with(edits.value),
+      this.tombstones.with(edits.tombstone),
+      next,
+    );
+  }
+
+  /** Without the tombstones that are older than the limit; `undefined`: without any. */
+  withoutTombstones(limitUnixMs: number | undefined): ItemTable<T> {
+    if (limitUnixMs === undefined)
+      return new ItemTable<T>(this.values, ItemTrie.empty, this.#nextPosition);
+    return this.with(this.tombstones.cellsBefore(limitUnixMs).map(({ name }) => [name, undefined]));
+  }
+
+  /** In the order of insertion. With `base`, only those that it does not share: few, if this table was made from it. */
+  cells(base: ItemTable<T> = ItemTable.empty): readonly Cell<T>[] {
+    const cells = this.tombstones.cellsNotIn(base.tombstones, this.values.cellsNotIn(base.values));
+    return cells.sort((a, b) => a.position - b.position);
+  }
+
+  #cell(name: string): Cell<T> | undefined {
+    return this.values.get(name) ?? this.tombstones.get(name);
+  }
+}

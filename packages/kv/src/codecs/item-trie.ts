@@ -1,0 +1,136 @@
+import type { LwwItem } from './lww-item.ts';
+
+const BITS_PER_LEVEL = 4;
+const BRANCHES = 1 << BITS_PER_LEVEL;
+const HASH_BITS = 32;
+/** A write copies one leaf, so a larger one is split. */
+const MAX_LEAF_CELLS = 16;
+
+/** An item with its name. */
+export interface Cell<T> {
+  readonly name: string;
+  readonly item: LwwItem<T>;
+  /** Orders the cells of a map by insertion. */
+  readonly position: number;
+}
+
+/** Puts a cell under a name, or removes the name. */
+export type Edit<T> = readonly [name: string, cell: Cell<T> | undefined];
+
+const NO_CELLS: ReadonlyMap<string, Cell<never>> = new Map();
+
+/**
+ * A persistent hash trie. An edit copies one path and shares the rest, so that both the edit and a comparison with the
+ * version before it take logarithmic time. Leaves are Maps, which keeps lookups fast if a peer's names collide.
+ */
+export class ItemTrie<T> {
+  static readonly empty: ItemTrie<never> = new ItemTrie(NO_CELLS, undefined);
+  readonly size: number;
+  /** Empty in a branch. */
+  readonly #cells: ReadonlyMap<string, Cell<T>>;
+  /** `undefined` in a leaf. */
+  readonly #children: readonly ItemTrie<T>[] | undefined;
+  /** The earliest time of any item, once it has been asked for. */
+  #oldestUnixMs: number | undefined;
+
+  private constructor(
+    cells: ReadonlyMap<string, Cell<T>>,
+    children: readonly ItemTrie<T>[] | undefined,
+    size: number = cells.size,
+  ) {
+    this.#cells = cells;
+    this.#children = children;
+    this.size = size;
+  }
+
+  get(name: string): Cell<T> | undefined {
+    let node: ItemTrie<T> = this;
+    for (let hash = hashOf(name); node.#children !== undefined; hash >>>= BITS_PER_LEVEL) {
+      node = node.#children[hash % BRANCHES] ?? ItemTrie.empty;
+    }
+    return node.#cells.get(name);
+  }
+
+  /** A copy with the edits applied. @param shift the bits of the hash that the levels above have used */
+  with(edits: readonly Edit<T>[], shift = 0): ItemTrie<T> {
+    if (edits.length === 0) return this;
+    if (this.#children !== undefined) return this.#branchWith(edits, shift);
+    const cells = new Map(this.#cells);
+    for (const [name, cell] of edits) {
+      if (cell === undefined) cells.delete(name);
+      else cells.set(name, cell);
+    }
+    if (cells.size === 0) return ItemTrie.empty;
+    if (cells.size <= MAX_LEAF_CELLS || shift >= HASH_BITS) return new ItemTrie(cells, undefined);
+    const empty: ItemTrie<T> = ItemTrie.empty;
+    return empty.#branchWith([...cells], shift);
+  }
+
+  /** Appends all cells to `found`, in no particular order. */
+  cells(found: Cell<T>[] = []): Cell<T>[] {
+    for (const cell of this.#cells.values()) found.push(cell);
+    for (const child of this.#children ?? []) child.cells(found);
+    return found;
+  }
+
+  /** Appends the cells that `other` does not share to `found`. */
+  cellsNotIn(other: ItemTrie<T>, found: Cell<T>[] = []): Cell<T>[] {
+    if (this === other || this.size === 0) return found;
+    const [ours, theirs] = [this.#children, other.#children];
+    if (ours !== undefined && theirs !== undefined) {
+      for (let at = 0; at < BRANCHES; at++) {
+        if (ours[at] !== theirs[at]) ours[at]?.cellsNotIn(theirs[at] ?? ItemTrie.empty, found);
+      }
+      return found;
+    }
+    const shared =
+      theirs === undefined ? other.#cells : new Map(other.cells().map((cell) => [cell.name, cell]));
+    for (const cell of this.cells()) if (shared.get(cell.name) !== cell) found.push(cell);
+    return found;
+  }
+
+  /** Appends the cells that were written before `limitUnixMs` to `found`. */
+  cellsBefore(limitUnixMs: number, found: Cell<T>[] = []): Cell<T>[] {
+    if (this.#oldest() >= limitUnixMs) return found;
+    for (const cell of this.#cells.values())
+      if (cell.item.updatedUnixMs < limitUnixMs) found.push(cell);
+    for (const child of this.#children ?? []) child.cellsBefore(limitUnixMs, found);
+    return found;
+  }
+
+  #oldest(): number {
+    if (this.#oldestUnixMs !== undefined) return this.#oldestUnixMs;
+    let oldest = Number.POSITIVE_INFINITY;
+    for (const { item } of this.#cells.values()) oldest = Math.min(oldest, item.updatedUnixMs);
+    for (const child of this.#children ?? []) oldest = Math.min(oldest, child.#oldest());
+    this.#oldestUnixMs = oldest;
+    return oldest;
+  }
+
+  #branchWith(edits: readonly Edit<T>[], shift: number): ItemTrie<T> {
+    const groups = new Map<number, Edit<T>[]>();
+    for (const edit of edits) {
+      const at = (hashOf(edit[0]) >>> shift) % BRANCHES;
+      const group = groups.get(at);
+      if (group === undefined) groups.set(at, [edit]);
+      else group.push(edit);
+    }
+    const children =
+      this.#children?.slice() ?? new Array<ItemTrie<T>>(BRANCHES).fill(ItemTrie.empty);
+    let { size } = this;
+    for (const [at, group] of groups) {
+      const before: ItemTrie<T> = children[at] ?? ItemTrie.empty;
+      const child = before.with(group, shift + BITS_PER_LEVEL);
+      children[at] = child;
+      size += child.size - before.size;
+    }
+    return size === 0 ? ItemTrie.empty : new ItemTrie<T>(NO_CELLS, children, size);
+  }
+}
+
+/** FNV-1a, with its high bits folded into the low ones, which are used first. */
+function hashOf(name: string): number {
+  let hash = 0x811c9dc5;
+  for (let at = 0; at < name.length; at++) hash = Math.imul(hash ^ name.charCodeAt(at), 0x01000193);
+  return (hash ^ (hash >>> 16)) >>> 0;
+}

@@ -1,0 +1,58 @@
+/** One named value, or its tombstone. */
+export type LwwItem<T> =
+  | { readonly type: 'value'; readonly value: T; readonly updatedUnixMs: number }
+  | { readonly type: 'tombstone'; readonly updatedUnixMs: number };
+
+/** The replicated form of a value. The item's `value` is only what this member's schema makes of it. */
+export interface Written {
+  readonly json: string;
+  /** Whether `json` is known to be the writer's. Up to release 0.3.0, members relay their schema's output instead. */
+  readonly isVerbatim: boolean;
+  /** Whether this member's schema refuses it. The item is then replicated, but programs do not see it. */
+  readonly isRefused: boolean;
+}
+
+/** Not enumerable, so that a program's `{ ...item, value }` does not inherit the JSON of the old value. */
+const WRITTEN = Symbol('written');
+
+export function writtenItem<T>(
+  value: T,
+  updatedUnixMs: number,
+  written: Written | undefined,
+): LwwItem<T> {
+  return Object.defineProperty({ type: 'value', value, updatedUnixMs }, WRITTEN, {
+    value: written,
+  });
+}
+
+/** `undefined` for a tombstone, and for a value that has not been through a codec. */
+export function writtenOf(item: LwwItem<unknown>): Written | undefined {
+  return Reflect.get(item, WRITTEN);
+}
+
+export function isRefused(item: LwwItem<unknown>): boolean {
+  return writtenOf(item)?.isRefused === true;
+}
+
+/** The JSON to replicate; `undefined` for a tombstone, and for a value such as a function. */
+export function jsonOf(item: LwwItem<unknown>): string | undefined {
+  return item.type === 'value' ? (writtenOf(item)?.json ?? JSON.stringify(item.value)) : undefined;
+}
+
+/** The time for a write that has to replace `item`, even if that was written by a clock ahead of ours. */
+export function after(item: LwwItem<unknown> | undefined, nowUnixMs: number): number {
+  return Math.max(nowUnixMs, (item?.updatedUnixMs ?? Number.NEGATIVE_INFINITY) + 1);
+}
+
+/** The total order of writes to one name. It must not depend on a schema, or members would pick different winners. */
+export function supersedes<T>(theirs: LwwItem<T>, ours: LwwItem<T>): boolean {
+  if (theirs.updatedUnixMs !== ours.updatedUnixMs) {
+    return theirs.updatedUnixMs > ours.updatedUnixMs;
+  }
+  if (theirs === ours || ours.type === 'tombstone') return false;
+  if (theirs.type === 'tombstone') return true;
+  const isVerbatim = writtenOf(theirs)?.isVerbatim === true;
+  // Without this, the copy from which an earlier release has stripped a field could beat the original.
+  if (isVerbatim !== (writtenOf(ours)?.isVerbatim === true)) return isVerbatim;
+  return (jsonOf(theirs) ?? '') > (jsonOf(ours) ?? '');
+}

@@ -1,0 +1,35 @@
+import { BoundedLabel, type KvMetrics, MAX_LABEL_VALUES, OTHER_LABEL } from '../metrics.ts';
+
+/** The metrics of tombstones by key. Only the first keys get series of their own. K-28 */
+export class TombstoneMetrics {
+  readonly #metrics: KvMetrics;
+  /** Keys with a series in the gauge. Unlike that of a counter, it goes with its key. */
+  readonly #named = new Set<string>();
+  /** Tombstones of the other keys that have any. */
+  readonly #others = new Map<string, number>();
+  readonly #removedLabel = new BoundedLabel();
+
+  constructor(metrics: KvMetrics) {
+    this.#metrics = metrics;
+  }
+
+  count(key: string, left: number, removed: number): void {
+    const { tombstones, tombstonesRemoved } = this.#metrics;
+    if (this.#named.size < MAX_LABEL_VALUES && !this.#others.has(key)) this.#named.add(key);
+    if (this.#named.has(key)) tombstones.labels({ key }).set(left);
+    else this.#countOther(key, left);
+    if (removed > 0) tombstonesRemoved.labels({ key: this.#removedLabel.of(key) }).inc(removed);
+  }
+
+  remove(key: string): void {
+    if (this.#named.delete(key)) this.#metrics.tombstones.remove({ key });
+    else this.#countOther(key, 0);
+  }
+
+  #countOther(key: string, left: number): void {
+    const growth = left - (this.#others.get(key) ?? 0);
+    if (growth !== 0) this.#metrics.tombstones.labels({ key: OTHER_LABEL }).inc(growth);
+    if (left > 0) this.#others.set(key, left);
+    else this.#others.delete(key);
+  }
+}

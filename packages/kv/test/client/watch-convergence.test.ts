@@ -1,0 +1,98 @@
+import { seededRandom, sleep } from '@ml/runtime';
+import { afterEach, expect, test } from 'vitest';
+import { multiKv } from '../../src/clients.ts';
+import { inMemoryKv, LwwMap, stringCodec } from '../../src/index.ts';
+import { PORT, TestCluster, type TestNode } from '../support/cluster.ts';
+
+let c = new TestCluster();
+afterEach(() => c.close());
+
+/** Mirrors a prefix and one key. The prefix's reader stalls for `stallMs` after its 20th change. */
+function mirror(node: TestNode, stallMs: number) {
+  const seen = { node, prefix: {}, key: undefined };
+  void (async () => {
+    let count = 0;
+    for await (const { key, value } of node.client.watchPrefix('p/', { includeExisting: true })) {
+      seen.prefix[key] = value?.entries();
+      if (++count === 20) await sleep(node.virtual, stallMs);
+    }
+  })();
+  void (async () => {
+    for await (const value of node.client.watchKey('p/0')) seen.key = value?.entries();
+  })();
+  return seen;
+}
+
+async function expectStoreState({ node: { client }, prefix, key }: ReturnType<typeof mirror>) {
+  const stored = {};
+  for (const name of await client.list('p/')) stored[name] = (await client.get(name))?.entries();
+  expect(prefix).toEqual(stored);
+  expect(key).toEqual(stored['p/0']);
+}
+
+async function write({ client, virtual, name }: TestNode, key: string, kind: number) {
+  const now = virtual.clock.unixMs();
+  try {
+    if (kind === 0) await client.delete(key);
+    else if (kind < 4) await client.cas(key, (map) => map?.delete(name));
+    else await client.cas(key, (map = new LwwMap()) => map.set(name, now, now));
+  } catch (error) {
+    expect(['ML_KV_KEY_DELETED', 'ML_KV_STORE_FULL']).toContain(error.code);
+  }
+}
+
+test.each([1, 2, 3, 4, 5, 6])(
+  'watchers end up with the state of their store through bursts, partitions and wrong clocks (seed %i)',
+  async (seed) => {
+    c = new TestCluster(seed);
+    const random = seededRandom(seed);
+    const config = { joinMembers: [`10.0.0.1:${PORT}`], rejoinIntervalMs: 60_000 };
+    // The last one is too small, and evicts keys.
+    for (const more of [{}, { notifyIntervalMs: 500 }, { maxKeys: 40 }])
+      await c.start({ config, more });
+    const pick = () => c.nodes[random.int(3)];
+    pick().virtual.setSkewMs(seed % 2 ? -600_000 : 600_000);
+    const mirrors = c.nodes.map((node) => mirror(node, 0));
+    let partition: Disposable | undefined;
+    for (let step = 0; step < 20; step++) {
+      const node = pick();
+      if (step === 3) mirrors.push(mirror(node, 100_000));
+      if (step === 6)
+        partition = c.network.partition(
+          [node.ip],
+          c.nodes.filter((other) => other !== node).map(({ ip }) => ip),
+        );
+      if (step === 12) partition?.[Symbol.dispose]();
+      const keys = Array.from({ length: step % 7 === 1 ? 220 : 6 }, (_, i) => `p/${i}`);
+      await Promise.all(keys.map((key) => write(node, key, random.int(10))));
+      await c.runtime.runFor(random.int(8000));
+      await expectStoreState(mirrors[0]);
+    }
+    await c.runtime.runFor(130_000);
+    c.network.partition(...c.nodes.map(({ ip }) => [ip]));
+    await c.runtime.runFor(1000);
+    for (const each of mirrors) await expectStoreState(each);
+    expect(Object.keys(mirrors[0].prefix).length).toBeGreaterThan(128);
+  },
+);
+
+test('a watcher of a multi client ends up with the state of the new primary', async () => {
+  c = new TestCluster();
+  const [primary, secondary] = ['a', 'b'].map((name) => ({
+    name,
+    client: inMemoryKv(stringCodec),
+  }));
+  for (const { name, client } of [primary, secondary]) {
+    for (const key of [name, 'both']) await client.cas(key, () => name);
+  }
+  const multi = multiKv({ primary, secondary, runtime: c.runtime });
+  const seen = {};
+  void (async () => {
+    for await (const { key, value } of multi.watchPrefix('', { includeExisting: true }))
+      seen[key] = value;
+  })();
+  await c.runtime.runFor(1);
+  multi.configure({ primary: 'b' });
+  await c.runtime.runFor(1);
+  expect(seen).toEqual({ b: 'b', both: 'b' });
+});
