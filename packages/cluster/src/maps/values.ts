@@ -1,5 +1,6 @@
 import { errorMessage } from '@ml/runtime';
 import { describeIssues, type StandardSchema } from '../encoding/standard-schema.ts';
+import { withUnknownFields } from '../encoding/unknown-fields.ts';
 import { MapValueError, quoted } from '../errors.ts';
 
 type Validate<T> = StandardSchema<T>['~standard']['validate'];
@@ -13,6 +14,8 @@ export interface Target<T> {
   readonly map: string;
   readonly key: string;
   readonly schema: StandardSchema<T> | undefined;
+  /** The value that the key has now. */
+  readonly stored: () => unknown;
 }
 
 /** What JSON does to a value: nothing, or it turns a part into something else, or it loses a collection's contents. */
@@ -27,7 +30,7 @@ export function toJson<T>(value: T, target: Target<T>, warn: Warn): string | Pro
   const { schema } = target;
   return then(schema?.['~standard'].validate(value) ?? { value }, (result) => {
     if (result.issues !== undefined) throw refusal(target, describeIssues(result.issues));
-    const json = stringify(result.value, target);
+    const json = stringify(withUnknownFields(result.value, value, target.stored), target);
     const effect = effectOf(result.value);
     if (effect === 'emptied') {
       warn('JSON turns a Map or a Set into {}; store an array or a plain object');

@@ -5,6 +5,7 @@ import {
   isStandardSchema,
   type StandardSchema,
 } from '../encoding/standard-schema.ts';
+import { withUnknownFields } from '../encoding/unknown-fields.ts';
 import { ClusterOptionsError, MapValueError, quoted } from '../errors.ts';
 import { ShardedClient, wireKey } from './client.ts';
 import type { Lease } from './fills.ts';
@@ -113,7 +114,7 @@ class ShardedHandle<T> implements ShardedMap<T> {
   ): Promise<boolean> {
     checkRules('shardedMap.compareAndSet', options, UPDATE_RULES);
     const id = idOf(key);
-    const valid = value === undefined ? undefined : this.#validated(id, value);
+    const valid = value === undefined ? undefined : this.#validated(id, value, expected);
     return await this.#clientFor(options).set(
       id,
       valid instanceof Promise ? await valid : valid,
@@ -181,7 +182,7 @@ class ShardedHandle<T> implements ShardedMap<T> {
   }
 
   /** A promise only if the schema is asynchronous, so that other writes keep the order of their calls. */
-  #validated(id: string, value: T): T | Promise<T> {
+  #validated(id: string, value: T, stored?: T): T | Promise<T> {
     const refusal = (reason: string): Error =>
       new MapValueError(
         `the value of ${quoted(id)} does not fit the map ${quoted(this.#name)}: ${reason}`,
@@ -189,7 +190,9 @@ class ShardedHandle<T> implements ShardedMap<T> {
     const unwrap = (result: Awaited<ReturnType<StandardSchema<T>['~standard']['validate']>>): T => {
       if (result.issues !== undefined) throw refusal(describeIssues(result.issues));
       if (result.value === undefined) throw refusal('it is undefined; use null, or delete()');
-      return result.value;
+      return stored === undefined
+        ? result.value
+        : withUnknownFields(result.value, value, () => stored);
     };
     const result = this.#schema?.['~standard'].validate(value) ?? { value };
     return 'then' in result ? Promise.resolve(result).then(unwrap) : unwrap(result);

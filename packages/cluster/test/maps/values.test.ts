@@ -193,3 +193,26 @@ test.each([
   await expect(map.set('x', 1, options as never)).rejects.toThrow(message);
   expect(await map.size()).toBe(0);
 });
+
+test("an old replica's read-modify-write keeps the fields of a newer schema, and adds none", async () => {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b']);
+  const schema = z.object({ rate: z.int(), users: z.array(z.object({ id: z.int() })) });
+  const users = [1, 2].map((id) => ({ id, role: `r${id}` }));
+  const written = { rate: 1, burst: { max: 5 }, users };
+  const modified = (read) => ({ ...read, rate: 2, users: read.users.slice(1), isAdmin: true });
+  const wanted = { rate: 2, burst: { max: 5 }, users: users.slice(1) };
+
+  const [map, oldMap] = [a.cluster.map('m'), b.cluster.map('m', schema)];
+  const [sharded, oldSharded] = [a.cluster.shardedMap('s'), b.cluster.shardedMap('s', { schema })];
+  await world.runtime.settle(Promise.all([map.set('k', written), sharded.set('k', written)]));
+  await world.runtime.runFor(1000);
+  await oldMap.set('k', modified(await oldMap.get('k')));
+  const read = await world.runtime.settle(oldSharded.get('k'));
+  await world.runtime.settle(oldSharded.compareAndSet('k', read, modified(read)));
+  await world.runtime.runFor(1000);
+  expect(await world.runtime.settle(Promise.all([map.get('k'), sharded.get('k')]))).toEqual([
+    wanted,
+    wanted,
+  ]);
+});
