@@ -8,6 +8,9 @@ const MAX_WAITING_BYTES = 16 * 1024 * 1024;
 const MESSAGES_PER_TURN = 256;
 /** No merge begins after this time in one turn, so that probes of other members are answered in time. */
 const TURN_MS = 20;
+/** A member whose event loop lags gets few turns, so it may merge for this share of the lag, or it would fall ever further behind. */
+const LAG_SHARE = 1 / 10;
+const MAX_TURN_MS = 500;
 /** A new message is compared with this many of the newest waiting ones. */
 const COMPARED = 8;
 const LOG_INTERVAL_MS = 60_000;
@@ -47,6 +50,8 @@ export class MergeQueue implements Disposable {
   /** Whether the time for merging a full queue in this turn is used up. */
   #isLate: boolean = false;
   #nextTurn: Disposable | undefined;
+  /** The time for merging in one turn. */
+  #turnMs = TURN_MS;
 
   constructor(options: MergeQueueOptions) {
     this.#options = options;
@@ -86,7 +91,8 @@ export class MergeQueue implements Disposable {
   addState(parts: readonly Merge[], state: Uint8Array): void {
     const rest = parts.slice(this.#runInTime(parts, () => {}));
     if (rest.length === 0) return;
-    if (this.#isFull) {
+    // A full state repairs what a burst has dropped, so that burst must not crowd it out.
+    if (this.#isFull && this.isMergingState) {
       this.#drop(rest.length);
       return;
     }
@@ -134,21 +140,25 @@ export class MergeQueue implements Disposable {
   }
 
   #mergeLater(): void {
-    const { timers } = this.#options.runtime;
+    if (this.#nextTurn !== undefined) return;
+    const { timers, clock } = this.#options.runtime;
+    const dueAt = clock.now();
     const run = (): void => {
       this.#nextTurn = undefined;
       this.#isLate = false;
-      this.mergeNow(MESSAGES_PER_TURN);
+      const earnedMs = Math.min((clock.now() - dueAt) * LAG_SHARE, MAX_TURN_MS);
+      this.#turnMs = Math.max(TURN_MS, earnedMs, this.#turnMs / 2);
+      this.mergeNow(Math.floor((MESSAGES_PER_TURN * this.#turnMs) / TURN_MS));
       if (this.#waiting.length > 0) this.#mergeLater();
     };
-    this.#nextTurn ??= timers.after(0, run);
+    this.#nextTurn = timers.after(0, run);
   }
 
   /** Merges until the time of this turn is over, at least one message. Returns how many. */
   #runInTime(merges: readonly Merge[], onWork: MergeQueueOptions['onWork']): number {
     const { clock } = this.#options.runtime;
     let now = clock.now();
-    const endsAt = now + TURN_MS;
+    const endsAt = now + this.#turnMs;
     let done = 0;
     for (const { ip, run } of merges) {
       if (now >= endsAt) break;

@@ -1,0 +1,52 @@
+import { silentLogger } from '@ml/runtime';
+import { expect, test } from 'vitest';
+import { MergeQueue } from '../../src/gossip/merge-queue.ts';
+import { utf8 } from '../support/bytes.ts';
+
+/** A queue in which a merge takes 0.1 ms. */
+function setUp() {
+  const counts = { nowMs: 0, merged: 0, dropped: 0 };
+  const due: (() => void)[] = [];
+  const queue = new MergeQueue({
+    runtime: {
+      log: silentLogger,
+      clock: { now: () => counts.nowMs },
+      timers: { after: (ms, run) => (ms === 0 ? due.push(run) : 0) },
+    },
+    metrics: { receivedBroadcastsDropped: { inc: (by) => (counts.dropped += by) } },
+    receivedQueueSize: 1024,
+    perKeyQueueSize: 1024,
+    onWork: () => {},
+  });
+  const run = () => {
+    counts.nowMs += 0.1;
+    counts.merged += 1;
+  };
+  const merges = (key?: string) =>
+    Array.from({ length: 2000 }, (_, i) => ({ bytes: utf8(`${i}`), ip: '', key, run }));
+  const turn = (lagMs: number) => {
+    counts.nowMs += lagMs;
+    for (const timer of due.splice(0)) timer();
+  };
+  return { queue, counts, merges, turn };
+}
+
+test('merging keeps up once it has seen that each turn takes 3 s', () => {
+  const { queue, counts, merges, turn } = setUp();
+  for (let i = 0; i <= 5; i++) {
+    if (i === 1) Object.assign(counts, { merged: 0, dropped: 0 });
+    for (const merge of merges('k')) queue.add(merge);
+    turn(3000);
+  }
+  expect(counts).toMatchObject({ merged: 10_000, dropped: 0 });
+});
+
+test('a burst of messages does not crowd out a full state, but another full state does', () => {
+  const { queue, counts, merges } = setUp();
+  for (const merge of merges('k')) queue.add(merge);
+  counts.dropped = 0;
+  queue.addState(merges(), new Uint8Array(0));
+  expect(counts.dropped).toBe(0);
+  queue.addState(merges(), new Uint8Array(0));
+  expect(counts.dropped).toBeGreaterThan(0);
+});
