@@ -32,6 +32,10 @@ const SILENT_PEER_HINTS = {
     "; compare the label of both members, or the peer may be on dskit's network (TCP only) and not on HashiCorp's",
 } as const;
 
+/** A peer that has become a member has our settings. */
+const SILENT_MEMBER_HINT =
+  '; the member has stopped or is overloaded, or the network cut the connection';
+
 /** First byte of `HTTP/1.1 400 Bad Request`. No message of memberlist has this type. */
 const HTTP_BYTE = 0x48;
 
@@ -138,8 +142,7 @@ export class Exchanges {
 
   /** Sends a message and reads the answer. */
   async #ask(stream: Stream, message: StreamMessage, peer: string): Promise<StreamMessage> {
-    const { config, metrics, keyring, transport } = this.#context;
-    const silentPeerHint = SILENT_PEER_HINTS[transport.network ?? 'dskit'];
+    const { config, metrics, keyring } = this.#context;
     const decoder = new StreamDecoder({
       keyring,
       expectLabel: false,
@@ -165,14 +168,14 @@ export class Exchanges {
         const text = `${peer} is an HTTP port: join the gossip port instead, usually 7946`;
         throw new ExchangeError(text, { cause: error });
       }
-      const hint = error.reason === 'closed' ? silentPeerHint : '';
+      const hint = error.reason === 'closed' ? this.#silenceHint(peer) : '';
       throw new ExchangeError(`cannot read the answer of ${peer}: ${error.message}${hint}`, {
         cause: error,
       });
     } catch (cause) {
       // A member that closes before it has read everything cuts the stream.
       if (!(cause instanceof StreamError)) throw cause;
-      const hint = received === 0 ? silentPeerHint : '';
+      const hint = received === 0 ? this.#silenceHint(peer) : '';
       throw new ExchangeError(
         `the exchange with ${peer} was interrupted: ${cause.message}${hint}`,
         {
@@ -180,6 +183,14 @@ export class Exchanges {
         },
       );
     }
+  }
+
+  /** Why a peer may have closed a stream without an answer. */
+  #silenceHint(peer: string): string {
+    const { core, transport } = this.#context;
+    if (core.members({ all: true }).some(({ address }) => formatAddress(address) === peer))
+      return SILENT_MEMBER_HINT;
+    return `${SILENT_PEER_HINTS[transport.network ?? 'dskit']}; if all that matches, the peer was stopping or overloaded`;
   }
 
   async #send(stream: Stream, message: StreamMessage): Promise<void> {

@@ -139,6 +139,17 @@ describe('join', () => {
     );
   });
 
+  test('does not blame the settings when a member closes the connection', async () => {
+    await using cluster = new Cluster();
+    const [a, b] = [await cluster.add('a'), await cluster.add('b')];
+    await cluster.join(a, b);
+    const { address } = b.memberlist.self;
+    await cluster.settled(b.memberlist.close());
+    const rude = cluster.network.transport(address);
+    await rude.listen({ onPacket: () => {}, onStream: () => void rude[Symbol.asyncDispose]() });
+    await expect(cluster.join(a, b)).rejects.toThrow(/reset; the member has stopped [^;]*$/);
+  });
+
   test('can be aborted', async () => {
     await using cluster = new Cluster();
     const a = await cluster.add('a');
