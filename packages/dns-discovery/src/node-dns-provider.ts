@@ -1,4 +1,4 @@
-import type { Registerer } from '@ml/metrics';
+import type { PromRegistry, Registerer } from '@ml/metrics';
 import {
   type LogOption,
   loggerOf,
@@ -22,7 +22,7 @@ export interface CreateDnsProviderOptions extends Omit<NodeResolverOptions, 'ran
   /** `console`, or a logger such as pino. `false`: no log. Default: warnings and errors go to `console`. */
   readonly log?: LogOption | undefined;
   /** Default: no metrics. */
-  readonly metrics?: Registerer | undefined;
+  readonly metrics?: Registerer | PromRegistry | undefined;
   /** A custom resolver. The options about servers then have no effect. Default: {@link nodeResolver}. */
   readonly resolver?: Resolver | undefined;
 }

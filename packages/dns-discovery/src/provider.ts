@@ -1,4 +1,4 @@
-import type { Gauge, Registerer } from '@ml/metrics';
+import { asRegisterer, type Gauge, type PromRegistry, type Registerer } from '@ml/metrics';
 import {
   LimitedLog,
   numberOf,
@@ -24,7 +24,7 @@ export interface DnsProviderOptions {
   readonly resolver: Resolver;
   readonly runtime: Pick<Runtime, 'clock' | 'log'>;
   /** Default: no metrics. */
-  readonly metrics?: Registerer;
+  readonly metrics?: Registerer | PromRegistry;
   /** When it aborts, the metrics are no longer updated, so that the provider can be freed. */
   readonly signal?: AbortSignal;
   /**
@@ -91,7 +91,8 @@ export class DnsProvider {
       DEFAULT_KEEP_LAST_GOOD_MS,
     );
     const collect = (gauge: Gauge<'addr'>): void => this.#collect(gauge);
-    this.#metrics = options.metrics && registerDnsMetrics(options.metrics, collect, options.signal);
+    this.#metrics =
+      options.metrics && registerDnsMetrics(asRegisterer(options.metrics), collect, options.signal);
   }
 
   /**

@@ -1,4 +1,4 @@
-import { noMetrics, type Registerer } from '@ml/metrics';
+import { asRegisterer, noMetrics, type PromRegistry, type Registerer } from '@ml/metrics';
 import {
   assert,
   Closer,
@@ -57,7 +57,7 @@ export interface MemberlistOptions extends Delegates {
   /** Encrypts packets and streams, see `createKeyring`. Default: no encryption. */
   readonly keyring?: Keyring | undefined;
   /** Default: no metrics. */
-  readonly metrics?: Registerer;
+  readonly metrics?: Registerer | PromRegistry;
   /**
    * Called synchronously with each event, in order. It must not have side effects on the member. For simulators and
    * journals; other programs read {@link Memberlist.events}.
@@ -99,7 +99,7 @@ export async function createMemberlist(options: MemberlistOptions): Promise<Memb
   checkIdentity(name, transport);
   const closer = new Closer('a memberlist');
   let gauges: GossipGauges | undefined;
-  const registerer = options.metrics ?? noMetrics;
+  const registerer = asRegisterer(options.metrics ?? noMetrics);
   const metrics = {
     ...createGossipMetrics(registerer, () => gauges, closer.signal),
     ...(config.zoneRouting && { zoneRouting: zoneRoutingMetrics(registerer) }),

@@ -1,4 +1,5 @@
 import type { Aggregator, GaugeSpec, Registerer } from './registerer.ts';
+import { asRegisterer, type PromRegistry } from './registry.ts';
 
 /** A metric that was registered. */
 export interface CatalogEntry {
@@ -16,8 +17,9 @@ export interface Catalog extends Registerer {
   entries(): readonly CatalogEntry[];
 }
 
-/** Registers everything in `inner` and keeps a list of it, for the metrics page of the docs and for tests. */
-export function catalog(inner: Registerer): Catalog {
+/** Registers everything in `metrics` and keeps a list of it, for the metrics page of the docs and for tests. */
+export function catalog(metrics: Registerer | PromRegistry): Catalog {
+  const inner = asRegisterer(metrics);
   const entries = new Map<string, CatalogEntry>();
   const note = (type: CatalogEntry['type'], spec: Omit<GaugeSpec<string>, 'collect'>): void => {
     const { name, help, labels = [], aggregator } = spec;

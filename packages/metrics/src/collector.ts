@@ -57,6 +57,9 @@ export class Collector {
 
   async get(): Promise<object> {
     const { name, help, type, aggregator } = this;
+    // Awaited, so that an async `collect` that rejects fails the scrape, and not the process.
+    const collects = [...this.#byCluster.values()].flatMap((set) => [...set.collects]);
+    await Promise.all(collects.map(async (collect) => collect()));
     const isShared = this.#byCluster.size > 1;
     const values = [...this.#byCluster].flatMap(([cluster, set]) =>
       set.samples(isShared && cluster !== '' ? { cluster_label: cluster } : {}),
@@ -101,7 +104,8 @@ class SeriesSet {
       },
       labels: (values) => {
         checkLabels(this.#spec, values);
-        return this.handle(values);
+        // A copy: the series is created on first use, when the caller may have changed its object.
+        return this.handle({ ...values });
       },
       remove: (values) => {
         checkLabels(this.#spec, values);
@@ -117,7 +121,6 @@ class SeriesSet {
   }
 
   samples(extra: Labels<string>): readonly Sample[] {
-    for (const collect of this.collects) collect();
     const { name, type } = this.#spec;
     return [...this.#series.values()].flatMap((series): readonly Sample[] => {
       const { value, sum, buckets } = series;

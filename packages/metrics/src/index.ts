@@ -22,4 +22,4 @@ export type {
   MetricSpec,
   Registerer,
 } from './registerer.ts';
-export { type PromRegistry, registererOf } from './registry.ts';
+export { asRegisterer, type PromRegistry, registererOf } from './registry.ts';

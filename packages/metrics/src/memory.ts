@@ -1,4 +1,4 @@
-import { numberOf, onAbort } from '@ml/runtime';
+import { callHandler, numberOf, onAbort } from '@ml/runtime';
 import type { Counter, Gauge, Histogram, Registerer } from './registerer.ts';
 import { checkAmount, checkLabels, checkNames, checkSame, type Registration } from './same-spec.ts';
 import { sorted } from './sorted.ts';
@@ -86,6 +86,8 @@ class MemoryMetric {
   readonly spec: Registration;
   readonly collects = new Set<() => void>();
   readonly #series = new Map<string, Series>();
+  /** What `collects` threw. The rejection of an async one comes too late for its read, so the next one throws it. */
+  readonly #failures: unknown[] = [];
 
   constructor(spec: Registration) {
     this.spec = spec;
@@ -93,7 +95,9 @@ class MemoryMetric {
   }
 
   collected(): readonly Series[] {
-    for (const collect of this.collects) collect();
+    for (const collect of this.collects)
+      callHandler(collect, (error) => void this.#failures.push(error));
+    if (this.#failures.length > 0) throw this.#failures.splice(0)[0];
     return [...this.#series.values()];
   }
 
@@ -119,7 +123,7 @@ class MemoryMetric {
       },
       labels: (values) => {
         this.#at(values, keyOf(values));
-        return this.handle(values);
+        return this.handle({ ...values });
       },
       remove: (values) => this.#series.delete(keyOf(values)),
       reset: () => this.#series.clear(),

@@ -1,4 +1,5 @@
 import type { Counter, Gauge, Histogram, Labels, MetricSpec, Registerer } from './registerer.ts';
+import { asRegisterer, type PromRegistry } from './registry.ts';
 
 /**
  * A registerer that prepends `prefix` to metric names, and adds labels with constant values. Registerers with the same
@@ -6,10 +7,12 @@ import type { Counter, Gauge, Histogram, Labels, MetricSpec, Registerer } from '
  * deletes only the series that were made through this registerer.
  */
 export function withMetricPrefix(
-  inner: Registerer,
+  metrics: Registerer | PromRegistry,
   prefix: string,
-  constLabels: Readonly<Record<string, string>> = {},
+  labels: Readonly<Record<string, string>> = {},
 ): Registerer {
+  const inner = asRegisterer(metrics);
+  const constLabels = { ...labels };
   const names = Object.keys(constLabels);
   const lower = <L extends string>(spec: MetricSpec<L>): MetricSpec<string> => ({
     name: prefix + spec.name,

@@ -43,7 +43,7 @@ export interface GaugeSpec<L extends string> extends MetricSpec<L> {
    * number of members or a timestamp, use `max` or `min`, whichever alerts need. Default `sum`, as for counters and histograms.
    */
   readonly aggregator?: Aggregator | undefined;
-  /** Called at each scrape to set the gauge. Must not throw. */
+  /** Called at each scrape to set the gauge. If it throws or rejects, the scrape fails. */
   readonly collect?: (gauge: Gauge<L>) => void;
   /**
    * When it aborts, `collect` is not called any more, so that a closed component can be freed. The last values stay

@@ -30,6 +30,11 @@ export function registererOf(metrics: Registerer | PromRegistry, cluster = ''): 
   );
 }
 
+/** A registerer for a prom-client registry. Unlike {@link registererOf}, it leaves a registerer in the cluster that it has. */
+export function asRegisterer(metrics: Registerer | PromRegistry): Registerer {
+  return isRegistry(metrics) ? registryRegisterer(metrics, '') : metrics;
+}
+
 function isRegistry(value: unknown): value is PromRegistry {
   return isRecord(value) && 'registerMetric' in value && 'getSingleMetric' in value;
 }

@@ -1,6 +1,6 @@
 import { REJOIN_INTERVAL_MS } from '@ml/gossip/join';
 import type { MemberlistKv } from '@ml/kv';
-import { noMetrics } from '@ml/metrics';
+import { asRegisterer, noMetrics } from '@ml/metrics';
 import {
   type Optional,
   optionRules,
@@ -151,7 +151,8 @@ class OpenCluster implements Cluster {
     checkRules('joinCluster', { zone, busyTimeoutMs }, RULES);
     const memory = new MemoryBudget(limits, heap);
     const gossip = { ...given, ...(label !== undefined && { label }) };
-    const { runtime, transport, metrics = noMetrics } = base;
+    const { runtime, transport } = base;
+    const metrics = asRegisterer(base.metrics ?? noMetrics);
     const { signal } = this.#closed;
     this.#warn = new ArgumentWarnings(runtime);
     this.#warn.meta('joinCluster', meta);

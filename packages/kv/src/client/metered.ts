@@ -1,4 +1,4 @@
-import type { Histogram, Registerer } from '@ml/metrics';
+import { asRegisterer, type Histogram, type PromRegistry, type Registerer } from '@ml/metrics';
 import { type Clock, warnUnknownOptions } from '@ml/runtime';
 import { CasAbortedError } from '../errors.ts';
 import type { KvClient } from './client.ts';
@@ -9,7 +9,7 @@ type Durations = Histogram<'operation' | 'status_code' | 'type' | 'role'>;
 
 export interface MeteredKvOptions {
   /** Gets `kv_request_duration_seconds`. Add the label `kv_name` with `withMetricPrefix` of @ml/metrics. */
-  readonly metrics: Registerer;
+  readonly metrics: Registerer | PromRegistry;
   readonly clock: Clock;
   /** The kind of store: `memberlist`, `inmemory` or `multi`. */
   readonly type: string;
@@ -26,7 +26,7 @@ export interface MeteredKvOptions {
 export function meteredKv<T>(client: KvClient<T>, options: MeteredKvOptions): KvClient<T> {
   warnUnknownOptions('meteredKv', options, { metrics: true, clock: true, type: true, role: true });
   const { clock, type, role } = options;
-  const durations: Durations = options.metrics.histogram({
+  const durations: Durations = asRegisterer(options.metrics).histogram({
     name: 'kv_request_duration_seconds',
     help: 'Time spent on key-value requests.',
     labels: ['operation', 'status_code', 'type', 'role'],

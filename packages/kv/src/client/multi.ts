@@ -1,4 +1,10 @@
-import { type Gauge, noMetrics, type Registerer } from '@ml/metrics';
+import {
+  asRegisterer,
+  type Gauge,
+  noMetrics,
+  type PromRegistry,
+  type Registerer,
+} from '@ml/metrics';
 import { type Runtime, throwIfAborted, timeoutSignal, warnUnknownOptions } from '@ml/runtime';
 import { KvOptionsError } from '../errors.ts';
 import type { KvClient } from './client.ts';
@@ -18,7 +24,7 @@ export interface MultiKvOptions<T> {
   /** Timeout for such a write, in milliseconds; 0: none. Default 2000. As -<prefix>.multi.mirror-timeout in dskit. */
   readonly mirrorTimeoutMs?: number;
   readonly runtime: Runtime;
-  readonly metrics?: Registerer;
+  readonly metrics?: Registerer | PromRegistry;
 }
 
 /**
@@ -80,7 +86,7 @@ class MultiClient<T> implements MultiKv<T> {
   #switched = new AbortController();
 
   constructor(options: MultiKvOptions<T>) {
-    const { metrics = noMetrics } = options;
+    const metrics = asRegisterer(options.metrics ?? noMetrics);
     this.#options = options;
     this.#current = options.primary;
     this.#other = options.secondary;

@@ -1,5 +1,5 @@
 import type { BroadcastQueue, Delegate } from '@ml/gossip';
-import { LimitedLog } from '@ml/runtime';
+import { LimitedLog, synchronous } from '@ml/runtime';
 import { formatAddress, type Sender, type Transport } from '@ml/transport';
 import { toBytes, utf8Length } from '@ml/wire';
 import { splitPairs } from '../codecs/full-state.ts';
@@ -63,7 +63,7 @@ export class KvDelegate implements Delegate, Disposable {
 
   /** A store needs no metadata of members, but the program can have some. K-60 */
   localMeta(): Uint8Array {
-    return toBytes(this.#options.meta?.() ?? '', 'the result of meta()');
+    return toBytes(synchronous(this.#options.meta?.(), 'meta()') ?? '', 'the result of meta()');
   }
 
   /** Takes one gossip message. */

@@ -1,7 +1,8 @@
 import { createMemberlist, type Memberlist, uniqueName } from '@ml/gossip';
 import { type JoinFailure, JoinSchedule, Seeds } from '@ml/gossip/join';
-import { noMetrics } from '@ml/metrics';
+import { asRegisterer, noMetrics } from '@ml/metrics';
 import {
+  callHandler,
   LimitedLog,
   type Runtime,
   sleep,
@@ -110,7 +111,7 @@ export class MemberlistKv implements AsyncDisposable {
     this.#options = options;
     const { retransmitFactor, label, defaultPort } = options.gossip;
     this.#metrics = kvMetrics({
-      registerer: options.metrics ?? noMetrics,
+      registerer: asRegisterer(options.metrics ?? noMetrics),
       figures: {
         queued: (queue) => this.#store.broadcasts.size(queue),
         queuedBytes: () => this.#store.broadcasts.bytes,
@@ -381,7 +382,7 @@ export class MemberlistKv implements AsyncDisposable {
       name: this.name,
       client,
       runtime,
-      metrics,
+      metrics: asRegisterer(metrics),
     });
     // Beacons that a join brings would count as slow.
     await Promise.allSettled([this.#joins.joined]);
@@ -391,7 +392,10 @@ export class MemberlistKv implements AsyncDisposable {
   #onEvent(event: KvEvent): void {
     this.journal.add(entryOf(event, this.runtime.clock.unixMs()));
     this.#observer?.onEvent(event);
-    this.#options.onEvent?.(event);
+    callHandler(
+      () => this.#options.onEvent?.(event),
+      (err) => this.runtime.log.error({ err }, 'onEvent failed'),
+    );
   }
 
   /** Leaves, and ends as a failure. Never rejects. */
@@ -436,6 +440,7 @@ export class MemberlistKv implements AsyncDisposable {
     for (const timer of this.#timers) timer[Symbol.dispose]();
     this.#observer?.[Symbol.dispose]();
     this.#delegate[Symbol.dispose]();
+    this.#store.watchers.flush();
     this.#lifecycle.end(last);
     this.#stopping.abort();
     await (this.#memberlist ?? this.#options.transport)[Symbol.asyncDispose]();

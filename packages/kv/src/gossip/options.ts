@@ -8,7 +8,7 @@ import {
   type MemberPool,
   type PingDelegate,
 } from '@ml/gossip';
-import type { Registerer } from '@ml/metrics';
+import type { PromRegistry, Registerer } from '@ml/metrics';
 import { type Runtime, withoutUndefined } from '@ml/runtime';
 import type { Transport } from '@ml/transport';
 import type { Codec } from '../codecs/codec.ts';
@@ -191,7 +191,7 @@ export interface MemberlistKvOptions extends Partial<MemberlistKvSettings> {
   /** Encrypts packets and streams, see `createKeyring` of `@ml/gossip/node`. Default: no encryption. */
   readonly keyring?: Keyring | undefined;
   /** Default: no metrics. */
-  readonly metrics?: Registerer;
+  readonly metrics?: Registerer | PromRegistry;
   /** Settings of the gossip protocol that differ from `gossipPresets.dskit`, or `lan` on HashiCorp's network. Use the same on all members. */
   readonly gossip?: Partial<GossipConfig>;
   /** Shared between members in one process to intern the data about each member. Default: one of its own. */

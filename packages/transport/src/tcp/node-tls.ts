@@ -1,6 +1,12 @@
 import { X509Certificate } from 'node:crypto';
 import * as nodeTls from 'node:tls';
-import { type Counter, noMetrics, type Registerer } from '@ml/metrics';
+import {
+  asRegisterer,
+  type Counter,
+  noMetrics,
+  type PromRegistry,
+  type Registerer,
+} from '@ml/metrics';
 import { errorMessage, type Runtime, type Timer } from '@ml/runtime';
 import { formatAddress } from '../address.ts';
 import { TlsConfigError, TlsHandshakeError } from '../errors.ts';
@@ -27,7 +33,7 @@ const RELOAD_INTERVAL_MS = 10_000;
 /** What {@link NodeTls} needs. */
 export interface NodeTlsOptions extends TlsSettings {
   readonly runtime: Runtime;
-  readonly metrics?: Registerer | undefined;
+  readonly metrics?: Registerer | PromRegistry | undefined;
 }
 
 /**
@@ -54,7 +60,8 @@ export class NodeTls implements Security {
 
   /** @throws {TlsConfigError} if the settings or the files cannot be used. */
   constructor(options: NodeTlsOptions) {
-    const { runtime, metrics = noMetrics } = options;
+    const { runtime } = options;
+    const metrics = asRegisterer(options.metrics ?? noMetrics);
     this.#options = options;
     if (verifiesClients(options) && options.tlsCaPath === '') {
       throw new TlsConfigError(

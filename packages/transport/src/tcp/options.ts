@@ -1,4 +1,4 @@
-import type { Registerer } from '@ml/metrics';
+import type { PromRegistry, Registerer } from '@ml/metrics';
 import type { Runtime } from '@ml/runtime';
 import type { NetworkInterface } from '../interfaces.ts';
 import type { TlsConfig } from './tls.ts';
@@ -87,7 +87,7 @@ export interface TcpTransportSettings extends TcpTransportConfig {
 export interface TcpTransportOptions extends Partial<TcpTransportSettings> {
   readonly runtime: Runtime;
   /** Default: no metrics. */
-  readonly metrics?: Registerer | undefined;
+  readonly metrics?: Registerer | PromRegistry | undefined;
   /** Network interfaces to find the advertised address in. Default: those of this machine. */
   readonly interfaces?: readonly NetworkInterface[];
   /** Resolves host names among the bind and advertise addresses. Default: the system's resolver. */

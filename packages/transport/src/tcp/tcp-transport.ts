@@ -1,4 +1,4 @@
-import { noMetrics, type Registerer } from '@ml/metrics';
+import { asRegisterer, noMetrics, type Registerer } from '@ml/metrics';
 import {
   abortReason,
   assert,
@@ -64,7 +64,7 @@ export interface OpenTcpTransportOptions extends Omit<TcpTransportOptions, 'seed
 export async function openTcpTransport(options: OpenTcpTransportOptions): Promise<Transport> {
   const { runtime, sockets, interfaces, datagrams } = options;
   const settings = { ...tcpTransportDefaults, ...options };
-  const registerer = options.metrics ?? noMetrics;
+  const registerer = asRegisterer(options.metrics ?? noMetrics);
   const metrics = tcpTransportMetrics(registerer);
   const udp = datagrams && new UdpPackets(settings, runtime, registerer);
   const network = udp ? 'hashicorp' : 'dskit';
