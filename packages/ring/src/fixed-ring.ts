@@ -5,7 +5,7 @@ import { IdDetector } from './id-detector.ts';
 import { randomTokenGenerator } from './lifecycle/token-generator.ts';
 import { RingOptionsError } from './lookup/errors.ts';
 import { Write } from './lookup/operation.ts';
-import { ignoreUnhealthyStrategy } from './lookup/replication-strategy.ts';
+import { adaptiveQuorumStrategy } from './lookup/replication-strategy.ts';
 import { RingView } from './lookup/view.ts';
 import { RingDesc } from './model/desc.ts';
 import { InstanceDesc } from './model/instance.ts';
@@ -90,7 +90,7 @@ export function ringOf(
       zoneAwarenessEnabled,
       excludedZones: [],
       heartbeatTimeoutMs: 0,
-      strategy: ignoreUnhealthyStrategy,
+      strategy: adaptiveQuorumStrategy,
     }),
   );
 }
@@ -119,7 +119,7 @@ class StaticRing extends ViewReader implements FixedRing {
   }
 
   owner(key: RingKey): InstanceDesc {
-    return ownerOf(this, placeOf(key, ids), ignoreUnhealthyStrategy);
+    return ownerOf(this, placeOf(key, ids), adaptiveQuorumStrategy);
   }
 
   owners(key: RingKey): readonly InstanceDesc[] {

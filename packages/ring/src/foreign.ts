@@ -1,11 +1,18 @@
 import type { Memberlist } from '@ml/gossip';
 import { MlError, type Runtime, sleep } from '@ml/runtime';
+import { formatAddress } from '@ml/transport';
+import { defaultKeyOf } from './defaults.ts';
 import type { InstanceDesc } from './model/instance.ts';
 import { type Peer, peerOf } from './peers.ts';
 import type { Ring } from './ring.ts';
 
 type Identity = Pick<InstanceDesc, 'id' | 'addr'>;
 type Gossip = Pick<Memberlist, 'self' | 'members'>;
+
+interface Finding {
+  readonly instance: InstanceDesc;
+  readonly isCertain: boolean;
+}
 
 /** The names of the rings of Pyroscope, Mimir, Loki and Tempo: their keys without the prefix. R-53 */
 const RING_NAMES: readonly string[] = [
@@ -69,6 +76,8 @@ export class ForeignRingGuard {
   readonly #ring: Ring;
   readonly #own: Identity;
   readonly #runtime: Runtime;
+  readonly #members: Gossip | undefined;
+  /** The same, if this member publishes our metadata. */
   readonly #gossip: Gossip | undefined;
   /** Entries that our members wrote, by id. Gossip drops a dead member long before the ring does. */
   readonly #ours = new Map<string, { readonly addr: string; readonly untilUnixS: number }>();
@@ -77,6 +86,7 @@ export class ForeignRingGuard {
     this.#ring = ring;
     this.#own = own;
     this.#runtime = runtime;
+    this.#members = gossip;
     // A member that others cannot recognise must not rely on recognising them.
     this.#gossip = gossip && peerOf(gossip.self, ring.key).isOurs ? gossip : undefined;
   }
@@ -103,15 +113,14 @@ export class ForeignRingGuard {
   }
 
   /** An instance that may be a product's. Its age does not count: Mimir's heartbeats may be minutes apart. */
-  #find(): { readonly instance: InstanceDesc; readonly isCertain: boolean } | undefined {
+  #find(): Finding | undefined {
     const { key, instances, desc } = this.#ring;
     const own = this.#own;
     for (const id of this.#ours.keys()) if (!desc.has(id)) this.#ours.delete(id);
     const suspects = instances.filter((one) => !this.#isOurs(one) && looksForeign(key, one, own));
     if (suspects.length === 0) return undefined;
     if (this.#gossip === undefined) {
-      const instance = suspects.find(({ id }) => id !== own.id);
-      return instance && { instance, isCertain: true };
+      return this.#findWithoutMetadata(suspects);
     }
     const peers = this.#gossip.members().map((member) => peerOf(member, key));
     const theirs = idsOf(peers.filter(({ isOurs }) => !isOurs));
@@ -129,6 +138,26 @@ export class ForeignRingGuard {
     }
     const instance = suspects.find((one) => !this.#isOurs(one));
     return instance && { instance, isCertain: false };
+  }
+
+  /** For a store that publishes no metadata, such as that of `joinKv()`. */
+  #findWithoutMetadata(suspects: readonly InstanceDesc[]): Finding | undefined {
+    const { key, name } = this.#ring;
+    // A ring named `pattern` gets Loki's key by coincidence, so that key alone proves nothing.
+    const needsSign = key === defaultKeyOf(name);
+    const members = this.#members?.members({ all: true }) ?? [];
+    const gossipAddrs = new Set(members.map(({ address }) => formatAddress(address)));
+    for (const { id, addr } of suspects) {
+      // A product registers its gRPC port, never its gossip port.
+      if (gossipAddrs.has(addr)) this.#ours.set(id, { addr, untilUnixS: Number.POSITIVE_INFINITY });
+    }
+    const instance = suspects.find(
+      (one) =>
+        one.id !== this.#own.id &&
+        !this.#isOurs(one) &&
+        (!needsSign || signsOf(one, this.#own) > 0),
+    );
+    return instance && { instance, isCertain: this.#members === undefined };
   }
 
   #isOurs({ id, addr, heartbeatUnixS }: InstanceDesc): boolean {

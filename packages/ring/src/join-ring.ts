@@ -1,7 +1,13 @@
 import type { Memberlist } from '@ml/gossip';
 import type { Codec, Journal, KvClient } from '@ml/kv';
 import { meteredKv } from '@ml/kv/clients';
-import { noMetrics, type Registerer, registererOf, withMetricPrefix } from '@ml/metrics';
+import {
+  noMetrics,
+  type PromRegistry,
+  type Registerer,
+  registererOf,
+  withMetricPrefix,
+} from '@ml/metrics';
 import {
   errorMessage,
   type Optional,
@@ -13,7 +19,7 @@ import {
   warnUnknownOptions,
   withoutUndefined,
 } from '@ml/runtime';
-import { withJoinDefaults } from './defaults.ts';
+import { defaultKeyOf, withJoinDefaults } from './defaults.ts';
 import { type ForeignRingError, ForeignRingGuard } from './foreign.ts';
 import { IdDetector } from './id-detector.ts';
 import { createAutoForget } from './lifecycle/auto-forget.ts';
@@ -23,7 +29,7 @@ import type { TokenGenerator } from './lifecycle/token-generator.ts';
 import type { TokensStore } from './lifecycle/tokens-store.ts';
 import type { InstanceIdentity, Lifecycler, LifecyclerConfig } from './lifecycle/types.ts';
 import {
-  ignoreUnhealthyStrategy,
+  adaptiveQuorumStrategy,
   quorumStrategy,
   type ReplicationStrategy,
 } from './lookup/replication-strategy.ts';
@@ -86,7 +92,10 @@ export interface JoinRingOptions {
    * the default period to 1. All members of a ring should use the same values. R-52
    */
   readonly config?: Optional<RingConfig & LifecyclerConfig> | undefined;
-  /** How many replicas of a key must be healthy. Default: `ignoreUnhealthyStrategy`, one is enough. */
+  /**
+   * How many replicas of a key must be healthy and answer. Default: one for `owner()` and `ring.get()`; for
+   * `@ml/ring/request` a majority, or all if the ring is too small for one.
+   */
   readonly strategy?: ReplicationStrategy | undefined;
   /**
    * Whether to be a member even if the instances of the ring belong to another service, such as Pyroscope's ingesters. They
@@ -97,10 +106,15 @@ export interface JoinRingOptions {
   readonly tokenGenerator?: TokenGenerator | undefined;
   /** Persists the tokens across restarts, even if the ring has forgotten the instance by then. Default: not persisted. */
   readonly tokensStore?: TokensStore | undefined;
-  /** Runs while the instance is LEAVING, to hand over or flush its data. */
-  readonly flush?: (() => Promise<void>) | undefined;
+  /** Runs while the instance is LEAVING, to hand over or flush its data. Heartbeats continue meanwhile. */
+  readonly flush?: ((options: { readonly signal: AbortSignal }) => Promise<void>) | undefined;
+  /**
+   * After this time the signal of `flush` aborts, and the instance leaves without waiting for it; 0: never. Default: the
+   * signal aborts after 20 s, but a `flush` that ignores it is awaited, with a warning every 5 s.
+   */
+  readonly flushTimeoutMs?: number | undefined;
   /** Default: no metrics. */
-  readonly metrics?: Registerer | undefined;
+  readonly metrics?: Registerer | PromRegistry | undefined;
   /** Aborts joining. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -118,6 +132,7 @@ const OPTIONS: OptionNames<JoinRingOptions> = {
   tokenGenerator: true,
   tokensStore: true,
   flush: true,
+  flushTimeoutMs: true,
   metrics: true,
   signal: true,
 };
@@ -128,8 +143,8 @@ export interface JoinedRing extends AsyncDisposable {
   /** Keeps this instance in the ring; `undefined` for an observer. */
   readonly lifecycler: Lifecycler | undefined;
   /**
-   * The instance that a key belongs to now: the first healthy one that follows the key on the ring. All processes that
-   * see the same ring name the same one. After a crash a key has a new owner within 15 seconds, with the defaults. In a
+   * The instance that a key belongs to now: the first one after it on the ring that is healthy and not read-only.
+   * All processes that see the same ring name the same one. After a crash a key has a new owner within 15 seconds, with the defaults. In a
    * partition, both sides have an owner: good for caches and for routing, not for locks.
    * @param key any string, `{ id }` for a numeric id, or a uint32 to use as the position on the ring
    * @throws {EmptyRingError} before the first instance has joined @throws {TooFewHealthyInstancesError} while nobody is
@@ -164,11 +179,11 @@ export interface JoinedRing extends AsyncDisposable {
  */
 export async function joinRing(options: JoinRingOptions): Promise<JoinedRing> {
   warnUnknownOptions('joinRing', options, OPTIONS, options.kv.runtime.log);
-  const { kv, name, key = `collectors/${name}-ring`, signal } = options;
+  const { kv, name, key = defaultKeyOf(name), signal } = options;
   const metrics = registererOf(options.metrics ?? noMetrics, kv.label);
   const { runtime } = kv;
   const config = withJoinDefaults(withoutUndefined(options.config ?? {}));
-  const { strategy = ignoreUnhealthyStrategy } = options;
+  const { strategy = adaptiveQuorumStrategy } = options;
   const partOf = (part: 'ring' | 'lifecycler') => ({
     name,
     key,
@@ -186,7 +201,14 @@ export async function joinRing(options: JoinRingOptions): Promise<JoinedRing> {
   const ring = await createRing({ ...partOf('ring'), config, strategy, journal: kv.journal });
   if (options.mode === 'observer') return new FollowedRing(ring, undefined, { kv, strategy });
   try {
-    const { instance, lifecycler: kind = 'basic', tokenGenerator, tokensStore, flush } = options;
+    const {
+      instance,
+      lifecycler: kind = 'basic',
+      tokenGenerator,
+      tokensStore,
+      flush,
+      flushTimeoutMs,
+    } = options;
     const identity = { ...kv.identity, zone: '', ...withoutUndefined(instance ?? {}) };
     const guard =
       options.joinForeign === true
@@ -194,7 +216,14 @@ export async function joinRing(options: JoinRingOptions): Promise<JoinedRing> {
         : new ForeignRingGuard(ring, identity, runtime, kv.memberlist);
     const refusal = await guard?.refusal();
     if (refusal !== undefined) throw refusal;
-    const member = { ...partOf('lifecycler'), identity, tokenGenerator, tokensStore, flush };
+    const member = {
+      ...partOf('lifecycler'),
+      identity,
+      tokenGenerator,
+      tokensStore,
+      flush,
+      flushTimeoutMs,
+    };
     const lifecycler = await register({ ...member, config }, kind, strategy);
     const joined = new FollowedRing(ring, lifecycler, { kv, strategy });
     void guard?.watch((reason) => joined.leaveBecause(reason));
@@ -218,7 +247,7 @@ async function register(
       : createAutoForget({
           instanceId: instance.identity.id,
           heartbeatTimeoutMs,
-          // If one healthy replica is enough for requests, a majority is enough to forget the others.
+          // If one healthy replica is enough for lookups, a majority is enough to forget the others.
           replicationFactor: canExpand
             ? quorumStrategy.required(replicationFactor)
             : replicationFactor,

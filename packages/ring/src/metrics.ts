@@ -1,4 +1,10 @@
-import { type Gauge, noMetrics, type Registerer, withMetricPrefix } from '@ml/metrics';
+import {
+  type Gauge,
+  noMetrics,
+  type PromRegistry,
+  type Registerer,
+  withMetricPrefix,
+} from '@ml/metrics';
 import type { RingView } from './lookup/view.ts';
 
 /** States that are shown even if no instance is in them. */
@@ -7,7 +13,7 @@ const SHOWN_STATES = ['Unhealthy', 'ACTIVE', 'LEAVING', 'PENDING', 'JOINING'] as
 export interface RingMetricsOptions {
   /** The value of the `name` label. */
   readonly name: string;
-  readonly metrics: Registerer | undefined;
+  readonly metrics: Registerer | PromRegistry | undefined;
   /** The ring as it is at the scrape. */
   readonly view: () => RingView;
   readonly nowUnixMs: () => number;

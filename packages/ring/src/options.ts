@@ -17,6 +17,7 @@ export const INSTANCE_OPTIONS = {
   tokenGenerator: true,
   tokensStore: true,
   flush: true,
+  flushTimeoutMs: true,
 } as const;
 
 const SETTINGS = {

@@ -16,28 +16,32 @@ export type RingKey = string | number | { readonly id: string | number | bigint 
 
 /**
  * The first healthy replica of a position. If all its replicas are dead, the first healthy instance that follows them, unless
- * the strategy asks for a number of healthy replicas.
+ * the strategy asks for a number of healthy replicas. Read-only instances own nothing.
  * @throws {EmptyRingError | TooFewHealthyInstancesError}
  */
 export function ownerOf(
   ring: ReadRing,
   place: number,
-  { canExpand }: ReplicationStrategy,
+  strategy: ReplicationStrategy,
 ): InstanceDesc {
   const first = (replicationFactor: number): InstanceDesc => {
-    const [owner] = ring.get(place, Write, { replicationFactor }).instances;
+    const { instances } = ring.get(place, Write, { replicationFactor });
+    const owner = instances.find(({ readOnly }) => !readOnly);
     if (owner !== undefined) return owner;
+    // A shard of size 0 is the ring without its read-only instances.
+    const writable = ring.shuffleShard('', 0);
+    if (writable !== ring && writable.tokensCount > 0) return ownerOf(writable, place, strategy);
     throw new TooFewHealthyInstancesError({
       required: 1,
       healthy: 0,
-      unhealthy: [],
+      unhealthy: instances,
       zoneAware: false,
     });
   };
   try {
     return first(ring.replicationFactor);
   } catch (error) {
-    if (!(canExpand && error instanceof TooFewHealthyInstancesError)) throw error;
+    if (!(strategy.canExpand && error instanceof TooFewHealthyInstancesError)) throw error;
     return first(ring.replicationFactor * ring.instances.length);
   }
 }

@@ -39,8 +39,7 @@ export interface ReadRing {
    * The healthy instances that hold a key. One that has crashed counts as healthy until its last heartbeat is older than
    * the heartbeat timeout.
    * @param key an unsigned 32-bit number. `hashKey` derives one from a string.
-   * @param options.replicationFactor more replicas than the ring is configured for. Only `ignoreUnhealthyStrategy` allows
-   * it.
+   * @param options.replicationFactor more replicas than the ring is configured for. `quorumStrategy` refuses that.
    * @throws {EmptyRingError | ReplicationFactorError | TooFewHealthyInstancesError}
    * @throws {RingOptionsError} when the key is not a number
    */

@@ -1,10 +1,12 @@
 import { memoryMetrics } from '@ml/metrics';
+import { recordingLogger, sleep } from '@ml/runtime';
 import { describe, expect, test } from 'vitest';
 import {
   hashKey,
   type JoinedRing,
   type JoinRingOptions,
   joinRing,
+  quorumStrategy,
   TooFewHealthyInstancesError,
   Write,
 } from '../src/index.ts';
@@ -244,3 +246,72 @@ test('a key always has an owner if only a long heartbeat period is set', async (
     expect(ring.owner('key').id).toBe('a');
   }
 });
+
+test.each([{}, { strategy: quorumStrategy, config: { replicationFactor: 1 } }])(
+  'a read-only instance owns no key (%j)',
+  async (more) => {
+    const at = world();
+    const join = (id: string) => at.settle(joinRing({ ...optionsOf(at, id), key: 'k', ...more }));
+    const [a, b] = [await join('a'), await join('b')];
+    const owners = () => new Set(Array.from({ length: 200 }, (_, i) => a.owner(`${i}-key`).id));
+    const setReadOnly = async ({ lifecycler }: JoinedRing, readOnly: boolean) => {
+      await at.settle(lifecycler.changeReadOnly(readOnly));
+      await at.runtime.runFor(1);
+    };
+    await setReadOnly(b, true);
+    expect(owners()).toEqual(new Set(['a']));
+    await setReadOnly(a, true);
+    expect(owners).toThrow(TooFewHealthyInstancesError);
+    await setReadOnly(b, false);
+    expect(owners()).toEqual(new Set(['b']));
+  },
+);
+
+test.each(['pattern', 'segment-writer'])(
+  "a ring named %s takes our instances, but not beside a product's",
+  async (name) => {
+    const at = world();
+    const join = (id: string, addr: string) =>
+      at.settle(joinRing({ kv: optionsOf(at, id).kv, name, instance: { addr } }));
+    const [a] = [await join('a', 'a:80'), await join('b', 'b:80')];
+    await at.runtime.runFor(5000);
+    expect(a.ring.instances).toHaveLength(2);
+    await join('loki-0', 'loki:9095');
+    await expect(join('c', 'c:80')).rejects.toMatchObject({ code: 'ML_RING_FOREIGN' });
+  },
+);
+
+test('an instance at the gossip address of a member is ours, under any key', async () => {
+  const at = world();
+  const self = { name: 'a', meta: new Uint8Array(0), address: { host: 'a', port: 7946 } };
+  at.put({ id: 'a', addr: 'a:7946', heartbeatUnixS: startUnixS });
+  const options = optionsOf(at, 'b');
+  await at.settle(
+    joinRing({ ...options, kv: { ...options.kv, memberlist: { self, members: () => [self] } } }),
+  );
+  expect(at.entry('b')?.state).toBe('ACTIVE');
+});
+
+test.each([
+  { honoursSignal: true, flushTimeoutMs: undefined, seconds: 20, warns: true },
+  { honoursSignal: false, flushTimeoutMs: undefined, seconds: 50, warns: true },
+  { honoursSignal: false, flushTimeoutMs: 3000, seconds: 3, warns: false },
+  { honoursSignal: true, flushTimeoutMs: 0, seconds: 50, warns: false },
+])(
+  'a flush of 50 s holds up close() as configured: %j',
+  async ({ honoursSignal, flushTimeoutMs, seconds, warns }) => {
+    const at = world();
+    const flush = (options) => sleep(at.runtime, 50_000, honoursSignal ? options : {});
+    const log = recordingLogger();
+    const { clock, timers, random } = at.runtime;
+    const kv = { ...optionsOf(at).kv, runtime: { clock, timers, random, log } };
+    const joined = await at.settle(joinRing({ kv, name: 'test', key, flush, flushTimeoutMs }));
+    await at.settle(joined.close());
+    expect([at.seconds, at.entry()?.state]).toEqual([seconds, 'LEFT']);
+    const logged = (text: string) => log.lines.some(({ message }) => message.includes(text));
+    expect([logged('waiting for flush()'), logged('flushing failed')]).toEqual([
+      warns,
+      seconds < 50,
+    ]);
+  },
+);

@@ -31,7 +31,8 @@ export interface BasicLifecyclerConfig {
 }
 
 /** @deprecated Use the type of this name in `@ml/ring/lifecycle`. */
-export interface BasicLifecyclerOptions extends Omit<InstanceOptions, 'tokensStore' | 'flush'> {
+export interface BasicLifecyclerOptions
+  extends Omit<InstanceOptions, 'tokensStore' | 'flush' | 'flushTimeoutMs'> {
   readonly config: BasicLifecyclerConfig;
   readonly delegate: BasicLifecyclerDelegate;
 }

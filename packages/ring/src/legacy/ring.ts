@@ -153,6 +153,7 @@ async function joinWithIdentity(options: RingMembershipOptions): Promise<RingMem
       tokenGenerator,
       tokensStore,
       flush,
+      flushTimeoutMs: options.flushTimeoutMs,
     });
     void guard?.watch(leave);
     await lifecycler.waitActive(waiting);

@@ -1,4 +1,4 @@
-import { sleep, warnUnknownOptions } from '@ml/runtime';
+import { sleep, synchronous, warnUnknownOptions } from '@ml/runtime';
 import type { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
 import type { KnownInstanceState } from '../model/instance-state.ts';
@@ -141,7 +141,10 @@ export class BasicInstance implements Lifecycler {
         'heartbeat',
         (entry, ring, nowUnixMs) => {
           const known = ring.get(identity.id) ?? entry;
-          const chosen = this.#steps?.register(ring, generator, nowUnixMs);
+          const chosen = synchronous(
+            this.#steps?.register(ring, generator, nowUnixMs),
+            'onRegister()',
+          );
           if (chosen !== undefined) return { entry: known.with({ ...identity, ...chosen }) };
           const kept = known.tokens.isEmpty ? stored : known.tokens;
           const tokens = fillTokens(kept, config.numTokens, { ring, generator });
@@ -171,7 +174,7 @@ export class BasicInstance implements Lifecycler {
     await this.#own.write('heartbeat', (entry, ring, nowUnixMs) => {
       // The heartbeats of the others may be waiting unread. R-90
       const isBehind = (client.behindMs?.() ?? 0) > config.heartbeatPeriodMs;
-      const kept = isBehind ? ring : (autoForget?.forget(ring, nowUnixMs) ?? ring);
+      const kept = isBehind ? ring : (synchronous(autoForget?.forget(ring, nowUnixMs), 'autoForget.forget()') ?? ring);
       forgotten = ring.size - kept.size;
       return { entry, ring: kept };
     });

@@ -5,6 +5,7 @@ import { RingDesc } from '../model/desc.ts';
 import { hasSameContent, InstanceDesc } from '../model/instance.ts';
 import { Tokens } from '../model/tokens.ts';
 import { NotReadyError } from './errors.ts';
+import { runFlush } from './flush.ts';
 import { countLost, fillTokens, unclaimed } from './own-tokens.ts';
 import { RivalWatch } from './rival.ts';
 import { isTooFarAhead, nextStamp } from './stamp.ts';
@@ -226,13 +227,13 @@ export class OwnEntry {
     readonly announce: boolean;
     readonly finalSleepMs: number;
   }): Promise<void> {
-    const { runtime, flush, tokensStore } = this.#options;
+    const { runtime, tokensStore } = this.#options;
     if (options.announce && !this.#rival.hasEntry) {
       await this.#attempt('the state LEAVING could not be written', () =>
         this.inTurn(() => this.change((entry) => entry.with({ state: 'LEAVING' }))),
       );
     }
-    if (this.shutdown.flush) await this.#attempt('flushing failed', async () => await flush?.());
+    if (this.shutdown.flush) await this.#attempt('flushing failed', () => runFlush(this.#options));
     await sleep(runtime, options.finalSleepMs);
     await this.stopHeartbeats();
     if (this.shutdown.unregister) await this.unregister();
@@ -329,9 +330,14 @@ function isSame(known: InstanceDesc, entry: InstanceDesc): boolean {
   return known === entry || (hasSameContent(known, entry) && known.encodedId === entry.encodedId);
 }
 
-function checkOptions({ name, identity }: InstanceOptions, numTokens: number): void {
+function checkOptions(
+  { name, identity, flushTimeoutMs = 0 }: InstanceOptions,
+  numTokens: number,
+): void {
   const invalid = (problem: string): RingOptionsError =>
     new RingOptionsError(`ring ${JSON.stringify(name)}: ${problem}`);
+  if (!(flushTimeoutMs >= 0))
+    throw invalid(`flushTimeoutMs is ${flushTimeoutMs}; give 0 or more milliseconds`);
   if (identity.id === '') throw invalid('the instance id is empty');
   if (identity.addr === '') throw invalid('the address of the instance is empty');
   if (!(Number.isInteger(numTokens) && numTokens >= 0)) {

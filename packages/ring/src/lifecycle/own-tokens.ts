@@ -1,4 +1,5 @@
 import type { Random } from '@ml/runtime';
+import { synchronous } from '@ml/runtime';
 import type { RingDesc } from '../model/desc.ts';
 import { Tokens } from '../model/tokens.ts';
 import { type TokenGenerator, takenIn } from './token-generator.ts';
@@ -13,7 +14,7 @@ export function fillTokens(
   if (missing <= 0) return own;
   const taken = takenIn(from.ring);
   const free = { has: (token: number) => own.has(token) || taken.has(token) };
-  return own.with(from.generator.generate(missing, free));
+  return own.with(synchronous(from.generator.generate(missing, free), 'tokenGenerator.generate()'));
 }
 
 /** Keeps at most `count` tokens, chosen at random. */

@@ -1,5 +1,5 @@
 import type { KvClient } from '@ml/kv';
-import type { Registerer } from '@ml/metrics';
+import type { PromRegistry, Registerer } from '@ml/metrics';
 import type { Runtime } from '@ml/runtime';
 import type { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
@@ -57,13 +57,18 @@ export interface InstanceOptions {
   readonly client: KvClient<RingDesc>;
   readonly runtime: Runtime;
   /** Default: no metrics. */
-  readonly metrics?: Registerer | undefined;
+  readonly metrics?: Registerer | PromRegistry | undefined;
   /** Default: random tokens. */
   readonly tokenGenerator?: TokenGenerator | undefined;
   /** Persists the tokens across restarts, even if the ring has forgotten the instance by then. Default: not persisted. */
   readonly tokensStore?: TokensStore | undefined;
   /** Runs while the instance is LEAVING, to hand over or flush its data. Heartbeats continue meanwhile. */
-  readonly flush?: (() => Promise<void>) | undefined;
+  readonly flush?: ((options: { readonly signal: AbortSignal }) => Promise<void>) | undefined;
+  /**
+   * After this time the signal of `flush` aborts, and the instance leaves without waiting for it; 0: never. Default: the
+   * signal aborts after 20 s, but a `flush` that ignores it is awaited, with a warning every 5 s.
+   */
+  readonly flushTimeoutMs?: number | undefined;
   /** Aborts the registration. */
   readonly signal?: AbortSignal;
 }
@@ -89,7 +94,8 @@ export interface Lifecycler extends AsyncDisposable {
    */
   changeState(to: KnownInstanceState): Promise<void>;
   /**
-   * Sets whether the instance is read-only, and so takes no new data. Idempotent.
+   * Sets whether the instance is read-only. Then `owner()` and shuffle shards skip it. As in dskit, `get()` on the
+   * whole ring does not, so write to `shuffleShard(tenant, 0)`. Idempotent.
    * @throws {LifecyclerClosedError}
    */
   changeReadOnly(readOnly: boolean): Promise<void>;

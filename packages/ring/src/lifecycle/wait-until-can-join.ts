@@ -43,7 +43,8 @@ async function findBlockedReason(options: {
 }): Promise<unknown> {
   try {
     const ring = await options.client.get(options.key);
-    options.generator.checkCanJoin(ring ?? RingDesc.empty);
+    // Awaited, because TypeScript accepts an async function here.
+    await options.generator.checkCanJoin(ring ?? RingDesc.empty);
     return undefined;
   } catch (error) {
     // Other errors do not come from the store or the generator, but from a bug.

@@ -1,10 +1,13 @@
 import type { InstanceDesc } from '../model/instance.ts';
+import { STATE_CODES } from '../model/instance-state.ts';
 import { EmptyRingError, ReplicationFactorError, TooFewHealthyInstancesError } from './errors.ts';
 import type { Operation } from './operation.ts';
 import { EXTENDS, USABLE } from './operation-health.ts';
 import type { ReplicationSet } from './replication-set.ts';
+import { adaptiveQuorumStrategy } from './replication-strategy.ts';
 import type { RingView } from './view.ts';
 import { walkRing } from './walk.ts';
+import { toleratedFailures } from './whole-ring.ts';
 
 /** A lookup of one key. */
 export interface KeyLookup {
@@ -30,7 +33,7 @@ export function lookUpKey(view: RingView, lookup: KeyLookup): ReplicationSet {
 
 /** The answer to nearly every lookup: every replica is usable, and the state of none adds another replica. */
 function quickAnswer(
-  { replicaIndex, instances, requiredReplicas }: RingView,
+  { replicaIndex, instances, requiredReplicas, strategy }: RingView,
   flags: Uint8Array,
   { key, replicationFactor }: KeyLookup,
 ): ReplicationSet | undefined {
@@ -42,6 +45,8 @@ function quickAnswer(
     const position = replicas[first + i] ?? 0;
     const instance = instances[position];
     if (instance === undefined || flags[position] !== USABLE) return undefined;
+    if (strategy === adaptiveQuorumStrategy && instance.stateCode === STATE_CODES.LEAVING)
+      return undefined;
     healthy[i] = instance;
   }
   return setOf(healthy, requiredReplicas);
@@ -98,8 +103,26 @@ function healthyOf(
   const zoneAware = view.options.zoneAwarenessEnabled;
   const found = { healthy: healthy.length, unhealthy, replicationFactor, zoneAware };
   const required = view.strategy.required(Math.max(replicationFactor, replicas.length), found);
+  if (view.strategy === adaptiveQuorumStrategy && healthy.length > 0) {
+    return setOf(healthy, adaptedQuorum(view, required, healthy, unhealthy));
+  }
   if (healthy.length < required) throw new TooFewHealthyInstancesError({ ...found, required });
   return setOf(healthy, required);
+}
+
+/** The quorum of {@link adaptiveQuorumStrategy}. It can exceed the healthy replicas. */
+function adaptedQuorum(
+  view: RingView,
+  majority: number,
+  healthy: readonly InstanceDesc[],
+  unhealthy: readonly InstanceDesc[],
+): number {
+  // Reads count leaving replicas, but writes pass them by. Two of them would be a quorum that lacks the newest writes.
+  const leaving = healthy.filter(({ state }) => state === 'LEAVING').length;
+  // Where a read asks every instance, one that joins or leaves needs no copy. A ring of two would refuse writes meanwhile.
+  const counted =
+    toleratedFailures(view) === 0 ? unhealthy.filter(({ state }) => state === 'ACTIVE') : unhealthy;
+  return Math.min(majority + Math.floor(leaving / 2), healthy.length + counted.length);
 }
 
 /** The set of one key tolerates single instances that fail, also in a zone-aware ring. As `Get` in dskit. */

@@ -31,3 +31,12 @@ export const ignoreUnhealthyStrategy: ReplicationStrategy = {
   canExpand: true,
   required: () => 1,
 };
+
+/**
+ * The default of `joinRing()` and `ringOf()`. A lookup needs one healthy replica, so that routing fails over. A request
+ * needs a majority, or every replica if the ring is too small for one. R-52
+ */
+export const adaptiveQuorumStrategy: ReplicationStrategy = {
+  canExpand: true,
+  required: (replicas) => quorumStrategy.required(replicas),
+};

@@ -1,3 +1,4 @@
+import { synchronous } from '@ml/runtime';
 import { compareRings, type RingDifference } from '../model/compare.ts';
 import { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
@@ -50,7 +51,10 @@ export class RingView {
   private constructor(options: ViewOptions, parts: ViewParts) {
     this.options = options;
     this.strategy = options.strategy ?? quorumStrategy;
-    this.requiredReplicas = this.strategy.required(options.replicationFactor);
+    this.requiredReplicas = synchronous(
+      this.strategy.required(options.replicationFactor),
+      'strategy.required()',
+    );
     this.desc = parts.desc;
     this.instances = parts.desc.instances;
     this.freshness = parts.freshness;

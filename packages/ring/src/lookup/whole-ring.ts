@@ -3,6 +3,7 @@ import { EmptyRingError, TooManyUnhealthyInstancesError } from './errors.ts';
 import type { Operation } from './operation.ts';
 import { type OperationHealth, USABLE } from './operation-health.ts';
 import type { ReplicationSet } from './replication-set.ts';
+import { adaptiveQuorumStrategy } from './replication-strategy.ts';
 import type { RingView } from './view.ts';
 
 /**
@@ -38,11 +39,24 @@ export function wholeRing(view: RingView, operation: Operation, nowUnixMs: numbe
   return health.wholeRing;
 }
 
+/**
+ * How many instances, or zones of a zone-aware ring, a read of the whole ring can do without. Negative if the ring is too
+ * small for a quorum.
+ */
+export function toleratedFailures(view: RingView): number {
+  const { replicationFactor, zoneAwarenessEnabled } = view.options;
+  // Writes to so small a ring have fewer copies than a majority, so a read that skips an instance could miss them.
+  if (view.strategy === adaptiveQuorumStrategy && view.replicaIndex.width < view.requiredReplicas)
+    return 0;
+  if (zoneAwarenessEnabled)
+    return Math.floor(Math.min(view.topology.zones.length, replicationFactor) / 2);
+  return Math.floor(replicationFactor / 2) - Math.max(0, replicationFactor - view.instances.length);
+}
+
 /** The instances of the zones in which all of them are healthy. */
 function wholeZones(view: RingView, health: OperationHealth): ReplicationSet {
   const { healthy, failed } = splitByHealth(view, health);
-  const { replicationFactor } = view.options;
-  const tolerated = Math.floor(Math.min(view.topology.zones.length, replicationFactor) / 2);
+  const tolerated = toleratedFailures(view);
   const failedZones = new Set(failed.map(({ zone }) => zone));
   if (failedZones.size > tolerated) throw new TooManyUnhealthyInstancesError(failed);
   return {
@@ -56,9 +70,7 @@ function wholeZones(view: RingView, health: OperationHealth): ReplicationSet {
 /** All healthy instances, unless so many are unhealthy that a key could have lost its majority. */
 function enoughInstances(view: RingView, health: OperationHealth): ReplicationSet {
   const { healthy, failed } = splitByHealth(view, health);
-  const { replicationFactor } = view.options;
-  const required =
-    Math.max(view.instances.length, replicationFactor) - Math.floor(replicationFactor / 2);
+  const required = view.instances.length - toleratedFailures(view);
   if (healthy.length < required) throw new TooManyUnhealthyInstancesError(failed);
   return {
     instances: healthy,

@@ -1,5 +1,5 @@
 import type { KvClient } from '@ml/kv';
-import { noMetrics, type Registerer, withMetricPrefix } from '@ml/metrics';
+import { noMetrics, type PromRegistry, type Registerer, withMetricPrefix } from '@ml/metrics';
 import { Latest, type Runtime, warnUnknownOptions } from '@ml/runtime';
 import { KeyFollower } from '../follow-key.ts';
 import { RingOptionsError } from '../lookup/errors.ts';
@@ -16,7 +16,7 @@ export interface FollowPartitionRingOptions {
   readonly client: Pick<KvClient<PartitionRingDesc>, 'watchKey'>;
   readonly runtime: Runtime;
   /** Default: no metrics. */
-  readonly metrics?: Registerer | undefined;
+  readonly metrics?: Registerer | PromRegistry | undefined;
   /** Aborts the wait for the first value. */
   readonly signal?: AbortSignal;
 }

@@ -1,8 +1,16 @@
-import { abortReason, Deferred, onAbort, throwIfAborted, warnUnknownOptions } from '@ml/runtime';
+import {
+  abortReason,
+  callHandler,
+  Deferred,
+  onAbort,
+  throwIfAborted,
+  warnUnknownOptions,
+} from '@ml/runtime';
 import { EmptyRingError } from '../lookup/errors.ts';
 import type { Operation } from '../lookup/operation.ts';
 import type { ReplicationSet } from '../lookup/replication-set.ts';
 import type { InstanceDesc } from '../model/instance.ts';
+import { checkQuorum } from './check-quorum.ts';
 import { BatchFailedError, type ReplicaFailure } from './errors.ts';
 
 /** The part of a ring that a batch uses. Every ring implements it. */
@@ -58,9 +66,10 @@ export async function doBatch(
     const { ring, operation } = target;
     if (ring.instances.length === 0) throw new EmptyRingError();
     const sets = keys.map((key) => ring.get(key, operation));
+    for (const set of sets) checkQuorum(set);
     batch = new Batch(keys, sets, options);
   } catch (error) {
-    options.cleanup?.();
+    await options.cleanup?.();
     throw error;
   }
   await batch.run(send);
@@ -149,7 +158,7 @@ class Batch {
     await Promise.all(this.#sends.map((one) => this.#send(one, send, signal).catch(tell)));
     link[Symbol.dispose]();
     try {
-      this.#options.cleanup?.();
+      await this.#options.cleanup?.();
     } catch (thrown) {
       tell(thrown);
     }
@@ -160,11 +169,22 @@ class Batch {
       await send(one.instance, one.indexes, { signal });
     } catch (error) {
       one.failure = { error };
-      const clientError = (this.#options.isClientError ?? hasClientStatus)(error);
+      const clientError = this.#isClientError(error);
       for (const index of one.indexes) this.#failed(index, error, clientError);
       return;
     }
     for (const index of one.indexes) this.#succeeded(index);
+  }
+
+  #isClientError(error: unknown): boolean {
+    const { isClientError = hasClientStatus } = this.#options;
+    return callHandler(
+      () => isClientError(error),
+      (thrown) => {
+        this.#done.reject(thrown);
+        return false;
+      },
+    );
   }
 
   #succeeded(index: number): void {
@@ -198,7 +218,7 @@ class Batch {
     const failures = this.#sends.flatMap<ReplicaFailure>(({ instance, indexes, failure }) =>
       failure !== undefined && indexes.includes(index) ? [{ instance, error: failure.error }] : [],
     );
-    const clientError = (this.#options.isClientError ?? hasClientStatus)(cause);
+    const clientError = this.#isClientError(cause);
     this.#done.reject(new BatchFailedError({ index, key, failures, clientError, cause }));
   }
 }

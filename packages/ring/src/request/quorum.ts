@@ -1,8 +1,10 @@
 import {
   abortReason,
+  callHandler,
   Deferred,
   onAbort,
   type Runtime,
+  synchronous,
   type Timer,
   throwIfAborted,
   warnUnknownOptions,
@@ -10,6 +12,7 @@ import {
 import { RingOptionsError } from '../lookup/errors.ts';
 import type { ReplicationSet } from '../lookup/replication-set.ts';
 import type { InstanceDesc } from '../model/instance.ts';
+import { checkQuorum } from './check-quorum.ts';
 import { CallCancelledError, QuorumFailedError, type ReplicaFailure } from './errors.ts';
 
 /** The options passed to each call to a replica. */
@@ -57,6 +60,7 @@ export interface QuorumOptions<R> {
  * counts by zone, a zone has answered when all its instances have, and has failed when one of them has. As
  * `DoUntilQuorum` in dskit. R-80
  * @throws {QuorumFailedError} when too many replicas or zones failed
+ * @throws {TooFewHealthyInstancesError} before anything is asked
  * @throws {RingOptionsError} when the set or the options are invalid
  */
 export async function doUntilQuorum<R>(
@@ -113,6 +117,7 @@ function checkRequest<R>(set: ReplicationSet, options: QuorumOptions<R>): void {
     cleanup: true,
     keepSignals: true,
   });
+  checkQuorum(set);
   const { hedgingDelayMs = 0 } = options;
   if (!(hedgingDelayMs >= 0)) {
     throw new RingOptionsError(`a hedging delay of ${hedgingDelayMs} ms; it must be 0 or more`);
@@ -218,7 +223,8 @@ class QuorumRequest<R> {
     }
     const zones = Array.from(byZone.keys());
     const order =
-      zoneOrder?.(zones) ?? (minimizeRequests === true ? runtime.random.shuffle(zones) : zones);
+      synchronous(zoneOrder?.(zones), 'zoneOrder()') ??
+      (minimizeRequests === true ? runtime.random.shuffle(zones) : zones);
     if (order.length !== zones.length || zones.some((zone) => !order.includes(zone))) {
       throw new RingOptionsError(
         `the zone order ${JSON.stringify(order)} does not name each of ${JSON.stringify(zones)} once`,
@@ -290,7 +296,7 @@ class QuorumRequest<R> {
   #isTerminal(error: unknown): boolean {
     const { isTerminalError, runtime } = this.#options;
     try {
-      return isTerminalError?.(error) === true;
+      return synchronous(isTerminalError?.(error), 'isTerminalError()') === true;
     } catch (thrown) {
       runtime.log.error({ err: thrown }, 'asking whether an error is terminal failed');
       return false;
@@ -344,11 +350,10 @@ class QuorumRequest<R> {
     const { answer, instance } = call;
     if (answer === undefined) return;
     call.answer = undefined;
-    try {
-      this.#options.cleanup?.(answer.value, instance);
-    } catch (error) {
-      const { log } = this.#options.runtime;
-      log.error({ instance: instance.id, err: error }, 'cleaning up an answer failed');
-    }
+    const { runtime } = this.#options;
+    callHandler(
+      () => this.#options.cleanup?.(answer.value, instance),
+      (err) => runtime.log.error({ instance: instance.id, err }, 'cleaning up an answer failed'),
+    );
   }
 }
