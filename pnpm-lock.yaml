@@ -478,6 +478,31 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
 
+  examples/ingesters:
+    dependencies:
+      '@ml/kv':
+        specifier: workspace:*
+        version: link:../../packages/kv
+      '@ml/ring':
+        specifier: workspace:*
+        version: link:../../packages/ring
+      fastify:
+        specifier: ^5.12.8
+        version: 5.12.10
+      prom-client:
+        specifier: 15.1.3
+        version: 15.1.3
+    devDependencies:
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      tsx:
+        specifier: 4.23.15
+        version: 4.23.15
+      typescript:
+        specifier: 'catalog:'
+        version: 7.0.2
+
   examples/leader-per-key:
     dependencies:
       '@ml/cluster':

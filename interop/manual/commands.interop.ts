@@ -40,6 +40,7 @@ const EXAMPLES: Readonly<Record<string, readonly [started: RegExp, works: RegExp
   cache: [/^serves /, /(apple costs 5\n){2}apple costs 5/],
   // Its clients are browsers. examples/chat/test has them talk.
   chat: [/^serves /, /^serves http:\/\/127\.0\.0\.1:3002 /m],
+  ingesters: [/is ready/, /\["hello"\]/],
   'leader-per-key': [/^worker-\d leads/, /leads: backup/],
   'once-a-night': [/^listens at /, /^finished /m],
   'sharded-counter': [/^counter-\d counts at/, /\{"key":"visits","total":1\}/],
@@ -146,11 +147,14 @@ describe.concurrent('as written', { timeout: 400_000 }, () => {
   test.for(Object.entries(EXAMPLES))('the example %s', async ([name, [started, works]]) => {
     await using terminals = await Terminals.in(join(REPOSITORY_DIR, 'examples', name));
     const commands = commandsOf(read(`examples/${name}/README.md`));
-    const processes = await Promise.all(commands.slice(0, 3).map((line) => terminals.start(line)));
+    const count = commands.filter((line) => line.includes('npm start')).length;
+    const processes = await Promise.all(
+      commands.slice(0, count).map((line) => terminals.start(line)),
+    );
     await Promise.all(processes.map((each) => each.line(started, 120_000)));
-    for (const request of commands.slice(3))
+    for (const request of commands.slice(count))
       await terminals.run(request.replace('curl', 'curl --silent'));
     await soon(name, terminals, () => expect(terminals.output()).toMatch(works));
-    expect(processes.map(({ end }) => end)).toEqual([undefined, undefined, undefined]);
+    expect(processes.map(({ end }) => end)).toEqual(processes.map(() => undefined));
   });
 });
