@@ -29,6 +29,7 @@ const ISOLATED = join(root, 'tools/isolated.sh');
 
 /** What the guides and `smoke.mjs` use beside our packages. */
 const LIBRARIES = [
+  '@types/node@20',
   'express',
   'express-rate-limit',
   'express-session',
@@ -54,6 +55,8 @@ interface Example {
   readonly name: string;
   readonly language: string;
   readonly code: string;
+  /** Whether it must pass strict TypeScript even if it is a `js` block. */
+  readonly isTyped: boolean;
 }
 
 interface Readme {
@@ -87,7 +90,12 @@ async function page(name: string, path: string): Promise<Readme> {
 function examplesOf({ name, path, text }: Readme): readonly Example[] {
   return codeBlocks(text)
     .filter((block) => isTriedAsPublished(path, block))
-    .map(({ language, code, line }) => ({ name: `${name}-${line}`, language, code }));
+    .map(({ language, code, line }) => ({
+      name: `${name}-${line}`,
+      language,
+      code,
+      isTyped: path.startsWith('packages/'),
+    }));
 }
 
 /** Installs all tarballs in `folder`, with others that they work with. */
@@ -104,17 +112,28 @@ async function install(folder: string, others: readonly string[]): Promise<void>
 }
 
 /** @throws when the program fails, or does not end itself when it is told to stop */
-async function runProgram(folder: string, { name, language, code }: Example): Promise<void> {
+async function runProgram(
+  folder: string,
+  { name, language, code, isTyped }: Example,
+): Promise<void> {
   const source = `${name}.m${language}`;
   await writeFile(join(folder, source), code);
   if (language === 'ts') await compile(folder, source);
+  else if (isTyped) {
+    await writeFile(join(folder, `${name}-typed.mts`), code);
+    await compile(folder, `${name}-typed.mts`, ['--noEmit', '--skipLibCheck', '--types', 'node']);
+  }
   await run(ISOLATED, [execPath, `${name}.mjs`], { cwd: folder, timeout: PROGRAM_LIMIT_MS });
 }
 
-/** Also checks the types of our packages, without those of Node.js. @throws when something is wrong with them */
-async function compile(folder: string, source: string): Promise<void> {
+/** Also checks the types of our packages, by default without those of Node.js. @throws when something is wrong with them */
+async function compile(
+  folder: string,
+  source: string,
+  more: readonly string[] = [],
+): Promise<void> {
   const compiler = join(root, 'node_modules/typescript/bin/tsc');
-  const options = ['--strict', '--target', 'es2022', '--module', 'nodenext'];
+  const options = ['--strict', '--target', 'es2022', '--module', 'nodenext', ...more];
   try {
     await run(execPath, [compiler, ...options, source], { cwd: folder });
   } catch (error) {
