@@ -1,14 +1,47 @@
 import type { Memberlist } from '@ml/gossip';
 import { sleep } from '@ml/runtime';
+import type { HandoverError } from '../errors.ts';
 import type { KvStore } from '../store/store.ts';
+import { handOver } from './handover.ts';
 import type { AllKvOptions } from './options.ts';
 
 /** How often a leaving member checks whether its changes are sent. */
 const FLUSH_POLL_MS = 50;
 
+interface LeavingParts {
+  readonly memberlist: Memberlist;
+  readonly store: KvStore;
+  readonly closed: AbortSignal;
+  /** Whether other members may be running although this one knows of none. */
+  readonly mayBePartitioned: () => boolean;
+}
+
+/** Gossips the last changes and the leave, and hands over the store. Returns what no peer confirmed. Never rejects. */
+export async function leaveCluster(
+  parts: LeavingParts,
+  options: AllKvOptions,
+): Promise<HandoverError | undefined> {
+  const { memberlist, store, closed } = parts;
+  const { runtime, flushTimeoutMs } = options;
+  store.leave();
+  memberlist.hasten();
+  await flushChanges(parts, options);
+  await announceLeave(memberlist, options);
+  const err = await handOver({ memberlist, store, runtime, signal: closed }, flushTimeoutMs);
+  const hasPeers = memberlist.members().some(({ name }) => name !== memberlist.self.name);
+  // That the store ends with its last member is no fault.
+  if (err !== undefined && (hasPeers || parts.mayBePartitioned())) {
+    runtime.log.warn(
+      { keys: err.keys.length, reason: err.message },
+      'values may be lost: they could not be handed over before leaving',
+    );
+  }
+  return err;
+}
+
 /** Waits until this member's changes have reached their retransmit limit, for at most `flushTimeoutMs`. K-33 */
-export async function flushChanges(
-  parts: { readonly memberlist: Memberlist; readonly store: KvStore; readonly closed: AbortSignal },
+async function flushChanges(
+  parts: LeavingParts,
   { runtime, flushTimeoutMs }: AllKvOptions,
 ): Promise<void> {
   const { memberlist, store, closed } = parts;

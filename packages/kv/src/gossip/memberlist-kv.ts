@@ -3,7 +3,9 @@ import { type JoinFailure, JoinSchedule, Seeds } from '@ml/gossip/join';
 import { asRegisterer, noMetrics } from '@ml/metrics';
 import {
   callHandler,
+  isRecord,
   LimitedLog,
+  type MlError,
   type Runtime,
   sleep,
   throwIfAborted,
@@ -25,7 +27,7 @@ import { kvContradictions } from './contradictions.ts';
 import { KvDelegate, maxMessageBytes } from './delegate.ts';
 import { startHousekeeping } from './housekeeping.ts';
 import { deletionEntry, entryOf, Journal } from './journal.ts';
-import { announceLeave, flushChanges } from './leaving.ts';
+import { announceLeave, leaveCluster } from './leaving.ts';
 import { type KvState, Lifecycle } from './lifecycle.ts';
 import { Observer } from './observer.ts';
 import {
@@ -97,7 +99,9 @@ export class MemberlistKv implements AsyncDisposable {
   #memberlist: Memberlist | undefined;
   #observer: Observer | undefined;
   #starting: Promise<void> | undefined;
-  #leaving: Promise<void> | undefined;
+  /** How the last peer to go went. */
+  #lastDeparture: 'left' | 'died' | undefined;
+  #leaving: Promise<MlError | undefined> | undefined;
   #closing: Promise<void> | undefined;
 
   constructor(given: MemberlistKvOptions) {
@@ -315,12 +319,16 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   /**
-   * Leaves the cluster: waits until this member's changes and its leave are gossiped, each within its timeout. Clients
-   * keep working until {@link close}. Never rejects. A second call waits for the first.
+   * Leaves the cluster, and waits until remaining members hold all that was written before the call. If they do not within
+   * the timeouts, it logs a warning. Clients keep working until {@link close}. A second call waits for the first.
+   * @param options.strict whether to reject in that case, and also as the last member. Default false: it never rejects.
+   * @throws {HandoverError | KvClosedError}
    */
-  leave(): Promise<void> {
+  async leave(options?: { readonly strict?: boolean }): Promise<void> {
+    if (isRecord(options)) warnUnknownOptions('leave', options, { strict: true }, this.runtime.log);
     this.#leaving ??= this.#leave();
-    return this.#leaving;
+    const error = await this.#leaving;
+    if (error !== undefined && options?.strict === true) throw error;
   }
 
   /** Stops immediately. Without {@link leave} this looks like a crash to the others. A second call waits for the first. */
@@ -391,6 +399,8 @@ export class MemberlistKv implements AsyncDisposable {
 
   #onEvent(event: KvEvent): void {
     this.journal.add(entryOf(event, this.runtime.clock.unixMs()));
+    if ((event.type === 'left' || event.type === 'died') && event.member.name !== this.name)
+      this.#lastDeparture = event.type;
     this.#observer?.onEvent(event);
     callHandler(
       () => this.#options.onEvent?.(event),
@@ -409,20 +419,21 @@ export class MemberlistKv implements AsyncDisposable {
     }
   }
 
-  async #leave(): Promise<void> {
+  async #leave(): Promise<MlError | undefined> {
     this.#stopping.abort();
     // If this member is still starting, the start now fails, and tells the others that it leaves.
     if (this.#lifecycle.state.type === 'starting') await this.#starting?.catch(() => {});
-    if (this.#lifecycle.state.type !== 'running') return;
+    if (this.#lifecycle.state.type !== 'running') return this.#lifecycle.closedError();
     this.#lifecycle.enter('stopping');
-    this.#store.leave();
-    const memberlist = this.#requireMemberlist();
-    memberlist.hasten();
-    await flushChanges(
-      { memberlist, store: this.#store, closed: this.#lifecycle.closed },
-      this.#options,
-    );
-    await announceLeave(this.#memberlist, this.#options);
+    const parts = {
+      memberlist: this.#requireMemberlist(),
+      store: this.#store,
+      closed: this.#lifecycle.closed,
+      mayBePartitioned: () =>
+        this.#lastDeparture === 'died' ||
+        (this.#lastDeparture === undefined && this.#joins.failures.length > 0),
+    };
+    return await leaveCluster(parts, this.#options);
   }
 
   async #close(last: KvState): Promise<void> {

@@ -137,6 +137,13 @@ export class KvStore {
     return this.#entries;
   }
 
+  /** The entries that full states carry. */
+  shared(): readonly (readonly [key: string, entry: Entry])[] {
+    return [...this.#entries].filter(
+      ([key, entry]) => this.#options.isWithheld?.(key, entry) !== true,
+    );
+  }
+
   /** Keys that start with `prefix`, without deleted ones. */
   keys(prefix: string): readonly string[] {
     return this.#entries.keys(prefix);
@@ -296,10 +303,9 @@ export class KvStore {
 
   /** All entries and then the encoded pairs in `more`, to be exchanged in a push/pull. K-9 */
   fullState(more: readonly Uint8Array[] = []): Uint8Array {
-    const { metrics, isWithheld } = this.#options;
+    const { metrics } = this.#options;
     const pairs: Uint8Array[] = [];
-    for (const [key, entry] of this.#entries) {
-      if (isWithheld?.(key, entry) === true) continue;
+    for (const [key, entry] of this.shared()) {
       const bytes = this.encode(key, entry);
       if (bytes === undefined) continue;
       pairs.push(bytes);

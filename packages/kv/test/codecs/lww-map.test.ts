@@ -30,7 +30,7 @@ test.each([3, 20, 40, 700])(
         localCas: true,
         nowUnixMs: now,
       });
-      expect(change.mergeContent().toSorted()).toEqual([...touched].sort());
+      expect(new Set(change.mergeContent())).toEqual(touched);
       writer = value.removeTombstones(now - 9).value;
       peer = peer
         .merge(change, { localCas: false, nowUnixMs: now })

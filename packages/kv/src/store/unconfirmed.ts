@@ -1,0 +1,66 @@
+import { splitPairs } from '../codecs/full-state.ts';
+import { decodeKeyValuePair, type KeyValuePair } from '../codecs/key-value-pair.ts';
+import { LwwMap, tableOf } from '../codecs/lww-map.ts';
+import type { AnyMergeable } from '../codecs/mergeable.ts';
+import type { CodecRegistry } from '../codecs/registry.ts';
+import type { Entry } from './entries.ts';
+
+/** A snapshot of entries that no peer has been seen to hold yet. */
+export class Unconfirmed {
+  readonly #entries: Map<string, Entry>;
+  readonly #codecs: CodecRegistry;
+
+  constructor(entries: Iterable<readonly [key: string, entry: Entry]>, codecs: CodecRegistry) {
+    this.#entries = new Map(entries);
+    this.#codecs = codecs;
+  }
+
+  get size(): number {
+    return this.#entries.size;
+  }
+
+  keys(): readonly string[] {
+    return [...this.#entries.keys()];
+  }
+
+  /**
+   * Removes the entries that a peer's full state holds or supersedes. Returns how many items it lacks of the others.
+   * @throws if the state is malformed
+   */
+  confirm(state: Uint8Array, nowUnixMs: number): number {
+    const pairs = splitPairs(state).pairs.map((bytes) => decodeKeyValuePair(bytes));
+    const theirs = new Map(pairs.map((pair) => [pair.key, pair]));
+    let total = 0;
+    for (const [key, entry] of this.#entries) {
+      const lacking = this.#lacking(entry, theirs.get(key), nowUnixMs);
+      if (lacking === 0) this.#entries.delete(key);
+      total += lacking;
+    }
+    return total;
+  }
+
+  #lacking(ours: Entry, pair: KeyValuePair | undefined, nowUnixMs: number): number {
+    if (pair?.deleted === true) return 0;
+    if (ours.deleted) return pair === undefined ? 0 : 1;
+    if (pair?.codec !== ours.codecId) return liveItems(ours.value).length;
+    const theirs = this.#codecs.decode(pair);
+    const { change } = theirs.merge(ours.value, { localCas: false, nowUnixMs });
+    if (change === undefined) return 0;
+    // The peer may have expired a tombstone already. It needs one only for an item that it still has.
+    const live = new Set([...liveItems(change), ...liveItems(theirs)]);
+    return change
+      .mergeContent()
+      .filter((name) => live.has(name) && !isSameWrite(name, change, theirs)).length;
+  }
+}
+
+function liveItems(value: AnyMergeable): readonly string[] {
+  return value.removeTombstones(undefined).value.mergeContent();
+}
+
+/** Up to release 0.3.0, members rewrite the JSON of an item, so their copy would never count as ours. */
+function isSameWrite(name: string, ours: AnyMergeable, theirs: AnyMergeable): boolean {
+  if (!(ours instanceof LwwMap && theirs instanceof LwwMap)) return false;
+  const [our, their] = [tableOf(ours).get(name), tableOf(theirs).get(name)];
+  return our?.type === their?.type && our?.updatedUnixMs === their?.updatedUnixMs;
+}

@@ -1,0 +1,95 @@
+import { seededRandom } from '@ml/runtime';
+import { afterEach, expect, test } from 'vitest';
+import { PORT, put, seen, TestCluster } from '../support/cluster.ts';
+
+let c = new TestCluster();
+afterEach(() => c.close());
+
+const config = { pushPullIntervalMs: 0, joinMembers: [`10.0.0.1:${PORT}`] };
+const warnings = () => c.log.lines.filter(({ message }) => message.includes('handed over'));
+
+test('every peer gets a burst that overflows the queues', async () => {
+  c = new TestCluster();
+  const [writer, ...others] = await c.startMany(3, { config, more: { maxQueuedMessages: 50 } });
+  await c.runtime.runFor(2000);
+  for (let i = 0; i < 600; i++) await put(c, writer, `k${i}`, 'a', i);
+  await c.settle(writer.kv.leave({ strict: true }));
+  await writer.kv.close();
+  await c.runtime.runFor(100);
+  for (const { client } of others) expect(await client.list('')).toHaveLength(600);
+});
+
+test.each(Array.from({ length: 25 }, (_, i) => i))(
+  'the last member has all writes and deletions when the others leave together (seed %i)',
+  async (seed) => {
+    c = new TestCluster(seed);
+    const random = seededRandom(seed);
+    const [last, ...leavers] = await c.startMany(2 + random.int(4), {
+      config,
+      more: { maxQueuedMessages: 2 },
+    });
+    await c.runtime.runFor(3000);
+    const wanted = new Map<string, unknown>();
+    for (let i = 0; i < 80; i++) {
+      const node = leavers[random.int(leavers.length)];
+      const [key, name] = [`k${random.int(6)}`, `${node.name}/${random.int(3)}`];
+      const value = random.int(4) === 0 ? undefined : i;
+      if (value === undefined) await node.client.cas(key, (map) => map?.delete(name));
+      else await put(c, node, key, name, value);
+      wanted.set(`${key} ${name}`, value);
+      if (i < 40) await c.runtime.runFor(100);
+    }
+    const leaving = [];
+    for (const { kv } of leavers) {
+      leaving.push(kv.leave({ strict: true }).then(() => kv.close()));
+      await c.runtime.runFor(random.int(2) * random.int(300));
+    }
+    await c.settle(Promise.all(leaving));
+    for (const [where, value] of wanted) expect(seen(last, ...where.split(' ')), where).toBe(value);
+  },
+);
+
+test('a write and the deletion of a key arrive although a partition swallowed their gossip', async () => {
+  c = new TestCluster();
+  const [peer, writer] = await c.startMany(2, { config });
+  await put(c, writer, 'gone', 'a', 1);
+  await c.runtime.runFor(2000);
+  const partition = c.network.partition([peer.ip], [writer.ip]);
+  await put(c, writer, 'new', 'a', 1);
+  await writer.client.delete('gone');
+  await c.runtime.runFor(5000);
+  const leaving = writer.kv.leave({ strict: true });
+  await c.runtime.runFor(3000);
+  partition[Symbol.dispose]();
+  await c.settle(leaving);
+  expect(await peer.client.list('')).toEqual(['new']);
+});
+
+test.each([
+  { fault: 'a full peer', partitionMs: 0, reason: /did not store them/ },
+  { fault: 'a new partition', partitionMs: 1, reason: /10\.0\.0\.1|handover/ },
+  { fault: 'an old partition', partitionMs: 300_000, reason: /no other member/ },
+])('leaving says what $fault has kept back', async ({ partitionMs, reason }) => {
+  c = new TestCluster();
+  const [peer, writer] = [await c.start({ more: { maxKeys: 1 } }), await c.start({ config })];
+  await put(c, peer, 'first', 'a', 1);
+  if (partitionMs > 0) c.network.partition([peer.ip], [writer.ip]);
+  await c.runtime.runFor(partitionMs);
+  await put(c, writer, 'lost', 'a', 1);
+  await c.settle(writer.kv.leave());
+  expect(warnings()).toHaveLength(1);
+  await expect(writer.kv.leave({ strict: true })).rejects.toMatchObject({
+    code: 'ML_KV_HANDOVER',
+    keys: ['lost'],
+    message: expect.stringMatching(reason),
+  });
+});
+
+test('a cluster that shuts down logs no loss', async () => {
+  c = new TestCluster();
+  const nodes = await c.startMany(3);
+  await put(c, nodes[0], 'k', 'a', 1);
+  await c.runtime.runFor(2000);
+  await c.settle(Promise.all(nodes.map(({ kv }) => kv.leave().then(() => kv.close()))));
+  expect(warnings()).toEqual([]);
+});
