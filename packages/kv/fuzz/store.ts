@@ -79,6 +79,7 @@ export function fuzzStore(_input: Uint8Array, random: Random): void {
     store,
     runtime: { ...runtime, timers },
     metrics,
+    observer: () => undefined,
     onWork: () => {},
   });
   const from = { host: '10.0.0.9', port: 7946 };

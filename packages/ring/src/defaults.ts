@@ -55,8 +55,3 @@ export function withJoinDefaults(
     ...given,
   };
 }
-
-/** The key of a ring that `joinRing()` was given only a name for. */
-export function defaultKeyOf(name: string): string {
-  return `collectors/${name}-ring`;
-}

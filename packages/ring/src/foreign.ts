@@ -1,8 +1,7 @@
 import type { Memberlist } from '@ml/gossip';
 import { MlError, type Runtime, sleep } from '@ml/runtime';
-import { formatAddress } from '@ml/transport';
-import { defaultKeyOf } from './defaults.ts';
 import type { InstanceDesc } from './model/instance.ts';
+import { defaultKeyOf } from './model/key.ts';
 import { type Peer, peerOf } from './peers.ts';
 import type { Ring } from './ring.ts';
 
@@ -50,6 +49,8 @@ const FOREIGN_KEYS: ReadonlySet<string> = new Set([
 
 /** The gRPC port of these systems: dskit's default, and that of Loki's sample files. */
 const GRPC_PORT = /:909[56]$/;
+
+const IPV6_BRACKETS = /[[\]]/g;
 
 /** Their host names, which are their instance ids. */
 const HOST_NAME =
@@ -146,10 +147,11 @@ export class ForeignRingGuard {
     // A ring named `pattern` gets Loki's key by coincidence, so that key alone proves nothing.
     const needsSign = key === defaultKeyOf(name);
     const members = this.#members?.members({ all: true }) ?? [];
-    const gossipAddrs = new Set(members.map(({ address }) => formatAddress(address)));
+    const gossipAddrs = new Set(members.map(({ address }) => `${address.host}:${address.port}`));
     for (const { id, addr } of suspects) {
       // A product registers its gRPC port, never its gossip port.
-      if (gossipAddrs.has(addr)) this.#ours.set(id, { addr, untilUnixS: Number.POSITIVE_INFINITY });
+      if (gossipAddrs.has(addr.replace(IPV6_BRACKETS, '')))
+        this.#ours.set(id, { addr, untilUnixS: Number.POSITIVE_INFINITY });
     }
     const instance = suspects.find(
       (one) =>

@@ -19,7 +19,7 @@ import {
   warnUnknownOptions,
   withoutUndefined,
 } from '@ml/runtime';
-import { defaultKeyOf, withJoinDefaults } from './defaults.ts';
+import { withJoinDefaults } from './defaults.ts';
 import { type ForeignRingError, ForeignRingGuard } from './foreign.ts';
 import { IdDetector } from './id-detector.ts';
 import { createAutoForget } from './lifecycle/auto-forget.ts';
@@ -36,6 +36,7 @@ import {
 import { ringCodec } from './model/codec.ts';
 import type { RingDesc } from './model/desc.ts';
 import type { InstanceDesc } from './model/instance.ts';
+import { defaultKeyOf } from './model/key.ts';
 import { ownerOf, placeOf, type RingKey } from './owner.ts';
 import { createRing, type Ring, type RingConfig } from './ring.ts';
 

@@ -4,3 +4,8 @@ import { encodeUtf8, fnv1a } from '@ml/wire';
 export function hashKey(text: string): number {
   return fnv1a(encodeUtf8(text));
 }
+
+/** The key of a ring that `joinRing()` was given only a name for. */
+export function defaultKeyOf(name: string): string {
+  return `collectors/${name}-ring`;
+}
