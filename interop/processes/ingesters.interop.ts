@@ -22,7 +22,7 @@ class Traffic implements AsyncDisposable {
   readonly #acknowledged = new Map(TENANTS.map((tenant) => [tenant, [] as string[]]));
   readonly #host: string;
   readonly #clients: Promise<void>[];
-  #isStopped = false;
+  #isStopped: boolean = false;
 
   constructor(host: string) {
     this.#host = host;

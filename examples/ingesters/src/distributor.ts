@@ -41,7 +41,7 @@ export async function startDistributor(
       (ingester, { signal }) => query(ingester, tenant, signal),
       { runtime: options.kv.runtime },
     );
-    return [...new Set(answers.flat())].sort();
+    return [...new Set(answers.flat())];
   });
 
   await ingesters.ready();

@@ -1,5 +1,5 @@
 import type { Journal, KvClient } from '@ml/kv';
-import type { PromRegistry, Registerer } from '@ml/metrics';
+import type { Registerer } from '@ml/metrics';
 import { type Clock, Latest, type Runtime, warnUnknownOptions } from '@ml/runtime';
 import { KeyFollower } from './follow-key.ts';
 import { RingOptionsError } from './lookup/errors.ts';
@@ -24,7 +24,7 @@ export interface RingOptions {
   readonly config: RingConfig;
   readonly client: Pick<KvClient<RingDesc>, 'watchKey' | 'behindMs'>;
   readonly runtime: Runtime;
-  readonly metrics?: Registerer | PromRegistry | undefined;
+  readonly metrics?: Registerer | undefined;
   /** How many replicas of a key must answer. Default: a majority. */
   readonly strategy?: ReplicationStrategy;
   /** Records which instances join, leave or change state. Default: none. */

@@ -17,6 +17,7 @@ import {
   memberlistKvOptions,
   memberlistKvSection,
 } from '@ml/kv/config';
+import type { Registerer } from '@ml/metrics';
 import { errorMessage, splitOptions } from '@ml/runtime';
 import type { TcpTransportConfig, TcpTransportSettings } from '@ml/transport';
 import { tcpTransportSection } from '@ml/transport/config';
@@ -217,7 +218,9 @@ export function tcpTransportOptions(config: ClusterConfig): Partial<TcpTransport
 export function clusterOptions(
   { memberlist, cluster, dns, limits, compat }: ClusterConfig,
   hostname: string,
-): Omit<ClusterOptions, 'runtime' | 'transport' | 'resolver'> {
+): Omit<ClusterOptions, 'runtime' | 'transport' | 'resolver' | 'metrics'> & {
+  readonly metrics?: Registerer;
+} {
   const options = memberlistKvOptions(memberlist, hostname);
   return {
     ...options,

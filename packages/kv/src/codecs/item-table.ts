@@ -1,15 +1,14 @@
-import { type Cell, type Edit, ItemTrie } from './item-trie.ts';
+import { type Cell, type Edit, EMPTY_TRIE, type ItemTrie } from './item-trie.ts';
 import type { LwwItem } from './lww-item.ts';
 
 /** The items of an `LwwMap`. Immutable. Tombstones are kept apart, so that hiding them from a program costs nothing. */
 export class ItemTable<T> {
-  static readonly empty: ItemTable<never> = new ItemTable(ItemTrie.empty, ItemTrie.empty, 0);
   readonly values: ItemTrie<T>;
   /** No name is in both tries. */
   readonly tombstones: ItemTrie<T>;
   readonly #nextPosition: number;
 
-  private constructor(values: ItemTrie<T>, tombstones: ItemTrie<T>, nextPosition: number) {
+  constructor(values: ItemTrie<T>, tombstones: ItemTrie<T>, nextPosition: number) {
     this.values = values;
     this.tombstones = tombstones;
     this.#nextPosition = nextPosition;
@@ -40,12 +39,12 @@ export class ItemTable<T> {
   /** Without the tombstones that are older than the limit; `undefined`: without any. */
   withoutTombstones(limitUnixMs: number | undefined): ItemTable<T> {
     if (limitUnixMs === undefined)
-      return new ItemTable<T>(this.values, ItemTrie.empty, this.#nextPosition);
+      return new ItemTable<T>(this.values, EMPTY_TRIE, this.#nextPosition);
     return this.with(this.tombstones.cellsBefore(limitUnixMs).map(({ name }) => [name, undefined]));
   }
 
   /** In the order of insertion. With `base`, only those that it does not share: few, if this table was made from it. */
-  cells(base: ItemTable<T> = ItemTable.empty): readonly Cell<T>[] {
+  cells(base: ItemTable<T> = EMPTY_TABLE): readonly Cell<T>[] {
     const cells = this.tombstones.cellsNotIn(base.tombstones, this.values.cellsNotIn(base.values));
     return cells.sort((a, b) => a.position - b.position);
   }
@@ -54,3 +53,5 @@ export class ItemTable<T> {
     return this.values.get(name) ?? this.tombstones.get(name);
   }
 }
+
+export const EMPTY_TABLE: ItemTable<never> = new ItemTable(EMPTY_TRIE, EMPTY_TRIE, 0);

@@ -24,7 +24,6 @@ const NO_CELLS: ReadonlyMap<string, Cell<never>> = new Map();
  * version before it take logarithmic time. Leaves are Maps, which keeps lookups fast if a peer's names collide.
  */
 export class ItemTrie<T> {
-  static readonly empty: ItemTrie<never> = new ItemTrie(NO_CELLS, undefined);
   readonly size: number;
   /** Empty in a branch. */
   readonly #cells: ReadonlyMap<string, Cell<T>>;
@@ -33,7 +32,7 @@ export class ItemTrie<T> {
   /** The earliest time of any item, once it has been asked for. */
   #oldestUnixMs: number | undefined;
 
-  private constructor(
+  constructor(
     cells: ReadonlyMap<string, Cell<T>>,
     children: readonly ItemTrie<T>[] | undefined,
     size: number = cells.size,
@@ -46,7 +45,7 @@ export class ItemTrie<T> {
   get(name: string): Cell<T> | undefined {
     let node: ItemTrie<T> = this;
     for (let hash = hashOf(name); node.#children !== undefined; hash >>>= BITS_PER_LEVEL) {
-      node = node.#children[hash % BRANCHES] ?? ItemTrie.empty;
+      node = node.#children[hash % BRANCHES] ?? EMPTY_TRIE;
     }
     return node.#cells.get(name);
   }
@@ -60,9 +59,9 @@ export class ItemTrie<T> {
       if (cell === undefined) cells.delete(name);
       else cells.set(name, cell);
     }
-    if (cells.size === 0) return ItemTrie.empty;
+    if (cells.size === 0) return EMPTY_TRIE;
     if (cells.size <= MAX_LEAF_CELLS || shift >= HASH_BITS) return new ItemTrie(cells, undefined);
-    const empty: ItemTrie<T> = ItemTrie.empty;
+    const empty: ItemTrie<T> = EMPTY_TRIE;
     return empty.#branchWith([...cells], shift);
   }
 
@@ -79,7 +78,7 @@ export class ItemTrie<T> {
     const [ours, theirs] = [this.#children, other.#children];
     if (ours !== undefined && theirs !== undefined) {
       for (let at = 0; at < BRANCHES; at++) {
-        if (ours[at] !== theirs[at]) ours[at]?.cellsNotIn(theirs[at] ?? ItemTrie.empty, found);
+        if (ours[at] !== theirs[at]) ours[at]?.cellsNotIn(theirs[at] ?? EMPTY_TRIE, found);
       }
       return found;
     }
@@ -115,18 +114,20 @@ export class ItemTrie<T> {
       if (group === undefined) groups.set(at, [edit]);
       else group.push(edit);
     }
-    const children =
-      this.#children?.slice() ?? new Array<ItemTrie<T>>(BRANCHES).fill(ItemTrie.empty);
+    const children = this.#children?.slice() ?? new Array<ItemTrie<T>>(BRANCHES).fill(EMPTY_TRIE);
     let { size } = this;
     for (const [at, group] of groups) {
-      const before: ItemTrie<T> = children[at] ?? ItemTrie.empty;
+      const before: ItemTrie<T> = children[at] ?? EMPTY_TRIE;
       const child = before.with(group, shift + BITS_PER_LEVEL);
       children[at] = child;
       size += child.size - before.size;
     }
-    return size === 0 ? ItemTrie.empty : new ItemTrie<T>(NO_CELLS, children, size);
+    return size === 0 ? EMPTY_TRIE : new ItemTrie<T>(NO_CELLS, children, size);
   }
 }
+
+// Not a static field: the compiled class cannot refer to itself while it is initialised.
+export const EMPTY_TRIE: ItemTrie<never> = new ItemTrie(NO_CELLS, undefined);
 
 /** FNV-1a, with its high bits folded into the low ones, which are used first. */
 function hashOf(name: string): number {

@@ -1,7 +1,7 @@
 import { errorMessage, isRecord, synchronous, warnUnknownOptions } from '@ml/runtime';
 import { CodecError } from '../errors.ts';
 import type { Codec, OnSkipped } from './codec.ts';
-import { ItemTable } from './item-table.ts';
+import { EMPTY_TABLE, type ItemTable } from './item-table.ts';
 import { type JsonObject, parseJsonObject } from './json-object.ts';
 import { isRefused, jsonOf, type LwwItem, writtenItem, writtenOf } from './lww-item.ts';
 import { LwwMap, mapOf, tableOf } from './lww-map.ts';
@@ -65,16 +65,11 @@ export function jsonLww(
           cause: error,
         });
       }
-      return fromJson(
-        json,
-        schema,
-        known === undefined ? ItemTable.empty : tableOf(known),
-        onSkipped,
-      );
+      return fromJson(json, schema, known === undefined ? EMPTY_TABLE : tableOf(known), onSkipped);
     },
     normalize: (next, current) => {
       const table = tableOf(next);
-      const stored = current === undefined ? ItemTable.empty : tableOf(current);
+      const stored = current === undefined ? EMPTY_TABLE : tableOf(current);
       const changed = table
         .cells(stored)
         .filter(({ name, item }) => item !== stored.get(name) && !isRefused(item));

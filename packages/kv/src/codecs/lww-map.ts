@@ -1,4 +1,4 @@
-import { ItemTable } from './item-table.ts';
+import { EMPTY_TABLE, type ItemTable } from './item-table.ts';
 import { after, isRefused, type LwwItem, supersedes, writtenItem, writtenOf } from './lww-item.ts';
 import type { Mergeable, MergeOutcome } from './mergeable.ts';
 
@@ -16,7 +16,7 @@ export let mapOf: <T>(table: ItemTable<T>) => LwwMap<T>;
 export class LwwMap<T> implements Mergeable<LwwMap<T>> {
   /** Values and tombstones with their times. The first use takes linear time, so prefer {@link get}. */
   declare readonly items: ReadonlyMap<string, LwwItem<T>>;
-  #table: ItemTable<T> = ItemTable.empty;
+  #table: ItemTable<T> = EMPTY_TABLE;
   #items: ReadonlyMap<string, LwwItem<T>> | undefined;
 
   /** An own property, so that deep comparisons and `structuredClone` see the content. */
@@ -43,12 +43,6 @@ export class LwwMap<T> implements Mergeable<LwwMap<T>> {
       map.#table = table;
       return map;
     };
-    // console.log() does not call getters.
-    Object.defineProperty(LwwMap.prototype, Symbol.for('nodejs.util.inspect.custom'), {
-      value(this: LwwMap<unknown>) {
-        return { items: this.items };
-      },
-    });
   }
 
   constructor(items?: ReadonlyMap<string, LwwItem<T>>) {
@@ -133,6 +127,13 @@ export class LwwMap<T> implements Mergeable<LwwMap<T>> {
     return { value: removed === 0 ? this : mapOf(rest), total, removed };
   }
 }
+
+// console.log() does not call getters.
+Object.defineProperty(LwwMap.prototype, Symbol.for('nodejs.util.inspect.custom'), {
+  value(this: LwwMap<unknown>) {
+    return { items: this.items };
+  },
+});
 
 function tombstoneOf(item: LwwItem<unknown>, nowUnixMs: number): LwwItem<never> {
   return { type: 'tombstone', updatedUnixMs: after(item, nowUnixMs) };

@@ -54,7 +54,7 @@ class Handover {
   /** In the order in which they are asked. */
   readonly #members: readonly Member[];
   readonly #pushedTo = new Set<Member>();
-  #wasBurst = false;
+  #wasBurst: boolean = false;
   #maxRounds = MAX_IDLE_ROUNDS;
   #problem = 'no other member is left';
 

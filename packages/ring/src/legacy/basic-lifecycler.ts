@@ -10,9 +10,9 @@ import { fillTokens } from '../lifecycle/own-tokens.ts';
 import type { TokenGenerator } from '../lifecycle/token-generator.ts';
 import { memoryTokensStore, type TokensStore } from '../lifecycle/tokens-store.ts';
 import type {
+  CommonLifecyclerOptions,
   Lifecycler as Current,
   InstanceIdentity,
-  InstanceOptions,
 } from '../lifecycle/types.ts';
 import type { RingDesc } from '../model/desc.ts';
 import { InstanceDesc } from '../model/instance.ts';
@@ -32,7 +32,7 @@ export interface BasicLifecyclerConfig {
 
 /** @deprecated Use the type of this name in `@ml/ring/lifecycle`. */
 export interface BasicLifecyclerOptions
-  extends Omit<InstanceOptions, 'tokensStore' | 'flush' | 'flushTimeoutMs'> {
+  extends Omit<CommonLifecyclerOptions, 'tokensStore' | 'flush' | 'flushTimeoutMs'> {
   readonly config: BasicLifecyclerConfig;
   readonly delegate: BasicLifecyclerDelegate;
 }

@@ -8,7 +8,7 @@ import {
   createClassicLifecycler,
 } from '../lifecycle/classic.ts';
 import { LifecyclerClosedError } from '../lifecycle/errors.ts';
-import type { InstanceOptions } from '../lifecycle/types.ts';
+import type { CommonLifecyclerOptions } from '../lifecycle/types.ts';
 import { RingDesc } from '../model/desc.ts';
 import { type InstanceDesc, isHeartbeatFresh } from '../model/instance.ts';
 import { type BasicLifecycler, withEntryFields } from './entry-fields.ts';
@@ -118,7 +118,7 @@ function summaryOf(
     identity,
     runtime,
     config,
-  }: Pick<InstanceOptions, 'identity' | 'runtime'> & {
+  }: Pick<CommonLifecyclerOptions, 'identity' | 'runtime'> & {
     readonly config: { readonly heartbeatTimeoutMs: number };
   },
 ): RingSummary {

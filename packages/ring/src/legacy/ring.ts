@@ -1,3 +1,4 @@
+import { asRegisterer, type PromRegistry, type Registerer } from '@ml/metrics';
 import {
   assert,
   type Runtime,
@@ -14,7 +15,7 @@ import {
   joinRing as joinCurrent,
   type RingStore,
 } from '../join-ring.ts';
-import type { InstanceOptions } from '../lifecycle/types.ts';
+import type { CommonLifecyclerOptions } from '../lifecycle/types.ts';
 import { TooFewHealthyInstancesError } from '../lookup/errors.ts';
 import type { Operation } from '../lookup/operation.ts';
 import {
@@ -81,16 +82,18 @@ function strategyOf(given: ReplicationStrategy | MaxErrorsStrategy): Replication
  * @throws {RingOptionsError} for an invalid option value
  */
 export function createRing(
-  options: Omit<RingOptions, 'strategy'> & {
+  options: Omit<RingOptions, 'strategy' | 'metrics'> & {
+    readonly metrics?: Registerer | PromRegistry | undefined;
     readonly strategy?: ReplicationStrategy | MaxErrorsStrategy;
   },
 ): Promise<Ring> {
-  return createCurrent({ ...options, strategy: strategyOf(options.strategy ?? majority) });
+  const metrics = options.metrics && asRegisterer(options.metrics);
+  return createCurrent({ ...options, metrics, strategy: strategyOf(options.strategy ?? majority) });
 }
 
 /** @deprecated Use `JoinRingOptions`: `instance` replaces `identity`, and the runtime comes from `kv`. */
 export interface RingMembershipOptions
-  extends Omit<InstanceOptions, 'name' | 'client'>,
+  extends Omit<CommonLifecyclerOptions, 'name' | 'client'>,
     Pick<JoinRingOptions, 'config' | 'joinForeign'> {
   readonly kv: Pick<RingStore, 'client' | 'memberlist'>;
   readonly name?: string;
@@ -136,7 +139,7 @@ async function joinWithIdentity(options: RingMembershipOptions): Promise<RingMem
   const config = { ...RING_DEFAULTS, ...withoutUndefined(options.config ?? {}) };
   const waiting = signal && { signal };
   const common = { name, key, config, client: kv.client(ringCodec), runtime, metrics, ...waiting };
-  const ring = await createCurrent(common);
+  const ring = await createRing(common);
   let lifecycler: Lifecycler | undefined;
   const leave = async (): Promise<void> => await lifecycler?.close();
   const close = (): Promise<void> => leave().finally(() => ring.close());

@@ -13,12 +13,12 @@ import { fillTokens } from './own-tokens.ts';
 import type { TokenGenerator } from './token-generator.ts';
 import type {
   BasicLifecyclerConfig,
-  InstanceOptions,
+  CommonLifecyclerOptions,
   Lifecycler,
   ShutdownChoices,
 } from './types.ts';
 
-export interface BasicLifecyclerOptions extends InstanceOptions {
+export interface BasicLifecyclerOptions extends CommonLifecyclerOptions {
   readonly config: BasicLifecyclerConfig;
   /** The state to register in. Default: ACTIVE. */
   readonly state?: KnownInstanceState;
@@ -174,7 +174,9 @@ export class BasicInstance implements Lifecycler {
     await this.#own.write('heartbeat', (entry, ring, nowUnixMs) => {
       // The heartbeats of the others may be waiting unread. R-90
       const isBehind = (client.behindMs?.() ?? 0) > config.heartbeatPeriodMs;
-      const kept = isBehind ? ring : (synchronous(autoForget?.forget(ring, nowUnixMs), 'autoForget.forget()') ?? ring);
+      const kept = isBehind
+        ? ring
+        : (synchronous(autoForget?.forget(ring, nowUnixMs), 'autoForget.forget()') ?? ring);
       forgotten = ring.size - kept.size;
       return { entry, ring: kept };
     });

@@ -12,7 +12,12 @@ import { classicMetrics } from './metrics.ts';
 import { type MakeChange, OwnEntry } from './own-entry.ts';
 import { fillTokens, trimTokens } from './own-tokens.ts';
 import { Readiness } from './readiness.ts';
-import type { InstanceOptions, Lifecycler, LifecyclerConfig, ShutdownChoices } from './types.ts';
+import type {
+  CommonLifecyclerOptions,
+  Lifecycler,
+  LifecyclerConfig,
+  ShutdownChoices,
+} from './types.ts';
 import { waitUntilCanJoin } from './wait-until-can-join.ts';
 
 /** Time between attempts to take tokens, in milliseconds. */
@@ -27,7 +32,7 @@ const TRANSITIONS: readonly (readonly [from: InstanceState, to: InstanceState])[
   ['ACTIVE', 'LEAVING'],
 ];
 
-export interface ClassicLifecyclerOptions extends InstanceOptions {
+export interface ClassicLifecyclerOptions extends CommonLifecyclerOptions {
   readonly config: LifecyclerConfig;
 }
 

@@ -1,5 +1,5 @@
 import { timeoutSignal, untilAborted } from '@ml/runtime';
-import type { InstanceOptions } from './types.ts';
+import type { CommonLifecyclerOptions } from './types.ts';
 
 /** Leaves time to unregister within Kubernetes' grace period of 30 s. */
 const DEFAULT_TIMEOUT_MS = 20_000;
@@ -11,7 +11,7 @@ export async function runFlush({
   flushTimeoutMs,
   runtime,
   name,
-}: InstanceOptions): Promise<void> {
+}: CommonLifecyclerOptions): Promise<void> {
   if (!flush) return;
   const what = `the flush of ring ${JSON.stringify(name)}`;
   using limit = timeoutSignal(runtime, { limitMs: flushTimeoutMs ?? DEFAULT_TIMEOUT_MS, what });

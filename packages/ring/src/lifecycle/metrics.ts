@@ -5,7 +5,7 @@ import {
   type Registerer,
   withMetricPrefix,
 } from '@ml/metrics';
-import type { InstanceOptions } from './types.ts';
+import type { CommonLifecyclerOptions } from './types.ts';
 
 /** What the metrics of an instance read at the scrape. */
 interface InstanceFigures {
@@ -16,7 +16,7 @@ interface InstanceFigures {
 
 /** Registers the metrics of a classic lifecycler. */
 export function classicMetrics(
-  options: InstanceOptions,
+  options: CommonLifecyclerOptions,
   figures: InstanceFigures,
 ): { readonly heartbeats: Counter } {
   const metrics = instanceMetrics(options, figures);
@@ -36,7 +36,10 @@ export interface BasicMetrics {
 }
 
 /** Registers the metrics of a basic lifecycler. */
-export function basicMetrics(options: InstanceOptions, figures: InstanceFigures): BasicMetrics {
+export function basicMetrics(
+  options: CommonLifecyclerOptions,
+  figures: InstanceFigures,
+): BasicMetrics {
   const metrics = instanceMetrics(options, figures);
   return {
     heartbeats: metrics.counter({
@@ -55,7 +58,7 @@ export function basicMetrics(options: InstanceOptions, figures: InstanceFigures)
 }
 
 /** Registers what both lifecyclers show. Further metrics get the name of the ring as a label. */
-function instanceMetrics(options: InstanceOptions, figures: InstanceFigures): Registerer {
+function instanceMetrics(options: CommonLifecyclerOptions, figures: InstanceFigures): Registerer {
   const metrics = withMetricPrefix(options.metrics ?? noMetrics, '', { name: options.name });
   metrics.gauge({
     name: 'lifecycler_read_only',

@@ -10,7 +10,7 @@ import { countLost, fillTokens, unclaimed } from './own-tokens.ts';
 import { RivalWatch } from './rival.ts';
 import { isTooFarAhead, nextStamp } from './stamp.ts';
 import { randomTokenGenerator, type TokenGenerator } from './token-generator.ts';
-import type { BasicLifecyclerConfig, InstanceOptions, ShutdownChoices } from './types.ts';
+import type { BasicLifecyclerConfig, CommonLifecyclerOptions, ShutdownChoices } from './types.ts';
 
 /** Stamps are whole seconds, so more heartbeats than one a second would only run ahead of the clock. */
 const MIN_HEARTBEAT_PERIOD_MS = 1000;
@@ -30,7 +30,7 @@ export type MakeChange = (
   nowUnixMs: number,
 ) => { readonly entry: InstanceDesc; readonly ring?: RingDesc };
 
-export interface OwnEntryOptions extends InstanceOptions {
+export interface OwnEntryOptions extends CommonLifecyclerOptions {
   readonly config: BasicLifecyclerConfig;
   /**
    * Whether each write undoes what others have written into the entry. Tokens that a merge gave to another instance are
@@ -331,7 +331,7 @@ function isSame(known: InstanceDesc, entry: InstanceDesc): boolean {
 }
 
 function checkOptions(
-  { name, identity, flushTimeoutMs = 0 }: InstanceOptions,
+  { name, identity, flushTimeoutMs = 0 }: CommonLifecyclerOptions,
   numTokens: number,
 ): void {
   const invalid = (problem: string): RingOptionsError =>

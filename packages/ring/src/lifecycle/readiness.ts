@@ -1,15 +1,15 @@
 import type { RingDesc } from '../model/desc.ts';
 import { type InstanceDesc, isHeartbeatFresh } from '../model/instance.ts';
 import { NotReadyError } from './errors.ts';
-import type { InstanceOptions, LifecyclerConfig } from './types.ts';
+import type { CommonLifecyclerOptions, LifecyclerConfig } from './types.ts';
 
 /** Whether an instance and its ring are ready for work. R-43 */
 export class Readiness {
-  readonly #options: InstanceOptions & { readonly config: LifecyclerConfig };
+  readonly #options: CommonLifecyclerOptions & { readonly config: LifecyclerConfig };
   /** On the monotonic clock. Undefined if the last check failed. */
   #healthySince: number | undefined;
 
-  constructor(options: InstanceOptions & { readonly config: LifecyclerConfig }) {
+  constructor(options: CommonLifecyclerOptions & { readonly config: LifecyclerConfig }) {
     this.#options = options;
   }
 

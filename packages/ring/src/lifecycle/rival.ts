@@ -1,7 +1,7 @@
 import type { Runtime } from '@ml/runtime';
 import type { InstanceDesc } from '../model/instance.ts';
 import { NotReadyError } from './errors.ts';
-import type { InstanceOptions } from './types.ts';
+import type { CommonLifecyclerOptions } from './types.ts';
 
 /** After this many heartbeat periods without a heartbeat, another process with our id counts as gone. */
 const QUIET_PERIODS = 1.5;
@@ -26,13 +26,13 @@ interface Rival {
  * left behind gets no heartbeats, so it is soon taken over. R-51
  */
 export class RivalWatch {
-  readonly #options: Pick<InstanceOptions, 'name' | 'identity'>;
+  readonly #options: Pick<CommonLifecyclerOptions, 'name' | 'identity'>;
   readonly #runtime: Pick<Runtime, 'clock' | 'log'>;
   readonly #quietMs: number;
   #isStarted: boolean = false;
   #rival: Rival | undefined;
 
-  constructor(options: InstanceOptions, heartbeatPeriodMs: number) {
+  constructor(options: CommonLifecyclerOptions, heartbeatPeriodMs: number) {
     this.#options = options;
     this.#runtime = options.runtime;
     this.#quietMs = QUIET_PERIODS * heartbeatPeriodMs;

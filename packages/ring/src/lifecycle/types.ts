@@ -48,7 +48,7 @@ export interface LifecyclerConfig extends BasicLifecyclerConfig {
 }
 
 /** The options that both lifecyclers share. */
-export interface InstanceOptions {
+export interface CommonLifecyclerOptions {
   /** Names the ring in logs and metrics. */
   readonly name: string;
   /** The full key in the KV store. */
@@ -71,6 +71,12 @@ export interface InstanceOptions {
   readonly flushTimeoutMs?: number | undefined;
   /** Aborts the registration. */
   readonly signal?: AbortSignal;
+}
+
+/** Options for either lifecycler, whose `metrics` and `flush` a program can also use itself. */
+export interface InstanceOptions extends CommonLifecyclerOptions {
+  readonly metrics?: Registerer | undefined;
+  readonly flush?: (() => Promise<void>) | undefined;
 }
 
 /** What {@link Lifecycler.close} does. May be changed until then. */
