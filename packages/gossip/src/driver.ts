@@ -112,6 +112,7 @@ export class Driver {
       runtime: options.runtime,
       transport: options.transport,
       dueAt: () => this.#timer?.deadline ?? Number.POSITIVE_INFINITY,
+      hasDiallingPeers: () => options.peers.doSomeDial(options.core.live - 1),
       pull: () => this.#pull(),
       pullIntervalMs: () => pushPullIntervalMs(PULL_INTERVAL_MS, options.core.live),
     });

@@ -10,6 +10,8 @@ const CALM_MS = 2000;
 const MIN_BACKLOG_MS = 1000;
 /** During a longer turn, peers give up on this member's connections, and stop sending to it. */
 const LOSSY_TURN_MS = 5000;
+/** The same for peers that dial for each packet: a TLS handshake takes two turns, and dskit gives it 2 s. */
+const LOSSY_DIAL_TURN_MS = 800;
 const REPORT_INTERVAL_MS = 500;
 /** The log has one line for each spike that lasts this long, and no second one until a minute has been calm. */
 const WARN_AFTER_MS = 5000;
@@ -20,6 +22,8 @@ export interface LagMonitorOptions {
   readonly transport: Transport;
   /** When the protocol's timer is due. Infinity if none is set. */
   readonly dueAt: () => number;
+  /** Whether some member opens a connection for each packet. */
+  readonly hasDiallingPeers: () => boolean;
   /** Fetches and merges some member's full state. Resolves to whether that worked, and never rejects. */
   readonly pull: () => Promise<boolean>;
   readonly pullIntervalMs: () => number;
@@ -92,7 +96,7 @@ export class LagMonitor implements Disposable {
     const turnMs = now - this.#sampledAt;
     const isLong = turnMs > PAUSE_MS;
     const missedSince =
-      this.#backlogSince(now) ?? (turnMs > LOSSY_TURN_MS ? this.#sampledAt : undefined);
+      this.#backlogSince(now) ?? (this.#isLossy(turnMs) ? this.#sampledAt : undefined);
     if (missedSince !== undefined) this.#gap = { from: this.#gap?.from ?? missedSince, to: now };
     this.#readUntil = isLong ? this.#sampledAt : undefined;
     this.#sampledAt = now;
@@ -107,6 +111,12 @@ export class LagMonitor implements Disposable {
     if (isLong) this.#report(now, turnMs);
     if (this.#gap !== undefined && now >= this.#nextPullAt) void this.#pull(now);
     if (!this.#hasWarned && this.#troubledAt - this.#startedAt >= WARN_AFTER_MS) this.#warn(turnMs);
+  }
+
+  #isLossy(turnMs: number): boolean {
+    return (
+      turnMs > LOSSY_TURN_MS || (turnMs > LOSSY_DIAL_TURN_MS && this.#options.hasDiallingPeers())
+    );
   }
 
   #backlogSince(now: number): number | undefined {

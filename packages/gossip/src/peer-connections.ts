@@ -30,6 +30,11 @@ export class PeerConnections {
     }
   }
 
+  /** Whether any of this many peers opens a connection for each packet. */
+  doSomeDial(peerCount: number): boolean {
+    return this.#transport.network !== 'hashicorp' && peerCount > this.#peers.size;
+  }
+
   /** The members that a member which is behind asks for their state: first those whose packets queue up. */
   toPullFrom(members: readonly Member[]): readonly Member[] {
     const responsive = members.filter(

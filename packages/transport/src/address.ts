@@ -6,14 +6,14 @@ export function formatAddress({ host, port }: Address): string {
   return host.includes(':') ? `[${withoutBrackets(host)}]:${port}` : `${host}:${port}`;
 }
 
-const ADDRESS = /^(?:\[(?<ipv6>.*:.*)\]|(?<ipv4>[^:]*)):(?<port>\d{1,5})$/;
+const ADDRESS = /^(?:\[(.*:.*)\]|([^:]*)):(\d{1,5})$/;
 
 /**
  * Parses what {@link formatAddress} writes, and returns the IP in canonical form. Undefined if the string is not an IP
  * with a port from 0 to 65535.
  */
 export function parseAddress(text: string): Address | undefined {
-  const { ipv6, ipv4 = '', port } = ADDRESS.exec(text)?.groups ?? {};
+  const { 1: ipv6, 2: ipv4 = '', 3: port } = ADDRESS.exec(text) ?? [];
   const host = canonicalIp(ipv6 ?? ipv4);
   return host === undefined || Number(port) > 65_535 ? undefined : { host, port: Number(port) };
 }

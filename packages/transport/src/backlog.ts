@@ -1,5 +1,8 @@
 import type { Runtime } from '@ml/runtime';
 
+/** Counting takes two more turns, which is too much to spend on each packet. */
+const COUNT_INTERVAL_MS = 500;
+
 /**
  * Detects input that queues up in the kernel. In one turn of the event loop, libuv accepts one connection and reads 32
  * datagrams. Node.js cannot tell how many are left, but none are if a turn takes fewer.
@@ -13,6 +16,7 @@ export class Backlog {
   #fullTurns = 0;
   /** When the first of those began. Undefined while no turn is being counted. */
   #startedAt: number | undefined;
+  #nextCountAt: number = Number.NEGATIVE_INFINITY;
 
   constructor(runtime: Runtime, perTurn: number) {
     this.#runtime = runtime;
@@ -27,10 +31,14 @@ export class Backlog {
 
   /** Counts one connection or datagram. */
   take(): void {
+    if (this.#startedAt === undefined) {
+      const now = this.#runtime.clock.now();
+      if (now < this.#nextCountAt) return;
+      this.#startedAt = now;
+      this.#nextCountAt = now + COUNT_INTERVAL_MS;
+      this.#runtime.timers.after(0, this.#endTurn);
+    }
     this.#taken += 1;
-    if (this.#startedAt !== undefined) return;
-    this.#startedAt = this.#runtime.clock.now();
-    this.#runtime.timers.after(0, this.#endTurn);
   }
 
   readonly #endTurn = (): void => {

@@ -1,28 +1,33 @@
 import { toBytes } from './bytes.ts';
 
+const INITIAL_STATE = Int32Array.of(0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476);
+// Shared between calls: allocating them takes as long as hashing a short packet.
+const state = new Int32Array(4);
+const tail = new Uint8Array(128);
+const tailView = new DataView(tail.buffer);
+
 /**
  * The 16 bytes of the MD5 digest of `bytes` (RFC 1321). It detects corrupt packets and distributes keys. It does not
  * protect against attackers. It is written in TypeScript because browsers have no synchronous MD5.
  */
 export function md5(input: Uint8Array): Uint8Array {
   const bytes = toBytes(input, 'md5: the input');
-  const state = new Int32Array([0x67452301, 0xefcdab89 | 0, 0x98badcfe | 0, 0x10325476]);
+  state.set(INITIAL_STATE);
   const whole = bytes.length & ~63;
-  update(state, bytes, whole);
+  if (whole > 0) update(new DataView(bytes.buffer, bytes.byteOffset, whole), whole);
 
   // The last blocks: the remaining bytes, a 1 bit, zeros, and the length in bits as a 64-bit little-endian number.
   const rest = bytes.length - whole;
-  const tail = new Uint8Array(rest < 56 ? 64 : 128);
-  tail.set(bytes.subarray(whole));
+  const tailLength = rest < 56 ? 64 : 128;
+  for (let at = 0; at < rest; at++) tail[at] = bytes[whole + at] ?? 0;
+  tail.fill(0, rest);
   tail[rest] = 0x80;
-  const view = new DataView(tail.buffer);
-  view.setUint32(tail.length - 8, (bytes.length << 3) >>> 0, true);
-  view.setUint32(tail.length - 4, Math.floor(bytes.length / 2 ** 29), true);
-  update(state, tail, tail.length);
+  tailView.setUint32(tailLength - 8, (bytes.length << 3) >>> 0, true);
+  tailView.setUint32(tailLength - 4, Math.floor(bytes.length / 2 ** 29), true);
+  update(tailView, tailLength);
 
   const digest = new Uint8Array(16);
-  const out = new DataView(digest.buffer);
-  for (const [i, value] of state.entries()) out.setInt32(4 * i, value, true);
+  for (let at = 0; at < 16; at++) digest[at] = (state[at >> 2] ?? 0) >>> (8 * (at & 3));
   return digest;
 }
 
@@ -30,8 +35,7 @@ export function md5(input: Uint8Array): Uint8Array {
  * Adds blocks of 64 bytes to the digest. All 64 steps are written out, which is several times faster than a loop.
  * Constants from 2^31 on are subtracted as their complements, so that all sums stay 32-bit integers.
  */
-function update(state: Int32Array, bytes: Uint8Array, length: number): void {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+function update(view: DataView, length: number): void {
   let sa = state[0] ?? 0;
   let sb = state[1] ?? 0;
   let sc = state[2] ?? 0;

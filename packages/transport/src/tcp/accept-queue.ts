@@ -28,6 +28,12 @@ export class AcceptQueue {
     return this.#backlog.since;
   }
 
+  /** How long the newest accepted connection may have waited. */
+  get waitedMs(): number {
+    const now = this.#runtime.clock.now();
+    return now - (this.backlogSince ?? now);
+  }
+
   onAccept(): void {
     const now = this.#runtime.clock.now();
     this.#backlog.take();

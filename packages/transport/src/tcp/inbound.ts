@@ -1,15 +1,9 @@
-import {
-  callHandler,
-  LimitedLog,
-  type Runtime,
-  type Timer,
-  type Timers,
-  withGraceTurns,
-} from '@ml/runtime';
+import { callHandler, LimitedLog, type Runtime } from '@ml/runtime';
 import { concatBytes, md5, sameBytes } from '@ml/wire';
 import { formatAddress, parseAddress, senderOf } from '../address.ts';
 import type { Address, Network, Packet, TransportHandler } from '../transport.ts';
 import { AcceptQueue } from './accept-queue.ts';
+import { Deadlines } from './deadlines.ts';
 import { ForeignConnections } from './foreign-connections.ts';
 import type { InboundLimit, TcpTransportMetrics } from './metrics.ts';
 import type { TcpTransportSettings } from './options.ts';
@@ -20,14 +14,14 @@ import { decodePacket, MESSAGES_TYPE, PACKET_TYPE, PERSISTENT_TYPE, STREAM_TYPE 
 
 /** Added to the timeouts of a sender, so that the sender gives up first. */
 const READ_SLACK_MS = 3000;
+/** After this many other connections in a row, peers no longer seem to dial for each packet. */
+const PACKET_GAP = 8;
 /** A problem with one peer is logged once in this time. */
 const LOG_INTERVAL_MS = 60_000;
 
 /** A connection that has not sent its first byte, or that carries a packet. */
 interface Connection {
   readonly socket: TcpSocket;
-  /** Closes the connection if the packet takes too long. */
-  readonly deadline: Timer;
   /** The packet so far, without the first byte. Undefined while no packet is being received. */
   packet: Uint8Array[] | undefined;
   /** The memory that the packet takes. */
@@ -59,7 +53,7 @@ export class Inbound implements ListenerEvents {
   readonly #runtime: Runtime;
   readonly #metrics: TcpTransportMetrics;
   readonly #log: LimitedLog;
-  readonly #timeouts: Timers;
+  readonly #deadlines: Deadlines<Connection>;
   readonly #foreign: ForeignConnections;
   readonly #onPersistent: InboundOptions['onPersistent'];
   /** Connections that came before {@link start}. */
@@ -70,6 +64,8 @@ export class Inbound implements ListenerEvents {
   /** Open connections by IP. */
   readonly #byHost = new Map<string, number>();
   #accepted = 0;
+  /** Connections that were accepted after the last packet. */
+  #sincePacket: number = Number.POSITIVE_INFINITY;
   #closed: boolean = false;
 
   constructor({ settings, runtime, metrics, network, onPersistent, shed }: InboundOptions) {
@@ -79,7 +75,8 @@ export class Inbound implements ListenerEvents {
     this.#metrics = metrics;
     this.budget = new ReceiveBudget(settings.maxBufferedBytes);
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
-    this.#timeouts = withGraceTurns(runtime.timers);
+    const limitMs = settings.packetDialTimeoutMs + settings.packetWriteTimeoutMs + READ_SLACK_MS;
+    this.#deadlines = new Deadlines(runtime, limitMs, (connection) => this.#timedOut(connection));
     this.#foreign = new ForeignConnections(runtime, metrics);
     this.#onPersistent = onPersistent;
     this.queue = new AcceptQueue(runtime, () => {
@@ -100,6 +97,10 @@ export class Inbound implements ListenerEvents {
     return this.#streams.gossip.size + this.#streams.messages.size;
   }
 
+  get expectsPackets(): boolean {
+    return this.#sincePacket < PACKET_GAP;
+  }
+
   /** Starts to receive. */
   start(handler: TransportHandler): void {
     this.#handler = handler;
@@ -110,6 +111,7 @@ export class Inbound implements ListenerEvents {
   /** Closes all connections, and those that still come. */
   close(): void {
     this.#closed = true;
+    this.#deadlines.clear();
     for (const socket of this.#early) socket.destroy();
     for (const { socket } of this.#connections) socket.destroy();
     for (const stream of [...this.#streams.gossip, ...this.#streams.messages]) stream.destroy();
@@ -136,6 +138,7 @@ export class Inbound implements ListenerEvents {
       return false;
     }
     this.#accepted++;
+    this.#sincePacket++;
     this.#byHost.set(remote.host, ofHost + 1);
     return true;
   }
@@ -153,9 +156,19 @@ export class Inbound implements ListenerEvents {
       this.#log.warn({ err: error.message }, 'could not accept a connection');
     } else {
       this.#metrics.rejected.labels({ reason: 'handshake' }).inc();
+      // The peer has probably given up waiting for us, which is not its fault.
+      if (this.queue.waitedMs > this.#settings.packetDialTimeoutMs) return;
       const fields = { remote: formatAddress(remote), err: error.message };
       this.#log.warn(fields, 'tls handshake with a peer failed', `${remote.host} ${error.message}`);
     }
+  }
+
+  onPacket(remote: Address, bytes: Uint8Array, how: 'ended' | 'broken'): void {
+    this.queue.onAccept();
+    this.#metrics.packetsReceived.inc();
+    this.#metrics.receivedBytes.inc(1 + bytes.length);
+    if (bytes.length > this.#settings.maxInboundPacketBytes) this.reject(remote, 'too_large');
+    else this.#checkPacket(remote, bytes, how);
   }
 
   onSocket(socket: TcpSocket): void {
@@ -167,15 +180,13 @@ export class Inbound implements ListenerEvents {
       this.#early.add(socket);
       return;
     }
-    const { packetDialTimeoutMs, packetWriteTimeoutMs } = this.#settings;
-    const limitMs = packetDialTimeoutMs + packetWriteTimeoutMs + READ_SLACK_MS;
     const connection: Connection = {
       socket,
-      deadline: this.#timeouts.after(limitMs, () => this.#timedOut(connection)),
       packet: undefined,
       held: { bytes: 0, cut: () => this.#cutPacket(connection, 'memory') },
     };
     this.#connections.add(connection);
+    this.#deadlines.add(connection);
     if (this.#network === 'hashicorp') {
       socket.attach({ onClose: (failure) => this.#closedBy(connection, failure) });
       this.#receiveStream(connection, undefined);
@@ -251,9 +262,14 @@ export class Inbound implements ListenerEvents {
   /** Delivers a packet. If its connection broke, it is delivered only if the digest proves that it is complete. T-22 */
   #finishPacket(connection: Connection, how: 'ended' | 'broken'): void {
     if (connection.packet === undefined) return;
-    const { remote } = connection.socket;
-    const frame = decodePacket(concatBytes(connection.packet));
+    const bytes = concatBytes(connection.packet);
     connection.packet = undefined;
+    this.#checkPacket(connection.socket.remote, bytes, how);
+  }
+
+  #checkPacket(remote: Address, bytes: Uint8Array, how: 'ended' | 'broken'): void {
+    this.#sincePacket = 0;
+    const frame = decodePacket(bytes);
     const intact = frame !== undefined && sameBytes(md5(frame.payload), frame.digest);
     if (frame === undefined || (how === 'broken' && !intact)) {
       this.#badPacket(remote, how === 'broken' ? 'broken' : 'incomplete');
@@ -376,7 +392,7 @@ export class Inbound implements ListenerEvents {
   }
 
   #forget(connection: Connection): void {
-    connection.deadline[Symbol.dispose]();
+    this.#deadlines.delete(connection);
     this.budget.release(connection.held);
     this.#connections.delete(connection);
   }

@@ -6,6 +6,7 @@ import { canonicalIp } from '../ip.ts';
 import type { Address } from '../transport.ts';
 import type { Security, Supervisor } from './node-security.ts';
 import { NodeTcpSocket } from './node-socket.ts';
+import { readWholePackets } from './node-whole-packets.ts';
 import type { ListenerEvents, TcpListener } from './sockets.ts';
 import { plaintextError } from './tls-failure.ts';
 
@@ -31,10 +32,11 @@ export async function listen(
       raw.destroy();
       return;
     }
-    raw.once('close', () => events.onRelease(remote));
+    raw.on('close', () => events.onRelease(remote));
     if (handshakes === undefined) events.onSocket(new NodeTcpSocket(raw, remote));
     else handshakes.begin(raw, remote);
   });
+  if (security === undefined) server.on('listening', () => readWholePackets(server, events));
   await bindAnyFamily(at, (address) => bindTo(server, address, at));
   server.on('error', (error) => events.onFailure(error, undefined));
   const bound = addressOf(server) ?? at;
@@ -91,7 +93,7 @@ class Handshakes {
       raw,
       this.#timers.after(HANDSHAKE_LIMIT_MS, () => raw.destroy()),
     );
-    raw.once('close', () => this.#settle(raw));
+    raw.on('close', () => this.#settle(raw));
     // A TCP health check closes or resets without a byte, which is no failure. T-26
     const hangUp = (): void => void raw.destroy();
     raw.on('error', hangUp).once('end', hangUp);

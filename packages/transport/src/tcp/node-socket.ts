@@ -13,6 +13,7 @@ export class NodeTcpSocket implements TcpSocket {
   #events: SocketEvents | undefined;
   #connected: boolean = false;
   #open: boolean = false;
+  #isReading: boolean = false;
   #failure: SocketFailure | undefined;
 
   /** @param dialled is left out for an accepted socket, which can be used at once. */
@@ -23,30 +24,25 @@ export class NodeTcpSocket implements TcpSocket {
     this.remote = remote;
     this.#tls = opened === 'secureConnect';
     this.#open = opened === undefined;
-    socket.pause();
+    // Not once(): removing a listener is slow, and each of these events comes once anyway.
     if (this.#tls) {
-      socket.once('connect', () => {
+      socket.on('connect', () => {
         this.#connected = true;
         this.#events?.onHandshake?.();
       });
     }
     if (opened !== undefined) {
-      socket.once(opened, () => {
+      socket.on(opened, () => {
         this.#open = true;
         this.#events?.onOpen?.();
       });
     }
-    socket.on('data', (chunk: Buffer) => {
-      // Not the Buffer itself, whose slice() does not copy, unlike that of a Uint8Array.
-      const { buffer, byteOffset, byteLength } = chunk;
-      this.#events?.onData?.(new Uint8Array(buffer, byteOffset, byteLength));
-    });
-    socket.once('end', () => this.#events?.onEnd?.());
+    socket.on('end', () => this.#events?.onEnd?.());
     socket.on('error', (error) => {
       const reason = this.#reasonOf(error);
       this.#failure ??= { reason, error: (reason === 'tls' && security?.explain(error)) || error };
     });
-    socket.once('close', () => this.#events?.onClose(this.#failure));
+    socket.on('close', () => this.#events?.onClose(this.#failure));
   }
 
   attach(events: SocketEvents): void {
@@ -54,6 +50,9 @@ export class NodeTcpSocket implements TcpSocket {
   }
 
   resume(): void {
+    // A listener for data starts the flow, so adding it only now saves a pause.
+    if (!this.#isReading) this.#socket.on('data', (chunk: Buffer) => this.#onData(chunk));
+    this.#isReading = true;
     this.#socket.resume();
   }
 
@@ -66,12 +65,17 @@ export class NodeTcpSocket implements TcpSocket {
   }
 
   end(done: () => void): void {
-    this.#socket.once('finish', done);
+    this.#socket.on('finish', done);
     this.#socket.end();
   }
 
   destroy(): void {
     this.#socket.destroy();
+  }
+
+  #onData({ buffer, byteOffset, byteLength }: Buffer): void {
+    // Not the Buffer itself, whose slice() does not copy, unlike that of a Uint8Array.
+    this.#events?.onData?.(new Uint8Array(buffer, byteOffset, byteLength));
   }
 
   /** Node.js reports no error for a write that was lost because the socket was destroyed. */

@@ -1,4 +1,4 @@
-import { X509Certificate } from 'node:crypto';
+import { constants, X509Certificate } from 'node:crypto';
 import * as nodeTls from 'node:tls';
 import {
   asRegisterer,
@@ -93,7 +93,7 @@ export class NodeTls implements Security {
   createServer(): nodeTls.Server {
     const verifies = verifiesClients(this.#options);
     const server = nodeTls.createServer({
-      ...this.#contextOptions(this.#credentials),
+      ...this.#serverOptions(this.#credentials),
       requestCert: verifies,
       rejectUnauthorized: verifies,
     });
@@ -196,7 +196,7 @@ export class NodeTls implements Security {
     this.#context = this.#createContext(next);
     this.#credentials = next;
     for (const server of this.#servers) {
-      server.setSecureContext(this.#contextOptions(next));
+      server.setSecureContext(this.#serverOptions(next));
       allowPartialTrustChain(server);
     }
     runtime.log.info({ cert: tlsCertPath }, 'tls files changed and are in use');
@@ -211,6 +211,11 @@ export class NodeTls implements Security {
     // As in Go, every certificate of the CA file is a trust anchor, not only the self-signed ones. T-44
     const trust = ca && { ca, allowPartialTrustChain: true };
     return { cert, key, minVersion, ...trust, ...(ciphers && { ciphers }) };
+  }
+
+  /** Without tickets, which cost a tenth of a handshake: dskit never resumes, and our members keep their connections. T-55 */
+  #serverOptions(credentials: Credentials): nodeTls.SecureContextOptions {
+    return { secureOptions: constants.SSL_OP_NO_TICKET, ...this.#contextOptions(credentials) };
   }
 
   #createContext(credentials: Credentials): nodeTls.SecureContext {

@@ -1,15 +1,9 @@
-import {
-  errorCode,
-  LimitedLog,
-  type Runtime,
-  type Timer,
-  type Timers,
-  withGraceTurns,
-} from '@ml/runtime';
+import { errorCode, LimitedLog, type Runtime } from '@ml/runtime';
 import { md5 } from '@ml/wire';
 import { formatAddress, isDialable } from '../address.ts';
 import type { DialFailure } from '../errors.ts';
 import type { Address } from '../transport.ts';
+import { Deadlines } from './deadlines.ts';
 import type { TcpTransportMetrics } from './metrics.ts';
 import type { TcpTransportSettings } from './options.ts';
 import type { TcpSocket, TcpSockets } from './sockets.ts';
@@ -35,7 +29,7 @@ export interface PacketSenderOptions {
 export class PacketSender {
   readonly #settings: TcpTransportSettings;
   readonly #runtime: Runtime;
-  readonly #timeouts: Timers;
+  readonly #deadlines: Readonly<Record<'dial' | 'write' | 'linger', Deadlines<TcpSocket>>>;
   readonly #metrics: TcpTransportMetrics;
   readonly #sockets: TcpSockets;
   readonly #sender: string;
@@ -49,7 +43,13 @@ export class PacketSender {
   constructor(options: PacketSenderOptions) {
     this.#settings = options.settings;
     this.#runtime = options.runtime;
-    this.#timeouts = withGraceTurns(options.runtime.timers);
+    const destroyAfter = (ms: number): Deadlines<TcpSocket> =>
+      new Deadlines(options.runtime, ms, (socket) => socket.destroy());
+    this.#deadlines = {
+      dial: destroyAfter(options.settings.packetDialTimeoutMs),
+      write: destroyAfter(options.settings.packetWriteTimeoutMs),
+      linger: destroyAfter(options.sockets.lingerMs),
+    };
     this.#metrics = options.metrics;
     this.#sockets = options.sockets;
     this.#sender = options.sender;
@@ -97,6 +97,7 @@ export class PacketSender {
       });
     }
     for (const socket of [...this.#sending, ...this.#lingering]) socket.destroy();
+    for (const deadlines of Object.values(this.#deadlines)) deadlines.clear();
   }
 
   #drop(to: Address): void {
@@ -114,32 +115,39 @@ export class PacketSender {
   }
 
   #start(to: Address, payload: Uint8Array, done: () => void): void {
-    const { packetDialTimeoutMs, packetWriteTimeoutMs } = this.#settings;
+    const { dial, write, linger } = this.#deadlines;
     const metrics = this.#metrics;
     this.#countAttempt(payload);
     const socket = this.#sockets.dial(to, 'packet');
     this.#sending.add(socket);
-    let limit = this.#destroyAfter(socket, packetDialTimeoutMs);
+    dial.add(socket);
     let isOpen = false;
     let sent = false;
+    const onSent = (): void => {
+      sent = true;
+      write.delete(socket);
+      this.#linger(socket);
+      this.#finished(socket, done);
+    };
     socket.attach({
       onOpen: () => {
         isOpen = true;
-        limit?.[Symbol.dispose]();
-        limit = this.#destroyAfter(socket, packetWriteTimeoutMs);
+        dial.delete(socket);
+        write.add(socket);
         const bytes = encodePacket({ sender: this.#sender, payload, digest: md5(payload) });
         metrics.sentBytes.inc(bytes.length);
-        socket.write(bytes, () => {});
-        socket.end(() => {
-          sent = true;
-          limit?.[Symbol.dispose]();
-          limit = this.#linger(socket);
-          this.#finished(socket, done);
+        // Closing a plain socket sends its FIN too, which saves a system call and a turn.
+        const isPlain = this.#sockets.lingerMs === 0;
+        socket.write(bytes, (error) => {
+          if (isPlain && error === undefined) onSent();
         });
+        if (!isPlain) socket.end(onSent);
       },
       onData: (chunk) => metrics.receivedBytes.inc(chunk.length),
       onClose: (failure) => {
-        limit?.[Symbol.dispose]();
+        dial.delete(socket);
+        write.delete(socket);
+        linger.delete(socket);
         this.#lingering.delete(socket);
         if (sent) return;
         // A member that shuts down resets the connections that it has not accepted yet. That is as routine as a refusal.
@@ -153,22 +161,18 @@ export class PacketSender {
     socket.resume();
   }
 
-  #destroyAfter(socket: TcpSocket, ms: number): Timer | undefined {
-    return ms > 0 ? this.#timeouts.after(ms, () => socket.destroy()) : undefined;
-  }
-
   /**
    * A packet is out: closes its connection, with TLS only after a while. The receiver may still be sending session
    * tickets; if we had closed, the system would answer them with a reset, which can destroy the packet.
    */
-  #linger(socket: TcpSocket): Timer | undefined {
+  #linger(socket: TcpSocket): void {
     const { lingerMs } = this.#sockets;
     if (lingerMs === 0 || this.#lingering.size >= MAX_LINGERING || this.#closed) {
       socket.destroy();
-      return undefined;
+      return;
     }
     this.#lingering.add(socket);
-    return this.#destroyAfter(socket, lingerMs);
+    this.#deadlines.linger.add(socket);
   }
 
   #finished(socket: TcpSocket, done: () => void): void {

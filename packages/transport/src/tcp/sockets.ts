@@ -40,10 +40,14 @@ export interface TcpSocket {
 
 /** What happens on a listener. */
 export interface ListenerEvents {
+  /** Whether connections have lately been packets, so that {@link onPacket} may be called and is worth a short wait. */
+  readonly expectsPackets: boolean;
   /** Somebody connects. With TLS the handshake follows. False refuses the connection. */
   onAccept(remote: Address): boolean;
   /** An accepted connection can be used. */
   onSocket(socket: TcpSocket): void;
+  /** Replaces the other events for a connection that has brought a whole packet, given without its first byte, and is closed. */
+  onPacket(remote: Address, bytes: Uint8Array, how: 'ended' | 'broken'): void;
   /** An accepted connection is gone, whether it could be used or not. Called once for each. */
   onRelease(remote: Address): void;
   /** A TLS handshake with `remote` failed. If `remote` is undefined, the listener could not accept a connection. */

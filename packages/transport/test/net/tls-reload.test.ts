@@ -143,7 +143,7 @@ test.each(['TLSv1.2', 'TLSv1.3'])(
   },
 );
 
-test('a client cannot resume its session once its CA is removed, T-55', async () => {
+test('a client that offers its session is refused once its CA is removed, T-55', async () => {
   const member = await start({ ...usual, ca: ofNext.ca }, { tlsAllowedNames: ['member.test'] });
   const client = await start(ofNext);
   const send = () => client.transport.sendPacket(member.transport.advertised, 'hello');
