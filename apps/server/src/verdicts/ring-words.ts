@@ -80,7 +80,7 @@ export function productFails(product: ProductView | undefined): boolean {
 }
 
 /** The parts of a path in one state, each with its reason: `the ring is empty (distributor)`. */
-export function reasonsOf({ parts }: PathView, state: PartView['state']): string {
+function reasonsOf({ parts }: PathView, state: PartView['state']): string {
   return parts
     .filter((part) => part.state === state)
     .map(({ name, reason }) => `${reason} (${name})`)
