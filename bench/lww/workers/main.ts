@@ -1,17 +1,27 @@
 /** Prints the CPU time of one write in microseconds: `main.js alone|sets|churn ITEMS`. */
+import { gossipPresets } from '@ml/gossip';
 import { jsonLww, LwwMap } from '@ml/kv';
 import { joinKv } from '@ml/kv/node';
 
 const WRITES_PER_BATCH = 200;
-const BATCHES = 100;
+const BATCHES = 50;
 /** A prime, so that consecutive writes are spread over all items. */
 const STRIDE = 7919;
 
 const workload = process.argv[2];
 const items = Number(process.argv[3]);
 const codec = jsonLww('bench');
-const gossip = { pushPullIntervalMs: 0, gossipIntervalMs: 10 };
-const options = { host: '127.0.0.1', port: 0, codecs: [codec], gossip, log: false } as const;
+// Without push/pull, nothing would repair a change that a limit drops.
+const limits = { ...gossipPresets.dskit.limits, cpuPercentPerAddress: 100 };
+const gossip = { pushPullIntervalMs: 0, gossipIntervalMs: 10, limits };
+const options = {
+  host: '127.0.0.1',
+  port: 0,
+  codecs: [codec],
+  gossip,
+  log: false,
+  perKeyQueueSize: 100_000,
+} as const;
 
 const first = await joinKv(options);
 const writer = first.client(codec);
