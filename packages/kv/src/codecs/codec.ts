@@ -9,7 +9,7 @@ export interface Codec<T> {
   /**
    * Decodes a value. The bytes are untrusted: allocate no more than they can fill, and retain no part of `bytes`.
    * @param known the value that the result will be merged into, if there is one. Parts that the bytes only repeat may be
-   * taken from it instead of being decoded again. The merge must have the same result as without `known`.
+   * taken from it or left out. The merge must have the same result as without `known`.
    * @param onSkipped called once if some items cannot be used. One bad item should not invalidate the whole value.
    * @throws {CodecError} when the bytes are not a value of this type
    */

@@ -114,7 +114,7 @@ function toJsonItem(item: LwwItem<unknown>): string {
   return writtenOf(item)?.isVerbatim === true ? `{"v":${json},${time}}` : `{${time},"v":${json}}`;
 }
 
-/** The items that are well-formed. Those that `known` holds already do not go through the schema again. */
+/** The items that are well-formed. Values that `known` holds already are left out, as in most push/pulls nearly all are. */
 function fromJson(
   json: JsonObject,
   schema: ValueSchema<unknown>,
@@ -125,7 +125,9 @@ function fromJson(
   const problems: unknown[] = [];
   for (const [name, item] of Object.entries(json)) {
     try {
-      items.set(name, itemOf(item, schema, known.get(name), problems));
+      const held = known.get(name);
+      const decoded = itemOf(item, schema, held, problems);
+      if (decoded !== held) items.set(name, decoded);
     } catch (error) {
       problems.push(error);
     }
