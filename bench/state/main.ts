@@ -1,7 +1,7 @@
 /**
  * Maps, rate limits, locks and channels on three processes, beside Redis in the same run: `npx tsx bench/state/main.ts [part ...]`. Needs a build,
  * `redis-server` and PostgreSQL. The parts are maps, limits, locks, channels, idle, scale, persistence, release, releaseWithStores and hotKeys;
- * only a run of all of them writes the results page.
+ * a run without names leaves out the two that compare with a release, and writes the results page.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { compileWorkers } from '../lib/compile.ts';
@@ -166,7 +166,8 @@ const PARTS = new Map(
   }),
 );
 const chosen = process.argv.slice(2);
-const parts = (chosen.length > 0 ? chosen : [...PARTS.keys()]).map((name) => {
+const published = [...PARTS.keys()].filter((name) => !name.startsWith('release'));
+const parts = (chosen.length > 0 ? chosen : published).map((name) => {
   const part = PARTS.get(name);
   if (part === undefined) throw new RangeError(`no part ${name}; use ${[...PARTS.keys()]}`);
   return part;

@@ -5,6 +5,7 @@ import { bytesFrame, FRAME, FrameReader, valueFrame } from '../src/connections/f
 import { handshakeFrame } from '../src/connections/handshake.ts';
 import { MessageTransport } from '../src/connections/message-transport.ts';
 import { decodeValue, encodeValue } from '../src/encoding/payload.ts';
+import { Health } from '../src/liveness/health.ts';
 import { decodeMemberData, encodeMemberData } from '../src/members/member-data.ts';
 import { World } from './support/world.ts';
 
@@ -108,6 +109,7 @@ test('gossip over a connection for messages is charged to the IP that sends it, 
     runtime,
     label: '',
     self: () => self,
+    health: new Health({ runtime, signal: new AbortController().signal, busyTimeoutMs: undefined }),
     onFrame: ignore,
     onEnded: ignore,
     onReturned: ignore,

@@ -26,7 +26,7 @@ export interface ConnectionOptions {
   /** Identifies the numbering of `queue`. */
   readonly session: number;
   readonly runtime: Runtime;
-  readonly health: Health | undefined;
+  readonly health: Health;
   /** The id of the member. */
   readonly to: string;
   /** It has become overdue, or the other side has closed it. */
@@ -128,7 +128,7 @@ export class Connection implements Disposable {
   #write(): void {
     const { dialled, queue, health } = this.#options;
     // Node reports a TLS write at the end of the turn. Waiting for that saves system calls, but can cost a whole turn.
-    const maxWritingBytes = health?.hasLongTurns() ? BUSY_WRITING_BYTES : 0;
+    const maxWritingBytes = health.hasLongTurns() ? BUSY_WRITING_BYTES : 0;
     if (!this.#isOpen || this.#writingBytes > maxWritingBytes || this.backlogBytes === 0) return;
     const batch = this.#unnumbered;
     this.#unnumbered = [];
@@ -159,7 +159,7 @@ export class Connection implements Disposable {
         if (welcome.done === true || !this.#isOpen) break;
         const [, count] = welcome.value;
         if (Number.isSafeInteger(count)) queue.acknowledge(Number(count));
-        health?.onHeard(to, runtime.clock.now());
+        health.onHeard(to, runtime.clock.now());
         this.#isCheckAnswered = true;
         this.#isOverdue = false;
         this.#owedSince = undefined;
@@ -183,7 +183,7 @@ export class Connection implements Disposable {
     const { runtime, health, to, onTrouble } = this.#options;
     this.#overdueTimer = undefined;
     if (this.#owedSince === undefined) return;
-    const limitMs = OVERDUE_MS + (health?.extraAckMs(to, runtime.clock.now()) ?? 0);
+    const limitMs = OVERDUE_MS + health.extraAckMs(to, runtime.clock.now());
     const leftMs = Math.ceil(this.#owedSince + limitMs - runtime.clock.now());
     if (leftMs > 0) {
       this.#overdueTimer = afterPoll(runtime.timers, Math.min(leftMs, OVERDUE_MS), () =>
@@ -192,7 +192,7 @@ export class Connection implements Disposable {
       return;
     }
     this.#isOverdue = true;
-    health?.onLate(to);
+    health.onLate(to);
     onTrouble();
   }
 

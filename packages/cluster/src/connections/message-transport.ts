@@ -51,13 +51,7 @@ export interface MessageTransportOptions {
   readonly onUnannouncedPeer?: (peer: Endpoint) => void;
   /** So many messages waited for a member that is gone, and are dropped. */
   readonly onDropped: (member: Endpoint, count: number) => void;
-  /**
-   * No messages will be sent. Then nothing is relayed, and idle connections are left to TCP keepalive: checking them would
-   * cost more CPU time than all probes. Default false.
-   */
-  readonly isGossipOnly?: boolean;
-  /** Tells busy members from dead ones. Default: only gossip's probes decide. */
-  readonly health?: Health;
+  readonly health: Health;
   /** For the queues of all members together. */
   readonly maxQueueBytes?: number;
   /** What an observer is told. Default: observers are turned away. */
@@ -97,8 +91,8 @@ export class MessageTransport implements Transport {
 
   constructor(options: MessageTransportOptions) {
     const { runtime, inner, label, health } = options;
-    const { clock, timers, random, log } = runtime;
-    this.#progress = { clock, random, log, timers: health?.clock.timers ?? timers };
+    const { clock, random, log } = runtime;
+    this.#progress = { clock, random, log, timers: health.clock.timers };
     this.#options = options;
     this.#reversals = new Reversals(this.#progress, inner, label);
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
@@ -135,8 +129,8 @@ export class MessageTransport implements Transport {
         void this.#serve(stream);
       },
     });
-    const { runtime, isGossipOnly } = this.#options;
-    if (isGossipOnly || this.#isClosed) return;
+    const { runtime } = this.#options;
+    if (this.#isClosed) return;
     this.#checks = runtime.timers.every(CHECK_INTERVAL_MS, () => {
       const now = runtime.clock.now();
       for (const { outgoing, peer } of this.#links.values())
@@ -150,8 +144,7 @@ export class MessageTransport implements Transport {
   }
 
   async dial(to: Address, options: DialOptions): Promise<Stream> {
-    const { inner, health } = this.#options;
-    return await inner.dial(to, health ? withConnectLimit(options) : options);
+    return await this.#options.inner.dial(to, withConnectLimit(options));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -169,7 +162,7 @@ export class MessageTransport implements Transport {
   liveness(of: Address): 'slow' | 'undecided' | undefined {
     const { health, runtime } = this.#options;
     const link = this.#byAddress.get(formatAddress(of));
-    return link && health?.core.peer(link.peer.name)?.verdict(runtime.clock.now());
+    return link && health.core.peer(link.peer.name)?.verdict(runtime.clock.now());
   }
 
   linkState(name: string): Link {
@@ -232,21 +225,21 @@ export class MessageTransport implements Transport {
     this.suspect(peer.name, false);
     link.outgoing.revive();
     link.incoming?.closeAfter(undefined);
-    this.#options.health?.step((core, now) => core.onJoin(now, peer.name));
+    this.#options.health.step((core, now) => core.onJoin(now, peer.name));
   }
 
   /** Gossip accuses a member, or does not do so any more. */
   suspect(name: string, isSuspect: boolean): void {
     const link = this.#links.get(name);
     if (link !== undefined) link.isSuspect = isSuspect;
-    this.#options.health?.step((core, now) => core.peer(name)?.onSuspect(now, isSuspect));
+    this.#options.health.step((core, now) => core.peer(name)?.onSuspect(now, isSuspect));
   }
 
   /** The member is dead for gossip, but its process may still run. */
   giveUp(name: string): void {
     const link = this.#links.get(name);
     if (link === undefined) return;
-    this.#options.health?.step((core, now) => core.onLeave(now, name));
+    this.#options.health.step((core, now) => core.onLeave(now, name));
     link.outgoing.giveUp();
     link.incoming?.[Symbol.dispose]();
     const gone = [...this.#links.values()].filter(({ outgoing }) => outgoing.isDead);
@@ -258,7 +251,7 @@ export class MessageTransport implements Transport {
   forget(name: string): void {
     const link = this.#links.get(name);
     if (link === undefined) return;
-    if (!this.#isClosed) this.#options.health?.step((core, now) => core.onUnlinked(now, name));
+    if (!this.#isClosed) this.#options.health.step((core, now) => core.onUnlinked(now, name));
     this.#links.delete(name);
     const address = formatAddress(link.peer.address);
     if (this.#byAddress.get(address) === link) this.#byAddress.delete(address);
@@ -278,20 +271,17 @@ export class MessageTransport implements Transport {
     this.forget(peer.name);
     // The member that had this address has probably ended, and dialling it proves that.
     this.#byAddress.get(address)?.outgoing.redial();
-    const { inner, runtime, label, self, onReturned, onDropped, isGossipOnly } = this.#options;
-    const { health } = this.#options;
-    health?.step((core) => core.onLinked(peer.name));
+    const { inner, runtime, label, self, onReturned, onDropped, health } = this.#options;
+    health.step((core) => core.onLinked(peer.name));
     const outgoing: Outgoing = new Outgoing({
       health,
-      progressTimers: this.#progress.timers,
       handshake: { label, to: peer.name, from: self() },
       to: peer.address,
       transport: inner,
       runtime,
       log: this.#log,
-      isGossipOnly,
       hasRoom: (bytes) => this.waitingBytes + bytes <= (this.#options.maxQueueBytes ?? 0),
-      relays: () => (isGossipOnly ? [] : this.#reachable().map((each) => each.peer)),
+      relays: () => this.#reachable().map((each) => each.peer),
       reverse: (isNew) =>
         this.#reversals.ask(peer.name, link.canReverse ? link.incoming?.stream : undefined, isNew),
       // An advertised address that nobody has ever reached is a mistake, which must stay visible.
@@ -354,7 +344,7 @@ export class MessageTransport implements Transport {
     receiver[Symbol.dispose]();
     if (from.incoming === incoming) {
       from.incoming = undefined;
-      this.#options.health?.step((core, now) => core.onClosed(now, from.peer.name));
+      this.#options.health.step((core, now) => core.onClosed(now, from.peer.name));
       this.#reversals.abandon(from.peer.name);
     }
     const isUnannounced = !from.isMember && from.incoming === undefined;

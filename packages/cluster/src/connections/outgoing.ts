@@ -1,4 +1,4 @@
-import { Deferred, type LimitedLog, onAbort, type Timer, type Timers } from '@ml/runtime';
+import { Deferred, type LimitedLog, onAbort, type Timer } from '@ml/runtime';
 import { closeStream, formatAddress, type Stream } from '@ml/transport';
 import type { Health } from '../liveness/health.ts';
 import type { DialResult, Endpoint } from '../members/endpoint.ts';
@@ -35,10 +35,7 @@ export type SendOutcome = 'sent' | 'gone' | 'full';
 
 export interface OutgoingOptions extends Omit<DialOptions, 'signal'> {
   readonly log: LimitedLog;
-  readonly isGossipOnly?: boolean | undefined;
-  readonly health: Health | undefined;
-  /** For the timeouts that need the member's event loop. */
-  readonly progressTimers: Timers;
+  readonly health: Health;
   /** As for `SendQueue`. */
   readonly hasRoom: (bytes: number) => boolean;
   /** The members that can be asked to relay. */
@@ -82,9 +79,7 @@ export class Outgoing implements Disposable {
     this.#options = {
       ...options,
       signal: this.#closing.signal,
-      ...(options.health && {
-        answerLimit: (onExpired) => options.progressTimers.after(this.timeoutMs, onExpired),
-      }),
+      answerLimit: (onExpired) => options.health.clock.timers.after(this.timeoutMs, onExpired),
     };
     this.#queue = new SendQueue(options.hasRoom);
     this.#session = options.runtime.random.int(2 ** 31);
@@ -245,7 +240,7 @@ export class Outgoing implements Disposable {
       using _closing = onAbort(signal, () => attempt.stop.abort());
       using _headStart = runtime.timers.after(timeoutMs * HEAD_START, () => {
         attempt.isSlow = true;
-        if (!this.#isDead) this.#options.health?.onLate(this.#options.handshake.to);
+        if (!this.#isDead) this.#options.health.onLate(this.#options.handshake.to);
         void this.#relay();
       });
       this.#adopt(await dial({ ...this.#options, signal: attempt.stop.signal, timeoutMs }));
@@ -285,7 +280,7 @@ export class Outgoing implements Disposable {
     const { runtime, relays, signal, health, handshake } = this.#options;
     if (this.#isHealthy || this.#isDead || signal.aborted) return;
     // A relay would only lengthen the queue of connections that a busy member has to accept.
-    const isBusy = this.#failures === 0 && health?.isBusy(handshake.to);
+    const isBusy = this.#failures === 0 && health.isBusy(handshake.to);
     if (isBusy && this.connection !== undefined) return;
     const attempt = async (relay: Endpoint): Promise<void> =>
       this.#adopt(await dial({ ...this.#options, timeoutMs: this.timeoutMs }, relay));
@@ -302,8 +297,7 @@ export class Outgoing implements Disposable {
   }
 
   async #reverse(): Promise<void> {
-    const { reverse, handshake, isGossipOnly } = this.#options;
-    if (isGossipOnly) return;
+    const { reverse, handshake } = this.#options;
     const transport = { dial: () => reverse(!this.#wasDirect) };
     const dialled = await dial({ ...this.#options, transport });
     this.#adopt({ ...dialled, via: handshake.to });
@@ -330,7 +324,7 @@ export class Outgoing implements Disposable {
     if (this.#isDead) this.#holdMessages();
     this.#connection?.[Symbol.dispose]();
     this.#connections += 1;
-    health?.onHeard(handshake.to, runtime.clock.now());
+    health.onHeard(handshake.to, runtime.clock.now());
     this.#connection = new Connection({
       dialled,
       queue: this.#queue,

@@ -11,15 +11,12 @@ const MAX_WAITING_BEFORE_PACKET = 64 * 1024;
 const MAX_PACKET_BYTES = 1024 * 1024;
 /** A link is checked when nothing has come back for this long after a gossip packet. */
 const SILENCE_LIMIT_MS = 3000;
-/** The same with `isGossipOnly`. Meanwhile gossip's own retransmissions and indirect probes make up for a broken link. */
-const GOSSIP_SILENCE_LIMIT_MS = 30_000;
 
 /** Another member with its connections. Decides which way each gossip packet takes to it. */
 export class PeerLink {
   readonly peer: Endpoint;
   readonly outgoing: Outgoing;
-  /** Undefined if the link carries only gossip. */
-  readonly #health: Health | undefined;
+  readonly #health: Health;
   incoming: Incoming | undefined;
   /** Whether its handshake was that of a release which dials back. */
   canReverse: boolean = false;
@@ -28,19 +25,17 @@ export class PeerLink {
   /** Gossip accuses it: it may be that only this connection hangs. */
   isSuspect: boolean = false;
   readonly #clock: Clock;
-  readonly #isGossipOnly: boolean;
   #heardAt: number | undefined;
   /** When the first gossip packet since then was sent to it. */
   #silentSince: number | undefined;
   /** When the next gossip packet may take a connection of its own. */
   #aloneFrom = 0;
 
-  constructor(peer: Endpoint, outgoing: Outgoing, clock: Clock, health: Health | undefined) {
+  constructor(peer: Endpoint, outgoing: Outgoing, clock: Clock, health: Health) {
     this.peer = peer;
     this.outgoing = outgoing;
     this.#clock = clock;
     this.#health = health;
-    this.#isGossipOnly = health === undefined;
   }
 
   /** When its last bytes arrived. */
@@ -51,7 +46,7 @@ export class PeerLink {
   hear(): void {
     this.#heardAt = this.#clock.now();
     this.#silentSince = undefined;
-    this.#health?.onHeard(this.peer.name, this.#heardAt);
+    this.#health.onHeard(this.peer.name, this.#heardAt);
   }
 
   /** Sends a gossip packet on the lasting connection, holds it or drops it. False if it needs a connection of its own, instead or as well. */
@@ -60,20 +55,18 @@ export class PeerLink {
     const { connection } = outgoing;
     const now = this.#clock.now();
     // A busy member would accept a new connection later than it reads this one.
-    const isSlow = this.#health?.isBusy(this.peer.name) === true;
+    const isSlow = this.#health.isBusy(this.peer.name);
     const hasBacklog = (connection?.backlogBytes ?? 0) > MAX_WAITING_BEFORE_PACKET;
     if (hasBacklog || bytes.length > MAX_PACKET_BYTES) return isSlow;
     if (connection === undefined) {
       // A connection of its own would be no faster than the first attempt to connect.
-      if ((this.#isGossipOnly || outgoing.isBroken) && !isSlow && this.#maySendAlone())
-        return false;
+      if (outgoing.isBroken && !isSlow && this.#maySendAlone()) return false;
       outgoing.holdPacket(bytesFrame(FRAME.packet, bytes));
       return true;
     }
     connection.sendUnnumbered(bytesFrame(FRAME.packet, bytes));
-    const limitMs = this.#isGossipOnly ? GOSSIP_SILENCE_LIMIT_MS : SILENCE_LIMIT_MS;
     this.#silentSince ??= now;
-    if (now - this.#silentSince >= limitMs) {
+    if (now - this.#silentSince >= SILENCE_LIMIT_MS) {
       this.#silentSince = undefined;
       connection.check();
     }
@@ -84,7 +77,7 @@ export class PeerLink {
   /** Rations the packets that take a connection of their own to one a second, or fewer for a slow member: each costs a TLS handshake. */
   #maySendAlone(): boolean {
     const now = this.#clock.now();
-    if (!this.#isGossipOnly && now < this.#aloneFrom) return false;
+    if (now < this.#aloneFrom) return false;
     this.#aloneFrom = now + this.outgoing.timeoutMs / 2;
     return true;
   }
