@@ -97,9 +97,14 @@ export function messageBytesOf(id: string, { value, shares, completions }: Entry
 /**
  * A counter with its shares added to its register. Older copies of those shares lose against its stamp, so they are not
  * counted twice. Nor is anything that their owners add to them later.
+ * @param kept how many of the latest shares stay as they are
  */
-export function compacted(entry: Entry): Entry {
-  return { ...entry, stamp: latestStamp(entry), value: readEntry(entry), shares: undefined };
+export function compacted(entry: Entry, kept = 0): Entry {
+  const all = entry.shares?.toSorted((one, other) => one.stamp - other.stamp) ?? [];
+  const stamp = Math.max(entry.stamp, all.at(-1 - kept)?.stamp ?? 0);
+  const value = readEntry({ ...entry, shares: all.filter((share) => share.stamp <= stamp) });
+  const shares = all.filter((share) => share.stamp > stamp);
+  return { ...entry, stamp, value, shares: shares.length > 0 ? shares : undefined };
 }
 
 /** Idempotent, and commutative but for a tie of two values. Returns `ours` if `theirs` is an older register. */

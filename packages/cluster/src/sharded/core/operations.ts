@@ -172,7 +172,7 @@ export class Operations {
     origin: Origin,
     now: number,
   ): Count | Failure {
-    const { self, clock, onChange } = this.#options;
+    const { self, clock, cluster, onChange } = this.#options;
     if (found?.value !== undefined && typeof found.value !== 'number') {
       return { failure: 'type', reason: 'its value is not a number' };
     }
@@ -182,7 +182,9 @@ export class Operations {
       ) === true;
     if (lost !== undefined && found?.shares?.some(isCounted)) return countOf(found, now);
 
-    const old = found && this.#shouldCompact(found, origin, now) ? compacted(found) : found;
+    const isDue = found !== undefined && this.#shouldCompact(found, origin, now);
+    // The latest owners are those that may still be counting on the other side.
+    const old = isDue ? compacted(found, cluster.mayBePartitioned(now) ? 2 : 0) : found;
     const own = old?.shares?.find(({ owner }) => owner === self);
     if (old !== undefined && own !== undefined) {
       own.count += by;
