@@ -1,0 +1,186 @@
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readdirSync, readFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { assert } from '@ml/runtime';
+import { freePort } from '../../interop/harness/ports.ts';
+import { workerFile } from '../lib/compile.ts';
+import type { Load } from './workers/bare.ts';
+
+/** A cluster of dskit members. */
+export interface Shape {
+  readonly name: string;
+  readonly members: number;
+  readonly instances: number;
+  readonly tokens: number;
+  readonly hasTls?: boolean;
+}
+
+export interface Usage {
+  readonly side: string;
+  readonly corePercent: number;
+  readonly rssMiB: number;
+}
+
+const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
+const PEER = path('../.build/mixed');
+/** Self-signed, so it is its own CA. */
+const CERTIFICATE = path('../.build/mixed.pem');
+const TLS = { certPath: CERTIFICATE, caPath: CERTIFICATE, keyPath: path('../.build/mixed.key') };
+/** How often the bare program is told the observer's rates, as a Prometheus server would scrape it. */
+const SCRAPE_MS = 15_000;
+
+/** Builds the Go peer, and makes a certificate. */
+export function prepare(): void {
+  execFileSync('go', ['build', '-o', PEER, './mixed'], { cwd: path('../go'), stdio: 'inherit' });
+  const request =
+    'req -x509 -noenc -newkey ec -pkeyopt group:P-256 -subj /CN=bench -addext subjectAltName=IP:127.0.0.1';
+  execFileSync('openssl', [...request.split(' '), '-out', CERTIFICATE, '-keyout', TLS.keyPath], {
+    stdio: 'pipe',
+  });
+}
+
+/** The usage of each side, dskit's first, and the observer's connections per second. */
+export async function measure(
+  shape: Shape,
+  { warmMs, windowMs }: { readonly warmMs: number; readonly windowMs: number },
+): Promise<{ readonly usages: readonly Usage[]; readonly rates: Packets }> {
+  const { members, instances, tokens, hasTls } = shape;
+  const tlsFlags = [
+    'tls-enabled',
+    `tls-cert-path=${CERTIFICATE}`,
+    `tls-ca-path=${CERTIFICATE}`,
+    `tls-key-path=${TLS.keyPath}`,
+  ];
+  const flags = ['bind-addr=127.0.0.1', 'bind-port=0', ...(hasTls ? tlsFlags : [])].map(
+    (flag) => `-memberlist.${flag}`,
+  );
+  const worker = (name: string, ...args: readonly string[]): Program =>
+    new Program(
+      process.execPath,
+      workerFile(`mixed/workers/${name}`),
+      ...args,
+      hasTls ? JSON.stringify(TLS) : '',
+    );
+  using cluster = new Program(
+    PEER,
+    ...flags,
+    `-members=${members}`,
+    `-instances=${instances}`,
+    `-tokens=${tokens}`,
+  );
+  const seed: string = await cluster.latest();
+  flags.push(`-memberlist.join=${seed}`);
+  const httpPort = await freePort('127.0.0.1');
+  const http = ['-server.http-listen-address=127.0.0.1', `-server.http-listen-port=${httpPort}`];
+  using dskit = new Program(PEER, ...flags);
+  using program = worker('reader', seed);
+  using observer = new Program(
+    process.execPath,
+    path('../../apps/server/dist/main.js'),
+    ...flags,
+    ...http,
+    '-ring.mode=observer',
+    '-ring.key=ring',
+    '-log.level=error',
+  );
+  using bare = worker('bare');
+  using partner = worker('bare');
+  const sides = Object.entries({
+    dskit,
+    '`joinKv`': program,
+    '`ml-server` observer': observer,
+    'bare Node': bare,
+  });
+
+  let total: Packets = { received: 0, sent: 0 };
+  let rates = total;
+  for (let ms = 0; ms < warmMs; ms += SCRAPE_MS) {
+    await sleep(SCRAPE_MS);
+    const before = total;
+    total = await scrape(httpPort);
+    const perS = (name: keyof Packets): number => ((total[name] - before[name]) * 1000) / SCRAPE_MS;
+    rates = { received: perS('received'), sent: perS('sent') };
+    bare.tell({ ...(await partner.latest<{ port: number }>()), perS: rates.sent, resumes: true });
+    partner.tell({
+      ...(await bare.latest<{ port: number }>()),
+      perS: rates.received,
+      resumes: false,
+    });
+  }
+  const before = sides.map(([, one]) => one.cpuMs);
+  await sleep(windowMs);
+  const usages = sides.map(([side, { cpuMs, rssMiB }], at) => ({
+    side,
+    corePercent: ((cpuMs - (before[at] ?? 0)) / windowMs) * 100,
+    rssMiB,
+  }));
+  // A side that has fallen out of the cluster would look cheap.
+  for (const { healthy } of [
+    await scrape(httpPort),
+    await dskit.latest<Health>(),
+    await program.latest<Health>(),
+  ]) {
+    assert(healthy === instances, `a side sees ${healthy} of ${instances} instances as healthy`);
+  }
+  return { usages, rates };
+}
+
+type Packets = Readonly<Record<'received' | 'sent', number>>;
+type Health = { readonly healthy: number };
+
+async function scrape(port: number): Promise<Packets & Health> {
+  const page = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+  const value = (series: string): number =>
+    Number(new RegExp(`^\\w*${series} (\\d+)`, 'm').exec(page)?.[1]);
+  return {
+    received: value('tcp_transport_packets_received_total'),
+    sent: value('tcp_transport_packets_sent_total'),
+    healthy: value('ring_members\\S*"ACTIVE"\\S*'),
+  };
+}
+
+/** A process that prints lines of JSON. */
+class Program implements Disposable {
+  readonly #child: ChildProcess;
+  readonly #started: Promise<unknown>;
+  #line = '';
+
+  constructor(command: string, ...args: readonly string[]) {
+    const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'] });
+    const lines = createInterface(child.stdout).on('line', (line) => {
+      this.#line = line;
+    });
+    this.#child = child;
+    this.#started = once(lines, 'line');
+  }
+
+  /** Of all threads. The scheduler's own count is exact, unlike the ticks in `stat`. */
+  get cpuMs(): number {
+    const tasks = `/proc/${this.#child.pid}/task`;
+    const runNs = readdirSync(tasks).map(
+      (task) => readFileSync(`${tasks}/${task}/schedstat`, 'utf8').split(' ')[0],
+    );
+    return runNs.reduce((ms, ns) => ms + Number(ns) / 1e6, 0);
+  }
+
+  get rssMiB(): number {
+    const status = readFileSync(`/proc/${this.#child.pid}/status`, 'utf8');
+    return Number(/^VmRSS:\s*(\d+) kB/m.exec(status)?.[1]) / 1024;
+  }
+
+  async latest<T>(): Promise<T> {
+    await this.#started;
+    return JSON.parse(this.#line);
+  }
+
+  tell(load: Load): void {
+    this.#child.stdin?.write(`${JSON.stringify(load)}\n`);
+  }
+
+  [Symbol.dispose](): void {
+    this.#child.kill('SIGKILL');
+  }
+}
