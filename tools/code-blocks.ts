@@ -8,7 +8,8 @@ export interface CodeBlock {
   readonly line: number;
 }
 
-export function codeBlocks(markdown: string): readonly CodeBlock[] {
+export function codeBlocks(page: string): readonly CodeBlock[] {
+  const markdown = page.replaceAll('\r\n', '\n');
   return [...markdown.matchAll(/^( *)```(.*)\n((?:.*\n)*?) *```$/gm)].map((match) => {
     const [, indent = '', language = '', code = ''] = match;
     return {

@@ -37,6 +37,9 @@ jobs:
       image: node:20-bookworm
       # The interop tests create network namespaces, and the Kubernetes node a top-level cgroup.
       options: --privileged --init --cgroupns host
+      # Buildah and containerd refuse overlay storage on the container's own overlay file system.
+      volumes:
+        - /tmp/ml-kubernetes
     steps:
       - uses: actions/checkout@v5
         with:

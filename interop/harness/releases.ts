@@ -13,7 +13,7 @@ import { BUILD_DIR, REPOSITORY_DIR } from './paths.ts';
 import { PNPM, runCommand } from './run-command.ts';
 
 /** The released commits, oldest first. e94de747 is 0.1.0, 4f25daee is 0.2.0, and 9067563f is 0.3.0. */
-const ALL_RELEASES = [
+export const ALL_RELEASES = [
   '00260a4',
   'f3c18ef',
   '5e3f288d',

@@ -174,3 +174,9 @@ test.for([
 ])('a new %s block fails: %s', ([language = '', code = '']) => {
   expect(() => check('docs/guides/observe.md', { language, code, line: 1 })).toThrow();
 });
+
+test('blocks are found in a page that was saved with CRLF', () => {
+  expect(codeBlocks('text\r\n```sh\r\nls\r\n```\r\n')).toEqual([
+    { language: 'sh', code: 'ls\n', line: 2 },
+  ]);
+});

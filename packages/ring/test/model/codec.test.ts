@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { snappyDecode, snappyEncode } from '@ml/wire';
 import fc from 'fast-check';
 import protobuf from 'protobufjs';
@@ -273,7 +274,7 @@ describe('the codec', () => {
 });
 
 describe('protobufjs as the oracle', () => {
-  const root = protobuf.loadSync(new URL('../../proto/ring.proto', import.meta.url).pathname);
+  const root = protobuf.loadSync(fileURLToPath(new URL('../../proto/ring.proto', import.meta.url)));
   const type = root.lookupType('ring.Desc');
 
   test('it reads what we write', () => {

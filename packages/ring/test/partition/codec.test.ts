@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url';
 import { snappyDecode, snappyEncode } from '@ml/wire';
 import fc from 'fast-check';
 import protobuf from 'protobufjs';
@@ -15,7 +16,7 @@ const read = (hex: string): PartitionRingDesc =>
 const write = (ring: PartitionRingDesc): Uint8Array =>
   snappyDecode(partitionRingCodec.encode(ring), { maxBytes: 1e6 });
 const schema = await protobuf.load(
-  new URL('../../proto/partition-ring.proto', import.meta.url).pathname,
+  fileURLToPath(new URL('../../proto/partition-ring.proto', import.meta.url)),
 );
 const oracle = schema.lookupType('ring.PartitionRingDesc');
 

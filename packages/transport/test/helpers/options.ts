@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url';
 import type { TcpTransportConfig } from '../../src/tcp/options.ts';
 
 type Options = Partial<TcpTransportConfig>;
@@ -18,5 +19,5 @@ export function withTls(certificate: string, changes: Options = {}): Options {
 }
 
 export function tlsFixture(file: string): string {
-  return new URL(`../fixtures/tls/${file}`, import.meta.url).pathname;
+  return fileURLToPath(new URL(`../fixtures/tls/${file}`, import.meta.url));
 }

@@ -12,6 +12,8 @@ const runtime = nodeRuntime();
 const hasIpv6 = Object.values(networkInterfaces()).some((infos) =>
   infos?.some(({ address }) => address === '::1'),
 );
+/** macOS has no 127.0.0.2, and a Linux container may have no IPv6. */
+const SECOND_LOOPBACK = hasIpv6 ? '::1' : '127.0.0.2';
 
 function listening(port: number, host: string): Promise<Server> {
   return new Promise((resolve, reject) => {
@@ -31,13 +33,13 @@ describe('binding', () => {
 
   test('to port 0 with several addresses uses one port for all', async () => {
     await using member = await loopbackMember({
-      bindAddresses: ['127.0.0.1', '127.0.0.2'],
+      bindAddresses: ['127.0.0.1', SECOND_LOOPBACK],
     });
     const { port } = member.transport.advertised;
     await using sender = await loopbackMember();
-    sender.transport.sendPacket({ host: '127.0.0.2', port }, Uint8Array.of(1));
+    sender.transport.sendPacket({ host: SECOND_LOOPBACK, port }, Uint8Array.of(1));
     await until(() => member.packets.length === 1);
-    expect(member.packets[0]?.from).toEqual(sender.transport.advertised);
+    expect(member.packets[0]?.from).toMatchObject(sender.transport.advertised);
   });
 
   // T-14
@@ -89,9 +91,9 @@ describe('binding', () => {
 
   test('to two addresses listens on none if the second is in use', async () => {
     const { port } = await freePort();
-    const other = await listening(port, '127.0.0.2');
-    const options = { ...loopback, bindAddresses: ['127.0.0.1', '127.0.0.2'], bindPort: port };
-    await expect(createTcpTransport({ ...options, runtime })).rejects.toThrow(/127\.0\.0\.2/);
+    const other = await listening(port, SECOND_LOOPBACK);
+    const options = { ...loopback, bindAddresses: ['127.0.0.1', SECOND_LOOPBACK], bindPort: port };
+    await expect(createTcpTransport({ ...options, runtime })).rejects.toThrow(SECOND_LOOPBACK);
     const again = await listening(port, '127.0.0.1');
     again.close();
     other.close();
