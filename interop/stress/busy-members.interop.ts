@@ -42,17 +42,7 @@ async function spike({ peers, count, periodS, hasTls }, { expect }) {
   for (const member of ours) {
     await member.line(/oldestS/);
     const seen = JSON.parse(member.lines('stdout').at(-1));
-    console.log(
-      peers,
-      count,
-      hasTls,
-      member.name,
-      JSON.stringify(seen),
-      member
-        .lines('stderr')
-        .map((l) => l.slice(0, 170))
-        .slice(0, 5),
-    );
+    console.log(peers, count, member.name, JSON.stringify(seen));
     expect.soft(seen, member.name).toMatchObject({ unhealthy: [], dead: [] });
     expect.soft(seen.oldestS, member.name).toBeLessThanOrEqual(periodS + 15);
     if (member.name !== 'idle') expect.soft(seen.instancesWhenReady).toBeGreaterThan(count);
@@ -66,13 +56,13 @@ const CLAIM =
   'busy instances among $count of $peers (TLS: $hasTls) see a fresh ring, and nobody dies';
 
 test.concurrent.for([
-  { peers: 'ours', count: 5, periodS: 2 },
+  { peers: 'ours', count: 5, periodS: 2, hasTls: false },
   { peers: 'ours', count: 5, periodS: 2, hasTls: true },
-  { peers: 'dskit', count: 5, periodS: 2 },
+  { peers: 'dskit', count: 5, periodS: 2, hasTls: false },
   { peers: 'dskit', count: 5, periodS: 5, hasTls: true },
 ])(CLAIM, { timeout: 400_000 }, spike);
 
 test.for([
-  { peers: 'ours', count: 50, periodS: 5 },
-  { peers: 'dskit', count: 50, periodS: 15 },
+  { peers: 'ours', count: 50, periodS: 5, hasTls: false },
+  { peers: 'dskit', count: 50, periodS: 15, hasTls: false },
 ])(CLAIM, { timeout: 400_000 }, spike);
