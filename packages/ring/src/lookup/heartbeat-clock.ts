@@ -14,7 +14,7 @@ export class HeartbeatClock implements Clock {
   readonly #behindMs: () => number;
   readonly #toleratedMs: number;
   #readAtUnixMs = 0;
-  #unixMs = 0;
+  #heldMs = 0;
 
   constructor(clock: Clock, behindMs: () => number, heartbeatTimeoutMs: number) {
     this.#clock = clock;
@@ -29,13 +29,14 @@ export class HeartbeatClock implements Clock {
   unixMs(): number {
     const nowUnixMs = this.#clock.unixMs();
     if (nowUnixMs !== this.#readAtUnixMs) this.#advance(nowUnixMs);
-    return this.#unixMs;
+    return this.#heldMs === 0 ? nowUnixMs : nowUnixMs - this.#heldMs;
   }
 
   #advance(nowUnixMs: number): void {
     const holdMs = Math.min(MAX_HOLD_MS, Math.ceil(this.#behindMs() - this.#toleratedMs));
+    // It never goes back by itself, or a crashed instance would become healthy again when a spike begins.
+    const standstillMs = this.#heldMs + nowUnixMs - this.#readAtUnixMs;
+    this.#heldMs = Math.max(0, Math.min(holdMs, standstillMs));
     this.#readAtUnixMs = nowUnixMs;
-    // It goes back only with the wall clock, or a crashed instance would become healthy again when a spike begins.
-    this.#unixMs = Math.min(nowUnixMs, Math.max(this.#unixMs, nowUnixMs - holdMs));
   }
 }

@@ -28,34 +28,45 @@ export interface KeyLookup {
  */
 export function lookUpKey(view: RingView, lookup: KeyLookup): ReplicationSet {
   const { flags } = view.healthFor(lookup.operation, lookup.nowUnixMs);
-  return quickAnswer(view, flags, lookup) ?? fullAnswer(view, flags, lookup);
+  // No call gets `lookup` itself, so that V8 need not allocate it.
+  const { key, replicationFactor } = lookup;
+  const quick = replicationFactor === undefined ? quickAnswer(view, flags, key) : undefined;
+  return quick ?? fullAnswer(view, flags, key, replicationFactor);
 }
 
 /** The answer to nearly every lookup: every replica is usable, and the state of none adds another replica. */
 function quickAnswer(
   { replicaIndex, instances, requiredReplicas, strategy }: RingView,
   flags: Uint8Array,
-  { key, replicationFactor }: KeyLookup,
+  key: number,
 ): ReplicationSet | undefined {
   const { replicas, width } = replicaIndex;
-  if (replicationFactor !== undefined || width < requiredReplicas) return undefined;
+  if (width < requiredReplicas) return undefined;
   const first = replicaIndex.find(key);
   const healthy = new Array<InstanceDesc>(width);
   for (let i = 0; i < width; i++) {
     const position = replicas[first + i] ?? 0;
     const instance = instances[position];
     if (instance === undefined || flags[position] !== USABLE) return undefined;
-    if (strategy === adaptiveQuorumStrategy && instance.stateCode === STATE_CODES.LEAVING)
-      return undefined;
     healthy[i] = instance;
   }
+  if (strategy === adaptiveQuorumStrategy && healthy.some(isLeaving)) return undefined;
   return setOf(healthy, requiredReplicas);
 }
 
-function fullAnswer(view: RingView, flags: Uint8Array, lookup: KeyLookup): ReplicationSet {
+function isLeaving({ stateCode }: InstanceDesc): boolean {
+  return stateCode === STATE_CODES.LEAVING;
+}
+
+function fullAnswer(
+  view: RingView,
+  flags: Uint8Array,
+  key: number,
+  wanted: number | undefined,
+): ReplicationSet {
   if (view.replicaIndex.width === 0) throw new EmptyRingError();
-  const replicationFactor = wantedReplicas(view, lookup);
-  const found = replicasOf(view, flags, lookup.key, replicationFactor);
+  const replicationFactor = wantedReplicas(view, wanted);
+  const found = replicasOf(view, flags, key, replicationFactor);
   return healthyOf(view, flags, found, replicationFactor);
 }
 
@@ -75,7 +86,10 @@ export function replicasOf(
   return isUsual ? usual : walkRing(view, flags, key, replicationFactor);
 }
 
-function wantedReplicas({ options, strategy }: RingView, { replicationFactor }: KeyLookup): number {
+function wantedReplicas(
+  { options, strategy }: RingView,
+  replicationFactor: number | undefined,
+): number {
   const configured = options.replicationFactor;
   if (replicationFactor === undefined || replicationFactor <= configured) return configured;
   if (!strategy.canExpand) throw new ReplicationFactorError(replicationFactor, configured);
@@ -118,7 +132,7 @@ function adaptedQuorum(
   unhealthy: readonly InstanceDesc[],
 ): number {
   // Reads count leaving replicas, but writes pass them by. Two of them would be a quorum that lacks the newest writes.
-  const leaving = healthy.filter(({ state }) => state === 'LEAVING').length;
+  const leaving = healthy.filter(isLeaving).length;
   // Where a read asks every instance, one that joins or leaves needs no copy. A ring of two would refuse writes meanwhile.
   const counted =
     toleratedFailures(view) === 0 ? unhealthy.filter(({ state }) => state === 'ACTIVE') : unhealthy;

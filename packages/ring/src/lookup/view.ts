@@ -45,6 +45,8 @@ export class RingView {
   readonly topologyVersion: number;
   /** The answers of {@link healthFor}, by the mask of the operation. */
   readonly #healths = new Map<number, OperationHealth>();
+  /** Its last answer. Nearly every lookup has the operation of the one before. */
+  #lastHealth: OperationHealth | undefined;
   #topology: Topology | undefined;
   #replicaIndex: ReplicaIndex | undefined;
 
@@ -121,13 +123,9 @@ export class RingView {
 
   /** Which instances can serve the operation now. */
   healthFor(operation: Operation, nowUnixMs: number): OperationHealth {
-    const known = this.#healths.get(operation.mask);
-    if (known !== undefined && nowUnixMs >= known.fromUnixMs && nowUnixMs <= known.untilUnixMs) {
-      return known;
-    }
-    const health = healthOf(this, operation, nowUnixMs);
-    this.#healths.set(operation.mask, health);
-    return health;
+    const last = this.#lastHealth;
+    if (last?.operation === operation && holdsAt(last, nowUnixMs)) return last;
+    return this.#findHealth(operation, nowUnixMs);
   }
 
   /** Whether the instance at `position` has a fresh heartbeat. */
@@ -140,6 +138,16 @@ export class RingView {
   aheadOf(nowUnixMs: number): readonly InstanceDesc[] {
     if (!this.freshness.hasOdd) return [];
     return this.instances.filter((one) => this.freshness.isAhead(one, nowUnixMs));
+  }
+
+  #findHealth(operation: Operation, nowUnixMs: number): OperationHealth {
+    let health = this.#healths.get(operation.mask);
+    if (health === undefined || !holdsAt(health, nowUnixMs)) {
+      health = healthOf(this, operation, nowUnixMs);
+      this.#healths.set(operation.mask, health);
+    }
+    this.#lastHealth = health;
+    return health;
   }
 
   /** Reuses the topology and the replica index of an earlier version, if that has made them. */
@@ -158,6 +166,10 @@ export class RingView {
       if (later !== undefined) this.#healths.set(mask, later);
     }
   }
+}
+
+function holdsAt(health: OperationHealth, nowUnixMs: number): boolean {
+  return nowUnixMs >= health.fromUnixMs && nowUnixMs <= health.untilUnixMs;
 }
 
 function withoutZones(desc: RingDesc, zones: readonly string[]): RingDesc {

@@ -42,7 +42,11 @@ export class MemoryNetwork {
         const actual = port === 0 ? this.#nextPort++ : port;
         if (this.#listeners.has(actual)) throw new BindError(`port ${actual} is taken`);
         this.#listeners.set(actual, events);
-        return { port: actual, close: async () => void this.#listeners.delete(actual) };
+        return {
+          port: actual,
+          shed: () => {},
+          close: async () => void this.#listeners.delete(actual),
+        };
       },
       dial: (to) => this.dial(to),
       close: () => {},
@@ -80,6 +84,8 @@ export class MemoryNetwork {
 }
 
 const ignored: ListenerEvents = {
+  expectsPackets: false,
+  onPacket: () => {},
   onAccept: () => false,
   onSocket: () => {},
   onRelease: () => {},
