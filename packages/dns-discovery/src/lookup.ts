@@ -107,17 +107,15 @@ async function resolveTargets(
     for (;;) {
       const target = targets[next++];
       if (target === undefined) return;
-      try {
-        hostsOf.set(target, await options.resolver.lookupAddresses(target, options));
-        const own = records.filter((record) => record.target === target);
-        options.onTarget?.(result(spec, own.flatMap(foundFor)).addresses);
-      } catch (error) {
-        next = targets.length; // so that the other workers stop
-        throw error;
-      }
+      options.signal?.throwIfAborted();
+      hostsOf.set(target, await options.resolver.lookupAddresses(target, options));
+      const own = records.filter((record) => record.target === target);
+      options.onTarget?.(result(spec, own.flatMap(foundFor)).addresses);
     }
   };
-  await Promise.all(Array.from({ length: MAX_PARALLEL_LOOKUPS }, worker));
+  // A failure ends only its worker: one bad target hides no other, and a dead server costs only one timeout.
+  const workers = await Promise.allSettled(Array.from({ length: MAX_PARALLEL_LOOKUPS }, worker));
+  for (const outcome of workers) if (outcome.status === 'rejected') throw outcome.reason;
   return records.flatMap(foundFor);
 }
 

@@ -6,10 +6,12 @@ import { candidateNames, type ResolvConf } from './resolv-conf.ts';
 /** Callers give a lookup 2 to 5 s, which a silent first server would use up each time. D-30 */
 const HEDGING_DELAY_MS = 1000;
 /**
- * Once one record type has decided a name, how long the other may still take. Some firewalls drop AAAA queries. Four names
+ * Once the A query has decided a name, how long the AAAA query may still take. Some firewalls drop AAAA queries. Four names
  * of a search list must fit in 2 s. D-32
  */
 const RESOLUTION_DELAY_MS = 400;
+/** The same for the A query. Most members listen on IPv4 only, so cached AAAA records must not displace a slow answer. */
+const FIRST_TYPE_DELAY_MS = 3000;
 
 /** What a server did, by the error codes of c-ares. */
 const FAILURES: ReadonlyMap<string | undefined, string> = new Map([
@@ -104,9 +106,11 @@ async function askInTurn<T>(
     else answers.set(query, reply.type === 'final' ? reply.records : []);
     if (reply.type !== 'final') return;
     isFinal = true;
+    const isFirst = query === queries[0];
     // Some servers deny a name that has no AAAA record, so only the first type can prove that it does not exist.
-    if (reply.records.length > 0 || query === queries[0]) {
-      delay ??= setTimeout(() => over.resolve(), RESOLUTION_DELAY_MS);
+    if (reply.records.length > 0 || isFirst) {
+      const delayMs = isFirst ? RESOLUTION_DELAY_MS : FIRST_TYPE_DELAY_MS;
+      delay ??= setTimeout(() => over.resolve(), delayMs);
     }
   };
   const askAll = async (): Promise<void> => {

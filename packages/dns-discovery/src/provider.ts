@@ -59,7 +59,7 @@ interface Entry {
 type Outcome =
   | { readonly type: 'found'; readonly result: LookupResult }
   | { readonly type: 'notFound' }
-  /** `partial`: the addresses of the SRV targets that were answered before the deadline. */
+  /** `partial`: the addresses of the SRV targets that were answered. */
   | {
       readonly type: 'failed';
       readonly error: DnsLookupError;
@@ -151,7 +151,7 @@ export class DnsProvider {
     } catch (cause) {
       if (limits.signal?.aborted !== true) this.#metrics?.failures.inc();
       const error = new DnsLookupError(text, cause);
-      return { type: 'failed', error, partial: signal.aborted ? partial : [] };
+      return { type: 'failed', error, partial };
     }
   }
 

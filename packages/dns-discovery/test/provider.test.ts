@@ -134,3 +134,17 @@ describe('the metrics of a provider', () => {
     ]);
   });
 });
+
+test('an SRV target that fails does not hide the others, D-34', async () => {
+  const targets = Array.from({ length: 20 }, (_, at) => `t${at}`);
+  const resolver = {
+    lookupSrv: async () => targets.map((target) => ({ target, port: 1, priority: 0, weight: 1 })),
+    async lookupAddresses(host: string) {
+      if (host === 't0') throw new Error('SERVFAIL');
+      return [`10.0.0.${host.slice(1)}`];
+    },
+  };
+  const provider = new DnsProvider({ resolver, runtime: fixture().runtime });
+  const { addresses, failures } = await provider.resolve(['dnssrv+web.test']);
+  expect([addresses.length, failures.length]).toEqual([19, 1]);
+});

@@ -43,3 +43,13 @@ test.concurrent.each([
     expect(await provider.resolve(['dns+web.test.:1'])).toMatchObject({ addresses, failures: [] });
   },
 );
+
+test.concurrent('quick AAAA records do not displace A records that take a second, D-32', async () => {
+  let queries = 0;
+  await using server = await dnsServer(({ name, type }) => {
+    if (type === TYPE.AAAA) return { records: [aaaa(name, [0xfd00, 1])] };
+    return ++queries > 1 ? { records: [a(name, '10.0.0.1')] } : undefined;
+  });
+  const provider = createDnsProvider({ servers: [server.address], log: false, timeoutMs: 800 });
+  expect((await provider.resolve(['dns+web.test.:1'])).addresses).toContain('10.0.0.1:1');
+});
