@@ -1,5 +1,5 @@
 import { noMetrics } from '@ml/metrics';
-import { MlError, seededRandom, silentLogger } from '@ml/runtime';
+import { MlError, recordingLogger, seededRandom, silentLogger } from '@ml/runtime';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { SimNetwork } from '@ml/transport/sim';
 import { expect, test } from 'vitest';
@@ -73,4 +73,25 @@ test('decoding errors match the old class and code', () => {
   const [fault] = decodePacket(Uint8Array.of(99), { label: '', skipLabelCheck: false }).faults;
   expect(fault).toBeInstanceOf(WireError);
   expect(MlError.is(fault, 'ML_GOSSIP_WIRE')).toBe(true);
+});
+
+test('rejections of onConflict, and of onEvent beside it, are logged', async () => {
+  const log = recordingLogger();
+  const runtime = new VirtualRuntime({ seed: 1, log });
+  const network = new SimNetwork({ runtime });
+  const reject = () => Promise.reject(new Error('no'));
+  const twin = (host: string) =>
+    createMemberlist({
+      name: 'twin',
+      runtime,
+      transport: network.transport({ host, port: 7946 }),
+      resolveHost: async () => [],
+      config: gossipPresets.lan,
+      conflict: { onConflict: reject },
+      onEvent: reject,
+    });
+  await using a = await twin('10.0.0.1');
+  await using _b = await twin('10.0.0.2');
+  await runtime.settle(a.join(['10.0.0.2']));
+  expect(JSON.stringify(log.lines)).toMatch(/onEvent.*onConflict/);
 });

@@ -117,7 +117,7 @@ export class ClusterNode implements AsyncDisposable {
       ...lookups,
       onEvent: (event) => {
         if (event.type === 'joined' && event.member.name !== this.kv.name) this.#hasJoined = true;
-        options.onEvent?.(event);
+        return options.onEvent?.(event); // the store handles a rejection
       },
     });
     const { seeds } = this.kv;

@@ -1,6 +1,6 @@
 // One module, because every program that imports the package loads it.
 import type { Registerer } from '@ml/metrics';
-import { type Logger, warnUnknownOptions, withoutUndefined } from '@ml/runtime';
+import { callHandler, type Logger, warnUnknownOptions, withoutUndefined } from '@ml/runtime';
 import * as settings from '../config.ts';
 import { checkGossipConfig as checkCurrentConfig } from '../config-check.ts';
 import * as identities from '../core/identity.ts';
@@ -121,9 +121,10 @@ export async function createMemberlist(options: AnyOptions): Promise<current.Mem
   const { delegate, conflict, ...rest } = options;
   const { log } = options.runtime;
   const config = currentConfig(options.config);
-  const onEvent = (event: MemberEvent): void => {
-    options.onEvent?.(event);
+  const onEvent = (event: MemberEvent): unknown => {
+    const result = options.onEvent?.(event);
     if (event.type === 'conflicted') tellConflict(conflict, event, log);
+    return result; // the driver handles a rejection
   };
   const memberlist = await current.createMemberlist({
     ...rest,
@@ -176,11 +177,10 @@ export function tellConflict(
   { existing, other }: { readonly existing: Member; readonly other: Member },
   log: Logger,
 ): void {
-  try {
-    delegate?.onConflict(existing, other);
-  } catch (err) {
-    log.error({ call: 'onConflict', err }, 'the delegate threw an error');
-  }
+  callHandler(
+    () => delegate?.onConflict(existing, other),
+    (err) => log.error({ call: 'onConflict', err }, 'the delegate threw an error'),
+  );
 }
 
 /** Undefined for events that the old release did not have. */
