@@ -2,6 +2,7 @@ import { encodeMessage, type Suspect } from '../wire/index.ts';
 import type { CoreContext } from './context.ts';
 import { nextTick } from './formulas.ts';
 import { memberOf, understands } from './identity.ts';
+import { LateAcks } from './late-acks.ts';
 import type { MemberEntry } from './member-table.ts';
 import type { Membership } from './membership.ts';
 import type { Outbox } from './outbox.ts';
@@ -17,6 +18,8 @@ interface Probe {
   readonly target: Pick<MemberEntry, 'identity' | 'incarnation'>;
   readonly startedAt: number;
   readonly deadline: number;
+  /** The member has answered a recent probe too late. */
+  readonly wasLate: boolean;
   /** Ends the wait for a direct answer. Undefined when that is over. */
   timeout: TimerRow | undefined;
   expectedNacks: number;
@@ -29,6 +32,7 @@ interface Probe {
  * members and over a stream. If nobody gets an answer, the member becomes suspect. G-10, G-11
  */
 export class Prober {
+  readonly lateAcks: LateAcks = new LateAcks();
   readonly #context: CoreContext;
   readonly #membership: Membership;
   readonly #outbox: Outbox;
@@ -145,6 +149,7 @@ export class Prober {
       target: { identity: entry.identity, incarnation: entry.incarnation },
       startedAt: now,
       deadline,
+      wasLate: this.lateAcks.onProbe(entry),
       timeout: undefined,
       expectedNacks: 0,
       nacks: 0,
@@ -216,10 +221,10 @@ export class Prober {
     });
   }
 
-  #mayPingOnStream({ entry, target }: Probe): boolean {
+  #mayPingOnStream({ entry, target, wasLate }: Probe): boolean {
     const { config, delegates, ask, liveness } = this.#context;
     // It would only lengthen the accept queue of a busy member.
-    if (liveness(target.identity) === 'slow') return false;
+    if (wasLate || liveness(target.identity) === 'slow') return false;
     if (!config.streamPing || !understands(target.identity, 'streamPing')) return false;
     const { ping } = delegates;
     return ask('allowStreamPing', true, () => ping?.allowStreamPing?.(memberOf(entry)) ?? true);
@@ -227,8 +232,9 @@ export class Prober {
 
   /** Handles a probe that got no ack, direct or indirect. */
   #onDeadline(now: number, probe: Probe): void {
-    const { awareness, log, liveness, verifier } = this.#context;
+    const { awareness, log, liveness, verifier, hasDatagrams } = this.#context;
     const { identity } = probe.target;
+    if (hasDatagrams && !probe.answeredOnStream) this.lateAcks.expect(probe.seqNo, probe.entry);
     if (verifier.isNeeded(identity.address) && liveness(identity) !== 'slow') {
       verifier.verify(now, identity, (at, isRunning) => {
         if (isRunning) awareness.change(-1);

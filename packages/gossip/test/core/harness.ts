@@ -26,6 +26,7 @@ export interface HarnessOptions {
   readonly config?: Partial<GossipConfig>;
   readonly delegates?: Delegates;
   readonly maxPacketBytes?: number;
+  readonly hasDatagrams?: boolean;
   /** When the transport last heard others. Default: never. */
   readonly heardAt?: () => number | undefined;
 }
@@ -79,6 +80,7 @@ export class Harness {
       ip: ipBytes(ip),
       config: this.config,
       maxPacketBytes: options.maxPacketBytes ?? 1400,
+      hasDatagrams: options.hasDatagrams ?? false,
       random: seededRandom(options.seed ?? 1),
       log: limitedLog,
       metrics,

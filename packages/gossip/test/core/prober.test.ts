@@ -151,6 +151,19 @@ describe('a member is not pinged over a stream', () => {
     return harness.effects().filter((effect) => effect.type === 'streamPing').length;
   };
 
+  test('in the four probes after its ack came late over UDP, G-81', () => {
+    const config = { awarenessMaxMultiplier: 1, suspicionMult: 100 };
+    const harness = prober('b', { hasDatagrams: true, config });
+    harness.advance(1000);
+    const seqNo = seqNoOf(harness.sent());
+    harness.advance(1900);
+    harness.receive(ack(seqNo));
+    harness.effects();
+    harness.advance(20_000);
+    const sent = harness.effects().map(({ type }) => type);
+    expect(sent.slice(0, 6)).toEqual([...Array(5).fill('packet'), 'streamPing']);
+  });
+
   test('if the configuration forbids it', () => {
     expect(streams(prober('bc', { config: { streamPing: false } }))).toBe(0);
   });

@@ -1,0 +1,35 @@
+import type { MemberEntry } from './member-table.ts';
+
+/** An ack is recognised until this many later probes have gone unanswered. */
+const MAX_OVERDUE = 16;
+/** A late ack counts for this many probes of its sender. Several, since the next can start before its own ack arrives. */
+const EXCUSED_PROBES = 4;
+
+/**
+ * Knows the members whose acks arrive over UDP, but after the probe's deadline. Their event loop is busy, so a ping on a
+ * stream would be late too. It would also take a turn of its own there, ahead of joins and reliable messages. G-81
+ */
+export class LateAcks {
+  readonly #overdue = new Map<number, MemberEntry>();
+  readonly #excusedProbes = new WeakMap<MemberEntry, number>();
+
+  /** The probe with this number has ended without an ack. */
+  expect(seqNo: number, entry: MemberEntry): void {
+    this.#overdue.set(seqNo, entry);
+    const [oldest = seqNo] = this.#overdue.keys();
+    if (this.#overdue.size > MAX_OVERDUE) this.#overdue.delete(oldest);
+  }
+
+  /** Takes an ack for which no ping waits. */
+  handle(seqNo: number): void {
+    const entry = this.#overdue.get(seqNo);
+    if (entry !== undefined) this.#excusedProbes.set(entry, EXCUSED_PROBES);
+  }
+
+  /** Call it once for each probe. Returns whether the member has recently been late. */
+  onProbe(entry: MemberEntry): boolean {
+    const left = this.#excusedProbes.get(entry) ?? 0;
+    if (left > 0) this.#excusedProbes.set(entry, left - 1);
+    return left > 0;
+  }
+}
