@@ -16,6 +16,11 @@ export interface Delegate {
    */
   onMessage(bytes: Uint8Array, from: Sender): void;
   /**
+   * Full states make up for any lost message, even one of `sendReliable()`. A busy member may then reset its accept queue.
+   * Default false. T-54
+   */
+  readonly toleratesLoss?: boolean;
+  /**
    * Messages for one packet. Each costs its length and `overheadBytes`, all together at most `maxBytes`. Called for
    * each packet that has room left. Call {@link Memberlist.wakeGossip} when there are new messages.
    */

@@ -129,12 +129,13 @@ export class Driver {
 
   /** Starts to take part in the cluster. From then on, closing the driver closes the transport. */
   async start(): Promise<void> {
-    const { core, transport, closer } = this.#options;
+    const { core, transport, closer, delegate } = this.#options;
     closer.defer(() => this.#stop());
     this.turn((now) => core.start(now));
     await transport.listen({
       onPacket: (packet) => this.#onPacket(packet),
       onStream: (stream) => void this.#server.serve(stream),
+      toleratesLoss: delegate === undefined || delegate.toleratesLoss,
     });
     closer.use(transport);
   }

@@ -160,6 +160,7 @@ function delegateOf(
   return {
     localMeta: () => metaOf(meta?.() ?? NOTHING, log),
     onMessage: (bytes, from) => receive?.(bytes, from, (how) => broadcast(bytes, how)),
+    toleratesLoss: receive === undefined,
     broadcasts: (overheadBytes, maxBytes) => queue.take(overheadBytes, maxBytes),
     broadcastQueues: [queue],
     localState: () => NOTHING,

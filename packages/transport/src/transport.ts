@@ -53,6 +53,11 @@ export interface TransportHandler {
   onStream(stream: Stream): void;
   /** The same for a stream of type `messages`. Without this function they are refused. */
   onMessages?(stream: Stream): void;
+  /**
+   * The protocol recovers from a stream that was written but never arrives. A busy process may then reset an accept queue
+   * that is clogged with packets. Default false. T-54
+   */
+  readonly toleratesLoss?: boolean | undefined;
 }
 
 /** Limits of {@link Transport.dial}. */

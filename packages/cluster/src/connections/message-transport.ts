@@ -124,6 +124,7 @@ export class MessageTransport implements Transport {
     await this.#options.inner.listen({
       onPacket: (packet) => handler.onPacket(packet),
       onStream: (stream) => handler.onStream(stream),
+      toleratesLoss: handler.toleratesLoss,
       onMessages: (stream) => {
         this.#wasDialled = true;
         void this.#serve(stream);

@@ -37,6 +37,7 @@ type Carrier = 'gossip' | 'state' | 'join';
  * {@link MergeQueue} merge it.
  */
 export class KvDelegate implements Delegate, Disposable {
+  readonly toleratesLoss: boolean = true;
   readonly #options: KvDelegateOptions;
   readonly #log: LimitedLog;
   /** A member of a newer version can send values of an unknown codec for days. K-24 */

@@ -40,7 +40,7 @@ export class AcceptQueue {
     this.#accepted += 1;
     if (this.backlogSince !== undefined) {
       if (now - this.#windowStartedAt < SHED_INTERVAL_MS) return;
-      // Packets may get lost, but a burst of joins or reliable messages must not. That drains by itself.
+      // A burst of joins drains by itself.
       if (2 * this.#streams < this.#accepted) this.#shed();
     }
     this.#windowStartedAt = now;

@@ -80,6 +80,8 @@ export class Inbound implements ListenerEvents {
     this.#foreign = new ForeignConnections(runtime, metrics);
     this.#onPersistent = onPersistent;
     this.queue = new AcceptQueue(runtime, () => {
+      // The sender of a queued stream may have closed it already, and would never learn of the loss.
+      if (this.#handler?.toleratesLoss !== true) return;
       // Members that exchange messages would take the reset, or a refusal during it, for a crash.
       if (this.#streams.messages.size > 0) return;
       metrics.acceptQueueResets.inc();

@@ -1,15 +1,27 @@
+import { noMetrics } from '@ml/metrics';
+import { silentLogger } from '@ml/runtime';
 import { expect, test } from 'vitest';
-import { AcceptQueue } from '../../src/tcp/accept-queue.ts';
+import { Inbound } from '../../src/tcp/inbound.ts';
+import { tcpTransportMetrics } from '../../src/tcp/metrics.ts';
+import { tcpTransportDefaults } from '../../src/tcp/options.ts';
 
 /** Runs turns of one second. In each the listener accepts a `p`acket, a `s`tream or nothing. */
-function run(turns) {
+function run(turns, handler = { toleratesLoss: true }) {
   let now = 0;
   const [immediates, shedAt] = [[], []];
   const runtime = {
+    log: silentLogger,
     clock: { now: () => now },
     timers: { after: (_, next) => immediates.push(next) },
   };
-  const queue = new AcceptQueue(runtime, () => shedAt.push(now));
+  const inbound = new Inbound({
+    settings: tcpTransportDefaults,
+    runtime,
+    metrics: tcpTransportMetrics(noMetrics),
+    shed: () => shedAt.push(now),
+  });
+  inbound.start(handler);
+  const { queue } = inbound;
   for (const turn of turns) {
     if (turn !== '-') queue.onAccept();
     if (turn === 's') queue.onStream();
@@ -32,4 +44,8 @@ test('a queue of packets that never drains is shed every 30 s, and no other is, 
   expect(run('pps'.repeat(25)).shedAt).toEqual([30_000, 60_000]);
   expect(run('pss'.repeat(25)).shedAt).toEqual([]);
   expect(run('ppppp-'.repeat(15)).shedAt).toEqual([]);
+});
+
+test('a queue that may hold reliable messages is never shed, T-54', () => {
+  expect(run('pps'.repeat(25), {}).shedAt).toEqual([]);
 });
