@@ -11,10 +11,14 @@ export class LagReporter implements Feature {
   readonly #context: FeatureContext;
   /** When each member that is in an episode was last busy. */
   readonly #busyAt = new Map<string, number>();
+  readonly #search: { readonly hasEnded: boolean };
+  /** Once ready, a member stays so when it hears of a later newcomer. */
+  #wasReady: boolean = false;
 
-  constructor(context: FeatureContext) {
+  constructor(context: FeatureContext, search: { readonly hasEnded: boolean }) {
     const { members, metrics, signal } = context;
     this.#context = context;
+    this.#search = search;
     members.health.watchTicks((now) => this.#logEpisodes(now));
     metrics.gauge({
       name: 'ml_cluster_member_lag_seconds',
@@ -31,7 +35,8 @@ export class LagReporter implements Feature {
 
   notReady(): NotReady | undefined {
     const { holder } = this.#context.members.health.core;
-    const id = holder.hasMetAll ? undefined : holder.unmet;
+    const id = holder.hasMetAll || this.#wasReady ? undefined : holder.unmet;
+    this.#wasReady ||= id === undefined && this.#search.hasEnded;
     if (id === undefined) return undefined;
     return { code: 'joining', message: `the other members count ${id}, which has not answered` };
   }

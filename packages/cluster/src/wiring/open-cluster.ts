@@ -211,7 +211,7 @@ class OpenCluster implements Cluster {
     this.#jobs = new Jobs(context);
     this.#channels = new Channels(context);
     this.#locks = new LockHost(context);
-    this.#lag = new LagReporter(context);
+    this.#lag = new LagReporter(context, search);
     const stores = new ShardedMaps(context);
     // Their order is that of their start, and of their reasons in `status()`.
     const features = [

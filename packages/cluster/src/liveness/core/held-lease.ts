@@ -17,6 +17,8 @@ export class HeldLease {
   removals: number | undefined;
   /** The connection on which the peer last counted this member in. The peer closes it when it removes this member. */
   connection: number | undefined;
+  /** An answer shows that the peer has reached this member, and so will ask it for a lease after a stall. */
+  hasAnswered: boolean = false;
   /** The peer has removed this member, and has not granted a lease since. */
   isRevoked: boolean = false;
   /** From the last answer, if that had one. */

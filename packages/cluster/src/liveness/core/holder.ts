@@ -37,7 +37,7 @@ export class Holder {
   leasedUntil: number = Number.POSITIVE_INFINITY;
   /** A peer has gone on without this member, which has not caught up since. */
   isStale: boolean = false;
-  /** Set once, when this member has joined and knows each member that its peers count. */
+  /** Set once, when this member has joined, and each member that its peers count has answered or is partitioned. */
   hasMetAll: boolean = false;
   readonly #parts: HolderParts;
   /** The peer whose lease ends last. Only it is asked while it answers promptly. */
@@ -103,7 +103,13 @@ export class Holder {
       if ((isUnconfirmed || wantsView) && lease.requests.size === 0) this.#renew([member], now);
       this.#waiveIfPartitioned(member, progressMs);
     }
-    this.hasMetAll ||= environment.hasJoined() && this.unmet === undefined;
+    this.hasMetAll ||=
+      environment.hasJoined() &&
+      this.unmet === undefined &&
+      [...members.values()].every(
+        ({ id, lease, isBlocked }) =>
+          lease.hasAnswered || (!isBlocked && environment.link(id).isBroken),
+      );
     this.isStale &&= [...members.values()].some(
       ({ id, lease }) => lease.isRevoked || environment.dependsOn(id),
     );
@@ -150,6 +156,7 @@ export class Holder {
     const { removals, leaseMs, view } = given === 'legacy' ? inferred : given;
     const wasRemoved = lease.removals !== undefined && lease.removals !== removals;
     lease.isLegacy = given === 'legacy';
+    lease.hasAnswered = true;
     lease.removals = removals;
     lease.view = view && { askedAt: request.sentAt, ...view };
     lease.isRevoked ||= wasRemoved;
