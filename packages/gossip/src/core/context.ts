@@ -8,6 +8,7 @@ import type { Alive, Ping, WireLimits } from '../wire/index.ts';
 import type { Awareness } from './awareness.ts';
 import type { BroadcastQueue } from './broadcast-queue.ts';
 import type { Identity } from './identity.ts';
+import type { LateAcks } from './late-acks.ts';
 import type { MemberTable } from './member-table.ts';
 import type { PendingPings } from './pending-pings.ts';
 import type { TimerTable } from './timer-table.ts';
@@ -50,6 +51,7 @@ export interface CoreContext {
   /** As `Transport.liveness`. */
   readonly liveness: (of: Identity) => 'slow' | 'undecided' | undefined;
   readonly verifier: Verifier;
+  readonly lateAcks: LateAcks;
   readonly maxPacketBytes: number;
   /** Packets are UDP datagrams, which a path can drop for their size. */
   readonly hasDatagrams: boolean;

@@ -108,7 +108,7 @@ export class GossipCore {
       case 'ack':
         if (!pings.ack(now, message.seqNo, message.payload, receivedAt)) {
           metrics.rejected('unknown_ack');
-          this.#prober.lateAcks.handle(message.seqNo);
+          this.#context.lateAcks.handle(now, message.seqNo);
         }
         return;
       case 'nack':

@@ -7,6 +7,7 @@ import { Awareness } from './awareness.ts';
 import { BroadcastQueue } from './broadcast-queue.ts';
 import type { CoreContext } from './context.ts';
 import { identityOf, type MemberPool, PERSISTENT_PROTOCOL_MIN } from './identity.ts';
+import { LateAcks } from './late-acks.ts';
 import { MemberTable } from './member-table.ts';
 import { PendingPings } from './pending-pings.ts';
 import { TimerTable } from './timer-table.ts';
@@ -50,13 +51,17 @@ export function createContext(options: GossipCoreOptions, emit: CoreContext['emi
   const versions = [oldest, PROTOCOL_MAX, config.protocolVersion, min, max, current];
   const members = new MemberTable(random);
   const timers = new TimerTable();
+  const lateAcks = new LateAcks(timers);
   const context: CoreContext = {
     self: { name, address, ip, versions: Uint8Array.from(versions) },
     config,
     wireLimits: wireLimitsOf(config.limits),
     delegates: options.delegates ?? {},
     heardAt: (from) => options.heardAt?.(from.address, from.name),
-    liveness: (of) => options.liveness?.(of.address, of.name),
+    liveness: (of) =>
+      options.liveness?.(of.address, of.name) ??
+      (lateAcks.isReprieved(of.name) ? 'undecided' : undefined),
+    lateAcks,
     verifier: new Verifier(() => context, options.isBehind ?? (() => false)),
     maxPacketBytes: options.maxPacketBytes,
     hasDatagrams: options.hasDatagrams ?? false,

@@ -2,7 +2,6 @@ import { encodeMessage, type Suspect } from '../wire/index.ts';
 import type { CoreContext } from './context.ts';
 import { nextTick } from './formulas.ts';
 import { memberOf, understands } from './identity.ts';
-import { LateAcks } from './late-acks.ts';
 import type { MemberEntry } from './member-table.ts';
 import type { Membership } from './membership.ts';
 import type { Outbox } from './outbox.ts';
@@ -32,7 +31,6 @@ interface Probe {
  * members and over a stream. If nobody gets an answer, the member becomes suspect. G-10, G-11
  */
 export class Prober {
-  readonly lateAcks: LateAcks = new LateAcks();
   readonly #context: CoreContext;
   readonly #membership: Membership;
   readonly #outbox: Outbox;
@@ -149,7 +147,7 @@ export class Prober {
       target: { identity: entry.identity, incarnation: entry.incarnation },
       startedAt: now,
       deadline,
-      wasLate: this.lateAcks.onProbe(entry),
+      wasLate: this.#context.lateAcks.onProbe(entry),
       timeout: undefined,
       expectedNacks: 0,
       nacks: 0,
@@ -232,9 +230,9 @@ export class Prober {
 
   /** Handles a probe that got no ack, direct or indirect. */
   #onDeadline(now: number, probe: Probe): void {
-    const { awareness, log, liveness, verifier, hasDatagrams } = this.#context;
+    const { awareness, log, liveness, verifier, hasDatagrams, lateAcks } = this.#context;
     const { identity } = probe.target;
-    if (hasDatagrams && !probe.answeredOnStream) this.lateAcks.expect(probe.seqNo, probe.entry);
+    if (hasDatagrams && !probe.answeredOnStream) lateAcks.expect(probe.seqNo, probe.entry);
     if (verifier.isNeeded(identity.address) && liveness(identity) !== 'slow') {
       verifier.verify(now, identity, (at, isRunning) => {
         if (isRunning) awareness.change(-1);

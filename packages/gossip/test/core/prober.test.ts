@@ -390,3 +390,15 @@ test('the ping delegate gets the round trip and payload of direct answers, but n
   harness.receive(ack(seqNoOf(harness.sent())));
   expect(heard).toEqual([`${pings(packets)[0]} 20 2`]);
 });
+
+test('a member is not dead until 12 s after its late ack over UDP, G-81', () => {
+  const harness = prober('b', { hasDatagrams: true });
+  harness.advance(1000);
+  const seqNo = seqNoOf(harness.sent());
+  harness.advance(3000);
+  harness.receive(ack(seqNo), dead('b'));
+  harness.advance(11_900);
+  expect(harness.core.member('node-b')?.state).toBe('suspect');
+  harness.advance(300);
+  expect(harness.core.member('node-b')?.state).toBe('dead');
+});
