@@ -79,15 +79,40 @@ export class LagMonitor implements Disposable {
     if (this.isBehind || !this.#isEnabled) return;
     const dueAt = Math.min(now, this.#options.dueAt());
     if (now - dueAt <= PAUSE_MS && this.#backlogSince(now) === undefined) return;
-    if (now - this.#troubledAt > SPIKE_GAP_MS) this.#hasWarned = false;
-    this.#startedAt = dueAt;
-    this.#sampledAt = dueAt;
-    this.#sample();
+    this.#start(now, dueAt);
+  }
+
+  /**
+   * Runs the join of a member that is alone, and so has no timer that could be late. After a long turn the copied state is
+   * already old, and nobody has gossiped the later changes to this member.
+   */
+  async watchFirstJoin(join: () => Promise<unknown>): Promise<void> {
+    const { clock, timers } = this.#options.runtime;
+    const startedAt = clock.now();
+    let tickedAt = startedAt;
+    let longestTurnMs = 0;
+    const tick = (): void => {
+      longestTurnMs = Math.max(longestTurnMs, clock.now() - tickedAt);
+      tickedAt = clock.now();
+    };
+    using _ticks = this.#isEnabled ? timers.every(SAMPLE_INTERVAL_MS, tick) : undefined;
+    await join();
+    tick();
+    if (!this.#isEnabled || longestTurnMs <= LOSSY_DIAL_TURN_MS) return;
+    this.#gap = { from: this.#gap?.from ?? startedAt, to: tickedAt };
+    if (!this.isBehind) this.#start(tickedAt, tickedAt - longestTurnMs);
   }
 
   [Symbol.dispose](): void {
     this.#isEnabled = false;
     this.#timer?.[Symbol.dispose]();
+  }
+
+  #start(now: number, since: number): void {
+    if (now - this.#troubledAt > SPIKE_GAP_MS) this.#hasWarned = false;
+    this.#startedAt = since;
+    this.#sampledAt = since;
+    this.#sample();
   }
 
   #sample(): void {

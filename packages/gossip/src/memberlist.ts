@@ -204,7 +204,11 @@ class OpenMemberlist implements Memberlist {
       resolveHost: this.#options.resolveHost,
       defaultPort: this.#options.config.defaultPort,
       assertOpen: () => this.#assertOpen('a join'),
-      pushPull: (to) => this.#driver.exchanges.pushPull(to, { join: true, signal, timeoutMs }),
+      pushPull: (to) => {
+        const { exchanges, lag } = this.#driver;
+        const join = () => exchanges.pushPull(to, { join: true, signal, timeoutMs });
+        return this.#core.live > 1 ? join() : lag.watchFirstJoin(join);
+      },
     });
   }
 

@@ -89,6 +89,21 @@ describe('a member that is behind, G-78', () => {
     expect(seen(busy)).toEqual(['busy']);
   });
 
+  test('counts a long turn during its first join', async () => {
+    await using cluster = new Cluster();
+    const [seed] = await cluster.grow(1);
+    const extend = (transport) => Object.assign(transport, { backlogSince: () => undefined });
+    const node = await cluster.add('busy', { extend });
+    const behindMs = node.memberlist.join([seed.host]).then(() => node.memberlist.behindMs);
+    {
+      using _turn = cluster.pause(node);
+      await cluster.runFor(3000);
+    }
+    await cluster.runFor(3000);
+    expect(await behindMs).toBeGreaterThanOrEqual(3000);
+    expect(node.memberlist.behindMs).toBe(0);
+  });
+
   test('knows it during a long turn, and until it has pulled what it missed', async () => {
     await using cluster = new Cluster({ config: gossipPresets.dskit });
     await cluster.grow(2);
