@@ -23,7 +23,7 @@ export class LateAcks {
     this.#timers = timers;
   }
 
-  /** Whether this member's last late ack is too recent to declare it dead. */
+  /** Whether this member's last late answer is too recent to declare it dead. */
   isReprieved(name: string): boolean {
     return this.#reprieves.has(name);
   }
@@ -41,7 +41,11 @@ export class LateAcks {
     this.#overdue.delete(seqNo);
     if (entry === undefined || isGone(entry.state)) return;
     this.#excusedProbes.set(entry, EXCUSED_PROBES);
-    const { name } = entry.identity;
+    this.reprieve(now, entry.identity.name);
+  }
+
+  /** The member has answered late: a probe, or an accusation. All members see the latter, however rarely they probe it. */
+  reprieve(now: number, name: string): void {
     this.#timers.cancel(this.#reprieves.get(name));
     const end = this.#timers.set(now + REPRIEVE_MS, () => this.#reprieves.delete(name));
     this.#reprieves.set(name, end);

@@ -243,9 +243,11 @@ export class Membership {
   #accept(now: number, entry: MemberEntry, message: Alive, done?: () => void): void {
     const before = memberOf(entry);
     const isMoved = !isAt(entry.identity, message);
-    this.#suspicions.end(entry);
+    const { config, hasDatagrams, lateAcks, metrics } = this.#context;
+    const suspectMs = now - (this.#suspicions.end(entry)?.startedAt ?? now);
+    if (hasDatagrams && suspectMs > config.probeTimeoutMs) lateAcks.reprieve(now, message.node);
     this.#spread(message, done);
-    this.#context.metrics.aliveMessages.inc();
+    metrics.aliveMessages.inc();
     entry.identity = this.#context.identityOf(message);
     entry.incarnation = message.incarnation;
     this.#context.members.setState(entry, 'alive', now);

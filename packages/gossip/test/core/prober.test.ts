@@ -391,12 +391,12 @@ test('the ping delegate gets the round trip and payload of direct answers, but n
   expect(heard).toEqual([`${pings(packets)[0]} 20 2`]);
 });
 
-test('a member is not dead until 12 s after its late ack over UDP, G-81', () => {
+test.each(['ack', 'refutation'])('a late %s over UDP holds back death for 12 s, G-81', (answer) => {
   const harness = prober('b', { hasDatagrams: true });
   harness.advance(1000);
   const seqNo = seqNoOf(harness.sent());
   harness.advance(3000);
-  harness.receive(ack(seqNo), dead('b'));
+  harness.receive(answer === 'ack' ? ack(seqNo) : alive('b', 2), dead('b', 2));
   harness.advance(11_900);
   expect(harness.core.member('node-b')?.state).toBe('suspect');
   harness.advance(300);
