@@ -7,6 +7,7 @@ import { Deadlines } from './deadlines.ts';
 import { ForeignConnections } from './foreign-connections.ts';
 import type { InboundLimit, TcpTransportMetrics } from './metrics.ts';
 import type { TcpTransportSettings } from './options.ts';
+import { mayBeHello } from './persistent/frames.ts';
 import { type HeldMessage, ReceiveBudget } from './receive-budget.ts';
 import type { ListenerEvents, SocketFailure, TcpSocket } from './sockets.ts';
 import { TcpStream } from './tcp-stream.ts';
@@ -217,17 +218,21 @@ export class Inbound implements ListenerEvents {
         this.#receiveStream(connection, chunk.subarray(1));
         return;
       case MESSAGES_TYPE:
-        if (this.#handler?.onMessages === undefined) this.#refuseForeign(connection, chunk);
-        else this.#open(connection, chunk.subarray(1), 'messages');
+        if (this.#handler?.onMessages === undefined) break;
+        this.#open(connection, chunk.subarray(1), 'messages');
         return;
       case PERSISTENT_TYPE:
+        // SOCKS4 has the same first byte.
+        if (!mayBeHello(chunk.subarray(1))) break;
         this.#forget(connection);
         this.queue.onStream();
         this.#onPersistent(connection.socket, chunk.subarray(1));
         return;
       default:
-        this.#refuseForeign(connection, chunk);
     }
+    this.#foreign.refuse(connection.socket, chunk, (failure) =>
+      this.#closedBy(connection, failure),
+    );
   }
 
   #receivePacket(connection: Connection, first: Uint8Array): void {
@@ -332,12 +337,6 @@ export class Inbound implements ListenerEvents {
       socket.remote,
       (handler) => (type === 'gossip' ? handler.onStream(stream) : handler.onMessages?.(stream)),
       stream,
-    );
-  }
-
-  #refuseForeign(connection: Connection, first: Uint8Array): void {
-    this.#foreign.refuse(connection.socket, first, (failure) =>
-      this.#closedBy(connection, failure),
     );
   }
 

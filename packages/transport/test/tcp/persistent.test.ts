@@ -126,7 +126,7 @@ describe('persistent connections, T-53', () => {
   });
 
   test.each([
-    ['a packet before the hello', [...encodeFrame({ type: 'packet', bytes: Uint8Array.of(1) })]],
+    ['a second hello', [...encodeFrame(HELLO), ...encodeFrame(HELLO)]],
     ['a hello without an address', [1, 0, 0, 0, 1, 65]],
     ['a frame that is too long', [...encodeFrame(HELLO), 2, 255, 255, 255, 255]],
     [

@@ -30,6 +30,11 @@ export function encodeFrame(frame: Frame): Uint8Array {
   return bytes;
 }
 
+/** Whether the bytes can be the start of a hello, whose length has two leading zeros. */
+export function mayBeHello(start: Uint8Array): boolean {
+  return [TYPE.hello, 0, 0].every((byte, at) => (start[at] ?? byte) === byte);
+}
+
 /** Splits the bytes of a connection into frames. */
 export class FrameDecoder {
   readonly #maxBodyBytes: number;
