@@ -4,6 +4,7 @@ import {
   MlError,
   type Runtime,
   sleep,
+  throwIfAborted,
   timeoutSignal,
   untilAborted,
 } from '@ml/runtime';
@@ -13,8 +14,10 @@ import { HandoverError } from '../errors.ts';
 import type { KvStore } from '../store/store.ts';
 import { Unconfirmed } from '../store/unconfirmed.ts';
 
-/** Peers that are asked. More than one, as some may be down, be observers or lack a codec. */
-const MAX_PEERS = 5;
+/** After this time the next peer is asked as well. Otherwise one that hangs would use up the whole timeout. */
+const HEDGE_MS = 1000;
+/** The first pass covers the store, and each further one what was written during the last. */
+const MAX_PASSES = 4;
 /** The wait after a round without progress. It doubles each time. */
 const FIRST_WAIT_MS = 50;
 /** Such rounds before giving up. Peers that are gone or refuse a value should not hold up a shutdown. */
@@ -22,9 +25,12 @@ const MAX_IDLE_ROUNDS = 4;
 /** The same if a peer cuts its streams, as it does for a few seconds after a burst has used up our CPU budget. G-57 */
 const MAX_BUSY_ROUNDS = 10;
 const MAX_WAIT_MS = 2000;
-/** If one peer lacks this many items, gossip has lost a burst, and the other peers get our state too. */
+/** If one peer lacks this many items, gossip has lost a burst, and further peers get our state too. */
 const BURST_ITEMS = 256;
+const BURST_PEERS = 5;
 const WHAT = 'the handover';
+
+type Snapshot = ReturnType<KvStore['shared']>;
 
 interface HandoverParts {
   readonly memberlist: Memberlist;
@@ -45,30 +51,40 @@ export async function handOver(
   limitMs: number,
 ): Promise<HandoverError | undefined> {
   using limit = timeoutSignal(parts.runtime, { limitMs, what: WHAT, signal: parts.signal });
-  return await new Handover({ ...parts, signal: limit.signal }).run();
+  const { store } = parts;
+  const shared = (): Snapshot =>
+    store.shared().filter(([, { codecId }]) => codecId !== beaconsCodec.id);
+  let entries = shared();
+  store.outbox.takeLateKeys();
+  for (let pass = 0; pass < MAX_PASSES && entries.length > 0; pass++) {
+    const error = await new Handover({ ...parts, signal: limit.signal }, entries).run();
+    if (error !== undefined) return error;
+    const late = store.outbox.takeLateKeys();
+    entries = shared().filter(([key]) => late.has(key));
+  }
+  if (entries.length === 0) return undefined;
+  const keys = entries.map(([key]) => key);
+  return new HandoverError(keys, 'they are still being written; stop writing before leave()');
 }
 
 class Handover {
   readonly #parts: HandoverParts;
   readonly #unconfirmed: Unconfirmed;
-  /** In the order in which they are asked. */
+  /** In the order in which they are asked. All but the last may be down, be observers or lack a codec. */
   readonly #members: readonly Member[];
   readonly #pushedTo = new Set<Member>();
+  readonly #asking = new Map<Member, Promise<unknown>>();
   #wasBurst: boolean = false;
   #maxRounds = MAX_IDLE_ROUNDS;
   #problem = 'no other member is left';
 
-  constructor(parts: HandoverParts) {
+  constructor(parts: HandoverParts, entries: Snapshot) {
     const { store, memberlist, runtime } = parts;
     this.#parts = parts;
-    const entries = store.shared().filter(([, { codecId }]) => codecId !== beaconsCodec.id);
     this.#unconfirmed = new Unconfirmed(entries, store.codecs);
     const others = memberlist.members().filter(({ name }) => name !== memberlist.self.name);
     const rank = ({ state }: Member): number => Number(state !== 'alive');
-    this.#members =
-      entries.length === 0
-        ? []
-        : runtime.random.shuffle(others).toSorted((a, b) => rank(a) - rank(b));
+    this.#members = runtime.random.shuffle(others).toSorted((a, b) => rank(a) - rank(b));
   }
 
   async run(): Promise<HandoverError | undefined> {
@@ -77,7 +93,9 @@ class Handover {
     } catch (error) {
       this.#problem = errorMessage(error);
     }
-    const behind = this.#wasBurst ? this.#peers().filter((peer) => !this.#pushedTo.has(peer)) : [];
+    const behind = this.#peers()
+      .slice(0, this.#wasBurst ? BURST_PEERS : 0)
+      .filter((peer) => !this.#pushedTo.has(peer) && !this.#asking.has(peer));
     await Promise.allSettled(behind.map((peer) => this.#push(peer)));
     const keys = this.#unconfirmed.keys();
     return keys.length === 0 ? undefined : new HandoverError(keys, this.#problem);
@@ -90,15 +108,26 @@ class Handover {
     while (this.#peers().length > 0) {
       const before = this.#unconfirmed.size;
       for (const peer of this.#peers()) {
-        await this.#ask(peer);
+        await this.#askHedged(peer);
         if (this.#unconfirmed.size === 0) return;
       }
       idleRounds = this.#unconfirmed.size < before ? 0 : idleRounds + 1;
-      if (idleRounds >= this.#maxRounds) return;
+      if (idleRounds >= this.#maxRounds && this.#asking.size === 0) return;
       await sleep(runtime, Math.min(FIRST_WAIT_MS * 2 ** idleRounds, MAX_WAIT_MS), { signal });
     }
   }
 
+  /** Waits for at most {@link HEDGE_MS}, but a later answer still counts. @throws the reason of the signal */
+  async #askHedged(peer: Member): Promise<void> {
+    const { runtime, signal } = this.#parts;
+    const asking = this.#asking.get(peer) ?? this.#ask(peer).then(() => this.#asking.delete(peer));
+    this.#asking.set(peer, asking);
+    using hedge = timeoutSignal(runtime, { limitMs: HEDGE_MS, what: WHAT, signal });
+    await Promise.allSettled([untilAborted(asking, hedge.signal, WHAT)]);
+    throwIfAborted(signal, WHAT);
+  }
+
+  /** Never rejects. */
   async #ask(peer: Member): Promise<void> {
     try {
       if (!(await this.#needsPush(peer))) return;
@@ -106,7 +135,7 @@ class Handover {
       // A peer answers a push/pull before it merges it.
       await this.#needsPush(peer);
     } catch (error) {
-      if (this.#parts.signal.aborted) throw error;
+      if (this.#parts.signal.aborted) return;
       this.#problem = errorMessage(error);
       const cause = MlError.is(error, 'ML_GOSSIP_JOIN') ? error.cause : error;
       if (MlError.is(cause, 'ML_GOSSIP_EXCHANGE')) this.#maxRounds = MAX_BUSY_ROUNDS;
@@ -120,7 +149,7 @@ class Handover {
     if (!this.#stays(peer)) return false;
     const lacking = this.#unconfirmed.confirm(state, runtime.clock.unixMs());
     this.#wasBurst ||= lacking >= BURST_ITEMS;
-    this.#problem = `${peer.name} did not store them; compare the codecs and the size limits of both members`;
+    this.#problem = `${peer.name} did not store them: it is an observer, lacks their codec or is full`;
     return lacking > 0;
   }
 
@@ -131,7 +160,7 @@ class Handover {
   }
 
   #peers(): readonly Member[] {
-    return this.#members.filter((peer) => this.#stays(peer)).slice(0, MAX_PEERS);
+    return this.#members.filter((peer) => this.#stays(peer));
   }
 
   #stays({ name }: Member): boolean {

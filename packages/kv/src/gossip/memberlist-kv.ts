@@ -319,7 +319,7 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   /**
-   * Leaves the cluster, and waits until remaining members hold all that was written before the call. If they do not within
+   * Leaves the cluster, and waits until remaining members hold all that was written until then. If they do not within
    * the timeouts, it logs a warning. Clients keep working until {@link close}. A second call waits for the first.
    * @param options.strict whether to reject in that case, and also as the last member. Default false: it never rejects.
    * @throws {HandoverError | KvClosedError}

@@ -1,4 +1,4 @@
-import { type LimitedLog, MlError, type Runtime, synchronous } from '@ml/runtime';
+import { MlError, type Runtime, synchronous } from '@ml/runtime';
 import type { Codec, OnSkipped } from '../codecs/codec.ts';
 import { joinPairs } from '../codecs/full-state.ts';
 import {
@@ -9,17 +9,15 @@ import {
 import type { AnyMergeable, Mergeable } from '../codecs/mergeable.ts';
 import { CodecRegistry } from '../codecs/registry.ts';
 import { CasMergeError, CodecMismatchError, KeyDeletedError, StoreFullError } from '../errors.ts';
-import type { KvMetrics, Via } from '../metrics.ts';
-import { Broadcasts, type Message, type QueueName } from './broadcasts.ts';
+import type { Via } from '../metrics.ts';
+import type { Broadcasts, QueueName } from './broadcasts.ts';
 import { type BudgetLimits, Budgets, type Source } from './budgets.ts';
 import { type Change, Entries, type Entry, type Write, type WriteResult } from './entries.ts';
 import { History } from './history.ts';
+import { Outbox, type OutboxOptions } from './outbox.ts';
 import { TombstoneMetrics } from './tombstone-metrics.ts';
 import { refuseAsyncUpdate } from './update.ts';
 import { Watchers } from './watchers.ts';
-
-/** Changes in each queue. Peers get the ones that are dropped with the next full state. */
-const MAX_QUEUED = 4096;
 
 /** `skipped`: there was nothing to write. After `conflict` and `unchanged` nothing was stored either. */
 export type CasResult = 'stored' | 'skipped' | 'conflict' | 'unchanged';
@@ -40,21 +38,14 @@ export type ReceiveResult =
   /** The value cannot be merged with the stored one. */
   | { readonly type: 'mergeFailed'; readonly error: unknown };
 
-export interface KvStoreOptions extends BudgetLimits {
-  readonly maxQueuedMessages?: number;
+export interface KvStoreOptions extends BudgetLimits, OutboxOptions {
   readonly runtime: Pick<Runtime, 'clock' | 'log' | 'random'>;
   readonly codecs: readonly Codec<AnyMergeable>[];
-  readonly metrics: KvMetrics;
-  readonly log: LimitedLog;
   readonly tombstoneTimeoutMs: number;
   readonly deletedKeyTimeoutMs: number;
   readonly historyBytes: number;
   /** Tell watchers about changes only when `watchers.flush()` is called. */
   readonly delayWatchers: boolean;
-  readonly retransmitFactor: number;
-  readonly maxMessageBytes: number;
-  /** Members that are alive or suspect, this one included. */
-  readonly members: () => number;
   /** Whether a value is left out of full states. Default: none is. */
   readonly isWithheld?: (key: string, entry: Entry) => boolean;
   /** Called when a program has only removed items of a key that it never wrote. `resend` gossips that change again. */
@@ -63,8 +54,6 @@ export interface KvStoreOptions extends BudgetLimits {
   readonly mayRelay?: (key: string, codecId: string) => boolean;
   /** Called when a key was deleted: by a program on this member, or by another member. */
   readonly onDeleted: (key: string, isOwn: boolean) => void;
-  /** Called when there is a new message to gossip. */
-  readonly onQueued: (isRelay: boolean) => void;
 }
 
 /**
@@ -77,6 +66,7 @@ export interface KvStoreOptions extends BudgetLimits {
 export class KvStore {
   readonly codecs: CodecRegistry;
   readonly watchers: Watchers;
+  readonly outbox: Outbox;
   readonly broadcasts: Broadcasts;
   readonly history: History;
   readonly #options: KvStoreOptions;
@@ -84,16 +74,13 @@ export class KvStore {
   readonly #budgets: Budgets;
   readonly #written = new Set<string>();
   readonly #tombstones: TombstoneMetrics;
-  #leaving = false;
 
   constructor(options: KvStoreOptions) {
     this.#options = options;
     this.codecs = new CodecRegistry(options.codecs);
     this.watchers = new Watchers({ delayed: options.delayWatchers });
-    this.broadcasts = new Broadcasts({
-      ...options,
-      maxQueued: options.maxQueuedMessages ?? MAX_QUEUED,
-    });
+    this.outbox = new Outbox(options);
+    this.broadcasts = this.outbox.broadcasts;
     this.history = new History(options.historyBytes);
     this.#tombstones = new TombstoneMetrics(options.metrics);
     this.#budgets = new Budgets({
@@ -199,6 +186,7 @@ export class KvStore {
       case 'changed':
         this.#budgets.keep(key);
         if (!this.#written.has(key)) this.#noteWrite(result.change, encoded);
+        this.outbox.noteOwnChange(key);
         this.#publish('local', result.change, encoded);
         return 'stored';
       case 'codecMismatch':
@@ -222,6 +210,7 @@ export class KvStore {
     const result = this.#entries.write(write, 0, this.#now());
     if (result.type !== 'changed') return;
     this.#options.onDeleted(key, true);
+    this.outbox.noteOwnChange(key);
     this.#publish('gossip', result.change);
   }
 
@@ -298,7 +287,7 @@ export class KvStore {
 
   /** From now on the changes of {@link cas} are not gossiped: this member leaves. K-33 */
   leave(): void {
-    this.#leaving = true;
+    this.outbox.leave();
   }
 
   /** All entries and then the encoded pairs in `more`, to be exchanged in a push/pull. K-9 */
@@ -346,7 +335,9 @@ export class KvStore {
     if (hasLiveItems(value)) this.#written.add(key);
     else if (bytes !== undefined) {
       const message = { key, version: entry.version, items, bytes };
-      this.#options.onRemoval?.(key, entry.codecId, () => this.#queue('gossip', message, false));
+      this.#options.onRemoval?.(key, entry.codecId, () =>
+        this.outbox.queue('gossip', message, false),
+      );
     }
   }
 
@@ -369,7 +360,7 @@ export class KvStore {
   #publish(queue: QueueName, change: Change, encoded?: Uint8Array): void {
     const { key, entry, items } = change;
     this.watchers.changed(key);
-    if (queue === 'local' && this.#leaving) {
+    if (queue === 'local' && this.outbox.isLeaving) {
       const { log } = this.#options.runtime;
       log.warn({ key }, 'own change is not gossiped: this node is leaving');
       return;
@@ -377,33 +368,11 @@ export class KvStore {
     const bytes = encoded ?? this.encode(key, entry, change.value);
     if (bytes === undefined) return;
     this.#rememberSent(bytes, entry, items);
-    this.#queue(
+    this.outbox.queue(
       queue,
       { key, version: entry.version, items, bytes },
       queue === 'gossip' && !entry.deleted,
     );
-  }
-
-  #queue(queue: QueueName, message: Message, isRelay: boolean): void {
-    const { metrics, log, maxMessageBytes, onQueued } = this.#options;
-    const { key, bytes } = message;
-    const result = this.broadcasts.queue(queue, message);
-    if (result.type === 'tooLarge') {
-      metrics.messagesToBroadcastDropped.inc();
-      log.warn(
-        { key, bytes: bytes.length, limit: maxMessageBytes },
-        'change is too large for gossip, peers get it with the next full state',
-      );
-      return;
-    }
-    if (result.type === 'full') {
-      metrics.messagesToBroadcastDropped.inc(result.dropped);
-      log.warn(
-        { key, queue, limit: this.#options.maxQueuedMessages ?? MAX_QUEUED },
-        'too many changes wait to be gossiped, peers get the dropped ones with the next full state',
-      );
-    }
-    onQueued(isRelay);
   }
 
   #rememberSent(bytes: Uint8Array, { version }: Entry, changes: readonly string[]): void {

@@ -93,3 +93,47 @@ test('a cluster that shuts down logs no loss', async () => {
   await c.settle(Promise.all(nodes.map(({ kv }) => kv.leave().then(() => kv.close()))));
   expect(warnings()).toEqual([]);
 });
+
+test.each([1, 2, 3, 4])('it finds the only replica among 12 observers (seed %i)', async (seed) => {
+  c = new TestCluster(seed);
+  const more = { maxQueuedMessages: 2 };
+  const [replica, writer, ...observers] = await c.startMany(14, { config, more });
+  for (const { kv } of observers) kv.observe();
+  await c.runtime.runFor(3000);
+  for (let i = 0; i < 10; i++) await put(c, writer, `k${i}`, 'a', i);
+  await c.settle(writer.kv.leave({ strict: true }));
+  expect(await replica.client.list('')).toHaveLength(10);
+});
+
+test.each([1, 2, 3, 4])('peers that hang do not use up its time (seed %i)', async (seed) => {
+  c = new TestCluster(seed);
+  const more = { maxQueuedMessages: 2, gossip: { streamTimeoutMs: 10_000 } };
+  const [replica, writer, ...hung] = await c.startMany(5, { config, more });
+  for (let i = 0; i < 10; i++) await put(c, writer, `k${i}`, 'a', i);
+  await c.runtime.runFor(3000);
+  for (const { ip } of hung) c.network.pause(ip);
+  await c.settle(writer.kv.leave({ strict: true }));
+  expect(await replica.client.list('')).toHaveLength(10);
+});
+
+test.each([
+  { lateWrites: 1, outcome: 'handed over' },
+  { lateWrites: Number.POSITIVE_INFINITY, outcome: 'still being written' },
+])('$lateWrites writes during the handover are $outcome', async ({ lateWrites, outcome }) => {
+  c = new TestCluster();
+  const [peer, writer] = await c.startMany(2, { config });
+  await put(c, writer, 'k', 'a', 0);
+  await c.runtime.runFor(3000);
+  const { memberlist } = writer.kv;
+  const pullState = memberlist.pullState.bind(memberlist);
+  let written = 0;
+  memberlist.pullState = async (from) => {
+    if (written < lateWrites) await put(c, writer, 'k', 'a', ++written);
+    return await pullState(from);
+  };
+  const leaving = writer.kv.leave({ strict: true }).then(
+    () => (seen(peer, 'k', 'a') === written ? 'handed over' : 'lost'),
+    ({ message }) => message,
+  );
+  expect(await c.settle(leaving)).toContain(outcome);
+});
