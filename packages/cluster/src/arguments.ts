@@ -90,6 +90,14 @@ export class ArgumentWarnings {
     this.#log.warn({ map, loss }, 'map.set: a value loses data as JSON', map);
   }
 
+  reconvertedValue(map: string, path: string): void {
+    this.#log.warn(
+      { map, path },
+      'map.set: the schema converts a stored value again; if you write back what you read, convert outside the schema',
+      map,
+    );
+  }
+
   /** Checks the names of the options, and `timeoutMs` among them. */
   options(method: string, options: unknown, known: readonly string[]): void {
     if (options === undefined) return;

@@ -17,6 +17,34 @@ export function withUnknownFields<T>(output: T, input: unknown, stored: () => un
   return restored(output, input, storedOnce) as T;
 }
 
+/** Whether {@link withUnknownFields} needs the stored value. */
+export function hasUnknownFields(output: unknown, input: unknown): boolean {
+  let isNeeded = false;
+  restored(output, input, () => {
+    isNeeded = true;
+  });
+  return isNeeded;
+}
+
+/**
+ * The path of a string or number that a write repeats from the stored value, and that the schema has changed. Most likely
+ * a read-modify-write has converted it twice. It can also be a new input that equals the old output, so we only warn.
+ */
+export function reconvertedPath(
+  output: unknown,
+  input: unknown,
+  stored: () => unknown,
+): string | undefined {
+  if (Object.is(output, input) || typeof output !== typeof input) return undefined;
+  if (typeof input !== 'object') return input === stored() ? '' : undefined;
+  if (!(Array.isArray(output) || isPlain(output))) return undefined;
+  for (const [name, part] of Object.entries(output)) {
+    const path = reconvertedPath(part, Object(input)[name], () => Object(stored())[name]);
+    if (path !== undefined) return `.${name}${path}`;
+  }
+  return undefined;
+}
+
 function restored(output: unknown, input: unknown, stored: () => unknown): unknown {
   if (output === input) return output;
   if (Array.isArray(output) && Array.isArray(input)) {
@@ -63,6 +91,8 @@ function isEqual(a: unknown, b: unknown): boolean {
 function isSubset(part: unknown, whole: unknown): boolean {
   if (Object.is(part, whole)) return true;
   if (part instanceof Date && whole instanceof Date) return part.getTime() === whole.getTime();
+  if (part instanceof Uint8Array && whole instanceof Uint8Array)
+    return part.length === whole.length && part.every((byte, at) => byte === whole[at]);
   const areAlike = Array.isArray(part) ? Array.isArray(whole) : isPlain(part) && isPlain(whole);
   return (
     areAlike &&

@@ -67,8 +67,19 @@ export class MapHandle<T> implements ClusterMap<T> {
     }
     if (options !== undefined) this.#checkWrite('set', options, SET_OPTIONS);
     const ttlMs = options?.ttlMs === undefined ? 0 : checkedTtl('set', options.ttlMs);
-    const stored = (): unknown => JSON.parse(this.#replica.get(this.#name, String(key)) ?? 'null');
-    const target = { map: this.#name, key: String(key), schema: this.#schema, stored };
+    let before: unknown;
+    const stored = (): unknown => {
+      before ??= JSON.parse(this.#replica.get(this.#name, String(key)) ?? 'null');
+      return before;
+    };
+    const onReconverted = (path: string): void => this.#warnings.reconvertedValue(this.#name, path);
+    const target = {
+      map: this.#name,
+      key: String(key),
+      schema: this.#schema,
+      stored,
+      onReconverted,
+    };
     const json = toJson(value, target, (loss) => this.#warnings.lossyValue(this.#name, loss));
     this.#replica.set(target, typeof json === 'string' ? json : await json, ttlMs);
     if (options?.waitForReplicas) await this.#replica.replicated(this.#name, options);

@@ -1,6 +1,6 @@
 import { errorMessage } from '@ml/runtime';
 import { describeIssues, type StandardSchema } from '../encoding/standard-schema.ts';
-import { withUnknownFields } from '../encoding/unknown-fields.ts';
+import { reconvertedPath, withUnknownFields } from '../encoding/unknown-fields.ts';
 import { MapValueError, quoted } from '../errors.ts';
 
 type Validate<T> = StandardSchema<T>['~standard']['validate'];
@@ -16,6 +16,8 @@ export interface Target<T> {
   readonly schema: StandardSchema<T> | undefined;
   /** The value that the key has now. */
   readonly stored: () => unknown;
+  /** Is told when the schema converts a part of the stored value again. The write goes ahead. */
+  readonly onReconverted: (path: string) => void;
 }
 
 /** What JSON does to a value: nothing, or it turns a part into something else, or it loses a collection's contents. */
@@ -31,6 +33,8 @@ export function toJson<T>(value: T, target: Target<T>, warn: Warn): string | Pro
   return then(schema?.['~standard'].validate(value) ?? { value }, (result) => {
     if (result.issues !== undefined) throw refusal(target, describeIssues(result.issues));
     const json = stringify(withUnknownFields(result.value, value, target.stored), target);
+    const path = reconvertedPath(result.value, value, target.stored);
+    if (path !== undefined) target.onReconverted(`value${path}`);
     const effect = effectOf(result.value);
     if (effect === 'emptied') {
       warn('JSON turns a Map or a Set into {}; store an array or a plain object');

@@ -15,7 +15,12 @@ export interface WriteConditions {
   readonly keepsTtl?: boolean | undefined;
   /** It writes only if the key has this value, or none for `undefined`. */
   readonly condition?: { readonly expected: unknown } | undefined;
+  /** Makes the value to write from the stored one, if there is one. That takes a read first, and is not atomic. */
+  readonly amend?: ((stored: unknown) => unknown) | undefined;
 }
+
+/** Gives the value of a `set` for the stored value. */
+type Amend = (stored: unknown) => Value;
 
 /** The operations of a store, for `ShardedMap` and the adapters. Their arguments are checked; `ttlMs` 0 is no expiry. */
 export class ShardedClient {
@@ -87,7 +92,7 @@ export class ShardedClient {
     id: string,
     given: unknown,
     ttlMs: number,
-    { keepsTtl = false, condition: wanted }: WriteConditions = {},
+    { keepsTtl = false, condition: wanted, amend }: WriteConditions = {},
   ): Promise<boolean> {
     const value = given === undefined && wanted ? undefined : this.#storable(id, given);
     const expected =
@@ -95,7 +100,14 @@ export class ShardedClient {
     this.#checkSize(id, valueBytes(value) + valueBytes(expected));
     const condition = wanted && { expected };
     const fields = { type: 'set', value, ttlMs, keepsTtl, condition } as const;
-    return this.#checked(id, await this.#writeOnce<boolean>(id, fields));
+    const amended =
+      amend &&
+      ((stored: unknown): Value => {
+        const whole = this.#storable(id, amend(fromStored(stored)));
+        this.#checkSize(id, valueBytes(whole));
+        return whole;
+      });
+    return this.#checked(id, await this.#writeOnce<boolean>(id, fields, amended));
   }
 
   async take(id: string): Promise<unknown> {
@@ -123,13 +135,14 @@ export class ShardedClient {
   async #writeOnce<T>(
     id: string,
     fields: Omit<SetOperation, 'stamp' | 'call'> | { readonly type: 'take' | 'delete' },
+    amend?: Amend,
   ): Promise<T> {
     const stamp = this.#context.members.writeClock.read();
     // Without backups and tombstones, an owner that has applied a write either answers or takes it along.
     const call = this.store.table.keepsTombstones ? this.#calls.begin() : undefined;
     let result: T | undefined;
     try {
-      result = await this.#write<T>(id, { stamp, call, ...fields });
+      result = await this.#write<T>(id, { stamp, call, ...fields }, amend);
       return result;
     } catch (error) {
       throw withUnknownOutcome(error);
@@ -143,12 +156,12 @@ export class ShardedClient {
     return this.#limited(deadline, this.#ask<T>(id, operation, deadline));
   }
 
-  #write<T>(id: string, operation: Operation): Promise<T> {
+  #write<T>(id: string, operation: Operation, amend?: Amend): Promise<T> {
     const { count, writes } = this.#open;
     // A refused write must not take the place of the earlier one, which later calls have to wait for.
     this.#context.members.health.admit(count);
     const deadline = this.#newDeadline();
-    const written = this.#ask<T>(id, operation, deadline);
+    const written = this.#ask<T>(id, operation, deadline, amend);
     const forget = (): boolean => writes.get(id) === written && writes.delete(id);
     writes.set(id, written);
     written.then(forget, forget);
@@ -156,17 +169,36 @@ export class ShardedClient {
   }
 
   /** Waits for this member's earlier write of the id, which a retry could otherwise overtake. */
-  async #ask<T>(id: string, operation: Operation, deadline: Deadline | undefined): Promise<T> {
+  async #ask<T>(
+    id: string,
+    operation: Operation,
+    deadline: Deadline | undefined,
+    amend?: Amend,
+  ): Promise<T> {
     const open = this.#open;
     this.#context.members.health.admit(open.count);
     const earlier = open.writes.get(id);
-    const ask = (): Promise<T> => this.store.ask<T>(id, operation, deadline);
+    const ask = (): Promise<T> =>
+      amend !== undefined && operation.type === 'set'
+        ? this.#askAmended<T>(id, operation, deadline, amend)
+        : this.store.ask<T>(id, operation, deadline);
     open.count += 1;
     try {
       return await (earlier === undefined ? ask() : earlier.then(ask, ask));
     } finally {
       open.count -= 1;
     }
+  }
+
+  async #askAmended<T>(
+    id: string,
+    operation: SetOperation,
+    deadline: Deadline | undefined,
+    amend: Amend,
+  ): Promise<T> {
+    const stored = await this.store.ask<unknown>(id, { type: 'get' }, deadline);
+    const value = stored === undefined ? operation.value : amend(stored);
+    return await this.store.ask<T>(id, { ...operation, value }, deadline);
   }
 
   #newDeadline(): Deadline | undefined {

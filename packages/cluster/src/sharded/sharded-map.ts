@@ -5,9 +5,10 @@ import {
   isStandardSchema,
   type StandardSchema,
 } from '../encoding/standard-schema.ts';
-import { withUnknownFields } from '../encoding/unknown-fields.ts';
+import { hasUnknownFields, withUnknownFields } from '../encoding/unknown-fields.ts';
 import { ClusterOptionsError, MapValueError, quoted } from '../errors.ts';
-import { ShardedClient, wireKey } from './client.ts';
+import { ShardedClient, type WriteConditions, wireKey } from './client.ts';
+import { fromStored, toStored } from './core/value.ts';
 import type { Lease } from './fills.ts';
 import type { StoreContext } from './host.ts';
 import type {
@@ -97,13 +98,13 @@ class ShardedHandle<T> implements ShardedMap<T> {
   ): Promise<boolean> {
     checkRules('shardedMap.set', options, SET_RULES);
     const id = idOf(key);
-    const valid = this.#validated(id, value);
-    return await this.#clientFor(options).set(
-      id,
-      valid instanceof Promise ? await valid : valid,
-      options.ttlMs ?? 0,
-      { keepsTtl: options.keepTtl, condition: options.ifAbsent ? IF_ABSENT : undefined },
-    );
+    const validated = this.#validated(id, value);
+    const valid = validated instanceof Promise ? await validated : validated;
+    return await this.#clientFor(options).set(id, valid, options.ttlMs ?? 0, {
+      keepsTtl: options.keepTtl,
+      condition: options.ifAbsent ? IF_ABSENT : undefined,
+      amend: options.ifAbsent || this.#schema === undefined ? undefined : restorerOf(valid, value),
+    });
   }
 
   async compareAndSet(
@@ -196,6 +197,19 @@ class ShardedHandle<T> implements ShardedMap<T> {
     };
     const result = this.#schema?.['~standard'].validate(value) ?? { value };
     return 'then' in result ? Promise.resolve(result).then(unwrap) : unwrap(result);
+  }
+}
+
+/** Puts back the stored fields that a schema has stripped from `input`. `undefined` if it has stripped none. */
+function restorerOf(output: unknown, input: unknown): WriteConditions['amend'] {
+  if (!hasUnknownFields(output, input)) return undefined;
+  try {
+    // Copies, because the caller may change its value while the stored one is read.
+    const [valid, given] = [output, input].map((value) => fromStored(toStored(value)));
+    return (stored) => withUnknownFields(valid, given, () => stored);
+  } catch {
+    // An input that cannot be stored was not read from the map. The write needs only the output.
+    return undefined;
   }
 }
 

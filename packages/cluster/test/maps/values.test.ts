@@ -216,3 +216,36 @@ test("an old replica's read-modify-write keeps the fields of a newer schema, and
     wanted,
   ]);
 });
+
+test("shardedMap.set() keeps a newer schema's fields, its value at the call and its order", async () => {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b']);
+  const map = a.cluster.shardedMap('s');
+  const old = b.cluster.shardedMap('s', { schema: z.object({ rate: z.int() }) });
+  const settle = (promise) => world.runtime.settle(promise);
+  await settle(map.set('k', { rate: 1, since: new Date(5), salt: Uint8Array.of(7) }));
+  const read = await settle(old.get('k'));
+
+  const value = { ...read, rate: 2, isAdmin: true };
+  const calls = [old.set('k', value), old.get('k'), old.set('k', { rate: 3 })];
+  value.since = new Date(6);
+  expect(await settle(Promise.all(calls))).toEqual([true, { ...read, rate: 2 }, true]);
+  expect(await settle(map.get('k'))).toEqual({ rate: 3 });
+
+  const cyclic = { rate: 4, self: {} };
+  cyclic.self = cyclic;
+  await settle(old.set('k', cyclic));
+  expect(await settle(map.get('k'))).toEqual({ rate: 4 });
+});
+
+test('a schema that converts a stored field again gets a warning', async () => {
+  const [a] = await new World().start(['a']);
+  const schema = z.object({ name: z.string().trim(), wait: z.number().transform((s) => s * 1000) });
+  const map = a.cluster.map('m', schema);
+  const warned = () => a.log.lines.filter(({ message }) => message.includes('converts'));
+  await map.set('k', { name: ' a ', wait: 5 });
+  await map.set('k', { name: 'a', wait: 5 });
+  expect(warned()).toEqual([]);
+  await map.set('k', { ...(await map.get('k')), name: 'b' });
+  expect(warned()).toMatchObject([{ fields: { map: 'm', path: 'value.wait' } }]);
+});
