@@ -7,7 +7,11 @@ import type { Copy, MapsBridge, MapsBridgeTarget } from '../maps/replication/cop
 import type { FeatureContext } from '../peers/context.ts';
 
 /** How members of f3c18ef store a map: as one KV value under {@link KEY_PREFIX} and its name. */
-export const mirrorCodec: Codec<LwwMap<unknown>> = jsonLww('clusterMap');
+export const mirrorCodec: Codec<LwwMap<unknown>> = {
+  ...jsonLww('clusterMap'),
+  // A normalized write would win a tie that those members, and the map itself, decide by the JSON.
+  normalize: (next) => next,
+};
 const KEY_PREFIX = 'maps/';
 /** What their KV store holds by default, and what an item takes there beside its key and value. */
 const MAX_MIRROR_BYTES = 16 * 1024 * 1024;

@@ -21,7 +21,7 @@ const anyValue: ValueSchema<unknown> = { parse: (value) => value };
 
 /**
  * A codec for {@link LwwMap}s as plain JSON: `{"name": {"t": <Unix ms>, "v": <value>}}`, or `{"t": …, "d": true}` for a
- * deleted one. With a schema, `v` comes before `t`: that marks the value as the writer's own JSON, which wins a tie.
+ * deleted one. A write puts `v` before `t`: that marks the value as the writer's own JSON, which wins a tie.
  *
  * Members replicate the JSON of what was written, and each program, the writer too, reads what its `schema` makes of that
  * JSON. Writing a value that the schema refuses fails. If another member sends one, it is kept and relayed, but reads as
@@ -94,7 +94,7 @@ function normalized(item: LwwItem<unknown>, schema: ValueSchema<unknown>): LwwIt
   if (type === 'tombstone') return item;
   const json = jsonOf(item);
   if (json === undefined) throw new TypeError(`${typeof item.value} is not JSON`);
-  const written = { json, isVerbatim: schema !== anyValue, isRefused: false };
+  const written = { json, isVerbatim: true, isRefused: false };
   return writtenItem(parse(schema, JSON.parse(json)), updatedUnixMs, written);
 }
 

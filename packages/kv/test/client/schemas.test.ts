@@ -69,18 +69,24 @@ test('an item that a schema refuses outlives its writer, and can be replaced or 
   expect(await read(await startWith(z.unknown()))).toEqual({ a: 'x', b: 1 });
 });
 
-test('a stripped copy, as release 0.3.0 relays it, loses to the original', async () => {
-  c = new TestCluster();
-  const node = await startWith(z.unknown());
-  await node.client.cas('k', () => new LwwMap().set('a', { rate: 1, burst: 2 }, 7));
-  const peer = await RawPeer.create(c);
-  await peer.push(node, {
-    key: 'k',
-    codec: 'map',
-    value: utf8('{"a":{"t":7,"v":{"rate":1}},"b":{"t":7,"v":0}}'),
-  });
-  expect(await read(node)).toEqual({ a: { rate: 1, burst: 2 }, b: 0 });
-});
+test.each([
+  ['with', z.unknown()],
+  ['without', undefined],
+])(
+  'a copy that 0.3.0 has stripped loses to the original of a writer %s a schema',
+  async (_, schema) => {
+    c = new TestCluster();
+    const node = await startWith(schema);
+    await node.client.cas('k', () => new LwwMap().set('a', { rate: 1, burst: 2 }, 7));
+    const peer = await RawPeer.create(c);
+    await peer.push(node, {
+      key: 'k',
+      codec: 'map',
+      value: utf8('{"a":{"t":7,"v":{"rate":1}},"b":{"t":7,"v":0}}'),
+    });
+    expect(await read(node)).toEqual({ a: { rate: 1, burst: 2 }, b: 0 });
+  },
+);
 
 test('a written object can be reused', async () => {
   c = new TestCluster();
