@@ -1,7 +1,7 @@
 import type { LeaseAnswer, LeaseRequest } from './core/messages.ts';
 
 /**
- * Request: `[leaseMs, peakLagMs, currentLagMs, wantsView]`. Answer: `[removals, isMember, leaseMs, ids, standing]`.
+ * Request: `[leaseMs, peakLagMs, currentLagMs, wantsView]`. Answer: `[removals, isMember, leaseMs, ids, standing, removed]`.
  * Release 0.3.0 knows the first three and the first two fields. Earlier ones have no handler.
  */
 export const LEASE_TOPIC = '@ml/membership';
@@ -22,20 +22,28 @@ export function decodeRequest(data: unknown): LeaseRequest {
 }
 
 export function encodeAnswer({ removals, leaseMs, view }: LeaseAnswer): unknown {
-  return [removals, leaseMs > 0, leaseMs, ...(view ? [view.ids, view.standing] : [])];
+  return [removals, leaseMs > 0, leaseMs, ...(view ? [view.ids, view.standing, view.removed] : [])];
 }
 
 export function decodeAnswer(data: unknown): LeaseAnswer {
   const fields: readonly unknown[] = Array.isArray(data) ? data : [];
-  const [removals, isMember, leaseMs = MAX_DURATION_MS, ids, standing] = fields;
-  const hasView = Array.isArray(ids) && ids.every((id) => typeof id === 'string');
+  const [removals, isMember, leaseMs = MAX_DURATION_MS, ids, standing, removed] = fields;
+  const hasView = isIdList(ids) && isIdList(removed);
   return {
     removals: typeof removals === 'number' ? removals : 0,
     leaseMs: isMember === true ? durationOf(leaseMs) : 0,
     view: hasView
-      ? { ids, standing: standing === 'new' || standing === 'current' ? standing : 'behind' }
+      ? {
+          ids,
+          removed,
+          standing: standing === 'new' || standing === 'current' ? standing : 'behind',
+        }
       : undefined,
   };
+}
+
+function isIdList(wire: unknown): wire is readonly string[] {
+  return Array.isArray(wire) && wire.every((id) => typeof id === 'string');
 }
 
 function durationOf(wire: unknown): number {

@@ -175,3 +175,38 @@ test.each([
     expect(await found(fleet.living[3])).toHaveLength(2 * KEYS.length);
   },
 );
+
+test.each([
+  [4, 2, 1],
+  [4, 2, 2],
+])(
+  'a newcomer with turns of 3 s from its join on stays; %i members, %i busy, %i new',
+  async (count, busy, added) => {
+    const { fleet, all, found } = await shop(count);
+    for (const each of all.slice(0, busy)) each.overload(3000);
+    await fleet.wait(10);
+    void fleet.launch(added);
+    const isKnown = () => all.some(({ cluster }) => cluster.members.length > count);
+    await fleet.runtime.runUntil(isKnown, { limitMs: 30_000 });
+    fleet.living[count].overload(3000);
+    await fleet.wait(45);
+    expect(fleet.logged.filter((line) => line.includes('removing a member'))).toEqual([]);
+    expect(all[0].cluster.members).toHaveLength(count + added);
+    expect(await found(fleet.living[count])).toHaveLength(2 * KEYS.length);
+  },
+);
+
+test.each([0, 15, 30])(
+  'a newcomer that hangs %i ms after its join delays the others by 7 s at most',
+  async (afterMs) => {
+    const { fleet, all, visit } = await shop(2);
+    void fleet.launch(1);
+    await fleet.runtime.runUntil(() => all.some(({ cluster }) => cluster.members.length === 3), {
+      limitMs: 5000,
+    });
+    await fleet.runtime.runFor(afterMs);
+    fleet.living[2].pause();
+    expect(Math.max(...(await visit(all[0], 35)))).toBeLessThan(7500);
+    expect(all[0].cluster.members).toHaveLength(2);
+  },
+);

@@ -1,7 +1,14 @@
 import { BoundedMap } from '@ml/runtime';
 import { EventLoop } from './event-loop.ts';
 import { Holder, type Member } from './holder.ts';
-import type { Action, Environment, LeaseAnswer, LeaseRequest, ProbeResult } from './messages.ts';
+import type {
+  Action,
+  Environment,
+  LeaseAnswer,
+  LeaseRequest,
+  PeerView,
+  ProbeResult,
+} from './messages.ts';
 import { Peer } from './peer.ts';
 import { Progress } from './progress.ts';
 import {
@@ -143,7 +150,10 @@ export class HealthCore {
   onRequest(now: number, id: string, request: LeaseRequest): LeaseAnswer {
     const peer = this.#peers.get(id);
     const removals = this.#removals.get(id) ?? 0;
-    if (peer !== undefined) peer.reportedLag = request.lag;
+    if (peer !== undefined) {
+      peer.reportedLag = request.lag;
+      peer.hasAsked = true;
+    }
     // A newcomer can ask before gossip has brought it.
     if (peer === undefined || (removals > 0 && !this.#members.has(id))) {
       if (peer !== undefined) this.#rejoinIfDue(peer, now);
@@ -160,8 +170,15 @@ export class HealthCore {
     const { holder } = this;
     holder.checkOwnLag(now);
     const ids = [...this.#members.keys()].filter((each) => each !== id);
+    const removed = [...this.#peers.keys()].filter(
+      (each) => this.#removals.has(each) && !this.#members.has(each),
+    );
     const joined = holder.isStale || now >= holder.safeUntil ? 'behind' : 'current';
-    return { removals, leaseMs, view: { ids, standing: holder.hasMetAll ? joined : 'new' } };
+    return {
+      removals,
+      leaseMs,
+      view: { ids, removed, standing: holder.hasMetAll ? joined : 'new' },
+    };
   }
 
   onProbed(now: number, id: string, result: ProbeResult): void {
@@ -195,8 +212,13 @@ export class HealthCore {
     if (polledAt < member.promisedUntil) return false;
     const silentMs = polledAt - member.silentSince;
     const isOverdue = silentMs >= this.#timeoutMsOf(member, now);
-    const wasReached = this.#environment.link(id).connection !== 0;
-    if (this.#isEvictedElsewhere(member)) return isOverdue || !wasReached;
+    const { connection, hasIncoming } = this.#environment.link(id);
+    const views = this.#viewsWithout(member);
+    if (views.some(({ removed }) => removed.includes(id))) return isOverdue || connection === 0;
+    // A busy newcomer cannot report its lag before its handshakes, which take several turns.
+    const isConnecting = !hasIncoming && !member.hasAsked && !lease.hasAnswered;
+    if (isConnecting && silentMs < MAX_HANG_TIMEOUT_MS) return false;
+    if (views.length > 0) return isOverdue;
     // The peer may have evicted this member first. Then it alone has the latest writes.
     if (!isOverdue || now >= lease.safeUntil) return false;
     // A newcomer would go on without members that have never heard of it, and so would not ask it for a lease.
@@ -213,14 +235,15 @@ export class HealthCore {
     return views.length > 0 && views.every(({ standing }) => standing === 'new');
   }
 
-  /** Whether a peer with current data has gone on without this one since it fell silent. */
-  #isEvictedElsewhere({ id, silentSince }: Member): boolean {
-    return [...this.#members.values()].some(
-      ({ id: other, lease: { view } }) =>
-        other !== id &&
-        view?.standing === 'current' &&
-        view.askedAt >= silentSince &&
-        !view.ids.includes(id),
+  /** The views of the peers with current data that have gone on without this one since it fell silent. */
+  #viewsWithout({ id, silentSince }: Member): readonly PeerView[] {
+    return [...this.#members.values()].flatMap(({ id: other, lease: { view } }) =>
+      other !== id &&
+      view?.standing === 'current' &&
+      view.askedAt >= silentSince &&
+      !view.ids.includes(id)
+        ? [view]
+        : [],
     );
   }
 

@@ -12,6 +12,8 @@ export interface LeaseRequest {
 /** The other members, as the sender of an answer sees them. */
 export interface PeerView {
   readonly ids: readonly string[];
+  /** Those that it has removed and still has a link to. Any other that `ids` lacks may be a newcomer. */
+  readonly removed: readonly string[];
   /** `new`: the sender is still joining. `behind`: one of its peers may have gone on without it. */
   readonly standing: 'new' | 'behind' | 'current';
 }

@@ -41,6 +41,8 @@ export class Peer {
   /** The peer is not removed for silence before this time. Never earlier than the end of the lease that it holds. */
   promisedUntil: number = Number.NEGATIVE_INFINITY;
   reportedLag: Lag = { peakMs: 0, currentMs: 0 };
+  /** Until its first lease request, {@link reportedLag} says nothing. */
+  hasAsked: boolean = false;
   heardAt: number = Number.NEGATIVE_INFINITY;
   /** Unless it is `responsive`: since when it has owed an answer. */
   silentSince = 0;
