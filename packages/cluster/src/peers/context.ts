@@ -7,6 +7,7 @@ import { ClusterOptionsError } from '../errors.ts';
 import type { Membership } from '../members/membership.ts';
 import type { MemoryBudget } from '../memory/budget.ts';
 import type { Messenger } from '../messages/messenger.ts';
+import { adoptEarlierContext, serveEarlierAdapters } from './other-copies.ts';
 
 /** A registered symbol, so that each bundled copy of this package finds the same context. */
 const CONTEXT = Symbol.for('@ml/cluster/feature-context');
@@ -37,12 +38,15 @@ export interface FeatureContext {
 
 /** Lets {@link contextOf} find the context. It is kept on the KV store, because a wrapper of the cluster passes that on. */
 export function attachContext<Context extends FeatureContext>(context: Context): void {
+  serveEarlierAdapters(context);
   Object.defineProperty(context.kv, CONTEXT, { value: context });
 }
 
 /** Undefined for a test double. The context of an earlier release lacks what came later. */
 export function findContext<Context>(cluster: { readonly kv: object }): Context | undefined {
-  return Object(cluster.kv)[CONTEXT];
+  const context = Object(cluster.kv)[CONTEXT];
+  if (context !== undefined) adoptEarlierContext(context);
+  return context;
 }
 
 /** For adapters. @param where the function that needs it @throws {ClusterOptionsError} */

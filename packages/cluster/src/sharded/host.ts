@@ -26,7 +26,8 @@ export interface HostedStore {
   readonly isTooSmall: boolean;
   /** Whether it is too early to tell that. */
   readonly isMeeting: boolean;
-  dependsOn(id: string): boolean;
+  /** The store of an adapter from a release up to 0.3.0 lacks it. */
+  dependsOn?(id: string): boolean;
 }
 
 /** What a sharded store is built on. */
@@ -119,7 +120,7 @@ export class ShardedMaps implements Feature {
   }
 
   dependsOn(id: string): boolean {
-    return this.#stores.some((store) => store.dependsOn(id));
+    return this.#stores.some((store) => store.dependsOn?.(id) ?? store.lacksBackups);
   }
 
   get #backupProblem(): string | undefined {
@@ -153,7 +154,7 @@ export class ShardedMaps implements Feature {
 /** @param where the function that needs it @throws {ClusterOptionsError} */
 export function hostOf(cluster: { readonly kv: object }, where: string): StoreContext {
   const context = contextOf<StoreContext>(cluster, where);
-  // An earlier release has a context too, but not all that a store needs.
+  // A release up to 0.2.0 has a context too, but not all that a store needs.
   if ('health' in Object(context.members)) return context;
   throw new ClusterOptionsError(
     `${where}: the cluster is from an earlier version of @ml/cluster; install one version for both`,

@@ -1,0 +1,64 @@
+import type { Link } from '../liveness/core/messages.ts';
+import { BUSY_LAG_MS, TURNS } from '../liveness/core/timing.ts';
+import type { Health } from '../liveness/health.ts';
+
+// A program can hold two versions of this package, and pass the cluster of one to an adapter of the other.
+// In place of `members.health`, the context of release 0.3.0 has `members.load` and `lease`.
+
+interface Load extends Pick<Health, 'clock' | 'admit'> {
+  readonly loop: { readonly sustainedLagMs: number };
+  lagMsWith(ids: readonly string[]): number;
+}
+
+interface Lease {
+  readonly awaited: Health['untilLeased'];
+  readonly doubt: Health['untilConfirmed'];
+  readonly watch: Health['watchAbsence'];
+}
+
+interface EarlierContext {
+  readonly lease?: Lease;
+  readonly members: { readonly load: Load };
+  readonly messages: { readonly transport: { connectionNumber(id: string): Link['connection'] } };
+}
+
+/** Adds what the adapters of release 0.3.0 read to a context of this version. */
+export function serveEarlierAdapters(context: {
+  readonly members: { readonly health: Health };
+}): void {
+  const { health } = context.members;
+  const load: Load = {
+    clock: health.clock,
+    loop: health.core.loop,
+    admit: (waiting) => health.admit(waiting),
+    lagMsWith: (ids) => health.extraMs('rebalance', ids) / TURNS.rebalance,
+  };
+  const lease: Lease = {
+    awaited: (now) => health.untilLeased(now),
+    doubt: () => health.untilConfirmed(),
+    watch: (watcher) => health.watchAbsence(watcher),
+  };
+  Object.assign(context.members, { load });
+  Object.assign(context, { lease });
+}
+
+/** Adds what the adapters of this version read to a context of release 0.3.0. Leaves any other as it is. */
+export function adoptEarlierContext({ lease, members, messages }: EarlierContext): void {
+  if (lease === undefined || 'health' in members) return;
+  const { load } = members;
+  const { transport } = messages;
+  const health: Partial<Health> = {
+    clock: load.clock,
+    admit: (waiting) => load.admit(waiting),
+    untilLeased: (now) => lease.awaited(now),
+    untilConfirmed: () => lease.doubt(),
+    watchAbsence: (watcher) => lease.watch(watcher),
+    hasLongTurns: (minMs = 1) => load.loop.sustainedLagMs >= minMs,
+    isSlow: (ids = []) => load.lagMsWith(ids) >= BUSY_LAG_MS,
+    extraMs: (wait, ids = []) => TURNS[wait] * load.lagMsWith(ids),
+  };
+  Object.assign(members, { health });
+  Object.assign(transport, {
+    linkState: (id: string) => ({ connection: transport.connectionNumber(id) }),
+  });
+}
