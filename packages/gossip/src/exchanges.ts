@@ -95,22 +95,25 @@ export class Exchanges {
     const peer = formatAddress(to);
     metrics.pushPullsDialled.inc();
     const what = `a push/pull with ${peer}`;
-    const answer = await this.#withStream({ to, what, signal, timeoutMs }, (stream) => {
+    // Merges before it closes the stream, which would cost a busy process another turn.
+    return await this.#withStream({ to, what, signal, timeoutMs }, async (stream) => {
       const state = isPullOnly ? PULL : turn((now) => core.localState(now, join));
-      return this.#ask(stream, state, peer);
+      const answer = await this.#ask(stream, state, peer);
+      metrics.pushPullSeconds.observe((runtime.clock.now() - startedAt) / 1000);
+      if (answer.type === 'error') throw new RemoteRefusalError(peer, answer.text);
+      if (answer.type !== 'pushPull') {
+        throw new ExchangeError(
+          `${peer} answered a push/pull with a message of type ${answer.type}`,
+        );
+      }
+      const refusal = turn((now) =>
+        core.handlePushPull(now, answer, { join, from: to, isAnswer: true }),
+      );
+      if (refusal !== undefined) {
+        throw new MergeRefusedError(`the state of ${peer} was not merged: ${refusal.text}`);
+      }
+      return answer.userState;
     });
-    metrics.pushPullSeconds.observe((runtime.clock.now() - startedAt) / 1000);
-    if (answer.type === 'error') throw new RemoteRefusalError(peer, answer.text);
-    if (answer.type !== 'pushPull') {
-      throw new ExchangeError(`${peer} answered a push/pull with a message of type ${answer.type}`);
-    }
-    const refusal = turn((now) =>
-      core.handlePushPull(now, answer, { join, from: to, isAnswer: true }),
-    );
-    if (refusal !== undefined) {
-      throw new MergeRefusedError(`the state of ${peer} was not merged: ${refusal.text}`);
-    }
-    return answer.userState;
   }
 
   /** Sends an application message. Resolves when it is sent; the other member does not confirm it. */

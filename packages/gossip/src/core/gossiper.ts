@@ -229,6 +229,25 @@ export class Gossiper {
       config.gossipNodes - first.length,
       (entry) => listens(entry) && allows(entry) && !first.includes(entry),
     );
-    return [...first, ...others];
+    const targets = [...first, ...others];
+    return [...this.#connectedRelay(targets, allows), ...targets];
+  }
+
+  /**
+   * A dial takes a member that is behind several turns, and its heartbeats would arrive stale. So it adds a responsive
+   * member to which it is connected, unless the targets have one. G-78
+   */
+  #connectedRelay(
+    targets: readonly MemberEntry[],
+    allows: (entry: MemberEntry) => boolean,
+  ): readonly MemberEntry[] {
+    const { verifier, self, members, heardAt, liveness } = this.#context;
+    if (!verifier.isNeeded(self.address)) return [];
+    const isQuick = (entry: MemberEntry): boolean =>
+      entry.state === 'alive' &&
+      allows(entry) &&
+      heardAt(entry.identity) !== undefined &&
+      liveness(entry.identity) === undefined;
+    return targets.some(isQuick) ? [] : members.sample(1, isQuick);
   }
 }
