@@ -95,3 +95,32 @@ test.each([
   await a('DELETE', '/0');
   expect(await a('PUT', '/new', '1')).toMatchObject({ value: 1 });
 });
+
+test('a trailing slash does not reach the key without it', async () => {
+  const a = at(0);
+  await a('PUT', '/flags', '1');
+  expect([
+    await a('PUT', '/flags/', '2'),
+    await a('DELETE', '/flags/'),
+    await a('GET', '/flags/'),
+  ]).toEqual([400, 400, 400]);
+  await a('PUT', '/flags%2F', '3');
+  expect(await a('GET', '')).toEqual([
+    { key: 'flags', value: 1 },
+    { key: 'flags/', value: 3 },
+  ]);
+});
+
+test.each(['if-match', 'if-none-match', 'if-unmodified-since'])(
+  'a write with %s is refused',
+  async (header) => {
+    await at(0)('PUT', '/lock', '1');
+    const app = pagesOf(cluster.members[0], cluster);
+    for (const method of ['PUT', 'DELETE'] as const) {
+      const headers = { host, [header]: '*' };
+      const answer = await app.inject({ method, url: '/api/v1/kv/lock', payload: '2', headers });
+      expect(answer.statusCode).toBe(400);
+    }
+    expect((await at(0)('GET', '/lock')).value).toBe(1);
+  },
+);

@@ -7,6 +7,7 @@ import {
   valueEventSchemas,
 } from '../../../contract/schema/values.ts';
 import { type Endpoint, endpoint } from '../endpoint.ts';
+import { keyOf } from '../values/input.ts';
 
 /** Frees the place of a watcher whose machine is gone. */
 const KEEP_ALIVE_MS = 30_000;
@@ -30,7 +31,7 @@ const get = endpoint({
   ...ofKey,
   method: 'GET',
   summary: 'A JSON value',
-  run: ({ values, rest }) => values.get(rest),
+  run: ({ values, request, rest }) => values.get(keyOf(request, rest)),
 });
 
 const put = endpoint({
@@ -39,7 +40,7 @@ const put = endpoint({
   summary: 'Sets a JSON value for all members. The last write wins',
   body: anyJsonSchema,
   hasRawBody: true,
-  run: ({ values, rest, body }) => values.put(rest, body),
+  run: ({ values, request, rest, body }) => values.put(keyOf(request, rest), body),
 });
 
 const deletion = endpoint({
@@ -47,7 +48,7 @@ const deletion = endpoint({
   method: 'DELETE',
   summary: 'Deletes a JSON value for all members, and returns it',
   hasRawBody: true,
-  run: ({ values, rest }) => values.delete(rest),
+  run: ({ values, request, rest }) => values.delete(keyOf(request, rest)),
 });
 
 const events = endpoint({

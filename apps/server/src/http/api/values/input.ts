@@ -1,4 +1,5 @@
 import { errorMessage } from '@ml/runtime';
+import type { FastifyRequest } from 'fastify';
 import { ProblemError } from '../../../contract/problem.ts';
 
 const MAX_KEY_BYTES = 256;
@@ -8,6 +9,29 @@ const MAX_DEPTH = 32;
 
 /** The strings, numbers and brackets of valid JSON. */
 const TOKENS = /"(?:[^"\\]|\\.)*"|-?\d[\d.e+-]*|[[\]{}]/gi;
+
+const PRECONDITIONS = ['if-match', 'if-none-match', 'if-unmodified-since'];
+
+/** The key that a request names. @throws {ProblemError} if a part of the request would be ignored */
+export function keyOf({ url, method, headers }: FastifyRequest, rest: string): string {
+  // The router drops a trailing slash, so `flags/$UNSET` would overwrite or delete `flags`.
+  if (url.split('?')[0]?.endsWith('/')) {
+    throw new ProblemError({
+      status: 400,
+      title: 'The key cannot be used',
+      detail: 'The path ends with a slash.',
+      next: 'If the slash belongs to the key, write it as %2F. To list keys, use /api/v1/kv?prefix=.',
+    });
+  }
+  const precondition = PRECONDITIONS.find((name) => headers[name] !== undefined);
+  if (precondition === undefined || !['PUT', 'DELETE'].includes(method)) return rest;
+  throw new ProblemError({
+    status: 400,
+    title: 'Conditional writes are not supported',
+    detail: `The request has the header ${precondition}, but the last write always wins.`,
+    next: 'Omit the header to write unconditionally.',
+  });
+}
 
 /** @throws {ProblemError} unless a value may be written under this key */
 export function checkKey(key: string): void {
