@@ -39,6 +39,8 @@ export interface Needs {
   /** `quorum`: as {@link RingFacts.reads} says. `keys`: a replica of each key. `one`: any healthy instance. */
   readonly queries?: 'quorum' | 'keys' | 'one' | undefined;
   readonly voters?: Voters | undefined;
+  /** The component outside gossip that indexes the ring's data. */
+  readonly index?: string | undefined;
   /** Its processes hold no data, and an autoscaler may remove one at any time. */
   readonly isStateless?: boolean | undefined;
 }

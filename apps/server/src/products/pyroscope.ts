@@ -53,7 +53,7 @@ export const pyroscope: ProductFacts = {
         component: 'segment-writer',
         periodMs: 5000,
         takesData: path !== 'ingester',
-        needs: { writes: shares.segmentWriters, voters: votersOf(settings) },
+        needs: { writes: shares.segmentWriters, voters: votersOf(settings), index: 'metastore' },
         writesToAny: true,
         writeAttempts: 6,
       }),

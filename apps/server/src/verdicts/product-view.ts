@@ -24,7 +24,7 @@ type Path = 'writes' | 'queries';
 const READINESS = 'readiness of instances';
 
 /** Where a path needs one of these, it always gossips. So if the members' names show components, one that is absent may be down. */
-const ALWAYS_GOSSIP = ['distributor', 'querier', 'store-gateway'];
+const ALWAYS_GOSSIP = ['distributor', 'ingester', 'querier', 'store-gateway'];
 
 const UNSEEN = 'this node has never seen an instance';
 const SUSPECTED = 'all remaining members are suspected';
@@ -69,7 +69,10 @@ export function productView(watch: ClusterWatch, rings: readonly ClusterSnapshot
         (name) => !rings.some(({ ring }) => ring.rules.component === name && ring.hasHadInstances),
       )
       .map((name) => componentPart(name, components, rings));
-    const ofServices = serviceParts(watch, rings[0], path);
+    const ofServices = [
+      ...serviceParts(watch, rings[0], path),
+      ...unprobedParts(watch, rings, path),
+    ];
     const parts = [
       ...ofRings.filter(({ name }) => ofMembers.every((part) => part.name !== name)),
       ...ofMembers,
@@ -127,6 +130,20 @@ function serviceParts(
         ? unknown(part.name, 'this node is partitioned')
         : part;
     });
+}
+
+/** The indexes of rings in use that a path may need, although the configuration gives no cause to probe them. */
+function unprobedParts(
+  { services, knowledge }: ClusterWatch,
+  rings: readonly ClusterSnapshot[],
+  path: Path,
+): readonly PartView[] {
+  return rings
+    .filter(({ ring }) => ring.hasHadInstances)
+    .flatMap(({ ring }) => ring.rules.needs?.index ?? [])
+    .filter((name) => knowledge.product?.unchecked[path].includes(name))
+    .filter((name) => !services.some(({ facts }) => facts.component === name && facts.needs[path]))
+    .map((name) => unknown(name, 'the configuration does not say whether they need it'));
 }
 
 /** A component without a ring, by its gossip members. */

@@ -4,6 +4,7 @@ import { ProblemError, type ProblemInit } from '../contract/problem.ts';
 import type { SafeToRestart } from '../contract/schema/restart.ts';
 import type { AskReady } from '../watch/pod-watch.ts';
 import { needsOf } from './needs.ts';
+import { servicePart } from './pods.ts';
 import { askReadiness, type Readiness } from './readiness.ts';
 import { type Refusal, type RestartOptions, Restarts, type Target } from './restart.ts';
 import { doubtOf } from './restart-doubt.ts';
@@ -42,6 +43,20 @@ export async function checkRestart(
   askReady: AskReady,
 ): Promise<SafeToRestart> {
   const shown = now();
+  const answer = await checkTarget(shown, now, request, askReady);
+  const unchecked = shown.watch.services
+    .map(servicePart)
+    .flatMap(({ name, state }) => (state === 'unknown' ? name : []));
+  if (unchecked.length === 0) return answer;
+  return { ...answer, note: `${answer.note ?? ''} Not checked: ${named(unchecked)}.`.trim() };
+}
+
+async function checkTarget(
+  shown: ClusterSnapshot,
+  now: () => ClusterSnapshot,
+  request: RestartRequest,
+  askReady: AskReady,
+): Promise<SafeToRestart> {
   const rings = allRings(shown).filter((one) => knows(one, request.target));
   if (request.ring === undefined || rings.includes(shown)) {
     const answer =

@@ -36,6 +36,15 @@ export function checkPod(
   const open = { ring, ids: [target] };
   if (service === undefined) {
     refuseWhileFailing(snapshot, request);
+    // An open gate would let a broken image replace every pod.
+    if (request.skipReady !== true || request.replicas !== undefined) {
+      throw new ProblemError(
+        cannotTell(
+          `This node cannot find the pods of the ${ring}: neither gossip nor the configuration names ${target}.`,
+          'No write or query needs them. Use kubectl rollout restart, or pass --skip-ready (skipReady=true) without --replicas.',
+        ),
+      );
+    }
     return {
       ...open,
       note: `No write or query needs the ${ring}. Its other pods were not checked.`,

@@ -49,7 +49,7 @@ describe('a component that has lost all its members', () => {
   test.each(['querier', 'query-frontend'])('fails queries until a %s is back', async (name) => {
     await using cluster = await installChart();
     await crash(cluster, `${name}-0`);
-    expect(verdictOf(await cluster.view()).word).toBe('Healthy');
+    expect(verdictOf(await cluster.view()).word).toBe('Checked parts healthy');
     await crash(cluster, `${name}-1`);
     expect(verdictOf(await cluster.view()).headline).toBe('Queries fail');
     expect((await cluster.cli('ring show')).code).toBe(3);
@@ -58,7 +58,7 @@ describe('a component that has lost all its members', () => {
     expect((await gate(cluster, `${name}-0`)).code).toBe(0);
     await cluster.start([{ id: `pyroscope-${name}-6d5f7c9b8-x2k4q` }], []);
     await cluster.runFor(5000);
-    expect(verdictOf(await cluster.view()).word).toBe('Healthy');
+    expect(verdictOf(await cluster.view()).word).toBe('Checked parts healthy');
   });
 
   test('is in the headline even if no request needs it', async () => {

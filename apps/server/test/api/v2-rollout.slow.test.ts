@@ -30,12 +30,13 @@ async function rollOut(seed: number, isGated: boolean): Promise<readonly string[
   };
   for (const component of random.shuffle(Object.keys(COUNTS))) {
     const ids = random.shuffle([...pods.keys()].filter((id) => id.startsWith(component)));
+    const flags = component === 'compaction-worker' ? ' --skip-ready' : '';
     if (random.int(3) === 0) await takeDown(ids[random.int(ids.length)], 'crashed');
     for (const id of ids) {
       if (random.int(8) === 0) await cluster.observe();
       if (isGated) {
         const { code, text } = await cluster.cli(
-          `ring wait --timeout=5m --safe-to-restart ${id}`,
+          `ring wait --timeout=5m --safe-to-restart ${id}${flags}`,
           pass,
         );
         expect(code, `${id}: ${text}`).toBe(0);

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { SERIES_STEP_MS } from '../../src/watch/series.ts';
 import { verdictOf } from '../../web/model/verdict.ts';
 import { ChartV2, NO_ANSWER, type Phase, v2Config } from '../support/chart-v2.ts';
 import { many, ProductCluster, pyroscope, SEGMENT_WRITERS } from '../support/product-cluster.ts';
@@ -15,7 +16,7 @@ describe('the metastore', () => {
   test('is degraded without one voter, and fails queries without a quorum', async () => {
     await using chart = await ChartV2.install();
     const { cluster } = chart;
-    expect((await after(chart, 'ready')).word).toBe('Healthy');
+    expect((await after(chart, 'ready')).word).toBe('Checked parts healthy');
     expect(await codes(chart, 'metastore-0', 'metastore-7')).toEqual([0, 1]);
     expect((await after(chart, 'crashed', 'metastore-2')).headline).toBe(
       '2 of 3 metastore pods are ready',
@@ -77,7 +78,7 @@ describe('the metastore', () => {
 
 test('queries need one query backend', async () => {
   await using chart = await ChartV2.install();
-  expect((await after(chart, 'pending', 'query-backend-0')).word).toBe('Healthy');
+  expect((await after(chart, 'pending', 'query-backend-0')).word).toBe('Checked parts healthy');
   expect(await codes(chart, 'query-backend-1')).toEqual([3]);
   expect((await after(chart, 'crashed', 'query-backend-1')).headline).toBe('Queries fail');
 });
@@ -183,3 +184,53 @@ test.each(['query-frontend', 'host'])(
     expect(await gate()).toBe(0);
   },
 );
+
+describe('what is unchecked', () => {
+  test('stands beside the green verdict', async () => {
+    await using chart = await ChartV2.install();
+    expect(await after(chart, 'ready')).toMatchObject({
+      word: 'Checked parts healthy',
+      unchecked: 'object storage',
+    });
+  });
+
+  test('passes the gate only on request', async () => {
+    await using chart = await ChartV2.install();
+    await after(chart, 'crashed', 'compaction-worker-1');
+    const gate = (more = '') => chart.gate('compaction-worker-0', more);
+    expect(await gate()).toMatchObject({ code: 4, text: expect.stringContaining('--skip-ready') });
+    expect((await gate(' --skip-ready')).code).toBe(0);
+    expect((await gate(' --skip-ready --replicas=2')).code).toBe(4);
+  });
+
+  test('is named when the gate opens for another component', async () => {
+    await using chart = await ChartV2.install({}, { metastore: { address: 'localhost:9095' } });
+    expect((await chart.gate('segment-writer-0')).text).toContain('Not checked: metastore.');
+  });
+
+  test('leaves queries unknown if dual storage shows no ingester', async () => {
+    await using chart = await ChartV2.install({}, { architecture_storage: 'v1-v2-dual' });
+    const { cluster } = chart;
+    await cluster.start([{ id: 'querier-0' }], []);
+    await cluster.start(many('store-gateway', 3), ['collectors/store-gateway']);
+    expect((await after(chart, 'ready')).headline).toBe('It is unknown whether queries work');
+    await cluster.start(many('ingester', 3), ['collectors/ring']);
+    await cluster.runFor(SERIES_STEP_MS);
+    expect((await after(chart, 'ready')).tone).toBe('ok');
+  });
+
+  test('leaves queries unknown if they may need the metastore', async () => {
+    const limits = {
+      write_path: 'combined',
+      write_path_ingester_weight: 0.5,
+      write_path_segment_writer_weight: 1,
+    };
+    await using chart = await ChartV2.install({}, { architecture_storage: undefined, limits });
+    const { cluster } = chart;
+    await cluster.start([{ id: 'querier-0' }], []);
+    await cluster.start(many('store-gateway', 3), ['collectors/store-gateway']);
+    await cluster.start(many('ingester', 3), ['collectors/ring']);
+    await after(chart, 'crashed', 'metastore-0', 'metastore-1');
+    expect((await cluster.view()).product.queries.state).toBe('unknown');
+  });
+});

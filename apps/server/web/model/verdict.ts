@@ -19,7 +19,11 @@ export interface Verdict {
   readonly headline: string;
   /** What else is to say; may be empty. */
   readonly detail: string;
+  /** The storage that requests need, and that a green verdict does not cover. */
+  readonly unchecked?: string;
 }
+
+const STORAGE = ['object storage', 'Kafka'];
 
 type Judged = Pick<
   ClusterView,
@@ -63,7 +67,11 @@ function beyondRing(verdict: Verdict, product: ProductView | undefined): Verdict
   const open = (['writes', 'queries'] as const).filter((path) => product[path].state === 'unknown');
   if (open.length === 0) {
     const [pods] = podWords(product);
-    return pods ? { tone: 'warn', word: 'Degraded', headline: pods.count, detail } : verdict;
+    if (pods) return { tone: 'warn', word: 'Degraded', headline: pods.count, detail };
+    const notChecked = [...product.writes.notChecked, ...product.queries.notChecked];
+    const storage = STORAGE.filter((name) => notChecked.includes(name));
+    if (storage.length === 0) return verdict;
+    return { ...verdict, word: 'Checked parts healthy', unchecked: list(storage) };
   }
   return {
     tone: 'move',

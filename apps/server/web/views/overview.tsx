@@ -96,6 +96,9 @@ function Answer({
     <div class="answer">
       <div class="row wrap">
         <Pill tone={verdict.tone}>{verdict.word}</Pill>
+        {verdict.unchecked !== undefined && (
+          <span class="pill">Not checked: {verdict.unchecked}</span>
+        )}
         <Since cluster={cluster} verdict={verdict} />
       </div>
       <h1>{verdict.headline}</h1>

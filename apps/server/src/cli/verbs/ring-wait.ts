@@ -94,7 +94,7 @@ function exitCodeOf({ problem }: ApiError): number {
 function safeText({ ids, ready, note }: SafeToRestart, skipsReady: boolean): string {
   const unasked = skipsReady ? 'By gossip alone: /ready was not asked.' : 'It serves nothing now.';
   const basis = ready === undefined ? unasked : `Other instances that are ready: ${ready}.`;
-  return lines([`Safe to restart: ${named(ids)}. ${note ?? basis}`]);
+  return lines([`Safe to restart: ${named(ids)}. ${basis}${note ? ` ${note}` : ''}`]);
 }
 
 /** @throws {ConfigError} */
