@@ -19,7 +19,7 @@ test("the console shows all processes of Pyroscope's v2, and no key shares", asy
   await page.getByRole('heading', { level: 1, name: '2 of 3 metastore pods are ready' }).waitFor();
   await page.getByRole('link', { name: 'Members' }).first().click();
   await page.getByRole('table', { name: 'Members outside this ring' }).waitFor();
-  const text = await page.locator('main').innerText();
+  const text = await page.locator('main').ariaSnapshot();
   for (const id of [
     ...chart.cluster.processes.keys(),
     'metastore-2',

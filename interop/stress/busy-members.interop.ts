@@ -14,7 +14,7 @@ const PROGRAM = fileURLToPath(new URL('busy/member-program.ts', import.meta.url)
 const root = authority('root');
 
 /** Instances with turns of 0.1, 1 and 3 s join idle ones, and run for 70 s. */
-async function spike({ peers, count, periodS, hasTls }, { expect }) {
+async function spike({ peers, count, periodS, hasTls, turnsMs = [100, 1000, 3000] }, { expect }) {
   using files = saved(filesOf([leaf(root)], [root]));
   await using cleanup = new Cleanup();
   const config = { heartbeatPeriodMs: periodS * 1000, heartbeatTimeoutMs: periodS * 5000 };
@@ -35,14 +35,16 @@ async function spike({ peers, count, periodS, hasTls }, { expect }) {
     await eventually(isWhole, { what: 'the idle ring', withinMs: 60_000 });
   }
   const seed = go ? go.first.gossipAddress : await start('idle', count, 0);
-  const busy = await Promise.all([100, 1000, 3000].map((ms) => start(`busy${ms}`, 1, ms, seed)));
+  const busy = await Promise.all(turnsMs.map((ms) => start(`busy${ms}`, 1, ms, seed)));
   // Among dskit's members, a join waits behind their packets.
   await Promise.all([sleep(70_000), go || start('late', 1, 1000, busy[2])]);
 
   for (const member of ours) {
     await member.line(/oldestS/);
     const seen = JSON.parse(member.lines('stdout').at(-1));
-    console.log(peers, count, member.name, JSON.stringify(seen));
+    console.log(
+      `${member.name} among ${count} of ${peers}: the ring was up to ${seen.oldestS.toFixed(1)} s old`,
+    );
     expect.soft(seen, member.name).toMatchObject({ unhealthy: [], dead: [] });
     expect.soft(seen.oldestS, member.name).toBeLessThanOrEqual(periodS + 15);
     if (member.name !== 'idle') expect.soft(seen.instancesWhenReady).toBeGreaterThan(count);
@@ -59,7 +61,8 @@ test.concurrent.for([
   { peers: 'ours', count: 5, periodS: 2, hasTls: false },
   { peers: 'ours', count: 5, periodS: 2, hasTls: true },
   { peers: 'dskit', count: 5, periodS: 2, hasTls: false },
-  { peers: 'dskit', count: 5, periodS: 5, hasTls: true },
+  // Each busy member blocks dskit's writers in TLS handshakes. With several, dskit's own rings go stale.
+  { peers: 'dskit', count: 5, periodS: 5, hasTls: true, turnsMs: [3000] },
 ])(CLAIM, { timeout: 400_000 }, spike);
 
 test.for([

@@ -19,7 +19,7 @@ import type { Delegates } from './delegate.ts';
 import { Driver } from './driver.ts';
 import { GossipConfigError, MemberlistClosedError, NoResponseError } from './errors.ts';
 import type { Member, MemberEvent } from './events.ts';
-import { joinAddresses } from './join/join-addresses.ts';
+import { joinAddresses, type ResolveHost } from './join/join-addresses.ts';
 import {
   createGossipMetrics,
   type GossipGauges,
@@ -36,13 +36,7 @@ const LOG_INTERVAL_MS = 10_000;
 /** With its headers, such a message still fits in the largest datagram. */
 const MAX_UDP_MESSAGE_BYTES = 65_000;
 
-export type { Memberlist, SpreadOptions };
-
-/** Resolves the IP addresses of a host name. */
-export type ResolveHost = (
-  host: string,
-  options: { readonly signal?: AbortSignal },
-) => Promise<readonly string[]>;
+export type { Memberlist, ResolveHost, SpreadOptions };
 
 /** Options of {@link createMemberlist}. */
 export interface MemberlistOptions extends Delegates {

@@ -6,7 +6,7 @@ import { Cluster, seen } from './cluster.ts';
 
 /** Adds a member with a kernel. Between `clog()` and `drain()` it accepts nothing, but can dial. */
 async function addBusy(cluster, { isAware = true } = {}) {
-  let since;
+  let since: number | undefined;
   const [metrics, blamed] = [memoryMetrics(), []];
   const onEvent = ({ type, member }) => {
     if (type === 'suspected' || type === 'died') blamed.push(`${member.name} ${type}`);
@@ -138,7 +138,7 @@ test('only members that announce persistent connections get them, while they liv
   const [a, b] = [await cluster.add('a', { extend }), await cluster.add('b', { extend })];
   for (const node of [a, b]) await cluster.join(node, plain);
   await cluster.runFor(2000);
-  expect([...kept].sort()).toEqual(['/a', '/b']);
+  expect(kept).toEqual(new Set(['/a', '/b']));
   expect(plain.memberlist.member('a').meta).toHaveLength(0);
   await cluster.settled(b.memberlist.leave());
   expect([...kept]).toEqual(['/a']);

@@ -12,7 +12,6 @@ import type { LateAcks } from './late-acks.ts';
 import type { MemberTable } from './member-table.ts';
 import type { PendingPings } from './pending-pings.ts';
 import type { TimerTable } from './timer-table.ts';
-import type { Verifier } from './verifier.ts';
 
 /** An action that the core asks its caller to perform after a turn. */
 export type Effect =
@@ -38,6 +37,18 @@ export interface Self {
   readonly ip: Uint8Array;
   /** pMin, pMax, pCur, dMin, dMax, dCur. */
   readonly versions: Uint8Array;
+}
+
+/**
+ * While this member is behind, an ack or a refutation may be waiting unread, so silence proves nothing. Before it suspects
+ * a member or declares it dead, it then pings it on a stream, whose answer bypasses the kernel's queues. G-78
+ */
+export interface Verifier {
+  /** Whether the silence of the member at this address may be our own fault. */
+  isNeeded(address: Address): boolean;
+  /** Calls `done` once, in a later turn. */
+  verify(now: number, member: Identity, done: (now: number, isRunning: boolean) => void): void;
+  handleStreamPing(now: number, seqNo: number, answered: boolean): void;
 }
 
 /** What the parts of a core share. */

@@ -11,7 +11,7 @@ import { LateAcks } from './late-acks.ts';
 import { MemberTable } from './member-table.ts';
 import { PendingPings } from './pending-pings.ts';
 import { TimerTable } from './timer-table.ts';
-import { Verifier } from './verifier.ts';
+import { createVerifier } from './verifier.ts';
 
 /** The oldest and the newest protocol version that this member understands. */
 const PROTOCOL_MIN = 1;
@@ -62,7 +62,7 @@ export function createContext(options: GossipCoreOptions, emit: CoreContext['emi
       options.liveness?.(of.address, of.name) ??
       (lateAcks.isReprieved(of.name) ? 'undecided' : undefined),
     lateAcks,
-    verifier: new Verifier(() => context, options.isBehind ?? (() => false)),
+    verifier: createVerifier(() => context, options.isBehind ?? (() => false)),
     maxPacketBytes: options.maxPacketBytes,
     hasDatagrams: options.hasDatagrams ?? false,
     random,

@@ -8,12 +8,17 @@ import {
 } from '@ml/runtime';
 import { type Address, parseIp } from '@ml/transport';
 import { JoinAddressError, JoinError } from '../errors.ts';
-import type { ResolveHost } from '../memberlist.ts';
 import { parseJoinAddress } from './address.ts';
 import { staggered } from './staggered.ts';
 
 /** Longer than the two attempts of the system's resolver. A custom one may never answer. */
 const LOOKUP_LIMIT_MS = 30_000;
+
+/** Resolves the IP addresses of a host name. */
+export type ResolveHost = (
+  host: string,
+  options: { readonly signal?: AbortSignal },
+) => Promise<readonly string[]>;
 
 interface JoinContext {
   readonly runtime: Runtime;

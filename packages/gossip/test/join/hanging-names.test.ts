@@ -19,7 +19,7 @@ function setUp(entries) {
     lookupSrv: async () => ['hangs', 'web'].map((target) => ({ target, port: 4 })),
   };
   const seeds = Seeds.detached({ entries, defaultPort: 1, resolver, runtime });
-  const dialled = [];
+  const dialled: string[] = [];
   const join = async ([address]) => Math.sign(dialled.push(address));
   return {
     runtime,

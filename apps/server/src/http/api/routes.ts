@@ -45,12 +45,13 @@ export function apiRoutes(app: FastifyInstance, context: HttpContext): void {
     });
   };
   for (const one of endpoints) if (!one.hasRawBody) add(app, one);
-  void app.register(async (raw) => {
+  void app.register((raw, _options, done) => {
     raw.removeAllContentTypeParsers();
     raw.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) =>
       done(null, body),
     );
     for (const one of endpoints) if (one.hasRawBody) add(raw, one);
+    done();
   });
   const document = openApi(endpoints, context.build.version);
   app.get('/api/v1/openapi.json', async (_request, reply) => await sendJson(reply, document));
