@@ -48,7 +48,7 @@ export class AcceptQueue {
     this.#streams = 0;
   }
 
-  /** An accepted connection has turned out to be more than one packet. */
+  /** An accepted connection has turned out to be a stream, which unlike a connection for packets has no fallback. */
   onStream(): void {
     this.#streams += 1;
   }

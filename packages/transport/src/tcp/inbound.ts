@@ -225,7 +225,6 @@ export class Inbound implements ListenerEvents {
         // SOCKS4 has the same first byte.
         if (!mayBeHello(chunk.subarray(1))) break;
         this.#forget(connection);
-        this.queue.onStream();
         this.#onPersistent(connection.socket, chunk.subarray(1));
         return;
       default:

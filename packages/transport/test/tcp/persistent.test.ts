@@ -74,12 +74,14 @@ describe('persistent connections, T-53', () => {
   );
 
   test('a member that accepts nothing gets packets on the connection that it has dialled', async () => {
-    const { a, b, network } = await pair();
+    const { a, b, network, runtime } = await pair();
     network.serve(2, () => {});
     await b.send(1, 'hello');
     await a.send(2, 'queued');
     await a.send(2, 'direct');
     expect(b.received).toEqual(['direct']);
+    await runtime.runFor(31_000);
+    expect([b.received, a.alone()]).toEqual([['direct', 'queued'], 0]);
   });
 
   test('a member that cannot be dialled gets none that way, and does not count as heard', async () => {

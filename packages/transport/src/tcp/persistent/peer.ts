@@ -42,7 +42,7 @@ export class Peer implements PeerConnection {
   readonly #context: PeerContext;
   readonly #backoff: Backoff;
   #dialled: Connection | undefined;
-  /** Packets for {@link #dialled} before its hello. If the dial fails, they take connections of their own. */
+  /** Packets for {@link #dialled} before its hello. If the dial fails, they are sent another way. */
   #unconfirmed: Uint8Array[] = [];
   /** Whether our last dial completed its TCP handshake. Undefined until the first has an outcome. */
   #isReachable: boolean | undefined;
@@ -181,7 +181,12 @@ export class Peer implements PeerConnection {
     connection.close();
     if (connection.peerId !== undefined) return;
     this.#redialAt = runtime.clock.now() + this.#backoff.nextDelayMs();
-    for (const packet of this.#unconfirmed.splice(0)) sendAlone(this.address, packet);
+    // A connection for each packet would clog the accept queue of a busy member.
+    const [accepted] = this.#established();
+    for (const bytes of this.#unconfirmed.splice(0)) {
+      if (accepted === undefined) sendAlone(this.address, bytes);
+      else accepted.write(encodeFrame({ type: 'packet', bytes }));
+    }
   }
 
   #after(ms: number, run: () => void): void {
