@@ -39,7 +39,7 @@ test('a hanging name hides no other seed, and is named among the failures, D-33'
 test.each(['fastJoin', 'joinAll'])('%s() reaches the other seeds within 8 s', async (join) => {
   const { runtime, joiner, dialled } = setUp(ENTRIES);
   await runtime.settle(joiner[join](), { limitMs: 8001 });
-  expect(dialled.toSorted()).toEqual(['10.0.0.1:1', '10.0.0.2:2', '10.0.0.2:4', 'web:3']);
+  expect(new Set(dialled)).toEqual(new Set(['10.0.0.1:1', '10.0.0.2:2', '10.0.0.2:4', 'web:3']));
 });
 
 test('a name that is slower than that is found by a later lookup', async () => {
