@@ -7,12 +7,12 @@ const LIMIT_MS = 90_000;
 const KEYS = ['ann', 'bob', 'cem', 'dia', 'eve', 'fay'];
 
 /** Three replicas with TLS. `hitAll` counts each key once more at the first, and checks the counts. */
-async function service(onTestFinished) {
+async function service(onTestFinished, options = {}) {
   const running = [];
   let count = 0;
   async function start() {
     const program = join(import.meta.dirname, 'overload/replica.mjs');
-    const args = [program, ...running.map(({ address }) => address)];
+    const args = [program, JSON.stringify(options), ...running.map(({ address }) => address)];
     const process = await ManagedProcess.start({ name: 'replica', command: 'node', args });
     onTestFinished(() => process.kill());
     const { address, port } = JSON.parse(await process.line(/"port"/, LIMIT_MS));
@@ -31,10 +31,10 @@ async function service(onTestFinished) {
   return { running, start, hitAll, callAll };
 }
 
-test.concurrent('replicas that block for 8 s stay members, and calls wait for them', async ({
+test.concurrent('replicas that block for less than busyTimeoutMs stay members, and calls wait for them', async ({
   onTestFinished,
 }) => {
-  const { running, hitAll, callAll } = await service(onTestFinished);
+  const { running, hitAll, callAll } = await service(onTestFinished, { busyTimeoutMs: 30_000 });
   const blocked = callAll('block/8000', running.slice(1));
   for (let round = 0; round < 20; round += 1) await hitAll();
   await blocked;

@@ -1,11 +1,17 @@
-// A replica with a counter: replica.mjs [seed ...]. Prints its addresses, and serves /hit/<key>, /lost, /block/<ms> and /turns/<ms>.
+// A replica with a counter: replica.mjs OPTIONS [seed ...]. Prints its addresses, and serves /hit/<key>, /lost, /block/<ms> and /turns/<ms>.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { joinCluster } from '@ml/cluster';
 
 const secret = '3c7e91d0a54b46f28e60b9d1f7a2c485';
-const join = process.argv.slice(2);
-const cluster = await joinCluster({ join, secret, host: '127.0.0.1', port: 0 });
+const join = process.argv.slice(3);
+const cluster = await joinCluster({
+  ...JSON.parse(process.argv[2]),
+  join,
+  secret,
+  host: '127.0.0.1',
+  port: 0,
+});
 const hits = cluster.shardedMap('hits');
 let lost = 0;
 
