@@ -1,7 +1,8 @@
 import { type Clock, warnUnknownOptions } from '@ml/runtime';
 import { KeyBatch, type ReplicaBuffer } from './lookup/buffers.ts';
 import { RingOptionsError, UnknownInstanceError } from './lookup/errors.ts';
-import { lookUpKey } from './lookup/lookup.ts';
+import { HeartbeatClock } from './lookup/heartbeat-clock.ts';
+import { lookUpKey, quickAnswer } from './lookup/lookup.ts';
 import type { Operation } from './lookup/operation.ts';
 import type { ReplicationSet } from './lookup/replication-set.ts';
 import { type TokenRange, tokenRanges } from './lookup/token-ranges.ts';
@@ -106,6 +107,8 @@ const MAX_SHARD_MEMBERS = 16_000;
 export class ViewReader implements ReadRing {
   readonly #view: () => RingView;
   readonly #clock: Clock;
+  /** Cheaper to read, and never earlier: a heartbeat that is fresh by it is fresh by the other too. */
+  readonly #realClock: Clock;
   #shards = new ShardCache<ReadRing>(MAX_SHARD_MEMBERS);
   /** The topology that {@link #shards} were picked from. */
   #shardsVersion = 0;
@@ -113,6 +116,7 @@ export class ViewReader implements ReadRing {
   constructor(view: () => RingView, clock: Clock) {
     this.#view = view;
     this.#clock = clock;
+    this.#realClock = clock instanceof HeartbeatClock ? clock.real : clock;
   }
 
   get replicationFactor(): number {
@@ -139,6 +143,17 @@ export class ViewReader implements ReadRing {
     key: number,
     operation: Operation,
     options?: { readonly replicationFactor?: number },
+  ): ReplicationSet {
+    const view = this.#view();
+    const flags = view.cachedFlags(operation, this.#realClock.unixMs());
+    const isUsual = flags !== undefined && options === undefined && typeof key === 'number';
+    return (isUsual && quickAnswer(view, flags, key)) || this.#lookUp(key, operation, options);
+  }
+
+  #lookUp(
+    key: number,
+    operation: Operation,
+    options: Parameters<ReadRing['get']>[2],
   ): ReplicationSet {
     if (typeof key !== 'number') throw new RingOptionsError(wrongKey(key));
     const nowUnixMs = this.#clock.unixMs();

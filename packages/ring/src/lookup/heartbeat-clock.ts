@@ -10,26 +10,27 @@ const MAX_HOLD_MS = 60_000;
  * unread would make their instances look unhealthy. R-90
  */
 export class HeartbeatClock implements Clock {
-  readonly #clock: Clock;
+  /** The clock that is never held back. */
+  readonly real: Clock;
   readonly #behindMs: () => number;
   readonly #toleratedMs: number;
   #readAtUnixMs = 0;
   #heldMs = 0;
 
   constructor(clock: Clock, behindMs: () => number, heartbeatTimeoutMs: number) {
-    this.#clock = clock;
+    this.real = clock;
     this.#behindMs = behindMs;
     this.#toleratedMs = heartbeatTimeoutMs * TOLERATED_SHARE;
   }
 
   now(): number {
-    return this.#clock.now();
+    return this.real.now();
   }
 
   unixMs(): number {
-    const nowUnixMs = this.#clock.unixMs();
+    const nowUnixMs = this.real.unixMs();
     if (nowUnixMs !== this.#readAtUnixMs) this.#advance(nowUnixMs);
-    return this.#heldMs === 0 ? nowUnixMs : nowUnixMs - this.#heldMs;
+    return nowUnixMs - this.#heldMs;
   }
 
   #advance(nowUnixMs: number): void {

@@ -28,14 +28,13 @@ export interface KeyLookup {
  */
 export function lookUpKey(view: RingView, lookup: KeyLookup): ReplicationSet {
   const { flags } = view.healthFor(lookup.operation, lookup.nowUnixMs);
-  // No call gets `lookup` itself, so that V8 need not allocate it.
   const { key, replicationFactor } = lookup;
   const quick = replicationFactor === undefined ? quickAnswer(view, flags, key) : undefined;
   return quick ?? fullAnswer(view, flags, key, replicationFactor);
 }
 
 /** The answer to nearly every lookup: every replica is usable, and the state of none adds another replica. */
-function quickAnswer(
+export function quickAnswer(
   { replicaIndex, instances, requiredReplicas, strategy }: RingView,
   flags: Uint8Array,
   key: number,

@@ -123,9 +123,19 @@ export class RingView {
 
   /** Which instances can serve the operation now. */
   healthFor(operation: Operation, nowUnixMs: number): OperationHealth {
+    let health = this.#healths.get(operation.mask);
+    if (health === undefined || nowUnixMs < health.fromUnixMs || nowUnixMs > health.untilUnixMs) {
+      health = healthOf(this, operation, nowUnixMs);
+      this.#healths.set(operation.mask, health);
+    }
+    this.#lastHealth = health;
+    return health;
+  }
+
+  /** The flags of the last {@link healthFor}, if that was for this operation and no heartbeat has expired since. */
+  cachedFlags(operation: Operation, nowUnixMs: number): Uint8Array | undefined {
     const last = this.#lastHealth;
-    if (last?.operation === operation && holdsAt(last, nowUnixMs)) return last;
-    return this.#findHealth(operation, nowUnixMs);
+    return last?.operation === operation && nowUnixMs <= last.untilUnixMs ? last.flags : undefined;
   }
 
   /** Whether the instance at `position` has a fresh heartbeat. */
@@ -138,16 +148,6 @@ export class RingView {
   aheadOf(nowUnixMs: number): readonly InstanceDesc[] {
     if (!this.freshness.hasOdd) return [];
     return this.instances.filter((one) => this.freshness.isAhead(one, nowUnixMs));
-  }
-
-  #findHealth(operation: Operation, nowUnixMs: number): OperationHealth {
-    let health = this.#healths.get(operation.mask);
-    if (health === undefined || !holdsAt(health, nowUnixMs)) {
-      health = healthOf(this, operation, nowUnixMs);
-      this.#healths.set(operation.mask, health);
-    }
-    this.#lastHealth = health;
-    return health;
   }
 
   /** Reuses the topology and the replica index of an earlier version, if that has made them. */
@@ -166,10 +166,6 @@ export class RingView {
       if (later !== undefined) this.#healths.set(mask, later);
     }
   }
-}
-
-function holdsAt(health: OperationHealth, nowUnixMs: number): boolean {
-  return nowUnixMs >= health.fromUnixMs && nowUnixMs <= health.untilUnixMs;
 }
 
 function withoutZones(desc: RingDesc, zones: readonly string[]): RingDesc {
