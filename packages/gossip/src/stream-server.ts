@@ -1,5 +1,6 @@
 import { assertNever, TimeoutError, timeoutSignal, withGraceTurns } from '@ml/runtime';
 import { closeStream, formatAddress, type Stream } from '@ml/transport';
+import { concatBytes } from '@ml/wire';
 import { wireLimitsOf } from './config.ts';
 import { CPU_LIMIT_TEXT } from './cpu-budget.ts';
 import { ExchangeError } from './errors.ts';
@@ -189,10 +190,7 @@ export class StreamServer {
 }
 
 function withAppended(state: PushPull, more: Uint8Array): PushPull {
-  const userState = new Uint8Array(state.userState.length + more.length);
-  userState.set(state.userState);
-  userState.set(more, state.userState.length);
-  return { ...state, userState };
+  return { ...state, userState: concatBytes([state.userState, more]) };
 }
 
 function reasonOf(error: unknown): RejectReason {

@@ -1,3 +1,4 @@
+import { BoundedMap } from '@ml/runtime';
 import type { MemberEntry } from './member-table.ts';
 import { isGone } from './precedence.ts';
 import type { TimerRow, TimerTable } from './timer-table.ts';
@@ -14,7 +15,7 @@ const REPRIEVE_MS = 12_000;
  * stream would be late too. It would also take a turn of its own there, ahead of joins and reliable messages. G-81
  */
 export class LateAcks {
-  readonly #overdue = new Map<number, MemberEntry>();
+  readonly #overdue = new BoundedMap<number, MemberEntry>(MAX_OVERDUE);
   readonly #excusedProbes = new WeakMap<MemberEntry, number>();
   readonly #reprieves = new Map<string, TimerRow>();
   readonly #timers: TimerTable;
@@ -31,8 +32,6 @@ export class LateAcks {
   /** The probe with this number has ended without an ack. */
   expect(seqNo: number, entry: MemberEntry): void {
     this.#overdue.set(seqNo, entry);
-    const [oldest = seqNo] = this.#overdue.keys();
-    if (this.#overdue.size > MAX_OVERDUE) this.#overdue.delete(oldest);
   }
 
   /** Takes an ack for which no ping waits. */
