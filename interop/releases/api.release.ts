@@ -51,6 +51,9 @@ test('the comparison reports breaking changes, and only those', () => {
     export declare class Pool<T> { #private; take(count?: number): T[] }
     export declare function open(options: Options): Promise<Handle>;
     export declare function wrap(transport: Transport): Transport;
+    declare class View { #private; rows: number }
+    declare class Shape { sides: number }
+    export declare function draw(view: View, shape: Shape): void;
     export declare function close(handle: Handle): void;`;
   const changes = [
     ['function close', 'function end', 'close: export removed'],
@@ -67,6 +70,8 @@ test('the comparison reports breaking changes, and only those', () => {
     ['handle: Handle', 'handle: Handle, why: string', 'close: new required parameter why'],
     ['Promise<Handle>', 'Handle', 'open(): was Promise<Handle>, is Handle'],
     ['max:', 'most:', 'tune(limits).max: removed'],
+    ['sides:', 'area: number; sides:', 'draw(shape).area: newly required'],
+    ['rows:', 'columns: number; rows:'],
     ['max:', 'min: number; max:'],
     ['mode:', 'id?: string; mode:'],
     ["'b'", "'b' | 'c'"],

@@ -156,7 +156,7 @@ export class TypeComparison {
       if (current !== undefined) findings.push(...this.values(member, current, inner));
       else if (!mayShrink) findings.push(...broken(inner, 'removed'));
     }
-    for (const [name, { flags }] of at.flow === 'in' ? nows : []) {
+    for (const [name, { flags }] of at.flow === 'in' && !isNominal(old) ? nows : []) {
       if (olds.has(name) || flags & ts.SymbolFlags.Optional) continue;
       findings.push({ type: 'growth', text: `${at.path}.${name}: newly required` });
     }
@@ -249,6 +249,11 @@ function membersOf(type: ts.Type): ReadonlyMap<string, ts.Symbol> {
       )
       .map((member) => [member.name.replace(/^__@(.*)@\d+$/, '[$1]'), member]),
   );
+}
+
+/** Only instances of the class itself have its `#private` fields, so no program has an implementation that could lack a member. */
+function isNominal(type: ts.Type): boolean {
+  return type.getProperties().some(({ name }) => name.startsWith('#'));
 }
 
 function isPrivate(node: ts.Declaration | undefined): boolean {
