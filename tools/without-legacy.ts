@@ -1,15 +1,26 @@
 /**
  * Deletes every `legacy/` folder in a copy of the sources, and lists the files that break: `tsx tools/without-legacy.ts`.
- * Fails unless they are export files, the wiring, or the simulator's classes with deprecated members.
+ * Fails unless they are export files or listed below, and if `legacy/` defines a public name that is not deprecated.
  */
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
 import process from 'node:process';
-import { packagesOf, ROOT } from './packaging/workspace.ts';
+import { entryPointsOf, packagesOf, ROOT } from './packaging/workspace.ts';
 
 /** Each has one import: the bridges to older wire versions, and the reader of the first replay plans. */
 const WIRING = ['packages/cluster/src/wiring/open-cluster.ts', 'apps/sim/src/swarm/replay.ts'];
+/** Each defines a current API, and has one import that translates its deprecated arguments or adds its deprecated members. */
+const ENTRY_POINTS = [
+  'gossip/src/config',
+  'gossip/src/member-pool',
+  'gossip/src/memberlist',
+  'kv/src/create-kv',
+  'ring/src/join-ring',
+  'ring/src/ring',
+  'transport/src/sim/sim-network',
+  'transport/src/tcp/node-tcp-transport',
+].map((name) => `packages/${name}.ts`);
 /**
  * Their public types have members of the first release, from `first-release.ts`. Subclasses cannot serve those: programs also
  * reach the base classes through callbacks and options, and would no longer compile.
@@ -22,6 +33,7 @@ const WITH_DEPRECATED_MEMBERS = [
 ].map((name) => `apps/sim/src/${name}.ts`);
 const DECLARATION = /^export (?:async |abstract )?(?:function|class|const|interface|type) (\w+)/gm;
 const IMPORT_OR_EXPORT = /^(?:import|export) (?:type )?(\{[^}]*\}|[\w* ]+) from '([^']+)';/gm;
+const RE_EXPORT = /^export (?:type )?(\{[^}]*\}|\*) from '(\.[^']+)';/gm;
 const COMMENT = /\/\*.*?\*\/|^\s*\/\/[^\n]*/gms;
 
 function sourcesIn(folder: string): readonly string[] {
@@ -50,8 +62,41 @@ function missingIn(file: string, code: string): readonly string[] {
 function kindOf(path: string, code: string, missing: readonly string[]): string {
   if (code.replace(IMPORT_OR_EXPORT, '').trim() === '') return 'exports';
   if (missing.length > 1) return 'BROKEN';
+  if (ENTRY_POINTS.includes(path)) return 'entry';
   if (WIRING.includes(path)) return 'wiring';
   return WITH_DEPRECATED_MEMBERS.includes(path) ? 'members' : 'BROKEN';
+}
+
+/** The names that a file declares and does not deprecate. One current overload makes a function current. */
+function currentNamesIn(text: string): readonly string[] {
+  const seen = new Set<string>();
+  return [...text.matchAll(DECLARATION)].flatMap(({ 1: name = '', index }) => {
+    const before = text.slice(0, index).trimEnd();
+    const comment = before.endsWith('*/') ? before.slice(before.lastIndexOf('/**')) : '';
+    const isImplementation = seen.has(name) && comment === '';
+    seen.add(name);
+    return isImplementation || comment.includes('@deprecated') ? [] : name;
+  });
+}
+
+/** The current names that a file exports, and that are defined in `legacy/`. */
+function misplacedIn(file: string): readonly string[] {
+  const text = readFileSync(file, 'utf8');
+  const forwarded = [...text.replace(COMMENT, '').matchAll(RE_EXPORT)].flatMap(
+    ([, bindings = '', from = '']) =>
+      misplacedIn(join(dirname(file), from)).filter(
+        (name) => bindings === '*' || bindings.split(/\W+/).includes(name),
+      ),
+  );
+  const isLegacy = relative(ROOT, file).split(sep).includes('legacy');
+  return isLegacy ? [...currentNamesIn(text), ...forwarded] : forwarded;
+}
+
+for (const [specifier, file] of entryPointsOf(ROOT, '@ml/source')) {
+  for (const name of misplacedIn(file)) {
+    process.exitCode = 1;
+    console.log(`BROKEN  ${specifier}: legacy/ defines ${name}; move it out, or deprecate it`);
+  }
 }
 
 const copy = mkdtempSync(join(tmpdir(), 'without-legacy-'));
@@ -69,7 +114,7 @@ for (const file of sourcesIn(copy)) {
   const code = readFileSync(file, 'utf8').replace(COMMENT, '');
   const missing = missingIn(file, code);
   if (missing.length === 0) continue;
-  const path = relative(copy, file);
+  const path = relative(copy, file).replaceAll(sep, '/');
   const kind = kindOf(path, code, missing);
   if (kind === 'BROKEN') process.exitCode = 1;
   console.log(`${kind.padEnd(8)}${path}: ${[...new Set(missing)].join(', ')}`);

@@ -29,7 +29,7 @@ const FOLDER_LAYERS = {
     ['shard'],
     ['.'],
     ['lifecycle'],
-    ['partition', 'defaults.ts'],
+    ['partition', 'defaults.ts', 'join-types.ts'],
     ['fixed-ring.ts', 'join-ring.ts'],
     ['flags.ts'],
   ],
@@ -71,11 +71,6 @@ const FOLDER_LAYERS = {
 };
 /** Above all layers of a package: the files that export, and what only earlier releases need. */
 const TOP = ['legacy', 'index.ts', 'core.ts', 'config.ts', 'node.ts', 'page.ts', 'main.ts'];
-/** The one import that installs the bridges to older wire versions. */
-const LEGACY_WIRING =
-  'packages/cluster/src/wiring/open-cluster.ts -> packages/cluster/src/legacy/index.ts';
-/** The simulator's classes still serve the shapes of the first release, and its first replay plans still open. */
-const SIM_BRIDGES = /^apps\/sim\/src\/legacy\/(first-release|plan-v1)\.ts$/;
 
 interface Import {
   readonly from: string;
@@ -125,7 +120,8 @@ function rowOf(layers: readonly (readonly string[])[], name: string): number {
 }
 
 describe('imports point down', () => {
-  const all = imports().filter(({ to }) => !SIM_BRIDGES.test(to));
+  // without-legacy.ts checks who imports from `legacy/`.
+  const all = imports().filter(({ to }) => partOf(to) !== 'legacy');
   const within = all.filter(({ from, to }) => to.startsWith(`${packageOf(from)}/src/`));
 
   test('the sources were found', () => {
@@ -151,7 +147,6 @@ describe('imports point down', () => {
     };
     const wrong = within.filter(({ from, to }) => {
       if (packageOf(from) !== name || nameOf(from) === nameOf(to)) return false;
-      if (`${from} -> ${to}` === LEGACY_WIRING) return false;
       const row = rowOf(layers, nameOf(to));
       return row < 0 || (row >= rowOf(layers, nameOf(from)) && !TOP.includes(nameOf(from)));
     });

@@ -1,4 +1,5 @@
 import type { ZoneRouting } from '@ml/wire';
+import { type HiddenSettings, type OldSettings, withOldNames } from './legacy/settings.ts';
 import type { CompressionAlgorithm } from './wire/compress.ts';
 import { DEFAULT_WIRE_LIMITS, type WireLimits } from './wire/limits.ts';
 
@@ -42,7 +43,7 @@ export interface GossipLimits {
 }
 
 /** Settings of the gossip protocol. Start from one of {@link gossipPresets}. Times are in milliseconds. */
-export interface GossipConfig {
+export interface GossipConfig extends Partial<OldSettings> {
   /**
    * Port of members and join addresses that have none. Unlike Go's `BindPort`, it does not follow the port that this
    * member listens on. Default 7946.
@@ -257,15 +258,17 @@ const lan: GossipConfig = {
   },
 };
 
+type Preset = Omit<GossipConfig, keyof OldSettings> & HiddenSettings;
+
 /** The presets of memberlist, and `dskit`: the settings that dskit uses. G-12 */
 export const gossipPresets: {
-  readonly lan: GossipConfig;
-  readonly wan: GossipConfig;
-  readonly local: GossipConfig;
-  readonly dskit: GossipConfig;
+  readonly lan: Preset;
+  readonly wan: Preset;
+  readonly local: Preset;
+  readonly dskit: Preset;
 } = {
-  lan,
-  wan: {
+  lan: withOldNames(lan),
+  wan: withOldNames({
     ...lan,
     streamTimeoutMs: 30_000,
     suspicionMult: 6,
@@ -275,8 +278,8 @@ export const gossipPresets: {
     gossipIntervalMs: 500,
     gossipNodes: 4,
     gossipToTheDeadMs: 60_000,
-  },
-  local: {
+  }),
+  local: withOldNames({
     ...lan,
     streamTimeoutMs: 1000,
     indirectChecks: 1,
@@ -286,14 +289,14 @@ export const gossipPresets: {
     probeTimeoutMs: 200,
     gossipIntervalMs: 100,
     gossipToTheDeadMs: 15_000,
-  },
-  dskit: {
+  }),
+  dskit: withOldNames({
     ...lan,
     streamTimeoutMs: 2000,
     probeIntervalMs: 5000,
     probeTimeoutMs: 2000,
     streamPing: false,
-  },
+  }),
 };
 
 /** How much the decoders of messages accept. */

@@ -1,9 +1,17 @@
 export { decodeZoneMeta, type ZoneRouting } from '@ml/wire';
-export type { GossipLimits, LifeguardConfig } from './config.ts';
+export {
+  type GossipConfig,
+  type GossipLimits,
+  gossipPresets,
+  type LifeguardConfig,
+} from './config.ts';
 export { type Broadcast, BroadcastQueue } from './core/broadcast-queue.ts';
 export { retransmitLimit } from './core/formulas.ts';
 export type {
   AliveDelegate,
+  ConflictDelegate,
+  Delegate,
+  DelegateOptions as Delegates,
   MergeDelegate,
   PingDelegate,
 } from './delegate.ts';
@@ -28,27 +36,20 @@ export type {
 } from './events.ts';
 export { type JoinAddress, parseJoinAddress } from './join/address.ts';
 export {
-  type ConflictDelegate,
   checkGossipConfig,
   createGossipMetrics,
-  createMemberlist,
-  type Delegate,
-  type Delegates,
-  type GossipConfig,
-  type GossipGauges,
-  type GossipMetrics,
-  gossipPresets,
   type LegacyMemberEvent,
   type LegacyMemberlist,
-  type MemberlistOptions,
-  MemberPool,
-  type RejectReason,
 } from './legacy/index.ts';
-export type {
-  Memberlist,
-  ResolveHost,
-  SpreadOptions,
+export { MemberPool } from './member-pool.ts';
+export {
+  createMemberlist,
+  type Memberlist,
+  type ResolveHost,
+  type SpreadOptions,
 } from './memberlist.ts';
+export type { MemberlistOptions } from './memberlist-options.ts';
+export type { GossipGauges, GossipMetrics, RejectReason } from './metrics.ts';
 export { uniqueName } from './unique-name.ts';
 export type { CompressionAlgorithm } from './wire/compress.ts';
 export type { Keyring } from './wire/encryption.ts';

@@ -1,12 +1,5 @@
-import { asRegisterer, noMetrics, type PromRegistry, type Registerer } from '@ml/metrics';
-import {
-  assert,
-  Closer,
-  LimitedLog,
-  type OptionNames,
-  type Runtime,
-  warnUnknownOptions,
-} from '@ml/runtime';
+import { asRegisterer, noMetrics } from '@ml/metrics';
+import { assert, Closer, LimitedLog, type OptionNames, warnUnknownOptions } from '@ml/runtime';
 import type { Address, Transport } from '@ml/transport';
 import { toBytes } from '@ml/wire';
 import type { Memberlist, SpreadOptions } from './api.ts';
@@ -14,12 +7,18 @@ import { checkRecipient, waitOf } from './arguments.ts';
 import type { GossipConfig } from './config.ts';
 import { checkGossipConfig, warnOfTextSwitches, warnOfUnknownSettings } from './config-check.ts';
 import { GossipCore } from './core/core.ts';
-import type { MemberPool } from './core/identity.ts';
-import type { Delegates } from './delegate.ts';
 import { Driver } from './driver.ts';
 import { GossipConfigError, MemberlistClosedError, NoResponseError } from './errors.ts';
 import type { Member, MemberEvent } from './events.ts';
 import { joinAddresses, type ResolveHost } from './join/join-addresses.ts';
+import {
+  type AnyOptions,
+  currentOptions,
+  type LegacyMemberlist,
+  type OldOptions,
+  withOldEvents,
+} from './legacy/index.ts';
+import type { MemberlistOptions } from './memberlist-options.ts';
 import {
   createGossipMetrics,
   type GossipGauges,
@@ -27,7 +26,7 @@ import {
   zoneRoutingMetrics,
 } from './metrics.ts';
 import { PeerConnections } from './peer-connections.ts';
-import { ENCRYPTION_OVERHEAD_BYTES, type Keyring } from './wire/encryption.ts';
+import { ENCRYPTION_OVERHEAD_BYTES } from './wire/encryption.ts';
 import { DEFAULT_WIRE_LIMITS } from './wire/index.ts';
 import { CRC_BYTES } from './wire/packet.ts';
 
@@ -37,29 +36,6 @@ const LOG_INTERVAL_MS = 10_000;
 const MAX_UDP_MESSAGE_BYTES = 65_000;
 
 export type { Memberlist, ResolveHost, SpreadOptions };
-
-/** Options of {@link createMemberlist}. */
-export interface MemberlistOptions extends Delegates {
-  /** Name of this member, unique in the cluster. 1 to 1024 bytes. */
-  readonly name: string;
-  readonly config: GossipConfig;
-  readonly runtime: Runtime;
-  /** Owned by the memberlist from now on, which closes it. */
-  readonly transport: Transport;
-  /** For join addresses with a host name. All addresses that it returns are joined. */
-  readonly resolveHost: ResolveHost;
-  /** Encrypts packets and streams, see `createKeyring`. Default: no encryption. */
-  readonly keyring?: Keyring | undefined;
-  /** Default: no metrics. */
-  readonly metrics?: Registerer | PromRegistry;
-  /**
-   * Called synchronously with each event, in order. It must not have side effects on the member. For simulators and
-   * journals; other programs read {@link Memberlist.events}.
-   */
-  readonly onEvent?: (event: MemberEvent) => void;
-  /** Shared between members in one process to intern the data about each member. Default: no sharing. */
-  readonly pool?: MemberPool;
-}
 
 const OPTIONS: OptionNames<MemberlistOptions> = {
   name: true,
@@ -75,13 +51,18 @@ const OPTIONS: OptionNames<MemberlistOptions> = {
   alive: true,
   merge: true,
   ping: true,
+  conflict: true,
 };
 
+/** @deprecated Use the current option names, and with them the current event types. */
+export function createMemberlist(options: OldOptions): Promise<LegacyMemberlist>;
 /**
  * Starts a member, alone in its cluster until {@link Memberlist.join}. When it rejects, the transport is not closed.
  * @throws {GossipConfigError | MetaTooLongError}
  */
-export async function createMemberlist(options: MemberlistOptions): Promise<Memberlist> {
+export function createMemberlist(options: MemberlistOptions): Promise<Memberlist>;
+export async function createMemberlist(given: AnyOptions): Promise<Memberlist> {
+  const options = currentOptions(given);
   const { name, transport, pool, onEvent, keyring } = options;
   warnUnknownOptions('createMemberlist', options, OPTIONS, options.runtime.log);
   warnOfUnknownSettings(options.config, options.runtime.log);
@@ -130,7 +111,7 @@ export async function createMemberlist(options: MemberlistOptions): Promise<Memb
     await closer.close();
     throw error;
   }
-  return new OpenMemberlist(options, core, driver);
+  return withOldEvents(new OpenMemberlist(options, core, driver), given);
 }
 
 class OpenMemberlist implements Memberlist {

@@ -8,6 +8,7 @@ import {
   type LogOption,
   loggerOf,
   type Optional,
+  splitOptions,
   unknownOption,
   withoutUndefined,
 } from '@ml/runtime';
@@ -16,8 +17,9 @@ import { type ListenOptions, listenFault, listenOptions } from '@ml/transport/no
 import type { Codec } from './codecs/codec.ts';
 import { counterCodec } from './codecs/counter.ts';
 import type { AnyMergeable } from './codecs/mergeable.ts';
+import { createMemberlistKv } from './create-kv.ts';
 import { KvOptionsError } from './errors.ts';
-import { createMemberlistKv, type MemberlistKv } from './gossip/memberlist-kv.ts';
+import type { MemberlistKv } from './gossip/memberlist-kv.ts';
 import { type MemberlistKvSettings, memberlistKvDefaults } from './gossip/options.ts';
 
 /** Options of {@link joinKv}. All are optional, with the defaults of {@link MemberlistKvSettings}. */
@@ -49,6 +51,8 @@ export interface JoinKvOptions
   readonly metrics?: Registerer | PromRegistry | undefined;
 }
 
+const { randomizeName: _, ...SETTINGS } = memberlistKvDefaults;
+
 /** Options that {@link memberlistKvDefaults} does not have. The compiler makes sure that none is missing. */
 const OPTIONS: Readonly<Record<Exclude<keyof JoinKvOptions, keyof MemberlistKvSettings>, true>> = {
   ...listenOptions,
@@ -79,10 +83,11 @@ export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv>
     runtime.log.warn({}, 'gossip.label is ignored: use the option label');
   }
   const { transport, resolver, join, metrics, keyring } = await listenToJoin(options, runtime);
+  const [settings] = splitOptions(options, SETTINGS);
   try {
     return await createMemberlistKv({
       rejoinMissingIntervalMs: REJOIN_INTERVAL_MS,
-      ...withoutUndefined(options),
+      ...withoutUndefined(settings),
       name: name || hostname(),
       join,
       codecs: [counterCodec, ...codecs],
@@ -101,9 +106,8 @@ export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv>
 
 /** @throws {KvOptionsError} */
 function check(options: JoinKvOptions): void {
-  const { randomizeName: _, ...settings } = memberlistKvDefaults;
   const validationError =
-    unknownOption(options, Object.keys({ ...OPTIONS, ...settings })) ??
+    unknownOption(options, Object.keys({ ...OPTIONS, ...SETTINGS })) ??
     unknownOption(options.gossip ?? {}, Object.keys(gossipPresets.dskit)) ??
     listenFault(options) ??
     networkKeysFault(options) ??

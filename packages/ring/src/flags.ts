@@ -10,7 +10,7 @@ import {
   stringList,
 } from '@ml/config/declare';
 import { RING_DEFAULTS as defaults } from './defaults.ts';
-import type { JoinRingOptions, LifecyclerKind, RingMode } from './join-ring.ts';
+import type { JoinRingOptions, LifecyclerKind, RingMode } from './join-types.ts';
 import type { LifecyclerConfig } from './lifecycle/types.ts';
 import { MAX_HEARTBEAT_AHEAD_MS } from './lookup/freshness.ts';
 import { quorumStrategy, type ReplicationStrategy } from './lookup/replication-strategy.ts';

@@ -5,14 +5,14 @@ export {
   ringOf,
 } from './fixed-ring.ts';
 export { ForeignRingError } from './foreign.ts';
+export { joinRing } from './join-ring.ts';
 export type {
   JoinedRing,
   JoinRingOptions,
   LifecyclerKind,
   RingMode,
   RingStore,
-} from './join-ring.ts';
-// Also `createRing`, `joinRing` and the two strategies, which accept the arguments of every release.
+} from './join-types.ts';
 export * from './legacy/index.ts';
 export { JoinRingError } from './lifecycle/errors.ts';
 export {
@@ -26,7 +26,11 @@ export {
 } from './lookup/errors.ts';
 export { Operation, Read, Reporting, Write, WriteNoExtend } from './lookup/operation.ts';
 export type { ReplicationSet } from './lookup/replication-set.ts';
-export type { ReplicationStrategy } from './lookup/replication-strategy.ts';
+export {
+  ignoreUnhealthyStrategy,
+  quorumStrategy,
+  type ReplicationStrategy,
+} from './lookup/replication-strategy.ts';
 export { rangesInclude, type TokenRange } from './lookup/token-ranges.ts';
 export { createRingCodec, type RingCodecOptions, ringCodec } from './model/codec.ts';
 export { InstanceDesc } from './model/instance.ts';
@@ -34,9 +38,10 @@ export type { InstanceState } from './model/instance-state.ts';
 export { hashKey } from './model/key.ts';
 export type { RingKey } from './owner.ts';
 export type { InstanceCounts, ReadRing } from './read-ring.ts';
-export type {
-  Ring,
-  RingChange,
-  RingConfig,
-  RingOptions,
+export {
+  createRing,
+  type Ring,
+  type RingChange,
+  type RingConfig,
+  type RingOptions,
 } from './ring.ts';

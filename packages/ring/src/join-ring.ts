@@ -1,19 +1,9 @@
-import type { Memberlist } from '@ml/gossip';
-import type { Codec, Journal, KvClient } from '@ml/kv';
 import { meteredKv } from '@ml/kv/clients';
-import {
-  noMetrics,
-  type PromRegistry,
-  type Registerer,
-  registererOf,
-  withMetricPrefix,
-} from '@ml/metrics';
+import { noMetrics, registererOf, withMetricPrefix } from '@ml/metrics';
 import {
   errorMessage,
-  type Optional,
   type OptionNames,
   type ReadyOptions,
-  type Runtime,
   throwIfAborted,
   untilReady,
   warnUnknownOptions,
@@ -22,103 +12,27 @@ import {
 import { withJoinDefaults } from './defaults.ts';
 import { type ForeignRingError, ForeignRingGuard } from './foreign.ts';
 import { IdDetector } from './id-detector.ts';
+import type { JoinedRing, JoinRingOptions, LifecyclerKind, RingStore } from './join-types.ts';
+import {
+  hasIdentity,
+  joinWithIdentity,
+  type RingMembership,
+  type RingMembershipOptions,
+} from './legacy/join-ring.ts';
 import { createAutoForget } from './lifecycle/auto-forget.ts';
 import { createBasicLifecycler } from './lifecycle/basic.ts';
 import { type ClassicLifecyclerOptions, createClassicLifecycler } from './lifecycle/classic.ts';
-import type { TokenGenerator } from './lifecycle/token-generator.ts';
-import type { TokensStore } from './lifecycle/tokens-store.ts';
-import type { InstanceIdentity, Lifecycler, LifecyclerConfig } from './lifecycle/types.ts';
+import type { Lifecycler } from './lifecycle/types.ts';
 import {
   adaptiveQuorumStrategy,
   quorumStrategy,
   type ReplicationStrategy,
 } from './lookup/replication-strategy.ts';
 import { ringCodec } from './model/codec.ts';
-import type { RingDesc } from './model/desc.ts';
 import type { InstanceDesc } from './model/instance.ts';
 import { defaultKeyOf } from './model/key.ts';
 import { ownerOf, placeOf, type RingKey } from './owner.ts';
-import { createRing, type Ring, type RingConfig } from './ring.ts';
-
-/** Whether a program is an instance of the ring, or only reads it. */
-export type RingMode = 'member' | 'observer';
-
-/**
- * Which lifecycler keeps an instance in its ring. `basic`: it is ACTIVE and ready at once, and forgets others that are
- * silent for 10 heartbeat timeouts, or for 20 if so many are silent that a partition is likely.
- * `classic`: it goes through PENDING and perhaps JOINING before it is ACTIVE, is ready
- * when the whole ring is healthy, and forgets nobody: after a crash no other process gets ready until the instance is
- * back or somebody forgets it. S-32
- */
-export type LifecyclerKind = 'classic' | 'basic';
-
-/** The part of a KV store that a ring uses. `cluster.kv` implements it. */
-export interface RingStore {
-  readonly runtime: Runtime;
-  /** Name and address of this member. */
-  readonly identity: { readonly id: string; readonly addr: string };
-  /** The cluster's label, which keeps its metrics apart from those of another cluster. */
-  readonly label?: string;
-  /** Records which instances join, leave or change state. Default: none. */
-  readonly journal?: Pick<Journal, 'add'>;
-  /** Tells our own instances from those of a Grafana product. Default: none is recognised. R-53 */
-  readonly memberlist?: Pick<Memberlist, 'self' | 'members'> | undefined;
-  /** Seeds that are running but have not answered yet. The ring is not ready while there are any. Default: none. */
-  readonly pendingSeeds?: readonly string[];
-  /** A client of the store, whose codecs must include {@link ringCodec}. */
-  client(codec: Codec<RingDesc>): KvClient<RingDesc>;
-  /** Called in mode `observer`, see `MemberlistKv.observe`. */
-  observe?(codec: Codec<RingDesc>): void;
-}
-
-/** Options of {@link joinRing}. */
-export interface JoinRingOptions {
-  /** The store that the members share: `cluster.kv`. */
-  readonly kv: RingStore;
-  /** Names the ring in logs, metrics and pages. */
-  readonly name: string;
-  /** The full key of the ring in the store, the same for all its members. Default: `collectors/<name>-ring`. */
-  readonly key?: string | undefined;
-  /** Default: `member`. A process with an `observer` keeps only those rings alive that it writes to. K-65 */
-  readonly mode?: RingMode | undefined;
-  /**
-   * The instance to register. Default: the name of the cluster member, the address that other members dial, and no zone.
-   */
-  readonly instance?: Optional<InstanceIdentity> | undefined;
-  /** Default: `basic`. */
-  readonly lifecycler?: LifecyclerKind | undefined;
-  /**
-   * Overrides of the defaults: three replicas, 128 tokens, a heartbeat every 2 seconds, and unhealthy after 10 seconds
-   * without one. A period above 5 seconds raises the default timeout to four periods, and a timeout below 4 seconds lowers
-   * the default period to 1. All members of a ring should use the same values. R-52
-   */
-  readonly config?: Optional<RingConfig & LifecyclerConfig> | undefined;
-  /**
-   * How many replicas of a key must be healthy and answer. Default: one for `owner()` and `ring.get()`; for
-   * `@ml/ring/request` a majority, or all if the ring is too small for one.
-   */
-  readonly strategy?: ReplicationStrategy | undefined;
-  /**
-   * Whether to be a member even if the instances of the ring belong to another service, such as Pyroscope's ingesters. They
-   * then send requests that this program must answer. Default false. As -ring.join-foreign of ml-server. R-53
-   */
-  readonly joinForeign?: boolean | undefined;
-  /** Default: random tokens. */
-  readonly tokenGenerator?: TokenGenerator | undefined;
-  /** Persists the tokens across restarts, even if the ring has forgotten the instance by then. Default: not persisted. */
-  readonly tokensStore?: TokensStore | undefined;
-  /** Runs while the instance is LEAVING, to hand over or flush its data. Heartbeats continue meanwhile. */
-  readonly flush?: ((options: { readonly signal: AbortSignal }) => Promise<void>) | undefined;
-  /**
-   * After this time the signal of `flush` aborts, and the instance leaves without waiting for it; 0: never. Default: the
-   * signal aborts after 20 s, but a `flush` that ignores it is awaited, with a warning every 5 s.
-   */
-  readonly flushTimeoutMs?: number | undefined;
-  /** Default: no metrics. */
-  readonly metrics?: Registerer | PromRegistry | undefined;
-  /** Aborts joining. */
-  readonly signal?: AbortSignal | undefined;
-}
+import { openRing, type Ring, type RingConfig } from './ring.ts';
 
 const OPTIONS: OptionNames<JoinRingOptions> = {
   kv: true,
@@ -138,39 +52,11 @@ const OPTIONS: OptionNames<JoinRingOptions> = {
   signal: true,
 };
 
-/** A ring that this process watches and, in mode `member`, belongs to. */
-export interface JoinedRing extends AsyncDisposable {
-  readonly ring: Ring;
-  /** Keeps this instance in the ring; `undefined` for an observer. */
-  readonly lifecycler: Lifecycler | undefined;
-  /**
-   * The instance that a key belongs to now: the first one after it on the ring that is healthy and not read-only.
-   * All processes that see the same ring name the same one. After a crash a key has a new owner within 15 seconds, with the defaults. In a
-   * partition, both sides have an owner: good for caches and for routing, not for locks.
-   * @param key any string, `{ id }` for a numeric id, or a uint32 to use as the position on the ring
-   * @throws {EmptyRingError} before the first instance has joined @throws {TooFewHealthyInstancesError} while nobody is
-   * healthy, or fewer replicas than a `strategy` of your own asks for @throws {RingOptionsError} for any other key
-   */
-  owner(key: RingKey): InstanceDesc;
-  /**
-   * What the ring is still waiting for, in one sentence; `undefined` when it is ready. A member is ready when it is
-   * ACTIVE, and with a `classic` lifecycler when the ring is healthy too. An observer is ready when it sees an instance.
-   */
-  waitingFor(): Promise<string | undefined>;
-  /**
-   * Resolves when the ring is ready. Rejects when it is closed.
-   * @throws {NotReadyInTimeError} after a minute, unless `timeoutMs` says otherwise; the message has {@link waitingFor}
-   */
-  ready(options?: ReadyOptions): Promise<void>;
-  /**
-   * Removes this instance from the ring, which stays readable. Its keys have new owners within a second. A second call
-   * waits for the first.
-   */
-  leave(): Promise<void>;
-  /** Leaves, then stops following the ring. */
-  close(): Promise<void>;
-}
-
+/**
+ * Joins with a classic lifecycler and dskit's defaults, and resolves when the instance is ACTIVE.
+ * @deprecated Pass `name` and `instance` instead of `identity` and `runtime`, then await `ready()`.
+ */
+export function joinRing(options: RingMembershipOptions): Promise<RingMembership>;
 /**
  * Watches a ring and, as a member, registers in it. Resolves when the instance is in the ring; it may still be taking its
  * tokens, see {@link JoinedRing.ready}. Nothing keeps running if it rejects.
@@ -178,7 +64,11 @@ export interface JoinedRing extends AsyncDisposable {
  * @throws {ForeignRingError} see `joinForeign`
  * @throws {JoinRingError} when the instance could not be registered
  */
-export async function joinRing(options: JoinRingOptions): Promise<JoinedRing> {
+export function joinRing(options: JoinRingOptions): Promise<JoinedRing>;
+export async function joinRing(
+  options: JoinRingOptions | RingMembershipOptions,
+): Promise<JoinedRing | RingMembership> {
+  if (hasIdentity(options)) return await joinWithIdentity(options);
   warnUnknownOptions('joinRing', options, OPTIONS, options.kv.runtime.log);
   const { kv, name, key = defaultKeyOf(name), signal } = options;
   const metrics = registererOf(options.metrics ?? noMetrics, kv.label);
@@ -199,7 +89,7 @@ export async function joinRing(options: JoinRingOptions): Promise<JoinedRing> {
     ...(signal && { signal }),
   });
   if (options.mode === 'observer') kv.observe?.(ringCodec);
-  const ring = await createRing({ ...partOf('ring'), config, strategy, journal: kv.journal });
+  const ring = await openRing({ ...partOf('ring'), config, strategy, journal: kv.journal });
   if (options.mode === 'observer') return new FollowedRing(ring, undefined, { kv, strategy });
   try {
     const {

@@ -1,10 +1,15 @@
 import type { Journal, KvClient } from '@ml/kv';
-import type { Registerer } from '@ml/metrics';
+import { asRegisterer, type PromRegistry, type Registerer } from '@ml/metrics';
 import { type Clock, Latest, type Runtime, warnUnknownOptions } from '@ml/runtime';
 import { KeyFollower } from './follow-key.ts';
+import { strategyOf } from './legacy/strategy.ts';
 import { RingOptionsError } from './lookup/errors.ts';
 import { HeartbeatClock } from './lookup/heartbeat-clock.ts';
-import { quorumStrategy, type ReplicationStrategy } from './lookup/replication-strategy.ts';
+import {
+  type MaxErrorsStrategy,
+  quorumStrategy,
+  type ReplicationStrategy,
+} from './lookup/replication-strategy.ts';
 import { RingView, type ViewOptions } from './lookup/view.ts';
 import { registerRingMetrics } from './metrics.ts';
 import { RingDesc } from './model/desc.ts';
@@ -59,7 +64,22 @@ export interface Ring extends ReadRing, AsyncDisposable {
  * Opens a ring that watches its key. Resolves when the first value has been read; a key without a value is an empty ring.
  * @throws {RingOptionsError} when an option is invalid
  */
-export async function createRing(options: RingOptions): Promise<Ring> {
+export function createRing(
+  options: Omit<RingOptions, 'strategy' | 'metrics'> & {
+    readonly metrics?: Registerer | PromRegistry | undefined;
+    readonly strategy?: ReplicationStrategy | MaxErrorsStrategy;
+  },
+): Promise<Ring> {
+  const metrics = options.metrics && asRegisterer(options.metrics);
+  return openRing({
+    ...options,
+    metrics,
+    strategy: strategyOf(options.strategy ?? quorumStrategy),
+  });
+}
+
+/** As {@link createRing}, with the registerer and the strategy used as they are. */
+export async function openRing(options: RingOptions): Promise<Ring> {
   warnUnknownOptions(
     'createRing',
     options,

@@ -8,15 +8,15 @@ import {
   string,
   stringList,
 } from '@ml/config/declare';
-import { tcpTransportDefaults as defaults, type TcpTransportConfig } from './tcp/options.ts';
+import { tcpTransportDefaults as defaults, type TcpTransportFlags } from './tcp/options.ts';
 
 const advanced = { category: 'advanced' } as const;
 
 /**
- * The options of {@link TcpTransportConfig} with their flags, YAML keys, defaults and help. T-2
+ * The options of {@link TcpTransportFlags} with their flags, YAML keys, defaults and help. T-2
  * The advertised address is not among them: in dskit it belongs to the options of the key-value store.
  */
-export const tcpTransportSection: SectionOf<TcpTransportConfig> = section({
+export const tcpTransportSection: SectionOf<TcpTransportFlags> = section({
   bindAddresses: option(stringList({ splitCommas: true }), {
     flag: 'memberlist.bind-addr',
     yaml: 'bind_addr',

@@ -39,7 +39,7 @@ const UNDIALABLE = blocks(
   'ff00::/8',
   'fe80::/10',
 );
-export const LINK_LOCAL: readonly IpNetwork[] = blocks('169.254.0.0/16', 'fe80::/10');
+const LINK_LOCAL: readonly IpNetwork[] = blocks('169.254.0.0/16', 'fe80::/10');
 
 /** The names that container runtimes and hypervisors give to networks that end at this machine. */
 const CONTAINER_BRIDGE =
@@ -99,6 +99,14 @@ function selectAddress(
   return candidates[0]?.ip;
 }
 
+/** Where {@link selectFirstAddress} found an address. */
+export interface FirstAddress {
+  /** @deprecated The result itself is the IP. */
+  readonly ip: Uint8Array;
+  readonly interfaceName: string;
+  readonly linkLocal: boolean;
+}
+
 /**
  * The first usable address of the named interfaces, in the order of the names. Without names, all interfaces count.
  * Loopback addresses are not usable, IPv6 only with `enableIpv6`, and then it is preferred. Link-local addresses come
@@ -109,7 +117,7 @@ function selectAddress(
 export function selectFirstAddress(
   interfaces: readonly NetworkInterface[],
   options: { readonly names: readonly string[]; readonly enableIpv6: boolean },
-): Uint8Array {
+): Uint8Array & FirstAddress {
   warnUnknownOptions('selectFirstAddress', options, { names: true, enableIpv6: true });
   const { names, enableIpv6 } = options;
   const named = names.flatMap((name) => interfaces.filter((one) => one.name === name));
@@ -125,7 +133,13 @@ export function selectFirstAddress(
       `none of the interfaces [${names.join(', ')}] has a usable address (interfaces that are up: ${known || 'none'}); name an interface that has one, or set the address itself`,
     );
   }
-  return best;
+  const owner = interfaces.find(({ addresses }) => addresses.some(({ ip }) => ip === best));
+  // Not enumerable, so that the result still equals the plain bytes.
+  return Object.defineProperties(Uint8Array.from(best) as Uint8Array, {
+    ip: { value: best },
+    interfaceName: { value: owner?.name },
+    linkLocal: { value: contains(LINK_LOCAL, best) },
+  }) as Uint8Array & FirstAddress;
 }
 
 /** The interfaces with an address of a private network, or else "eth0" and "en0". As the default of dskit's rings. */

@@ -1,4 +1,4 @@
-export * from './legacy/node.ts';
+export { type CreateTcpTransportOptions, defaultRouteOf } from './legacy/node.ts';
 export { nodeInterfaces } from './node-interfaces.ts';
 export {
   type ClusterTls,
@@ -8,5 +8,6 @@ export {
   listenOptions,
 } from './node-listen.ts';
 export { certificateFaults } from './tcp/node-certificate-faults.ts';
+export { createTcpTransport } from './tcp/node-tcp-transport.ts';
 export { hideSecret, PLAINTEXT, secretEntries } from './tcp/secret.ts';
 export { parseSecret, type SecretText } from './tcp/secret-text.ts';

@@ -1,4 +1,5 @@
 // `@ml/gossip/core` of release 00260a4. Use `@ml/gossip`.
+
 import { LimitedLog, type Logger } from '@ml/runtime';
 import type { Address } from '@ml/transport';
 import * as queues from '../core/broadcast-queue.ts';
@@ -6,16 +7,16 @@ import type * as context from '../core/context.ts';
 import * as current from '../core/core.ts';
 import type { GossipCoreOptions as CurrentOptions } from '../core/create-context.ts';
 import type { MergeRefusal } from '../core/push-pull.ts';
+import type { DelegateOptions as Delegates } from '../delegate.ts';
 import { recordEvent } from '../event-record.ts';
 import type { Member, MemberEvent, MemberState } from '../events.ts';
+import type { MemberPool } from '../member-pool.ts';
 import type { Ping, PushPull } from '../wire/message.ts';
 import {
   type AnyConfig,
   currentConfig,
   currentDelegate,
-  type Delegates,
   type LegacyMemberEvent,
-  type MemberPool,
   oldEvent,
   tellConflict,
 } from './index.ts';
@@ -32,7 +33,8 @@ export {
 export type { Identity } from '../core/identity.ts';
 export { type Claim, judge, MAX_INCARNATION, type Verdict } from '../core/precedence.ts';
 export type { MergeRefusal } from '../core/push-pull.ts';
-export { type IdentityParts, MemberPool } from './index.ts';
+export { MemberPool } from '../member-pool.ts';
+export type { IdentityParts } from './member-pool.ts';
 
 const LOG_INTERVAL_MS = 10_000;
 

@@ -1,10 +1,8 @@
-import { MlError, warnUnknownOptions } from '@ml/runtime';
+import { MlError } from '@ml/runtime';
 import * as wire from '@ml/wire';
 import { memberFault, wireError } from '../wire/check.ts';
-import { type CompressionAlgorithm, wrap } from '../wire/compress.ts';
 import { DEFAULT_WIRE_LIMITS, type WireLimits } from '../wire/limits.ts';
-import type { PushPullRecord, StreamMessage } from '../wire/message.ts';
-import * as stream from '../wire/stream.ts';
+import type { PushPullRecord } from '../wire/message.ts';
 
 export { lzwEncode, type WireReason } from '@ml/wire';
 
@@ -40,31 +38,4 @@ export function checkRecord(
 ): WireError | undefined {
   const error = wireError(memberFault(record.name, record, limits), 'push/pull record');
   return error && new WireError(error.reason, error.message);
-}
-
-/** Options of {@link encodeStreamMessage}. */
-export interface EncodeStreamOptions {
-  /** Compress, if that makes the message shorter. */
-  readonly compress: boolean;
-  /** Default `lzw`. */
-  readonly algorithm?: CompressionAlgorithm | undefined;
-  /** With `compress`: even if it does not. @deprecated Leave it out: peers accept both forms. */
-  readonly alwaysCompress?: boolean;
-}
-
-/** Encodes one message for a stream. There is no delimiter: the receiver finds the end by parsing. */
-export function encodeStreamMessage(
-  message: StreamMessage,
-  options: EncodeStreamOptions,
-): Uint8Array {
-  warnUnknownOptions('encodeStreamMessage', options, {
-    compress: true,
-    algorithm: true,
-    alwaysCompress: true,
-  });
-  if (!options.compress || !options.alwaysCompress)
-    return stream.encodeStreamMessage(message, options);
-  const plain = stream.encodeStreamMessage(message, { compress: false });
-  const { algorithm } = options;
-  return wrap(algorithm === 'snappy' ? wire.snappyEncode(plain) : wire.lzwEncode(plain), algorithm);
 }

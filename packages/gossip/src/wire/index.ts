@@ -35,6 +35,7 @@ export {
   decodePacket,
 } from './packet.ts';
 export { ValueScanner } from './scanner.ts';
+export { type EncodeStreamOptions, encodeStreamMessage } from './stream.ts';
 export {
   StreamDecoder,
   type StreamDecoderOptions,

@@ -1,7 +1,7 @@
-import { assertNever } from '@ml/runtime';
-import { WireError } from '@ml/wire';
+import { assertNever, warnUnknownOptions } from '@ml/runtime';
+import { lzwEncode, snappyEncode, WireError } from '@ml/wire';
 import { encodeMessage } from './codec.ts';
-import { type CompressionAlgorithm, compressIfShorter } from './compress.ts';
+import { type CompressionAlgorithm, compressIfShorter, wrap } from './compress.ts';
 import type { WireLimits } from './limits.ts';
 import { MESSAGE_CODE, type RemoteError, type StreamMessage, type User } from './message.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
@@ -18,6 +18,16 @@ const USER_MSG_LEN: Uint8Array = keyBytes('UserMsgLen');
 const ERROR_KEYS: readonly Uint8Array[] = [ERROR.subarray(1)];
 const USER_KEYS: readonly Uint8Array[] = [USER_MSG_LEN.subarray(1)];
 
+/** Options of {@link encodeStreamMessage}. */
+export interface EncodeStreamOptions {
+  /** Compress, if that makes the message shorter. */
+  readonly compress: boolean;
+  /** Default `lzw`. */
+  readonly algorithm?: CompressionAlgorithm | undefined;
+  /** With `compress`: even if it does not. @deprecated Leave it out: peers accept both forms. */
+  readonly alwaysCompress?: boolean;
+}
+
 /**
  * Encodes one message for a stream. No length comes first: the receiver must parse the message to find its end. With
  * `compress`, the message is compressed if that makes it shorter. memberlist compresses every message, and the state of
@@ -25,12 +35,17 @@ const USER_KEYS: readonly Uint8Array[] = [USER_MSG_LEN.subarray(1)];
  */
 export function encodeStreamMessage(
   message: StreamMessage,
-  {
-    compress,
-    algorithm,
-  }: { readonly compress: boolean; readonly algorithm?: CompressionAlgorithm | undefined },
+  options: EncodeStreamOptions,
 ): Uint8Array {
+  warnUnknownOptions('encodeStreamMessage', options, {
+    compress: true,
+    algorithm: true,
+    alwaysCompress: true,
+  });
+  const { compress, algorithm, alwaysCompress } = options;
   const plain = encodePlain(message);
+  if (compress && alwaysCompress)
+    return wrap(algorithm === 'snappy' ? snappyEncode(plain) : lzwEncode(plain), algorithm);
   return (compress ? compressIfShorter(plain, algorithm) : undefined) ?? plain;
 }
 

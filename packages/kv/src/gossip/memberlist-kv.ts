@@ -53,25 +53,6 @@ const ATTEMPT_LIMIT_MS = 4000;
 const LOG_INTERVAL_MS = 60_000;
 
 /**
- * Creates and starts a store.
- * @throws as {@link MemberlistKv.start}
- */
-export async function createMemberlistKv(options: MemberlistKvOptions): Promise<MemberlistKv> {
-  const kv = new MemberlistKv(options);
-  await kv.start();
-  return kv;
-}
-
-/**
- * Creates a store without starting it: it neither listens nor sends. Its clients can already be used; they wait for
- * {@link MemberlistKv.start}.
- * @throws {KvOptionsError} when the name is empty
- */
-export function prepareMemberlistKv(options: MemberlistKvOptions): MemberlistKv {
-  return new MemberlistKv(options);
-}
-
-/**
  * An eventually consistent key-value store that all members of a cluster share. Each has a replica in memory, and gossip
  * makes them converge. What a member wrote in the last second before a crash may be lost, and everything is lost when the
  * last member stops.

@@ -78,6 +78,7 @@ export type {
 export type {
   /** @deprecated Implement `required()` of `ReplicationStrategy`. */
   Candidates,
+  MaxErrorsStrategy,
 } from '../lookup/replication-strategy.ts';
 export {
   /** @deprecated Import it from `@ml/ring/page`. */
@@ -220,6 +221,7 @@ export {
 export * from './basic-lifecycler.ts';
 export * from './config.ts';
 export type { BasicLifecycler } from './entry-fields.ts';
+export type { RingMembership, RingMembershipOptions } from './join-ring.ts';
 export * from './lifecyclers.ts';
 export * from './partitions.ts';
 export * from './ring.ts';

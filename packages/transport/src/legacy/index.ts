@@ -3,7 +3,7 @@ import { MlError } from '@ml/runtime';
 import * as advertise from '../advertise.ts';
 import { tcpTransportSection } from '../config.ts';
 import * as current from '../interfaces.ts';
-import { networkContains, parseIp, toIpv6 } from '../ip.ts';
+import { parseIp, toIpv6 } from '../ip.ts';
 import type * as tcp from '../tcp/options.ts';
 import type { Address } from '../transport.ts';
 
@@ -17,14 +17,8 @@ export { canonicalIp, type IpNetwork as InterfaceAddress, toIpv4, toIpv6 } from 
 export { type ForeignProtocol, guessProtocol as sniff } from '../tcp/foreign-protocol.ts';
 export { CIPHER_SUITES, type TlsConfig as TlsSettings } from '../tcp/tls.ts';
 
-/** The settings of the TCP transport that have flags and YAML keys in dskit. */
-export interface TcpTransportConfig extends tcp.TcpTransportConfig {
-  /** @deprecated Use `bindAddresses`. */
-  readonly bindAddrs?: readonly string[] | undefined;
-}
-
 type SectionWithBothNames = SectionOf<
-  tcp.TcpTransportConfig & { readonly bindAddrs: readonly string[] }
+  tcp.TcpTransportFlags & { readonly bindAddrs: readonly string[] }
 >;
 const { bindAddresses: bindAddrs, ...sameOptions } = tcpTransportSection;
 
@@ -66,32 +60,6 @@ export class AddressError extends MlError<'ML_TRANSPORT_ADDRESS'> {
   constructor(message: string, options?: ErrorOptions) {
     super('ML_TRANSPORT_ADDRESS', message, options);
   }
-}
-
-/** Where {@link selectFirstAddress} found an address. */
-export interface FirstAddress {
-  /** @deprecated The result itself is the IP. */
-  readonly ip: Uint8Array;
-  readonly interfaceName: string;
-  readonly linkLocal: boolean;
-}
-
-/**
- * The best IP of the named interfaces, or of all if none is named. Never loopback; link-local as a last resort.
- * @throws {AdvertiseError} if there is none.
- */
-export function selectFirstAddress(
-  interfaces: readonly current.NetworkInterface[],
-  options: { readonly names: readonly string[]; readonly enableIpv6: boolean },
-): Uint8Array & FirstAddress {
-  const ip = current.selectFirstAddress(interfaces, options);
-  const owner = interfaces.find(({ addresses }) => addresses.some((one) => one.ip === ip));
-  // Not enumerable, so that the result still equals the plain bytes.
-  return Object.defineProperties(Uint8Array.from(ip) as Uint8Array, {
-    ip: { value: ip },
-    interfaceName: { value: owner?.name },
-    linkLocal: { value: current.LINK_LOCAL.some((network) => networkContains(network, ip)) },
-  }) as Uint8Array & FirstAddress;
 }
 
 /** @deprecated See {@link chooseAdvertised}. */

@@ -1,13 +1,7 @@
 import { withoutUndefined } from '@ml/runtime';
 import type { NetworkInterface } from '../interfaces.ts';
-import * as current from '../tcp/node-tcp-transport.ts';
-import type { TcpTransportOptions } from '../tcp/options.ts';
-import type { Transport } from '../transport.ts';
-import {
-  DEFAULT_TCP_TRANSPORT_LIMITS,
-  type TcpTransportConfig,
-  type TcpTransportLimits,
-} from './index.ts';
+import type { TcpTransportConfig, TcpTransportOptions } from '../tcp/options.ts';
+import { DEFAULT_TCP_TRANSPORT_LIMITS, type TcpTransportLimits } from './index.ts';
 
 export { defaultRouteOf } from '../default-route.ts';
 
@@ -23,20 +17,8 @@ export interface CreateTcpTransportOptions
   readonly interfaces?: readonly NetworkInterface[] | undefined;
 }
 
-/** @deprecated Pass the contents of `config` and `limits` as options of their own. */
-export function createTcpTransport(options: CreateTcpTransportOptions): Promise<Transport>;
-/**
- * Opens dskit's TCP-only transport. Resolves when it listens on all its addresses. Packets and streams arrive after
- * {@link Transport.listen}.
- *
- * @throws {TlsConfigError} if the TLS settings or files cannot be used.
- * @throws {BindError} if an address is not an IP or cannot be bound.
- * @throws {AdvertiseError} if there is no address that other members could dial.
- */
-export function createTcpTransport(options: TcpTransportOptions): Promise<Transport>;
-export async function createTcpTransport(
-  options: Partial<CreateTcpTransportOptions>,
-): Promise<Transport> {
+/** Translates the deprecated options of `createTcpTransport`. */
+export function currentOptions(options: Partial<CreateTcpTransportOptions>): TcpTransportOptions {
   const { config, limits, ...rest } = options;
   // Old names count at the top level too, where a half-migrated program spreads them.
   const { bindAddrs, advertiseAddr, maxPacketFrameBytes, ...same } = {
@@ -56,5 +38,5 @@ export async function createTcpTransport(
     ...(bindAddrs?.length && { bindAddresses: bindAddrs }),
   });
   // Both overloads require `runtime`, and no value is undefined any more.
-  return await current.createTcpTransport(flat as TcpTransportOptions);
+  return flat as TcpTransportOptions;
 }

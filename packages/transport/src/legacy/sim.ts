@@ -1,11 +1,12 @@
 import type { VirtualRuntime } from '@ml/runtime/virtual';
-import type { PathUser } from '../sim/paths.ts';
+import type { Paths, PathUser } from '../sim/paths.ts';
 import type { HostTransport } from '../sim/sim-host.ts';
-import * as current from '../sim/sim-network.ts';
 import type { Address } from '../transport.ts';
 
-/** A network in virtual time. Hosts are IPs, created by {@link transport}. Links have a direction. */
-export class SimNetwork extends current.SimNetwork {
+/** The deprecated members of `SimNetwork`. */
+export abstract class DeprecatedNetworkMembers {
+  protected abstract readonly paths: Paths;
+
   /** @deprecated Keep the option that you passed. */
   get runtime(): VirtualRuntime {
     return this.paths.runtime;

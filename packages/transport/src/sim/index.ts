@@ -1,4 +1,3 @@
-export { SimNetwork } from '../legacy/sim.ts';
 export type { LatencySampler, LinkFaults } from './link.ts';
-export type { SimNetworkOptions } from './sim-network.ts';
+export { SimNetwork, type SimNetworkOptions } from './sim-network.ts';
 export type { Traffic } from './traffic.ts';

@@ -1,6 +1,7 @@
 import { assert, warnUnknownOptions } from '@ml/runtime';
 import { formatAddress } from '../address.ts';
 import { canonicalIp } from '../ip.ts';
+import { DeprecatedNetworkMembers } from '../legacy/sim.ts';
 import type { Address, Transport } from '../transport.ts';
 import type { LinkFaults } from './link.ts';
 import type { Cut } from './partitions.ts';
@@ -28,11 +29,12 @@ export interface SimNetworkOptions extends PathsOptions {
  * A network in virtual time. Hosts are IPs, created by {@link transport}. Links have a direction. The
  * random numbers come from the runtime.
  */
-export class SimNetwork {
+export class SimNetwork extends DeprecatedNetworkMembers {
   readonly maxPacketBytes: number;
   protected readonly paths: Paths;
 
   constructor(options: SimNetworkOptions) {
+    super();
     warnUnknownOptions(
       'SimNetwork',
       options,

@@ -6,6 +6,7 @@ import { TlsConfigError } from '../errors.ts';
 import { resolveHostNames } from '../host-names.ts';
 import { isLoopback } from '../interfaces.ts';
 import { parseIp } from '../ip.ts';
+import { type CreateTcpTransportOptions, currentOptions } from '../legacy/node.ts';
 import { nodeInterfaces } from '../node-interfaces.ts';
 import { routeSeeds } from '../node-routes.ts';
 import type { Address, Network, Transport } from '../transport.ts';
@@ -26,6 +27,8 @@ import { readAllowedNames } from './tls.ts';
 
 type Settings = TcpTransportOptions & TcpTransportSettings;
 
+/** @deprecated Pass the contents of `config` and `limits` as options of their own. */
+export function createTcpTransport(options: CreateTcpTransportOptions): Promise<Transport>;
 /**
  * Opens dskit's TCP-only transport. Resolves when it listens on all its addresses. Packets and streams arrive after
  * {@link Transport.listen}.
@@ -34,7 +37,11 @@ type Settings = TcpTransportOptions & TcpTransportSettings;
  * @throws {BindError} if an address cannot be resolved or bound.
  * @throws {AdvertiseError} if there is no address that other members could dial.
  */
-export async function createTcpTransport(options: TcpTransportOptions): Promise<Transport> {
+export function createTcpTransport(options: TcpTransportOptions): Promise<Transport>;
+export async function createTcpTransport(
+  given: Partial<CreateTcpTransportOptions>,
+): Promise<Transport> {
+  const options = currentOptions(given);
   const wiring = {
     runtime: true,
     metrics: true,

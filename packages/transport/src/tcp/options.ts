@@ -4,7 +4,7 @@ import type { NetworkInterface } from '../interfaces.ts';
 import type { TlsConfig } from './tls.ts';
 
 /** Settings that dskit has too, with flags and YAML keys. {@link tcpTransportDefaults} holds the defaults. */
-export interface TcpTransportConfig extends TlsConfig {
+export interface TcpTransportFlags extends TlsConfig {
   /** IPs or host names to listen on. Default: none, which means 0.0.0.0. As -memberlist.bind-addr in dskit. */
   readonly bindAddresses: readonly string[];
   /** Port to listen on. 0 picks a free one. Default 7946. As -memberlist.bind-port in dskit. */
@@ -32,8 +32,14 @@ export interface TcpTransportConfig extends TlsConfig {
   readonly tlsEnabled: boolean;
 }
 
+/** The settings of the TCP transport that have flags and YAML keys in dskit. */
+export interface TcpTransportConfig extends TcpTransportFlags {
+  /** @deprecated Use `bindAddresses`. */
+  readonly bindAddrs?: readonly string[] | undefined;
+}
+
 /** All settings of the TCP transport that have a default. */
-export interface TcpTransportSettings extends TcpTransportConfig {
+export interface TcpTransportSettings extends TcpTransportFlags {
   /**
    * IP or host name that other members dial. Default: empty, which means that it is detected from the bind address and the network
    * interfaces. As -memberlist.advertise-addr in dskit.

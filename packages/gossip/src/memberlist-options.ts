@@ -1,0 +1,32 @@
+import type { PromRegistry, Registerer } from '@ml/metrics';
+import type { Runtime } from '@ml/runtime';
+import type { Transport } from '@ml/transport';
+import type { GossipConfig } from './config.ts';
+import type { DelegateOptions } from './delegate.ts';
+import type { MemberEvent } from './events.ts';
+import type { ResolveHost } from './join/join-addresses.ts';
+import type { MemberPool } from './member-pool.ts';
+import type { Keyring } from './wire/encryption.ts';
+
+/** Options of `createMemberlist`. */
+export interface MemberlistOptions extends DelegateOptions {
+  /** Name of this member, unique in the cluster. 1 to 1024 bytes. */
+  readonly name: string;
+  readonly config: GossipConfig;
+  readonly runtime: Runtime;
+  /** Owned by the memberlist from now on, which closes it. */
+  readonly transport: Transport;
+  /** For join addresses with a host name. All addresses that it returns are joined. */
+  readonly resolveHost: ResolveHost;
+  /** Encrypts packets and streams, see `createKeyring`. Default: no encryption. */
+  readonly keyring?: Keyring | undefined;
+  /** Default: no metrics. */
+  readonly metrics?: Registerer | PromRegistry;
+  /**
+   * Called synchronously with each event, in order. It must not have side effects on the member. For simulators and
+   * journals; other programs read `Memberlist.events`.
+   */
+  readonly onEvent?: (event: MemberEvent) => void;
+  /** Shared between members in one process to intern the data about each member. Default: no sharing. */
+  readonly pool?: MemberPool;
+}

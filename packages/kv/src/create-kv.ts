@@ -1,0 +1,68 @@
+import { type OptionNames, warnUnknownOptions } from '@ml/runtime';
+import { MemberlistKv } from './gossip/memberlist-kv.ts';
+import {
+  type MemberlistKvOptions as CurrentOptions,
+  memberlistKvDefaults,
+} from './gossip/options.ts';
+import {
+  type AnyOptions,
+  currentOptions,
+  type DeprecatedOptions,
+  type OldKv,
+  type OldOptions,
+} from './legacy/options.ts';
+
+/** The dependencies of a gossiped store, and the settings that differ from their defaults. */
+export interface MemberlistKvOptions extends CurrentOptions, DeprecatedOptions {}
+
+const OPTIONS: OptionNames<MemberlistKvOptions> = {
+  ...memberlistKvDefaults,
+  name: true,
+  codecs: true,
+  runtime: true,
+  transport: true,
+  keyring: true,
+  dns: true,
+  resolveHost: true,
+  onEvent: true,
+  meta: true,
+  ping: true,
+  alive: true,
+  startAfterFirstAnswer: true,
+  metrics: true,
+  gossip: true,
+  pool: true,
+  config: true,
+  clusterRejoin: true,
+  limits: true,
+};
+
+/** @deprecated Pass the settings as options of their own, without `config`. */
+export function createMemberlistKv(options: OldOptions): Promise<OldKv>;
+/**
+ * Starts a gossiped store, and contacts a few members. Joining continues in the background.
+ * @throws {KvOptionsError | FastJoinError | GossipConfigError}
+ */
+export function createMemberlistKv(options: MemberlistKvOptions): Promise<MemberlistKv>;
+export async function createMemberlistKv(options: AnyOptions): Promise<MemberlistKv> {
+  const kv = newStore('createMemberlistKv', options);
+  await kv.start();
+  return kv;
+}
+
+/** @deprecated Pass the settings as options of their own, without `config`. */
+export function prepareMemberlistKv(options: OldOptions): OldKv;
+/**
+ * Creates a store without starting it: it neither listens nor sends. Its clients can already be used; they wait for
+ * {@link MemberlistKv.start}.
+ * @throws {KvOptionsError} when the name is empty
+ */
+export function prepareMemberlistKv(options: MemberlistKvOptions): MemberlistKv;
+export function prepareMemberlistKv(options: AnyOptions): MemberlistKv {
+  return newStore('prepareMemberlistKv', options);
+}
+
+function newStore(where: string, options: AnyOptions): MemberlistKv {
+  warnUnknownOptions(where, options, OPTIONS, options.runtime.log);
+  return new MemberlistKv(currentOptions(where, options));
+}

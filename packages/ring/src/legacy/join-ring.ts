@@ -1,0 +1,67 @@
+import { warnUnknownOptions, withoutUndefined } from '@ml/runtime';
+import { RING_DEFAULTS } from '../defaults.ts';
+import { ForeignRingGuard } from '../foreign.ts';
+import type { JoinRingOptions, RingStore } from '../join-types.ts';
+import type { CommonLifecyclerOptions } from '../lifecycle/types.ts';
+import { ringCodec } from '../model/codec.ts';
+import { INSTANCE_OPTIONS } from '../options.ts';
+import { createRing, type Ring } from '../ring.ts';
+import { createLifecycler, type Lifecycler } from './lifecyclers.ts';
+
+/** @deprecated Use `JoinRingOptions`: `instance` replaces `identity`, and the runtime comes from `kv`. */
+export interface RingMembershipOptions
+  extends Omit<CommonLifecyclerOptions, 'name' | 'client'>,
+    Pick<JoinRingOptions, 'config' | 'joinForeign'> {
+  readonly kv: Pick<RingStore, 'client' | 'memberlist'>;
+  readonly name?: string;
+}
+
+/** @deprecated Use `JoinedRing`. */
+export interface RingMembership extends AsyncDisposable {
+  readonly ring: Ring;
+  readonly lifecycler: Lifecycler;
+  close(): Promise<void>;
+}
+
+export function hasIdentity(options: object): options is RingMembershipOptions {
+  return 'identity' in options && 'runtime' in options;
+}
+
+export async function joinWithIdentity(options: RingMembershipOptions): Promise<RingMembership> {
+  const { kv, key, name = key, runtime, metrics, identity, signal, joinForeign = false } = options;
+  warnUnknownOptions(
+    'joinRing',
+    options,
+    { ...INSTANCE_OPTIONS, kv, key, name, runtime, metrics, signal, joinForeign },
+    runtime.log,
+  );
+  const config = { ...RING_DEFAULTS, ...withoutUndefined(options.config ?? {}) };
+  const waiting = signal && { signal };
+  const common = { name, key, config, client: kv.client(ringCodec), runtime, metrics, ...waiting };
+  const ring = await createRing(common);
+  let lifecycler: Lifecycler | undefined;
+  const leave = async (): Promise<void> => await lifecycler?.close();
+  const close = (): Promise<void> => leave().finally(() => ring.close());
+  try {
+    const guard = joinForeign
+      ? undefined
+      : new ForeignRingGuard(ring, identity, runtime, kv.memberlist);
+    const refusal = await guard?.refusal();
+    if (refusal !== undefined) throw refusal;
+    const { tokenGenerator, tokensStore, flush } = options;
+    lifecycler = await createLifecycler({
+      ...common,
+      identity,
+      tokenGenerator,
+      tokensStore,
+      flush,
+      flushTimeoutMs: options.flushTimeoutMs,
+    });
+    void guard?.watch(leave);
+    await lifecycler.waitActive(waiting);
+    return { ring, lifecycler, close, [Symbol.asyncDispose]: close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
