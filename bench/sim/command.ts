@@ -28,9 +28,8 @@ export const COMMAND_TASKS: readonly CommandTask[] = [
   { name: 'command-50', source: read('bench/sim/cron-program.ts'), replicas: 50 },
 ];
 
-/** Runs the tasks, and writes `bench/results/sim-command.md` if that was all of them. Returns how many missed a target. */
+/** Runs the tasks beside an earlier commit, and prints the results. Returns how many missed a target. */
 export async function benchCommands(tasks: readonly CommandTask[]): Promise<number> {
-  const rows: string[] = [];
   let misses = 0;
   for (const task of tasks) {
     const baseline = await builtRelease(BASELINE);
@@ -48,23 +47,9 @@ export async function benchCommands(tasks: readonly CommandTask[]): Promise<numb
       ...(firstLineS > FIRST_LINE_S ? ['first line'] : []),
     ];
     if (missed.length > 0) misses++;
-    rows.push(
-      `| ${task.replicas} | ${firstLineS.toFixed(1)} | ${median} (${least} to ${most}) | ${missed.join(', ') || 'none'} |`,
+    console.log(
+      `${task.name}: first line after ${firstLineS.toFixed(1)} s, target ${FIRST_LINE_S}; ${median} (${least} to ${most}) × the speed of ${BASELINE}, target ${LEAST_RATIO}; missed: ${missed.join(', ') || 'none'}`,
     );
-    console.log(`${task.name}: ${rows.at(-1)}`);
-  }
-  const lines = [
-    '# Speed of `ml-sim run`',
-    '',
-    `\`npx tsx bench/sim/main.ts --only command\` after a build, on Node ${process.version}: the node-cron example with the default steps.`,
-    `The ratio is that of CPU time, the median of ${ROUNDS} rounds. It must reach ${LEAST_RATIO}, and the first line must appear within ${FIRST_LINE_S} s.`,
-    '',
-    `| replicas | first line, s | speed over ${BASELINE} | targets missed |`,
-    '|---|---|---|---|',
-    ...rows,
-  ];
-  if (tasks.length === COMMAND_TASKS.length) {
-    writeFileSync(new URL('../results/sim-command.md', import.meta.url), `${lines.join('\n')}\n`);
   }
   return misses;
 }

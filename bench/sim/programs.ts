@@ -59,7 +59,6 @@ export async function benchPrograms(tasks: readonly ProgramTask[]): Promise<numb
     const speed = virtualS / cpuS;
     const missed = [
       ...(speed < target ? ['speed'] : []),
-      ...((ratios[1] ?? 1) < LEAST_RATIO ? ['ratio'] : []),
       ...(peakBytes > 1024 * MIB ? ['peak'] : []),
       ...(name === 'program-day' && heldAfter > heldBefore * HELD_NOISE ? ['growth'] : []),
       ...(Math.abs(runs - virtualS) > 1 ? ['job runs'] : []),
@@ -71,13 +70,19 @@ export async function benchPrograms(tasks: readonly ProgramTask[]): Promise<numb
       runs,
       speed.toFixed(0),
       target,
-      median === undefined ? '' : `${median} (${least} to ${most})`,
       held,
       Math.ceil(peakBytes / MIB),
     ];
     const text = `| ${cells.join(' | ')} | ${missed.join(', ') || 'none'} |`;
     console.log(`${name}: ${text}`);
-    return { text, missed };
+    // The page describes today's product, so the comparison goes only to the terminal and the exit code.
+    const isSlower = (ratios[1] ?? 1) < LEAST_RATIO;
+    if (median !== undefined) {
+      console.log(
+        `${name}: ${median} (${least} to ${most}) × the speed of ${BASELINE}, target ${LEAST_RATIO}`,
+      );
+    }
+    return { text, missed: isSlower ? [...missed, 'ratio'] : missed };
   });
   const lines = [
     '# Speed of a simulated program',
@@ -86,11 +91,11 @@ export async function benchPrograms(tasks: readonly ProgramTask[]): Promise<numb
     'The program is the node-cron example, with one job run each second. Each row is one process, with seed 1, measured after a',
     'warm-up. CPU time includes the garbage collector and the compiler. Held memory is what remains after a full collection. The',
     'peak must stay within 1 GiB, and held memory must not grow over the day.',
-    `A row with a ratio is the median of ${ROUNDS} rounds, each right after release ${BASELINE}. The ratio must be at least ${LEAST_RATIO}.`,
+    `The rows shorter than a day show one of ${ROUNDS} rounds.`,
     'Speed is a [stated limit](../../docs/reference/performance.md#simulator).',
     '',
-    `| replicas | virtual s | job runs | virtual s per CPU s | target | ratio to ${BASELINE} | held, MiB | peak, MiB | targets missed |`,
-    '|---|---|---|---|---|---|---|---|---|',
+    '| replicas | virtual s | job runs | virtual s per CPU s | target | held, MiB | peak, MiB | targets missed |',
+    '|---|---|---|---|---|---|---|---|',
     ...rows.map(({ text }) => text),
   ];
   if (tasks.length === PROGRAM_TASKS.length) {
