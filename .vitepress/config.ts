@@ -25,7 +25,7 @@ const packages = [
 /** The pages are the Markdown files of the repository, each at the path that it has there. */
 export default defineConfig({
   title: 'ml',
-  description: 'Processes of a service that find each other and agree, without a server',
+  description: 'Memberlist, a gossip key-value store and hash rings for Node',
   srcExclude: ['README.md', 'interop/**', 'bundle/**', 'packages/*/api/**'],
   rewrites: (page) => page.replace(/README\.md$/, 'index.md').replace('docs/index.md', 'index.md'),
   cleanUrls: true,
@@ -48,6 +48,7 @@ export default defineConfig({
     outline: [2, 3],
     docFooter: { prev: false, next: false },
     nav: [
+      { text: 'Packages', link: '/packages/gossip/' },
       { text: 'Tutorial', link: '/docs/guides/tutorial' },
       { text: 'Your service', link: '/docs/guides/production' },
       { text: 'Operate', link: '/docs/guides/observe' },
@@ -75,7 +76,7 @@ export default defineConfig({
         ...section(
           'Examples',
           'examples',
-          'service/README fastify/README hono/README nestjs/README nextjs/README once-a-night/README chat/README cache/README sharded-counter/README leader-per-key/README',
+          'service/README fastify/README hono/README nestjs/README nextjs/README once-a-night/README chat/README cache/README sharded-counter/README leader-per-key/README ingesters/README',
         ),
         collapsed: true,
       },

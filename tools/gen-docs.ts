@@ -1,5 +1,5 @@
 /**
- * Writes docs/reference/configuration.md and docs/reference/metrics.md from the declarations in the code; with --check it writes nothing
+ * Writes the generated pages of docs/reference from the declarations in the code; with --check it writes nothing
  * and fails when a page is stale. Needs a Node that reads TypeScript (22.18 or newer):
  *
  *   node --conditions=@ml/source tools/gen-docs.ts [--check]
@@ -15,20 +15,29 @@ import { postgresStore } from '../packages/cluster/src/adapters/postgres.ts';
 import { joinCluster } from '../packages/cluster/src/index.ts';
 import { renderReference } from '../packages/config/src/index.ts';
 import { type CatalogEntry, catalog, noMetrics } from '../packages/metrics/src/index.ts';
+import { commandsPage } from './reference/commands.ts';
+import { errorsPage } from './reference/errors.ts';
+import { code, table } from './reference/markdown.ts';
+import { routesPage } from './reference/routes.ts';
 
 const NOTE = '<!-- Written by tools/gen-docs.ts from the code. Do not edit. -->';
 
 /** The pages by their path below the root of the repository. */
 export async function renderDocs(): Promise<ReadonlyMap<string, string>> {
-  return new Map([
-    ['docs/reference/configuration.md', configurationPage()],
-    ['docs/reference/metrics.md', await metricsPage()],
-  ]);
+  const pages = {
+    commands: commandsPage(),
+    configuration: configurationPage(),
+    errors: errorsPage(),
+    metrics: await metricsPage(),
+    routes: await routesPage(),
+  };
+  return new Map(
+    Object.entries(pages).map(([name, text]) => [`docs/reference/${name}.md`, `${NOTE}\n${text}`]),
+  );
 }
 
 function configurationPage(): string {
-  return `${NOTE}
-# Configuration
+  return `# Configuration
 
 Every option of \`ml-server\` is a flag and, unless the table says otherwise, a key in the YAML file that
 \`-config.file\` names. Flags win over the file, the file over defaults. A repeated flag of a list adds to the list
@@ -44,8 +53,7 @@ async function metricsPage(): Promise<string> {
   const ofServer = await metricCatalog();
   const shared = new Set(ofServer.map(({ name }) => name));
   const ofCluster = (await clusterCatalog()).filter(({ name }) => name.startsWith('ml_cluster_'));
-  return `${NOTE}
-# Metrics
+  return `# Metrics
 
 Under prom-client's \`AggregatorRegistry\`, the values of all workers are summed, unless the type names another aggregation.
 
@@ -84,11 +92,13 @@ async function clusterCatalog(): Promise<readonly CatalogEntry[]> {
 }
 
 function metricTable(entries: readonly CatalogEntry[]): string {
-  const rows = entries.map(({ name, type, labels, help, aggregator }) => {
-    const shownLabels = labels.map((label) => `\`${label}\``).join(', ');
-    return `| \`${name}\` | ${type}${aggregator ? `, ${aggregator}` : ''} | ${shownLabels} | ${help.replaceAll('|', '\\|')} |`;
-  });
-  return ['| name | type | labels | meaning |', '|---|---|---|---|', ...rows].join('\n');
+  const rows = entries.map(({ name, type, labels, help, aggregator }) => [
+    code(name),
+    aggregator ? `${type}, ${aggregator}` : type,
+    labels.map(code).join(', '),
+    help,
+  ]);
+  return table(['name', 'type', 'labels', 'meaning'], rows);
 }
 
 async function main(check: boolean): Promise<number> {

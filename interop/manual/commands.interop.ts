@@ -33,6 +33,7 @@ const SCENARIO_GUIDE = 'docs/guides/write-a-scenario.md';
 // CI runs `npm test` itself, and interop/packaging the installations.
 const README = commandsOf(read('README.md')).filter((line) => !/^npm (test$|install )/.test(line));
 const [start = '', observe = '', showRing = '', ...simulations] = README;
+const [worker = '', backup = '', ...unrunPrograms] = blocksOf('README.md', 'js');
 const [attach = '', ...unrun] = commandsOf(read('docs/guides/console.md'));
 
 /** What each process of an example prints when it has started, and what shows that the example works. */
@@ -58,13 +59,14 @@ beforeAll(async () => {
     symlinkSync(program, join(project, `node_modules/.bin/ml-${app}`));
   }
   writeFileSync(join(project, 'package.json'), '{}');
-  writeFileSync(join(project, 'backup.mjs'), firstBlock('README.md', 'js'));
+  writeFileSync(join(project, 'backup.mjs'), backup);
+  writeFileSync(join(project, 'worker.mjs'), worker);
   writeFileSync(join(project, 'zone.yaml'), firstBlock(SCENARIO_GUIDE, 'yaml'));
 }, BUILD_LIMIT_MS);
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
-test('no command of the console guide and no example is left out', () => {
-  expect(unrun).toEqual([]);
+test('no program of the README, no command of the console guide and no example is left out', () => {
+  expect([...unrunPrograms, ...unrun]).toEqual([]);
   const examples = readdirSync(join(REPOSITORY_DIR, 'examples')).filter((name) =>
     existsSync(join(REPOSITORY_DIR, 'examples', name, 'README.md')),
   );
@@ -113,6 +115,27 @@ describe.concurrent('as written', { timeout: 400_000 }, () => {
     await using terminals = await Terminals.in(REPOSITORY_DIR);
     await (await terminals.start(start)).line(/^http:\/\/127\.0\.0\.1:4040\/ui\/$/, 120_000);
     expect(await terminals.run('curl --fail http://127.0.0.1:4040/ui/')).toContain('<html');
+  });
+
+  test("the README's workers share a counter and a ring, and a killed owner's key moves", async () => {
+    await using terminals = await Terminals.in(project);
+    const names = ['a', 'b', 'c'];
+    const workers = await Promise.all(
+      names.map((name) => terminals.start(`node worker.mjs ${name}`)),
+    );
+    const ownerAt = (name: string) =>
+      /^3 starts; customer-42 is at (\w)$/.exec(
+        workers[names.indexOf(name)].lines().at(-1) ?? '',
+      )?.[1];
+    const agreeAmong = (live: readonly string[]) =>
+      soon(`one owner among ${live}`, terminals, () => {
+        expect(live).toContain(ownerAt(live[0]));
+        expect(new Set(live.map(ownerAt)).size).toBe(1);
+      });
+    await agreeAmong(names);
+    const owner = ownerAt('a');
+    workers[names.indexOf(owner)].signal('SIGKILL');
+    await agreeAmong(names.filter((name) => name !== owner));
   });
 
   test("the README's job runs in three terminals, and the console attaches to them", async () => {
