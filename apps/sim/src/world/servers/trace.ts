@@ -1,5 +1,5 @@
 import { jsonText } from '../../format.ts';
-import { Sha256 } from '../node-sha256.ts';
+import { gmac, Sha256 } from '../node-sha256.ts';
 
 /** The kinds of records in a trace. The numbers are part of the hash. */
 export const TRACE_KINDS = {
@@ -16,13 +16,15 @@ export const TRACE_KINDS = {
 
 type TraceKind = (typeof TRACE_KINDS)[keyof typeof TRACE_KINDS];
 
-const BUFFER_BYTES = 1 << 20;
+const BUFFER_BYTES = 1 << 19;
 /** Kind, node, peer's host, peer's port, length, virtual milliseconds. */
 const HEADER_BYTES = 1 + 4 + 4 + 2 + 4 + 8;
 
 /**
  * A running SHA-256 over everything that happens in a run: what is sent and received, and all events, log lines among
  * them, each with its virtual time. Two runs with the same hash did the same.
+ *
+ * A large cluster sends gigabytes, so each full buffer of records enters the SHA-256 as its GMAC.
  */
 export class Trace {
   readonly #hash = new Sha256();
@@ -70,8 +72,7 @@ export class Trace {
 
   /** The hash over everything so far: 64 hexadecimal digits. */
   sha256(): string {
-    this.#flush();
-    return this.#hash.hex();
+    return this.#hash.hex(this.#buffer.subarray(0, this.#used));
   }
 
   #header(kind: TraceKind, node: number, host: string, port: number, length: number): void {
@@ -100,7 +101,7 @@ export class Trace {
   #append(bytes: Uint8Array): void {
     if (this.#used + bytes.length > BUFFER_BYTES) this.#flush();
     if (bytes.length > BUFFER_BYTES) {
-      this.#hash.update(bytes);
+      this.#hash.update(gmac(bytes));
       return;
     }
     this.#buffer.set(bytes, this.#used);
@@ -108,7 +109,7 @@ export class Trace {
   }
 
   #flush(): void {
-    if (this.#used > 0) this.#hash.update(this.#buffer.subarray(0, this.#used));
+    if (this.#used > 0) this.#hash.update(gmac(this.#buffer.subarray(0, this.#used)));
     this.#used = 0;
   }
 }
