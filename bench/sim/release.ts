@@ -1,0 +1,92 @@
+/**
+ * Prints the CPU time and peak memory of `ml-sim run` for an idle ring, beside those of a release. Needs a build.
+ *
+ * `npx tsx bench/sim/release.ts [--nodes 100] [--release COMMIT]`
+ */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { parseArgs } from 'node:util';
+import { REPOSITORY_DIR } from '../../interop/harness/paths.ts';
+import { ALL_RELEASES, builtRelease } from '../../interop/harness/releases.ts';
+
+/** Virtual seconds until all members know each other, until they are ready, and until the run ends. */
+const JOINED_S = 4;
+const READY_S = 16;
+const END_S = 76;
+
+const SCENARIO = `
+description: An idle ring with the default settings.
+nodes: 1
+duration: ${END_S}s
+assert:
+  - all views equal
+  - lookups agree
+  - deaths == 0
+`;
+
+/** Preloaded into the command. Records the CPU time of all threads at each virtual second, and the peak RSS. */
+function probeOf(checkout: string): string {
+  const runtime = pathToFileURL(join(checkout, 'packages/runtime/dist/virtual.js'));
+  return `
+    import { writeFileSync } from 'node:fs';
+    import { VirtualRuntime } from ${JSON.stringify(runtime)};
+    const cpuS = {};
+    const { runFor } = VirtualRuntime.prototype;
+    VirtualRuntime.prototype.runFor = async function (...args) {
+      await runFor.apply(this, args);
+      const { user, system } = process.cpuUsage();
+      cpuS[this.now / 1000] ??= (user + system) / 1e6;
+    };
+    process.on('exit', () => {
+      writeFileSync('usage.json', JSON.stringify({ cpuS, peakKiB: process.resourceUsage().maxRSS }));
+    });`;
+}
+
+function measure(checkout: string, nodes: string): Record<string, number> {
+  const cwd = mkdtempSync(join(tmpdir(), 'ml-bench-'));
+  try {
+    writeFileSync(join(cwd, 'idle.yaml'), SCENARIO);
+    writeFileSync(join(cwd, 'probe.mjs'), probeOf(checkout));
+    const command = [
+      join(checkout, 'apps/sim/bin/ml-sim.js'),
+      'run',
+      'idle.yaml',
+      '--nodes',
+      nodes,
+    ];
+    execFileSync(process.execPath, ['--import', './probe.mjs', ...command], {
+      cwd,
+      encoding: 'utf8',
+    });
+    const { cpuS, peakKiB } = JSON.parse(readFileSync(join(cwd, 'usage.json'), 'utf8'));
+    return {
+      [`start until joined (0 to ${JOINED_S} s), CPU s`]: cpuS[JOINED_S],
+      [`start until ready (0 to ${READY_S} s), CPU s`]: cpuS[READY_S],
+      [`steady (${READY_S} to ${END_S} s), CPU s`]: cpuS[END_S] - cpuS[READY_S],
+      'peak RSS, MiB': peakKiB / 1024,
+    };
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+}
+
+const { nodes, release } = parseArgs({
+  options: {
+    nodes: { type: 'string', default: '100' },
+    release: { type: 'string', default: ALL_RELEASES.at(-1) ?? '' },
+  },
+}).values;
+const before = measure(await builtRelease(release), nodes);
+const now = measure(REPOSITORY_DIR, nodes);
+console.log(
+  `| ${nodes} nodes, Node ${process.version} | ${release} | now | ratio |\n|---|---|---|---|`,
+);
+for (const [what, value] of Object.entries(now)) {
+  const old = before[what] ?? Number.NaN;
+  console.log(
+    `| ${what} | ${old.toFixed(1)} | ${value.toFixed(1)} | ${(value / old).toFixed(2)} |`,
+  );
+}
