@@ -28,6 +28,7 @@ import { LagMonitor } from './lag-monitor.ts';
 import type { GossipMetrics } from './metrics.ts';
 import type { PeerConnections } from './peer-connections.ts';
 import { StreamServer } from './stream-server.ts';
+import { CompressionBackoff } from './wire/compress.ts';
 import { type Keyring, openPacket, sealPacket } from './wire/encryption.ts';
 import type { WireLimits } from './wire/index.ts';
 
@@ -102,6 +103,7 @@ export class Driver {
     this.#cpu = new CpuBudget(options.runtime.clock, limits.cpuPercentPerAddress);
     const context = {
       cpu: this.#cpu,
+      stateCompression: new CompressionBackoff(),
       turn: <T>(run: (now: number) => T): T => this.turn(run),
       closing: options.closer.signal,
       ...options,

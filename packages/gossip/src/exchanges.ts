@@ -1,4 +1,4 @@
-import { type LimitedLog, onAbort, type Runtime, timeoutSignal, withGraceTurns } from '@ml/runtime';
+import { type LimitedLog, onAbort, type Runtime } from '@ml/runtime';
 import {
   type Address,
   closeStream,
@@ -14,7 +14,8 @@ import type { CpuBudget } from './cpu-budget.ts';
 import type { Delegate } from './delegate.ts';
 import { ExchangeError, MergeRefusedError, RemoteRefusalError } from './errors.ts';
 import type { GossipMetrics } from './metrics.ts';
-import { cutOnAbort, readMessage } from './stream-io.ts';
+import { readMessage, withStreamTimeout } from './stream-io.ts';
+import { type CompressionBackoff, compressIfShorter } from './wire/compress.ts';
 import { type Keyring, sealStreamMessage } from './wire/encryption.ts';
 import {
   encodeStreamMessage,
@@ -57,6 +58,8 @@ export interface ExchangeContext {
   readonly delegate?: Delegate | undefined;
   readonly metrics: GossipMetrics;
   readonly cpu: CpuBudget;
+  /** For full states. Application messages differ too much to predict one from another. */
+  readonly stateCompression: CompressionBackoff;
   readonly limitedLog: LimitedLog;
   /** Runs one turn of the core, and does what it asks for. */
   turn<T>(run: (now: number) => T): T;
@@ -220,10 +223,9 @@ export class Exchanges {
     const { log } = runtime;
     using stop = firstOf(closing, options.signal);
     const stream = await transport.dial(to, { timeoutMs, writesFirst: true, signal: stop.signal });
-    const timers = withGraceTurns(runtime.timers);
-    using limit = timeoutSignal({ timers }, { limitMs: timeoutMs, what, signal: stop.signal });
     try {
-      return await cutOnAbort(stream, { signal: limit.signal, what, log }, () => work(stream));
+      const limit = { runtime, limitMs: timeoutMs, what, signal: stop.signal };
+      return await withStreamTimeout(stream, limit, () => work(stream));
     } finally {
       await closeStream(stream, log);
     }
@@ -231,9 +233,16 @@ export class Exchanges {
 }
 
 /** A message as this member writes it to a stream, without the label header. */
-export function bytesOf(message: StreamMessage, { config, keyring }: ExchangeContext): Uint8Array {
-  const options = { compress: config.compression, algorithm: config.compressionAlgorithm };
-  return sealStreamMessage(encodeStreamMessage(message, options), config.label, keyring);
+export function bytesOf(message: StreamMessage, context: ExchangeContext): Uint8Array {
+  const { config, keyring, stateCompression } = context;
+  const backoff = message.type === 'pushPull' ? stateCompression : undefined;
+  const plain = encodeStreamMessage(message, { compress: false });
+  let bytes = plain;
+  if (config.compression && backoff?.shouldTry(plain.length) !== false) {
+    bytes = compressIfShorter(plain, config.compressionAlgorithm) ?? plain;
+    backoff?.record(plain.length, bytes.length);
+  }
+  return sealStreamMessage(bytes, config.label, keyring);
 }
 
 /** A signal that aborts when the first of two does. `AbortSignal.any` would stay in memory as long as `closing`. */

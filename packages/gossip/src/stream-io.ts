@@ -1,4 +1,4 @@
-import { abortReason, type Logger, onAbort } from '@ml/runtime';
+import { abortReason, onAbort, type Runtime, TimeoutError, withGraceTurns } from '@ml/runtime';
 import { closeStream, type Stream } from '@ml/transport';
 import type { StreamDecoder, StreamProgress } from './wire/index.ts';
 
@@ -19,17 +19,34 @@ export async function readMessage(
   }
 }
 
-/** Closes the stream when the signal aborts before the work is done, and throws the reason of the signal. */
-export async function cutOnAbort<T>(
+/**
+ * Closes the stream if the time is up or the signal aborts before the work is done, and throws that reason. A `limitMs`
+ * of 0 means no limit. This avoids `timeoutSignal`, because an AbortSignal is costly to create for every exchange.
+ */
+export async function withStreamTimeout<T>(
   stream: Stream,
-  options: { readonly signal: AbortSignal; readonly what: string; readonly log: Logger },
+  options: {
+    readonly runtime: Runtime;
+    readonly limitMs: number;
+    readonly what: string;
+    readonly signal: AbortSignal;
+  },
   work: () => Promise<T>,
 ): Promise<T> {
-  const { signal, what, log } = options;
-  using _link = onAbort(signal, () => void closeStream(stream, log));
+  const { runtime, limitMs, what, signal } = options;
+  let reason: unknown;
+  const cut = (why: unknown): void => {
+    reason ??= why;
+    void closeStream(stream, runtime.log);
+  };
+  using _link = onAbort(signal, () => cut(abortReason(signal, what)));
+  using _limit =
+    limitMs > 0 && limitMs < Number.POSITIVE_INFINITY
+      ? withGraceTurns(runtime.timers).after(limitMs, () => cut(new TimeoutError(what, limitMs)))
+      : undefined;
   try {
     return await work();
   } catch (error) {
-    throw signal.aborted ? abortReason(signal, what) : error;
+    throw reason ?? error;
   }
 }

@@ -1,4 +1,4 @@
-import { assertNever, TimeoutError, timeoutSignal, withGraceTurns } from '@ml/runtime';
+import { assertNever, TimeoutError } from '@ml/runtime';
 import { closeStream, formatAddress, type Stream } from '@ml/transport';
 import { concatBytes } from '@ml/wire';
 import { wireLimitsOf } from './config.ts';
@@ -6,7 +6,7 @@ import { CPU_LIMIT_TEXT } from './cpu-budget.ts';
 import { ExchangeError } from './errors.ts';
 import { bytesOf, type ExchangeContext } from './exchanges.ts';
 import type { RejectReason } from './metrics.ts';
-import { cutOnAbort, readMessage, type StreamResult } from './stream-io.ts';
+import { readMessage, type StreamResult, withStreamTimeout } from './stream-io.ts';
 import {
   type PushPull,
   StreamDecoder,
@@ -174,14 +174,11 @@ export class StreamServer {
     metrics.streamBytesSent.inc(bytes.length);
   }
 
-  async #inTime<T>(stream: Stream, work: () => Promise<T>): Promise<T> {
+  #inTime<T>(stream: Stream, work: () => Promise<T>): Promise<T> {
     const { runtime, config, closing } = this.#context;
-    const { log } = runtime;
     const what = `a stream from ${formatAddress(stream.remote)}`;
     const limitMs = config.streamTimeoutMs;
-    const timers = withGraceTurns(runtime.timers);
-    using limit = timeoutSignal({ timers }, { limitMs, what, signal: closing });
-    return await cutOnAbort(stream, { signal: limit.signal, what, log }, work);
+    return withStreamTimeout(stream, { runtime, limitMs, what, signal: closing }, work);
   }
 
   #warn(stream: Stream, err: unknown, message: string): void {

@@ -104,8 +104,15 @@ export class ForeignRingGuard {
 
   /** Calls `leave` if the ring turns out to be a product's: a member that starts alone finds its instances later. */
   async watch(leave: (refusal: ForeignRingError) => Promise<void>): Promise<void> {
-    for await (const _ of this.#ring.changes()) {
-      const refusal = await this.refusal();
+    let clearedVersion: number | undefined;
+    for await (const { topologyVersion } of this.#ring.changes()) {
+      if (topologyVersion === clearedVersion) continue;
+      // Heartbeats alone make no instance suspect, unless it was cleared only until its next one.
+      const isClear =
+        this.#suspects().length === 0 &&
+        [...this.#ours.values()].every(({ untilUnixS }) => untilUnixS === Number.POSITIVE_INFINITY);
+      if (isClear) clearedVersion = topologyVersion;
+      const refusal = isClear ? undefined : await this.refusal();
       if (refusal === undefined) continue;
       this.#runtime.log.error({ ring: this.#ring.name, err: refusal }, 'leaving the ring');
       await leave(refusal);
@@ -113,12 +120,18 @@ export class ForeignRingGuard {
     }
   }
 
+  /** The instances that look like a product's, and are not known to be ours. */
+  #suspects(): readonly InstanceDesc[] {
+    const { key, instances, desc } = this.#ring;
+    for (const id of this.#ours.keys()) if (!desc.has(id)) this.#ours.delete(id);
+    return instances.filter((one) => !this.#isOurs(one) && looksForeign(key, one, this.#own));
+  }
+
   /** An instance that may be a product's. Its age does not count: Mimir's heartbeats may be minutes apart. */
   #find(): Finding | undefined {
-    const { key, instances, desc } = this.#ring;
+    const { key } = this.#ring;
     const own = this.#own;
-    for (const id of this.#ours.keys()) if (!desc.has(id)) this.#ours.delete(id);
-    const suspects = instances.filter((one) => !this.#isOurs(one) && looksForeign(key, one, own));
+    const suspects = this.#suspects();
     if (suspects.length === 0) return undefined;
     if (this.#gossip === undefined) {
       return this.#findWithoutMetadata(suspects);

@@ -1,4 +1,5 @@
 import { Deferred } from '@ml/runtime';
+import { StreamError } from './errors.ts';
 
 type Result = IteratorResult<Uint8Array, undefined>;
 
@@ -12,7 +13,8 @@ export class ChunkQueue implements AsyncIterable<Uint8Array> {
   readonly #waiters: Deferred<Result>[] = [];
   #bufferedBytes = 0;
   #ended: boolean = false;
-  #error: Error | undefined;
+  /** Lazy: every stream is closed, few are read after that, and a stack trace is costly. */
+  #error: (() => Error) | undefined;
 
   /** @param onConsumed is called after the reader has taken a chunk from the queue. */
   constructor(onConsumed: () => void) {
@@ -43,17 +45,21 @@ export class ChunkQueue implements AsyncIterable<Uint8Array> {
 
   /** The connection broke. The reader gets the bytes that wait, then the error. Does nothing after {@link end}. */
   fail(error: Error): void {
-    if (this.#ended || this.#error !== undefined) return;
-    this.#error = error;
-    for (const waiter of this.#waiters.splice(0)) waiter.reject(error);
+    this.#failWith(() => error);
   }
 
-  /** Drops the bytes that wait. The reader gets the error, even after {@link end}. */
-  abandon(error: Error): void {
+  /** This side has closed the stream. Drops the bytes that wait. The reader gets an error, even after {@link end}. */
+  abandon(): void {
     this.#chunks.length = 0;
     this.#bufferedBytes = 0;
     this.#ended = false;
-    this.fail(error);
+    this.#failWith(() => new StreamError('the stream was closed on this side'));
+  }
+
+  #failWith(error: () => Error): void {
+    if (this.#ended || this.#error !== undefined) return;
+    this.#error = error;
+    for (const waiter of this.#waiters.splice(0)) waiter.reject(error());
   }
 
   [Symbol.asyncIterator](): AsyncIterator<Uint8Array, undefined> {
@@ -67,7 +73,7 @@ export class ChunkQueue implements AsyncIterable<Uint8Array> {
       this.#onConsumed();
       return Promise.resolve({ done: false, value: chunk });
     }
-    if (this.#error !== undefined) return Promise.reject(this.#error);
+    if (this.#error !== undefined) return Promise.reject(this.#error());
     if (this.#ended) return Promise.resolve({ done: true, value: undefined });
     const waiter = new Deferred<Result>();
     this.#waiters.push(waiter);

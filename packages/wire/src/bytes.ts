@@ -1,4 +1,5 @@
 import { warnOfArgument } from '@ml/runtime';
+import { NATIVE_FROM_BYTES, nativeCompare } from './node-native.ts';
 import { encodeUtf8 } from './utf8.ts';
 
 /** Whether both hold the same bytes. */
@@ -7,6 +8,7 @@ export function sameBytes(one: Uint8Array, other: Uint8Array): boolean {
   const a = toBytes(one, 'sameBytes: the first argument');
   const b = toBytes(other, 'sameBytes: the second argument');
   if (a.length !== b.length) return false;
+  if (a.length >= NATIVE_FROM_BYTES && nativeCompare) return nativeCompare(a, b) === 0;
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
   return true;
 }

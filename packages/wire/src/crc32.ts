@@ -1,16 +1,19 @@
 import { toBytes } from './bytes.ts';
+import { NATIVE_FROM_BYTES, nativeCrc32 } from './node-native.ts';
 
 const POLYNOMIAL = 0xedb88320;
 
 /** Eight tables in a row: entry 256·k + b is the checksum of byte b followed by k zero bytes. */
 const TABLES: Uint32Array = makeTables();
 
-/** The CRC-32 checksum of `bytes` (IEEE 802.3, as in zlib), unsigned. Takes eight bytes at a time. */
+/** The CRC-32 checksum of `bytes` (IEEE 802.3, as in zlib), unsigned. */
 export function crc32(bytes: Uint8Array): number {
-  return continueCrc32(toBytes(bytes, 'crc32: the input'), 0);
+  const input = toBytes(bytes, 'crc32: the input');
+  const native = input.length >= NATIVE_FROM_BYTES ? nativeCrc32(input) : undefined;
+  return native ?? continueCrc32(input, 0);
 }
 
-/** The checksum of earlier bytes, whose checksum is `previous`, followed by `bytes`. */
+/** The checksum of earlier bytes, whose checksum is `previous`, followed by `bytes`. Takes eight bytes at a time. */
 export function continueCrc32(bytes: Uint8Array, previous: number): number {
   const t = TABLES;
   const { length } = bytes;

@@ -18,6 +18,7 @@ const LIKELY_LENGTH_BYTES = 2;
  */
 export class ProtobufWriter {
   #bytes: Uint8Array;
+  #view: DataView | undefined;
   #at = 0;
 
   /** @param memory the buffer to write to while the message fits; a longer one allocates. */
@@ -64,18 +65,18 @@ export class ProtobufWriter {
     const start = this.#begin(field);
     this.#reserve(values.length * MAX_UINT32_BYTES);
     const bytes = this.#bytes;
+    this.#view ??= new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    const view = this.#view;
     let at = this.#at;
-    for (let i = 0; i < values.length; i++) {
+    for (let i = 0, { length } = values; i < length; i++) {
       const value = (values[i] as number) | 0;
       if (value >>> 28 === 0) {
         at = writeVarint(bytes, at, value);
         continue;
       }
-      // Nearly all tokens have five bytes.
-      bytes[at] = value | 0x80;
-      bytes[at + 1] = (value >>> 7) | 0x80;
-      bytes[at + 2] = (value >>> 14) | 0x80;
-      bytes[at + 3] = (value >>> 21) | 0x80;
+      // Nearly all tokens have five bytes. The first four are written at once.
+      const pairs = (value & 0x3fff) | ((value << 2) & 0x3fff0000);
+      view.setInt32(at, (pairs & 0x7f007f) | ((pairs << 1) & 0x7f007f00) | 0x80808080, true);
       bytes[at + 4] = value >>> 28;
       at += MAX_UINT32_BYTES;
     }
@@ -153,6 +154,7 @@ export class ProtobufWriter {
     const larger = new Uint8Array(Math.max(needed + FIRST_BYTES, 2 * this.#bytes.length));
     larger.set(this.#bytes);
     this.#bytes = larger;
+    this.#view = undefined;
   }
 }
 

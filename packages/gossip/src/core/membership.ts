@@ -113,7 +113,8 @@ export class Membership {
 
   /** As {@link learnAlive}, for a message in a packet. Its sender must be in an allowed network too. */
   handleAlive(now: number, message: Alive, from: Address): void {
-    if (this.#isAllowed(parseIp(from.host)) && this.#isAllowed(message.addr)) {
+    const allowsAll = this.#networks.length === 0;
+    if (allowsAll || (this.#isAllowed(parseIp(from.host)) && this.#isAllowed(message.addr))) {
       this.learnAlive(now, message, from);
     } else {
       this.#context.metrics.rejected('cidr');

@@ -47,8 +47,8 @@ export function compressIfShorter(
 }
 
 /**
- * Skips compression, with exponential backoff, while it makes packets no shorter. Ring heartbeats pass the quick checks,
- * and never shrink. G-58
+ * Skips compression, with exponential backoff, while it makes packets or full states no shorter. Rings pass the quick
+ * checks, and never shrink. G-58
  */
 export class CompressionBackoff {
   #skips = 0;

@@ -88,12 +88,15 @@ export function buildPackets(
 
 function wrapCompound(parts: CompoundParts, options: BuildPacketsOptions): Uint8Array {
   const size = compoundSize(parts);
-  // Most compounds are compressed. The uncompressed bytes are not needed after that, so they can be in a shared buffer.
-  const brief = options.compress && size <= SCRATCH_BYTES;
-  const plain = brief ? scratch.subarray(0, size) : new Uint8Array(size);
+  if (!options.compress)
+    return framed(size, options, (packet, at) => writeCompound(parts, packet, at));
+  // The uncompressed bytes are not needed after compression, so they can be in a shared buffer.
+  const plain = size <= SCRATCH_BYTES ? scratch.subarray(0, size) : new Uint8Array(size);
   writeCompound(parts, plain, 0);
-  const body = options.compress ? compressIfShorter(plain, options.algorithm) : undefined;
-  return withHeaders(body ?? (brief ? plain.slice() : plain), options);
+  const body = compressIfShorter(plain, options.algorithm);
+  return body
+    ? withHeaders(body, options)
+    : framed(size, options, (packet, at) => packet.set(plain, at));
 }
 
 /** Compresses a message if that makes it shorter, and adds the headers. */
@@ -105,14 +108,23 @@ function wrap(message: Uint8Array, options: BuildPacketsOptions): Uint8Array {
 }
 
 function withHeaders(body: Uint8Array, options: BuildPacketsOptions): Uint8Array {
+  if (labelHeader(options.label).length === 0 && !options.crc) return body;
+  return framed(body.length, options, (packet, at) => packet.set(body, at));
+}
+
+/** A new packet with its headers, whose body `write` fills in. */
+function framed(
+  bodyBytes: number,
+  options: BuildPacketsOptions,
+  write: (packet: Uint8Array, at: number) => void,
+): Uint8Array {
   const header = labelHeader(options.label);
-  if (header.length === 0 && !options.crc) return body;
   const bodyAt = header.length + (options.crc ? CRC_BYTES : 0);
-  const packet = new Uint8Array(bodyAt + body.length);
+  const packet = new Uint8Array(bodyAt + bodyBytes);
   packet.set(header);
-  packet.set(body, bodyAt);
+  write(packet, bodyAt);
   if (options.crc) {
-    const sum = crc32(body);
+    const sum = crc32(packet.subarray(bodyAt));
     packet[header.length] = MESSAGE_CODE.crc;
     packet[header.length + 1] = sum >>> 24;
     packet[header.length + 2] = sum >>> 16;
@@ -177,8 +189,10 @@ class PacketDecoder implements DecodedPacket {
   }
 
   private compound(bytes: Uint8Array, part: Part): void {
+    const { depth, compressions } = part;
     readCompound(bytes, part.start, part.end, (start, end) => {
-      if (!this.isAbandoned()) this.attempt(() => this.layer(bytes, { ...part, start, end }));
+      if (!this.isAbandoned())
+        this.attempt(() => this.layer(bytes, { start, end, depth, compressions }));
     });
   }
 

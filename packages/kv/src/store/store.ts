@@ -15,6 +15,7 @@ import { type BudgetLimits, Budgets, type Source } from './budgets.ts';
 import { type Change, Entries, type Entry, type Write, type WriteResult } from './entries.ts';
 import { History } from './history.ts';
 import { Outbox, type OutboxOptions } from './outbox.ts';
+import { PairCache } from './pair-cache.ts';
 import { TombstoneMetrics } from './tombstone-metrics.ts';
 import { refuseAsyncUpdate } from './update.ts';
 import { Watchers } from './watchers.ts';
@@ -74,6 +75,7 @@ export class KvStore {
   readonly #budgets: Budgets;
   readonly #written = new Set<string>();
   readonly #tombstones: TombstoneMetrics;
+  #sentPairs = new PairCache();
 
   constructor(options: KvStoreOptions) {
     this.#options = options;
@@ -218,6 +220,8 @@ export class KvStore {
   receive(received: ReceivedPair, onSkipped?: OnSkipped): ReceiveResult {
     const { pair, bytes } = received;
     const stored = this.#entries.get(pair.key);
+    if (!this.history.enabled && this.#sentPairs.matches(stored, bytes))
+      return { type: 'unchanged' };
     let value: AnyMergeable | undefined;
     let result: ReceiveResult;
     let encoded: Uint8Array | undefined;
@@ -294,10 +298,13 @@ export class KvStore {
   fullState(more: readonly Uint8Array[] = []): Uint8Array {
     const { metrics } = this.#options;
     const pairs: Uint8Array[] = [];
+    const cached = this.#sentPairs;
+    this.#sentPairs = new PairCache();
     for (const [key, entry] of this.shared()) {
-      const bytes = this.encode(key, entry);
+      const bytes = cached.get(entry) ?? this.encode(key, entry);
       if (bytes === undefined) continue;
       pairs.push(bytes);
+      this.#sentPairs.add(entry, bytes);
       this.#budgets.resize(key, bytes.length);
       this.#rememberSent(bytes, entry, []);
     }

@@ -82,11 +82,11 @@ interface ReadinessInput {
 }
 
 function checkInstance(instance: InstanceDesc, { config, nowUnixMs }: ReadinessInput): void {
-  const who = `instance ${JSON.stringify(instance.id)} (${instance.addr})`;
+  const who = (): string => `instance ${JSON.stringify(instance.id)} (${instance.addr})`;
   if (!isHeartbeatFresh(instance, nowUnixMs, config.heartbeatTimeoutMs)) {
-    throw new NotReadyError('heartbeat-stale', `the last heartbeat of ${who} is too old`);
+    throw new NotReadyError('heartbeat-stale', `the last heartbeat of ${who()} is too old`);
   }
   if (instance.state !== 'ACTIVE') {
-    throw new NotReadyError('wrong-state', `${who} is in state ${instance.state}, not ACTIVE`);
+    throw new NotReadyError('wrong-state', `${who()} is in state ${instance.state}, not ACTIVE`);
   }
 }

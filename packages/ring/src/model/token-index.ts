@@ -50,16 +50,18 @@ export function changeTokenIndex(
   const owners = new Uint32Array(tokens.length);
   let length = 0;
   let next = 0;
-  for (let i = 0; i < old.tokens.length; i++) {
-    const owner = positions[old.owners[i] ?? 0] ?? -1;
+  const { tokens: oldTokens, owners: oldOwners } = old;
+  const { tokens: addedTokens, owners: addedOwners } = added;
+  const addedCount = addedTokens.length;
+  for (let i = 0, count = oldTokens.length; i < count; i++) {
+    const owner = positions[oldOwners[i] as number] as number;
     if (owner < 0) continue;
-    const token = old.tokens[i] ?? 0;
-    for (; next < added.tokens.length; next++) {
-      const other = added.tokens[next] ?? 0;
-      const otherOwner = added.owners[next] ?? 0;
-      if (other > token || (other === token && otherOwner > owner)) break;
+    const token = oldTokens[i] as number;
+    for (; next < addedCount; next++) {
+      const other = addedTokens[next] as number;
+      if (other > token || (other === token && (addedOwners[next] as number) > owner)) break;
       tokens[length] = other;
-      owners[length++] = otherOwner;
+      owners[length++] = addedOwners[next] as number;
     }
     tokens[length] = token;
     owners[length++] = owner;
@@ -98,7 +100,8 @@ export function withoutDuplicates(
 
 function indexOf(tokens: Uint32Array, owners: Uint32Array): TokenIndex {
   let duplicates = 0;
-  for (let i = 1; i < tokens.length; i++) if (tokens[i] === tokens[i - 1]) duplicates++;
+  for (let i = 1, { length } = tokens; i < length; i++)
+    if (tokens[i] === tokens[i - 1]) duplicates++;
   return { tokens, owners, duplicates };
 }
 

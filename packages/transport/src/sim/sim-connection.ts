@@ -145,7 +145,7 @@ export class SimStream implements HostStream {
   [Symbol.asyncDispose](): Promise<void> {
     if (this.#disposed) return Promise.resolve();
     this.#disposed = true;
-    this.#received.abandon(new StreamError('the stream was closed on this side'));
+    this.#received.abandon();
     if (this.#gone) return Promise.resolve();
     if (this.#writes.length > 0) this.reset();
     else
@@ -286,7 +286,7 @@ export class SimStream implements HostStream {
 function segments(bytes: Uint8Array): Uint8Array[] {
   const parts: Uint8Array[] = [];
   for (let at = 0; at < bytes.length; at += SEGMENT_BYTES) {
-    parts.push(bytes.slice(at, at + SEGMENT_BYTES));
+    parts.push(new Uint8Array(bytes.subarray(at, at + SEGMENT_BYTES)));
   }
   return parts;
 }

@@ -130,7 +130,7 @@ export class TcpStream implements Stream {
 
   #dispose(): void {
     this.#disposed = true;
-    this.#received.abandon(new StreamError('the stream was closed on this side'));
+    this.#received.abandon();
   }
 
   /** Closes the connection. Bytes that were handed to the system arrive first; if others still wait, it is cut. */
