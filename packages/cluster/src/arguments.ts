@@ -1,14 +1,19 @@
 import {
+  checkOptions,
   isRecord,
+  isThenable,
+  kindOf,
   LimitedLog,
   type Logger,
   type OptionRule,
   type OptionRules,
+  type Refusal,
   type Runtime,
-  unknownOption,
-  validateOptions,
 } from '@ml/runtime';
 import { ClusterOptionsError } from './errors.ts';
+
+/** For `checkOptions`. */
+export const REFUSAL: Refusal = { refuse: (message) => new ClusterOptionsError(message) };
 
 /** About 9,000 years, so that sums of such times stay safe integers. */
 export const MAX_TTL_MS: number = 2 ** 48;
@@ -24,14 +29,6 @@ export const SIGNAL_RULE: OptionRule = [
 ];
 export const FLAG_RULE: OptionRule = [(value) => typeof value === 'boolean', 'true or false'];
 
-/** Names the type of a wrong argument, but not its value, which may be confidential. */
-export function kindOf(value: unknown): string {
-  if (value === undefined || value === null) return String(value);
-  if (value instanceof Promise) return 'a promise';
-  if (Array.isArray(value)) return 'an array';
-  return typeof value === 'object' ? 'an object' : `a ${typeof value}`;
-}
-
 /** For an adapter's first argument. @throws {ClusterOptionsError} */
 export function checkCluster(where: string, cluster: unknown): void {
   if (Object(cluster).kv !== undefined) return;
@@ -41,20 +38,24 @@ export function checkCluster(where: string, cluster: unknown): void {
 }
 
 /** @throws {ClusterOptionsError} */
-export function checkOptions(where: string, options: unknown): void {
+export function checkObject(where: string, options: unknown): void {
   if (isRecord(options)) return;
   throw new ClusterOptionsError(`${where}: the options are ${kindOf(options)}; pass an object`);
 }
 
-/** @throws {ClusterOptionsError} */
-export function checkRules<T>(where: string, options: T, rules: OptionRules<T>): void {
-  const error = validateOptions(options, rules);
-  if (error !== undefined) throw new ClusterOptionsError(`${where}: ${error}`);
+/** `checkOptions` for a function that needs an object, and refuses every fault. @throws {ClusterOptionsError} */
+export function checkRules<T extends object>(
+  where: string,
+  options: T,
+  rules: OptionRules<T>,
+): void {
+  checkObject(where, options);
+  checkOptions(where, options, rules, REFUSAL);
 }
 
 /** For functions of earlier releases, which got by with any other value as their options. @throws {ClusterOptionsError} */
 export function refuseNull(where: string, options: unknown): void {
-  if (options === null || options === undefined) checkOptions(where, options);
+  if (options === null || options === undefined) checkObject(where, options);
 }
 
 /**
@@ -99,15 +100,18 @@ export class ArgumentWarnings {
   }
 
   /** Checks the names of the options, and `timeoutMs` among them. */
-  options(method: string, options: unknown, known: readonly string[]): void {
+  options(method: string, options: unknown, known: object): void {
     if (options === undefined) return;
     if (!isRecord(options)) {
-      this.wrong(`${method}: the last argument`, options, `use { ${known.join(', ')} }`);
+      this.wrong(
+        `${method}: the last argument`,
+        options,
+        `use { ${Object.keys(known).join(', ')} }`,
+      );
       return;
     }
-    for (const name in options) {
-      if (!known.includes(name)) this.#log.warn({}, `${method}: ${unknownOption(options, known)}`);
-    }
+    checkOptions<object>(method, options, known, this.#log);
+    // A rule would put the value in the message, and so log each computed timeout anew.
     const { timeoutMs = 0 } = options;
     if (typeof timeoutMs === 'number' && timeoutMs >= 0) return;
     this.#log.warn({ timeoutMs }, `${method}: timeoutMs must be a non-negative number`);
@@ -137,7 +141,7 @@ export function lenientTimeout(where: string, value: unknown, log: Logger): numb
 
 /** The result of a callback that has to answer at once. @throws {ClusterOptionsError} for a promise, whose rejection it handles */
 export function synchronous<T>(callback: string, result: T): T {
-  if (typeof Object(result).then !== 'function') return result;
+  if (!isThenable(result)) return result;
   Promise.resolve(result).catch((_refusedBelow) => {});
   throw new ClusterOptionsError(`${callback} returned a promise; it must not be async`);
 }

@@ -1,4 +1,4 @@
-import { assert, isRecord, warnUnknownOptions } from '@ml/runtime';
+import { assert, checkOptions, isRecord } from '@ml/runtime';
 import { ConfigError, type ConfigFault } from './errors.ts';
 import { type Environment, expandEnv } from './expand-env.ts';
 import { type ParsedFlags, parseFlags } from './flags.ts';
@@ -37,7 +37,7 @@ export interface ConfigSources {
  * @throws {ConfigError} with everything that is wrong
  */
 export function loadConfig<S extends Section>(section: S, from: ConfigSources = {}): ConfigOf<S> {
-  warnUnknownOptions('loadConfig', from, {
+  checkOptions('loadConfig', from, {
     argv: true,
     yaml: true,
     env: true,

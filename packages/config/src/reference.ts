@@ -1,4 +1,4 @@
-import { looksLikePath, redactSecrets, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, looksLikePath, redactSecrets } from '@ml/runtime';
 import { stringify } from 'yaml';
 import { defaultsOf, propertyAt, put } from './load.ts';
 import {
@@ -36,7 +36,7 @@ export function describeOptions(section: Section): readonly OptionDescription[] 
 
 /** The text of `-help`, or with `all` of `-help-all`: sorted by flag, in the layout of Go's flag package. */
 export function renderHelp(section: Section, options: { readonly all: boolean }): string {
-  warnUnknownOptions('renderHelp', options, { all: true });
+  checkOptions('renderHelp', options, { all: true });
   return leavesOf(section)
     .filter(({ option }) => option.flag !== '' && (options.all || option.category === 'basic'))
     .sort((a, b) => (a.option.flag < b.option.flag ? -1 : 1))
@@ -114,7 +114,7 @@ export function renderYaml<S extends Section>(
     readonly show?: 'all' | 'changed';
   } = {},
 ): string {
-  warnUnknownOptions('renderYaml', options, { show: true });
+  checkOptions('renderYaml', options, { show: true });
   const root: Record<string, unknown> = {};
   for (const { option, path, yamlPath } of leavesOf(section)) {
     const yaml = encodeValue(option.value, propertyAt(config, path));

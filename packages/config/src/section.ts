@@ -1,4 +1,4 @@
-import { assert, isRecord, warnUnknownOptions } from '@ml/runtime';
+import { assert, checkOptions, isRecord } from '@ml/runtime';
 import * as z from 'zod';
 import type { Value } from './value.ts';
 
@@ -99,7 +99,7 @@ export function section<const S extends Section>(
 
 /** Declares an option. A default that its type rejects is a programming error. */
 export function option<T>(value: Value<T>, spec: OptionSpec<NoInfer<T>>): Option<T> {
-  warnUnknownOptions('option', spec, {
+  checkOptions('option', spec, {
     flag: true,
     yaml: true,
     default: true,
@@ -128,7 +128,7 @@ export function option<T>(value: Value<T>, spec: OptionSpec<NoInfer<T>>): Option
 
 /** Nests a section in another one, as the YAML block `yaml` if that is given. */
 export function mount<S extends Section>(target: S, at: { readonly yaml?: string } = {}): Mount<S> {
-  warnUnknownOptions('mount', at, { yaml: true });
+  checkOptions('mount', at, { yaml: true });
   return { kind: 'mount', section: target, yaml: at.yaml };
 }
 

@@ -1,4 +1,4 @@
-import { warnUnknownOptions } from '@ml/runtime';
+import { checkOptions } from '@ml/runtime';
 // biome-ignore lint/suspicious/noTsIgnore: for the published declarations, where it is an error only without zod
 /** @ts-ignore zod is inlined, so its types are `any` for programs that do not install it. */
 import * as z from 'zod';
@@ -118,7 +118,7 @@ export function stringList(
     readonly splitCommas?: boolean;
   } = {},
 ): Value<readonly string[]> {
-  warnUnknownOptions('stringList', options, { splitCommas: true });
+  checkOptions('stringList', options, { splitCommas: true });
   const split = (text: string): string[] => {
     if (options.splitCommas !== true) return [text];
     return text
@@ -176,7 +176,7 @@ function readInteger(text: string): unknown {
 }
 
 export function bounded(schema: z.ZodNumber, range: Range): z.ZodNumber {
-  warnUnknownOptions('range', range, { min: true, max: true });
+  checkOptions('range', range, { min: true, max: true });
   const { min, max } = range;
   const low = min === undefined ? schema : schema.min(min);
   return max === undefined ? low : low.max(max);

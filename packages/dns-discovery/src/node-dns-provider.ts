@@ -1,9 +1,9 @@
 import type { PromRegistry, Registerer } from '@ml/metrics';
 import {
+  checkOptions,
   type LogOption,
   loggerOf,
   splitOptions,
-  unknownOption,
   withoutUndefined,
 } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
@@ -44,8 +44,10 @@ const OPTIONS: Readonly<Record<keyof CreateDnsProviderOptions, true>> = {
  * names: it caches their last addresses. @throws {DnsOptionsError} when an option is unknown
  */
 export function createDnsProvider(options: CreateDnsProviderOptions = {}): DnsProvider {
-  const wrong = unknownOption(options, Object.keys(OPTIONS));
-  if (wrong !== undefined) throw new DnsOptionsError(`createDnsProvider: ${wrong}`);
+  checkOptions('createDnsProvider', options, OPTIONS, {
+    refuse: (message) => new DnsOptionsError(message),
+    toleratesScalars: true,
+  });
   const { log, resolver, ...rest } = options;
   const [lookups, settings] = splitOptions(rest, {
     servers: true,

@@ -2,7 +2,7 @@ import { promises as dns } from 'node:dns';
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { hostname } from 'node:os';
-import { type Random, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, type Random } from '@ml/runtime';
 import { inHostsFile, needsLibc } from './name-sources.ts';
 import { getaddrinfo } from './node-getaddrinfo.ts';
 import { type Query, queryServers } from './node-queries.ts';
@@ -31,7 +31,7 @@ export interface NodeResolverOptions {
 
 /** A {@link Resolver} that queries DNS as the system's resolver does. D-8 D-12 D-13 D-29 */
 export function nodeResolver(options: NodeResolverOptions): Resolver {
-  warnUnknownOptions('nodeResolver', options, {
+  checkOptions('nodeResolver', options, {
     random: true,
     servers: true,
     resolvConfPath: true,

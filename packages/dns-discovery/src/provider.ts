@@ -1,11 +1,11 @@
 import { asRegisterer, type Gauge, type PromRegistry, type Registerer } from '@ml/metrics';
 import {
+  checkOptions,
   LimitedLog,
   numberOf,
   onAbort,
   type Runtime,
   untilAborted,
-  warnUnknownOptions,
 } from '@ml/runtime';
 import { DnsLookupError } from './errors.ts';
 import { type LookupResult, lookup, MAX_RECORDS } from './lookup.ts';
@@ -76,7 +76,7 @@ export class DnsProvider {
   #entries: ReadonlyMap<string, Entry> = new Map();
 
   constructor(options: DnsProviderOptions) {
-    warnUnknownOptions(
+    checkOptions(
       'DnsProvider',
       options,
       { resolver: true, runtime: true, metrics: true, signal: true, keepLastGoodMs: true },
@@ -104,7 +104,7 @@ export class DnsProvider {
     specs: readonly string[],
     options: { readonly signal?: AbortSignal; readonly deadline?: AbortSignal } = {},
   ): Promise<Resolution> {
-    warnUnknownOptions('resolve', options, { signal: true, deadline: true }, this.#runtime.log);
+    checkOptions('resolve', options, { signal: true, deadline: true }, this.#runtime.log);
     const given: unknown = specs;
     const names = [...new Set(typeof given === 'string' ? joinEntries(given) : specs)];
     const outcomes = await Promise.all(names.map((spec) => this.#lookUp(spec, options)));

@@ -1,4 +1,4 @@
-import { Deferred, onAbort, type Random, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, Deferred, onAbort, type Random } from '@ml/runtime';
 import { DnsQueryError } from './errors.ts';
 import type { Resolver, SrvRecord } from './resolver.ts';
 import { IP } from './spec.ts';
@@ -17,7 +17,7 @@ export class StaticResolver implements Resolver {
 
   /** @param options.random for the order of SRV records with the same priority. */
   constructor(options: { readonly random: Random }) {
-    warnUnknownOptions('StaticResolver', options, { random: true });
+    checkOptions('StaticResolver', options, { random: true });
     this.#random = options.random;
   }
 

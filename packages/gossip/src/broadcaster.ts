@@ -1,4 +1,4 @@
-import { refuseUnknownOptions } from '@ml/runtime';
+import { checkOptions } from '@ml/runtime';
 import { toBytes } from '@ml/wire';
 import { BroadcastQueue } from './core/broadcast-queue.ts';
 
@@ -29,7 +29,7 @@ export class Broadcaster {
 
   /** @throws {TypeError} @throws {RangeError} when the message is too long or the queue is full */
   add(message: Uint8Array | string, options: BroadcastOptions = {}): void {
-    refuseUnknownOptions('broadcast', options, { name: true });
+    checkOptions('broadcast', options, { name: true }, { refuse: TypeError });
     const { name } = { ...options };
     if (name !== undefined && typeof name !== 'string') {
       throw new TypeError(`broadcast: name is of type ${typeof name}; use a string`);

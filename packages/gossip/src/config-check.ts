@@ -1,4 +1,4 @@
-import { type Logger, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, type Logger } from '@ml/runtime';
 import { parseNetwork } from '@ml/transport';
 import { MAX_ZONE_BYTES, type ZoneRouting } from '@ml/wire';
 import { type GossipConfig, gossipPresets } from './config.ts';
@@ -125,7 +125,7 @@ function shown(value: unknown): string {
 export function warnOfUnknownSettings(config: GossipConfig, log: Logger): void {
   const { lan } = gossipPresets;
   const limits = { ...lan.limits, maxBufferedBytes: true };
-  warnUnknownOptions<object>('gossip settings', config, lan, log);
-  warnUnknownOptions<object>('gossip limits', config.limits, limits, log);
-  warnUnknownOptions('Lifeguard settings', config.lifeguard, lan.lifeguard, log);
+  checkOptions<object>('gossip settings', config, lan, log);
+  checkOptions<object>('gossip limits', config.limits, limits, log);
+  checkOptions('Lifeguard settings', config.lifeguard, lan.lifeguard, log);
 }

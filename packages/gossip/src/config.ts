@@ -1,3 +1,4 @@
+import { withoutUndefined } from '@ml/runtime';
 import type { ZoneRouting } from '@ml/wire';
 import { type HiddenSettings, type OldSettings, withOldNames } from './legacy/settings.ts';
 import type { CompressionAlgorithm } from './wire/compress.ts';
@@ -298,6 +299,22 @@ export const gossipPresets: {
     streamPing: false,
   }),
 };
+
+/** Any of the settings, and any of those in `limits` and `lifeguard`. */
+type PartialConfig = Partial<Omit<GossipConfig, 'limits' | 'lifeguard'>> & {
+  readonly limits?: Partial<GossipLimits>;
+  readonly lifeguard?: Partial<LifeguardConfig>;
+};
+
+/** Takes what is absent from the preset `lan`. All presets have the same `limits` and `lifeguard`. */
+export function withLanDefaults(given: PartialConfig): GossipConfig {
+  return {
+    ...lan,
+    ...withoutUndefined(given),
+    limits: { ...lan.limits, ...withoutUndefined(given.limits ?? {}) },
+    lifeguard: { ...lan.lifeguard, ...withoutUndefined(given.lifeguard ?? {}) },
+  };
+}
 
 /** How much the decoders of messages accept. */
 export function wireLimitsOf({ maxMembers, maxDecompressedBytes }: GossipLimits): WireLimits {

@@ -1,4 +1,4 @@
-import { warnUnknownOptions } from '@ml/runtime';
+import { checkOptions } from '@ml/runtime';
 import { PoolWithIds } from './legacy/member-pool.ts';
 
 /** Lets the members of one process, as in a simulation, keep the data about each member once. */
@@ -6,6 +6,6 @@ export class MemberPool extends PoolWithIds {
   /** `shared` is a deprecated speed hint: any pool can be shared. */
   constructor(options?: { readonly shared?: boolean }) {
     super();
-    warnUnknownOptions('MemberPool', options, { shared: true });
+    checkOptions('MemberPool', options, { shared: true });
   }
 }

@@ -1,5 +1,5 @@
 import { asRegisterer, noMetrics } from '@ml/metrics';
-import { assert, Closer, LimitedLog, type OptionNames, warnUnknownOptions } from '@ml/runtime';
+import { assert, Closer, checkOptions, LimitedLog, type OptionNames } from '@ml/runtime';
 import type { Address, Transport } from '@ml/transport';
 import { toBytes } from '@ml/wire';
 import type { Memberlist, SpreadOptions } from './api.ts';
@@ -64,7 +64,7 @@ export function createMemberlist(options: MemberlistOptions): Promise<Memberlist
 export async function createMemberlist(given: AnyOptions): Promise<Memberlist> {
   const options = currentOptions(given);
   const { name, transport, pool, onEvent, keyring } = options;
-  warnUnknownOptions('createMemberlist', options, OPTIONS, options.runtime.log);
+  checkOptions('createMemberlist', options, OPTIONS, options.runtime.log);
   warnOfUnknownSettings(options.config, options.runtime.log);
   checkGossipConfig(options.config);
   warnOfTextSwitches(options.config, options.runtime.log);
@@ -158,7 +158,7 @@ class OpenMemberlist implements Memberlist {
   }
 
   members(options?: { readonly all?: boolean }): readonly Member[] {
-    warnUnknownOptions('members', options, { all: true }, this.#options.runtime.log);
+    checkOptions('members', options, { all: true }, this.#options.runtime.log);
     return this.#core.members(options);
   }
 
@@ -171,7 +171,7 @@ class OpenMemberlist implements Memberlist {
     options: { readonly signal?: AbortSignal; readonly timeoutMs?: number } = {},
   ): Promise<number> {
     const { runtime } = this.#options;
-    warnUnknownOptions('join', options, { signal: true, timeoutMs: true }, runtime.log);
+    checkOptions('join', options, { signal: true, timeoutMs: true }, runtime.log);
     const { signal, timeoutMs } = options;
     return await joinAddresses([addresses].flat(), {
       runtime,
@@ -188,12 +188,7 @@ class OpenMemberlist implements Memberlist {
   }
 
   async leave(options: Partial<SpreadOptions> = {}): Promise<void> {
-    warnUnknownOptions(
-      'leave',
-      options,
-      { timeoutMs: true, signal: true },
-      this.#options.runtime.log,
-    );
+    checkOptions('leave', options, { timeoutMs: true, signal: true }, this.#options.runtime.log);
     const what = 'leaving the cluster';
     this.#assertOpen(what);
     await this.#driver.complete<void>(
@@ -220,7 +215,7 @@ class OpenMemberlist implements Memberlist {
   }
 
   async updateMeta(options: Partial<SpreadOptions> = {}): Promise<void> {
-    warnUnknownOptions(
+    checkOptions(
       'updateMeta',
       options,
       { timeoutMs: true, signal: true },
@@ -267,7 +262,7 @@ class OpenMemberlist implements Memberlist {
     message: Uint8Array | string,
     options: { readonly signal?: AbortSignal } = {},
   ): Promise<void> {
-    warnUnknownOptions('sendReliable', options, { signal: true }, this.#options.runtime.log);
+    checkOptions('sendReliable', options, { signal: true }, this.#options.runtime.log);
     const { signal } = options;
     checkRecipient('sendReliable', to);
     const bytes = toBytes(message, 'sendReliable: the message');
@@ -283,7 +278,7 @@ class OpenMemberlist implements Memberlist {
     // In the deprecated form, the second argument is the address.
     if (typeof to === 'string' && 'host' in options)
       return await this.ping({ name: to, address: options as Address }, last);
-    warnUnknownOptions<object>('ping', options, { signal: true }, this.#options.runtime.log);
+    checkOptions<object>('ping', options, { signal: true }, this.#options.runtime.log);
     checkRecipient('ping', to);
     assert(typeof to !== 'string', 'a name has been refused');
     this.#assertOpen('a ping');
@@ -297,7 +292,7 @@ class OpenMemberlist implements Memberlist {
   }
 
   events(options: { readonly signal?: AbortSignal } = {}): AsyncIterableIterator<MemberEvent> {
-    warnUnknownOptions('events', options, { signal: true }, this.#options.runtime.log);
+    checkOptions('events', options, { signal: true }, this.#options.runtime.log);
     return this.#driver.events(options.signal);
   }
 

@@ -1,4 +1,3 @@
-import { hostname } from 'node:os';
 import type { Resolver } from '@ml/dns-discovery';
 import type { PromRegistry, Registerer } from '@ml/metrics';
 import {
@@ -6,27 +5,24 @@ import {
   errorMessage,
   type Logger,
   type LogOption,
-  loggerOf,
   type Optional,
-  unknownOption,
+  type OptionNames,
   warnOfArgument,
-  warnUnknownOptions,
-  withoutUndefined,
 } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import type { Sender } from '@ml/transport';
-import { type ListenOptions, listenFault, listenOptions } from '@ml/transport/node';
+import { type ListenOptions, listenOptions } from '@ml/transport/node';
 import { toBytes } from '@ml/wire';
 import { Broadcaster, type BroadcastOptions } from './broadcaster.ts';
-import { type GossipConfig, gossipPresets } from './config.ts';
+import { type GossipConfig, withLanDefaults } from './config.ts';
 import type { Delegate } from './delegate.ts';
 import { GossipConfigError, MemberlistClosedError } from './errors.ts';
 import type { Member } from './events.ts';
 import { keepJoined } from './join/keep-joined.ts';
 import { listenToJoin } from './join/node-listen.ts';
-import { joinFault } from './join/node-validate.ts';
+import { normaliseJoinOptions } from './join/node-options.ts';
 import { Seeds, seedLookups } from './join/seeds.ts';
-import { type NetworkOptions, networkKeysFault } from './keys.ts';
+import type { NetworkOptions } from './keys.ts';
 import { createMemberlist, type Memberlist } from './memberlist.ts';
 import { uniqueName } from './unique-name.ts';
 
@@ -78,14 +74,14 @@ export interface JoinedMemberlist extends Memberlist {
 }
 
 /** All options. The compiler makes sure that none is missing. */
-const OPTIONS: Readonly<Record<keyof JoinMemberlistOptions, true>> = {
+const OPTIONS: OptionNames<JoinMemberlistOptions> = {
   ...listenOptions,
   network: true,
   keys: true,
   name: true,
   join: true,
   label: true,
-  meta: true,
+  meta: [(value: unknown) => value === null || typeof value === 'function', 'a function'],
   onMessage: true,
   gossip: true,
   log: true,
@@ -106,17 +102,14 @@ const NOTHING = new Uint8Array(0);
 export async function joinMemberlist(
   options: JoinMemberlistOptions = {},
 ): Promise<JoinedMemberlist> {
-  check(options);
-  const { name, label = '', log } = options;
-  const runtime = nodeRuntime({ log: loggerOf(log) });
-  warnUnknownOptions('joinMemberlist', options, OPTIONS, runtime.log);
-  if (Reflect.get(options.gossip ?? {}, 'label')) {
-    runtime.log.warn({}, 'gossip.label is ignored: use the option label');
-  }
-  const { transport, resolver, join, metrics, keyring } = await listenToJoin(options, runtime);
+  const given = normaliseJoinOptions('joinMemberlist', options, OPTIONS, {
+    refuse: (message) => new GossipConfigError([message]),
+  });
+  const runtime = nodeRuntime({ log: given.log });
+  const { transport, resolver, join, metrics, keyring } = await listenToJoin(given, runtime);
   const { dns, resolveHost } = seedLookups({ resolver, runtime });
   try {
-    const config = withSettings(gossipPresets.lan, { ...options.gossip, label });
+    const config = withLanDefaults(given.gossip);
     const { defaultPort, retransmitFactor } = config;
     let memberlist: Memberlist | undefined;
     const members = (): number => memberlist?.memberCount ?? 1;
@@ -127,7 +120,7 @@ export async function joinMemberlist(
       memberlist?.wakeGossip();
     };
     memberlist = await createMemberlist({
-      name: uniqueName(name || hostname(), runtime.random),
+      name: uniqueName(given.name, runtime.random),
       config,
       runtime,
       transport,
@@ -180,31 +173,4 @@ function metaOf(result: unknown, log: Logger): Uint8Array {
     warnOfArgument('this member announces no metadata', { err: errorMessage(error) }, log);
     return NOTHING;
   }
-}
-
-/** Of `limits` and `lifeguard`, too, a caller can give single settings. */
-function withSettings(preset: GossipConfig, given: Optional<GossipConfig>): GossipConfig {
-  return {
-    ...preset,
-    ...withoutUndefined(given),
-    limits: { ...preset.limits, ...given.limits },
-    lifeguard: { ...preset.lifeguard, ...given.lifeguard },
-  };
-}
-
-/** @throws {GossipConfigError} */
-function check(options: JoinMemberlistOptions): void {
-  const validationError =
-    unknownOption(options, Object.keys(OPTIONS)) ??
-    unknownOption(options.gossip ?? {}, Object.keys(gossipPresets.lan)) ??
-    metaFault(options.meta) ??
-    listenFault(options) ??
-    networkKeysFault(options) ??
-    joinFault(options.join, options.secret ?? options.keys);
-  if (validationError !== undefined) throw new GossipConfigError([validationError]);
-}
-
-function metaFault(meta: unknown): string | undefined {
-  if (meta === undefined || meta === null || typeof meta === 'function') return undefined;
-  return `meta is of type ${typeof meta}; use a function`;
 }

@@ -1,6 +1,7 @@
 export type { BroadcastOptions } from './broadcaster.ts';
 export { seedIps } from './join/advertise.ts';
 export { listenToJoin } from './join/node-listen.ts';
+export { normaliseJoinOptions } from './join/node-options.ts';
 export { joinFault } from './join/node-validate.ts';
 export { type NetworkOptions, networkKeysFault } from './keys.ts';
 export {

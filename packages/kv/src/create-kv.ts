@@ -1,4 +1,4 @@
-import { type OptionNames, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, type OptionNames } from '@ml/runtime';
 import { MemberlistKv } from './gossip/memberlist-kv.ts';
 import {
   type MemberlistKvOptions as CurrentOptions,
@@ -63,6 +63,6 @@ export function prepareMemberlistKv(options: AnyOptions): MemberlistKv {
 }
 
 function newStore(where: string, options: AnyOptions): MemberlistKv {
-  warnUnknownOptions(where, options, OPTIONS, options.runtime.log);
+  checkOptions(where, options, OPTIONS, options.runtime.log);
   return new MemberlistKv(currentOptions(where, options));
 }

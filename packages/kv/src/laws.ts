@@ -1,4 +1,4 @@
-import { warnUnknownOptions } from '@ml/runtime';
+import { checkOptions } from '@ml/runtime';
 import type { Mergeable } from './codecs/mergeable.ts';
 
 /** A property that every mergeable type must satisfy. `check` throws a {@link LawBroken} if the values violate it. */
@@ -32,7 +32,7 @@ export interface MergeLawsOptions<T> {
 export function mergeLaws<T extends Mergeable<T>>(
   options: MergeLawsOptions<T>,
 ): readonly MergeLaw<T>[] {
-  warnUnknownOptions('mergeLaws', options, { show: true, nowUnixMs: true, removable: true });
+  checkOptions('mergeLaws', options, { show: true, nowUnixMs: true, removable: true });
   const { show, nowUnixMs = 0, removable = true } = options;
   const merge = (a: T, b: T, localCas = false) => a.merge(b, { localCas, nowUnixMs });
   const same = (law: string, left: T, right: T): void => {

@@ -1,19 +1,17 @@
-import { hostname } from 'node:os';
 import type { Resolver } from '@ml/dns-discovery';
-import { type GossipConfig, gossipPresets } from '@ml/gossip';
+import type { GossipConfig } from '@ml/gossip';
 import { REJOIN_INTERVAL_MS, seedLookups } from '@ml/gossip/join';
-import { joinFault, listenToJoin, type NetworkOptions, networkKeysFault } from '@ml/gossip/node';
+import { listenToJoin, type NetworkOptions, normaliseJoinOptions } from '@ml/gossip/node';
 import type { PromRegistry, Registerer } from '@ml/metrics';
 import {
   type LogOption,
-  loggerOf,
   type Optional,
+  type OptionNames,
   splitOptions,
-  unknownOption,
   withoutUndefined,
 } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
-import { type ListenOptions, listenFault, listenOptions } from '@ml/transport/node';
+import { type ListenOptions, listenOptions } from '@ml/transport/node';
 import type { Codec } from './codecs/codec.ts';
 import { counterCodec } from './codecs/counter.ts';
 import type { AnyMergeable } from './codecs/mergeable.ts';
@@ -53,8 +51,7 @@ export interface JoinKvOptions
 
 const { randomizeName: _, ...SETTINGS } = memberlistKvDefaults;
 
-/** Options that {@link memberlistKvDefaults} does not have. The compiler makes sure that none is missing. */
-const OPTIONS: Readonly<Record<Exclude<keyof JoinKvOptions, keyof MemberlistKvSettings>, true>> = {
+const OPTIONS: OptionNames<JoinKvOptions> = {
   ...listenOptions,
   network: true,
   keys: true,
@@ -65,6 +62,7 @@ const OPTIONS: Readonly<Record<Exclude<keyof JoinKvOptions, keyof MemberlistKvSe
   log: true,
   resolver: true,
   metrics: true,
+  ...SETTINGS,
 };
 
 /**
@@ -76,22 +74,21 @@ const OPTIONS: Readonly<Record<Exclude<keyof JoinKvOptions, keyof MemberlistKvSe
  * @throws {FastJoinError} when nobody answers and `abortIfFastJoinFails` is set
  */
 export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv> {
-  check(options);
-  const { name, label = '', codecs = [], log } = options;
-  const runtime = nodeRuntime({ log: loggerOf(log) });
-  if (Reflect.get(options.gossip ?? {}, 'label')) {
-    runtime.log.warn({}, 'gossip.label is ignored: use the option label');
-  }
-  const { transport, resolver, join, metrics, keyring } = await listenToJoin(options, runtime);
+  const given = normaliseJoinOptions('joinKv', options, OPTIONS, {
+    refuse: (message) => new KvOptionsError(message),
+  });
+  const { name, codecs = [], gossip, log } = given;
+  const runtime = nodeRuntime({ log });
+  const { transport, resolver, join, metrics, keyring } = await listenToJoin(given, runtime);
   const [settings] = splitOptions(options, SETTINGS);
   try {
     return await createMemberlistKv({
       rejoinMissingIntervalMs: REJOIN_INTERVAL_MS,
       ...withoutUndefined(settings),
-      name: name || hostname(),
+      name,
       join,
       codecs: [counterCodec, ...codecs],
-      gossip: { ...withoutUndefined(options.gossip ?? {}), label },
+      gossip,
       runtime,
       transport,
       keyring,
@@ -102,15 +99,4 @@ export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv>
     await transport[Symbol.asyncDispose]();
     throw error;
   }
-}
-
-/** @throws {KvOptionsError} */
-function check(options: JoinKvOptions): void {
-  const validationError =
-    unknownOption(options, Object.keys({ ...OPTIONS, ...SETTINGS })) ??
-    unknownOption(options.gossip ?? {}, Object.keys(gossipPresets.dskit)) ??
-    listenFault(options) ??
-    networkKeysFault(options) ??
-    joinFault(options.join, options.secret ?? options.keys);
-  if (validationError !== undefined) throw new KvOptionsError(`joinKv: ${validationError}`);
 }

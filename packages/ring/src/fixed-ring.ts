@@ -1,4 +1,10 @@
-import { seededRandom, unknownOption, withoutUndefined } from '@ml/runtime';
+import {
+  checkOptions,
+  type OptionNames,
+  type Refusal,
+  seededRandom,
+  withoutUndefined,
+} from '@ml/runtime';
 import { encodeUtf8, md5 } from '@ml/wire';
 import { RING_DEFAULTS } from './defaults.ts';
 import { IdDetector } from './id-detector.ts';
@@ -10,6 +16,7 @@ import { RingView } from './lookup/view.ts';
 import { RingDesc } from './model/desc.ts';
 import { InstanceDesc } from './model/instance.ts';
 import { Tokens } from './model/tokens.ts';
+import { POSITIVE_INTEGER, REFUSAL } from './option-rules.ts';
 import { ownerOf, placeOf, type RingKey } from './owner.ts';
 import { type ReadRing, ViewReader } from './read-ring.ts';
 
@@ -34,16 +41,17 @@ export interface FixedRingOptions {
 }
 
 /** All options. The compiler makes sure that none is missing. */
-const OPTIONS: Readonly<Record<keyof FixedRingOptions, true>> = {
-  replicationFactor: true,
+const OPTIONS: OptionNames<FixedRingOptions> = {
+  replicationFactor: POSITIVE_INTEGER,
   zoneAwarenessEnabled: true,
-  numTokens: true,
+  numTokens: POSITIVE_INTEGER,
 };
 const INSTANCE_FIELDS: Readonly<Record<keyof FixedInstance, true>> = {
   id: true,
   addr: true,
   zone: true,
 };
+const LENIENT: Refusal = { refuse: REFUSAL.refuse, toleratesScalars: true };
 
 /** A ring over a static list of instances. It is immutable, and all its instances count as healthy. */
 export interface FixedRing extends ReadRing {
@@ -69,14 +77,8 @@ export function ringOf(
   instances: readonly (string | FixedInstance)[],
   options: FixedRingOptions = {},
 ): FixedRing {
-  const wrong = unknownOption(options, Object.keys(OPTIONS));
-  if (wrong !== undefined) throw new RingOptionsError(`ringOf: ${wrong}`);
+  checkOptions('ringOf', options, OPTIONS, LENIENT);
   const { replicationFactor, numTokens } = { ...RING_DEFAULTS, ...withoutUndefined(options) };
-  for (const [name, value] of Object.entries({ replicationFactor, numTokens })) {
-    if (!(Number.isInteger(value) && value > 0)) {
-      throw new RingOptionsError(`ringOf: ${name} is ${value}; use a positive integer`);
-    }
-  }
   const desc = RingDesc.of(instances.map((one) => instanceOf(one, numTokens)));
   if (desc.size < instances.length) {
     const ids = instances.map((one) => (typeof one === 'string' ? one : one.id));
@@ -98,8 +100,7 @@ export function ringOf(
 /** An instance whose tokens depend on its id alone. */
 function instanceOf(given: string | FixedInstance, numTokens: number): InstanceDesc {
   const instance = typeof given === 'string' ? { id: given } : given;
-  const wrong = unknownOption(instance, Object.keys(INSTANCE_FIELDS));
-  if (wrong !== undefined) throw new RingOptionsError(`ringOf: an instance has the ${wrong}`);
+  checkOptions<FixedInstance>('ringOf, an instance', instance, INSTANCE_FIELDS, LENIENT);
   const { id, addr = id, zone = '' } = instance;
   const hash = md5(encodeUtf8(id));
   const seed = new DataView(hash.buffer, hash.byteOffset).getBigUint64(0);

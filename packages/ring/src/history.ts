@@ -1,4 +1,4 @@
-import { warnUnknownOptions } from '@ml/runtime';
+import { checkOptions } from '@ml/runtime';
 import { RingDesc } from './model/desc.ts';
 import { hasSameContent, type InstanceDesc, isHeartbeatFresh } from './model/instance.ts';
 
@@ -36,7 +36,7 @@ export class RingHistory {
   #sinceUnixMs: number;
 
   constructor(options: RingHistoryOptions) {
-    warnUnknownOptions('RingHistory', options, {
+    checkOptions('RingHistory', options, {
       startUnixMs: true,
       heartbeatTimeoutMs: true,
       maxChanges: true,

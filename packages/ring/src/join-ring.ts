@@ -1,12 +1,12 @@
 import { meteredKv } from '@ml/kv/clients';
 import { noMetrics, registererOf, withMetricPrefix } from '@ml/metrics';
 import {
+  checkOptions,
   errorMessage,
   type OptionNames,
   type ReadyOptions,
   throwIfAborted,
   untilReady,
-  warnUnknownOptions,
   withoutUndefined,
 } from '@ml/runtime';
 import { withJoinDefaults } from './defaults.ts';
@@ -38,12 +38,15 @@ const OPTIONS: OptionNames<JoinRingOptions> = {
   kv: true,
   name: true,
   key: true,
-  mode: true,
+  mode: [(value: unknown) => value === 'member' || value === 'observer', '"member" or "observer"'],
   instance: true,
-  lifecycler: true,
+  lifecycler: [
+    (value: unknown) => value === 'basic' || value === 'classic',
+    '"basic" or "classic"',
+  ],
   config: true,
   strategy: true,
-  joinForeign: true,
+  joinForeign: [(value: unknown) => typeof value === 'boolean', 'true or false'],
   tokenGenerator: true,
   tokensStore: true,
   flush: true,
@@ -69,9 +72,9 @@ export async function joinRing(
   options: JoinRingOptions | RingMembershipOptions,
 ): Promise<JoinedRing | RingMembership> {
   if (hasIdentity(options)) return await joinWithIdentity(options);
-  warnUnknownOptions('joinRing', options, OPTIONS, options.kv.runtime.log);
+  checkOptions('joinRing', options, OPTIONS, options.kv.runtime.log);
   const { kv, name, key = defaultKeyOf(name), signal } = options;
-  const metrics = registererOf(options.metrics ?? noMetrics, kv.label);
+  const metrics = registererOf(options.metrics || noMetrics, kv.label);
   const { runtime } = kv;
   const config = withJoinDefaults(withoutUndefined(options.config ?? {}));
   const { strategy = adaptiveQuorumStrategy } = options;
@@ -196,7 +199,7 @@ class FollowedRing implements JoinedRing {
   }
 
   async ready(options?: ReadyOptions): Promise<void> {
-    warnUnknownOptions('ring.ready', options, { signal: true, timeoutMs: true });
+    checkOptions('ring.ready', options, { signal: true, timeoutMs: true });
     const waitingFor = (): Promise<string | undefined> => {
       throwIfAborted(this.#closed.signal, 'waiting for the ring to be ready');
       return this.waitingFor();

@@ -1,4 +1,4 @@
-import { type Logger, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, type Logger } from '@ml/runtime';
 
 /** The option names of everything that follows or writes a key of the store. */
 export const KEY_OPTIONS = {
@@ -44,5 +44,5 @@ export function isRingBlock(settings: object): boolean {
 
 /** Warns about unknown keys in `config`. A ring and its lifecycler may share one, so the keys of both are known. */
 export function warnUnknownSettings(where: string, config: object, log: Logger): void {
-  if (!isRingBlock(config)) warnUnknownOptions(`${where}, config`, config, SETTINGS, log);
+  if (!isRingBlock(config)) checkOptions(`${where}, config`, config, SETTINGS, log);
 }

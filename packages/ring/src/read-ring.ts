@@ -1,4 +1,4 @@
-import { type Clock, warnUnknownOptions } from '@ml/runtime';
+import { type Clock, checkOptions } from '@ml/runtime';
 import { KeyBatch, type ReplicaBuffer } from './lookup/buffers.ts';
 import { RingOptionsError, UnknownInstanceError } from './lookup/errors.ts';
 import { HeartbeatClock } from './lookup/heartbeat-clock.ts';
@@ -158,7 +158,7 @@ export class ViewReader implements ReadRing {
     if (typeof key !== 'number') throw new RingOptionsError(wrongKey(key));
     const nowUnixMs = this.#clock.unixMs();
     const replicationFactor = options?.replicationFactor;
-    if (options !== undefined) warnUnknownOptions('ring.get', options, { replicationFactor });
+    if (options !== undefined) checkOptions('ring.get', options, { replicationFactor });
     return lookUpKey(this.#view(), { key, operation, nowUnixMs, replicationFactor });
   }
 

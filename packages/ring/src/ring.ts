@@ -1,6 +1,6 @@
 import type { Journal, KvClient } from '@ml/kv';
 import { asRegisterer, type PromRegistry, type Registerer } from '@ml/metrics';
-import { type Clock, Latest, type Runtime, warnUnknownOptions } from '@ml/runtime';
+import { type Clock, checkOptions, Latest, type Runtime } from '@ml/runtime';
 import { KeyFollower } from './follow-key.ts';
 import { strategyOf } from './legacy/strategy.ts';
 import { RingOptionsError } from './lookup/errors.ts';
@@ -14,6 +14,7 @@ import { RingView, type ViewOptions } from './lookup/view.ts';
 import { registerRingMetrics } from './metrics.ts';
 import { RingDesc } from './model/desc.ts';
 import type { InstanceDesc } from './model/instance.ts';
+import { atLeast, POSITIVE_INTEGER, REFUSAL } from './option-rules.ts';
 import { KEY_OPTIONS, warnUnknownSettings } from './options.ts';
 import { type ReadRing, ViewReader } from './read-ring.ts';
 import { journalChanges } from './ring-journal.ts';
@@ -80,7 +81,7 @@ export function createRing(
 
 /** As {@link createRing}, with the registerer and the strategy used as they are. */
 export async function openRing(options: RingOptions): Promise<Ring> {
-  warnUnknownOptions(
+  checkOptions(
     'createRing',
     options,
     { ...KEY_OPTIONS, config: true, strategy: true, journal: true },
@@ -94,23 +95,27 @@ export async function openRing(options: RingOptions): Promise<Ring> {
 }
 
 function checkConfig({ name, key, config }: RingOptions): void {
-  const problem = (what: string): RingOptionsError =>
-    new RingOptionsError(`ring ${JSON.stringify(name)}: ${what}`);
-  const { replicationFactor, heartbeatTimeoutMs } = config;
-  if (key === '') throw problem('the key is empty');
-  if (!(Number.isInteger(replicationFactor) && replicationFactor > 0)) {
-    throw problem(`replication factor ${replicationFactor} is not a positive integer`);
-  }
-  if (!(heartbeatTimeoutMs >= 0)) {
-    throw problem(`heartbeat timeout ${heartbeatTimeoutMs} ms is negative; 0 turns the check off`);
-  }
-  const { maxHeartbeatAheadMs = 0, maxHeartbeatBehindMs = 0 } = config;
-  if (!(maxHeartbeatAheadMs >= 0)) {
-    throw problem(`maxHeartbeatAheadMs ${maxHeartbeatAheadMs} is negative; give 0 or more`);
-  }
-  if (!(maxHeartbeatBehindMs >= 0)) {
-    throw problem(`maxHeartbeatBehindMs ${maxHeartbeatBehindMs} is negative; give 0 or more`);
-  }
+  const where = `ring ${JSON.stringify(name)}`;
+  if (key === '') throw new RingOptionsError(`${where}: the key is empty`);
+  const {
+    replicationFactor,
+    heartbeatTimeoutMs,
+    maxHeartbeatAheadMs = 0,
+    maxHeartbeatBehindMs = 0,
+  } = config;
+  const values = {
+    replicationFactor,
+    heartbeatTimeoutMs,
+    maxHeartbeatAheadMs,
+    maxHeartbeatBehindMs,
+  };
+  const rules = {
+    replicationFactor: POSITIVE_INTEGER,
+    heartbeatTimeoutMs: atLeast(0, 'a positive number, or 0 to turn the check off'),
+    maxHeartbeatAheadMs: atLeast(0),
+    maxHeartbeatBehindMs: atLeast(0),
+  };
+  checkOptions(where, values, rules, REFUSAL);
 }
 
 class WatchedRing extends ViewReader implements Ring {
@@ -154,7 +159,7 @@ class WatchedRing extends ViewReader implements Ring {
   }
 
   changes(options: { readonly signal?: AbortSignal } = {}): AsyncIterable<RingChange> {
-    warnUnknownOptions('ring.changes', options, { signal: true });
+    checkOptions('ring.changes', options, { signal: true });
     return this.#changes.values(options);
   }
 

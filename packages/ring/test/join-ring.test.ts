@@ -315,3 +315,19 @@ test.each([
     ]);
   },
 );
+
+test.each([
+  [{ mode: 'observe' }, /mode is the string observe; use "member" or "observer"/],
+  [{ lifecycler: 'Classic' }, /lifecycler is the string Classic/],
+  [{ joinForeign: 'true' }, /joinForeign is the string true/],
+  [{ metrics: false }, /^$/],
+])('joining with %j works, and warns %s', async (options, warning) => {
+  const log = recordingLogger();
+  const at = world();
+  const { kv, ...rest } = optionsOf(at);
+  const { clock, timers, random } = at.runtime;
+  const runtime = { clock, timers, random, log };
+  await at.settle(joinRing({ ...rest, ...options, kv: { ...kv, runtime } }));
+  const warnings = log.lines.filter(({ level }) => level === 'warn');
+  expect(warnings.map(({ message }) => message).join()).toMatch(warning);
+});

@@ -1,7 +1,7 @@
 import { Deferred } from './deferred.ts';
 import { AbortedError, MlError, TimeoutError } from './errors.ts';
 import { numberOf } from './number.ts';
-import { warnUnknownOptions } from './options.ts';
+import { checkOptions } from './options.ts';
 import type { Runtime } from './runtime.ts';
 
 /**
@@ -101,7 +101,7 @@ export function timeoutSignal(
   runtime: Pick<Runtime, 'timers'>,
   options: TimeoutOptions,
 ): Disposable & { readonly signal: AbortSignal } {
-  warnUnknownOptions('timeoutSignal', options, { limitMs: true, what: true, signal: true });
+  checkOptions('timeoutSignal', options, { limitMs: true, what: true, signal: true });
   const { what, signal } = options;
   const limitMs = numberOf(options.limitMs, `the timeout of ${what} in milliseconds`);
   const controller = new AbortController();

@@ -13,7 +13,7 @@ export function callHandler<T>(handler: () => T, onError: (error: unknown) => T)
   }
 }
 
-/** Not `instanceof Promise`: under Jest, promises come from several realms. */
-function isThenable(value: unknown): value is PromiseLike<unknown> {
+/** Whether `await` would wait for `value`. Not `instanceof Promise`: under Jest, promises come from several realms. */
+export function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then === 'function';
 }

@@ -10,7 +10,7 @@ export {
 } from './abort.ts';
 export { Backoff, type BackoffOptions } from './backoff.ts';
 export { BoundedMap } from './bounded-map.ts';
-export { callHandler } from './call-handler.ts';
+export { callHandler, isThenable } from './call-handler.ts';
 export { CloseError, Closer } from './closer.ts';
 export { Deferred } from './deferred.ts';
 export {
@@ -40,11 +40,12 @@ export {
 } from './log.ts';
 export { Mailbox, type MailboxOptions } from './mailbox.ts';
 export { numberOf } from './number.ts';
-export { type OptionRule, type OptionRules, optionRules, validateOptions } from './option-rules.ts';
+export { kindOf, type OptionRule, type OptionRules, optionRules } from './option-rules.ts';
 export {
+  checkOptions,
   nearest,
   type OptionNames,
-  refuseUnknownOptions,
+  type Refusal,
   splitOptions,
   unknownOption,
   warnOfArgument,

@@ -1,5 +1,5 @@
 import { BoundedMap } from './bounded-map.ts';
-import { warnUnknownOptions } from './options.ts';
+import { checkOptions } from './options.ts';
 import type { Runtime } from './runtime.ts';
 
 /** If there are more topics than this, the one that was logged longest ago is deleted. It can be logged again then. */
@@ -17,7 +17,7 @@ export class LimitedLog {
   );
 
   constructor(runtime: Pick<Runtime, 'clock' | 'log'>, options: { readonly intervalMs: number }) {
-    warnUnknownOptions('LimitedLog', options, { intervalMs: true }, runtime.log);
+    checkOptions('LimitedLog', options, { intervalMs: true }, runtime.log);
     this.#runtime = runtime;
     this.#intervalMs = options.intervalMs;
   }

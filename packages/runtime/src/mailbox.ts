@@ -1,5 +1,5 @@
 import { assert } from './errors.ts';
-import { warnUnknownOptions } from './options.ts';
+import { checkOptions } from './options.ts';
 import { Readers, type ReadOptions } from './readers.ts';
 
 /** Options of {@link Mailbox}. */
@@ -24,7 +24,7 @@ export class Mailbox<T> implements AsyncIterable<T> {
   #dropped = 0;
 
   constructor(options: MailboxOptions<T>) {
-    warnUnknownOptions('Mailbox', options, { capacity: true, gap: true });
+    checkOptions('Mailbox', options, { capacity: true, gap: true });
     const { capacity, gap } = options;
     assert(Number.isInteger(capacity) && capacity >= 1, `the capacity cannot be ${capacity}`);
     this.#capacity = capacity;

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { DeadlineTimer, type Timeouts } from './deadline-timer.ts';
 import { type Logger, loggerOf, silentLogger } from './log.ts';
 import { numberOf } from './number.ts';
-import { warnOfArgument, warnUnknownOptions } from './options.ts';
+import { checkOptions, warnOfArgument } from './options.ts';
 import { seededRandom } from './random.ts';
 import { repeatTimer } from './repeating-timer.ts';
 import type { Clock, Runtime, Timer, Timers } from './runtime.ts';
@@ -18,7 +18,7 @@ export interface NodeRuntimeOptions {
 /** The runtime of a real process. Its timers keep the process alive. */
 export function nodeRuntime(options: NodeRuntimeOptions = {}): Runtime {
   const log = logOf(options.log);
-  warnUnknownOptions('nodeRuntime', options, { log: true, seed: true }, log);
+  checkOptions('nodeRuntime', options, { log: true, seed: true }, log);
   const random = seededRandom(options.seed ?? randomBytes(8).readBigUInt64LE());
   const clock = nodeClock();
   const timeouts: Timeouts<NodeJS.Timeout> = {

@@ -1,5 +1,3 @@
-import { unknownOption } from './options.ts';
-import { isRecord } from './record.ts';
 import { redactSecrets } from './redact.ts';
 
 /** Whether a value is valid, and what to use otherwise: `[Number.isInteger, 'an integer']`. */
@@ -7,21 +5,6 @@ export type OptionRule = readonly [isValid: (value: unknown) => boolean, wanted:
 
 /** A rule for each option of `T`, so that the compiler keeps the list complete. */
 export type OptionRules<T> = { readonly [Name in keyof Required<T>]: OptionRule };
-
-/**
- * The first thing that is wrong with some options, for the caller's error message: `voters is the string 3; use an integer`.
- * Undefined if nothing is. An option that is `undefined` counts as absent. Not for secrets: the message shows the value.
- */
-export function validateOptions<T>(options: T, rules: NoInfer<OptionRules<T>>): string | undefined {
-  if (!isRecord(options)) return 'options must be an object';
-  const unknown = unknownOption(options, Object.keys(rules));
-  if (unknown !== undefined) return unknown;
-  for (const [name, [isValid, wanted]] of Object.entries<OptionRule>(rules)) {
-    const value = options[name];
-    if (value !== undefined && !isValid(value)) return `${name} is ${shown(value)}; use ${wanted}`;
-  }
-  return undefined;
-}
 
 /** Rules that many options share. */
 export const optionRules: {
@@ -39,8 +22,21 @@ export const optionRules: {
   ],
 };
 
+/** `voters is the string 3; use an integer`. Not for secrets: it shows the value. */
+export function valueFault(name: string, value: unknown, [, wanted]: OptionRule): string {
+  return `${name} is ${shown(value)}; use ${wanted}`;
+}
+
+/** Names the type of a wrong argument, but not its value, which may be confidential. */
+export function kindOf(value: unknown): string {
+  if (value === undefined || value === null) return String(value);
+  if (value instanceof Promise) return 'a promise';
+  if (Array.isArray(value)) return 'an array';
+  return typeof value === 'object' ? 'an object' : `a ${typeof value}`;
+}
+
 function shown(value: unknown): string {
-  if (typeof value === 'number' || value === null) return String(value);
-  if (typeof value === 'object' || typeof value === 'function') return 'invalid';
+  if (typeof value === 'number') return String(value);
+  if (['object', 'function', 'undefined'].includes(typeof value)) return kindOf(value);
   return `the ${typeof value} ${redactSecrets(String(value))}`;
 }

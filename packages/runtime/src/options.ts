@@ -1,46 +1,87 @@
 import { type Logger, loggerOf, silentLogger } from './log.ts';
+import { kindOf, type OptionRule, valueFault } from './option-rules.ts';
 
-/** One key for each option of `T`, so that the compiler keeps the list complete. The values do not matter. */
+/**
+ * One key for each option of `T`, so that the compiler keeps the list complete. A value that is an `OptionRule` checks the
+ * option. Any other only declares its name, so a table of defaults will do.
+ */
 export type OptionNames<T> = { readonly [Name in keyof Required<T>]: unknown };
+
+/** Makes {@link checkOptions} throw at the first fault. */
+export interface Refusal {
+  /** Creates the error. */
+  readonly refuse: (message: string) => Error;
+  /** Only warns of a number, `true` or a function in place of the options, and takes a falsy value for none. */
+  readonly toleratesScalars?: boolean;
+  /** Applies the rules to `undefined` too: for options whose defaults are filled in. */
+  readonly requiresAll?: boolean;
+}
+
+type WarningLog = Pick<Logger, 'warn'>;
 
 const MAX_PRINTED = 1000;
 const printed = new Set<string>();
 
 /**
- * Warns about each option of the function `where` that is not in `known`, and suggests the nearest name. Without a log, or
- * with `silentLogger`, the warning goes to the console, once.
+ * Checks the options of the function `where`: that they are an object, that `known` has each name, and that each value
+ * passes its rule. `undefined` counts as absent. Allocates only on a fault, so it may run for each request.
+ * @param report a log, which gets a warning for each fault, or a refusal. Warn wherever a release has accepted the mistake.
+ * Default, and with `silentLogger`: each warning goes to the console, once.
  */
+export function checkOptions<T extends object>(
+  where: string,
+  options: T | undefined,
+  known: NoInfer<OptionNames<T>>,
+  report: WarningLog | Refusal = silentLogger,
+): void {
+  if (options === undefined || options === null) return;
+  const refusal = 'refuse' in report ? report : undefined;
+  if (typeof options !== 'object') {
+    if (refusal?.toleratesScalars && !options) return;
+    const isTolerated = refusal?.toleratesScalars && typeof options !== 'string';
+    const fault = `the options are ${kindOf(options)}; pass an object with ${Object.keys(known).join(', ')}`;
+    reportFault(isTolerated ? silentLogger : report, where, '', fault);
+    return;
+  }
+  for (const name in options) {
+    if (Object.hasOwn(known, name) || !Object.hasOwn(options, name)) continue;
+    reportFault(report, where, name, nameFault(name, Object.keys(known)));
+  }
+  for (const name in known) {
+    const rule: unknown = known[name];
+    if (!isRule(rule)) continue;
+    const value: unknown = Reflect.get(options, name);
+    if ((value === undefined && !refusal?.requiresAll) || rule[0](value)) continue;
+    reportFault(report, where, name, valueFault(name, value, rule));
+  }
+}
+
+/** @deprecated Use {@link checkOptions}, which takes the same arguments. */
 export function warnUnknownOptions<T extends object>(
   where: string,
   options: T | undefined,
   known: NoInfer<OptionNames<T>>,
   log: Logger = silentLogger,
 ): void {
-  for (const [option, message] of unknownOptions(where, options, known)) {
-    warnOfArgument(message, { option }, log);
-  }
+  checkOptions<object>(where, options, namesOf(known), log);
+}
+
+/** The table without its rules. */
+export function namesOf(known: object): object {
+  return Object.fromEntries(Object.keys(known).map((name) => [name, true]));
 }
 
 /** Warns of a mistake in a call. Without a log, or with `silentLogger`, each message goes to the console, once. */
 export function warnOfArgument(
   message: string,
   fields: object = {},
-  log: Logger = silentLogger,
+  log: WarningLog = silentLogger,
 ): void {
   if (log !== silentLogger) log.warn(fields, message);
   else if (!printed.has(message) && printed.size < MAX_PRINTED) {
     printed.add(message);
     loggerOf().warn(fields, message);
   }
-}
-
-/** @throws {TypeError} with the nearest name, if the function `where` was given an option that is not in `known`. */
-export function refuseUnknownOptions<T extends object>(
-  where: string,
-  options: T | undefined,
-  known: NoInfer<OptionNames<T>>,
-): void {
-  for (const [, message] of unknownOptions(where, options, known)) throw new TypeError(message);
 }
 
 /** The options that are in `names`, and the others: for a function that passes its options on to two others. */
@@ -56,22 +97,6 @@ export function splitOptions<T extends object, Name extends keyof T>(
   return [part(true) as Pick<T, Name>, part(false) as Omit<T, Name>];
 }
 
-/** Each unknown option, with its message. */
-function unknownOptions(
-  where: string,
-  options: unknown,
-  known: object,
-): (readonly [string, string])[] {
-  if (options === undefined || options === null) return [];
-  if (typeof options !== 'object') {
-    const names = Object.keys(known).join(', ');
-    return [['', `${where}: the options are a ${typeof options}; pass an object with ${names}`]];
-  }
-  return Object.keys(options)
-    .filter((name) => !Object.hasOwn(known, name))
-    .map((name) => [name, `${where}: ${unknownOption({ [name]: true }, Object.keys(known))}`]);
-}
-
 /** The candidates closest to `word`, which may be a typo. At most `limit`, the closest first. */
 export function nearest(word: string, candidates: readonly string[], limit = 3): readonly string[] {
   const tolerance = Math.max(1, Math.floor(word.length / 3));
@@ -85,14 +110,26 @@ export function nearest(word: string, candidates: readonly string[], limit = 3):
 
 /**
  * What is wrong with the names of some options: `unknown option "prot", did you mean "port"?`. Undefined if all of them are
- * in `known`.
+ * in `known`. For a message of your own; a function checks its options with {@link checkOptions}.
  */
 export function unknownOption(options: object, known: readonly string[]): string | undefined {
   const given: unknown = options;
   if (typeof given === 'string' && given !== '')
     return `the options are a string; pass an object with ${known.join(', ')}`;
   const wrong = Object.keys(options).find((name) => !known.includes(name));
-  if (wrong === undefined) return undefined;
+  return wrong === undefined ? undefined : nameFault(wrong, known);
+}
+
+function isRule(entry: unknown): entry is OptionRule {
+  return Array.isArray(entry) && typeof entry[0] === 'function' && typeof entry[1] === 'string';
+}
+
+function reportFault(to: WarningLog | Refusal, where: string, option: string, fault: string): void {
+  if ('refuse' in to) throw to.refuse(`${where}: ${fault}`);
+  warnOfArgument(`${where}: ${fault}`, { option }, to);
+}
+
+function nameFault(wrong: string, known: readonly string[]): string {
   const [closest] = nearest(wrong, known);
   const hint = closest === undefined ? `use ${known.join(', ')}` : `did you mean "${closest}"?`;
   return `unknown option ${JSON.stringify(wrong)}, ${hint}`;

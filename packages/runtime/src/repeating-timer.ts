@@ -1,5 +1,5 @@
 import { assert } from './errors.ts';
-import { warnUnknownOptions } from './options.ts';
+import { checkOptions } from './options.ts';
 import type { Random } from './random.ts';
 import type { Clock, RepeatOptions, Timer, Timers } from './runtime.ts';
 
@@ -18,7 +18,7 @@ export function repeatTimer(
   run: () => void,
   options: RepeatOptions = {},
 ): Timer {
-  warnUnknownOptions('every', options, { jitter: true, plain: true });
+  checkOptions('every', options, { jitter: true, plain: true });
   const ms = typeof periodMs === 'string' ? Number(periodMs) : periodMs;
   const jitter = options.jitter ?? 0;
   assert(Number.isFinite(ms) && ms > 0, `the period of a timer cannot be ${periodMs} ms`);

@@ -1,6 +1,6 @@
 import { abortReason, onAbort } from './abort.ts';
 import { Deferred } from './deferred.ts';
-import { warnUnknownOptions } from './options.ts';
+import { checkOptions } from './options.ts';
 import type { Runtime } from './runtime.ts';
 
 /** Resolves after `ms` milliseconds. Rejects if the signal aborts first, or already has. */
@@ -9,7 +9,7 @@ export function sleep(
   ms: number,
   options: { readonly signal?: AbortSignal | undefined } = {},
 ): Promise<void> {
-  warnUnknownOptions('sleep', options, { signal: true });
+  checkOptions('sleep', options, { signal: true });
   const woken = new Deferred<void>();
   const timer = runtime.timers.after(ms, () => {
     link[Symbol.dispose]();

@@ -1,3 +1,5 @@
+import { isThenable } from './call-handler.ts';
+
 /**
  * Returns the result of a program's callback that must be synchronous. A promise is refused, and its rejection is
  * handled, so that it does not end the process.
@@ -5,12 +7,7 @@
  * @throws {TypeError} if `result` is a promise
  */
 export function synchronous<T>(result: T, what: string): T {
-  const isPromise =
-    typeof result === 'object' &&
-    result !== null &&
-    'then' in result &&
-    typeof result.then === 'function';
-  if (!isPromise) return result;
+  if (!isThenable(result)) return result;
   Promise.resolve(result).catch((_supersededByTheTypeError) => {});
   throw new TypeError(`${what} returned a promise; it must be synchronous, so remove "async"`);
 }

@@ -1,6 +1,6 @@
 import { timeoutSignal } from './abort.ts';
 import { MlError } from './errors.ts';
-import { warnUnknownOptions } from './options.ts';
+import { checkOptions } from './options.ts';
 import type { Runtime } from './runtime.ts';
 import { sleep } from './sleep.ts';
 
@@ -35,7 +35,7 @@ export async function untilReady(
   waitingFor: () => string | undefined | Promise<string | undefined>,
   options: ReadyOptions = {},
 ): Promise<void> {
-  warnUnknownOptions('ready', options, { timeoutMs: true, signal: true });
+  checkOptions('ready', options, { timeoutMs: true, signal: true });
   const { timeoutMs: limitMs = DEFAULT_TIMEOUT_MS, signal } = options;
   using limit = timeoutSignal(runtime, { limitMs, what: 'getting ready', signal });
   for (;;) {

@@ -1,4 +1,4 @@
-import { warnUnknownOptions } from '@ml/runtime';
+import { checkOptions } from '@ml/runtime';
 import { AdvertiseError } from './errors.ts';
 import { type IpNetwork, networkContains, parseNetwork, toIpv4 } from './ip.ts';
 
@@ -118,7 +118,7 @@ export function selectFirstAddress(
   interfaces: readonly NetworkInterface[],
   options: { readonly names: readonly string[]; readonly enableIpv6: boolean },
 ): Uint8Array & FirstAddress {
-  warnUnknownOptions('selectFirstAddress', options, { names: true, enableIpv6: true });
+  checkOptions('selectFirstAddress', options, { names: true, enableIpv6: true });
   const { names, enableIpv6 } = options;
   const named = names.flatMap((name) => interfaces.filter((one) => one.name === name));
   const usable = (names.length === 0 ? interfaces : named)

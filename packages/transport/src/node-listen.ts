@@ -1,4 +1,4 @@
-import { redactSecrets, unknownOption, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, redactSecrets, unknownOption } from '@ml/runtime';
 import { parseAddress, withoutBrackets } from './address.ts';
 import { isPortInUse } from './bind.ts';
 import { BindError } from './errors.ts';
@@ -139,12 +139,7 @@ interface OpenOptions
 export async function listen(options: OpenOptions): Promise<Transport> {
   const { runtime, metrics, resolveHost, network = 'dskit' } = options;
   const wiring = { runtime: true, metrics: true, seeds: true, resolveHost: true } as const;
-  warnUnknownOptions(
-    'listen',
-    options,
-    { ...listenOptions, ...wiring, network: true },
-    runtime.log,
-  );
+  checkOptions('listen', options, { ...listenOptions, ...wiring, network: true }, runtime.log);
   const refusal = networkFault(options);
   if (refusal !== undefined) throw new BindError(refusal);
   // Released programs run with some faults, such as an unusable `advertise`. The others are thrown below.

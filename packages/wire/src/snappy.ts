@@ -1,4 +1,4 @@
-import { warnUnknownOptions } from '@ml/runtime';
+import { checkOptions } from '@ml/runtime';
 import { toBytes } from './bytes.ts';
 import { WireError } from './errors.ts';
 
@@ -82,7 +82,7 @@ export function snappyDecode(input: Uint8Array, options: SnappyDecodeOptions): U
   const given: unknown = options;
   if (given === undefined || given === null)
     throw new TypeError('snappyDecode: pass { maxBytes }, the longest output to accept');
-  warnUnknownOptions('snappyDecode', options, { maxBytes: true, into: true });
+  checkOptions('snappyDecode', options, { maxBytes: true, into: true });
   const end = bytes.length;
   let at = 0;
   let length = 0;

@@ -3,7 +3,7 @@ import { tcpTransportOptions } from '@ml/cluster/config';
 import { type PartialConfig, resolveConfig } from '@ml/config';
 import { nodeResolver } from '@ml/dns-discovery/node';
 import { tokensFile } from '@ml/ring/node';
-import { type Logger, type OptionNames, warnUnknownOptions, withoutUndefined } from '@ml/runtime';
+import { checkOptions, type Logger, type OptionNames, withoutUndefined } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import { createTcpTransport } from '@ml/transport/node';
 import { type ClusterNode, type NodeOptions, type StartOptions, startNode } from './node.ts';
@@ -50,7 +50,7 @@ const OPTIONS: OptionNames<CreateNodeOptions> = {
 /** Starts a member of a cluster and its ring over TCP. @deprecated Use `joinCluster` of `@ml/cluster` and `joinRing` of `@ml/ring`. */
 export async function createNode(options: CreateNodeOptions = {}): Promise<ClusterNode> {
   const { log, registerer, codecs = [], instanceAddress, signal } = options;
-  warnUnknownOptions('createNode', options, OPTIONS, log);
+  checkOptions('createNode', options, OPTIONS, log);
   const config = configOf(options);
   checkServerConfig(config);
   const runtime = nodeRuntime(log && { log });

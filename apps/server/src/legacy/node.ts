@@ -25,11 +25,11 @@ import type { TokensStore } from '@ml/ring/lifecycle';
 import {
   assert,
   Closer,
+  checkOptions,
   type OptionNames,
   type Runtime,
   sleep,
   throwIfAborted,
-  warnUnknownOptions,
 } from '@ml/runtime';
 import type { Address, Transport } from '@ml/transport';
 import { serviceState } from '../member/member.ts';
@@ -121,7 +121,7 @@ const OPTIONS: OptionNames<NodeOptions> = {
 
 /** @deprecated Use `prepareCluster` of `@ml/cluster/core`, then `joinRing` of `@ml/ring`. */
 export function prepareNode(options: NodeOptions): PreparedNode {
-  warnUnknownOptions('prepareNode', options, OPTIONS, options.runtime.log);
+  checkOptions('prepareNode', options, OPTIONS, options.runtime.log);
   checkServerConfig(options.config);
   return new RingNode(options);
 }
@@ -189,7 +189,7 @@ class RingNode implements PreparedNode, ClusterNode {
   async start(options: StartOptions = {}): Promise<ClusterNode> {
     const { config, runtime, tokensStore, hostname = 'localhost' } = this.#options;
     const { instanceAddress, signal } = options;
-    warnUnknownOptions('start', options, { instanceAddress, signal }, runtime.log);
+    checkOptions('start', options, { instanceAddress, signal }, runtime.log);
     const address = instanceAddress ?? {
       ...this.gossipAddress,
       port: config.server.httpListenPort,
@@ -252,7 +252,7 @@ class RingNode implements PreparedNode, ClusterNode {
   }
 
   async ready(options: { readonly signal?: AbortSignal } = {}): Promise<void> {
-    warnUnknownOptions('ready', options, { signal: true }, this.#options.runtime.log);
+    checkOptions('ready', options, { signal: true }, this.#options.runtime.log);
     while ((await this.readiness()).type !== 'ready') {
       throwIfAborted(this.#closer.signal, 'waiting for the node to be ready');
       await sleep(this.#options.runtime, 100, options);

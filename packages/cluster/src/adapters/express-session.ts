@@ -1,7 +1,7 @@
 import { callHandler, LimitedLog, MlError, optionRules, type Runtime } from '@ml/runtime';
 import type { Session, SessionData, Store } from 'express-session';
 import type { Cluster } from '../api.ts';
-import { checkCluster, checkOptions, checkRules, MAX_TTL_MS, TTL_RULE } from '../arguments.ts';
+import { checkCluster, checkRules, MAX_TTL_MS, TTL_RULE } from '../arguments.ts';
 import { ClusterOptionsError, MapValueError } from '../errors.ts';
 import { contextOf } from '../peers/context.ts';
 import { expressSession } from './node-session-classes.ts';
@@ -55,7 +55,6 @@ export function sessionStore<Data = DefaultSession>(
   options: SessionStoreOptions<Data> = {},
 ): SessionStore<Data> {
   checkCluster('sessionStore', cluster);
-  checkOptions('sessionStore', options);
   checkRules('sessionStore', options, {
     name: optionRules.string,
     ttlMs: TTL_RULE,

@@ -1,7 +1,7 @@
-import { MlError, type Runtime, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, kindOf, MlError, type Runtime } from '@ml/runtime';
 import type { Keyv, KeyvStoreAdapter } from 'keyv';
 import type { Cluster } from '../api.ts';
-import { ArgumentWarnings, checkMaxBytes, kindOf, refuseNull } from '../arguments.ts';
+import { ArgumentWarnings, checkMaxBytes, refuseNull } from '../arguments.ts';
 import { ClusterOptionsError, MessageDataError } from '../errors.ts';
 import { ShardedClient, wireKey } from '../sharded/client.ts';
 import type { Lease } from '../sharded/fills.ts';
@@ -56,7 +56,7 @@ export function keyvStore(cluster: Cluster, options: KeyvStoreOptions = {}): Clu
   const host = hostOf(cluster, where);
   refuseNull(where, options);
   const { log } = host.runtime;
-  warnUnknownOptions(where, options, { maxBytes: true }, log);
+  checkOptions(where, options, { maxBytes: true }, log);
   const maxBytes = checkMaxBytes(where, options.maxBytes ?? DEFAULT_MAX_BYTES);
   const settings = { maxBytes, backups: 0, evicts: true, keepsTombstones: false, keyOf };
   const cache = host.stores.singleton(

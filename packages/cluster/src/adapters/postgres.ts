@@ -1,5 +1,4 @@
-import { unknownOption } from '@ml/runtime';
-import { checkOptions } from '../arguments.ts';
+import { checkRules } from '../arguments.ts';
 import { jobSchema, jobStatements } from '../databases/job-statements.ts';
 import { SqlJobStore } from '../databases/job-store.ts';
 import { lockSchema, SqlLockQueues } from '../databases/lock-store.ts';
@@ -71,16 +70,13 @@ function quote(table: string): string {
 
 /** @throws {ClusterOptionsError} */
 function check(pool: PostgresPool, options: PostgresStoreOptions): void {
-  checkOptions('postgresStore', options);
-  const { table } = options;
-  const wrong = unknownOption(options, ['table']);
-  if (wrong !== undefined) throw new ClusterOptionsError(`postgresStore: ${wrong}`);
+  checkRules('postgresStore', options, {
+    table: [
+      (value) => typeof value === 'string' && TABLE.test(value),
+      'name or schema.name, each of at most 50 lower-case letters, digits and _',
+    ],
+  });
   if (typeof Object(pool).query !== 'function') {
     throw new ClusterOptionsError('postgresStore: the first argument must be a pg Pool');
-  }
-  if (table !== undefined && (typeof table !== 'string' || !TABLE.test(table))) {
-    throw new ClusterOptionsError(
-      `postgresStore: table is ${JSON.stringify(table)}; use name or schema.name, each of at most 50 lower-case letters, digits and _`,
-    );
   }
 }

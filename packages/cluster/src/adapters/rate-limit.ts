@@ -1,6 +1,6 @@
-import { MlError, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, kindOf, MlError } from '@ml/runtime';
 import type { Cluster } from '../api.ts';
-import { checkMaxBytes, kindOf, lenientTimeout, refuseNull } from '../arguments.ts';
+import { checkMaxBytes, lenientTimeout, refuseNull } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import { type ShardedClient, wireKey } from '../sharded/client.ts';
 import type { Count } from '../sharded/core/operation.ts';
@@ -43,7 +43,7 @@ export function rateLimitStore(cluster: Cluster, options: RateLimitStoreOptions 
   const where = 'rateLimitStore';
   const host = hostOf(cluster, where);
   refuseNull(where, options);
-  warnUnknownOptions(
+  checkOptions(
     where,
     options,
     { name: true, maxBytes: true, escrow: true, timeoutMs: true },

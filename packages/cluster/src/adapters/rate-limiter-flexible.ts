@@ -1,9 +1,9 @@
-import { isRecord, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, isRecord, kindOf } from '@ml/runtime';
 import { RateLimiterRes, type RateLimiterStoreAbstract } from 'rate-limiter-flexible';
 // @ts-expect-error The package's index declares this class, but only this untyped file exports it.
 import untypedBase from 'rate-limiter-flexible/lib/RateLimiterStoreAbstract.js';
 import type { Cluster } from '../api.ts';
-import { checkMaxBytes, kindOf, lenientTimeout, refuseNull } from '../arguments.ts';
+import { checkMaxBytes, lenientTimeout, refuseNull } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import { type ShardedClient, wireKey } from '../sharded/client.ts';
 import type { Count } from '../sharded/core/operation.ts';
@@ -73,7 +73,7 @@ export function rateLimiter(
   refuseNull(where, options);
   if (!isRecord(options))
     throw new ClusterOptionsError(`${where}: pass options, such as { points: 5, duration: 60 }`);
-  warnUnknownOptions(where, options, KNOWN_OPTIONS, host.runtime.log);
+  checkOptions(where, options, KNOWN_OPTIONS, host.runtime.log);
   const maxBytes = checkMaxBytes(where, options.maxBytes ?? DEFAULT_MAX_BYTES);
   const counters = host.stores.singleton(STORE, () => newCounters(host, STORE, maxBytes));
   if (options.maxBytes !== undefined && maxBytes !== counters.store.options.maxBytes) {

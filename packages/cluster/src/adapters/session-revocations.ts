@@ -1,5 +1,6 @@
+import { kindOf } from '@ml/runtime';
 import type { SessionData } from 'express-session';
-import { kindOf, synchronous } from '../arguments.ts';
+import { synchronous } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { WriteClock } from '../members/write-clock.ts';
 import type { SessionMap } from './session-maps.ts';

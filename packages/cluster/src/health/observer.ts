@@ -1,10 +1,10 @@
 import { joinEntries, type Resolver } from '@ml/dns-discovery';
 import { Seeds } from '@ml/gossip/join';
 import {
+  checkOptions,
   errorMessage,
   onAbort,
   type Runtime,
-  refuseUnknownOptions,
   TimeoutError,
   throwIfAborted,
   untilAborted,
@@ -55,7 +55,7 @@ export interface ClusterObserver {
  */
 export function observeCluster(options: ObserveOptions): ClusterObserver {
   const names = { runtime: true, transport: true, resolver: true, join: true, label: true };
-  refuseUnknownOptions('observeCluster', options, names);
+  checkOptions('observeCluster', options, names, { refuse: TypeError });
   let known: readonly string[] = [];
   return {
     async survey({ signal } = {}) {

@@ -1,10 +1,10 @@
 import {
+  checkOptions,
   isRecord,
   type OptionRule,
   type OptionRules,
   optionRules,
   type Runtime,
-  warnUnknownOptions,
 } from '@ml/runtime';
 import { checkRules, FLAG_RULE } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
@@ -65,7 +65,7 @@ export function warnOfEmptyFilters(options: AnyOnceOptions, { log }: Runtime): v
 export function drainLimitMs(options: DrainOptions | undefined): number {
   // As a signal listener, `drain` gets the name of the signal.
   if (typeof options === 'string' || options === undefined) return 0;
-  warnUnknownOptions('drain', options, { timeoutMs: true });
+  checkOptions('drain', options, { timeoutMs: true });
   const { timeoutMs = 0 } = isRecord(options) ? options : {};
   checkRules('drain', { timeoutMs }, { timeoutMs: optionRules.nonNegative });
   return Number.isFinite(timeoutMs) ? Number(timeoutMs) : 0;

@@ -3,6 +3,7 @@ import {
   AbortedError,
   abortReason,
   Deferred,
+  kindOf,
   LimitedLog,
   type OptionRules,
   onAbort,
@@ -11,7 +12,7 @@ import {
   type Timer,
   throwIfAborted,
 } from '@ml/runtime';
-import { checkRules, FLAG_RULE, kindOf, SIGNAL_RULE } from '../arguments.ts';
+import { checkRules, FLAG_RULE, SIGNAL_RULE } from '../arguments.ts';
 import { MAX_TEXT_LENGTH } from '../encoding/shape.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { FeatureContext } from '../peers/context.ts';

@@ -1,4 +1,4 @@
-import { isRecord, throwIfAborted, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, isRecord, type OptionNames, throwIfAborted } from '@ml/runtime';
 import { type ArgumentWarnings, checkRules, TTL_RULE } from '../arguments.ts';
 import { isStandardSchema, type StandardSchema } from '../encoding/standard-schema.ts';
 import { ClusterOptionsError, MapValueError } from '../errors.ts';
@@ -6,12 +6,12 @@ import type { ClusterMap, MapChange, MapSetOptions, MapWriteOptions } from './cl
 import type { MapReplica } from './replica.ts';
 import { toJson } from './values.ts';
 
-const WRITE_OPTIONS: readonly (keyof MapWriteOptions)[] = [
-  'waitForReplicas',
-  'timeoutMs',
-  'signal',
-];
-const SET_OPTIONS: readonly (keyof MapSetOptions)[] = ['ttlMs', ...WRITE_OPTIONS];
+const WRITE_OPTIONS: OptionNames<MapWriteOptions> = {
+  waitForReplicas: true,
+  timeoutMs: true,
+  signal: true,
+};
+const SET_OPTIONS: OptionNames<MapSetOptions> = { ttlMs: true, ...WRITE_OPTIONS };
 const CHANGES_CAPACITY = 10_000;
 
 /** One map as a program sees it: checks arguments, and converts between values and the replica's JSON. */
@@ -108,7 +108,7 @@ export class MapHandle<T> implements ClusterMap<T> {
   async *watch(
     options: { readonly signal?: AbortSignal | undefined } = {},
   ): AsyncGenerator<ReadonlyMap<string, T>> {
-    warnUnknownOptions('watch', options, { signal: true });
+    checkOptions('watch', options, { signal: true });
     await this.#replica.loading({ ...options, timeoutMs: 0 });
     const changes = this.#replica.feed.read(this.#name, { ...options, capacity: 1 });
     try {
@@ -142,7 +142,7 @@ export class MapHandle<T> implements ClusterMap<T> {
   }
 
   /** Writes once had no options, so an extra argument or an unknown name only gets a warning. */
-  #checkWrite(method: string, options: MapWriteOptions, known: readonly string[]): void {
+  #checkWrite(method: string, options: MapWriteOptions, known: object): void {
     this.#warnings.options(`map.${method}`, options, known);
     if (isRecord(options)) checkWait(method, options);
   }

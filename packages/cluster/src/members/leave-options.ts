@@ -1,4 +1,4 @@
-import { isRecord, type Logger, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, isRecord, type Logger } from '@ml/runtime';
 
 /** As long as a request may take by default, so that no such caller is still waiting afterwards. */
 const DEFAULT_TIMEOUT_MS = 5000;
@@ -16,7 +16,7 @@ export interface LeaveOptions {
 export function leaveLimitMs(options: LeaveOptions | undefined, log: Logger): number {
   // As a signal listener, `leave` gets the name of the signal.
   if (!isRecord(options)) return DEFAULT_TIMEOUT_MS;
-  warnUnknownOptions<LeaveOptions>('leave', options, { timeoutMs: true }, log);
+  checkOptions<LeaveOptions>('leave', options, { timeoutMs: true }, log);
   const { timeoutMs = DEFAULT_TIMEOUT_MS } = options;
   if (typeof timeoutMs === 'number' && timeoutMs >= 0) return timeoutMs || Infinity;
   log.warn({ timeoutMs }, 'leave: timeoutMs must be a number from 0 up; using the default');

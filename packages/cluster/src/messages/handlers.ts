@@ -1,4 +1,4 @@
-import { Deferred, type LimitedLog } from '@ml/runtime';
+import { Deferred, isThenable, type LimitedLog } from '@ml/runtime';
 import { HandlerExistsError } from '../errors.ts';
 import type { ClusterMember } from '../members/members.ts';
 import { NoHandlerError } from './failure.ts';
@@ -119,8 +119,4 @@ export class Handlers {
 export function isInternal(topic: string): boolean {
   // A JavaScript caller can send itself a topic of any type.
   return String(topic).startsWith('@ml/');
-}
-
-export function isThenable(value: unknown): value is PromiseLike<unknown> {
-  return typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then === 'function';
 }

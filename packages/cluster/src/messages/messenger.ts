@@ -1,6 +1,7 @@
 import type { Registerer } from '@ml/metrics';
 import {
   abortReason,
+  isThenable,
   LimitedLog,
   MlError,
   type Runtime,
@@ -27,7 +28,7 @@ import type { ClusterMember } from '../members/members.ts';
 import type { LeaveReason, Links, Membership } from '../members/membership.ts';
 import { DataWarnings } from './data-warnings.ts';
 import { errorFrom, failureOf, OVERLOADED, remoteError } from './failure.ts';
-import { Handlers, isInternal, isThenable } from './handlers.ts';
+import { Handlers, isInternal } from './handlers.ts';
 import type {
   FeatureRequestOptions,
   MessageHandler,

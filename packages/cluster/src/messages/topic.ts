@@ -1,4 +1,4 @@
-import { kindOf } from '../arguments.ts';
+import { kindOf } from '@ml/runtime';
 import {
   describeIssues,
   isStandardSchema,

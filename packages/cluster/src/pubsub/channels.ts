@@ -1,9 +1,7 @@
-import { Deferred, LimitedLog, MlError, sleep } from '@ml/runtime';
-import { kindOf } from '../arguments.ts';
+import { Deferred, isThenable, kindOf, LimitedLog, MlError, sleep } from '@ml/runtime';
 import { flag, list, MAX_TEXT_LENGTH, text, tuple } from '../encoding/shape.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { ClusterMember } from '../members/members.ts';
-import { isThenable } from '../messages/handlers.ts';
 import type { MessageHandler, Subscription } from '../messages/messages.ts';
 import type { FeatureContext } from '../peers/context.ts';
 import { type Peer, type PeerChange, PeerSet } from '../peers/peer-set.ts';

@@ -1,5 +1,5 @@
-import { type OptionRules, optionRules } from '@ml/runtime';
-import { checkRules, FLAG_RULE, kindOf, TIMEOUT_RULE, TTL_RULE } from '../arguments.ts';
+import { kindOf, type OptionRules, optionRules } from '@ml/runtime';
+import { checkRules, FLAG_RULE, TIMEOUT_RULE, TTL_RULE } from '../arguments.ts';
 import {
   describeIssues,
   isStandardSchema,

@@ -1,7 +1,6 @@
-import { hostname } from 'node:os';
 import type { Resolver } from '@ml/dns-discovery';
-import { type GossipConfig, gossipPresets } from '@ml/gossip';
-import { joinFault, listenToJoin } from '@ml/gossip/node';
+import type { GossipConfig } from '@ml/gossip';
+import { listenToJoin, normaliseJoinOptions } from '@ml/gossip/node';
 import {
   type AnyMergeable,
   type Codec,
@@ -10,22 +9,21 @@ import {
 } from '@ml/kv';
 import type { PromRegistry, Registerer } from '@ml/metrics';
 import {
+  checkOptions,
   type Logger,
   type LogOption,
-  loggerOf,
   type Optional,
+  type OptionNames,
   type Runtime,
   splitOptions,
-  unknownOption,
   withoutUndefined,
 } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
-import { type ListenOptions, listenFault, listenOptions, parseSecret } from '@ml/transport/node';
+import { type ListenOptions, listenOptions, parseSecret } from '@ml/transport/node';
 import type { Cluster } from '../api.ts';
-import { checkOptions, kindOf, refuseNull } from '../arguments.ts';
+import { REFUSAL, refuseNull } from '../arguments.ts';
 import { sqliteStore } from '../databases/node-sqlite.ts';
 import { sqlitePathOf } from '../databases/node-sqlite-path.ts';
-import { ClusterOptionsError } from '../errors.ts';
 import type { PersistOptions } from '../maps/persistence/options.ts';
 import type { MapStore } from '../maps/persistence/store.ts';
 import type { MapSettings } from '../maps/settings.ts';
@@ -96,19 +94,26 @@ export interface JoinClusterOptions extends ListenOptions {
 }
 
 /** All options. The compiler makes sure that none is missing. */
-const OPTIONS: Readonly<Record<keyof JoinClusterOptions, true>> = {
+const OPTIONS: OptionNames<JoinClusterOptions> = {
   ...listenOptions,
   name: true,
   join: true,
-  label: true,
+  label: [(value: unknown) => value !== null && !Array.isArray(value), 'a string'],
+  host: [(value: unknown) => !value || typeof value === 'string', 'a string'],
   meta: true,
   zone: true,
-  isolated: true,
-  detector: true,
+  isolated: [
+    (value: unknown) => typeof value === 'boolean' || typeof value === 'string',
+    'true, or the name of a group',
+  ],
+  detector: [(value: unknown) => String(value) in detectors, '"fast" or "grafana"'],
   busyTimeoutMs: true,
-  log: true,
+  log: [
+    (value: unknown) => !value || typeof Object(value).info === 'function',
+    'console, or a logger such as pino',
+  ],
   signal: true,
-  codecs: true,
+  codecs: [(value: unknown) => !value || Symbol.iterator in Object(value), 'an array'],
   maps: true,
   memory: true,
   persist: true,
@@ -131,39 +136,35 @@ const OPTIONS: Readonly<Record<keyof JoinClusterOptions, true>> = {
  * @throws {GossipConfigError} @throws {MetricError} @throws {AbortedError} when `signal` aborts
  */
 export async function joinCluster(options: JoinClusterOptions = {}): Promise<Cluster> {
-  check(options);
-  const log = loggerOf(options.log);
-  const given = withStringNames(options, log);
-  warnOfOverridden(options, log);
+  refuseNull('joinCluster', options);
+  for (const group of ['kv', 'gossip'] as const) {
+    if (options[group] === null) refuseNull(`joinCluster in ${group}`, options[group]);
+  }
+  checkOptions<object>('joinCluster in kv', options.kv, memberlistKvDefaults, {
+    toleratesScalars: true,
+    ...REFUSAL,
+  });
+  const given = normaliseJoinOptions('joinCluster', options, OPTIONS, REFUSAL);
+  const { log } = given;
+  warnOfOverridden(given, log);
   const join = (): Promise<Cluster> => start(given, nodeRuntime({ log }));
   return await (given.isolated ? join() : warnIfJoinedBefore(given, log, join));
 }
 
 /** The types omit these options, but earlier releases started with them. */
-function warnOfOverridden({ kv, gossip, label }: JoinClusterOptions, log: Logger): void {
+function warnOfOverridden({ kv }: JoinClusterOptions, log: Logger): void {
   const { join, randomizeName } = Object(kv);
   const warn = (option: string, advice: string): void =>
     log.warn({}, `joinCluster: ${option} is ignored; ${advice}`);
   if (join?.length > 0) warn('kv.join', 'pass join beside kv, not in it');
   if (randomizeName === false) warn('kv.randomizeName', 'ids always have a random suffix');
-  if (label !== undefined && (Object(gossip).label ?? label) !== label)
-    warn('gossip.label', 'the option label replaces it');
 }
 
-/** YAML and JSON turn `label: 2024` into a number. Earlier releases started with one, so it is converted, not refused. */
-function withStringNames(options: JoinClusterOptions, log: Logger): JoinClusterOptions {
-  const converted = { ...options };
-  for (const option of ['name', 'label'] as const) {
-    const value: unknown = options[option];
-    if (typeof value === 'string' || value === undefined || value === null) continue;
-    converted[option] = String(value);
-    log.warn({ using: String(value) }, `joinCluster: ${option} is ${kindOf(value)}; use a string`);
-  }
-  return converted;
-}
-
-async function start(options: JoinClusterOptions, runtime: Runtime): Promise<Cluster> {
-  const { name, join: _join, label, log: _log, kv, gossip, persist, isolated, ...rest } = options;
+async function start(
+  options: JoinClusterOptions & { readonly name: string },
+  runtime: Runtime,
+): Promise<Cluster> {
+  const { join: _join, log: _log, kv, gossip, persist, isolated, ...rest } = options;
   const [_listening, others] = splitOptions(rest, listenOptions);
   const network = isolated
     ? isolatedNetwork(isolated, options, runtime)
@@ -174,10 +175,9 @@ async function start(options: JoinClusterOptions, runtime: Runtime): Promise<Clu
       ...withoutUndefined({ ...kv }),
       heap: nodeHeap(),
       ...(persist !== undefined && { persist: persistOf(persist, options.secret, runtime.log) }),
-      name: name || hostname(),
       runtime,
       ...network,
-      gossip: { ...withoutUndefined({ ...gossip }), ...(label !== undefined && { label }) },
+      gossip: withoutUndefined({ ...gossip }),
     });
   } catch (error) {
     await network.transport[Symbol.asyncDispose]();
@@ -204,41 +204,4 @@ function persistOf(
     secrets: entries,
     secretComments: comments,
   };
-}
-
-/** @throws {ClusterOptionsError} */
-function check(options: JoinClusterOptions): void {
-  refuseNull('joinCluster', options);
-  const groups = [
-    ['', options, OPTIONS],
-    [' in kv', options.kv, memberlistKvDefaults],
-    [' in gossip', options.gossip, gossipPresets.dskit],
-  ] as const;
-  for (const [where, given = {}, known] of groups) {
-    if (given === null || typeof given === 'string') checkOptions(`joinCluster${where}`, given);
-    const wrong = unknownOption(given, Object.keys(known));
-    if (wrong !== undefined) throw new ClusterOptionsError(`joinCluster${where}: ${wrong}`);
-  }
-  const { detector = 'fast', log, join, label, host, codecs, isolated = false } = options;
-  const refuse = (option: string, value: unknown, wanted: string): never => {
-    throw new ClusterOptionsError(`joinCluster: ${option} is ${kindOf(value)}; use ${wanted}`);
-  };
-  if (label === null || Array.isArray(label)) refuse('label', label, 'a string');
-  if (typeof isolated !== 'boolean' && typeof isolated !== 'string')
-    refuse('isolated', isolated, 'true, or the name of a group');
-  if (host && typeof host !== 'string') refuse('host', host, 'a string');
-  if (codecs && !(Symbol.iterator in Object(codecs))) refuse('codecs', codecs, 'an array');
-  if (!(detector in detectors)) {
-    throw new ClusterOptionsError(
-      `joinCluster: detector is ${JSON.stringify(detector)}; use "fast" or "grafana"`,
-    );
-  }
-  if (log && typeof log.info !== 'function') {
-    throw new ClusterOptionsError(
-      'joinCluster: log is no logger; use console, or one such as pino',
-    );
-  }
-  // A test's environment often has placeholders for the options that an isolated member ignores.
-  const fault = isolated ? undefined : (listenFault(options) ?? joinFault(join, options.secret));
-  if (fault !== undefined) throw new ClusterOptionsError(`joinCluster: ${fault}`);
 }

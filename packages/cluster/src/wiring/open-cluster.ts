@@ -63,7 +63,7 @@ import { attachHealth } from './health-ports.ts';
 import { LeaveNotices } from './leave-notices.ts';
 import { LeaveSequence } from './leave-sequence.ts';
 
-const WAIT_OPTIONS = ['timeoutMs', 'signal'];
+const WAIT_OPTIONS = { timeoutMs: true, signal: true };
 const RULES = { zone: optionRules.string, busyTimeoutMs: optionRules.integer(1, 3_600_000) };
 
 const legacy: Legacy = LEGACY;
@@ -270,7 +270,7 @@ class OpenCluster implements Cluster {
   events(options?: {
     readonly signal?: AbortSignal | undefined;
   }): AsyncIterableIterator<ClusterEvent> {
-    this.#warn.options('events', options, ['signal']);
+    this.#warn.options('events', options, { signal: true });
     return this.#members.events(options ?? {});
   }
 

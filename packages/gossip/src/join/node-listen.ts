@@ -13,7 +13,7 @@ import { seedIps, withSkippedPorts } from './advertise.ts';
 const FIRST_PORT = 7946;
 
 /** The options that `joinMemberlist`, `joinKv` and `joinCluster` share. */
-interface JoinOptions extends ListenOptions, NetworkOptions {
+export interface JoinOptions extends ListenOptions, NetworkOptions {
   readonly join?: string | readonly string[] | undefined;
   readonly name?: string | undefined;
   readonly label?: string | undefined;

@@ -1,7 +1,7 @@
 import type { Registerer } from '@ml/metrics';
-import { callHandler, type Logger, withoutUndefined } from '@ml/runtime';
+import { callHandler, type Logger } from '@ml/runtime';
 import type { Memberlist } from '../api.ts';
-import { type GossipConfig, type GossipLimits, gossipPresets } from '../config.ts';
+import { type GossipConfig, type GossipLimits, withLanDefaults } from '../config.ts';
 import { checkGossipConfig as checkCurrentConfig } from '../config-check.ts';
 import type { CheckedDelegate, ConflictDelegate, Delegate, Delegates } from '../delegate.ts';
 import { GossipConfigError } from '../errors.ts';
@@ -68,17 +68,12 @@ export function withOldEvents(memberlist: Memberlist, options: AnyOptions): Memb
 
 /** An old name wins over the current one, which a preset has supplied. */
 export function currentConfig(config: AnyConfig): GossipConfig {
-  const { lan } = gossipPresets;
-  const { bindPort, retransmitMult, skipInboundLabelCheck, limits, ...same } = {
-    ...lan,
-    ...withoutUndefined(config),
-  };
+  const { bindPort, retransmitMult, skipInboundLabelCheck, ...same } = withLanDefaults(config);
   return {
     ...same,
     defaultPort: bindPort ?? same.defaultPort,
     retransmitFactor: retransmitMult ?? same.retransmitFactor,
     skipLabelCheck: skipInboundLabelCheck ?? same.skipLabelCheck,
-    limits: { ...lan.limits, ...limits },
   };
 }
 

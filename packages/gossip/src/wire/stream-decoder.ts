@@ -1,4 +1,4 @@
-import { warnUnknownOptions } from '@ml/runtime';
+import { checkOptions } from '@ml/runtime';
 import { WireError, type WireReason } from '@ml/wire';
 import { checkMessage, memberFault, wireError } from './check.ts';
 import { readCompressed } from './compress.ts';
@@ -67,7 +67,7 @@ export class StreamDecoder {
   private progress: StreamProgress = MORE;
 
   constructor(options: StreamDecoderOptions) {
-    warnUnknownOptions('StreamDecoder', options, {
+    checkOptions('StreamDecoder', options, {
       expectLabel: true,
       label: true,
       skipLabelCheck: true,

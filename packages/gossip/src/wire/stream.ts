@@ -1,4 +1,4 @@
-import { assertNever, warnUnknownOptions } from '@ml/runtime';
+import { assertNever, checkOptions } from '@ml/runtime';
 import { lzwEncode, snappyEncode, WireError } from '@ml/wire';
 import { encodeMessage } from './codec.ts';
 import { type CompressionAlgorithm, compressIfShorter, wrap } from './compress.ts';
@@ -37,7 +37,7 @@ export function encodeStreamMessage(
   message: StreamMessage,
   options: EncodeStreamOptions,
 ): Uint8Array {
-  warnUnknownOptions('encodeStreamMessage', options, {
+  checkOptions('encodeStreamMessage', options, {
     compress: true,
     algorithm: true,
     alwaysCompress: true,

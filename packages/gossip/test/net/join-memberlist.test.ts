@@ -101,7 +101,7 @@ test('what is no message or no member is refused at the call', async () => {
   expect(() => a.sendBestEffort(a.self, 7)).toThrow('the message is of type number');
   expect(() => a.sendBestEffort('b', 'x')).toThrow('the recipient is the string "b"');
   await expect(a.ping(a.self.name)).rejects.toThrow('pass one from members()');
-  await expect(joinMemberlist({ ...local, meta: 'x' })).rejects.toThrow('meta is of type string');
+  await expect(joinMemberlist({ ...local, meta: 'x' })).rejects.toThrow('meta is the string x');
   await expect(joinMemberlist({ ...local, gossip: { gossipNodes: '3' } })).rejects.toThrow(
     'gossipNodes is the string "3"',
   );

@@ -1,4 +1,4 @@
-import { Mailbox, synchronous, throwIfAborted, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, Mailbox, synchronous, throwIfAborted } from '@ml/runtime';
 import type { Codec } from '../codecs/codec.ts';
 import { CasConflictError } from '../errors.ts';
 import { checkKey } from '../store/key.ts';
@@ -61,7 +61,7 @@ export interface InMemoryKvOptions {
  * is gone at once: a watch gets `undefined`. As the `inmemory` store in dskit. K-52
  */
 export function inMemoryKv<T>(codec: Codec<T>, options: InMemoryKvOptions = {}): KvClient<T> {
-  warnUnknownOptions('inMemoryKv', options, { store: true, watchPrefixBufferSize: true });
+  checkOptions('inMemoryKv', options, { store: true, watchPrefixBufferSize: true });
   const store = options.store ?? new InMemoryStore();
   const bufferSize = options.watchPrefixBufferSize ?? DEFAULT_WATCH_PREFIX_BUFFER_SIZE;
   const read = (key: string): T | undefined => {

@@ -1,5 +1,5 @@
 import { asRegisterer, type Histogram, type PromRegistry, type Registerer } from '@ml/metrics';
-import { type Clock, warnUnknownOptions } from '@ml/runtime';
+import { type Clock, checkOptions } from '@ml/runtime';
 import { CasAbortedError } from '../errors.ts';
 import type { KvClient } from './client.ts';
 
@@ -24,7 +24,7 @@ export interface MeteredKvOptions {
  * a {@link CasAbortedError} counts as 200. A watch is measured when it ends.
  */
 export function meteredKv<T>(client: KvClient<T>, options: MeteredKvOptions): KvClient<T> {
-  warnUnknownOptions('meteredKv', options, { metrics: true, clock: true, type: true, role: true });
+  checkOptions('meteredKv', options, { metrics: true, clock: true, type: true, role: true });
   const { clock, type, role } = options;
   const durations: Durations = asRegisterer(options.metrics).histogram({
     name: 'kv_request_duration_seconds',

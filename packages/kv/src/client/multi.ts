@@ -5,7 +5,7 @@ import {
   type PromRegistry,
   type Registerer,
 } from '@ml/metrics';
-import { type Runtime, throwIfAborted, timeoutSignal, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, type Runtime, throwIfAborted, timeoutSignal } from '@ml/runtime';
 import { KvOptionsError } from '../errors.ts';
 import type { KvClient } from './client.ts';
 
@@ -46,7 +46,7 @@ const DEFAULT_MIRROR_TIMEOUT_MS = 2000;
 
 /** @throws {KvOptionsError} when the name of a store is empty or `multi`, or both names are the same */
 export function multiKv<T>(options: MultiKvOptions<T>): MultiKv<T> {
-  warnUnknownOptions(
+  checkOptions(
     'multiKv',
     options,
     {

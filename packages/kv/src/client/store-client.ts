@@ -1,11 +1,11 @@
 import {
   Backoff,
+  checkOptions,
   Mailbox,
   onAbort,
   type Runtime,
   sleep,
   throwIfAborted,
-  warnUnknownOptions,
 } from '@ml/runtime';
 import type { Codec } from '../codecs/codec.ts';
 import type { Mergeable } from '../codecs/mergeable.ts';
@@ -85,7 +85,7 @@ export class StoreClient<T extends Mergeable<T>> implements KvClient<T> {
     update: (current: T | undefined) => T | undefined,
     options: { readonly signal?: AbortSignal } = {},
   ): Promise<void> {
-    warnUnknownOptions('cas', options, { signal: true }, this.#options.runtime.log);
+    checkOptions('cas', options, { signal: true }, this.#options.runtime.log);
     const { signal } = options;
     checkKey(key);
     if (!this.#availability.running) await this.#availability.started(signal);
@@ -120,7 +120,7 @@ export class StoreClient<T extends Mergeable<T>> implements KvClient<T> {
     key: string,
     options: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<T | undefined> {
-    warnUnknownOptions('watchKey', options, { signal: true }, this.#options.runtime.log);
+    checkOptions('watchKey', options, { signal: true }, this.#options.runtime.log);
     const { signal } = options;
     await this.#availability.started(signal);
     // Changes that come before the last one is read count as one.
@@ -136,12 +136,7 @@ export class StoreClient<T extends Mergeable<T>> implements KvClient<T> {
     options: { readonly signal?: AbortSignal; readonly includeExisting?: boolean } = {},
   ): AsyncGenerator<{ readonly key: string; readonly value: T | undefined }> {
     const { metrics, runtime, watchPrefixBufferSize: bufferSize } = this.#options;
-    warnUnknownOptions(
-      'watchPrefix',
-      options,
-      { signal: true, includeExisting: true },
-      runtime.log,
-    );
+    checkOptions('watchPrefix', options, { signal: true, includeExisting: true }, runtime.log);
     const { signal, includeExisting = false } = options;
     const { id } = this.#codec;
     const store = this.#store;

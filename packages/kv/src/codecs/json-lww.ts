@@ -1,4 +1,4 @@
-import { errorMessage, isRecord, synchronous, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, errorMessage, isRecord, synchronous } from '@ml/runtime';
 import { CodecError } from '../errors.ts';
 import type { Codec, OnSkipped } from './codec.ts';
 import { EMPTY_TABLE, type ItemTable } from './item-table.ts';
@@ -38,7 +38,7 @@ export function jsonLww(
   schema: ValueSchema<unknown> = anyValue,
   options: JsonLwwOptions = {},
 ): Codec<LwwMap<unknown>> {
-  warnUnknownOptions('jsonLww', options, { maxValueBytes: true });
+  checkOptions('jsonLww', options, { maxValueBytes: true });
   const { maxValueBytes = DEFAULT_MAX_VALUE_BYTES } = options;
   const accept = (name: string, item: LwwItem<unknown>): LwwItem<unknown> => {
     try {

@@ -1,4 +1,4 @@
-import { errorMessage, MlError, synchronous, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, errorMessage, MlError, synchronous } from '@ml/runtime';
 import { sameBytes, snappyDecode, snappyEncode } from '@ml/wire';
 import { CodecError } from '../errors.ts';
 import type { Codec } from './codec.ts';
@@ -29,7 +29,7 @@ export interface ProtobufCodecOptions<T> {
  * lacks. If `merge` builds a new value from parts of two, each part has to keep its own bytes.
  */
 export function protobufCodec<T>(options: ProtobufCodecOptions<T>): Codec<T> {
-  warnUnknownOptions('protobufCodec', options, {
+  checkOptions('protobufCodec', options, {
     id: true,
     encode: true,
     decode: true,

@@ -3,6 +3,7 @@ import { type JoinFailure, JoinSchedule, Seeds } from '@ml/gossip/join';
 import { asRegisterer, noMetrics } from '@ml/metrics';
 import {
   callHandler,
+  checkOptions,
   isRecord,
   LimitedLog,
   type MlError,
@@ -10,7 +11,6 @@ import {
   sleep,
   throwIfAborted,
   untilAborted,
-  warnUnknownOptions,
 } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import type { KvClient } from '../client/client.ts';
@@ -289,13 +289,13 @@ export class MemberlistKv implements AsyncDisposable {
    * @throws {ClusterJoinError} when the last attempt failed @throws {KvClosedError}
    */
   async joined(options: { readonly signal?: AbortSignal } = {}): Promise<number> {
-    warnUnknownOptions('joined', options, { signal: true }, this.runtime.log);
+    checkOptions('joined', options, { signal: true }, this.runtime.log);
     return await untilAborted(this.#joins.joined, options.signal, 'waiting for the startup join');
   }
 
   /** Waits until the store is closed, and returns its last state. Rejects only with the signal's reason. */
   async ended(options: { readonly signal?: AbortSignal } = {}): Promise<KvState> {
-    warnUnknownOptions('ended', options, { signal: true }, this.runtime.log);
+    checkOptions('ended', options, { signal: true }, this.runtime.log);
     return await this.#lifecycle.ended(options.signal);
   }
 
@@ -306,7 +306,7 @@ export class MemberlistKv implements AsyncDisposable {
    * @throws {HandoverError | KvClosedError}
    */
   async leave(options?: { readonly strict?: boolean }): Promise<void> {
-    if (isRecord(options)) warnUnknownOptions('leave', options, { strict: true }, this.runtime.log);
+    if (isRecord(options)) checkOptions('leave', options, { strict: true }, this.runtime.log);
     this.#leaving ??= this.#leave();
     const error = await this.#leaving;
     if (error !== undefined && options?.strict === true) throw error;

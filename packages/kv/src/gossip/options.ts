@@ -9,7 +9,7 @@ import {
   type PingDelegate,
 } from '@ml/gossip';
 import type { PromRegistry, Registerer } from '@ml/metrics';
-import { type Runtime, withoutUndefined } from '@ml/runtime';
+import { checkOptions, type OptionRule, type Runtime, withoutUndefined } from '@ml/runtime';
 import type { Transport } from '@ml/transport';
 import type { Codec } from '../codecs/codec.ts';
 import type { AnyMergeable } from '../codecs/mergeable.ts';
@@ -210,6 +210,8 @@ export type AllKvOptions = MemberlistKvOptions &
   Tuning &
   Required<MemberlistKvSettings> & { readonly gossip: GossipConfig };
 
+const POSITIVE: OptionRule = [(value) => Number(value) > 0, 'a number above 0'];
+
 /** @throws {KvOptionsError} */
 export function withDefaults(options: MemberlistKvOptions): AllKvOptions {
   const preset = gossipPresets[options.transport.network === 'hashicorp' ? 'lan' : 'dskit'];
@@ -224,8 +226,10 @@ export function withDefaults(options: MemberlistKvOptions): AllKvOptions {
       'propagationTracker.beaconLifetimeMs': tracker.beaconLifetimeMs,
     }),
   };
-  for (const [name, value] of Object.entries(positive)) {
-    if (!(value > 0)) throw new KvOptionsError(`${name} is ${value}: use a number above 0`);
-  }
+  const rules = Object.fromEntries(Object.keys(positive).map((name) => [name, POSITIVE]));
+  checkOptions<object>('the store', positive, rules, {
+    refuse: (message) => new KvOptionsError(message),
+    requiresAll: true,
+  });
   return all;
 }

@@ -1,6 +1,6 @@
 import type { SectionOf } from '@ml/config';
 import type { LegacyMemberlist } from '@ml/gossip';
-import { type OptionNames, warnUnknownOptions, withoutUndefined } from '@ml/runtime';
+import { checkOptions, type OptionNames, withoutUndefined } from '@ml/runtime';
 import * as flags from '../config.ts';
 import type * as current from '../gossip/memberlist-kv.ts';
 import type * as settings from '../gossip/options.ts';
@@ -72,14 +72,9 @@ export function currentConfig(config: MemberlistKvConfig): flags.MemberlistKvCon
 export function currentOptions(where: string, options: AnyOptions): settings.MemberlistKvOptions {
   const { config, clusterRejoin, limits = {}, name = '', ...rest } = withoutUndefined(options);
   const { log } = options.runtime;
-  warnUnknownOptions<object>(`${where}: config`, config, memberlistKvConfig, log);
-  warnUnknownOptions(`${where}: limits`, limits, LIMITS, log);
-  warnUnknownOptions(
-    `${where}: clusterRejoin`,
-    clusterRejoin,
-    { intervalMs: true, jitter: true },
-    log,
-  );
+  checkOptions<object>(`${where}: config`, config, memberlistKvConfig, log);
+  checkOptions(`${where}: limits`, limits, LIMITS, log);
+  checkOptions(`${where}: clusterRejoin`, clusterRejoin, { intervalMs: true, jitter: true }, log);
   const base = config && flags.memberlistKvOptions(currentConfig(config), name);
   const gossip = { ...base?.gossip, ...withoutUndefined(options.gossip ?? {}) };
   // With `bindPort`, the memberlist of the store reports the old event types.

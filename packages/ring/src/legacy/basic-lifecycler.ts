@@ -1,4 +1,4 @@
-import { type Logger, type Runtime, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, type Logger, type Runtime } from '@ml/runtime';
 import {
   type AutoForgetEvent,
   createAutoForget as createForget,
@@ -67,13 +67,13 @@ export async function createBasicLifecycler(
 ): Promise<BasicLifecycler> {
   const { name, identity, config, delegate, runtime, tokenGenerator } = options;
   const { versions, tokensObservePeriodMs, keepInstanceInTheRingOnShutdown } = config;
-  warnUnknownOptions(
+  checkOptions(
     'createBasicLifecycler',
     options,
     { ...KEY_OPTIONS, identity, config, delegate, tokenGenerator },
     runtime.log,
   );
-  warnUnknownOptions(
+  checkOptions(
     'createBasicLifecycler, config',
     config,
     {
@@ -155,7 +155,7 @@ export function tokensPersistencyDelegate(
   next: BasicLifecyclerDelegate,
 ): BasicLifecyclerDelegate {
   const { store, loadState, log } = options;
-  warnUnknownOptions('tokensPersistencyDelegate', options, { store, loadState, log }, log);
+  checkOptions('tokensPersistencyDelegate', options, { store, loadState, log }, log);
   let tokens: Tokens | undefined;
   return {
     ...next,
@@ -202,7 +202,7 @@ export function autoForgetDelegate(
   options: { readonly forgetMs: number },
   next: BasicLifecyclerDelegate,
 ): BasicLifecyclerDelegate {
-  warnUnknownOptions('autoForgetDelegate', options, { forgetMs: true });
+  checkOptions('autoForgetDelegate', options, { forgetMs: true });
   return {
     ...next,
     onHeartbeat: (ring, nowUnixMs) => {

@@ -1,4 +1,4 @@
-import { warnUnknownOptions, withoutUndefined } from '@ml/runtime';
+import { checkOptions, withoutUndefined } from '@ml/runtime';
 import { RING_DEFAULTS } from '../defaults.ts';
 import { ForeignRingGuard } from '../foreign.ts';
 import type { JoinRingOptions, RingStore } from '../join-types.ts';
@@ -29,7 +29,7 @@ export function hasIdentity(options: object): options is RingMembershipOptions {
 
 export async function joinWithIdentity(options: RingMembershipOptions): Promise<RingMembership> {
   const { kv, key, name = key, runtime, metrics, identity, signal, joinForeign = false } = options;
-  warnUnknownOptions(
+  checkOptions(
     'joinRing',
     options,
     { ...INSTANCE_OPTIONS, kv, key, name, runtime, metrics, signal, joinForeign },

@@ -1,6 +1,6 @@
 import type { Codec, KvClient } from '@ml/kv';
 import { noMetrics, withMetricPrefix } from '@ml/metrics';
-import { type Clock, MlError, sleep, warnUnknownOptions } from '@ml/runtime';
+import { type Clock, checkOptions, MlError, sleep } from '@ml/runtime';
 import { JoinRingError, LifecyclerClosedError } from '../lifecycle/errors.ts';
 import { MAX_SPREAD_NUMBER } from '../lifecycle/spread-tokens.ts';
 import { RingOptionsError } from '../lookup/errors.ts';
@@ -32,7 +32,7 @@ import {
 export function createPartitionRingCodec(
   options: { readonly derivedTokenSchemes?: readonly string[] } = {},
 ): Codec<PartitionRingDesc> {
-  warnUnknownOptions('createPartitionRingCodec', options, { derivedTokenSchemes: true });
+  checkOptions('createPartitionRingCodec', options, { derivedTokenSchemes: true });
   return partitionCodecWith(({ id, tokenScheme }) => {
     const isKnown = options.derivedTokenSchemes?.includes(tokenScheme) === true;
     return isKnown && hasTokens(id) ? partitionTokens(id) : undefined;
@@ -137,7 +137,7 @@ type Edit = (ring: PartitionRingDesc, nowUnixMs: number) => PartitionRingDesc;
 
 /** @deprecated Change partitions in Mimir, Loki or Tempo, which own them. `@ml/ring/partition` only reads. */
 export function partitionRingEditor(options: Place): PartitionRingEditor {
-  warnUnknownOptions('partitionRingEditor', options, { client: true, key: true, clock: true });
+  checkOptions('partitionRingEditor', options, { client: true, key: true, clock: true });
   return {
     changeState: (id, to) => write(options, transition(id, to)),
     changeStateAndLock: (id, to) =>
@@ -179,7 +179,7 @@ export interface PartitionLifecycler extends AsyncDisposable {
 export async function createPartitionLifecycler(
   options: PartitionLifecyclerOptions,
 ): Promise<PartitionLifecycler> {
-  checkOptions(options);
+  checkValues(options);
   const { name, key, client, runtime, config, signal } = options;
   const { partitionId, instanceId, pollingIntervalMs = 5000 } = config;
   const ownerId =
@@ -241,11 +241,11 @@ export async function createPartitionLifecycler(
   return lifecycler;
 }
 
-function checkOptions(options: PartitionLifecyclerOptions): void {
+function checkValues(options: PartitionLifecyclerOptions): void {
   const { name, key, config, runtime } = options;
   const { partitionId, instanceId, pollingIntervalMs } = config;
   const where = 'createPartitionLifecycler';
-  warnUnknownOptions(where, options, { ...KEY_OPTIONS, config }, runtime.log);
+  checkOptions(where, options, { ...KEY_OPTIONS, config }, runtime.log);
   const known = {
     partitionId,
     instanceId,
@@ -256,7 +256,7 @@ function checkOptions(options: PartitionLifecyclerOptions): void {
     deleteInactivePartitionAfterMs: true,
     createPartitionOnStartup: true,
   };
-  warnUnknownOptions(`${where}, config`, config, known, runtime.log);
+  checkOptions(`${where}, config`, config, known, runtime.log);
   const refuse = (problem: string): never => {
     throw new RingOptionsError(`partition ring ${JSON.stringify(name)}: ${problem}`);
   };

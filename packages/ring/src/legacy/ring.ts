@@ -1,4 +1,4 @@
-import { assert, type Runtime, sleep, TimeoutError, warnUnknownOptions } from '@ml/runtime';
+import { assert, checkOptions, type Runtime, sleep, TimeoutError } from '@ml/runtime';
 import { RING_DEFAULTS } from '../defaults.ts';
 import type { Operation } from '../lookup/operation.ts';
 import { RingView } from '../lookup/view.ts';
@@ -23,7 +23,7 @@ export async function waitInstanceState(
   options: Pick<StabilityOptions, 'runtime' | 'signal'>,
 ): Promise<void> {
   const { runtime, signal } = options;
-  warnUnknownOptions('waitInstanceState', options, { runtime, signal }, runtime.log);
+  checkOptions('waitInstanceState', options, { runtime, signal }, runtime.log);
   while (ring.instance(wanted.id)?.state !== wanted.state) await sleep(runtime, 100, { signal });
 }
 
@@ -47,12 +47,7 @@ export interface StabilityOptions {
 export async function waitRingStability(ring: ReadRing, options: StabilityOptions): Promise<void> {
   const { runtime, operation, minMs, maxMs, of = 'ring', signal } = options;
   const { clock, log } = runtime;
-  warnUnknownOptions(
-    'waitRingStability',
-    options,
-    { runtime, operation, minMs, maxMs, of, signal },
-    log,
-  );
+  checkOptions('waitRingStability', options, { runtime, operation, minMs, maxMs, of, signal }, log);
   const ignored = {
     heartbeatUnixS: 0,
     versions: new Map<bigint, bigint>(),

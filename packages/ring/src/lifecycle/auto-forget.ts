@@ -1,7 +1,7 @@
-import { type Logger, type Runtime, warnUnknownOptions } from '@ml/runtime';
-import { RingOptionsError } from '../lookup/errors.ts';
+import { checkOptions, type Logger, type OptionRules, type Runtime } from '@ml/runtime';
 import type { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
+import { atLeast, POSITIVE_INTEGER, REFUSAL } from '../option-rules.ts';
 import { SeenHeartbeats } from './seen-heartbeats.ts';
 
 /** How many decisions are kept. */
@@ -68,7 +68,7 @@ export interface RecordedAutoForget extends AutoForget {
  * @throws {RingOptionsError} when the options are invalid
  */
 export function createAutoForget(options: AutoForgetOptions): RecordedAutoForget {
-  warnUnknownOptions(
+  checkOptions(
     'createAutoForget',
     options,
     {
@@ -83,7 +83,7 @@ export function createAutoForget(options: AutoForgetOptions): RecordedAutoForget
     },
     options.runtime.log,
   );
-  checkOptions(options);
+  checkValues(options);
   const events: AutoForgetEvent[] = [];
   const heartbeats = new SeenHeartbeats({
     instanceId: options.instanceId,
@@ -122,32 +122,18 @@ function logEvent(log: Logger, event: AutoForgetEvent): void {
   }
 }
 
-function checkOptions(options: AutoForgetOptions): void {
+function checkValues(options: AutoForgetOptions): void {
   const { heartbeatTimeoutMs, timeouts = DEFAULT_TIMEOUTS, replicationFactor } = options;
   const { maxShare = DEFAULT_MAX_SHARE, holdTimeouts = DEFAULT_TIMEOUTS } = options;
-  if (!(heartbeatTimeoutMs > 0)) {
-    throw new RingOptionsError(
-      `auto-forget with a heartbeat timeout of ${heartbeatTimeoutMs} ms; it must be above 0`,
-    );
-  }
-  if (!(timeouts >= 1)) {
-    throw new RingOptionsError(`auto-forget after ${timeouts} timeouts; it must be 1 or more`);
-  }
-  if (!(holdTimeouts >= 0)) {
-    throw new RingOptionsError(
-      `auto-forget with holdTimeouts ${holdTimeouts}; it must be 0 or more`,
-    );
-  }
-  if (!(Number.isInteger(replicationFactor) && replicationFactor > 0)) {
-    throw new RingOptionsError(
-      `auto-forget with replication factor ${replicationFactor}; it must be a positive integer`,
-    );
-  }
-  if (!(maxShare > 0 && maxShare <= 1)) {
-    throw new RingOptionsError(
-      `auto-forget of a fraction of ${maxShare}; it must be above 0 and at most 1`,
-    );
-  }
+  const values = { heartbeatTimeoutMs, timeouts, holdTimeouts, replicationFactor, maxShare };
+  const rules: OptionRules<typeof values> = {
+    heartbeatTimeoutMs: [(value) => Number(value) > 0, 'a number above 0'],
+    timeouts: atLeast(1),
+    holdTimeouts: atLeast(0),
+    replicationFactor: POSITIVE_INTEGER,
+    maxShare: [(value) => Number(value) > 0 && Number(value) <= 1, 'a fraction above 0, up to 1'],
+  };
+  checkOptions('auto-forget', values, rules, REFUSAL);
 }
 
 /** What to do with the silent instances of a ring; `undefined` when there are none. */

@@ -1,4 +1,4 @@
-import { sleep, synchronous, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, sleep, synchronous } from '@ml/runtime';
 import type { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
 import type { KnownInstanceState } from '../model/instance-state.ts';
@@ -33,7 +33,7 @@ export interface BasicLifecyclerOptions extends CommonLifecyclerOptions {
  * @throws {RingOptionsError | JoinRingError}
  */
 export async function createBasicLifecycler(options: BasicLifecyclerOptions): Promise<Lifecycler> {
-  warnUnknownOptions(
+  checkOptions(
     'createBasicLifecycler',
     options,
     { ...KEY_OPTIONS, ...INSTANCE_OPTIONS, state: true, autoForget: true },

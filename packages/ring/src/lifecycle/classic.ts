@@ -1,4 +1,4 @@
-import { sleep, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, sleep } from '@ml/runtime';
 import { UnknownInstanceError } from '../lookup/errors.ts';
 import type { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
@@ -55,7 +55,7 @@ export interface ClassicLifecycler extends Lifecycler {
 export async function createClassicLifecycler(
   options: ClassicLifecyclerOptions,
 ): Promise<ClassicLifecycler> {
-  warnUnknownOptions(
+  checkOptions(
     'createClassicLifecycler',
     options,
     { ...KEY_OPTIONS, ...INSTANCE_OPTIONS },

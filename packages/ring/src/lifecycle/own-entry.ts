@@ -1,9 +1,10 @@
 import { KeyDeletedError } from '@ml/kv/clients';
-import { sleep, type Timer, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, type OptionRules, sleep, type Timer } from '@ml/runtime';
 import { RingOptionsError } from '../lookup/errors.ts';
 import { RingDesc } from '../model/desc.ts';
 import { hasSameContent, InstanceDesc } from '../model/instance.ts';
 import { Tokens } from '../model/tokens.ts';
+import { atLeast, REFUSAL } from '../option-rules.ts';
 import { NotReadyError } from './errors.ts';
 import { runFlush } from './flush.ts';
 import { countLost, fillTokens, unclaimed } from './own-tokens.ts';
@@ -59,14 +60,14 @@ export class OwnEntry {
 
   /** @throws {RingOptionsError} when an instance cannot register like this */
   constructor(options: OwnEntryOptions) {
-    warnUnknownOptions(
+    checkOptions(
       'ring instance',
       options.identity,
       { id: true, addr: true, zone: true, versions: true },
       options.runtime.log,
     );
     const { identity, config, runtime } = options;
-    checkOptions(options, config.numTokens);
+    checkValues(options, config.numTokens);
     this.#options = options;
     this.#rival = new RivalWatch(options, config.heartbeatPeriodMs);
     this.#entry = InstanceDesc.of({ ...identity, state: 'PENDING' });
@@ -330,17 +331,18 @@ function isSame(known: InstanceDesc, entry: InstanceDesc): boolean {
   return known === entry || (hasSameContent(known, entry) && known.encodedId === entry.encodedId);
 }
 
-function checkOptions(
+function checkValues(
   { name, identity, flushTimeoutMs = 0 }: CommonLifecyclerOptions,
   numTokens: number,
 ): void {
-  const invalid = (problem: string): RingOptionsError =>
-    new RingOptionsError(`ring ${JSON.stringify(name)}: ${problem}`);
-  if (!(flushTimeoutMs >= 0))
-    throw invalid(`flushTimeoutMs is ${flushTimeoutMs}; give 0 or more milliseconds`);
-  if (identity.id === '') throw invalid('the instance id is empty');
-  if (identity.addr === '') throw invalid('the address of the instance is empty');
-  if (!(Number.isInteger(numTokens) && numTokens >= 0)) {
-    throw invalid(`${numTokens} tokens is not a non-negative integer`);
-  }
+  const where = `ring ${JSON.stringify(name)}`;
+  if (identity.id === '') throw new RingOptionsError(`${where}: the instance id is empty`);
+  if (identity.addr === '')
+    throw new RingOptionsError(`${where}: the address of the instance is empty`);
+  const values = { flushTimeoutMs, numTokens };
+  const rules: OptionRules<typeof values> = {
+    flushTimeoutMs: atLeast(0),
+    numTokens: [(value) => Number.isInteger(value) && Number(value) >= 0, 'a non-negative integer'],
+  };
+  checkOptions(where, values, rules, REFUSAL);
 }

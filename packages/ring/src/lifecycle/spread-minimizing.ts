@@ -1,4 +1,4 @@
-import { warnUnknownOptions } from '@ml/runtime';
+import { checkOptions } from '@ml/runtime';
 import { compareUtf8 } from '@ml/wire';
 import { RingOptionsError } from '../lookup/errors.ts';
 import type { RingDesc } from '../model/desc.ts';
@@ -32,7 +32,7 @@ export interface SpreadMinimizingOptions {
  * @throws {RingOptionsError} when the id or the zones cannot be used
  */
 export function spreadMinimizingTokenGenerator(options: SpreadMinimizingOptions): TokenGenerator {
-  warnUnknownOptions('spreadMinimizingTokenGenerator', options, {
+  checkOptions('spreadMinimizingTokenGenerator', options, {
     instanceId: true,
     zone: true,
     zones: true,

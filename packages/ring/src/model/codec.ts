@@ -1,6 +1,6 @@
 import type { Codec } from '@ml/kv';
 import { CodecError } from '@ml/kv/clients';
-import { MlError, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, MlError } from '@ml/runtime';
 import { ProtobufReader, ProtobufWriter, snappyDecode, snappyEncode } from '@ml/wire';
 import { isRingBlock } from '../options.ts';
 import { RingDesc } from './desc.ts';
@@ -37,7 +37,7 @@ export const DEFAULT_MAX_INSTANCES = 10_000;
  */
 export function createRingCodec(options: RingCodecOptions = {}): Codec<RingDesc> {
   const { maxInstances = DEFAULT_MAX_INSTANCES } = options;
-  if (!isRingBlock(options)) warnUnknownOptions('createRingCodec', options, { maxInstances });
+  if (!isRingBlock(options)) checkOptions('createRingCodec', options, { maxInstances });
   return {
     id: CODEC_ID,
 

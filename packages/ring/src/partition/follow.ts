@@ -1,6 +1,6 @@
 import type { KvClient } from '@ml/kv';
 import { noMetrics, type PromRegistry, type Registerer, withMetricPrefix } from '@ml/metrics';
-import { Latest, type Runtime, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, Latest, type Runtime } from '@ml/runtime';
 import { KeyFollower } from '../follow-key.ts';
 import { RingOptionsError } from '../lookup/errors.ts';
 import { KEY_OPTIONS } from '../options.ts';
@@ -39,7 +39,7 @@ export interface FollowedPartitionRing extends AsyncDisposable {
 export async function followPartitionRing(
   options: FollowPartitionRingOptions,
 ): Promise<FollowedPartitionRing> {
-  warnUnknownOptions('followPartitionRing', options, KEY_OPTIONS, options.runtime.log);
+  checkOptions('followPartitionRing', options, KEY_OPTIONS, options.runtime.log);
   const { name, key, signal } = options;
   if (key === '') {
     throw new RingOptionsError(`partition ring ${JSON.stringify(name)}: the key is empty`);

@@ -1,4 +1,4 @@
-import { warnUnknownOptions } from '@ml/runtime';
+import { checkOptions } from '@ml/runtime';
 import { rangesOfOwner, type TokenRange } from '../lookup/token-ranges.ts';
 import { ownersFrom } from '../lookup/walk.ts';
 import { buildTokenIndex, type TokenIndex, withoutDuplicates } from '../model/token-index.ts';
@@ -75,7 +75,7 @@ export class PartitionRing {
    */
   shuffleShard(identifier: string, sizeOrOptions: number | PartitionShardOptions): PartitionRing {
     const options = typeof sizeOrOptions === 'number' ? { size: sizeOrOptions } : sizeOrOptions;
-    warnUnknownOptions('shuffleShard', options, { size: true, lookbackMs: true, nowUnixMs: true });
+    checkOptions('shuffleShard', options, { size: true, lookbackMs: true, nowUnixMs: true });
     const { lookbackMs = 0, nowUnixMs = 0 } = options;
     const sinceUnixS =
       lookbackMs > 0 ? Math.floor((nowUnixMs - lookbackMs) / 1000) : Number.POSITIVE_INFINITY;

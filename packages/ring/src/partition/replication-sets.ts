@@ -1,4 +1,4 @@
-import { type Clock, warnUnknownOptions } from '@ml/runtime';
+import { type Clock, checkOptions } from '@ml/runtime';
 import { EmptyRingError } from '../lookup/errors.ts';
 import type { Operation } from '../lookup/operation.ts';
 import type { ReplicationSet } from '../lookup/replication-set.ts';
@@ -82,7 +82,7 @@ function withoutPartition(ownerId: string): string {
 }
 
 function healthy(ids: readonly string[], options: OwnersOptions): readonly InstanceDesc[] {
-  warnUnknownOptions('replication set of a partition', options, {
+  checkOptions('replication set of a partition', options, {
     instances: true,
     operation: true,
     heartbeatTimeoutMs: true,

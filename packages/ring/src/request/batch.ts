@@ -1,10 +1,10 @@
 import {
   abortReason,
   callHandler,
+  checkOptions,
   Deferred,
   onAbort,
   throwIfAborted,
-  warnUnknownOptions,
 } from '@ml/runtime';
 import { EmptyRingError } from '../lookup/errors.ts';
 import type { Operation } from '../lookup/operation.ts';
@@ -59,7 +59,7 @@ export async function doBatch(
   send: SendKeys,
   options: BatchOptions = {},
 ): Promise<void> {
-  warnUnknownOptions('doBatch', options, { signal: true, isClientError: true, cleanup: true });
+  checkOptions('doBatch', options, { signal: true, isClientError: true, cleanup: true });
   let batch: Batch;
   try {
     throwIfAborted(options.signal, 'sending a batch');

@@ -1,13 +1,13 @@
 import {
   abortReason,
   callHandler,
+  checkOptions,
   Deferred,
   onAbort,
   type Runtime,
   synchronous,
   type Timer,
   throwIfAborted,
-  warnUnknownOptions,
 } from '@ml/runtime';
 import { RingOptionsError } from '../lookup/errors.ts';
 import type { ReplicationSet } from '../lookup/replication-set.ts';
@@ -107,7 +107,7 @@ export async function doMultiUntilQuorum<R>(
 }
 
 function checkRequest<R>(set: ReplicationSet, options: QuorumOptions<R>): void {
-  warnUnknownOptions('doUntilQuorum', options, {
+  checkOptions('doUntilQuorum', options, {
     runtime: true,
     signal: true,
     minimizeRequests: true,

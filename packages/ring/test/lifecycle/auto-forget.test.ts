@@ -173,11 +173,11 @@ test('only the latest hundred decisions are kept', () => {
 });
 
 test.each([
-  [{ heartbeatTimeoutMs: 0 }, /timeout of 0 ms/],
-  [{ timeouts: 0.5 }, /after 0.5 timeouts/],
-  [{ replicationFactor: 0 }, /replication factor 0/],
-  [{ holdTimeouts: -1 }, /holdTimeouts -1/],
-  [{ maxShare: 1.5 }, /fraction of 1.5/],
+  [{ heartbeatTimeoutMs: 0 }, /heartbeatTimeoutMs is 0/],
+  [{ timeouts: 0.5 }, /timeouts is 0.5/],
+  [{ replicationFactor: 0 }, /replicationFactor is 0/],
+  [{ holdTimeouts: -1 }, /holdTimeouts is -1/],
+  [{ maxShare: 1.5 }, /maxShare is 1.5/],
 ])('options %j are refused', (options, message) => {
   expect(() => forget(options)).toThrow(message);
 });

@@ -1,4 +1,7 @@
 import { type TimeoutOptions, timeoutSignal } from '../abort.ts';
+import type { OptionRules } from '../option-rules.ts';
+import { checkOptions, namesOf, type OptionNames } from '../options.ts';
+import { isRecord } from '../record.ts';
 import type { Runtime } from '../runtime.ts';
 
 export {
@@ -38,4 +41,21 @@ export function hashOfRange(bytes: Uint8Array, start: number, end: number): numb
     .subarray(start, end)
     .reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193), end - start);
   return hash ^ (hash >>> 16);
+}
+
+/** @deprecated Use {@link checkOptions} with `{ refuse: TypeError }`. */
+export function refuseUnknownOptions<T extends object>(
+  where: string,
+  options: T | undefined,
+  known: NoInfer<OptionNames<T>>,
+): void {
+  checkOptions<object>(where, options, namesOf(known), { refuse: TypeError });
+}
+
+/** The first fault of the options, if any. @deprecated Use {@link checkOptions}. */
+export function validateOptions<T>(options: T, rules: NoInfer<OptionRules<T>>): string | undefined {
+  if (!isRecord(options)) return 'options must be an object';
+  const faults: string[] = [];
+  checkOptions<object>('', options, rules, { warn: (_, message) => faults.push(message) });
+  return faults[0]?.slice(': '.length);
 }

@@ -1,4 +1,4 @@
-import { assert, warnUnknownOptions } from '@ml/runtime';
+import { assert, checkOptions } from '@ml/runtime';
 import { formatAddress } from '../address.ts';
 import { canonicalIp } from '../ip.ts';
 import { DeprecatedNetworkMembers } from '../legacy/sim.ts';
@@ -35,7 +35,7 @@ export class SimNetwork extends DeprecatedNetworkMembers {
 
   constructor(options: SimNetworkOptions) {
     super();
-    warnUnknownOptions(
+    checkOptions(
       'SimNetwork',
       options,
       {
@@ -50,7 +50,7 @@ export class SimNetwork extends DeprecatedNetworkMembers {
       options.runtime.log,
     );
     if (typeof options.link === 'object')
-      warnUnknownOptions('SimNetwork: link', options.link, LINK_FAULTS, options.runtime.log);
+      checkOptions('SimNetwork: link', options.link, LINK_FAULTS, options.runtime.log);
     this.paths = new Paths(options);
     this.maxPacketBytes = options.maxPacketBytes ?? 10 * 1024 * 1024;
   }
@@ -77,7 +77,7 @@ export class SimNetwork extends DeprecatedNetworkMembers {
 
   /** Gives a directed link faults and counters of its own; undefined removes both. */
   setLink(from: string, to: string, faults: LinkFaults | undefined): void {
-    warnUnknownOptions('setLink', faults, LINK_FAULTS, this.paths.runtime.log);
+    checkOptions('setLink', faults, LINK_FAULTS, this.paths.runtime.log);
     this.paths.setLink(from, to, faults);
   }
 

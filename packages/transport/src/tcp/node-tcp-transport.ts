@@ -1,5 +1,5 @@
 import { promises as dns } from 'node:dns';
-import { numberOf, redactSecrets, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, numberOf, redactSecrets } from '@ml/runtime';
 import { formatAddress, withoutBrackets } from '../address.ts';
 import { isWildcard } from '../advertise.ts';
 import { TlsConfigError } from '../errors.ts';
@@ -53,7 +53,7 @@ export async function createTcpTransport(
     persistentConnections: true,
   };
   const known = { ...tcpTransportDefaults, ...wiring };
-  warnUnknownOptions('createTcpTransport', options, known, options.runtime.log);
+  checkOptions('createTcpTransport', options, known, options.runtime.log);
   return await createTransport(options, 'dskit');
 }
 

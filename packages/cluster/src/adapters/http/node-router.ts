@@ -1,6 +1,6 @@
 import type { ClientRequest, IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { errorCode, LimitedLog, MlError, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, errorCode, LimitedLog, MlError } from '@ml/runtime';
 import type { Cluster } from '../../api.ts';
 import { checkCluster, refuseNull, synchronous } from '../../arguments.ts';
 import { ClusterOptionsError } from '../../errors.ts';
@@ -59,7 +59,7 @@ export interface OwnerRouter {
 export function ownerRouter(cluster: Cluster, options: OwnerRouterOptions): OwnerRouter {
   checkCluster('ownerRouter', cluster);
   refuseNull('ownerRouter', options);
-  warnUnknownOptions('ownerRouter', options, { key: true, port: true }, cluster.kv.runtime.log);
+  checkOptions('ownerRouter', options, { key: true, port: true }, cluster.kv.runtime.log);
   if (typeof options.key !== 'function') {
     throw new ClusterOptionsError('ownerRouter: key must be a function from a request to its key');
   }

@@ -1,7 +1,7 @@
-import { refuseUnknownOptions } from '@ml/runtime';
+import { checkOptions, kindOf } from '@ml/runtime';
 import type { Adapter } from 'socket.io-adapter';
 import type { Cluster } from '../../api.ts';
-import { checkOptions, kindOf } from '../../arguments.ts';
+import { checkObject } from '../../arguments.ts';
 import { ClusterOptionsError } from '../../errors.ts';
 import { contextOf } from '../../peers/context.ts';
 import { Hub } from './hub.ts';
@@ -32,8 +32,8 @@ export function socketIoAdapter(
   options: SocketIoAdapterOptions = {},
 ): typeof Adapter {
   const context = contextOf(cluster, 'socketIoAdapter');
-  refuseUnknownOptions('socketIoAdapter', options, { name: true });
-  checkOptions('socketIoAdapter', options);
+  checkOptions('socketIoAdapter', options, { name: true }, { refuse: TypeError });
+  checkObject('socketIoAdapter', options);
   if (typeof options.name === 'object' || typeof options.name === 'function') {
     throw new ClusterOptionsError(`socketIoAdapter: name is ${kindOf(options.name)}; use a string`);
   }

@@ -1,0 +1,65 @@
+import { GossipConfigError, gossipPresets } from '@ml/gossip';
+import { joinMemberlist } from '@ml/gossip/node';
+import { KvOptionsError } from '@ml/kv';
+import { joinKv } from '@ml/kv/node';
+import { recordingLogger } from '@ml/runtime';
+import { formatAddress } from '@ml/transport';
+import { describe, expect, test, vi } from 'vitest';
+import { ClusterOptionsError, joinCluster } from '../../src/index.ts';
+
+const local = { host: '127.0.0.1', port: 0, log: false };
+const warningsOf = (log) =>
+  log.lines
+    .filter(({ level }) => level === 'warn')
+    .map(({ message }) => message)
+    .join();
+
+describe.each([
+  ['joinMemberlist', joinMemberlist, GossipConfigError, (member) => member],
+  ['joinKv', joinKv, KvOptionsError, (kv) => kv.memberlist],
+  ['joinCluster', joinCluster, ClusterOptionsError, (cluster) => cluster.kv.memberlist],
+])('%s', (where, join, OptionsError, memberlistOf) => {
+  const addressOf = (member) => formatAddress(memberlistOf(member).self.address);
+
+  test.each([
+    ['label', 'a', { label: 'a' }, /^$/],
+    ['gossip.label', 'a', { gossip: { label: 'a' } }, /gossip.label sets the label/],
+    ['equal labels', 'a', { label: 'a', gossip: { label: 'a' } }, /^$/],
+    ['different labels', 'a', { label: 'a', gossip: { label: 'b' } }, /gossip.label is ignored/],
+    ['an empty label', '', { label: '', gossip: { label: 'b' } }, /gossip.label is ignored/],
+    ['a label and a preset', 'a', { label: 'a', gossip: gossipPresets.lan }, /^$/],
+    ['a numeric label', '5', { label: 5 }, /label is a number/],
+    ['a numeric name', '', { name: 5 }, /name is a number/],
+    ['false for none', '', { gossip: false, metrics: false }, /^$/],
+    ['an undefined limit', '', { gossip: { limits: { maxMembers: undefined } } }, /^$/],
+    ['a switch for a group', '', { gossip: { lifeguard: true } }, /lifeguard is a boolean/],
+  ])('with %s is in the cluster %j', async (_, label, options, warning) => {
+    const log = recordingLogger();
+    await using member = await join({ ...local, ...options, log });
+    expect(warningsOf(log)).toMatch(warning);
+    await using peer = await joinMemberlist({ ...local, label });
+    expect(await peer.join(addressOf(member))).toBe(1);
+  });
+
+  test('keeps the parts of Lifeguard that are not named', async () => {
+    // An answered probe would lower the health score again.
+    const gossip = { lifeguard: { buddy: false }, probeIntervalMs: 0, neighbourProbeIntervalMs: 0 };
+    await using member = await join({ ...local, gossip });
+    await using peer = await joinMemberlist({ ...local, join: addressOf(member) });
+    // Having to refute its death raises a member's health score, but only with `awareness`.
+    peer.declareDead(memberlistOf(member).self.name);
+    await vi.waitFor(() => expect(memberlistOf(member).healthScore).toBeGreaterThan(0), 10_000);
+  });
+
+  test.each([
+    [{ lable: 'a' }, ': unknown option "lable", did you mean "label"?'],
+    [{ gossip: { bindPort: 1 } }, ' in gossip: unknown option "bindPort"'],
+    [{ gossip: 'lan' }, ' in gossip: the options are a string'],
+    [{ port: '1' }, ': port is the string 1'],
+    [{ join: [1] }, ': join needs strings'],
+  ])('refuses %j with its own error class', async (options, message) => {
+    const joining = join({ ...local, ...options });
+    await expect(joining).rejects.toThrow(OptionsError);
+    await expect(joining).rejects.toThrow(where + message);
+  });
+});

@@ -1,0 +1,18 @@
+import type { OptionRule, Refusal } from '@ml/runtime';
+import { RingOptionsError } from './lookup/errors.ts';
+
+/** For `checkOptions`, with values whose defaults are filled in. */
+export const REFUSAL: Refusal = {
+  refuse: (message) => new RingOptionsError(message),
+  requiresAll: true,
+};
+
+export const POSITIVE_INTEGER: OptionRule = [
+  (value) => Number.isInteger(value) && Number(value) > 0,
+  'a positive integer',
+];
+
+/** Accepts a number as text too: released programs pass environment variables. */
+export function atLeast(min: number, wanted = `${min} or more`): OptionRule {
+  return [(value) => Number(value) >= min, wanted];
+}
