@@ -43,6 +43,9 @@ const IN_NAME = new RegExp(
   'g',
 );
 
+/** The values of `-target` that run several components, besides `all`. */
+export const GROUP_TARGETS: readonly string[] = [...GROUPS.keys()];
+
 /** The components that one value of `-target` runs. */
 export function componentsOfTarget(target: string): readonly string[] {
   return GROUPS.get(target) ?? [target];

@@ -67,10 +67,33 @@ export interface ServiceFacts {
 /** The components that each path needs, and that no ring shows. */
 export type Unchecked = Readonly<Record<'writes' | 'queries', readonly string[]>>;
 
+/** How an instance enters and leaves its ring. */
+export interface Lifecycle {
+  /** dskit's `Lifecycler`, which passes through PENDING and decides readiness. Otherwise its `BasicLifecycler`. */
+  readonly isClassic: boolean;
+  readonly tokens: number;
+  readonly joinAfterMs: number;
+  readonly observePeriodMs: number;
+  readonly minReadyMs: number;
+  readonly finalSleepMs: number;
+  /** Whether readiness needs all instances to be healthy, or only this one. */
+  readonly checksRingHealth: boolean;
+  readonly unregisters: boolean;
+  readonly hasTokensFile: boolean;
+  /** It is JOINING until it has loaded its data. */
+  readonly startsJoining: boolean;
+  /** After how many heartbeat timeouts it removes another instance. 0: never. */
+  readonly forgetsAfter: number;
+}
+
+/** The lifecycle of the store-gateways of Pyroscope and Mimir. */
+export const STORE_GATEWAYS: Partial<Lifecycle> = { startsJoining: true, forgetsAfter: 10 };
+
 /** Every write passes one distributor. */
 export const DISTRIBUTORS: Partial<RingFacts> = {
   writesToAny: true,
   needs: { writes: 1, isStateless: true },
+  lifecycle: { forgetsAfter: 10 },
 };
 
 /** Every query passes one of these, such as a query-scheduler. */
@@ -101,6 +124,10 @@ export interface RingFacts {
   readonly hash?: KeyHash | undefined;
   /** The product's data goes through this ring. Several have it if the configuration leaves the architecture open. */
   readonly takesData?: boolean;
+  /** If the architecture is open: the configuration that decides for this ring. */
+  readonly selectedBy?: Readonly<Record<string, unknown>>;
+  /** Where its defaults differ from dskit's. */
+  readonly lifecycle?: Partial<Lifecycle>;
   /** Absent: no write and no query depends on it. */
   readonly needs?: Needs | undefined;
   /** A write tries one instance after another, and works while any is healthy. */
@@ -152,6 +179,8 @@ export interface ProductFacts {
   readonly httpPort: number;
   /** Its gossip defaults, where they differ from dskit's. */
   readonly gossip?: Partial<GossipSettings>;
+  /** Whether it turns dskit's compression off by default. */
+  readonly isUncompressed?: boolean;
   /** The tenant of all data when multi-tenancy is off, and the settings that each turn it on. */
   readonly tenancy: {
     readonly tenant: string;
@@ -160,6 +189,8 @@ export interface ProductFacts {
   };
   /** Its rings, the one that takes the data first. */
   rings(settings: Settings): readonly RingFacts[];
+  /** The components of `-target=all` that use gossip. */
+  singleBinary(settings: Settings): readonly string[];
   unchecked(settings: Settings): Unchecked;
   services?(settings: Settings): readonly ServiceFacts[];
   /** The components that only queries of older data need. */
@@ -171,6 +202,15 @@ export interface ProductFacts {
   /** Where a setting comes from that a ring does not set itself: another place, or another default. */
   inherited?(ring: RingFacts, name: SettingName, settings: Settings): Place | string | undefined;
 }
+
+/** What the single binary of every product runs. */
+export const IN_EVERY_BINARY: readonly string[] = [
+  'distributor',
+  'ingester',
+  'querier',
+  'query-frontend',
+  'compactor',
+];
 
 export const HOUR_MS = 3_600_000;
 

@@ -3,6 +3,7 @@ import {
   DISTRIBUTORS,
   flat,
   HOUR_MS,
+  IN_EVERY_BINARY,
   lifecycler,
   type Place,
   type ProductFacts,
@@ -47,14 +48,18 @@ export const loki: ProductFacts = {
     }),
     ring('distributor', flat('distributor.ring', 'distributor.ring.'), {
       ...DISTRIBUTORS,
+      lifecycle: { forgetsAfter: 2 },
       periodMs: 5000,
     }),
     // These two only elect leaders, by one fixed token.
-    ring('compactor', flat('compactor.compactor_ring', 'compactor.ring.', 'zones')),
+    ring('compactor', flat('compactor.compactor_ring', 'compactor.ring.', 'zones'), {
+      lifecycle: { forgetsAfter: 10 },
+    }),
     ring('scheduler', flat('query_scheduler.scheduler_ring', 'query-scheduler.ring.', 'zones'), {
       component: 'query-scheduler',
       factor: 2,
       needs: ANY_ONE,
+      lifecycle: { forgetsAfter: 10 },
     }),
     ring(
       'index-gateway',
@@ -62,11 +67,12 @@ export const loki: ProductFacts = {
         ...flat('index_gateway.ring', 'index-gateway.ring.', 'zones'),
         factor: { yaml: 'index_gateway.ring.replication_factor', flag: 'replication-factor' },
       },
-      { factor: 3, strategy: 'any', needs: { queries: 'one' } },
+      { factor: 3, strategy: 'any', needs: { queries: 'one' }, lifecycle: { forgetsAfter: 10 } },
     ),
     ring('ruler', flat('ruler.ring', 'ruler.ring.'), {
       prefix: 'rulers/',
       key: 'rulers',
+      lifecycle: { forgetsAfter: 2 },
       periodMs: 5000,
       operation: 'Write',
       strategy: 'any',
@@ -81,8 +87,12 @@ export const loki: ProductFacts = {
     listed('ingest-limits', 'ingest_limits'),
     listed('ingest-limits-frontend', 'ingest_limits_frontend'),
     listed('dataobj-consumer', 'dataobj.consumer'),
-    ring('ui', flat('ui.ring', 'ui.ring.'), { users: ['distributor', 'querier'] }),
+    ring('ui', flat('ui.ring', 'ui.ring.'), {
+      users: ['distributor', 'querier'],
+      lifecycle: { forgetsAfter: 10 },
+    }),
   ],
+  singleBinary: () => [...IN_EVERY_BINARY, 'query-scheduler'],
   unchecked: (settings) => ({
     writes: ingestionOf(settings).partitions === undefined ? [] : ['Kafka'],
     queries: ['query-frontends', 'queriers', 'object storage'],

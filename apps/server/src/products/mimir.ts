@@ -3,11 +3,13 @@ import {
   DISTRIBUTORS,
   flat,
   HOUR_MS,
+  IN_EVERY_BINARY,
   type Place,
   type ProductFacts,
   type RingFacts,
   ring,
   type Settings,
+  STORE_GATEWAYS,
   shardSizeOf,
 } from './facts.ts';
 
@@ -46,6 +48,7 @@ export const mimir: ProductFacts = {
       takesData: true,
       needs: { writes: 1, queries: 'quorum' },
       factor: 3,
+      lifecycle: { isClassic: true, checksRingHealth: false },
       hash: 'mimir-series',
       reads: ['ACTIVE', 'PENDING'],
       ...ingestionOf(settings),
@@ -66,12 +69,14 @@ export const mimir: ProductFacts = {
         strategy: 'any',
         hash: 'block-id',
         needs: { queries: 'keys' },
+        lifecycle: STORE_GATEWAYS,
         shardSize: shardSizeOf('store-gateway'),
       },
     ),
     ring('compactor', flat('compactor.sharding_ring', 'compactor.ring.'), {
       strategy: 'quorum',
       hash: 'fnv1a-32',
+      lifecycle: { forgetsAfter: 10 },
       shardSize: { ...shardSizeOf('compactor'), flag: 'compactor.compactor-tenant-shard-size' },
     }),
     ring('ruler', flat('ruler.ring', 'ruler.ring.'), {
@@ -80,6 +85,7 @@ export const mimir: ProductFacts = {
       operation: 'Write',
       strategy: 'any',
       hash: 'fnv1a-32',
+      lifecycle: { forgetsAfter: 2 },
       shardSize: shardSizeOf('ruler'),
     }),
     ring(
@@ -94,19 +100,24 @@ export const mimir: ProductFacts = {
       },
     ),
     ring('query-scheduler', flat('query_scheduler.ring', 'query-scheduler.ring.'), {
+      lifecycle: { forgetsAfter: 10 },
       needs: ANY_ONE,
     }),
     ring('querier', flat('querier.ring', 'querier.ring.'), {
       hasGuessedPath: true,
+      lifecycle: { forgetsAfter: 10 },
       needs: ANY_ONE,
     }),
-    ring('overrides-exporter', flat('overrides_exporter.ring', 'overrides-exporter.ring.')),
+    ring('overrides-exporter', flat('overrides_exporter.ring', 'overrides-exporter.ring.'), {
+      lifecycle: { forgetsAfter: 4 },
+    }),
     ring(
       'usage-tracker-instances',
       flat('usage_tracker.instance_ring', 'usage-tracker.instance-ring.'),
-      { component: 'usage-tracker', hasGuessedPath: true },
+      { component: 'usage-tracker', hasGuessedPath: true, lifecycle: { forgetsAfter: 4 } },
     ),
   ],
+  singleBinary: () => [...IN_EVERY_BINARY, 'store-gateway', 'ruler'],
   unchecked: (settings) => ({
     writes: ingestionOf(settings).partitions === undefined ? [] : ['Kafka'],
     queries: ['query-frontends', 'queriers', 'object storage'],

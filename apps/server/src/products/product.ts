@@ -11,7 +11,7 @@ import type {
 import { loki } from './loki.ts';
 import { mimir } from './mimir.ts';
 import { pyroscope } from './pyroscope.ts';
-import { booleanOf, durationOf, type Found, ProductSettings, wrongValue } from './settings.ts';
+import { booleanOf, countOf, durationOf, type Found, ProductSettings } from './settings.ts';
 import { ProductSources } from './sources.ts';
 import { tempo } from './tempo.ts';
 
@@ -61,6 +61,7 @@ export interface HttpEndpoint {
 /** The product that runs in the cluster. */
 export interface Product {
   readonly facts: ProductFacts;
+  readonly sources: ProductSources;
   /** False: we were only told its name. */
   readonly hasConfig: boolean;
   /** Whether its components are known to run in separate processes. */
@@ -96,6 +97,7 @@ export function productOf(facts: ProductFacts, given: readonly ProductSettings[]
   const isShared = given.length === 0 || places.some((place) => settings.bool(place) ?? isOn);
   return {
     facts,
+    sources,
     hasConfig: given.length > 0,
     isSplit: sources.isSplit,
     onlyTenant: isShared ? undefined : (settings.text(NO_AUTH_TENANT) ?? tenant),
@@ -227,10 +229,4 @@ function ringIn(product: ProductFacts, facts: RingFacts, settings: ProductSettin
 function sourced<T>(found: Found | undefined, fallback: T, parse: (found: Found) => T): Sourced<T> {
   if (found === undefined) return { value: fallback, source: 'product-default' };
   return { value: parse(found), source: 'product-config', origin: found.origin };
-}
-
-function countOf(found: Found, max: number): number {
-  const count = found.text.trim() === '' ? Number.NaN : Number(found.text);
-  if (Number.isInteger(count) && count >= 0 && count <= max) return count;
-  throw wrongValue(found, `which is not a whole number from 0 to ${max}`);
 }

@@ -2,12 +2,14 @@ import {
   ANY_ONE,
   DISTRIBUTORS,
   flat,
+  IN_EVERY_BINARY,
   lifecycler,
   type ProductFacts,
   type RingFacts,
   ring,
   type ServiceFacts,
   type Settings,
+  STORE_GATEWAYS,
   shardSizeOf,
   type Voters,
 } from './facts.ts';
@@ -40,6 +42,7 @@ export const pyroscope: ProductFacts = {
         strategy: 'quorum',
         hash: 'tenant-labels',
         takesData: path !== 'segment-writer',
+        selectedBy: { limits: { write_path: 'ingester' } },
         needs: { writes: shares.ingesters, queries },
         rewritesLabels: true,
         hasHttpAddress: true,
@@ -53,6 +56,8 @@ export const pyroscope: ProductFacts = {
         component: 'segment-writer',
         periodMs: 5000,
         takesData: path !== 'ingester',
+        selectedBy: { limits: { write_path: 'segment-writer' } },
+        lifecycle: { tokens: 4, minReadyMs: 30_000, unregisters: false },
         needs: { writes: shares.segmentWriters, voters: votersOf(settings), index: 'metastore' },
         writesToAny: true,
         writeAttempts: 6,
@@ -70,23 +75,33 @@ export const pyroscope: ProductFacts = {
           reads,
           needs: { queries },
           hasHelmFactor: true,
+          lifecycle: STORE_GATEWAYS,
           shardSize: shardSizeOf('store-gateway'),
         },
       ),
       ring('compactor', flat('compactor.sharding_ring', 'compactor.ring.'), {
         strategy: 'quorum',
         hash: 'fnv1a-32',
+        lifecycle: { forgetsAfter: 10 },
         shardSize: { ...shardSizeOf('compactor'), flag: 'compactor.compactor-tenant-shard-size' },
       }),
       ring('query-scheduler', flat('query_scheduler.ring', 'query-scheduler.ring.'), {
         needs: reads && ANY_ONE,
+        lifecycle: { forgetsAfter: 4 },
       }),
       ring('overrides-exporter', flat('overrides_exporter.ring', 'overrides-exporter.ring.'), {
         host: 'query-frontend',
+        lifecycle: { forgetsAfter: 4, unregisters: false },
         users: ['overrides-exporter', 'query-frontend'],
       }),
     ];
   },
+  singleBinary: (settings) => [
+    ...(storageOf(settings) === 'v2'
+      ? ['distributor', 'query-frontend']
+      : [...IN_EVERY_BINARY, 'store-gateway', 'query-scheduler']),
+    ...(writeSharesOf(settings).segmentWriters > 0 ? ['segment-writer', 'metastore'] : []),
+  ],
   unchecked: (settings) => {
     const shared = votersOf(settings);
     const metastore = shared === undefined ? ['metastore'] : [];

@@ -88,6 +88,13 @@ export function durationOf(found: Found): number {
   throw wrongValue(found, 'which is not a duration such as 30s or 1m30s');
 }
 
+/** @throws {ConfigError} */
+export function countOf(found: Found, max: number): number {
+  const count = found.text.trim() === '' ? Number.NaN : Number(found.text);
+  if (Number.isInteger(count) && count >= 0 && count <= max) return count;
+  throw wrongValue(found, `which is not a whole number from 0 to ${max}`);
+}
+
 export function wrongValue({ text, origin }: Found, wrong: string): ConfigError {
   const message = `${origin} in the product's configuration is ${JSON.stringify(text)}, ${wrong}`;
   return new ConfigError([{ source: 'yaml', message }]);

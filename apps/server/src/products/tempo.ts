@@ -1,6 +1,7 @@
 import {
   DISTRIBUTORS,
   flat,
+  IN_EVERY_BINARY,
   lifecycler,
   type Place,
   type ProductFacts,
@@ -25,6 +26,7 @@ export const tempo: ProductFacts = {
   configRoute: '/status/config',
   httpPort: 3200,
   gossip: { intervalMs: 1000, nodes: 2, retransmitFactor: 2 },
+  isUncompressed: true,
   tenancy: {
     tenant: 'single-tenant',
     places: [
@@ -45,6 +47,8 @@ export const tempo: ProductFacts = {
       // With target all, the live-store's rings stay in memory.
       takesData:
         settings.text({ yaml: 'target', flag: 'target' }) !== 'all' && !settings.has('ingester'),
+      selectedBy: { live_store: {} },
+      lifecycle: { tokens: 0, forgetsAfter: 2 },
       needs: settings.has('ingester') ? undefined : { writes: 1, queries: 'quorum' },
       hash: 'trace-id',
       reads: READ,
@@ -54,8 +58,12 @@ export const tempo: ProductFacts = {
     const stores = [ingesters(settings), liveStores];
     return [
       ...(isVersion3(settings) ? stores.reverse() : stores),
-      plain('distributor', 'distributor', { ...DISTRIBUTORS, timeoutMs: 300_000 }),
-      plain('backend-worker', 'backend_worker', { strategy: 'quorum', hash: 'fnv1a-32' }),
+      plain('distributor', 'distributor', { ...DISTRIBUTORS, timeoutMs: 300_000, lifecycle: {} }),
+      plain('backend-worker', 'backend_worker', {
+        strategy: 'quorum',
+        hash: 'fnv1a-32',
+        lifecycle: { forgetsAfter: 2 },
+      }),
       plain('compactor', 'compactor', { strategy: 'quorum', hash: 'fnv1a-32' }),
       plain('metrics-generator', 'metrics_generator', {
         operation: 'Write',
@@ -66,6 +74,7 @@ export const tempo: ProductFacts = {
       }),
     ];
   },
+  singleBinary: () => IN_EVERY_BINARY,
   unchecked: (settings) => ({
     writes: isVersion3(settings) ? ['Kafka'] : [],
     queries: ['query-frontends', 'queriers', 'object storage'],
@@ -90,6 +99,7 @@ function ingesters(settings: Settings): RingFacts {
     periodMs: 5000,
     timeoutMs: 300_000,
     takesData: !isVersion3(settings),
+    selectedBy: { ingester: {} },
     needs: isVersion3(settings) ? undefined : { writes: 1, queries: 'quorum' },
     operation: isExtending ? 'Write' : 'WriteNoExtend',
     strategy: 'quorum',

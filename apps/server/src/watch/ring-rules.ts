@@ -64,6 +64,13 @@ export interface Evidence {
   readonly hasPartitionRing: boolean;
 }
 
+const NO_EVIDENCE: Evidence = {
+  told: [],
+  hasZones: false,
+  periodMs: undefined,
+  hasPartitionRing: false,
+};
+
 /** The longest heartbeat timeout that a product or its Helm chart has. */
 const LONGEST_TIMEOUT_MS = 600_000;
 /** Mimir's chart allows five heartbeats in a timeout. */
@@ -127,6 +134,23 @@ export function rulesOf(
     excludedZones: settle(rules.excludedZones, 'ring.excluded-zones', flags.excludedZones),
     timeoutMs: settle(rules.timeoutMs, 'ring.heartbeat-timeout', flags.heartbeatTimeoutMs),
     periodMs: ofFlag('ring.heartbeat-period', flags.heartbeatPeriodMs) ?? rules.periodMs,
+  };
+}
+
+/** The rules of a ring by a configuration that is known to be complete, as in a simulation. */
+export function knownRules(product: Product, ring: ProductRing): RingRules {
+  const rules = productRules(product, ring, NO_EVIDENCE);
+  const strategy = strategyAt(ring.factor.value, rules, ring.key, ring);
+  return { ...rules, strategy, timeoutMs: ring.timeoutMs };
+}
+
+/** The rules of a ring of ml-servers with these flags, if its queries ask the whole ring. */
+export function memberRules(flags: RingFlags): RingRules {
+  return {
+    ...ourRules(flags, true, NO_EVIDENCE),
+    excludedZones: { value: flags.excludedZones, source: 'default' },
+    reads: READ,
+    needs: { writes: 1, queries: 'quorum' },
   };
 }
 

@@ -1,5 +1,6 @@
 import type { Endpoint } from '../endpoint.ts';
 import { historyEndpoints } from './history.ts';
+import { productEndpoint } from './product.ts';
 import { ringEndpoints } from './ring.ts';
 import { storeEndpoints } from './store.ts';
 import { valueEndpoints } from './values.ts';
@@ -7,6 +8,7 @@ import { valueEndpoints } from './values.ts';
 /** Everything below `/api/v1` but Pyroscope's own routes and the OpenAPI document, which is made of this list. */
 export const endpoints: readonly Endpoint[] = [
   ...ringEndpoints,
+  productEndpoint,
   ...historyEndpoints,
   ...storeEndpoints,
   ...valueEndpoints,
