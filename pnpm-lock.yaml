@@ -213,6 +213,9 @@ importers:
       '@ml/runtime':
         specifier: workspace:^
         version: link:../../packages/runtime
+      '@ml/server':
+        specifier: workspace:*
+        version: link:../server
       '@ml/transport':
         specifier: workspace:^
         version: link:../../packages/transport

@@ -61,7 +61,8 @@ beforeAll(async () => {
   writeFileSync(join(project, 'package.json'), '{}');
   writeFileSync(join(project, 'backup.mjs'), backup);
   writeFileSync(join(project, 'worker.mjs'), worker);
-  writeFileSync(join(project, 'zone.yaml'), firstBlock(SCENARIO_GUIDE, 'yaml'));
+  for (const [at, name] of ['pyroscope.yaml', 'zone.yaml'].entries())
+    writeFileSync(join(project, name), blocksOf(SCENARIO_GUIDE, 'yaml')[at]);
 }, BUILD_LIMIT_MS);
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
@@ -99,7 +100,7 @@ describe.concurrent('as written', { timeout: 400_000 }, () => {
       expect(withoutValues(terminals.output())).toContain(withoutValues(shown));
     }
     const reports = readdirSync(project).filter((file) => file.endsWith('.html'));
-    expect(reports).toEqual(['backup.sim.html', 'zone.html']);
+    expect(reports).toEqual(['backup.sim.html', 'mine.html', 'zone.html']);
   });
 
   test('the first two members of configure-memberlist.md find each other', async () => {

@@ -3,17 +3,16 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, test } from 'vitest';
 
-import { entryPointsOf } from '../../tools/packaging/workspace.ts';
 import { REPOSITORY_DIR } from '../harness/paths.ts';
 import { builtRelease, RELEASES } from '../harness/releases.ts';
 import { runCommand } from '../harness/run-command.ts';
 import { scratchFolder } from '../harness/scratch.ts';
 import { apiBreaks } from './api-breaks.ts';
-import { breaksSince, isAccepted } from './released-api.ts';
+import { breaksSince, isAccepted, publicEntryPoints } from './released-api.ts';
 
 /** What plain Node finds in a build, as lines such as `@ml/ring joinRing: function`. */
 async function exportedValues(checkout: string) {
-  const urls = [...entryPointsOf(checkout, 'default')].map(([name, file]) => [
+  const urls = [...publicEntryPoints(checkout, 'default')].map(([name, file]) => [
     name,
     pathToFileURL(file),
   ]);

@@ -5,11 +5,21 @@ import { REPOSITORY_DIR } from '../harness/paths.ts';
 import { builtRelease } from '../harness/releases.ts';
 import { apiBreaks } from './api-breaks.ts';
 
+/** A subpath `internal` serves only our packages of the same version. */
+export function publicEntryPoints(
+  checkout: string,
+  condition: 'types' | 'default',
+): ReadonlyMap<string, string> {
+  return new Map(
+    [...entryPointsOf(checkout, condition)].filter(([name]) => !name.endsWith('/internal')),
+  );
+}
+
 /** Compares the declarations of a release with the source in the working tree, which needs no build. */
 export async function breaksSince(commit: string): Promise<readonly string[]> {
   const root = realpathSync(await builtRelease(commit));
   return apiBreaks(
-    { root, entryPoints: entryPointsOf(root, 'types') },
+    { root, entryPoints: publicEntryPoints(root, 'types') },
     { root: REPOSITORY_DIR, entryPoints: entryPointsOf(REPOSITORY_DIR, '@ml/source') },
   );
 }

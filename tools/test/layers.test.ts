@@ -13,7 +13,8 @@ const PACKAGE_LAYERS = [
   ['packages/gossip'],
   ['packages/kv'],
   ['packages/ring', 'packages/cluster'],
-  ['apps/server', 'apps/sim'],
+  ['apps/server'],
+  ['apps/sim'],
 ];
 
 /**
@@ -70,7 +71,16 @@ const FOLDER_LAYERS = {
   ],
 };
 /** Above all layers of a package: the files that export, and what only earlier releases need. */
-const TOP = ['legacy', 'index.ts', 'core.ts', 'config.ts', 'node.ts', 'page.ts', 'main.ts'];
+const TOP = [
+  'legacy',
+  'index.ts',
+  'internal.ts',
+  'core.ts',
+  'config.ts',
+  'node.ts',
+  'page.ts',
+  'main.ts',
+];
 
 interface Import {
   readonly from: string;
@@ -128,7 +138,7 @@ describe('imports point down', () => {
     expect(within.length).toBeGreaterThan(500);
   });
 
-  test('no package imports a package of its own layer or above, and no app an app', () => {
+  test('no package imports a package of its own layer or above', () => {
     const wrong = all.filter(({ from, to }) => {
       // Subpaths of an earlier release, which forward to optional peers.
       if (from.startsWith('packages/runtime/src/legacy/')) return false;

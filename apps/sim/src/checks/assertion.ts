@@ -8,6 +8,7 @@ import {
   CONDITIONS,
   distributionQuantity,
   END,
+  ringQuantity,
   SAMPLED,
   type SampledQuantity,
   type Source,
@@ -54,7 +55,7 @@ export interface CompiledAssertion extends Assertion {
 type Operator = '<' | '<=' | '==' | '!=' | '>=' | '>';
 
 const TIMINGS =
-  'at 30s, at end, throughout, after 10s, before 1m, within 10s after heal, within 10s after 30s';
+  'at 30s, at end, throughout, after 10s, before 1m, between 1m and 2m, within 10s after heal, within 10s after 30s';
 
 /**
  * Parses an assertion. It is a condition (`all views equal`), or a quantity that is compared with a value
@@ -69,21 +70,21 @@ export function parseAssertion(text: string): Assertion {
 export function compileAssertion(text: string): CompiledAssertion {
   if (/^\s*log\s/.test(text)) return logAssertion(text);
   const words = text.trim().split(/\s+/).join(' ');
-  for (const [name, { source, holds }] of CONDITIONS) {
+  for (const [name, { source, holds, whyNot }] of CONDITIONS) {
     if (words !== name && !words.startsWith(`${name} `)) continue;
     const timing = timingOf(text, words.slice(name.length).trim(), END);
     return ruleAssertion({
       text,
       timing,
       source,
-      read: (sample) => ({ good: holds(sample), shown: undefined, rank: 0 }),
+      read: (sample) => ({ good: holds(sample), shown: undefined, rank: 0, why: whyNot?.(sample) }),
     });
   }
   const match = /^(.*?)\s*(<=|>=|==|!=|<|>)\s*(\S+)\s*(.*)$/.exec(words);
   if (match === null) throw unknownSubject(text, words);
   const [, subject = '', operator = '', value = '', rest = ''] = match;
   const compare: Comparison = { operator: operatorOf(operator), value, text };
-  const quantity = SAMPLED.get(subject);
+  const quantity = SAMPLED.get(subject) ?? ringQuantity(subject);
   if (quantity !== undefined) return sampledAssertion(quantity, compare, rest);
   if (rest !== '')
     throw new AssertionSyntaxError(
@@ -244,6 +245,12 @@ function timingOf(text: string, words: string, otherwise: Timing): Timing {
     const [, forText = '', after = ''] = within;
     const afterMs = after === 'heal' ? 'heal' : durationOf(text, after);
     return { type: 'within', forMs: durationOf(text, forText), afterMs };
+  }
+  const [, from, until] = /^between (\S+) and (\S+)$/.exec(words) ?? [];
+  if (from !== undefined && until !== undefined) {
+    const [fromMs, untilMs] = [durationOf(text, from), durationOf(text, until)];
+    if (fromMs < untilMs) return { type: 'throughout', fromMs, untilMs };
+    throw new AssertionSyntaxError(text, 'write the earlier time first');
   }
   const single = /^(at|after|before) (\S+)$/.exec(words);
   if (single === null) {

@@ -37,6 +37,21 @@ export interface Sample {
   readonly bytesPerNodeS: number;
   /** Present if the observer was created with `closeUp`. */
   readonly closeUp?: CloseUp;
+  /** Present if an assertion is about requests, or names a ring. */
+  readonly views?: {
+    /** Why some writes fail on some node. Undefined: all succeed. */
+    readonly writesFail: string | undefined;
+    readonly queriesFail: string | undefined;
+    /** The rings of a product, by the component that registers in each. */
+    readonly sizes: Readonly<Record<string, RingSize>>;
+  };
+}
+
+/** The fewest and the most instances that a live node has in a ring, and the most without a recent heartbeat. */
+export interface RingSize {
+  readonly min: number;
+  readonly max: number;
+  readonly unhealthy: number;
 }
 
 /** Counts over the whole run. */

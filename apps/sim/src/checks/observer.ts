@@ -112,6 +112,11 @@ export class Observer implements Disposable {
 
   /** Takes a sample now. */
   sample(): Sample {
+    return this.sampleWith(undefined);
+  }
+
+  /** @internal */
+  sampleWith(views: Sample['views']): Sample {
     const cluster = this.#cluster;
     const { live } = cluster;
     const members = live.map((node) => node.memberlist?.memberCount ?? 0);
@@ -128,6 +133,7 @@ export class Observer implements Disposable {
       ...lookUp(live, this.#lookupKeys),
       queued: sum(live.map(({ memberlist }) => memberlist?.queuedBroadcasts ?? 0)),
       bytesPerNodeS: this.#bytesPerNodeS(live.length),
+      ...(views && { views }),
       ...(this.#closeUp && { closeUp: closeUpOf(live, cluster.nodes) }),
     };
     this.#log.add(sample);

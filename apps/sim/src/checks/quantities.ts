@@ -42,6 +42,8 @@ export interface TotalQuantity {
 export interface Condition {
   readonly source: Source;
   readonly holds: (sample: Sample) => boolean;
+  /** Why it does not hold, if the sample says. */
+  readonly whyNot?: (sample: Sample) => string | undefined;
 }
 
 /** At the end of the run. */
@@ -59,7 +61,11 @@ export const CONDITIONS: ReadonlyMap<string, Condition> = new Map<string, Condit
   ['all views equal', { source: 'nodes', holds: (sample) => sample.viewsEqual }],
   ['lookups agree', { source: 'rings', holds: (sample) => sample.lookupsAgree }],
   ['lookups succeed', { source: 'rings', holds: (sample) => sample.lookupsSucceed }],
+  ['writes succeed', succeeding('writesFail')],
+  ['queries succeed', succeeding('queriesFail')],
 ]);
+
+const IN_RING = /^\s*(unhealthy\s+)?instances\s+in\s+([\w-]+)/;
 
 /** Quantities of samples, by the words that assertions use. */
 export const SAMPLED: ReadonlyMap<string, SampledQuantity> = new Map(
@@ -117,12 +123,36 @@ const DISTRIBUTIONS: Readonly<Record<string, readonly [Distribution, Source]>> =
 export const ASSERTION_SUBJECTS: readonly string[] = [
   ...CONDITIONS.keys(),
   ...SAMPLED.keys(),
+  'instances in RING',
+  'unhealthy instances in RING',
   ...TOTALS.keys(),
   ...Object.keys(DISTRIBUTIONS).map((name) => `${name} ${STATISTICS.join('|')}`),
   'log lines /pattern/',
   'log duplicates /pattern/',
   'log gap /pattern/',
 ];
+
+/** Whether an assertion needs {@link Sample.views}. */
+export function needsViews(assertion: string): boolean {
+  return /^\s*(writes|queries)\s+succeed/.test(assertion) || IN_RING.test(assertion);
+}
+
+/** The ring in an assertion such as `instances in distributor == 2`. */
+export function ringNamedBy(assertion: string): string | undefined {
+  return IN_RING.exec(assertion)?.[2];
+}
+
+/** The quantity that a string such as `instances in distributor` names; undefined when it names none. */
+export function ringQuantity(subject: string): SampledQuantity | undefined {
+  const [whole, isUnhealthy, ring = ''] = IN_RING.exec(subject) ?? [];
+  if (whole !== subject) return undefined;
+  const values = ({ views }: Sample): readonly number[] => {
+    const size = views?.sizes[ring];
+    if (size === undefined) return [Number.NaN];
+    return isUnhealthy ? [size.unhealthy] : [size.min, size.max];
+  };
+  return sampled('rings', values, END);
+}
 
 /** The quantity that a string such as `propagation p99` names; undefined when it names none. */
 export function distributionQuantity(subject: string): TotalQuantity | undefined {
@@ -149,6 +179,14 @@ function statisticOf(
       const longest = findings[key].count === 0 ? `, after up to ${seconds(max)}` : '';
       return `${count - findings[key].count} of ${count} never finished${longest}`;
     },
+  };
+}
+
+function succeeding(failure: 'writesFail' | 'queriesFail'): Condition {
+  return {
+    source: 'rings',
+    holds: ({ views }) => views !== undefined && views[failure] === undefined,
+    whyNot: ({ views }) => views?.[failure],
   };
 }
 

@@ -37,12 +37,14 @@ export function lookUp(
   keys: readonly number[],
 ): Pick<Sample, 'lookupsAgree' | 'lookupsSucceed'> {
   const answers = new Map<string, string>();
+  const hasProduct = live.some(({ spec }) => spec.product !== undefined);
   let lookupsAgree = true;
   let lookupsSucceed = true;
   for (const node of live) {
     if (node.ring === undefined) continue;
     for (const key of keys) {
-      const at = `${node.spec.cluster} ${key}`;
+      // An ml-server beside a product has a ring of its own.
+      const at = `${node.spec.cluster} ${hasProduct ? node.ring.key : ''} ${key}`;
       const { found, owners } = ownersOf(node.ring, key);
       const known = answers.get(at);
       if (known === undefined) answers.set(at, owners);

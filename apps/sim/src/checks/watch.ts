@@ -33,6 +33,8 @@ interface Reading {
   readonly shown: string | undefined;
   /** Of all good readings, the verdict shows the one with the highest rank. */
   readonly rank: number;
+  /** Why a condition does not hold. */
+  readonly why?: string | undefined;
 }
 
 /** An assertion about samples. */
@@ -115,8 +117,9 @@ function watchPeriod(
       }
       return bad !== undefined;
     },
-    verdict: () => {
-      const decisive = bad ?? blind ?? extreme;
+    verdict: ({ endMs }) => {
+      const isCutShort = fromMs > 0 && Number.isFinite(untilMs) && endMs < untilMs;
+      const decisive = bad ?? blind ?? (isCutShort ? undefined : extreme);
       return { text: rule.text, ...(decisive === undefined ? TOO_LATE : outcomeOf(decisive)) };
     },
   };
@@ -180,7 +183,11 @@ function windowOutcome(window: Window, isCutShort: boolean): Outcome {
   if (last === undefined) return TOO_LATE;
   if (good === undefined) {
     if (last.blind !== undefined) return outcomeOf(last);
-    return { held: false, found: last.shown ?? 'never in that time', atMs: last.atMs };
+    return {
+      held: false,
+      found: last.shown ?? withReason('never in that time', last.why),
+      atMs: last.atMs,
+    };
   }
   const { atMs, shown = '' } = good;
   const held = { held: true, found: `${shown} at ${seconds(atMs)}`.trim(), atMs };
@@ -210,9 +217,13 @@ function blindness(source: Source, { live, joined, rings }: Sample): string | un
   return source === 'rings' && rings === 0 ? 'no node had a ring' : undefined;
 }
 
-function outcomeOf({ good, shown, blind, atMs }: Seen): Outcome {
+function outcomeOf({ good, shown, blind, atMs, why }: Seen): Outcome {
   const at = `at ${seconds(atMs)}`;
   if (blind !== undefined) return { held: false, found: `${blind} ${at}`, atMs };
   if (shown !== undefined) return { held: good, found: `${shown} ${at}`, atMs };
-  return { held: good, found: good ? 'yes' : `not ${at}`, atMs };
+  return { held: good, found: good ? 'yes' : withReason(`not ${at}`, why), atMs };
+}
+
+function withReason(text: string, why: string | undefined): string {
+  return why === undefined ? text : `${text}: ${why}`;
 }

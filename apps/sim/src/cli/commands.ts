@@ -2,6 +2,7 @@ import { adviseCommand } from './advise.ts';
 import { checkCommand } from './check.ts';
 import type { Command } from './command.ts';
 import { docsCommand } from './docs.ts';
+import { initCommand } from './init.ts';
 import { lifeguardCommand } from './lifeguard.ts';
 import { listCommand } from './list.ts';
 import { replayCommand } from './replay.ts';
@@ -16,6 +17,7 @@ import { tuningCommand } from './tuning.ts';
 /** The subcommands of `ml-sim`, as help lists them. */
 export const COMMANDS: readonly Command[] = [
   listCommand,
+  initCommand,
   runCommand,
   checkCommand,
   sweepCommand,

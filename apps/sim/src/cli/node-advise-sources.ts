@@ -5,6 +5,7 @@ import { SimUsageError } from '../errors.ts';
 import type { KnownCluster } from '../studies/advise/known-cluster.ts';
 import { observedCluster } from '../studies/advise/observer.ts';
 import { productCluster } from '../studies/advise/product-config.ts';
+import type { AskObserver } from '../studies/observer-api.ts';
 import type { Flags } from './flags.ts';
 
 const MAX_BYTES = 4 * 2 ** 20;
@@ -18,12 +19,13 @@ export async function knownCluster(flags: Flags): Promise<KnownCluster | undefin
     throw new SimUsageError('give --product-config or --observer, not both');
   }
   if (config !== undefined) return productCluster(await read('product-config', config));
-  if (observer === undefined) return undefined;
-  const base = (observer.includes('://') ? observer : `http://${observer}`).replace(
-    /(\/ui)?\/?$/,
-    '',
-  );
-  return await observedCluster((path) => read('observer', base + path));
+  return observer === undefined ? undefined : await observedCluster(observerAt(observer));
+}
+
+/** Asks the ml-server that `--observer` names. */
+export function observerAt(url: string): AskObserver {
+  const base = (url.includes('://') ? url : `http://${url}`).replace(/(\/ui)?\/?$/, '');
+  return (path) => read('observer', base + path);
 }
 
 /** Errors do not repeat the place: it may hold a password. */

@@ -9,6 +9,7 @@ import { builtInNames, scenarioFile } from '../scenario/node-files.ts';
 import type { Progress, RunResult } from '../scenario/result.ts';
 import { runScenario, timelineLines } from '../scenario/run.ts';
 import { inspectScenario, type Scenario, type ScenarioOverrides } from '../scenario/scenario.ts';
+import { softwareLines, softwareOf } from '../scenario/software.ts';
 import { isProgramFile } from '../world/program/modules/node-program.ts';
 import { type Command, INTERRUPTED } from './command.ts';
 import { Flags, type FlagTable } from './flags.ts';
@@ -23,7 +24,7 @@ const flagTable: FlagTable = {
   set: {
     value: 'path=value',
     repeatable: true,
-    help: 'Change an option of ml-server, as in memberlist.gossip_interval=500ms, or a key of the scenario, as in network.loss=1%. May be given several times.',
+    help: 'Change a setting of ml-server or the product, as in memberlist.gossip_interval=500ms, or a key of the scenario, as in network.loss=1%. May be given several times.',
   },
   html: { value: 'FILE', help: 'Write a report with a timeline, the log and charts.' },
   json: { value: 'FILE', help: 'Write all measurements as JSON.' },
@@ -164,6 +165,7 @@ function headText(scenario: Scenario, given: RunArguments, revision: string): st
     `scenario ${name}: ${text.description}`,
     `options ${text.program === undefined ? `mode=${text.mode}` : `program=${text.program}`} nodes=${count} duration=${text.duration / 1000}s${set.map((each) => ` ${each}`).join('')}`,
     ...timelineLines(scenario).map((line) => `timeline ${line}`),
+    ...softwareLines(softwareOf(text)),
   ];
   return `${lines.join('\n')}\n`;
 }

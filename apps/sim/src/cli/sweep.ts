@@ -1,7 +1,9 @@
 import { availableParallelism } from 'node:os';
 import { SimUsageError } from '../errors.ts';
 import { scenarioFile } from '../scenario/node-files.ts';
+import { namesProduct } from '../scenario/product/read.ts';
 import { readScenario } from '../scenario/scenario.ts';
+import { softwareLines, softwareOf } from '../scenario/software.ts';
 import type { Cell } from '../studies/sweep/cell.ts';
 import {
   isComplete,
@@ -58,9 +60,10 @@ export const sweepCommand: Command = {
     const rows = combinations(varied);
     const warnings = new Set(rows.flatMap((settings) => checkSettings(scenario, settings)));
     for (const line of warnings) context.stderr(`warning: ${line}\n`);
+    const software = softwareOfRows(scenario, rows);
     const revision = commit(context.env);
     context.stdout(
-      `commit ${revision}\nscenario ${given.name}: ${text.description}\nruns ${rows.length} rows, seeds ${seeds.join(', ')}\n\n`,
+      `commit ${revision}\nscenario ${given.name}: ${text.description}\n${software.join('\n')}\nruns ${rows.length} rows, seeds ${seeds.join(', ')}\n\n`,
     );
     const found = await sweep(cellsOf(given, rows), {
       workers: given.workers,
@@ -71,6 +74,7 @@ export const sweepCommand: Command = {
     const report: SweepReport = {
       scenario: given.name,
       description: text.description,
+      software,
       commit: revision,
       varied,
       seeds,
@@ -88,6 +92,17 @@ export const sweepCommand: Command = {
     return held && isComplete(report) ? 0 : 1;
   },
 };
+
+function softwareOfRows(
+  { source, yaml, overrides }: VariedScenario,
+  rows: readonly (readonly string[])[],
+): readonly string[] {
+  const lines = rows.flatMap((settings) => {
+    const set = [...(overrides.set ?? []), ...settings];
+    return softwareLines(softwareOf(readScenario(source, yaml, { ...overrides, set }).text));
+  });
+  return [...new Set(lines)];
+}
 
 interface SweepArguments {
   readonly name: string;
@@ -110,7 +125,13 @@ function sweepArguments(argv: readonly string[]): SweepArguments {
       `sweep takes one scenario, the name of a built-in one (see ml-sim list) or a YAML file, not ${nameOrPath === undefined ? 'none' : flags.positionals.join(' ')}`,
     );
   }
-  const varied = flags.texts('vary').map(parseVary);
+  const { name, source, yaml } = scenarioFile(nameOrPath);
+  const overrides = {
+    set: flags.texts('set'),
+    nodes: flags.number('nodes', { least: 1, most: 100_000 }),
+  };
+  const hasProduct = namesProduct(readScenario(source, yaml, overrides).text);
+  const varied = flags.texts('vary').map((text) => parseVary(text, hasProduct));
   refuseFewOrTwice(varied);
   const count = flags.number('seeds', { least: 1, most: MAX_RUNS }) ?? 1;
   const first = flags.number('first-seed', { least: 0 }) ?? 1;
@@ -120,11 +141,6 @@ function sweepArguments(argv: readonly string[]): SweepArguments {
       `--vary and --seeds together are ${runs} runs, and at most ${MAX_RUNS} can be made: give fewer values or seeds`,
     );
   }
-  const { name, source, yaml } = scenarioFile(nameOrPath);
-  const overrides = {
-    set: flags.texts('set'),
-    nodes: flags.number('nodes', { least: 1, most: 100_000 }),
-  };
   return {
     name,
     scenario: { source, yaml, overrides },

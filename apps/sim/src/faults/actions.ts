@@ -1,10 +1,12 @@
 import { ringCodec } from '@ml/ring';
 import { ringKeyOf } from '@ml/ring/config';
 import { forgetInstance } from '@ml/ring/lifecycle';
-import { MlError, type Random } from '@ml/runtime';
+import { Deferred, MlError, type Random } from '@ml/runtime';
+import { withTombstone } from '../world/product/lifecycler.ts';
 import { restartBackoffMs } from '../world/restart-backoff.ts';
 import type { SimCluster } from '../world/servers/cluster.ts';
 import type { SimNode } from '../world/servers/member.ts';
+import { runsProduct } from '../world/servers/world.ts';
 import { selectNodes } from './select.ts';
 import type { Action, Selector } from './timeline.ts';
 
@@ -17,6 +19,9 @@ export interface AddedNode {
   readonly zone?: string | undefined;
   readonly ip?: string | undefined;
   readonly config?: Block | undefined;
+  readonly component?: string | undefined;
+  /** The node whose place it takes. In a scenario with a product, it runs the same. */
+  readonly replaces?: SimNode | undefined;
 }
 
 /** What faults are done to. */
@@ -82,6 +87,7 @@ export class Actions {
         cluster: reuse.cluster ?? old.spec.cluster,
         ip: old.ip,
         config: own,
+        replaces: old,
       });
       this.#progress.hit([old, node]);
       node.start();
@@ -113,17 +119,21 @@ export class Actions {
     return undefined;
   }
 
-  #scale({ add, remove, zone, cluster }: NonNullable<Action['scale']>, random: Random): void {
+  #scale(
+    { add, remove, zone, cluster, component }: NonNullable<Action['scale']>,
+    random: Random,
+  ): void {
     const live = this.#context.cluster.live.filter(
       ({ spec }) =>
-        add > 0 ||
-        (spec.zone === (zone ?? spec.zone) && spec.cluster === (cluster ?? spec.cluster)),
+        spec.component === (component ?? spec.component) &&
+        (add > 0 ||
+          (spec.zone === (zone ?? spec.zone) && spec.cluster === (cluster ?? spec.cluster))),
     );
     if (live.length < remove) this.#progress.impossible(`only ${live.length} nodes are up`);
     const removed = random.shuffle(live).slice(0, remove);
     for (const node of removed) this.#stop(node);
     for (let n = 0; n < add; n++) {
-      const node = this.#context.add({ zone, cluster });
+      const node = this.#context.add({ zone, cluster, component });
       this.#progress.hit([node]);
       node.start();
     }
@@ -187,8 +197,16 @@ export class Actions {
       return;
     }
     try {
-      const ringKey = ringKeyOf(page.spec.config.ring);
-      await forgetInstance(page.kv.client(ringCodec), ringKey, instance.name);
+      const client = page.kv.client(ringCodec);
+      const { runtime } = page.kv;
+      const keys = instance.spec.product?.memberships.map(({ ring }) => ring.key);
+      for (const key of keys ?? [
+        ringKeyOf((page.spec.product ? instance : page).spec.config.ring),
+      ]) {
+        if (runsProduct(page.spec))
+          await client.cas(key, (ring) => ring && withTombstone(ring, instance.name, runtime));
+        else await forgetInstance(client, key, instance.name);
+      }
     } catch (error) {
       // The page would show the same error to the operator.
       if (!MlError.is(error)) throw error;
@@ -204,12 +222,24 @@ export class Actions {
       if (update.config !== undefined) configure(node, update.config);
       cluster.restart(node.name, { address: update.address });
       this.#progress.changed();
+      if (update.wait_ready) await this.#untilReady(node);
       await this.#sleep(update.pause);
     }
   }
 
+  async #untilReady({ name, spec }: SimNode): Promise<void> {
+    const ready = new Deferred<void>();
+    const awaited = spec.mode === 'full' ? 'ready' : 'started';
+    using _events = this.#context.cluster.subscribe((event) => {
+      if (event.type === 'node' && event.node === name && event.what === awaited) ready.resolve();
+    });
+    await ready.promise;
+  }
+
   async #replace(node: SimNode, afterMs: number): Promise<void> {
     if (isRunning(node)) node.kill();
+    // The host of a product's process outlives a kill.
+    if (runsProduct(node.spec)) this.#context.cluster.network.kill(node.ip);
     await this.#sleep(afterMs);
     this.#startLike(node);
   }
@@ -231,8 +261,9 @@ export class Actions {
   }
 
   /** Starts a node with a new name and address, in the zone and cluster of another. */
-  #startLike({ spec: { zone, cluster } }: SimNode): void {
-    this.#context.add({ zone, cluster }).start();
+  #startLike(replaces: SimNode): void {
+    const { zone, cluster } = replaces.spec;
+    this.#context.add({ zone, cluster, replaces }).start();
   }
 
   #sleep(ms: number): Promise<void> {

@@ -28,7 +28,10 @@ export function forServers(entry: TimelineEntry): TimelineEntry {
   if (deploy === undefined) return entry;
   const { nodes = ['all'], pause = 10_000, graceful = true, config, in_place: inPlace } = deploy;
   const address = inPlace ? 'same' : 'new';
-  return { ...rest, rolling_update: { nodes, pause, graceful, config, address } };
+  return {
+    ...rest,
+    rolling_update: { nodes, pause, graceful, config, address, wait_ready: deploy.wait_ready },
+  };
 }
 
 /** An entry as the engine for programs carries it out. */

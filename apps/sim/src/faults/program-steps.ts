@@ -24,6 +24,7 @@ export interface ProgramAction {
         readonly in_place?: boolean | undefined;
         readonly nodes?: Selector | undefined;
         readonly graceful?: boolean | undefined;
+        readonly wait_ready?: boolean | undefined;
         readonly config?: Readonly<Record<string, unknown>> | undefined;
       })
     | undefined;
@@ -79,6 +80,7 @@ export const programActionKeys: {
       in_place: z.boolean().optional(),
       nodes: selector.optional(),
       graceful: z.boolean().optional(),
+      wait_ready: z.boolean().optional(),
       config: z.record(z.string(), z.unknown()).optional(),
     })
     .optional()

@@ -5,17 +5,17 @@ import type { SimNode } from '../world/servers/member.ts';
 
 /** The forms of a selector, for messages and help. */
 export const SELECTOR_FORMS =
-  'a node name, a pattern with *, "all", "rest", "random N", "N%", "zone NAME" or "cluster NAME"';
+  'a node name, a pattern with *, "all", "rest", "random N", "N%", "component NAME", "zone NAME" or "cluster NAME"';
 
 /** A parsed selector. A string that has none of the other forms is a name or a pattern. */
 export type Selector =
   | { readonly type: 'all' | 'rest' }
-  | { readonly type: 'zone' | 'cluster' | 'name'; readonly name: string }
+  | { readonly type: 'zone' | 'cluster' | 'component' | 'name'; readonly name: string }
   | { readonly type: 'random'; readonly count: number }
   | { readonly type: 'share'; readonly percent: number };
 
 /** What selectors know of a node. */
-export type Place = Pick<SimNode['spec'], 'name' | 'zone' | 'cluster'>;
+export type Place = Pick<SimNode['spec'], 'name' | 'zone' | 'cluster' | 'component'>;
 
 /** The nodes to select from. */
 export interface Selection {
@@ -32,8 +32,8 @@ export interface Selection {
 export function parseSelector(given: string): Selector {
   const text = given.trim();
   if (text === 'all' || text === 'rest') return { type: text };
-  const [, kind, name = ''] = /^(zone|cluster)\s+(\S+)$/.exec(text) ?? [];
-  if (kind === 'zone' || kind === 'cluster') return { type: kind, name };
+  const [, kind, name = ''] = /^(zone|cluster|component)\s+(\S+)$/.exec(text) ?? [];
+  if (kind === 'zone' || kind === 'cluster' || kind === 'component') return { type: kind, name };
   const count = /^random\s+(\d+)$/.exec(text)?.[1];
   if (count !== undefined) return { type: 'random', count: Number(count) };
   const percent = /^(\d+(?:\.\d+)?)%$/.exec(text)?.[1];
@@ -58,6 +58,7 @@ export function matcherOf(selector: Selector): (node: Place) => boolean {
       return () => true;
     case 'zone':
     case 'cluster':
+    case 'component':
       return (node) => node[selector.type] === selector.name;
     case 'name': {
       const parts = selector.name.split('*');

@@ -48,6 +48,7 @@ export interface Action extends ProgramAction {
         readonly pause: number;
         readonly address: 'same' | 'new';
         readonly graceful: boolean;
+        readonly wait_ready?: boolean | undefined;
         readonly config?: Block | undefined;
       }
     | undefined;
@@ -55,6 +56,7 @@ export interface Action extends ProgramAction {
     | {
         readonly add: number;
         readonly remove: number;
+        readonly component?: string | undefined;
         readonly zone?: string | undefined;
         readonly cluster?: string | undefined;
       }
@@ -74,10 +76,10 @@ export interface TimelineEntry extends Action {
   readonly mode?: 'drop' | 'reject' | 'one-way' | undefined;
 }
 
-/** A block of ml-server's configuration. It is checked later, with everything that it is laid over. */
+/** A block of a configuration. It is checked later, with everything that it is laid over. */
 export const configBlock: z.ZodType<Block> = z
-  .record(z.string(), z.unknown())
-  .meta({ description: 'Options of ml-server, as in its configuration file.' });
+  .record(z.string(), z.unknown(), 'write a block of settings; config_file names a file')
+  .meta({ description: 'Settings of ml-server or of the product, as in its configuration file.' });
 
 const address = z.enum(['same', 'new']);
 const count = z.int().min(0).max(100_000);
@@ -153,6 +155,7 @@ const actionKeys = {
       pause: duration.default(10_000),
       address: address.default('new'),
       graceful: z.boolean().default(true),
+      wait_ready: z.boolean().optional(),
       config: configBlock.optional(),
     })
     .optional()
@@ -161,6 +164,7 @@ const actionKeys = {
     .strictObject({
       add: count.default(0),
       remove: count.default(0),
+      component: z.string().optional(),
       zone: z.string().optional(),
       cluster: z.string().optional(),
     })

@@ -14,7 +14,8 @@ const MAX_NODE_ROWS = 500;
 /** The run of a scenario as one self-contained HTML file. `command` repeats the run. */
 export function runHtml(result: RunResult, command?: string): string {
   const { endMs } = result.findings;
-  const { laterEvents = [], faults = [] } = result;
+  const { laterEvents = [], faults = [], software } = result;
+  const gaps = software?.notModelled.map((line) => [line]) ?? [];
   const events = [...result.events, ...laterEvents];
   const report: Report = {
     title: result.scenario,
@@ -36,7 +37,12 @@ export function runHtml(result: RunResult, command?: string): string {
     droppedLines: result.droppedEvents - laterEvents.length,
     warnings: runWarnings(result),
     charts: chartsOf(result),
-    tables: [durationsTable(result), nodesTable(result)].filter(({ rows }) => rows.length > 1),
+    ...(software && { facts: software.simulated }),
+    tables: [
+      { title: 'Not modelled', rows: [['can change an assertion'], ...gaps] },
+      durationsTable(result),
+      nodesTable(result),
+    ].filter(({ rows }) => rows.length > 1),
   };
   if (result.program === undefined) return reportHtml(report);
   const parts = programParts(result.program);

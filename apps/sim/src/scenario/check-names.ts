@@ -10,7 +10,8 @@ import { sidesOf } from '../faults/sides.ts';
 import type { TimelineEntry } from '../faults/timeline.ts';
 import { LIMITS } from './limits.ts';
 import type { Problem } from './problem.ts';
-import type { ScenarioText } from './schema.ts';
+import { blueprintOf } from './product/blueprint.ts';
+import type { NodeGroup, ScenarioText } from './schema.ts';
 
 /** A string that should name nodes, at its place in the scenario. */
 interface NamedAt {
@@ -37,7 +38,44 @@ export function unknownNames(scenario: ScenarioText): readonly Problem[] {
     const message = problemOf(text, known);
     return message === undefined ? [] : [{ path, message }];
   });
-  return [...duplicateName(known), ...unknown];
+  const twoZones = scenario.nodes.flatMap(({ zone, zones }, index) =>
+    zone !== undefined && zones !== undefined
+      ? [{ path: ['nodes', index], message: 'write zone or zones, not both' }]
+      : [],
+  );
+  return [...duplicateName(known), ...twoZones, ...unknown];
+}
+
+/** The groups with a node that selectors can stand for. All, if they stand only for nodes that the timeline adds. */
+export function groupsSelected(
+  scenario: ScenarioText,
+  texts: readonly string[],
+): ReadonlySet<NodeGroup> {
+  const matchers = texts
+    .map(parseSelector)
+    .map((one) => ('name' in one ? matcherOf(one) : () => true));
+  const groups = firstNodes(scenario)
+    .filter((node) => matchers.some((matches) => matches(node)))
+    .map(({ group }) => group);
+  return new Set(groups.length > 0 ? groups : scenario.nodes);
+}
+
+/** The nodes that a scenario begins with. */
+export function firstNodes(
+  scenario: ScenarioText,
+): readonly (Place & { readonly group: NodeGroup })[] {
+  let number = 0;
+  return scenario.nodes.flatMap((group) => {
+    const { count, name, zone = '', zones = [zone], cluster = DEFAULT_CLUSTER } = group;
+    const { component } = blueprintOf(scenario, group);
+    return Array.from({ length: count }, (_, n) => ({
+      name: nameOf(name, count, n, number++),
+      zone: zones[n % zones.length] ?? '',
+      cluster,
+      component,
+      group,
+    }));
+  });
 }
 
 function duplicateName(known: readonly Place[]): readonly Problem[] {
@@ -98,6 +136,7 @@ function selectorsOf(entry: TimelineEntry): readonly NamedAt[] {
   one(['forget', 'by'], entry.forget?.by);
   one(['ip_reuse', 'of'], entry.ip_reuse?.of);
   const { scale } = entry;
+  one(['scale', 'component'], scale?.component && `component ${scale.component}`);
   if (scale?.add === 0) {
     one(['scale', 'zone'], scale.zone && `zone ${scale.zone}`);
     one(['scale', 'cluster'], scale.cluster && `cluster ${scale.cluster}`);
@@ -113,7 +152,7 @@ function problemOf(text: string, known: readonly Place[]): string | undefined {
   const selector = parseSelector(text);
   if (!('name' in selector)) return drawProblem(text, known.length);
   if (known.some(matcherOf(selector))) return undefined;
-  const names = [...new Set(known.map((node) => node[selector.type]))].filter(Boolean);
+  const names = [...new Set(known.map((node) => node[selector.type] ?? ''))].filter(Boolean);
   return selector.type === 'name'
     ? noSuchNode(selector.name, names)
     : missing(selector.type, selector.name, names);
@@ -128,12 +167,9 @@ function missing(what: string, name: string, known: readonly string[]): string {
 }
 
 /** All nodes that a scenario has at any time: those it begins with, and those that its timeline adds. */
-function knownNodes({ nodes: groups, timeline, program }: ScenarioText): readonly Place[] {
-  const nodes: Place[] = [];
-  for (const { count, name, zone = '', cluster = DEFAULT_CLUSTER } of groups) {
-    for (let n = 0; n < count; n++)
-      nodes.push({ name: nameOf(name, count, n, nodes.length), zone, cluster });
-  }
+function knownNodes(scenario: ScenarioText): readonly Place[] {
+  const { timeline, program } = scenario;
+  const nodes: Place[] = [...firstNodes(scenario)];
   const addsMachines = timeline.some(
     (entry) =>
       (entry.blue_green ?? entry.replace_machine) !== undefined ||

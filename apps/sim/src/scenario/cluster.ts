@@ -3,10 +3,18 @@ import type { AddedNode } from '../faults/actions.ts';
 import { Faults } from '../faults/faults.ts';
 import { linkFaults } from '../faults/link-text.ts';
 import { SimCluster } from '../world/servers/cluster.ts';
-import { overlaid } from '../world/servers/config.ts';
 import type { SimNode } from '../world/servers/member.ts';
-import { type ConfigTree, configOf, memberlistBlock } from './config-tree.ts';
+import { firstNodes } from './check-names.ts';
+import { type ConfigTree, memberlistBlock } from './config-tree.ts';
 import { type GossipBlock, gossipSettings } from './gossip-block.ts';
+import {
+  type Blueprint,
+  blueprintOf,
+  patched,
+  type Resolved,
+  resolved,
+} from './product/blueprint.ts';
+import { namesProduct } from './product/read.ts';
 import type { Scenario } from './scenario.ts';
 import type { NodeGroup } from './schema.ts';
 
@@ -16,15 +24,19 @@ export interface ScenarioClusterOptions {
   readonly codecs: readonly Codec<AnyMergeable>[];
 }
 
+/** What a node runs from its next start on. */
+interface Template extends Resolved {
+  readonly blueprint: Blueprint;
+  readonly gossip: GossipBlock;
+}
+
 /** The nodes of a scenario, and the faults of its timeline. */
 export class ScenarioCluster implements AsyncDisposable {
   readonly cluster: SimCluster;
   readonly faults: Faults;
   readonly #scenario: Scenario;
-  readonly #configs = new Map<
-    SimNode,
-    { readonly tree: ConfigTree; readonly gossip: GossipBlock }
-  >();
+  readonly #templates = new Map<SimNode, Template>();
+  readonly #groups: ReadonlyMap<NodeGroup, Template>;
   /** Nodes that the timeline starts. */
   readonly #waiting = new Set<SimNode>();
 
@@ -34,9 +46,14 @@ export class ScenarioCluster implements AsyncDisposable {
     this.faults = new Faults({
       cluster: this.cluster,
       configure: (node, change) => this.#configure(node, change),
-      add: (node) => this.#add(node),
+      add: (node) => this.#add(node, this.#changed(this.#templateFor(node), node.config)),
     });
-    for (const group of scenario.text.nodes) this.#addGroup(group);
+    const { text } = scenario;
+    this.#groups = new Map(text.nodes.map((group) => [group, this.#newTemplate(group)]));
+    for (const { group, ...place } of firstNodes(text)) {
+      const node = this.#add({ ...place, listed: group.listed }, this.#templateOf(group));
+      if (!group.started) this.#waiting.add(node);
+    }
   }
 
   /** Starts the timeline and the nodes. What happens at 0 has happened when the first node starts. */
@@ -50,50 +67,75 @@ export class ScenarioCluster implements AsyncDisposable {
     await this.cluster[Symbol.asyncDispose]();
   }
 
-  #addGroup(group: NodeGroup): void {
-    for (let n = 0; n < group.count; n++) {
-      const name =
-        group.name === undefined || group.count === 1 ? group.name : `${group.name}-${n}`;
-      const node = this.#add({ ...group, name });
-      if (!group.started) this.#waiting.add(node);
-    }
+  #templateOf(group: NodeGroup | undefined): Template {
+    return (group && this.#groups.get(group)) ?? this.#newTemplate({});
   }
 
-  #add({
-    name,
-    ip,
-    zone,
-    cluster,
-    listed,
-    config,
-    gossip,
-  }: AddedNode & Partial<NodeGroup>): SimNode {
+  #newTemplate(group: Partial<NodeGroup>): Template {
     const { text } = this.#scenario;
-    const tree = overlaid(text.config, config ?? {});
+    const blueprint = blueprintOf(text, group);
+    const gossip = { ...text.gossip, ...group.gossip };
+    return { blueprint, gossip, ...resolved(blueprint, text.nodes) };
+  }
+
+  #changed(template: Template, change: ConfigTree | undefined): Template {
+    if (change === undefined) return template;
+    const blueprint = patched(template.blueprint, change);
+    return { ...template, blueprint, ...resolved(blueprint, this.#scenario.text.nodes) };
+  }
+
+  /** A new node of a product is like the one that it replaces, or like its component's group. An ml-server has no group's settings. */
+  #templateFor({ replaces, component, zone }: AddedNode): Template {
+    const { text } = this.#scenario;
+    const old = replaces && this.#templates.get(replaces);
+    if (old !== undefined && namesProduct(text)) return old;
+    const groups = text.nodes.filter((group) => {
+      const own = this.#templateOf(group).blueprint;
+      return (
+        own.product && (component ? own.component === component : own.product === text.product)
+      );
+    });
+    return this.#templateOf(groups.find((group) => group.zone === zone) ?? groups[0]);
+  }
+
+  #add(
+    { name, ip, zone, cluster, listed, replaces }: AddedNode & Pick<NodeGroup, 'listed'>,
+    template: Template,
+  ): SimNode {
+    const { component, tree } = template.blueprint;
+    const isUsual = tree === this.#scenario.text.config && !namesProduct(this.#scenario.text);
     const node = this.cluster.add({
       ...(name !== undefined && { name }),
       ...(ip !== undefined && { ip }),
       ...(zone !== undefined && { zone }),
       ...(cluster !== undefined && { cluster }),
       ...(listed !== undefined && { listed }),
-      ...(config !== undefined && { config: configOf(tree) }),
+      ...(!isUsual && { config: template.config }),
     });
-    this.#applyGossip(node, tree, { ...text.gossip, ...gossip });
+    if (component !== undefined) {
+      const isPeer = ({ spec }: SimNode): boolean =>
+        spec.component === component &&
+        spec.zone === node.spec.zone &&
+        spec.cluster === node.spec.cluster;
+      const ordinal = replaces?.spec.ordinal ?? this.cluster.nodes.filter(isPeer).length;
+      node.assign({ component, ordinal });
+    }
+    this.#apply(node, template);
     return node;
   }
 
   #configure(node: SimNode, change: ConfigTree): void {
-    const { tree: before = {}, gossip = this.#scenario.text.gossip } =
-      this.#configs.get(node) ?? {};
-    const tree = overlaid(before, change);
-    this.#applyGossip(node, tree, gossip);
-    this.cluster.configure(node.name, configOf(tree));
+    const template = this.#changed(this.#templates.get(node) ?? this.#newTemplate({}), change);
+    this.#apply(node, template);
+    this.cluster.configure(node.name, template.config);
   }
 
-  /** Replaces the cluster's settings, whose preset would otherwise win over the node's own options. */
-  #applyGossip(node: SimNode, tree: ConfigTree, gossip: GossipBlock): void {
-    this.#configs.set(node, { tree, gossip });
-    node.configure({ gossip: gossipSettings(gossip, memberlistBlock(tree)) });
+  /** Replaces the cluster's gossip settings, whose preset would otherwise win over the node's own options. */
+  #apply(node: SimNode, template: Template): void {
+    const { gossip, blueprint, product } = template;
+    this.#templates.set(node, template);
+    node.configure({ gossip: gossipSettings(gossip, memberlistBlock(blueprint.tree)) });
+    if (product !== undefined) node.assign({ product });
   }
 }
 

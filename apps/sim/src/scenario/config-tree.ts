@@ -15,6 +15,11 @@ export function configOf(...trees: readonly ConfigTree[]): SimConfig {
   return loadConfig(simSection, { yaml: JSON.stringify(trees.reduce(overlaid, {})) });
 }
 
+/** An error of {@link configOf} without its line, which is that of a merged text that the user does not know. */
+export function withoutPlace(message: string): string {
+  return message.replace(/^line \d+, column \d+: /, '');
+}
+
 /** A tree with a value at a path of keys. */
 export function withValue(tree: ConfigTree, path: readonly string[], value: unknown): ConfigTree {
   const [key, ...rest] = path;

@@ -3,6 +3,7 @@ import { seconds } from '../format.ts';
 import { leavesOf, valueAt } from './config-tree.ts';
 import { parseSetting } from './overrides.ts';
 import type { Problem } from './problem.ts';
+import { namesProduct } from './product/read.ts';
 import type { ScenarioText } from './schema.ts';
 
 /** The settings that reach no node, and those of the command line (`set`) that the timeline replaces. */
@@ -12,7 +13,9 @@ export function idleSettings(scenario: ScenarioText, set: readonly string[]): re
     ...leavesOf({ config, gossip })
       .filter(([path]) => path.length > 1)
       .map(([path, value]) => [path, whyUnused(scenario, path, value)] as const),
-    ...set.map(parseSetting).map(({ path }) => [path, whyOverrideIsLost(scenario, path)] as const),
+    ...set
+      .map((text) => parseSetting(text, namesProduct(scenario)))
+      .map(({ path }) => [path, whyOverrideIsLost(scenario, path)] as const),
   ];
   return reasons.flatMap(([path, message]) => (message === undefined ? [] : [{ path, message }]));
 }

@@ -1,8 +1,13 @@
 import { errorMessage, isRecord } from '@ml/runtime';
 import { parse } from 'yaml';
 import { SimUsageError } from '../errors.ts';
+import { overlaid } from '../world/servers/config.ts';
+import { allowedKeys } from './allowed-keys.ts';
 import { CONFIG_BLOCKS, type ConfigTree, leavesOf, valueAt, withValue } from './config-tree.ts';
 import { yamlPathOf } from './option-names.ts';
+import { productPath } from './product/blueprint.ts';
+import { namesProduct } from './product/read.ts';
+import { scenarioSchema } from './schema.ts';
 
 /** Changes to a scenario from the command line. */
 export interface ScenarioOverrides {
@@ -22,18 +27,38 @@ export function overridden(
   { seed, nodes, set = [] }: ScenarioOverrides,
 ): ConfigTree {
   let tree = given;
-  for (const { path, value } of set.map(parseSetting)) {
+  const hasProduct = namesProduct(given) || set.some((text) => /^product=(?!ml-server)/.test(text));
+  for (const { path, value } of set.map((text) => parseSetting(text, hasProduct))) {
     tree = withValue(tree, path, value);
     const { nodes: groups } = tree;
     if (!Array.isArray(groups) || (path[0] !== 'config' && path[0] !== 'gossip')) continue;
-    tree = { ...tree, nodes: groups.map((group) => replacedIn(group, withValue({}, path, value))) };
+    const settings = withValue({}, path, value);
+    const { product } = tree;
+    // The group's file, or a dotted key, may hold the setting too.
+    const takesIt = (group: unknown): group is ConfigTree =>
+      hasProduct &&
+      path[0] === 'config' &&
+      isRecord(group) &&
+      (group['config'] ?? group['config_file']) !== undefined &&
+      (path[1] === 'memberlist' ||
+        group['product'] === undefined ||
+        group['product'] === (product ?? group['product']));
+    tree = {
+      ...tree,
+      nodes: groups.map((group) =>
+        takesIt(group) ? overlaid(group, settings) : replacedIn(group, settings),
+      ),
+    };
   }
   if (seed !== undefined) tree = { ...tree, seed };
   return nodes === undefined ? tree : { ...tree, nodes: withCount(tree['nodes'], nodes) };
 }
 
 /** Reads `path=value`. The path of the result starts at the top of the scenario. @throws {SimUsageError} */
-export function parseSetting(text: string): {
+export function parseSetting(
+  text: string,
+  hasProduct: boolean,
+): {
   readonly path: readonly string[];
   readonly value: unknown;
 } {
@@ -43,13 +68,24 @@ export function parseSetting(text: string): {
       `--set takes path=value, as in memberlist.gossip_interval=500ms, not ${JSON.stringify(text)}`,
     );
   }
-  const keys = (yamlPathOf(name.replace(/^config\./, '')) ?? name).split('.');
-  const path = CONFIG_BLOCKS.includes(keys[0] ?? '') ? ['config', ...keys] : keys;
+  const path = hasProduct ? pathWithProduct(name) : pathOf(name);
   try {
     return { path, value: parse(value) };
   } catch (cause) {
     throw new SimUsageError(`the value of ${name} is not YAML: ${errorMessage(cause)}`, { cause });
   }
+}
+
+function pathOf(name: string): readonly string[] {
+  const keys = (yamlPathOf(name.replace(/^config\./, '')) ?? name).split('.');
+  return CONFIG_BLOCKS.includes(keys[0] ?? '') ? ['config', ...keys] : keys;
+}
+
+/** A product has too many settings to list, so every dotted path or flag outside the scenario's keys counts as one. */
+export function pathWithProduct(name: string): readonly string[] {
+  const keys = productPath([name.replace(/^config\./, '')]).split('.');
+  const isOfScenario = allowedKeys(scenarioSchema, []).includes(keys[0] ?? '');
+  return isOfScenario || !/[.-]/.test(name) ? keys : ['config', ...keys];
 }
 
 function replacedIn(group: unknown, settings: ConfigTree): unknown {

@@ -6,6 +6,7 @@ import type { SimCluster } from '../world/servers/cluster.ts';
 import type { SimEvent } from '../world/servers/events.ts';
 import type { NodeState } from '../world/servers/member.ts';
 import type { NodeTraffic } from '../world/servers/traced-transport.ts';
+import type { Software } from './software.ts';
 
 /** The progress of a run. */
 export interface Progress {
@@ -54,6 +55,8 @@ export interface NodeResult {
 export interface RunResult {
   readonly scenario: string;
   readonly description: string;
+  /** Which software was simulated, and what of it was not. */
+  readonly software?: Software;
   readonly seed: number;
   /** Whether the run reached its end and no assertion failed. With no {@link verdicts}, nothing was checked. */
   readonly passed: boolean;

@@ -2,6 +2,8 @@ import { warnUnknownOptions } from '@ml/runtime';
 import type { Findings, Totals } from '../checks/findings.ts';
 import { Histogram } from '../checks/histogram.ts';
 import { Observer } from '../checks/observer.ts';
+import { needsViews } from '../checks/quantities.ts';
+import { Requests } from '../checks/requests.ts';
 import { described } from '../faults/describe.ts';
 import type { Faults } from '../faults/faults.ts';
 import { seconds } from '../format.ts';
@@ -13,6 +15,7 @@ import { ScenarioCluster } from './cluster.ts';
 import { runProgramScenario } from './program/run.ts';
 import type { NodeChange, NodeResult, RunResult, RunScenarioOptions } from './result.ts';
 import type { Scenario } from './scenario.ts';
+import { softwareOf } from './software.ts';
 import { undecidedOf } from './undecided.ts';
 import { WORKLOAD_CODECS, Workload } from './workload.ts';
 
@@ -45,6 +48,7 @@ class ScenarioRun implements AsyncDisposable {
   readonly #cluster: SimCluster;
   readonly #faults: Faults;
   readonly #observer: Observer;
+  readonly #requests: Requests | undefined;
   readonly #checker: Checker;
   readonly #histories = new Map<string, NodeChange[]>();
   readonly #workload: Workload | undefined;
@@ -62,6 +66,8 @@ class ScenarioRun implements AsyncDisposable {
       everyMs: text.sample,
       closeUp: scenario.assertions.some(({ closeUp }) => closeUp),
     });
+    if (scenario.assertions.some((assertion) => needsViews(assertion.text)))
+      this.#requests = new Requests(this.#cluster);
     this.#checker = new Checker(scenario.assertions, text);
     this.#workload = text.workload && this.#newWorkload(text.workload);
     this.#cluster.subscribe((event) => this.#remember(event));
@@ -90,9 +96,8 @@ class ScenarioRun implements AsyncDisposable {
       const failure = this.#faults.failure ?? this.#faults.impossible;
       if (failure !== undefined) throw failure;
       if (interrupted || leftMs <= PROGRESS_EVERY_MS) {
-        this.#checker.see(this.#observer.sample(), this.#faults.lastChangeMs, () =>
-          this.#observer.recentEvents(),
-        );
+        const sample = this.#observer.sampleWith(this.#requests?.figures());
+        this.#checker.see(sample, this.#faults.lastChangeMs, () => this.#observer.recentEvents());
       }
       this.#tellProgress();
     }
@@ -149,6 +154,7 @@ class ScenarioRun implements AsyncDisposable {
     return {
       scenario: name,
       description: text.description,
+      software: softwareOf(text),
       seed: text.seed,
       passed: !interrupted && verdicts.every(({ held }) => held),
       interrupted,

@@ -11,12 +11,13 @@ import { allowedKeys } from './allowed-keys.ts';
 import { idleEntries } from './check-effects.ts';
 import { emptySides, unknownNames } from './check-names.ts';
 import { lateEntries } from './check-times.ts';
-import { CONFIG_BLOCKS, type ConfigTree, configOf, valueAt } from './config-tree.ts';
+import { CONFIG_BLOCKS, type ConfigTree, configOf, valueAt, withoutPlace } from './config-tree.ts';
 import { idleSettings } from './idle-settings.ts';
 import { beyondLimits, LIMITS } from './limits.ts';
 import { withYamlNames } from './option-names.ts';
 import { overridden, type ScenarioOverrides } from './overrides.ts';
 import type { Problem } from './problem.ts';
+import { namesProduct, ProductReader } from './product/read.ts';
 import { programProblems } from './program/check.ts';
 import { type ScenarioText, scenarioSchema } from './schema.ts';
 import { unsatisfiableAssertions, warnings } from './warnings.ts';
@@ -29,7 +30,7 @@ export interface Scenario {
   /** The path of its file, from which the path of a `program` starts. Default: `name`. */
   readonly source?: string;
   readonly text: ScenarioText;
-  /** The configuration that all nodes have in common. */
+  /** The configuration that all nodes have in common. In a scenario with a product: the defaults. */
   readonly config: NodeConfig;
   readonly assertions: readonly Assertion[];
 }
@@ -43,7 +44,7 @@ export interface Inspection {
 }
 
 /**
- * Reads and checks a scenario file. `name` is its name in messages, and its path if it has a `program`.
+ * Reads and checks a scenario file. `name` is its name in messages, and its path if it names other files.
  * @throws {ScenarioError} that lists everything that is wrong, with its place in the file
  * @throws {SimUsageError} when an override is not `path=value`
  */
@@ -62,7 +63,7 @@ export function inspectScenario(
   yaml: string,
   overrides: ScenarioOverrides,
 ): Inspection {
-  const { scenario, placed } = read({ name, yaml, overrides }, (text, keys) => {
+  const { scenario, placed, unused } = read({ name, yaml, overrides }, (text, keys) => {
     const mixed = programProblems(text, keys, name);
     if (mixed.length > 0) return mixed;
     const unknown = unknownNames(text);
@@ -73,7 +74,7 @@ export function inspectScenario(
   return {
     scenario,
     unsatisfiable: unsatisfiableAssertions(text).map(line),
-    warnings: [...warnings(text), ...idleSettings(text, overrides.set ?? [])].map(line),
+    warnings: [...warnings(text), ...unused].map(line),
   };
 }
 
@@ -92,7 +93,11 @@ export function readPlanScenario(name: string, plan: object): Scenario {
 function read(
   { name, yaml, overrides }: { name: string; yaml: string; overrides: ScenarioOverrides },
   problemsOf: (text: ScenarioText, keys: readonly string[]) => readonly Problem[],
-): { readonly scenario: Scenario; readonly placed: (problem: Problem) => ScenarioFault } {
+): {
+  readonly scenario: Scenario;
+  readonly unused: readonly Problem[];
+  readonly placed: (problem: Problem) => ScenarioFault;
+} {
   if (yaml.length > LIMITS.fileBytes) {
     const message = `the file is too large: the limit is ${LIMITS.fileBytes / 1e6} MB`;
     throw new ScenarioError(name, [{ path: '', message }]);
@@ -122,7 +127,8 @@ function read(
       { ...places.of(['version']), path: 'version', message: problem },
     ]);
   }
-  const configErrors = readConfigBlocks(present, { yaml, document, lines });
+  const hasProduct = namesProduct(overridden(present, overrides));
+  const configErrors = hasProduct ? [] : readConfigBlocks(present, { yaml, document, lines });
   const tree = overridden(present, overrides);
   const parsed = scenarioSchema.safeParse(tree);
   const errors = parsed.success
@@ -134,24 +140,26 @@ function read(
     path: path.map(String).join('.'),
     message,
   });
-  if (parsed.success) {
-    // The other checks go through every node, so they wait until the size is known to be fine.
-    const oversized = beyondLimits(parsed.data);
-    const problems =
-      oversized.length > 0
-        ? oversized
-        : [...problemsOf(parsed.data, Object.keys(tree)), ...lateEntries(parsed.data)];
-    errors.push(...problems.map(placed));
-  }
-  if (!parsed.success || errors.length > 0) throw new ScenarioError(name, errors);
+  if (!parsed.success) throw new ScenarioError(name, errors);
+  const refuse = (problems: readonly Problem[]): void => {
+    if (problems.length > 0) throw new ScenarioError(name, [...errors, ...problems.map(placed)]);
+  };
+  // The other checks go through every node, so they wait until the size is known to be fine.
+  refuse(beyondLimits(parsed.data));
+  const products = hasProduct ? new ProductReader(parsed.data, name) : undefined;
+  const text = products?.text ?? parsed.data;
+  refuse(products?.problems ?? []);
+  refuse([...problemsOf(text, Object.keys(tree)), ...lateEntries(text)]);
+  if (errors.length > 0) throw new ScenarioError(name, errors);
   const scenario = {
     name,
     source: name,
-    text: parsed.data,
-    config: withNested(checkedConfig(name, parsed.data)),
-    assertions: parsed.data.assert.map(parseAssertion),
+    text,
+    config: withNested(products ? configOf() : checkedConfig(name, text)),
+    assertions: text.assert.map(parseAssertion),
   };
-  return { scenario, placed };
+  const unused = [...idleSettings(parsed.data, overrides.set ?? []), ...(products?.warnings ?? [])];
+  return { scenario, placed, unused };
 }
 
 function contentOf(name: string, document: Document): unknown {
@@ -182,16 +190,13 @@ function checkedConfig(name: string, text: ScenarioText): SimConfig {
       configOf(text.config, tree);
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
-      // These places are in the merged text, which the user does not know.
-      const messages = error.faults.map(({ message }) => message.replace(PLACE, ''));
+      const messages = error.faults.map(({ message }) => withoutPlace(message));
       errors.push(...messages.map((message) => ({ path, message })));
     }
   }
   if (errors.length > 0) throw new ScenarioError(name, errors);
   return configOf(text.config);
 }
-
-const PLACE = /^line \d+, column \d+: /;
 
 /** Finds the lines and columns of values in the file. */
 class Places {
@@ -268,6 +273,9 @@ function messageOf(issue: z.core.$ZodIssue): string {
   return `write ${TYPES[issue.expected] ?? issue.expected}`;
 }
 
+const PRODUCT_BLOCKS = /^(ingester|distributor|store_gateway|segment_writer|live_store|common)$/;
+const ADD_PRODUCT = '. For the configuration of a Grafana product, add "product" to the scenario';
+
 /** Replaces the flags in each block of ml-server options, and checks it by itself, so that errors get their place in the file. */
 function readConfigBlocks(
   content: ConfigTree,
@@ -294,7 +302,8 @@ function readConfigBlocks(
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
       for (const each of error.faults) {
-        const message = each.message.replace(PLACE, '');
+        const hint = PRODUCT_BLOCKS.test(each.yamlPath ?? '') ? ADD_PRODUCT : '';
+        const message = withoutPlace(each.message) + hint;
         errors.push({
           line: each.line ?? line,
           column: isAsWritten ? each.column : col,

@@ -1,4 +1,5 @@
 import { errorMessage } from '@ml/runtime';
+import { PRODUCT_NAMES } from '@ml/server/internal';
 import * as z from 'zod';
 import { parseAssertion } from '../checks/assertion.ts';
 import { type LinkText, linkKeys } from '../faults/link-text.ts';
@@ -10,8 +11,20 @@ import { type GossipBlock, gossipBlock } from './gossip-block.ts';
 
 type Block = Readonly<Record<string, unknown>>;
 
+/** What a scenario or a group runs. */
+interface ProductKeys {
+  /** Default: ml-server. */
+  readonly product?: 'ml-server' | 'pyroscope' | 'mimir' | 'loki' | 'tempo' | undefined;
+  /** The path of the product's configuration. Once the scenario is read, its content is part of `config`. */
+  readonly config_file?: string | undefined;
+}
+
 /** A group of equal nodes. */
-export interface NodeGroup {
+export interface NodeGroup extends ProductKeys {
+  /** The product's `-target`, or `observer`. Default: the single binary. */
+  readonly component?: string | undefined;
+  /** The nodes get these in turn. */
+  readonly zones?: readonly string[] | undefined;
   readonly count: number;
   /** The name of the node. If there are several, each has a dash and its number behind it. */
   readonly name?: string | undefined;
@@ -26,7 +39,7 @@ export interface NodeGroup {
 }
 
 /** A checked scenario file. Times in milliseconds. */
-export interface ScenarioText {
+export interface ScenarioText extends ProductKeys {
   readonly description: string;
   /** The production problem that the scenario reproduces, in one sentence. */
   readonly pain?: string | undefined;
@@ -85,6 +98,22 @@ export interface ScenarioText {
 const count = z.int().min(0).max(100_000);
 const mode = z.enum(['full', 'membership']);
 
+const products = [...PRODUCT_NAMES, 'ml-server'] as const;
+const productKeys = {
+  product: z
+    .enum(products, {
+      error: ({ input }) =>
+        `there is no product ${JSON.stringify(input)}: write one of ${products.join(', ')}`,
+    })
+    .optional()
+    .meta({ description: 'The software that the nodes run. Default: ml-server.' }),
+  config_file: z
+    .string()
+    .min(1)
+    .optional()
+    .meta({ description: "The product's configuration file. The block config overrides it." }),
+};
+
 const nodeGroup = z.strictObject({
   count: count.min(1).default(1),
   name: z
@@ -109,6 +138,15 @@ const nodeGroup = z.strictObject({
     .boolean()
     .default(true)
     .meta({ description: 'Whether they start at the beginning. Default true.' }),
+  zones: z
+    .array(z.string())
+    .min(1)
+    .optional()
+    .meta({ description: 'Zones that the nodes get in turn.' }),
+  ...productKeys,
+  component: z.string().optional().meta({
+    description: "The product's target, such as ingester, or observer. Default: the single binary.",
+  }),
 });
 
 const network = z.strictObject({
@@ -238,6 +276,7 @@ export const scenarioSchema: z.ZodType<ScenarioText, unknown> = z.strictObject({
   workload: workload.optional(),
   timeline: z.array(timelineEntry).default([]),
   assert: z.array(assertion).default([]),
+  ...productKeys,
   version: z
     .int()
     .min(1)

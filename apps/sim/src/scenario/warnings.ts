@@ -1,7 +1,9 @@
 import { type CompiledAssertion, compileAssertion } from '../checks/assertion.ts';
+import { ringNamedBy } from '../checks/quantities.ts';
 import { described } from '../faults/describe.ts';
 import { seconds } from '../format.ts';
 import type { Problem } from './problem.ts';
+import { namesProduct } from './product/read.ts';
 import type { ScenarioText } from './schema.ts';
 
 /** The assertions that fail whatever the cluster does, because they have nothing to measure. */
@@ -26,7 +28,12 @@ export function warnings(scenario: ScenarioText): readonly Problem[] {
   ];
 }
 
-function lackOfData({ source }: CompiledAssertion, scenario: ScenarioText): string | undefined {
+function lackOfData(
+  { source, text }: CompiledAssertion,
+  scenario: ScenarioText,
+): string | undefined {
+  if (ringNamedBy(text) !== undefined && !namesProduct(scenario))
+    return 'only a product has several rings';
   if (source === 'writes') return whyNoWrites(scenario);
   return source === 'rings' && scenario.mode === 'membership'
     ? 'nodes in mode membership have no ring'
@@ -47,7 +54,9 @@ function lackOfTime({ timing }: CompiledAssertion, scenario: ScenarioText): stri
   const fromMs =
     timing.type === 'at' ? timing.atMs : timing.type === 'within' ? timing.afterMs : timing.fromMs;
   if (fromMs === 'heal') return whyNoHeal(scenario);
-  return fromMs > scenario.duration
+  // Of `between`, the part after the end would pass unchecked.
+  const isBetween = timing.type === 'throughout' && fromMs > 0 && Number.isFinite(timing.untilMs);
+  return (isBetween ? timing.untilMs : fromMs) > scenario.duration
     ? `the run ends after ${seconds(scenario.duration)}`
     : undefined;
 }

@@ -8,7 +8,7 @@ const guide = readFileSync(
   new URL('../../../../docs/guides/write-a-scenario.md', import.meta.url),
   'utf8',
 );
-const [zone = '', backup = ''] = codeBlocks(guide)
+const [, zone = '', backup = ''] = codeBlocks(guide)
   .filter(({ language }) => language === 'yaml')
   .map(({ code }) => code);
 const SOURCE = fileURLToPath(new URL('programs/scenario.yaml', import.meta.url));

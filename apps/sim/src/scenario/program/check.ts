@@ -6,7 +6,16 @@ import { isFile, pathFrom } from '../node-files.ts';
 import type { Problem } from '../problem.ts';
 import type { ScenarioText } from '../schema.ts';
 
-const SERVER_KEYS: readonly string[] = ['mode', 'start', 'network', 'config', 'gossip', 'workload'];
+const SERVER_KEYS: readonly string[] = [
+  'mode',
+  'start',
+  'network',
+  'config',
+  'gossip',
+  'workload',
+  'product',
+  'config_file',
+];
 const PROGRAM_KEYS: readonly string[] = [
   'args',
   'env',
@@ -119,6 +128,8 @@ function programEntryProblem(entry: TimelineEntry): string | undefined {
   const { nodes = ['all'], graceful = true, config } = entry.deploy ?? entry.rolling_update ?? {};
   if (nodes.join() !== 'all' || !graceful || config !== undefined)
     return 'nodes, graceful and config are for ml-server: a program is deployed whole, with another env';
+  if ((entry.deploy ?? entry.rolling_update)?.wait_ready !== undefined)
+    return 'wait_ready is for ml-server and products: leave it out';
   if (dns?.nodes !== undefined)
     return 'the DNS of a program breaks for all replicas: leave out nodes';
   if (dnsFault !== undefined && PROGRAM_DNS_FAULTS[dnsFault] === undefined)

@@ -14,6 +14,7 @@ import { Checker } from '../checker.ts';
 import { pathFrom } from '../node-files.ts';
 import type { NodeResult, RunResult, RunScenarioOptions } from '../result.ts';
 import type { Scenario } from '../scenario.ts';
+import { softwareOf } from '../software.ts';
 import { undecidedOf } from '../undecided.ts';
 import { given, Steps } from './steps.ts';
 import { ProgramTimeline } from './timeline.ts';
@@ -80,6 +81,7 @@ export async function runProgramScenario(
   return {
     scenario: scenario.name,
     description: text.description,
+    software: softwareOf(text),
     seed: text.seed,
     passed: !interrupted && verdicts.every(({ held }) => held),
     interrupted,

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { SimUsageError } from '../../errors.ts';
+import { type AskObserver, apiOf } from '../observer-api.ts';
 import type { RingLoad } from './conditions.ts';
 import type { KnownCluster } from './known-cluster.ts';
 
@@ -31,20 +32,10 @@ const MIN_PERIOD_MS = 1000;
 
 /**
  * Asks an ml-server for its members, rings, zones and gossip settings.
- * @param get reads a path below the server's URL.
  * @throws {SimUsageError}
  */
-export async function observedCluster(
-  get: (path: string) => Promise<string>,
-): Promise<KnownCluster> {
-  const ask = async <T>(schema: z.ZodType<T>, path: string, ring = ''): Promise<T> => {
-    const text = await get(`/api/v1/${path}${ring && `?ring=${encodeURIComponent(ring)}`}`);
-    try {
-      return schema.parse(JSON.parse(text));
-    } catch (_notItsAnswer) {
-      throw new SimUsageError(`--observer does not answer /api/v1/${path} as ml-server does`);
-    }
-  };
+export async function observedCluster(get: AskObserver): Promise<KnownCluster> {
+  const ask = apiOf(get);
   const loadOf = async (key: string): Promise<RingLoad> => {
     const { ring } = await ask(clusterSchema, 'cluster', key);
     const instances = await ask(instancesSchema, 'instances', key);

@@ -11,6 +11,8 @@ import type { Varied } from './vary.ts';
 export interface SweepReport {
   readonly scenario: string;
   readonly description: string;
+  /** What was simulated and what was not, a line for each. */
+  readonly software?: readonly string[];
   readonly commit: string;
   readonly varied: readonly Varied[];
   readonly seeds: readonly number[];
@@ -80,6 +82,7 @@ export function sweepHtml(report: SweepReport): string {
     : `<p class="bad">Partial: interrupted after ${rows.length} of ${report.wanted} rows.</p>`;
   return pageHtml(`${scenario}: ${varied.map(({ path }) => path).join(', ')}`, [
     `<section class="headline"><h1>${escapeHtml(conclusionOf(report))}</h1><p>${escapeHtml(description)}</p>`,
+    ...(report.software ?? []).map((line) => `<p class="mute">${escapeHtml(line)}</p>`),
     `<p class="mute">Commit ${escapeHtml(commit)}, seeds ${seeds.join(', ')}.</p>${partial}</section>`,
     tableHtml({ title: 'Combinations', rows: cellsOf(report) }),
     ...(failed.length > 0 ? [`<section class="card"><ul>${failed.join('')}</ul></section>`] : []),

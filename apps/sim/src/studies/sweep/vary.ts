@@ -3,6 +3,7 @@ import { ScenarioError, SimUsageError } from '../../errors.ts';
 import { allowedKeys } from '../../scenario/allowed-keys.ts';
 import { CONFIG_BLOCKS } from '../../scenario/config-tree.ts';
 import { YAML_PATHS, yamlPathOf } from '../../scenario/option-names.ts';
+import { pathWithProduct } from '../../scenario/overrides.ts';
 import { inspectScenario, type ScenarioOverrides } from '../../scenario/scenario.ts';
 import { scenarioSchema } from '../../scenario/schema.ts';
 
@@ -26,7 +27,7 @@ export interface VariedScenario {
  * Commas inside brackets, braces and quotes are part of a value.
  * @throws {SimUsageError} that suggests similar paths when there is no such path
  */
-export function parseVary(text: string): Varied {
+export function parseVary(text: string, hasProduct = false): Varied {
   const [, given = '', list = ''] = /^([^=\s]+)=(.*)$/s.exec(text) ?? [];
   const values = splitValues(list);
   if (given === '' || values.some((value) => value === '')) {
@@ -38,7 +39,8 @@ export function parseVary(text: string): Varied {
   if (twice !== undefined) {
     throw new SimUsageError(`--vary ${given}: ${JSON.stringify(twice)} is given twice`);
   }
-  return { path: knownPath(given), values };
+  const isOfProduct = hasProduct && pathWithProduct(given)[0] === 'config';
+  return { path: isOfProduct ? given : knownPath(given), values };
 }
 
 /** Checks each value by itself. @throws {SimUsageError} that names the path and the value */

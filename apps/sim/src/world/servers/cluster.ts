@@ -2,7 +2,7 @@ import type { PartialConfig } from '@ml/config';
 import { MemberPool } from '@ml/gossip';
 import { type Random, warnUnknownOptions } from '@ml/runtime';
 import { type RunOptions, VirtualRuntime } from '@ml/runtime/virtual';
-import { type LinkFaults, SimNetwork } from '@ml/transport/sim';
+import type { LinkFaults, SimNetwork } from '@ml/transport/sim';
 import { SimUsageError } from '../../errors.ts';
 import {
   areFirstOptions,
@@ -15,6 +15,7 @@ import { type DnsFault, SimDns } from './dns.ts';
 import type { SimEvent, SimObserver } from './events.ts';
 import { Links } from './links.ts';
 import { SimNode } from './member.ts';
+import { WorldNetwork } from './network.ts';
 import type { SimClusterOptions, SimNodeOptions } from './options.ts';
 import { NodeSpecs } from './specs.ts';
 import { Trace } from './trace.ts';
@@ -67,18 +68,19 @@ export class SimCluster implements AsyncDisposable {
     this.links = new Links(network.link ?? DEFAULT_LINK);
     const networkMode = network.mode ?? (mode === 'full' ? 'tcp' : 'datagram');
     const defaultBytes = networkMode === 'tcp' ? STREAM_PACKET_BYTES : DATAGRAM_BYTES;
-    this.network = new SimNetwork({
+    const simulated = new WorldNetwork({
       runtime: this.runtime,
       mode: networkMode,
       maxPacketBytes: network.maxPacketBytes ?? defaultBytes,
       link: (from, to) => this.links.between(from, to),
     });
+    this.network = simulated;
     this.dns = new SimDns(this.runtime.random.fork('dns'));
     this.#specs = new NodeSpecs(options, this.dns);
     this.trace = new Trace(() => this.runtime.now, record);
     this.#world = {
       runtime: this.runtime,
-      network: this.network,
+      network: simulated,
       dns: this.dns,
       pool: new MemberPool(),
       codecs: options.codecs ?? [],
@@ -254,6 +256,11 @@ export class SimCluster implements AsyncDisposable {
   subscribe(observer: SimObserver): Disposable {
     this.#observers.add(observer);
     return { [Symbol.dispose]: () => this.#observers.delete(observer) };
+  }
+
+  /** @internal Whether a TCP connection between two nodes can be opened now. */
+  connects(a: SimNode, b: SimNode): boolean {
+    return this.#world.network.connects(a.ip, b.ip);
   }
 
   /** Adds a note to the events. */

@@ -17,7 +17,13 @@ import type { SimResolver } from './dns.ts';
 import type { SimEvent } from './events.ts';
 import { SimProcess } from './process.ts';
 import { type NodeTraffic, noTraffic } from './traced-transport.ts';
-import { GOSSIP_PORT, type SimNodeSpec, type SimWorld } from './world.ts';
+import {
+  GOSSIP_PORT,
+  type ProductRole,
+  runsProduct,
+  type SimNodeSpec,
+  type SimWorld,
+} from './world.ts';
 
 export type { NodeMode, SimNodeSpec } from './world.ts';
 
@@ -44,7 +50,8 @@ export class SimNode {
   #clockSkewMs = 0;
   #turnMs = 0;
   #lives = 0;
-  #tokens: TokensStore = memoryTokensStore();
+  /** The tokens files, by ring. */
+  readonly #disk = new Map<string, TokensStore>();
   #reachableSinceMs = Number.POSITIVE_INFINITY;
   #startedAtMs = Number.POSITIVE_INFINITY;
   #cuts = 0;
@@ -135,6 +142,11 @@ export class SimNode {
     this.#spec = { ...this.#spec, ...change, config: config ?? this.#spec.config };
   }
 
+  /** @internal Gives the node a part in a product, from its next start on. */
+  assign(role: ProductRole): void {
+    this.#spec = { ...this.#spec, ...role };
+  }
+
   /** Starts a process now. It joins the cluster in the virtual time that follows. */
   start(): void {
     this.#require('start', ['new', 'down', 'failed']);
@@ -173,7 +185,9 @@ export class SimNode {
     child.kill(() => {
       this.#networkPause?.[Symbol.dispose]();
       this.#networkPause = undefined;
-      this.#world.network.kill(this.#ip);
+      // To dskit, a refused connection and a silent host differ much. T-23
+      if (runsProduct(this.#spec)) this.#world.network.killProcess(this.#ip);
+      else this.#world.network.kill(this.#ip);
     });
     this.#down('killed');
   }
@@ -233,7 +247,7 @@ export class SimNode {
 
   /** Loses the disk, which keeps ring tokens over restarts. */
   loseDisk(): void {
-    this.#tokens = memoryTokensStore();
+    this.#disk.clear();
   }
 
   /** A partition now separates this node from some others. */
@@ -248,18 +262,24 @@ export class SimNode {
   }
 
   #newProcess(): SimProcess {
-    return new SimProcess({
+    const child: SimProcess = new SimProcess({
       world: this.#world,
       spec: this.#spec,
       number: this.number,
       ip: this.#ip,
       traffic: this.traffic,
       resolver: this.resolver,
-      tokens: this.#tokens,
+      tokensFile: (ring) => {
+        const file = this.#disk.get(ring) ?? memoryTokensStore();
+        this.#disk.set(ring, file);
+        return file;
+      },
       clockSkewMs: this.#clockSkewMs,
       turnMs: this.#turnMs,
       onFault: (reason) => this.#event('leaving', reason),
+      onFailed: (error) => this.#failed(child, error),
     });
+    return child;
   }
 
   #started(child: SimProcess): void {
@@ -278,7 +298,8 @@ export class SimNode {
 
   #failed(child: SimProcess, error: unknown): void {
     if (!child.alive || this.#process !== child) return;
-    child.end();
+    if (runsProduct(this.#spec)) child.kill(() => this.#world.network.killProcess(this.#ip));
+    else child.end();
     this.#startedAtMs = Number.POSITIVE_INFINITY;
     this.#reachableSinceMs = Number.POSITIVE_INFINITY;
     this.#state = 'failed';

@@ -1,10 +1,11 @@
 import { clusterOptions } from '@ml/cluster/config';
-import { type Cluster, prepareCluster } from '@ml/cluster/core';
+import { type Cluster, type ClusterOptions, prepareCluster } from '@ml/cluster/core';
 import { createMemberlist, gossipPresets, type Memberlist } from '@ml/gossip';
 import type { KvEvent, MemberlistKv } from '@ml/kv';
 import { type JoinedRing, joinRing, type Ring, ringCodec } from '@ml/ring';
 import { instanceOf, observedRingsOf, ownRingOf } from '@ml/ring/config';
 import type { TokensStore } from '@ml/ring/lifecycle';
+import { partitionRingCodec } from '@ml/ring/partition';
 import {
   Deferred,
   errorMessage,
@@ -16,12 +17,15 @@ import {
 } from '@ml/runtime';
 import type { VirtualNode } from '@ml/runtime/virtual';
 import { type RunningNode, runningNode } from '../../legacy/first-release.ts';
+import { asDskit, ProductMember } from '../product/member.ts';
+import type { ProductSetup } from '../product/setup.ts';
+import { withWriterPool } from '../product/writer-pool.ts';
 import { Cpu, runtimeOn } from './cpu.ts';
 import type { SimResolver } from './dns.ts';
 import { type EventLogLevel, findingOf, repeatsFinding } from './events.ts';
 import { Stall } from './stall.ts';
 import { type NodeTraffic, TracedTransport } from './traced-transport.ts';
-import { GOSSIP_PORT, type SimNodeSpec, type SimWorld } from './world.ts';
+import { GOSSIP_PORT, runsProduct, type SimNodeSpec, type SimWorld } from './world.ts';
 
 /** Time until a node that no seed has answered asks again. */
 const SEED_RETRY_MS = 1000;
@@ -36,11 +40,13 @@ export interface SimProcessOptions {
   readonly traffic: NodeTraffic;
   readonly resolver: SimResolver;
   /** Keeps ring tokens over restarts, as a disk does. */
-  readonly tokens: TokensStore;
+  readonly tokensFile: (ring: string) => TokensStore;
   readonly clockSkewMs: number;
   readonly turnMs: number;
   /** Called with the reason why the process could not shut down gracefully. */
   readonly onFault: (reason: string) => void;
+  /** Called when a product's process exits after its start. */
+  readonly onFailed: (error: unknown) => void;
 }
 
 /** One process on a node, from its start until it stops or is killed. */
@@ -56,6 +62,7 @@ export class SimProcess {
   /** In mode `full`. */
   #cluster: Cluster | undefined;
   #ring: JoinedRing | undefined;
+  #product: ProductMember | undefined;
   readonly #observed: Ring[] = [];
   #node: RunningNode | undefined;
   /** In mode `membership`. */
@@ -93,7 +100,7 @@ export class SimProcess {
   }
 
   get ring(): Ring | undefined {
-    return this.#ring?.ring;
+    return (this.#product ?? this.#ring)?.ring;
   }
 
   get node(): RunningNode | undefined {
@@ -105,7 +112,9 @@ export class SimProcess {
 
   /** Resolves when it takes part in the cluster. */
   async start(): Promise<void> {
-    if (this.#options.spec.mode === 'full') await this.#startFull();
+    const { spec } = this.#options;
+    if (runsProduct(spec)) await this.#startProduct(spec.product);
+    else if (spec.mode === 'full') await this.#startFull();
     else await this.#startMembership();
     this.#started = true;
   }
@@ -114,6 +123,7 @@ export class SimProcess {
   async ready(): Promise<boolean> {
     const { signal } = this.#killed;
     try {
+      if (this.#product !== undefined) return await this.#product.ready();
       await this.#cluster?.ready({ signal, timeoutMs: 0 });
       await this.#ring?.ready({ signal, timeoutMs: 0 });
       return this.#alive && this.#ring !== undefined;
@@ -144,27 +154,56 @@ export class SimProcess {
   kill(cutOff: () => void): void {
     this.#alive = false;
     this.#killed.abort();
+    this.#product?.abort();
     cutOff();
     this.runtime.crash();
     // Frees its rows in the tables that all nodes share. It cannot send any more.
     void this.memberlist?.close();
   }
 
-  async #startFull(): Promise<void> {
-    const { spec, world, resolver, tokens, ip } = this.#options;
-    const { config, gossip, name } = spec;
-    const { signal } = this.#killed;
-    const settings = clusterOptions(config, name);
-    this.#cluster = prepareCluster({
+  #clusterOptions(): ClusterOptions {
+    const { spec, world, resolver } = this.#options;
+    const settings = clusterOptions(spec.config, spec.name);
+    return {
       ...settings,
-      gossip: { ...settings.gossip, ...gossip },
-      codecs: [ringCodec, ...world.codecs],
+      gossip: { ...settings.gossip, ...spec.gossip },
+      codecs: [ringCodec, partitionRingCodec, ...world.codecs],
       runtime: this.#newRuntime(),
       transport: this.#newTransport(),
       resolver,
       onEvent: (event) => this.#onEvent(event),
       pool: world.pool,
+    };
+  }
+
+  async #startProduct(setup: ProductSetup): Promise<void> {
+    const { spec, world, resolver, tokensFile, ip, onFailed } = this.#options;
+    const { memberlist: config, server } = spec.config;
+    const options = asDskit(this.#clusterOptions());
+    const transport = withWriterPool(options.transport, config, this.runtime, (host) =>
+      world.network.dialMs(ip, host),
+    );
+    this.#cluster = prepareCluster({ ...options, transport });
+    this.#product = new ProductMember({
+      setup,
+      config,
+      cluster: this.#cluster,
+      resolver,
+      identity: { id: spec.name, addr: `${ip}:${server.httpListenPort}`, zone: spec.zone },
+      ordinal: spec.ordinal ?? 0,
+      tokensFile,
+      onRejoined: (reached) => this.#onEvent({ type: 'rejoined', addresses: [], reached }),
+      onFailed,
     });
+    await this.#product.start();
+  }
+
+  async #startFull(): Promise<void> {
+    const { spec, tokensFile, ip } = this.#options;
+    const { config, name } = spec;
+    const { signal } = this.#killed;
+    this.#cluster = prepareCluster(this.#clusterOptions());
+    if (spec.product !== undefined) this.#cluster.kv.observe();
     await this.#cluster.start({ signal });
     for (const observed of observedRingsOf(config.ring)) {
       this.#observed.push((await joinRing({ ...observed, kv: this.#cluster.kv, signal })).ring);
@@ -176,7 +215,7 @@ export class SimProcess {
         name,
         address: { host: ip, port: config.server.httpListenPort },
       }),
-      ...(config.ring.tokensFilePath !== '' && { tokensStore: tokens }),
+      ...(config.ring.tokensFilePath !== '' && { tokensStore: tokensFile('') }),
       signal,
     });
   }
@@ -225,12 +264,12 @@ export class SimProcess {
     const { spec, onFault } = this.#options;
     const { leaveTimeoutMs } = spec.config.memberlist;
     try {
-      await this.#ring?.leave();
+      await (this.#product ?? this.#ring)?.leave();
       await this.#memberlist?.leave({ timeoutMs: leaveTimeoutMs });
     } catch (error) {
       onFault(errorMessage(error));
     }
-    await this.#cluster?.leave();
+    if (this.#product === undefined) await this.#cluster?.leave();
   }
 
   async #close(): Promise<void> {

@@ -1,10 +1,11 @@
 import type { GossipConfig, MemberPool } from '@ml/gossip';
 import type { AnyMergeable, Codec } from '@ml/kv';
 import type { VirtualRuntime } from '@ml/runtime/virtual';
-import type { SimNetwork } from '@ml/transport/sim';
 import type { NodeConfig } from '../../legacy/first-release.ts';
+import { OBSERVER, type ProductSetup } from '../product/setup.ts';
 import type { SimDns } from './dns.ts';
 import type { SimEvent } from './events.ts';
+import type { WorldNetwork } from './network.ts';
 import type { Trace } from './trace.ts';
 
 /** The port at which every node gossips. */
@@ -16,8 +17,23 @@ export const GOSSIP_PORT = 7946;
  */
 export type NodeMode = 'full' | 'membership';
 
+/** @internal A node's part in a Grafana product. Only scenarios set it. */
+export interface ProductRole {
+  readonly product?: ProductSetup | undefined;
+  readonly component?: string | undefined;
+  /** Its number among the pods of its component and zone. */
+  readonly ordinal?: number | undefined;
+}
+
+/** Whether a node behaves as dskit does. An observer knows its product, but runs ml-server. */
+export function runsProduct<T extends ProductRole>(
+  role: T,
+): role is T & { readonly product: ProductSetup } {
+  return role.product !== undefined && role.component !== OBSERVER;
+}
+
 /** What a SimNode runs, and how others find it. */
-export interface SimNodeSpec {
+export interface SimNodeSpec extends ProductRole {
   readonly name: string;
   /** The cluster whose members it joins. */
   readonly cluster: string;
@@ -34,7 +50,7 @@ export interface SimNodeSpec {
 /** What all nodes of a simulation share. */
 export interface SimWorld {
   readonly runtime: VirtualRuntime;
-  readonly network: SimNetwork;
+  readonly network: WorldNetwork;
   readonly dns: SimDns;
   readonly pool: MemberPool;
   /** Codecs of values that nodes store besides the ring. */

@@ -1,0 +1,104 @@
+import { PRODUCTS, type ProductName } from '@ml/server/internal';
+import type { ConfigTree } from '../../scenario/config-tree.ts';
+import { nested, productSetupOf, resolved } from '../../scenario/product/blueprint.ts';
+import { SINGLE_BINARY } from '../../world/product/setup.ts';
+
+/** Settings by YAML path, as `gossipSettingsOf` gives them. */
+export type FlatSettings = Readonly<Record<string, string>>;
+
+export interface Pod {
+  readonly component: string;
+  /** Empty if it is unknown. */
+  readonly zone: string;
+}
+
+/** What is known of a real cluster. */
+export interface Deployment {
+  readonly product: ProductName;
+  readonly settings: FlatSettings;
+  readonly pods: readonly Pod[];
+  /** What was assumed, a sentence for each. */
+  readonly notes: readonly string[];
+}
+
+/** The smallest number of pods with which a quorum survives the loss of one. */
+const REPLICAS = 3;
+const STATELESS_REPLICAS = 2;
+
+/**
+ * A configuration does not say how many pods run, so this is a small deployment of what its requests need.
+ * @param count the pods that take the data. Default: as many as there are replicas.
+ * @throws {ConfigError}
+ */
+export function assumedDeployment(
+  product: ProductName,
+  settings: FlatSettings,
+  count: number | undefined,
+): Deployment {
+  const isSingle = /(^|,)(all|scalable-single-binary)(,|$)/.test(settings['target'] ?? '');
+  const component = isSingle ? SINGLE_BINARY : 'distributor';
+  const setup = productSetupOf({ product, component, tree: treeOf(product, settings) }, []).product;
+  const counts = new Map([
+    [
+      isSingle ? component : setup.main.name,
+      count ?? Math.max(REPLICAS, setup.main.rules.factor.value),
+    ],
+  ]);
+  const need = (name: string, pods: number): void => {
+    if (!isSingle && !counts.has(name)) counts.set(name, pods);
+  };
+  need('distributor', STATELESS_REPLICAS);
+  const queried = setup.rings.filter(({ rules }) => rules.needs?.queries);
+  need(queried.length > 0 ? 'querier' : 'query-frontend', STATELESS_REPLICAS);
+  for (const { name, rules } of setup.rings) {
+    const isStore = ['ingester', 'store-gateway'].includes(name) && rules.needs?.queries;
+    if (isStore || rules.needs?.writes) need(name, Math.max(REPLICAS, rules.factor.value));
+  }
+  for (const { component: name, voters } of setup.dependencies) {
+    if (voters !== undefined) need(name, Math.max(REPLICAS, voters));
+  }
+  return {
+    product,
+    settings,
+    pods: [...counts].flatMap(([name, length]) =>
+      Array.from({ length }, () => ({ component: name, zone: '' })),
+    ),
+    notes: [
+      'The components and their counts are assumed. A group without a component is the single binary.',
+      `A file lacks the flags of your ${PRODUCTS[product].title}, and Helm sets some replication factors by flag: add them to config.`,
+    ],
+  };
+}
+
+/** The settings of a deployment without those that change nothing for its pods, such as defaults. @throws {ConfigError} */
+export function essentialSettings({ product, settings, pods }: Deployment): ConfigTree {
+  const groups = [...new Set(pods.map(({ component }) => component))].map((component) => ({
+    component,
+  }));
+  const gossipOf = (tree: ConfigTree): unknown =>
+    resolved({ product, component: groups[0]?.component, tree }, groups).config.memberlist;
+  const ringsOf = (tree: ConfigTree): unknown =>
+    groups.map(({ component }) => {
+      const { rings: _, ...used } = productSetupOf({ product, component, tree }, groups).product;
+      return used;
+    });
+  const kept = new Map(Object.entries(settings).filter(([path]) => path !== 'target'));
+  const effectOn = (part: typeof ringsOf): string =>
+    JSON.stringify(part(treeOf(product, Object.fromEntries(kept))), (key, value) =>
+      key === 'source' || key === 'origin' ? undefined : value,
+    );
+  const whole = new Map([gossipOf, ringsOf].map((part) => [part, effectOn(part)]));
+  for (const [path, value] of [...kept].reverse()) {
+    const part = path.startsWith('memberlist.') ? gossipOf : ringsOf;
+    kept.delete(path);
+    if (effectOn(part) !== whole.get(part)) kept.set(path, value);
+  }
+  return treeOf(product, Object.fromEntries([...kept].reverse()));
+}
+
+export function treeOf(product: ProductName, settings: FlatSettings): ConfigTree {
+  const typed = (text: string): unknown =>
+    /^(\{\}|true|false|0|[1-9]\d{0,8})$/.test(text) ? JSON.parse(text) : text;
+  const entries = Object.entries(settings).map(([path, text]) => [path, typed(text)]);
+  return nested(Object.fromEntries(entries), product);
+}

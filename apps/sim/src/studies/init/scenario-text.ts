@@ -1,0 +1,150 @@
+import { stringify } from 'yaml';
+import { durationText } from '../../format.ts';
+import { productSetupOf } from '../../scenario/product/blueprint.ts';
+import { type ProductSetup, SINGLE_BINARY } from '../../world/product/setup.ts';
+import { type Deployment, essentialSettings, type Pod } from './deployment.ts';
+
+const MINUTE_MS = 60_000;
+const ASSUMED_ZONES = ['a', 'b', 'c'];
+/** Later pods of a rollout meet the same ring as the first, and would only lengthen the run. */
+const MAX_ROLLED = 6;
+/** What a pod's restart takes besides its configured waits: the leave, the join and the pause. */
+const RESTART_MS = 15_000;
+/** Its settings are those of each pod, which one configuration does not show. */
+const ZONE_ROUTING = 'memberlist.zone_aware_routing.enabled';
+
+interface Group {
+  readonly name: string;
+  readonly component: string;
+  readonly count: number;
+  readonly zones: readonly string[];
+}
+
+/** A scenario of a deployment, with a rollout, a lost zone and a partition. @throws {ConfigError} */
+export function scenarioText(deployment: Deployment): string {
+  const { product, pods, notes } = deployment;
+  const { [ZONE_ROUTING]: zoneRouting, ...settings } = deployment.settings;
+  const tree = essentialSettings({ ...deployment, settings });
+  const known = zonesOf(pods);
+  const groups = groupsOf(pods, known.length > 0 ? known : ASSUMED_ZONES);
+  const setupOf = ({ component }: Group): ProductSetup =>
+    productSetupOf({ product, component, tree }, groups).product;
+  const rolled = groups.filter((group) =>
+    setupOf(group).memberships.some(({ ring }) => ring.takesData),
+  );
+  const [setup] = rolled.map(setupOf);
+  const comments = [
+    ...notes,
+    ...(pods.some(({ zone }) => zone === '')
+      ? ['Pods whose zone is unknown are spread evenly over the zones.']
+      : []),
+    ...(zoneRouting === 'true'
+      ? ['Zone-aware routing is left out: set it, with zone and role, in the config of each group.']
+      : []),
+  ];
+  const lines = [
+    ...comments.map((comment) => `# ${comment}`),
+    `description: ${setup?.title} goes through a rollout, the loss of a zone and a partition.`,
+    `product: ${product}`,
+    "# The product's own keys or flags. What is missing has the product's default.",
+    stringify({ config: tree }).trimEnd(),
+    'nodes:',
+    ...groups.map(groupLine),
+    ...faultLines(groups, rolled, waitsMs(setup)),
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+/** A selector takes no spaces, and other characters would need quotes. */
+function zoneName(zone: string): string {
+  return zone.replace(/[^\w.-]/g, '_');
+}
+
+function zonesOf(pods: readonly Pod[]): readonly string[] {
+  const zones = new Set(pods.map(({ zone }) => zoneName(zone)).filter(Boolean));
+  return [...zones].sort((a, b) => (a < b ? -1 : 1));
+}
+
+/** One group for each component, or one for each of its zones if they differ in size. */
+function groupsOf(pods: readonly Pod[], allZones: readonly string[]): readonly Group[] {
+  return [...new Set(pods.map(({ component }) => component))].flatMap((component) => {
+    const own = pods.filter((pod) => pod.component === component);
+    const name = component === SINGLE_BINARY ? 'node' : component;
+    const zones = zonesOf(own);
+    const count = own.length;
+    if (own.some(({ zone }) => zone === ''))
+      return { name, component, count, zones: allZones.slice(0, count) };
+    const parts = zones.map((zone) => ({
+      name: `${name}-${zone}`,
+      component,
+      count: own.filter((pod) => zoneName(pod.zone) === zone).length,
+      zones: [zone],
+    }));
+    return parts.every((part) => part.count === count / zones.length)
+      ? { name, component, count, zones }
+      : parts;
+  });
+}
+
+function groupLine({ name, component, count, zones }: Group): string {
+  const group = { name, ...(component !== SINGLE_BINARY && { component }), count, zones };
+  return `  - ${stringify(group, {
+    collectionStyle: 'flow',
+    lineWidth: 0,
+    flowCollectionPadding: false,
+  })
+    .trimEnd()
+    .replace(/^\{(.*)\}$/, '{ $1 }')}`;
+}
+
+/** How long a pod waits by its configuration when it stops and starts. */
+function waitsMs(setup: ProductSetup | undefined): number {
+  const waits = (setup?.memberships ?? []).map(
+    ({ lifecycle: one }) =>
+      one.finalSleepMs + one.joinAfterMs + one.observePeriodMs + one.minReadyMs,
+  );
+  return Math.max(0, ...waits);
+}
+
+function faultLines(
+  groups: readonly Group[],
+  rolled: readonly Group[],
+  waitMs: number,
+): readonly string[] {
+  const names = rolled.flatMap(({ name, count }) =>
+    count === 1 ? name : Array.from({ length: count }, (_, n) => `${name}-${n}`),
+  );
+  const restarts = (count: number): number =>
+    Math.ceil((count * (waitMs + RESTART_MS)) / MINUTE_MS);
+  const rollout = restarts(1);
+  const loss = rollout + restarts(Math.min(names.length, MAX_ROLLED));
+  const partition = loss + 2 + restarts(1);
+  const at = (minutes: number): string => durationText(minutes * MINUTE_MS);
+  const during = (from: number, to: number): readonly string[] =>
+    ['writes', 'queries'].map(
+      (path) =>
+        `  - ${path} succeed between ${at(from)} and ${durationText(to * MINUTE_MS - 1000)}`,
+    );
+  const zone = `zone ${rolled.at(-1)?.zones.at(-1)}`;
+  const side = new Set(groups.flatMap(({ zones }) => zones)).size > 1 ? zone : names[0];
+  const isAlone = groups.length === 1 && names.length === 1;
+  return [
+    `duration: ${at(partition + 12)}`,
+    'timeline:',
+    `  # A rollout${names.length > MAX_ROLLED ? ' of the first pods' : ''}. Each pod gets a new address, and the next waits until it is ready.`,
+    `  - { at: ${at(rollout)}, deploy: { nodes: [${names.slice(0, MAX_ROLLED).join(', ')}], wait_ready: true, pause: 5s } }`,
+    '  # A zone is lost, and comes back.',
+    `  - { at: ${at(loss)}, kill: ${zone}, for: 2m }`,
+    '  # A long partition. Sides that have forgotten each other need memberlist.rejoin_interval to reunite.',
+    `  ${isAlone ? '# ' : ''}- { at: ${at(partition)}, partition: [${side}, rest], for: 10m }`,
+    'assert:',
+    '  # During the rollout.',
+    ...during(rollout, loss),
+    '  # While the zone is lost, and while it starts again.',
+    ...during(loss, partition),
+    '  # After the partition.',
+    '  - all views equal within 2m after heal',
+    '  - writes succeed at end',
+    '  - queries succeed at end',
+  ];
+}

@@ -1,0 +1,201 @@
+import type { MemberlistConfig } from '@ml/cluster/config';
+import type { Cluster, ClusterOptions } from '@ml/cluster/core';
+import type { Resolver } from '@ml/dns-discovery';
+import { gossipPresets } from '@ml/gossip';
+import { Seeds, seedLookups } from '@ml/gossip/join';
+import { createRing, type Ring, ringCodec } from '@ml/ring';
+import type { InstanceIdentity, TokensStore } from '@ml/ring/lifecycle';
+import { Tokens } from '@ml/ring/model';
+import {
+  OwnerDesc,
+  PartitionDesc,
+  PartitionRingDesc,
+  partitionRingCodec,
+} from '@ml/ring/partition';
+import { assert, sleep } from '@ml/runtime';
+import { STRATEGIES } from '@ml/server/internal';
+import { DskitJoin } from './join.ts';
+import { DskitLifecycler, unixSecondsOf } from './lifecycler.ts';
+import type { ProductSetup } from './setup.ts';
+
+const READINESS_PROBE_MS = 1000;
+/** How often dskit checks whether its last changes are sent. */
+const FLUSH_POLL_MS = 250;
+/** The number of the state `Active` on the wire. */
+const ACTIVE_PARTITION = 2;
+
+/** The options of a member, without what ours add to dskit. {@link ProductMember} joins and leaves in its place. */
+export function asDskit(options: ClusterOptions): ClusterOptions {
+  const limits = options.gossip?.limits ?? gossipPresets.dskit.limits;
+  return {
+    ...options,
+    join: [],
+    rejoinSeeds: [],
+    handOverUnknownCodecs: false, // K-24
+    gossip: {
+      ...options.gossip,
+      newsAtOnce: false, // G-45, G-59, G-80
+      stagger: false, // G-32
+      limits: { ...limits, refutationBurst: 1000 }, // G-36
+    },
+  };
+}
+
+interface ProductMemberOptions {
+  readonly setup: ProductSetup;
+  readonly config: MemberlistConfig;
+  /** Not started yet, with the options of {@link asDskit}. */
+  readonly cluster: Cluster;
+  readonly resolver: Resolver;
+  readonly identity: InstanceIdentity;
+  /** The number of its pod within its zone, which is also that of its partition. */
+  readonly ordinal: number;
+  readonly tokensFile: (ring: string) => TokensStore;
+  readonly onRejoined: (members: number) => void;
+  /** Called when the process would exit after its start. */
+  readonly onFailed: (error: unknown) => void;
+}
+
+/** A process of a Grafana product: it joins, registers in the rings of its components, and leaves, as dskit does. */
+export class ProductMember {
+  readonly #options: ProductMemberOptions;
+  readonly #stopping = new AbortController();
+  #lifecyclers: readonly DskitLifecycler[] = [];
+  #ring: Ring | undefined;
+
+  constructor(options: ProductMemberOptions) {
+    this.#options = options;
+  }
+
+  /** The ring that takes the data. */
+  get ring(): Ring | undefined {
+    return this.#ring;
+  }
+
+  /** Rejects if the process would exit, but not because it was told to stop. */
+  async start(): Promise<void> {
+    await this.#unlessStopping(this.#start());
+  }
+
+  /** Resolves when `/ready` succeeds, to false if the process stops before. A successful join is no condition. S-30 */
+  async ready(): Promise<boolean> {
+    while (!this.#stopping.signal.aborted) {
+      const answers = await Promise.all(this.#lifecyclers.map((one) => one.checkReady()));
+      if (answers.every(Boolean)) return true;
+      await sleep(this.#options.cluster.kv.runtime, READINESS_PROBE_MS);
+    }
+    return false;
+  }
+
+  /** Gossips at the usual pace, and hands nothing over. K-33, K-66, G-55 */
+  async leave(): Promise<void> {
+    const { cluster, config } = this.#options;
+    const { kv } = cluster;
+    const { runtime } = kv;
+    this.abort();
+    await Promise.all(this.#lifecyclers.map((one) => one.leave()));
+    const limitMs = config.broadcastTimeoutForLocalUpdatesOnShutdownMs || Number.POSITIVE_INFINITY;
+    const untilMs = runtime.clock.now() + limitMs;
+    const isFlushed = (): boolean =>
+      cluster.members().length <= 1 || kv.status().queued.local === 0;
+    while (!isFlushed() && runtime.clock.now() < untilMs) await sleep(runtime, FLUSH_POLL_MS);
+    await this.#ring?.close();
+    await kv.memberlist?.leave({ timeoutMs: config.leaveTimeoutMs });
+  }
+
+  /** Ends the start and the joins. */
+  abort(): void {
+    this.#stopping.abort();
+  }
+
+  async #start(): Promise<void> {
+    const { cluster, setup, onFailed } = this.#options;
+    const inBackground = (work: Promise<void>): void =>
+      void this.#unlessStopping(work).catch(onFailed);
+    await cluster.start();
+    const join = this.#newJoin();
+    await join.atStart();
+    inBackground(join.inBackground());
+    this.#ring = await this.#openRing();
+    this.#lifecyclers = this.#newLifecyclers();
+    await Promise.all(this.#lifecyclers.map((one) => one.register()));
+    for (const lifecycler of this.#lifecyclers) inBackground(lifecycler.activate());
+    for (const { ring } of setup.memberships) {
+      if (ring.rules.partitions !== undefined) await this.#ownPartition(ring.rules.partitions);
+    }
+  }
+
+  #newJoin(): DskitJoin {
+    const { cluster, config, resolver, onRejoined } = this.#options;
+    const { runtime, memberlist } = cluster.kv;
+    assert(memberlist !== undefined, 'the cluster has started');
+    const seeds = new Seeds({
+      entries: config.joinMembers,
+      defaultPort: cluster.address.port,
+      runtime,
+      ...seedLookups({ resolver, runtime, keepLastGoodMs: 0 }), // S-21
+    });
+    const { signal } = this.#stopping;
+    return new DskitJoin({ config, memberlist, seeds, runtime, signal, onRejoined });
+  }
+
+  #openRing(): Promise<Ring> {
+    const { cluster, setup } = this.#options;
+    const { name, key, rules } = setup.main;
+    return createRing({
+      name,
+      key,
+      client: cluster.kv.client(ringCodec),
+      runtime: cluster.kv.runtime,
+      strategy: STRATEGIES[rules.strategy.value],
+      signal: this.#stopping.signal,
+      config: {
+        replicationFactor: rules.factor.value,
+        zoneAwarenessEnabled: rules.zones.value,
+        excludedZones: rules.excludedZones.value,
+        heartbeatTimeoutMs: rules.timeoutMs.value,
+        maxHeartbeatAheadMs: Number.POSITIVE_INFINITY, // R-38
+      },
+    });
+  }
+
+  #newLifecyclers(): readonly DskitLifecycler[] {
+    const { cluster, setup, identity, tokensFile } = this.#options;
+    return setup.memberships.map(
+      ({ ring, lifecycle, zone }) =>
+        new DskitLifecycler({
+          ring,
+          lifecycle,
+          identity: { ...identity, zone: zone === undefined ? '' : identity.zone || zone },
+          client: cluster.kv.client(ringCodec),
+          runtime: cluster.kv.runtime,
+          tokensFile: lifecycle.hasTokensFile ? tokensFile(ring.key) : undefined,
+          signal: this.#stopping.signal,
+        }),
+    );
+  }
+
+  async #ownPartition(key: string): Promise<void> {
+    const { cluster, identity, ordinal: id } = this.#options;
+    const nowUnixS = unixSecondsOf(cluster.kv.runtime);
+    // No assertion asks which partition has a key, so one token is enough.
+    const fields = { id, tokens: Tokens.of([id]), stateCode: ACTIVE_PARTITION };
+    const partition = new PartitionDesc({ ...fields, stateUnixS: nowUnixS });
+    const owner = new OwnerDesc({ id: identity.id, partitionId: id, updatedUnixS: nowUnixS });
+    await cluster.kv
+      .client(partitionRingCodec)
+      .cas(key, (desc = PartitionRingDesc.of([])) =>
+        desc.owner(owner.id) === undefined
+          ? PartitionRingDesc.of([partition, ...desc.partitions], [...desc.owners, owner])
+          : undefined,
+      );
+  }
+
+  async #unlessStopping(work: Promise<void>): Promise<void> {
+    try {
+      await work;
+    } catch (error) {
+      if (!this.#stopping.signal.aborted) throw error;
+    }
+  }
+}

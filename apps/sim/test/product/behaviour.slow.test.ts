@@ -1,0 +1,164 @@
+import { describe, expect, test } from 'vitest';
+import { readScenario, runScenario } from '../../src/index.ts';
+
+// interop/oracles/product-scenarios.interop.ts compares with real dskit processes.
+
+/** Runs a scenario, and expects each assertion to hold, or to fail with a reason that matches. */
+async function expectVerdicts(yaml, expected) {
+  const assert = JSON.stringify(Object.keys(expected));
+  const { verdicts } = await runScenario(
+    readScenario('s', `description: x\nassert: ${assert}\n${yaml}`),
+  );
+  expect(verdicts.map(({ text, held, found }) => [text, held || found])).toEqual(
+    Object.entries(expected).map(([text, one]) => [
+      text,
+      one === true || expect.stringMatching(one),
+    ]),
+  );
+}
+
+const INGESTERS = 'product: pyroscope\nnodes: [{ component: ingester, count: 3 }]';
+
+describe('the nodes of a product', () => {
+  const partition =
+    'duration: 6m\ntimeline: [{ at: 30s, partition: [[node-0, node-1], rest], for: 4m }]';
+
+  test.each([
+    ['product: pyroscope\nnodes: 4', /not at/],
+    ['product: pyroscope\nnodes: 4\nconfig: { memberlist.rejoin_interval: 30s }', true],
+    ['product: pyroscope\nnodes: [{ count: 3 }, { component: observer }]', true],
+    ['nodes: [{ count: 3, product: loki }, {}]', true],
+  ])('heal a long partition only if some member rejoins: %j', async (nodes, heals) => {
+    await expectVerdicts(`${nodes}\n${partition}`, {
+      'lookups agree at 25s': true,
+      'ready nodes == 4 at 25s': true,
+      'all views equal': heals,
+    });
+  });
+
+  test('are ready alone if DNS lists nobody else, and stay alone', async () => {
+    const timeline =
+      'timeline: [{ at: 0s, break_dns: empty, for: 25s }]\nconfig: { memberlist.max_join_retries: 2 }';
+    await expectVerdicts(`${INGESTERS}\nduration: 3m\n${timeline}`, {
+      'ready nodes == 3 at 20s': true,
+      'isolated nodes == 3': true,
+    });
+  });
+
+  test('exit if told to abort a failed join, and can start again', async () => {
+    const config =
+      'config: { memberlist: { max_join_retries: 2, abort_if_cluster_join_fails: true } }';
+    const timeline = 'timeline: [{ at: 0s, break_dns: empty, for: 20s }, { at: 25s, start: all }]';
+    await expectVerdicts(`${INGESTERS}\nduration: 1m\n${config}\n${timeline}`, {
+      'start failures == 3': true,
+      'ready nodes == 3': true,
+    });
+  });
+
+  test('wait for a round of gossip to send a change', async () => {
+    await expectVerdicts(
+      `${INGESTERS}\nduration: 30s\nworkload: { every: 730ms, from: 5s, until: 25s }`,
+      {
+        'propagation p50 > 50ms': true,
+      },
+    );
+  });
+
+  test('trust a heartbeat from the future, cannot forget it, and cannot start behind it', async () => {
+    const timeline = `timeline:
+      - { at: 20s, clock_skew: { nodes: node-2, by: 2h }, for: 10s }
+      - { at: 40s, restart: { nodes: node-2, address: new }, for: 2m }
+      - { at: 50s, forget: { instances: node-2 } }`;
+    await expectVerdicts(`${INGESTERS}\nduration: 3m\n${timeline}`, {
+      'unhealthy instances == 0 at 150s': true,
+      'instances == 3 at 150s': true,
+      'writes succeed at 150s': /% of writes/,
+      'start failures == 1': true,
+    });
+  });
+
+  test('forget all others if one clock is far ahead', async () => {
+    const yaml = 'product: mimir\nnodes: [{ component: compactor, count: 3 }]\nduration: 2m';
+    await expectVerdicts(
+      `${yaml}\ntimeline: [{ at: 20s, clock_skew: { nodes: node-0, by: 1h } }]`,
+      {
+        'instances in compactor == 3 at 19s': true,
+        'instances in compactor == 1': true,
+      },
+    );
+  });
+
+  test('stall a rollout beside a crashed ingester until it is forgotten', async () => {
+    const timeline = `timeline:
+      - { at: 20s, kill: node-2 }
+      - { at: 90s, deploy: { wait_ready: true, pause: 0s } }
+      - { at: 150s, forget: { instances: node-2 } }`;
+    await expectVerdicts(`${INGESTERS}\nduration: 4m\n${timeline}`, {
+      'ready nodes == 1 between 95s and 160s': true,
+      'unhealthy instances in ingester == 1 at 140s': true,
+      'ready nodes == 2': true,
+      'queries succeed': true,
+    });
+  });
+
+  test('keep their component when they are added or replaced', async () => {
+    const nodes = 'product: loki\nnodes: [{ component: ingester }, { component: distributor }]';
+    const timeline = `timeline:
+      - { at: 5s, scale: { add: 2, component: ingester } }
+      - { at: 5s, replace_machine: { nodes: component distributor } }`;
+    await expectVerdicts(`${nodes}\nduration: 1m\n${timeline}`, {
+      'writes succeed at 7s': /no distributor is up/,
+      'instances == 3': true,
+      'instances in distributor == 2': true,
+      'writes succeed': true,
+    });
+  });
+});
+
+describe('requests', () => {
+  const zones = 'count: 3, zones: [a, b, c]';
+  const twoZonesLost =
+    'duration: 40s\ntimeline: [{ at: 20s, kill: zone c }, { at: 30s, kill: zone b }]';
+
+  test('are judged where they are routed', async () => {
+    const nodes = `nodes: [{ component: ingester, ${zones} }, { component: distributor, zone: a }, { component: querier, zone: c }]`;
+    await expectVerdicts(
+      `product: mimir\n${nodes}\nduration: 30s\ntimeline: [{ at: 20s, partition: [zone c, rest] }]`,
+      {
+        'writes succeed after 10s': true,
+        'queries succeed after 10s':
+          /^not at 20s: on node-4, too few instances of the ingester ring/,
+        'writes succeed between 10s and 1m': /the run ended before/,
+      },
+    );
+  });
+
+  test("need a quorum of the metastore in Pyroscope's v2", async () => {
+    const nodes = `nodes: [{ component: segment-writer, ${zones} }, { component: metastore, ${zones} }]`;
+    await expectVerdicts(`product: pyroscope\n${nodes}\n${twoZonesLost}`, {
+      'writes succeed after 10s': true,
+      'queries succeed after 10s': /^not at 30s: .*no quorum with 1 of 3/,
+    });
+  });
+
+  test('need one owner of each partition with ingest storage', async () => {
+    const nodes =
+      'nodes: [{ component: ingester, count: 4, zones: [b, c] }, { component: querier }]';
+    await expectVerdicts(
+      `product: mimir\nconfig: { ingest_storage.enabled: true }\n${nodes}\n${twoZonesLost}`,
+      {
+        'writes succeed after 10s': true,
+        'queries succeed after 10s': /^not at 30s/,
+      },
+    );
+  });
+
+  test('are judged on a ring of ml-servers too', async () => {
+    await expectVerdicts(
+      `nodes: [{ ${zones} }]\nconfig: { ring.replication-factor: 3 }\n${twoZonesLost}`,
+      {
+        'writes succeed after 10s': /^not at 30s: on node-0, 100% of writes/,
+      },
+    );
+  });
+});

@@ -1,0 +1,163 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { blueprintOf, resolved } from '../../src/scenario/product/blueprint.ts';
+import { inspectScenario } from '../../src/scenario/scenario.ts';
+import { softwareOf } from '../../src/scenario/software.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'ml-sim-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function read(yaml, { file = '', set = [] } = {}) {
+  writeFileSync(join(folder, 'product.yaml'), file);
+  const head = 'description: x\nduration: 1m\n';
+  const { scenario, warnings } = inspectScenario(join(folder, 's.yaml'), head + yaml, { set });
+  const { text } = scenario;
+  const groups = text.nodes.map((group) => resolved(blueprintOf(text, group), text.nodes));
+  return { text, groups, warnings: warnings.filter((line) => !line.includes('no assertions')) };
+}
+
+const factorOf = ({ product }) => product.main.rules.factor.value;
+const FACTOR = 'ingester.lifecycler.ring.replication_factor';
+const FACTOR_2 = 'ingester: { lifecycler: { ring: { replication_factor: 2 } } }';
+
+describe('a scenario with a product', () => {
+  test.each([
+    [
+      'pyroscope',
+      'all',
+      'ingester distributor store-gateway compactor query-scheduler overrides-exporter',
+    ],
+    ['pyroscope', 'query-frontend', 'overrides-exporter'],
+    ['pyroscope', 'querier', ''],
+    ['pyroscope', 'observer', ''],
+    ['loki', 'write', 'ingester distributor pattern-ingester'],
+    ['tempo', 'all', 'ingester distributor compactor'],
+  ])('registers %s as %s in its rings', (product, component, rings) => {
+    const [group] = read(`product: ${product}\nnodes: [{ component: ${component} }]`).groups;
+    expect(group.product.memberships.map(({ ring }) => ring.name).join(' ')).toBe(rings);
+  });
+
+  test.each([
+    ['pyroscope', 1, 5000, 200],
+    ['mimir', 3, 15_000, 200],
+    ['loki', 3, 5000, 200],
+    ['tempo', 1, 5000, 1000],
+  ])('has the defaults of %s', (name, factor, periodMs, gossipMs) => {
+    const [group] = read(`product: ${name}\nnodes: 1`).groups;
+    expect(factorOf(group)).toBe(factor);
+    expect(group.product.main.rules.periodMs.value).toBe(periodMs);
+    expect(group.config.memberlist.gossipIntervalMs).toBe(gossipMs);
+  });
+
+  test.each([
+    ['pyroscope', 'segment-writer'],
+    ['tempo', 'live-store'],
+  ])('takes the architecture of %s from a group of %ss', (product, component) => {
+    const { groups } = read(
+      `product: ${product}\nnodes: [{ component: distributor }, { component: ${component} }]`,
+    );
+    expect(groups[0].product.main.name).toBe(component);
+  });
+
+  test.each([FACTOR_2, `${FACTOR}: 2`, '-distributor.replication-factor: 2'])(
+    'reads %s',
+    (setting) => {
+      const { groups, warnings } = read(`product: pyroscope\nnodes: 1\nconfig: { ${setting} }`);
+      expect([groups.map(factorOf), warnings]).toEqual([[2], []]);
+    },
+  );
+
+  test('lays config over a file, a group over the scenario, and --set over all', () => {
+    const yaml = `product: pyroscope\nconfig_file: product.yaml\nnodes: [{}, { config: { ${FACTOR}: 4 } }, { config_file: product.yaml }]`;
+    const file = FACTOR_2;
+    expect(read(yaml, { file }).groups.map(factorOf)).toEqual([2, 4, 2]);
+    expect(read(`${yaml}\nconfig: { ${FACTOR}: 3 }`, { file }).groups.map(factorOf)).toEqual([
+      3, 4, 2,
+    ]);
+    expect(read(yaml, { file, set: [`${FACTOR}=5`] }).groups.map(factorOf)).toEqual([5, 5, 5]);
+  });
+
+  test('shares only the memberlist block with other software', () => {
+    const config = `config: { ${FACTOR}: 3, memberlist.gossip-nodes: 5 }`;
+    const nodes =
+      'nodes: [{}, { product: ml-server, config: { ring.num-tokens: 7 } }, { product: tempo }]';
+    const { groups } = read(`product: pyroscope\n${config}\n${nodes}`, { set: [`${FACTOR}=2`] });
+    expect(groups.map(({ config }) => config.memberlist.gossipNodes)).toEqual([5, 5, 5]);
+    expect(groups.map(({ config }) => config.ring.replicationFactor)).toEqual([2, 1, 1]);
+    expect(groups[1].config.ring.numTokens).toBe(7);
+  });
+
+  test('warns of inline settings that no node uses, but not of the rest of a file', () => {
+    const file = `storage: { key: \${KEY} }\nmemberlist: { join_members: [\${SEED}], tls_enabled: true, brand_new: 1 }`;
+    const config =
+      'config: { ingester.lifecycler.ring.replication_facter: 3, memberlist.join: a.svc }';
+    expect(
+      read(`product: pyroscope\nnodes: 1\nconfig_file: product.yaml\n${config}`, { file }).warnings,
+    ).toEqual([
+      expect.stringContaining(':5:14: config_file: no simulated node uses memberlist.brand_new'),
+      expect.stringMatching(/:6:9: config: no simulated node uses .*_facter, memberlist.join$/),
+    ]);
+  });
+
+  test.each([
+    ['product: pyroskope\nnodes: 1', /:3:10: .*"pyroskope".*pyroscope, mimir, loki, tempo/],
+    ['nodes:\n  - product: prom', /:4:14: .*"prom".*pyroscope, mimir/],
+    [
+      'product: loki\nnodes:\n  - component: ingestor',
+      /:5:16: .*"ingestor".*ingester, distributor/,
+    ],
+    ['nodes: [{ component: ingester }]', /:3:22: .*add "product"/],
+    ['nodes: 1\nconfig: { ingester: { a: 1 } }', /unknown key "ingester".*add "product"/],
+    [
+      'product: mimir\nnodes: 1\nconfig:\n  ring: { replication_factor: 3 }',
+      /:6:31: .*option of ml-server/,
+    ],
+    [`product: loki\nnodes: 1\nconfig:\n  ${FACTOR}: many`, /:6:48: .*"many"/],
+    [
+      'product: loki\nnodes: 1\nconfig:\n  memberlist: { gossip_node: 2 }',
+      /:6:\d+: .*gossip_nodes/,
+    ],
+    ['product: loki\nnodes: 1\nconfig: loki.yaml', /config_file/],
+    ['product: loki\nnodes: 1\nconfig_file: absent.yaml', /:5:14: config_file: cannot read/],
+    ['product: loki\nnodes: 1\nconfig_file: product.yaml', /of pyroscope, not of loki/],
+    ['product: pyroscope\nnodes: 1\nconfig_file: product.yaml', /:5:14: .*"\$RF".*variable/],
+    ['product: pyroscope\nnodes: 1\nconfig: { ring.store: consul }', /only gossiped rings/],
+    ['product: loki\nnodes: 1\nmode: membership', /:5:7: mode/],
+    ['product: loki\nnodes: 1\nassert: [instances in store-gateway == 1]', /write one of ingester/],
+    ['product: loki\nnodes: [{ zone: a, zones: [b] }]', /zone or zones/],
+    [
+      'product: loki\nnodes: 1\ntimeline: [{ at: 1s, kill: component querier }]',
+      /no node is in component/,
+    ],
+    [
+      `product: loki\nnodes: 1\ntimeline: [{ at: 1s, deploy: { config: { ${FACTOR}: x } } }]`,
+      /timeline.0.deploy.config/,
+    ],
+    [
+      'product: loki\nnodes: [{}, { component: read }]\ntimeline: [{ at: 1s, scale: { add: 1 } }]',
+      /say what to scale/,
+    ],
+  ])('refuses %j', (yaml, message) => {
+    const file = `pyroscopedb: {}\n${FACTOR_2.replace('2', `\${RF:-3}`)}`;
+    expect(() => read(yaml, { file })).toThrow(message);
+  });
+
+  test('says what it simulates, and which of its settings it does not', () => {
+    const nodes = 'nodes: [{ component: ingester, count: 3 }, { component: observer }]';
+    const { text } = read(
+      `product: mimir\n${nodes}\nconfig: { limits.ingestion_tenant_shard_size: 3 }`,
+    );
+    const { simulated, notModelled } = softwareOf(text);
+    expect(simulated).toEqual([
+      expect.stringMatching(/^Mimir .*: 3 ingesters$/),
+      'ml-server: 1 observer',
+    ]);
+    expect(notModelled.slice(0, 2).join()).toMatch(/shard_size.*store-gateway.*assumed to work/);
+    expect(softwareOf(read('nodes: 2').text)).toEqual({
+      simulated: ['ml-server: 2 nodes'],
+      notModelled: [],
+    });
+  });
+});
