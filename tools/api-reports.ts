@@ -32,7 +32,7 @@ interface EntryPoint {
 }
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const packages = readdirSync(join(root, 'packages'));
+const packages = readdirSync(join(root, 'packages')).filter((name) => !name.startsWith('.'));
 const check = argv.includes('--check');
 const scratch = mkdtempSync(join(tmpdir(), 'api-reports-'));
 const entryPoints = new Map(packages.map((name) => [name, entryPointsOf(name)]));

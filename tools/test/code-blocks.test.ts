@@ -15,7 +15,11 @@ import {
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const read = (path: string) => readFileSync(join(root, path), 'utf8');
-const list = (folder: string) => readdirSync(join(root, folder)).map((name) => `${folder}/${name}`);
+/** Without hidden files, such as the `.DS_Store` of macOS. */
+const list = (folder: string) =>
+  readdirSync(join(root, folder))
+    .filter((name) => !name.startsWith('.'))
+    .map((name) => `${folder}/${name}`);
 const exists = (path: string) => existsSync(join(root, path));
 
 const WORKSPACES = [...['packages', 'apps', 'examples'].flatMap(list), 'interop', 'bench'].filter(

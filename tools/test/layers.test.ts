@@ -1,9 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { sep } from 'node:path';
+import { dirname, join } from 'node:path/posix';
 import { describe, expect, test } from 'vitest';
-
-const root = fileURLToPath(new URL('../..', import.meta.url));
+import { packagesOf, ROOT } from '../packaging/workspace.ts';
 
 /** From the bottom up. A package imports only from rows above its own in this list. */
 const PACKAGE_LAYERS = [
@@ -90,7 +89,7 @@ interface Import {
 /** Every import in the sources of packages and apps, as paths from the root of the repository. */
 function imports(): readonly Import[] {
   return sources().flatMap((from) => {
-    const text = readFileSync(join(root, from), 'utf8');
+    const text = readFileSync(`${ROOT}/${from}`, 'utf8');
     return [...text.matchAll(/(?:\bfrom|\bimport\(?)\s*'((?:@ml\/|\.)[^']+)'/g)].map(
       ([, spec = '']) => {
         const to = spec.startsWith('.') ? join(dirname(from), spec) : folderOf(spec);
@@ -102,12 +101,10 @@ function imports(): readonly Import[] {
 
 /** The source files of packages and apps, by their path from the root. */
 function sources(): readonly string[] {
-  return ['packages', 'apps'].flatMap((group) =>
-    readdirSync(join(root, group)).flatMap((name) => {
-      const folder = join(group, name, 'src');
-      const files = readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' });
-      return files.filter((file) => /\.tsx?$/.test(file)).map((file) => join(folder, file));
-    }),
+  return packagesOf(ROOT).flatMap(({ folder, manifest }) =>
+    readdirSync(`${folder}/src`, { recursive: true, encoding: 'utf8' })
+      .filter((file) => /\.tsx?$/.test(file))
+      .map((file) => join(folderOf(manifest.name), 'src', ...file.split(sep))),
   );
 }
 

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 
@@ -23,7 +23,7 @@ function loadedWith(entry: string): { outside: ReadonlySet<string>; files: reado
       else if (!spec.startsWith('node:')) outside.add(spec);
     }
   }
-  return { outside, files: [...files] };
+  return { outside, files: [...files].map((file) => file.replaceAll(sep, '/')) };
 }
 
 /** The source file of `@ml/kv` or `@ml/kv/wire`. */

@@ -110,7 +110,7 @@ test('the systemd unit runs a valid command, and its example of a configuration 
   const [, command = ''] =
     /^ExecStart=\/usr\/bin\/env ml-server (.*)$/m.exec(read('systemd/ml-server.service')) ?? [];
   const example = fileURLToPath(new URL('systemd/config.yaml', deploy));
-  const args = command.replace('/etc/ml-server/config.yaml', example).split(' ');
+  const args = command.split(' ').map((arg) => arg.replace('/etc/ml-server/config.yaml', example));
   expect(readCommand(args, {})).toMatchObject({
     type: 'run',
     config: { memberlist: { label: 'shop' } },

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { execPath } from 'node:process';
+import { execPath, platform } from 'node:process';
 import { expect, test } from 'vitest';
 import { simulate } from '../../src/test/index.ts';
 import { program, programFiles } from './program.ts';
@@ -11,7 +11,8 @@ const PRELUDE = `import fs from 'node:fs'; import fsp from 'node:fs/promises'; i
   const codeOf = (work) => work.then(() => 'ok', ({ code, errno, syscall }) => [code, errno, syscall].join());
   if (process.env.HOSTNAME) setInterval(() => {}, 1e6);`;
 
-test.each([
+// The simulated disk follows POSIX, so Node on Windows is no reference for it.
+test.skipIf(platform === 'win32').each([
   `const file = await fsp.open(at('data/a'), 'r+'); await file.write('X', 1); await file.truncate(4); await file.sync();
     const { bytesRead, buffer } = await file.read(Buffer.alloc(8), { position: 0 }); await file.close();
     console.log(bytesRead, String(buffer.subarray(0, bytesRead)), fs.statSync(at('data/a')).size);`,
@@ -27,8 +28,9 @@ test.each([
   `await fsp.cp(at('data'), at('copy'), { recursive: true }); const names = [];
     for await (const entry of await fsp.opendir(at('copy'))) names.push(entry.name);
     console.log(names.sort(), fs.statSync(at('copy')) instanceof fs.Stats, fs.statSync(at('none'), { throwIfNoEntry: false }));`,
+  // macOS starts to watch only when the event loop next polls, and misses an earlier write.
   `const watcher = fs.watch(at('data/a'), (type, name) => { console.log(type, name); watcher.close(); });
-    fs.appendFileSync(at('data/a'), 'more');`,
+    setImmediate(() => setImmediate(() => fs.appendFileSync(at('data/a'), 'more')));`,
 ])('files behave as on Node: %s', async (source) => {
   const file = programFiles({
     'app.mjs': `${PRELUDE}\n${source}`,

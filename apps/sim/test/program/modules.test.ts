@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { dirname, join } from 'node:path';
 import { execPath } from 'node:process';
 import { describe, expect, test } from 'vitest';
 import { simulate } from '../../src/test/index.ts';
@@ -10,7 +11,7 @@ const WAITS = { 'wait.cjs': 'if (process.env.HOSTNAME === "node-0") setInterval(
 
 async function output(files: Files, env = {}): Promise<{ file: string; text: string }> {
   const file = programFiles({ ...files, ...WAITS });
-  const preload = { NODE_OPTIONS: `--require ${file.replace(/[^/]+$/, 'wait.cjs')}` };
+  const preload = { NODE_OPTIONS: `--require "${join(dirname(file), 'wait.cjs')}"` };
   const sim = await simulate({ program: file, replicas: 1, env: { ...preload, ...env } });
   return {
     file,

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -6,10 +6,12 @@ import { onTestFinished } from 'vitest';
 
 /** Writes files into a folder that has this package's dependencies, until the test ends. Returns the path of the first. */
 export function programFiles(files: Readonly<Record<string, string>>): string {
-  const folder = mkdtempSync(join(tmpdir(), 'ml-program-'));
+  // A module knows itself by its real path, and the temporary folder of macOS is behind a symlink.
+  const folder = mkdtempSync(join(realpathSync(tmpdir()), 'ml-program-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const modules = fileURLToPath(new URL('../../node_modules', import.meta.url));
-  symlinkSync(modules, join(folder, 'node_modules'));
+  // On Windows, only a junction needs no privilege. Other systems ignore the type.
+  symlinkSync(modules, join(folder, 'node_modules'), 'junction');
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), text);

@@ -6,16 +6,21 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { withoutPreloads } from '../../src/databases/node-sqlite.ts';
 import { sqlitePathOf } from '../../src/databases/node-sqlite-path.ts';
 
+const isWindows = process.platform === 'win32';
+/** On Windows, an absolute `file:` URL needs a drive. */
+const DATA = isWindows ? '/C:/data' : '/data';
+const inData = (name: string) => `${isWindows ? 'C:' : ''}/data/${name}`;
+
 test.each([
   ['data/x.db', 'data/x.db'],
   ['data/10.0.0.1:7946.db', 'data/10.0.0.1:7946.db'],
   ['web-1:7946 100%.db', 'web-1:7946 100%.db'],
-  ['file:/data/x.db', '/data/x.db'],
-  ['file:///data/a%20b.db', '/data/a b.db'],
-  ['FILE://localhost/data/x.db', '/data/x.db'],
+  [`file:${DATA}/x.db`, inData('x.db')],
+  [`file://${DATA}/a%20b.db`, inData('a b.db')],
+  [`FILE://localhost${DATA}/x.db`, inData('x.db')],
   ['file:./x.db', 'x.db'],
   ['file:data/x.db#main', 'data/x.db'],
-  [new URL('file:///data/ü.db'), '/data/ü.db'],
+  [new URL(`file://${DATA}/ü.db`), inData('ü.db')],
 ])('%s is the file %s', (given, path) => {
   const log = recordingLogger();
   expect([sqlitePathOf(given, log), log.lines]).toEqual([resolve(path), []]);
@@ -36,7 +41,7 @@ test.each([
 
 test('the parameters of a URL are named as ignored', () => {
   const log = recordingLogger();
-  expect(sqlitePathOf('file:/x.db?connection_limit=1', log)).toBe(resolve('/x.db'));
+  expect(sqlitePathOf('file:x.db?connection_limit=1', log)).toBe(resolve('x.db'));
   expect(JSON.stringify(log.lines)).toContain('connection_limit');
 });
 
@@ -48,7 +53,8 @@ test.each([
   'file:x?mode=memory',
   'file:x.db?mode=ro',
   'file:/data/',
-  'file://data/x.db',
+  // Windows takes a host for a network share.
+  ...(isWindows ? [] : ['file://data/x.db']),
   'file:/data/100%.db',
   'postgres://shop:hunter2@db/shop',
   ' postgresql+psycopg://shop:hunter2@db/shop',
@@ -63,7 +69,8 @@ test.each([
   expect(refuse).not.toThrow('hunter2');
 });
 
-test.each(['file:/data/x.db', 'sqlite:/data/x.db'])(
+// Windows allows no colon in a name, so no such file exists there.
+test.skipIf(isWindows).each(['file:/data/x.db', 'sqlite:/data/x.db'])(
   'the file that 0.1.0 made for %s stays in use, with a warning',
   (given) => {
     const folder = mkdtempSync(join(tmpdir(), 'ml-'));

@@ -102,7 +102,7 @@ test('every error that the documentation names is exported', () => {
   const source = fileURLToPath(new URL('../../src', import.meta.url));
   const named = readdirSync(source, { recursive: true, encoding: 'utf8' })
     .filter((file) =>
-      /(^api|node-join-cluster|types|cluster-map|topic|adapters\/[\w-]+)\.ts$/.test(file),
+      /(^api|node-join-cluster|types|cluster-map|topic|adapters[/\\][\w-]+)\.ts$/.test(file),
     )
     .flatMap((file) => [
       ...readFileSync(`${source}/${file}`, 'utf8').matchAll(/@throws \{(\w+)\}/g),

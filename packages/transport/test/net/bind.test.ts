@@ -101,7 +101,7 @@ describe('binding', () => {
 
   test('with a bad advertise address listens on nothing', async () => {
     const { port } = await freePort();
-    const options = { ...loopback, bindPort: port };
+    const options = { ...loopback, bindPort: port, resolveHost: async () => [] };
     const opening = createTcpTransport({ ...options, runtime, advertiseAddress: 'node-1' });
     await expect(opening).rejects.toThrow(AdvertiseError);
     const again = await listening(port, '127.0.0.1');
