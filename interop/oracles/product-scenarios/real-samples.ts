@@ -1,8 +1,13 @@
+import { Agent, request } from 'node:http';
+import { text } from 'node:stream/consumers';
 import type { RunResult } from '@ml/sim';
-import type { GoPeer, GoReplicaSet } from '../../harness/go-peer.ts';
+import type { GoPeer, GoReplicaSet, GoStatus } from '../../harness/go-peer.ts';
 
 /** Enough that each of four instances owns some. */
 const KEYS = Array.from({ length: 64 }, (_, at) => at * 2 ** 26);
+
+/** At 180 requests a second, `fetch` takes half a core, and opens spare connections that the peers close. */
+const agent = new Agent({ keepAlive: true, maxSockets: 1 });
 
 /** What one dskit process answers. */
 export interface RealView {
@@ -25,13 +30,13 @@ export async function viewOf(
   peer: GoPeer,
   answers: (id: string, addr: string) => boolean,
 ): Promise<RealView> {
-  const [ready, status, page, writes, queries] = await Promise.all([
-    peer.control.request('/ready').then((answer) => answer.text()),
-    peer.status(),
-    peer.control.get<RingPage>('/ring-page'),
-    peer.lookup({ keys: KEYS, op: 'Write' }),
-    peer.replicationSet('WriteNoExtend'),
-  ]);
+  const ready = await ask(peer, '/ready');
+  const status: GoStatus = JSON.parse(await ask(peer, '/status'));
+  const page: RingPage = JSON.parse(await ask(peer, '/ring-page'));
+  const writes: readonly GoReplicaSet[] = JSON.parse(
+    await ask(peer, '/get', { keys: KEYS, op: 'Write' }),
+  );
+  const queries: GoReplicaSet = JSON.parse(await ask(peer, '/replication-set?op=WriteNoExtend'));
   const shards = page.shards ?? [];
   const up = shards.filter(({ id, address }) => answers(id, address)).map(({ id }) => id);
   const succeeds = ({ error, instances, maxErrors }: GoReplicaSet): boolean =>
@@ -44,6 +49,15 @@ export async function viewOf(
     writes: writes.every(succeeds),
     queries: succeeds(queries),
   };
+}
+
+function ask({ control }: GoPeer, path: string, body?: object): Promise<string> {
+  const options = { agent, method: body ? 'POST' : 'GET', headers: { accept: 'application/json' } };
+  return new Promise((resolve, reject) => {
+    request(control.url + path, options, (answer) => resolve(text(answer)))
+      .on('error', reject)
+      .end(JSON.stringify(body));
+  });
 }
 
 /** What is not measured is NaN or false, and passes no assertion. */
