@@ -1,4 +1,4 @@
-import { warnUnknownOptions } from '@ml/runtime';
+import { checkOptions } from '@ml/runtime';
 import { sum } from '../mean.ts';
 import type { SimCluster } from '../world/servers/cluster.ts';
 import type { SimEvent } from '../world/servers/events.ts';
@@ -67,7 +67,7 @@ export class Observer implements Disposable {
   #lastSentBytes = 0;
 
   constructor(cluster: SimCluster, options: ObserverOptions = {}) {
-    warnUnknownOptions('Observer', options, { everyMs: true, closeUp: true });
+    checkOptions('Observer', options, { everyMs: true, closeUp: true });
     const { everyMs = 1000, closeUp = false } = options;
     this.#cluster = cluster;
     this.#closeUp = closeUp;

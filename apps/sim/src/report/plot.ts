@@ -1,4 +1,4 @@
-import { warnUnknownOptions } from '@ml/runtime';
+import { checkOptions } from '@ml/runtime';
 import { scaleLinear } from 'd3-scale';
 import { curveLinear, curveStepAfter, line as d3Line } from 'd3-shape';
 import { escapeHtml } from './escape.ts';
@@ -41,7 +41,7 @@ const COLORS = ['#1f6fb2', '#c2571a', '#3a8a3a', '#8a3a8a'] as const;
 
 /** A plot as a part of an HTML page. Without points it is only a sentence. */
 export function plotHtml(options: PlotOptions): string {
-  warnUnknownOptions('plotHtml', options, OPTIONS);
+  checkOptions('plotHtml', options, OPTIONS);
   const { title, series, note } = options;
   const heading = `<h2>${escapeHtml(title)}</h2>`;
   if (series.every(({ points }) => points.length === 0)) {
@@ -59,7 +59,7 @@ export function plotHtml(options: PlotOptions): string {
 
 /** A plot as an SVG file. */
 export function plotSvg(options: PlotOptions): string {
-  warnUnknownOptions('plotSvg', options, OPTIONS);
+  checkOptions('plotSvg', options, OPTIONS);
   const { title, series } = options;
   const height = HEAD + HEIGHT;
   const names = series.map(({ name }, index) => {

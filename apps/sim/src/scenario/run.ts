@@ -1,4 +1,4 @@
-import { warnUnknownOptions } from '@ml/runtime';
+import { checkOptions } from '@ml/runtime';
 import type { Findings, Totals } from '../checks/findings.ts';
 import { Histogram } from '../checks/histogram.ts';
 import { Observer } from '../checks/observer.ts';
@@ -30,7 +30,7 @@ export async function runScenario(
   scenario: Scenario,
   options: RunScenarioOptions = {},
 ): Promise<RunResult> {
-  warnUnknownOptions('runScenario', options, {
+  checkOptions('runScenario', options, {
     signal: true,
     onProgress: true,
     onCluster: true,

@@ -1,5 +1,5 @@
 import { ConfigError, loadConfig, syntaxFaults } from '@ml/config';
-import { errorMessage, isRecord, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, errorMessage, isRecord } from '@ml/runtime';
 import { type Document, isMap, isNode, LineCounter, type Node, parseDocument } from 'yaml';
 import type * as z from 'zod';
 import { type Assertion, parseAssertion } from '../checks/assertion.ts';
@@ -53,7 +53,7 @@ export function readScenario(
   yaml: string,
   overrides: ScenarioOverrides = {},
 ): Scenario {
-  warnUnknownOptions('readScenario', overrides, { seed: true, nodes: true, set: true });
+  checkOptions('readScenario', overrides, { seed: true, nodes: true, set: true });
   return inspectScenario(name, yaml, overrides).scenario;
 }
 

@@ -1,5 +1,5 @@
 import { type AnyMergeable, type Codec, jsonLww, type KvClient, LwwMap } from '@ml/kv';
-import { warnUnknownOptions } from '@ml/runtime';
+import { checkOptions } from '@ml/runtime';
 import { Histogram } from '../checks/histogram.ts';
 import type { SimCluster } from '../world/servers/cluster.ts';
 import type { SimNode } from '../world/servers/member.ts';
@@ -61,7 +61,7 @@ export class Workload implements Disposable {
 
   /** Watches from now on, and writes after {@link start}. The nodes must have {@link WORKLOAD_CODECS}. */
   constructor(cluster: SimCluster, options: WorkloadOptions) {
-    warnUnknownOptions('Workload', options, {
+    checkOptions('Workload', options, {
       everyMs: true,
       keys: true,
       valueBytes: true,

@@ -2,7 +2,7 @@ import { throwIfAborted } from '../abort.ts';
 import { assert, MlError } from '../errors.ts';
 import { type Logger, silentLogger, stampedLogger } from '../log.ts';
 import { numberOf } from '../number.ts';
-import { warnUnknownOptions } from '../options.ts';
+import { checkOptions } from '../options.ts';
 import { type Random, seededRandom } from '../random.ts';
 import { repeatTimer } from '../repeating-timer.ts';
 import type { Clock, Runtime, Timer, Timers } from '../runtime.ts';
@@ -73,7 +73,7 @@ export class VirtualRuntime implements Runtime {
   #running: boolean = false;
 
   constructor(options: VirtualRuntimeOptions) {
-    warnUnknownOptions(
+    checkOptions(
       'VirtualRuntime',
       options,
       { seed: true, startUnixMs: true, log: true, checkPlain: true },
@@ -107,7 +107,7 @@ export class VirtualRuntime implements Runtime {
    * Calling this again with the same name means a restart, with other random numbers.
    */
   node(name: string, options: VirtualNodeOptions = {}): VirtualNode {
-    warnUnknownOptions('node', options, { clockSkewMs: true }, this.log);
+    checkOptions('node', options, { clockSkewMs: true }, this.log);
     const incarnation = (this.#incarnations.get(name) ?? 0) + 1;
     this.#incarnations.set(name, incarnation);
     const state: NodeState = { skewMs: options.clockSkewMs ?? 0, mode: 'running', missed: [] };
@@ -157,7 +157,7 @@ export class VirtualRuntime implements Runtime {
 
   /** Advances virtual time. */
   async runFor(ms: number, options: RunOptions = {}): Promise<void> {
-    warnUnknownOptions('runFor', options, { signal: true }, this.log);
+    checkOptions('runFor', options, { signal: true }, this.log);
     assert(ms >= 0 && Number.isFinite(ms), `cannot run for ${ms} ms`);
     const endUs = this.#nowUs + Math.round(ms * 1000);
     await this.#run(endUs, () => false, options.signal);
@@ -173,7 +173,7 @@ export class VirtualRuntime implements Runtime {
     condition: () => boolean,
     options: RunOptions & { readonly limitMs: number; readonly checkEveryMs?: number },
   ): Promise<void> {
-    warnUnknownOptions(
+    checkOptions(
       'runUntil',
       options,
       { signal: true, limitMs: true, checkEveryMs: true },

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { parseDuration } from '@ml/config';
-import { isRecord, type OptionNames, unknownOption } from '@ml/runtime';
+import { checkOptions as check, isRecord, type OptionNames } from '@ml/runtime';
 import { SimUsageError } from '../../errors.ts';
 
 /** Milliseconds, or a string such as `500ms`, `30s`, `5m` or `1h30m`. */
@@ -72,10 +72,10 @@ export function checkOptions<T extends object>(
   options: T,
   known: NoInfer<OptionNames<T>>,
 ): void {
-  const wrong = isRecord(options)
-    ? unknownOption(options, Object.keys(known))
-    : `the options are ${inspect(options)}; pass an object`;
-  if (wrong !== undefined) throw new SimUsageError(`${where}: ${wrong}`);
+  const refuse = (message: string): Error => new SimUsageError(message);
+  if (!isRecord(options))
+    throw refuse(`${where}: the options are ${inspect(options)}; pass an object`);
+  check<T>(where, options, known, { refuse });
 }
 
 /** @throws {SimUsageError} unless `value` is an integer in the range */

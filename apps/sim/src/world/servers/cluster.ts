@@ -1,6 +1,6 @@
 import type { PartialConfig } from '@ml/config';
 import { MemberPool } from '@ml/gossip';
-import { type Random, warnUnknownOptions } from '@ml/runtime';
+import { checkOptions, type Random } from '@ml/runtime';
 import { type RunOptions, VirtualRuntime } from '@ml/runtime/virtual';
 import type { LinkFaults, SimNetwork } from '@ml/transport/sim';
 import { SimUsageError } from '../../errors.ts';
@@ -98,12 +98,12 @@ export class SimCluster implements AsyncDisposable {
   /** A cluster whose nodes are not started yet. @throws {ConfigError} when the configuration is wrong */
   static create(options: SimClusterOptions): SimCluster;
   static create(options: SimClusterOptions): SimCluster {
-    warnUnknownOptions('SimCluster.create, network', options.network, {
+    checkOptions('SimCluster.create, network', options.network, {
       link: true,
       mode: true,
       maxPacketBytes: true,
     });
-    warnUnknownOptions('SimCluster.create', options, {
+    checkOptions('SimCluster.create', options, {
       seed: true,
       nodes: true,
       mode: true,
@@ -146,7 +146,7 @@ export class SimCluster implements AsyncDisposable {
 
   /** Adds a node without starting it. @throws {ConfigError} @throws {SimUsageError} when its name is taken */
   add(options: SimNodeOptions = {}): SimNode {
-    warnUnknownOptions('cluster.add', options, {
+    checkOptions('cluster.add', options, {
       name: true,
       cluster: true,
       zone: true,
@@ -180,7 +180,7 @@ export class SimCluster implements AsyncDisposable {
 
   /** Starts all nodes that never ran: the first of each cluster now, the others at random moments. */
   start(options: StartAllOptions = {}): void {
-    warnUnknownOptions('cluster.start', options, { spreadMs: true, except: true });
+    checkOptions('cluster.start', options, { spreadMs: true, except: true });
     const { spreadMs = 1000, except } = options;
     const random = this.random.fork(`start at ${this.now}`);
     const begun = new Set<string>();
@@ -197,7 +197,7 @@ export class SimCluster implements AsyncDisposable {
 
   /** Starts a node at its address or a new one. If it runs, it is killed first. */
   restart(name: string, options: { readonly address?: 'same' | 'new' } = {}): void {
-    warnUnknownOptions('cluster.restart', options, { address: true });
+    checkOptions('cluster.restart', options, { address: true });
     const node = this.node(name);
     if (!['new', 'down', 'failed'].includes(node.state)) node.kill();
     if (options.address === 'new') {
