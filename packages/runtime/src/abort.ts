@@ -28,6 +28,8 @@ interface Waiter {
   readonly run: (signal: AbortSignal) => void;
 }
 
+const NOT_WAITING: Disposable = { [Symbol.dispose]: () => {} };
+
 /**
  * Calls `run` when the signal aborts, or at once if it already has. `run` must not throw. Disposing the result cancels the
  * call. A signal gets one listener only, because Node.js warns of a memory leak if it has more than ten.
@@ -36,15 +38,17 @@ export function onAbort(
   signal: AbortSignal | undefined,
   run: (signal: AbortSignal) => void,
 ): Disposable {
-  if (signal === undefined) return { [Symbol.dispose]: () => {} };
+  if (signal === undefined) return NOT_WAITING;
   if (signal.aborted) {
     run(signal);
-    return { [Symbol.dispose]: () => {} };
+    return NOT_WAITING;
   }
   const waiters = waiting.get(signal) ?? listen(signal);
   const waiter: Waiter = { run };
   waiters.add(waiter);
-  return { [Symbol.dispose]: () => waiters.delete(waiter) };
+  // Not inline: V8 is slow to name a function after a computed key.
+  const cancel = (): void => void waiters.delete(waiter);
+  return { [Symbol.dispose]: cancel };
 }
 
 function listen(signal: AbortSignal): Set<Waiter> {

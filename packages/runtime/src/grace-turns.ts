@@ -16,7 +16,8 @@ export function withGraceTurns(timers: Timers, turns: number = EXCHANGE_TURNS): 
         else run();
       };
       let timer = timers.after(ms, step);
-      return { deadline: timer.deadline, [Symbol.dispose]: () => timer[Symbol.dispose]() };
+      const cancel = (): void => timer[Symbol.dispose]();
+      return { deadline: timer.deadline, [Symbol.dispose]: cancel };
     },
     every: (ms, run, options) => timers.every(ms, run, options),
   };

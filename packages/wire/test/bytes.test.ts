@@ -12,3 +12,9 @@ test('parts are put together in order', () => {
   expect(concatBytes(parts)).toEqual(Uint8Array.of(1, 2, 3));
   expect(concatBytes([])).toEqual(Uint8Array.of());
 });
+
+test('long views are compared within their bounds', () => {
+  const bytes = new Uint8Array(1000).fill(1, 999);
+  expect(sameBytes(bytes.subarray(0, 500), bytes.subarray(499, 999))).toBe(true);
+  expect(sameBytes(bytes.subarray(0, 500), bytes.subarray(500))).toBe(false);
+});

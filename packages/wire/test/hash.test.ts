@@ -4,6 +4,7 @@ import { seededRandom } from '@ml/runtime';
 import { crc32, fnv1a, md5 } from '@ml/wire';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { continueCrc32 } from '../src/crc32.ts';
 
 const text = (s: string): Uint8Array => new TextEncoder().encode(s);
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
@@ -55,6 +56,7 @@ describe('crc32', () => {
       }),
     );
     const large = seededRandom(3).bytes(1_000_003);
+    expect(continueCrc32(large, 0)).toBe(zlibCrc32(large));
     expect(crc32(large)).toBe(zlibCrc32(large));
   });
 });

@@ -17,8 +17,9 @@ export function ringFigures(
     for (const instance of ring.instances) {
       if (instance.state === 'LEFT') continue;
       size += 1;
+      if (instance.heartbeatUnixS >= oldestUnixS) continue;
       if (!running.has(`${spec.cluster} ${instance.id}`)) continue;
-      oldestUnixS = Math.min(oldestUnixS, instance.heartbeatUnixS);
+      oldestUnixS = instance.heartbeatUnixS;
     }
     sizes.push(size);
   }

@@ -216,7 +216,8 @@ export class Gossiper {
       ownEntry !== undefined &&
       first.length < config.gossipNodes
     ) {
-      const passesOn = (entry: MemberEntry): boolean => isNear(entry) && entry.state === 'alive';
+      const passesOn = (entry: MemberEntry): boolean =>
+        isNear?.(entry) !== false && entry.state === 'alive';
       const next = members.after(ownEntry, hasUpdates ? passesOn : isNear);
       if (next !== ownEntry) first.push(next);
       // One target stays random, or a burst would take a number of hops that is linear in the number of members.

@@ -7,13 +7,13 @@ import type { MemberEntry } from './member-table.ts';
 export interface Route {
   /** Whether a member may be chosen, whatever its state. */
   allows(entry: MemberEntry): boolean;
-  /** Whether a member has the same view of the zones, so that both agree on their neighbours. G-59 */
-  isNear(entry: MemberEntry): boolean;
+  /** Whether a member has the same view of the zones, so that both agree on their neighbours. Default: all do. G-59 */
+  readonly isNear?: (entry: MemberEntry) => boolean;
   /** The bridge of another zone that comes first, unless its state rules it out. */
   readonly preferred: MemberEntry | undefined;
 }
 
-const EVERYBODY: Route = { allows: () => true, isNear: () => true, preferred: undefined };
+const EVERYBODY: Route = { allows: () => true, preferred: undefined };
 const NO_BYTES = new Uint8Array(0);
 
 /** Keeps gossip and push/pulls within a zone, except between bridges. Probes and joins are not routed. G-60 */

@@ -115,7 +115,8 @@ export class StreamDecoder {
   private append(chunk: Uint8Array): void {
     const needed = this.length + chunk.length;
     if (needed > this.buffer.length) {
-      const size = Math.max(FIRST_BUFFER_BYTES, needed, this.buffer.length * 2);
+      const grown = Math.min(this.buffer.length * 2, this.body?.end ?? Number.POSITIVE_INFINITY);
+      const size = Math.max(FIRST_BUFFER_BYTES, needed, grown);
       const larger = new Uint8Array(size);
       larger.set(this.buffer.subarray(0, this.length));
       this.buffer = larger;
@@ -179,6 +180,8 @@ export class StreamDecoder {
 
 /** Reads the part of a message after its type byte. The buffer may be longer at each call. */
 class BodyReader {
+  /** Where the message ends, once that is known. */
+  end: number | undefined;
   private readonly code: number;
   private readonly limits: WireLimits;
   /** The message must end here or earlier. */
@@ -289,6 +292,7 @@ class BodyReader {
   private raw(bytes: Uint8Array, end: number, length: number): Uint8Array | undefined {
     const stop = this.position + length;
     if (stop > this.limit) throw this.tooLarge(stop);
+    this.end = stop;
     return stop > end ? undefined : bytes.subarray(this.position, stop);
   }
 

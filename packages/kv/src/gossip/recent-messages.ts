@@ -1,16 +1,18 @@
 import type { Clock } from '@ml/runtime';
-import { crc32, sameBytes } from '@ml/wire';
+import { sameBytes } from '@ml/wire';
 
 /** Members that start together also send their heartbeats together. */
 const MAX_MESSAGES = 128;
 const MAX_MESSAGE_BYTES = 8192;
 /** Long enough for most retransmissions, and far shorter than a deleted key is remembered. */
 const LIFETIME_MS = 2000;
+const SAMPLED_FROM_BYTES = 256;
+const SAMPLES = 32;
 
 /** The last gossip messages that changed the store. Each arrives about eight times, and only the first needs a merge. K-16 */
 export class RecentMessages {
   readonly #clock: Clock;
-  /** By checksum, oldest first. */
+  /** By {@link keyOf}, oldest first. */
   readonly #messages = new Map<
     number,
     { readonly bytes: Uint8Array; readonly expiresAt: number }
@@ -35,7 +37,9 @@ export class RecentMessages {
       spare = new ArrayBuffer(bytes.length);
     const copy = new Uint8Array(spare, 0, bytes.length);
     copy.set(bytes);
-    messages.set(keyOf(bytes), { bytes: copy, expiresAt: now + LIFETIME_MS });
+    const key = keyOf(bytes);
+    messages.delete(key);
+    messages.set(key, { bytes: copy, expiresAt: now + LIFETIME_MS });
   }
 
   has(bytes: Uint8Array): boolean {
@@ -47,7 +51,12 @@ export class RecentMessages {
   }
 }
 
-/** Signed, because V8 boxes larger numbers. */
+/** A hash, of samples only if the message is long. A collision evicts the older message, which costs a merge at worst. */
 function keyOf(bytes: Uint8Array): number {
-  return crc32(bytes) | 0;
+  const { length } = bytes;
+  const step = length < SAMPLED_FROM_BYTES ? 1 : Math.floor(length / SAMPLES);
+  let hash = length;
+  for (let at = 0; at < length; at += step)
+    hash = (Math.imul(hash, 31) + (bytes[at] as number)) | 0;
+  return hash;
 }

@@ -1,6 +1,5 @@
 import { MlError, type Runtime, synchronous } from '@ml/runtime';
 import type { Codec, OnSkipped } from '../codecs/codec.ts';
-import { joinPairs } from '../codecs/full-state.ts';
 import {
   decodeKeyValuePair,
   encodeKeyValuePair,
@@ -15,7 +14,7 @@ import { type BudgetLimits, Budgets, type Source } from './budgets.ts';
 import { type Change, Entries, type Entry, type Write, type WriteResult } from './entries.ts';
 import { History } from './history.ts';
 import { Outbox, type OutboxOptions } from './outbox.ts';
-import { PairCache } from './pair-cache.ts';
+import { StateCache } from './state-cache.ts';
 import { TombstoneMetrics } from './tombstone-metrics.ts';
 import { refuseAsyncUpdate } from './update.ts';
 import { Watchers } from './watchers.ts';
@@ -75,7 +74,7 @@ export class KvStore {
   readonly #budgets: Budgets;
   readonly #written = new Set<string>();
   readonly #tombstones: TombstoneMetrics;
-  #sentPairs = new PairCache();
+  readonly #lastState = new StateCache();
 
   constructor(options: KvStoreOptions) {
     this.#options = options;
@@ -220,7 +219,7 @@ export class KvStore {
   receive(received: ReceivedPair, onSkipped?: OnSkipped): ReceiveResult {
     const { pair, bytes } = received;
     const stored = this.#entries.get(pair.key);
-    if (!this.history.enabled && this.#sentPairs.matches(stored, bytes))
+    if (!this.history.enabled && this.#lastState.matches(stored, bytes))
       return { type: 'unchanged' };
     let value: AnyMergeable | undefined;
     let result: ReceiveResult;
@@ -297,18 +296,15 @@ export class KvStore {
   /** All entries and then the encoded pairs in `more`, to be exchanged in a push/pull. K-9 */
   fullState(more: readonly Uint8Array[] = []): Uint8Array {
     const { metrics } = this.#options;
-    const pairs: Uint8Array[] = [];
-    const cached = this.#sentPairs;
-    this.#sentPairs = new PairCache();
+    const pairs = new Map<Entry, Uint8Array>();
     for (const [key, entry] of this.shared()) {
-      const bytes = cached.get(entry) ?? this.encode(key, entry);
+      const bytes = this.#lastState.pairOf(entry) ?? this.encode(key, entry);
       if (bytes === undefined) continue;
-      pairs.push(bytes);
-      this.#sentPairs.add(entry, bytes);
+      pairs.set(entry, bytes);
       this.#budgets.resize(key, bytes.length);
       this.#rememberSent(bytes, entry, []);
     }
-    const state = joinPairs([...pairs, ...more]);
+    const state = this.#lastState.join(pairs, more);
     metrics.statePulls.inc();
     metrics.statePullsBytes.inc(state.length);
     return state;

@@ -3,8 +3,8 @@ import { BoundedLabel, type KvMetrics, MAX_LABEL_VALUES, OTHER_LABEL } from '../
 /** The metrics of tombstones by key. Only the first keys get series of their own. K-28 */
 export class TombstoneMetrics {
   readonly #metrics: KvMetrics;
-  /** Keys with a series in the gauge. Unlike that of a counter, it goes with its key. */
-  readonly #named = new Set<string>();
+  /** Tombstones of the keys with a series in the gauge. Unlike that of a counter, it goes with its key. */
+  readonly #named = new Map<string, number>();
   /** Tombstones of the other keys that have any. */
   readonly #others = new Map<string, number>();
   readonly #removedLabel = new BoundedLabel();
@@ -15,9 +15,13 @@ export class TombstoneMetrics {
 
   count(key: string, left: number, removed: number): void {
     const { tombstones, tombstonesRemoved } = this.#metrics;
-    if (this.#named.size < MAX_LABEL_VALUES && !this.#others.has(key)) this.#named.add(key);
-    if (this.#named.has(key)) tombstones.labels({ key }).set(left);
-    else this.#countOther(key, left);
+    const before = this.#named.get(key);
+    if (before === undefined && (this.#named.size >= MAX_LABEL_VALUES || this.#others.has(key))) {
+      this.#countOther(key, left);
+    } else if (before !== left) {
+      this.#named.set(key, left);
+      tombstones.labels({ key }).set(left);
+    }
     if (removed > 0) tombstonesRemoved.labels({ key: this.#removedLabel.of(key) }).inc(removed);
   }
 

@@ -8,6 +8,8 @@ export class Readiness {
   readonly #options: CommonLifecyclerOptions & { readonly config: LifecyclerConfig };
   /** On the monotonic clock. Undefined if the last check failed. */
   #healthySince: number | undefined;
+  /** Reused while its message holds: `ready()` asks ten times a second, and a stack trace is costly. */
+  #waiting: NotReadyError | undefined;
 
   constructor(options: CommonLifecyclerOptions & { readonly config: LifecyclerConfig }) {
     this.#options = options;
@@ -34,8 +36,9 @@ export class Readiness {
     this.#healthySince ??= now;
     const leftMs = config.minReadyDurationMs - (now - this.#healthySince);
     if (leftMs > 0) {
-      const left = `${Math.ceil(leftMs / 1000)} s`;
-      throw new NotReadyError('waiting', `the ring is healthy; ready in ${left} if it stays so`);
+      const message = `the ring is healthy; ready in ${Math.ceil(leftMs / 1000)} s if it stays so`;
+      if (this.#waiting?.message !== message) this.#waiting = new NotReadyError('waiting', message);
+      throw this.#waiting;
     }
   }
 
@@ -69,7 +72,7 @@ function checkRing(ring: RingDesc | undefined, own: ReadinessInput): void {
     checkInstance(instance, own);
     return;
   }
-  for (const instance of ring) checkInstance(instance, own);
+  for (const instance of ring.instances) checkInstance(instance, own);
   if (ring.instances.every((instance) => instance.tokens.isEmpty)) {
     throw new NotReadyError('ring-without-tokens', 'no instance of the ring holds tokens');
   }
@@ -81,12 +84,21 @@ interface ReadinessInput {
   readonly nowUnixMs: number;
 }
 
+function nameOf({ id, addr }: InstanceDesc): string {
+  return `instance ${JSON.stringify(id)} (${addr})`;
+}
+
 function checkInstance(instance: InstanceDesc, { config, nowUnixMs }: ReadinessInput): void {
-  const who = (): string => `instance ${JSON.stringify(instance.id)} (${instance.addr})`;
   if (!isHeartbeatFresh(instance, nowUnixMs, config.heartbeatTimeoutMs)) {
-    throw new NotReadyError('heartbeat-stale', `the last heartbeat of ${who()} is too old`);
+    throw new NotReadyError(
+      'heartbeat-stale',
+      `the last heartbeat of ${nameOf(instance)} is too old`,
+    );
   }
   if (instance.state !== 'ACTIVE') {
-    throw new NotReadyError('wrong-state', `${who()} is in state ${instance.state}, not ACTIVE`);
+    throw new NotReadyError(
+      'wrong-state',
+      `${nameOf(instance)} is in state ${instance.state}, not ACTIVE`,
+    );
   }
 }

@@ -16,7 +16,10 @@ const CODEC_ID = 'ringDesc';
 /** Memory for rings before compression and after it. Taking new memory each time would double the time. */
 let scratch: Uint8Array = new Uint8Array(0);
 const MAX_SCRATCH_BYTES = 4 * 1024 * 1024;
-/** Memory for the tokens of a short message. Most of those are heartbeats, whose tokens are known and need no copy. */
+/**
+ * Memory for the first tokens of a message. Those of a heartbeat are known and need no copy, and the few new ones of a full
+ * state would each keep a whole slab of the reader alive.
+ */
 const tokenScratch = new Uint32Array(4096);
 
 /** The limits of a ring. */
@@ -99,7 +102,7 @@ function decodeRingDesc(
 ): { readonly ring: RingDesc; readonly skipped: number } {
   const reader = new ProtobufReader(
     bytes,
-    bytes.length <= tokenScratch.length ? tokenScratch : undefined,
+    known.size > 0 || bytes.length <= tokenScratch.length ? tokenScratch : undefined,
   );
   const instances: InstanceDesc[] = [];
   let unchanged = 0;
@@ -111,7 +114,7 @@ function decodeRingDesc(
       continue;
     }
     // Most messages have the instances in the order of the known ring, which saves looking for them.
-    const next = known.instances[instances.length];
+    const next = known.instances[instances.length - added + skipped];
     const id = reader.message(() => readId(reader, next?.id));
     const own = next?.id === id ? next : known.get(id);
     if (own === undefined && known.size + added++ >= maxInstances) {

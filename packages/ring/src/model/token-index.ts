@@ -15,6 +15,7 @@ export interface TokenIndex {
 /** Tokens are sorted by 11 bits at a time, lowest first: three passes over all tokens. */
 const DIGIT_BITS = 11;
 const DIGITS = 1 << DIGIT_BITS;
+const digitCounts = new Uint32Array(DIGITS + 1);
 
 /** Builds the index of a ring from the tokens of each instance. */
 export function buildTokenIndex(tokensOf: readonly Tokens[]): TokenIndex {
@@ -23,6 +24,7 @@ export function buildTokenIndex(tokensOf: readonly Tokens[]): TokenIndex {
   let to = { tokens: new Uint32Array(total), owners: new Uint32Array(total) };
   let at = 0;
   for (const [owner, { values }] of tokensOf.entries()) {
+    if (values.length === 0) continue;
     from.tokens.set(values, at);
     from.owners.fill(owner, at, at + values.length);
     at += values.length;
@@ -112,7 +114,7 @@ function sortByDigit(from: Columns, to: Columns, shift: number): void {
   const { tokens, owners } = from;
   const { length } = tokens;
   /** Where the next token with each digit goes. */
-  const next = new Uint32Array(DIGITS + 1);
+  const next = digitCounts.fill(0);
   for (let i = 0; i < length; i++) {
     const digit = ((tokens[i] ?? 0) >>> shift) & (DIGITS - 1);
     next[digit + 1] = (next[digit + 1] ?? 0) + 1;

@@ -20,3 +20,19 @@ test('decoded tokens of every varint length stay as they are when the next messa
   expect([...changed.get('a').tokens]).toEqual([5, 2 ** 32 - 1]);
   expect(heartbeat.get('a').tokens).toBe(first.get('a').tokens);
 });
+
+const MANY = Array.from({ length: 100 }, (_, at) => {
+  const tokens = Tokens.of(Array.from({ length: 128 }, (_, i) => 2 ** 30 + i * 100 + at));
+  return InstanceDesc.of({ id: `i${100 + at}`, heartbeatUnixS: 1, tokens });
+});
+
+test('the one new instance of a full state keeps only its own tokens in memory', () => {
+  const ring = ringCodec.decode(ringCodec.encode(RingDesc.of(MANY)), RingDesc.of(MANY.slice(1)));
+  expect(ring.instances[0].tokens.values.buffer.byteLength).toBe(4 * 128);
+});
+
+test('many new instances of a full state keep their tokens when the next message is decoded', () => {
+  const ring = ringCodec.decode(ringCodec.encode(RingDesc.of(MANY)), RingDesc.of([MANY[50]]));
+  decoded([1, 2, 3]);
+  expect(ring.instances).toEqual(MANY);
+});
