@@ -20,7 +20,7 @@ export function syntaxFaults({
   const found = new Map(
     errors
       .filter(({ code }, at) => at === 0 || code === 'DUPLICATE_KEY')
-      .map(({ pos: [offset], message }) => [offset, firstLine(message)]),
+      .map(({ pos: [offset], message }) => [offset, withoutSource(firstLine(message))]),
   );
   visit(contents, {
     Map: (_, { items }) => {
@@ -35,6 +35,14 @@ export function syntaxFaults({
   return [...found]
     .map(([offset, message]) => ({ offset, message }))
     .sort((a, b) => a.offset - b.offset);
+}
+
+/** The parser quotes the text that it stumbles on, which may be an unquoted password. */
+function withoutSource(message: string): string {
+  return message.replace(
+    /(extra characters|block scalar header|token in YAML \w+|Not a YAML token|resolve tag): .*/,
+    '$1',
+  );
 }
 
 export function firstLine(text: string): string {
