@@ -16,7 +16,7 @@ function scenarioOf(situation, product, seed = 1) {
     : {
         config: flags,
         nodes: NODES,
-        assert: assert.map((text) => text.replace(' in distributor', '')),
+        assert: assert.map((text) => text.replace(' in store-gateway', '')),
       };
   return readScenario(
     name,

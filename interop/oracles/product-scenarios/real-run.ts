@@ -10,7 +10,7 @@ import { NODES, type Situation } from './situations.ts';
 
 type Entry = Scenario['text']['timeline'][number];
 
-/** Pyroscope's distributors forget after ten timeouts. */
+/** Pyroscope's store-gateways forget after ten timeouts. */
 const AUTO_FORGET = '60s';
 
 interface Node {

@@ -81,7 +81,7 @@ export function sampleOf(atMs: number, views: readonly RealView[]): RunResult['s
     views: {
       writesFail: failure('writes'),
       queriesFail: failure('queries'),
-      sizes: { distributor: { min, max, unhealthy } },
+      sizes: { 'store-gateway': { min, max, unhealthy } },
     },
     ...{ viewsEqual: false, lookupsAgree: false, lookupsSucceed: false },
     ...{

@@ -1,7 +1,7 @@
 /** What happens to four members, which run as real dskit processes, as simulated Pyroscope and as simulated ml-servers. */
 export interface Situation {
   readonly name: string;
-  readonly component?: 'distributor';
+  readonly component?: 'store-gateway';
   /** In Pyroscope's keys. */
   readonly config: Readonly<Record<string, unknown>>;
   /** The same in the flags that the Go peer and ml-server share. */
@@ -114,9 +114,16 @@ export const SITUATIONS: readonly Situation[] = [
   },
   {
     name: 'auto-forget',
-    component: 'distributor',
-    config: { 'distributor.ring': { heartbeat_period: '2s', heartbeat_timeout: '6s' } },
+    component: 'store-gateway',
+    config: {
+      'store_gateway.sharding_ring': {
+        replication_factor: 3,
+        heartbeat_period: '2s',
+        heartbeat_timeout: '6s',
+      },
+    },
     flags: {
+      ...THREE_REPLICAS.flags,
       'ring.lifecycler': 'basic',
       'ring.heartbeat-period': '2s',
       'ring.heartbeat-timeout': '6s',
@@ -124,8 +131,8 @@ export const SITUATIONS: readonly Situation[] = [
     duration: '2m',
     timeline: [{ at: '30s', kill: ['node-2', 'node-3'] }],
     verdicts: {
-      'instances in distributor == 4 at 75s': true,
-      'instances in distributor == 2 within 80s after 30s': true,
+      'instances in store-gateway == 4 at 75s': true,
+      'instances in store-gateway == 2 within 80s after 30s': true,
     },
     differs: true,
   },
