@@ -11,6 +11,8 @@ export const LIFECYCLE_KEYS = [
   'readiness_check_ring_health',
   'unregister_on_shutdown',
   'tokens_file_path',
+  'token_generation_strategy',
+  'wait_stability_min_duration',
   'auto_forget_enabled',
   'auto_forget_unhealthy_periods',
 ] as const;

@@ -1,4 +1,6 @@
+import type { Random } from '@ml/runtime';
 import { judgeQueries, judgeWrites, quorumOf, shareOf } from '@ml/server/internal';
+import type { LinkFaults } from '@ml/transport/sim';
 import { type Dependency, type KnownRing, SINGLE_BINARY } from '../world/product/setup.ts';
 import type { SimCluster } from '../world/servers/cluster.ts';
 import type { SimNode } from '../world/servers/member.ts';
@@ -14,16 +16,21 @@ const ROUTERS: Readonly<Record<Path, readonly string[]>> = {
   queries: ['querier', 'query-frontend'],
 };
 
+/** From here on, requests over a link count as timed out. */
+const BROKEN_LINK = { loss: 0.25, latencyMs: 1000 };
+
 /**
  * Judges writes and queries with ml-server's code. A node routes by its own view of the rings, and an instance answers
  * if its process really runs and is reachable, whatever gossip says of it.
  */
 export class Requests {
   readonly #cluster: SimCluster;
+  readonly #random: Random;
   readonly #views = new RingViews();
 
   constructor(cluster: SimCluster) {
     this.#cluster = cluster;
+    this.#random = cluster.random.fork('requests');
   }
 
   figures(): NonNullable<Sample['views']> {
@@ -116,15 +123,27 @@ export class Requests {
     const up = all.filter((node) => this.#answers(node, router)).length;
     if (voters === undefined) return up > 0 ? undefined : `no ${component} answers`;
     // Every pod of the component itself votes, but of single binaries only as many as are configured.
-    const pods = all.filter(({ spec }) => spec.component !== SINGLE_BINARY);
-    const ordinals = new Set(pods.map(({ spec }) => `${spec.zone} ${spec.ordinal}`));
-    const count = Math.max(voters, ordinals.size);
+    const pods = all.filter(({ spec }) => spec.component !== SINGLE_BINARY && !spec.isReplacement);
+    const count = Math.max(voters, pods.length);
     if (up >= quorumOf({ count })) return undefined;
     return `the ${component} has no quorum with ${up} of ${count} voters`;
   }
 
   #answers(node: SimNode, router: SimNode): boolean {
-    return (node.live || node.state === 'leaving') && this.#cluster.connects(router, node);
+    const isUp = node.live || node.state === 'leaving';
+    if (!isUp || node === router) return isUp;
+    const { links } = this.#cluster;
+    return (
+      this.#cluster.connects(router, node) &&
+      this.#carries(links.between(router.ip, node.ip)) &&
+      this.#carries(links.between(node.ip, router.ip))
+    );
+  }
+
+  #carries({ loss = 0, latencyMs = 0 }: LinkFaults): boolean {
+    const longestMs =
+      typeof latencyMs === 'function' ? latencyMs(this.#random) : Math.max(...[latencyMs].flat());
+    return loss < BROKEN_LINK.loss && longestMs < BROKEN_LINK.latencyMs;
   }
 }
 

@@ -64,7 +64,7 @@ export const initCommand: Command = {
       return 0;
     } catch (cause) {
       if (!(cause instanceof ConfigError)) throw cause;
-      const hint = cause.message.includes('"$') ? '. To replace variables, add --expand-env' : '';
+      const hint = cause.message.includes('"$') ? '. Set that variable, and add --expand-env' : '';
       const messages = cause.faults.map(({ message, flag }) =>
         flag ? withoutPlace(message) : message,
       );
@@ -104,6 +104,13 @@ async function deploymentOf(flags: Flags, context: CommandContext): Promise<Depl
   return assumedDeployment(product, config?.settings ?? {}, count);
 }
 
+/** An operator's shell lacks the variables of the pods. Expanded to nothing, a setting would silently get its default. */
+function placeholders(text: string): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    [...text.matchAll(/\$\{(\w+)\}/g)].map(([, name]) => [name, `$${name}`]),
+  );
+}
+
 async function configAt(
   place: string,
   named: ProductName | undefined,
@@ -114,10 +121,13 @@ async function configAt(
   const product = named ?? (chartOf(text) ?? productIn(text))?.name;
   if (product === undefined) {
     throw new SimUsageError(
-      `--product-config has no key that identifies its product: add --product with one of ${PRODUCT_NAMES.join(', ')}`,
+      `--product-config is not valid YAML, or has no key that identifies its product: add --product with one of ${PRODUCT_NAMES.join(', ')}`,
     );
   }
-  const { tree } = parseProductFile(env ? expandAs(product, text, env) : text, product);
+  const { tree } = parseProductFile(
+    env ? expandAs(product, text, { ...placeholders(text), ...env }) : text,
+    product,
+  );
   const settings = gossipSettingsOf(productOf(PRODUCTS[product], [new ProductSettings(tree)]));
   return { product, settings: { ...settings, target: String(tree['target']) } };
 }

@@ -113,12 +113,8 @@ export class ScenarioCluster implements AsyncDisposable {
       ...(!isUsual && { config: template.config }),
     });
     if (component !== undefined) {
-      const isPeer = ({ spec }: SimNode): boolean =>
-        spec.component === component &&
-        spec.zone === node.spec.zone &&
-        spec.cluster === node.spec.cluster;
-      const ordinal = replaces?.spec.ordinal ?? this.cluster.nodes.filter(isPeer).length;
-      node.assign({ component, ordinal });
+      const ordinal = replaces?.spec.ordinal ?? Number(/-(\d{1,9})$/.exec(node.name)?.[1] ?? 0);
+      node.assign({ component, ordinal, isReplacement: replaces !== undefined });
     }
     this.#apply(node, template);
     return node;

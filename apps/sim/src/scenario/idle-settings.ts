@@ -36,9 +36,10 @@ function whyUnused(
 
 function whyOverrideIsLost(
   { timeline }: ScenarioText,
-  [top, ...option]: readonly string[],
+  [top, ...keys]: readonly string[],
 ): string | undefined {
   if (top !== 'config') return undefined;
+  const option = keys.join('.').split('.');
   if (option[0] === 'server' || option[0] === 'metrics')
     return 'this changes nothing: a simulated node serves no pages, log or metrics';
   const replacing = timeline.find(

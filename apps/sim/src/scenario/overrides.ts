@@ -5,7 +5,6 @@ import { overlaid } from '../world/servers/config.ts';
 import { allowedKeys } from './allowed-keys.ts';
 import { CONFIG_BLOCKS, type ConfigTree, leavesOf, valueAt, withValue } from './config-tree.ts';
 import { yamlPathOf } from './option-names.ts';
-import { productPath } from './product/blueprint.ts';
 import { namesProduct } from './product/read.ts';
 import { scenarioSchema } from './schema.ts';
 
@@ -40,7 +39,7 @@ export function overridden(
       path[0] === 'config' &&
       isRecord(group) &&
       (group['config'] ?? group['config_file']) !== undefined &&
-      (path[1] === 'memberlist' ||
+      (yamlPathOf(path[1] ?? '')?.startsWith('memberlist.') ||
         group['product'] === undefined ||
         group['product'] === (product ?? group['product']));
     tree = {
@@ -83,9 +82,11 @@ function pathOf(name: string): readonly string[] {
 
 /** A product has too many settings to list, so every dotted path or flag outside the scenario's keys counts as one. */
 export function pathWithProduct(name: string): readonly string[] {
-  const keys = productPath([name.replace(/^config\./, '')]).split('.');
+  const setting = name.replace(/^config\./, '');
+  const keys = setting.split('.');
   const isOfScenario = allowedKeys(scenarioSchema, []).includes(keys[0] ?? '');
-  return isOfScenario || !/[.-]/.test(name) ? keys : ['config', ...keys];
+  // As one dotted key it comes last in its block, and so replaces other spellings.
+  return isOfScenario || !/[.-]/.test(name) ? keys : ['config', setting];
 }
 
 function replacedIn(group: unknown, settings: ConfigTree): unknown {

@@ -143,13 +143,31 @@ describe('requests', () => {
 
   test('need one owner of each partition with ingest storage', async () => {
     const nodes =
-      'nodes: [{ component: ingester, count: 4, zones: [b, c] }, { component: querier }]';
+      'nodes: [{ name: b, component: ingester, count: 2, zone: b }, { name: c, component: ingester, count: 2, zone: c }, { component: querier }]';
     await expectVerdicts(
       `product: mimir\nconfig: { ingest_storage.enabled: true }\n${nodes}\n${twoZonesLost}`,
       {
         'writes succeed after 10s': true,
         'queries succeed after 10s': /^not at 30s/,
       },
+    );
+  });
+
+  test('fail with the only owner of a partition, although other zones have pods', async () => {
+    await expectVerdicts(
+      `product: tempo\nnodes: [{ component: live-store, ${zones} }]\n${twoZonesLost}`,
+      { 'queries succeed after 10s': /^not at 20s/ },
+    );
+  });
+
+  test.each([
+    ['loss: 100%', /^not at 10s/],
+    ['latency: 5m', /^not at 10s/],
+    ['loss: 1%', true],
+  ])('depend on a link with %s', async (link, verdict) => {
+    await expectVerdicts(
+      `${INGESTERS}\nduration: 15s\ntimeline: [{ at: 10s, link: { ${link} } }]`,
+      { 'writes succeed after 8s': verdict },
     );
   });
 

@@ -28,6 +28,11 @@ describe('ml-sim init', () => {
     ['pyroscopedb: {}', '3 ingester, 2 distributor, 2 querier, 3 store-gateway'],
     ['architecture_storage: v2', '3 segment-writer, 2 distributor, 2 query-frontend, 3 metastore'],
     ['schema_config: {}\ntarget: all\ncommon: { replication_factor: 5 }', '5 node'],
+    ['schema_config: {}\ntarget: write', '3 write, 2 read'],
+    [
+      'ingest_storage: { enabled: true }\ningester: { ring: { zone_awareness_enabled: true } }',
+      '1 ingester-zone-a-0, 1 ingester-zone-b-0, 1 ingester-zone-c-0, 2 distributor, 2 querier, 3 store-gateway',
+    ],
     ['live_store: {}', '3 live-store, 2 distributor, 2 querier'],
   ])('deploys what %j needs', async (config, groups) => {
     expect(countsOf((await init(config)).out)).toBe(groups);
@@ -68,6 +73,12 @@ ingester: { lifecycler: { tokens_file_path: /SECRET, final_sleep: 0s } }`);
     ['memberlist: {}', ['--product', 'cortex'], /--product takes one of/],
     ['pyroscope: { replicaCount: 3 }', [], /Helm values/],
     [`schema_config: {}\ncommon:\n  replication_factor: \${RF:-2}`, [], /--expand-env/],
+    [
+      `schema_config: {}\ncommon:\n  replication_factor: \${RF}`,
+      ['--expand-env'],
+      /"\$RF".*Set that variable/,
+    ],
+    ['password: |SECRET', ['--product', 'loki'], /^line 1, .*extra characters\n$/],
     ['schema_config: [', ['--product', 'loki'], /line 1/],
   ])('refuses %j with %j', async (config, flags, message) => {
     expect(await init(config, ...flags)).toEqual({

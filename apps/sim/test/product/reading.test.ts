@@ -79,6 +79,19 @@ describe('a scenario with a product', () => {
     expect(read(yaml, { file, set: [`${FACTOR}=5`] }).groups.map(factorOf)).toEqual([5, 5, 5]);
   });
 
+  test('lets --set replace a setting in any spelling', () => {
+    const yaml =
+      'product: pyroscope\nnodes: 1\nconfig: { ingester: {}, distributor.replication-factor: 3 }';
+    expect(read(yaml, { set: [`${FACTOR}=2`] }).groups.map(factorOf)).toEqual([2]);
+  });
+
+  test('warns of a setting that only rings without nodes inherit', () => {
+    const { warnings } = read(`product: loki\nnodes: 1\nconfig: { ${FACTOR}: 2 }`, {
+      set: ['common.replication_factor=1'],
+    });
+    expect(warnings).toEqual([expect.stringContaining('uses common.replication_factor')]);
+  });
+
   test('shares only the memberlist block with other software', () => {
     const config = `config: { ${FACTOR}: 3, memberlist.gossip-nodes: 5 }`;
     const nodes =
@@ -137,7 +150,7 @@ describe('a scenario with a product', () => {
     ],
     [
       'product: loki\nnodes: [{}, { component: read }]\ntimeline: [{ at: 1s, scale: { add: 1 } }]',
-      /say what to scale/,
+      /say which group to scale/,
     ],
   ])('refuses %j', (yaml, message) => {
     const file = `pyroscopedb: {}\n${FACTOR_2.replace('2', `\${RF:-3}`)}`;
@@ -151,8 +164,8 @@ describe('a scenario with a product', () => {
     );
     const { simulated, notModelled } = softwareOf(text);
     expect(simulated).toEqual([
-      expect.stringMatching(/^Mimir .*: 3 ingesters$/),
-      'ml-server: 1 observer',
+      expect.stringMatching(/^Mimir .*: ingester x 3$/),
+      expect.stringMatching(/^ml-server: observer x 1 .*can heal/),
     ]);
     expect(notModelled.slice(0, 2).join()).toMatch(/shard_size.*store-gateway.*assumed to work/);
     expect(softwareOf(read('nodes: 2').text)).toEqual({

@@ -1,17 +1,15 @@
-import { isRecord } from '@ml/runtime';
+import { PRODUCTS, type ProductFacts, type ProductName } from '@ml/server/internal';
 import {
-  type Found,
-  type Place,
-  PRODUCTS,
-  type ProductFacts,
-  type ProductName,
-  ProductSettings,
-} from '@ml/server/internal';
-import { OBSERVER, type ProductSetup, SINGLE_BINARY, setupOf } from '../../world/product/setup.ts';
+  componentsOf,
+  OBSERVER,
+  type ProductSetup,
+  SINGLE_BINARY,
+  setupOf,
+} from '../../world/product/setup.ts';
 import { overlaid, type SimConfig } from '../../world/servers/config.ts';
-import { type ConfigTree, configOf, leavesOf, memberlistBlock, withValue } from '../config-tree.ts';
-import { withYamlNames, yamlPathOf } from '../option-names.ts';
+import { type ConfigTree, configOf, memberlistBlock } from '../config-tree.ts';
 import type { NodeGroup, ScenarioText } from '../schema.ts';
+import { nested, RecordingSettings, settingPath } from './settings.ts';
 
 /** Keys of the `memberlist` block that describe real hosts. The simulation has its own addresses and DNS, and no TLS. */
 const OF_HOSTS = /^(node_name|advertise_|bind_|tls_|rejoin_seed_nodes|join_members)/;
@@ -25,12 +23,17 @@ export interface Blueprint {
   readonly tree: ConfigTree;
 }
 
+type ProductBlueprint = Blueprint & { readonly product: ProductName };
+
+/** All of a scenario. Their components settle an architecture that the configuration leaves open. */
+type Groups = readonly Pick<NodeGroup, 'component'>[];
+
 /** A blueprint, as a node needs it. */
 export interface Resolved {
   readonly config: SimConfig;
   readonly product: ProductSetup | undefined;
-  /** Whether the value at a dotted path has an effect. */
-  readonly uses: (path: string) => boolean;
+  /** Whether a setting, by its keys as written, has an effect. */
+  readonly uses: (keys: readonly string[]) => boolean;
 }
 
 /** A group of other software than the scenario's takes only the `memberlist` block of the scenario's configuration. */
@@ -55,30 +58,12 @@ export function patched(blueprint: Blueprint, change: ConfigTree): Blueprint {
   return { ...blueprint, tree };
 }
 
-/** Turns dotted keys into blocks, and flags that we know into YAML keys. A product's other flags are found by their names. */
-export function nested(block: ConfigTree, product: string | undefined): ConfigTree {
-  if (product === undefined || product === 'ml-server') return withYamlNames(block, () => {});
-  return leavesOf(block).reduce<ConfigTree>(
-    (tree, [keys, value]) => overlaid(tree, withValue({}, productPath(keys).split('.'), value)),
-    {},
-  );
-}
-
-/** The dotted path that {@link nested} gives a product's setting. */
-export function productPath(keys: readonly string[]): string {
-  const name = keys.join('.').replace(/^--?/, '');
-  const ours = yamlPathOf(name);
-  return ours?.startsWith('memberlist.') ? ours : name;
-}
-
-/** @param groups all of the scenario. Their components settle an architecture that the configuration leaves open. @throws {ConfigError} */
-export function resolved(
-  blueprint: Blueprint,
-  groups: readonly Pick<NodeGroup, 'component'>[],
-): Resolved {
+/** @throws {ConfigError} */
+export function resolved(blueprint: Blueprint, groups: Groups): Resolved {
   const { product: name, tree } = blueprint;
   if (name === undefined) return { config: configOf(tree), product: undefined, uses: () => true };
-  const { product, read } = productSetupOf({ ...blueprint, product: name }, groups);
+  const product = productSetupOf({ ...blueprint, product: name }, groups);
+  const read = settingsRead({ ...blueprint, product: name }, groups);
   const memberlist = withoutHosts(memberlistBlock(tree));
   return {
     config: configOf(
@@ -86,29 +71,48 @@ export function resolved(
       { memberlist },
     ),
     product,
-    uses: (path) => read.has(path) || (/^memberlist\.(\w+)/.exec(path)?.[1] ?? '') in memberlist,
+    uses: (keys) => {
+      const path = settingPath(keys, name);
+      return read.has(path) || (/^memberlist\.(\w+)/.exec(path)?.[1] ?? '') in memberlist;
+    },
   };
 }
 
-/** The part of {@link resolved} that is about rings, with the YAML paths and flags that it has read. @throws {ConfigError} */
-export function productSetupOf(
-  { product, component = SINGLE_BINARY, tree }: Blueprint & { readonly product: ProductName },
-  groups: readonly Pick<NodeGroup, 'component'>[],
-): { readonly product: ProductSetup; readonly read: ReadonlySet<string> } {
-  const facts = PRODUCTS[product];
-  const target = component === OBSERVER ? 'distributor' : component;
-  const settings = new RecordingSettings(withArchitecture(facts, { ...tree, target }, groups));
-  const setup = setupOf(facts, component, settings);
-  // The group's component has replaced it.
-  if (tree['target'] !== target) settings.read.delete('target');
-  return { product: setup, read: settings.read };
+/** The part of {@link resolved} that is about rings. @throws {ConfigError} */
+export function productSetupOf(blueprint: ProductBlueprint, groups: Groups): ProductSetup {
+  const { product, component = SINGLE_BINARY } = blueprint;
+  return setupOf(PRODUCTS[product], component, settingsOf(blueprint, groups));
 }
 
-function withArchitecture(
-  facts: ProductFacts,
-  tree: ConfigTree,
-  groups: readonly Pick<NodeGroup, 'component'>[],
-): ConfigTree {
+/** The paths that the setup depends on, apart from the rings in which no group registers. */
+function settingsRead(blueprint: ProductBlueprint, groups: Groups): ReadonlySet<string> {
+  const { product, component = SINGLE_BINARY, tree } = blueprint;
+  const facts = PRODUCTS[product];
+  const settings = settingsOf(blueprint, groups);
+  const deployed = new Set(
+    groups.flatMap((group) => componentsOf(facts, group.component ?? SINGLE_BINARY, settings)),
+  );
+  const rings = facts
+    .rings(settings)
+    .filter(
+      (ring) => ring.takesData || deployed.has(ring.component) || deployed.has(ring.host ?? ''),
+    );
+  setupOf({ ...facts, rings: () => rings }, component, settings);
+  // The group's component replaces another target.
+  if (tree['target'] === component) settings.read.add('target');
+  else settings.read.delete('target');
+  return settings.read;
+}
+
+function settingsOf(
+  { product, component = SINGLE_BINARY, tree }: ProductBlueprint,
+  groups: Groups,
+): RecordingSettings {
+  const target = component === OBSERVER ? 'distributor' : component;
+  return new RecordingSettings(withArchitecture(PRODUCTS[product], { ...tree, target }, groups));
+}
+
+function withArchitecture(facts: ProductFacts, tree: ConfigTree, groups: Groups): ConfigTree {
   const open = facts.rings(new RecordingSettings(tree)).filter(({ takesData }) => takesData);
   if (open.length < 2) return tree;
   const named = open.find((ring) => groups.some(({ component }) => component === ring.component));
@@ -149,23 +153,4 @@ function ringBlock({ main: { key, rules } }: ProductSetup): ConfigTree {
     excluded_zones: rules.excludedZones.value,
     heartbeat_timeout: `${rules.timeoutMs.value}ms`,
   };
-}
-
-/** Takes each path without an underscore as a flag too, and records what is read. */
-class RecordingSettings extends ProductSettings {
-  readonly read: Set<string> = new Set();
-
-  constructor(tree: ConfigTree) {
-    const flags = leavesOf(tree)
-      .filter(([keys, value]) => value !== null && !isRecord(value) && !keys.join().includes('_'))
-      .map(([keys, value]) => [keys.join('.'), String(value)] as const);
-    // Loki's rings inherit other settings if there is nothing to join, and simulated nodes always join.
-    super(tree, new Map([...flags, ['memberlist.join', 'simulated']]));
-  }
-
-  override find(place: Place): Found | undefined {
-    const found = super.find(place);
-    if (found !== undefined) this.read.add(found.origin.replace(/^-/, ''));
-    return found;
-  }
 }

@@ -9,16 +9,9 @@ import { type ConfigTree, leavesOf, withoutPlace } from '../config-tree.ts';
 import { pathFrom } from '../node-files.ts';
 import type { Problem } from '../problem.ts';
 import type { NodeGroup, ScenarioText } from '../schema.ts';
-import {
-  type Blueprint,
-  blueprintOf,
-  nested,
-  patched,
-  productPath,
-  type Resolved,
-  resolved,
-} from './blueprint.ts';
+import { type Blueprint, blueprintOf, patched, type Resolved, resolved } from './blueprint.ts';
 import { parseProductFile, readProductFile } from './config-file.ts';
+import { nested, settingPath } from './settings.ts';
 
 /** Blocks of ml-server that no product has. */
 const SERVER_BLOCKS = /^(ring|cluster|dns|compat)\./;
@@ -108,9 +101,12 @@ export class ProductReader {
     }
     const components = [...new Set(text.nodes.map((group) => blueprintOf(text, group).component))];
     for (const [index, { scale }] of text.timeline.entries()) {
-      if (scale === undefined || scale.component !== undefined || components.length < 2) continue;
-      if (text.product === undefined) continue;
-      const message = `say what to scale: add "component" with one of ${components.filter(Boolean).join(', ')}`;
+      const isClear =
+        scale?.component === undefined
+          ? components.length < 2 || text.product === undefined
+          : components.includes(scale.component);
+      if (scale === undefined || isClear) continue;
+      const message = `say which group to scale: write "component" with one of ${components.filter(Boolean).join(', ')}`;
       this.#refuse(['timeline', index, 'scale'], message);
     }
   }
@@ -143,7 +139,11 @@ export class ProductReader {
     const sharing = common.users.map((user) =>
       isOwner(user)
         ? user
-        : { ...user, uses: (path: string) => path.startsWith('memberlist.') && user.uses(path) },
+        : {
+            ...user,
+            uses: (keys: readonly string[]) =>
+              settingPath(keys, text.product).startsWith('memberlist.') && user.uses(keys),
+          },
     );
     for (const layer of layers.with(0, { ...common, users: sharing })) this.#checkUse(layer);
   }
@@ -158,16 +158,20 @@ export class ProductReader {
       for (const { message, yamlPath } of error.faults) {
         const text = withoutPlace(message).replace(': add -config.expand-env', '');
         const hint = text.includes('"$') ? '; set the value of this variable under "config"' : '';
-        this.#refuse(placeOf(yamlPath ?? text.replace(/^-| .*/g, ''), layers), text + hint);
+        this.#refuse(
+          placeOf(yamlPath ?? text.replace(/^-| .*/g, ''), layers, blueprint),
+          text + hint,
+        );
       }
     }
   }
 
   #checkUse({ path, block, users }: Layer): void {
     const unused = leavesOf(block).filter(
-      ([keys, value]) => !isRecord(value) && !users.some(({ uses }) => uses(productPath(keys))),
+      ([keys, value]) => !isRecord(value) && !users.some(({ uses }) => uses(keys)),
     );
-    const [ours] = unused.find(([keys]) => SERVER_BLOCKS.test(productPath(keys))) ?? [];
+    const [ours] =
+      unused.find(([keys]) => SERVER_BLOCKS.test(settingPath(keys, this.text.product))) ?? [];
     if (ours !== undefined) {
       const message = `this is an option of ml-server: write the product's own key or flag, or move it to a group with "product: ml-server"`;
       this.#refuse([...path, ...ours], message);
@@ -219,10 +223,16 @@ function layerOf(
 }
 
 /** Where a setting is written: in the topmost layer that has it, or else in a file. */
-function placeOf(setting: string, layers: readonly Layer[]): Problem['path'] {
+function placeOf(
+  setting: string,
+  layers: readonly Layer[],
+  { product }: Blueprint,
+): Problem['path'] {
   for (const { path, block } of layers) {
     const [keys] =
-      leavesOf(block).find(([keys]) => `${productPath(keys)}.`.startsWith(`${setting}.`)) ?? [];
+      leavesOf(block).find(([keys]) =>
+        `${settingPath(keys, product)}.`.startsWith(`${setting}.`),
+      ) ?? [];
     if (keys !== undefined) return [...path, ...keys];
   }
   return layers.find(({ file }) => file)?.file ?? layers[0]?.path.slice(0, -1) ?? [];

@@ -1,6 +1,7 @@
-import { PRODUCTS, type ProductName } from '@ml/server/internal';
+import { componentsOfTarget, GROUP_TARGETS, type ProductName } from '@ml/server/internal';
 import type { ConfigTree } from '../../scenario/config-tree.ts';
-import { nested, productSetupOf, resolved } from '../../scenario/product/blueprint.ts';
+import { productSetupOf, resolved } from '../../scenario/product/blueprint.ts';
+import { nested } from '../../scenario/product/settings.ts';
 import { SINGLE_BINARY } from '../../world/product/setup.ts';
 
 /** Settings by YAML path, as `gossipSettingsOf` gives them. */
@@ -37,16 +38,16 @@ export function assumedDeployment(
 ): Deployment {
   const isSingle = /(^|,)(all|scalable-single-binary)(,|$)/.test(settings['target'] ?? '');
   const component = isSingle ? SINGLE_BINARY : 'distributor';
-  const setup = productSetupOf({ product, component, tree: treeOf(product, settings) }, []).product;
-  const counts = new Map([
-    [
-      isSingle ? component : setup.main.name,
-      count ?? Math.max(REPLICAS, setup.main.rules.factor.value),
-    ],
-  ]);
+  const setup = productSetupOf({ product, component, tree: treeOf(product, settings) }, []);
+  const grouped = GROUP_TARGETS.includes(settings['target'] ?? '') ? GROUP_TARGETS : [];
+  const counts = new Map<string, number>();
   const need = (name: string, pods: number): void => {
-    if (!isSingle && !counts.has(name)) counts.set(name, pods);
+    const target = isSingle
+      ? component
+      : (grouped.find((one) => componentsOfTarget(one).includes(name)) ?? name);
+    if (!counts.has(target)) counts.set(target, pods);
   };
+  need(setup.main.name, count ?? Math.max(REPLICAS, setup.main.rules.factor.value));
   need('distributor', STATELESS_REPLICAS);
   const queried = setup.rings.filter(({ rules }) => rules.needs?.queries);
   need(queried.length > 0 ? 'querier' : 'query-frontend', STATELESS_REPLICAS);
@@ -65,7 +66,7 @@ export function assumedDeployment(
     ),
     notes: [
       'The components and their counts are assumed. A group without a component is the single binary.',
-      `A file lacks the flags of your ${PRODUCTS[product].title}, and Helm sets some replication factors by flag: add them to config.`,
+      'Flags and replicas are not read from files or manifests. Add your flags to config: Helm sets some replication factors and zone awareness by flag.',
     ],
   };
 }
@@ -79,7 +80,7 @@ export function essentialSettings({ product, settings, pods }: Deployment): Conf
     resolved({ product, component: groups[0]?.component, tree }, groups).config.memberlist;
   const ringsOf = (tree: ConfigTree): unknown =>
     groups.map(({ component }) => {
-      const { rings: _, ...used } = productSetupOf({ product, component, tree }, groups).product;
+      const { rings: _, ...used } = productSetupOf({ product, component, tree }, groups);
       return used;
     });
   const kept = new Map(Object.entries(settings).filter(([path]) => path !== 'target'));

@@ -5,7 +5,7 @@ import { type ProductSetup, SINGLE_BINARY } from '../../world/product/setup.ts';
 import { type Deployment, essentialSettings, type Pod } from './deployment.ts';
 
 const MINUTE_MS = 60_000;
-const ASSUMED_ZONES = ['a', 'b', 'c'];
+const ASSUMED_ZONES = ['zone-a', 'zone-b', 'zone-c'];
 /** Later pods of a rollout meet the same ring as the first, and would only lengthen the run. */
 const MAX_ROLLED = 6;
 /** What a pod's restart takes besides its configured waits: the leave, the join and the pause. */
@@ -26,9 +26,15 @@ export function scenarioText(deployment: Deployment): string {
   const { [ZONE_ROUTING]: zoneRouting, ...settings } = deployment.settings;
   const tree = essentialSettings({ ...deployment, settings });
   const known = zonesOf(pods);
-  const groups = groupsOf(pods, known.length > 0 ? known : ASSUMED_ZONES);
-  const setupOf = ({ component }: Group): ProductSetup =>
-    productSetupOf({ product, component, tree }, groups).product;
+  const setupOf = ({ component }: Pick<Pod, 'component'>): ProductSetup =>
+    productSetupOf({ product, component, tree }, pods);
+  const { rules } = setupOf({ component: 'distributor' }).main;
+  const assumed = [...new Set([...rules.excludedZones.value.map(zoneName), ...ASSUMED_ZONES])];
+  // Pods with the same number own the same partition, so each zone needs numbers of its own.
+  const isPerZone = (component: string): boolean =>
+    (known.length > 0 || rules.zones.value) &&
+    setupOf({ component }).memberships.some(({ ring }) => ring.rules.partitions);
+  const groups = groupsOf(pods, known.length > 0 ? known : assumed, isPerZone);
   const rolled = groups.filter((group) =>
     setupOf(group).memberships.some(({ ring }) => ring.takesData),
   );
@@ -65,23 +71,28 @@ function zonesOf(pods: readonly Pod[]): readonly string[] {
   return [...zones].sort((a, b) => (a < b ? -1 : 1));
 }
 
-/** One group for each component, or one for each of its zones if they differ in size. */
-function groupsOf(pods: readonly Pod[], allZones: readonly string[]): readonly Group[] {
+/** One group for each component, or one for each of its zones if they do not take turns. */
+function groupsOf(
+  pods: readonly Pod[],
+  allZones: readonly string[],
+  isPerZone: (component: string) => boolean,
+): readonly Group[] {
   return [...new Set(pods.map(({ component }) => component))].flatMap((component) => {
-    const own = pods.filter((pod) => pod.component === component);
+    const own = pods
+      .filter((pod) => pod.component === component)
+      .map(({ zone }, at) => zoneName(zone) || allZones[at % allZones.length]);
     const name = component === SINGLE_BINARY ? 'node' : component;
-    const zones = zonesOf(own);
-    const count = own.length;
-    if (own.some(({ zone }) => zone === ''))
-      return { name, component, count, zones: allZones.slice(0, count) };
-    const parts = zones.map((zone) => ({
-      name: `${name}-${zone}`,
-      component,
-      count: own.filter((pod) => zoneName(pod.zone) === zone).length,
-      zones: [zone],
-    }));
-    return parts.every((part) => part.count === count / zones.length)
-      ? { name, component, count, zones }
+    const zones = allZones.filter((zone) => own.includes(zone));
+    const parts = zones.map((zone) => {
+      const count = own.filter((one) => one === zone).length;
+      // A sole node gets no number, and that of `zone-2` would count as its partition.
+      return { name: `${name}-${zone}${count === 1 ? '-0' : ''}`, component, count, zones: [zone] };
+    });
+    const takeTurns = parts.every(
+      ({ count }, at) => count === Math.ceil((own.length - at) / zones.length),
+    );
+    return takeTurns && !isPerZone(component)
+      ? { name, component, count: own.length, zones }
       : parts;
   });
 }

@@ -48,7 +48,7 @@ interface ProductMemberOptions {
   readonly cluster: Cluster;
   readonly resolver: Resolver;
   readonly identity: InstanceIdentity;
-  /** The number of its pod within its zone, which is also that of its partition. */
+  /** The number of its pod, which is also that of its partition. */
   readonly ordinal: number;
   readonly tokensFile: (ring: string) => TokensStore;
   readonly onRejoined: (members: number) => void;

@@ -75,6 +75,15 @@ export function componentNames(facts: ProductFacts): readonly string[] {
   ];
 }
 
+/** The components that a target runs. */
+export function componentsOf(
+  facts: ProductFacts,
+  target: string,
+  settings: ProductSettings,
+): readonly string[] {
+  return target === SINGLE_BINARY ? facts.singleBinary(settings) : componentsOfTarget(target);
+}
+
 /** @param target one of {@link componentNames}. @throws {ConfigError} */
 export function setupOf(
   facts: ProductFacts,
@@ -82,8 +91,7 @@ export function setupOf(
   settings: ProductSettings,
 ): ProductSetup {
   const product = productOf(facts, [settings]);
-  const components =
-    target === SINGLE_BINARY ? facts.singleBinary(settings) : componentsOfTarget(target);
+  const components = componentsOf(facts, target, settings);
   const gossiped = product.rings.filter(({ store = 'memberlist' }) => store === 'memberlist');
   const known = (ring: ProductRing): KnownRing => ({
     name: ring.facts.component,
@@ -115,7 +123,7 @@ function dataRingOf({ rings, facts: { title } }: Product): ProductRing {
   const message =
     ring === undefined
       ? `the single binary of this version of ${title} does not gossip its ring: give each group a component`
-      : `${ring.facts.places.store?.yaml} is ${JSON.stringify(ring.store)}, and only gossiped rings can be simulated: set it to memberlist`;
+      : `${ring.facts.places.store?.yaml} (set or inherited) is ${JSON.stringify(ring.store)}, and only gossiped rings can be simulated: set it to memberlist`;
   throw new ConfigError([{ source: 'check', message }]);
 }
 
@@ -151,7 +159,8 @@ function unmodelledOf({ facts, shardSize }: ProductRing, settings: ProductSettin
   const forgets = { yaml: 'ingester.autoforget_unhealthy', flag: 'ingester.autoforget-unhealthy' };
   return [
     shardSize?.value && `${facts.shardSize?.yaml}: requests are judged on the whole ring`,
-    facts.partitions && 'Kafka, and the states of partitions: each is active from its start',
+    facts.partitions &&
+      'Kafka, and the states of partitions: a node owns the one whose number ends its name, and that is always active',
     settings.durationMs(stability) && `${stability.yaml}: instances do not wait`,
     settings.text(strategy) === 'spread-minimizing' && `${strategy.yaml}: tokens are random`,
     facts.component === 'ingester' &&

@@ -21,8 +21,9 @@ export type NodeMode = 'full' | 'membership';
 export interface ProductRole {
   readonly product?: ProductSetup | undefined;
   readonly component?: string | undefined;
-  /** Its number among the pods of its component and zone. */
+  /** The number that ends its name, or that of the node which it replaces. */
   readonly ordinal?: number | undefined;
+  readonly isReplacement?: boolean;
 }
 
 /** Whether a node behaves as dskit does. An observer knows its product, but runs ml-server. */
