@@ -95,7 +95,7 @@ export function countOf(found: Found, max: number): number {
   throw wrongValue(found, `which is not a whole number from 0 to ${max}`);
 }
 
-export function wrongValue({ text, origin }: Found, wrong: string): ConfigError {
+function wrongValue({ text, origin }: Found, wrong: string): ConfigError {
   const message = `${origin} in the product's configuration is ${JSON.stringify(text)}, ${wrong}`;
   return new ConfigError([{ source: 'yaml', message }]);
 }

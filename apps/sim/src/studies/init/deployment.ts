@@ -36,10 +36,11 @@ export function assumedDeployment(
   settings: FlatSettings,
   count: number | undefined,
 ): Deployment {
-  const isSingle = /(^|,)(all|scalable-single-binary)(,|$)/.test(settings['target'] ?? '');
+  const { target: given = '' } = settings;
+  const isSingle = /(^|,)(all|scalable-single-binary)(,|$)/.test(given);
   const component = isSingle ? SINGLE_BINARY : 'distributor';
   const setup = productSetupOf({ product, component, tree: treeOf(product, settings) }, []);
-  const grouped = GROUP_TARGETS.includes(settings['target'] ?? '') ? GROUP_TARGETS : [];
+  const grouped = GROUP_TARGETS.includes(given) ? GROUP_TARGETS : [];
   const counts = new Map<string, number>();
   const need = (name: string, pods: number): void => {
     const target = isSingle
