@@ -1,7 +1,7 @@
 // The model behind `ml-sim advise` beside the full simulator and real dskit, and its speed. Writes bench/results/advise.md;
 // exits with 1 when a figure is off by more than 15 %. dskit needs root and Go. The full simulator needs about half an hour
 // of CPU time: `--keep FILE` stores its runs and dskit's, so that an interrupted comparison continues.
-import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { availableParallelism, cpus, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -15,22 +15,24 @@ import {
 } from '../../apps/sim/src/studies/advise/knobs.ts';
 import { runModel } from '../../apps/sim/src/studies/advise/model/model.ts';
 import { runCell } from '../../apps/sim/src/studies/sweep/cell.ts';
-import { buildKinds } from '../cluster/kinds.ts';
 import { Program } from '../cluster/program.ts';
+import { buildGo } from '../lib/go-peer.ts';
+import { missTarget, writePage } from '../lib/outcome.ts';
+import { sized } from '../lib/quick.ts';
 
 const RESULT = join(import.meta.dirname, '../results/advise.md');
 const TOLERANCE = 0.15;
 const PERIOD_MS = 15_000;
 const PERIODS = 2;
-const DSKIT_NODES = 50;
+const DSKIT_NODES = sized(50, 3);
 
 const { values: flags } = parseArgs({
   options: {
     keep: { type: 'string' },
     /** Leaves out the rows for which the kept runs are incomplete. */
     'kept-only': { type: 'boolean', default: false },
-    'seeds-20': { type: 'string', default: '9' },
-    'seeds-100': { type: 'string', default: '3' },
+    'seeds-20': { type: 'string', default: sized('9', '1') },
+    'seeds-100': { type: 'string', default: sized('3', '1') },
   },
 });
 
@@ -136,7 +138,7 @@ async function simulatorRow(
 
 /** Each node sends two heartbeats, one at a time. A heartbeat is one period old when the next one is sent. */
 async function runDskit(): Promise<Figures> {
-  await using program = Program.start((await buildKinds()).go);
+  await using program = Program.start([buildGo('cluster')]);
   await program.ask({ do: 'start', first: 0, count: DSKIT_NODES, total: DSKIT_NODES, join: '' });
   await program.ask({ do: 'register', tokens: 128, total: DSKIT_NODES });
   await program.ask({ do: 'watch', on: true });
@@ -159,7 +161,7 @@ async function runDskit(): Promise<Figures> {
 }
 
 function speedOf(heartbeatPeriodMs: number): string {
-  const conditions = { ...conditionsOf(1000, true, 0), heartbeatPeriodMs };
+  const conditions = { ...conditionsOf(sized(1000, 10), true, 0), heartbeatPeriodMs };
   const durationMs = 60_000;
   const before = process.cpuUsage();
   runModel({
@@ -202,11 +204,11 @@ function table(title: string, rows: readonly Row[]): string {
 async function simulatorRows(grafana: boolean): Promise<readonly Row[]> {
   const rows: (Row | undefined)[] = [];
   for (const nodes of [20, 100] as const) {
-    for (const loss of [0, 0.02]) {
-      for (const settings of SETTINGS) {
+    for (const loss of sized([0, 0.02], [0.02])) {
+      for (const settings of sized(SETTINGS, SETTINGS.slice(-1))) {
         rows.push(
           await simulatorRow(
-            conditionsOf(nodes, grafana, loss),
+            conditionsOf(sized(nodes, 3), grafana, loss),
             settings,
             Number(flags[`seeds-${nodes}`]),
           ),
@@ -238,5 +240,5 @@ At 1,000 members the model runs, in CPU time, at ${speedOf(15_000)}, and at ${sp
 - command: \`npx tsx --conditions=@ml/source bench/advise/main.ts --seeds-20 ${flags['seeds-20']} --seeds-100 ${flags['seeds-100']}\`
 
 ${[table('Real dskit', [dskit]), table('The full simulator, gossiping as Grafana products do', products), table('The full simulator, gossiping as ml-server does', servers)].join('\n')}`;
-writeFileSync(RESULT, text);
-process.exitCode = missesOf([dskit, ...products, ...servers]) > 0 ? 1 : 0;
+writePage(RESULT, text);
+if (missesOf([dskit, ...products, ...servers]) > 0) missTarget();

@@ -1,11 +1,11 @@
 import { execFile } from 'node:child_process';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { buildGo } from '../lib/go-peer.ts';
 
 const run = promisify(execFile);
 const BENCH = join(import.meta.dirname, '..');
-const OUTPUT = join(BENCH, '.build/cluster');
 /** Where `tsconfig.json` puts our program: there it finds the dependencies of the server. */
 const OURS = join(BENCH, '../apps/server/node_modules/.cache/cluster-bench');
 
@@ -20,10 +20,7 @@ export interface Kinds {
 
 /** Builds both programs: Go's from its pinned modules, ours on top of the packages' production builds. */
 export async function buildKinds(): Promise<Kinds> {
-  await mkdir(OUTPUT, { recursive: true });
-  const goDirectory = join(BENCH, 'go');
-  const nodes = join(OUTPUT, 'go-nodes');
-  await run('go', ['build', '-trimpath', '-o', nodes, './cluster'], { cwd: goDirectory });
+  const nodes = buildGo('cluster');
   const compiler = join(BENCH, 'node_modules/typescript/bin/tsc');
   await run(process.execPath, [compiler, '-p', import.meta.dirname]);
   await writeFile(join(OURS, 'package.json'), '{ "type": "module" }\n');

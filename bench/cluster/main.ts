@@ -1,10 +1,11 @@
 // A cluster of ours beside the same cluster of dskit's nodes: latency, bytes, CPU and memory in the same minutes.
 // Needs root (network namespaces), Go, and the packages' builds. Writes bench/results/cluster.md; exits with 1 when a
 // claim does not hold.
-import { mkdir, writeFile } from 'node:fs/promises';
 import { availableParallelism, cpus, loadavg, release } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { missTarget, writePage } from '../lib/outcome.ts';
+import { sized } from '../lib/quick.ts';
 import { buildKinds, describeVersions } from './kinds.ts';
 import { type ClusterFigures, measureClusters, type Pair } from './measure.ts';
 import { clusterRows, holds, type Row, table } from './report.ts';
@@ -13,10 +14,10 @@ const RESULT = join(import.meta.dirname, '../results/cluster.md');
 
 const { values: flags } = parseArgs({
   options: {
-    nodes: { type: 'string', default: '20,50' },
-    seconds: { type: 'string', default: '60' },
-    rounds: { type: 'string', default: '3' },
-    heartbeats: { type: 'string', default: '30' },
+    nodes: { type: 'string', default: sized('20,50', '3') },
+    seconds: { type: 'string', default: sized('60', '2') },
+    rounds: { type: 'string', default: sized('3', '1') },
+    heartbeats: { type: 'string', default: sized('30', '2') },
   },
 });
 
@@ -77,7 +78,6 @@ ${table(rows)}
 const versions = await describeVersions();
 const rows = await measure();
 const text = page(rows, versions);
-await mkdir(join(RESULT, '..'), { recursive: true });
-await writeFile(RESULT, text);
+writePage(RESULT, text);
 process.stdout.write(text);
-if (!rows.every(holds)) process.exitCode = 1;
+if (!rows.every(holds)) missTarget();

@@ -1,21 +1,22 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { sized } from '../lib/quick.ts';
 import type { Kind, Kinds } from './kinds.ts';
 import { Program } from './program.ts';
 
 /** Tokens of each instance: what Pyroscope's ingesters have. */
 const TOKENS = 128;
 /** The ring's default heartbeat. */
-const HEARTBEAT_MS = 15_000;
+const HEARTBEAT_MS = sized(15_000, 1000);
 /** A heartbeat that was not seen everywhere by then waits for a push/pull; it counts as missed. */
-const CAS_LIMIT_MS = 5000;
+const CAS_LIMIT_MS = sized(5000, 60_000);
 /** Between two heartbeats of one cluster, at least: the packets of the one before are through by then. */
 const CAS_PAUSE_MS = 700;
 /** After a change of what the nodes do: its packets are through by then. */
-const SETTLE_MS = 3000;
+const SETTLE_MS = sized(3000, 500);
 /** What is new to a process is compiled first, in the background. */
-const WARM_MS = 30_000;
+const WARM_MS = sized(30_000, 0);
 /** The same for probes and push/pulls, which are rare. */
-const IDLE_WARM_MS = 60_000;
+const IDLE_WARM_MS = sized(60_000, 0);
 
 /** What one cluster was measured to do. */
 export interface ClusterFigures {

@@ -9,17 +9,18 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { compileWorkers } from '../lib/compile.ts';
 import { MemberProcess, untilTogether } from '../lib/members.ts';
 import { spread } from '../lib/pair.ts';
+import { sized } from '../lib/quick.ts';
 import { type Figure, writeFigures } from '../lib/report.ts';
 
-const MEMBERS = 5;
+const MEMBERS = sized(5, 3);
 /** They are tried side by side, but not in the same moment: the machine has few processors. */
-const CLUSTERS = 10;
+const CLUSTERS = sized(10, 1);
 const STAGGER_MS = 200;
 /** Of each kind, in each cluster. */
-const TRIES = 10;
-const PAUSE_MS = 1500;
+const TRIES = sized(10, 1);
+const PAUSE_MS = sized(1500, 100);
 /** After a start, and after a pause: by then, all is said. */
-const SETTLE_MS = 2500;
+const SETTLE_MS = sized(2500, 500);
 
 interface Fleet {
   readonly network: string;

@@ -6,10 +6,11 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { codeBlocks } from '../../tools/code-blocks.ts';
+import { sized } from '../lib/quick.ts';
 import { writeFigures } from '../lib/report.ts';
 
-const SAVES = 10;
-const STARTS = 200;
+const SAVES = sized(10, 1);
+const STARTS = sized(200, 1);
 const PORTS = [7946, 7947, 7948];
 const HTTP_PORT = 3001;
 const FOLDER = join(import.meta.dirname, '../.build/daily');

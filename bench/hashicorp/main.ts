@@ -2,22 +2,23 @@
 // Needs root (network namespaces), Go, and the packages' builds. Writes bench/results/hashicorp.md; exits with 1 when a
 // claim does not hold.
 import { execFileSync } from 'node:child_process';
-import { writeFile } from 'node:fs/promises';
 import { availableParallelism, cpus, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { holds, pooled, type Row, table } from '../cluster/report.ts';
 import { compileWorkers } from '../lib/compile.ts';
+import { missTarget, writePage } from '../lib/outcome.ts';
+import { sized } from '../lib/quick.ts';
 import { verdict } from '../lib/verdict.ts';
 import { type Figures, measure } from './measure.ts';
 import { burstMs, reachPercent, SPREAD } from './spread.ts';
 
 const { values: flags } = parseArgs({
   options: {
-    members: { type: 'string', default: '20,50' },
-    seconds: { type: 'string', default: '60' },
-    updates: { type: 'string', default: '60' },
-    crashes: { type: 'string', default: '30' },
+    members: { type: 'string', default: sized('20,50', '5') },
+    seconds: { type: 'string', default: sized('60', '1') },
+    updates: { type: 'string', default: sized('60', '1') },
+    crashes: { type: 'string', default: sized('30', '1') },
   },
 });
 
@@ -109,6 +110,6 @@ share one process, and push/pulls are off. Each of the ${SPREAD.broadcasts} broa
 |---|---|---|---|
 ${spread.map(([what, figure, claim, isHeld]) => `| ${what} | ${figure} | ${claim} | ${verdict(isHeld)} |`).join('\n')}
 `;
-await writeFile(join(import.meta.dirname, '../results/hashicorp.md'), text);
+writePage(join(import.meta.dirname, '../results/hashicorp.md'), text);
 process.stdout.write(text);
-if (!rows.every(holds) || spread.some(([, , , isHeld]) => !isHeld)) process.exitCode = 1;
+if (!rows.every(holds) || spread.some(([, , , isHeld]) => !isHeld)) missTarget();

@@ -5,10 +5,11 @@ import { Host } from '../../interop/go-peers/hashicorp/host.ts';
 import type { HostEvent } from '../../interop/go-peers/hashicorp/protocol.ts';
 import { eventually } from '../../interop/harness/eventually.ts';
 import { Namespace } from '../../interop/harness/netns.ts';
+import { sized } from '../lib/quick.ts';
 
 const KEYS = [randomBytes(32).toString('base64')];
 const FIRST_PORT = 7000;
-const WARM_UP_UPDATES = 30;
+const WARM_UP_UPDATES = sized(30, 0);
 const UPDATE_INTERVAL_MS = 1000;
 const CRASH_AGE = 4;
 const CRASH_INTERVAL_MS = 2500;

@@ -2,12 +2,17 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Host } from '../../interop/go-peers/hashicorp/host.ts';
 import { Namespace } from '../../interop/harness/netns.ts';
 import { workerFile } from '../lib/compile.ts';
+import { sized } from '../lib/quick.ts';
 
 /** The size of the cluster and of the work in both measurements. */
-export const SPREAD = { members: 20, writes: 500, bytes: 700, broadcasts: 100 } as const;
+export const SPREAD: Readonly<Record<'members' | 'writes' | 'bytes' | 'broadcasts', number>> =
+  sized(
+    { members: 20, writes: 500, bytes: 700, broadcasts: 100 },
+    { members: 2, writes: 5, bytes: 700, broadcasts: 2 },
+  );
 const FIRST_PORT = 7000;
 const BROADCAST_INTERVAL_MS = 200;
-const SETTLE_MS = 5000;
+const SETTLE_MS = sized(5000, 500);
 
 /** The time until a burst of writes has reached all members, while this share of UDP packets is dropped. */
 export async function burstMs(lossPercent: number): Promise<number> {

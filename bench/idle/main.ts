@@ -4,12 +4,13 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { compileWorkers } from '../lib/compile.ts';
 import { MemberProcess, untilTogether } from '../lib/members.ts';
+import { sized } from '../lib/quick.ts';
 import { writeFigures } from '../lib/report.ts';
 
-const MEMBERS = 20;
+const MEMBERS = sized(20, 2);
 /** A process that has just started is still compiling. */
-const WARM_MS = 60_000;
-const WINDOW_MS = 60_000;
+const WARM_MS = sized(60_000, 0);
+const WINDOW_MS = sized(60_000, 1000);
 /** Linux counts CPU time in these. */
 const TICK_MS = 10;
 

@@ -2,14 +2,15 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { compileWorkers, workerFile } from '../lib/compile.ts';
+import { sized } from '../lib/quick.ts';
 import { startRedis } from '../lib/redis.ts';
 import { writeFigures } from '../lib/report.ts';
 import type { JobsRequest } from './workers/jobs.ts';
 
-const SINGLE_ROUNDS = 1000;
-const BURST_ROUNDS = 5;
-const MEMORY_ROUNDS = 100;
-const BURST = Array.from({ length: 1000 }, (_, i) => `digest ${i}`);
+const SINGLE_ROUNDS = sized(1000, 2);
+const BURST_ROUNDS = sized(5, 1);
+const MEMORY_ROUNDS = sized(100, 4);
+const BURST = Array.from({ length: sized(1000, 10) }, (_, i) => `digest ${i}`);
 const KINDS = ['redis', 'ours'] as const;
 
 compileWorkers();
@@ -63,7 +64,7 @@ for (let i = 1; i <= MEMORY_ROUNDS; i++) {
   if (i % 2 === 0) heaps.push(await heapMiB());
 }
 const [early, late] = [heaps.slice(0, heaps.length / 2), heaps.slice(heaps.length / 2)];
-for (const child of children) child.disconnect();
+for (const child of children) child.kill('SIGKILL');
 redis.stop();
 
 const p99 = quantile(single.redis, 0.99);

@@ -1,6 +1,7 @@
 // The example service on a real Kubernetes node, with and without CPU limits. Run interop/kubernetes/images.sh first.
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { sized } from '../lib/quick.ts';
 import { type Figure, writeFigures } from '../lib/report.ts';
 
 const RUN = fileURLToPath(new URL('../../interop/kubernetes/run.sh', import.meta.url));
@@ -10,13 +11,14 @@ const RUNS = [
   { cpu: '100m', scenarios: ['rollout', 'scale'], slowestMs: 2000 },
   { cpu: '50m', scenarios: ['rollout', 'scale'], slowestMs: undefined },
 ];
+const QUICK_RUN = { cpu: undefined, scenarios: ['eviction'], slowestMs: undefined };
 
 const table = [
   '| scenario | CPU limit | took | requests | slowest | job runs | faults | load |',
   '|---|---|---|---|---|---|---|---|',
 ];
 const figures: Figure[] = [];
-for (const { cpu, scenarios, slowestMs } of RUNS) {
+for (const { cpu, scenarios, slowestMs } of sized(RUNS, [QUICK_RUN])) {
   const args = [...(cpu === undefined ? [] : ['--cpu', cpu]), ...scenarios];
   const { stdout } = spawnSync(RUN, args, {
     encoding: 'utf8',
@@ -24,6 +26,7 @@ for (const { cpu, scenarios, slowestMs } of RUNS) {
   });
   console.log(stdout);
   const rows = stdout.split('\n').filter((line) => line.startsWith('|'));
+  if (rows.length === 0) throw new RangeError(`${RUN} ${args.join(' ')} measured nothing`);
   const limit = cpu === undefined ? 'no limit' : `limit ${cpu}`;
   const passed = stdout.match(/^passed: /gm)?.length ?? 0;
   const slowest = Math.max(...rows.map((row) => Number(/(\d+) ms/.exec(row)?.[1])));

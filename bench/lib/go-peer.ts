@@ -1,15 +1,25 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { type Sampler, startSampler } from './sampler.ts';
 
 const source = fileURLToPath(new URL('../go', import.meta.url));
-const binary = fileURLToPath(new URL('../.build/peer', import.meta.url));
+const binaryOf = (name: string): string =>
+  fileURLToPath(new URL(`../.build/go/${name}`, import.meta.url));
+
+/** Builds a program of bench/go, if its sources changed, and returns its path. */
+export function buildGo(name: 'peer' | 'cluster' | 'mixed'): string {
+  // The flags of the interop tests, so that both share Go's cache.
+  const args = ['build', '-trimpath', '-buildvcs=false', '-o', binaryOf(name)];
+  execFileSync('go', [...args, name === 'peer' ? '.' : `./${name}`], {
+    cwd: source,
+    stdio: 'inherit',
+  });
+  return binaryOf(name);
+}
 
 /** Builds the Go peer, if its sources changed, and returns the versions that it was built with. */
 export function buildGoPeer(): string {
-  mkdirSync(new URL('../.build', import.meta.url), { recursive: true });
-  execFileSync('go', ['build', '-o', binary, '.'], { cwd: source, stdio: 'inherit' });
+  buildGo('peer');
   const run = (...args: string[]) => execFileSync('go', args, { cwd: source, encoding: 'utf8' });
   const modules = ['github.com/grafana/dskit', 'github.com/hashicorp/go-msgpack'];
   return [run('env', 'GOVERSION'), run('list', '-m', ...modules)]
@@ -19,5 +29,5 @@ export function buildGoPeer(): string {
 
 /** A fresh Go peer with one processor, as ours has one thread. */
 export function startGoPeer(): Sampler {
-  return startSampler(binary, [], { GOMAXPROCS: '1' });
+  return startSampler(binaryOf('peer'), [], { GOMAXPROCS: '1' });
 }

@@ -86,16 +86,11 @@ function cell({ median, low, high }: Spread): string {
 }
 
 /** One row of a Markdown table. */
-export function row(result: PairResult): string {
-  return `${rowWithoutVerdict(result)} ${verdict(result.ratio >= result.claim.atLeast, result.claim.limit)} |`;
-}
-
-/** {@link row} of a run that is too short to judge. */
-export function rowWithoutVerdict({ claim, peer, ours, ratio }: PairResult): string {
+export function row({ claim, peer, ours, ratio }: PairResult): string {
   const params = Object.entries(claim.params)
     .map(([name, value]) => `${name}=${value}`)
     .join(' ');
-  return `| ${claim.bench} | ${params} | ${cell(peer)} | ${cell(ours)} | ${ratio.toFixed(1)}× | ≥ ${claim.atLeast}× |`;
+  return `| ${claim.bench} | ${params} | ${cell(peer)} | ${cell(ours)} | ${ratio.toFixed(1)}× | ≥ ${claim.atLeast}× | ${verdict(ratio >= claim.atLeast, claim.limit)} |`;
 }
 
 export const tableHead =

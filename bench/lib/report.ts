@@ -1,5 +1,5 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
 import { cpus, loadavg, totalmem } from 'node:os';
+import { missTarget, printResults, writePage } from './outcome.ts';
 import { type PairResult, row, tableHead } from './pair.ts';
 import { type StatedLimit, verdict } from './verdict.ts';
 
@@ -53,7 +53,7 @@ export function printFigures(figures: readonly Figure[]): readonly string[] {
   const rows = figures.map((figure) => {
     const { what, unit, value, atMost = Infinity, atLeast = -Infinity } = figure;
     const isKept = value <= atMost && value >= atLeast;
-    if (!isKept) process.exitCode = 1;
+    if (!isKept) missTarget();
     const promised = [
       ...(atMost < Infinity ? [`≤ ${short(atMost)}`] : []),
       ...(atLeast > -Infinity ? [`≥ ${short(atLeast)}`] : []),
@@ -61,7 +61,7 @@ export function printFigures(figures: readonly Figure[]): readonly string[] {
     return `| ${what} | ${short(value)} ${unit} | ${promised} | ${promised && verdict(isKept, figure.limit)} |`;
   });
   const table = ['| figure | measured | target | |', '|---|---|---|---|', ...rows];
-  console.log(table.join('\n'));
+  printResults(table.join('\n'));
   return table;
 }
 
@@ -85,9 +85,5 @@ export function writeReport(name: string, report: Report): void {
 }
 
 function write(name: string, lines: readonly string[]): void {
-  mkdirSync(new URL('../results', import.meta.url), { recursive: true });
-  writeFileSync(
-    new URL(`../results/${name}.md`, import.meta.url),
-    `${lines.join('\n').trimEnd()}\n`,
-  );
+  writePage(new URL(`../results/${name}.md`, import.meta.url), `${lines.join('\n').trimEnd()}\n`);
 }

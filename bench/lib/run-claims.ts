@@ -1,20 +1,12 @@
 import { parseArgs } from 'node:util';
 import { workerArgs } from './compile.ts';
-import {
-  type Claim,
-  measurePair,
-  type PairResult,
-  resultOf,
-  row,
-  rowWithoutVerdict,
-  type Samples,
-} from './pair.ts';
+import { missTarget } from './outcome.ts';
+import { type Claim, measurePair, type PairResult, resultOf, row, type Samples } from './pair.ts';
+import { sized } from './quick.ts';
 import { type Sampler, startSampler } from './sampler.ts';
 
 /** How a benchmark script was called. */
 export interface RunOptions {
-  /** Shows only that everything runs: one short turn, no verdict, no file. */
-  readonly quick: boolean;
   /** Times that all claims are gone through, each time in fresh processes. */
   readonly rounds: number;
   /** In each round. */
@@ -24,24 +16,21 @@ export interface RunOptions {
   readonly only: string;
 }
 
-/** Reads `--quick`, `--rounds 3`, `--turns 5`, `--ms 50`, `--only get`. */
+/** Reads `--rounds 3`, `--turns 5`, `--ms 50`, `--only get`. */
 export function readOptions(): RunOptions {
   const { values } = parseArgs({
     options: {
-      quick: { type: 'boolean', default: false },
-      rounds: { type: 'string', default: '3' },
-      turns: { type: 'string', default: '5' },
-      ms: { type: 'string', default: '50' },
+      rounds: { type: 'string', default: sized('3', '1') },
+      turns: { type: 'string', default: sized('5', '1') },
+      ms: { type: 'string', default: sized('50', '2') },
       only: { type: 'string', default: '' },
     },
   });
-  const { quick, only } = values;
   return {
-    quick,
-    only,
-    rounds: quick ? 1 : Number(values.rounds),
-    turns: quick ? 1 : Number(values.turns),
-    ms: quick ? 5 : Number(values.ms),
+    only: values.only,
+    rounds: Number(values.rounds),
+    turns: Number(values.turns),
+    ms: Number(values.ms),
   };
 }
 
@@ -71,7 +60,7 @@ export async function runClaims(
       measured.set(claim, all);
       if (round < options.rounds) continue;
       const result = resultOf(claim, all);
-      console.log(options.quick ? rowWithoutVerdict(result) : row(result));
+      console.log(row(result));
       results.push(result);
     }
   }
@@ -79,9 +68,9 @@ export async function runClaims(
 }
 
 /** Ends the process with 1 when a claim was missed. */
-export function settle(results: readonly PairResult[], { quick }: RunOptions): void {
+export function settle(results: readonly PairResult[]): void {
   const missed = results.filter(({ ratio, claim }) => !(ratio >= claim.atLeast));
-  if (quick || missed.length === 0) return;
+  if (missed.length === 0) return;
   console.error(`${missed.length} of ${results.length} claims were missed`);
-  process.exitCode = 1;
+  missTarget();
 }

@@ -1,9 +1,10 @@
 /** The cost of a write by the size of its `LwwMap`: `npx tsx bench/lww/main.ts`. Needs a build. */
 import { execFileSync } from 'node:child_process';
 import { compileWorkers, workerArgs } from '../lib/compile.ts';
+import { sized } from '../lib/quick.ts';
 import { type Figure, writeFigures } from '../lib/report.ts';
 
-const TURNS = 3;
+const TURNS = sized(3, 1);
 const WORKLOADS = {
   alone: 'sets on a lone member',
   sets: 'sets on two members',
@@ -24,7 +25,7 @@ compileWorkers();
 const figures = Object.entries(WORKLOADS).flatMap(([workload, what]): Figure[] => {
   const turns = Array.from({ length: TURNS }, () => ({
     small: microsPerWrite(workload, 500),
-    large: microsPerWrite(workload, 50_000),
+    large: microsPerWrite(workload, sized(50_000, 1000)),
   }));
   return [
     { what: `${what}, 500 items`, unit: 'µs', value: median(turns.map(({ small }) => small)) },

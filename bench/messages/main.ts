@@ -1,4 +1,4 @@
-/** Gossip messages beside memberlist's codec: `npx tsx bench/messages/main.ts [--quick] [--only name]`. */
+/** Gossip messages beside memberlist's codec: `npx tsx bench/messages/main.ts [--only name]`. */
 
 import { compileWorkers } from '../lib/compile.ts';
 import { buildGoPeer, startGoPeer } from '../lib/go-peer.ts';
@@ -21,7 +21,7 @@ const options = readOptions();
 compileWorkers();
 const peers = buildGoPeer();
 const results = await runClaims(claims, startGoPeer, options);
-if (!options.quick) {
+if (options.only === '') {
   writeReport('messages', {
     title: 'Gossip messages beside memberlist',
     command: `npx tsx bench/messages/main.ts ${process.argv.slice(2).join(' ')}`.trim(),
@@ -30,4 +30,4 @@ if (!options.quick) {
     notes: [],
   });
 }
-settle(results, options);
+settle(results);

@@ -1,15 +1,23 @@
 /** What one of our members costs in a cluster of dskit's: `npx tsx bench/mixed/main.ts [NAME]`. A name only prints that cluster. */
 import { compileWorkers } from '../lib/compile.ts';
 import { buildGoPeer } from '../lib/go-peer.ts';
+import { sized } from '../lib/quick.ts';
 import { type Figure, printFigures, writeFigures } from '../lib/report.ts';
 import { measure, prepare, type Shape } from './measure.ts';
 
-const TIMES = { warmMs: 90_000, windowMs: 60_000 };
-const SHAPES: readonly Shape[] = [
-  { name: '50 members', members: 50, instances: 50, tokens: 128 },
-  { name: '1,000 x 512', members: 2, instances: 1000, tokens: 512 },
-  { name: 'TLS', members: 10, instances: 10, tokens: 128, hasTls: true },
-];
+const TIMES = sized({ warmMs: 90_000, windowMs: 60_000 }, { warmMs: 1000, windowMs: 2000 });
+const TINY = { members: 2, instances: 3, tokens: 16 };
+const SHAPES: readonly Shape[] = sized(
+  [
+    { name: '50 members', members: 50, instances: 50, tokens: 128 },
+    { name: '1,000 x 512', members: 2, instances: 1000, tokens: 512 },
+    { name: 'TLS', members: 10, instances: 10, tokens: 128, hasTls: true },
+  ],
+  [
+    { name: 'plain', ...TINY },
+    { name: 'TLS', hasTls: true, ...TINY },
+  ],
+);
 const [, , only] = process.argv;
 
 compileWorkers();

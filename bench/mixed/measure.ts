@@ -5,8 +5,11 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { assert } from '@ml/runtime';
+import { eventually } from '../../interop/harness/eventually.ts';
 import { freePort } from '../../interop/harness/ports.ts';
 import { workerFile } from '../lib/compile.ts';
+import { buildGo } from '../lib/go-peer.ts';
+import { isQuick, sized } from '../lib/quick.ts';
 import type { Load } from './workers/bare.ts';
 
 /** A cluster of dskit members. */
@@ -25,16 +28,14 @@ export interface Usage {
 }
 
 const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
-const PEER = path('../.build/mixed');
 /** Self-signed, so it is its own CA. */
 const CERTIFICATE = path('../.build/mixed.pem');
 const TLS = { certPath: CERTIFICATE, caPath: CERTIFICATE, keyPath: path('../.build/mixed.key') };
 /** How often the bare program is told the observer's rates, as a Prometheus server would scrape it. */
-const SCRAPE_MS = 15_000;
+const SCRAPE_MS = sized(15_000, 1000);
 
-/** Builds the Go peer, and makes a certificate. */
+/** Makes a certificate. */
 export function prepare(): void {
-  execFileSync('go', ['build', '-o', PEER, './mixed'], { cwd: path('../go'), stdio: 'inherit' });
   const request =
     'req -x509 -noenc -newkey ec -pkeyopt group:P-256 -subj /CN=bench -addext subjectAltName=IP:127.0.0.1';
   execFileSync('openssl', [...request.split(' '), '-out', CERTIFICATE, '-keyout', TLS.keyPath], {
@@ -48,6 +49,7 @@ export async function measure(
   { warmMs, windowMs }: { readonly warmMs: number; readonly windowMs: number },
 ): Promise<{ readonly usages: readonly Usage[]; readonly rates: Packets }> {
   const { members, instances, tokens, hasTls } = shape;
+  const peer = buildGo('mixed');
   const tlsFlags = [
     'tls-enabled',
     `tls-cert-path=${CERTIFICATE}`,
@@ -65,7 +67,7 @@ export async function measure(
       hasTls ? JSON.stringify(TLS) : '',
     );
   using cluster = new Program(
-    PEER,
+    peer,
     ...flags,
     `-members=${members}`,
     `-instances=${instances}`,
@@ -75,7 +77,7 @@ export async function measure(
   flags.push(`-memberlist.join=${seed}`);
   const httpPort = await freePort('127.0.0.1');
   const http = ['-server.http-listen-address=127.0.0.1', `-server.http-listen-port=${httpPort}`];
-  using dskit = new Program(PEER, ...flags);
+  using dskit = new Program(peer, ...flags);
   using program = worker('reader', seed);
   using observer = new Program(
     process.execPath,
@@ -94,6 +96,23 @@ export async function measure(
     '`ml-server` observer': observer,
     'bare Node': bare,
   });
+
+  const checkHealth = async (): Promise<void> => {
+    for (const { healthy } of [
+      await scrape(httpPort),
+      await dskit.latest<Health>(),
+      await program.latest<Health>(),
+    ]) {
+      assert(healthy === instances, `a side sees ${healthy} of ${instances} instances as healthy`);
+    }
+  };
+  // Its warm-up is too short for the sides to start.
+  if (isQuick)
+    await eventually(checkHealth, {
+      what: 'the ring on all sides',
+      withinMs: 300_000,
+      everyMs: 500,
+    });
 
   let total: Packets = { received: 0, sent: 0 };
   let rates = total;
@@ -118,13 +137,7 @@ export async function measure(
     rssMiB,
   }));
   // A side that has fallen out of the cluster would look cheap.
-  for (const { healthy } of [
-    await scrape(httpPort),
-    await dskit.latest<Health>(),
-    await program.latest<Health>(),
-  ]) {
-    assert(healthy === instances, `a side sees ${healthy} of ${instances} instances as healthy`);
-  }
+  await checkHealth();
   return { usages, rates };
 }
 

@@ -4,20 +4,21 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { compileWorkers } from '../lib/compile.ts';
+import { sized } from '../lib/quick.ts';
 import { startRedis } from '../lib/redis.ts';
 import { type Figure, printFigures, writeFigures } from '../lib/report.ts';
 import { Shop } from './shop.ts';
 import { Visitors } from './visitors.ts';
 
-const SPIKE_MS = 30_000;
+const SPIKE_MS = sized(30_000, 500);
 const PAGE_MS = 25;
 const VISIT_INTERVAL_MS = 250;
-const CALM_MS = 2000;
+const CALM_MS = sized(2000, 200);
 /** The calm phase after the spike ends this long after the backlog. */
-const RECOVERY_MS = 5000;
+const RECOVERY_MS = sized(5000, 500);
 /** Up to this length of a turn, errors and the p99 have targets. */
 const MAX_PROMISED_TURN_MS = 3000;
-const VISITOR_CONNECTIONS = 300;
+const VISITOR_CONNECTIONS = sized(300, 5);
 
 interface Trial {
   readonly name: string;
@@ -110,7 +111,9 @@ const [pattern] = process.argv.slice(2);
 compileWorkers();
 const redis = await startRedis();
 const figures: Figure[] = [];
-for (const trial of TRIALS.filter(({ name }) => name.match(pattern ?? ''))) {
+for (const trial of sized(TRIALS, [trialOf(2, 50)]).filter(({ name }) =>
+  name.match(pattern ?? ''),
+)) {
   const found = await compare(trial, redis.address);
   printFigures(found);
   figures.push(...found);

@@ -1,8 +1,10 @@
-/** Measures rings beside dskit and judges the floors: `npx tsx bench/ring/main.ts [--quick] [--only name]`. */
+/** Measures rings beside dskit and judges the floors: `npx tsx bench/ring/main.ts [--only name]`. */
 import { execFileSync } from 'node:child_process';
 import { compileWorkers, workerArgs } from '../lib/compile.ts';
 import { buildGoPeer, startGoPeer } from '../lib/go-peer.ts';
+import { missTarget } from '../lib/outcome.ts';
 import { type Claim, spread } from '../lib/pair.ts';
+import { sized } from '../lib/quick.ts';
 import { writeReport } from '../lib/report.ts';
 import { readOptions, runClaims, settle } from '../lib/run-claims.ts';
 import { verdict } from '../lib/verdict.ts';
@@ -17,10 +19,9 @@ function floors(
   atLeast: readonly [small: number, large: number],
   zones = 3,
 ): Claim[] {
-  return [
-    { bench, params: { ...small, zones }, atLeast: atLeast[0] },
-    { bench, params: { ...large, zones }, atLeast: atLeast[1] },
-  ];
+  const ofSmall = { bench, params: { ...small, zones }, atLeast: atLeast[0] };
+  const ofLarge = { bench, params: { ...large, zones }, atLeast: atLeast[1] };
+  return sized([ofSmall, ofLarge], [ofSmall]);
 }
 
 const withCodecLimit = (claim: Claim): Claim => ({ limit: 'codecs', ...claim });
@@ -42,16 +43,19 @@ const claims: readonly Claim[] = [
 ];
 
 /** How long a turn of the event loop may take while a ring changes, in milliseconds. */
-const turnLimits = [
-  { instances: 300, tokens: 128, maxMs: 10 },
-  { instances: 1000, tokens: 512, maxMs: 60 },
-] as const;
+const turnLimits = sized(
+  [
+    { instances: 300, tokens: 128, maxMs: 10 },
+    { instances: 1000, tokens: 512, maxMs: 60 },
+  ],
+  [{ instances: 30, tokens: 16, maxMs: 10 }],
+);
 
 /**
  * Processes in which turns are measured. They all do the same, and other work on the machine only makes turns longer: so
  * each round counts with its time in the quietest process.
  */
-const TURN_PROCESSES = 5;
+const TURN_PROCESSES = sized(5, 1);
 const COMPILING_ROUNDS = 3;
 
 /** What one process measures in a ring of this size. */
@@ -99,7 +103,7 @@ const peers = buildGoPeer();
 const results = await runClaims(claims, startGoPeer, options);
 const turns = 'ring.turns'.includes(options.only) ? measureTurns() : { notes: [], missed: 0 };
 console.log(turns.notes.join('\n'));
-if (!options.quick && options.only === '') {
+if (options.only === '') {
   writeReport('ring', {
     title: 'Rings beside dskit',
     command: `npx tsx bench/ring/main.ts ${process.argv.slice(2).join(' ')}`.trim(),
@@ -108,8 +112,8 @@ if (!options.quick && options.only === '') {
     notes: turns.notes,
   });
 }
-settle(results, options);
-if (turns.missed > 0 && !options.quick) {
+settle(results);
+if (turns.missed > 0) {
   console.error(`${turns.missed} turns took longer than their limit`);
-  process.exitCode = 1;
+  missTarget();
 }

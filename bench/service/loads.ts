@@ -1,10 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { sized } from '../lib/quick.ts';
 import type { Service } from './service.ts';
 
-export const BUSY_USERS = 256;
+export const BUSY_USERS: number = sized(256, 32);
 /** So many take over 10 s for their turns, after which a read moves the expiry of a session. */
-export const RESTED_USERS = 12_000;
-export const BLOCK = { ms: 1000, roundMs: 2000, requestsPerSecond: 400 } as const;
+export const RESTED_USERS: number = sized(12_000, 64);
+export const BLOCK: Readonly<Record<'ms' | 'roundMs' | 'requestsPerSecond', number>> = sized(
+  { ms: 1000, roundMs: 2000, requestsPerSecond: 400 },
+  { ms: 50, roundMs: 200, requestsPerSecond: 50 },
+);
 
 export interface Load {
   readonly path: '/read' | '/write';
@@ -29,7 +33,7 @@ export function closedLoop(service: Service, load: Load): (ms: number) => Promis
     const from = performance.now();
     let done = 0;
     const client = async (user: number, at: number): Promise<void> => {
-      for (let next = user; performance.now() < from + ms; done += 1) {
+      for (let next = user; done === 0 || performance.now() < from + ms; done += 1) {
         await service.call(path, next);
         next = (next + clients) % users;
         nextUsers[at] = next;
@@ -50,7 +54,7 @@ export async function p99BesideBlock(service: Service): Promise<number> {
     await service.call('/write', user, service.replicas - 1);
     return performance.now() - startedAt;
   };
-  for (let ms = 0; ms < BLOCK.roundMs; ms = performance.now() - from) {
+  for (let ms = 0; ms < BLOCK.roundMs || requests.length === 0; ms = performance.now() - from) {
     while (requests.length < (ms * BLOCK.requestsPerSecond) / 1000)
       requests.push(timed(requests.length));
     await sleep(1);

@@ -1,6 +1,7 @@
 /** Whole requests to Express replicas, on this package and on Redis: `npx tsx bench/service/main.ts`. Needs a build and `redis-server`. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { compileWorkers } from '../lib/compile.ts';
+import { sized } from '../lib/quick.ts';
 import { startRedis } from '../lib/redis.ts';
 import { type Figure, writeFigures } from '../lib/report.ts';
 import { alternate, LARGE, ROUNDS } from '../state/fleet.ts';
@@ -17,8 +18,8 @@ import { type Deployment, Service } from './service.ts';
 import type { Side } from './workers/service.ts';
 
 const SIDES: readonly Side[] = ['Redis', 'Redis with `disableTouch`', 'default', 'escrow'];
-const ROUND_MS = 500;
-const WARM_UP_MS = 1500;
+const ROUND_MS = sized(500, 20);
+const WARM_UP_MS = sized(1500, 0);
 
 function loadOf(path: Load['path'], clients: number, users: number = BUSY_USERS): Load {
   return { path, clients, users };
@@ -45,6 +46,7 @@ async function rates(what: string, services: readonly Service[], load: Load): Pr
   const rounds = services.map((service) => closedLoop(service, load));
   const [base = 0, ...others] = await alternate(rounds.map((round) => () => round(ROUND_MS)));
   const row = `${what}, \`${load.path}\`, ${load.clients} in flight`;
+  console.error(`measured ${row}`);
   figures.push({ what: `${row}: Redis`, unit: 'requests/s', value: base });
   for (const [at, rate] of others.entries())
     figures.push({ what: `${row}: ${SIDES[at + 1]}`, unit: '×', value: rate / base });
@@ -70,7 +72,7 @@ async function blocked(services: readonly Service[]): Promise<void> {
 /** Every replica hits every key. */
 async function counterBytes(side: Side): Promise<number> {
   using service = await Service.start(side, {
-    replicas: 6,
+    replicas: sized(6, 2),
     redis: redis.address,
     isDelayed: false,
   });
@@ -89,16 +91,16 @@ async function counterBytes(side: Side): Promise<number> {
 compileWorkers();
 const redis = await startRedis();
 const figures: Figure[] = [];
-await withServices({ replicas: 3, isDelayed: false }, async (services) => {
+await withServices({ replicas: sized(3, 2), isDelayed: false }, async (services) => {
   for (const clients of [1, 32]) await bothPaths('3 replicas', services, clients);
   await blocked(services);
   for (const service of services) await logIn(service, RESTED_USERS);
   await rates('3 replicas, rested sessions', services, loadOf('/read', 32, RESTED_USERS));
 });
-await withServices({ replicas: 6, isDelayed: false }, (services) =>
+await withServices({ replicas: sized(6, 1), isDelayed: false }, (services) =>
   bothPaths('6 replicas', services, 32),
 );
-await withServices({ replicas: 3, isDelayed: true }, (services) =>
+await withServices({ replicas: sized(3, 2), isDelayed: true }, (services) =>
   bothPaths('3 replicas, 1 ms each way', services, 1),
 );
 const [plainBytes, escrowBytes] = [await counterBytes('default'), await counterBytes('escrow')];

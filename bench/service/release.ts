@@ -2,14 +2,15 @@
 import { fileURLToPath } from 'node:url';
 import { programOnRelease } from '../../interop/harness/releases.ts';
 import { compileWorkers, workerFile } from '../lib/compile.ts';
+import { isQuick, sized } from '../lib/quick.ts';
 import { type Figure, printFigures } from '../lib/report.ts';
 import { alternate } from '../state/fleet.ts';
 import { BUSY_USERS, closedLoop, logIn } from './loads.ts';
 import { Service, WORKER } from './service.ts';
 
 const RELEASE = '9067563f';
-const ROUND_MS = 700;
-const WARM_UP_MS = 3000;
+const ROUND_MS = sized(700, 20);
+const WARM_UP_MS = sized(3000, 20);
 /** The warm-up ends when a round saves less than this share of the CPU time of a request, twice in a row. */
 const LEVEL_SHARE = 0.03;
 
@@ -28,6 +29,7 @@ async function warmUp(sides: readonly Service[]): Promise<void> {
       if (cost <= before * (1 - LEVEL_SHARE)) level = 0;
       least.set(service, Math.min(before, cost));
     }
+    if (isQuick) return;
   }
 }
 
@@ -42,7 +44,7 @@ async function costOfWrite(service: Service): Promise<number> {
 compileWorkers();
 const folder = fileURLToPath(new URL('../.build', import.meta.url));
 const program = await programOnRelease(RELEASE, workerFile(WORKER), folder);
-const deployment = { replicas: 3, redis: '', isDelayed: false };
+const deployment = { replicas: sized(3, 2), redis: '', isDelayed: false };
 const services = [
   await Service.start('default', deployment),
   await Service.start('default', { program, ...deployment }),

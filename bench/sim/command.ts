@@ -5,6 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { REPOSITORY_DIR } from '../../interop/harness/paths.ts';
 import { builtRelease } from '../../interop/harness/releases.ts';
+import { printResults } from '../lib/outcome.ts';
+import { spread } from '../lib/pair.ts';
+import { sized } from '../lib/quick.ts';
 
 /** A run of `ml-sim run`. */
 export interface CommandTask {
@@ -16,7 +19,7 @@ export interface CommandTask {
 const BASELINE = '4f25daee';
 const LEAST_RATIO = 1.3;
 const FIRST_LINE_S = 2;
-const ROUNDS = 3;
+const ROUNDS = sized(3, 1);
 /** Preloaded into the command, whose parent cannot read its CPU time. */
 const REPORT_CPU = `process.on('exit', () => require('node:fs').writeFileSync('cpu.json', JSON.stringify(process.cpuUsage())));`;
 
@@ -41,14 +44,14 @@ export async function benchCommands(tasks: readonly CommandTask[]): Promise<numb
       ratios.push(before.cpuS / cost.cpuS);
       firstLineS = Math.max(firstLineS, cost.firstLineS);
     }
-    const [least, median, most] = ratios.sort((a, b) => a - b).map((ratio) => ratio.toFixed(2));
+    const { low, median, high } = spread(ratios);
     const missed = [
-      ...(Number(median) < LEAST_RATIO ? ['ratio'] : []),
+      ...(median < LEAST_RATIO ? ['ratio'] : []),
       ...(firstLineS > FIRST_LINE_S ? ['first line'] : []),
     ];
     if (missed.length > 0) misses++;
-    console.log(
-      `${task.name}: first line after ${firstLineS.toFixed(1)} s, target ${FIRST_LINE_S}; ${median} (${least} to ${most}) × the speed of ${BASELINE}, target ${LEAST_RATIO}; missed: ${missed.join(', ') || 'none'}`,
+    printResults(
+      `${task.name}: first line after ${firstLineS.toFixed(1)} s, target ${FIRST_LINE_S}; ${median.toFixed(2)} (${low.toFixed(2)} to ${high.toFixed(2)}) × the speed of ${BASELINE}, target ${LEAST_RATIO}; missed: ${missed.join(', ') || 'none'}`,
     );
   }
   return misses;

@@ -1,20 +1,21 @@
 /**
  * Measures how fast the simulator is, and how large clusters can be: `npx tsx bench/sim/main.ts`, after a build.
- * `--only name` picks runs (`program`, `command`: the node-cron example), `--large` adds those that take hours, `--profile`
- * prints hot spots and writes no report, and `--quick` tries the script. The report has the runs of the present code.
+ * `--only name` picks runs (`program`, `command`: the node-cron example), `--large` adds those that take hours, and `--profile`
+ * prints hot spots and writes no report. The report has the runs of the present code.
  */
 
 import { parseArgs } from 'node:util';
+import { missTarget } from '../lib/outcome.ts';
+import { isQuick, sized } from '../lib/quick.ts';
 import { benchCommands, COMMAND_TASKS } from './command.ts';
 import { benchPrograms, PROGRAM_TASKS } from './programs.ts';
-import type { SimTask } from './protocol.ts';
+import type { SimRun, SimTask } from './protocol.ts';
 import { writeSimReport } from './report.ts';
 import { keptRun, runTask } from './run-task.ts';
 
 const { values } = parseArgs({
   options: {
     only: { type: 'string', default: '' },
-    quick: { type: 'boolean', default: false },
     large: { type: 'boolean', default: false },
     profile: { type: 'boolean', default: false },
   },
@@ -55,31 +56,32 @@ const large: readonly SimTask[] = [
     heapMiB: 14_336,
   },
 ];
-const tasks = values.large ? [...usual, ...large] : usual;
-
-if (values.quick) {
-  await runTask({
+const tiny: readonly SimTask[] = [
+  {
     ...base,
     mode: 'membership',
-    name: 'quick',
-    nodes: 20,
-    steadyS: 10,
+    name: 'members-5',
+    nodes: 5,
+    steadyS: 5,
     partitionS: 5,
     profile: true,
-  });
-} else {
-  const isChosen = ({ name }: { readonly name: string }): boolean => name.includes(values.only);
-  let missed = await benchPrograms(PROGRAM_TASKS.filter(isChosen));
-  missed += await benchCommands(COMMAND_TASKS.filter(isChosen));
-  for (const task of tasks.filter(isChosen)) await runTask(task);
-  if (tasks.some(isChosen) && !values.profile) {
-    const runs = [...usual, ...large]
-      .map(({ name }) => keptRun(name))
-      .filter((run) => run !== undefined);
-    missed += writeSimReport(runs);
-  }
-  if (missed > 0) {
-    console.error(`${missed} targets were missed`);
-    process.exitCode = 1;
-  }
+  },
+  { ...rings, name: 'rings-4', nodes: 4, steadyS: 5 },
+];
+const tasks = sized(values.large ? [...usual, ...large] : usual, tiny);
+
+const isChosen = ({ name }: { readonly name: string }): boolean => name.includes(values.only);
+let missed = await benchPrograms(PROGRAM_TASKS.filter(isChosen));
+missed += await benchCommands(sized(COMMAND_TASKS, COMMAND_TASKS.slice(0, 1)).filter(isChosen));
+const fresh: SimRun[] = [];
+for (const task of tasks.filter(isChosen)) fresh.push(await runTask(task));
+if (tasks.some(isChosen) && !values.profile) {
+  const runs = [...usual, ...large]
+    .map(({ name }) => keptRun(name))
+    .filter((run) => run !== undefined);
+  missed += writeSimReport(isQuick ? fresh : runs);
+}
+if (missed > 0) {
+  console.error(`${missed} targets were missed`);
+  missTarget();
 }

@@ -1,9 +1,11 @@
 import { execFileSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { REPOSITORY_DIR } from '../../interop/harness/paths.ts';
 import { builtRelease } from '../../interop/harness/releases.ts';
+import { printResults, writePage } from '../lib/outcome.ts';
+import { spread } from '../lib/pair.ts';
+import { sized } from '../lib/quick.ts';
 
 /** A run of the node-cron example. */
 export interface ProgramTask {
@@ -29,24 +31,27 @@ export interface ProgramCost {
 /** The last release that bundled a program, and ran all its processes in one realm. */
 const BASELINE = '5e3f288d';
 const LEAST_RATIO = 0.8;
-const ROUNDS = 3;
+const ROUNDS = sized(3, 1);
 const MIB = 2 ** 20;
 /** The heap after a full collection varies by this much without a leak. */
 const HELD_NOISE = 1.1;
 
 /** The day begins after an hour, when the records of past runs have reached their full size. */
-export const PROGRAM_TASKS: readonly ProgramTask[] = [
-  { name: 'program-5', replicas: 5, warmUpS: 600, virtualS: 3600, target: 300, isPaired: true },
-  { name: 'program-50', replicas: 50, warmUpS: 120, virtualS: 600, target: 30, isPaired: true },
-  {
-    name: 'program-day',
-    replicas: 5,
-    warmUpS: 3600,
-    virtualS: 86_400,
-    target: 300,
-    isPaired: false,
-  },
-];
+export const PROGRAM_TASKS: readonly ProgramTask[] = sized(
+  [
+    { name: 'program-5', replicas: 5, warmUpS: 600, virtualS: 3600, target: 300, isPaired: true },
+    { name: 'program-50', replicas: 50, warmUpS: 120, virtualS: 600, target: 30, isPaired: true },
+    {
+      name: 'program-day',
+      replicas: 5,
+      warmUpS: 3600,
+      virtualS: 86_400,
+      target: 300,
+      isPaired: false,
+    },
+  ],
+  [{ name: 'program-3', replicas: 3, warmUpS: 10, virtualS: 5, target: 300, isPaired: true }],
+);
 
 /** Runs the tasks, and writes `bench/results/sim-program.md` if that was all of them. Returns how many missed a target. */
 export async function benchPrograms(tasks: readonly ProgramTask[]): Promise<number> {
@@ -55,7 +60,7 @@ export async function benchPrograms(tasks: readonly ProgramTask[]): Promise<numb
     const { name, replicas, virtualS, target } = task;
     const { cost, ratios } = measureBeside(task, baseline);
     const { runs, cpuS, heldBefore, heldAfter, peakBytes } = cost;
-    const [least, median, most] = ratios.map((ratio) => ratio.toFixed(2));
+    const { low, median, high } = spread(ratios);
     const speed = virtualS / cpuS;
     const missed = [
       ...(speed < target ? ['speed'] : []),
@@ -74,12 +79,12 @@ export async function benchPrograms(tasks: readonly ProgramTask[]): Promise<numb
       Math.ceil(peakBytes / MIB),
     ];
     const text = `| ${cells.join(' | ')} | ${missed.join(', ') || 'none'} |`;
-    console.log(`${name}: ${text}`);
+    printResults(`${name}: ${text}`);
     // The page describes today's product, so the comparison goes only to the terminal and the exit code.
-    const isSlower = (ratios[1] ?? 1) < LEAST_RATIO;
-    if (median !== undefined) {
-      console.log(
-        `${name}: ${median} (${least} to ${most}) × the speed of ${BASELINE}, target ${LEAST_RATIO}`,
+    const isSlower = task.isPaired && median < LEAST_RATIO;
+    if (task.isPaired) {
+      printResults(
+        `${name}: ${median.toFixed(2)} (${low.toFixed(2)} to ${high.toFixed(2)}) × the speed of ${BASELINE}, target ${LEAST_RATIO}`,
       );
     }
     return { text, missed: isSlower ? [...missed, 'ratio'] : missed };
@@ -99,7 +104,7 @@ export async function benchPrograms(tasks: readonly ProgramTask[]): Promise<numb
     ...rows.map(({ text }) => text),
   ];
   if (tasks.length === PROGRAM_TASKS.length) {
-    writeFileSync(new URL('../results/sim-program.md', import.meta.url), `${lines.join('\n')}\n`);
+    writePage(new URL('../results/sim-program.md', import.meta.url), `${lines.join('\n')}\n`);
   }
   return rows.filter(({ missed }) => missed.length > 0).length;
 }
@@ -112,8 +117,11 @@ function measureBeside(task: ProgramTask, baseline: string) {
     const cost = measure(task, REPOSITORY_DIR);
     return { cost, ratio: before.cpuS / cost.cpuS };
   }).sort((a, b) => a.ratio - b.ratio);
-  // There are three rounds.
-  return { cost: rounds[1]?.cost as ProgramCost, ratios: rounds.map(({ ratio }) => ratio) };
+  // There is at least one round.
+  return {
+    cost: rounds[ROUNDS >> 1]?.cost as ProgramCost,
+    ratios: rounds.map(({ ratio }) => ratio),
+  };
 }
 
 function measure(task: ProgramTask, checkout: string): ProgramCost {

@@ -11,6 +11,8 @@ import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { REPOSITORY_DIR } from '../../interop/harness/paths.ts';
 import { ALL_RELEASES, builtRelease } from '../../interop/harness/releases.ts';
+import { printResults } from '../lib/outcome.ts';
+import { sized } from '../lib/quick.ts';
 
 /** Virtual seconds until all members know each other, until they are ready, and until the run ends. */
 const JOINED_S = 4;
@@ -75,18 +77,18 @@ function measure(checkout: string, nodes: string): Record<string, number> {
 
 const { nodes, release } = parseArgs({
   options: {
-    nodes: { type: 'string', default: '100' },
+    nodes: { type: 'string', default: sized('100', '3') },
     release: { type: 'string', default: ALL_RELEASES.at(-1) ?? '' },
   },
 }).values;
 const before = measure(await builtRelease(release), nodes);
 const now = measure(REPOSITORY_DIR, nodes);
-console.log(
+printResults(
   `| ${nodes} nodes, Node ${process.version} | ${release} | now | ratio |\n|---|---|---|---|`,
 );
 for (const [what, value] of Object.entries(now)) {
   const old = before[what] ?? Number.NaN;
-  console.log(
+  printResults(
     `| ${what} | ${old.toFixed(1)} | ${value.toFixed(1)} | ${(value / old).toFixed(2)} |`,
   );
 }

@@ -1,5 +1,5 @@
-import { writeFileSync } from 'node:fs';
 import { cpus, totalmem } from 'node:os';
+import { writePage } from '../lib/outcome.ts';
 import type { PhaseCost, SimRun } from './protocol.ts';
 
 const GIB = 2 ** 30;
@@ -27,7 +27,7 @@ all views are equal after each phase but a partition, memory stays within 16 GiB
 members and 180 s for 100 rings. \`--large\` adds 300 rings under a long partition, 1,000 rings and 5,000 members, which takes hours.
 Speed is a [stated limit](../../docs/reference/performance.md#simulator).
 `;
-  writeFileSync(new URL('../results/sim.md', import.meta.url), text);
+  writePage(new URL('../results/sim.md', import.meta.url), text);
   return phases.filter(({ run, phase }) => !meetsTargets(run, phase)).length;
 }
 

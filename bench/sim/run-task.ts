@@ -2,6 +2,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { isQuick } from '../lib/quick.ts';
 import type { PhaseCost, SimRun, SimTask } from './protocol.ts';
 
 const program = fileURLToPath(new URL('program.ts', import.meta.url));
@@ -38,7 +39,8 @@ export async function runTask(task: SimTask): Promise<SimRun> {
     console.log(`${task.name}: ${phase}: ${figures}, peak ${(peakBytes / 2 ** 30).toFixed(2)} GiB`);
     for (const { where, share } of cost.hotSpots)
       console.log(`  ${(100 * share).toFixed(1)} % ${where}`);
-    if (!task.profile) writeFileSync(new URL(`${task.name}.json`, kept), JSON.stringify(run));
+    if (!task.profile && !isQuick)
+      writeFileSync(new URL(`${task.name}.json`, kept), JSON.stringify(run));
   }
   const end = await exited;
   if (end !== 0) throw new TypeError(`the simulation ${task.name} ended with ${end}`);

@@ -7,12 +7,13 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { compileWorkers, workerFile } from '../lib/compile.ts';
 import { spread } from '../lib/pair.ts';
+import { sized } from '../lib/quick.ts';
 import { startRedis } from '../lib/redis.ts';
 import { type Figure, writeFigures } from '../lib/report.ts';
 import type { SocketIoRequest } from './workers/socket-io.ts';
 
 const PROCESSES = 3;
-const ROUNDS = 5;
+const ROUNDS = sized(5, 1);
 
 /** Servers of one kind. The first one sends. */
 class Servers {
@@ -51,7 +52,7 @@ class Servers {
       return await work();
     } finally {
       last?.kill('SIGCONT');
-      await sleep(3000);
+      await sleep(sized(3000, 500));
     }
   }
 
@@ -64,19 +65,19 @@ const MEASURED = [
   {
     what: '100 B',
     unit: 'messages/s',
-    request: { run: 'rate', bytes: 100, count: 50_000 },
+    request: { run: 'rate', bytes: 100, count: sized(50_000, 100) },
     floors: [1.5, 1.2],
   },
   {
     what: '10 kB',
     unit: 'messages/s',
-    request: { run: 'rate', bytes: 10_000, count: 10_000 },
+    request: { run: 'rate', bytes: 10_000, count: sized(10_000, 100) },
     floors: [1, 1],
   },
   {
     what: 'round trip to both others',
     unit: 'ms',
-    request: { run: 'roundTrips', count: 2000 },
+    request: { run: 'roundTrips', count: sized(2000, 5) },
     floors: [1, 1],
   },
 ] as const;
@@ -121,10 +122,10 @@ for (const { what, unit, request, floors } of MEASURED) {
 /** How long messages to the second process take, in a stream of three seconds. */
 async function delaysMs(): Promise<readonly number[]> {
   await ours.run({ run: 'delays' }, 1);
-  await ours.run({ run: 'stream', count: 2500 });
+  await ours.run({ run: 'stream', count: sized(2500, 300) });
   return await ours.run({ run: 'delays' }, 1);
 }
-const fill = (): Promise<readonly number[]> => ours.run({ run: 'fill', count: 10_000 });
+const fill = (): Promise<readonly number[]> => ours.run({ run: 'fill', count: sized(10_000, 100) });
 // The first time warms up.
 await delaysMs();
 await fill();

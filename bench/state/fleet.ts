@@ -3,14 +3,22 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { workerFile } from '../lib/compile.ts';
 import { spread } from '../lib/pair.ts';
+import { sized } from '../lib/quick.ts';
 import type { Figure } from '../lib/report.ts';
 import type { StateOptions, StateRequest } from './workers/state.ts';
 
 const PROCESSES = 3;
-export const ROUNDS = 7;
-export const SMALL = 1000;
-export const LARGE = 100_000;
-export const HUGE = 1_000_000;
+export const ROUNDS: number = sized(7, 1);
+export const SMALL: number = sized(1000, 10);
+// Multiples of 1,000, so that the last write of a fill waits for replicas and the store.
+export const LARGE: number = sized(100_000, 1000);
+export const HUGE: number = sized(1_000_000, 3000);
+
+/** The request with only a few operations, unless it visits each key once: later requests rely on a full map. */
+function shortened(request: StateRequest): StateRequest {
+  const isRepetition = 'size' in request && 'count' in request && request.count !== request.size;
+  return isRepetition ? { ...request, count: 10 } : request;
+}
 
 /** Member processes of one cluster. */
 export class Fleet implements Disposable {
@@ -53,7 +61,7 @@ export class Fleet implements Disposable {
   async ask(request: StateRequest, at: number = 0): Promise<number> {
     const child = this.#children.at(at);
     if (child === undefined) throw new RangeError(`there is no process ${at}`);
-    child.send(request);
+    child.send(sized(request, shortened(request)));
     const [answer] = await once(child, 'message');
     return answer;
   }
@@ -79,10 +87,10 @@ export function medians(
 /** The median of each measurement, in alternating rounds. The first round warms up. */
 export async function alternate(sides: readonly (() => Promise<number>)[]): Promise<number[]> {
   const samples = sides.map((): number[] => []);
-  for (let round = 0; round <= ROUNDS; round += 1) {
+  for (let round = sized(0, 1); round <= ROUNDS; round += 1) {
     for (const [at, measure] of sides.entries()) samples[at]?.push(await measure());
   }
-  return samples.map((list) => spread(list.slice(1)).median);
+  return samples.map((list) => spread(list.slice(-ROUNDS)).median);
 }
 
 export function beside(

@@ -5,6 +5,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { compileWorkers } from '../lib/compile.ts';
+import { sized } from '../lib/quick.ts';
 import { startRedis } from '../lib/redis.ts';
 import { type Figure, printFigures, writeFigures } from '../lib/report.ts';
 import { beside, Fleet, HUGE, LARGE, medians, ROUNDS, SMALL } from './fleet.ts';
@@ -13,7 +14,7 @@ import { hotKeys, release, releaseWithStores } from './release.ts';
 import type { StateRequest } from './workers/state.ts';
 
 const ITEM_BYTES = 112;
-const IDLE_MS = 60_000;
+const IDLE_MS = sized(60_000, 3000);
 
 async function maps(): Promise<Figure[]> {
   using fleet = await Fleet.start(redis.address);
@@ -78,7 +79,11 @@ async function channels(): Promise<Figure[]> {
     growth(fleet, { run: 'subscribe', size, count: size, inFlight: 1000 });
   return [
     ...beside('`publish` of 100 B, `PUBLISH`, 1,000 in flight', times, 1.5),
-    { what: 'heap for each of 10,000 subscriptions', unit: 'B', value: await subscribe(10_000) },
+    {
+      what: 'heap for each of 10,000 subscriptions',
+      unit: 'B',
+      value: await subscribe(sized(10_000, 100)),
+    },
     { what: 'heap for each of 100,000 more', unit: 'B', value: await subscribe(LARGE) },
   ];
 }
@@ -167,16 +172,19 @@ const PARTS = new Map(
 );
 const chosen = process.argv.slice(2);
 const published = [...PARTS.keys()].filter((name) => !name.startsWith('release'));
-const parts = (chosen.length > 0 ? chosen : published).map((name) => {
+const parts = (chosen.length > 0 ? chosen : sized(published, [...PARTS.keys()])).map((name) => {
   const part = PARTS.get(name);
   if (part === undefined) throw new RangeError(`no part ${name}; use ${[...PARTS.keys()]}`);
-  return part;
+  return { name, part };
 });
 
 compileWorkers();
 const redis = await startRedis();
 const figures: Figure[] = [];
-for (const part of parts) figures.push(...(await part()));
+for (const { name, part } of parts) {
+  console.error(`measuring ${name}`);
+  figures.push(...(await part()));
+}
 redis.stop();
 const notes = [
   'Three member processes with a secret and one Redis on loopback. Maps hold 100,000 values of 100 bytes unless a row says otherwise.',

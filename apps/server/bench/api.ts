@@ -1,10 +1,9 @@
 /**
- * What the API costs: `pnpm --filter @ml/server bench` after a build, or with `--quick` only to see that it runs.
+ * What the API costs: `pnpm --filter @ml/server bench` after a build.
  * Everything is counted in CPU time of the serving process, so that other work on the machine counts little.
  * Writes bench/results/api.md.
  */
 import { type ChildProcess, fork } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { availableParallelism, cpus } from 'node:os';
 import type { KvClient } from '@ml/kv';
@@ -12,6 +11,8 @@ import { ringCodec } from '@ml/ring';
 import { InstanceDesc, RingDesc, Tokens } from '@ml/ring/model';
 import { seededRandom } from '@ml/runtime';
 import { type FastifyInstance, fastify } from 'fastify';
+import { missTarget, writePage } from '../../../bench/lib/outcome.ts';
+import { sized } from '../../../bench/lib/quick.ts';
 import { type StatedLimit, verdict } from '../../../bench/lib/verdict.ts';
 import { SimCluster, type SimMember } from '../test/support/cluster.ts';
 import { pagesOf } from '../test/support/pages.ts';
@@ -21,9 +22,8 @@ const KEY = 'collectors/ml-ring';
 const KEYS_AT_ONCE = 1000;
 const HEARTBEATS_PER_S = 60;
 
-const isQuick = process.argv.includes('--quick');
-const rounds = isQuick ? 1 : 7;
-const requestsARound = isQuick ? 50 : 2000;
+const rounds = sized(7, 1);
+const requestsARound = sized(2000, 50);
 /** The first round is longer and does not count: compilers at run time need a while. */
 const WARM_UP = 5;
 
@@ -142,8 +142,8 @@ async function heartbeats(): Promise<readonly Row[]> {
     }
     return cpuMs(since) / seconds / 1000;
   };
-  await run(isQuick ? 1 : 30);
-  const share = await run(isQuick ? 1 : 60);
+  await run(sized(30, 1));
+  const share = await run(sized(60, 1));
   events.stream().destroy();
   return [
     {
@@ -156,7 +156,7 @@ async function heartbeats(): Promise<readonly Row[]> {
   ];
 }
 
-async function main(): Promise<number> {
+async function main(): Promise<void> {
   const rows = [...(await lookUps()), ...(await heartbeats())];
   const table = [
     '| figure | measured | claim | |',
@@ -167,23 +167,24 @@ async function main(): Promise<number> {
     ),
   ].join('\n');
   console.log(table);
-  if (!isQuick) {
-    const text = [
-      '# What the API of ml-server costs',
-      '',
-      `- Node ${process.version} on ${availableParallelism()} × ${cpus()[0]?.model.trim()}`,
-      '- `pnpm --filter @ml/server bench`',
-      '',
-      'Counted in CPU time of the serving process, all in one run. Requests come from another process over loopback, in',
-      `turns of ${requestsARound}; the cheapest of ${rounds} counts. Heartbeats come by gossip in virtual time; what their sender spends is counted, too.`,
-      '',
-      table,
-      '',
-    ].join('\n');
-    writeFileSync('../../bench/results/api.md', text);
-  }
-  return !isQuick && rows.some(({ holds }) => !holds) ? 1 : 0;
+  const text = [
+    '# What the API of ml-server costs',
+    '',
+    `- Node ${process.version} on ${availableParallelism()} × ${cpus()[0]?.model.trim()}`,
+    '- `pnpm --filter @ml/server bench`',
+    '',
+    'Counted in CPU time of the serving process, all in one run. Requests come from another process over loopback, in',
+    `turns of ${requestsARound}; the cheapest of ${rounds} counts. Heartbeats come by gossip in virtual time; what their sender spends is counted, too.`,
+    '',
+    table,
+    '',
+  ].join('\n');
+  writePage('../../bench/results/api.md', text);
+  if (rows.some(({ holds }) => !holds)) missTarget();
 }
 
 if (process.argv.includes('load')) sendLoads();
-else process.exit(await main());
+else {
+  await main();
+  process.exit();
+}

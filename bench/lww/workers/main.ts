@@ -2,9 +2,10 @@
 import { gossipPresets } from '@ml/gossip';
 import { jsonLww, LwwMap } from '@ml/kv';
 import { joinKv } from '@ml/kv/node';
+import { sized } from '../../lib/quick.ts';
 
 const WRITES_PER_BATCH = 200;
-const BATCHES = 50;
+const BATCHES = sized(50, 1);
 /** A prime, so that consecutive writes are spread over all items. */
 const STRIDE = 7919;
 

@@ -1,11 +1,12 @@
 import { ringCodec } from '@ml/ring';
 import { snappyDecode, snappyEncode } from '@ml/wire';
 import protobuf from 'protobufjs';
+import { sized } from '../../lib/quick.ts';
 import { keep, Params, repeated, sample } from '../../lib/workers/measure.ts';
 import { makeRing } from '../../ring/workers/rings.ts';
 
-const TURNS = 5;
-const TURN_MS = 50;
+const TURNS = sized(5, 1);
+const TURN_MS = sized(50, 2);
 
 /** Prints a figure: the median of protobufjs's CPU time over ours, in alternating turns. */
 async function compare(what: string, ours: () => unknown, theirs: () => unknown): Promise<void> {
@@ -22,10 +23,7 @@ async function compare(what: string, ours: () => unknown, theirs: () => unknown)
 }
 
 const Desc = protobuf.loadSync(process.argv.slice(2)).lookupType('ring.Desc');
-for (const [instances, tokens] of [
-  [100, 128],
-  [1000, 512],
-]) {
+for (const [instances, tokens] of [[100, 128], sized([1000, 512], [10, 16])]) {
   const size = `${instances} × ${tokens} tokens`;
   const bytes = ringCodec.encode(makeRing(new Params({ instances, tokens, zones: 3 })));
   const decode = () => Desc.decode(snappyDecode(bytes, { maxBytes: 64 << 20 }));

@@ -3,6 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Ring, ringCodec, Write } from '@ml/ring';
 import { InstanceDesc, RingDesc } from '@ml/ring/model';
+import { sized } from '../../lib/quick.ts';
 import { cpuNs, keep, Params } from '../../lib/workers/measure.ts';
 import { type FollowedRing, followRing } from './ring.ts';
 import { Heartbeats, KeySequence, makeRing } from './rings.ts';
@@ -15,8 +16,8 @@ export interface Turns {
 
 const ROUNDS = 10;
 /** Between two rounds, as between two rounds of gossip. The compiler works meanwhile. */
-const PAUSE_MS = 100;
-const TENANTS = 200;
+const PAUSE_MS = sized(100, 0);
+const TENANTS = sized(200, 5);
 const SHARD_SIZE = 9;
 
 const gossip = { localCas: false, nowUnixMs: Date.now() } as const;

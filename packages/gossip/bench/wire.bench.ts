@@ -7,7 +7,8 @@ import {
   StreamDecoder,
 } from '@ml/gossip/wire';
 import { lzwDecode, lzwEncode } from '@ml/wire';
-import { bench, describe } from 'vitest';
+import { describe } from 'vitest';
+import { bench } from '../../../tools/microbench.ts';
 import { noise } from '../test/wire/noise.ts';
 
 const alive = {

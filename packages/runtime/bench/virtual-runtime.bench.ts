@@ -1,8 +1,10 @@
-import { bench, describe } from 'vitest';
+import { describe } from 'vitest';
+import { sized } from '../../../bench/lib/quick.ts';
+import { bench } from '../../../tools/microbench.ts';
 import { seededRandom, sleep } from '../src/index.ts';
 import { VirtualRuntime } from '../src/virtual/virtual-runtime.ts';
 
-const EVENTS = 100_000;
+const EVENTS = sized(100_000, 1000);
 
 describe('100 000 events of 1000 nodes', () => {
   bench('timers', async () => {

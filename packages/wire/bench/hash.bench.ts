@@ -2,7 +2,8 @@ import { createHash } from 'node:crypto';
 import { crc32 as zlibCrc32 } from 'node:zlib';
 import { seededRandom } from '@ml/runtime';
 import { crc32, fnv1a, md5 } from '@ml/wire';
-import { bench, describe } from 'vitest';
+import { describe } from 'vitest';
+import { bench } from '../../../tools/microbench.ts';
 
 const bytes = seededRandom(1).bytes(1 << 20);
 

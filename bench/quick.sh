@@ -1,0 +1,42 @@
+#!/usr/bin/env bash
+# bench/quick.sh FILE   runs a benchmark as a smoke test: tiny sizes, no target enforced and no page written
+# bench/quick.sh        lists the benchmarks
+#
+# A run has no network. It needs root, a build, bench/prepare.ts and `interop/prepare.ts releases`.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+PATH=$PWD/node_modules/.bin:$PATH
+export ML_BENCH_QUICK=1
+
+# Each main.ts and each file without exports, apart from the child processes that those start.
+list() {
+  local file
+  git ls-files --cached --others --exclude-standard {bench,'*/bench'}/'*'.{ts,js,mjs} ':!*/workers/*' ':!*program.ts' ':!bench/prepare.ts' |
+    while read -r file; do
+      if [[ $file == */main.ts ]] || ! grep -q '^export ' "$file"; then echo "$file"; fi
+    done
+}
+
+if [ $# -eq 0 ]; then
+  list
+  exit
+fi
+if [ $# -gt 1 ] || ! grep -qFx -- "$1" <(list); then
+  echo "bench/quick.sh: \"$*\" is not a benchmark. Name one of: $(list | xargs)" >&2
+  exit 2
+fi
+
+pages=$(git diff bench/results && ls -R bench/results)
+case $1 in
+  *.bench.ts) vitest bench --run --project bench --reporter verbose "$1" ;;
+  apps/server/bench/api.ts) tools/isolated.sh npm --prefix apps/server run bench ;;
+  bench/advise/main.ts) tools/isolated.sh tsx --conditions=@ml/source "$1" ;;
+  bench/crashes/main.ts) unshare --net tsx "$1" ;;
+  # Its node has its own namespaces.
+  bench/kubernetes/main.ts) tsx "$1" ;;
+  *) tools/isolated.sh tsx "$1" ;;
+esac
+if [ "$pages" != "$(git diff bench/results && ls -R bench/results)" ]; then
+  echo "bench/quick.sh: bench/results changed while $1 ran. Write pages with writePage() of bench/lib/outcome.ts" >&2
+  exit 1
+fi
