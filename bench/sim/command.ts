@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { REPOSITORY_DIR } from '../../interop/harness/paths.ts';
 import { builtRelease } from '../../interop/harness/releases.ts';
-import { printResults } from '../lib/outcome.ts';
 import { spread } from '../lib/pair.ts';
 import { sized } from '../lib/quick.ts';
+import { printResults } from '../lib/outcome.ts';
 
 /** A run of `ml-sim run`. */
 export interface CommandTask {
@@ -22,6 +22,8 @@ const FIRST_LINE_S = 2;
 const ROUNDS = sized(3, 1);
 /** Preloaded into the command, whose parent cannot read its CPU time. */
 const REPORT_CPU = `process.on('exit', () => require('node:fs').writeFileSync('cpu.json', JSON.stringify(process.cpuUsage())));`;
+/** In a smoke test, replaces the deploys and faults that a program gets by default. */
+const QUICK_SCENARIO = '{ description: A start., program: app.mjs, nodes: 3, duration: 10s }';
 
 const read = (path: string): string => readFileSync(join(REPOSITORY_DIR, path), 'utf8');
 const [, readme = ''] = /#region cron -->\s*```js\n(.*?)```/s.exec(read('README.md')) ?? [];
@@ -66,10 +68,11 @@ async function measure(
     symlinkSync(join(checkout, 'apps/sim/node_modules'), join(cwd, 'node_modules'));
     writeFileSync(join(cwd, 'app.mjs'), source);
     writeFileSync(join(cwd, 'cpu.cjs'), REPORT_CPU);
+    writeFileSync(join(cwd, 'quick.yaml'), QUICK_SCENARIO);
     const command = [
       join(checkout, 'apps/sim/dist/main.js'),
       'run',
-      'app.mjs',
+      sized('app.mjs', 'quick.yaml'),
       `--nodes=${replicas}`,
     ];
     const startMs = performance.now();
