@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { REPOSITORY_DIR } from '../../interop/harness/paths.ts';
 import { builtRelease } from '../../interop/harness/releases.ts';
+import { printResults } from '../lib/outcome.ts';
 import { spread } from '../lib/pair.ts';
 import { sized } from '../lib/quick.ts';
-import { printResults } from '../lib/outcome.ts';
 
 /** A run of `ml-sim run`. */
 export interface CommandTask {

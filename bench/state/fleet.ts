@@ -7,7 +7,8 @@ import { sized } from '../lib/quick.ts';
 import type { Figure } from '../lib/report.ts';
 import type { StateOptions, StateRequest } from './workers/state.ts';
 
-const PROCESSES = 3;
+/** One in a smoke test: on a starved machine, the members of old releases time out on each other. */
+export const PROCESSES: number = sized(3, 1);
 export const ROUNDS: number = sized(7, 1);
 export const SMALL: number = sized(1000, 10);
 // Multiples of 1,000, so that the last write of a fill waits for replicas and the store.
@@ -43,7 +44,7 @@ export class Fleet implements Disposable {
     while (fleet.#children.length < PROCESSES) await fleet.add();
     await fleet.askAll({ run: 'members', count: PROCESSES });
     // Members take keys for the rate limit once they have announced it.
-    await sleep(2000);
+    await sleep(sized(2000, 0));
     return fleet;
   }
 

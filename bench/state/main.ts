@@ -5,7 +5,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { compileWorkers } from '../lib/compile.ts';
-import { sized } from '../lib/quick.ts';
+import { isQuick, sized } from '../lib/quick.ts';
 import { startRedis } from '../lib/redis.ts';
 import { type Figure, printFigures, writeFigures } from '../lib/report.ts';
 import { beside, Fleet, HUGE, LARGE, medians, ROUNDS, SMALL } from './fleet.ts';
@@ -100,6 +100,8 @@ async function idle(): Promise<Figure[]> {
   using empty = await Fleet.start(redis.address);
   using full = await Fleet.start(redis.address);
   await full.ask({ run: 'set', size: LARGE, count: LARGE });
+  // A lone member sends nothing.
+  if (isQuick) await Promise.all([empty.add(), full.add()]);
   async function kbPerMinute(fleet: Fleet): Promise<number> {
     const sent = async () => (await fleet.askAll({ run: 'sentBytes' })).reduce((a, b) => a + b);
     const before = await sent();

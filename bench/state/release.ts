@@ -7,7 +7,7 @@ import { programOnRelease } from '../../interop/harness/releases.ts';
 import { nodeBinary } from '../../interop/harness/sqlite.ts';
 import { workerFile } from '../lib/compile.ts';
 import type { Figure } from '../lib/report.ts';
-import { alternate, Fleet, HUGE, LARGE, SMALL } from './fleet.ts';
+import { alternate, Fleet, HUGE, LARGE, PROCESSES, SMALL } from './fleet.ts';
 import type { StateRequest } from './workers/state.ts';
 
 const RELEASE = 'e94de747';
@@ -57,8 +57,11 @@ export async function release(redis: string): Promise<Figure[]> {
   const figures: Figure[] = [];
   for (const fleet of [ours, theirs]) await fleet.askAll({ run: 'locks' });
   for (const [what, request] of Object.entries(ROWS)) {
-    const inTurn = (fleet: Fleet) => async (): Promise<number> =>
-      (await fleet.ask(request, 0)) + (await fleet.ask(request, 1)) + (await fleet.ask(request, 2));
+    const inTurn = (fleet: Fleet) => async (): Promise<number> => {
+      let sum = 0;
+      for (let at = 0; at < PROCESSES; at += 1) sum += await fleet.ask(request, at);
+      return sum;
+    };
     figures.push({ ...(await ratio(what, [ours, theirs].map(inTurn))), limit: 'writes' });
   }
   return figures;
