@@ -490,6 +490,8 @@ for (const [index, check] of run.checks.entries()) {
   button?.append(` ${clock(check.atMs ?? 0)}`);
   button?.addEventListener('click', () => showFailure(check));
 }
+const longestName = Math.max(0, ...run.lanes.map(({ name }) => name.length));
+document.documentElement.style.setProperty('--longest-name', `${longestName}`);
 laneChoice.append(...run.lanes.map(({ name }) => new Option(name, name)));
 for (const input of [laneChoice, search]) input.addEventListener('input', drawLog);
 listenToPointer();
