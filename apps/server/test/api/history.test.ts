@@ -189,6 +189,7 @@ test('the OpenAPI document describes every path', async () => {
       '/owners',
       '/safe-to-restart',
       '/forget',
+      '/product',
       '/journal',
       '/series',
       '/events',
