@@ -1,9 +1,9 @@
-import { ConfigError, quoteAddresses, syntaxFaults } from '@ml/config';
+import { ConfigError, quoteAddresses, type SyntaxFault, syntaxFaults } from '@ml/config';
 import { errorMessage, isRecord } from '@ml/runtime';
 import { LineCounter, parseAllDocuments, parseDocument } from 'yaml';
 import type { ProductFacts } from './facts.ts';
 import { PRODUCTS, recognise } from './product.ts';
-import { treeOf } from './yaml-tree.ts';
+import { treeOf, UnresolvedAliasError } from './yaml-tree.ts';
 
 /**
  * The product's YAML in what an operator has at hand: the file itself, the answer of its route, or the output of
@@ -51,7 +51,7 @@ export function parseYaml(given: string, where = ''): unknown {
   const text = quoteAddresses(given);
   const lineCounter = new LineCounter();
   const document = parseDocument(text, { lineCounter, prettyErrors: false, uniqueKeys: false });
-  const errors = syntaxFaults(document).map(({ offset, message }) => {
+  const placed = ({ offset, message }: SyntaxFault) => {
     const { line, col } = lineCounter.linePos(offset);
     const hasVariable = text.slice(offset - 1, offset + 1) === '${';
     const hint = hasVariable ? '. To replace variables, add -config.expand-env' : '';
@@ -60,11 +60,13 @@ export function parseYaml(given: string, where = ''): unknown {
       line,
       message: `${where}line ${line}, column ${col}: ${message}${hint}`,
     } as const;
-  });
+  };
+  const errors = syntaxFaults(document).map(placed);
   if (errors.length > 0) throw new ConfigError(errors);
   try {
     return treeOf(document);
   } catch (error) {
+    if (error instanceof UnresolvedAliasError) throw new ConfigError([placed(error)]);
     throw validationError(errorMessage(error));
   }
 }

@@ -10,10 +10,20 @@ interface Converted {
   readonly size: number;
 }
 
+/** Does not name the alias, which may be an unquoted password. */
+export class UnresolvedAliasError extends RangeError {
+  readonly offset: number;
+
+  constructor(offset: number) {
+    super('this alias has no complete anchor before it; a string that begins with * needs quotes');
+    this.offset = offset;
+  }
+}
+
 /**
  * A document as objects, arrays and strings, in linear time. Each scalar is kept as written, as Go reads it into a
  * string: `2026.10` does not become 2026.1.
- * @throws {RangeError} for an alias without an anchor, or aliases that expand beyond the limit
+ * @throws {UnresolvedAliasError} @throws {RangeError} for aliases that expand beyond the limit
  */
 export function treeOf(document: Document): unknown {
   const anchors = new Map<string, Converted>();
@@ -21,7 +31,7 @@ export function treeOf(document: Document): unknown {
     if (isAlias(node)) {
       const target = anchors.get(node.source);
       if (target !== undefined) return target;
-      throw new RangeError(`there is no complete anchor &${node.source} before *${node.source}`);
+      throw new UnresolvedAliasError(node.range?.[0] ?? 0);
     }
     const converted = contentOf(node, convert);
     if (isNode(node) && node.anchor !== undefined) anchors.set(node.anchor, converted);

@@ -215,6 +215,12 @@ describe('input as operators type it', () => {
     );
   });
 
+  test('a password that reads as an alias is located, not printed', () => {
+    const read = () => load(`${LOKI}password: *SECRET`);
+    expect(read).toThrow('line 6, column 11: this alias has no complete anchor');
+    expect(read).not.toThrow('SECRET');
+  });
+
   test('a tenant header needs a URL', () => {
     const flags = readFlags(['-product.config=file.yaml', '-product.tenant=shop']);
     expect(() => productRequestsOf(flags)).toThrow('-product.tenant has no effect');

@@ -113,3 +113,10 @@ describe("a product's configuration", () => {
     expect(() => productCluster('kind: ConfigMap')).toThrow('no memberlist block');
   });
 });
+
+test.each([
+  ['|SECRET', /line 2: .*extra characters$/],
+  ['*SECRET', /Unresolved alias \(.*\)$/],
+])('the unquoted password %s stays out of the error', (password, message) => {
+  expect(() => productCluster(`memberlist: {}\npassword: ${password}`)).toThrow(message);
+});

@@ -1,6 +1,6 @@
-import { parseDuration } from '@ml/config';
+import { parseDuration, syntaxFaults } from '@ml/config';
 import { errorMessage, isRecord } from '@ml/runtime';
-import { parseDocument } from 'yaml';
+import { LineCounter, parseDocument } from 'yaml';
 import { SimUsageError } from '../../errors.ts';
 import type { SettingValues } from './knobs.ts';
 import type { KnownCluster } from './known-cluster.ts';
@@ -157,19 +157,25 @@ function treeOf(text: string): unknown {
     .replace(/^GET \/status\/config.*/, '')
     .trimEnd()
     .replace(/\n---$/, '');
+  const lineCounter = new LineCounter();
   const document = parseDocument(yaml, {
+    lineCounter,
+    prettyErrors: false,
     schema: 'failsafe',
     merge: true,
     uniqueKeys: false,
     logLevel: 'error',
   });
+  const refusal = (why: string): SimUsageError =>
+    new SimUsageError(`--product-config is not one YAML document: ${why}`);
+  const [fault] = syntaxFaults({ errors: document.errors });
+  if (fault !== undefined) {
+    throw refusal(`line ${lineCounter.linePos(fault.offset).line}: ${fault.message}`);
+  }
   try {
-    const [error] = document.errors;
-    if (error !== undefined) throw error;
     return document.toJS({ maxAliasCount: 10_000 });
   } catch (cause) {
-    throw new SimUsageError(
-      `--product-config is not one YAML document: ${errorMessage(cause).split('\n', 1)[0]}`,
-    );
+    // The name of an unresolved alias follows the colon, and may be an unquoted password.
+    throw refusal(errorMessage(cause).replace(/: .*/s, ''));
   }
 }
