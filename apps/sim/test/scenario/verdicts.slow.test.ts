@@ -91,11 +91,17 @@ const OF_RECOVERY = [
   'detection max < 15s',
 ];
 const OF_OUTPUT = ['log lines /tick/ > 50', 'log duplicates /tick.*/ == 0', 'log gap /tick/ < 5s'];
+const OF_PRODUCT = [
+  'writes succeed',
+  'queries succeed',
+  'instances in distributor == 4',
+  'unhealthy instances in ingester == 0',
+];
 
 describe('each subject and each form of timing', () => {
   test('is tried here', () => {
-    const tried = [...OF_HEALTHY, ...OF_RECOVERY, ...OF_OUTPUT];
-    const subjects = ASSERTION_SUBJECTS.map((subject) => subject.replace(/ (p50|\/).*/, ''));
+    const tried = [...OF_HEALTHY, ...OF_RECOVERY, ...OF_OUTPUT, ...OF_PRODUCT];
+    const subjects = ASSERTION_SUBJECTS.map((subject) => subject.replace(/ (p50|RING|\/).*/, ''));
     expect(subjects.filter((each) => !tried.some((text) => text.startsWith(each)))).toEqual([]);
   });
 
@@ -112,6 +118,13 @@ describe('each subject and each form of timing', () => {
       OF_RECOVERY,
     );
     expect(await held({ timeline: [KILL] }, OF_RECOVERY)).toEqual([]);
+  });
+
+  test('tells a working product from a broken one', async () => {
+    const product = 'pyroscope';
+    const timeline = [KILL, { at: '30s', stop: 'node-2' }];
+    expect(await held({ product }, OF_PRODUCT)).toEqual(OF_PRODUCT);
+    expect(await held({ product, timeline }, OF_PRODUCT)).toEqual([]);
   });
 
   test('tells steady output from broken output', async () => {
