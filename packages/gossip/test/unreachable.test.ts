@@ -12,6 +12,7 @@ const WRONG_IP = Uint8Array.of(10, 99, 99, 99);
 async function joinUnreachable(
   cluster: Cluster,
   onEvent: (event: MemberEvent) => void,
+  more: Partial<Transport> = {},
 ): Promise<ClusterNode> {
   const host = '10.7.0.1';
   const inner = cluster.network.transport({ host, port: 7000 });
@@ -23,6 +24,7 @@ async function joinUnreachable(
     sendPacket: (to, bytes) => inner.sendPacket(to, bytes),
     dial: (to, options) => inner.dial(to, options),
     [Symbol.asyncDispose]: () => inner[Symbol.asyncDispose](),
+    ...more,
   };
   const [seed] = cluster.nodes;
   const node = await cluster.add('lost', { host, options: { transport, onEvent } });
@@ -52,6 +54,21 @@ test.each(['lan', 'wan', 'dskit'] as const)(
         accusation: expect.objectContaining({ by: expect.stringMatching(/^10\.0\.0\.\d:7946$/) }),
       }),
     );
+  },
+);
+
+test.each([1, 2, 3, 4])(
+  'a member that is behind during its join finds out after it has caught up: seed %i',
+  async (seed) => {
+    await using cluster = new Cluster({ seed, config: gossipPresets.dskit });
+    await cluster.grow(2);
+    const start = cluster.now;
+    const backlogSince = () => (cluster.now < start + 8000 ? start - 2000 : undefined);
+    const { memberlist } = await joinUnreachable(cluster, () => {}, { backlogSince });
+    await cluster.runFor(10_000);
+    expect(memberlist.isReachable).toBe(true);
+    await cluster.runFor(20_000);
+    expect(memberlist.isReachable).toBe(false);
   },
 );
 

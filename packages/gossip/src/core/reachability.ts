@@ -78,6 +78,8 @@ export class Reachability {
     if (this.#context.verifier.isNeeded(peer)) {
       // Packets may be arriving, and waiting unread.
       this.#endSilence();
+      // Ask again soon: by the next periodic push/pull, this member may have declared all others dead.
+      if (!this.#hasHeard) this.#schedule(now, { peer, steps: FIRST_STEPS, endsInVerdict: false });
       return;
     }
     // After a pause, the answer can be read before the late timers run.
