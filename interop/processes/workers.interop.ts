@@ -17,7 +17,7 @@ test('each worker of node:cluster is a member of its own', async () => {
   await using workers = await ManagedProcess.start({
     name: 'workers',
     command: execPath,
-    args: ['--import=tsx', 'interop/processes/workers/member-program.ts', String(port)],
+    args: ['interop/processes/workers/member-program.mjs', String(port)],
     cwd: REPOSITORY_DIR,
   });
   await expect.poll(() => workers.lines('stdout').length, { timeout: 30_000 }).toBe(3);
