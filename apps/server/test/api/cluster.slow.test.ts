@@ -4,7 +4,7 @@ import { clusterSchema } from '../../src/contract/schema/cluster.ts';
 import type { JournalView } from '../../src/contract/schema/history.ts';
 import type { InstanceView } from '../../src/contract/schema/instances.ts';
 import { instancesSchema, membersSchema } from '../../src/contract/schema/instances.ts';
-import { SimCluster, type SimMember } from '../support/cluster.ts';
+import { SimCluster } from '../support/cluster.ts';
 import { pagesOf } from '../support/pages.ts';
 
 /** Six instances in three zones, three replicas of each key. */
@@ -151,15 +151,16 @@ describe('the verdict', () => {
     cluster.add('c');
     const lost = cluster.add('d', { advertised: '10.99.99.99' });
     await cluster.start();
-    const issues = async (member: SimMember): Promise<ClusterView['issues']> =>
-      (await pagesOf(member, cluster).inject('/api/v1/cluster')).json().issues;
+    const issues = async (pages): Promise<ClusterView['issues']> =>
+      (await pages.inject('/api/v1/cluster')).json().issues;
+    const ofFirst = pagesOf(first, cluster);
     const details = new Set<string>();
     for (let second = 0; second < 300; second++) {
       await cluster.runtime.runFor(1000);
-      for (const { ids, detail } of await issues(first)) if (ids[0] === 'd') details.add(detail);
+      for (const { ids, detail } of await issues(ofFirst)) if (ids[0] === 'd') details.add(detail);
     }
     expect([...details].join()).toMatch(/So it runs: .* at 10\.99\.99\.99:7946/);
-    expect((await issues(lost))[0]).toMatchObject({
+    expect((await issues(pagesOf(lost, cluster)))[0]).toMatchObject({
       kind: 'unreachable',
       detail: expect.stringContaining('No other member can reach this node at 10.99.99.99:7946'),
     });
