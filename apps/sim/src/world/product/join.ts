@@ -1,5 +1,5 @@
 import type { MemberlistConfig } from '@ml/cluster/config';
-import type { Memberlist } from '@ml/gossip';
+import { type Memberlist, retransmitLimit } from '@ml/gossip';
 import { ClusterJoinError, FastJoinError, type Seeds } from '@ml/gossip/join';
 import { Backoff, MlError, type Runtime, sleep, throwIfAborted, timeoutSignal } from '@ml/runtime';
 
@@ -33,7 +33,7 @@ export class DskitJoin {
   async atStart(): Promise<void> {
     const { config, runtime } = this.#options;
     const addresses = runtime.random.shuffle(await this.#discover());
-    const wanted = config.retransmitFactor * Math.ceil(Math.log10(addresses.length + 1));
+    const wanted = retransmitLimit(config.retransmitFactor, addresses.length);
     const reached = await this.#contact(addresses, wanted);
     if (reached >= (config.abortIfFastJoinFailsMinNodes ?? 1)) return;
     const err = new FastJoinError(`${reached} of ${addresses.length} addresses answered`);
