@@ -27,7 +27,6 @@ export const SIGNAL_RULE: OptionRule = [
   (value) => typeof Object(value).addEventListener === 'function',
   'an AbortSignal',
 ];
-export const FLAG_RULE: OptionRule = [(value) => typeof value === 'boolean', 'true or false'];
 
 /** For an adapter's first argument. @throws {ClusterOptionsError} */
 export function checkCluster(where: string, cluster: unknown): void {

@@ -10,16 +10,23 @@ export type OptionRules<T> = { readonly [Name in keyof Required<T>]: OptionRule 
 export const optionRules: {
   readonly function: OptionRule;
   readonly string: OptionRule;
+  readonly boolean: OptionRule;
   readonly nonNegative: OptionRule;
+  readonly runtime: OptionRule;
   integer(min: number, max: number): OptionRule;
+  /** An object of some interface, recognised by one of its methods. */
+  withMethod(method: string, wanted: string): OptionRule;
 } = {
   function: [(value) => typeof value === 'function', 'a function'],
   string: [(value) => typeof value === 'string', 'a string'],
+  boolean: [(value) => typeof value === 'boolean', 'true or false'],
   nonNegative: [(value) => typeof value === 'number' && value >= 0, 'a non-negative number'],
+  runtime: [(value) => 'clock' in Object(value), 'nodeRuntime() of @ml/runtime/node'],
   integer: (min, max) => [
     (value) => Number.isInteger(value) && Number(value) >= min && Number(value) <= max,
     `an integer from ${min} to ${max}`,
   ],
+  withMethod: (method, wanted) => [(value) => typeof Object(value)[method] === 'function', wanted],
 };
 
 /** `voters is the string 3; use an integer`. Not for secrets: it shows the value. */

@@ -6,7 +6,7 @@ import {
   optionRules,
   type Runtime,
 } from '@ml/runtime';
-import { checkRules, FLAG_RULE } from '../arguments.ts';
+import { checkRules } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { Claim, RunId } from './core/run.ts';
 import type { AnyOnceOptions, DrainOptions, EveryOptions } from './types.ts';
@@ -91,7 +91,7 @@ export function checkEvery(
     { intervalMs: optionRules.integer(100, MAX_INTERVAL_MS) },
   );
   checkRules('once.every', options, {
-    catchUp: FLAG_RULE,
+    catchUp: optionRules.boolean,
   });
   if (options.catchUp && store === undefined) {
     throw new ClusterOptionsError(

@@ -12,7 +12,7 @@ import {
   type Timer,
   throwIfAborted,
 } from '@ml/runtime';
-import { checkRules, FLAG_RULE, SIGNAL_RULE } from '../arguments.ts';
+import { checkRules, SIGNAL_RULE } from '../arguments.ts';
 import { MAX_TEXT_LENGTH } from '../encoding/shape.ts';
 import { ClusterOptionsError } from '../errors.ts';
 import type { FeatureContext } from '../peers/context.ts';
@@ -41,7 +41,7 @@ const RULES: OptionRules<LocksOptions> = {
   ],
 };
 const WAIT_RULES: OptionRules<LockOptions> = {
-  ifAvailable: FLAG_RULE,
+  ifAvailable: optionRules.boolean,
   timeoutMs: optionRules.nonNegative,
   signal: SIGNAL_RULE,
   mode: [(value) => value === 'exclusive', '"exclusive", since there are no shared locks'],

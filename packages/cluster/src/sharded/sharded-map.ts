@@ -1,5 +1,5 @@
 import { kindOf, type OptionRules, optionRules } from '@ml/runtime';
-import { checkRules, FLAG_RULE, TIMEOUT_RULE, TTL_RULE } from '../arguments.ts';
+import { checkRules, TIMEOUT_RULE, TTL_RULE } from '../arguments.ts';
 import {
   describeIssues,
   isStandardSchema,
@@ -25,13 +25,13 @@ const RULES: OptionRules<ShardedMapOptions> = {
   schema: [isStandardSchema, "a Standard Schema, such as zod's"],
   backups: optionRules.integer(0, 4),
   maxBytes: optionRules.integer(1, Number.MAX_SAFE_INTEGER),
-  evict: FLAG_RULE,
+  evict: optionRules.boolean,
   timeoutMs: TIMEOUT_RULE,
 };
 const CALL_RULES = { timeoutMs: TIMEOUT_RULE };
 const FILL_RULES = { timeoutMs: TIMEOUT_RULE, ttlMs: TTL_RULE };
-const UPDATE_RULES = { timeoutMs: TIMEOUT_RULE, ttlMs: TTL_RULE, keepTtl: FLAG_RULE };
-const SET_RULES = { ifAbsent: FLAG_RULE, ...UPDATE_RULES };
+const UPDATE_RULES = { timeoutMs: TIMEOUT_RULE, ttlMs: TTL_RULE, keepTtl: optionRules.boolean };
+const SET_RULES = { ifAbsent: optionRules.boolean, ...UPDATE_RULES };
 const IF_ABSENT = { expected: undefined };
 const INCREMENT_RULES = {
   timeoutMs: TIMEOUT_RULE,
