@@ -3,7 +3,6 @@ import { noMetrics, registererOf, withMetricPrefix } from '@ml/metrics';
 import {
   checkOptions,
   errorMessage,
-  type OptionNames,
   type ReadyOptions,
   throwIfAborted,
   untilReady,
@@ -12,6 +11,7 @@ import {
 import { withJoinDefaults } from './defaults.ts';
 import { type ForeignRingError, ForeignRingGuard } from './foreign.ts';
 import { IdDetector } from './id-detector.ts';
+import { checkJoinOptions } from './join-options.ts';
 import type { JoinedRing, JoinRingOptions, LifecyclerKind, RingStore } from './join-types.ts';
 import {
   hasIdentity,
@@ -34,27 +34,6 @@ import { defaultKeyOf } from './model/key.ts';
 import { ownerOf, placeOf, type RingKey } from './owner.ts';
 import { openRing, type Ring, type RingConfig } from './ring.ts';
 
-const OPTIONS: OptionNames<JoinRingOptions> = {
-  kv: true,
-  name: true,
-  key: true,
-  mode: [(value: unknown) => value === 'member' || value === 'observer', '"member" or "observer"'],
-  instance: true,
-  lifecycler: [
-    (value: unknown) => value === 'basic' || value === 'classic',
-    '"basic" or "classic"',
-  ],
-  config: true,
-  strategy: true,
-  joinForeign: [(value: unknown) => typeof value === 'boolean', 'true or false'],
-  tokenGenerator: true,
-  tokensStore: true,
-  flush: true,
-  flushTimeoutMs: true,
-  metrics: true,
-  signal: true,
-};
-
 /**
  * Joins with a classic lifecycler and dskit's defaults, and resolves when the instance is ACTIVE.
  * @deprecated Pass `name` and `instance` instead of `identity` and `runtime`, then await `ready()`.
@@ -72,7 +51,7 @@ export async function joinRing(
   options: JoinRingOptions | RingMembershipOptions,
 ): Promise<JoinedRing | RingMembership> {
   if (hasIdentity(options)) return await joinWithIdentity(options);
-  checkOptions('joinRing', options, OPTIONS, options.kv.runtime.log);
+  checkJoinOptions(options);
   const { kv, name, key = defaultKeyOf(name), signal } = options;
   const metrics = registererOf(options.metrics || noMetrics, kv.label);
   const { runtime } = kv;

@@ -1,4 +1,6 @@
-import { checkOptions, type Logger } from '@ml/runtime';
+import { checkOptions, type Logger, type OptionNames, optionRules } from '@ml/runtime';
+import type { CommonLifecyclerOptions } from './lifecycle/types.ts';
+import { atLeast } from './option-rules.ts';
 
 /** The option names of everything that follows or writes a key of the store. */
 export const KEY_OPTIONS = {
@@ -10,31 +12,36 @@ export const KEY_OPTIONS = {
   signal: true,
 } as const;
 
-/** The further option names of lifecyclers. */
-export const INSTANCE_OPTIONS = {
+/** The further options of lifecyclers. */
+export const INSTANCE_OPTIONS: OptionNames<
+  Omit<CommonLifecyclerOptions, keyof typeof KEY_OPTIONS> & { readonly config: object }
+> = {
   identity: true,
   config: true,
-  tokenGenerator: true,
-  tokensStore: true,
-  flush: true,
+  tokenGenerator: optionRules.withMethod('generate', 'a TokenGenerator'),
+  tokensStore: optionRules.withMethod('load', 'a TokensStore'),
+  flush: optionRules.function,
   flushTimeoutMs: true,
-} as const;
+};
 
+const DURATION = atLeast(0, 'a number of milliseconds');
+
+/** The settings without a rule are refused if wrong, by the ring or the lifecycler. */
 const SETTINGS = {
   replicationFactor: true,
-  zoneAwarenessEnabled: true,
-  excludedZones: true,
+  zoneAwarenessEnabled: optionRules.boolean,
+  excludedZones: [Array.isArray, 'an array'],
   heartbeatTimeoutMs: true,
   maxHeartbeatAheadMs: true,
   maxHeartbeatBehindMs: true,
   numTokens: true,
   heartbeatPeriodMs: true,
-  joinAfterMs: true,
-  observePeriodMs: true,
-  minReadyDurationMs: true,
-  finalSleepMs: true,
-  unregisterOnShutdown: true,
-  readinessCheckRingHealth: true,
+  joinAfterMs: DURATION,
+  observePeriodMs: DURATION,
+  minReadyDurationMs: DURATION,
+  finalSleepMs: DURATION,
+  unregisterOnShutdown: optionRules.boolean,
+  readinessCheckRingHealth: optionRules.boolean,
 };
 
 /** Whether `settings` is the whole `ring` block of a configuration, whose keys were checked when it was loaded. */
@@ -42,7 +49,7 @@ export function isRingBlock(settings: object): boolean {
   return 'prefix' in settings && 'instanceInterfaceNames' in settings;
 }
 
-/** Warns about unknown keys in `config`. A ring and its lifecycler may share one, so the keys of both are known. */
-export function warnUnknownSettings(where: string, config: object, log: Logger): void {
+/** Warns of unknown keys and wrong values in `config`. A ring and its lifecycler may share one, so the keys of both are known. */
+export function warnOfSettings(where: string, config: object, log: Logger): void {
   if (!isRingBlock(config)) checkOptions(`${where}, config`, config, SETTINGS, log);
 }

@@ -1,6 +1,14 @@
 import type { Journal, KvClient } from '@ml/kv';
 import { asRegisterer, type PromRegistry, type Registerer } from '@ml/metrics';
-import { type Clock, checkOptions, Latest, type Runtime } from '@ml/runtime';
+import {
+  type Clock,
+  checkOptions,
+  isRecord,
+  kindOf,
+  Latest,
+  optionRules,
+  type Runtime,
+} from '@ml/runtime';
 import { KeyFollower } from './follow-key.ts';
 import { strategyOf } from './legacy/strategy.ts';
 import { RingOptionsError } from './lookup/errors.ts';
@@ -15,7 +23,7 @@ import { registerRingMetrics } from './metrics.ts';
 import { RingDesc } from './model/desc.ts';
 import type { InstanceDesc } from './model/instance.ts';
 import { atLeast, POSITIVE_INTEGER, REFUSAL } from './option-rules.ts';
-import { KEY_OPTIONS, warnUnknownSettings } from './options.ts';
+import { KEY_OPTIONS, warnOfSettings } from './options.ts';
 import { type ReadRing, ViewReader } from './read-ring.ts';
 import { journalChanges } from './ring-journal.ts';
 
@@ -81,21 +89,42 @@ export function createRing(
 
 /** As {@link createRing}, with the registerer and the strategy used as they are. */
 export async function openRing(options: RingOptions): Promise<Ring> {
+  checkDependencies(options);
   checkOptions(
     'createRing',
     options,
     { ...KEY_OPTIONS, config: true, strategy: true, journal: true },
     options.runtime.log,
   );
-  warnUnknownSettings(`ring ${JSON.stringify(options.name)}`, options.config, options.runtime.log);
+  warnOfSettings(`ring ${JSON.stringify(options.name)}`, options.config, options.runtime.log);
   checkConfig(options);
   const ring = new WatchedRing(options);
   await ring.start(options.signal);
   return ring;
 }
 
-function checkConfig({ name, key, config }: RingOptions): void {
+function checkDependencies(options: RingOptions): void {
+  const { name, runtime, client, config, strategy = quorumStrategy } = options;
+  const rules = {
+    runtime: optionRules.runtime,
+    client: optionRules.withMethod('watchKey', 'kv.client(ringCodec)'),
+    config: [isRecord, 'an object'],
+    strategy: optionRules.withMethod('required', 'a ReplicationStrategy, such as quorumStrategy'),
+  };
+  checkOptions(
+    `ring ${JSON.stringify(name)}`,
+    { runtime, client, config, strategy },
+    rules,
+    REFUSAL,
+  );
+}
+
+function checkConfig({ name, key, config, runtime }: RingOptions): void {
   const where = `ring ${JSON.stringify(name)}`;
+  for (const [option, value] of Object.entries<unknown>({ name, key })) {
+    if (typeof value === 'string') continue;
+    runtime.log.warn({ option }, `${where}: ${option} is ${kindOf(value)}; use a string`);
+  }
   if (key === '') throw new RingOptionsError(`${where}: the key is empty`);
   const {
     replicationFactor,

@@ -321,6 +321,20 @@ test.each([
   [{ lifecycler: 'Classic' }, /lifecycler is the string Classic/],
   [{ joinForeign: 'true' }, /joinForeign is the string true/],
   [{ metrics: false }, /^$/],
+  [{ name: undefined }, /name is undefined; use a string/],
+  [{ instance: { zone: 1 } }, /zone is 1; use a string/],
+  [{ config: 5 }, /config is 5; use an object/],
+  [{ config: { excludedZones: 'zone-a' } }, /excludedZones is the string zone-a; use an array/],
+  [{ config: { unregisterOnShutdown: 'false' } }, /unregisterOnShutdown is the string false/],
+  [{ config: { heartbeatPeriodMs: '5000' } }, /^$/],
+  [
+    { config: { finalSleepMs: 9000 } },
+    /finalSleepMs is ignored; it needs the lifecycler "classic"/,
+  ],
+  [{ config: { finalSleepMs: 9000 }, lifecycler: 'classic' }, /^$/],
+  [{ config: { finalSleepMs: '9s' }, lifecycler: 'classic' }, /finalSleepMs is the string 9s/],
+  [{ mode: 'observer', instance: { id: 'x' } }, /instance is ignored; it needs the mode "member"/],
+  [{ tokensStore: 'tokens.json' }, /tokensStore is the string tokens.json/],
 ])('joining with %j works, and warns %s', async (options, warning) => {
   const log = recordingLogger();
   const at = world();
@@ -330,4 +344,19 @@ test.each([
   await at.settle(joinRing({ ...rest, ...options, kv: { ...kv, runtime } }));
   const warnings = log.lines.filter(({ level }) => level === 'warn');
   expect(warnings.map(({ message }) => message).join()).toMatch(warning);
+});
+
+test.each([
+  [{ kv: undefined }, 'kv is undefined'],
+  [{ kv: Promise.resolve() }, 'kv is a promise'],
+  [{ strategy: 'quorum' }, 'strategy is the string quorum'],
+  [{ config: { heartbeatPeriodMs: '5s' } }, 'heartbeatPeriodMs is the string 5s'],
+  [{ config: { heartbeatPeriodMs: Number.NaN }, lifecycler: 'classic' }, 'PeriodMs is NaN'],
+])('joining with %j is refused, and leaves no entry: %s', async (options, message) => {
+  const at = world();
+  await expect(at.settle(joinRing({ ...optionsOf(at), ...options }))).rejects.toMatchObject({
+    code: 'ML_RING_OPTIONS',
+    message: expect.stringContaining(message),
+  });
+  expect(await at.settle(at.kv.get(key))).toBeUndefined();
 });

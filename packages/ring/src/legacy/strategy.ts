@@ -7,7 +7,7 @@ import {
 
 /** Derives `required()` for a strategy that implements `maxErrors()`. */
 export function strategyOf(given: ReplicationStrategy | MaxErrorsStrategy): ReplicationStrategy {
-  if (!('maxErrors' in given)) return given;
+  if (typeof given !== 'object' || !('maxErrors' in given)) return given;
   // A copy of a built-in strategy has both methods. The one that was replaced counts.
   const builtIn = [quorumStrategy, ignoreUnhealthyStrategy].find(
     ({ maxErrors }) => maxErrors === given.maxErrors,

@@ -3,7 +3,7 @@ import type { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
 import type { KnownInstanceState } from '../model/instance-state.ts';
 import { Tokens } from '../model/tokens.ts';
-import { INSTANCE_OPTIONS, KEY_OPTIONS, warnUnknownSettings } from '../options.ts';
+import { INSTANCE_OPTIONS, KEY_OPTIONS, warnOfSettings } from '../options.ts';
 import type { AutoForget } from './auto-forget.ts';
 import { warnOfContradictions } from './contradictions.ts';
 import { JoinRingError, LifecyclerClosedError } from './errors.ts';
@@ -39,7 +39,7 @@ export async function createBasicLifecycler(options: BasicLifecyclerOptions): Pr
     { ...KEY_OPTIONS, ...INSTANCE_OPTIONS, state: true, autoForget: true },
     options.runtime.log,
   );
-  warnUnknownSettings(`ring ${JSON.stringify(options.name)}`, options.config, options.runtime.log);
+  warnOfSettings(`ring ${JSON.stringify(options.name)}`, options.config, options.runtime.log);
   warnOfContradictions(options);
   const instance = new BasicInstance(options);
   await instance.start();

@@ -5,7 +5,7 @@ import type { InstanceDesc } from '../model/instance.ts';
 import type { InstanceState, KnownInstanceState } from '../model/instance-state.ts';
 import { nearestIds } from '../model/nearest.ts';
 import { Tokens } from '../model/tokens.ts';
-import { INSTANCE_OPTIONS, KEY_OPTIONS, warnUnknownSettings } from '../options.ts';
+import { INSTANCE_OPTIONS, KEY_OPTIONS, warnOfSettings } from '../options.ts';
 import { warnOfContradictions } from './contradictions.ts';
 import { JoinRingError, LifecyclerClosedError, StateTransitionError } from './errors.ts';
 import { classicMetrics } from './metrics.ts';
@@ -61,7 +61,7 @@ export async function createClassicLifecycler(
     { ...KEY_OPTIONS, ...INSTANCE_OPTIONS },
     options.runtime.log,
   );
-  warnUnknownSettings(`ring ${JSON.stringify(options.name)}`, options.config, options.runtime.log);
+  warnOfSettings(`ring ${JSON.stringify(options.name)}`, options.config, options.runtime.log);
   warnOfContradictions(options);
   const instance = new ClassicInstance(options);
   await instance.start();

@@ -1,5 +1,5 @@
 import { KeyDeletedError } from '@ml/kv/clients';
-import { checkOptions, type OptionRules, sleep, type Timer } from '@ml/runtime';
+import { checkOptions, type OptionRules, optionRules, sleep, type Timer } from '@ml/runtime';
 import { RingOptionsError } from '../lookup/errors.ts';
 import { RingDesc } from '../model/desc.ts';
 import { hasSameContent, InstanceDesc } from '../model/instance.ts';
@@ -63,11 +63,16 @@ export class OwnEntry {
     checkOptions(
       'ring instance',
       options.identity,
-      { id: true, addr: true, zone: true, versions: true },
+      {
+        id: optionRules.string,
+        addr: optionRules.string,
+        zone: optionRules.string,
+        versions: true,
+      },
       options.runtime.log,
     );
     const { identity, config, runtime } = options;
-    checkValues(options, config.numTokens);
+    checkValues(options);
     this.#options = options;
     this.#rival = new RivalWatch(options, config.heartbeatPeriodMs);
     this.#entry = InstanceDesc.of({ ...identity, state: 'PENDING' });
@@ -331,16 +336,16 @@ function isSame(known: InstanceDesc, entry: InstanceDesc): boolean {
   return known === entry || (hasSameContent(known, entry) && known.encodedId === entry.encodedId);
 }
 
-function checkValues(
-  { name, identity, flushTimeoutMs = 0 }: CommonLifecyclerOptions,
-  numTokens: number,
-): void {
+function checkValues({ name, identity, config, flushTimeoutMs = 0 }: OwnEntryOptions): void {
   const where = `ring ${JSON.stringify(name)}`;
   if (identity.id === '') throw new RingOptionsError(`${where}: the instance id is empty`);
   if (identity.addr === '')
     throw new RingOptionsError(`${where}: the address of the instance is empty`);
-  const values = { flushTimeoutMs, numTokens };
+  const { numTokens, heartbeatPeriodMs } = config;
+  const values = { flushTimeoutMs, numTokens, heartbeatPeriodMs };
   const rules: OptionRules<typeof values> = {
+    // The timer would refuse it only after the instance has registered, and leave the entry behind.
+    heartbeatPeriodMs: [(value) => Number.isFinite(Number(value)), 'a number of milliseconds'],
     flushTimeoutMs: atLeast(0),
     numTokens: [(value) => Number.isInteger(value) && Number(value) >= 0, 'a non-negative integer'],
   };
