@@ -1,5 +1,13 @@
 import { asRegisterer, noMetrics } from '@ml/metrics';
-import { assert, Closer, checkOptions, LimitedLog, type OptionNames } from '@ml/runtime';
+import {
+  assert,
+  Closer,
+  checkOptions,
+  isRecord,
+  LimitedLog,
+  type OptionNames,
+  optionRules,
+} from '@ml/runtime';
 import type { Address, Transport } from '@ml/transport';
 import { toBytes } from '@ml/wire';
 import type { Memberlist, SpreadOptions } from './api.ts';
@@ -44,7 +52,7 @@ const OPTIONS: OptionNames<MemberlistOptions> = {
   transport: true,
   resolveHost: true,
   metrics: true,
-  onEvent: true,
+  onEvent: optionRules.function,
   pool: true,
   keyring: true,
   delegate: true,
@@ -62,6 +70,7 @@ export function createMemberlist(options: OldOptions): Promise<LegacyMemberlist>
  */
 export function createMemberlist(options: MemberlistOptions): Promise<Memberlist>;
 export async function createMemberlist(given: AnyOptions): Promise<Memberlist> {
+  checkDependencies(given);
   const options = currentOptions(given);
   const { name, transport, pool, onEvent, keyring } = options;
   checkOptions('createMemberlist', options, OPTIONS, options.runtime.log);
@@ -320,6 +329,17 @@ class OpenMemberlist implements Memberlist {
 /** As in memberlist, the checksum comes on top of the transport's size. A size that was set for an MTU includes it. G-15 */
 function packetBytesOf({ maxPacketBytes }: GossipConfig, transport: Transport): number {
   return maxPacketBytes === undefined ? transport.maxPacketBytes : maxPacketBytes - CRC_BYTES;
+}
+
+function checkDependencies({ runtime, transport }: AnyOptions): void {
+  const rules = {
+    runtime: optionRules.runtime,
+    transport: [isRecord, 'the result of await listen()'],
+  };
+  checkOptions('createMemberlist', { runtime, transport }, rules, {
+    refuse: (message) => new GossipConfigError([message]),
+    requiresAll: true,
+  });
 }
 
 function checkIdentity(name: string, transport: Transport): void {

@@ -1,4 +1,5 @@
-import { checkOptions, type OptionNames } from '@ml/runtime';
+import { checkOptions, isRecord, type OptionNames, optionRules } from '@ml/runtime';
+import { KvOptionsError } from './errors.ts';
 import { MemberlistKv } from './gossip/memberlist-kv.ts';
 import {
   type MemberlistKvOptions as CurrentOptions,
@@ -24,7 +25,7 @@ const OPTIONS: OptionNames<MemberlistKvOptions> = {
   keyring: true,
   dns: true,
   resolveHost: true,
-  onEvent: true,
+  onEvent: optionRules.function,
   meta: true,
   ping: true,
   alive: true,
@@ -35,6 +36,12 @@ const OPTIONS: OptionNames<MemberlistKvOptions> = {
   config: true,
   clusterRejoin: true,
   limits: true,
+};
+
+const DEPENDENCIES = {
+  runtime: optionRules.runtime,
+  transport: [isRecord, 'the result of await listen()'],
+  codecs: [(value: unknown) => Symbol.iterator in Object(value), 'an array'],
 };
 
 /** @deprecated Pass the settings as options of their own, without `config`. */
@@ -63,6 +70,11 @@ export function prepareMemberlistKv(options: AnyOptions): MemberlistKv {
 }
 
 function newStore(where: string, options: AnyOptions): MemberlistKv {
-  checkOptions(where, options, OPTIONS, options.runtime.log);
+  const { runtime, transport, codecs } = options;
+  checkOptions(where, { runtime, transport, codecs }, DEPENDENCIES, {
+    refuse: (message) => new KvOptionsError(message),
+    requiresAll: true,
+  });
+  checkOptions(where, options, OPTIONS, runtime.log);
   return new MemberlistKv(currentOptions(where, options));
 }

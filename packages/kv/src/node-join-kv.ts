@@ -57,7 +57,7 @@ const OPTIONS: OptionNames<JoinKvOptions> = {
   keys: true,
   name: true,
   label: true,
-  codecs: true,
+  codecs: [(value: unknown) => Symbol.iterator in Object(value), 'an array'],
   gossip: true,
   log: true,
   resolver: true,

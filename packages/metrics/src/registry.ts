@@ -1,6 +1,7 @@
 import { isRecord, onAbort } from '@ml/runtime';
 import { Collector } from './collector.ts';
 import { MetricError } from './errors.ts';
+import { noMetrics } from './none.ts';
 import type { Aggregator, Registerer } from './registerer.ts';
 import { checkNames, checkSame, type Registration } from './same-spec.ts';
 
@@ -32,6 +33,8 @@ export function registererOf(metrics: Registerer | PromRegistry, cluster = ''): 
 
 /** A registerer for a prom-client registry. Unlike {@link registererOf}, it leaves a registerer in the cluster that it has. */
 export function asRegisterer(metrics: Registerer | PromRegistry): Registerer {
+  // JavaScript programs turn metrics off with `false`.
+  if (!metrics) return noMetrics;
   return isRegistry(metrics) ? registryRegisterer(metrics, '') : metrics;
 }
 

@@ -1,9 +1,11 @@
-import { GossipConfigError, gossipPresets } from '@ml/gossip';
+import { createMemberlist, GossipConfigError, gossipPresets } from '@ml/gossip';
 import { joinMemberlist } from '@ml/gossip/node';
-import { KvOptionsError } from '@ml/kv';
+import { createMemberlistKv, KvOptionsError } from '@ml/kv';
 import { joinKv } from '@ml/kv/node';
 import { recordingLogger } from '@ml/runtime';
+import { nodeRuntime } from '@ml/runtime/node';
 import { formatAddress } from '@ml/transport';
+import { listen } from '@ml/transport/node';
 import { describe, expect, test, vi } from 'vitest';
 import { ClusterOptionsError, joinCluster } from '../../src/index.ts';
 
@@ -32,6 +34,7 @@ describe.each([
     ['a numeric name', '', { name: 5 }, /name is a number/],
     ['false for none', '', { gossip: false, metrics: false }, /^$/],
     ['an undefined limit', '', { gossip: { limits: { maxMembers: undefined } } }, /^$/],
+    ['a wrong resolver', '', { resolver: 5 }, /resolver is 5/],
     ['a switch for a group', '', { gossip: { lifeguard: true } }, /lifeguard is a boolean/],
   ])('with %s is in the cluster %j', async (_, label, options, warning) => {
     const log = recordingLogger();
@@ -61,5 +64,46 @@ describe.each([
     const joining = join({ ...local, ...options });
     await expect(joining).rejects.toThrow(OptionsError);
     await expect(joining).rejects.toThrow(where + message);
+  });
+});
+
+test('a label of null is the text "null", as released members send it', async () => {
+  await using member = await joinMemberlist({ ...local, label: null });
+  await using peer = await joinMemberlist({ ...local, label: 'null' });
+  expect(await peer.join(formatAddress(member.self.address))).toBe(1);
+});
+
+test.each([
+  [{ maxBytes: '16MB' }, /maxBytes is the string 16MB/],
+  [{ maxBytes: '16000' }, /^$/],
+  [{ leaveTimeoutMs: -1 }, /leaveTimeoutMs is -1/],
+  [{ abortIfJoinFails: 'false' }, /abortIfJoinFails is the string false/],
+  [{ codecs: ['ring'] }, /an entry of codecs is the string ring/],
+])('a store with %j takes writes, and warns %s', async (options, warning) => {
+  const log = recordingLogger();
+  await using kv = await joinKv({ ...local, ...options, log });
+  await kv.counter('hits').add(1);
+  expect(await kv.counter('hits').value()).toBe(1);
+  expect(warningsOf(log)).toMatch(warning);
+});
+
+describe.each([
+  ['createMemberlist', createMemberlist, { name: 'a' }],
+  ['createMemberlistKv', createMemberlistKv, { name: 'a', codecs: [] }],
+])('%s', (where, create, options) => {
+  test('starts without settings, and with metrics: false', async () => {
+    const log = recordingLogger();
+    const runtime = nodeRuntime({ log });
+    await using transport = await listen({ host: '127.0.0.1', port: 0, runtime });
+    await using member = await create({ ...options, runtime, transport, metrics: false });
+    expect((member.memberlist ?? member).memberCount).toBe(1);
+    expect(warningsOf(log)).toBe('');
+  });
+
+  test('names a missing dependency', async () => {
+    await expect(create(options)).rejects.toThrow(`${where}: runtime is undefined`);
+    await expect(create({ ...options, runtime: nodeRuntime() })).rejects.toThrow(
+      `${where}: transport is undefined`,
+    );
   });
 });

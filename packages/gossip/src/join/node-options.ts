@@ -8,6 +8,7 @@ import {
   loggerOf,
   type Optional,
   type OptionNames,
+  optionRules,
   type Refusal,
   withoutUndefined,
 } from '@ml/runtime';
@@ -34,6 +35,7 @@ interface Normalised {
 
 /** A copy lacks the deprecated names, which would select the deprecated event types. */
 const GOSSIP_SETTINGS = { ...gossipPresets.lan };
+const RESOLVER = optionRules.withMethod('lookupAddresses', 'a Resolver of @ml/dns-discovery');
 
 /**
  * Checks the options of `joinMemberlist`, `joinKv` or `joinCluster`, and gives those that they share one meaning. For the
@@ -58,6 +60,7 @@ export function normaliseJoinOptions<T extends GivenOptions>(
   const warn = (problem: string): void => log.warn({}, `${where}: ${problem}`);
   const name = textOf('name', options.name ?? '', warn) || hostname();
   const label = labelOf(options, warn);
+  checkOptions(where, { resolver: options.resolver }, { resolver: RESOLVER }, log);
   for (const group of ['limits', 'lifeguard'] as const) {
     const value = options.gossip?.[group] ?? {};
     if (!isRecord(value)) warn(`gossip.${group} is ${kindOf(value)} and is ignored; use an object`);

@@ -68,7 +68,9 @@ export function withOldEvents(memberlist: Memberlist, options: AnyOptions): Memb
 
 /** An old name wins over the current one, which a preset has supplied. */
 export function currentConfig(config: AnyConfig): GossipConfig {
-  const { bindPort, retransmitMult, skipInboundLabelCheck, ...same } = withLanDefaults(config);
+  const { bindPort, retransmitMult, skipInboundLabelCheck, ...same } = withLanDefaults({
+    ...config,
+  });
   return {
     ...same,
     defaultPort: bindPort ?? same.defaultPort,

@@ -9,7 +9,13 @@ import {
   type PingDelegate,
 } from '@ml/gossip';
 import type { PromRegistry, Registerer } from '@ml/metrics';
-import { checkOptions, type OptionRule, type Runtime, withoutUndefined } from '@ml/runtime';
+import {
+  checkOptions,
+  type OptionRule,
+  optionRules,
+  type Runtime,
+  withoutUndefined,
+} from '@ml/runtime';
 import type { Transport } from '@ml/transport';
 import type { Codec } from '../codecs/codec.ts';
 import type { AnyMergeable } from '../codecs/mergeable.ts';
@@ -211,6 +217,8 @@ export type AllKvOptions = MemberlistKvOptions &
   Required<MemberlistKvSettings> & { readonly gossip: GossipConfig };
 
 const POSITIVE: OptionRule = [(value) => Number(value) > 0, 'a number above 0'];
+const NON_NEGATIVE: OptionRule = [(value) => Number(value) >= 0, 'a number, 0 or more'];
+const CODEC = optionRules.withMethod('decode', "codecs, such as jsonLww('flags')");
 
 /** @throws {KvOptionsError} */
 export function withDefaults(options: MemberlistKvOptions): AllKvOptions {
@@ -231,5 +239,29 @@ export function withDefaults(options: MemberlistKvOptions): AllKvOptions {
     refuse: (message) => new KvOptionsError(message),
     requiresAll: true,
   });
+  warnOfValues(all);
+  convertNumbers(all);
   return all;
+}
+
+/** Released programs run with wrong values, so they are not refused. */
+function warnOfValues(options: AllKvOptions): void {
+  const check = (name: string, value: unknown, rule: OptionRule): void =>
+    checkOptions('the store', { [name]: value }, { [name]: rule }, options.runtime.log);
+  for (const [name, preset] of Object.entries(memberlistKvDefaults)) {
+    const value: unknown = Reflect.get(options, name);
+    if (value === preset || name === 'propagationTracker') continue;
+    if (typeof preset === 'number') check(name, value, NON_NEGATIVE);
+    if (typeof preset === 'boolean') check(name, value, optionRules.boolean);
+  }
+  for (const codec of options.codecs) check('an entry of codecs', codec, CODEC);
+}
+
+/** Converts numbers that came as text. Text such as "16MB" takes the default: as NaN it would fail every comparison. */
+function convertNumbers(options: AllKvOptions): void {
+  for (const [name, preset] of Object.entries(memberlistKvDefaults)) {
+    const value: unknown = Reflect.get(options, name);
+    if (typeof preset !== 'number' || typeof value !== 'string') continue;
+    Reflect.set(options, name, Number.isNaN(Number(value)) ? preset : Number(value));
+  }
 }
