@@ -14,7 +14,7 @@ const PAGES: Readonly<Record<string, string>> = {
   'GET /-/healthy': '200 while the process answers.',
   'GET /metrics': '[Metrics](metrics.md) for Prometheus.',
   'GET /memberlist':
-    'Members, keys and messages. Takes `downloadKey`, or `viewKey` or `viewMsg` with a `format`: `json`, `json-pretty`, or anything else for reading.',
+    'Members, keys and messages. Takes `downloadKey`, or `viewKey` or `viewMsg` with a `format`: `json`, `json-pretty`, or anything else for plain text.',
   'POST /memberlist':
     '`deleteMessages=true` clears the message history. `deleteKey=<key>` deletes a key on all members; one in use also needs `confirm=<key>`.',
   'GET /ring /ring/:name /:name/ring': 'The instances of a ring. `tokens=true` lists their tokens.',

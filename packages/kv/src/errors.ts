@@ -162,7 +162,10 @@ export class StoreFullError extends MlError<'ML_KV_STORE_FULL'> {
   }
 }
 
-/** The options conflict, or a method was called at the wrong time. Nothing was changed. A programming error. */
+/**
+ * An option is unknown, invalid or in conflict with another, or a method was called at the wrong time. Nothing was changed.
+ * A programming error.
+ */
 export class KvOptionsError extends MlError<'ML_KV_OPTIONS'> {
   constructor(problem: string, options?: ErrorOptions) {
     super('ML_KV_OPTIONS', problem, options);

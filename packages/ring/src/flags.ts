@@ -170,7 +170,7 @@ export const ringSection: SectionOf<RingFlags> = section({
     flag: 'ring.join-after',
     default: defaults.joinAfterMs,
     ...advanced,
-    help: 'Time to wait before the instance takes tokens.',
+    help: 'Time to wait before the instance takes tokens. Classic lifecycler only.',
   }),
   observePeriodMs: option(durationMs({ min: 0 }), {
     flag: 'ring.observe-period',
@@ -182,13 +182,13 @@ export const ringSection: SectionOf<RingFlags> = section({
     flag: 'ring.min-ready-duration',
     default: defaults.minReadyDurationMs,
     ...advanced,
-    help: 'How long the ring must have been healthy before the instance is ready.',
+    help: 'How long the ring must have been healthy before the instance is ready. Classic lifecycler only.',
   }),
   finalSleepMs: option(durationMs({ min: 0 }), {
     flag: 'ring.final-sleep',
     default: defaults.finalSleepMs,
     ...advanced,
-    help: 'How long the instance stays LEAVING before it is removed from the ring.',
+    help: 'How long the instance stays LEAVING before it is removed from the ring. Classic lifecycler only.',
   }),
   tokensFilePath: option(string(), {
     flag: 'ring.tokens-file-path',
@@ -205,7 +205,7 @@ export const ringSection: SectionOf<RingFlags> = section({
     flag: 'ring.readiness-check-ring-health',
     default: defaults.readinessCheckRingHealth,
     ...advanced,
-    help: 'Be ready only when all instances of the ring are healthy, not just this one.',
+    help: 'Be ready only when all instances of the ring are healthy, not just this one. Classic lifecycler only.',
   }),
   partitionRings: option(bool(), {
     flag: 'ring.partition-rings',

@@ -9,8 +9,9 @@ export const replayCommand: Command = {
   args: '[file]',
   summary: 'Replay one run of the swarm',
   flags: replayFlags,
-  run: async (argv, { stdout }) => {
-    const { replay } = replayArguments('replay', argv);
+  run: async (argv, { stdout, stderr }) => {
+    const { replay, out } = replayArguments('replay', argv);
+    if (out !== undefined) stderr('--out is ignored: replay writes no file. See ml-sim shrink.\n');
     stdout(`options ${JSON.stringify(replay.plan)}\n`);
     const outcome = await runPlan(replay.plan, { canary: replay.canary });
     const { failure, recoveredMs, virtualMs, events, traceSha256 } = outcome;

@@ -6,7 +6,10 @@ import type { PushPullRecord } from '../wire/message.ts';
 
 export { lzwEncode, type WireReason } from '@ml/wire';
 
-/** @deprecated Use `WireError` of `@ml/wire`, whose instances also pass `instanceof` with this class. */
+/**
+ * A message is malformed.
+ * @deprecated Use `WireError` of `@ml/wire`, whose instances also pass `instanceof` with this class.
+ */
 export class WireError extends MlError<'ML_GOSSIP_WIRE' | 'ML_WIRE'> {
   readonly reason: wire.WireReason;
 

@@ -62,7 +62,10 @@ export function gossipConfigOf(
   };
 }
 
-/** @deprecated Use `WireError` of `@ml/wire`. */
+/**
+ * A message is malformed.
+ * @deprecated Use `WireError` of `@ml/wire`.
+ */
 export class WireError extends MlError<'ML_KV_WIRE'> {
   constructor(problem: string, options?: ErrorOptions) {
     super('ML_KV_WIRE', problem, options);

@@ -97,7 +97,10 @@ export function partitionInstanceRing(
   };
 }
 
-/** @deprecated See {@link partitionRingEditor}. */
+/**
+ * The partition cannot change from its current state to the requested one.
+ * @deprecated See {@link partitionRingEditor}.
+ */
 export class PartitionTransitionError extends MlError<'ML_RING_PARTITION_TRANSITION'> {
   constructor(partitionId: number, from: PartitionState, to: PartitionState) {
     super(
@@ -107,7 +110,10 @@ export class PartitionTransitionError extends MlError<'ML_RING_PARTITION_TRANSIT
   }
 }
 
-/** @deprecated See {@link partitionRingEditor}. */
+/**
+ * The partition's state is locked, so it was not changed.
+ * @deprecated See {@link partitionRingEditor}.
+ */
 export class PartitionLockedError extends MlError<'ML_RING_PARTITION_LOCKED'> {
   constructor(partitionId: number) {
     super('ML_RING_PARTITION_LOCKED', `the state of partition ${partitionId} is locked`);

@@ -86,7 +86,10 @@ const CANCEL_TEXTS: Readonly<Record<CallCancelReason, string>> = {
   released: 'the caller is done with this call',
 };
 
-/** The reason of a call's signal. Calls reject with it, but `doUntilQuorum` never does. */
+/**
+ * A call to a replica is no longer needed, for example because the quorum was reached. Your callback sees this error as
+ * `signal.reason`; `doUntilQuorum` itself never rejects with it.
+ */
 export class CallCancelledError extends MlError<'ML_RING_CALL_CANCELLED'> {
   readonly reason: CallCancelReason;
 

@@ -4,7 +4,10 @@ import * as current from '../snappy.ts';
 
 export { type SnappyDecodeOptions, snappyEncode } from '../snappy.ts';
 
-/** @deprecated Use `WireError` of `@ml/wire`. */
+/**
+ * Snappy data cannot be decoded.
+ * @deprecated Use `WireError` of `@ml/wire`.
+ */
 export class SnappyError extends MlError<'ML_SNAPPY'> {
   constructor(message: string, options?: ErrorOptions) {
     super('ML_SNAPPY', message, options);

@@ -11,20 +11,27 @@ import { top } from './top.ts';
 import { type ParsedVerb, parseVerb, type Verb, verbHelp } from './verb.ts';
 
 const verbs: readonly Verb[] = [
-  members,
+  withoutRing(members),
   ringShow,
   ringOwner,
   ringPlan,
   ringWait,
   ringForget,
-  kvList,
-  kvGet,
-  kvPut,
-  kvWatch,
-  kvDelete,
+  ...[kvList, kvGet, kvPut, kvWatch, kvDelete].map(withoutRing),
   doctorCluster,
   top,
 ];
+
+/** Every verb accepts `--ring`. This makes one that has no use for it warn. */
+function withoutRing(verb: Verb): Verb {
+  const run: Verb['run'] = (call) => {
+    if (call.options.ring !== undefined) {
+      call.terminal.warn(`--ring is ignored: ${verb.name} covers the whole cluster.\n`);
+    }
+    return verb.run(call);
+  };
+  return { ...verb, run };
+}
 
 /**
  * What to do for a command line that begins with a verb, or the help to print. Undefined: it begins with none.

@@ -1,8 +1,9 @@
 import { parseDuration } from '@ml/config';
 import { issueAdvice, issueCause, issueLine } from '../../contract/issue-words.ts';
 import type { ClusterView, Issue, PartitionView } from '../../contract/schema/cluster.ts';
+import { count } from '../../contract/schema/common.ts';
 import type { ForgetRequest, Forgotten, InstanceView } from '../../contract/schema/instances.ts';
-import type { OwnersView } from '../../contract/schema/owners.ts';
+import { keyHashSchema, type OwnersView } from '../../contract/schema/owners.ts';
 import { relative, rfc3339 } from '../../contract/time.ts';
 import {
   elsewhereWords,
@@ -168,9 +169,20 @@ export const ringOwner: Verb = {
   name: 'ring owner',
   args: '<key>',
   summary: 'Show the replicas of a key',
+  details: ['Hashes:', keyHashSchema.options.join(', ')],
   options: ['hash', 'tenant', 'shard-size'],
   run: async ({ api, terminal, args, options }) => {
     const { ring, hash, tenant, 'shard-size': shardSize } = options;
+    if (!keyHashSchema.optional().safeParse(hash).success) {
+      const known = keyHashSchema.options.join(', ');
+      throw usageError(ringOwner, `--hash is ${JSON.stringify(hash)}; use one of ${known}`);
+    }
+    if (!count.safeParse(Number(shardSize ?? 0)).success) {
+      throw usageError(
+        ringOwner,
+        `--shard-size is ${JSON.stringify(shardSize)}; use an integer of 0 or more`,
+      );
+    }
     const found = await api.get<OwnersView>('/owners', {
       ring,
       key: args[0],

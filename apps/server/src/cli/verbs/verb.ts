@@ -48,7 +48,11 @@ interface VerbOption {
 
 const commonOptions = {
   json: { type: 'boolean', help: 'Print what the API answers.' },
-  ring: { type: 'string', value: '<name>', help: 'Another ring than that of the node.' },
+  ring: {
+    type: 'string',
+    value: '<name>',
+    help: "The ring, except for members and kv. Default: the node's.",
+  },
   url: {
     type: 'string',
     value: '<url>',
@@ -95,7 +99,7 @@ const ownOptions = {
   hash: {
     type: 'string',
     value: '<name>',
-    help: "Default: the ring's own. Also fnv1a-32, fnv1-32, token.",
+    help: "How the key becomes a token. Default: the ring's hash.",
   },
   tenant: { type: 'string', value: '<name>', help: 'The tenant whose key it is.' },
   'shard-size': {

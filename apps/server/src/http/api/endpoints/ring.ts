@@ -85,7 +85,7 @@ const instance = endpoint({
 const tokens = endpoint({
   method: 'GET',
   path: '/tokens',
-  summary: 'All tokens and their owners',
+  summary: 'All tokens and their owners, in a binary format',
   query: z.object({ ring, at }),
   answer: { contentType: 'application/octet-stream', description: TOKENS_TEXT },
   run: async ({ watch, query, request, reply }) => {
