@@ -1,6 +1,4 @@
-import { checkOptions, type Logger, type OptionNames, optionRules } from '@ml/runtime';
-import type { CommonLifecyclerOptions } from './lifecycle/types.ts';
-import { atLeast } from './option-rules.ts';
+import { checkOptions, type Logger, type OptionRule, optionRules } from '@ml/runtime';
 
 /** The option names of everything that follows or writes a key of the store. */
 export const KEY_OPTIONS = {
@@ -13,8 +11,11 @@ export const KEY_OPTIONS = {
 } as const;
 
 /** The further options of lifecyclers. */
-export const INSTANCE_OPTIONS: OptionNames<
-  Omit<CommonLifecyclerOptions, keyof typeof KEY_OPTIONS> & { readonly config: object }
+export const INSTANCE_OPTIONS: Readonly<
+  Record<
+    'identity' | 'config' | 'tokenGenerator' | 'tokensStore' | 'flush' | 'flushTimeoutMs',
+    OptionRule | true
+  >
 > = {
   identity: true,
   config: true,
@@ -24,7 +25,7 @@ export const INSTANCE_OPTIONS: OptionNames<
   flushTimeoutMs: true,
 };
 
-const DURATION = atLeast(0, 'a number of milliseconds');
+const DURATION: OptionRule = [(value) => Number(value) >= 0, 'a number of milliseconds'];
 
 /** The settings without a rule are refused if wrong, by the ring or the lifecycler. */
 const SETTINGS = {
