@@ -19,21 +19,16 @@ export const canaryFlag: FlagTable[string] = {
   help: `Inject a bug that must be found: ${CANARIES.join(' or ')}.`,
 };
 
-/** The flags of `ml-sim replay`. */
+/** The flags of `ml-sim replay` and `ml-sim shrink`. */
 export const replayFlags: FlagTable = {
   seed: { value: 'N', help: 'The seed of the run, instead of a file.' },
+  out: { value: 'FILE', help: 'Where shrink writes the smaller plan. replay ignores it.' },
   canary: canaryFlag,
-};
-
-/** The flags of `ml-sim shrink`. `replay` accepts `--out` too, with a warning. */
-export const shrinkFlags: FlagTable = {
-  ...replayFlags,
-  out: { value: 'FILE', help: 'Where to write the smaller plan.' },
 };
 
 /** Reads a plan from a file, or draws it from a seed. @throws {SimUsageError} */
 export function replayArguments(command: string, argv: readonly string[]): ReplayArguments {
-  const flags = new Flags(command, argv, shrinkFlags);
+  const flags = new Flags(command, argv, replayFlags);
   const seed = flags.number('seed', { least: 0 });
   const [file, ...more] = flags.positionals;
   const canary = canaryOf(flags);

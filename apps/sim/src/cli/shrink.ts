@@ -3,7 +3,7 @@ import { runPlan } from '../swarm/run.ts';
 import { shrinkPlan } from '../swarm/shrink.ts';
 import type { Command } from './command.ts';
 import { writeOutput } from './output.ts';
-import { replayArguments, shrinkFlags } from './replay-arguments.ts';
+import { replayArguments, replayFlags } from './replay-arguments.ts';
 import { failureText } from './swarm.ts';
 
 /** `ml-sim shrink`: makes a plan that fails smaller. */
@@ -11,7 +11,7 @@ export const shrinkCommand: Command = {
   name: 'shrink',
   args: '[file]',
   summary: 'Shrink a failing run of the swarm',
-  flags: shrinkFlags,
+  flags: replayFlags,
   run: async (argv, { stdout, signal }) => {
     const { replay, out } = replayArguments('shrink', argv);
     const { canary, plan } = replay;
