@@ -2,6 +2,7 @@ import { checkOptions, isRecord, type OptionNames, optionRules } from '@ml/runti
 import { KvOptionsError } from './errors.ts';
 import { MemberlistKv } from './gossip/memberlist-kv.ts';
 import {
+  CODEC_LIST,
   type MemberlistKvOptions as CurrentOptions,
   memberlistKvDefaults,
 } from './gossip/options.ts';
@@ -41,7 +42,7 @@ const OPTIONS: OptionNames<MemberlistKvOptions> = {
 const DEPENDENCIES = {
   runtime: optionRules.runtime,
   transport: [isRecord, 'the result of await listen()'],
-  codecs: [(value: unknown) => Symbol.iterator in Object(value), 'an array'],
+  codecs: CODEC_LIST,
 };
 
 /** @deprecated Pass the settings as options of their own, without `config`. */

@@ -18,7 +18,7 @@ import type { AnyMergeable } from './codecs/mergeable.ts';
 import { createMemberlistKv } from './create-kv.ts';
 import { KvOptionsError } from './errors.ts';
 import type { MemberlistKv } from './gossip/memberlist-kv.ts';
-import { type MemberlistKvSettings, memberlistKvDefaults } from './gossip/options.ts';
+import { CODEC_LIST, type MemberlistKvSettings, memberlistKvDefaults } from './gossip/options.ts';
 
 /** Options of {@link joinKv}. All are optional, with the defaults of {@link MemberlistKvSettings}. */
 export interface JoinKvOptions
@@ -57,7 +57,7 @@ const OPTIONS: OptionNames<JoinKvOptions> = {
   keys: true,
   name: true,
   label: true,
-  codecs: [(value: unknown) => Symbol.iterator in Object(value), 'an array'],
+  codecs: CODEC_LIST,
   gossip: true,
   log: true,
   resolver: true,

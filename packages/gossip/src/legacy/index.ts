@@ -68,6 +68,7 @@ export function withOldEvents(memberlist: Memberlist, options: AnyOptions): Memb
 
 /** An old name wins over the current one, which a preset has supplied. */
 export function currentConfig(config: AnyConfig): GossipConfig {
+  // The spread turns a missing config into {}: released JavaScript programs omit it.
   const { bindPort, retransmitMult, skipInboundLabelCheck, ...same } = withLanDefaults({
     ...config,
   });

@@ -344,7 +344,7 @@ function checkValues({ name, identity, config, flushTimeoutMs = 0 }: OwnEntryOpt
   const { numTokens, heartbeatPeriodMs } = config;
   const values = { flushTimeoutMs, numTokens, heartbeatPeriodMs };
   const rules: OptionRules<typeof values> = {
-    // The timer would refuse it only after the instance has registered, and leave the entry behind.
+    // Otherwise an invalid period would throw after registration, and leave the instance in the ring.
     heartbeatPeriodMs: [(value) => Number.isFinite(Number(value)), 'a number of milliseconds'],
     flushTimeoutMs: atLeast(0),
     numTokens: [(value) => Number.isInteger(value) && Number(value) >= 0, 'a non-negative integer'],
