@@ -11,8 +11,3 @@ export const POSITIVE_INTEGER: OptionRule = [
   (value) => Number.isInteger(value) && Number(value) > 0,
   'a positive integer',
 ];
-
-/** Accepts a number as text too: released programs pass environment variables. */
-export function atLeast(min: number, wanted = `${min} or more`): OptionRule {
-  return [(value) => Number(value) >= min, wanted];
-}

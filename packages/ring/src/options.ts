@@ -25,7 +25,7 @@ export const INSTANCE_OPTIONS: Readonly<
   flushTimeoutMs: true,
 };
 
-const DURATION: OptionRule = [(value) => Number(value) >= 0, 'a number of milliseconds'];
+const DURATION = optionRules.atLeast(0, 'a number of milliseconds');
 
 /** The settings without a rule are refused if wrong, by the ring or the lifecycler. */
 const SETTINGS = {

@@ -22,7 +22,7 @@ import { RingView, type ViewOptions } from './lookup/view.ts';
 import { registerRingMetrics } from './metrics.ts';
 import { RingDesc } from './model/desc.ts';
 import type { InstanceDesc } from './model/instance.ts';
-import { atLeast, POSITIVE_INTEGER, REFUSAL } from './option-rules.ts';
+import { POSITIVE_INTEGER, REFUSAL } from './option-rules.ts';
 import { KEY_OPTIONS, warnOfSettings } from './options.ts';
 import { type ReadRing, ViewReader } from './read-ring.ts';
 import { journalChanges } from './ring-journal.ts';
@@ -140,9 +140,9 @@ function checkConfig({ name, key, config, runtime }: RingOptions): void {
   };
   const rules = {
     replicationFactor: POSITIVE_INTEGER,
-    heartbeatTimeoutMs: atLeast(0, 'a positive number, or 0 to turn the check off'),
-    maxHeartbeatAheadMs: atLeast(0),
-    maxHeartbeatBehindMs: atLeast(0),
+    heartbeatTimeoutMs: optionRules.atLeast(0, 'a positive number, or 0 to turn the check off'),
+    maxHeartbeatAheadMs: optionRules.atLeast(0),
+    maxHeartbeatBehindMs: optionRules.atLeast(0),
   };
   checkOptions(where, values, rules, REFUSAL);
 }

@@ -218,7 +218,7 @@ export type AllKvOptions = MemberlistKvOptions &
 
 export const CODEC_LIST: OptionRule = [(value) => Symbol.iterator in Object(value), 'an array'];
 const POSITIVE: OptionRule = [(value) => Number(value) > 0, 'a number above 0'];
-const NON_NEGATIVE: OptionRule = [(value) => Number(value) >= 0, 'a number, 0 or more'];
+const NON_NEGATIVE = optionRules.atLeast(0, 'a number, 0 or more');
 const CODEC = optionRules.withMethod('decode', "codecs, such as jsonLww('flags')");
 
 /** @throws {KvOptionsError} */

@@ -1,7 +1,13 @@
-import { checkOptions, type Logger, type OptionRules, type Runtime } from '@ml/runtime';
+import {
+  checkOptions,
+  type Logger,
+  type OptionRules,
+  optionRules,
+  type Runtime,
+} from '@ml/runtime';
 import type { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
-import { atLeast, POSITIVE_INTEGER, REFUSAL } from '../option-rules.ts';
+import { POSITIVE_INTEGER, REFUSAL } from '../option-rules.ts';
 import { SeenHeartbeats } from './seen-heartbeats.ts';
 
 /** How many decisions are kept. */
@@ -128,8 +134,8 @@ function checkValues(options: AutoForgetOptions): void {
   const values = { heartbeatTimeoutMs, timeouts, holdTimeouts, replicationFactor, maxShare };
   const rules: OptionRules<typeof values> = {
     heartbeatTimeoutMs: [(value) => Number(value) > 0, 'a number above 0'],
-    timeouts: atLeast(1),
-    holdTimeouts: atLeast(0),
+    timeouts: optionRules.atLeast(1),
+    holdTimeouts: optionRules.atLeast(0),
     replicationFactor: POSITIVE_INTEGER,
     maxShare: [(value) => Number(value) > 0 && Number(value) <= 1, 'a fraction above 0, up to 1'],
   };

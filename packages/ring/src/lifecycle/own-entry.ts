@@ -4,7 +4,7 @@ import { RingOptionsError } from '../lookup/errors.ts';
 import { RingDesc } from '../model/desc.ts';
 import { hasSameContent, InstanceDesc } from '../model/instance.ts';
 import { Tokens } from '../model/tokens.ts';
-import { atLeast, REFUSAL } from '../option-rules.ts';
+import { REFUSAL } from '../option-rules.ts';
 import { NotReadyError } from './errors.ts';
 import { runFlush } from './flush.ts';
 import { countLost, fillTokens, unclaimed } from './own-tokens.ts';
@@ -346,7 +346,7 @@ function checkValues({ name, identity, config, flushTimeoutMs = 0 }: OwnEntryOpt
   const rules: OptionRules<typeof values> = {
     // Otherwise an invalid period would throw after registration, and leave the instance in the ring.
     heartbeatPeriodMs: [(value) => Number.isFinite(Number(value)), 'a number of milliseconds'],
-    flushTimeoutMs: atLeast(0),
+    flushTimeoutMs: optionRules.atLeast(0),
     numTokens: [(value) => Number.isInteger(value) && Number(value) >= 0, 'a non-negative integer'],
   };
   checkOptions(where, values, rules, REFUSAL);
