@@ -4,7 +4,7 @@ import { BUILD_LIMIT_MS, goBinary } from '../harness/build.ts';
 import { compare, comparisonTable, conditionsText } from './reality/comparison.ts';
 import { nodeProgram } from './reality/real-cluster.ts';
 
-/** Twice as long as it takes on two processors that have nothing else to do, for each of two tries. */
+/** Four times as long as it takes on two idle processors. */
 const LIMIT_MS = 240_000;
 
 beforeAll(async () => {
@@ -15,14 +15,9 @@ describe('the simulator tells how fast real processes see what one of them write
   test.each([5, 20])(
     'p50 and p99 of propagation over %i nodes are at most 20 % off',
     async (nodes) => {
-      const run = async (): Promise<boolean> => {
-        const comparison = await compare({ nodes, seeds: 4, rounds: 2 });
-        console.log(`${comparisonTable([comparison])}\n${conditionsText(comparison)}`);
-        return comparison.agrees;
-      };
-      // Other work on the machine can slow the processes down for a while; a simulator that is wrong is so twice.
-      const agrees = (await run()) || (await run());
-      expect(agrees).toBe(true);
+      const comparison = await compare({ nodes, seeds: 4, rounds: 2 });
+      console.log(`${comparisonTable([comparison])}\n${conditionsText(comparison)}`);
+      expect(comparison.agrees).toBe(true);
     },
     LIMIT_MS,
   );

@@ -43,8 +43,8 @@ not seen a write 2 s after the last one (4 s in the simulator) counts as slower 
 
 The simulator runs with ${seeds} seeds. The real cluster is started ${rounds} times, because the phases of the gossip rounds are drawn at the
 start. The brackets are 95 % confidence intervals, by bootstrap over seeds and over writes. \`interop/stress/reality.interop.ts\` makes
-the same comparison with fewer seeds and rounds. It fails when p50 or p99 differ by more than ${percent} % of the measured value,
-twice in a row. Real processes get a real-time priority where the machine allows it, so that other work does not look like a
+the same comparison with fewer seeds and rounds. It fails when p50 or p99 differ by more than ${percent} % of the measured value.
+Real processes get a real-time priority where the machine allows it, so that other work does not look like a
 slow network.
 
 ${comparisonTable(comparisons)}
