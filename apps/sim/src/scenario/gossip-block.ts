@@ -48,7 +48,7 @@ export const gossipBlock: z.ZodType<GossipBlock, unknown> = z.strictObject({
   suspicion_counts_only_alive: z.boolean().optional(),
   news_at_once: z.boolean().optional().meta({
     description:
-      'False for nodes that spread changes as Pyroscope, Mimir and Loki do: in the next round of gossip, to random members.',
+      'False for nodes that spread changes as Pyroscope, Mimir and Loki do: in the next round of gossip, to random members, with a connection for each packet.',
   }),
   push_pull_nodes: count.min(1).optional(),
   awareness_max_multiplier: count.min(1).optional(),

@@ -30,6 +30,36 @@ describe('a run', () => {
   });
 });
 
+describe('a packet over TCP, at a latency of 100 ms', () => {
+  const kinds = {
+    server: {},
+    dskit: { gossip: { newsAtOnce: false } },
+    'a server without persistent connections': {
+      config: { cluster: { persistentConnections: false } },
+    },
+  };
+
+  test.each([
+    ['server', 'server', 100],
+    ['server', 'dskit', 300],
+    ['dskit', 'server', 300],
+    ['server', 'a server without persistent connections', 300],
+  ] as const)('from %s to %s takes %i ms', async (from, to, expectedMs) => {
+    await using cluster = SimCluster.create({
+      seed: 1,
+      nodes: [kinds[from], kinds[to]],
+      network: { link: { latencyMs: 100 } },
+      config: CONFIG,
+    });
+    const limit = { limitMs: 60_000 };
+    cluster.start();
+    await cluster.runUntil(() => cluster.node('node-0').traffic.sentPackets > 0, limit);
+    const sentAtMs = cluster.now;
+    await cluster.runUntil(() => cluster.node('node-1').traffic.receivedPackets > 0, limit);
+    expect(cluster.now - sentAtMs).toBeCloseTo(expectedMs);
+  });
+});
+
 describe('full nodes', () => {
   test('find each other through the DNS and form a ring with their zones', async () => {
     await using cluster = SimCluster.create({

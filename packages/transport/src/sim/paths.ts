@@ -190,7 +190,8 @@ export class Paths {
     if (!this.reaches(from, to)) return undefined;
     if (this.#options.mode === 'tcp') {
       if (!this.reaches(to, from)) return undefined;
-      const connect = this.connectDelay(from, to);
+      const isOpen = this.host(from).keepsConnections && this.host(to).keepsConnections;
+      const connect = isOpen ? 0 : this.connectDelay(from, to);
       if (connect > (this.#options.packetDialTimeoutMs ?? 2000)) return undefined;
       const data = drawLatencyMs(faults, this.#random) + this.#retries(faults, DATA_RETRY_MS);
       return connect + data + this.#queueing(from, to, faults, bytes);

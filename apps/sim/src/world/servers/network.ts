@@ -12,6 +12,11 @@ export class WorldNetwork extends SimNetwork {
     return this.connects(from, to) ? this.paths.connectDelay(from, to) : Number.POSITIVE_INFINITY;
   }
 
+  /** Sets whether the process on a host keeps persistent connections. They count as open from the start. */
+  setKeepsConnections(host: string, keeps: boolean): void {
+    this.paths.host(host).keepsConnections = keeps;
+  }
+
   /** As {@link kill}, but the host stays up and refuses connections. */
   killProcess(host: string): void {
     this.kill(host);

@@ -1,4 +1,4 @@
-import { clusterOptions } from '@ml/cluster/config';
+import { clusterOptions, tcpTransportOptions } from '@ml/cluster/config';
 import { type Cluster, type ClusterOptions, prepareCluster } from '@ml/cluster/core';
 import { createMemberlist, gossipPresets, type Memberlist } from '@ml/gossip';
 import type { KvEvent, MemberlistKv } from '@ml/kv';
@@ -311,7 +311,10 @@ export class SimProcess {
   }
 
   #newTransport(): TracedTransport {
-    const { world, number, ip, traffic } = this.#options;
+    const { world, spec, number, ip, traffic } = this.#options;
+    const isDskit = runsProduct(spec) || spec.gossip.newsAtOnce === false;
+    const { persistentConnections = true } = tcpTransportOptions(spec.config);
+    world.network.setKeepsConnections(ip, persistentConnections && !isDskit);
     return new TracedTransport({
       inner: world.network.transport({ host: ip, port: GOSSIP_PORT }),
       trace: world.trace,

@@ -14,7 +14,7 @@ const JITTER = 0.2;
 /** A uniform number in [0, 1). */
 export type Uniform = () => number;
 
-/** dskit's transport: each packet opens a TCP connection, so loss delays it, and a few writers share that work. */
+/** Packets over TCP, which loss delays. In dskit each opens a connection, and a few writers share that work. */
 export class ModelNetwork {
   /** Packets that found no free writer in time. */
   dropped: number = 0;
@@ -33,12 +33,15 @@ export class ModelNetwork {
   arrivalOf(from: number, to: number, now: number): number {
     const { zones, rttMs, zoneRttMs, grafana } = this.#conditions;
     const oneWayMs = (from % zones === to % zones ? rttMs : zoneRttMs) / 2;
+    const sentAt = grafana ? this.#connectedAt(from, now, oneWayMs) : now;
+    return sentAt + this.#vary(oneWayMs) + this.#retries(DATA_RETRY_MS);
+  }
+
+  /** When the connection for a packet is open. Infinity if it never is. */
+  #connectedAt(member: number, now: number, oneWayMs: number): number {
     const connectMs = this.#retries(SYN_RETRY_MS) + this.#vary(2 * oneWayMs);
-    const start = grafana
-      ? this.#acquireWriter(from, now, Math.min(connectMs, DIAL_TIMEOUT_MS))
-      : now;
-    if (connectMs > DIAL_TIMEOUT_MS) return Number.POSITIVE_INFINITY;
-    return start + connectMs + this.#vary(oneWayMs) + this.#retries(DATA_RETRY_MS);
+    const start = this.#acquireWriter(member, now, Math.min(connectMs, DIAL_TIMEOUT_MS));
+    return connectMs > DIAL_TIMEOUT_MS ? Number.POSITIVE_INFINITY : start + connectMs;
   }
 
   /** When a writer starts on the packet. Infinity if none is free in time. */
