@@ -47,7 +47,12 @@ export const BREAKS: readonly Break[] = [
     set: [NO_REJOIN, 'memberlist.max_join_retries=1'],
     fails: 'all views equal after 90s',
   },
-  { scenario: 'flapping-link', set: [HASTY], fails: 'deaths <= 2' },
+  {
+    scenario: 'flapping-link',
+    // The suspicion must be shorter than an outage of 4 s, or deaths depend on the seed.
+    set: [HASTY, 'gossip.probe_interval=2s', 'gossip.probe_timeout=1s'],
+    fails: 'deaths <= 2',
+  },
   { scenario: 'gc-pauses', set: [HASTY], fails: 'deaths <= 2' },
   {
     scenario: 'heartbeat-from-the-future',
