@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { errorMessage } from '@ml/runtime';
 
 import { HarnessError } from './errors.ts';
+import { eventually } from './eventually.ts';
 import { MachineLock } from './machine-lock.ts';
 
 const run = promisify(execFile);
@@ -80,6 +81,20 @@ export class Namespace implements AsyncDisposable {
   async exec(command: string, ...args: readonly string[]): Promise<string> {
     const [ip = '', ...prefix] = this.execPrefix;
     return await runTool(ip, [...prefix, command, ...args]);
+  }
+
+  /**
+   * Waits until a link is operational. Linux can take a second for a veth pair whose ends have the same index, and
+   * meanwhile Node does not list the interface.
+   */
+  async waitForLink(link: string): Promise<void> {
+    await eventually(
+      async () => {
+        const shown = await runTool('ip', ['-n', this.name, 'link', 'show', link]);
+        if (!shown.includes(' state UP ')) throw new HarnessError(shown);
+      },
+      { what: `${link} of ${this.name} is up` },
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -49,6 +49,8 @@ export class Zones implements AsyncDisposable {
     await this.namespaces[one].exec('ip', 'link', 'add', `to-${other}`, 'type', 'veth', ...peer);
     await this.#route(one, other);
     await this.#route(other, one);
+    await this.namespaces[one].waitForLink(`to-${other}`);
+    await this.namespaces[other].waitForLink(`to-${one}`);
   }
 
   async #route(from: Zone, to: Zone): Promise<void> {

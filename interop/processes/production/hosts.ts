@@ -29,6 +29,8 @@ export async function createLan(
     );
     await ip(namespace, `addr add ${lanAddress}/24 dev eth1`);
     await ip(namespace, 'link set eth1 up');
+    await namespace.waitForLink('eth1');
+    await lan.waitForLink(`port${number}`);
     hosts.push({ namespace, lanAddress });
   }
   return { lan, hosts };
