@@ -12,14 +12,15 @@ import { MachineLock } from './machine-lock.ts';
 import { BUILD_DIR, REPOSITORY_DIR } from './paths.ts';
 import { PNPM, runCommand } from './run-command.ts';
 
-/** The released commits, oldest first. e94de747 is 0.1.0, 4f25daee is 0.2.0, and 9067563f is 0.3.0. */
+/** The released commits, oldest first. */
 export const ALL_RELEASES = [
   '00260a4',
   'f3c18ef',
   '5e3f288d',
-  'e94de747',
-  '4f25daee',
-  '9067563f',
+  'e94de747', // 0.1.0
+  '4f25daee', // 0.2.0
+  '9067563f', // 0.3.0
+  '082a4ca4', // 0.4.0
 ] as const;
 
 /** A release and those after it; with ML_ONLY_NEWEST_RELEASE set, only the last of them. */
