@@ -26,7 +26,8 @@ const packages = [
 export default defineConfig({
   title: 'ml',
   description: 'Memberlist, a gossip key-value store and hash rings for Node',
-  srcExclude: ['README.md', 'interop/**', 'bundle/**', 'packages/*/api/**'],
+  // Without .cache, the search for pages would follow every symlink in the node_modules of past releases.
+  srcExclude: ['README.md', '.cache/**', 'interop/**', 'bundle/**', 'packages/*/api/**'],
   rewrites: (page) => page.replace(/README\.md$/, 'index.md').replace('docs/index.md', 'index.md'),
   cleanUrls: true,
   head: [['link', { rel: 'icon', href: 'data:,' }]],
