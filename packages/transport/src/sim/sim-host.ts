@@ -34,7 +34,7 @@ export class SimHost {
   readonly listeners: Map<number, HostTransport> = new Map<number, HostTransport>();
   readonly traffic: TrafficCounter = new TrafficCounter();
   up: boolean = true;
-  /** Packets between two such hosts need no handshake. T-53 */
+  /** Whether it keeps persistent connections. If both ends do, a packet needs no TCP handshake. T-53 */
   keepsConnections: boolean = false;
   /** Pauses that have not ended. */
   pauses: number = 0;
