@@ -50,7 +50,7 @@ export const adviseCommand: Command = {
 /** The largest cluster in bench/results/advise.md. */
 const VALIDATED_NODES = 100;
 const ML_SERVER_CAVEAT =
-  'note: for ml-server only the heartbeat age matches the full simulator; p99 can be 30 % too low, and p50 more';
+  'note: for ml-server only the heartbeat age matches the full simulator; p99 can be a third too low, and p50 more';
 
 function headText(
   { conditions, budgetS, current, notes }: AdviseArguments,

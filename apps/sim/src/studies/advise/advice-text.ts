@@ -15,7 +15,7 @@ import type { Measured } from './measure.ts';
 
 /** As in bench/results/advise.md. */
 export const DSKIT_ERROR: string =
-  'against real dskit at 50 members, the model was off by +1 % in p50, +1 % in p99 and +89 % in the oldest heartbeat: it had a missed heartbeat where dskit had none';
+  'against real dskit at 50 members, the model was off by −6 % in p50, −5 % in p99 and +1 % in the oldest heartbeat. That was one run: a missed heartbeat doubles the age, and dskit misses one only in some runs';
 
 /** The recommendation as text: a table of the settings, what to do, and flags and YAML to paste. */
 export function adviceText(rows: readonly Measured[], limits: Limits): string {
