@@ -26,18 +26,18 @@ export class RecentMessages {
     if (bytes.length > MAX_MESSAGE_BYTES) return;
     const now = this.#clock.now();
     const messages = this.#messages;
-    // The memory of the oldest is reused: an allocation costs as much as merging a heartbeat.
-    let spare: ArrayBufferLike | undefined;
-    for (const [key, oldest] of messages) {
+    const key = keyOf(bytes);
+    // The memory of an evicted message is reused: an allocation costs as much as merging a heartbeat.
+    let spare = messages.get(key)?.bytes.buffer;
+    for (const [oldestKey, oldest] of messages) {
       if (messages.size < MAX_MESSAGES && oldest.expiresAt > now) break;
-      messages.delete(key);
+      messages.delete(oldestKey);
       spare = oldest.bytes.buffer;
     }
     if (spare === undefined || spare.byteLength < bytes.length)
       spare = new ArrayBuffer(bytes.length);
     const copy = new Uint8Array(spare, 0, bytes.length);
     copy.set(bytes);
-    const key = keyOf(bytes);
     messages.delete(key);
     messages.set(key, { bytes: copy, expiresAt: now + LIFETIME_MS });
   }

@@ -84,8 +84,14 @@ export class Broadcasts {
   }
 }
 
-/** The waiting messages of one key: by their first item, and then by their name in the queue. */
-type ItemIndex = Map<string | undefined, Map<string, Message>>;
+/** A message, and its name in the queue. */
+interface Queued {
+  readonly name: string;
+  readonly message: Message;
+}
+
+/** The waiting messages of one key, by their first item. */
+type ItemIndex = Map<string | undefined, Queued[]>;
 
 /** A queue with an index, so that a new message is not compared with all that wait. */
 class ChangeQueue extends BroadcastQueue {
@@ -94,29 +100,32 @@ class ChangeQueue extends BroadcastQueue {
 
   add(message: Message): void {
     const { key, items, bytes } = message;
-    this.#dropInvalidatedBy(message);
-    const name = String(this.#added++);
     const index: ItemIndex = this.#byKey.get(key) ?? new Map();
-    const alike = index.get(items[0]) ?? new Map<string, Message>();
-    this.#byKey.set(key, index.set(items[0], alike.set(name, message)));
+    const invalidated = invalidatedBy(message, index);
+    // Taking over a name replaces that message in place. Deleting and inserting would keep the maps rehashing.
+    const queued = { name: invalidated.pop() ?? String(this.#added++), message };
+    const alike = index.get(items[0]) ?? [];
+    alike.push(queued);
+    this.#byKey.set(key, index.set(items[0], alike));
     const finished = (): void => {
-      alike.delete(name);
-      if (alike.size === 0) index.delete(items[0]);
+      alike.splice(alike.indexOf(queued), 1);
+      if (alike.length === 0) index.delete(items[0]);
       if (index.size === 0) this.#byKey.delete(key);
     };
-    this.queue({ name, bytes, finished });
+    for (const name of invalidated) this.drop(name);
+    this.queue({ name: queued.name, bytes, finished });
   }
+}
 
-  /** A message invalidates one with the same key if it has all its items and no older version. K-21 */
-  #dropInvalidatedBy({ key, version, items }: Message): void {
-    const index = this.#byKey.get(key);
-    if (index === undefined) return;
-    const covered = new Set(items);
-    for (const first of [undefined, ...items]) {
-      for (const [name, older] of index.get(first) ?? []) {
-        if (older.version <= version && older.items.every((item) => covered.has(item)))
-          this.drop(name);
-      }
+/** The names of the messages that a new one invalidates: it has all their items, and no older version. K-21 */
+function invalidatedBy({ version, items }: Message, index: ItemIndex): string[] {
+  const covered = new Set<string | undefined>(items).add(undefined);
+  const names: string[] = [];
+  for (const first of covered) {
+    for (const { name, message: older } of index.get(first) ?? []) {
+      if (older.version <= version && older.items.every((item) => covered.has(item)))
+        names.push(name);
     }
   }
+  return names;
 }

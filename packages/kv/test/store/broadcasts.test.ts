@@ -1,3 +1,5 @@
+import { BroadcastQueue } from '@ml/gossip';
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Broadcasts, type Message } from '../../src/store/broadcasts.ts';
 import { utf8 } from '../support/bytes.ts';
@@ -138,4 +140,31 @@ describe('a new change', () => {
     queues.queue('gossip', message('y', { key: 'key', items: ['a'], version: 2 }));
     expect([queues.size('local'), queues.size('gossip')]).toEqual([1, 1]);
   });
+});
+
+test('the index sends what a queue does that compares each change with all others', () => {
+  const step = fc.record({
+    key: fc.constantFrom('x', 'y'),
+    version: fc.nat(3),
+    items: fc.shuffledSubarray(['a', 'b', 'c']),
+    packetBytes: fc.constantFrom(0, 0, 10, LIMIT),
+  });
+  const property = fc.property(fc.array(step, { minLength: 40 }), (steps) => {
+    const queues = make({ members: 100, maxQueued: 6 });
+    const model = new BroadcastQueue({ retransmitFactor: 1, members: () => 100 });
+    for (const [at, { packetBytes, ...change }] of steps.entries()) {
+      const newer = message(String(at), change);
+      queues.queue('local', newer);
+      model.queue({
+        ...newer,
+        invalidates: (older: Message) =>
+          older.key === newer.key &&
+          older.version <= newer.version &&
+          older.items.every((item) => newer.items.includes(item)),
+      });
+      model.prune(6);
+      expect(queues.take(OVERHEAD, packetBytes)).toEqual(model.take(OVERHEAD, packetBytes));
+    }
+  });
+  fc.assert(property, { seed: 1 });
 });
