@@ -142,7 +142,7 @@ describe('a new change', () => {
   });
 });
 
-test('the index sends what a queue does that compares each change with all others', () => {
+test('the indexed queue sends the same packets as a linear scan', () => {
   const step = fc.record({
     key: fc.constantFrom('x', 'y'),
     version: fc.nat(3),
