@@ -55,6 +55,8 @@ export class MergeQueue implements Disposable {
   #isLate: boolean = false;
   #nextTurn: Disposable | undefined;
   #burstEnd: Disposable | undefined;
+  /** When the last gossip message was dropped, and who sent it. */
+  readonly #lastDrop = { at: 0, ip: '' };
   /** The time for merging in one turn. */
   #turnMs = TURN_MS;
 
@@ -147,9 +149,19 @@ export class MergeQueue implements Disposable {
   }
 
   #extendBurst(ip: string): void {
+    this.#lastDrop.at = this.#options.runtime.clock.now();
+    this.#lastDrop.ip = ip;
+    if (this.#burstEnd === undefined) this.#awaitBurstEnd(BURST_END_MS);
+  }
+
+  #awaitBurstEnd(waitMs: number): void {
     const { runtime, onBurstEnd } = this.#options;
-    this.#burstEnd?.[Symbol.dispose]();
-    this.#burstEnd = runtime.timers.after(BURST_END_MS, () => onBurstEnd?.(ip));
+    this.#burstEnd = runtime.timers.after(waitMs, () => {
+      this.#burstEnd = undefined;
+      const leftMs = this.#lastDrop.at + BURST_END_MS - runtime.clock.now();
+      if (leftMs >= 1) this.#awaitBurstEnd(leftMs);
+      else onBurstEnd?.(this.#lastDrop.ip);
+    });
   }
 
   #mergeLater(): void {

@@ -5,9 +5,9 @@ import { utf8 } from '../support/bytes.ts';
 
 /** A queue in which a merge takes 0.1 ms. */
 function setUp() {
-  const counts = { nowMs: 0, merged: 0, dropped: 0 };
+  const counts = { nowMs: 0, merged: 0, dropped: 0, timers: 0 };
   const due: (() => void)[] = [];
-  const later = new Set<() => void>();
+  const later = new Map<() => void, number>();
   const bursts: string[] = [];
   const queue = new MergeQueue({
     runtime: {
@@ -16,7 +16,8 @@ function setUp() {
       timers: {
         after: (ms, run) => {
           if (ms === 0) due.push(run);
-          else later.add(run);
+          else later.set(run, counts.nowMs + ms);
+          counts.timers += 1;
           return { [Symbol.dispose]: () => later.delete(run) };
         },
       },
@@ -37,7 +38,12 @@ function setUp() {
     counts.nowMs += lagMs;
     for (const timer of due.splice(0)) timer();
   };
-  return { queue, counts, merges, turn, later, bursts };
+  const wait = (ms: number) => {
+    counts.nowMs += ms;
+    for (const [timer, dueAt] of [...later])
+      if (dueAt <= counts.nowMs && later.delete(timer)) timer();
+  };
+  return { queue, counts, merges, turn, wait, bursts };
 }
 
 test('merging keeps up once it has seen that each turn takes 3 s', () => {
@@ -61,9 +67,24 @@ test('a burst of messages does not crowd out a full state, but another full stat
 });
 
 test('the end of a burst that has lost messages is reported once, with their sender', () => {
-  const { queue, counts, merges, later, bursts } = setUp();
+  const { queue, counts, merges, wait, bursts } = setUp();
   for (const merge of merges('k')) queue.add(merge);
   expect(counts.dropped).toBeGreaterThan(1);
-  for (const timer of later) timer();
+  wait(1001);
+  wait(1001);
   expect(bursts).toEqual(['10.0.0.1']);
+});
+
+test('a dropped message sets no timer of its own, and a burst ends a second after the last one', () => {
+  const { queue, counts, merges, wait, bursts } = setUp();
+  const all = merges('k');
+  for (const merge of all) queue.add(merge);
+  expect(counts.dropped).toBeGreaterThan(500);
+  expect(counts.timers).toBe(2);
+  wait(600);
+  queue.add({ ...all[0], ip: '10.0.0.2' });
+  wait(999);
+  expect(bursts).toEqual([]);
+  wait(2);
+  expect(bursts).toEqual(['10.0.0.2']);
 });
