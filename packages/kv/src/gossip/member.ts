@@ -1,0 +1,365 @@
+import { createMemberlist, type Memberlist, uniqueName } from '@ml/gossip';
+import { type JoinFailure, JoinSchedule, Seeds } from '@ml/gossip/join';
+import { asRegisterer, noMetrics } from '@ml/metrics';
+import {
+  callHandler,
+  LimitedLog,
+  type MlError,
+  type Runtime,
+  sleep,
+  throwIfAborted,
+} from '@ml/runtime';
+import { formatAddress } from '@ml/transport';
+import type { KvClient } from '../client/client.ts';
+import { StoreClient } from '../client/store-client.ts';
+import { beaconsCodec } from '../codecs/beacons.ts';
+import type { Codec } from '../codecs/codec.ts';
+import type { AnyMergeable, Mergeable } from '../codecs/mergeable.ts';
+import { KvOptionsError } from '../errors.ts';
+import { type KvMetrics, kvMetrics } from '../metrics.ts';
+import { KvStore } from '../store/store.ts';
+import { VALUES_KEY, valuesCodec } from '../values/codec.ts';
+import { MemberValues } from '../values/member-values.ts';
+import { TombstoneHorizon } from '../values/tombstone-horizon.ts';
+import { kvContradictions } from './contradictions.ts';
+import { KvDelegate, maxMessageBytes } from './delegate.ts';
+import { startHousekeeping } from './housekeeping.ts';
+import { JoinWait } from './join-wait.ts';
+import { deletionEntry, entryOf, Journal } from './journal.ts';
+import { announceLeave, leaveCluster } from './leaving.ts';
+import { type KvState, Lifecycle } from './lifecycle.ts';
+import { Observer } from './observer.ts';
+import type { AllKvOptions, KvEvent } from './options.ts';
+import { areAbandoned, PropagationTracker } from './propagation-tracker.ts';
+
+/** Two seconds to connect and two for the exchange, as in dskit. */
+const ATTEMPT_LIMIT_MS = 4000;
+
+/** Time between two log lines about the same problem with a value or a queue. */
+const LOG_INTERVAL_MS = 60_000;
+
+/** Connects the parts of one member, and starts and stops them in order. `MemberlistKv` is its public face. */
+export class KvMember {
+  readonly name: string;
+  readonly runtime: Runtime;
+  readonly journal: Journal = new Journal();
+  readonly seeds: Seeds;
+  readonly #options: AllKvOptions;
+  readonly lifecycle: Lifecycle = new Lifecycle();
+  readonly #metrics: KvMetrics;
+  readonly store: KvStore;
+  readonly #delegate: KvDelegate;
+  readonly joins: JoinSchedule;
+  readonly values: MemberValues;
+  /** Aborts when this member leaves or closes. */
+  readonly #stopping = new AbortController();
+  readonly #timers: Disposable[] = [];
+  #memberlist: Memberlist | undefined;
+  #observer: Observer | undefined;
+  #joinWait: JoinWait | undefined;
+  #starting: Promise<void> | undefined;
+  /** How the last peer to go went. */
+  #lastDeparture: 'left' | 'died' | undefined;
+  #leaving: Promise<MlError | undefined> | undefined;
+  #closing: Promise<void> | undefined;
+
+  constructor(options: AllKvOptions) {
+    const { runtime } = options;
+    if (options.name === '') throw new KvOptionsError('the name of this member is empty');
+    for (const warning of kvContradictions(options)) runtime.log.warn({}, warning);
+    this.name = options.randomizeName ? uniqueName(options.name, runtime.random) : options.name;
+    this.runtime = runtime;
+    this.#options = options;
+    const { retransmitFactor, label, defaultPort } = options.gossip;
+    this.#metrics = kvMetrics({
+      registerer: asRegisterer(options.metrics ?? noMetrics),
+      figures: {
+        queued: (queue) => this.store.broadcasts.size(queue),
+        queuedBytes: () => this.store.broadcasts.bytes,
+        keys: () => this.store.size,
+        members: () => this.#memberlist?.memberCount ?? 0,
+        healthScore: () => this.#memberlist?.healthScore ?? 0,
+        isolated: () => Number(this.isolation !== undefined),
+      },
+      signal: this.lifecycle.closed,
+    });
+    const log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
+    const horizon = new TombstoneHorizon();
+    this.store = new KvStore({
+      ...options,
+      codecs: [beaconsCodec, valuesCodec, ...options.codecs],
+      metrics: this.#metrics,
+      log,
+      keepTombstonesFrom: ({ key, codecId, value }, nowUnixMs) =>
+        key === VALUES_KEY && codecId === valuesCodec.id ? horizon.of(value, nowUnixMs) : undefined,
+      delayWatchers: options.notifyIntervalMs > 0,
+      retransmitFactor,
+      maxMessageBytes: maxMessageBytes(options.transport, label),
+      members: () => this.#memberlist?.memberCount ?? 1,
+      isWithheld: (key, { value, codecId }) =>
+        this.#observer?.observes(key, codecId) === true ||
+        (options.propagationTracker === false && areAbandoned(value, runtime.clock.unixMs())),
+      onRemoval: (key, codecId, resend) => this.#observer?.repeat(key, codecId, resend),
+      mayRelay: (key, codecId) => this.#observer?.mayRelay(key, codecId) ?? true,
+      onDeleted: (key, isOwn) => {
+        const by = isOwn ? this.name : undefined;
+        this.journal.add(deletionEntry(key, by, runtime.clock.unixMs()));
+      },
+      onQueued: (isRelay) => this.#memberlist?.wakeGossip({ isRelay }),
+    });
+    this.#delegate = new KvDelegate({
+      ...options,
+      store: this.store,
+      metrics: this.#metrics,
+      isStarting: () => this.lifecycle.state.type === 'starting',
+      observer: () => this.#observer,
+      onWork: (ip, ms) => this.#memberlist?.countWork(ip, ms),
+      onBurstEnd: (ip) => void this.#pullFrom(ip),
+    });
+    this.values = new MemberValues({
+      kv: this,
+      store: this.store,
+      lifecycle: this.lifecycle,
+      log,
+      file: options.valuesFile,
+      saveFailures: this.#metrics.valuesSaveFailures,
+    });
+    this.seeds = new Seeds({ ...options, entries: options.join, defaultPort });
+    this.joins = new JoinSchedule({
+      ...options,
+      seeds: this.seeds,
+      retransmitFactor,
+      signal: this.#stopping.signal,
+      join: (addresses, wait) => this.requireMemberlist().join(addresses, wait),
+      members: () => this.#memberlist?.members() ?? [],
+      unreachableAt: () =>
+        this.#memberlist?.isReachable === false ? this.identity.addr : undefined,
+      isOwn: (address) => address === this.identity.addr,
+      isEnough: () => options.startAfterFirstAnswer === true && !this.#isAlone,
+      attemptLimitMs:
+        options.startAfterFirstAnswer && !options.abortIfFastJoinFails
+          ? ATTEMPT_LIMIT_MS
+          : undefined,
+      stoppedError: () => this.lifecycle.closedError(),
+      onRejoined: (addresses, reached) => this.#onEvent({ type: 'rejoined', addresses, reached }),
+      onGivenUp: options.abortIfJoinFails ? (error) => void this.#fail(error) : undefined,
+    });
+  }
+
+  get identity(): { readonly id: string; readonly addr: string } {
+    const { name, transport } = this.#options;
+    return { id: name, addr: formatAddress(transport.advertised) };
+  }
+
+  get memberlist(): Memberlist | undefined {
+    return this.#memberlist;
+  }
+
+  get label(): string {
+    return this.#options.gossip.label;
+  }
+
+  get isolation(): readonly JoinFailure[] | undefined {
+    return this.#isAlone && this.seeds.entries.length > 0 ? this.joins.failures : undefined;
+  }
+
+  get waitingFor(): string | undefined {
+    return this.lifecycle.hasRun ? this.#joinWait?.reason() : 'the store has not started';
+  }
+
+  client<T extends Mergeable<T>>(codec: Codec<T>): KvClient<T> {
+    const { watchPrefixBufferSize, casMinBackoffMs, casMaxBackoffMs } = this.#options;
+    return new StoreClient({
+      ...this.#options.cas,
+      store: this.store,
+      codec,
+      runtime: this.runtime,
+      metrics: this.#metrics,
+      availability: this.lifecycle,
+      behindMs: () => this.#memberlist?.behindMs ?? 0,
+      watchPrefixBufferSize,
+      backoff: { minMs: casMinBackoffMs, maxMs: casMaxBackoffMs },
+    });
+  }
+
+  observe(codec?: Pick<Codec<AnyMergeable>, 'id'>): void {
+    if (this.lifecycle.closed.aborted) return;
+    const memberlist = (): Memberlist | undefined => this.#memberlist;
+    this.#observer ??= new Observer({ ...this.#options, store: this.store, memberlist });
+    this.#observer.add(codec?.id);
+  }
+
+  async start(): Promise<void> {
+    if (this.lifecycle.state.type !== 'new') {
+      throw new KvOptionsError(`the store cannot be started: it is ${this.lifecycle.state.type}`);
+    }
+    this.#starting = this.#start();
+    await this.#starting;
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= this.#close({ type: 'terminated' });
+    return this.#closing;
+  }
+
+  /** Resolves to what no peer confirmed. Never rejects. */
+  leave(): Promise<MlError | undefined> {
+    this.#leaving ??= this.#leave();
+    return this.#leaving;
+  }
+
+  requireMemberlist(): Memberlist {
+    if (this.#memberlist === undefined) throw this.lifecycle.closedError();
+    return this.#memberlist;
+  }
+
+  get #isAlone(): boolean {
+    return (this.#memberlist?.memberCount ?? 0) <= 1;
+  }
+
+  async #start(): Promise<void> {
+    const { gossip, transport, ping, alive, metrics, pool, eventLoop } = this.#options;
+    this.lifecycle.enter('starting');
+    this.#joinWait = new JoinWait({
+      joins: this.joins,
+      seeds: this.seeds,
+      runtime: this.runtime,
+      limitMs: this.#options.joinWaitMs,
+      isMergingState: () => this.#delegate.isMergingState,
+    });
+    try {
+      if (this.#options.valuesFile !== undefined) await this.values.load();
+      this.#memberlist = await createMemberlist({
+        name: this.name,
+        config: gossip,
+        runtime: this.runtime,
+        transport,
+        keyring: this.#options.keyring,
+        delegate: this.#delegate,
+        resolveHost: this.seeds.resolveHost,
+        joining: this.joins,
+        onEvent: (event) => this.#onEvent(event),
+        ...(ping && { ping }),
+        ...(alive && { alive }),
+        ...(metrics && { metrics }),
+        ...(pool && { pool }),
+        ...(eventLoop && { eventLoop }),
+      });
+      if (this.seeds.entries.length > 0) {
+        await this.joins.atStart();
+        while (this.#delegate.isMergingState) await sleep(this.runtime, 0);
+      }
+      throwIfAborted(this.#stopping.signal, 'starting the store');
+    } catch (error) {
+      // Those that it has contacted already know this member.
+      if (this.#leaving !== undefined) await announceLeave(this.#memberlist, this.#options);
+      await this.#release({ type: 'failed', error });
+      throw error;
+    }
+    this.lifecycle.enter('running');
+    this.#timers.push(...startHousekeeping(this.store, this.#metrics, this.#options));
+    void this.joins.inBackground();
+    void this.#trackPropagation();
+  }
+
+  /** Never rejects. */
+  async #trackPropagation(): Promise<void> {
+    const { propagationTracker: settings, runtime, metrics = noMetrics } = this.#options;
+    if (settings === false) return;
+    const client = this.client(beaconsCodec);
+    const tracker = new PropagationTracker({
+      ...settings,
+      name: this.name,
+      client,
+      runtime,
+      metrics: asRegisterer(metrics),
+    });
+    // Beacons that a join brings would count as slow.
+    await Promise.allSettled([this.joins.joined]);
+    await tracker.run(this.#stopping.signal);
+  }
+
+  /** Fetches what a burst has lost, from the member at its IP if there is one. Never rejects. */
+  async #pullFrom(ip: string): Promise<void> {
+    const memberlist = this.#memberlist;
+    const others = memberlist?.members().filter(({ name }) => name !== this.name) ?? [];
+    const peers = this.runtime.random.shuffle(others);
+    const peer = peers.find(({ address }) => address.host === ip) ?? peers[0];
+    try {
+      if (peer !== undefined) await memberlist?.pullState(peer);
+    } catch (err) {
+      this.runtime.log.debug({ err }, 'the pull after a burst failed');
+    }
+  }
+
+  #onEvent(event: KvEvent): void {
+    this.journal.add(entryOf(event, this.runtime.clock.unixMs()));
+    if (event.type === 'joined' && event.member.name !== this.name) this.joins.onPeer();
+    if ((event.type === 'left' || event.type === 'died') && event.member.name !== this.name)
+      this.#lastDeparture = event.type;
+    this.#observer?.onEvent(event);
+    callHandler(
+      () => this.#options.onEvent?.(event),
+      (err) => this.runtime.log.error({ err }, 'onEvent failed'),
+    );
+  }
+
+  /** Leaves, and ends as a failure. Never rejects. */
+  async #fail(error: unknown): Promise<void> {
+    await this.leave();
+    this.#closing ??= this.#close({ type: 'failed', error });
+    try {
+      await this.#closing;
+    } catch (err) {
+      this.runtime.log.error({ err }, 'closing the store failed');
+    }
+  }
+
+  async #leave(): Promise<MlError | undefined> {
+    this.#stopping.abort();
+    // If this member is still starting, the start now fails, and tells the others that it leaves.
+    if (this.lifecycle.state.type === 'starting') await this.#starting?.catch(() => {});
+    if (this.lifecycle.state.type !== 'running') return this.lifecycle.closedError();
+    this.lifecycle.enter('stopping');
+    const parts = {
+      memberlist: this.requireMemberlist(),
+      store: this.store,
+      closed: this.lifecycle.closed,
+      mayBePartitioned: () =>
+        this.#lastDeparture === 'died' ||
+        (this.#lastDeparture === undefined && this.joins.failures.length > 0),
+    };
+    const error = await leaveCluster(parts, this.#options);
+    if (error?.keys.includes(VALUES_KEY)) this.values.warnIfLost();
+    return error;
+  }
+
+  async #close(last: KvState): Promise<void> {
+    this.#stopping.abort();
+    try {
+      await this.#starting;
+    } catch (err) {
+      this.runtime.log.debug({ err }, 'the store is closed, but its start had failed');
+    }
+    await this.#release(last);
+  }
+
+  async #release(last: KvState): Promise<void> {
+    if (this.lifecycle.closed.aborted) return;
+    const isHolder = this.#observer?.observes(VALUES_KEY, valuesCodec.id) !== true;
+    if (this.lifecycle.state.type === 'running' && this.#isAlone && isHolder)
+      this.values.warnIfLost();
+    for (const timer of this.#timers) timer[Symbol.dispose]();
+    this.#observer?.[Symbol.dispose]();
+    this.#delegate[Symbol.dispose]();
+    this.store.watchers.flush();
+    this.lifecycle.end(last);
+    this.#stopping.abort();
+    const saving = this.values.close();
+    try {
+      await (this.#memberlist ?? this.#options.transport)[Symbol.asyncDispose]();
+    } finally {
+      await saving;
+    }
+  }
+}
