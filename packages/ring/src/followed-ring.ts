@@ -1,4 +1,11 @@
-import { checkOptions, errorMessage, throwIfAborted, untilAborted, untilReady } from '@ml/runtime';
+import {
+  checkOptions,
+  errorMessage,
+  interruptible,
+  throwIfAborted,
+  untilAborted,
+  untilReady,
+} from '@ml/runtime';
 import type { ForeignRingError } from './foreign.ts';
 import { IdDetector } from './id-detector.ts';
 import type { JoinedRing, RingReadyOptions, RingStore } from './join-types.ts';
@@ -64,8 +71,10 @@ export class FollowedRing implements JoinedRing {
     options: { readonly signal?: AbortSignal | undefined } = {},
   ): AsyncIterable<OwnerChange> {
     checkOptions('ring.ownerChanges', options, { signal: true });
-    const tables = this.ring.ownerTables(options.signal);
-    return ownerChanges(this.ring.owners.table, tables, (key) => placeOf(key, this.#ids));
+    const initial = this.ring.owners.table;
+    return interruptible(options, ({ signal }) =>
+      ownerChanges(initial, this.ring.ownerTables(signal), (key) => placeOf(key, this.#ids)),
+    );
   }
 
   runPerKey(keys: Iterable<string>, task: KeyTask, options?: KeyTasksOptions): KeyTasks {

@@ -59,6 +59,15 @@ describe('ownerChanges()', () => {
     },
   );
 
+  test('return() ends it while next() waits', async () => {
+    const { at, start, runFor } = workers();
+    const changes = (await start('a')).ownerChanges()[Symbol.asyncIterator]();
+    const pending = changes.next();
+    await runFor(5000);
+    const results = await at.settle(Promise.all([pending, changes.return()]));
+    expect(results.map(({ done }) => done)).toEqual([true, true]);
+  });
+
   test('fires at the timeout although no heartbeat arrives', async () => {
     const { start, runFor } = workers();
     const only = await start('a');

@@ -1,4 +1,10 @@
-import { checkOptions, isRecord, type OptionNames, throwIfAborted } from '@ml/runtime';
+import {
+  checkOptions,
+  interruptible,
+  isRecord,
+  type OptionNames,
+  throwIfAborted,
+} from '@ml/runtime';
 import { type ArgumentWarnings, checkRules, TTL_RULE } from '../arguments.ts';
 import { isStandardSchema, type StandardSchema } from '../encoding/standard-schema.ts';
 import { ClusterOptionsError, MapValueError } from '../errors.ts';
@@ -105,9 +111,15 @@ export class MapHandle<T> implements ClusterMap<T> {
     return this.#copy();
   }
 
-  async *watch(
-    options: { readonly signal?: AbortSignal | undefined } = {},
-  ): AsyncGenerator<ReadonlyMap<string, T>> {
+  watch(options?: {
+    readonly signal?: AbortSignal | undefined;
+  }): AsyncGenerator<ReadonlyMap<string, T>> {
+    return interruptible(options, (linked) => this.#watch(linked));
+  }
+
+  async *#watch(options: {
+    readonly signal?: AbortSignal | undefined;
+  }): AsyncGenerator<ReadonlyMap<string, T>> {
     checkOptions('watch', options, { signal: true });
     await this.#replica.loading({ ...options, timeoutMs: 0 });
     const changes = this.#replica.feed.read(this.#name, { ...options, capacity: 1 });

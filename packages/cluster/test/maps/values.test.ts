@@ -99,6 +99,17 @@ test('a schema can take its time, and can change the value', async () => {
   expect(await notes.get('one')).toBe('text');
 });
 
+test('return() ends a watch while next() waits', async () => {
+  const world = new World();
+  const [a] = await world.start(['a']);
+  const watch = a.cluster.map('flags').watch()[Symbol.asyncIterator]();
+  await world.runtime.settle(watch.next());
+  const pending = watch.next();
+  await world.runtime.runFor(1000);
+  const results = await world.runtime.settle(Promise.all([pending, watch.return()]));
+  expect(results.map(({ done }) => done)).toEqual([true, true]);
+});
+
 test('a program that changes a value it has read changes nothing for others', async () => {
   const world = new World();
   const [a, b] = await world.start(['a', 'b']);

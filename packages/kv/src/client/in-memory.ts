@@ -1,4 +1,4 @@
-import { checkOptions, Mailbox, synchronous, throwIfAborted } from '@ml/runtime';
+import { checkOptions, interruptible, Mailbox, synchronous, throwIfAborted } from '@ml/runtime';
 import type { Codec } from '../codecs/codec.ts';
 import { CasConflictError } from '../errors.ts';
 import { checkKey } from '../store/key.ts';
@@ -91,23 +91,25 @@ export function inMemoryKv<T>(codec: Codec<T>, options: InMemoryKvOptions = {}):
       throw new CasConflictError(key, CAS_ATTEMPTS);
     },
 
-    async *watchKey(key, { signal } = {}) {
-      const changes = new Mailbox<string>({ capacity: 1 });
-      using _ = store.watchKey(key, { changed: (key) => changes.push(key) });
-      changes.push(key);
-      for await (const key of changes.values({ signal })) yield read(key);
-    },
+    watchKey: (key, wait) =>
+      interruptible(wait, async function* ({ signal }) {
+        const changes = new Mailbox<string>({ capacity: 1 });
+        using _ = store.watchKey(key, { changed: (key) => changes.push(key) });
+        changes.push(key);
+        for await (const key of changes.values({ signal })) yield read(key);
+      }),
 
-    async *watchPrefix(prefix, { signal, includeExisting = false } = {}) {
-      const exists = (key: string): boolean => store.get(key) !== undefined;
-      const watch = new PrefixWatch({
-        existing: store.keys(prefix),
-        includeExisting,
-        exists,
-        bufferSize,
-      });
-      using _ = store.watchPrefix(prefix, watch);
-      yield* watch.changes(read, signal);
-    },
+    watchPrefix: (prefix, wait) =>
+      interruptible(wait, async function* ({ signal, includeExisting = false }) {
+        const exists = (key: string): boolean => store.get(key) !== undefined;
+        const watch = new PrefixWatch({
+          existing: store.keys(prefix),
+          includeExisting,
+          exists,
+          bufferSize,
+        });
+        using _ = store.watchPrefix(prefix, watch);
+        yield* watch.changes(read, signal);
+      }),
   };
 }

@@ -1,5 +1,5 @@
 import { asRegisterer, type Histogram, type PromRegistry, type Registerer } from '@ml/metrics';
-import { type Clock, checkOptions } from '@ml/runtime';
+import { type Clock, checkOptions, interruptible } from '@ml/runtime';
 import { CasAbortedError } from '../errors.ts';
 import type { KvClient } from './client.ts';
 
@@ -67,8 +67,10 @@ export function meteredKv<T>(client: KvClient<T>, options: MeteredKvOptions): Kv
     list: (prefix) => timed('List', () => client.list(prefix)),
     delete: (key) => timed('Delete', () => client.delete(key)),
     cas: (key, update, wait) => timed('CAS', () => client.cas(key, update, wait)),
-    watchKey: (key, wait) => watched('WatchKey', client.watchKey(key, wait)),
-    watchPrefix: (prefix, wait) => watched('WatchPrefix', client.watchPrefix(prefix, wait)),
+    watchKey: (key, given) =>
+      interruptible(given, (wait) => watched('WatchKey', client.watchKey(key, wait))),
+    watchPrefix: (prefix, given) =>
+      interruptible(given, (wait) => watched('WatchPrefix', client.watchPrefix(prefix, wait))),
   };
 }
 

@@ -5,7 +5,13 @@ import {
   type PromRegistry,
   type Registerer,
 } from '@ml/metrics';
-import { checkOptions, type Runtime, throwIfAborted, timeoutSignal } from '@ml/runtime';
+import {
+  checkOptions,
+  interruptible,
+  type Runtime,
+  throwIfAborted,
+  timeoutSignal,
+} from '@ml/runtime';
 import { KvOptionsError } from '../errors.ts';
 import type { KvClient } from './client.ts';
 
@@ -168,10 +174,19 @@ class MultiClient<T> implements MultiKv<T> {
   }
 
   watchKey(key: string, options?: { readonly signal?: AbortSignal }): AsyncIterable<T | undefined> {
-    return this.#watch(options?.signal, (client, signal) => client.watchKey(key, { signal }));
+    return interruptible(options, (linked) =>
+      this.#watch(linked.signal, (client, signal) => client.watchKey(key, { signal })),
+    );
   }
 
-  async *watchPrefix(
+  watchPrefix(
+    prefix: string,
+    options?: { readonly signal?: AbortSignal; readonly includeExisting?: boolean },
+  ): AsyncGenerator<{ readonly key: string; readonly value: T | undefined }> {
+    return interruptible(options, (linked) => this.#watchPrefix(prefix, linked));
+  }
+
+  async *#watchPrefix(
     prefix: string,
     options?: { readonly signal?: AbortSignal; readonly includeExisting?: boolean },
   ): AsyncGenerator<{ readonly key: string; readonly value: T | undefined }> {

@@ -1,3 +1,4 @@
+import { interruptible } from '@ml/runtime';
 import type { KvClient } from './client.ts';
 
 /**
@@ -14,10 +15,11 @@ export function withKeyPrefix<T>(client: KvClient<T>, prefix: string): KvClient<
     delete: (key) => client.delete(prefix + key),
     cas: (key, update, options) => client.cas(prefix + key, update, options),
     watchKey: (key, options) => client.watchKey(prefix + key, options),
-    async *watchPrefix(inner, options) {
-      for await (const { key, value } of client.watchPrefix(prefix + inner, options)) {
-        yield { key: withoutPrefix(key), value };
-      }
-    },
+    watchPrefix: (inner, given) =>
+      interruptible(given, async function* (options) {
+        for await (const { key, value } of client.watchPrefix(prefix + inner, options)) {
+          yield { key: withoutPrefix(key), value };
+        }
+      }),
   };
 }

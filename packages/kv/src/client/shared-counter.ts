@@ -1,4 +1,4 @@
-import { assert } from '@ml/runtime';
+import { assert, interruptible } from '@ml/runtime';
 import { CounterShares } from '../codecs/counter.ts';
 import type { KvClient } from './client.ts';
 
@@ -41,7 +41,11 @@ export class SharedCounter {
   }
 
   /** The current value, then the newest after each change. A slow reader skips intermediate values. */
-  async *watch(wait?: Wait): AsyncGenerator<number> {
+  watch(wait?: Wait): AsyncGenerator<number> {
+    return interruptible(wait, (linked) => this.#totals(linked));
+  }
+
+  async *#totals(wait: Wait): AsyncGenerator<number> {
     for await (const shares of this.#client.watchKey(this.#key, wait)) yield shares?.total ?? 0;
   }
 }

@@ -1,6 +1,7 @@
 import {
   Backoff,
   checkOptions,
+  interruptible,
   Mailbox,
   onAbort,
   type Runtime,
@@ -116,9 +117,23 @@ export class StoreClient<T extends Mergeable<T>> implements KvClient<T> {
     }
   }
 
-  async *watchKey(
+  watchKey(
     key: string,
-    options: { readonly signal?: AbortSignal } = {},
+    options?: { readonly signal?: AbortSignal },
+  ): AsyncGenerator<T | undefined> {
+    return interruptible(options, (linked) => this.#watchKey(key, linked));
+  }
+
+  watchPrefix(
+    prefix: string,
+    options?: { readonly signal?: AbortSignal; readonly includeExisting?: boolean },
+  ): AsyncGenerator<{ readonly key: string; readonly value: T | undefined }> {
+    return interruptible(options, (linked) => this.#watchPrefix(prefix, linked));
+  }
+
+  async *#watchKey(
+    key: string,
+    options: { readonly signal?: AbortSignal },
   ): AsyncGenerator<T | undefined> {
     checkOptions('watchKey', options, { signal: true }, this.#options.runtime.log);
     const { signal } = options;
@@ -131,9 +146,9 @@ export class StoreClient<T extends Mergeable<T>> implements KvClient<T> {
     for await (const key of changes.values({ signal })) yield this.#store.read(key, this.#codec);
   }
 
-  async *watchPrefix(
+  async *#watchPrefix(
     prefix: string,
-    options: { readonly signal?: AbortSignal; readonly includeExisting?: boolean } = {},
+    options: { readonly signal?: AbortSignal; readonly includeExisting?: boolean },
   ): AsyncGenerator<{ readonly key: string; readonly value: T | undefined }> {
     const { metrics, runtime, watchPrefixBufferSize: bufferSize } = this.#options;
     checkOptions('watchPrefix', options, { signal: true, includeExisting: true }, runtime.log);

@@ -1,6 +1,7 @@
 import {
   checkOptions,
   errorMessage,
+  interruptible,
   kindOf,
   type LimitedLog,
   Mailbox,
@@ -140,7 +141,11 @@ export class ValuesView<T> implements Values<T> {
     });
   }
 
-  async *watch(prefix = '', wait?: Wait): AsyncGenerator<ValueEvent<T>, void> {
+  watch(prefix = '', wait?: Wait): AsyncGenerator<ValueEvent<T>, void> {
+    return interruptible(wait, (linked) => this.#watch(prefix, linked));
+  }
+
+  async *#watch(prefix: string, wait?: Wait): AsyncGenerator<ValueEvent<T>, void> {
     const start = this.#nameOf('watch', prefix);
     await this.#ready('watch', wait);
     const { index, lifecycle } = this.#source;
