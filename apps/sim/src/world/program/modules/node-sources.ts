@@ -20,8 +20,11 @@ export interface Resolved {
 
 /** Stateless dependencies of our packages. Shared code gets a copy of its own. */
 const OUR_CODECS = /^(@msgpack\/|@?protobufjs\b|long$)/;
-/** The lint rules keep clocks, randomness and I/O in files with such a name. `node-socket` only wraps what it is given. */
-const NODE_EDGE = /[/\\]node[-.](?!socket\.)[^/\\]+$/;
+/**
+ * The lint rules keep clocks, randomness and I/O in files with such a name. Two have none: `node-socket` only wraps what it is given,
+ * and `node-native` has pure functions, which nearly all protocol code imports.
+ */
+const NODE_EDGE = /[/\\]node[-.](?!(socket|native)\.)[^/\\]+$/;
 const AMBIENT = /\b(set(Timeout|Interval|Immediate)|Date\.now|performance\.now|Math\.random)\(/;
 const IMPORTABLE = /^(\.([cm]?[jt]s|[jt]sx|json|node))?$/;
 const LITERAL_REQUEST = /\b(?:require|import)\s*\(\s*['"`]([^'"`\n]+)['"`]/g;
