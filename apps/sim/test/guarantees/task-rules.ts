@@ -16,7 +16,7 @@ export const TASK_RULES: readonly Rule[] = [
         views.every((b) => network.areConnected(a.member, b.member)),
       );
       const ready = views.find(({ isReady }) => isReady);
-      if (!ready || !isWhole || !network.isCalm) return;
+      if (!ready || !isWhole || !network.isCalm || network.hasSteppedHeartbeats) return;
       // A member whose clock is ahead takes a new instance for healthy only at its second heartbeat. R-38
       const isSkewed = views.some(({ member }) => member.skewMs !== ready.member.skewMs);
       const limitMs = isSkewed ? JOIN_MS : HANDOVER_MS;

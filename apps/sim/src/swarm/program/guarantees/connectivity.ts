@@ -37,15 +37,21 @@ export class Connectivity {
   readonly #pairs = new Map<Observed, Map<Observed, Pair>>();
   #awake: readonly Observed[] = [];
   #calmAt: number = Number.NEGATIVE_INFINITY;
+  #clockStepAt: number = Number.NEGATIVE_INFINITY;
 
   constructor(world: World, fleet: Fleet) {
     this.#world = world;
     this.#fleet = fleet;
   }
 
-  /** Whether the last fault anywhere, and the gossip about it, are over. Until then, gossip can miss a member. */
+  /** Whether the last failure of a process or link, and the gossip about it, are over. Until then, gossip can miss a member. */
   get isCalm(): boolean {
     return this.#now > this.#calmAt;
+  }
+
+  /** Whether the ring may hold a heartbeat from a clock that has since been stepped. */
+  get hasSteppedHeartbeats(): boolean {
+    return this.#now <= this.#clockStepAt + FORGET_MS;
   }
 
   update(): void {
@@ -76,7 +82,7 @@ export class Connectivity {
           !(other.isResponsive && this.#canDial(other, gone) && this.#canDial(gone, other)),
       );
       for (const other of apart) this.#pairs.get(other)?.delete(gone);
-      if (gone.lifetime.end !== 'exit 0' || apart.length > 0) this.#disturb(MERGE_MS);
+      if (gone.lifetime.end !== 'exit 0' || apart.length > 0) this.#disturb();
     }
   }
 
@@ -118,8 +124,8 @@ export class Connectivity {
     return this.#world.scheduler.now;
   }
 
-  #disturb(forMs: number): void {
-    this.#calmAt = Math.max(this.#calmAt, this.#now + forMs);
+  #disturb(): void {
+    this.#calmAt = this.#now + MERGE_MS;
   }
 
   #canDial(from: Observed, to: Observed): boolean {
@@ -150,8 +156,8 @@ export class Connectivity {
     // Until the merge is over, either may still declare the other dead, and then needs DNS to find it.
     pair.hasMet =
       a === b || (isUp && pair.dueAt <= this.#now && (pair.hasMet || (lists(a, b) && lists(b, a))));
-    if (!isUp) this.#disturb(MERGE_MS);
-    if (hasClockStepped) this.#disturb(FORGET_MS);
+    if (!isUp) this.#disturb();
+    if (hasClockStepped) this.#clockStepAt = this.#now;
     const lacksDns = !pair.hasMet && this.#world.names.fault !== undefined;
     if (!isUp || lacksDns || hasClockStepped) pair.dueAt = this.#now + MERGE_MS;
   }

@@ -18,7 +18,8 @@ export const RING_RULES: readonly Rule[] = [
     *judge(sample) {
       for (const [a, b] of connectedViews(sample)) {
         if (!b.isReady || [...a.owners].every(([at, id]) => b.owners.get(at) === id)) continue;
-        const limitMs = sample.network.isCalm ? JOIN_MS : failoverMs(a);
+        const { isCalm, hasSteppedHeartbeats } = sample.network;
+        const limitMs = isCalm && !hasSteppedHeartbeats ? JOIN_MS : failoverMs(a);
         yield wrong(`${nameOf(a)} and ${nameOf(b)} named different owners`, limitMs);
       }
     },
