@@ -113,7 +113,7 @@ export class Driver {
       ...options,
     };
     this.exchanges = new Exchanges(context);
-    this.#server = new StreamServer(context);
+    this.#server = new StreamServer(context, this.exchanges);
     this.lag = new LagMonitor({
       runtime: options.runtime,
       transport: options.transport,

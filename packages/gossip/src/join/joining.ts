@@ -6,6 +6,6 @@ export interface Joining {
   /** Whether this member's answers are. */
   readonly isComplete: boolean;
   onCompleteAnswer(): void;
-  /** A full state has been merged. */
+  /** The full state of another member has been merged. */
   onState(): void;
 }

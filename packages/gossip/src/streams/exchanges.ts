@@ -72,9 +72,15 @@ export interface ExchangeContext {
 /** Exchanges over streams that this member starts. The other side is in `stream-server.ts`. */
 export class Exchanges {
   readonly #context: ExchangeContext;
+  #withItself = 0;
 
   constructor(context: ExchangeContext) {
     this.#context = context;
+  }
+
+  /** Whether a push/pull with this member's own address is under way, as when it is among its own seeds. */
+  get isDiallingItself(): boolean {
+    return this.#withItself > 0;
   }
 
   /**
@@ -100,6 +106,8 @@ export class Exchanges {
     const peer = formatAddress(to);
     metrics.pushPullsDialled.inc();
     const what = `a push/pull with ${peer}`;
+    const isOwn = peer === formatAddress(core.self.address);
+    this.#withItself += Number(isOwn);
     // Merges before it closes the stream, which would cost a busy process another turn.
     return await this.#withStream({ to, what, signal, timeoutMs }, async (stream) => {
       const state = isPullOnly ? PULL : turn((now) => core.localState(now, join));
@@ -117,9 +125,13 @@ export class Exchanges {
       if (refusal !== undefined) {
         throw new MergeRefusedError(`the state of ${peer} was not merged: ${refusal.text}`);
       }
-      this.#context.joining?.onState();
-      if (join && answer.join) this.#context.joining?.onCompleteAnswer();
+      // Our own state says nothing of the cluster's, even if gossip has told us of a peer.
+      const joining = isOwn ? undefined : this.#context.joining;
+      joining?.onState();
+      if (join && answer.join) joining?.onCompleteAnswer();
       return answer.userState;
+    }).finally(() => {
+      this.#withItself -= Number(isOwn);
     });
   }
 

@@ -11,7 +11,7 @@ import {
   type StreamMessage,
   type StreamProgress,
 } from '../wire/index.ts';
-import { bytesOf, type ExchangeContext } from './exchanges.ts';
+import { bytesOf, type ExchangeContext, type Exchanges } from './exchanges.ts';
 import { readMessage, type StreamResult, withStreamTimeout } from './stream-io.ts';
 
 /** About how much memory a record of a push/pull takes. */
@@ -34,12 +34,14 @@ class StreamRefusal extends ExchangeError {
 /** Answers the streams that other members open. Their number, size and time are limited. G-42 */
 export class StreamServer {
   readonly #context: ExchangeContext;
+  readonly #exchanges: Exchanges;
   #streams = 0;
   #pushPulls = 0;
   #bufferedBytes = 0;
 
-  constructor(context: ExchangeContext) {
+  constructor(context: ExchangeContext, exchanges: Exchanges) {
     this.#context = context;
+    this.#exchanges = exchanges;
   }
 
   /** Handles one stream and closes it. Never rejects. */
@@ -107,6 +109,8 @@ export class StreamServer {
   async #pushPull(stream: Stream, request: PushPull): Promise<void> {
     const { core, config, delegate } = this.#context;
     const { join, records, userState } = request;
+    const mayBeOwn =
+      this.#exchanges.isDiallingItself && stream.remote.host === core.self.address.host;
     if (this.#pushPulls >= config.limits.maxPushPulls) {
       throw new StreamRefusal('push_pull_limit', 'too many push/pulls at the same time');
     }
@@ -129,7 +133,7 @@ export class StreamServer {
     );
     if (refusal !== undefined) {
       this.#warn(stream, refusal.text, 'the state of another member was not merged');
-    } else if (records.length > 0) {
+    } else if (records.length > 0 && !mayBeOwn) {
       this.#context.joining?.onState();
     }
   }
