@@ -130,6 +130,8 @@ export interface Transport extends AsyncDisposable {
   listen(handler: TransportHandler): Promise<void>;
   /** Sends a packet, fire and forget. Failures are counted, not thrown. Do not modify the bytes afterwards. */
   sendPacket(to: Address, bytes: Uint8Array): void;
+  /** Whether the last packet that took a connection of its own to this address failed. Transports that cannot tell omit this. */
+  isFailing?(to: Address): boolean;
   /**
    * When the program at this address was last heard over a persistent connection, as {@link Clock.now}. Undefined: never.
    * Transports without such connections omit this.

@@ -59,6 +59,8 @@ export interface CoreContext {
   readonly delegates: Delegates;
   /** When the transport last heard this member. */
   readonly heardAt: (from: Identity) => number | undefined;
+  /** As `Transport.isFailing`. */
+  readonly isFailing: (to: Address) => boolean;
   /** As `Transport.liveness`. */
   readonly liveness: (of: Identity) => 'slow' | 'undecided' | undefined;
   readonly verifier: Verifier;

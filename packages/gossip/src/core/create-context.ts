@@ -36,6 +36,8 @@ export interface GossipCoreOptions {
   readonly keepsConnections?: boolean;
   /** When the transport last heard this member. Default: never. */
   readonly heardAt?: (from: Address, name: string) => number | undefined;
+  /** As `Transport.isFailing`. Default: never. */
+  readonly isFailing?: (to: Address) => boolean;
   /** As `Transport.liveness`. Default: no evidence. */
   readonly liveness?: (of: Address, name: string) => 'slow' | 'undecided' | undefined;
   /** Whether packets from this address may be waiting unread. Default: never. */
@@ -58,6 +60,7 @@ export function createContext(options: GossipCoreOptions, emit: CoreContext['emi
     wireLimits: wireLimitsOf(config.limits),
     delegates: options.delegates ?? {},
     heardAt: (from) => options.heardAt?.(from.address, from.name),
+    isFailing: options.isFailing ?? (() => false),
     liveness: (of) =>
       options.liveness?.(of.address, of.name) ??
       (lateAcks.isReprieved(of.name) ? 'undecided' : undefined),

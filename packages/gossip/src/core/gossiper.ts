@@ -200,11 +200,12 @@ export class Gossiper {
     return targets.length;
   }
 
-  /** Whether it is alive, and connected if it could be. */
+  /** Whether it is alive, and either connected or, if it cannot be, takes our packets. */
   #seemsUp({ state, identity }: MemberEntry): boolean {
-    const { self, heardAt } = this.#context;
+    const { self, heardAt, isFailing } = this.#context;
+    if (state !== 'alive' || heardAt(identity) !== undefined) return state === 'alive';
     const needsConnection = keepsConnections(self) && keepsConnections(identity);
-    return state === 'alive' && (!needsConnection || heardAt(identity) !== undefined);
+    return !needsConnection && !isFailing(identity.address);
   }
 
   #isLossless(targets: readonly MemberEntry[]): boolean {

@@ -112,6 +112,7 @@ export async function createMemberlist(given: AnyOptions): Promise<Memberlist> {
     delegates: options,
     keepsConnections: transport.connections !== undefined,
     heardAt: (address, member) => peers.heardAt(address, member),
+    isFailing: (address) => transport.isFailing?.(address) === true,
     liveness: (address, member) => peers.liveness(address, member),
     isBehind: (address) => driver.lag.isBehind && !peers.isWatchedByTransport(address),
     pool,

@@ -1,4 +1,4 @@
-import { errorCode, LimitedLog, type Runtime } from '@ml/runtime';
+import { BoundedMap, errorCode, LimitedLog, type Runtime } from '@ml/runtime';
 import { md5 } from '@ml/wire';
 import { formatAddress, isDialable } from '../address.ts';
 import type { DialFailure } from '../errors.ts';
@@ -12,6 +12,7 @@ import { Writers } from './writers.ts';
 
 /** Connections that have sent their packet and wait for the receiver to close them. */
 const MAX_LINGERING = 256;
+const MAX_FAILING = 1024;
 /** A failure to send to a member is logged once in this time. T-27 */
 const LOG_INTERVAL_MS = 60_000;
 
@@ -36,6 +37,8 @@ export class PacketSender {
   readonly #log: LimitedLog;
   readonly #sending = new Set<TcpSocket>();
   readonly #lingering = new Set<TcpSocket>();
+  /** The addresses to which the last packet could not be sent. */
+  readonly #failing = new BoundedMap<string, true>(MAX_FAILING);
   readonly #writers: Writers;
   #closed: boolean = false;
   #onIdle: (() => void) | undefined;
@@ -65,6 +68,11 @@ export class PacketSender {
   /** Packets that wait. */
   get waiting(): number {
     return this.#writers.waiting;
+  }
+
+  /** As `Transport.isFailing`. */
+  isFailing(to: Address): boolean {
+    return this.#failing.size > 0 && this.#failing.has(formatAddress(to));
   }
 
   send(to: Address, payload: Uint8Array): void {
@@ -125,6 +133,7 @@ export class PacketSender {
     let sent = false;
     const onSent = (): void => {
       sent = true;
+      if (this.#failing.size > 0) this.#failing.delete(formatAddress(to));
       write.delete(socket);
       this.#linger(socket);
       this.#finished(socket, done);
@@ -184,6 +193,7 @@ export class PacketSender {
   #failed(to: Address, reason: DialFailure, err: string): void {
     this.#metrics.packetsSentErrors.inc();
     const fields = { to: formatAddress(to), reason, err };
+    this.#failing.set(fields.to, true);
     const message = 'could not send a packet';
     if (this.#settings.transportDebug) this.#runtime.log.debug(fields, message);
     if (reason !== 'refused') this.#log.warn(fields, message, fields.to);

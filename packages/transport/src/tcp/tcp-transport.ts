@@ -202,6 +202,11 @@ class TcpTransport implements Transport {
     if (this.connections?.send(to, packet) !== true) this.#parts.packets.send(to, packet);
   }
 
+  isFailing(to: Address): boolean {
+    const { packets } = this.#parts;
+    return packets instanceof PacketSender && packets.isFailing(to);
+  }
+
   async dial(to: Address, options: DialOptions = { timeoutMs: 0 }): Promise<Stream> {
     checkAddress('dial', to);
     const { metrics } = this.#parts;

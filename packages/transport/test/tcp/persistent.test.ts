@@ -101,6 +101,26 @@ describe('persistent connections, T-53', () => {
     expect([a.received, b.received, seenB.heardAt]).toEqual([['hello'], [], undefined]);
   });
 
+  test('a member that could not be dialled for a minute is connected within 2 s of its return', async () => {
+    const { a, b, start, seenB } = await pair();
+    await b.close();
+    for (let sent = 0; sent < 600; sent++) await a.send(2, 'lost');
+    expect([seenB.heardAt, a.transport.isFailing(at(2))]).toEqual([undefined, true]);
+    await start('b', 2);
+    for (let sent = 0; sent < 20; sent++) await a.send(2, 'found');
+    expect(seenB.heardAt).toBeDefined();
+  });
+
+  test('an address is failing from a failed packet until one that is sent', async () => {
+    const { a, start } = await pair();
+    expect(a.transport.isFailing(at(3))).toBe(false);
+    await a.send(3, 'lost');
+    expect([a.transport.isFailing(at(3)), a.transport.isFailing(at(4))]).toEqual([true, false]);
+    await start('c', 3);
+    await a.send(3, 'found');
+    expect(a.transport.isFailing(at(3))).toBe(false);
+  });
+
   test('a successor at the same address gets the packets, but does not keep its predecessor alive', async () => {
     const { a, b, start, seenB } = await pair();
     await a.send(2, '1');

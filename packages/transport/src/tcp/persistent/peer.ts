@@ -260,6 +260,8 @@ export class Peer implements PeerConnection {
     this.#previous?.close();
     this.#previous = undefined;
     if (connection.peerId !== undefined) return;
+    // While nothing connects, each packet costs a dial anyway. A long backoff would only hide that the link has healed.
+    if (this.#isReachable === false) this.#backoff.reset();
     this.#redialAt = runtime.clock.now() + this.#backoff.nextDelayMs();
     // A connection for each packet would clog the accept queue of a busy member.
     const accepted = this.#heardAccepted();
