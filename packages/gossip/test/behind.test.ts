@@ -122,6 +122,21 @@ describe('a member that is behind, G-78', () => {
     await cluster.runFor(3000);
     expect(busy.memberlist.behindMs).toBe(0);
   });
+
+  test('stops blaming its lag when it has been cut off for 10 s after a long turn', async () => {
+    await using cluster = new Cluster({ config: gossipPresets.dskit });
+    await cluster.grow(2);
+    const busy = await addBusy(cluster);
+    using _cut = cluster.network.partition([busy.host], ['10.0.0.1', '10.0.0.2']);
+    {
+      using _turn = cluster.pause(busy);
+      await cluster.runFor(12_000);
+    }
+    await cluster.runFor(9000);
+    expect(busy.memberlist.behindMs).toBeGreaterThan(10_000);
+    await cluster.runFor(1500);
+    expect(busy.memberlist.behindMs).toBe(0);
+  });
 });
 
 test('only members that announce persistent connections get them, while they live, G-77', async () => {

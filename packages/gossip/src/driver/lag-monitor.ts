@@ -12,6 +12,8 @@ const MIN_BACKLOG_MS = 1000;
 const LOSSY_TURN_MS = 5000;
 /** The same for peers that dial for each packet: a TLS handshake takes two turns, and dskit gives it 2 s. */
 const LOSSY_DIAL_TURN_MS = 800;
+/** If no pull succeeds for this long after input was lost, the cause is a partition, and no longer this member's lag. */
+const GAP_EXCUSE_MS = 10_000;
 const REPORT_INTERVAL_MS = 500;
 /** The log has one line for each spike that lasts this long, and no second one until a minute has been calm. */
 const WARN_AFTER_MS = 5000;
@@ -73,7 +75,8 @@ export class LagMonitor implements Disposable {
     // A caller may run in the first long turn, before any timer has been late.
     const dueAt = Math.min(this.#options.dueAt(), this.#timer?.deadline ?? now);
     const blockedSince = now - dueAt > PAUSE_MS ? dueAt : now;
-    const gapFrom = this.#gap?.from ?? this.#backlogSince(now) ?? now;
+    const gap = this.#gap && now - this.#gap.to < GAP_EXCUSE_MS ? this.#gap : undefined;
+    const gapFrom = gap?.from ?? this.#backlogSince(now) ?? now;
     return Math.max(now - blockedSince, this.#isLong ? this.#loop.unreadMs(now) : 0, now - gapFrom);
   }
 
