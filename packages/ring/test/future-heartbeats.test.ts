@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { HeartbeatArrivals } from '../src/lookup/heartbeat-arrivals.ts';
 import { Read, Write } from '../src/lookup/operation.ts';
 import { RingView } from '../src/lookup/view.ts';
 import { allHealthy } from '../src/lookup/whole-ring.ts';
@@ -35,6 +36,15 @@ describe('an instance whose heartbeat is years ahead', () => {
     expect(healthy(view, 60_000)).toEqual(['sane', 'wild']);
     expect(healthy(view, 60_001)).toEqual([]);
     expect(view.aheadOf(nowMs).map(({ id }) => id)).toEqual(['wild']);
+  });
+
+  test('has half the timeout at first, and all of it from its second heartbeat, if arrivals are known', () => {
+    const arrivals = new HeartbeatArrivals({ now: () => 0 }, 3000);
+    const view = RingView.of(ring, { ...options, arrivals }, nowMs);
+    expect(healthy(view, 30_000)).toEqual(['sane', 'wild']);
+    expect(healthy(view, 30_001)).toEqual(['sane']);
+    const beaten = view.update(RingDesc.of([one(nowUnixS * 2 + 1), sane]), nowMs).view;
+    expect(healthy(beaten, 60_000)).toEqual(['sane', 'wild']);
   });
 
   test('stays healthy while its heartbeats go on, but not by other changes of the ring', () => {

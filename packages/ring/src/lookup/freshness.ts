@@ -71,6 +71,12 @@ export class Freshness {
     const isOdd = (instance: InstanceDesc): boolean =>
       this.isAhead(instance, nowUnixMs) || this.#isBehind(instance, nowUnixMs, before);
     if (hasSameTimeout && this.#odd.size === 0 && !changed.some(isOdd)) return this;
+    // The first heartbeat that we see of an instance can be of any age. With the whole timeout, a newcomer would keep a crashed
+    // instance for twice as long as its peers. Half of it lasts until a running one sends the next.
+    const ageMs = (id: string): number =>
+      arrivals && before.get(id) === undefined
+        ? heartbeatTimeoutMs / 2
+        : (arrivals?.ageMs(id) ?? 0);
     const odd = new Map<string, OddHeartbeat>();
     for (const instance of instances) {
       const { id, heartbeatUnixS } = instance;
@@ -79,7 +85,7 @@ export class Freshness {
       if (known?.heartbeatUnixS === heartbeatUnixS && known.firstSeenUnixMs <= nowUnixMs)
         odd.set(id, known);
       else if (known?.heartbeatUnixS === heartbeatUnixS || isOdd(instance))
-        odd.set(id, { heartbeatUnixS, firstSeenUnixMs: nowUnixMs - (arrivals?.ageMs(id) ?? 0) });
+        odd.set(id, { heartbeatUnixS, firstSeenUnixMs: nowUnixMs - ageMs(id) });
     }
     return new Freshness(options, odd);
   }
