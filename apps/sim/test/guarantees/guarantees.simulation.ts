@@ -2,8 +2,16 @@ import { errorMessage } from '@ml/runtime';
 import { expect, test } from 'vitest';
 import { guaranteeSearch } from './search.ts';
 
-/** In 7001, a member's clock is stepped back while another's last heartbeat ages. */
-const SEEDS = [...Array.from({ length: 16 }, (_, at) => at + 1), 7001];
+/** Seeds that have found a fault, each with the situation that it needs. */
+const REGRESSIONS = [
+  7001, // a clock is stepped back while another member's last heartbeat ages
+  20_001, // a link heals, and then half of the members vanish
+  20_004, // a newcomer finds a hung instance whose last heartbeat is in the future
+  20_058, // a blocked member wakes up in a partition
+  20_066, // most members vanish, without persistent connections
+  20_140, // a member of joinCluster() closes on a silent connection
+];
+const SEEDS = [...Array.from({ length: 16 }, (_, at) => at + 1), ...REGRESSIONS];
 
 test.each(SEEDS)('members, the store and rings keep their guarantees: seed %i', async (seed) => {
   using search = guaranteeSearch({ firstSeed: seed, seeds: 1 });
