@@ -69,6 +69,11 @@ export class Backups {
     return rebalance.backups > 0 && view.ownersById.size > 1;
   }
 
+  /** Whether the answers to increments wait for the end of the turn. */
+  get holdsAnswers(): boolean {
+    return this.#parts.context.members.health.hasLongTurns(DELAY_MS) && this.isNeeded;
+  }
+
   /** The ids of which a backup may lack the latest change. */
   unconfirmed(): ReadonlySet<string> {
     const sent = [...this.#inFlight].flatMap(({ changes }) => changes.map(({ id }) => id));
@@ -83,8 +88,8 @@ export class Backups {
   /** Sends the entry within 50 ms, or at the end of a longer turn. */
   pushSoon(id: string): void {
     this.#unsentChange(id);
-    const { runtime, members, messages } = this.#parts.context;
-    if (!members.health.hasLongTurns(DELAY_MS)) {
+    const { runtime, messages } = this.#parts.context;
+    if (!this.holdsAnswers) {
       this.#timer ??= runtime.timers.after(DELAY_MS, () => this.#flush());
       return;
     }

@@ -18,8 +18,8 @@ interface Batch {
   readonly waiters: { resolve(reply: unknown): void; reject(error: unknown): void }[];
   last: Operation | undefined;
   length: number;
-  /** The number of its last operation. */
-  attempt: number;
+  /** The number of the attempts in it. */
+  readonly attempt: number;
 }
 
 /** The owner's side of a batch. */
@@ -33,11 +33,13 @@ export interface BatchServer {
  * that finds nothing in flight does not wait.
  */
 export class Batches {
+  /** The number of the batch of the operation that was requested last. */
+  lastAttempt = 0;
   readonly #context: FeatureContext;
   readonly #topic: string;
   readonly #open = new Map<ClusterMember, Batch>();
   #inFlight = 0;
-  #lastAttempt = 0;
+  #lastNumber = 0;
 
   constructor(context: FeatureContext, topic: string, server: BatchServer) {
     this.#context = context;
@@ -66,15 +68,10 @@ export class Batches {
     });
   }
 
-  /** The number of the operation that was requested last. */
-  get lastAttempt(): number {
-    return this.#lastAttempt;
-  }
-
   /** An owner that returns must not take the later attempts as proof that it has counted this one. */
   onAnswerLost(attempt: number): void {
-    const epoch = epochOf(this.#lastAttempt);
-    if (epochOf(attempt) === epoch) this.#lastAttempt = (epoch + 1) * EPOCH_SIZE;
+    const epoch = epochOf(this.#lastNumber);
+    if (epochOf(attempt) === epoch) this.#lastNumber = (epoch + 1) * EPOCH_SIZE;
   }
 
   /** @throws as `Cluster.request` */
@@ -84,8 +81,8 @@ export class Batches {
     operation: Operation,
     isOverdue: boolean,
   ): Promise<unknown> {
-    this.#lastAttempt += 1;
-    const data = [[id], [encodeOperation(operation)], isOverdue, this.#lastAttempt];
+    this.lastAttempt = ++this.#lastNumber;
+    const data = [[id], [encodeOperation(operation)], isOverdue, this.lastAttempt];
     return listOf(await this.#context.messages.request(to, this.#topic, data))[0];
   }
 
@@ -99,11 +96,10 @@ export class Batches {
     if (type === 'get' || bytes > MAX_VALUE_BYTES)
       return this.requestAlone(to, id, operation, false);
     const isFirst = this.#inFlight === 0 && this.#open.size === 0;
-    const batch = isFirst ? emptyBatch() : (this.#open.get(to) ?? this.#begin(to));
+    const batch = isFirst ? this.#newBatch() : (this.#open.get(to) ?? this.#begin(to));
     batch.ids.push(id);
     batch.operations.push(operation === batch.last ? undefined : encodeOperation(operation));
-    this.#lastAttempt += 1;
-    batch.attempt = this.#lastAttempt;
+    this.lastAttempt = batch.attempt;
     batch.last = operation;
     batch.length += 1 + id.length + (bytes === 0 ? 0 : MAX_VALUE_BYTES / 16);
     const reply = new Promise((resolve, reject) => batch.waiters.push({ resolve, reject }));
@@ -117,7 +113,7 @@ export class Batches {
         for (const [member, batch] of this.#open) this.#send(member, batch);
       });
     }
-    const batch = emptyBatch();
+    const batch = this.#newBatch();
     this.#open.set(to, batch);
     return batch;
   }
@@ -136,8 +132,9 @@ export class Batches {
       },
     );
   }
-}
 
-function emptyBatch(): Batch {
-  return { ids: [], operations: [], waiters: [], last: undefined, length: 0, attempt: 0 };
+  #newBatch(): Batch {
+    const attempt = ++this.#lastNumber;
+    return { ids: [], operations: [], waiters: [], last: undefined, length: 0, attempt };
+  }
 }

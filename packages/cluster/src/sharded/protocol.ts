@@ -1,7 +1,8 @@
 import { isRecord } from '@ml/runtime';
 import { type Call, COMPLETION_MS, type Completion } from './core/completions.ts';
-import type { Entry, Share } from './core/entry.ts';
+import type { Entry } from './core/entry.ts';
 import type { LostAttempt, Operation, SetOperation } from './core/operation.ts';
+import type { Repeat, Share } from './core/share.ts';
 import { detached, type Value } from './core/value.ts';
 
 /** The answer to a probe, in a list. Version 1 answers with an empty one. */
@@ -62,9 +63,10 @@ export type WireEntry = readonly [
 
 export function encodeEntry(id: string, entry: Entry, now: number): WireEntry {
   const { stamp, value = null, expiresAt, windowEnd, lease = null } = entry;
-  const shares = entry.shares?.map(({ owner, stamp, count, revision, attempts }) =>
-    attempts ? [owner, stamp, count, revision, attempts] : [owner, stamp, count, revision],
-  );
+  const shares = entry.shares?.map(({ owner, stamp, count, revision, attempts, repeats }) => {
+    if (repeats) return [owner, stamp, count, revision, attempts ?? null, repeats];
+    return attempts ? [owner, stamp, count, revision, attempts] : [owner, stamp, count, revision];
+  });
   const completions: unknown[] | undefined = entry.completions && [];
   for (const record of entry.completions ?? [])
     completions?.unshift(encodeCall(record), record.result, record.expiresAt - now);
@@ -103,9 +105,11 @@ export function encodeOperation(operation: Operation): readonly unknown[] {
   switch (operation.type) {
     case 'increment': {
       const { type, by, ttlMs, lost, agesMs } = operation;
-      if (agesMs !== undefined) return [type, by, ttlMs, null, agesMs];
+      if (agesMs !== undefined) return [type, by, ttlMs, lost ?? null, agesMs];
       return lost ? [type, by, ttlMs, lost] : [type, by, ttlMs];
     }
+    case 'decrement':
+      return operation.lost ? [operation.type, operation.lost] : [operation.type];
     case 'set': {
       const { stamp, call, value = null, ttlMs, keepsTtl, condition } = operation;
       const caller = encodeCall(call);
@@ -135,14 +139,13 @@ export function isUpdate({ value, keepsTtl, condition }: SetOperation): boolean 
 /** Undefined if it is malformed. */
 export function decodeOperation(wire: unknown): Operation | undefined {
   const [type, first, second, third, ttlMs, keepsTtl, expected] = listOf(wire);
-  if (type === 'get' || type === 'has' || type === 'count' || type === 'decrement') return { type };
+  if (type === 'get' || type === 'has' || type === 'count') return { type };
+  if (type === 'decrement') return { type, lost: decodeLost(first) };
   if (type === 'increment') {
     if (typeof first !== 'number' || !Number.isFinite(first) || !isTtl(second)) return undefined;
     const agesMs: unknown = listOf(wire)[4];
-    if (Array.isArray(agesMs))
-      return { type, by: first, ttlMs: second, agesMs: agesMs.filter(isTtl) };
-    const lost = listOf(third).filter(isLostAttempt);
-    return { type, by: first, ttlMs: second, ...(lost.length > 0 && { lost }) };
+    const ages = Array.isArray(agesMs) && { agesMs: agesMs.filter(isTtl) };
+    return { type, by: first, ttlMs: second, lost: decodeLost(third), ...ages };
   }
   if (type === 'lease') return { type, token: textOf(first), replaces: textOf(second) };
   if (type === 'hasLease') return { type, token: textOf(first) };
@@ -190,7 +193,7 @@ export function listOf(data: unknown): readonly unknown[] {
 }
 
 function decodeShare(wire: unknown): Share | undefined {
-  const [owner, stamp, count, revision, attempts] = listOf(wire);
+  const [owner, stamp, count, revision, attempts, repeats] = listOf(wire);
   const isValid =
     typeof owner === 'string' &&
     isStamp(stamp) &&
@@ -204,6 +207,7 @@ function decodeShare(wire: unknown): Share | undefined {
     revision: Number(revision),
     // Its values are only compared.
     attempts: isRecord(attempts) ? (attempts as Record<string, number>) : undefined,
+    ...(Array.isArray(repeats) && { repeats: repeats.flatMap(decodeRepeat) }),
   };
 }
 
@@ -218,6 +222,16 @@ function decodeCompletions(wire: readonly unknown[], now: number): readonly Comp
     records.unshift({ caller: call.caller, sequence: call.sequence, result, expiresAt });
   }
   return records;
+}
+
+function decodeRepeat(wire: unknown): Repeat | [] {
+  const { caller, lost: given, by } = Object(wire);
+  const lost = decodeLost(given);
+  return typeof caller === 'string' && lost && Number.isFinite(by) ? { caller, lost, by } : [];
+}
+
+function decodeLost(wire: unknown): readonly LostAttempt[] | undefined {
+  return Array.isArray(wire) && wire.length > 0 && wire.every(isLostAttempt) ? wire : undefined;
 }
 
 function isLostAttempt(wire: unknown): wire is LostAttempt {

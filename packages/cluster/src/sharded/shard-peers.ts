@@ -95,6 +95,10 @@ export class ShardPeers {
     return this.rebalance.has(id);
   }
 
+  hasEntriesOf(id: string): boolean {
+    return this.view.members.includes(id) && this.rebalance.hasReached('settled');
+  }
+
   /** Whether a member may hold the only current copy of a key that should have a backup. */
   dependsOn(id: string): boolean {
     const { rebalance } = this;

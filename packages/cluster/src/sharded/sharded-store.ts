@@ -130,6 +130,12 @@ export class ShardedStore implements HostedStore, BatchServer {
       cluster: peers,
       onChange: (id, change) => this.#onEntryChange(id, change),
     });
+    members.health.watchAbsence((absence) => {
+      if (absence === 'excluded') this.#operations.onExcluded(peers.now());
+    });
+    members.health.watchTicks((now) => {
+      if (now < members.health.core.holder.safeUntil) this.#operations.recentHits.tick(now);
+    });
     this.batches = new Batches(context, topicOf(topic, 'operations'), this);
     this.handover = new Handover({
       backups: this.#backups,
@@ -211,9 +217,9 @@ export class ShardedStore implements HostedStore, BatchServer {
 
   /** The result of an operation at the owner of its key. @throws as {@link untilServed} */
   ask<T>(id: string, given: Operation, deadline?: Deadline): Promise<T> {
-    const { members, runtime } = this.#context;
+    const { members, messages, runtime } = this.#context;
     const repeatsUntil = 'call' in given ? runtime.clock.now() + REPEAT_LIMIT_MS : undefined;
-    let operation = given;
+    let lost: readonly LostAttempt[] | undefined;
     let last: LostAttempt | undefined;
     let attempts = 0;
     return untilServed<T>(this.#context, this.topic, (isOverdue, isAnswerLost) => {
@@ -221,26 +227,23 @@ export class ShardedStore implements HostedStore, BatchServer {
       // After a long pause of this process, the record of an earlier attempt may be gone.
       if (repeatsUntil !== undefined && runtime.clock.now() > repeatsUntil)
         throw new TimeoutError(`a write to ${JSON.stringify(this.topic)}`, REPEAT_LIMIT_MS);
-      if (isAnswerLost && last !== undefined && operation.type === 'increment') {
-        operation = { ...operation, lost: [...(operation.lost ?? []), last] };
+      if (isAnswerLost && last !== undefined) {
+        lost = [...(lost ?? []), last];
         this.batches.onAnswerLost(last.number);
       }
+      const operation = lost === undefined ? given : { ...given, lost };
       const owner = this.peers.view.owners.first(this.#keyOf(id))?.id;
       if (owner === members.id) {
-        const origin = { member: owner, isOverdue, attempt: 0 };
-        // The lease can arrive after a block, in which a backup has taken over. No backup would stop a hit then.
-        const leased = members.health.untilLeased()?.then(() => this.serve(id, operation, origin));
-        const reply = leased ?? this.#apply(id, operation, origin);
-        if (!(reply instanceof Promise)) return reply;
-        // For other callers, the timeout of their request limits the wait for a backup or a lease.
-        const what = `waiting for a backup or a lease for ${JSON.stringify(this.topic)}`;
-        return new Deadline(members.health.clock.timers, RETRY_LIMIT_MS).limit(what, reply);
+        const askSelf = (): Reply | Promise<Reply> => this.#askSelf(id, operation, isOverdue);
+        // As late as possible: if this process blocks before a hit is answered, the backup gives the same count.
+        if (!isHit(given) || !this.#backups.holdsAnswers) return Promise.resolve().then(askSelf);
+        return new Promise((resolve) => messages.turnEnd.add(() => resolve(askSelf())));
       }
       const member = owner === undefined ? undefined : members.get(owner);
       if (member === undefined) return REFUSED;
       attempts += 1;
       const reply = this.#request(member, id, operation, isOverdue, attempts > 1);
-      if (this.options.countsOnce) last = { owner: member.id, number: this.batches.lastAttempt };
+      if (isHit(given)) last = { owner: member.id, number: this.batches.lastAttempt };
       return reply;
     });
   }
@@ -280,6 +283,18 @@ export class ShardedStore implements HostedStore, BatchServer {
     );
   }
 
+  #askSelf(id: string, operation: Operation, isOverdue: boolean): Reply | Promise<Reply> {
+    const { id: member, health } = this.#context.members;
+    const origin = { member, isOverdue, attempt: 0 };
+    // The lease can arrive after a block, in which a backup has taken over. No backup would stop a hit then.
+    const leased = health.untilLeased()?.then(() => this.serve(id, operation, origin));
+    const reply = leased ?? this.#apply(id, operation, origin);
+    if (!(reply instanceof Promise)) return reply;
+    // For other callers, the timeout of their request limits the wait for a backup or a lease.
+    const what = `waiting for a backup or a lease for ${JSON.stringify(this.topic)}`;
+    return new Deadline(health.clock.timers, RETRY_LIMIT_MS).limit(what, reply);
+  }
+
   /** Applies an operation, if this member owns its key and has the latest entry. */
   #apply(given: string, operation: Operation, origin: Origin): Reply | Promise<Reply> {
     const { member: from, isOverdue } = origin;
@@ -300,7 +315,8 @@ export class ShardedStore implements HostedStore, BatchServer {
     if (result === NOT_NOW) return REFUSED;
     const reply: Reply = [result];
     const confirmation = this.#backups.confirmation(id);
-    return confirmation?.then((isConfirmed) => (isConfirmed ? reply : REFUSED)) ?? reply;
+    // A hit has no completion record, so it would count again after a refusal.
+    return confirmation?.then((isSafe) => (isSafe || isHit(operation) ? reply : REFUSED)) ?? reply;
   }
 
   valueBytesOf(id: string): number {
@@ -372,6 +388,7 @@ export class ShardedStore implements HostedStore, BatchServer {
 
   #onApart(untracedUpTo: number): void {
     const { handover, options } = this;
+    this.#operations.onExcluded(this.peers.now());
     this.#backups.refuseWaiters();
     if (untracedUpTo === 0 || !options.evicts) return;
     this.forget(untracedUpTo);
@@ -398,6 +415,8 @@ export class ShardedStore implements HostedStore, BatchServer {
     }
   }
 }
+
+const isHit = ({ type }: Operation): boolean => type === 'increment' || type === 'decrement';
 
 /** A table that counts and logs its evictions. */
 function tableOf(

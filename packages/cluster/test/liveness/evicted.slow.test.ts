@@ -12,6 +12,7 @@ async function shop(count, options = {}) {
     process.map = process.cluster.shardedMap('map', options);
     process.keyv = {
       get: (key) => cache.get(key),
+      set: (key, value) => cache.set(key, value),
       delete: (key) => cache.delete(key),
       fill: (key, load) => store.fill(cache, key, load),
     };
@@ -77,6 +78,23 @@ test.each(['map', 'keyv'])('a cache misses and goes on within 8 s: %s', async (k
   expect(new Set(values)).toEqual(new Set(['old', 'new']));
   expect(fleet.runtime.now - from).toBeLessThan(8000);
 });
+
+test.each([6.6, 7.2, 9, 40])(
+  'no replaced Keyv value returns after a block of %d s',
+  async (seconds) => {
+    const { fleet, all, forAll, block } = await shop(3);
+    await forAll((key) => all[0].keyv.set(key, 'old'));
+    const woken = block(all[1], seconds);
+    await forAll((key) => all[0].keyv.set(key, 'new'));
+    await fleet.runtime.settle(woken);
+    for (const reader of [all[1], ...all, ...all]) {
+      const values = await forAll((key) => reader.keyv.get(key));
+      expect(values.filter((value) => value !== 'new' && value !== undefined)).toEqual([]);
+      expect(values).toContain('new');
+      await fleet.wait(0.2);
+    }
+  },
+);
 
 // One of the three loaders owns the key.
 const LOADERS = ['map', 'keyv'].flatMap((kind) => [0, 1, 2].map((at) => [kind, at]));

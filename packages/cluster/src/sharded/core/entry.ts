@@ -1,5 +1,6 @@
 import { heapOfText } from '../../memory/budget.ts';
 import type { Completion } from './completions.ts';
+import { isLater, type Share, withoutDuplicates } from './share.ts';
 import { type Value, valueBytes } from './value.ts';
 
 /** The heap that an entry, and each share of a counter, takes beside the id and the value. */
@@ -9,16 +10,6 @@ const SHARE_BYTES = 110;
 const COMPLETION_BYTES = 30;
 /** Stamps have a fraction, so two clocks can round one instant differently. */
 const WINDOW_SLACK_MS = 1;
-
-/** What one owner has added to a counter since `stamp`. Only that owner changes it, and raises `revision` each time. */
-export interface Share {
-  readonly owner: string;
-  readonly stamp: number;
-  count: number;
-  revision: number;
-  /** For each caller, the number of its last attempt that is in `count`. Rate limits do without. */
-  attempts: Record<string, number> | undefined;
-}
 
 /**
  * The state of a key, as a CRDT: a last-writer-wins register, and a PN-counter of the increments since it was written. With
@@ -91,6 +82,7 @@ export function messageBytesOf(id: string, { value, shares, completions }: Entry
   let bytes = ENTRY_BYTES + id.length + SHARE_BYTES * (shares?.length ?? 0) + valueBytes(value);
   for (const { caller, result } of completions ?? [])
     bytes += COMPLETION_BYTES + caller.length + valueBytes(result);
+  for (const { repeats } of shares ?? []) bytes += SHARE_BYTES * (repeats?.length ?? 0);
   return bytes;
 }
 
@@ -126,8 +118,7 @@ export function merge(ours: Entry, theirs: Entry): Entry {
       const at = shares.findIndex(
         ({ owner, stamp }) => owner === share.owner && stamp === share.stamp,
       );
-      if (share.revision > (shares[at]?.revision ?? -1))
-        shares[at < 0 ? shares.length : at] = share;
+      if (isLater(share, shares[at])) shares[at < 0 ? shares.length : at] = share;
       // The window began with the earliest hit.
       expiresAt = Math.min(expiresAt, entry.expiresAt);
       windowEnd = Math.min(windowEnd, entry.windowEnd);
@@ -138,7 +129,7 @@ export function merge(ours: Entry, theirs: Entry): Entry {
   return {
     stamp,
     value,
-    shares,
+    shares: shares.length > 1 ? shares.map(withoutDuplicates) : shares,
     expiresAt: value === undefined ? expiresAt : base.expiresAt,
     windowEnd,
     completions,

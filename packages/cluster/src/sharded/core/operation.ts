@@ -35,7 +35,7 @@ export interface Increment {
   readonly type: 'increment';
   readonly by: number;
   readonly ttlMs: number;
-  readonly lost?: readonly LostAttempt[];
+  readonly lost?: readonly LostAttempt[] | undefined;
   /** For hits that were allowed from escrow: the age of each, the oldest first. */
   readonly agesMs?: readonly number[];
 }
@@ -43,7 +43,8 @@ export interface Increment {
 /** What a member asks of a key's owner. */
 export type Operation =
   /** `count` and `decrement` answer with a {@link Count}. */
-  | { readonly type: 'get' | 'has' | 'count' | 'decrement' }
+  | { readonly type: 'get' | 'has' | 'count' }
+  | { readonly type: 'decrement'; readonly lost?: readonly LostAttempt[] | undefined }
   | Increment
   | SetOperation
   /** `take` answers with the value, and `delete` whether there was one. */
@@ -65,7 +66,7 @@ export interface Origin {
   readonly member: string;
   /** The caller has been refused for long. */
   readonly isOverdue: boolean;
-  /** Grows with each operation that the member sends. 0: not known. */
+  /** Grows with each batch that the member sends. 0: not known. */
   readonly attempt: number;
 }
 

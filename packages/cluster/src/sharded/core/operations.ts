@@ -7,7 +7,6 @@ import {
   messageBytesOf,
   readEntry,
   register,
-  type Share,
 } from './entry.ts';
 import {
   type Count,
@@ -17,6 +16,8 @@ import {
   type Operation,
   type Origin,
 } from './operation.ts';
+import { RecentHits } from './recent-hits.ts';
+import { EARLIER, isCounted, type Share, withRepeat } from './share.ts';
 import type { Table } from './table.ts';
 import { detached, isSameValue, MAX_VALUE_BYTES, type Value } from './value.ts';
 
@@ -27,8 +28,6 @@ const ROUNDING_ERROR_MS = 0.001;
 const MAX_MESSAGE_BYTES = MAX_VALUE_BYTES + 500_000;
 /** A counter with more shares is compacted even while a former owner may be counting behind a partition. */
 const MAX_SHARES = 4;
-/** After a caller's id, it names that caller's last counted attempt of the epoch before. */
-const EARLIER = '\n';
 
 /** The result of an operation that has not been carried out. Its caller, if it still waits, asks again. */
 export const NOT_NOW: unique symbol = Symbol('not now');
@@ -40,10 +39,12 @@ export interface OperationsOptions {
   readonly self: string;
   readonly table: Table;
   readonly clock: { read(): number };
-  /** Whether shares remember attempts, so that no increment counts twice after a crash. */
+  /** Whether shares always note attempts, so that no increment counts twice after a crash. */
   readonly countsOnce: boolean;
   readonly cluster: {
     has(id: string): boolean;
+    /** Whether that member's entries have reached their owners. */
+    hasEntriesOf(id: string): boolean;
     /** Whether a former member may be alive behind a partition. */
     mayBePartitioned(now: number): boolean;
   };
@@ -59,6 +60,7 @@ type Write = Extract<Operation, { type: 'set' | 'take' | 'delete' }>;
  * before that write cannot be stored after it.
  */
 export class Operations {
+  readonly recentHits: RecentHits = new RecentHits();
   readonly #options: OperationsOptions;
   readonly #table: Table;
   #floor = 0;
@@ -77,6 +79,19 @@ export class Operations {
     this.#floor = this.#options.clock.read();
   }
 
+  /** This member may have been evicted. Its shares note the recent attempts, so that a merge cancels their repeats. */
+  onExcluded(now: number): void {
+    for (const { id, caller, attempt, stamp } of this.recentHits.keep(now)) {
+      const shares = this.#table.peek(id, now)?.shares;
+      const share = shares?.find(
+        (each) => each.owner === this.#options.self && each.stamp === stamp,
+      );
+      if (share === undefined) continue;
+      share.revision += 1;
+      this.#noteAttempt(share, caller, attempt);
+    }
+  }
+
   apply(id: string, operation: Operation, origin: Origin, now: number): unknown {
     const entry = this.#table.get(id, now);
     if (operation.type === 'increment') return this.#increment(id, entry, operation, origin, now);
@@ -88,9 +103,11 @@ export class Operations {
         return value !== undefined;
       case 'count':
         return entry && typeof value === 'number' ? countOf(entry, now) : undefined;
-      case 'decrement':
+      case 'decrement': {
         if (typeof value !== 'number' || value <= 0) return undefined;
-        return this.#increment(id, entry, { type: 'increment', by: -1, ttlMs: 0 }, origin, now);
+        const decrement = { type: 'increment', by: -1, ttlMs: 0, lost: operation.lost } as const;
+        return this.#increment(id, entry, decrement, origin, now);
+      }
       case 'lease':
         return this.#lease(id, entry, operation, now);
       case 'hasLease':
@@ -177,22 +194,21 @@ export class Operations {
   #increment(
     id: string,
     found: Entry | undefined,
-    { by, ttlMs, lost }: Increment,
+    increment: Increment,
     origin: Origin,
     now: number,
   ): Count | Failure {
-    const { self, clock, cluster, onChange } = this.#options;
+    const { self, clock, cluster } = this.#options;
     if (found?.value !== undefined && typeof found.value !== 'number') {
       return { failure: 'type', reason: 'its value is not a number' };
     }
-    const isCounted = ({ owner, attempts }: Share): boolean =>
-      [attempts?.[origin.member], attempts?.[origin.member + EARLIER]].some((last = 0) =>
-        lost?.some(
-          ({ owner: to, number }) =>
-            to === owner && number <= last && epochOf(number) === epochOf(last),
-        ),
-      );
-    if (lost !== undefined && found?.shares?.some(isCounted)) return countOf(found, now);
+    const { by, ttlMs, lost } = increment;
+    const repeat = lost && { caller: origin.member, lost, by };
+    if (repeat && found?.shares && isCounted(found.shares, repeat)) {
+      const [current, leftMs] = countOf(found, now);
+      return [this.recentHits.takeResult(id, repeat) ?? current, leftMs];
+    }
+    for (const share of found?.shares ?? []) this.#forgetRepeats(share, now);
 
     const isDue = found !== undefined && this.#shouldCompact(found, origin, now);
     // The latest owners are those that may still be counting on the other side.
@@ -201,9 +217,7 @@ export class Operations {
     if (old !== undefined && own !== undefined) {
       own.count += by;
       own.revision += 1;
-      this.#noteAttempt(own, origin);
-      onChange(id, 'hit');
-      return countOf(old, now);
+      return this.#record(id, own, increment, origin, countOf(old, now));
     }
     const stamp = this.#stampAfter(old, clock.read());
     const share: Share = { owner: self, stamp, count: by, revision: 0, attempts: undefined };
@@ -219,10 +233,30 @@ export class Operations {
     };
     const reason = live === undefined ? this.#table.refusal(id, entry) : undefined;
     if (reason !== undefined) return { failure: 'full', reason };
-    this.#noteAttempt(share, origin);
     this.#table.set(id, entry, now);
-    onChange(id, 'hit');
-    return countOf(entry, now);
+    return this.#record(id, share, increment, origin, countOf(entry, now));
+  }
+
+  /** Records an increment that the share has just counted, and returns its result. */
+  #record(id: string, share: Share, { by, lost }: Increment, origin: Origin, count: Count): Count {
+    const { member: caller, attempt } = origin;
+    if (lost !== undefined) share.repeats = withRepeat(share.repeats ?? [], { caller, lost, by });
+    if (attempt !== 0) {
+      this.recentHits.add({ id, caller, attempt, by, stamp: share.stamp, result: count[0] });
+      if (this.#options.countsOnce) this.#noteAttempt(share, caller, attempt);
+    }
+    this.#options.onChange(id, 'hit');
+    return count;
+  }
+
+  /** A repeat is no duplicate if its former owners are back and have not counted it, or are gone for good. */
+  #forgetRepeats(share: Share, now: number): void {
+    const { cluster } = this.#options;
+    if (share.repeats === undefined) return;
+    const isOpen = share.repeats.some(({ lost }) =>
+      lost.some(({ owner }) => !cluster.hasEntriesOf(owner)),
+    );
+    if (!isOpen || !cluster.mayBePartitioned(now)) share.repeats = undefined;
   }
 
   /** Without compaction, a counter would grow by a share for each owner that it has ever had. */
@@ -235,9 +269,8 @@ export class Operations {
     return foreign >= MAX_SHARES || !cluster.mayBePartitioned(now);
   }
 
-  #noteAttempt(share: Share, { member, attempt }: Origin): void {
-    const { countsOnce, cluster } = this.#options;
-    if (!countsOnce || attempt === 0) return;
+  #noteAttempt(share: Share, member: string, attempt: number): void {
+    const { cluster } = this.#options;
     const known = share.attempts?.[member];
     if (share.attempts === undefined || known === undefined) {
       const staying = Object.entries(share.attempts ?? {}).filter(([id]) =>

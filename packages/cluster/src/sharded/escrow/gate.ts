@@ -32,8 +32,8 @@ export class Gate {
   admit(key: string, increment: Increment, now: number): Operation | undefined {
     // Also for a settlement: this reports a window that has just ended to `onExpired`.
     const entry = this.#store.table.peek(key, now);
-    const { agesMs } = increment;
-    if (agesMs !== undefined) return this.#inThisWindow(key, agesMs, increment.ttlMs, now);
+    const { agesMs, ttlMs, lost } = increment;
+    if (agesMs) return Object.assign(this.#inThisWindow(key, agesMs, ttlMs, now), { lost });
     const isFarFromLimit = entry === undefined || !(Number(readEntry(entry)) >= this.#threshold);
     if (isFarFromLimit || key.length > MAX_KEY_LENGTH) return increment;
     return this.#isRecalled(key, entry, now) ? increment : undefined;

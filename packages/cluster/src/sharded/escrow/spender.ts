@@ -112,7 +112,7 @@ export class Spender {
     if (account.settling !== undefined || account.unsent.length === 0) return;
     const { clock } = this.#context.runtime;
     const { windowMs } = this.#terms;
-    const settlement = new Settlement(clock, account.unsent, windowMs);
+    const settlement = settlementOf(clock, account.unsent, windowMs);
     const finish = (): void => {
       account.settling = undefined;
       account.hits -= settlement.by;
@@ -138,23 +138,15 @@ export class Spender {
 }
 
 /** Hits that are allowed already. */
-class Settlement implements Increment {
-  readonly type = 'increment';
-  readonly by: number;
-  readonly ttlMs: number;
-  readonly #clock: Clock;
-  readonly #allowedAt: readonly number[];
-
-  constructor(clock: Clock, allowedAt: readonly number[], windowMs: number) {
-    this.by = allowedAt.length;
-    this.ttlMs = windowMs;
-    this.#clock = clock;
-    this.#allowedAt = allowedAt;
-  }
-
-  /** Read anew for each attempt. */
-  get agesMs(): readonly number[] {
-    const now = this.#clock.now();
-    return this.#allowedAt.map((at) => Math.floor(now - at));
-  }
+function settlementOf(clock: Clock, allowedAt: readonly number[], windowMs: number): Increment {
+  return {
+    type: 'increment',
+    by: allowedAt.length,
+    ttlMs: windowMs,
+    /** Read anew for each attempt. */
+    get agesMs(): readonly number[] {
+      const now = clock.now();
+      return allowedAt.map((at) => Math.floor(now - at));
+    },
+  };
 }

@@ -15,7 +15,7 @@ class Owner {
     onEvicted: () => {},
   });
   readonly changes: string[] = [];
-  readonly cluster = { has: () => true, mayBePartitioned: () => false };
+  readonly cluster = { has: () => true, hasEntriesOf: () => false, mayBePartitioned: () => false };
   readonly operations: Operations;
   now = 1000;
   isOverdue = false;
@@ -208,5 +208,45 @@ describe('a counter', () => {
     partitioned(backup);
     const again = (number) => backup.apply({ ...HIT, lost: [{ owner: 'a', number }] }, 20)[0];
     expect([again(8), again(7)]).toEqual([2, 2]);
+  });
+});
+
+describe('an increment that is repeated at the backup', () => {
+  const repeated = (number) => ({ ...HIT, lost: [{ owner: 'a', number }] });
+
+  /** The owner has counted attempts 6 and 7, and its backup only knows of 6. */
+  function failover() {
+    const owner = new Owner();
+    owner.apply(HIT, 6);
+    const backup = owner.sendTo();
+    owner.apply(HIT, 7);
+    for (const { cluster } of [owner, backup]) cluster.mayBePartitioned = () => true;
+    return { owner, backup };
+  }
+
+  test('is cancelled once if the owner has counted it, however often they merge', () => {
+    const { owner, backup } = failover();
+    for (const number of [7, 8]) backup.apply(repeated(number), 20);
+    const stale = backup.sendTo();
+    for (const from of [backup, backup, stale]) from.sendTo(owner);
+    owner.sendTo(backup);
+    expect([owner.apply(GET), backup.apply(GET), owner.sendTo(stale).apply(GET)]).toEqual([
+      3, 3, 3,
+    ]);
+  });
+
+  test('leaves a bounded number of records, of the earliest attempts', () => {
+    const { owner, backup } = failover();
+    for (let number = 1006; number >= 7; number -= 1) backup.apply(repeated(number), 2000);
+    expect(backup.entry.shares[1].repeats).toHaveLength(256);
+    expect(backup.sendTo(owner).apply(GET)).toBe(1001);
+  });
+
+  test('leaves no record when the owner is back', () => {
+    const { owner, backup } = failover();
+    backup.apply(repeated(8), 20);
+    backup.sendTo(owner).cluster.hasEntriesOf = () => true;
+    expect(owner.apply(HIT)[0]).toBe(4);
+    expect(owner.entry.shares.flatMap(({ repeats = [] }) => repeats)).toEqual([]);
   });
 });
