@@ -5,6 +5,7 @@ import { BLOCKS_S, Changes, pick } from '../../../packages/cluster/test/support/
 import { DialFirewall } from '../../../packages/cluster/test/support/dial-firewall.ts';
 import { Fleet, type Process } from '../../../packages/cluster/test/support/fleet.ts';
 import type { Call, History } from './history.ts';
+import { Hits } from './hits.ts';
 import { Loads } from './loads.ts';
 import { Workload, withReleases } from './workload.ts';
 
@@ -22,11 +23,12 @@ export const CHANGES = [
   'hung',
   'blocked',
   'slow-loader',
+  'unanswered',
 ] as const;
 export type Change = (typeof CHANGES)[number];
 
 /** In these, replicas stand still, but none crashes or is cut off. */
-const BLOCKS: readonly Change[] = ['hung', 'blocked', 'slow-loader'];
+const BLOCKS: readonly Change[] = ['hung', 'blocked', 'slow-loader', 'unanswered'];
 
 /** Callers hardly pause for this long after any change of the members. Otherwise they save CPU time. */
 const BURST_MS = 40;
@@ -46,6 +48,7 @@ class Simulation {
   readonly #firewall = new DialFirewall();
   readonly #options: ShardedMapOptions<string>;
   readonly #loads: Loads;
+  readonly #hits: Hits;
   readonly #replicas = new Map<Process, { readonly workload: Workload; calls: readonly Call[] }>();
   readonly #ready = new Map<Process, Promise<void>>();
   readonly #failures: string[] = [];
@@ -75,6 +78,7 @@ class Simulation {
     });
     const cache = { backups: random.int(3), evict: random.int(2) === 0 };
     this.#loads = new Loads(this.#fleet, random.int(2) === 0 ? 'keyv' : cache);
+    this.#hits = new Hits(this.#fleet, seededRandom(seed).fork('hits'), () => this.#now());
     const drain = (process: Process) => this.#replicas.get(process)?.workload.stop();
     this.#driver = new Changes(this.#fleet, this.#random, drain);
     this.#firewall.runtime = this.#fleet.runtime;
@@ -93,7 +97,7 @@ class Simulation {
     const workloads = this.#fleet.living.map((each) => this.#replicas.get(each)?.workload);
     await this.#fleet.runtime.settle(Promise.all(workloads.map((each) => each?.stop())));
     await this.#fleet.runtime.settle(Promise.resolve(pick(this.#random, workloads)?.readAll()));
-    const calls = [...this.#replicas.values()].flatMap((replica) => replica.calls);
+    const calls = [...this.#replicas.values(), this.#hits].flatMap((each) => each.calls);
     return {
       calls: BLOCKS.includes(this.#change) ? this.#withExpiries(calls) : calls,
       failures: this.#isGraceful ? this.#failures : this.#loads.problems,
@@ -150,6 +154,10 @@ class Simulation {
           await this.#loads.run({ key, seconds, isDeleted: this.#random.int(3) === 0, next });
           await fleet.wait(8);
         }
+      },
+      unanswered: async () => {
+        for (let round = 0; round < 2; round += 1)
+          await this.#hits.run(pick(this.#random, fleet.living), pick(this.#random, BLOCKS_S));
       },
       crash: async () => {
         const [victim, other] = this.#random.shuffle(fleet.living);
@@ -251,6 +259,7 @@ class Simulation {
       onFailure: (message: string) => void this.#failures.push(`${process.name}: ${message}`),
       hasCounters: this.#isGraceful || this.#options.backups === 0,
     };
+    if (this.#change === 'unanswered') this.#hits.open(process);
     const workload = new Workload(cluster, environment, this.#options);
     if (this.#change === 'slow-loader') this.#loads.open(process);
     this.#replicas.set(process, { workload, calls });

@@ -196,7 +196,11 @@ export const RULES: Readonly<Record<string, readonly (readonly [string, string, 
     ['maps: a new owner stamps later', 'wanted, this.#floor,', 'wanted,'],
     ['maps: a condition holds', '!isSameValue(found, write.condition.expected)', 'false'],
     ['maps: a fill needs its lease', 'entry?.lease !== operation.token', 'entry === undefined'],
-    ['maps: no compaction in a partition', '!cluster.mayBePartitioned(now)', 'true'],
+    [
+      'maps: no compaction in a partition',
+      'SHARES || !cluster.mayBePartitioned(now)',
+      'SHARES || true',
+    ],
     ['maps: no compaction before the handover', 'foreign === 0 || isOverdue', 'foreign === 0'],
   ],
   'maps/core/read-lease.ts': [
@@ -235,6 +239,7 @@ export const RULES: Readonly<Record<string, readonly (readonly [string, string, 
     ['maps: all know a backup', 'this.#agreedMembers.includes(id)', 'id !== undefined'],
     ['maps: several backups can differ', '!hasLeft && this.#backups > 1', 'false'],
   ],
+  'sharded/core/share.ts': [['maps: a merge cancels a repeat', 'sum - by', 'sum']],
   'sharded/sharded-store.ts': [
     ['maps: the only copy is awaited', '!options.evicts && this.peers.needs(id)', 'false'],
     ['maps: a write voids a notice', 'this.notices.tokens.delete(id);', ''],
@@ -255,6 +260,7 @@ export const PLANTED_IN_HISTORIES: readonly string[] = [
   'maps: backups are on other machines',
   'maps: the only copy is awaited',
   'maps: an evicted loader is awaited',
+  'maps: a merge cancels a repeat',
   'locks: one holder',
   'membership: a call needs a lease',
 ];
