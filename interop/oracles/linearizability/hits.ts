@@ -94,9 +94,9 @@ function clientOf(cluster: Cluster, store: 'limit' | number): Client {
     return { hit: async (key) => (await map.increment(key)).value, read: (key) => map.get(key) };
   }
   const limit = rateLimitStore(cluster);
-  void limit.init({ windowMs: 3_600_000 });
+  void limit.init?.({ windowMs: 3_600_000 });
   return {
     hit: async (key) => (await limit.increment(key)).totalHits,
-    read: async (key) => (await limit.get(key))?.totalHits,
+    read: async (key) => (await limit.get?.(key))?.totalHits,
   };
 }

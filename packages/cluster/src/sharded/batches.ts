@@ -44,15 +44,11 @@ export class Batches {
   constructor(context: FeatureContext, topic: string, server: BatchServer) {
     this.#context = context;
     this.#topic = topic;
-    context.messages.handle(topic, (data, from) => {
+    context.messages.handle(topic, (data, { id: member }) => {
       const [ids, operations, isOverdue, attempt] = listOf(data);
       const hasIds = Array.isArray(ids) && ids.every((id) => typeof id === 'string');
       if (!hasIds || !Array.isArray(operations)) throw new TypeError('not a batch of operations');
-      const origin = {
-        member: from.id,
-        isOverdue: isOverdue === true,
-        attempt: Number(attempt) || 0,
-      };
+      const origin = { member, isOverdue: isOverdue === true, attempt: Number(attempt) || 0 };
       let operation: Operation | undefined;
       let takenBytes = 0;
       const replies = ids.map((id, at) => {

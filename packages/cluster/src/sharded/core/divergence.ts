@@ -50,7 +50,7 @@ export class Divergence {
   meet(id: string, hasServed: boolean): void {
     const served = this.#writesHeard > (this.#dropped.get(id) ?? 0) ? 'wrote' : 'served';
     const apart = hasServed ? served : 'nothing';
-    this.#peers.set(id, { nonce: this.#newNonce(), apart, heard: undefined });
+    this.#peers.set(id, { nonce: ++this.#lastNonce, apart, heard: undefined });
   }
 
   /** Returns whether this member may have missed writes that only that peer knew of. */
@@ -83,7 +83,7 @@ export class Divergence {
   markExcluded(): void {
     if (this.#state === 'current') this.#state = 'excluded';
     for (const [id, peer] of this.#peers) {
-      peer.nonce = this.#newNonce();
+      peer.nonce = ++this.#lastNonce;
       this.#witnesses.add(id);
     }
   }
@@ -109,10 +109,5 @@ export class Divergence {
   meetingWith(id: string): Meeting {
     const { nonce = 0, apart = 'nothing', heard } = this.#peers.get(id) ?? {};
     return { nonce, echo: heard?.nonce ?? 0, isUsed: this.isUsed, writes: this.#writes, apart };
-  }
-
-  #newNonce(): number {
-    this.#lastNonce += 1;
-    return this.#lastNonce;
   }
 }

@@ -199,9 +199,8 @@ export class Operations {
     now: number,
   ): Count | Failure {
     const { self, clock, cluster } = this.#options;
-    if (found?.value !== undefined && typeof found.value !== 'number') {
+    if (found?.value !== undefined && typeof found.value !== 'number')
       return { failure: 'type', reason: 'its value is not a number' };
-    }
     const { by, ttlMs, lost } = increment;
     const repeat = lost && { caller: origin.member, lost, by };
     if (repeat && found?.shares && isCounted(found.shares, repeat)) {

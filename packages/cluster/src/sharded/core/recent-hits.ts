@@ -2,11 +2,9 @@ import { REPEAT_LIMIT_MS } from './completions.ts';
 import type { Repeat } from './share.ts';
 
 /** An increment that this member has applied for another. */
-export interface Hit {
+interface Hit extends Pick<Repeat, 'caller' | 'by'> {
   readonly id: string;
-  readonly caller: string;
   readonly attempt: number;
-  readonly by: number;
   /** The stamp of the share that has it. */
   readonly stamp: number;
   readonly result: number;
