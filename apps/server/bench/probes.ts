@@ -55,6 +55,8 @@ async function measure(): Promise<void> {
       requests++;
       return ask(url);
     },
+    // These pods do not gossip, and none falls silent.
+    async () => {},
   );
   const timer = setInterval(() => probes.poll(members), 1000);
   await sleep(WARM_S * 1000 + 500);

@@ -86,6 +86,10 @@ function instanceIssue(snapshot: ClusterSnapshot, position: number): Issue | und
     const detail = `It sends no heartbeats, and does not answer /ready (${member.probe.answer}).`;
     return { ...common, kind: 'gone', since: member.probe.sinceUnixMs, detail };
   }
+  if (isFresh && member?.probe !== undefined && snapshot.pinged.has(id)) {
+    const detail = `It does not answer /ready (${member.probe.answer}), and has not answered a gossip ping yet.`;
+    return { ...common, kind: 'suspected', since: member.probe.sinceUnixMs, detail };
+  }
   const isAssumed = snapshot.ring.rules.timeoutMs.source === 'assumed';
   // A live member outweighs a timeout that is only a guess.
   if (isAssumed && member?.state === 'alive') return undefined;

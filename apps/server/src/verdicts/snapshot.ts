@@ -29,6 +29,8 @@ export interface ClusterSnapshot {
   readonly evidence: ReadonlyMap<string, NonNullable<InstanceView['evidence']>>;
   /** The instances whose probes show a crash that gossip has not noticed yet. */
   readonly crashed: ReadonlySet<string>;
+  /** The instances that will count as crashed unless a gossip ping is answered. */
+  readonly pinged: ReadonlySet<string>;
   /** Whether an instance's member is gone, it is overdue, or it has crashed. The ring shows that only after the heartbeat timeout. */
   readonly isDown: (id: string) => boolean;
   /** Whether it is down, suspected or unconfirmed. */
@@ -79,7 +81,7 @@ export function snapshotOf(
     (position) => inspection.isFresh(position, unixMs),
   );
   const evidence = missingEvidence(ring, observed, members);
-  const crashed = crashedOf(ring, observed, everyone, members);
+  const { crashed, pinged } = crashesOf(ring, observed, everyone, members);
   const isDown = (id: string): boolean => {
     const state = members.get(id)?.state;
     return (
@@ -87,7 +89,7 @@ export function snapshotOf(
     );
   };
   const mayBeDown = (id: string): boolean =>
-    isDown(id) || evidence.has(id) || members.get(id)?.state === 'suspect';
+    isDown(id) || evidence.has(id) || pinged.has(id) || members.get(id)?.state === 'suspect';
   return {
     watch,
     ring,
@@ -97,6 +99,7 @@ export function snapshotOf(
     members,
     evidence,
     crashed,
+    pinged,
     isDown,
     mayBeDown,
   };
@@ -115,23 +118,35 @@ export function allRings(snapshot: ClusterSnapshot): readonly ClusterSnapshot[] 
 /**
  * The instances whose `/ready` used to answer and has fallen silent, as have their heartbeats. A process that only hangs on
  * `/ready` may still serve its ring, and silence of all pods may be a new network policy: gossip must suspect those too.
+ * Until its next heartbeat is due, an instance that answers a gossip ping has only closed its port.
  */
-function crashedOf(
+function crashesOf(
   ring: RingWatch,
   { inspection, unixMs }: RingSnapshot,
   everyone: readonly MemberSnapshot[],
   members: MembersByInstance,
-): ReadonlySet<string> {
+): Pick<ClusterSnapshot, 'crashed' | 'pinged'> {
   const reachesSome = everyone.some(({ probe }) => typeof probe?.answer === 'number');
-  const crashed = inspection.instances.filter((instance) => {
+  const crashed = new Set<string>();
+  const pinged = new Set<string>();
+  for (const instance of inspection.instances) {
     const { probe, state } = members.get(instance.id) ?? {};
-    if (state === 'dead' || state === 'left') return false;
-    if (probe?.wasReached !== true || typeof probe.answer !== 'string') return false;
+    if (state === 'dead' || state === 'left') continue;
+    if (probe?.wasReached !== true || typeof probe.answer !== 'string') continue;
     const isGone = probe.answer === REFUSED || (probe.answer !== HANGS && reachesSome);
     const lastHeartbeat = unixMs - ring.silenceOf(instance, unixMs).ms;
-    return (isGone || state === 'suspect') && lastHeartbeat < probe.sinceUnixMs + IN_FLIGHT_MS;
-  });
-  return new Set(crashed.map(({ id }) => id));
+    if (!(isGone || state === 'suspect') || lastHeartbeat >= probe.sinceUnixMs + IN_FLIGHT_MS)
+      continue;
+    const ping = state === 'alive' && isPunctual(ring, instance, unixMs) ? probe.ping : undefined;
+    if (ping === 'pending') pinged.add(instance.id);
+    else if (ping !== 'answered') crashed.add(instance.id);
+  }
+  return { crashed, pinged };
+}
+
+/** Whether the next heartbeat of an instance is not late yet. Until it is, time alone changes no evidence about it. */
+export function isPunctual(ring: RingWatch, instance: InstanceDesc, unixMs: number): boolean {
+  return ring.silenceOf(instance, unixMs).ms <= ring.rules.periodMs.value + IN_FLIGHT_MS;
 }
 
 /** A stored heartbeat proves only that an instance was alive then. It may have crashed before this node started. */

@@ -71,7 +71,8 @@ export class ClusterWatch implements MemberObserver {
     this.#pods = http
       ? product.services.map((facts) => new PodWatch(facts, http, runtime, used))
       : [];
-    this.memberProbes = http && used && new MemberProbes(http, runtime, used.askReady);
+    const ping = async (to: Member) => await member.cluster.kv.memberlist?.ping(to);
+    this.memberProbes = http && used && new MemberProbes(http, runtime, used.askReady, ping);
     this.knowledge = knowledge;
     this.#member = member;
     member.observe(this);

@@ -24,6 +24,9 @@ const READMISSION_MS = 90_000;
 /** The answer for a member whose host has other members too. One must not answer for another. */
 export const SHARES_HOST = 'another member has its IP';
 
+/** Sends a gossip ping. Rejects if it gets no answer. */
+type Ping = (member: Member) => Promise<unknown>;
+
 interface Entry {
   probe: Probe;
   isAsking: boolean;
@@ -38,14 +41,16 @@ export class MemberProbes {
   readonly #http: HttpEndpoint;
   readonly #runtime: Runtime;
   readonly #askReady: AskReady;
+  readonly #ping: Ping;
   #entries = new Map<string, Entry>();
   #nextRoundMs = 0;
   #changes = 0;
 
-  constructor(http: HttpEndpoint, runtime: Runtime, askReady: AskReady) {
+  constructor(http: HttpEndpoint, runtime: Runtime, askReady: AskReady, ping: Ping) {
     this.#http = http;
     this.#runtime = runtime;
     this.#askReady = askReady;
+    this.#ping = ping;
   }
 
   /** How often an answer has changed. */
@@ -95,25 +100,36 @@ export class MemberProbes {
       if (entry.isRetired || entry.isAsking || (!isRound && before.has(name))) continue;
       if (there.some((other) => withoutSuffix(other.name) !== pod))
         entry.probe = { answer: SHARES_HOST, sinceUnixMs: unixMs, wasReached: false };
-      else void this.#ask(entry, readyUrl(this.#http, address.host));
+      else void this.#ask(entry, member);
     }
   }
 
   /** Never rejects. One lost packet or one pause must not be an outage, so a pod that falls silent is asked twice. */
-  async #ask(entry: Entry, url: string): Promise<void> {
+  async #ask(entry: Entry, member: Member): Promise<void> {
+    const url = readyUrl(this.#http, member.address.host);
     const before = entry.probe;
     entry.isAsking = true;
     let answer = await this.#askReady(url);
-    if (typeof answer === 'string' && typeof before.answer !== 'string')
-      answer = await this.#askReady(url);
+    // A restarted pod gossips before it serves, so only a process that has served can clear itself by a ping.
+    const hasServed = typeof before.answer === 'number' || before.ping === 'answered';
+    const fellSilent = typeof answer === 'string' && answer !== before.answer;
+    const pinging = hasServed && fellSilent ? Promise.allSettled([this.#ping(member)]) : undefined;
+    if (fellSilent && typeof before.answer !== 'string') answer = await this.#askReady(url);
     entry.isAsking = false;
     if (answer === before.answer) return;
     this.#changes++;
-    entry.probe = {
+    const probe: Probe = {
       answer,
       sinceUnixMs: this.#runtime.clock.unixMs(),
       wasReached: before.wasReached || isFromProduct(answer),
+      ping: pinging && typeof answer === 'string' ? 'pending' : undefined,
     };
+    entry.probe = probe;
+    if (pinging === undefined || probe.ping === undefined) return;
+    const [{ status }] = await pinging;
+    if (entry.probe !== probe) return;
+    this.#changes++;
+    entry.probe = { ...probe, ping: status === 'fulfilled' ? 'answered' : 'missed' };
   }
 }
 

@@ -26,6 +26,8 @@ export interface Probe {
   readonly sinceUnixMs: number;
   /** Whether this pod has ever accepted a request from this node. */
   readonly wasReached: boolean;
+  /** The gossip ping that was sent when `/ready` fell silent. A process that answers it has only closed its port. */
+  readonly ping?: 'pending' | 'answered' | 'missed' | undefined;
 }
 
 export function readyUrl({ scheme, port = 0, pathPrefix }: HttpEndpoint, host: string): string {

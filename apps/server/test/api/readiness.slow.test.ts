@@ -136,6 +136,37 @@ describe('a ring', () => {
     expect(await states(cluster)).toBe('work work');
   });
 
+  test.each(['ECONNREFUSED', NO_CONNECTION])(
+    'never counts an instance as down whose port closes (%s) while it runs',
+    async (answer) => {
+      await using cluster = await classic();
+      cluster.process('ingester-0').answer = answer;
+      for (let ms = 0; ms < 20_000; ms += 250) {
+        await cluster.runFor(250);
+        expect(await states(cluster)).toBe('work work');
+      }
+      expect((await get(cluster, '/verdicts')).writes).toHaveLength(1);
+    },
+  );
+
+  test('counts an instance as down within 10 s that closes its port, stops its heartbeats and gossips on', async () => {
+    await using cluster = await classic();
+    Object.assign(cluster.process('ingester-0'), { answer: 'ECONNREFUSED', entry: undefined });
+    await cluster.runFor(10_000);
+    expect(await states(cluster)).toBe('fail fail');
+  });
+
+  test('does not rely on a crashed instance from its first refused probe on', async () => {
+    await using cluster = await classic();
+    cluster.crash('ingester-0');
+    const { watch } = cluster.observer;
+    const { name } = cluster.process('ingester-0').node.cluster.kv;
+    while (watch.memberProbes.of(name).answer === 200) await cluster.runFor(100);
+    const { product, issues } = await cluster.view();
+    expect(product.unavailable).toMatchObject([{ id: 'ingester-0' }]);
+    expect(issues).toMatchObject([{ kind: 'suspected', ids: ['ingester-0'] }]);
+  });
+
   test('stops failing when a frozen instance answers again, before gossip readmits it', async () => {
     await using cluster = await classic();
     const process = cluster.process('ingester-0');
