@@ -7,10 +7,10 @@ import { servicePart } from './pods.ts';
 import { productView } from './product-view.ts';
 import { recordVerdicts } from './record-verdicts.ts';
 import { assumptionsOf } from './settings-view.ts';
-import { type ClusterSnapshot, isHealthy, membersAt, snapshotOf } from './snapshot.ts';
+import { type ClusterSnapshot, isHealthy, isPunctual, membersAt, snapshotOf } from './snapshot.ts';
 import { restartingOf } from './unavailable.ts';
 
-/** The main ring is judged at every poll. The product is judged after each event, and at least at every fifth poll. */
+/** The product is judged after each event, and at least at every fifth poll. The main ring also at the others, unless it is calm. */
 const PRODUCT_EVERY = 5;
 
 /** One series is enough for an alert, and a zone can have hundreds of instances. */
@@ -58,16 +58,20 @@ const GAUGES: readonly VerdictGauge[] = [
 export function monitorVerdicts(watch: ClusterWatch, metrics: Registerer): void {
   let polls = 0;
   let events = 0;
+  /** The main ring when it was last judged. */
+  let judged: ClusterSnapshot | undefined;
   /** One scrape collects several gauges. */
   let scraped: readonly ClusterSnapshot[] | undefined;
   watch.onPoll(() => {
     scraped = undefined;
     const isDue = polls++ % PRODUCT_EVERY === 0 || watch.events !== events;
     events = watch.events;
+    const unixMs = watch.cluster.kv.runtime.clock.unixMs();
+    if (!isDue && judged !== undefined && isCalmSince(judged, unixMs)) return;
     const rings = snapshotsOf(watch, isDue ? undefined : 1);
+    [judged] = rings;
     for (const snapshot of rings) recordFailure(snapshot);
-    if (isDue)
-      recordVerdicts(watch, productView(watch, rings), watch.cluster.kv.runtime.clock.unixMs());
+    if (isDue) recordVerdicts(watch, productView(watch, rings), unixMs);
   });
   const snapshots = (): readonly ClusterSnapshot[] => {
     if (scraped === undefined || scraped.some(predatesInstances)) scraped = snapshotsOf(watch);
@@ -146,6 +150,24 @@ function exportProduct(
       }
     },
   });
+}
+
+/** Whether requests worked at a snapshot, and only punctual heartbeats have come since. Then they still work, barring an event. */
+function isCalmSince({ watch, ring, observed }: ClusterSnapshot, unixMs: number): boolean {
+  const { inspection, version } = ring.now(unixMs);
+  return (
+    ring === watch.ring() &&
+    ring.failure === 'none' &&
+    // A change of a partition ring is no event.
+    ring.rules.partitions === undefined &&
+    version === observed.version &&
+    inspection.instances.every(
+      (instance, at) =>
+        instance.state === 'ACTIVE' &&
+        inspection.isFresh(at, unixMs) &&
+        isPunctual(ring, instance, unixMs),
+    )
+  );
 }
 
 /** Whether an empty ring has been filled since. Its snapshot would count as a ring that has lost all its instances. */

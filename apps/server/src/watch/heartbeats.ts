@@ -25,19 +25,26 @@ export class Heartbeats {
   readonly #recent = new Set<string>();
   readonly #gapsS: number[] = [];
   #latenessMs: number[] = [];
+  /** Of {@link #gapsS}, once somebody has asked. */
+  #medianS: number | undefined;
 
   /** The median interval between the heartbeat timestamps of an instance. */
   get periodMs(): number | undefined {
     if (this.#gapsS.length < MIN_GAPS) return undefined;
-    return 1000 * (this.#gapsS.toSorted((a, b) => a - b)[this.#gapsS.length >> 1] ?? 0);
+    this.#medianS ??= this.#gapsS.toSorted((a, b) => a - b)[this.#gapsS.length >> 1] ?? 0;
+    return 1000 * this.#medianS;
   }
 
   /** Records a newer heartbeat. `isOwn`: this node sent it, so it did not travel. */
   add(before: InstanceDesc, after: InstanceDesc, unixMs: number, isOwn: boolean): void {
     const { id, heartbeatUnixS } = after;
     // A change of state is written immediately, outside the period.
-    if (before.state === after.state)
-      push(this.#gapsS, heartbeatUnixS - before.heartbeatUnixS, MAX_GAPS);
+    if (before.state === after.state) {
+      const gapS = heartbeatUnixS - before.heartbeatUnixS;
+      push(this.#gapsS, gapS, MAX_GAPS);
+      // One more of the median does not move it, whichever gap it replaces.
+      if (gapS !== this.#medianS) this.#medianS = undefined;
+    }
     const known = this.#arrivals.get(id) ?? { unixMs: [], offsetsMs: [] };
     this.#arrivals.set(id, known);
     const offsetMs = unixMs - heartbeatUnixS * 1000;
