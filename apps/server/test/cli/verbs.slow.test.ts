@@ -48,6 +48,8 @@ describe('the verbs', () => {
       const text = '{"__proto__":null,"a/ ä?":{"b":[1.5]}}';
       for (const content of [text, `\ufeff${text}`, Buffer.from(`\ufeff${text}`, 'utf16le')])
         expect((await load(content)).text).toContain(': 2');
+      await expect(load('{\r\n"a": 1,\r\n}')).rejects.toThrow('in line 3\n');
+      await expect(load('\n')).rejects.toThrow('it is empty');
       await expect(load('[1]')).rejects.toThrow('not an object');
       await expect(load('{"a":1,"id":9007199254740993}')).rejects.toThrow('does not fit');
       await expect(load('{"a\\nb":1}')).rejects.toThrow('after 0 of 1 values');

@@ -48,15 +48,22 @@ export const kvImport: Verb = {
 
 /** @throws {ApiError} */
 async function entriesIn(path: string): Promise<readonly [string, unknown][]> {
+  let text = '';
   try {
     const bytes = await (path === '-' ? buffer(process.stdin) : readFile(path));
     // Windows PowerShell redirects output as UTF-16, with a byte order mark.
     const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8';
-    const values = parseExactJson(new TextDecoder(encoding, { fatal: true }).decode(bytes));
+    text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    if (text.trim() === '') throw new TypeError('it is empty');
+    const values = parseExactJson(text);
     if (isRecord(values) && !Array.isArray(values)) return Object.entries(values);
     throw new TypeError('it is not an object');
   } catch (cause) {
-    const fault = printable(`${path} cannot be imported: ${errorMessage(cause)}`);
+    const reason = errorMessage(cause).replace(
+      /at position (\d+).*$/,
+      (_, position) => `in line ${text.slice(0, Number(position)).split('\n').length}`,
+    );
+    const fault = printable(`${path} cannot be imported: ${reason}`);
     throw new ApiError(`${fault}\nUse JSON in UTF-8, such as {"flags/dark-mode": true}.`, {
       cause,
     });
