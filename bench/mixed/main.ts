@@ -1,23 +1,47 @@
-/** What one of our members costs in a cluster of dskit's: `npx tsx bench/mixed/main.ts [NAME]`. A name only prints that cluster. */
+/**
+ * What one of our members costs in a cluster of dskit's: `npx tsx bench/mixed/main.ts [NAME]`. It takes half an hour. A name
+ * only prints that cluster.
+ */
 import { compileWorkers } from '../lib/compile.ts';
 import { buildGoPeer } from '../lib/go-peer.ts';
 import { sized } from '../lib/quick.ts';
 import { type Figure, printFigures, writeFigures } from '../lib/report.ts';
-import { EARLIER, measure, prepare, type Shape } from './measure.ts';
+import {
+  type Measurement,
+  measure,
+  prepare,
+  RELEASE,
+  type Shape,
+  type Side,
+  type Window,
+} from './measure.ts';
 
-const TIMES = sized({ warmMs: 90_000, windowMs: 60_000 }, { warmMs: 1000, windowMs: 2000 });
+/** V8 is still compiling. */
+const COLD: Window = sized({ fromMs: 90_000, lengthMs: 60_000 }, { fromMs: 1000, lengthMs: 2000 });
+const WARM: Window = sized(
+  { fromMs: 1_200_000, lengthMs: 120_000 },
+  { fromMs: 4000, lengthMs: 2000 },
+);
 const TINY = { members: 2, instances: 3, tokens: 16 };
-const SHAPES: readonly Shape[] = sized(
+const SHAPES: readonly (Shape & { readonly windows: readonly Window[] })[] = sized(
   [
-    { name: '50 members', members: 50, instances: 50, tokens: 128 },
-    { name: '1,000 x 512', members: 2, instances: 1000, tokens: 512 },
-    { name: 'TLS', members: 10, instances: 10, tokens: 128, hasTls: true },
+    { name: '50 members', members: 50, instances: 50, tokens: 128, windows: [COLD, WARM] },
+    { name: '1,000 x 512', members: 2, instances: 1000, tokens: 512, windows: [COLD] },
+    { name: 'TLS', members: 10, instances: 10, tokens: 128, hasTls: true, windows: [COLD] },
   ],
   [
-    { name: 'plain', ...TINY },
-    { name: 'TLS', hasTls: true, ...TINY },
+    { name: 'plain', windows: [COLD, WARM], ...TINY },
+    { name: 'TLS', hasTls: true, windows: [COLD], ...TINY },
   ],
 );
+const COLUMNS: readonly (readonly [Side, string])[] = [
+  ['dskit', 'dskit'],
+  ['joinKv', '`joinKv`'],
+  ['observer', 'observer'],
+  ['bare', 'bare Node'],
+  ['earlierJoinKv', `\`joinKv\` of ${RELEASE}`],
+  ['earlierObserver', `observer of ${RELEASE}`],
+];
 const [, , only] = process.argv;
 
 compileWorkers();
@@ -26,35 +50,20 @@ prepare();
 const figures: Figure[] = [];
 const rows: string[] = [];
 for (const shape of SHAPES.filter(({ name }) => name.startsWith(only ?? ''))) {
-  const { usages, rates } = await measure(shape, TIMES);
-  const [dskit, ...others] = usages;
-  const cells = usages.map(
-    ({ corePercent, rssMiB }) => `${corePercent.toFixed(2)} %, ${rssMiB.toFixed(0)} MiB`,
-  );
-  rows.push(
-    `| ${shape.name} | ${cells.join(' | ')} | ${rates.received.toFixed(1)}, ${rates.sent.toFixed(1)} |`,
-  );
-  for (const { side, corePercent } of others) {
-    const value = corePercent / Number(dskit?.corePercent);
-    const target =
-      side === 'bare Node' || side === EARLIER ? {} : ({ atMost: 1, limit: 'gossip' } as const);
-    figures.push({ what: `${shape.name}: ${side}`, unit: "× dskit's CPU time", value, ...target });
+  for (const measurement of await measure(shape, shape.windows)) {
+    const name = measurement.window === WARM ? `${shape.name}, warm` : shape.name;
+    rows.push(rowOf(name, measurement));
+    figures.push(...figuresOf(name, measurement));
   }
-  const growth = Number(others[0]?.corePercent) / Number(others.at(-1)?.corePercent);
-  figures.push({
-    what: `${shape.name}: \`joinKv\``,
-    unit: "× the last release's",
-    value: growth,
-    atMost: 1.1,
-  });
 }
 const notes = [
   'Each side is a process that follows the ring of one cluster of dskit members, with default settings and heartbeats every 15 s.',
   'TLS (P-256 keys) has ten such members, and the large ring two, as each needs a third of a core. Bare Node only accepts and dials as often as the observer does.',
-  `Cells have the share of a core over ${TIMES.windowMs / 1000} s, from ${TIMES.warmMs / 1000} s after the start, and the RSS. V8 is still compiling then.`,
+  `Cells have the share of a core over ${COLD.lengthMs / 1000} s, from ${COLD.fromMs / 1000} s after the start, and the RSS. V8 is still compiling then.`,
+  `The warm row has the same processes over ${WARM.lengthMs / 1000} s, from ${WARM.fromMs / 1000} s after the start. The observers are scraped only outside these windows.`,
   '',
-  `| cluster | dskit | \`joinKv\` | observer | bare Node | ${EARLIER} | accepts, dials per second |`,
-  '|---|---|---|---|---|---|---|',
+  `| cluster | ${COLUMNS.map(([, title]) => title).join(' | ')} | accepts, dials per second |`,
+  `|${'---|'.repeat(COLUMNS.length + 2)}`,
   ...rows,
 ];
 console.log(rows.join('\n'));
@@ -66,3 +75,36 @@ const report = {
 };
 if (only === undefined) writeFigures('mixed', report, figures);
 else printFigures(figures);
+
+function rowOf(name: string, { usageOf, rates }: Measurement): string {
+  const cells = COLUMNS.map(([side]) => usageOf(side)).map(
+    ({ corePercent, rssMiB }) => `${corePercent.toFixed(2)} %, ${rssMiB.toFixed(0)} MiB`,
+  );
+  return `| ${name} | ${cells.join(' | ')} | ${rates.received.toFixed(1)}, ${rates.sent.toFixed(1)} |`;
+}
+
+function figuresOf(name: string, { window, usageOf }: Measurement): readonly Figure[] {
+  const ratio = (side: Side, base: Side): number =>
+    usageOf(side).corePercent / usageOf(base).corePercent;
+  const toDskit = (what: string, side: Side): Figure => ({
+    what: `${name}: ${what}`,
+    unit: "× dskit's CPU time",
+    value: ratio(side, 'dskit'),
+  });
+  const toRelease = (what: string, side: Side, earlier: Side): Figure => ({
+    what: `${name}: ${what}`,
+    unit: "× the last release's",
+    value: ratio(side, earlier),
+    atMost: 1.1,
+  });
+  const parity = { atMost: 1, limit: 'gossip' } as const;
+  const observer = '`ml-server` observer';
+  return [
+    { ...toDskit('`joinKv`', 'joinKv'), ...parity },
+    { ...toDskit(observer, 'observer'), ...(window === WARM ? { atMost: 1.2 } : parity) },
+    toDskit('bare Node', 'bare'),
+    toDskit(`\`joinKv\` of ${RELEASE}`, 'earlierJoinKv'),
+    toRelease('`joinKv`', 'joinKv', 'earlierJoinKv'),
+    toRelease(observer, 'observer', 'earlierObserver'),
+  ];
+}

@@ -1,13 +1,14 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { assert } from '@ml/runtime';
 import { eventually } from '../../interop/harness/eventually.ts';
 import { freePort } from '../../interop/harness/ports.ts';
-import { ALL_RELEASES, programOnRelease } from '../../interop/harness/releases.ts';
+import { ALL_RELEASES, builtRelease, programOnRelease } from '../../interop/harness/releases.ts';
 import { workerFile } from '../lib/compile.ts';
 import { buildGo } from '../lib/go-peer.ts';
 import { isQuick, sized } from '../lib/quick.ts';
@@ -22,15 +23,29 @@ export interface Shape {
   readonly hasTls?: boolean;
 }
 
+/** A time in which CPU time is counted. Nothing is scraped then. */
+export interface Window {
+  /** Since the start of the sides. */
+  readonly fromMs: number;
+  readonly lengthMs: number;
+}
+
 export interface Usage {
-  readonly side: string;
   readonly corePercent: number;
   readonly rssMiB: number;
 }
 
-const RELEASE = ALL_RELEASES.at(-1) ?? '';
-/** The side that runs the last release. */
-export const EARLIER: string = `\`joinKv\` of ${RELEASE}`;
+export type Side = 'dskit' | 'joinKv' | 'observer' | 'bare' | 'earlierJoinKv' | 'earlierObserver';
+
+export interface Measurement {
+  readonly window: Window;
+  readonly usageOf: (side: Side) => Usage;
+  /** The observer's connections per second. */
+  readonly rates: Packets;
+}
+
+/** The commit that the earlier sides run. */
+export const RELEASE: string = ALL_RELEASES.at(-1) ?? '';
 const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 /** Self-signed, so it is its own CA. */
 const CERTIFICATE = path('../.build/mixed.pem');
@@ -47,13 +62,19 @@ export function prepare(): void {
   });
 }
 
-/** The usage of each side, dskit's first, and the observer's connections per second. */
+/** Starts one cluster with all sides, and measures each window in turn. */
 export async function measure(
   shape: Shape,
-  { warmMs, windowMs }: { readonly warmMs: number; readonly windowMs: number },
-): Promise<{ readonly usages: readonly Usage[]; readonly rates: Packets }> {
+  windows: readonly Window[],
+): Promise<readonly Measurement[]> {
   const { members, instances, tokens, hasTls } = shape;
   const peer = buildGo('mixed');
+  const release = await builtRelease(RELEASE);
+  const released = await programOnRelease(
+    RELEASE,
+    workerFile('mixed/workers/reader'),
+    path('../.build'),
+  );
   const tlsFlags = [
     'tls-enabled',
     `tls-cert-path=${CERTIFICATE}`,
@@ -79,41 +100,39 @@ export async function measure(
   );
   const seed: string = await cluster.latest();
   flags.push(`-memberlist.join=${seed}`);
-  const httpPort = await freePort('127.0.0.1');
-  const http = ['-server.http-listen-address=127.0.0.1', `-server.http-listen-port=${httpPort}`];
+  const observerOf = (checkout: string, httpPort: number): Program =>
+    new Program(
+      process.execPath,
+      join(checkout, 'apps/server/dist/main.js'),
+      ...flags,
+      '-server.http-listen-address=127.0.0.1',
+      `-server.http-listen-port=${httpPort}`,
+      '-ring.mode=observer',
+      '-ring.key=ring',
+      '-log.level=error',
+    );
+  const [httpPort, earlierPort] = [await freePort('127.0.0.1'), await freePort('127.0.0.1')];
   using dskit = new Program(peer, ...flags);
-  using program = worker('reader', seed);
-  const released = await programOnRelease(
-    RELEASE,
-    workerFile('mixed/workers/reader'),
-    path('../.build'),
-  );
-  using earlier = new Program(process.execPath, released, seed, hasTls ? JSON.stringify(TLS) : '');
-  using observer = new Program(
+  using joinKv = worker('reader', seed);
+  using earlierJoinKv = new Program(
     process.execPath,
-    path('../../apps/server/dist/main.js'),
-    ...flags,
-    ...http,
-    '-ring.mode=observer',
-    '-ring.key=ring',
-    '-log.level=error',
+    released,
+    seed,
+    hasTls ? JSON.stringify(TLS) : '',
   );
+  using observer = observerOf(path('../..'), httpPort);
+  using earlierObserver = observerOf(release, earlierPort);
   using bare = worker('bare');
   using partner = worker('bare');
-  const sides = Object.entries({
-    dskit,
-    '`joinKv`': program,
-    '`ml-server` observer': observer,
-    'bare Node': bare,
-    [EARLIER]: earlier,
-  });
+  const sides = { dskit, joinKv, observer, bare, earlierJoinKv, earlierObserver };
 
   const checkHealth = async (): Promise<void> => {
     for (const { healthy } of [
       await scrape(httpPort),
+      await scrape(earlierPort),
       await dskit.latest<Health>(),
-      await program.latest<Health>(),
-      await earlier.latest<Health>(),
+      await joinKv.latest<Health>(),
+      await earlierJoinKv.latest<Health>(),
     ]) {
       assert(healthy === instances, `a side sees ${healthy} of ${instances} instances as healthy`);
     }
@@ -126,31 +145,58 @@ export async function measure(
       everyMs: 500,
     });
 
+  const scrapeBoth = () => Promise.all([scrape(httpPort), scrape(earlierPort)]);
+  const measurements: Measurement[] = [];
   let total: Packets = { received: 0, sent: 0 };
   let rates = total;
-  for (let ms = 0; ms < warmMs; ms += SCRAPE_MS) {
-    await sleep(SCRAPE_MS);
-    const before = total;
+  let ms = 0;
+  for (const window of windows) {
+    for (; ms < window.fromMs; ms += SCRAPE_MS) {
+      await sleep(SCRAPE_MS);
+      const before = total;
+      // On a busy machine, the observers may not listen yet.
+      [total] = await eventually(scrapeBoth, { what: 'a scrape', withinMs: 120_000, everyMs: 500 });
+      const perS = (name: keyof Packets): number =>
+        ((total[name] - before[name]) * 1000) / SCRAPE_MS;
+      rates = { received: perS('received'), sent: perS('sent') };
+      await imitate(rates, bare, partner);
+    }
+    measurements.push({ window, usageOf: await usagesOver(window.lengthMs, sides), rates });
+    ms += window.lengthMs;
+    // A side that has fallen out of the cluster would look cheap.
+    await checkHealth();
     total = await scrape(httpPort);
-    const perS = (name: keyof Packets): number => ((total[name] - before[name]) * 1000) / SCRAPE_MS;
-    rates = { received: perS('received'), sent: perS('sent') };
-    bare.tell({ ...(await partner.latest<{ port: number }>()), perS: rates.sent, resumes: true });
-    partner.tell({
-      ...(await bare.latest<{ port: number }>()),
-      perS: rates.received,
-      resumes: false,
-    });
   }
-  const before = sides.map(([, one]) => one.cpuMs);
-  await sleep(windowMs);
-  const usages = sides.map(([side, { cpuMs, rssMiB }], at) => ({
-    side,
-    corePercent: ((cpuMs - (before[at] ?? 0)) / windowMs) * 100,
-    rssMiB,
-  }));
-  // A side that has fallen out of the cluster would look cheap.
-  await checkHealth();
-  return { usages, rates };
+  return measurements;
+}
+
+/** Makes the bare program dial and accept at these rates. */
+async function imitate(
+  { sent, received }: Packets,
+  bare: Program,
+  partner: Program,
+): Promise<void> {
+  bare.tell({ ...(await partner.latest<{ port: number }>()), perS: sent, resumes: true });
+  partner.tell({ ...(await bare.latest<{ port: number }>()), perS: received, resumes: false });
+}
+
+async function usagesOver(
+  lengthMs: number,
+  sides: Readonly<Record<Side, Program>>,
+): Promise<Measurement['usageOf']> {
+  const before = Object.values(sides).map((one) => ({ one, cpuMs: one.cpuMs }));
+  await sleep(lengthMs);
+  const usages = new Map(
+    before.map(({ one, cpuMs }) => [
+      one,
+      { corePercent: ((one.cpuMs - cpuMs) / lengthMs) * 100, rssMiB: one.rssMiB },
+    ]),
+  );
+  return (side) => {
+    const usage = usages.get(sides[side]);
+    assert(usage !== undefined, `${side} was not measured`);
+    return usage;
+  };
 }
 
 type Packets = Readonly<Record<'received' | 'sent', number>>;
