@@ -130,7 +130,10 @@ export interface Transport extends AsyncDisposable {
   listen(handler: TransportHandler): Promise<void>;
   /** Sends a packet, fire and forget. Failures are counted, not thrown. Do not modify the bytes afterwards. */
   sendPacket(to: Address, bytes: Uint8Array): void;
-  /** Whether the last packet that took a connection of its own to this address failed. Transports that cannot tell omit this. */
+  /**
+   * Whether packets to this address seem not to arrive: its persistent connection is silent or, without one, the last packet
+   * failed. Transports that cannot tell omit this.
+   */
   isFailing?(to: Address): boolean;
   /**
    * When the program at this address was last heard over a persistent connection, as {@link Clock.now}. Undefined: never.

@@ -10,6 +10,9 @@ const REGRESSIONS = [
   20_058, // a blocked member wakes up in a partition
   20_066, // most members vanish, without persistent connections
   20_140, // a member of joinCluster() closes on a silent connection
+  21_241, // most members vanish, and a link among the rest breaks
+  21_289, // the neighbour hangs, after a crash loop has left dead members behind
+  21_303, // the only other member that runs is a suspect
 ];
 const SEEDS = [...Array.from({ length: 16 }, (_, at) => at + 1), ...REGRESSIONS];
 

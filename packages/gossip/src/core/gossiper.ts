@@ -1,13 +1,12 @@
 import type { CoreContext } from './context.ts';
 import { nextTick } from './formulas.ts';
-import { keepsConnections } from './identity.ts';
+import { GossipTargets } from './gossip-targets.ts';
 import type { MemberEntry } from './member-table.ts';
 import type { Membership } from './membership.ts';
 import type { Outbox } from './outbox.ts';
 import { isGone } from './precedence.ts';
 import { RelayPacing } from './relay-pacing.ts';
 import type { TimerRow } from './timer-table.ts';
-import { ZoneRouter } from './zone-router.ts';
 
 /** A leaving member gossips this many times as often as usual. G-55 */
 const LEAVING_SPEED = 4;
@@ -41,7 +40,7 @@ export class Gossiper {
   readonly #context: CoreContext;
   readonly #membership: Membership;
   readonly #outbox: Outbox;
-  readonly #router: ZoneRouter;
+  readonly #targets: GossipTargets;
   readonly #pacing: RelayPacing;
   #intervalMs: number;
   #application: ApplicationQueue = 'unknown';
@@ -53,14 +52,12 @@ export class Gossiper {
   #retransmitAt = 0;
   #timer: TimerRow | undefined;
   #rounds = 0;
-  /** {@link Membership.updates} at the last round. */
-  #updates = 0;
 
   constructor(context: CoreContext, membership: Membership, outbox: Outbox) {
     this.#context = context;
     this.#membership = membership;
     this.#outbox = outbox;
-    this.#router = new ZoneRouter(context);
+    this.#targets = new GossipTargets(context, membership);
     this.#pacing = new RelayPacing(context);
     this.#intervalMs = context.config.gossipIntervalMs;
   }
@@ -164,12 +161,15 @@ export class Gossiper {
     const isUrgent = hasBurst && this.#context.config.newsAtOnce;
     const hasUnsent = isUrgent || this.#application === 'unsent';
     if (hasUnsent) this.#application = 'retransmits';
-    const targets = this.#targets(now, isUrgent ? BURST_NEIGHBOURS : Number(hasUnsent));
-    this.#updates = this.#membership.updates;
-    const served = hasBurst ? this.#sendBurst(now, targets) : this.#sendPackets(now, targets);
+    const targets = this.#targets.choose(now, isUrgent ? BURST_NEIGHBOURS : Number(hasUnsent));
+    const counted = hasBurst ? targets : this.#targets.mostReliable(now, targets);
+    const others = counted === targets ? [] : targets.filter((one) => !counted.includes(one));
+    const served = hasBurst
+      ? this.#sendBurst(now, targets)
+      : this.#sendPackets(now, counted, others);
     // What a burst leaves in the queues may never have been sent.
     if (isUrgent) this.#application = 'unsent';
-    if (served < targets.length) {
+    if (served < counted.length) {
       this.#application = 'nothing';
       // Nothing was sent, so this round does not delay the next one.
       if (served === 0 && this.#context.broadcasts.size === 0) return;
@@ -182,11 +182,16 @@ export class Gossiper {
     this.#retransmitAt = dueAt + intervals * this.#intervalMs;
   }
 
-  /** Returns how many targets got something. */
-  #sendPackets(now: number, targets: readonly MemberEntry[]): number {
+  /** Returns how many targets got something. `others` get a copy of the first packet. */
+  #sendPackets(
+    now: number,
+    targets: readonly MemberEntry[],
+    others: readonly MemberEntry[] = [],
+  ): number {
     let served = 0;
     for (const { identity } of targets) {
-      if (!this.#outbox.sendBroadcasts(now, identity)) break;
+      const copyTo = served === 0 ? others.map((other) => other.identity) : [];
+      if (!this.#outbox.sendBroadcasts(now, identity, copyTo)) break;
       served += 1;
     }
     return served;
@@ -200,87 +205,11 @@ export class Gossiper {
     return targets.length;
   }
 
-  /** Whether it is alive, and either connected or, if it cannot be, takes our packets. */
-  #seemsUp({ state, identity }: MemberEntry): boolean {
-    const { self, heardAt, isFailing } = this.#context;
-    if (state !== 'alive' || heardAt(identity) !== undefined) return state === 'alive';
-    const needsConnection = keepsConnections(self) && keepsConnections(identity);
-    return !needsConnection && !isFailing(identity.address);
-  }
-
   #isLossless(targets: readonly MemberEntry[]): boolean {
     const { heardAt } = this.#context;
     return (
       !this.#isLeaving &&
       targets.every(({ state, identity }) => state === 'alive' && heardAt(identity) !== undefined)
     );
-  }
-
-  /**
-   * Random members. If there is a new application broadcast, the first one is the neighbour: the next member in an order
-   * on which all agree. Each member is the neighbour of another, so it reaches everybody at once. With random members
-   * only, about one in twenty would have to wait for the next round. A bridge serves another zone before that. G-59 G-60
-   *
-   * Where members probe only their neighbour, membership updates take the same path, and skip suspects. A member that
-   * missed a death would not find it by its own probes, and would wait for a push/pull.
-   */
-  #targets(now: number, neighbours: number): readonly MemberEntry[] {
-    const { config, members } = this.#context;
-    const { ownEntry } = this.#membership;
-    const { allows, isNear, preferred } = this.#router.route();
-    const listens = (entry: MemberEntry): boolean => {
-      if (entry === ownEntry || entry.state === 'left') return false;
-      return entry.state !== 'dead' || now - entry.changedAt <= config.gossipToTheDeadMs;
-    };
-    const first = preferred !== undefined && listens(preferred) ? [preferred] : [];
-    const hasUpdates =
-      config.neighbourProbeIntervalMs > 0 && this.#membership.updates > this.#updates;
-    if (
-      (neighbours > 0 || hasUpdates) &&
-      ownEntry !== undefined &&
-      first.length < config.gossipNodes
-    ) {
-      const passesOn = (entry: MemberEntry): boolean =>
-        isNear?.(entry) !== false && entry.state === 'alive';
-      const next = members.after(ownEntry, hasUpdates ? passesOn : isNear);
-      if (next !== ownEntry) first.push(next);
-      // Until a crash is detected, or while a link is broken, the cycle would end here.
-      if (next !== ownEntry && !this.#seemsUp(next) && first.length < config.gossipNodes) {
-        const spare = members.after(
-          next,
-          (entry) => isNear?.(entry) !== false && (entry === ownEntry || this.#seemsUp(entry)),
-        );
-        if (spare !== ownEntry && !first.includes(spare)) first.push(spare);
-      }
-      // One target stays random, or a burst would take a number of hops that is linear in the number of members.
-      if (neighbours > 1 && next !== ownEntry && first.length + 1 < config.gossipNodes) {
-        const second = members.after(next, isNear);
-        if (second !== ownEntry && !first.includes(second)) first.push(second);
-      }
-    }
-    const others = members.sample(
-      config.gossipNodes - first.length,
-      (entry) => listens(entry) && allows(entry) && !first.includes(entry),
-    );
-    const targets = [...first, ...others];
-    return [...this.#connectedRelay(targets, allows), ...targets];
-  }
-
-  /**
-   * A dial takes a member that is behind several turns, and its heartbeats would arrive stale. So it adds a responsive
-   * member to which it is connected, unless the targets have one. G-78
-   */
-  #connectedRelay(
-    targets: readonly MemberEntry[],
-    allows: (entry: MemberEntry) => boolean,
-  ): readonly MemberEntry[] {
-    const { verifier, self, members, heardAt, liveness } = this.#context;
-    if (!verifier.isNeeded(self.address)) return [];
-    const isQuick = (entry: MemberEntry): boolean =>
-      entry.state === 'alive' &&
-      allows(entry) &&
-      heardAt(entry.identity) !== undefined &&
-      liveness(entry.identity) === undefined;
-    return targets.some(isQuick) ? [] : members.sample(1, isQuick);
   }
 }

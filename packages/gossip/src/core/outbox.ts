@@ -47,13 +47,17 @@ export class Outbox {
     this.send(to, { messages: [bytes, ...messages], payloads }, { checksum: false });
   }
 
-  /** Sends a packet of broadcasts. False if there are none. */
-  sendBroadcasts(now: number, to: Identity): boolean {
+  /**
+   * Sends a packet of broadcasts. False if there are none.
+   * @param copyTo members that get the same packet, which does not count as another transmission
+   */
+  sendBroadcasts(now: number, to: Identity, copyTo: readonly Identity[]): boolean {
     const parts = this.#takeBroadcasts(this.#maxBytes);
     const hasLong = this.#sendLongBroadcasts(to.address);
     const hasOversized = this.#sendOversizedUpdates(to.address);
     if (parts.messages.length + parts.payloads.length === 0) return hasLong || hasOversized;
     this.#gossip(now, to, parts);
+    for (const other of copyTo) this.#gossip(now, other, parts);
     return true;
   }
 

@@ -204,7 +204,9 @@ class TcpTransport implements Transport {
 
   isFailing(to: Address): boolean {
     const { packets } = this.#parts;
-    return packets instanceof PacketSender && packets.isFailing(to);
+    return (
+      this.connections?.isSilent(to) ?? (packets instanceof PacketSender && packets.isFailing(to))
+    );
   }
 
   async dial(to: Address, options: DialOptions = { timeoutMs: 0 }): Promise<Stream> {

@@ -76,6 +76,12 @@ export class Peer implements PeerConnection {
     return Math.max(...connections.map(({ heardAt }) => heardAt));
   }
 
+  /** Whether it has stayed silent since a connection to it was given up. Undefined while it is not connected. */
+  get isSilent(): boolean | undefined {
+    const { heardAt } = this;
+    return heardAt === undefined ? undefined : heardAt < this.#silentAt;
+  }
+
   get isBusy(): boolean {
     const now = this.#context.runtime.clock.now();
     return this.#established().some(

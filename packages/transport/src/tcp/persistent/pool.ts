@@ -86,6 +86,11 @@ export class ConnectionPool implements PersistentConnections {
     return this.#peersByAddress.get(formatAddress(to))?.send(packet, this.#delivering) ?? false;
   }
 
+  /** As {@link Peer.isSilent}. */
+  isSilent(to: Address): boolean | undefined {
+    return this.#peersByAddress.get(formatAddress(to))?.isSilent;
+  }
+
   /** Takes a socket whose first byte has been read. If it is refused, the dialler sends its packets one by one. */
   accept(socket: TcpSocket, received: Uint8Array): void {
     const hello = this.#peerContext?.greeting.subarray(1);

@@ -1,0 +1,131 @@
+import type { CoreContext } from './context.ts';
+import { keepsConnections } from './identity.ts';
+import type { MemberEntry } from './member-table.ts';
+import type { Membership } from './membership.ts';
+import { ZoneRouter } from './zone-router.ts';
+
+type Filter = (entry: MemberEntry) => boolean;
+
+/** Chooses the members that get the packets of a gossip round. */
+export class GossipTargets {
+  readonly #context: CoreContext;
+  readonly #membership: Membership;
+  readonly #router: ZoneRouter;
+  /** {@link Membership.updates} at the last round. */
+  #updates = 0;
+
+  constructor(context: CoreContext, membership: Membership) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#router = new ZoneRouter(context);
+  }
+
+  /**
+   * Random members. If there is a new application broadcast, the first one is the neighbour: the next member in an order
+   * on which all agree. Each member is the neighbour of another, so it reaches everybody at once. With random members
+   * only, about one in twenty would have to wait for the next round. A bridge serves another zone before that. G-59 G-60
+   *
+   * Where members probe only their neighbour, membership updates take the same path, and skip suspects. A member that
+   * missed a death would not find it by its own probes, and would wait for a push/pull.
+   */
+  choose(now: number, neighbours: number): readonly MemberEntry[] {
+    const { config, members } = this.#context;
+    const { ownEntry, updates } = this.#membership;
+    const { allows, isNear, preferred } = this.#router.route();
+    const first = preferred !== undefined && this.#listens(now, preferred) ? [preferred] : [];
+    const add = (entry: MemberEntry, limit: number): void => {
+      if (entry !== ownEntry && first.length < limit && !first.includes(entry)) first.push(entry);
+    };
+    const hasUpdates = config.neighbourProbeIntervalMs > 0 && updates > this.#updates;
+    this.#updates = updates;
+    if ((neighbours > 0 || hasUpdates) && ownEntry !== undefined) {
+      const passesOn: Filter = (entry) => isNear?.(entry) !== false && entry.state === 'alive';
+      const next = members.after(ownEntry, hasUpdates ? passesOn : isNear);
+      const firstAfterNext = (counts: Filter): MemberEntry =>
+        members.after(
+          next,
+          (entry) => isNear?.(entry) !== false && (entry === ownEntry || counts(entry)),
+        );
+      add(next, config.gossipNodes);
+      // Until a crash is detected, or while a link is broken, the cycle would end here.
+      if (next !== ownEntry && !this.#seemsUp(next)) {
+        const spare = firstAfterNext((entry) => this.#seemsUp(entry));
+        add(spare, config.gossipNodes);
+        // A suspect between the two may be running, and has no other sure sender.
+        if (!this.#takesPackets(next)) {
+          const skipped = firstAfterNext((entry) => this.#takesPackets(entry));
+          add(skipped, config.gossipNodes);
+        }
+      }
+      // One target stays random, or a burst would take a number of hops that is linear in the number of members.
+      if (neighbours > 1 && next !== ownEntry)
+        add(members.after(next, isNear), config.gossipNodes - 1);
+    }
+    const others = members.sample(
+      config.gossipNodes - first.length,
+      (entry) => this.#listens(now, entry) && allows(entry) && !first.includes(entry),
+    );
+    const targets = [...first, ...others];
+    return [...this.#connectedRelay(targets, allows), ...targets];
+  }
+
+  /**
+   * The targets whose packets count towards the retransmit limit, or another member if none is as reliable. Otherwise, after
+   * many members have vanished, broadcasts would be used up on them and miss the rest. G-83
+   */
+  mostReliable(now: number, targets: readonly MemberEntry[]): readonly MemberEntry[] {
+    const { config, members } = this.#context;
+    const takesPackets: Filter = (entry) => this.#takesPackets(entry);
+    const isAlive: Filter = (entry) => entry.state === 'alive' && takesPackets(entry);
+    if (!config.newsAtOnce || targets.every(isAlive)) return targets;
+    const { allows } = this.#router.route();
+    for (const counts of [isAlive, takesPackets]) {
+      const chosen = targets.filter(counts);
+      if (chosen.length > 0) return chosen;
+      const other = members.sample(
+        1,
+        (entry) => this.#listens(now, entry) && allows(entry) && counts(entry),
+      );
+      if (other.length > 0) return other;
+    }
+    return targets;
+  }
+
+  #listens(now: number, entry: MemberEntry): boolean {
+    if (entry === this.#membership.ownEntry || entry.state === 'left') return false;
+    return (
+      entry.state !== 'dead' || now - entry.changedAt <= this.#context.config.gossipToTheDeadMs
+    );
+  }
+
+  #takesPackets({ identity }: MemberEntry): boolean {
+    return !this.#context.isFailing(identity.address);
+  }
+
+  /** Whether it is alive, takes packets, and is connected if it could be. */
+  #seemsUp(entry: MemberEntry): boolean {
+    const { self, heardAt } = this.#context;
+    const { state, identity } = entry;
+    const needsConnection = keepsConnections(self) && keepsConnections(identity);
+    return (
+      state === 'alive' &&
+      this.#takesPackets(entry) &&
+      (!needsConnection || heardAt(identity) !== undefined)
+    );
+  }
+
+  /**
+   * A dial takes a member that is behind several turns, and its heartbeats would arrive stale. So it adds a responsive
+   * member to which it is connected, unless the targets have one. G-78
+   */
+  #connectedRelay(targets: readonly MemberEntry[], allows: Filter): readonly MemberEntry[] {
+    const { verifier, self, members, heardAt, liveness } = this.#context;
+    if (!verifier.isNeeded(self.address)) return [];
+    const isQuick: Filter = (entry) =>
+      entry.state === 'alive' &&
+      allows(entry) &&
+      heardAt(entry.identity) !== undefined &&
+      liveness(entry.identity) === undefined;
+    return targets.some(isQuick) ? [] : members.sample(1, isQuick);
+  }
+}
