@@ -1,6 +1,6 @@
 /** Prints the rate of whole requests, divided by that of the last release: `npx tsx bench/service/release.ts`. Needs Linux and a build. */
 import { fileURLToPath } from 'node:url';
-import { programOnRelease } from '../../interop/harness/releases.ts';
+import { ALL_RELEASES, programOnRelease } from '../../interop/harness/releases.ts';
 import { compileWorkers, workerFile } from '../lib/compile.ts';
 import { isQuick, sized } from '../lib/quick.ts';
 import { type Figure, printFigures } from '../lib/report.ts';
@@ -8,7 +8,7 @@ import { alternate } from '../state/fleet.ts';
 import { BUSY_USERS, closedLoop, logIn } from './loads.ts';
 import { Service, WORKER } from './service.ts';
 
-const RELEASE = '9067563f';
+const RELEASE = ALL_RELEASES.at(-1) ?? '';
 const ROUND_MS = sized(700, 20);
 const WARM_UP_MS = sized(3000, 20);
 /** The warm-up ends when a round saves less than this share of the CPU time of a request, twice in a row. */

@@ -152,8 +152,8 @@ export interface Cluster extends AsyncDisposable {
    */
   setMeta(meta: Readonly<Record<string, unknown>>): void;
   /**
-   * Resolves when this member has joined its cluster. While an address in `join` is silent and no established member has
-   * answered, that takes up to 45 seconds.
+   * Resolves when this member has joined its cluster. If an address in `join` is silent and no established member
+   * answers, a member that is among its own seeds waits for 45 seconds, and any other keeps waiting.
    * @throws {NotReadyInTimeError} after `timeoutMs`, by default a minute; the message says what is missing
    * @throws {KvClosedError} if it leaves or closes first
    */

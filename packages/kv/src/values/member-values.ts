@@ -120,7 +120,8 @@ export class MemberValues {
       if (!lifecycle.running) await lifecycle.started(signal);
       const reason = this.#waitingFor();
       if (reason === undefined) return;
-      if (waitedMs >= EXPLAIN_MS) log.warn({ reason }, 'values wait until this member has joined');
+      if (waitedMs >= EXPLAIN_MS)
+        log.warn({ reason }, 'values wait until this member has joined, or for joinWaitMs');
       await sleep(kv.runtime, POLL_MS, { signal });
     }
   }
