@@ -151,10 +151,7 @@ export class MessageTransport implements Transport {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isClosed = true;
     this.#checks?.[Symbol.dispose]();
-    for (const [name, { peer, lastPackets }] of [...this.#links]) {
-      for (const bytes of lastPackets) this.#options.inner.sendPacket(peer.address, bytes);
-      this.forget(name);
-    }
+    for (const name of [...this.#links.keys()]) this.forget(name);
     for (const incoming of this.#incoming) incoming[Symbol.dispose]();
     await this.#options.inner[Symbol.asyncDispose]();
   }

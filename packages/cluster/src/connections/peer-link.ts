@@ -11,8 +11,6 @@ const MAX_WAITING_BEFORE_PACKET = 64 * 1024;
 const MAX_PACKET_BYTES = 1024 * 1024;
 /** A link is checked when nothing has come back for this long after a gossip packet. */
 const SILENCE_LIMIT_MS = 3000;
-/** The gossip packets that a closing member sends again: at most so many, and no older than this. */
-const LAST_PACKETS = { count: 4, maxAgeMs: 1000 } as const;
 
 /** Another member with its connections. Decides which way each gossip packet takes to it. */
 export class PeerLink {
@@ -32,7 +30,6 @@ export class PeerLink {
   #silentSince: number | undefined;
   /** When the next gossip packet may take a connection of its own. */
   #aloneFrom = 0;
-  readonly #carried: { readonly at: number; readonly bytes: Uint8Array }[] = [];
 
   constructor(peer: Endpoint, outgoing: Outgoing, clock: Clock, health: Health) {
     this.peer = peer;
@@ -68,7 +65,6 @@ export class PeerLink {
       return true;
     }
     connection.sendUnnumbered(bytesFrame(FRAME.packet, bytes));
-    if (this.#carried.push({ at: now, bytes }) > LAST_PACKETS.count) this.#carried.shift();
     this.#silentSince ??= now;
     if (now - this.#silentSince >= SILENCE_LIMIT_MS) {
       this.#silentSince = undefined;
@@ -76,13 +72,6 @@ export class PeerLink {
     }
     // Send to suspects on the persistent connection and a new one: the first may hang, and the second may be too slow.
     return !(this.isSuspect && !isSlow && this.#maySendAlone());
-  }
-
-  /** The gossip packets that are lost if the connection has gone silent. A closing member has no time left to find that out. */
-  get lastPackets(): readonly Uint8Array[] {
-    if (this.#health.isBusy(this.peer.name)) return [];
-    const since = this.#clock.now() - LAST_PACKETS.maxAgeMs;
-    return this.#carried.filter(({ at }) => at >= since).map(({ bytes }) => bytes);
   }
 
   /** Rations the packets that take a connection of their own to one a second, or fewer for a slow member: each costs a TLS handshake. */

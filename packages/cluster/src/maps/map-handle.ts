@@ -12,6 +12,8 @@ import type { ClusterMap, MapChange, MapSetOptions, MapWriteOptions } from './cl
 import type { MapReplica } from './replica.ts';
 import { toJson } from './values.ts';
 
+type Cancellable = { readonly signal?: AbortSignal | undefined };
+
 const WRITE_OPTIONS: OptionNames<MapWriteOptions> = {
   waitForReplicas: true,
   timeoutMs: true,
@@ -111,15 +113,11 @@ export class MapHandle<T> implements ClusterMap<T> {
     return this.#copy();
   }
 
-  watch(options?: {
-    readonly signal?: AbortSignal | undefined;
-  }): AsyncGenerator<ReadonlyMap<string, T>> {
+  watch(options?: Cancellable): AsyncGenerator<ReadonlyMap<string, T>> {
     return interruptible(options, (linked) => this.#watch(linked));
   }
 
-  async *#watch(options: {
-    readonly signal?: AbortSignal | undefined;
-  }): AsyncGenerator<ReadonlyMap<string, T>> {
+  async *#watch(options: Cancellable): AsyncGenerator<ReadonlyMap<string, T>> {
     checkOptions('watch', options, { signal: true });
     await this.#replica.loading({ ...options, timeoutMs: 0 });
     const changes = this.#replica.feed.read(this.#name, { ...options, capacity: 1 });
@@ -131,9 +129,7 @@ export class MapHandle<T> implements ClusterMap<T> {
     }
   }
 
-  changes(
-    options: { readonly signal?: AbortSignal | undefined } = {},
-  ): AsyncIterableIterator<MapChange<T>> {
+  changes(options: Cancellable = {}): AsyncIterableIterator<MapChange<T>> {
     checkRules('map.changes', options, { signal: [() => true, 'an AbortSignal'] });
     return this.#replica.feed.read(this.#name, { ...options, capacity: CHANGES_CAPACITY });
   }
