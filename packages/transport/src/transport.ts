@@ -128,8 +128,11 @@ export interface Transport extends AsyncDisposable {
   readonly backlogSince?: (() => number | undefined) | undefined;
   /** Starts to receive. Call it once. */
   listen(handler: TransportHandler): Promise<void>;
-  /** Sends a packet, fire and forget. Failures are counted, not thrown. Do not modify the bytes afterwards. */
-  sendPacket(to: Address, bytes: Uint8Array): void;
+  /**
+   * Sends a packet, fire and forget. Failures are counted, not thrown. Do not modify the bytes afterwards.
+   * @param options.isLast the sender may close before it could repeat the packet, and the receiver tolerates a duplicate
+   */
+  sendPacket(to: Address, bytes: Uint8Array, options?: { readonly isLast: boolean }): void;
   /**
    * Whether packets to this address seem not to arrive: its persistent connection is silent or, without one, the last packet
    * failed. Transports that cannot tell omit this.

@@ -139,8 +139,8 @@ export class MessageTransport implements Transport {
     });
   }
 
-  sendPacket(to: Address, bytes: Uint8Array): void {
-    const isCarried = this.#byAddress.get(formatAddress(to))?.carry(bytes);
+  sendPacket(to: Address, bytes: Uint8Array, options?: { readonly isLast: boolean }): void {
+    const isCarried = this.#byAddress.get(formatAddress(to))?.carry(bytes, options?.isLast);
     if (isCarried !== true) this.#options.inner.sendPacket(to, bytes);
   }
 

@@ -50,7 +50,7 @@ export class PeerLink {
   }
 
   /** Sends a gossip packet on the lasting connection, holds it or drops it. False if it needs a connection of its own, instead or as well. */
-  carry(bytes: Uint8Array): boolean {
+  carry(bytes: Uint8Array, isLast: boolean = false): boolean {
     const { outgoing } = this;
     const { connection } = outgoing;
     const now = this.#clock.now();
@@ -70,6 +70,8 @@ export class PeerLink {
       this.#silentSince = undefined;
       connection.check();
     }
+    // A closing member has no time to notice that the connection has gone silent.
+    if (isLast) return isSlow;
     // Send to suspects on the persistent connection and a new one: the first may hang, and the second may be too slow.
     return !(this.isSuspect && !isSlow && this.#maySendAlone());
   }

@@ -96,6 +96,8 @@ export class Driver {
   #failedPushPulls = 0;
   /** Each turn asks, and Node 20 is slow to read `aborted`. */
   #isClosed: boolean = false;
+  /** Set during {@link flush}. */
+  #packetOptions: Parameters<Transport['sendPacket']>[2];
 
   constructor(options: DriverOptions) {
     this.#options = options;
@@ -155,7 +157,13 @@ export class Driver {
   /** Sends the application's queued messages to all members now, unless a delegate is the caller. */
   flush(): void {
     const { core } = this.#options;
-    if (!this.closed && !core.isInTurn) this.turn((now) => core.flush(now));
+    if (this.closed || core.isInTurn) return;
+    this.#packetOptions = { isLast: true };
+    try {
+      this.turn((now) => core.flush(now));
+    } finally {
+      this.#packetOptions = undefined;
+    }
   }
 
   /** Runs one turn of the core, and does what it asks for. */
@@ -247,7 +255,7 @@ export class Driver {
     }
     const bytes = this.#lastSealed?.sealed ?? plain;
     metrics.packetBytesSent.inc(bytes.length);
-    transport.sendPacket(to, bytes);
+    transport.sendPacket(to, bytes, this.#packetOptions);
   }
 
   async #sendLongBroadcast(to: Address, payload: Uint8Array): Promise<void> {
