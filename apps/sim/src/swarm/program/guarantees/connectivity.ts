@@ -95,6 +95,11 @@ export class Connectivity {
     return dueAt <= Math.min(a.lifetime.endMs ?? this.#now, b.lifetime.endMs ?? this.#now);
   }
 
+  /** The time since a process has started. */
+  ageMs({ lifetime }: Observed): number {
+    return this.#now - lifetime.startMs;
+  }
+
   /** The processes whose news can get to this one, directly or through others. */
   heardBy(viewer: Observed): ReadonlySet<Observed> {
     const found = new Set([viewer]);

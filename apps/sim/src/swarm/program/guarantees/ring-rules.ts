@@ -32,11 +32,15 @@ export const RING_RULES: readonly Rule[] = [
         const { state, readOnly } = ring.joined.lifecycler?.entry ?? {};
         if (!isReady || position === undefined || state !== 'ACTIVE' || readOnly) continue;
         const text = `${nameOf(viewer)} did not give ${id} its keys`;
+        // A newcomer can judge a clock that is behind only by the second heartbeat, and the first may expire before. R-38
+        const isLearning =
+          instance.member.skewMs < viewer.member.skewMs &&
+          sample.network.ageMs(viewer.member) < JOIN_MS;
         yield {
           text,
           isWrong: viewer.owners.get(position) !== id,
           limitMs: JOIN_MS,
-          staysRight: true,
+          staysRight: !isLearning,
         };
       }
     },
