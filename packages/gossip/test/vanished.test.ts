@@ -3,39 +3,71 @@ import { BroadcastQueue } from '../src/core/broadcast-queue.ts';
 import { gossipPresets } from '../src/settings/config.ts';
 import { Cluster } from './cluster.ts';
 
-// G-83
-test.each([1, 2, 3])(
-  'broadcasts reach both other members after nine have vanished, without relays (seed %i)',
-  async (seed) => {
-    await using cluster = new Cluster({ seed, config: gossipPresets.dskit });
-    const gone = new Set();
-    const queue = new BroadcastQueue({ retransmitFactor: 4, members: () => 12 });
-    const received = [new Set(), new Set()];
-    const delegate = (more) => ({
-      localMeta: () => new Uint8Array(0),
-      localState: () => new Uint8Array(0),
-      mergeRemoteState() {},
-      onMessage() {},
-      broadcasts: () => [],
-      ...more,
-    });
-    const sender = await cluster.add('sender', {
-      options: { delegate: delegate({ broadcasts: (...args) => queue.take(...args) }) },
-      extend: (transport) => Object.assign(transport, { isFailing: ({ host }) => gone.has(host) }),
-    });
-    for (const [at, numbers] of received.entries()) {
-      const options = { delegate: delegate({ onMessage: ([number]) => numbers.add(number) }) };
-      await cluster.join(await cluster.add(`receiver-${at}`, { options }), sender);
-    }
-    for (const node of (await cluster.grow(9)).slice(3)) {
+const delegate = (more) => ({
+  localMeta: () => new Uint8Array(0),
+  localState: () => new Uint8Array(0),
+  mergeRemoteState() {},
+  onMessage() {},
+  broadcasts: () => [],
+  ...more,
+});
+
+/** One sender, receivers that relay nothing, and further members. */
+async function setUp(cluster, counts) {
+  const gone = new Set();
+  const queue = new BroadcastQueue({ retransmitFactor: counts.transmissions, members: () => 9 });
+  const received = Array.from({ length: counts.receivers }, () => new Set());
+  const sender = await cluster.add('sender', {
+    options: { delegate: delegate({ broadcasts: (...args) => queue.take(...args) }) },
+    extend: (transport) => Object.assign(transport, { isFailing: ({ host }) => gone.has(host) }),
+  });
+  for (const [at, numbers] of received.entries()) {
+    const options = { delegate: delegate({ onMessage: ([number]) => numbers.add(number) }) };
+    await cluster.join(await cluster.add(`receiver-${at}`, { options }), sender);
+  }
+  const further = (await cluster.grow(counts.further)).slice(1 + counts.receivers);
+  const vanish = () => {
+    for (const node of further) {
       gone.add(node.host);
       cluster.crash(node);
     }
+  };
+  /** Sends ten broadcasts, and returns how many each receiver got. */
+  const sendTen = async (options) => {
+    for (const numbers of received) numbers.clear();
     for (let number = 0; number < 10; number++) {
       queue.queue({ bytes: Uint8Array.of(number) });
-      sender.memberlist.wakeGossip();
+      sender.memberlist.wakeGossip(options);
       await cluster.runFor(1000);
     }
-    expect(received.map(({ size }) => size)).toEqual([10, 10]);
+    return received.map(({ size }) => size);
+  };
+  return { sender, vanish, sendTen };
+}
+
+test.each([1, 2, 3])(
+  'relayed broadcasts reach both other members after nine have vanished, G-83 (seed %i)',
+  async (seed) => {
+    await using cluster = new Cluster({ seed, config: gossipPresets.dskit });
+    const { vanish, sendTen } = await setUp(cluster, {
+      receivers: 2,
+      further: 9,
+      transmissions: 8,
+    });
+    vanish();
+    expect(await sendTen({ isRelay: true })).toEqual([10, 10]);
   },
 );
+
+test('an author sends to all members while one is suspect, and only then, G-84', async () => {
+  await using cluster = new Cluster({ config: gossipPresets.dskit });
+  const { sender, vanish, sendTen } = await setUp(cluster, {
+    receivers: 7,
+    further: 1,
+    transmissions: 2,
+  });
+  expect(Math.min(...(await sendTen()))).toBeLessThan(10);
+  vanish();
+  await cluster.until(() => sender.memberlist.members().some(({ state }) => state === 'suspect'));
+  expect(await sendTen()).toEqual(Array(7).fill(10));
+});

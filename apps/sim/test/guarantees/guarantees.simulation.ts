@@ -13,6 +13,7 @@ const REGRESSIONS = [
   21_241, // most members vanish, and a link among the rest breaks
   21_289, // the neighbour hangs, after a crash loop has left dead members behind
   21_303, // the only other member that runs is a suspect
+  23_020, // an asymmetric partition
 ];
 const SEEDS = [...Array.from({ length: 16 }, (_, at) => at + 1), ...REGRESSIONS];
 

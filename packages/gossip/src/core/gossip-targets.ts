@@ -2,7 +2,13 @@ import type { CoreContext } from './context.ts';
 import { keepsConnections } from './identity.ts';
 import type { MemberEntry } from './member-table.ts';
 import type { Membership } from './membership.ts';
+import { isGone } from './precedence.ts';
 import { ZoneRouter } from './zone-router.ts';
+
+/** How many members {@link GossipTargets.widened} adds at most. */
+const MAX_ADDED = 32;
+/** In a larger cluster it adds only members with persistent connections, as a packet to any other costs a dial. */
+const MAX_DIALLED = 10;
 
 type Filter = (entry: MemberEntry) => boolean;
 
@@ -89,6 +95,30 @@ export class GossipTargets {
       if (other.length > 0) return other;
     }
     return targets;
+  }
+
+  /**
+   * The targets, and during a fault all other members. A member that can reach only us would depend on chance, since our
+   * neighbour may not reach it. Only the author of a broadcast does this, so the traffic grows linearly. G-84
+   */
+  widened(targets: readonly MemberEntry[]): readonly MemberEntry[] {
+    const { config, members, awareness, self } = this.#context;
+    const isCalm =
+      awareness.score === 0 &&
+      members.count('suspect') === 0 &&
+      targets.every((entry) => this.#takesPackets(entry));
+    if (isCalm || !config.newsAtOnce) return targets;
+    const { allows } = this.#router.route();
+    const isCheap: Filter = ({ identity }) =>
+      members.live <= MAX_DIALLED || (keepsConnections(self) && keepsConnections(identity));
+    const isAdded: Filter = (entry) =>
+      entry !== this.#membership.ownEntry &&
+      !isGone(entry.state) &&
+      !targets.includes(entry) &&
+      isCheap(entry) &&
+      allows(entry) &&
+      this.#takesPackets(entry);
+    return [...targets, ...members.sample(MAX_ADDED, isAdded)];
   }
 
   #listens(now: number, entry: MemberEntry): boolean {

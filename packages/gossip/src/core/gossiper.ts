@@ -52,6 +52,8 @@ export class Gossiper {
   #retransmitAt = 0;
   #timer: TimerRow | undefined;
   #rounds = 0;
+  /** The application has queued a broadcast of its own since the last full round. */
+  #hasOwnNews: boolean = false;
 
   constructor(context: CoreContext, membership: Membership, outbox: Outbox) {
     this.#context = context;
@@ -83,6 +85,7 @@ export class Gossiper {
   /** The application has queued messages. */
   applicationHasNews(isRelay: boolean): void {
     this.#pacing.onBroadcast(isRelay);
+    this.#hasOwnNews ||= !isRelay;
     this.#application = this.#context.config.newsAtOnce ? 'unsent' : 'unknown';
   }
 
@@ -162,8 +165,11 @@ export class Gossiper {
     const hasUnsent = isUrgent || this.#application === 'unsent';
     if (hasUnsent) this.#application = 'retransmits';
     const targets = this.#targets.choose(now, isUrgent ? BURST_NEIGHBOURS : Number(hasUnsent));
-    const counted = hasBurst ? targets : this.#targets.mostReliable(now, targets);
-    const others = counted === targets ? [] : targets.filter((one) => !counted.includes(one));
+    const hasNews = !hasBurst && this.#application === 'retransmits';
+    const counted = hasNews ? this.#targets.mostReliable(now, targets) : targets;
+    const all = hasNews && this.#hasOwnNews ? this.#targets.widened(targets) : targets;
+    const others = all === counted ? [] : all.filter((one) => !counted.includes(one));
+    this.#hasOwnNews = false;
     const served = hasBurst
       ? this.#sendBurst(now, targets)
       : this.#sendPackets(now, counted, others);
