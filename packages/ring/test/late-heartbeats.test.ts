@@ -39,3 +39,12 @@ test('an instance whose heartbeats fall behind for good is healthy from the seco
   await isHealthyAfter(0, 0);
   expect([await isHealthyAfter(30_000, 2), await isHealthyAfter(2000, 4)]).toEqual([false, true]);
 });
+
+test('two delayed heartbeats that arrive further apart than the timeout revive no instance', async () => {
+  const isHealthyAfter = await observe();
+  await isHealthyAfter(0, 0);
+  expect([await isHealthyAfter(30_000, 2), await isHealthyAfter(25_000, 4)]).toEqual([
+    false,
+    false,
+  ]);
+});

@@ -64,7 +64,7 @@ export class Freshness {
     changed: readonly InstanceDesc[] = instances,
   ): Freshness {
     const { arrivals, pace } = this.#options;
-    arrivals?.note(changed, instances);
+    arrivals?.note(changed, instances, this.timeoutMs);
     const heartbeatTimeoutMs = pace?.note(changed, instances) ?? this.timeoutMs;
     const hasSameTimeout = pace === undefined || heartbeatTimeoutMs === this.timeoutMs;
     const options = hasSameTimeout ? this.#options : { ...this.#options, heartbeatTimeoutMs };

@@ -25,8 +25,8 @@ export class HeartbeatArrivals {
     this.#toleranceMs = toleranceMs;
   }
 
-  /** Takes the entries that may have a new heartbeat, and all that the ring has. */
-  note(changed: readonly InstanceDesc[], all: readonly InstanceDesc[]): void {
+  /** Takes the entries that may have a new heartbeat, all that the ring has, and the heartbeat timeout. */
+  note(changed: readonly InstanceDesc[], all: readonly InstanceDesc[], timeoutMs: number): void {
     const at = this.#clock.now();
     if (this.#latest.size > 2 * all.length) {
       const ids = new Set(all.map(({ id }) => id));
@@ -35,7 +35,8 @@ export class HeartbeatArrivals {
     for (const { id, heartbeatUnixS } of changed) {
       const last = this.#latest.get(id);
       if (last?.heartbeatUnixS === heartbeatUnixS) continue;
-      const delayMs = last === undefined ? 0 : this.#delayAfter(last, heartbeatUnixS, at);
+      const delayMs =
+        last === undefined ? 0 : this.#delayAfter(last, heartbeatUnixS, at, timeoutMs);
       this.#latest.set(id, { heartbeatUnixS, at, delayMs });
     }
   }
@@ -46,9 +47,10 @@ export class HeartbeatArrivals {
     return last === undefined ? 0 : this.#clock.now() - last.at + last.delayMs;
   }
 
-  #delayAfter(last: Arrival, heartbeatUnixS: number, at: number): number {
-    // The instance goes on beating, so its clock has changed.
-    if (last.delayMs > 0 && at - last.at >= MIN_GAP_MS) return 0;
+  #delayAfter(last: Arrival, heartbeatUnixS: number, at: number, timeoutMs: number): number {
+    // The instance goes on beating, so its clock has changed. After a longer gap, this can be another delayed packet.
+    const gapMs = at - last.at;
+    if (last.delayMs > 0 && gapMs >= MIN_GAP_MS && gapMs <= timeoutMs) return 0;
     const expectedAt = last.at - last.delayMs + (heartbeatUnixS - last.heartbeatUnixS) * 1000;
     return at - expectedAt > this.#toleranceMs ? at - expectedAt : 0;
   }
