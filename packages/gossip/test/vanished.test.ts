@@ -5,7 +5,7 @@ import { Cluster } from './cluster.ts';
 
 const delegate = (more) => ({
   localMeta: () => new Uint8Array(0),
-  localState: () => new Uint8Array(0),
+  localState: () => Uint8Array.of(1),
   mergeRemoteState() {},
   onMessage() {},
   broadcasts: () => [],
@@ -17,8 +17,11 @@ async function setUp(cluster, counts) {
   const gone = new Set();
   const queue = new BroadcastQueue({ retransmitFactor: counts.transmissions, members: () => 9 });
   const received = Array.from({ length: counts.receivers }, () => new Set());
+  const mergedStates = [];
+  const broadcasts = (...args) => queue.take(...args);
+  const mergeRemoteState = (state) => mergedStates.push(state);
   const sender = await cluster.add('sender', {
-    options: { delegate: delegate({ broadcasts: (...args) => queue.take(...args) }) },
+    options: { delegate: delegate({ broadcasts, mergeRemoteState }) },
     extend: (transport) => Object.assign(transport, { isFailing: ({ host }) => gone.has(host) }),
   });
   for (const [at, numbers] of received.entries()) {
@@ -42,7 +45,7 @@ async function setUp(cluster, counts) {
     }
     return received.map(({ size }) => size);
   };
-  return { sender, vanish, sendTen };
+  return { sender, vanish, sendTen, mergedStates };
 }
 
 test.each([1, 2, 3])(
@@ -70,4 +73,15 @@ test('an author sends to all members while one is suspect, and only then, G-84',
   vanish();
   await cluster.until(() => sender.memberlist.members().some(({ state }) => state === 'suspect'));
   expect(await sendTen()).toEqual(Array(7).fill(10));
+});
+
+test('each scheduled push/pull reaches the last other member after ten have vanished, G-85', async () => {
+  await using cluster = new Cluster({ config: { ...gossipPresets.dskit, probeIntervalMs: 0 } });
+  const { vanish, mergedStates } = await setUp(cluster, { receivers: 1, further: 10 });
+  vanish();
+  // The first one comes within two intervals.
+  await cluster.runFor(gossipPresets.dskit.pushPullIntervalMs);
+  const before = mergedStates.length;
+  await cluster.runFor(5 * gossipPresets.dskit.pushPullIntervalMs);
+  expect(mergedStates.length - before).toBeGreaterThanOrEqual(5);
 });

@@ -14,6 +14,7 @@ const REGRESSIONS = [
   21_289, // the neighbour hangs, after a crash loop has left dead members behind
   21_303, // the only other member that runs is a suspect
   23_020, // an asymmetric partition
+  24_101, // TCP delivers old heartbeats of stopped instances twice, long after a partition
 ];
 const SEEDS = [...Array.from({ length: 16 }, (_, at) => at + 1), ...REGRESSIONS];
 

@@ -6,7 +6,7 @@ import { pushPullIntervalMs } from './formulas.ts';
 import { identityOf, memberOf } from './identity.ts';
 import type { MemberEntry } from './member-table.ts';
 import type { Membership } from './membership.ts';
-import { MAX_INCARNATION } from './precedence.ts';
+import { isGone, MAX_INCARNATION } from './precedence.ts';
 import { ZoneRouter } from './zone-router.ts';
 
 /** A bridge exchanges states with a bridge of another zone and with one more member. G-60 */
@@ -118,7 +118,7 @@ export class PushPuller {
   }
 
   #onTick(now: number): void {
-    const { config, members } = this.#context;
+    const { config, members, isFailing } = this.#context;
     const { ownEntry } = this.#membership;
     const { allows, preferred } = this.#router.route();
     const count = Math.max(
@@ -126,12 +126,16 @@ export class PushPuller {
       config.zoneRouting?.role === 'bridge' ? BRIDGE_PEERS : 1,
     );
     const first = preferred?.state === 'alive' ? [preferred] : [];
-    const others = members.sample(
-      count - first.length,
-      (entry) =>
-        entry !== ownEntry && entry !== preferred && entry.state === 'alive' && allows(entry),
-    );
-    const peers = [...first, ...others];
+    const sample = (counts: (entry: MemberEntry) => boolean): readonly MemberEntry[] =>
+      members.sample(
+        count - first.length,
+        (entry) => entry !== ownEntry && entry !== preferred && counts(entry) && allows(entry),
+      );
+    const alive = sample(({ state }) => state === 'alive');
+    const fails = ({ identity }: MemberEntry): boolean => isFailing(identity.address);
+    // After many members have vanished, the next push/pull that works could be minutes away. G-85
+    const spare = alive.some(fails) ? sample((one) => !isGone(one.state) && !fails(one)) : [];
+    const peers = [...new Set([...first, ...alive, ...spare])];
     this.#context.emit({ type: 'pushPull', to: peers.map(({ identity }) => identity.address) });
     this.#schedule(now);
   }
