@@ -29,3 +29,22 @@ test.each(['kv', 'cluster'].flatMap((kind) => ['300ms', '1s', '3s'].map((turn) =
     expect(sim.logs(/is busy/).filter(({ replica }) => replica === 'node-0')).toHaveLength(1);
   },
 );
+
+test.each(['kv', 'cluster'].flatMap((kind) => ['13s', '25s'].map((hang) => [kind, hang])))(
+  'a member of %s that wakes from a hang of %s takes no keys of the others',
+  async (KIND, hang) => {
+    const sim = await simulate({ program, env: { KIND, JOIN: 'dns+workers.internal:7946' } });
+    await sim.advance('10s');
+    const [{ process }] = internalsOf(sim).fleet.running;
+    const owners = () => KEYS.map((key) => process.joins.rings[0].joined.owner(key).id);
+    const before = owners();
+    // The partition outlasts the hang, and stands in for peers that need a moment to take the member back.
+    const cut = sim.partition(['node-0'], { mode: 'reject' });
+    await sim.pause('node-0', hang);
+    await sim.advance('1ms');
+    sim.every('50ms', () => expect(owners()).toEqual(before));
+    await sim.advance('500ms');
+    cut.heal();
+    await sim.advance('10s');
+  },
+);

@@ -14,10 +14,17 @@ const LOSSY_TURN_MS = 5000;
 const LOSSY_DIAL_TURN_MS = 800;
 /** If no pull succeeds for this long after input was lost, the cause is a partition, and no longer this member's lag. */
 const GAP_EXCUSE_MS = 10_000;
+/** After a lossy turn, peers need this long to take the member back and send again. There may be nobody to pull from until then. */
+const RETURN_MS = 3000;
 const REPORT_INTERVAL_MS = 500;
 /** The log has one line for each spike that lasts this long, and no second one until a minute has been calm. */
 const WARN_AFTER_MS = 5000;
 const SPIKE_GAP_MS = 60_000;
+
+interface Span {
+  readonly from: number;
+  readonly to: number;
+}
 
 export interface LagMonitorOptions {
   readonly runtime: Runtime;
@@ -51,7 +58,9 @@ export class LagMonitor implements Disposable {
   /** Whether the last sample came after a long turn. */
   #isLong: boolean = false;
   /** Input from this span is queued or lost. A pull moves its start to the time at which the pull began. */
-  #gap: { readonly from: number; readonly to: number } | undefined;
+  #gap: Span | undefined;
+  /** The last turn that was longer than {@link LOSSY_TURN_MS}. */
+  #hang: Span | undefined;
   #pulledAt: number = Number.NEGATIVE_INFINITY;
   #nextPullAt = 0;
   #nextReportAt = 0;
@@ -77,7 +86,9 @@ export class LagMonitor implements Disposable {
     const blockedSince = now - dueAt > PAUSE_MS ? dueAt : now;
     const gap = this.#gap && now - this.#gap.to < GAP_EXCUSE_MS ? this.#gap : undefined;
     const gapFrom = gap?.from ?? this.#backlogSince(now) ?? now;
-    return Math.max(now - blockedSince, this.#isLong ? this.#loop.unreadMs(now) : 0, now - gapFrom);
+    const hangFrom = this.#hang && now - this.#hang.to < RETURN_MS ? this.#hang.from : now;
+    const unreadMs = this.#isLong ? this.#loop.unreadMs(now) : 0;
+    return Math.max(now - Math.min(blockedSince, gapFrom, hangFrom), unreadMs);
   }
 
   /** Starts sampling if this member has fallen behind. Call it before each input to the protocol. */
@@ -131,6 +142,7 @@ export class LagMonitor implements Disposable {
     const missedSince =
       this.#backlogSince(now) ?? (this.#isLossy(turnMs) ? this.#sampledAt : undefined);
     if (missedSince !== undefined) this.#gap = { from: this.#gap?.from ?? missedSince, to: now };
+    if (turnMs > LOSSY_TURN_MS) this.#hang = { from: this.#sampledAt, to: now };
     this.#isLong = isLong;
     this.#sampledAt = now;
     if (isLong || this.#gap !== undefined) this.#troubledAt = now;
