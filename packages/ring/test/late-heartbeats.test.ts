@@ -40,6 +40,17 @@ test('an instance whose heartbeats fall behind for good is healthy from the seco
   expect([await isHealthyAfter(30_000, 2), await isHealthyAfter(2000, 4)]).toEqual([false, true]);
 });
 
+test('a second delayed heartbeat counts for half the timeout, and a third for all of it', async () => {
+  const healthAfterSix = async (stampsS) => {
+    const isHealthyAfter = await observe();
+    await isHealthyAfter(0, 0);
+    await isHealthyAfter(30_000, 2);
+    for (const stampS of stampsS) await isHealthyAfter(2000, stampS);
+    return await isHealthyAfter(6000, stampsS.at(-1));
+  };
+  expect([await healthAfterSix([4]), await healthAfterSix([4, 6])]).toEqual([false, true]);
+});
+
 test('two delayed heartbeats that arrive further apart than the timeout revive no instance', async () => {
   const isHealthyAfter = await observe();
   await isHealthyAfter(0, 0);

@@ -15,6 +15,7 @@ const REGRESSIONS = [
   21_303, // the only other member that runs is a suspect
   23_020, // an asymmetric partition
   24_101, // TCP delivers old heartbeats of stopped instances twice, long after a partition
+  25_142, // the same, a few seconds apart
 ];
 const SEEDS = [...Array.from({ length: 16 }, (_, at) => at + 1), ...REGRESSIONS];
 

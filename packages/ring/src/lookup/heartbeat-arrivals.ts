@@ -4,11 +4,18 @@ import type { InstanceDesc } from '../model/instance.ts';
 /** Heartbeats that arrive closer together come from one backlog. */
 const MIN_GAP_MS = 500;
 
-interface Arrival {
+interface Delay {
+  readonly delayMs: number;
+  /** It is the second delayed heartbeat in a row, and has got half the timeout. */
+  readonly isUnconfirmed: boolean;
+}
+
+const PUNCTUAL: Delay = { delayMs: 0, isUnconfirmed: false };
+
+interface Arrival extends Delay {
   readonly heartbeatUnixS: number;
   /** On the monotonic clock. */
   readonly at: number;
-  readonly delayMs: number;
 }
 
 /**
@@ -35,9 +42,9 @@ export class HeartbeatArrivals {
     for (const { id, heartbeatUnixS } of changed) {
       const last = this.#latest.get(id);
       if (last?.heartbeatUnixS === heartbeatUnixS) continue;
-      const delayMs =
-        last === undefined ? 0 : this.#delayAfter(last, heartbeatUnixS, at, timeoutMs);
-      this.#latest.set(id, { heartbeatUnixS, at, delayMs });
+      const delay =
+        last === undefined ? PUNCTUAL : this.#delayAfter(last, heartbeatUnixS, at, timeoutMs);
+      this.#latest.set(id, { heartbeatUnixS, at, ...delay });
     }
   }
 
@@ -47,11 +54,15 @@ export class HeartbeatArrivals {
     return last === undefined ? 0 : this.#clock.now() - last.at + last.delayMs;
   }
 
-  #delayAfter(last: Arrival, heartbeatUnixS: number, at: number, timeoutMs: number): number {
-    // The instance goes on beating, so its clock has changed. After a longer gap, this can be another delayed packet.
-    const gapMs = at - last.at;
-    if (last.delayMs > 0 && gapMs >= MIN_GAP_MS && gapMs <= timeoutMs) return 0;
+  #delayAfter(last: Arrival, heartbeatUnixS: number, at: number, timeoutMs: number): Delay {
     const expectedAt = last.at - last.delayMs + (heartbeatUnixS - last.heartbeatUnixS) * 1000;
-    return at - expectedAt > this.#toleranceMs ? at - expectedAt : 0;
+    const delayMs = at - expectedAt > this.#toleranceMs ? at - expectedAt : 0;
+    const gapMs = at - last.at;
+    if (last.delayMs === 0 || gapMs < MIN_GAP_MS || gapMs > timeoutMs)
+      return delayMs === 0 ? PUNCTUAL : { delayMs, isUnconfirmed: false };
+    // Either the instance goes on beating and its clock has changed, or a backlog arrives in two parts. The next heartbeat tells.
+    return last.isUnconfirmed
+      ? PUNCTUAL
+      : { delayMs: Math.min(delayMs, timeoutMs / 2), isUnconfirmed: true };
   }
 }
