@@ -43,7 +43,7 @@ export class Capacity {
   /** What this member will have to take on, once it and its like have replaced the larger ones. A cache evicts instead. */
   get awaitedBytes(): number {
     const { table, context, backups } = this.#options;
-    if (table.evicts) return 0;
+    if (table.options.evicts) return 0;
     const larger = [...this.#peers.values()].filter(
       ({ budgetBytes }) => budgetBytes > LARGER_FACTOR * context.memory.settings.maxBytes,
     );

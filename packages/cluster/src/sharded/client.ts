@@ -118,12 +118,10 @@ export class ShardedClient {
     return this.#writeOnce(id, { type: 'delete' });
   }
 
-  async clear(): Promise<void> {
-    try {
-      await this.#limited(this.#newDeadline(), this.store.clear());
-    } catch (error) {
+  clear(): Promise<void> {
+    return this.#limited(this.#newDeadline(), this.store.clear()).catch((error) => {
       throw withUnknownOutcome(error);
-    }
+    });
   }
 
   async #fill(id: string, token: string, value: Value, ttlMs: number): Promise<boolean> {
@@ -139,7 +137,7 @@ export class ShardedClient {
   ): Promise<T> {
     const stamp = this.#context.members.writeClock.read();
     // Without backups and tombstones, an owner that has applied a write either answers or takes it along.
-    const call = this.store.table.keepsTombstones ? this.#calls.begin() : undefined;
+    const call = this.store.table.options.keepsTombstones ? this.#calls.begin() : undefined;
     let result: T | undefined;
     try {
       result = await this.#write<T>(id, { stamp, call, ...fields }, amend);

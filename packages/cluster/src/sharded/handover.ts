@@ -5,7 +5,7 @@ import { replicasOf } from './core/view.ts';
 import { decodeEntries, EVACUATION, encodeEntry, listOf, topicOf } from './protocol.ts';
 
 /** How many keys to look at before other work gets its turn. */
-const KEYS_PER_TURN = 2000;
+export const KEYS_PER_TURN = 2000;
 const RETRY_MS = 10;
 /** Batches in flight between busy members, for whom each round trip takes several long turns. */
 const BUSY_WINDOW = 32;
@@ -150,7 +150,7 @@ export class Handover {
       mayHaveArrived = !MlError.is(error, 'ML_CLUSTER_QUEUE_FULL');
     }
     // The owner may have taken a cached value, and deleted it since.
-    const mayBeStale = table.evicts && (mayHaveArrived || generation !== this.#generation);
+    const mayBeStale = table.options.evicts && (mayHaveArrived || generation !== this.#generation);
     for (const [id, entry] of moves ? entries : []) {
       if (!mayBeStale || !canGoStale(entry)) table.merge(id, entry, now);
     }
@@ -240,10 +240,7 @@ export class Handover {
       if (!replicas.includes(self)) surplus.push(id);
       return replicas.slice(1).filter(lacks);
     };
-    const holds = (): boolean => {
-      peers.now();
-      return this.#isDue && rebalance.round === round;
-    };
+    const holds = (): boolean => this.#isDue && rebalance.round === round;
     const transfer = { digest: view.digest, receiversOf, holds, ...BATCH_LIMITS };
     if (!((await this.transfer(transfer)) && holds())) return false;
     for (const id of surplus) table.drop(id);

@@ -200,7 +200,8 @@ export class ShardPeers {
       this.#partitionedUntil = Math.max(this.#partitionedUntil, now + partitionedMs);
     // Its fields are only compared, so a malformed status merely fails to agree.
     const apart = this.rebalance.hear(id, data as unknown as Status);
-    const untracedUpTo = table.keepsTombstones && isStamp(evictedUpTo) ? evictedUpTo : Infinity;
+    const untracedUpTo =
+      table.options.keepsTombstones && isStamp(evictedUpTo) ? evictedUpTo : Infinity;
     if (apart !== 'nothing') {
       this.#isRedundant = false;
       onApart(apart === 'wrote' ? untracedUpTo : 0);

@@ -25,7 +25,7 @@ export interface TableOptions {
 
 /** The entries that one member holds, as an owner or as a backup. */
 export class Table {
-  readonly #options: TableOptions;
+  readonly options: TableOptions;
   readonly #entries: LRUCache<string, Entry>;
   readonly #tombstones: LRUCache<string, Entry>;
   readonly #completions = new Completions();
@@ -41,7 +41,7 @@ export class Table {
     const { maxBytes, memory, evicts } = options;
     const sizeCalculation = (entry: Entry, id: string): number => bytesOf(id, entry);
     const tombstoneBytes = Math.min(maxBytes, memory.settings.maxBytes) * TOMBSTONE_SHARE;
-    this.#options = options;
+    this.options = options;
     this.#entries = new LRUCache({ maxSize: Number.MAX_SAFE_INTEGER, sizeCalculation });
     this.#tombstones = new LRUCache({
       maxSize: Math.ceil(Math.max(tombstoneBytes, 1e6)),
@@ -57,16 +57,8 @@ export class Table {
     return {
       entries: this.#entries.size,
       bytes: this.#entries.calculatedSize,
-      maxBytes: this.#options.maxBytes,
+      maxBytes: this.options.maxBytes,
     };
-  }
-
-  get evicts(): boolean {
-    return this.#options.evicts;
-  }
-
-  get keepsTombstones(): boolean {
-    return this.#options.keepsTombstones;
   }
 
   get isEmpty(): boolean {
@@ -104,7 +96,7 @@ export class Table {
 
   /** Why an owner cannot write an entry. */
   refusal(id: string, entry: Entry): string | undefined {
-    const { maxBytes, evicts, memory } = this.#options;
+    const { maxBytes, evicts, memory } = this.options;
     const bytes = bytesOf(id, entry);
     if (bytes > maxBytes) return `it takes ${bytes} bytes, which exceeds maxBytes of its owner`;
     if (evicts) return undefined;
@@ -117,7 +109,7 @@ export class Table {
   set(id: string, entry: Entry, now: number): void {
     const isGone = isTombstone(entry);
     (isGone ? this.#entries : this.#tombstones).delete(id);
-    if (isGone && !this.#options.keepsTombstones && entry.lease === undefined) {
+    if (isGone && !this.options.keepsTombstones && entry.lease === undefined) {
       this.#tombstones.delete(id);
       return;
     }
@@ -199,7 +191,7 @@ export class Table {
     if (entry === undefined || entry.expiresAt > now) return entry;
     this.drop(id);
     if (isTombstone(entry)) return undefined;
-    this.#options.onExpired?.(id, entry);
+    this.options.onExpired?.(id, entry);
     if (entry.stamp <= this.#clearedAt) return undefined;
     this.set(id, register(entry.stamp, undefined, now + TOMBSTONE_MS, entry.completions), now);
     return this.#tombstones.peek(id);
@@ -214,7 +206,7 @@ export class Table {
   }
 
   #evict(now: number): void {
-    const { evicts, maxBytes, memory, onEvicted } = this.#options;
+    const { evicts, maxBytes, memory, onEvicted } = this.options;
     const entries = this.#entries;
     while (
       evicts &&

@@ -3,6 +3,7 @@ import { isUnhandled } from '../../messages/failure.ts';
 import type { FeatureContext } from '../../peers/context.ts';
 import { readEntry } from '../core/entry.ts';
 import type { Count } from '../core/operation.ts';
+import { KEYS_PER_TURN } from '../handover.ts';
 import { listOf, topicOf } from '../protocol.ts';
 import type { ShardedStore } from '../sharded-store.ts';
 import { MAX_CLOSED_KEYS } from './closed-keys.ts';
@@ -12,8 +13,6 @@ import { MAX_KEY_LENGTH, shareOf, type Terms, thresholdOf } from './terms.ts';
 
 /** Between attempts to get a share, as long as some member is not ready or has other terms. */
 const RETRY_MS = 1000;
-/** How many counters to look at before other work gets its turn. */
-const KEYS_PER_TURN = 2000;
 
 type Request =
   /** Close this key, and settle it. */

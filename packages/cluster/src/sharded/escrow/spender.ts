@@ -19,7 +19,7 @@ const LOG_INTERVAL_MS = 600_000;
 /** The unsettled hits of a key. */
 interface Account {
   /** When each hit was allowed that has not been sent yet. */
-  unsent: number[];
+  readonly unsent: number[];
   /** Sent or not. */
   hits: number;
   /** The settlement in flight. Never rejects. */
@@ -109,31 +109,27 @@ export class Spender {
   }
 
   #send(key: string, account: Account): void {
-    if (account.settling !== undefined || account.unsent.length === 0) return;
+    if (account.unsent.length > 0) account.settling ??= this.#deliver(key, account);
+  }
+
+  async #deliver(key: string, account: Account): Promise<void> {
     const { clock } = this.#context.runtime;
     const { windowMs } = this.#terms;
-    const settlement = settlementOf(clock, account.unsent, windowMs);
-    const finish = (): void => {
-      account.settling = undefined;
-      account.hits -= settlement.by;
-      if (account.hits === 0) this.#accounts.delete(key);
-      else this.#settleSoon();
-    };
-    account.unsent = [];
-    account.settling = this.#store.ask<unknown>(key, settlement).then(
-      (count) => {
-        // There is none if the window of these hits has ended.
-        if (Array.isArray(count)) this.learn(key, [Number(count[0]), Number(count[1])]);
-        finish();
-      },
-      (err: unknown) => {
-        // Otherwise a member that is cut off from the owner would allow a share after each failure.
-        this.closed.close(key, windowMs, clock.now());
-        const fields = { err, store: this.#store.name };
-        this.#log.warn(fields, 'hits that a rate limit allowed from escrow may not be counted');
-        finish();
-      },
-    );
+    const settlement = settlementOf(clock, account.unsent.splice(0), windowMs);
+    try {
+      const count = await this.#store.ask<unknown>(key, settlement);
+      // There is none if the window of these hits has ended.
+      if (Array.isArray(count)) this.learn(key, [Number(count[0]), Number(count[1])]);
+    } catch (err) {
+      // Otherwise a member that is cut off from the owner would allow a share after each failure.
+      this.closed.close(key, windowMs, clock.now());
+      const fields = { err, store: this.#store.name };
+      this.#log.warn(fields, 'hits that a rate limit allowed from escrow may not be counted');
+    }
+    account.settling = undefined;
+    account.hits -= settlement.by;
+    if (account.hits === 0) this.#accounts.delete(key);
+    else this.#settleSoon();
   }
 }
 
