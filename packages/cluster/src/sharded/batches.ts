@@ -3,6 +3,7 @@ import type { FeatureContext } from '../peers/context.ts';
 import { EPOCH_SIZE, epochOf, type Operation, type Origin } from './core/operation.ts';
 import { valueBytes } from './core/value.ts';
 import { decodeOperation, encodeOperation, listOf, REFUSED, type Reply } from './protocol.ts';
+import { RETRY_LIMIT_MS } from './retries.ts';
 
 /** A batch is sent early when its ids are this long together. */
 const MAX_IDS_LENGTH = 16_384;
@@ -10,6 +11,8 @@ const MAX_IDS_LENGTH = 16_384;
 const MAX_VALUE_BYTES = 1024;
 /** The values that one batch may take. Its answers have to fit into one message. */
 const MAX_TAKEN_BYTES = 1024 * 1024;
+/** An answer can wait for a backup, which can wait for a rebalance. */
+const LIMITS = { defaultTimeoutMs: RETRY_LIMIT_MS } as const;
 
 interface Batch {
   readonly ids: string[];
@@ -79,7 +82,7 @@ export class Batches {
   ): Promise<unknown> {
     this.lastAttempt = ++this.#lastNumber;
     const data = [[id], [encodeOperation(operation)], isOverdue, this.lastAttempt];
-    return listOf(await this.#context.messages.request(to, this.#topic, data))[0];
+    return listOf(await this.#context.messages.request(to, this.#topic, data, LIMITS))[0];
   }
 
   /** @throws as `Cluster.request` */
@@ -117,7 +120,7 @@ export class Batches {
   #send(to: ClusterMember, { ids, operations, waiters, attempt }: Batch): void {
     this.#open.delete(to);
     this.#inFlight += 1;
-    this.#context.messages.request(to, this.#topic, [ids, operations, false, attempt]).then(
+    this.#context.messages.request(to, this.#topic, [ids, operations, false, attempt], LIMITS).then(
       (replies) => {
         this.#inFlight -= 1;
         for (const [at, waiter] of waiters.entries()) waiter.resolve(Object(replies)[at]);

@@ -4,8 +4,8 @@ import { PeerSet } from '../peers/peer-set.ts';
 import { Backups } from './backups.ts';
 import { Batches, type BatchServer } from './batches.ts';
 import { REPEAT_LIMIT_MS } from './core/completions.ts';
-import { canGoStale, type Entry, isTombstone } from './core/entry.ts';
-import type { Increment, LostAttempt, Operation, Origin } from './core/operation.ts';
+import { canGoStale, type Entry, isTombstone, readEntry } from './core/entry.ts';
+import type { Count, Increment, LostAttempt, Operation, Origin } from './core/operation.ts';
 import { type Change, NOT_NOW, Operations } from './core/operations.ts';
 import { Table, type TableOptions } from './core/table.ts';
 import { valueBytes } from './core/value.ts';
@@ -315,8 +315,24 @@ export class ShardedStore implements HostedStore, BatchServer {
     if (result === NOT_NOW) return REFUSED;
     const reply: Reply = [result];
     const confirmation = this.#backups.confirmation(id);
+    if (confirmation && from === self && operation.type === 'increment' && Array.isArray(result))
+      return this.#heldCount(id, operation, [result[0], result[1]], confirmation);
     // A hit has no completion record, so it would count again after a refusal.
     return confirmation?.then((isSafe) => (isSafe || isHit(operation) ? reply : REFUSED)) ?? reply;
+  }
+
+  /** If this member is evicted while it holds the answer to its own hit, the backup gives that count out. The hit then goes last. */
+  async #heldCount(id: string, { by }: Increment, count: Count, held: unknown): Promise<Reply> {
+    const { exclusions } = this.peers;
+    await held;
+    const own = this.table.peek(id, this.peers.now());
+    const known = Number(own && readEntry(own));
+    await this.#context.members.health.untilConfirmed();
+    if (exclusions === this.peers.exclusions) return [count];
+    const merged = await this.ask<Count | undefined>(id, { type: 'count' });
+    const missed = Number(merged?.[0]) - known;
+    // Otherwise the counter was reset, or its window has ended.
+    return missed * by > 0 ? [[count[0] + missed, count[1]]] : [count];
   }
 
   valueBytesOf(id: string): number {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { rateLimitStore } from '../../src/adapters/rate-limit.ts';
+import { contextOf } from '../../src/peers/context.ts';
 import { Fleet } from '../support/fleet.ts';
 import { Unanswered } from '../support/unanswered.ts';
 
@@ -85,6 +86,62 @@ describe.each(['map', 'map without backups', 'rate limit'])('%s', (kind) => {
       expect(await forAll(caller.read)).toEqual(each(3));
     },
   );
+});
+
+test.each([
+  ['map', 3],
+  ['map', 9],
+  ['rate limit', 9],
+  ['escrow', 9],
+])(
+  '%s: own hits whose answers are held through a block of %i s keep counts of their own',
+  async (kind, seconds) => {
+    const { fleet, caller, owner, settle, forAll, resumeAfter } = await shop(kind);
+    const keys = KEYS.filter((key) => owner.cluster.isMine(key));
+    const twice = (at) => Promise.all(keys.map((key) => Promise.all([at.hit(key), at.hit(key)])));
+    const spike = owner.overload(150);
+    await fleet.wait(3);
+    spike[Symbol.dispose]();
+    // An idle owner has no lease. It applies the hits when one arrives, and blocks later in that turn.
+    const early = twice(owner);
+    const { health } = contextOf(owner.cluster, 'a test').members;
+    await settle(owner.sleep(0.00001).then(() => health.untilLeased().then(() => owner.pause())));
+    resumeAfter(seconds);
+    // The read waits for the backup to take over, so that the hits are not from escrow.
+    await forAll(caller.read);
+    const late = await settle(twice(caller));
+    const counts = (await settle(early)).map((pair, at) => sorted([...pair, ...late[at]]));
+    expect(keys.length).toBeGreaterThan(3);
+    expect(counts).toEqual(keys.map(() => [2, 3, 4, 5]));
+    await fleet.wait(10);
+    expect(await settle(Promise.all(keys.map(caller.read)))).toEqual(keys.map(() => 5));
+  },
+);
+
+test('a write that waits for a rebalance at another replica gets as much time as at its own', async () => {
+  const { fleet, caller, owner, third, forAll, resumeAfter } = await shop('map');
+  const write = (at) => (key) => at.cluster.shardedMap('map').set(key, 7);
+  // The second block begins before the first replica has caught up, so the second may have the only copies.
+  caller.pause();
+  const hits = Promise.all(KEYS.map(third.hit));
+  await fleet.wait(8);
+  await hits;
+  caller.resume();
+  owner.pause();
+  resumeAfter(14);
+  await fleet.wait(2);
+  await forAll((key) => Promise.all([write(caller)(key), write(third)(key)]));
+  expect(await forAll(owner.read)).toEqual(each(7));
+});
+
+test('a hit that has reached the backup, and whose answer is lost, counts twice until the owner returns', async () => {
+  const { fleet, caller, owner, forAll, resumeAfter } = await shop('rate limit');
+  const meanwhile = KEYS.map((key) => (owner.cluster.isMine(key) ? 3 : 2));
+  owner.unanswered.blockAfter(100);
+  resumeAfter(9);
+  expect(await forAll(caller.hit)).toEqual(meanwhile);
+  await fleet.wait(10);
+  expect(await forAll(caller.read)).toEqual(each(2));
 });
 
 test('a burst of hits on each key counts once', async () => {
