@@ -30,7 +30,7 @@ export interface Window {
   readonly lengthMs: number;
 }
 
-export interface Usage {
+interface Usage {
   readonly corePercent: number;
   readonly rssMiB: number;
 }
