@@ -205,7 +205,7 @@ export class ShardedClient {
   }
 
   #limited<T>(deadline: Deadline | undefined, result: Promise<T>): Promise<T> {
-    return deadline?.limit(`an operation on ${JSON.stringify(this.store.name)}`, result) ?? result;
+    return deadline?.limit('an operation on', this.store.name, result) ?? result;
   }
 
   #storable(id: string, value: unknown): Value {

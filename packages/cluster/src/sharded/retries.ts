@@ -27,10 +27,10 @@ export class Deadline {
   }
 
   /** @throws {TimeoutError} */
-  limit<T>(what: string, result: Promise<T>): Promise<T> {
+  limit<T>(what: string, store: string, result: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const timer = afterPoll(this.#timers, this.#timeoutMs, () => {
-        this.#error = new TimeoutError(what, this.#timeoutMs);
+        this.#error = new TimeoutError(`${what} ${JSON.stringify(store)}`, this.#timeoutMs);
         reject(this.#error);
       });
       void result.then(resolve, reject).then(() => timer[Symbol.dispose]());

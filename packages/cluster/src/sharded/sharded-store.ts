@@ -291,8 +291,8 @@ export class ShardedStore implements HostedStore, BatchServer {
     const reply = leased ?? this.#apply(id, operation, origin);
     if (!(reply instanceof Promise)) return reply;
     // For other callers, the timeout of their request limits the wait for a backup or a lease.
-    const what = `waiting for a backup or a lease for ${JSON.stringify(this.topic)}`;
-    return new Deadline(health.clock.timers, RETRY_LIMIT_MS).limit(what, reply);
+    const what = 'waiting for a backup or a lease for';
+    return new Deadline(health.clock.timers, RETRY_LIMIT_MS).limit(what, this.topic, reply);
   }
 
   /** Applies an operation, if this member owns its key and has the latest entry. */
