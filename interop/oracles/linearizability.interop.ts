@@ -14,6 +14,8 @@ const SAMPLE = [...Array(20).keys()].flatMap((seed) =>
     seed,
   })),
 );
+// A hit is repeated at its owner after the backup has given out its count.
+SAMPLE.push({ change: 'unanswered', seed: 10_154 });
 
 beforeAll(() => goBinary('linearizable'), BUILD_LIMIT_MS);
 

@@ -205,7 +205,8 @@ export class Operations {
     const repeat = lost && { caller: origin.member, lost, by };
     if (repeat && found?.shares && isCounted(found.shares, repeat)) {
       const [current, leftMs] = countOf(found, now);
-      return [this.recentHits.takeResult(id, repeat) ?? current, leftMs];
+      const own = found.shares.find(({ owner }) => owner === self)?.count ?? 0;
+      return [current - own + (this.recentHits.takeSubtotal(id, repeat) ?? own), leftMs];
     }
     for (const share of found?.shares ?? []) this.#forgetRepeats(share, now);
 
@@ -241,7 +242,7 @@ export class Operations {
     const { member: caller, attempt } = origin;
     if (lost !== undefined) share.repeats = withRepeat(share.repeats ?? [], { caller, lost, by });
     if (attempt !== 0) {
-      this.recentHits.add({ id, caller, attempt, by, stamp: share.stamp, result: count[0] });
+      this.recentHits.add({ id, caller, attempt, by, stamp: share.stamp, subtotal: share.count });
       if (this.#options.countsOnce) this.#noteAttempt(share, caller, attempt);
     }
     this.#options.onChange(id, 'hit');
@@ -251,11 +252,10 @@ export class Operations {
   /** A repeat is no duplicate if its former owners are back and have not counted it, or are gone for good. */
   #forgetRepeats(share: Share, now: number): void {
     const { cluster } = this.#options;
-    if (share.repeats === undefined) return;
-    const isOpen = share.repeats.some(({ lost }) =>
+    const isOpen = share.repeats?.some(({ lost }) =>
       lost.some(({ owner }) => !cluster.hasEntriesOf(owner)),
     );
-    if (!isOpen || !cluster.mayBePartitioned(now)) share.repeats = undefined;
+    if (share.repeats && !(isOpen && cluster.mayBePartitioned(now))) share.repeats = undefined;
   }
 
   /** Without compaction, a counter would grow by a share for each owner that it has ever had. */

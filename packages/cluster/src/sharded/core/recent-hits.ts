@@ -5,9 +5,9 @@ import type { Repeat } from './share.ts';
 interface Hit extends Pick<Repeat, 'caller' | 'by'> {
   readonly id: string;
   readonly attempt: number;
-  /** The stamp of the share that has it. */
+  /** The stamp of the share that has it, and that share's count after it. */
   readonly stamp: number;
-  readonly result: number;
+  readonly subtotal: number;
 }
 
 /** The hits of the last two ticks. If this member is evicted, their answers may be lost. */
@@ -28,7 +28,7 @@ export class RecentHits {
     for (const [id, { until }] of this.#kept) if (until < now) this.#kept.delete(id);
   }
 
-  /** Keeps the recent hits for {@link takeResult}, and returns them. */
+  /** Keeps the recent hits for {@link takeSubtotal}, and returns them. */
   keep(now: number): readonly Hit[] {
     const recent = this.#older.splice(0).concat(this.#newer.splice(0));
     for (const hit of recent) {
@@ -39,13 +39,13 @@ export class RecentHits {
     return recent;
   }
 
-  /** The result of a lost attempt. Equal increments of one batch get theirs in the order of their repeats. */
-  takeResult(id: string, { caller, lost, by }: Repeat): number | undefined {
+  /** For a lost attempt, whose result is this plus the other shares: a backup may have given out its first result since. */
+  takeSubtotal(id: string, { caller, lost, by }: Repeat): number | undefined {
     const hits = this.#kept.get(id)?.hits ?? [];
     const numbers = lost.map(({ number }) => number);
     const at = hits.findIndex(
       (hit) => hit.caller === caller && hit.by === by && numbers.includes(hit.attempt),
     );
-    return at < 0 ? undefined : hits.splice(at, 1)[0]?.result;
+    return at < 0 ? undefined : hits.splice(at, 1)[0]?.subtotal;
   }
 }
