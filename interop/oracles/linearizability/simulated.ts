@@ -66,7 +66,7 @@ class Simulation {
     const choices = isBlock ? [0, 0, 1, 1, 2] : this.#isGraceful ? [0, 1, 1, 1, 2] : [1, 1, 1, 2];
     const backups = pick(this.#random, choices);
     const random = this.#random.fork('options');
-    // A cache also misses when all its copies are blocked at once, as when a waiter takes over a slow load and blocks too.
+    // A cache can also miss when blocks overlap, as when a waiter takes over a slow load and blocks too.
     const blocksSeveral = change === 'blocked' || change === 'slow-loader';
     const evict = random.int(4) === 0 && (backups > 0 || this.#isGraceful) && !blocksSeveral;
     const timeoutMs = isBlock ? pick(random, [0, 0, 0, 4000, 9000]) : 0;
