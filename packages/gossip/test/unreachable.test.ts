@@ -160,3 +160,25 @@ test.each(['joiner', 'seed'])(
     }
   },
 );
+
+test.each([1, 2, 3, 4])(
+  'an unreachable member pulls every 2 s, although members that it lists are silent: seed %i',
+  async (seed) => {
+    await using cluster = new Cluster({ seed, config: gossipPresets.dskit });
+    const [first, ...others] = await cluster.grow(4);
+    const pulledAt = [];
+    const inner = cluster.network.transport({ host: '10.7.0.1', port: 7001 });
+    const dial: Transport['dial'] = (to, options) => {
+      if (to.host === first.host) pulledAt.push(cluster.now);
+      return inner.dial(to, options);
+    };
+    const lost = await joinUnreachable(cluster, () => {}, { dial });
+    await cluster.until(() => !lost.memberlist.isReachable);
+    for (const { host } of others) cluster.network.partition([host], [lost.host]);
+    // The member that answered last may be among the silent ones.
+    await cluster.runFor(40_000);
+    pulledAt.length = 0;
+    await cluster.runFor(30_000);
+    expect(pulledAt.length).toBeGreaterThanOrEqual(14);
+  },
+);

@@ -16,6 +16,7 @@ const REGRESSIONS = [
   23_020, // an asymmetric partition
   24_101, // TCP delivers old heartbeats of stopped instances twice, long after a partition
   25_142, // the same, a few seconds apart
+  26_773, // an unreachable member lists earlier processes at its own address
 ];
 const SEEDS = [...Array.from({ length: 16 }, (_, at) => at + 1), ...REGRESSIONS];
 

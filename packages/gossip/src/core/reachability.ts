@@ -135,12 +135,11 @@ export class Reachability {
     });
   }
 
-  /** This member has heard of no departure, so many of those that it lists may be gone. */
+  /** This member has heard of no departure, so many of those that it lists may be gone, among them earlier processes at its address. */
   #chooseCandidates(): void {
-    const { members, self } = this.#context;
-    const peers = members.sample(
+    const peers = this.#context.members.sample(
       MAX_PULLS,
-      ({ state, identity }) => !isGone(state) && identity.name !== self.name,
+      ({ state, identity }) => !isGone(state) && !this.#isOwn(identity.address),
     );
     this.#untried = peers.map(({ identity }) => identity.address);
   }
@@ -164,10 +163,10 @@ export class Reachability {
     } else if (this.#reportedAt === undefined) {
       emit({ type: 'pushPull', to: [peer] });
     } else {
-      // The same peer each time could be as cut off as this member.
+      // The last peer alone could be as cut off as this member. A random one alone may be gone, and take a timeout to fail.
       this.#chooseCandidates();
-      this.#untried.push(peer);
-      this.#pullFromNext(1);
+      this.#untried.splice(1, 0, peer);
+      this.#pullFromNext(PARALLEL_PULLS);
     }
   }
 
