@@ -1,6 +1,7 @@
 import { parseDuration } from '@ml/config';
 import { errorMessage, MlError } from '@ml/runtime';
 import { seconds } from '../format.ts';
+import { roundToTick } from '../virtual-time.ts';
 import type { Findings, Sample } from './findings.ts';
 import { LOG_MEASURES, logQuantity } from './log-assertion.ts';
 import {
@@ -272,7 +273,7 @@ function timingOf(text: string, words: string, otherwise: Timing): Timing {
 
 function durationOf(text: string, value: string): number {
   const ms = parseDuration(value);
-  if (ms !== undefined && ms >= 0) return ms;
+  if (ms !== undefined && ms >= 0) return roundToTick(ms);
   throw new AssertionSyntaxError(
     text,
     `${JSON.stringify(value)} is not a duration; write 500ms, 20s or 2m`,

@@ -1,4 +1,5 @@
 import { seconds } from '../format.ts';
+import { roundToTick } from '../virtual-time.ts';
 import type { Findings, Sample } from './findings.ts';
 import type { OutputLine } from './log-assertion.ts';
 import { type Failure, type Period, PeriodLog } from './periods.ts';
@@ -193,7 +194,7 @@ function watchWindow(
   return {
     see: (sample, healedAtMs) => {
       const fromMs = afterMs === 'heal' ? healedAtMs : afterMs;
-      const toMs = fromMs + forMs;
+      const toMs = roundToTick(fromMs + forMs);
       if (sample.atMs < fromMs) return false;
       if (window?.fromMs !== fromMs)
         window = { fromMs, followsFault: afterMs === 'heal' || healedAtMs > 0 };

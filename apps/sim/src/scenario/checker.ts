@@ -2,6 +2,7 @@ import { type Assertion, watchOf } from '../checks/assertion.ts';
 import type { Findings, KeptEvent, Sample } from '../checks/findings.ts';
 import type { OutputLine } from '../checks/log-assertion.ts';
 import type { Verdict, Watch } from '../checks/watch.ts';
+import { roundToTick } from '../virtual-time.ts';
 
 /** The times of a timeline's entry. */
 interface Timed {
@@ -35,7 +36,7 @@ export class Checker {
       Array.from({ length: times }, (_, turn) => at + turn * every),
     );
     const assertedMs = assertions.flatMap(({ sampleAtMs }) => sampleAtMs ?? []);
-    this.#extraMs = [...faultsMs, ...assertedMs].sort((a, b) => b - a);
+    this.#extraMs = [...faultsMs, ...assertedMs].map(roundToTick).sort((a, b) => b - a);
   }
 
   /** When to take the next sample. `healedAtMs`: when a fault last began or ended. */
@@ -44,12 +45,14 @@ export class Checker {
     while ((this.#extraMs.at(-1) ?? duration + 1) <= nowMs) this.#extraMs.pop();
     const regularMs = (Math.floor(nowMs / sample) + 1) * sample;
     return [
-      regularMs > nowMs ? regularMs : regularMs + sample,
+      regularMs,
+      regularMs + sample,
       ...this.#extraMs.slice(-1),
       ...this.#assertions.flatMap(({ afterHealMs }) =>
         afterHealMs === undefined ? [] : [healedAtMs + afterHealMs],
       ),
     ]
+      .map(roundToTick)
       .filter((atMs) => atMs > nowMs)
       .reduce((a, b) => Math.min(a, b), duration);
   }

@@ -7,6 +7,7 @@ import { type EnvText, envBlock } from '../faults/program-steps.ts';
 import { configBlock, type TimelineEntry, timelineEntry } from '../faults/timeline.ts';
 import { FILE_VERSIONS } from '../file-version.ts';
 import { byteAmount, duration } from '../values.ts';
+import { roundToTick } from '../virtual-time.ts';
 import { type GossipBlock, gossipBlock } from './gossip-block.ts';
 
 type Block = Readonly<Record<string, unknown>>;
@@ -265,7 +266,7 @@ export const scenarioSchema: z.ZodType<ScenarioText, unknown> = z.strictObject({
     .strictObject({ spread: duration.default(1000) })
     .prefault({})
     .meta({ description: 'Nodes start at random moments within this time.' }),
-  duration: duration.meta({ description: 'How long the scenario lasts.' }),
+  duration: duration.transform(roundToTick).meta({ description: 'How long the scenario lasts.' }),
   sample: duration
     .default(1000)
     .meta({ description: 'Time between two samples of the cluster. Default 1s.' }),

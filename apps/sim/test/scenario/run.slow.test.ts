@@ -19,6 +19,20 @@ describe('a run', () => {
     expect(c.traceSha256).not.toBe(a.traceSha256);
   });
 
+  test.each([
+    'duration: 3.0000001s',
+    'duration: 30s\nsample: 100.1ms',
+    'duration: 3s\ntimeline: [{at: 1.0000001s, kill: random 1}]',
+    'duration: 3s\nassert: [members == 2 at 2.0000001s]',
+    'duration: 5s\ntimeline: [{at: 1s, kill: random 1, for: 1s}]\nassert: [members > 0 within 1.0000001s after heal]',
+  ])('ends, although a time is between two ticks of its clock: %j', async (times) => {
+    let turns = 0;
+    const result = await runScenario(readScenario('test', `${HEAD}nodes: 2\n${times}\n`), {
+      onProgress: () => expect(++turns).toBeLessThan(1000),
+    });
+    expect(result.passed).toBe(true);
+  });
+
   test('ends its summary with the hash of its trace', async () => {
     const result = await run(yaml);
     expect(summaryText(result)).toMatch(/\ntrace sha256 [0-9a-f]{64}\n$/);
