@@ -14,8 +14,13 @@ const SAMPLE = [...Array(20).keys()].flatMap((seed) =>
     seed,
   })),
 );
-// A hit is repeated at its owner after the backup has given out its count.
-SAMPLE.push({ change: 'unanswered', seed: 10_154 });
+SAMPLE.unshift(
+  // A hit is repeated at its owner after the backup has given out its count.
+  { change: 'unanswered', seed: 10_154 },
+  // A replica is evicted while its loader blocks.
+  { change: 'slow-loader', seed: 6 },
+  { change: 'slow-loader', seed: 7 },
+);
 
 beforeAll(() => goBinary('linearizable'), BUILD_LIMIT_MS);
 
