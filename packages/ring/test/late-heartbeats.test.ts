@@ -4,8 +4,7 @@ import { Tokens } from '../src/model/index.ts';
 import { key, startUnixS, world } from './support/lifecyclers.ts';
 
 /** An observer, and a function that brings it a heartbeat after some time and says whether the instance is then healthy. */
-async function observe() {
-  const at = world();
+async function observe(at = world()) {
   const kv = { runtime: at.runtime, identity: { id: 'o', addr: 'o:1' }, client: () => at.kv };
   const { ring } = await at.settle(joinRing({ kv, name: 'test', key, mode: 'observer' }));
   return async (afterMs, stampS) => {
@@ -58,4 +57,14 @@ test('two delayed heartbeats that arrive further apart than the timeout revive n
     false,
     false,
   ]);
+});
+
+test('a further heartbeat does not shorten the time for which the last one counts', async () => {
+  const at = world();
+  const isHealthyAfter = await observe(at);
+  at.put({ id: 'other', state: 'PENDING', heartbeatUnixS: startUnixS });
+  await isHealthyAfter(0, 900);
+  await at.settle(at.kv.cas(key, (ring) => ring?.delete('b')));
+  // Until the clock has caught up with them, stamps advance by only a second for each write.
+  expect([await isHealthyAfter(60_000, 930), await isHealthyAfter(400, 931)]).toEqual([true, true]);
 });

@@ -17,6 +17,7 @@ const REGRESSIONS = [
   24_101, // TCP delivers old heartbeats of stopped instances twice, long after a partition
   25_142, // the same, a few seconds apart
   26_773, // an unreachable member lists earlier processes at its own address
+  30_450, // an instance with stamps in the future returns to its ring
 ];
 const SEEDS = [...Array.from({ length: 16 }, (_, at) => at + 1), ...REGRESSIONS];
 

@@ -82,10 +82,14 @@ export class Freshness {
       const { id, heartbeatUnixS } = instance;
       const known = this.#odd.get(id);
       // If our clock has been stepped back since, a crashed instance would stay healthy for the length of the step.
-      if (known?.heartbeatUnixS === heartbeatUnixS && known.firstSeenUnixMs <= nowUnixMs)
-        odd.set(id, known);
-      else if (known?.heartbeatUnixS === heartbeatUnixS || isOdd(instance))
-        odd.set(id, { heartbeatUnixS, firstSeenUnixMs: nowUnixMs - ageMs(id) });
+      const kept = known !== undefined && known.firstSeenUnixMs <= nowUnixMs ? known : undefined;
+      if (kept?.heartbeatUnixS === heartbeatUnixS) {
+        odd.set(id, kept);
+      } else if (known?.heartbeatUnixS === heartbeatUnixS || isOdd(instance)) {
+        // However late a heartbeat seems, it counts for as long as the one before.
+        const firstSeenUnixMs = Math.max(nowUnixMs - ageMs(id), kept?.firstSeenUnixMs ?? 0);
+        odd.set(id, { heartbeatUnixS, firstSeenUnixMs });
+      }
     }
     return new Freshness(options, odd);
   }
