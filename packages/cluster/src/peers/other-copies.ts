@@ -1,5 +1,6 @@
+import { onAbort, type Runtime } from '@ml/runtime';
 import type { Link } from '../liveness/core/messages.ts';
-import { BUSY_LAG_MS, TURNS } from '../liveness/core/timing.ts';
+import { BUSY_LAG_MS, TICK_MS, TURNS } from '../liveness/core/timing.ts';
 import type { Health } from '../liveness/health.ts';
 
 // A program can hold two versions of this package, and pass the cluster of one to an adapter of the other.
@@ -17,6 +18,8 @@ interface Lease {
 }
 
 interface EarlierContext {
+  readonly runtime: Runtime;
+  readonly signal: AbortSignal;
   readonly lease?: Lease;
   readonly members: { readonly load: Load };
   readonly messages: { readonly transport: { connectionNumber(id: string): Link['connection'] } };
@@ -43,7 +46,8 @@ export function serveEarlierAdapters(context: {
 }
 
 /** Adds what the adapters of this version read to a context of release 0.3.0. Release 0.4.0 lacks only `isEvicted`. */
-export function adoptEarlierContext({ lease, members, messages }: EarlierContext): void {
+export function adoptEarlierContext(context: EarlierContext): void {
+  const { runtime, signal, lease, members, messages } = context;
   const { health: given } = Object(members);
   if (given !== undefined) given.isEvicted ??= () => false;
   if (lease === undefined || given !== undefined) return;
@@ -55,12 +59,18 @@ export function adoptEarlierContext({ lease, members, messages }: EarlierContext
     untilLeased: (now) => lease.awaited(now),
     untilConfirmed: () => lease.doubt(),
     watchAbsence: (watcher) => lease.watch(watcher),
+    watchTicks: (watcher) => {
+      const timer = runtime.timers.every(TICK_MS, () => watcher(runtime.clock.now()));
+      onAbort(signal, () => timer[Symbol.dispose]());
+    },
     isEvicted: () => false,
     hasLongTurns: (minMs = 1) => load.loop.sustainedLagMs >= minMs,
     isSlow: (ids = []) => load.lagMsWith(ids) >= BUSY_LAG_MS,
     extraMs: (wait, ids = []) => TURNS[wait] * load.lagMsWith(ids),
   };
-  Object.assign(members, { health });
+  // That release does not say from when its peers may evict a member.
+  const core = { holder: { safeUntil: Number.POSITIVE_INFINITY } };
+  Object.assign(members, { health: { ...health, core } });
   Object.assign(transport, {
     linkState: (id: string) => ({ connection: transport.connectionNumber(id) }),
   });
