@@ -22,7 +22,13 @@ export const VIEWS: readonly View[] = [
     Page: WhatIfPage,
     isOffered: ({ ring }) => ring.strategy !== 'list',
   },
-  { path: 'values', title: 'Values', key: 'v', Page: ValuesPage },
+  {
+    path: 'values',
+    title: 'Values',
+    key: 'v',
+    Page: ValuesPage,
+    isOffered: ({ product }) => product?.name === undefined,
+  },
   { path: 'store', title: 'Store', key: 's', Page: StorePage },
 ];
 
