@@ -169,8 +169,11 @@ export class GossipCore {
     request: { readonly join: boolean; readonly from: Address; readonly isAnswer?: boolean },
   ): MergeRefusal | undefined {
     return this.#turn(now, () => {
-      if (request.isAnswer === true) this.#reachability.exchanged(now, request.from);
-      const refusal = this.#pushPuller.merge(now, state, request);
+      const { join, from, isAnswer = false } = request;
+      // A member that gets no packets would miss the refutations, and declare running members dead. G-56
+      const ignoresSuspects = isAnswer && this.#reachability.isPullingFrom(from);
+      if (isAnswer) this.#reachability.exchanged(now, from);
+      const refusal = this.#pushPuller.merge(now, state, { join, from, ignoresSuspects });
       this.#gossiper.askApplication();
       return refusal;
     });

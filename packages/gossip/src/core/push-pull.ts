@@ -18,6 +18,13 @@ export interface MergeRefusal {
   readonly text: string;
 }
 
+interface MergeOptions {
+  readonly join: boolean;
+  readonly from: Address;
+  /** Whether to leave out the sender's suspicions of other members. */
+  readonly ignoresSuspects: boolean;
+}
+
 /** Exchanges full states with other members: once per interval, and when somebody joins. G-8, G-9 */
 export class PushPuller {
   readonly #context: CoreContext;
@@ -53,15 +60,18 @@ export class PushPuller {
   merge(
     now: number,
     { records, userState }: PushPull,
-    { join, from }: { readonly join: boolean; readonly from: Address },
+    { join, from, ignoresSuspects }: MergeOptions,
   ): MergeRefusal | undefined {
-    const { delegates, metrics, ask } = this.#context;
+    const { delegates, metrics, self, ask } = this.#context;
     const refusal = this.#refusal(records, join);
     if (refusal !== undefined) {
       metrics.rejected(refusal.by);
       return refusal;
     }
-    for (const record of records) this.#mergeRecord(now, record, from);
+    for (const record of records) {
+      const isOtherSuspect = record.state === NODE_STATE.suspect && record.name !== self.name;
+      if (!(ignoresSuspects && isOtherSuspect)) this.#mergeRecord(now, record, from);
+    }
     const { delegate } = delegates;
     if (delegate !== undefined && userState.length > 0) {
       ask('mergeRemoteState', undefined, () => delegate.mergeRemoteState(userState, join, from));

@@ -1,4 +1,4 @@
-import type { Address } from '@ml/transport';
+import { type Address, formatAddress } from '@ml/transport';
 import { encodeMessage } from '../wire/index.ts';
 import type { CoreContext } from './context.ts';
 import { memberOf } from './identity.ts';
@@ -39,6 +39,7 @@ export class Reachability {
   #check: { readonly since: number; readonly peer: Address } | undefined;
   #step: { readonly timer: TimerRow; readonly endsInVerdict: boolean } | undefined;
   #untried: Address[] = [];
+  readonly #pulling = new Set<string>();
   /** Set after a failed probe, until a packet arrives. */
   #silence: TimerRow | undefined;
   #heardAt: number = Number.NEGATIVE_INFINITY;
@@ -61,6 +62,11 @@ export class Reachability {
   /** Whether a push/pull has worked, and no packet has arrived since. Silence is then no evidence against another member. */
   get isChecking(): boolean {
     return this.#check !== undefined;
+  }
+
+  /** Whether the pull from this peer was asked for because no packet arrived. */
+  isPullingFrom(peer: Address): boolean {
+    return this.#pulling.has(formatAddress(peer));
   }
 
   /** A packet has arrived. Our own come back if another member advertises the same address, and prove nothing. */
@@ -90,6 +96,7 @@ export class Reachability {
   /** A push/pull that this member started has worked. One with itself brings no packets. */
   exchanged(now: number, peer: Address): void {
     const { config, timers, verifier } = this.#context;
+    this.#pulling.delete(formatAddress(peer));
     const isOff = config.reachabilityCheck === false || config.probeIntervalMs === 0;
     if (isOff || !this.#needsCheck || this.#isOwn(peer)) return;
     this.#untried = [];
@@ -115,6 +122,7 @@ export class Reachability {
 
   /** A push/pull that this member started has failed. That peer may be gone, so only another can explain the silence. */
   failed({ host, port }: Address): void {
+    this.#pulling.delete(formatAddress({ host, port }));
     const { peer } = this.#check ?? {};
     const isOfCheck = this.#step === undefined || (peer?.host === host && peer.port === port);
     if (!isOfCheck) return;
@@ -146,6 +154,7 @@ export class Reachability {
 
   #pullFromNext(count: number): void {
     const to = this.#untried.splice(0, count);
+    for (const peer of to) this.#pulling.add(formatAddress(peer));
     if (to.length > 0) this.#context.emit({ type: 'pushPull', to, isPullOnly: true });
   }
 
