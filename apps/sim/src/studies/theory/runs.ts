@@ -168,6 +168,8 @@ export async function probeFailureShare(options: {
     ...gossipPresets.lan,
     indirectChecks: helpers,
     streamPing: false,
+    // During a check, a failed probe accuses nobody, so it would not be counted.
+    reachabilityCheck: false,
     // Suspicions are refuted before the next probe.
     gossipIntervalMs: 50,
     suspicionMult: 20,
