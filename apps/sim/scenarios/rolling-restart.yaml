@@ -13,7 +13,7 @@ config:
     unregister_on_shutdown: false
 timeline:
   - at: 60s
-    rolling_update: { address: same, pause: 15s }
+    rolling_update: { address: same, down_for: 3s, pause: 15s }
 assert:
   - deaths == 0
   - instances == 6 on all nodes after 30s
