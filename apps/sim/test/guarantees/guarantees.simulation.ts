@@ -18,6 +18,7 @@ const REGRESSIONS = [
   25_142, // the same, a few seconds apart
   26_773, // an unreachable member lists earlier processes at its own address
   30_450, // an instance with stamps in the future returns to its ring
+  50_606, // a peer wakes, and reaches an unreachable member on that member's own connection
 ];
 const SEEDS = [...Array.from({ length: 16 }, (_, at) => at + 1), ...REGRESSIONS];
 

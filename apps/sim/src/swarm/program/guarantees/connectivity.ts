@@ -36,6 +36,9 @@ export class Connectivity {
   readonly #fleet: Fleet;
   readonly #pairs = new Map<Observed, Map<Observed, Pair>>();
   #awake: readonly Observed[] = [];
+  #blocked: readonly Observed[] = [];
+  /** Whether a process has woken from a block since the last sample. */
+  #hasWoken: boolean = false;
   #calmAt: number = Number.NEGATIVE_INFINITY;
   #clockStepAt: number = Number.NEGATIVE_INFINITY;
 
@@ -70,6 +73,8 @@ export class Connectivity {
       one.wasDialable ||= live.some((other) => other !== one && this.#canDial(other, one));
     }
     this.#awake = live.filter(({ owner }) => !owner.blocked);
+    this.#hasWoken = this.#blocked.some((one) => this.#awake.includes(one));
+    this.#blocked = live.filter(({ owner }) => owner.blocked);
     for (const [at, a] of live.entries()) {
       for (const b of live.slice(0, at + 1)) {
         this.#updatePair(a, b, stepped.includes(a) || stepped.includes(b));
@@ -115,6 +120,8 @@ export class Connectivity {
   isUnreachable(target: Observed): boolean {
     // Peers of `joinCluster()` that have once dialled each other go on over the connections of either side.
     if (target.joins.cluster !== undefined && target.wasDialable) return false;
+    // A peer that wakes sends on the connection that the target has dialled, until its own dial has failed.
+    if (this.#hasWoken) return false;
     const others = this.#awake.filter((other) => other !== target);
     return (
       target.isResponsive &&
