@@ -140,7 +140,7 @@ export class MessageTransport implements Transport {
   }
 
   sendPacket(to: Address, bytes: Uint8Array, options?: { readonly isLast: boolean }): void {
-    const isCarried = this.#byAddress.get(formatAddress(to))?.carry(bytes, options?.isLast);
+    const isCarried = this.#linkAt(to)?.carry(bytes, options?.isLast);
     if (isCarried !== true) this.#options.inner.sendPacket(to, bytes);
   }
 
@@ -157,12 +157,12 @@ export class MessageTransport implements Transport {
   }
 
   heardAt(from: Address): number | undefined {
-    return this.#byAddress.get(formatAddress(from))?.heardAt;
+    return this.#linkAt(from)?.heardAt;
   }
 
   liveness(of: Address): 'slow' | 'undecided' | undefined {
     const { health, runtime } = this.#options;
-    const link = this.#byAddress.get(formatAddress(of));
+    const link = this.#linkAt(of);
     return link && health.core.peer(link.peer.name)?.verdict(runtime.clock.now());
   }
 
@@ -263,6 +263,16 @@ export class MessageTransport implements Transport {
     link.outgoing[Symbol.dispose]();
     this.#reversals.abandon(name);
     link.incoming?.closeAfter(STRANGER_LIMIT_MS);
+  }
+
+  /** Gossip can bring back a predecessor of a restarted member. The address belongs to the one that answers there. */
+  #linkAt(address: Address): PeerLink | undefined {
+    const key = formatAddress(address);
+    const newest = this.#byAddress.get(key);
+    if (newest === undefined || !(newest.outgoing.isBroken || newest.outgoing.isDead))
+      return newest;
+    const isThere = ({ peer }: PeerLink): boolean => formatAddress(peer.address) === key;
+    return this.#reachable().find(isThere) ?? newest;
   }
 
   #connect(peer: Endpoint): PeerLink {
