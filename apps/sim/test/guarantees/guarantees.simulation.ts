@@ -19,6 +19,9 @@ const REGRESSIONS = [
   26_773, // an unreachable member lists earlier processes at its own address
   30_450, // an instance with stamps in the future returns to its ring
   50_606, // a peer wakes, and reaches an unreachable member on that member's own connection
+  51_476, // a member wakes, and nobody can connect to it
+  51_551, // a member wakes, and brings back the predecessors of one that has restarted
+  51_595, // members leave just after another one's connections have gone silent
 ];
 const SEEDS = [...Array.from({ length: 16 }, (_, at) => at + 1), ...REGRESSIONS];
 

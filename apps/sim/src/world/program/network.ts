@@ -109,6 +109,11 @@ export class Network {
     return () => this.#rules.delete(rule);
   }
 
+  /** How often {@link silence} has been called. */
+  get silenceCount(): number {
+    return this.#silences.length;
+  }
+
   /** Silences open connections for good, as when a NAT forgets them. Later ones work. */
   silence(silence: Silence): void {
     this.#silences.push(silence);

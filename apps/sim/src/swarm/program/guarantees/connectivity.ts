@@ -6,6 +6,10 @@ import type { World } from '../../../world/program/world.ts';
 const MERGE_MS = 30_000;
 /** A heartbeat from a wrong clock stays in the ring for up to this long, and a newcomer cannot tell its age. */
 const FORGET_MS = 200_000;
+/** Peers treat a member as busy for this long after a hang. */
+const BUSY_MS = 16_000;
+/** Silent connections are replaced, and their packets resent, within this time. */
+const RESEND_MS = 3000;
 
 /** A process of a replica, as of the last sample. */
 export interface Observed extends Readonly<SupervisedReplica['process']> {
@@ -37,8 +41,8 @@ export class Connectivity {
   readonly #pairs = new Map<Observed, Map<Observed, Pair>>();
   #awake: readonly Observed[] = [];
   #blocked: readonly Observed[] = [];
-  /** Whether a process has woken from a block since the last sample. */
-  #hasWoken: boolean = false;
+  readonly #wokeAt = new Map<Observed, number>();
+  #silences = { count: 0, lastAt: Number.NEGATIVE_INFINITY };
   #calmAt: number = Number.NEGATIVE_INFINITY;
   #clockStepAt: number = Number.NEGATIVE_INFINITY;
 
@@ -57,8 +61,15 @@ export class Connectivity {
     return this.#now <= this.#clockStepAt + FORGET_MS;
   }
 
+  /** Whether packets may be waiting for a silent connection to be replaced. */
+  get isResending(): boolean {
+    return this.#now < this.#silences.lastAt + RESEND_MS;
+  }
+
   update(): void {
-    const { names, hasFixedSeeds } = this.#world;
+    const { names, hasFixedSeeds, network } = this.#world;
+    if (network.silenceCount > this.#silences.count)
+      this.#silences = { count: network.silenceCount, lastAt: this.#now };
     for (const replica of this.#fleet.all) if (replica.state !== 'down') this.#add(replica);
     const live = this.processes.filter(({ owner }) => owner.ending === undefined);
     const ended = this.processes.filter((one) => one.isResponsive && !live.includes(one));
@@ -73,7 +84,8 @@ export class Connectivity {
       one.wasDialable ||= live.some((other) => other !== one && this.#canDial(other, one));
     }
     this.#awake = live.filter(({ owner }) => !owner.blocked);
-    this.#hasWoken = this.#blocked.some((one) => this.#awake.includes(one));
+    for (const one of this.#blocked)
+      if (this.#awake.includes(one)) this.#wokeAt.set(one, this.#now);
     this.#blocked = live.filter(({ owner }) => owner.blocked);
     for (const [at, a] of live.entries()) {
       for (const b of live.slice(0, at + 1)) {
@@ -120,8 +132,9 @@ export class Connectivity {
   isUnreachable(target: Observed): boolean {
     // Peers of `joinCluster()` that have once dialled each other go on over the connections of either side.
     if (target.joins.cluster !== undefined && target.wasDialable) return false;
-    // A peer that wakes sends on the connection that the target has dialled, until its own dial has failed.
-    if (this.#hasWoken) return false;
+    // Peers send on the connection that the target has dialled while it is busy, or until their own dial has failed.
+    for (const [one, at] of this.#wokeAt)
+      if (this.#now <= at + (one === target ? BUSY_MS : 0)) return false;
     const others = this.#awake.filter((other) => other !== target);
     return (
       target.isResponsive &&
