@@ -55,7 +55,7 @@ const BROKEN = {
     {
       gossip: { preset: 'lan', stream_ping: false },
       network: { mode: 'datagram' },
-      timeline: [{ at: '30s', link: { loss: '60%' } }],
+      timeline: [{ at: '30s', link: { loss: '80%' } }],
     },
     ['false suspicions == 0', 'false deaths == 0', 'refutations == 0'],
   ],
