@@ -1,4 +1,4 @@
-/** Rounds to what the virtual clock can show: whole microseconds. A run never arrives at a time in between. */
+/** Rounds to whole microseconds, the resolution of the virtual clock. A run would wait for ever for any other time. */
 export function roundToTick(ms: number): number {
   return Math.round(ms * 1000) / 1000;
 }

@@ -265,7 +265,7 @@ export class MessageTransport implements Transport {
     link.incoming?.closeAfter(STRANGER_LIMIT_MS);
   }
 
-  /** Gossip can bring back a predecessor of a restarted member. The address belongs to the one that answers there. */
+  /** Stale gossip can add a link to an earlier process at the same address. If the newest link fails, one that works is used. */
   #linkAt(address: Address): PeerLink | undefined {
     const key = formatAddress(address);
     const newest = this.#byAddress.get(key);

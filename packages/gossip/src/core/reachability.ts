@@ -64,7 +64,7 @@ export class Reachability {
     return this.#check !== undefined;
   }
 
-  /** Whether the pull from this peer was asked for because no packet arrived. */
+  /** Whether this check has a pull from the peer in flight. */
   isPullingFrom(peer: Address): boolean {
     return this.#pulling.has(formatAddress(peer));
   }
@@ -143,7 +143,7 @@ export class Reachability {
     });
   }
 
-  /** This member has heard of no departure, so many of those that it lists may be gone, among them earlier processes at its address. */
+  /** Without packets the member list is stale. It can hold dead members, and earlier processes at our own address. */
   #chooseCandidates(): void {
     const peers = this.#context.members.sample(
       MAX_PULLS,
@@ -172,7 +172,7 @@ export class Reachability {
     } else if (this.#reportedAt === undefined) {
       emit({ type: 'pushPull', to: [peer] });
     } else {
-      // The last peer alone could be as cut off as this member. A random one alone may be gone, and take a timeout to fail.
+      // Ask two peers: the one that answered last may have stale state too, and a random one may be dead and time out.
       this.#chooseCandidates();
       this.#untried.splice(1, 0, peer);
       this.#pullFromNext(PARALLEL_PULLS);

@@ -132,7 +132,7 @@ export class Connectivity {
   isUnreachable(target: Observed): boolean {
     // Peers of `joinCluster()` that have once dialled each other go on over the connections of either side.
     if (target.joins.cluster !== undefined && target.wasDialable) return false;
-    // Peers send on the connection that the target has dialled while it is busy, or until their own dial has failed.
+    // After a hang of either side, peers still reach the target for a while, on the connections that it has opened.
     for (const [one, at] of this.#wokeAt)
       if (this.#now <= at + (one === target ? BUSY_MS : 0)) return false;
     const others = this.#awake.filter((other) => other !== target);
