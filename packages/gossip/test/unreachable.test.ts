@@ -182,3 +182,19 @@ test.each([1, 2, 3, 4])(
     expect(pulledAt.length).toBeGreaterThanOrEqual(14);
   },
 );
+
+test('an unreachable member pulls from two different peers each time', async () => {
+  await using cluster = new Cluster({ seed: 1, config: gossipPresets.dskit });
+  await cluster.grow(2);
+  const pulled = [];
+  const inner = cluster.network.transport({ host: '10.7.0.1', port: 7001 });
+  const dial: Transport['dial'] = (to, options) => {
+    pulled.push(to.host);
+    return inner.dial(to, options);
+  };
+  const lost = await joinUnreachable(cluster, () => {}, { dial });
+  await cluster.until(() => !lost.memberlist.isReachable);
+  pulled.length = 0;
+  await cluster.runFor(30_000);
+  expect(pulled.length).toBeGreaterThanOrEqual(28);
+});

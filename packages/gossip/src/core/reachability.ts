@@ -174,6 +174,7 @@ export class Reachability {
     } else {
       // Ask two peers: the one that answered last may have stale state too, and a random one may be dead and time out.
       this.#chooseCandidates();
+      this.#untried = this.#untried.filter((one) => formatAddress(one) !== formatAddress(peer));
       this.#untried.splice(1, 0, peer);
       this.#pullFromNext(PARALLEL_PULLS);
     }
