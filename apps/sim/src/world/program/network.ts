@@ -109,9 +109,9 @@ export class Network {
     return () => this.#rules.delete(rule);
   }
 
-  /** How often {@link silence} has been called. */
-  get silenceCount(): number {
-    return this.#silences.length;
+  /** What {@link silence} has been given, oldest first. */
+  get silences(): readonly Silence[] {
+    return this.#silences;
   }
 
   /** Silences open connections for good, as when a NAT forgets them. Later ones work. */

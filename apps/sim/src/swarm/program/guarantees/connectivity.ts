@@ -30,6 +30,8 @@ interface Pair {
   dueAt: number;
   /** Whether they have listed each other since the last fault between them. */
   hasMet: boolean;
+  /** When their connections last went silent. */
+  silencedAt?: number;
 }
 
 /** Who can reach whom, by the simulation's own state and not by what members believe. It says which guarantees are due. */
@@ -42,7 +44,7 @@ export class Connectivity {
   #awake: readonly Observed[] = [];
   #blocked: readonly Observed[] = [];
   readonly #wokeAt = new Map<Observed, number>();
-  #silences = { count: 0, lastAt: Number.NEGATIVE_INFINITY };
+  #silenceCount: number = 0;
   #calmAt: number = Number.NEGATIVE_INFINITY;
   #clockStepAt: number = Number.NEGATIVE_INFINITY;
 
@@ -61,15 +63,8 @@ export class Connectivity {
     return this.#now <= this.#clockStepAt + FORGET_MS;
   }
 
-  /** Whether packets may be waiting for a silent connection to be replaced. */
-  get isResending(): boolean {
-    return this.#now < this.#silences.lastAt + RESEND_MS;
-  }
-
   update(): void {
     const { names, hasFixedSeeds, network } = this.#world;
-    if (network.silenceCount > this.#silences.count)
-      this.#silences = { count: network.silenceCount, lastAt: this.#now };
     for (const replica of this.#fleet.all) if (replica.state !== 'down') this.#add(replica);
     const live = this.processes.filter(({ owner }) => owner.ending === undefined);
     const ended = this.processes.filter((one) => one.isResponsive && !live.includes(one));
@@ -92,6 +87,7 @@ export class Connectivity {
         this.#updatePair(a, b, stepped.includes(a) || stepped.includes(b));
       }
     }
+    this.#silenceCount = network.silences.length;
     for (const gone of ended) {
       // A fault may have begun between the last sample and the end.
       const apart = live.filter(
@@ -110,6 +106,12 @@ export class Connectivity {
   areConnected(a: Observed, b: Observed): boolean {
     const { dueAt = Number.POSITIVE_INFINITY } = this.#pairs.get(a)?.get(b) ?? {};
     return dueAt <= Math.min(a.lifetime.endMs ?? this.#now, b.lifetime.endMs ?? this.#now);
+  }
+
+  /** Whether packets between the two may be waiting for a silent connection to be replaced. */
+  isResending(a: Observed, b: Observed): boolean {
+    const { silencedAt = Number.NEGATIVE_INFINITY } = this.#pairs.get(a)?.get(b) ?? {};
+    return this.#now < silencedAt + RESEND_MS;
   }
 
   /** The time since a process has started. */
@@ -174,7 +176,7 @@ export class Connectivity {
   }
 
   #updatePair(a: Observed, b: Observed, hasClockStepped: boolean): void {
-    const pair = this.#pairs.get(a)?.get(b) ?? { dueAt: 0, hasMet: a === b };
+    const pair: Pair = this.#pairs.get(a)?.get(b) ?? { dueAt: 0, hasMet: a === b };
     this.#pairs.get(a)?.set(b, pair);
     this.#pairs.get(b)?.set(a, pair);
     const isUp = a.isResponsive && b.isResponsive && this.#canDial(a, b) && this.#canDial(b, a);
@@ -182,6 +184,10 @@ export class Connectivity {
     pair.hasMet =
       a === b || (isUp && pair.dueAt <= this.#now && (pair.hasMet || (lists(a, b) && lists(b, a))));
     if (!isUp) this.#disturb();
+    for (const isSilent of this.#world.network.silences.slice(this.#silenceCount)) {
+      if (isSilent(a.owner.name, b.owner.name) || isSilent(b.owner.name, a.owner.name))
+        pair.silencedAt = this.#now;
+    }
     if (hasClockStepped) this.#clockStepAt = this.#now;
     const lacksDns = !pair.hasMet && this.#world.names.fault !== undefined;
     if (!isUp || lacksDns || hasClockStepped) pair.dueAt = this.#now + MERGE_MS;

@@ -68,7 +68,8 @@ export const RING_RULES: readonly Rule[] = [
       const { network } = sample;
       for (const { viewer, owner, isHeard } of namedOwners(sample)) {
         const hasLeft = owner.ring.joined.lifecycler?.entry.state === 'LEAVING';
-        if (hasLeft && !network.isResending && network.areConnected(viewer.member, owner.member))
+        const isResending = network.isResending(viewer.member, owner.member);
+        if (hasLeft && !isResending && network.areConnected(viewer.member, owner.member))
           yield wrong(`${nameOf(viewer)} gave keys to ${owner.id}, which had left,`, LEAVE_MS);
         else if (!isHeard)
           yield wrong(
