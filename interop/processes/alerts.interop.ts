@@ -93,8 +93,9 @@ const troubles: readonly Trouble[] = [
     },
   },
   {
-    when: 'a clock jumps two hours ahead, so that its node misses the heartbeats of all others',
-    alerts: ['MlClockAhead', 'MlRingInstanceUnhealthy'],
+    when: 'a clock jumps two hours ahead',
+    // Its node judges the heartbeats of the others by their arrival, so they stay healthy. R-38
+    alerts: ['MlClockAhead'],
     breakIt: ({ members: [, , , d] }) => d.runtime.setSkewMs(7_200_000),
   },
   {
