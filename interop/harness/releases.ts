@@ -21,6 +21,7 @@ export const ALL_RELEASES = [
   '4f25daee', // 0.2.0
   '9067563f', // 0.3.0
   '082a4ca4', // 0.4.0
+  '2cd70f14', // 0.5.0
 ] as const;
 
 /** A release and those after it; with ML_ONLY_NEWEST_RELEASE set, only the last of them. */
