@@ -2,7 +2,7 @@ import { memoryMetrics } from '@ml/metrics';
 import { seededRandom } from '@ml/runtime';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { concatBytes, decodeUtf8 } from '@ml/wire';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { encodeFrame, FrameDecoder, MAX_BODY_BYTES } from '../../src/tcp/persistent/frames.ts';
 import { openTcpTransport } from '../../src/tcp/tcp-transport.ts';
 import { memoryMember } from '../helpers/memory-member.ts';
@@ -192,7 +192,7 @@ describe('persistent connections, T-53', () => {
       await a.send(2, 'packet');
       if (a.alone() > before) aloneAt.push(Math.round(runtime.now / 1000));
     }
-    expect([aloneAt[0], aloneAt.at(-1)]).toEqual([6, 11]);
+    expect([aloneAt[0], aloneAt.at(-1)]).toEqual([5, 10]);
   });
 
   test("the member's own connection does not vouch for ours", async () => {
@@ -256,6 +256,42 @@ describe('persistent connections, T-53', () => {
     await a.send(2, 'request');
     expect([sizes, runtime.pendingEvents]).toEqual([[5 + 'reply'.length], 0]);
   });
+
+  test.each([
+    { traffic: 'sparse', gapsMs: [200, 2800], rounds: 20, maxPings: 0, maxAnswers: 40 },
+    { traffic: 'slow', gapsMs: [800], rounds: 80, maxPings: 0, maxAnswers: 40 },
+    { traffic: 'fast', gapsMs: [10], rounds: 6000, maxPings: 60, maxAnswers: 60 },
+  ])(
+    'a minute of $traffic traffic needs at most $maxPings separate pings and $maxAnswers answers',
+    async ({ gapsMs, rounds, maxPings, maxAnswers }) => {
+      const { a, runtime } = await pair();
+      const sendRounds = async (count) => {
+        for (const gapMs of Array(count).fill(gapsMs).flat()) {
+          await runtime.runFor(gapMs);
+          a.transport.sendPacket(at(2), 'packet');
+        }
+        await runtime.runFor(1);
+      };
+      await sendRounds(10);
+      const [socket] = a.dialled;
+      const [writes, reads] = [vi.spyOn(socket, 'write'), vi.spyOn(socket, 'take')];
+      await sendRounds(rounds);
+      expect(writes.mock.calls.length - rounds * gapsMs.length).toBeLessThanOrEqual(maxPings);
+      expect(reads.mock.calls.length).toBeLessThanOrEqual(maxAnswers);
+    },
+  );
+
+  test.each([0, 20])(
+    'after %i packets in quick succession, a last one that is lost arrives within 2.2 s',
+    async (count) => {
+      const { a, b, runtime } = await pair();
+      for (let sent = 0; sent <= count; sent++) await a.send(2, 'before');
+      a.dialled[0].write = lose;
+      await a.send(2, 'last');
+      await runtime.runFor(2100);
+      expect(b.received.slice(count)).toEqual(['before', 'last']);
+    },
+  );
 
   test('a member counts as busy for three of its turns and a second, or until it closes', async () => {
     const { b, runtime, seenB } = await pair();

@@ -97,6 +97,11 @@ export class Connection {
     return this.#closed.promise;
   }
 
+  /** How many packets it has sent in the last 3 s. */
+  get recentPackets(): number {
+    return this.#sent.recentCount(this.#context.runtime.clock.now());
+  }
+
   /** Does nothing unless the connection is open. */
   write(bytes: Uint8Array): void {
     if (!this.isOpen) return;

@@ -7,8 +7,10 @@ import { MAX_BODY_BYTES } from './frames.ts';
 const REDIAL_BACKOFF = { minMs: 500, maxMs: 30_000, maxRetries: 0 };
 /** From the TCP handshake to the peer's hello. Dialling a busy peer again would only lengthen its accept queue. */
 const HELLO_LIMIT_MS = 30_000;
-/** A packet that follows this much silence takes a ping along. Any other gets one this much later, if the silence lasts. */
+/** Under steady traffic, packets share one ping after this much silence. */
 const SILENCE_MS = 1000;
+/** After fewer recent packets, each takes a ping along. Few would share a later one, and that wakes both processes again. */
+const STEADY_PACKETS = 3;
 /** A connection is replaced if a ping has no answer for this long: it may have been forgotten by a NAT or a firewall. */
 const PING_LIMIT_MS = 1000;
 /** The same for a busy peer, and one that is not resumable. Also the most that a slow handshake stretches the limit to. */
@@ -214,7 +216,8 @@ export class Peer implements PeerConnection {
   /** Expects to hear from the connection after the packet that is being sent. Returns whether that needs a ping now. */
   #watch(connection: Connection): boolean {
     if (this.#isPinged) return false;
-    const isDue = this.#context.runtime.clock.now() - connection.heardAt >= SILENCE_MS;
+    const silenceMs = this.#context.runtime.clock.now() - connection.heardAt;
+    const isDue = silenceMs >= SILENCE_MS || connection.recentPackets < STEADY_PACKETS;
     if (isDue) this.#awaitAnswer(connection);
     else if (this.#timeout === undefined) {
       this.#after(SILENCE_MS, () => {

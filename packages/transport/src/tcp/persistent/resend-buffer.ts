@@ -18,6 +18,11 @@ export class ResendBuffer {
     this.#prune(now);
   }
 
+  recentCount(now: number): number {
+    this.#prune(now);
+    return this.#packets.length;
+  }
+
   frames(now: number): readonly Frame[] {
     this.#prune(now);
     const first = this.count - this.#packets.length;
