@@ -32,6 +32,20 @@ async function joinUnreachable(
   return node;
 }
 
+/** The same, and waits for its verdict. `pulls` has the host of each dial since. */
+async function recordPulls(cluster) {
+  const pulls = [];
+  const inner = cluster.network.transport({ host: '10.7.0.1', port: 7001 });
+  const dial = (to, options) => {
+    pulls.push(to.host);
+    return inner.dial(to, options);
+  };
+  const lost = await joinUnreachable(cluster, () => {}, { dial });
+  await cluster.until(() => !lost.memberlist.isReachable);
+  pulls.length = 0;
+  return { lost, pulls };
+}
+
 test.each(['lan', 'wan', 'dskit'] as const)(
   'a member that nobody can reach reports that within 10 s, with its address and who accuses it: %s',
   async (preset) => {
@@ -166,35 +180,20 @@ test.each([1, 2, 3, 4])(
   async (seed) => {
     await using cluster = new Cluster({ seed, config: gossipPresets.dskit });
     const [first, ...others] = await cluster.grow(4);
-    const pulledAt = [];
-    const inner = cluster.network.transport({ host: '10.7.0.1', port: 7001 });
-    const dial: Transport['dial'] = (to, options) => {
-      if (to.host === first.host) pulledAt.push(cluster.now);
-      return inner.dial(to, options);
-    };
-    const lost = await joinUnreachable(cluster, () => {}, { dial });
-    await cluster.until(() => !lost.memberlist.isReachable);
+    const { lost, pulls } = await recordPulls(cluster);
     for (const { host } of others) cluster.network.partition([host], [lost.host]);
     // The member that answered last may be among the silent ones.
     await cluster.runFor(40_000);
-    pulledAt.length = 0;
+    pulls.length = 0;
     await cluster.runFor(30_000);
-    expect(pulledAt.length).toBeGreaterThanOrEqual(14);
+    expect(pulls.filter((host) => host === first.host).length).toBeGreaterThanOrEqual(14);
   },
 );
 
 test('an unreachable member pulls from two different peers each time', async () => {
   await using cluster = new Cluster({ seed: 1, config: gossipPresets.dskit });
   await cluster.grow(2);
-  const pulled = [];
-  const inner = cluster.network.transport({ host: '10.7.0.1', port: 7001 });
-  const dial: Transport['dial'] = (to, options) => {
-    pulled.push(to.host);
-    return inner.dial(to, options);
-  };
-  const lost = await joinUnreachable(cluster, () => {}, { dial });
-  await cluster.until(() => !lost.memberlist.isReachable);
-  pulled.length = 0;
+  const { pulls } = await recordPulls(cluster);
   await cluster.runFor(30_000);
-  expect(pulled.length).toBeGreaterThanOrEqual(28);
+  expect(pulls.length).toBeGreaterThanOrEqual(28);
 });

@@ -121,10 +121,9 @@ export class Reachability {
   }
 
   /** A push/pull that this member started has failed. That peer may be gone, so only another can explain the silence. */
-  failed({ host, port }: Address): void {
-    this.#pulling.delete(formatAddress({ host, port }));
-    const { peer } = this.#check ?? {};
-    const isOfCheck = this.#step === undefined || (peer?.host === host && peer.port === port);
+  failed(peer: Address): void {
+    this.#pulling.delete(formatAddress(peer));
+    const isOfCheck = this.#step === undefined || isSame(peer, this.#check?.peer);
     if (!isOfCheck) return;
     if (this.#check !== undefined && this.#untried.length === 0) this.#chooseCandidates();
     this.#endCheck();
@@ -174,7 +173,7 @@ export class Reachability {
     } else {
       // Ask two peers: the one that answered last may have stale state too, and a random one may be dead and time out.
       this.#chooseCandidates();
-      this.#untried = this.#untried.filter((one) => formatAddress(one) !== formatAddress(peer));
+      this.#untried = this.#untried.filter((one) => !isSame(one, peer));
       this.#untried.splice(1, 0, peer);
       this.#pullFromNext(PARALLEL_PULLS);
     }
@@ -207,8 +206,11 @@ export class Reachability {
       emit({ type: 'event', event: { type: 'unreachable', member: memberOf(entry) } });
   }
 
-  #isOwn({ host, port }: Address): boolean {
-    const { address } = this.#context.self;
-    return host === address.host && port === address.port;
+  #isOwn(address: Address): boolean {
+    return isSame(address, this.#context.self.address);
   }
+}
+
+function isSame({ host, port }: Address, other: Address | undefined): boolean {
+  return host === other?.host && port === other.port;
 }
