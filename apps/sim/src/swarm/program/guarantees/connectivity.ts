@@ -34,6 +34,12 @@ interface Pair {
   silencedAt?: number;
 }
 
+/** What has happened since the last sample. */
+interface Changes {
+  readonly hasClockStepped: boolean;
+  readonly silences: World['network']['silences'];
+}
+
 /** Who can reach whom, by the simulation's own state and not by what members believe. It says which guarantees are due. */
 export class Connectivity {
   /** Oldest first, with those that have ended. */
@@ -82,12 +88,14 @@ export class Connectivity {
     for (const one of this.#blocked)
       if (this.#awake.includes(one)) this.#wokeAt.set(one, this.#now);
     this.#blocked = live.filter(({ owner }) => owner.blocked);
+    const silences = network.silences.slice(this.#silenceCount);
+    this.#silenceCount = network.silences.length;
     for (const [at, a] of live.entries()) {
       for (const b of live.slice(0, at + 1)) {
-        this.#updatePair(a, b, stepped.includes(a) || stepped.includes(b));
+        const hasClockStepped = stepped.includes(a) || stepped.includes(b);
+        this.#updatePair(a, b, { hasClockStepped, silences });
       }
     }
-    this.#silenceCount = network.silences.length;
     for (const gone of ended) {
       // A fault may have begun between the last sample and the end.
       const apart = live.filter(
@@ -175,7 +183,7 @@ export class Connectivity {
     this.#pairs.set(added, new Map());
   }
 
-  #updatePair(a: Observed, b: Observed, hasClockStepped: boolean): void {
+  #updatePair(a: Observed, b: Observed, { hasClockStepped, silences }: Changes): void {
     const pair: Pair = this.#pairs.get(a)?.get(b) ?? { dueAt: 0, hasMet: a === b };
     this.#pairs.get(a)?.set(b, pair);
     this.#pairs.get(b)?.set(a, pair);
@@ -184,10 +192,9 @@ export class Connectivity {
     pair.hasMet =
       a === b || (isUp && pair.dueAt <= this.#now && (pair.hasMet || (lists(a, b) && lists(b, a))));
     if (!isUp) this.#disturb();
-    for (const isSilent of this.#world.network.silences.slice(this.#silenceCount)) {
-      if (isSilent(a.owner.name, b.owner.name) || isSilent(b.owner.name, a.owner.name))
-        pair.silencedAt = this.#now;
-    }
+    const [one, other] = [a.owner.name, b.owner.name];
+    if (silences.some((isSilent) => isSilent(one, other) || isSilent(other, one)))
+      pair.silencedAt = this.#now;
     if (hasClockStepped) this.#clockStepAt = this.#now;
     const lacksDns = !pair.hasMet && this.#world.names.fault !== undefined;
     if (!isUp || lacksDns || hasClockStepped) pair.dueAt = this.#now + MERGE_MS;
