@@ -14,7 +14,7 @@ const WARM_UP_MS = sized(3000, 20);
 /** The warm-up ends when a round saves less than this share of the CPU time of a request, twice in a row. */
 const LEVEL_SHARE = 0.03;
 
-/** Gives both services the same number of rounds. CPU time per request falls in steps, so separate warm-ups could end on different plateaus. */
+/** Gives all services the same number of rounds. CPU time per request falls in steps, so separate warm-ups could end on different plateaus. */
 async function warmUp(sides: readonly Service[]): Promise<void> {
   for (const service of sides) {
     await logIn(service, BUSY_USERS);
@@ -45,20 +45,24 @@ compileWorkers();
 const folder = fileURLToPath(new URL('../.build', import.meta.url));
 const program = await programOnRelease(RELEASE, workerFile(WORKER), folder);
 const deployment = { replicas: sized(3, 2), redis: '', isDelayed: false };
+// Two copies of one version can differ by 8 %, and the order of their rounds counts. So each version runs twice, in mirrored order.
 const services = [
   await Service.start('default', deployment),
   await Service.start('default', { program, ...deployment }),
+  await Service.start('default', { program, ...deployment }),
+  await Service.start('default', deployment),
 ];
 await warmUp(services);
 const figures: Figure[] = [];
 for (const path of ['/write', '/read'] as const) {
   for (const clients of [32, 1]) {
     const rounds = services.map((each) => closedLoop(each, { path, clients, users: BUSY_USERS }));
-    const [now = 0, before = 0] = await alternate(rounds.map((round) => () => round(ROUND_MS)));
+    const rates = await alternate(rounds.map((round) => () => round(ROUND_MS)));
+    const [now = 0, before = 0, beforeAgain = 0, nowAgain = 0] = rates;
     figures.push({
       what: `\`${path}\`, ${clients} in flight`,
       unit: '×',
-      value: now / before,
+      value: (now + nowAgain) / (before + beforeAgain),
       atLeast: 1,
     });
   }
