@@ -21,6 +21,7 @@ async function setUp(cluster, counts) {
   const broadcasts = (...args) => queue.take(...args);
   const mergeRemoteState = (state) => mergedStates.push(state);
   const sender = await cluster.add('sender', {
+    host: counts.host,
     options: { delegate: delegate({ broadcasts, mergeRemoteState }) },
     extend: (transport) => Object.assign(transport, { isFailing: ({ host }) => gone.has(host) }),
   });
@@ -28,7 +29,8 @@ async function setUp(cluster, counts) {
     const options = { delegate: delegate({ onMessage: ([number]) => numbers.add(number) }) };
     await cluster.join(await cluster.add(`receiver-${at}`, { options }), sender);
   }
-  const further = (await cluster.grow(counts.further)).slice(1 + counts.receivers);
+  const all = counts.further === undefined ? [] : await cluster.grow(counts.further);
+  const further = all.slice(1 + counts.receivers);
   const vanish = () => {
     for (const node of further) {
       gone.add(node.host);
@@ -59,6 +61,25 @@ test.each([1, 2, 3])(
     });
     vanish();
     expect(await sendTen({ isRelay: true })).toEqual([10, 10]);
+  },
+);
+
+test.each([1, 2, 3])(
+  'broadcasts are not used up on earlier processes at the own address, G-83 (seed %i)',
+  async (seed) => {
+    await using cluster = new Cluster({ seed, config: gossipPresets.dskit });
+    const [host, received] = ['10.7.0.1', new Set()];
+    const options = { delegate: delegate({ onMessage: ([number]) => received.add(number) }) };
+    const receiver = await cluster.add('receiver', { options });
+    for (let at = 0; at < 7; at++) {
+      const earlier = await cluster.add(`earlier-${at}`, { host });
+      await cluster.join(earlier, receiver);
+      cluster.crash(earlier);
+    }
+    const { sender, sendTen } = await setUp(cluster, { host, receivers: 0, transmissions: 2 });
+    await cluster.join(sender, receiver);
+    await sendTen();
+    expect(received.size).toBe(10);
   },
 );
 

@@ -22,6 +22,7 @@ const REGRESSIONS = [
   51_476, // a member wakes, and nobody can connect to it
   51_551, // a member wakes, and brings back the predecessors of one that has restarted
   51_595, // members leave just after another one's connections have gone silent
+  62_324, // after a crash loop, most listed members have the newcomer's own address
 ];
 const SEEDS = [...Array.from({ length: 16 }, (_, at) => at + 1), ...REGRESSIONS];
 

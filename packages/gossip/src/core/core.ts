@@ -42,7 +42,7 @@ export class GossipCore {
 
   constructor(options: GossipCoreOptions) {
     this.#context = createContext(options, (effect) => void this.#effects.push(effect));
-    this.#outbox = new Outbox(this.#context);
+    this.#outbox = new Outbox(this.#context, () => this.#gossiper.isNewsWaiting);
     this.#reachability = new Reachability(this.#context, this.#outbox);
     this.#membership = new Membership(this.#context, this.#reachability);
     this.#prober = new Prober(this.#context, this.#membership, this.#outbox, this.#reachability);

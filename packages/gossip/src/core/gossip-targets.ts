@@ -1,5 +1,5 @@
 import type { CoreContext } from './context.ts';
-import { keepsConnections } from './identity.ts';
+import { isSameAddress, keepsConnections } from './identity.ts';
 import type { MemberEntry } from './member-table.ts';
 import type { Membership } from './membership.ts';
 import { isGone } from './precedence.ts';
@@ -128,8 +128,10 @@ export class GossipTargets {
     );
   }
 
-  #takesPackets({ identity }: MemberEntry): boolean {
-    return !this.#context.isFailing(identity.address);
+  /** Packets to an earlier process at our own address do not fail, but come back to us. */
+  #takesPackets({ identity: { address } }: MemberEntry): boolean {
+    const { isFailing, self } = this.#context;
+    return !isFailing(address) && !isSameAddress(address, self.address);
   }
 
   /** Whether it is alive, takes packets, and is connected if it could be. */

@@ -69,6 +69,12 @@ export class Gossiper {
     return this.#rounds;
   }
 
+  /** Whether a round is about to send a new application broadcast. */
+  get isNewsWaiting(): boolean {
+    const { newsAtOnce, gossipNodes } = this.#context.config;
+    return this.#application === 'unsent' && newsAtOnce && this.#intervalMs > 0 && gossipNodes > 0;
+  }
+
   start(now: number): void {
     const { config, random } = this.#context;
     const intervalMs = this.#intervalMs;

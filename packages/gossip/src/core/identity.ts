@@ -37,6 +37,10 @@ export function keepsConnections({ versions }: Pick<Identity, 'versions'>): bool
   return versions[0] === PERSISTENT_PROTOCOL_MIN;
 }
 
+export function isSameAddress({ host, port }: Address, other: Address | undefined): boolean {
+  return host === other?.host && port === other.port;
+}
+
 /** The identity that a member announces. */
 export function identityOf({ node, addr, port, meta, versions }: Alive): Identity {
   const host = formatIp(addr);

@@ -24,6 +24,7 @@ const MAX_MEMBERSHIP_BYTES = 4096;
 /** Builds packets, and fills them up with broadcasts. G-15 */
 export class Outbox {
   readonly #context: CoreContext;
+  readonly #isNewsWaiting: () => boolean;
   readonly #compression = new CompressionBackoff();
   readonly #maxBytes: number;
   readonly #pathMtu: PathMtuCheck | undefined;
@@ -33,17 +34,27 @@ export class Outbox {
    */
   #last: { parts: CompoundParts; checksum: boolean; packets: readonly Uint8Array[] } | undefined;
 
-  constructor(context: CoreContext) {
+  constructor(context: CoreContext, isNewsWaiting: () => boolean) {
     this.#context = context;
+    this.#isNewsWaiting = isNewsWaiting;
     this.#maxBytes =
       context.maxPacketBytes - COMPOUND_HEADER_OVERHEAD - labelOverhead(context.config.label);
     this.#pathMtu = context.hasDatagrams ? new PathMtuCheck(context) : undefined;
   }
 
-  /** Sends a message, and with it as many broadcasts as fit into the packet. */
+  /**
+   * Sends a message, and with it as many broadcasts as fit into the packet. Those of the application stay out while a new one
+   * waits for its round: a few acks could use up its transmissions before the neighbour has had it. G-59
+   */
   sendWithBroadcasts(to: Address, message: PacketMessage): void {
     const bytes = encodeMessage(message);
-    const { messages, payloads } = this.#takeBroadcasts(this.#maxBytes - bytes.length);
+    const maxBytes = this.#maxBytes - bytes.length;
+    const { messages, payloads } = this.#isNewsWaiting()
+      ? {
+          messages: this.#context.broadcasts.take(COMPOUND_PART_OVERHEAD, maxBytes),
+          payloads: NONE,
+        }
+      : this.#takeBroadcasts(maxBytes);
     this.send(to, { messages: [bytes, ...messages], payloads }, { checksum: false });
   }
 
@@ -160,11 +171,11 @@ export class Outbox {
   }
 }
 
-/** Whether both are made of the same messages. */
 function lengthOf(parts: readonly Uint8Array[]): number {
   return parts.reduce((sum, { length }) => sum + length, 0);
 }
 
+/** Whether both are made of the same messages. */
 function isSame(a: CompoundParts, b: CompoundParts): boolean {
   const isEqual = (one: readonly Uint8Array[], other: readonly Uint8Array[]): boolean =>
     one.length === other.length && one.every((bytes, at) => bytes === other[at]);

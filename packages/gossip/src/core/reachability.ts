@@ -1,7 +1,7 @@
 import { type Address, formatAddress } from '@ml/transport';
 import { encodeMessage } from '../wire/index.ts';
 import type { CoreContext } from './context.ts';
-import { memberOf } from './identity.ts';
+import { isSameAddress, memberOf } from './identity.ts';
 import type { Outbox } from './outbox.ts';
 import { pingFrom } from './ping.ts';
 import { isGone } from './precedence.ts';
@@ -123,7 +123,7 @@ export class Reachability {
   /** A push/pull that this member started has failed. That peer may be gone, so only another can explain the silence. */
   failed(peer: Address): void {
     this.#pulling.delete(formatAddress(peer));
-    const isOfCheck = this.#step === undefined || isSame(peer, this.#check?.peer);
+    const isOfCheck = this.#step === undefined || isSameAddress(peer, this.#check?.peer);
     if (!isOfCheck) return;
     if (this.#check !== undefined && this.#untried.length === 0) this.#chooseCandidates();
     this.#endCheck();
@@ -173,7 +173,7 @@ export class Reachability {
     } else {
       // Ask two peers: the one that answered last may have stale state too, and a random one may be dead and time out.
       this.#chooseCandidates();
-      this.#untried = this.#untried.filter((one) => !isSame(one, peer));
+      this.#untried = this.#untried.filter((one) => !isSameAddress(one, peer));
       this.#untried.splice(1, 0, peer);
       this.#pullFromNext(PARALLEL_PULLS);
     }
@@ -207,10 +207,6 @@ export class Reachability {
   }
 
   #isOwn(address: Address): boolean {
-    return isSame(address, this.#context.self.address);
+    return isSameAddress(address, this.#context.self.address);
   }
-}
-
-function isSame({ host, port }: Address, other: Address | undefined): boolean {
-  return host === other?.host && port === other.port;
 }
