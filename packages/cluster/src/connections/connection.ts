@@ -38,7 +38,7 @@ export class Connection implements Disposable {
   /** The member that relays it, if one does. */
   readonly via: string | undefined;
   readonly #options: ConnectionOptions;
-  /** Frames that have no number and are never resent. They overtake the queue. */
+  /** Frames that have no number, and so no acknowledgement. They overtake the queue. */
   #unnumbered: Uint8Array[] = [];
   #unnumberedBytes = 0;
   /** Of the batches that are being written. */

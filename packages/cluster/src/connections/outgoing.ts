@@ -5,6 +5,7 @@ import type { DialResult, Endpoint } from '../members/endpoint.ts';
 import { Connection } from './connection.ts';
 import { CONNECT_LIMIT_MS, type Dialled, type DialOptions, dial, dialResultOf } from './dial.ts';
 import { FRAME, typeOf } from './frames.ts';
+import { RecentPackets } from './recent-packets.ts';
 import { SendQueue } from './send-queue.ts';
 
 /**
@@ -28,7 +29,6 @@ const HEAD_START = 0.25;
 const RELAYS_AT_ONCE = 2;
 /** How long messages are queued for a member that was declared dead. It may only be paused. */
 const HOLD_MS = 60_000;
-const MAX_HELD_PACKETS = 16;
 
 /** `gone`: there is no such member. `full`: its queue is. */
 export type SendOutcome = 'sent' | 'gone' | 'full';
@@ -59,7 +59,7 @@ export class Outgoing implements Disposable {
   readonly #closing = new AbortController();
   readonly #queue: SendQueue;
   readonly #session: number;
-  readonly #heldPackets: { readonly frame: Uint8Array; readonly at: number }[] = [];
+  readonly #packets = new RecentPackets();
   #connection: Connection | undefined;
   #connections = 0;
   #relaying: Promise<void> | undefined;
@@ -140,10 +140,10 @@ export class Outgoing implements Disposable {
     return 'sent';
   }
 
-  /** Keeps the latest gossip packets for the next connection. */
-  holdPacket(frame: Uint8Array): void {
-    this.#heldPackets.push({ frame, at: this.#options.runtime.clock.now() });
-    if (this.#heldPackets.length > MAX_HELD_PACKETS) this.#heldPackets.shift();
+  /** Sends a gossip packet, and keeps it for the next connection: there may be none now, or it may have gone silent. */
+  sendPacket(frame: Uint8Array): void {
+    this.#packets.add(this.#options.runtime.clock.now(), frame);
+    this.connection?.sendUnnumbered(frame);
   }
 
   /** Gossip has declared the member dead. Dialling continues, to find out whether it returns or has ended. */
@@ -334,9 +334,8 @@ export class Outgoing implements Disposable {
       to: handshake.to,
       onTrouble: () => this.#wake.resolve(),
     });
-    for (const { frame, at } of this.#heldPackets.splice(0)) {
-      if (runtime.clock.now() - at < CONNECT_LIMIT_MS) this.#connection.sendUnnumbered(frame);
-    }
+    for (const frame of this.#packets.frames(runtime.clock.now()))
+      this.#connection.sendUnnumbered(frame);
     if (this.#isDead) onReturned();
   }
 

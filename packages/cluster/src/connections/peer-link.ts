@@ -58,13 +58,11 @@ export class PeerLink {
     const isSlow = this.#health.isBusy(this.peer.name);
     const hasBacklog = (connection?.backlogBytes ?? 0) > MAX_WAITING_BEFORE_PACKET;
     if (hasBacklog || bytes.length > MAX_PACKET_BYTES) return isSlow;
-    if (connection === undefined) {
-      // A connection of its own would be no faster than the first attempt to connect.
-      if (outgoing.isBroken && !isSlow && this.#maySendAlone()) return false;
-      outgoing.holdPacket(bytesFrame(FRAME.packet, bytes));
-      return true;
-    }
-    connection.sendUnnumbered(bytesFrame(FRAME.packet, bytes));
+    // A connection of its own would be no faster than the first attempt to connect.
+    if (connection === undefined && outgoing.isBroken && !isSlow && this.#maySendAlone())
+      return false;
+    outgoing.sendPacket(bytesFrame(FRAME.packet, bytes));
+    if (connection === undefined) return true;
     this.#silentSince ??= now;
     if (now - this.#silentSince >= SILENCE_LIMIT_MS) {
       this.#silentSince = undefined;
