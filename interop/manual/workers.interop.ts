@@ -58,6 +58,7 @@ test("three workers share the flag and the sites, and take over a killed one's",
   victim.signal('SIGKILL');
   await crawlAllAtDepth3(workers.filter((worker) => worker !== victim));
   await shows('2 of 3 instances are healthy');
+  await shows('100.0% have enough');
 }, 300_000);
 
 test('the deploy passes in the simulator', async () => {
