@@ -56,7 +56,8 @@ describe('the verdict', () => {
   test('counts keys: with one instance dead all still work, but only its zone may go down', async () => {
     await withZones(async (ask, { network, members, runtime }) => {
       network.kill(members[3]?.ip ?? '');
-      await runtime.runFor(30_000);
+      // Gossip declares it dead after 26 to 43 s, depending on the order of the probes.
+      await runtime.runFor(45_000);
       const view = await ask<ClusterView>('/cluster');
       expect([view.total, view.healthy]).toEqual([6, 5]);
       const [lost, atQuorum, full] = view.keys;
