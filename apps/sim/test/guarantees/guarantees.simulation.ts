@@ -23,6 +23,7 @@ const REGRESSIONS = [
   51_551, // a member wakes, and brings back the predecessors of one that has restarted
   51_595, // members leave just after another one's connections have gone silent
   62_324, // after a crash loop, most listed members have the newcomer's own address
+  63_723, // a member of joinCluster() closes while silent connections make its peer seem busy
 ];
 const SEEDS = [...Array.from({ length: 16 }, (_, at) => at + 1), ...REGRESSIONS];
 
