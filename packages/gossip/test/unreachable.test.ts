@@ -32,7 +32,7 @@ async function joinUnreachable(
   return node;
 }
 
-/** The same, and waits for its verdict. `pulls` has the host of each dial since. */
+/** Adds an unreachable member, and waits until it has noticed. `pulls` records the hosts that it dials from then on. */
 async function recordPulls(cluster) {
   const pulls = [];
   const inner = cluster.network.transport({ host: '10.7.0.1', port: 7001 });

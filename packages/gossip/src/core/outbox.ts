@@ -43,8 +43,8 @@ export class Outbox {
   }
 
   /**
-   * Sends a message, and with it as many broadcasts as fit into the packet. Those of the application stay out while a new one
-   * waits for its round: a few acks could use up its transmissions before the neighbour has had it. G-59
+   * Sends a message, and with it as many broadcasts as fit into the packet. Application broadcasts are left out while a new one
+   * waits for its first gossip round. Otherwise a few acks could exhaust its retransmit limit before the neighbour gets it. G-59
    */
   sendWithBroadcasts(to: Address, message: PacketMessage): void {
     const bytes = encodeMessage(message);

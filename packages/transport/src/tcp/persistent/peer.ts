@@ -9,7 +9,7 @@ const REDIAL_BACKOFF = { minMs: 500, maxMs: 30_000, maxRetries: 0 };
 const HELLO_LIMIT_MS = 30_000;
 /** Under steady traffic, packets share one ping after this much silence. */
 const SILENCE_MS = 1000;
-/** After fewer recent packets, each takes a ping along. Few would share a later one, and that wakes both processes again. */
+/** With fewer packets in the last 3 s, each carries its own ping. A separate ping would wake both processes again. */
 const STEADY_PACKETS = 3;
 /** A connection is replaced if a ping has no answer for this long: it may have been forgotten by a NAT or a firewall. */
 const PING_LIMIT_MS = 1000;
