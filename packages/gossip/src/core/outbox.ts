@@ -49,12 +49,8 @@ export class Outbox {
   sendWithBroadcasts(to: Address, message: PacketMessage): void {
     const bytes = encodeMessage(message);
     const maxBytes = this.#maxBytes - bytes.length;
-    const { messages, payloads } = this.#isNewsWaiting()
-      ? {
-          messages: this.#context.broadcasts.take(COMPOUND_PART_OVERHEAD, maxBytes),
-          payloads: NONE,
-        }
-      : this.#takeBroadcasts(maxBytes);
+    const isMembershipOnly = this.#isNewsWaiting();
+    const { messages, payloads } = this.#takeBroadcasts(maxBytes, { isMembershipOnly });
     this.send(to, { messages: [bytes, ...messages], payloads }, { checksum: false });
   }
 
@@ -158,14 +154,15 @@ export class Outbox {
   }
 
   /** Messages about members, then those of the application if there is room left. */
-  #takeBroadcasts(maxBytes: number): CompoundParts {
+  #takeBroadcasts(maxBytes: number, { isMembershipOnly = false } = {}): CompoundParts {
     const { broadcasts, delegates, ask } = this.#context;
     const messages = broadcasts.take(COMPOUND_PART_OVERHEAD, maxBytes);
     const { delegate } = delegates;
     let room = maxBytes;
     for (const message of messages) room -= COMPOUND_PART_OVERHEAD + message.length;
     const overhead = COMPOUND_PART_OVERHEAD + USER_PART_OVERHEAD;
-    if (delegate === undefined || room <= overhead) return { messages, payloads: NONE };
+    if (isMembershipOnly || delegate === undefined || room <= overhead)
+      return { messages, payloads: NONE };
     const payloads = ask('broadcasts', NONE, () => delegate.broadcasts(overhead, room));
     return { messages, payloads };
   }
