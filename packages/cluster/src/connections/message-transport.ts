@@ -1,4 +1,4 @@
-import { BoundedMap, LimitedLog, type Runtime, type Timer } from '@ml/runtime';
+import { LimitedLog, type Runtime, type Timer } from '@ml/runtime';
 import {
   type Address,
   type DialOptions,
@@ -10,27 +10,19 @@ import {
 import type { Link, ProbeResult } from '../liveness/core/messages.ts';
 import type { Health } from '../liveness/health.ts';
 import type { DialResult, Endpoint } from '../members/endpoint.ts';
+import { Acceptor, STRANGER_LIMIT_MS } from './acceptor.ts';
 import { CHECK_INTERVAL_MS } from './connection.ts';
 import { withConnectLimit } from './dial.ts';
-import { FRAME, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
+import { FRAME, type ReceivedFrame } from './frames.ts';
 import { exceptTo } from './gossip-connections.ts';
-import { handshakeOf } from './handshake.ts';
-import { Incoming } from './incoming.ts';
+import { LinkTable } from './link-table.ts';
 import { Outgoing, type SendOutcome } from './outgoing.ts';
 import { PeerLink } from './peer-link.ts';
 import { probe } from './probe.ts';
-import { type Receipt, Receiver, welcomeFrame } from './receiver.ts';
-import { relay } from './relay.ts';
 import { Reversals } from './reverse.ts';
 
-/** Time for the handshake. */
-const HANDSHAKE_LIMIT_MS = 10_000;
-/** How long a connection is kept to somebody who is not a member yet, or not any more. */
-const STRANGER_LIMIT_MS = 30_000;
 /** Dead members that are dialled to find out whether their process has ended. More are forgotten, the oldest first. */
 const MAX_GONE = 256;
-/** Senders whose numbering is remembered, also when they are no members. More are forgotten, the oldest first. */
-const MAX_RECEIPTS = 4096;
 const LOG_INTERVAL_MS = 60_000;
 
 export interface MessageTransportOptions {
@@ -75,14 +67,10 @@ export interface BrokenLink {
  */
 export class MessageTransport implements Transport {
   readonly #options: MessageTransportOptions;
-  /** For the timeouts of handshakes. */
-  readonly #progress: Runtime;
   readonly #log: LimitedLog;
-  readonly #links = new Map<string, PeerLink>();
-  readonly #byAddress = new Map<string, PeerLink>();
-  readonly #incoming = new Set<Incoming>();
-  readonly #receipts = new BoundedMap<string, Receipt>(MAX_RECEIPTS);
+  readonly #links = new LinkTable();
   readonly #reversals: Reversals;
+  readonly #acceptor: Acceptor;
   #isClosed: boolean = false;
   #wasDialled: boolean = false;
   #gossip: TransportHandler | undefined;
@@ -92,9 +80,18 @@ export class MessageTransport implements Transport {
   constructor(options: MessageTransportOptions) {
     const { runtime, inner, label, health } = options;
     const { clock, random, log } = runtime;
-    this.#progress = { clock, random, log, timers: health.clock.timers };
+    const progress = { clock, random, log, timers: health.clock.timers };
     this.#options = options;
-    this.#reversals = new Reversals(this.#progress, inner, label);
+    this.#reversals = new Reversals(progress, inner, label);
+    this.#acceptor = new Acceptor({
+      ...options,
+      progress,
+      links: this.#links,
+      reversals: this.#reversals,
+      link: (peer) => this.#onHandshake(peer),
+      forget: (name) => this.forget(name),
+      onFrame: (from, frame, source) => this.#receive(from, frame, source),
+    });
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
   }
 
@@ -116,7 +113,7 @@ export class MessageTransport implements Transport {
 
   get connections(): Transport['connections'] {
     const { connections } = this.#options.inner;
-    return connections && exceptTo(connections, (to) => this.#byAddress.has(formatAddress(to)));
+    return connections && exceptTo(connections, (to) => this.#links.newestAt(to) !== undefined);
   }
 
   async listen(handler: TransportHandler): Promise<void> {
@@ -127,7 +124,7 @@ export class MessageTransport implements Transport {
       toleratesLoss: handler.toleratesLoss,
       onMessages: (stream) => {
         this.#wasDialled = true;
-        void this.#serve(stream);
+        void this.#acceptor.serve(stream);
       },
     });
     const { runtime } = this.#options;
@@ -140,7 +137,7 @@ export class MessageTransport implements Transport {
   }
 
   sendPacket(to: Address, bytes: Uint8Array, options?: { readonly isLast: boolean }): void {
-    const isCarried = this.#linkAt(to)?.carry(bytes, options?.isLast);
+    const isCarried = this.#links.bestAt(to)?.carry(bytes, options?.isLast);
     if (isCarried !== true) this.#options.inner.sendPacket(to, bytes);
   }
 
@@ -151,18 +148,18 @@ export class MessageTransport implements Transport {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isClosed = true;
     this.#checks?.[Symbol.dispose]();
-    for (const name of [...this.#links.keys()]) this.forget(name);
-    for (const incoming of this.#incoming) incoming[Symbol.dispose]();
+    for (const { peer } of [...this.#links.values()]) this.forget(peer.name);
+    this.#acceptor[Symbol.dispose]();
     await this.#options.inner[Symbol.asyncDispose]();
   }
 
   heardAt(from: Address): number | undefined {
-    return this.#linkAt(from)?.heardAt;
+    return this.#links.bestAt(from)?.heardAt;
   }
 
   liveness(of: Address): 'slow' | 'undecided' | undefined {
     const { health, runtime } = this.#options;
-    const link = this.#linkAt(of);
+    const link = this.#links.bestAt(of);
     return link && health.core.peer(link.peer.name)?.verdict(runtime.clock.now());
   }
 
@@ -195,7 +192,8 @@ export class MessageTransport implements Transport {
   /** The names of the members that take messages, including those that were declared dead a moment ago. */
   get peers(): readonly string[] {
     const names: string[] = [];
-    for (const [name, { outgoing }] of this.#links) if (outgoing.takesMessages) names.push(name);
+    for (const { peer, outgoing } of this.#links.values())
+      if (outgoing.takesMessages) names.push(peer.name);
     return names;
   }
 
@@ -257,22 +255,10 @@ export class MessageTransport implements Transport {
     const link = this.#links.get(name);
     if (link === undefined) return;
     if (!this.#isClosed) this.#options.health.step((core, now) => core.onUnlinked(now, name));
-    this.#links.delete(name);
-    const address = formatAddress(link.peer.address);
-    if (this.#byAddress.get(address) === link) this.#byAddress.delete(address);
+    this.#links.delete(link);
     link.outgoing[Symbol.dispose]();
     this.#reversals.abandon(name);
     link.incoming?.closeAfter(STRANGER_LIMIT_MS);
-  }
-
-  /** Stale gossip can add a link to an earlier process at the same address. If the newest link fails, one that works is used. */
-  #linkAt(address: Address): PeerLink | undefined {
-    const key = formatAddress(address);
-    const newest = this.#byAddress.get(key);
-    if (newest === undefined || !(newest.outgoing.isBroken || newest.outgoing.isDead))
-      return newest;
-    const isThere = ({ peer }: PeerLink): boolean => formatAddress(peer.address) === key;
-    return this.#reachable().find(isThere) ?? newest;
   }
 
   #connect(peer: Endpoint): PeerLink {
@@ -280,12 +266,12 @@ export class MessageTransport implements Transport {
     const known = this.#links.get(peer.name);
     const hasMoved = known?.outgoing.isDead && formatAddress(known.peer.address) !== address;
     if (known !== undefined && !hasMoved) {
-      this.#byAddress.set(formatAddress(known.peer.address), known);
+      this.#links.add(known);
       return known;
     }
     this.forget(peer.name);
     // The member that had this address has probably ended, and dialling it proves that.
-    this.#byAddress.get(address)?.outgoing.redial();
+    this.#links.newestAt(peer.address)?.outgoing.redial();
     const { inner, runtime, label, self, onReturned, onDropped, health } = this.#options;
     health.step((core) => core.onLinked(peer.name));
     const outgoing: Outgoing = new Outgoing({
@@ -296,7 +282,7 @@ export class MessageTransport implements Transport {
       runtime,
       log: this.#log,
       hasRoom: (bytes) => this.waitingBytes + bytes <= (this.#options.maxQueueBytes ?? 0),
-      relays: () => this.#reachable().map((each) => each.peer),
+      relays: () => this.#links.reachable().map((each) => each.peer),
       reverse: (isNew) =>
         this.#reversals.ask(peer.name, link.canReverse ? link.incoming?.stream : undefined, isNew),
       // An advertised address that nobody has ever reached is a mistake, which must stay visible.
@@ -307,14 +293,17 @@ export class MessageTransport implements Transport {
     });
     const link: PeerLink = new PeerLink(peer, outgoing, runtime.clock, health);
     link.isMember = known?.isMember === true;
-    this.#links.set(peer.name, link);
-    this.#byAddress.set(address, link);
+    this.#links.add(link);
     return link;
   }
 
-  /** The members that answer on a direct connection. */
-  #reachable(): readonly PeerLink[] {
-    return [...this.#links.values()].filter((each) => each.isMember && each.outgoing.isDirect);
+  /** @throws {TypeError} when this is closed */
+  #onHandshake(peer: Endpoint): PeerLink {
+    if (this.#isClosed) throw new TypeError('this member is closed');
+    const known = this.#links.get(peer.name);
+    if (known === undefined) this.#options.onUnannouncedPeer?.(peer);
+    else if (known.outgoing.isDead) this.#options.onReturned(peer);
+    return this.#connect(peer);
   }
 
   #onDialResult({ peer, isMember }: PeerLink, dialResult: DialResult): void {
@@ -325,105 +314,7 @@ export class MessageTransport implements Transport {
   /** Never rejects. */
   async #dialBack({ name, address }: Endpoint): Promise<void> {
     const stream = await this.#reversals.open(this.#options.self().name, name, address);
-    if (stream !== undefined) await this.#serve(stream);
-  }
-
-  /** Receives what another member sends. Never rejects. */
-  async #serve(stream: Stream): Promise<void> {
-    const incoming = new Incoming(stream, this.#progress);
-    this.#incoming.add(incoming);
-    incoming.closeAfter(HANDSHAKE_LIMIT_MS);
-    let accepted: { readonly from: PeerLink; readonly receiver: Receiver } | undefined;
-    const accept = async (frame: ReceivedFrame): Promise<void> => {
-      if (frame.type === FRAME.relay) await this.#relay(incoming, frame);
-      else if (frame.type === FRAME.inspect) await this.#report(incoming, frame);
-      else if (frame.type === FRAME.reverse) {
-        this.#reversals.take(partsOf(frame.body), stream);
-        incoming.release();
-      } else accepted = await this.#accept(incoming, frame);
-    };
-    await incoming.read(
-      (frame) => {
-        if (accepted === undefined) return accept(frame);
-        accepted.receiver.take(frame);
-        return undefined;
-      },
-      (hasPart) => {
-        accepted?.from.hear();
-        if (hasPart) accepted?.receiver.answerSoon();
-      },
-    );
-    this.#incoming.delete(incoming);
-    if (accepted === undefined) return;
-    const { from, receiver } = accepted;
-    receiver[Symbol.dispose]();
-    if (from.incoming === incoming) {
-      from.incoming = undefined;
-      this.#options.health.step((core, now) => core.onClosed(now, from.peer.name));
-      this.#reversals.abandon(from.peer.name);
-    }
-    const isUnannounced = !from.isMember && from.incoming === undefined;
-    if (isUnannounced && this.#links.get(from.peer.name) === from) this.forget(from.peer.name);
-  }
-
-  /** Answers a handshake. @throws when it is meant for somebody else */
-  async #accept(incoming: Incoming, frame: ReceivedFrame) {
-    const { label, to, from: peer, isNumbered } = handshakeOf(frame);
-    const { runtime, label: ownLabel, onReturned } = this.#options;
-    const { name: self } = this.#options.self();
-    const { stream } = incoming;
-    if (label === ownLabel) await stream.write(welcomeFrame(self));
-    if (label !== ownLabel || to !== self || peer.name === self) {
-      throw new TypeError(`${peer.name} looks for ${to} in cluster ${JSON.stringify(label)}`);
-    }
-    if (this.#isClosed) throw new TypeError('this member is closed');
-    const known = this.#links.get(peer.name);
-    if (known === undefined) this.#options.onUnannouncedPeer?.(peer);
-    else if (known.outgoing.isDead) onReturned(peer);
-    const from = this.#connect(peer);
-    from.canReverse = isNumbered;
-    from.outgoing.expect();
-    const receiver = new Receiver({
-      stream,
-      runtime,
-      self,
-      isNumbered,
-      receipt: this.#receiptOf(peer.name),
-      onChosen: () => {
-        if (from.incoming !== incoming) from.incoming?.[Symbol.dispose]();
-        from.incoming = incoming;
-        incoming.closeAfter(from.isMember ? undefined : STRANGER_LIMIT_MS);
-      },
-      onFrame: (each) => this.#receive(from.peer, each, stream.remote.host),
-    });
-    return { from, receiver };
-  }
-
-  #receiptOf(name: string): Receipt {
-    const receipt = this.#receipts.get(name) ?? { session: undefined, count: 0 };
-    this.#receipts.set(name, receipt);
-    return receipt;
-  }
-
-  /** Relays a connection until it is closed. @throws unless it is for a member that this one reaches directly */
-  async #relay(incoming: Incoming, { body }: ReceivedFrame): Promise<void> {
-    const { inner, runtime, label: ownLabel, self } = this.#options;
-    const [label, name] = partsOf(body);
-    const target = this.#reachable().find(({ peer }) => peer.name === name);
-    if (label !== ownLabel || target === undefined) {
-      throw new TypeError(`cannot relay to ${JSON.stringify(name)}`);
-    }
-    incoming.closeAfter(undefined);
-    const to = target.peer.address;
-    await relay(incoming.stream, { to, self: self().name, transport: inner, runtime });
-  }
-
-  /** Answers an observer, and hangs up. @throws if it has another label */
-  async #report(incoming: Incoming, { body }: ReceivedFrame): Promise<void> {
-    const { label, report } = this.#options;
-    if (report === undefined || partsOf(body)[0] !== label) throw new TypeError('no report');
-    await incoming.stream.write(valueFrame(FRAME.inspect, [report()]));
-    incoming[Symbol.dispose]();
+    if (stream !== undefined) await this.#acceptor.serve(stream);
   }
 
   /** @param source the IP that the frame really came from: limits for each sender go by it */
