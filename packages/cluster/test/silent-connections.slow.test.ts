@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { changedWrites } from './support/changed-transport.ts';
-import { World } from './support/world.ts';
+import { World, warningsOf } from './support/world.ts';
 
 /** Five members. `forget()` makes their open connections lose all bytes, as when a NAT forgets them. */
 async function behindNat(world) {
@@ -17,7 +17,7 @@ async function behindNat(world) {
   const forget = () => {
     for (const stream of open) forgotten.add(stream);
   };
-  return { stores: members.map(({ cluster }) => cluster.kv.values()), forget };
+  return { members, stores: members.map(({ cluster }) => cluster.kv.values()), forget };
 }
 
 test.each([1, 2, 3, 4, 5, 6].flatMap((seed) => [100, 700].map((everyMs) => ({ seed, everyMs }))))(
@@ -40,5 +40,23 @@ test.each([1, 2, 3, 4, 5, 6].flatMap((seed) => [100, 700].map((everyMs) => ({ se
     }
     await runtime.runFor(6000);
     expect(late).toEqual([]);
+  },
+);
+
+test.each([1, 2, 3, 4, 5, 6])(
+  'silent connections cause no warning of a busy member: seed %i',
+  async (seed) => {
+    const world = new World(seed);
+    const { members, forget } = await behindNat(world);
+    const maps = members.map(({ cluster }) => cluster.shardedMap('counts'));
+    await world.runtime.runFor(10_000 + 130 * seed);
+    forget();
+    const writes = [];
+    for (let at = 0; at < 100; at++) {
+      writes.push(maps[at % maps.length].set(`${at}`, at));
+      await world.runtime.runFor(100);
+    }
+    await world.runtime.settle(Promise.all(writes));
+    expect(members.flatMap(warningsOf).filter((line) => line.includes('is busy'))).toEqual([]);
   },
 );

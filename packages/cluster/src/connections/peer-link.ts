@@ -68,9 +68,8 @@ export class PeerLink {
       this.#silentSince = undefined;
       connection.check();
     }
-    // A closing member has no time to notice that the connection has gone silent. That also makes a peer seem
-    // busy, so only its own report counts.
-    if (isLast) return this.#health.core.peer(this.peer.name)?.announcedLag(now) !== undefined;
+    // A closing member has no time to notice that the connection has gone silent.
+    if (isLast) return this.#health.hasAnnouncedLag(this.peer.name);
     // Send to suspects on the persistent connection and a new one: the first may hang, and the second may be too slow.
     return !(this.isSuspect && !isSlow && this.#maySendAlone());
   }

@@ -3,6 +3,8 @@ import type { Feature, NotReady, Problems } from '../peers/feature.ts';
 
 /** A member is reported as busy from this lag on. Shorter blocks are common while a program starts. */
 const REPORTED_LAG_MS = 900;
+/** Without a peer's own report, its silence is logged only after the time that replacing a silent connection can take. */
+const LOGGED_SILENCE_MS = 5000;
 /** An episode ends when a member has not been busy for this long. */
 const CALM_MS = 10_000;
 
@@ -69,7 +71,11 @@ export class LagReporter implements Feature {
     const { members, runtime } = this.#context;
     for (const [member, lagMs] of this.busy) {
       const isNew = !this.#busyAt.has(member);
-      if (isNew && member === members.id) members.health.core.loop.warn(now, runtime.log);
+      const isSelf = member === members.id;
+      const isCertain =
+        isSelf || lagMs >= LOGGED_SILENCE_MS || members.health.hasAnnouncedLag(member);
+      if (isNew && !isCertain) continue;
+      if (isNew && isSelf) members.health.core.loop.warn(now, runtime.log);
       else if (isNew)
         runtime.log.warn(
           { member, lagMs },

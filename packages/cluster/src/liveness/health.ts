@@ -150,9 +150,14 @@ export class Health {
     return this.core.peer(id)?.isEvicted === true;
   }
 
-  /** Whether a peer lags or is blocked. */
+  /** Whether a peer lags or seems blocked. A silent connection makes it seem so too, until that is replaced. */
   isBusy(id: string): boolean {
     return this.core.peer(id)?.lag(this.#runtime.clock.now()) !== undefined;
+  }
+
+  /** Whether a peer has itself reported that it lags. */
+  hasAnnouncedLag(id: string): boolean {
+    return this.core.peer(id)?.announcedLag(this.#runtime.clock.now()) !== undefined;
   }
 
   /** Whether this member's event loop lags turn after turn, by at least so much. */
