@@ -50,6 +50,17 @@ async function lose(fleet: Fleet, end: (victim: MemberProcess) => void): Promise
   return Math.max(...knownAt) - endedAt;
 }
 
+/** As {@link lose}, while all packets from and to the victim's address are dropped. */
+async function loseAddress(fleet: Fleet, signal: NodeJS.Signals): Promise<number> {
+  const [first] = fleet.members;
+  const tookMs = await lose(fleet, (victim) => {
+    command(`nft add element ip lost machines { ${victim.host} }`);
+    victim.kill(signal);
+  });
+  first?.kill('SIGKILL');
+  return tookMs;
+}
+
 /** How many members were declared dead because one of them stood still. */
 async function pause({ members }: Fleet): Promise<number> {
   const gone = async (): Promise<number> => {
@@ -108,12 +119,9 @@ const fleets = Array.from(
 );
 const pauses = await tryAll(fleets, pause);
 const killed = await tryAll(fleets, (fleet) => lose(fleet, (victim) => victim.kill('SIGKILL')));
-const lost = await tryAll(fleets, (fleet) =>
-  lose(fleet, (victim) => {
-    command(`nft add element ip lost machines { ${victim.host} }`);
-    victim.kill('SIGKILL');
-  }),
-);
+// A victim dials from 127.0.0.1, which the filter lets through. So its peers see those connections close, unless it is only stopped.
+const vanished = await tryAll(fleets, (fleet) => loseAddress(fleet, 'SIGKILL'));
+const lost = await tryAll(fleets, (fleet) => loseAddress(fleet, 'SIGSTOP'));
 const count = CLUSTERS * TRIES;
 writeFigures(
   'crashes',
@@ -127,7 +135,8 @@ writeFigures(
   },
   [
     ...figures('process killed, its machine lives', killed, 100),
-    ...figures('machine gone, nothing answers', lost, 3000),
+    ...figures('process killed, and its address goes with it', vanished, 3000),
+    ...figures('machine lost, no connection closes', lost, 3000),
     {
       what: `false deaths after pauses of ${PAUSE_MS / 1000} s`,
       unit: 'members',
