@@ -3,7 +3,7 @@ import type { Feature, NotReady, Problems } from '../peers/feature.ts';
 
 /** A member is reported as busy from this lag on. Shorter blocks are common while a program starts. */
 const REPORTED_LAG_MS = 900;
-/** Without a peer's own report, its silence is logged only after the time that replacing a silent connection can take. */
+/** A peer that has reported no lag is logged as busy after this much silence. By then a dead connection has been replaced. */
 const LOGGED_SILENCE_MS = 5000;
 /** An episode ends when a member has not been busy for this long. */
 const CALM_MS = 10_000;
@@ -68,21 +68,29 @@ export class LagReporter implements Feature {
   }
 
   #logEpisodes(now: number): void {
-    const { members, runtime } = this.#context;
     for (const [member, lagMs] of this.busy) {
-      const isNew = !this.#busyAt.has(member);
-      const isSelf = member === members.id;
-      const isCertain =
-        isSelf || lagMs >= LOGGED_SILENCE_MS || members.health.hasAnnouncedLag(member);
-      if (isNew && !isCertain) continue;
-      if (isNew && isSelf) members.health.core.loop.warn(now, runtime.log);
-      else if (isNew)
-        runtime.log.warn(
-          { member, lagMs },
-          'a member is busy: its event loop lags, so calls that need it are slow',
-        );
+      if (!this.#busyAt.has(member)) {
+        if (!this.#isCertain(member, lagMs)) continue;
+        this.#warn(now, member, lagMs);
+      }
       this.#busyAt.set(member, now);
     }
     for (const [member, at] of this.#busyAt) if (now - at > CALM_MS) this.#busyAt.delete(member);
+  }
+
+  /** False while a silent connection could explain the lag. */
+  #isCertain(member: string, lagMs: number): boolean {
+    const { id, health } = this.#context.members;
+    return member === id || lagMs >= LOGGED_SILENCE_MS || health.hasAnnouncedLag(member);
+  }
+
+  #warn(now: number, member: string, lagMs: number): void {
+    const { members, runtime } = this.#context;
+    if (member === members.id) members.health.core.loop.warn(now, runtime.log);
+    else
+      runtime.log.warn(
+        { member, lagMs },
+        'a member is busy: its event loop lags, so calls that need it are slow',
+      );
   }
 }
