@@ -119,7 +119,7 @@ const fleets = Array.from(
 );
 const pauses = await tryAll(fleets, pause);
 const killed = await tryAll(fleets, (fleet) => lose(fleet, (victim) => victim.kill('SIGKILL')));
-// A victim dials from 127.0.0.1, which the filter lets through. So its peers see those connections close, unless it is only stopped.
+// Outgoing connections have the source 127.0.0.1, which nftables does not drop. So peers get a FIN after SIGKILL, but none after SIGSTOP.
 const vanished = await tryAll(fleets, (fleet) => loseAddress(fleet, 'SIGKILL'));
 const lost = await tryAll(fleets, (fleet) => loseAddress(fleet, 'SIGSTOP'));
 const count = CLUSTERS * TRIES;

@@ -14,7 +14,7 @@ import type { Reversals } from './reverse.ts';
 const HANDSHAKE_LIMIT_MS = 10_000;
 /** How long a connection is kept to somebody who is not a member yet, or not any more. */
 export const STRANGER_LIMIT_MS = 30_000;
-/** Senders whose numbering is remembered, also when they are no members. More are forgotten, the oldest first. */
+/** How many senders, members or not, have their last sequence number remembered. The oldest is evicted first. */
 const MAX_RECEIPTS = 4096;
 
 export interface AcceptorOptions {
@@ -143,7 +143,7 @@ export class Acceptor implements Disposable {
     await relay(incoming.stream, { to, self: self().name, transport: inner, runtime });
   }
 
-  /** Answers an observer, and hangs up. @throws if it has another label */
+  /** Sends the report to an observer, and closes the connection. @throws if there is no report, or the cluster labels differ */
   async #report(incoming: Incoming, { body }: ReceivedFrame): Promise<void> {
     const { label, report } = this.#options;
     if (report === undefined || partsOf(body)[0] !== label) throw new TypeError('no report');
