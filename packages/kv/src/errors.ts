@@ -63,7 +63,10 @@ export class ValuesFullError extends MlError<'ML_KV_VALUES_FULL'> {
   }
 }
 
-/** The values file cannot be read, is damaged, or belongs to another cluster. The store did not start, and the file is unchanged. */
+/**
+ * The values file cannot be used, is damaged, or belongs to another cluster. The store did not start, and the file is
+ * unchanged. From a durable write, it means that the save failed: the write is in memory, and still spreads.
+ */
 export class ValuesFileError extends MlError<'ML_KV_VALUES_FILE'> {
   constructor(path: string, problem: string, options?: ErrorOptions) {
     super('ML_KV_VALUES_FILE', `the values file ${path} ${problem}`, options);

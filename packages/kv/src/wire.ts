@@ -1,7 +1,8 @@
-/** What members send each other, for tests and tools that look at messages. */
+/** What members send each other and save, for tests and tools. */
 export { type SplitState, splitPairs } from './codecs/full-state.ts';
 export {
   decodeKeyValuePair,
   encodeKeyValuePair,
   type KeyValuePair,
 } from './codecs/key-value-pair.ts';
+export { decodeValuesFile, planValuesImport } from './values/import.ts';

@@ -1,7 +1,6 @@
 import { errorMessage, isRecord } from '@ml/runtime';
 import { crc32 } from '@ml/wire';
 import type { Codec } from '../codecs/codec.ts';
-import type { AnyMergeable } from '../codecs/mergeable.ts';
 import { ValuesFileError } from '../errors.ts';
 
 const FORMAT = 'ml-values';
@@ -11,10 +10,24 @@ const VERSION = 1;
 export interface ValuesFile {
   /** Names the file in errors and in the log. */
   readonly path: string;
-  /** The content; `undefined` if the file does not exist yet. */
+  /** False if a crash during a write can damage the file, which the member warns of after the first read. Default true. */
+  readonly isAtomic?: boolean | undefined;
+  /** The content; `undefined` if the file does not exist yet. Called at the start, and before each save. */
   read(): Promise<string | undefined>;
   /** Replaces the content atomically and durably. Calls do not overlap. */
   write(text: string): Promise<void>;
+}
+
+/** Another process has saved since the last read. Nothing was written. */
+export class SaveConflictError extends ValuesFileError {
+  constructor(path: string) {
+    super(path, 'is being written by another process');
+  }
+}
+
+/** The file is of no use to anybody, unlike that of another cluster or release. */
+export class DamagedFileError extends ValuesFileError {
+  override readonly name: string = 'ValuesFileError';
 }
 
 /** Two lines of JSON: a header, and the map as it is gossiped. The header has the CRC-32 of the second line. */
@@ -23,14 +36,14 @@ export function formatValuesFile(encoded: Uint8Array, label: string): string {
   return `${JSON.stringify(header)}\n${new TextDecoder().decode(encoded)}\n`;
 }
 
-/** @throws {ValuesFileError} */
-export function parseValuesFile(
+/** Without a `label`, any is accepted. @throws {ValuesFileError} */
+export function parseValuesFile<T>(
   text: string,
-  expected: { readonly path: string; readonly label: string; readonly codec: Codec<AnyMergeable> },
-): AnyMergeable {
+  expected: { readonly path: string; readonly label?: string; readonly codec: Codec<T> },
+): T {
   const { path, label, codec } = expected;
   const damaged = (why: string): ValuesFileError =>
-    new ValuesFileError(
+    new DamagedFileError(
       path,
       `is damaged: ${why}. Restore a backup, or move it away to take the values of the other members`,
     );
@@ -44,7 +57,7 @@ export function parseValuesFile(
       `has version ${JSON.stringify(header.version)}, and this release reads version ${VERSION}. Use the release that wrote it`,
     );
   }
-  if (header.label !== label) {
+  if (label !== undefined && header.label !== label) {
     throw new ValuesFileError(
       path,
       `belongs to the cluster with the label ${JSON.stringify(header.label)}, not ${JSON.stringify(label)}. Use another path, or, if the cluster was renamed, change the label in the file's first line`,

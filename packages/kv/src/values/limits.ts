@@ -1,24 +1,44 @@
 import { errorMessage } from '@ml/runtime';
 import { utf8Length } from '@ml/wire';
-import { InvalidKeyError, InvalidValueError } from '../errors.ts';
+import { InvalidKeyError, InvalidValueError, ValuesFullError } from '../errors.ts';
 
 const MAX_KEY_BYTES = 256;
 const MAX_VALUE_BYTES = 64 * 1024;
 /** Far below the depth at which a member's JSON.stringify() overflows the stack. */
 const MAX_DEPTH = 32;
-export const MAX_VALUES = 10_000;
+const MAX_VALUES = 10_000;
 /** A quarter of the store's default size, so that values never keep a ring from growing. */
-export const MAX_TOTAL_BYTES: number = 4 * 1024 * 1024;
+const MAX_TOTAL_BYTES = 4 * 1024 * 1024;
 
-/** @throws {InvalidKeyError} unless a value may be written under this key */
-export function checkValueKey(key: string): void {
+/** Whether a value may be written under this key. */
+export function isValueKey(key: string): boolean {
   const bytes = utf8Length(key);
   // URL parsers drop the segments . and .., so no HTTP client could read such a key.
-  if (bytes > 0 && bytes <= MAX_KEY_BYTES && key.isWellFormed() && !/\p{Cc}|^\.\.?$/u.test(key))
-    return;
+  return bytes > 0 && bytes <= MAX_KEY_BYTES && key.isWellFormed() && !/\p{Cc}|^\.\.?$/u.test(key);
+}
+
+/** @throws {InvalidKeyError} */
+export function checkValueKey(key: string): void {
+  if (isValueKey(key)) return;
   throw new InvalidKeyError(
     key,
     `cannot be used: write 1 to ${MAX_KEY_BYTES} bytes of UTF-8 without control characters, other than . and ..`,
+  );
+}
+
+/** Concurrent writes at other members can exceed the limits, so a value may always shrink. @throws {ValuesFullError} */
+export function checkRoom(
+  write: { readonly key: string; readonly isNew: boolean; readonly growth: number },
+  used: { readonly count: number; readonly bytes: number },
+): void {
+  const { key, isNew, growth } = write;
+  if (isNew && used.count >= MAX_VALUES)
+    throw new ValuesFullError(key, `there would be more than ${MAX_VALUES} values`);
+  const total = used.bytes + growth;
+  if (growth <= 0 || total <= MAX_TOTAL_BYTES) return;
+  throw new ValuesFullError(
+    key,
+    `all values would have ${total} bytes, and the limit is ${MAX_TOTAL_BYTES}`,
   );
 }
 

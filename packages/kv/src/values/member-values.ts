@@ -10,6 +10,7 @@ import {
 import type { KvStore } from '../store/store.ts';
 import { valuesCodec } from './codec.ts';
 import type { ValuesFile } from './file-format.ts';
+import { PendingDeletes } from './pending-deletes.ts';
 import { ValuesSaver } from './saver.ts';
 import { ValueIndex, valuesIn } from './value-index.ts';
 import {
@@ -76,6 +77,8 @@ export class MemberValues {
     const { kv, store, lifecycle, log } = this.#options;
     this.#source ??= {
       index: new ValueIndex(store),
+      deletes: new PendingDeletes(store, log),
+      saver: this.#saver,
       client: kv.client(valuesCodec),
       hasOwnCodec: store.codecs.get(valuesCodec.id) !== valuesCodec,
       lifecycle,

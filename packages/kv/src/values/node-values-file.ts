@@ -1,71 +1,182 @@
 import { randomBytes } from 'node:crypto';
+import type { Stats } from 'node:fs';
 import {
   access,
   constants,
+  type FileHandle,
   mkdir,
   open,
   readdir,
   readFile,
+  readlink,
   realpath,
   rename,
   rm,
+  stat,
 } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { errorCode } from '@ml/runtime';
 import { KvOptionsError } from '../errors.ts';
-import type { ValuesFile } from './file-format.ts';
+import { SaveConflictError, type ValuesFile } from './file-format.ts';
 
 /** Follows the file's name in that of a temporary file. It is random, so that two processes never write into one. */
 const TEMPORARY = /^\.[0-9a-f]{12}\.tmp$/;
 
 /**
- * A values file on disk, for `createMemberlistKv()`. Its folder is created. A save writes a temporary file, syncs it and
- * renames it, so a crash leaves the old content or the new.
+ * A values file on disk, for `createMemberlistKv()`. Its folder is created, and symbolic links are followed. A save writes a
+ * temporary file, syncs it and renames it, so a crash leaves the old content or the new. A file that no rename can replace,
+ * such as a mount point, is written in place.
  * @throws {KvOptionsError} when the path is empty
  */
 export function valuesFile(path: string): ValuesFile {
   if (path === '') throw new KvOptionsError('the path of the values file is empty');
-  let target = resolve(path);
+  const absolute = resolve(path);
+  let isAtomic: boolean | undefined;
+  /** What the next write expects to replace. */
+  let lastRead: Buffer | undefined;
   return {
     path,
+    get isAtomic() {
+      return isAtomic;
+    },
     read: async () => {
-      // A rename would replace a symbolic link instead of the file behind it.
-      target = (await unlessMissing(realpath(target))) ?? target;
-      await prepareFolder(target);
-      return await unlessMissing(readFile(target, 'utf8'));
+      isAtomic ??= (await prepare(await followLinks(absolute))).isAtomic;
+      const bytes = await unlessMissing(readFile(absolute));
+      lastRead = bytes ?? Buffer.alloc(0);
+      return bytes?.toString();
     },
     write: async (text) => {
-      const temporary = `${target}.${randomBytes(6).toString('hex')}.tmp`;
-      try {
-        await mkdir(dirname(target), { recursive: true });
-        await sync(temporary, text);
-        await rename(temporary, target);
-      } catch (error) {
-        await rm(temporary, { force: true });
-        throw error;
-      }
-      // Makes the rename durable. Windows cannot sync a folder.
-      if (process.platform !== 'win32') await sync(dirname(target), undefined);
+      const [target, expected] = [await followLinks(absolute), lastRead];
+      lastRead = undefined;
+      await (isAtomic === false ? overwrite : replace)(target, Buffer.from(text), expected);
     },
   };
 }
 
-/** Checks that saves will be allowed, and removes what interrupted ones have left. */
-async function prepareFolder(target: string): Promise<void> {
+/** As realpath(), but the file need not exist. A rename would replace a link instead of the file behind it. */
+async function followLinks(path: string): Promise<string> {
+  const real = await unlessMissing(realpath(path));
+  if (real !== undefined || dirname(path) === path) return real ?? path;
+  const folder = await followLinks(dirname(path));
+  const name = join(folder, basename(path));
+  const link = await readlink(name).catch((_notALink: unknown) => undefined);
+  return link === undefined ? name : await followLinks(resolve(folder, link));
+}
+
+/** Checks that saves will be allowed. It creates no file, so that a member starts on a full disk. */
+async function prepare(target: string): Promise<{ readonly isAtomic: boolean }> {
+  const file = await unlessMissing(stat(target));
+  if (file?.isFile() === false) throw new TypeError('it is not a regular file');
+  if (file !== undefined && !(await isReplaceable(target, file))) {
+    await access(target, constants.W_OK);
+    return { isAtomic: false };
+  }
+  await mkdir(dirname(target), { recursive: true });
+  await access(dirname(target), constants.W_OK);
+  // Fails if the suffix makes the name too long.
+  await unlessMissing(stat(temporaryOf(target)));
+  await removeTemporaries(target);
+  return { isAtomic: true };
+}
+
+async function isReplaceable(target: string, file: Stats): Promise<boolean> {
+  const [writable] = await Promise.allSettled([access(dirname(target), constants.W_OK)]);
+  const folder = await stat(dirname(target));
+  // In a folder with the sticky bit, such as /tmp, only root and the owners may replace a file.
+  const isProtected =
+    (folder.mode & 0o1000) !== 0 && ![0, file.uid, folder.uid].includes(process.geteuid?.() ?? 0);
+  return writable.status === 'fulfilled' && !isProtected && !(await isMountPoint(target));
+}
+
+/** stat() cannot tell, because a bind mount may be on the same device as its folder. */
+async function isMountPoint(target: string): Promise<boolean> {
+  const mounts = await readFile('/proc/self/mountinfo', 'utf8').catch((_notLinux: unknown) => '');
+  const escaped = target.replace(
+    /[ \t\n\\]/g,
+    (char) => `\\${char.charCodeAt(0).toString(8).padStart(3, '0')}`,
+  );
+  return mounts.split('\n').some((line) => line.split(' ')[4] === escaped);
+}
+
+async function replace(target: string, bytes: Buffer, expected: Buffer | undefined): Promise<void> {
+  const temporary = temporaryOf(target);
+  const old = await unlessMissing(stat(target));
+  await mkdir(dirname(target), { recursive: true });
+  try {
+    await synced(temporary, 'wx', async (file) => {
+      if (old !== undefined) await copyPermissions(old, file);
+      await file.writeFile(bytes);
+    });
+    // This makes the rename a compare-and-swap without a lock. A concurrent save has either renamed its temporary file
+    // already, which the check sees, or loses that file here and starts again.
+    await removeTemporaries(target, temporary);
+    await checkUnchanged(target, expected);
+    await rename(temporary, target).catch((error: unknown) => {
+      throw errorCode(error) === 'ENOENT' ? new SaveConflictError(target) : error;
+    });
+  } catch (error) {
+    await rm(temporary, { force: true });
+    throw error;
+  }
+  // Makes the rename durable. Windows cannot sync a folder.
+  if (process.platform !== 'win32') await synced(dirname(target), 'r');
+}
+
+/** Readers ignore trailing newlines, so the file is valid before and after each step. */
+async function overwrite(
+  target: string,
+  bytes: Buffer,
+  expected: Buffer | undefined,
+): Promise<void> {
+  await checkUnchanged(target, expected);
+  const { size } = await stat(target);
+  const padding = Buffer.alloc(Math.abs(bytes.length - size), '\n');
+  // The file grows first, so that a full disk leaves the old content whole.
+  if (bytes.length > size)
+    await synced(target, constants.O_WRONLY | constants.O_APPEND, (file) =>
+      file.writeFile(padding),
+    );
+  await synced(target, 'r+', async (file) => {
+    await file.writeFile(bytes.length < size ? Buffer.concat([bytes, padding]) : bytes);
+    await file.truncate(bytes.length);
+  });
+}
+
+/** As far as allowed: only root may change the owner, and some file systems have no modes. */
+async function copyPermissions({ uid, gid, mode }: Stats, file: FileHandle): Promise<void> {
+  await Promise.allSettled([
+    file.chown(uid, gid).catch((_notRoot: unknown) => file.chown(-1, gid)),
+    file.chmod(mode & 0o777),
+  ]);
+}
+
+async function checkUnchanged(target: string, expected: Buffer | undefined): Promise<void> {
+  const found = await unlessMissing(readFile(target));
+  if (expected && found && !found.equals(expected)) throw new SaveConflictError(target);
+}
+
+function temporaryOf(target: string): string {
+  return `${target}.${randomBytes(6).toString('hex')}.tmp`;
+}
+
+async function removeTemporaries(target: string, except?: string): Promise<void> {
   const [folder, name] = [dirname(target), basename(target)];
-  await mkdir(folder, { recursive: true });
-  await access(folder, constants.W_OK);
   for (const other of await readdir(folder)) {
-    if (other.startsWith(name) && TEMPORARY.test(other.slice(name.length)))
+    const isTemporary = other.startsWith(name) && TEMPORARY.test(other.slice(name.length));
+    if (isTemporary && join(folder, other) !== except)
       await rm(join(folder, other), { force: true });
   }
 }
 
-/** Syncs a new file with this text, or without one, a folder. */
-async function sync(path: string, text: string | undefined): Promise<void> {
-  const file = await open(path, text === undefined ? 'r' : 'wx', 0o600);
+/** Opens a file or a folder, changes it and syncs it. */
+async function synced(
+  path: string,
+  flags: string | number,
+  change?: (file: FileHandle) => Promise<void>,
+): Promise<void> {
+  const file = await open(path, flags, 0o600);
   try {
-    if (text !== undefined) await file.writeFile(text);
+    await change?.(file);
     await file.sync();
   } finally {
     await file.close();

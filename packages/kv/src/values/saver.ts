@@ -1,9 +1,12 @@
 import type { Counter } from '@ml/metrics';
 import {
+  errorCode,
   errorMessage,
   type LimitedLog,
   type Runtime,
+  sleep,
   type Timer,
+  throwIfAborted,
   timeoutSignal,
   untilAborted,
 } from '@ml/runtime';
@@ -13,14 +16,22 @@ import { ValuesFileError } from '../errors.ts';
 import type { Entry } from '../store/entries.ts';
 import type { KvStore } from '../store/store.ts';
 import { VALUES_KEY, valuesCodec } from './codec.ts';
-import { formatValuesFile, parseValuesFile, type ValuesFile } from './file-format.ts';
+import {
+  DamagedFileError,
+  formatValuesFile,
+  parseValuesFile,
+  SaveConflictError,
+  type ValuesFile,
+} from './file-format.ts';
 
 /** How often the values are compared with what was saved. The rest of a second is for the disk. */
 const SAVE_INTERVAL_MS = 250;
 /** Each attempt encodes all values, so a disk that stays full must not be tried at every interval. */
 const RETRY_MS = 1000;
-/** How long a shutdown waits for the disk. */
+/** How long a shutdown or a durable write waits for the disk. */
 const LAST_SAVE_LIMIT_MS = 10_000;
+/** Windows refuses a rename with one of these while a virus scanner or a backup has the file open. */
+const IN_USE_CODES = ['EPERM', 'EACCES', 'EBUSY'];
 
 export interface ValuesSaverOptions {
   readonly file: ValuesFile;
@@ -37,7 +48,12 @@ export interface ValuesSaverOptions {
 export class ValuesSaver {
   readonly #options: ValuesSaverOptions;
   #saved: Entry | undefined;
-  #saving: Promise<void> | undefined;
+  /** The file as this member last read or wrote it. */
+  #text: string | undefined;
+  /** Resolves when all saves that were asked for have ended. */
+  #idle: Promise<unknown> = Promise.resolve();
+  /** A save that has not begun, and so will include every write made until now. */
+  #queued: Promise<void> | undefined;
   /** Set once the file was read. A file that could not be is never overwritten. */
   #timer: Timer | undefined;
   /** Set while saves fail. */
@@ -47,70 +63,143 @@ export class ValuesSaver {
     this.#options = options;
   }
 
-  /** Merges the file into the store, and saves from then on. Returns whether it existed. @throws {ValuesFileError} */
+  /** Merges the file into the store, and saves from then on. Returns whether it had content. @throws {ValuesFileError} */
   async open(): Promise<boolean> {
-    const { file, store, label, runtime } = this.#options;
+    const { file, runtime, isKnown } = this.#options;
     const { path } = file;
-    const text = await file.read().catch((cause: unknown) => {
+    const text = await this.#read().catch((cause: unknown) => {
       throw new ValuesFileError(path, `cannot be opened: ${errorMessage(cause)}`, { cause });
     });
     if (text !== undefined) {
-      const codec = store.codecs.get(valuesCodec.id);
-      if (!store.restore(VALUES_KEY, codec.id, parseValuesFile(text, { path, label, codec })))
-        throw new ValuesFileError(path, 'does not fit into the store. Raise maxBytes');
-      this.#saved = store.get(VALUES_KEY);
+      this.#merge(text);
+      this.#saved = this.#entry();
+    }
+    if (file.isAtomic === false) {
+      runtime.log.warn(
+        { path },
+        'the values file is written in place, which is not atomic, so a crash during a save can damage it: mount a writable folder instead of the file',
+      );
     }
     this.#timer = runtime.timers.every(SAVE_INTERVAL_MS, () => {
-      if (runtime.clock.now() >= (this.#retryAt ?? Number.NEGATIVE_INFINITY)) void this.#save();
+      const isDue = runtime.clock.now() >= (this.#retryAt ?? Number.NEGATIVE_INFINITY);
+      if (isDue && this.#unsaved() !== undefined && isKnown()) void this.#save();
     });
     return text !== undefined;
   }
 
-  /** Saves for the last time. Never rejects. */
-  async close(): Promise<void> {
+  /** Resolves when all writes made until now are on disk. @throws {ValuesFileError} */
+  async flush(signal?: AbortSignal): Promise<void> {
     const { runtime, file } = this.#options;
-    if (this.#timer === undefined) return;
-    this.#timer[Symbol.dispose]();
     const what = 'saving the values';
-    using limit = timeoutSignal(runtime, { limitMs: LAST_SAVE_LIMIT_MS, what });
-    // A save that is in progress may lack the last writes.
-    const saving = this.#saving?.then(() => this.#save()) ?? this.#save();
-    await Promise.allSettled([untilAborted(saving, limit.signal, what)]);
-    if (this.#unsaved() !== undefined)
-      runtime.log.error({ path: file.path }, 'the member stops with values that are not saved');
+    using limit = timeoutSignal(runtime, { limitMs: LAST_SAVE_LIMIT_MS, what, signal });
+    for (;;) {
+      try {
+        return await untilAborted(this.#save(), limit.signal, what);
+      } catch (cause) {
+        // The wait is random, so that two processes on one file do not collide again.
+        if (isTransient(cause)) await sleep(runtime, runtime.random.int(SAVE_INTERVAL_MS));
+        throwIfAborted(signal, what);
+        if (isTransient(cause) && !limit.signal.aborted) continue;
+        const problem = `cannot be saved, so the write is in memory only: ${errorMessage(cause)}`;
+        throw new ValuesFileError(file.path, problem, { cause });
+      }
+    }
   }
 
-  /** Never rejects. */
-  async #save(): Promise<void> {
-    const entry = this.#unsaved();
-    if (entry === undefined || this.#saving !== undefined) return;
-    this.#saving = this.#write(entry).finally(() => {
-      this.#saving = undefined;
+  /** Saves for the last time. Never rejects. */
+  async close(): Promise<void> {
+    const { runtime, file, isKnown } = this.#options;
+    if (this.#timer === undefined) return;
+    this.#timer[Symbol.dispose]();
+    if (this.#entry() === undefined || !isKnown()) return;
+    await this.flush().catch((err: unknown) =>
+      runtime.log.error(
+        { path: file.path, err },
+        'the member stops with values that are not saved',
+      ),
+    );
+  }
+
+  /** Concurrent callers share one save. Its failure is logged, so they may ignore it. */
+  #save(): Promise<void> {
+    if (this.#queued !== undefined) return this.#queued;
+    this.#queued = this.#idle.then(() => {
+      this.#queued = undefined;
+      return this.#write();
     });
-    await this.#saving;
+    this.#idle = this.#queued.catch((error: unknown) => this.#onFailure(error));
+    return this.#queued;
+  }
+
+  async #write(): Promise<void> {
+    const { file, store, label, runtime } = this.#options;
+    await this.#mergeOutsideChange();
+    const entry = this.#unsaved();
+    if (entry === undefined) return;
+    const text = formatValuesFile(store.codecs.encode(entry.codecId, mapOf(entry)), label);
+    await file.write(text);
+    this.#text = text;
+    this.#saved = entry;
+    if (this.#retryAt !== undefined)
+      runtime.log.info({ path: file.path }, 'the values are saved again');
+    this.#retryAt = undefined;
+  }
+
+  #onFailure(err: unknown): void {
+    if (err instanceof SaveConflictError) return;
+    const { file, runtime, log, failures } = this.#options;
+    this.#retryAt = runtime.clock.now() + RETRY_MS;
+    failures.inc();
+    log.error({ path: file.path, err }, 'the values cannot be saved, and are served from memory');
+  }
+
+  async #mergeOutsideChange(): Promise<void> {
+    const { file, log } = this.#options;
+    const { path } = file;
+    const text = await this.#read();
+    if (text === undefined || text.trimEnd() === this.#text?.trimEnd()) return;
+    this.#saved = undefined;
+    try {
+      this.#merge(text);
+      log.warn(
+        { path },
+        'another process has changed the values file, and its values are merged: give each member its own file',
+      );
+    } catch (err) {
+      if (!(err instanceof DamagedFileError)) throw err;
+      log.warn({ path }, 'the values file was damaged while this member ran, and is written anew');
+    }
+  }
+
+  /** An empty file counts as missing: one must be created before it can be mounted. */
+  async #read(): Promise<string | undefined> {
+    const text = await this.#options.file.read();
+    return text?.trim() === '' ? undefined : text;
+  }
+
+  /** @throws {ValuesFileError} */
+  #merge(text: string): void {
+    const { file, store, label } = this.#options;
+    const { path } = file;
+    const codec = store.codecs.get(valuesCodec.id);
+    if (!store.restore(VALUES_KEY, codec.id, parseValuesFile(text, { path, label, codec })))
+      throw new ValuesFileError(path, 'does not fit into the store. Raise maxBytes');
+    this.#text = text;
+  }
+
+  #entry(): Entry | undefined {
+    const entry = this.#options.store.get(VALUES_KEY);
+    return entry?.codecId === valuesCodec.id ? entry : undefined;
   }
 
   #unsaved(): Entry | undefined {
-    const { store, isKnown } = this.#options;
-    const entry = store.get(VALUES_KEY);
-    const isNew = entry?.codecId === valuesCodec.id && entry !== this.#saved;
-    return isNew && isKnown() ? entry : undefined;
+    const entry = this.#entry();
+    return entry === this.#saved ? undefined : entry;
   }
+}
 
-  async #write(entry: Entry): Promise<void> {
-    const { file, store, label, runtime, log, failures } = this.#options;
-    const { path } = file;
-    try {
-      await file.write(formatValuesFile(store.codecs.encode(entry.codecId, mapOf(entry)), label));
-      this.#saved = entry;
-      if (this.#retryAt !== undefined) runtime.log.info({ path }, 'the values are saved again');
-      this.#retryAt = undefined;
-    } catch (err) {
-      this.#retryAt = runtime.clock.now() + RETRY_MS;
-      failures.inc();
-      log.error({ path, err }, 'the values cannot be saved, and are served from memory');
-    }
-  }
+function isTransient(error: unknown): boolean {
+  return error instanceof SaveConflictError || IN_USE_CODES.includes(errorCode(error) ?? '');
 }
 
 /** If the whole key was deleted, each value is saved as a tombstone. */

@@ -3,11 +3,10 @@ import { EMPTY_TABLE, type ItemTable } from '../codecs/item-table.ts';
 import type { Cell } from '../codecs/item-trie.ts';
 import { jsonOf } from '../codecs/lww-item.ts';
 import { LwwMap, tableOf } from '../codecs/lww-map.ts';
-import { ValuesFullError } from '../errors.ts';
 import type { KvStore } from '../store/store.ts';
 import { Watchers } from '../store/watchers.ts';
 import { VALUES_KEY, valuesCodec } from './codec.ts';
-import { MAX_TOTAL_BYTES, MAX_VALUES } from './limits.ts';
+import { checkRoom } from './limits.ts';
 
 /** The plain values in a store, with their tombstones. */
 export function valuesIn(store: KvStore): ItemTable<unknown> {
@@ -50,18 +49,14 @@ export class ValueIndex {
     return after;
   }
 
-  /** Concurrent writes at other members can exceed the limits, so a value may always shrink. @throws {ValuesFullError} */
+  /** @throws {ValuesFullError} */
   checkRoom(key: string, json: string): void {
     const { values } = this.current();
     const old = values.get(key);
-    if (old === undefined && values.size >= MAX_VALUES)
-      throw new ValuesFullError(key, `there are ${MAX_VALUES} values already`);
     const growth = utf8Length(key) + utf8Length(json) - (old === undefined ? 0 : sizeOf(old));
-    const total = this.#bytes + growth;
-    if (growth <= 0 || total <= MAX_TOTAL_BYTES) return;
-    throw new ValuesFullError(
-      key,
-      `all values would have ${total} bytes, and the limit is ${MAX_TOTAL_BYTES}`,
+    checkRoom(
+      { key, growth, isNew: old === undefined },
+      { count: values.size, bytes: this.#bytes },
     );
   }
 }

@@ -6,18 +6,22 @@ import {
   type LimitedLog,
   Mailbox,
   onAbort,
+  optionRules,
   type Runtime,
   synchronous,
   throwIfAborted,
 } from '@ml/runtime';
 import type { KvClient } from '../client/client.ts';
 import type { Availability } from '../client/store-client.ts';
+import type { ItemTable } from '../codecs/item-table.ts';
 import type { ValueSchema } from '../codecs/json-lww.ts';
-import { isRefused, jsonOf } from '../codecs/lww-item.ts';
-import { LwwMap } from '../codecs/lww-map.ts';
+import { after, isRefused, jsonOf, supersedes } from '../codecs/lww-item.ts';
+import { LwwMap, mapOf, tableOf } from '../codecs/lww-map.ts';
 import { InvalidValueError, KvClosedError, KvOptionsError } from '../errors.ts';
 import { VALUES_KEY } from './codec.ts';
-import { checkValueKey, jsonOfValue } from './limits.ts';
+import { checkValueKey, isValueKey, jsonOfValue } from './limits.ts';
+import type { PendingDeletes } from './pending-deletes.ts';
+import type { ValuesSaver } from './saver.ts';
 import type { ValueIndex } from './value-index.ts';
 
 /** Options of `kv.values()`. */
@@ -39,9 +43,19 @@ interface Wait {
   readonly signal?: AbortSignal | undefined;
 }
 
+interface WriteOptions extends Wait {
+  /**
+   * Resolves only when the write is in this member's values file. If the save fails, the call rejects with a
+   * `ValuesFileError`, but the write is not undone. Default false: it is saved within a second.
+   */
+  readonly durable?: boolean | undefined;
+}
+
+const WRITE_OPTIONS = { signal: true, durable: optionRules.boolean };
+
 /**
- * JSON values that all members share. The last write wins. Each call waits until this member has the cluster's values,
- * and throws {@link KvClosedError} once the store is closed.
+ * JSON values that all members share. The last write wins. Each call but `setDefault()` waits until this member has the
+ * cluster's values. All throw {@link KvClosedError} once the store is closed.
  */
 export interface Values<T = unknown> {
   /** Why calls wait, as a sentence for people; `undefined` if they do not. */
@@ -52,9 +66,18 @@ export interface Values<T = unknown> {
    * Writes a value on this member. Others usually have it within a second.
    * @throws {InvalidKeyError | InvalidValueError | ValuesFullError | StoreFullError}
    */
-  set(key: string, value: T, wait?: Wait): Promise<void>;
-  /** Deletes a value, and returns whether there was one. The key can be written again at once. */
-  delete(key: string, wait?: Wait): Promise<boolean>;
+  set(key: string, value: T, options?: WriteOptions): Promise<void>;
+  /**
+   * Writes a value that loses against every `set()` and `delete()` on any member, earlier or later. It thus need not wait
+   * for the join, unless it is `durable`. To change a default, use `set()`.
+   * @throws as {@link set}
+   */
+  setDefault(key: string, value: T, options?: WriteOptions): Promise<void>;
+  /**
+   * Deletes a value, and returns whether this member had one. An earlier write that has not arrived yet is deleted when it
+   * does. The key can be written again at once.
+   */
+  delete(key: string, options?: WriteOptions): Promise<boolean>;
   /** The values whose keys start with `prefix`, sorted by key. */
   list(prefix?: string, wait?: Wait): Promise<{ readonly key: string; readonly value: T }[]>;
   /**
@@ -74,6 +97,8 @@ export interface Lifecycle extends Availability {
 /** What all views of one member's values share. */
 export interface ValuesSource {
   readonly index: ValueIndex;
+  readonly deletes: PendingDeletes;
+  readonly saver: ValuesSaver | undefined;
   readonly client: KvClient<LwwMap<unknown>>;
   /** Whether the program has registered its own codec, whose schema then applies first. */
   readonly hasOwnCodec: boolean;
@@ -107,29 +132,44 @@ export class ValuesView<T> implements Values<T> {
     return this.#read(name);
   }
 
-  async set(key: string, value: T, wait?: Wait): Promise<void> {
+  async set(key: string, value: T, options?: WriteOptions): Promise<void> {
     const name = this.#nameOf('set', key);
-    checkValueKey(name);
-    const json = jsonOfValue(name, value);
-    try {
-      if (this.#schema !== undefined) this.#parse(JSON.parse(json));
-    } catch (error) {
-      throw new InvalidValueError(name, errorMessage(error), { cause: error });
-    }
-    await this.#ready('set', wait);
-    const { index, runtime } = this.#source;
-    await this.#change((map) => {
-      index.checkRoom(name, json);
-      return map.set(name, JSON.parse(json), runtime.clock.unixMs());
-    });
+    const json = this.#checkedJson(name, value);
+    const saver = this.#saverFor('set', options);
+    const { deletes, runtime, known } = this.#source;
+    await known(options?.signal);
+    await this.#put(name, json, after(deletes.get(name), runtime.clock.unixMs()));
+    await saver?.flush(options?.signal);
   }
 
-  async delete(key: string, wait?: Wait): Promise<boolean> {
+  async setDefault(key: string, value: T, options?: WriteOptions): Promise<void> {
+    const name = this.#nameOf('setDefault', key);
+    const json = this.#checkedJson(name, value);
+    const saver = this.#saverFor('setDefault', options);
+    const { lifecycle, known } = this.#source;
+    throwIfAborted(options?.signal, 'writing a default');
+    // A file that is saved before the join would pass for all values at the next start.
+    await (saver ? known(options?.signal) : lifecycle.started(options?.signal));
+    if (this.#table().get(name) === undefined) await this.#put(name, json, 0);
+    await saver?.flush(options?.signal);
+  }
+
+  async delete(key: string, options?: WriteOptions): Promise<boolean> {
     const name = this.#nameOf('delete', key);
-    await this.#ready('delete', wait);
-    if (this.#source.index.current().values.get(name) === undefined) return false;
-    await this.#change((map) => map.delete(name));
-    return true;
+    const saver = this.#saverFor('delete', options);
+    const { deletes, runtime, known } = this.#source;
+    await known(options?.signal);
+    const item = this.#table().get(name);
+    const existed = item?.type === 'value';
+    if (!existed && !isValueKey(name)) return false;
+    const tombstone = { type: 'tombstone', updatedUnixMs: runtime.clock.unixMs() } as const;
+    if (existed) await this.#change((map) => map.delete(name));
+    else if (saver === undefined) deletes.add(name, tombstone);
+    // The file has no pending deletes, so a durable one needs its tombstone now.
+    else if (item === undefined || supersedes(tombstone, item))
+      await this.#change((map) => mapOf(tableOf(map).with([[name, tombstone]])));
+    await saver?.flush(options?.signal);
+    return existed;
   }
 
   async list(prefix = '', wait?: Wait): Promise<{ readonly key: string; readonly value: T }[]> {
@@ -183,14 +223,19 @@ export class ValuesView<T> implements Values<T> {
     } else if (shown.delete(name)) yield { type: 'delete', key };
   }
 
+  #table(): ItemTable<unknown> {
+    this.#source.deletes.apply();
+    return this.#source.index.current();
+  }
+
   #names(start: string): readonly string[] {
-    const cells = this.#source.index.current().values.cells();
+    const cells = this.#table().values.cells();
     return cells.flatMap(({ name }) => (name.startsWith(start) ? [name] : [])).sort();
   }
 
   #read(name: string): T | undefined {
-    const { index, hasOwnCodec, log } = this.#source;
-    const item = index.current().get(name);
+    const { hasOwnCodec, log } = this.#source;
+    const item = this.#table().get(name);
     if (item?.type !== 'value' || isRefused(item)) return undefined;
     try {
       // A copy, so that a caller who modifies it does not change what others read.
@@ -205,6 +250,33 @@ export class ValuesView<T> implements Values<T> {
     // Without a schema, T is what the caller claims.
     if (this.#schema === undefined) return value as T;
     return synchronous(this.#schema.parse(value), "the schema's parse()");
+  }
+
+  /** @throws {InvalidKeyError | InvalidValueError} */
+  #checkedJson(name: string, value: T): string {
+    checkValueKey(name);
+    const json = jsonOfValue(name, value);
+    try {
+      if (this.#schema !== undefined) this.#parse(JSON.parse(json));
+    } catch (error) {
+      throw new InvalidValueError(name, errorMessage(error), { cause: error });
+    }
+    return json;
+  }
+
+  /** Checks the options of a write, and returns the saver if it is durable. @throws {KvOptionsError} */
+  #saverFor(method: string, options: WriteOptions | undefined): ValuesSaver | undefined {
+    checkOptions(`values.${method}`, options, WRITE_OPTIONS, { refuse: refuseOption });
+    if (options?.durable !== true) return undefined;
+    if (this.#source.saver !== undefined) return this.#source.saver;
+    throw refuseOption('a durable write needs a values file, and this member has none');
+  }
+
+  #put(name: string, json: string, unixMs: number): Promise<void> {
+    return this.#change((map) => {
+      this.#source.index.checkRoom(name, json);
+      return map.set(name, JSON.parse(json), unixMs);
+    });
   }
 
   async #change(update: (map: LwwMap<unknown>) => LwwMap<unknown>): Promise<void> {

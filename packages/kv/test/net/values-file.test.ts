@@ -1,4 +1,4 @@
-import { lstat, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { chmod, lstat, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -26,7 +26,7 @@ test('the folder is created, and a symbolic link stays one', async () => {
 
 test('a path that cannot hold a file fails the start', async () => {
   await writeFile(join(folder, 'file'), '');
-  for (const path of [folder, join(folder, 'file/values')])
+  for (const path of [folder, join(folder, 'file/values'), join(folder, 'x'.repeat(250))])
     await expect(open(path)).rejects.toHaveProperty('code', 'ML_KV_VALUES_FILE');
 });
 
@@ -37,4 +37,26 @@ test('a folder that is removed while the member runs is created again', async ()
   await kv.values().set('later', 1);
   await kv.close();
   expect(await readFile(path, 'utf8')).toContain('later');
+});
+
+test('dangling links are followed, the start creates no file, and a save keeps the mode', async () => {
+  await symlink('volume/data', join(folder, 'data'));
+  await symlink('data/values', join(folder, 'link'));
+  await using kv = await open(join(folder, 'link'));
+  expect(await readdir(join(folder, 'volume/data'))).toEqual([]);
+  const path = join(folder, 'volume/data/values');
+  await kv.values().set('k', 1, { durable: true });
+  expect((await lstat(path)).mode & 0o777).toBe(0o600);
+  await chmod(path, 0o664);
+  await kv.values().set('k', 2, { durable: true });
+  expect((await lstat(path)).mode & 0o777).toBe(0o664);
+});
+
+test('members that save into one file at the same moment lose no write', async () => {
+  const path = join(folder, 'values');
+  const members = await Promise.all([1, 2, 3, 4].map(() => open(path)));
+  for (const [at, kv] of members.entries()) await kv.values().set(`${at}`, true);
+  await Promise.all(members.map((kv) => kv.close()));
+  await using next = await open(path);
+  expect(await next.values().list()).toHaveLength(4);
 });

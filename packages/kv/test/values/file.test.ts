@@ -44,7 +44,6 @@ test.each([SAVED, `\ufeff${SAVED.replaceAll('\n', '\r\n')}`])(
 );
 
 test.each([
-  ['', 'is damaged'],
   ['{"a":1}', 'is damaged'],
   [SAVED.slice(0, -10), 'checksum'],
   [SAVED.replace('"t":5', '"t":6'), 'checksum'],
@@ -119,4 +118,68 @@ test('the newest 10,000 tombstones of values are kept, and those of no other key
   const kept = node.kv.entry(VALUES_KEY).value.mergeContent();
   expect([kept.length, kept[0]]).toEqual([10_001, '2000']);
   expect(node.kv.entry('other').value.mergeContent()).toEqual(['b']);
+});
+
+test.each(['', '\n'])('an empty file counts as a missing one (%j)', async (text) => {
+  const { kv } = await start(memoryFile(text), 9);
+  expect(kv.values().waitingFor).toBeDefined();
+});
+
+test('close() outlasts a refused rename, but does not wait for a full disk', async () => {
+  for (const code of ['EPERM', 'ENOSPC']) {
+    const file = Object.assign(memoryFile(SAVED), {
+      error: Object.assign(new Error(code), { code }),
+    });
+    const { kv } = await start(file);
+    await kv.values().set('last', 1);
+    const closing = kv.close();
+    await cluster.runtime.runFor(5000);
+    file.error = undefined;
+    await cluster.settle(closing);
+    expect(file.text.includes('last')).toBe(code === 'EPERM');
+  }
+  expect(logged('not saved')).toHaveLength(1);
+});
+
+test('a file that another process has replaced is merged, even with nothing left to save', async () => {
+  const file = memoryFile();
+  const { kv } = await start(file);
+  await kv.values().set('own', 1, { durable: true });
+  file.text = SAVED;
+  await cluster.settle(kv.close());
+  expect(file.text).toMatch(/own.*kept.*gone/);
+  expect(logged('another process')).toHaveLength(1);
+});
+
+test("a running member replaces a damaged file, but not another cluster's", async () => {
+  const file = memoryFile();
+  const values = (await start(file)).kv.values();
+  file.text = SAVED.replace('"label":""', '"label":"prod"');
+  await expect(values.set('a', 1, { durable: true })).rejects.toThrow('label "prod"');
+  file.text = SAVED.slice(0, -10);
+  await values.set('b', 1, { durable: true });
+  expect(file.text).toMatch(/"a".*"b"/);
+});
+
+test('concurrent durable writes share a save, which has them all', async () => {
+  const saves = [];
+  const { kv } = await start({ ...memoryFile(), write: async (text) => saves.push(text) });
+  const [values, options] = [kv.values(), { durable: true }];
+  await Promise.all([
+    values.set('a', 1, options),
+    values.setDefault('b', 1, options),
+    values.delete('absent', options),
+  ]);
+  expect(saves).toEqual([expect.stringMatching(/"a".*"b".*"absent":\{"t":\d+,"d":true/)]);
+});
+
+test('a durable write rejects without a file, and when the disk fails or hangs', async () => {
+  const hung = { ...memoryFile(), write: () => new Promise(() => {}) };
+  for (const file of [undefined, Object.assign(memoryFile(), { error: new Error('full') }), hung]) {
+    const values = (await start(file)).kv.values();
+    await expect(cluster.settle(values.set('k', 1, { durable: true }))).rejects.toThrow(
+      file ? 'cannot be saved' : 'needs a values file',
+    );
+    expect(await values.get('k')).toBe(file && 1);
+  }
 });

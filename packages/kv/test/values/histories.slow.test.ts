@@ -9,17 +9,39 @@ const KEYS = ['a', 'b', 'c', 'd', 'e'];
 /** Longer than the tombstones of other keys live. */
 const LONG_MS = 400_000;
 
+interface Write {
+  readonly key: string;
+  /** Undefined for a delete. */
+  readonly value: number | undefined;
+  readonly isDefault: boolean;
+  /** The member that alone remembers this delete. */
+  readonly pendingAt: number | undefined;
+  mayBeLost: boolean;
+}
+
+/** What a key may hold after these writes to it. */
+function allowedAfter(writes: readonly Write[]) {
+  const last = writes.findLastIndex(({ isDefault, mayBeLost }) => !isDefault && !mayBeLost);
+  const candidates = last < 0 ? writes : writes.slice(last).filter(({ isDefault }) => !isDefault);
+  const values = candidates.map(({ value }) => value);
+  return writes.every(({ mayBeLost }) => mayBeLost) ? [undefined, ...values] : values;
+}
+
 /**
- * Three members with files go through a random history. The oracle is the order of the operations, which are a second
- * apart: for each key the last one must win, unless its member was killed before it had to be saved.
+ * Three members with files go through a random history. The oracle is the order of the operations, which are at least
+ * 10 ms apart. For each key the last set or delete must win, and a default only if there is neither. A write may be lost
+ * if its member was killed before it had to be saved, and the delete of an absent key if its member stops.
  */
-async function history(seed: number, forgetsTombstones = false) {
+async function history(
+  seed: number,
+  fault?: 'forgets tombstones' | 'skips absent keys' | 'gets, then sets',
+) {
   const random = seededRandom(seed);
   const cluster = new TestCluster(seed);
   const run = (ms: number) => cluster.runtime.runFor(ms);
   const disks = IPS.map(() => ({ text: undefined, backup: undefined }));
   const nodes = [];
-  const allowed = new Map(KEYS.map((key) => [key, [undefined]]));
+  const writes: Write[] = [];
   let partition: Disposable | undefined;
 
   const start = async (at: number) => {
@@ -29,7 +51,7 @@ async function history(seed: number, forgetsTombstones = false) {
       {
         config: { joinMembers: IPS.map((ip) => `${ip}:${PORT}`) },
         more: { valuesFile: file, joinWaitMs: 1000, rejoinMissingIntervalMs: 20_000 },
-        ...(forgetsTombstones && { codecs: [mapCodec, withoutTombstones] }),
+        ...(fault === 'forgets tombstones' && { codecs: [mapCodec, withoutTombstones] }),
       },
       IPS[at],
     );
@@ -44,6 +66,7 @@ async function history(seed: number, forgetsTombstones = false) {
     await cluster.settle(kv.close());
     disks[at].text = how === 'kill' ? text : file.text;
     nodes[at] = undefined;
+    for (const write of writes) if (write.pendingAt === at) write.mayBeLost = true;
   };
   const heal = async () => {
     partition?.[Symbol.dispose]();
@@ -54,23 +77,38 @@ async function history(seed: number, forgetsTombstones = false) {
     for (const key of KEYS) {
       const seen = await Promise.all(nodes.map(({ kv }) => kv.values().get(key)));
       expect(new Set(seen).size, `${key} converges`).toBe(1);
-      expect(allowed.get(key), `the value of ${key}`).toContain(seen[0]);
+      const allowed = allowedAfter(writes.filter((write) => write.key === key));
+      expect(allowed, `the value of ${key}`).toContain(seen[0]);
     }
+  };
+  const write = async (at: number, key: string, value?: number, isDefault = false) => {
+    const values = nodes[at].kv.values();
+    const isAbsent = (await cluster.settle(values.get(key))) === undefined;
+    if (value === undefined) {
+      if (!isAbsent || fault !== 'skips absent keys') await values.delete(key);
+    } else if (!isDefault || (isAbsent && fault === 'gets, then sets'))
+      await values.set(key, value);
+    else await values.setDefault(key, value);
+    const pendingAt = value === undefined && isAbsent ? at : undefined;
+    writes.push({ key, value, isDefault, pendingAt, mayBeLost: false });
   };
 
   for (let step = 0; step < 40; step++) {
     const [at, key, dice] = [random.int(3), KEYS[random.int(KEYS.length)], random.int(20)];
-    if (dice < 11) {
+    if (dice < 2) {
+      // As behind a load balancer, the delete reaches another member before the value does.
+      const other = (at + 1) % IPS.length;
+      for (const one of [at, other]) await start(one);
+      await write(at, key, step);
+      await run(10);
+      await write(other, key);
+    } else if (dice < 11) {
       await start(at);
-      const values = nodes[at].kv.values();
-      const value = dice < 7 ? step : undefined;
-      const done = await cluster.settle(
-        value === undefined ? values.delete(key) : values.set(key, value),
-      );
-      if (done === false) continue;
-      const isCutShort = random.int(6) === 0;
-      allowed.set(key, isCutShort ? [...allowed.get(key), value] : [value]);
-      if (isCutShort) await stop(at, 'kill');
+      await write(at, key, dice < 8 ? step : undefined, dice === 6 || dice === 7);
+      if (random.int(6) === 0) {
+        writes.at(-1).mayBeLost = true;
+        await stop(at, 'kill');
+      }
     } else if (dice < 13) await stop(at, dice === 11 ? 'kill' : 'leave');
     else if (dice < 15) {
       for (const one of random.shuffle([0, 1, 2]))
@@ -109,9 +147,13 @@ test.each(SEEDS)(
   (seed) => history(seed),
 );
 
-test('the oracle catches members that forget deletions', { timeout: 120_000 }, async () => {
-  const all = async () => {
-    for (const seed of SEEDS) await history(seed, true);
-  };
-  await expect(all()).rejects.toThrow(/the value of|converges/);
-});
+test.each(['forgets tombstones', 'skips absent keys', 'gets, then sets'] as const)(
+  'the oracle catches a member that %s',
+  { timeout: 120_000 },
+  async (fault) => {
+    const all = async () => {
+      for (const seed of SEEDS) await history(seed, fault);
+    };
+    await expect(all()).rejects.toThrow(/the value of|converges/);
+  },
+);

@@ -1,0 +1,37 @@
+import { utf8Length } from '@ml/wire';
+import { valuesCodec } from './codec.ts';
+import { parseValuesFile } from './file-format.ts';
+import { checkRoom, checkValueKey, jsonOfValue } from './limits.ts';
+
+/** The keys and values in the text of a values file, of any cluster. `path` names it in errors. @throws {ValuesFileError} */
+export function decodeValuesFile(text: string, path: string): ReadonlyMap<string, unknown> {
+  return new Map(parseValuesFile(text, { path, codec: valuesCodec }).entries());
+}
+
+/**
+ * Checks that all of `values` can be set beside the `stored` ones, and orders them so that those that make room come first.
+ * @throws {InvalidKeyError | InvalidValueError | ValuesFullError}
+ */
+export function planValuesImport(
+  values: ReadonlyMap<string, unknown>,
+  stored: ReadonlyMap<string, unknown>,
+): ReadonlyMap<string, unknown> {
+  const sizes = new Map(
+    Array.from(stored, ([key, value]) => [key, utf8Length(key + JSON.stringify(value))]),
+  );
+  const writes = Array.from(values, ([key, value]) => {
+    checkValueKey(key);
+    const growth = utf8Length(key + jsonOfValue(key, value)) - (sizes.get(key) ?? 0);
+    return { key, value, growth, isNew: !stored.has(key) };
+  }).sort((a, b) => Number(a.growth > 0) - Number(b.growth > 0));
+  const used = {
+    count: stored.size,
+    bytes: [...sizes.values()].reduce((sum, size) => sum + size, 0),
+  };
+  for (const write of writes) {
+    checkRoom(write, used);
+    used.count += Number(write.isNew);
+    used.bytes += write.growth;
+  }
+  return new Map(writes.map(({ key, value }) => [key, value]));
+}
