@@ -7,6 +7,7 @@ import {
   type MemberlistKvSettings,
   memberlistKvDefaults,
 } from '@ml/kv';
+import { valuesFile } from '@ml/kv/node';
 import type { PromRegistry, Registerer } from '@ml/metrics';
 import {
   checkOptions,
@@ -14,6 +15,7 @@ import {
   type LogOption,
   type Optional,
   type OptionNames,
+  optionRules,
   type Runtime,
   splitOptions,
   withoutUndefined,
@@ -81,6 +83,8 @@ export interface JoinClusterOptions extends ListenOptions {
    * SQLite file for one machine, or `postgresStore(pool)`. Default: they are in memory only.
    */
   readonly persist?: string | URL | MapStore | PersistOptions<string | URL | MapStore> | undefined;
+  /** Path of a file that keeps `kv.values()` over a full stop. Each member needs its own. Default: they are in memory only. */
+  readonly valuesFile?: string | undefined;
   /** The memory budget. Default: a share of the heap limit. */
   readonly memory?: Optional<MemorySettings> | undefined;
   /** Settings of the key-value store that differ from their defaults. */
@@ -117,6 +121,7 @@ const OPTIONS: OptionNames<JoinClusterOptions> = {
   maps: true,
   memory: true,
   persist: true,
+  valuesFile: optionRules.string,
   kv: true,
   gossip: true,
   resolver: true,
@@ -133,7 +138,7 @@ const OPTIONS: OptionNames<JoinClusterOptions> = {
  * @throws {AdvertiseError} when there is no address that others could dial @throws {TlsConfigError}
  * @throws {FastJoinError} when nobody answers and `kv.abortIfFastJoinFails` is set
  * @throws {PersistError} when the database of `persist` is damaged, too new, or was written with another secret
- * @throws {GossipConfigError} @throws {MetricError} @throws {AbortedError} when `signal` aborts
+ * @throws {GossipConfigError} @throws {MetricError} @throws {ValuesFileError} @throws {AbortedError} when `signal` aborts
  */
 export async function joinCluster(options: JoinClusterOptions = {}): Promise<Cluster> {
   refuseNull('joinCluster', options);
@@ -164,7 +169,16 @@ async function start(
   options: JoinClusterOptions & { readonly name: string },
   runtime: Runtime,
 ): Promise<Cluster> {
-  const { join: _join, log: _log, kv, gossip, persist, isolated, ...rest } = options;
+  const {
+    join: _join,
+    log: _log,
+    kv,
+    gossip,
+    persist,
+    isolated,
+    valuesFile: path,
+    ...rest
+  } = options;
   const [_listening, others] = splitOptions(rest, listenOptions);
   const network = isolated
     ? isolatedNetwork(isolated, options, runtime)
@@ -174,6 +188,7 @@ async function start(
       ...withoutUndefined(others),
       ...withoutUndefined({ ...kv }),
       heap: nodeHeap(),
+      ...(path !== undefined && { valuesFile: valuesFile(path) }),
       ...(persist !== undefined && { persist: persistOf(persist, options.secret, runtime.log) }),
       runtime,
       ...network,
