@@ -29,4 +29,4 @@ export {
   section,
 } from './section.ts';
 export { type SyntaxFault, syntaxFaults } from './syntax-faults.ts';
-export { bool, bytes, durationMs, int, oneOf, string, stringList } from './value.ts';
+export { bool, bytes, durationMs, int, oneOf, orAuto, string, stringList } from './value.ts';

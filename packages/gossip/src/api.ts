@@ -1,3 +1,4 @@
+import type { ReadyOptions, ShutdownOptions } from '@ml/runtime';
 import type { Address } from '@ml/transport';
 import type { Member, MemberEvent } from './events.ts';
 
@@ -128,6 +129,14 @@ export interface Memberlist extends AsyncDisposable {
    * budget, see `limits.cpuPercentPerAddress`.
    */
   countWork(ip: string, ms: number): void;
+  /**
+   * Resolves when this member has joined its cluster, or is the first of it. One of `createMemberlist` has no seeds, and is
+   * ready at once.
+   * @throws {NotReadyInTimeError} after `timeoutMs`, by default a minute, with the reason @throws {MemberlistClosedError}
+   */
+  ready(options?: ReadyOptions): Promise<void>;
+  /** Leaves and closes, within the timeout. Never rejects; a second call waits for the first. */
+  shutdown(options?: ShutdownOptions): Promise<void>;
   /** Sends the queued broadcasts once more, stops, and closes the transport. */
   close(): Promise<void>;
 }

@@ -108,6 +108,11 @@ export type MemberEvent =
    * No other member can reach this one: it can exchange states with others, but no packet of theirs arrives. The others will
    * declare it dead. Comes again every 30 s until a packet arrives.
    */
-  | { readonly type: 'unreachable'; readonly member: Member }
+  | {
+      readonly type: 'unreachable';
+      readonly member: Member;
+      /** The name of the other member that answers at its advertised address, if that is the cause. */
+      readonly holder?: string;
+    }
   /** The reader of the events was too slow, and missed `count` events at this place. */
   | { readonly type: 'dropped'; readonly count: number };

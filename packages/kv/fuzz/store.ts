@@ -49,6 +49,7 @@ export function fuzzStore(_input: Uint8Array, random: Random): void {
     keys: none,
     members: none,
     healthScore: none,
+    joinState: () => 'joined',
     isolated: none,
   };
   const metrics = kvMetrics({ registerer: noMetrics, figures, signal });

@@ -32,6 +32,7 @@ const OPTIONS: OptionNames<MemberlistKvOptions> = {
   ping: true,
   alive: true,
   startAfterFirstAnswer: true,
+  mayBeUnlisted: true,
   metrics: true,
   gossip: true,
   pool: true,

@@ -60,6 +60,7 @@ interface KvFigures {
   healthScore(): number;
   /** 1 or 0. K-44 */
   isolated(): number;
+  joinState(): string;
 }
 
 const PREFIX = 'memberlist_client_';
@@ -132,6 +133,17 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
     help: '1 if this member has seeds but no peers, else 0.',
     signal,
     collect: (g) => g.set(figures.isolated()),
+  });
+  registerer.gauge({
+    name: 'ml_join_state',
+    aggregator: 'max',
+    help: '1 for the join state of this member, which is joined, alone or unknown, and 0 for the other two.',
+    labels: ['state'],
+    signal,
+    collect: (g) => {
+      for (const state of ['joined', 'alone', 'unknown'])
+        g.labels({ state }).set(Number(state === figures.joinState()));
+    },
   });
   const rejectedPairs = registerer.counter({
     name: 'ml_kv_rejected_pairs_total',

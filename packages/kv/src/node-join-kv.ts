@@ -16,7 +16,7 @@ import { type ListenOptions, listenOptions } from '@ml/transport/node';
 import type { Codec } from './codecs/codec.ts';
 import { counterCodec } from './codecs/counter.ts';
 import type { AnyMergeable } from './codecs/mergeable.ts';
-import { createMemberlistKv } from './create-kv.ts';
+import { prepareMemberlistKv } from './create-kv.ts';
 import { KvOptionsError } from './errors.ts';
 import type { MemberlistKv } from './gossip/memberlist-kv.ts';
 import { CODEC_LIST, type MemberlistKvSettings, memberlistKvDefaults } from './gossip/options.ts';
@@ -51,6 +51,8 @@ export interface JoinKvOptions
   readonly resolver?: Resolver | undefined;
   /** A prom-client `Registry`, or a registerer. Default: no metrics. */
   readonly metrics?: Registerer | PromRegistry | undefined;
+  /** Aborts the start. It has no effect after that. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 const { randomizeName: _, ...SETTINGS } = memberlistKvDefaults;
@@ -68,6 +70,7 @@ const OPTIONS: OptionNames<JoinKvOptions> = {
   log: true,
   resolver: true,
   metrics: true,
+  signal: optionRules.withMethod('addEventListener', 'an AbortSignal'),
   ...SETTINGS,
 };
 
@@ -78,6 +81,7 @@ const OPTIONS: OptionNames<JoinKvOptions> = {
  * @throws {KvOptionsError} when an option is unknown or wrong @throws {BindError} when the port is in use
  * @throws {AdvertiseError} when there is no address that others could dial @throws {TlsConfigError}
  * @throws {FastJoinError} when nobody answers and `abortIfFastJoinFails` is set @throws {ValuesFileError}
+ * @throws {AbortedError} when `signal` aborts
  */
 export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv> {
   const given = normaliseJoinOptions('joinKv', options, OPTIONS, {
@@ -88,7 +92,7 @@ export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv>
   const { transport, resolver, join, metrics, keyring } = await listenToJoin(given, runtime);
   const [settings] = splitOptions(options, SETTINGS);
   try {
-    return await createMemberlistKv({
+    const kv = prepareMemberlistKv({
       rejoinMissingIntervalMs: REJOIN_INTERVAL_MS,
       ...withoutUndefined(settings),
       name,
@@ -102,6 +106,8 @@ export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv>
       metrics,
       ...seedLookups({ resolver, runtime }),
     });
+    await kv.start({ signal: given.signal });
+    return kv;
   } catch (error) {
     await transport[Symbol.asyncDispose]();
     throw error;

@@ -15,7 +15,12 @@ const reference = z
   ).metrics;
 
 /** Metrics that dskit does not have. */
-const OURS = ['ml_kv_evicted_keys_total', 'ml_kv_rejected_pairs_total', 'ml_cluster_isolated'];
+const OURS = [
+  'ml_kv_evicted_keys_total',
+  'ml_kv_rejected_pairs_total',
+  'ml_cluster_isolated',
+  'ml_join_state',
+];
 
 describe('the metrics of a store', () => {
   test('have the same names, types and labels as in dskit', () => {

@@ -59,6 +59,7 @@ export type { ReadOptions } from './readers.ts';
 export { isRecord, type Optional, withoutUndefined } from './record.ts';
 export { looksLikePath, redactSecrets } from './redact.ts';
 export type { Clock, RepeatOptions, Runtime, Timer, TimerOptions, Timers } from './runtime.ts';
+export { ShutdownBudget, type ShutdownOptions } from './shutdown-budget.ts';
 export { sleep } from './sleep.ts';
 export { synchronous } from './synchronous.ts';
 export { NotReadyInTimeError, type ReadyOptions, untilReady } from './until-ready.ts';

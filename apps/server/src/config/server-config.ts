@@ -5,12 +5,12 @@ import {
   mount,
   oneOf,
   option,
+  orAuto,
   type SectionOf,
   section,
   string,
   stringList,
 } from '@ml/config';
-import { memberlistKvDefaults } from '@ml/kv';
 import { type RingFlags, ringSection } from '@ml/ring/config';
 import { parseAddress } from '@ml/transport';
 import { type HealthCheckConfig, healthCheckSection } from './health-check-config.ts';
@@ -99,7 +99,7 @@ export interface ServerConfig extends ClusterConfig {
   readonly server: HttpConfig;
   readonly ring: RingFlags;
   readonly healthCheck: HealthCheckConfig;
-  readonly values: { readonly filePath: string; readonly joinWaitMs: number };
+  readonly values: { readonly filePath: string; readonly joinWaitMs: number | 'auto' };
   readonly metrics: MetricsConfig;
   readonly secret: { readonly file: string };
 }
@@ -136,11 +136,11 @@ const valuesSection = section({
     default: '',
     help: 'File that keeps the JSON values when all nodes stop. Each node needs its own. Empty: they are in memory only.',
   }),
-  joinWaitMs: option(durationMs({ min: 0 }), {
+  joinWaitMs: option(orAuto(durationMs({ min: 0 })), {
     flag: 'values.join-wait',
-    default: memberlistKvDefaults.joinWaitMs,
+    default: 'auto',
     category: 'advanced',
-    help: 'How long after its start a node that has not joined answers 503 for values and owners. Values from its file are served at once. 0: until it has joined.',
+    help: 'How long after its start a node that has not joined answers 503 for values and owners. Values from its file are served at once. 0: until it has joined. auto: 1m, or until it counts as the first of its cluster. With a duration, values also wait for seeds that are down.',
   }),
 });
 

@@ -118,7 +118,7 @@ export class ClusterMember implements AsyncDisposable {
         resolver,
         ping: this.roundTrips,
         meta: () => this.#meta,
-        joinWaitMs: config.values.joinWaitMs,
+        ...(config.values.joinWaitMs !== 'auto' && { joinWaitMs: config.values.joinWaitMs }),
         valuesFile: options.valuesFile,
         metrics: this.#metrics,
       }),
@@ -247,6 +247,10 @@ export class ClusterMember implements AsyncDisposable {
     }
     const joined = this.cluster.readiness();
     if (joined.type !== 'ready') return joined;
+    const { joinState, waitingFor, state } = this.cluster.kv;
+    // What is ready answers, and values wait until the first state is merged.
+    if (state.type === 'running' && joinState.type === 'joined' && waitingFor !== undefined)
+      return { type: 'waiting', stage: 'join', reason: waitingFor };
     const reason =
       this.#checked?.waitingFor ??
       (this.#ring === undefined ? 'the ring is being read' : await this.#ring.waitingFor());

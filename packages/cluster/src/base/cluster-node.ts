@@ -22,7 +22,6 @@ import {
   assert,
   assertNever,
   errorMessage,
-  onAbort,
   type ReadyOptions,
   throwIfAborted,
   untilReady,
@@ -128,10 +127,8 @@ export class ClusterNode implements AsyncDisposable {
    * @throws {FastJoinError} when nobody answers and `abortIfFastJoinFails` is set @throws {GossipConfigError}
    */
   async start({ signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
-    // Leaving ends a start that is in progress.
-    using _abort = onAbort(signal, () => void this.kv.leave());
     try {
-      await this.kv.start();
+      await this.kv.start({ signal });
     } catch (error) {
       await this.close();
       throwIfAborted(signal, 'starting the cluster');
@@ -210,10 +207,8 @@ export class ClusterNode implements AsyncDisposable {
 }
 
 /** What a member still needs to be ready. @throws {KvClosedError} if it never will be */
-export function waitingFor(
-  node: ClusterNode,
-  readiness: JoinReadiness = node.readiness(),
-): string | undefined {
+export function waitingFor(node: ClusterNode): string | undefined {
+  const readiness = node.readiness();
   if (readiness.type === 'ready') return undefined;
   if (readiness.stage !== 'failed' && readiness.stage !== 'stopping') return readiness.reason;
   const { state } = node.kv;

@@ -1,5 +1,5 @@
+import { isAlone, type SeedView } from '@ml/gossip/join';
 import { formatAddress, parseAddress } from '@ml/transport';
-import { isAlone } from '../peers/alone.ts';
 import type { FeatureContext } from '../peers/context.ts';
 import { type AddressProbe, identify } from '../peers/identify.ts';
 import { LOOKUP_LIMIT_MS } from '../peers/search.ts';
@@ -31,10 +31,31 @@ export async function discover(
     const to = parseAddress(address);
     if (to !== undefined) answers.set(address, await identify(context, to));
   });
-  const [alone] = await Promise.all([known.length === 0 && isAlone(context, view), ...dialling]);
+  const [alone] = await Promise.all([
+    known.length === 0 && isOnlyProcess(context, view),
+    ...dialling,
+  ]);
   if (!alone) return { listed, failure, answers, sought };
   // No firewall stands between a machine and itself, so its refusals are proof.
   for (const [address, { type }] of answers)
     if (type === 'refused') answers.set(address, { type: 'vacant' });
   return { listed, failure, answers, sought, isAlone: true };
+}
+
+/** The join state is not enough here: it is from the start, and says `alone` after a timeout too. */
+async function isOnlyProcess(context: FeatureContext, view: SeedView): Promise<boolean> {
+  const { members, seeds } = context;
+  if (members.members.length > 1) return false;
+  const isProven = await isAlone({
+    own: members.peer.address,
+    entries: seeds.entries,
+    mayBeUnlisted: true,
+    lookUp: () => view,
+    identify: async (to) => {
+      const probe = await identify(context, to);
+      if (probe.type === 'member') return probe.id === members.id ? 'self' : 'member';
+      return probe.type === 'silent' ? 'silent' : 'refused';
+    },
+  });
+  return isProven && members.members.length <= 1;
 }

@@ -1,9 +1,7 @@
-import type { SeedView } from '@ml/gossip/join';
 import { errorMessage, type Random, sleep } from '@ml/runtime';
 import { formatAddress, parseAddress } from '@ml/transport';
 import { SEARCH_LIMIT_MS } from '../base/readiness.ts';
 import { isUnhandled } from '../messages/failure.ts';
-import { isAlone } from './alone.ts';
 import type { FeatureContext } from './context.ts';
 import type { Feature, NotReady } from './feature.ts';
 import { type AddressProbe, identify } from './identify.ts';
@@ -25,7 +23,6 @@ export class Search implements Feature {
   readonly #hasJoined: () => boolean;
   readonly #random: Random;
   #hasEnded: boolean = false;
-  #wasAlone: boolean = false;
   #endsAt: number = Number.POSITIVE_INFINITY;
   #lookupProblem: string | undefined = 'the join entries are being looked up';
   #listed: readonly string[] = [];
@@ -36,7 +33,7 @@ export class Search implements Feature {
   /** The addresses and ids whose answer is awaited. */
   readonly #pending = new Set<string>();
 
-  /** @param hasJoined whether the member knows another, or has waited long enough to be the first */
+  /** @param hasJoined whether the member knows another, or counts as the first */
   constructor(context: FeatureContext, hasJoined: () => boolean) {
     this.#context = context;
     this.#hasJoined = hasJoined;
@@ -48,14 +45,9 @@ export class Search implements Feature {
     return this.#hasEnded;
   }
 
-  /** It has found that no other process was running, so it is the first of its cluster. */
-  get wasAlone(): boolean {
-    return this.#wasAlone;
-  }
-
   /** Why the cluster may have members that this one has not met. It can return until {@link end} is called. */
   get waitingFor(): string | undefined {
-    if (!this.#isRunning || this.#wasAlone) return undefined;
+    if (!this.#isRunning) return undefined;
     if (!this.#hasJoined()) return 'no other member has answered yet';
     const { members } = this.#context;
     if ([...this.#established].some((id) => members.get(id) !== undefined)) return undefined;
@@ -108,8 +100,7 @@ export class Search implements Feature {
     while (this.#isRunning) {
       // A lookup can hang for seconds.
       const slowLookup = runtime.timers.every(ROUND_INTERVAL_MS / 4, () => this.#askMembers());
-      const view = await seeds.lookUp({ timeoutMs: LOOKUP_LIMIT_MS, signal });
-      const { addresses, failures } = view;
+      const { addresses, failures } = await seeds.lookUp({ timeoutMs: LOOKUP_LIMIT_MS, signal });
       slowLookup[Symbol.dispose]();
       this.#listed = addresses;
       this.#lookupProblem = failures[0] && errorMessage(failures[0]);
@@ -118,7 +109,6 @@ export class Search implements Feature {
         for (const address of this.#unclaimedAddresses)
           this.#once(address, () => this.#dial(address));
       }
-      if (!this.#hasJoined()) this.#once('', () => this.#checkAlone(view));
       await sleep(runtime, ROUND_INTERVAL_MS, { signal });
     }
   }
@@ -136,10 +126,6 @@ export class Search implements Feature {
         if (hasEnded === true) this.#established.add(member.id);
       });
     }
-  }
-
-  async #checkAlone(view: SeedView): Promise<void> {
-    if (await isAlone(this.#context, view)) this.#wasAlone = true;
   }
 
   async #dial(address: string): Promise<void> {

@@ -1,20 +1,7 @@
-import {
-  isRecord,
-  optionRules,
-  type Runtime,
-  TimeoutError,
-  timeoutSignal,
-  untilAborted,
-} from '@ml/runtime';
+import { isRecord, optionRules, type Runtime, ShutdownBudget } from '@ml/runtime';
 import { checkRules } from '../arguments.ts';
 import type { DrainableServer } from './drainable-server.ts';
 import { drainServer, httpServerOf } from './node-drain-server.ts';
-
-/** Kubernetes kills a pod 30 seconds after SIGTERM. */
-const DEFAULT_TIMEOUT_MS = 25_000;
-/** The end of the timeout that draining cannot take from leaving, and that the handover cannot take from the goodbye. */
-const LEAVE_RESERVE_MS = 5000;
-const GOODBYE_RESERVE_MS = 1000;
 
 /** Options of `Cluster.shutdown`. */
 export interface ShutdownOptions {
@@ -61,42 +48,20 @@ export function checkShutdownOptions(given: ShutdownOptions | undefined): Shutdo
 /** Drains, leaves and closes, each within its share of the timeout. */
 export async function shutDown(steps: Steps, options: ShutdownOptions): Promise<void> {
   const { runtime } = steps;
-  const { timeoutMs = DEFAULT_TIMEOUT_MS, drain, server = [] } = options;
-  const totalMs = timeoutMs || Number.POSITIVE_INFINITY;
-  const endsAt = runtime.clock.now() + totalMs;
-  /** The time that is left before a reserve, which is at most a third of it. 0: no limit. */
-  const timeBefore = (reserveMs: number): number => {
-    const leftMs = endsAt - runtime.clock.now();
-    if (!Number.isFinite(leftMs)) return 0;
-    return Math.max(1, Math.round(leftMs - Math.min(reserveMs, leftMs / 3)));
-  };
-  const step = async (
-    what: string,
-    limitMs: number,
-    work: (signal: AbortSignal) => unknown,
-  ): Promise<void> => {
-    using limit = timeoutSignal(runtime, { limitMs, what });
-    try {
-      await untilAborted(Promise.resolve(work(limit.signal)), limit.signal, what);
-    } catch (err) {
-      if (err instanceof TimeoutError && limit.signal.aborted) {
-        runtime.log.warn({ step: what, limitMs }, 'shutdown ran out of time: raise its timeoutMs');
-      } else {
-        runtime.log.error({ step: what, err }, 'a step of the shutdown failed');
-      }
-    }
-  };
-
-  const drainMs = timeBefore(LEAVE_RESERVE_MS);
+  const { timeoutMs, drain, server = [] } = options;
+  const budget = new ShutdownBudget(runtime, { timeoutMs });
+  const drainMs = budget.timeFor('drain');
   await Promise.all([
-    step('draining jobs', drainMs, () => steps.drainJobs(drainMs)),
-    drain && step('the drain function', drainMs, drain),
+    budget.step('draining jobs', drainMs, () => steps.drainJobs(drainMs)),
+    drain && budget.step('the drain function', drainMs, drain),
     ...[server]
       .flat()
       .map((each) =>
-        step('draining the server', drainMs, (signal) => drainServer(each, { runtime, signal })),
+        budget.step('draining the server', drainMs, (signal) =>
+          drainServer(each, { runtime, signal }),
+        ),
       ),
   ]);
-  await step('leaving', timeBefore(0), () => steps.leave(timeBefore(GOODBYE_RESERVE_MS)));
-  await step('closing', timeBefore(0), () => steps.close());
+  await budget.step('leaving', budget.timeFor('close'), () => steps.leave(budget.timeFor('leave')));
+  await budget.step('closing', budget.timeFor('close'), () => steps.close());
 }

@@ -15,7 +15,7 @@ import type { LeaveNotices } from './leave-notices.ts';
 const LINGER_MS = 250;
 /** Leaving has to fit Kubernetes' default grace period of 30 s. */
 const HANDOVER_LIMIT_MS = 20_000;
-/** The part of the handover's time that the last member spends waiting for a replacement. */
+/** The part of the handover's time that rings get to leave, and that the last member spends waiting for a replacement. */
 const REPLACEMENT_SHARE = 0.75;
 const REPLACEMENT_LIMIT_MS = HANDOVER_LIMIT_MS * REPLACEMENT_SHARE;
 const LOOKUP_LIMIT_MS = 2000;
@@ -68,7 +68,12 @@ export class LeaveSequence {
       leftMs: () => Math.max(1, handoverMs - (runtime.clock.now() - startedAt)),
       handlersDone: notices.announce(limitMs),
     };
+    // The tasks and `flush` of a ring may still write to maps.
+    const ringsLeft = kv.dependents.leave(
+      Number.isFinite(handoverMs) ? handoverMs * REPLACEMENT_SHARE : 0,
+    );
     await this.#awaitSuccessor(limitMs, handoverMs).catch((_closedOrOutOfTime) => {});
+    await ringsLeft;
     await Promise.all(features.map((feature) => feature.handOver?.(time)));
     await Promise.all(features.map((feature) => feature.finish?.()));
     await notices.farewell();

@@ -74,7 +74,7 @@ export interface JoinClusterOptions extends ListenOptions {
   /** Aborts startup. */
   readonly signal?: AbortSignal | undefined;
 
-  /** Codecs of further values that this member stores and relays: `ringCodec` for rings. */
+  /** Codecs of further values that this member stores and relays. `joinRing()` adds its own. */
   readonly codecs?: readonly Codec<AnyMergeable>[] | undefined;
   /** Limits of maps that differ from their defaults. */
   readonly maps?: Optional<MapSettings> | undefined;

@@ -18,7 +18,6 @@ import {
   prepareCluster,
   waitingFor,
 } from '../base/cluster-node.ts';
-import type { JoinReadiness } from '../base/readiness.ts';
 import { isStandardSchema, type StandardSchema } from '../encoding/standard-schema.ts';
 import { Clocks } from '../health/clocks.ts';
 import { LagReporter } from '../health/lag.ts';
@@ -72,7 +71,7 @@ const legacy: Legacy = LEGACY;
 export interface OpenClusterOptions
   extends Omit<
     ClusterOptions,
-    'alive' | 'meta' | 'onEvent' | 'randomizeName' | 'startAfterFirstAnswer'
+    'alive' | 'meta' | 'onEvent' | 'randomizeName' | 'startAfterFirstAnswer' | 'mayBeUnlisted'
   > {
   /** Metadata that the other members see. At most 510 bytes as MessagePack. Default: none. */
   readonly meta?: Readonly<Record<string, unknown>> | undefined;
@@ -129,7 +128,6 @@ class OpenCluster implements Cluster {
   readonly #context: StoreContext;
   readonly #locks: LockHost;
   readonly #warn: ArgumentWarnings;
-  readonly #search: Search;
   readonly #leaveSequence: LeaveSequence;
   #leaving: Promise<void> | undefined;
   #shutdown: Promise<void> | undefined;
@@ -185,6 +183,7 @@ class OpenCluster implements Cluster {
       codecs: [...(legacy.codecs ?? []), ...(options.codecs ?? [])],
       randomizeName: true,
       startAfterFirstAnswer: true,
+      mayBeUnlisted: true,
       meta: () => this.#members.peer.meta,
       alive: members,
       eventLoop: members.health.core.loop,
@@ -203,8 +202,7 @@ class OpenCluster implements Cluster {
       messages,
     };
     const notices = new LeaveNotices(context);
-    const search = new Search(context, () => this.#readiness().type === 'ready');
-    this.#search = search;
+    const search = new Search(context, () => this.#node.readiness().type === 'ready');
     this.#maps = new MapReplica({ settings: mapSettings(maps), search, persist, ...context });
     this.#jobs = new Jobs(context);
     this.#channels = new Channels(context);
@@ -376,14 +374,14 @@ class OpenCluster implements Cluster {
     const waiting = (): string | undefined =>
       this.#features.reduce(
         (reason, feature) => reason ?? feature.readyAfter?.() ?? feature.notReady?.()?.message,
-        waitingFor(this.#node, this.#readiness()),
+        waitingFor(this.#node),
       );
     await untilReady(this.kv.runtime, waiting, known);
   }
 
   status(): ClusterStatus {
     return statusOf({
-      readiness: this.#readiness(),
+      readiness: this.#node.readiness(),
       joinError: this.kv.isolation?.at(-1)?.error,
       isStopping: (this.#shutdown ?? this.#leaving) !== undefined,
       members: this.members,
@@ -426,13 +424,6 @@ class OpenCluster implements Cluster {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
-  }
-
-  /** A process that is certainly alone has nobody to join. */
-  #readiness(): JoinReadiness {
-    const readiness = this.#node.readiness();
-    const isJoining = readiness.type === 'waiting' && ['dns', 'join'].includes(readiness.stage);
-    return isJoining && this.#search.wasAlone ? { type: 'ready' } : readiness;
   }
 
   #report(): MemberReport {

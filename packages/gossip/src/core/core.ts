@@ -174,9 +174,15 @@ export class GossipCore {
       const ignoresSuspects = isAnswer && this.#reachability.isPullingFrom(from);
       if (isAnswer) this.#reachability.exchanged(now, from);
       const refusal = this.#pushPuller.merge(now, state, { join, from, ignoresSuspects });
+      if (isAnswer) this.#reachability.conflict.answered(now, from);
       this.#gossiper.askApplication();
       return refusal;
     });
+  }
+
+  /** Handles a push/pull that this member has answered itself. */
+  handleOwnAnswer(now: number, to: Address): void {
+    this.#turn(now, () => this.#reachability.reachedItself(to));
   }
 
   /** Handles the failure of a `pushPull` effect. */
@@ -291,6 +297,11 @@ export class GossipCore {
   /** False if no other member can reach this one. */
   get isReachable(): boolean {
     return this.#reachability.isReachable;
+  }
+
+  /** The other member that keeps answering at this one's advertised address. */
+  get addressHolder(): string | undefined {
+    return this.#reachability.conflict.holder;
   }
 
   get healthScore(): number {

@@ -1,5 +1,6 @@
 import { type Address, formatAddress } from '@ml/transport';
 import { encodeMessage } from '../wire/index.ts';
+import { AddressConflict } from './address-conflict.ts';
 import type { CoreContext } from './context.ts';
 import { isSameAddress, memberOf } from './identity.ts';
 import type { Outbox } from './outbox.ts';
@@ -33,6 +34,7 @@ interface Pinging {
  * push/pull and two more pings. Any packet ends it. After the verdict it goes on pulling, so its state stays current. G-56
  */
 export class Reachability {
+  readonly conflict: AddressConflict;
   readonly #context: CoreContext;
   readonly #outbox: Outbox;
   /** The push/pull that began the check, if one runs. `since` is moved by the time for which this process was paused. */
@@ -51,22 +53,26 @@ export class Reachability {
   constructor(context: CoreContext, outbox: Outbox) {
     this.#context = context;
     this.#outbox = outbox;
+    this.conflict = new AddressConflict(context);
   }
 
   /** A member that has lost all its peers has no evidence, and must not stay unready for good. */
   get isReachable(): boolean {
+    if (this.conflict.holder !== undefined) return false;
     if (this.#reportedAt === undefined) return true;
     return this.#check === undefined && this.#context.members.live <= 1;
   }
 
   /** Whether a push/pull has worked, and no packet has arrived since. Silence is then no evidence against another member. */
   get isChecking(): boolean {
-    return this.#check !== undefined;
+    return this.#check !== undefined || this.conflict.isContested;
   }
 
   /** Whether this check has a pull from the peer in flight. */
   isPullingFrom(peer: Address): boolean {
-    return this.#pulling.has(formatAddress(peer));
+    return (
+      this.#pulling.has(formatAddress(peer)) || (this.conflict.isContested && this.#isOwn(peer))
+    );
   }
 
   /** A packet has arrived. Our own come back if another member advertises the same address, and prove nothing. */
@@ -93,7 +99,7 @@ export class Reachability {
       this.#ping(now, { peer, steps: FIRST_STEPS, endsInVerdict: false });
   }
 
-  /** A push/pull that this member started has worked. One with itself brings no packets. */
+  /** Another member has answered a push/pull. */
   exchanged(now: number, peer: Address): void {
     const { config, timers, verifier } = this.#context;
     this.#pulling.delete(formatAddress(peer));
@@ -122,12 +128,20 @@ export class Reachability {
 
   /** A push/pull that this member started has failed. That peer may be gone, so only another can explain the silence. */
   failed(peer: Address): void {
+    this.conflict.unanswered(peer);
+    if (this.#isOwn(peer)) return;
     this.#pulling.delete(formatAddress(peer));
     const isOfCheck = this.#step === undefined || isSameAddress(peer, this.#check?.peer);
     if (!isOfCheck) return;
     if (this.#check !== undefined && this.#untried.length === 0) this.#chooseCandidates();
     this.#endCheck();
     this.#pullFromNext(1);
+  }
+
+  /** A push/pull has led to this member itself, which says nothing of the others. */
+  reachedItself(at: Address): void {
+    if (this.#isOwn(at) || this.isPullingFrom(at) || isSameAddress(at, this.#check?.peer))
+      this.failed(at);
   }
 
   /** A probe got no ack. If no packet at all arrives for a probe interval, a pull shows which side cannot be reached. */

@@ -98,8 +98,10 @@ export function recordEvent(event: MemberEvent, record: EventRecord): void {
     case 'unreachable': {
       const address = formatAddress(event.member.address);
       limitedLog.warn(
-        { event: event.type, address },
-        'no other member can reach this node at the address that it advertises: check that address and firewalls',
+        { event: event.type, address, ...(event.holder && { holder: event.holder }) },
+        event.holder
+          ? 'another member answers at the address that this node advertises: give each member its own'
+          : 'no other member can reach this node at the address that it advertises: check that address and firewalls',
       );
       return;
     }

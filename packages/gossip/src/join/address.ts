@@ -1,5 +1,9 @@
-import { parseIp } from '@ml/transport';
+import { isDynamic, parseSpec } from '@ml/dns-discovery';
+import { isLoopback, parseIp } from '@ml/transport';
 import { JoinAddressError } from '../errors.ts';
+
+/** Without the option `port`, `listen` takes the first free one from here on. */
+export const FIRST_PORT = 7946;
 
 /** An address to join. */
 export interface JoinAddress {
@@ -25,6 +29,20 @@ export function parseJoinAddress(text: string, defaultPort: number): JoinAddress
   if (host === '') throw new JoinAddressError(text, 'the host is empty');
   const port = portText === undefined ? defaultPort : parsePort(text, portText);
   return { name, host, port };
+}
+
+/** The name or IP in a join entry; empty if the entry is malformed. */
+export function hostOf(entry: string): string {
+  try {
+    return isDynamic(entry) ? parseSpec(entry).name : parseJoinAddress(entry, 0).host;
+  } catch (_reportedByTheJoin) {
+    return '';
+  }
+}
+
+/** Whether a name or IP means this machine, on every machine. */
+export function isLoopbackHost(host: string): boolean {
+  return /^localhost\.?$/i.test(host) || isLoopback(parseIp(host) ?? new Uint8Array());
 }
 
 function splitPort(text: string, rest: string): { host: string; portText: string | undefined } {

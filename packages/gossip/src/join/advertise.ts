@@ -10,13 +10,22 @@ const LOOKUP_LIMIT_MS = 2000;
 /** The IPs that join entries resolve to. Entries whose lookup fails or takes more than 2 seconds are left out. */
 export async function seedIps(
   join: readonly string[],
-  { runtime, resolver }: { readonly runtime: Runtime; readonly resolver: Resolver },
+  {
+    runtime,
+    resolver,
+    signal,
+  }: {
+    readonly runtime: Runtime;
+    readonly resolver: Resolver;
+    readonly signal?: AbortSignal | undefined;
+  },
 ): Promise<readonly string[]> {
   // One lookup for each entry, so that a silent name does not hide the others. Only the IPs matter, so any port will do.
   const views = await Promise.all(
     joinEntries(join).map((entry) =>
       Seeds.detached({ entries: [entry], defaultPort: 1, resolver, runtime }).lookUp({
         timeoutMs: LOOKUP_LIMIT_MS,
+        ...(signal && { signal }),
       }),
     ),
   );

@@ -74,6 +74,7 @@ function isUnanswered(error: unknown): boolean {
   return (error instanceof DialError ? error.cause : error) instanceof TimeoutError;
 }
 
-function isCut(error: unknown): boolean {
+/** Whether the other side accepted the connection, and then hung up or spoke another protocol. */
+export function isCut(error: unknown): boolean {
   return error instanceof ExchangeError || (error instanceof DialError && error.reason === 'tls');
 }

@@ -8,7 +8,7 @@ import {
 } from '@ml/runtime';
 import { type Address, parseIp } from '@ml/transport';
 import { JoinAddressError, JoinError } from '../errors.ts';
-import { parseJoinAddress } from './address.ts';
+import { hostOf, isLoopbackHost, parseJoinAddress } from './address.ts';
 import { staggered } from './staggered.ts';
 
 /** Longer than the two attempts of the system's resolver. A custom one may never answer. */
@@ -35,9 +35,10 @@ export async function joinAddresses(
   context: JoinContext,
 ): Promise<number> {
   const { runtime, signal, assertOpen, pushPull } = context;
-  const entries = addresses.map((text) => ({ text, failures: [] as Error[] }));
+  const entries = addresses.map((text) => ({ text, failures: [] as Error[], isJoined: false }));
   let joined = 0;
-  const joinEntry = async ({ text, failures }: (typeof entries)[number]): Promise<void> => {
+  const joinEntry = async (entry: (typeof entries)[number]): Promise<void> => {
+    const { text, failures } = entry;
     const attempt = async <T>(work: () => Promise<T>): Promise<T | undefined> => {
       assertOpen();
       throwIfAborted(signal, 'a join');
@@ -54,6 +55,7 @@ export async function joinAddresses(
       attempt(async () => {
         await pushPull(to);
         joined += 1;
+        entry.isJoined = true;
       });
     const found = await attempt(() => resolve(text, context));
     await staggered(found ?? [], joinAddress, { runtime });
@@ -61,7 +63,10 @@ export async function joinAddresses(
   await staggered(entries, joinEntry, { runtime });
   const failures = entries.flatMap((entry) => entry.failures);
   if (joined === 0 && failures.length > 0) throw new JoinError(failures);
-  const [err] = failures;
+  // A name such as localhost has an address in each IP family, and one answer is enough.
+  const [err] = entries.flatMap((entry) =>
+    entry.isJoined && isLoopbackHost(hostOf(entry.text)) ? [] : entry.failures,
+  );
   if (err !== undefined) {
     runtime.log.warn(
       { joined, failed: failures.length, err },

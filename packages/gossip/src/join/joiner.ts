@@ -21,7 +21,7 @@ import { staggered } from './staggered.ts';
 /** After this many addresses the join entries are looked up again. K-37 */
 const ADDRESSES_PER_DISCOVERY = 100;
 /** The stream timeout of dskit. That of memberlist's presets is up to 30 s. */
-const SLOW_SEED_MS = 2000;
+export const SLOW_SEED_MS = 2000;
 /** How long a starting member that has reached nobody waits for busy seeds. Then it waits in the background. */
 const BUSY_START_LIMIT_MS = 15_000;
 
@@ -67,6 +67,8 @@ export interface JoinerOptions {
   readonly attemptLimitMs?: number | undefined;
   /** Whether an address is this member's. Default: none is. */
   readonly isOwn?: (address: string) => boolean;
+  /** How many states of other members have been merged. It tells a peer's answer from our own. Default: `isOwn` does. */
+  readonly peerStates?: () => number;
   /** Aborts when this member is to stop joining. */
   readonly signal?: AbortSignal;
   /** Called when an attempt to join has failed. Default: logs a warning. */
@@ -233,8 +235,11 @@ export class Joiner {
   async #exchange(address: string, limits: Parameters<JoinerOptions['join']>[1]): Promise<number> {
     const { join, isOwn, hasPeers } = this.#options;
     try {
+      const before = this.#options.peerStates?.();
       const reached = await join([address], limits);
-      this.#hasJoined ||= isOwn?.(address) !== true && hasPeers?.() !== false;
+      const isPeer =
+        before === undefined ? isOwn?.(address) !== true : this.#options.peerStates?.() !== before;
+      this.#hasJoined ||= isPeer && hasPeers?.() !== false;
       this.#failures.delete(address);
       return reached;
     } catch (thrown) {

@@ -1,3 +1,18 @@
+import type { Address } from '@ml/transport';
+import type { JoinState } from './state.ts';
+
+/** Who is at an address. `foreign`: a program that hangs up, such as a member of another cluster. */
+export type Occupant = 'self' | 'member' | 'foreign' | 'refused' | 'silent';
+
+/** What joining needs of a member, beyond its public interface. */
+export interface JoiningMember {
+  readonly address: Address;
+  /** Never rejects. */
+  identify(to: Address, timeoutMs: number): Promise<Occupant>;
+  /** The other member that keeps answering at `address`. */
+  addressHolder(): string | undefined;
+}
+
 /**
  * An answer to a join is *complete* unless its sender still waits to join. Two new members can find each other first, and
  * each must then wait for its busy seeds. One complete answer has the cluster's state, whatever other seeds do. G-79
@@ -5,6 +20,9 @@
 export interface Joining {
   /** Whether this member's answers are. */
   readonly isComplete: boolean;
+  readonly state?: JoinState;
+  /** Called before the member listens. */
+  attach?(member: JoiningMember): void;
   onCompleteAnswer(): void;
   /** The full state of another member has been merged. */
   onState(): void;

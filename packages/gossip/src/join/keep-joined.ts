@@ -1,6 +1,14 @@
-import { LimitedLog, type Runtime, timeoutSignal, untilAborted } from '@ml/runtime';
+import {
+  abortReason,
+  LimitedLog,
+  onAbort,
+  type Runtime,
+  timeoutSignal,
+  untilAborted,
+} from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import type { Memberlist } from '../api.ts';
+import type { MemberlistOptions } from '../member/memberlist-options.ts';
 import { JoinSchedule, REJOIN_INTERVAL_MS } from './schedule.ts';
 import type { Seeds } from './seeds.ts';
 import { ATTEMPT_DELAY_MS } from './staggered.ts';
@@ -11,23 +19,36 @@ const RETRY_MS = 5000;
 const START_LIMIT_MS = 10_000;
 /** Time between two log lines that say that nobody answers. */
 const LOG_INTERVAL_MS = 60_000;
+const WHAT = 'the first join';
+
+interface KeepJoinedOptions {
+  readonly name: string;
+  readonly runtime: Runtime;
+  readonly seeds: Seeds;
+  readonly retransmitFactor: number;
+  /** Aborts the start, which closes the memberlist. */
+  readonly signal: AbortSignal | undefined;
+}
 
 /**
- * Runs the {@link JoinSchedule} of a memberlist without a store until it is closed. It never gives up, so the order of starts
- * does not matter. Resolves after the first attempt, whether it worked or not.
+ * Creates a memberlist without a store, and runs its {@link JoinSchedule} until it is closed. It never gives up, so the order
+ * of starts does not matter. Resolves after the first attempt, whether it worked or not.
  */
 export async function keepJoined(
-  memberlist: Memberlist,
-  options: { readonly runtime: Runtime; readonly seeds: Seeds; readonly retransmitFactor: number },
-): Promise<void> {
-  const { runtime } = options;
+  create: (hooks: Pick<MemberlistOptions, 'joining' | 'onEvent'>) => Promise<Memberlist>,
+  options: KeepJoinedOptions,
+): Promise<Memberlist> {
+  const { runtime, seeds, signal } = options;
   const log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
+  const closed = new AbortController();
+  const ownAddress = (): string => formatAddress(memberlist.self.address);
   const schedule = new JoinSchedule({
     ...options,
-    signal: memberlist.closed,
+    signal: closed.signal,
     join: (addresses, wait) => memberlist.join(addresses, wait),
     members: () => memberlist.members(),
-    isOwn: (address) => address === formatAddress(memberlist.self.address),
+    unreachableAt: () => (memberlist.isReachable ? undefined : ownAddress()),
+    isOwn: (address) => address === ownAddress(),
     // No store waits for data.
     slowSeedMs: ATTEMPT_DELAY_MS,
     minJoinBackoffMs: RETRY_MS,
@@ -39,11 +60,22 @@ export async function keepJoined(
         log.warn({ err }, 'no member answered the join: trying again');
     },
   });
-  const first = schedule.atStart();
+  const memberlist: Memberlist = await create({
+    joining: schedule,
+    onEvent: (event) => {
+      if (event.type === 'joined' && event.member.name !== options.name) schedule.onPeer();
+    },
+  });
+  onAbort(memberlist.closed, ({ reason }) => closed.abort(reason));
+  const first = seeds.entries.length > 0 ? schedule.atStart() : Promise.resolve();
   // The first attempt rejects only when the memberlist is closed.
   first.then(() => schedule.inBackground()).catch(() => {});
-  using limit = timeoutSignal(runtime, { limitMs: START_LIMIT_MS, what: 'the first join' });
-  await untilAborted(first, limit.signal, 'the first join').catch((err: unknown) =>
+  using limit = timeoutSignal(runtime, { limitMs: START_LIMIT_MS, what: WHAT, signal });
+  await untilAborted(first, limit.signal, WHAT).catch((err: unknown) =>
     runtime.log.debug({ err }, 'starting before the join has finished'),
   );
+  if (!signal?.aborted) return memberlist;
+  closed.abort();
+  await memberlist.shutdown();
+  throw abortReason(signal, WHAT);
 }

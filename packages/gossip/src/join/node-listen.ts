@@ -7,10 +7,8 @@ import { hideSecret, type ListenOptions, listen, listenOptions } from '@ml/trans
 import type { NetworkOptions } from '../settings/keys.ts';
 import { createKeyring } from '../settings/node-keyring.ts';
 import type { Keyring } from '../wire/encryption.ts';
+import { FIRST_PORT } from './address.ts';
 import { seedIps, withSkippedPorts } from './advertise.ts';
-
-/** Without the option `port`, `listen` takes the first free one from here on. */
-const FIRST_PORT = 7946;
 
 /** The options that `joinMemberlist`, `joinKv` and `joinCluster` share. */
 export interface JoinOptions extends ListenOptions, NetworkOptions {
@@ -19,6 +17,7 @@ export interface JoinOptions extends ListenOptions, NetworkOptions {
   readonly label?: string | undefined;
   readonly resolver?: Resolver | undefined;
   readonly metrics?: Registerer | PromRegistry | undefined;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
@@ -43,7 +42,8 @@ export async function listenToJoin(
   const entries = entriesOf(options, runtime);
   warnOfPublicSecret(options, runtime);
   const [listening] = splitOptions(options, listenOptions);
-  const seeds = (): Promise<readonly string[]> => seedIps(entries, { runtime, resolver });
+  const seeds = (): Promise<readonly string[]> =>
+    seedIps(entries, { runtime, resolver, signal: options.signal });
   const resolveHost = (host: string): Promise<readonly string[]> =>
     resolver.lookupAddresses(host, {});
   const transport = await listen({

@@ -1,11 +1,28 @@
 import { joinEntries } from '@ml/dns-discovery';
-import { abortReason, Deferred, everyFromRandomStart, onAbort, throwIfAborted } from '@ml/runtime';
-import { formatAddress } from '@ml/transport';
+import {
+  abortReason,
+  Deferred,
+  everyFromRandomStart,
+  onAbort,
+  sleep,
+  throwIfAborted,
+} from '@ml/runtime';
+import { type Address, formatAddress, parseAddress } from '@ml/transport';
 import type { Member } from '../events.ts';
+import { isLoopbackHost } from './address.ts';
+import { isAlone } from './alone.ts';
 import { FastJoinError } from './errors.ts';
-import { Joiner, type JoinerOptions, type JoinFailure } from './joiner.ts';
-import type { Joining } from './joining.ts';
-import { FIRST_MEMBER_GRACE_MS, type JoinProgress, type JoinState, joinStateOf } from './state.ts';
+import { Joiner, type JoinerOptions, type JoinFailure, SLOW_SEED_MS } from './joiner.ts';
+import type { Joining, JoiningMember, Occupant } from './joining.ts';
+import {
+  FIRST_MEMBER_GRACE_MS,
+  type JoinFacts,
+  type JoinProgress,
+  type JoinState,
+  joinStateOf,
+  SEARCH_LIMIT_MS,
+  strictWaitOf,
+} from './state.ts';
 
 /**
  * The `rejoinMissingIntervalMs` of `joinMemberlist`, `joinKv` and `joinCluster`. A sole seed that restarts knows nobody until
@@ -14,6 +31,7 @@ import { FIRST_MEMBER_GRACE_MS, type JoinProgress, type JoinState, joinStateOf }
 export const REJOIN_INTERVAL_MS = 10_000;
 /** The time between two joins of missing members differs by this part, so that members do not all join at once. */
 const JITTER = 0.1;
+const ALONE_POLL_MS = 1000;
 /** Addresses that a log line lists. */
 const MAX_LISTED = 10;
 
@@ -24,6 +42,8 @@ export interface JoinScheduleOptions extends JoinerOptions {
   readonly members: () => readonly Member[];
   /** This member's address, if no other member can reach it there. */
   readonly unreachableAt?: () => string | undefined;
+  /** See {@link isAlone}. Default false. */
+  readonly mayBeUnlisted?: boolean;
   readonly rejoinMissingIntervalMs: number;
   readonly rejoinIntervalMs?: number;
   readonly rejoinJitter?: number;
@@ -56,7 +76,10 @@ export class JoinSchedule implements Joining {
   #progress: JoinProgress = { type: 'pending' };
   #hasMetPeer: boolean = false;
   /** Knowing a peer is not enough: a restarted member hears of peers by gossip before it has their state. */
-  #hasPeerState: boolean = false;
+  #peerStates = 0;
+  #member: JoiningMember | undefined;
+  /** Its seeds are all on this machine, and nothing else runs there. */
+  #isQuietlyAlone: boolean = false;
   /** Kept, or a seed that goes silent later would end readiness. */
   #alone: JoinState | undefined;
   #isRejoining: boolean = false;
@@ -67,7 +90,11 @@ export class JoinSchedule implements Joining {
   constructor(options: JoinScheduleOptions) {
     this.#options = options;
     this.#entries = options.seeds.entries;
-    this.#joiner = new Joiner({ hasPeers: () => options.members().length > 1, ...options });
+    this.#joiner = new Joiner({
+      hasPeers: () => options.members().length > 1,
+      peerStates: () => this.#peerStates,
+      ...options,
+    });
     // Programs need not wait for the background join: a failure is also logged.
     this.#joined.promise.then(
       (count) => {
@@ -97,22 +124,29 @@ export class JoinSchedule implements Joining {
 
   /** Whether this member has joined, is alone, or cannot tell yet. */
   get state(): JoinState {
-    const { seeds, runtime, unreachableAt } = this.#options;
-    const [busySeed] = this.#hasStarted ? this.pendingSeeds : [];
-    if (this.#alone !== undefined && !this.#hasPeerState) return this.#alone;
-    const state = joinStateOf({
-      entries: this.#entries,
-      progress: this.#progress,
-      resolution: seeds.resolution,
-      dnsFailure: seeds.lookupFailure,
-      failures: this.failures,
-      busySeed,
-      unreachableAt: unreachableAt?.(),
-      hasPeerState: this.#hasPeerState,
-      upMs: runtime.clock.now() - this.#startedAt,
-    });
+    const facts = this.#facts();
+    if (this.#alone !== undefined && !facts.hasPeerState) return this.#alone;
+    const state = joinStateOf(facts);
     if (state.type === 'alone') this.#alone = state;
     return state;
+  }
+
+  /** Why data that waits for the join until `endsAt` has to wait. For `isStrict` see {@link strictWaitOf}. */
+  waitingFor({
+    endsAt,
+    isStrict,
+  }: {
+    readonly endsAt: number;
+    readonly isStrict: boolean;
+  }): string | undefined {
+    const limitMs = endsAt - this.#startedAt;
+    if (isStrict) return strictWaitOf(this.#facts(), limitMs);
+    const state = this.state.type === 'unknown' ? joinStateOf(this.#facts(), limitMs) : undefined;
+    return state?.type === 'unknown' ? state.reason : undefined;
+  }
+
+  attach(member: JoiningMember): void {
+    this.#member = member;
   }
 
   get isComplete(): boolean {
@@ -124,7 +158,7 @@ export class JoinSchedule implements Joining {
   }
 
   onState(): void {
-    this.#hasPeerState ||= this.#hasMetPeer;
+    this.#peerStates += Number(this.#hasMetPeer);
   }
 
   /** Call it when another member joins. */
@@ -156,10 +190,10 @@ export class JoinSchedule implements Joining {
         onAttemptFailed(error);
         return;
       }
-      const isAlone = members().length <= 1;
+      const hasNoPeers = members().length <= 1;
       runtime.log.warn(
         { err: error },
-        isAlone
+        hasNoPeers
           ? 'no member reached at startup, starting alone'
           : 'too few members reached at startup',
       );
@@ -177,11 +211,12 @@ export class JoinSchedule implements Joining {
     }
     // The backoff grows to a minute, and a member that has started in a partition must not stay apart for that long.
     this.#startJoiningMissing();
+    this.#proveAlone().catch((_stopped) => {});
     try {
       const reached = await this.#joiner.joinWithBackoff({ signal });
-      const isAlone = members().length === 1;
-      runtime.log.info({ reached }, isAlone ? 'no other members yet' : 'joined the cluster');
-      if (isAlone)
+      const hasNoPeers = members().length === 1;
+      runtime.log.info({ reached }, hasNoPeers ? 'no other members yet' : 'joined the cluster');
+      if (hasNoPeers && !signal.aborted)
         this.#timers.push(runtime.timers.after(FIRST_MEMBER_GRACE_MS, () => this.#warnIfAlone()));
       this.#joined.resolve(reached);
     } catch (error) {
@@ -196,10 +231,52 @@ export class JoinSchedule implements Joining {
     this.#startRejoining();
   }
 
+  #facts(): JoinFacts {
+    const { seeds, runtime, unreachableAt } = this.#options;
+    return {
+      entries: this.#entries,
+      progress: this.#progress,
+      resolution: seeds.resolution,
+      dnsFailure: seeds.lookupFailure,
+      isDnsFailurePartial: seeds.isFailurePartial,
+      failures: this.failures,
+      busySeed: this.#hasStarted ? this.pendingSeeds[0] : undefined,
+      unreachableAt: unreachableAt?.(),
+      addressHolder: this.#member?.addressHolder(),
+      hasPeerState: this.#peerStates > 0,
+      upMs: runtime.clock.now() - this.#startedAt,
+    };
+  }
+
+  async #proveAlone(): Promise<void> {
+    const { runtime, seeds, signal, members, mayBeUnlisted = false } = this.#options;
+    const member = this.#member;
+    if (member === undefined) return;
+    let hasForeignSeed = false;
+    const surroundings = {
+      own: member.address,
+      entries: this.#entries,
+      mayBeUnlisted,
+      lookUp: () => seeds.lookUp({ timeoutMs: SEARCH_LIMIT_MS, signal }),
+      identify: async (to: Address): Promise<Occupant> => {
+        const occupant = await member.identify(to, SLOW_SEED_MS);
+        hasForeignSeed ||= occupant === 'foreign';
+        return occupant;
+      },
+    };
+    const isUndecided = (): boolean => this.#peerStates === 0 && this.#alone === undefined;
+    while (isUndecided() && runtime.clock.now() - this.#startedAt < SEARCH_LIMIT_MS) {
+      if ((await isAlone(surroundings)) && members().length <= 1) {
+        this.#alone = { type: 'alone', reason: 'no other member runs on this machine' };
+        this.#isQuietlyAlone = !hasForeignSeed;
+      } else await sleep(runtime, ALONE_POLL_MS, { signal });
+    }
+  }
+
   #warnIfAlone(): void {
     const { members, runtime } = this.#options;
     const [self, ...others] = members();
-    if (self === undefined || others.length > 0) return;
+    if (self === undefined || others.length > 0 || this.#hasMetPeer || this.#isQuietlyAlone) return;
     runtime.log.warn(
       { ownAddress: formatAddress(self.address) },
       'still no other members; if some run, check the addresses to join',
@@ -253,6 +330,14 @@ export class JoinSchedule implements Joining {
     runtime.log.debug({ reached }, 'rejoined the cluster');
   }
 
+  /** Members that listen on all addresses of this machine answer on loopback, but advertise the same IP as this one. */
+  #asAdvertised(seed: string): string {
+    const address = parseAddress(seed);
+    const host = this.#member?.address.host;
+    if (!(address && host) || !isLoopbackHost(address.host) || isLoopbackHost(host)) return seed;
+    return formatAddress({ host, port: address.port });
+  }
+
   /** Joins the addresses that are not members now. K-38 */
   async #joinMissing(): Promise<void> {
     const { runtime, signal, members, onRejoined } = this.#options;
@@ -260,12 +345,14 @@ export class JoinSchedule implements Joining {
     throwIfAborted(signal, 'rejoining the cluster');
     for (const err of failures) runtime.log.debug({ err }, 'join address cannot be looked up');
     const known = new Set(members().map(({ address }) => formatAddress(address)));
-    if (this.pendingSeeds.length > 0 || (this.#hasMetPeer && !this.#hasPeerState)) {
+    if (this.pendingSeeds.length > 0 || (this.#hasMetPeer && this.#peerStates === 0)) {
       // A member that has contacted this one can give a complete answer too.
       const peers = [...known].filter((address) => this.#options.isOwn?.(address) !== true);
       await this.#joiner.join(runtime.random.shuffle(peers).slice(0, 1), { signal });
     }
-    const missing = addresses.filter((address) => !known.has(address));
+    const missing = addresses.filter(
+      (address) => !known.has(address) && !known.has(this.#asAdvertised(address)),
+    );
     const before = this.#answered;
     this.#answered = 0;
     if (missing.length === 0) return;

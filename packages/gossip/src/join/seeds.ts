@@ -1,6 +1,7 @@
 import {
   DnsProvider,
   type DnsProviderOptions,
+  DnsQueryError,
   isDynamic,
   joinEntries,
   type Resolution,
@@ -73,6 +74,8 @@ export class Seeds {
   #view: SeedView | undefined;
   /** Why each host name has had no answer yet; undefined once it has had one. */
   readonly #hostFailures = new BoundedMap<string, string | undefined>(MAX_HOSTS);
+  /** The entries and host names that a search domain has denied, in a lookup that then failed. */
+  readonly #denied = new BoundedMap<string, true>(MAX_HOSTS);
   /** Whether one {@link resolve} has had an answer for all entries. */
   #hasResolved: boolean = false;
 
@@ -112,6 +115,15 @@ export class Seeds {
     return this.#resolution?.failures[0]?.message ?? 'the join entries are being looked up';
   }
 
+  /** Whether DNS has denied each name behind {@link lookupFailure} in one search domain, and failed only in a later one. */
+  get isFailurePartial(): boolean {
+    const hosts = [...this.#hostFailures].flatMap(([host, failure]) => (failure ? [host] : []));
+    const specs = this.#hasResolved
+      ? []
+      : (this.#resolution?.failures ?? []).map(({ spec }) => spec);
+    return this.#denied.size > 0 && [...hosts, ...specs].every((name) => this.#denied.has(name));
+  }
+
   /** Resolves a host name, and keeps the outcome for {@link lookupFailure}. Joins must use it too. */
   readonly resolveHost: ResolveHost = async (host, wait) => {
     const failures = this.#hostFailures;
@@ -121,6 +133,7 @@ export class Seeds {
       failures.set(host, undefined);
       return ips;
     } catch (error) {
+      if (isPartial(error)) this.#denied.set(host, true);
       if (failures.get(host))
         failures.set(host, `cannot look up ${JSON.stringify(host)}: ${errorMessage(error)}`);
       throw error;
@@ -140,6 +153,8 @@ export class Seeds {
     const found = await this.#options.dns.resolve(this.#entries.filter(isDynamic), wait);
     this.#resolution = { ...found, addresses: [...new Set([...plain, ...found.addresses])] };
     this.#hasResolved ||= found.failures.length === 0;
+    for (const { spec, cause } of found.failures)
+      if (isPartial(cause)) this.#denied.set(spec, true);
     return this.#resolution;
   }
 
@@ -197,6 +212,10 @@ export class Seeds {
       return formatAddress(address);
     });
   }
+}
+
+function isPartial(error: unknown): boolean {
+  return error instanceof DnsQueryError && error.isPartial;
 }
 
 function asError(thrown: unknown): Error {

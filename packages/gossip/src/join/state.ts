@@ -1,12 +1,14 @@
 import type { Resolution } from '@ml/dns-discovery';
 import { errorMessage } from '@ml/runtime';
+import { parseIp } from '@ml/transport';
+import { hostOf, isLoopbackHost } from './address.ts';
 import type { JoinFailure } from './joiner.ts';
 
 /** Whether a member has found its cluster. `reason` is a sentence for people. */
 export type JoinState =
   /** It has exchanged states with another member. That holds even after all others have gone. */
   | { readonly type: 'joined' }
-  /** It is the first of its cluster: it has no seeds, or they have led only to itself for long enough. */
+  /** It is the first of its cluster: it has no seeds, or they lead to no other member. */
   | { readonly type: 'alone'; readonly reason: string }
   /** There may be a cluster whose state it lacks. */
   | {
@@ -45,11 +47,15 @@ export interface JoinFacts {
   readonly resolution: Resolution | undefined;
   /** As `Seeds.lookupFailure`. */
   readonly dnsFailure?: string | undefined;
+  /** As `Seeds.isFailurePartial`. */
+  readonly isDnsFailurePartial?: boolean;
   /** The addresses whose last join failed. */
   readonly failures?: readonly JoinFailure[] | undefined;
   readonly busySeed?: string | undefined;
   /** The address that this member advertises, if no other member can reach it there. */
   readonly unreachableAt?: string | undefined;
+  /** The other member that answers there. */
+  readonly addressHolder?: string | undefined;
   /** It has merged the full state of another member. */
   readonly hasPeerState: boolean;
   /** Time since the start, in milliseconds. */
@@ -70,13 +76,23 @@ const MAX_LISTED = 5;
 
 type Unknown = Extract<JoinState, { type: 'unknown' }>;
 
-/** The one rule for "has this member joined?". S-30 G-79 */
-export function joinStateOf(facts: JoinFacts): JoinState {
-  const { entries, progress, dnsFailure, busySeed, unreachableAt } = facts;
+/** The one rule for "has this member joined?". A reason names the time left, by `limitMs` if that ends sooner. S-30 G-79 */
+export function joinStateOf(facts: JoinFacts, limitMs: number = Infinity): JoinState {
+  const { entries, progress, dnsFailure, busySeed, unreachableAt, addressHolder, upMs } = facts;
+  const unknown = (cause: Unknown['cause'], reason: string, untilMs = Infinity): Unknown => ({
+    type: 'unknown',
+    cause,
+    reason:
+      withTimeLeft(reason, Math.min(untilMs, limitMs) - upMs) +
+      (untilMs < limitMs ? ' before it counts as the first' : ''),
+  });
   if (unreachableAt !== undefined) {
+    const cure = addressHolder
+      ? `${addressHolder} answers there, so advertise another address`
+      : 'check the advertised address and firewalls';
     return unknown(
       'unreachable',
-      `no other member can reach this node at ${unreachableAt}; check the advertised address and firewalls`,
+      `no other member can reach this node at ${unreachableAt}; ${cure}`,
     );
   }
   if (busySeed !== undefined)
@@ -87,40 +103,48 @@ export function joinStateOf(facts: JoinFacts): JoinState {
   // The last member of a cluster has all its data, and is the only one that can take traffic.
   if (facts.hasPeerState) return { type: 'joined' };
   if (entries.length === 0) return { type: 'alone', reason: 'there are no join entries' };
-  if (progress.type === 'answered' && progress.count > 0) return afterOwnAnswer(facts);
-  if (dnsFailure !== undefined) return unknown('dnsFailure', dnsFailure);
   const { addresses = [], failures = [], notFound = [] } = facts.resolution ?? {};
+  if (progress.type === 'answered' && progress.count > 0) {
+    // It is among its own seeds, and has reached no other.
+    const silent = facts.failures?.find((one) => one.isSilent && addresses.includes(one.address));
+    const signOfOthers = silent
+      ? `the join entries list ${silent.address}, which has not answered yet`
+      : (dnsFailure ?? failures[0]?.message);
+    const untilMs = signOfOthers ? SEARCH_LIMIT_MS : FIRST_MEMBER_GRACE_MS;
+    const reason = signOfOthers ?? 'the join entries lead to this node only';
+    if (upMs >= untilMs) return { type: 'alone', reason };
+    const cause = signOfOthers ? 'noAnswer' : 'onlyItself';
+    return unknown(dnsFailure ? 'dnsFailure' : cause, reason, untilMs);
+  }
+  const hasName = entries.map(hostOf).some((host) => !(parseIp(host) || isLoopbackHost(host)));
+  const hint = hasName ? '; a Kubernetes Service needs publishNotReadyAddresses: true' : '';
+  if (dnsFailure !== undefined) {
+    if (!facts.isDnsFailurePartial) return unknown('dnsFailure', dnsFailure);
+    return unknown(upMs < SEARCH_LIMIT_MS ? 'dnsFailure' : 'noAddress', dnsFailure + hint);
+  }
   const found = [...new Set([...entries.filter((entry) => !entry.includes('+')), ...addresses])];
   if (found.length === 0) {
-    const problems = [
-      ...failures.map(errorMessage),
-      ...notFound.map((entry) => `nothing found for ${JSON.stringify(entry)}`),
-    ];
-    return unknown('noAddress', problems.slice(0, MAX_LISTED).join('; '));
+    const absent = notFound.map((entry) => `nothing found for ${JSON.stringify(entry)}`);
+    const problems = [...failures.map(errorMessage), ...absent].slice(0, MAX_LISTED);
+    return unknown('noAddress', problems.join('; ') + (absent.length > 0 ? hint : ''));
   }
   const listed = found.slice(0, MAX_LISTED).join(', ') + (found.length > MAX_LISTED ? ', …' : '');
   const gaveUp = progress.type === 'failed' ? ` (${errorMessage(progress.error)})` : '';
-  return unknown('noAnswer', `no member has answered yet at ${listed}${gaveUp}`);
+  const advice = found.every((one) => entries.includes(one)) ? hint : '';
+  return unknown('noAnswer', `no member has answered yet at ${listed}${gaveUp}${advice}`);
 }
 
-/** The state of a member that is among its own seeds, and has reached no other. */
-function afterOwnAnswer({ failures = [], resolution, dnsFailure, upMs }: JoinFacts): JoinState {
-  const silent = failures.find(
-    ({ address, isSilent }) => isSilent && resolution?.addresses.includes(address),
-  );
-  const signOfOthers = silent
-    ? `the join entries list ${silent.address}, which has not answered yet`
-    : (dnsFailure ?? resolution?.failures[0]?.message);
-  const leftMs = (signOfOthers === undefined ? FIRST_MEMBER_GRACE_MS : SEARCH_LIMIT_MS) - upMs;
-  const reason = signOfOthers ?? 'the join entries lead to this node only';
-  if (leftMs <= 0) return { type: 'alone', reason };
-  const cause = signOfOthers === undefined ? 'onlyItself' : 'noAnswer';
-  return unknown(
-    dnsFailure === undefined ? cause : 'dnsFailure',
-    `${reason}; waiting ${Math.ceil(leftMs / 1000)} s for others before it counts as the first`,
-  );
+/** The longer wait of a program that has set its own limit: `alone` ends it only if every seed has answered. */
+export function strictWaitOf(facts: JoinFacts, limitMs: number): string | undefined {
+  const state = joinStateOf(facts, limitMs);
+  const [failure] = facts.failures ?? [];
+  const unanswered = failure ? `the seed ${failure.address} has not answered` : facts.dnsFailure;
+  if (unanswered && !facts.hasPeerState && facts.progress.type === 'answered')
+    return withTimeLeft(unanswered, limitMs - facts.upMs);
+  return state.type === 'unknown' ? state.reason : undefined;
 }
 
-function unknown(cause: Unknown['cause'], reason: string): Unknown {
-  return { type: 'unknown', cause, reason };
+function withTimeLeft(reason: string, leftMs: number): string {
+  const isLimited = leftMs > 0 && leftMs < Infinity;
+  return isLimited ? `${reason}; waiting ${Math.ceil(leftMs / 1000)} s for others` : reason;
 }

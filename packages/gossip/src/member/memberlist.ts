@@ -7,6 +7,10 @@ import {
   LimitedLog,
   type OptionNames,
   optionRules,
+  type ReadyOptions,
+  ShutdownBudget,
+  type ShutdownOptions,
+  untilReady,
 } from '@ml/runtime';
 import type { Address, Transport } from '@ml/transport';
 import { toBytes } from '@ml/wire';
@@ -121,6 +125,11 @@ export async function createMemberlist(given: AnyOptions): Promise<Memberlist> {
   const parts = { name, core, config, runtime, transport, metrics, limitedLog, onEvent, closer };
   const driver: Driver = new Driver({ keyring, peers, delegate, joining, eventLoop, ...parts });
   registerBehindGauge(registerer, () => driver.lag.behindMs, closer.signal);
+  joining?.attach?.({
+    address: transport.advertised,
+    identify: (to, timeoutMs) => driver.exchanges.identify(to, timeoutMs),
+    addressHolder: () => core.addressHolder,
+  });
   try {
     await driver.start();
   } catch (error) {
@@ -134,6 +143,7 @@ class OpenMemberlist implements Memberlist {
   readonly #options: MemberlistOptions;
   readonly #core: GossipCore;
   readonly #driver: Driver;
+  #shutdown: Promise<void> | undefined;
 
   constructor(options: MemberlistOptions, core: GossipCore, driver: Driver) {
     this.#options = options;
@@ -321,12 +331,37 @@ class OpenMemberlist implements Memberlist {
     this.#driver.countWork(ip, ms);
   }
 
+  async ready(options?: ReadyOptions): Promise<void> {
+    const waitingFor = (): string | undefined => {
+      if (this.#shutdown || this.#driver.closed) throw new MemberlistClosedError('getting ready');
+      const state = this.#options.joining?.state;
+      return state?.type === 'unknown' ? state.reason : undefined;
+    };
+    await untilReady(this.#options.runtime, waitingFor, options);
+  }
+
+  shutdown(options?: ShutdownOptions): Promise<void> {
+    this.#shutdown ??= this.#shutDown(new ShutdownBudget(this.#options.runtime, options));
+    return this.#shutdown;
+  }
+
   close(): Promise<void> {
     return this.#driver.close();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  async #shutDown(budget: ShutdownBudget): Promise<void> {
+    await budget.step('leaving', budget.timeFor('leave'), async (signal) => {
+      // A caller in `onMessage` waits until the turn has ended.
+      await Promise.resolve();
+      if (this.#driver.closed) return;
+      this.hasten();
+      await this.leave({ signal });
+    });
+    await budget.step('closing', budget.timeFor('close'), () => this.close());
   }
 
   #assertOpen(what: string): void {

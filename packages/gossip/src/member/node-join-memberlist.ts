@@ -8,6 +8,7 @@ import {
   type Optional,
   type OptionNames,
   optionRules,
+  throwIfAborted,
   warnOfArgument,
 } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
@@ -55,6 +56,8 @@ export interface JoinMemberlistOptions extends ListenOptions, NetworkOptions {
   readonly resolver?: Resolver | undefined;
   /** A prom-client `Registry`, or a registerer. Default: no metrics. */
   readonly metrics?: Registerer | PromRegistry | undefined;
+  /** Aborts the start. It has no effect after that. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** A member that {@link joinMemberlist} has started. */
@@ -89,6 +92,7 @@ const OPTIONS: OptionNames<JoinMemberlistOptions> = {
   log: true,
   resolver: true,
   metrics: true,
+  signal: optionRules.withMethod('addEventListener', 'an AbortSignal'),
 };
 
 const NOTHING = new Uint8Array(0);
@@ -99,7 +103,7 @@ const NOTHING = new Uint8Array(0);
  *
  * @throws {GossipConfigError} when an option is unknown or wrong @throws {BindError} when the port is in use
  * @throws {AdvertiseError} when there is no address that others could dial @throws {TlsConfigError}
- * @throws {MetaTooLongError}
+ * @throws {MetaTooLongError} @throws {AbortedError} when `signal` aborts
  */
 export async function joinMemberlist(
   options: JoinMemberlistOptions = {},
@@ -107,6 +111,7 @@ export async function joinMemberlist(
   const given = normaliseJoinOptions('joinMemberlist', options, OPTIONS, {
     refuse: (message) => new GossipConfigError([message]),
   });
+  throwIfAborted(given.signal, 'the start');
   const runtime = nodeRuntime({ log: given.log });
   const { transport, resolver, join, metrics, keyring } = await listenToJoin(given, runtime);
   const { dns, resolveHost } = seedLookups({ resolver, runtime });
@@ -121,21 +126,18 @@ export async function joinMemberlist(
       broadcaster.add(message, how);
       memberlist?.wakeGossip();
     };
-    memberlist = await createMemberlist({
-      name: uniqueName(given.name, runtime.random),
-      config,
-      runtime,
-      transport,
-      keyring,
-      delegate: delegateOf(options, broadcaster, broadcast, runtime.log),
-      resolveHost,
-      metrics,
-    });
-    if (join.length > 0) {
-      const seeds = new Seeds({ entries: join, defaultPort, dns, resolveHost, runtime });
-      await keepJoined(memberlist, { runtime, seeds, retransmitFactor });
-    }
-    return Object.assign(memberlist, { broadcast });
+    const name = uniqueName(given.name, runtime.random);
+    const delegate = delegateOf(options, broadcaster, broadcast, runtime.log);
+    const parts = { name, config, runtime, transport, keyring, delegate, resolveHost, metrics };
+    const seeds = new Seeds({ entries: join, defaultPort, dns, resolveHost, runtime });
+    const joined = await keepJoined(
+      async (hooks) => {
+        memberlist = await createMemberlist({ ...parts, ...hooks });
+        return memberlist;
+      },
+      { name, runtime, seeds, retransmitFactor, signal: given.signal },
+    );
+    return Object.assign(joined, { broadcast });
   } catch (error) {
     await transport[Symbol.asyncDispose]();
     throw error;

@@ -2,6 +2,7 @@ import { type LimitedLog, onAbort, type Runtime } from '@ml/runtime';
 import {
   type Address,
   closeStream,
+  DialError,
   formatAddress,
   type Stream,
   StreamError,
@@ -12,7 +13,8 @@ import type { GossipCore } from '../core/core.ts';
 import type { CpuBudget } from '../core/cpu-budget.ts';
 import type { Delegate } from '../delegate.ts';
 import { ExchangeError, MergeRefusedError, RemoteRefusalError } from '../errors.ts';
-import type { Joining } from '../join/joining.ts';
+import { isCut } from '../join/busy-seeds.ts';
+import type { Joining, Occupant } from '../join/joining.ts';
 import type { GossipMetrics } from '../metrics.ts';
 import { type GossipConfig, wireLimitsOf } from '../settings/config.ts';
 import { type CompressionBackoff, compressIfShorter } from '../wire/compress.ts';
@@ -21,9 +23,11 @@ import {
   encodeStreamMessage,
   labelHeader,
   type Ping,
+  type PushPull,
   StreamDecoder,
   type StreamMessage,
 } from '../wire/index.ts';
+import { isMarkedBy, OwnRequests } from './own-requests.ts';
 import { readMessage, withStreamTimeout } from './stream-io.ts';
 
 /** Members that want TLS, another label or the other network close the stream without an answer. */
@@ -42,7 +46,7 @@ const SILENT_MEMBER_HINT =
 const HTTP_BYTE = 0x48;
 
 /** A push/pull that pushes nothing. Any other has at least the record of its sender. */
-const PULL: StreamMessage = {
+const PULL: PushPull = {
   type: 'pushPull',
   join: false,
   records: [],
@@ -71,16 +75,11 @@ export interface ExchangeContext {
 
 /** Exchanges over streams that this member starts. The other side is in `stream-server.ts`. */
 export class Exchanges {
+  readonly ownRequests: OwnRequests = new OwnRequests();
   readonly #context: ExchangeContext;
-  #withItself = 0;
 
   constructor(context: ExchangeContext) {
     this.#context = context;
-  }
-
-  /** Whether a push/pull with this member's own address is under way, as when it is among its own seeds. */
-  get isDiallingItself(): boolean {
-    return this.#withItself > 0;
   }
 
   /**
@@ -106,11 +105,10 @@ export class Exchanges {
     const peer = formatAddress(to);
     metrics.pushPullsDialled.inc();
     const what = `a push/pull with ${peer}`;
-    const isOwn = peer === formatAddress(core.self.address);
-    this.#withItself += Number(isOwn);
     // Merges before it closes the stream, which would cost a busy process another turn.
     return await this.#withStream({ to, what, signal, timeoutMs }, async (stream) => {
       const state = isPullOnly ? PULL : turn((now) => core.localState(now, join));
+      using _request = this.ownRequests.add(state);
       const answer = await this.#ask(stream, state, peer);
       metrics.pushPullSeconds.observe((runtime.clock.now() - startedAt) / 1000);
       if (answer.type === 'error') throw new RemoteRefusalError(peer, answer.text);
@@ -119,20 +117,39 @@ export class Exchanges {
           `${peer} answered a push/pull with a message of type ${answer.type}`,
         );
       }
+      // Our own state says nothing of the cluster's, even if gossip has told us of a peer.
+      if (isMarkedBy(answer, core.self.name)) {
+        turn((now) => core.handleOwnAnswer(now, to));
+        return answer.userState;
+      }
       const refusal = turn((now) =>
         core.handlePushPull(now, answer, { join, from: to, isAnswer: true }),
       );
       if (refusal !== undefined) {
         throw new MergeRefusedError(`the state of ${peer} was not merged: ${refusal.text}`);
       }
-      // Our own state says nothing of the cluster's, even if gossip has told us of a peer.
-      const joining = isOwn ? undefined : this.#context.joining;
+      const { joining } = this.#context;
       joining?.onState();
       if (join && answer.join) joining?.onCompleteAnswer();
       return answer.userState;
-    }).finally(() => {
-      this.#withItself -= Number(isOwn);
     });
+  }
+
+  /** Finds out who is at an address, without joining it. Never rejects. */
+  async identify(to: Address, timeoutMs: number): Promise<Occupant> {
+    const peer = formatAddress(to);
+    using _request = this.ownRequests.add(PULL);
+    try {
+      const answer = await this.#withStream(
+        { to, what: `a pull from ${peer}`, timeoutMs },
+        (stream) => this.#ask(stream, PULL, peer),
+      );
+      if (answer.type !== 'pushPull') return 'foreign';
+      return isMarkedBy(answer, this.#context.core.self.name) ? 'self' : 'member';
+    } catch (error) {
+      if (isCut(error)) return 'foreign';
+      return error instanceof DialError && error.reason === 'refused' ? 'refused' : 'silent';
+    }
   }
 
   /** Sends an application message. Resolves when it is sent; the other member does not confirm it. */

@@ -12,6 +12,7 @@ import {
   type StreamProgress,
 } from '../wire/index.ts';
 import { bytesOf, type ExchangeContext, type Exchanges } from './exchanges.ts';
+import { markSender } from './own-requests.ts';
 import { readMessage, type StreamResult, withStreamTimeout } from './stream-io.ts';
 
 /** About how much memory a record of a push/pull takes. */
@@ -109,8 +110,7 @@ export class StreamServer {
   async #pushPull(stream: Stream, request: PushPull): Promise<void> {
     const { core, config, delegate } = this.#context;
     const { join, records, userState } = request;
-    const mayBeOwn =
-      this.#exchanges.isDiallingItself && stream.remote.host === core.self.address.host;
+    const mayBeOwn = this.#exchanges.ownRequests.resembles(request);
     if (this.#pushPulls >= config.limits.maxPushPulls) {
       throw new StreamRefusal('push_pull_limit', 'too many push/pulls at the same time');
     }
@@ -122,8 +122,9 @@ export class StreamServer {
       const proxying = records.length > 0 ? delegate?.proxiedState?.(join) : undefined;
       const proxied = proxying && (await proxying);
       const state = this.#work(stream, (now) => core.localState(now, join));
+      const marked = mayBeOwn ? markSender(state, core.self.name) : state;
       // Go and earlier releases ignore this flag of an answer. G-79
-      const answer = { ...state, join: join && this.#context.joining?.isComplete !== false };
+      const answer = { ...marked, join: join && this.#context.joining?.isComplete !== false };
       await this.#write(stream, proxied ? withAppended(answer, proxied) : answer);
     } finally {
       this.#pushPulls -= 1;

@@ -17,7 +17,7 @@ test('it does not matter who starts first: a member that is alone tries again', 
   const first = await cluster.add('first');
   const { memberlist, runtime } = first;
   const entry = '10.0.0.2:7946';
-  await cluster.settled(keepJoined(memberlist, joining(runtime, entry)));
+  await cluster.settled(keepJoined(async () => memberlist, joining(runtime, entry)));
   expect(memberlist.memberCount).toBe(1);
   const second = await cluster.add('second');
   await cluster.runFor(6000);
@@ -29,7 +29,7 @@ test('a member that stays alone says so once a minute', async () => {
   const { memberlist, runtime } = await cluster.add('alone');
   const log = recordingLogger();
   const entry = '10.0.0.2:7946';
-  await cluster.settled(keepJoined(memberlist, joining({ ...runtime, log }, entry)));
+  await cluster.settled(keepJoined(async () => memberlist, joining({ ...runtime, log }, entry)));
   await cluster.runFor(599_000);
   expect(log.lines.filter(({ level }) => level === 'warn').map(({ message }) => message)).toEqual(
     Array.from({ length: 10 }, () => 'no member answered the join: trying again'),
@@ -42,7 +42,7 @@ test('members that still have each other find a seed that has restarted', async 
   const entry = `${seed.host}:7946`;
   for (const name of ['a', 'b']) {
     const { memberlist, runtime } = await cluster.add(name);
-    await cluster.settled(keepJoined(memberlist, joining(runtime, entry)));
+    await cluster.settled(keepJoined(async () => memberlist, joining(runtime, entry)));
   }
   await cluster.settled(seed.memberlist.leave({ timeoutMs: 5000 }));
   await cluster.settled(seed.memberlist.close());
@@ -56,7 +56,7 @@ test('a seed without a port is sought at the default port, not at that of the me
   await using cluster = new Cluster();
   const [a, b] = [await cluster.add('a'), await cluster.add('b')];
   await cluster.settled(
-    keepJoined(b.memberlist, joining(b.runtime, `${a.host}:7946,10.0.0.9`, 7000)),
+    keepJoined(async () => b.memberlist, joining(b.runtime, `${a.host}:7946,10.0.0.9`, 7000)),
   );
   await cluster.runFor(30_000);
   const join = vi.spyOn(b.memberlist, 'join');
@@ -69,6 +69,6 @@ test('silent DNS holds the start for at most 10 seconds', async () => {
   const { memberlist, runtime } = await cluster.add('alone');
   const entry = 'dns+silent:7946';
   const startedAt = cluster.now;
-  await cluster.settled(keepJoined(memberlist, joining(runtime, entry)));
+  await cluster.settled(keepJoined(async () => memberlist, joining(runtime, entry)));
   expect(cluster.now - startedAt).toBeLessThan(11_000);
 });

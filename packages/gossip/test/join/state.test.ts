@@ -15,9 +15,20 @@ const verdict = (more: Partial<JoinFacts>): string => {
   return state.type === 'unknown' ? `${state.cause}: ${state.reason}` : state.type;
 };
 
+const HINT = '; a Kubernetes Service needs publishNotReadyAddresses: true';
 const resolution = { addresses: [], failures: [], notFound: [] };
 
 test.each<[string, Partial<JoinFacts>, string]>([
+  [
+    'a denial and then a failure of DNS',
+    { dnsFailure: 'SERVFAIL', isDnsFailurePartial: true, upMs: 44_999 },
+    `dnsFailure: SERVFAIL${HINT}`,
+  ],
+  [
+    'the same for 45 s',
+    { dnsFailure: 'SERVFAIL', isDnsFailurePartial: true, upMs: 45_000 },
+    `noAddress: SERVFAIL${HINT}`,
+  ],
   ['nothing to join', { entries: [] }, 'alone'],
   ['a second member', { hasPeerState: true }, 'joined'],
   [
@@ -43,7 +54,7 @@ test.each<[string, Partial<JoinFacts>, string]>([
   [
     'a name that is not there',
     { resolution: { ...resolution, notFound: ['dns+a:1'] } },
-    'noAddress: nothing found for "dns+a:1"',
+    `noAddress: nothing found for "dns+a:1"${HINT}`,
   ],
   [
     'a lookup that fails after one that found nothing',
@@ -60,16 +71,16 @@ test.each<[string, Partial<JoinFacts>, string]>([
     { resolution: { ...resolution, addresses: ['10.0.0.1:1'] } },
     'noAnswer: no member has answered yet at 10.0.0.1:1',
   ],
-  ['a plain entry', { entries: ['h:1'] }, 'noAnswer: no member has answered yet at h:1'],
+  ['a plain entry', { entries: ['h:1'] }, `noAnswer: no member has answered yet at h:1${HINT}`],
   [
     'many addresses',
     { entries: ['a:1', 'b:1', 'c:1', 'd:1', 'e:1', 'f:1'] },
-    'noAnswer: no member has answered yet at a:1, b:1, c:1, d:1, e:1, …',
+    `noAnswer: no member has answered yet at a:1, b:1, c:1, d:1, e:1, …${HINT}`,
   ],
   [
     'a join that was given up',
     { entries: ['h:1'], progress: { type: 'failed', error: new TypeError('refused') } },
-    'noAnswer: no member has answered yet at h:1 (refused)',
+    `noAnswer: no member has answered yet at h:1 (refused)${HINT}`,
   ],
   [
     'only itself',

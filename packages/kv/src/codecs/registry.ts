@@ -9,11 +9,15 @@ const EMPTY_VALUE = Uint8Array.of(0);
 
 /** The codecs of a store by their id. */
 export class CodecRegistry {
-  readonly #codecs: ReadonlyMap<string, Codec<AnyMergeable>>;
+  readonly #codecs: Map<string, Codec<AnyMergeable>>;
 
   /** Of two codecs with one id the later one counts. */
   constructor(codecs: readonly Codec<AnyMergeable>[]) {
     this.#codecs = new Map(codecs.map((codec) => [codec.id, codec]));
+  }
+
+  add(codec: Codec<AnyMergeable>): void {
+    this.#codecs.set(codec.id, codec);
   }
 
   has(id: string): boolean {

@@ -8,6 +8,7 @@ import type { RejectReason, Via } from '../metrics.ts';
 import { MAX_KEY_BYTES } from '../store/key.ts';
 import { OpaquePairs } from '../store/opaque-pairs.ts';
 import type { KvStore, ReceivedPair } from '../store/store.ts';
+import { type LateCodecs, RING_CODEC_ID } from './late-codecs.ts';
 import { MergeQueue, type MergeQueueOptions } from './merge-queue.ts';
 import type { Observer } from './observer.ts';
 import { RecentMessages } from './recent-messages.ts';
@@ -25,6 +26,7 @@ export interface KvDelegateOptions extends MergeQueueOptions {
   readonly meta?: (() => Uint8Array) | undefined;
   readonly handOverUnknownCodecs: boolean;
   readonly tombstoneTimeoutMs: number;
+  readonly lateCodecs?: LateCodecs;
   readonly isStarting: () => boolean;
   readonly observer: () => Observer | undefined;
 }
@@ -116,10 +118,7 @@ export class KvDelegate implements Delegate, Disposable {
     const { pairs, problem } = splitPairs(state);
     const ip = ipOf(from);
     const carrier = isJoin ? 'join' : 'state';
-    const mergePair = (bytes: Uint8Array): void => {
-      const message = this.#read(bytes, carrier, from);
-      if (message !== undefined) this.#merge(message);
-    };
+    const mergePair = (bytes: Uint8Array): void => this.#mergePair(bytes, carrier, from);
     this.#queue.addState(
       pairs.map((bytes) => ({ bytes, ip, key: undefined, run: () => mergePair(bytes) })),
       state,
@@ -133,6 +132,11 @@ export class KvDelegate implements Delegate, Disposable {
   [Symbol.dispose](): void {
     this.#closed = true;
     this.#queue[Symbol.dispose]();
+  }
+
+  #mergePair(bytes: Uint8Array, carrier: Carrier, from: Sender): void {
+    const message = this.#read(bytes, carrier, from);
+    if (message !== undefined) this.#merge(message);
   }
 
   #merge(message: Message): void {
@@ -177,6 +181,10 @@ export class KvDelegate implements Delegate, Disposable {
     const reason = this.#faultOf(pair);
     if (reason === undefined) return { pair, bytes, via, from, ip: ipOf(from) };
     if (reason === 'unknown_codec') this.#keepOpaque(pair, bytes, carrier);
+    if (reason === 'unknown_codec' && pair.codec === RING_CODEC_ID) {
+      const merge = (copy: Uint8Array): void => this.#mergePair(copy, carrier, from);
+      if (this.#options.lateCodecs?.hold(bytes, carrier !== 'gossip', merge)) return undefined;
+    }
     const fields = { key: pair.key.slice(0, 200), codec: pair.codec.slice(0, 200) };
     this.#refuse(reason, { via, from }, { ...fields, bytes: bytes.length });
     return undefined;
@@ -216,7 +224,8 @@ export class KvDelegate implements Delegate, Disposable {
     if (this.#loggedCodecs.has(codec) || this.#loggedCodecs.size >= MAX_LOGGED_CODECS) return;
     this.#loggedCodecs.add(codec);
     const handedOver = 'values of an unknown codec are not merged, only handed to joining members';
-    this.#options.runtime.log.warn(fields, this.#opaque === undefined ? refusal : handedOver);
+    const level = codec === RING_CODEC_ID ? 'info' : 'warn';
+    this.#options.runtime.log[level](fields, this.#opaque === undefined ? refusal : handedOver);
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Memberlist } from '@ml/gossip';
-import { sleep } from '@ml/runtime';
+import { type ShutdownBudget, sleep } from '@ml/runtime';
 import type { HandoverError } from '../errors.ts';
 import type { KvStore } from '../store/store.ts';
 import { handOver } from './handover.ts';
@@ -12,6 +12,7 @@ interface LeavingParts {
   readonly memberlist: Memberlist;
   readonly store: KvStore;
   readonly closed: AbortSignal;
+  readonly budget: ShutdownBudget | undefined;
   /** Whether other members may be running although this one knows of none. */
   readonly mayBePartitioned: () => boolean;
 }
@@ -22,12 +23,20 @@ export async function leaveCluster(
   options: AllKvOptions,
 ): Promise<HandoverError | undefined> {
   const { memberlist, store, closed } = parts;
-  const { runtime, flushTimeoutMs } = options;
+  const { runtime, flushTimeoutMs, leaveTimeoutMs } = options;
+  /** In a shutdown, each step leaves as much time to each later one. */
+  const capped = (limitMs: number, stepsLeft: number): number => {
+    const shareMs = (parts.budget?.timeFor('leave') ?? 0) / stepsLeft;
+    return shareMs > 0 && !(limitMs > 0 && limitMs < shareMs) ? shareMs : limitMs;
+  };
   store.leave();
   memberlist.hasten();
-  await flushChanges(parts, options);
-  await announceLeave(memberlist, options);
-  const err = await handOver({ memberlist, store, runtime, signal: closed }, flushTimeoutMs);
+  await flushChanges(parts, { ...options, flushTimeoutMs: capped(flushTimeoutMs, 3) });
+  await announceLeave(memberlist, { ...options, leaveTimeoutMs: capped(leaveTimeoutMs, 2) });
+  const err = await handOver(
+    { memberlist, store, runtime, signal: closed },
+    capped(flushTimeoutMs, 1),
+  );
   const hasPeers = memberlist.members().some(({ name }) => name !== memberlist.self.name);
   // That the store ends with its last member is no fault.
   if (err !== undefined && (hasPeers || parts.mayBePartitioned())) {

@@ -6,6 +6,7 @@ import {
   LimitedLog,
   type MlError,
   type Runtime,
+  type ShutdownBudget,
   sleep,
   throwIfAborted,
 } from '@ml/runtime';
@@ -23,9 +24,10 @@ import { MemberValues } from '../values/member-values.ts';
 import { TombstoneHorizon } from '../values/tombstone-horizon.ts';
 import { kvContradictions } from './contradictions.ts';
 import { KvDelegate, maxMessageBytes } from './delegate.ts';
+import { Dependents } from './dependents.ts';
 import { startHousekeeping } from './housekeeping.ts';
-import { JoinWait } from './join-wait.ts';
 import { deletionEntry, entryOf, Journal } from './journal.ts';
+import { LateCodecs } from './late-codecs.ts';
 import { announceLeave, leaveCluster } from './leaving.ts';
 import { type KvState, Lifecycle } from './lifecycle.ts';
 import { Observer } from './observer.ts';
@@ -51,12 +53,15 @@ export class KvMember {
   readonly #delegate: KvDelegate;
   readonly joins: JoinSchedule;
   readonly values: MemberValues;
+  readonly dependents: Dependents;
+  readonly #lateCodecs: LateCodecs;
   /** Aborts when this member leaves or closes. */
   readonly #stopping = new AbortController();
   readonly #timers: Disposable[] = [];
   #memberlist: Memberlist | undefined;
   #observer: Observer | undefined;
-  #joinWait: JoinWait | undefined;
+  /** Undefined once values have stopped waiting for the join. */
+  #joinWaitEndsAt: number | undefined;
   #starting: Promise<void> | undefined;
   /** How the last peer to go went. */
   #lastDeparture: 'left' | 'died' | undefined;
@@ -70,6 +75,7 @@ export class KvMember {
     this.name = options.randomizeName ? uniqueName(options.name, runtime.random) : options.name;
     this.runtime = runtime;
     this.#options = options;
+    this.dependents = new Dependents(runtime);
     const { retransmitFactor, label, defaultPort } = options.gossip;
     this.#metrics = kvMetrics({
       registerer: asRegisterer(options.metrics ?? noMetrics),
@@ -79,6 +85,7 @@ export class KvMember {
         keys: () => this.store.size,
         members: () => this.#memberlist?.memberCount ?? 0,
         healthScore: () => this.#memberlist?.healthScore ?? 0,
+        joinState: () => this.joins.state.type,
         isolated: () => Number(this.isolation !== undefined),
       },
       signal: this.lifecycle.closed,
@@ -101,14 +108,17 @@ export class KvMember {
         (options.propagationTracker === false && areAbandoned(value, runtime.clock.unixMs())),
       onRemoval: (key, codecId, resend) => this.#observer?.repeat(key, codecId, resend),
       mayRelay: (key, codecId) => this.#observer?.mayRelay(key, codecId) ?? true,
+      onReceived: (key, value) => this.dependents.onReceived(key, value),
       onDeleted: (key, isOwn) => {
         const by = isOwn ? this.name : undefined;
         this.journal.add(deletionEntry(key, by, runtime.clock.unixMs()));
       },
       onQueued: (isRelay) => this.#memberlist?.wakeGossip({ isRelay }),
     });
+    this.#lateCodecs = new LateCodecs(runtime, this.store.codecs);
     this.#delegate = new KvDelegate({
       ...options,
+      lateCodecs: this.#lateCodecs,
       store: this.store,
       metrics: this.#metrics,
       isStarting: () => this.lifecycle.state.type === 'starting',
@@ -164,7 +174,26 @@ export class KvMember {
   }
 
   get waitingFor(): string | undefined {
-    return this.lifecycle.hasRun ? this.#joinWait?.reason() : 'the store has not started';
+    if (!this.lifecycle.hasRun) return 'the store has not started';
+    const endsAt = this.#joinWaitEndsAt;
+    if (endsAt === undefined) return undefined;
+    const reason = this.joins.waitingFor({ endsAt, isStrict: this.#options.isJoinWaitGiven });
+    const merging = this.#delegate.isMergingState
+      ? 'the state of another member is being merged'
+      : undefined;
+    if ((reason ?? merging) && this.runtime.clock.now() < endsAt) return reason ?? merging;
+    if (reason)
+      this.runtime.log.warn(
+        { reason },
+        'the wait for the join has ended, so values may be missing',
+      );
+    this.#joinWaitEndsAt = undefined;
+    return undefined;
+  }
+
+  async addCodec(codec: Codec<AnyMergeable>): Promise<void> {
+    await this.#lateCodecs.add(codec, this.#memberlist);
+    while (this.#delegate.isMergingState && this.lifecycle.running) await sleep(this.runtime, 0);
   }
 
   client<T extends Mergeable<T>>(codec: Codec<T>): KvClient<T> {
@@ -203,8 +232,8 @@ export class KvMember {
   }
 
   /** Resolves to what no peer confirmed. Never rejects. */
-  leave(): Promise<MlError | undefined> {
-    this.#leaving ??= this.#leave();
+  leave(budget?: ShutdownBudget): Promise<MlError | undefined> {
+    this.#leaving ??= this.#leave(budget);
     return this.#leaving;
   }
 
@@ -220,13 +249,7 @@ export class KvMember {
   async #start(): Promise<void> {
     const { gossip, transport, ping, alive, metrics, pool, eventLoop } = this.#options;
     this.lifecycle.enter('starting');
-    this.#joinWait = new JoinWait({
-      joins: this.joins,
-      seeds: this.seeds,
-      runtime: this.runtime,
-      limitMs: this.#options.joinWaitMs,
-      isMergingState: () => this.#delegate.isMergingState,
-    });
+    this.#joinWaitEndsAt = this.runtime.clock.now() + (this.#options.joinWaitMs || Infinity);
     try {
       if (this.#options.valuesFile !== undefined) await this.values.load();
       this.#memberlist = await createMemberlist({
@@ -257,6 +280,7 @@ export class KvMember {
       throw error;
     }
     this.lifecycle.enter('running');
+    this.#lateCodecs.onStarted();
     this.#timers.push(...startHousekeeping(this.store, this.#metrics, this.#options));
     void this.joins.inBackground();
     void this.#trackPropagation();
@@ -315,15 +339,21 @@ export class KvMember {
     }
   }
 
-  async #leave(): Promise<MlError | undefined> {
+  async #leave(budget: ShutdownBudget | undefined): Promise<MlError | undefined> {
     this.#stopping.abort();
     // If this member is still starting, the start now fails, and tells the others that it leaves.
     if (this.lifecycle.state.type === 'starting') await this.#starting?.catch(() => {});
     if (this.lifecycle.state.type !== 'running') return this.lifecycle.closedError();
     this.lifecycle.enter('stopping');
+    const ringsLeft = this.dependents.leave(
+      budget?.timeFor('drain') ?? this.#options.leaveTimeoutMs,
+    );
+    if (!this.dependents.isEmpty) await ringsLeft;
+    if (this.lifecycle.closed.aborted) return this.lifecycle.closedError();
     const parts = {
       memberlist: this.requireMemberlist(),
       store: this.store,
+      budget,
       closed: this.lifecycle.closed,
       mayBePartitioned: () =>
         this.#lastDeparture === 'died' ||
@@ -349,6 +379,8 @@ export class KvMember {
     const isHolder = this.#observer?.observes(VALUES_KEY, valuesCodec.id) !== true;
     if (this.lifecycle.state.type === 'running' && this.#isAlone && isHolder)
       this.values.warnIfLost();
+    this.dependents.stop();
+    this.#lateCodecs[Symbol.dispose]();
     for (const timer of this.#timers) timer[Symbol.dispose]();
     this.#observer?.[Symbol.dispose]();
     this.#delegate[Symbol.dispose]();

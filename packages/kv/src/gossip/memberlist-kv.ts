@@ -1,12 +1,24 @@
 import type { Memberlist } from '@ml/gossip';
 import type { JoinFailure, JoinState, Seeds } from '@ml/gossip/join';
-import { checkOptions, isRecord, type Runtime, untilAborted } from '@ml/runtime';
+import {
+  checkOptions,
+  isRecord,
+  onAbort,
+  type ReadyOptions,
+  type Runtime,
+  ShutdownBudget,
+  type ShutdownOptions,
+  throwIfAborted,
+  untilAborted,
+  untilReady,
+} from '@ml/runtime';
 import type { KvClient } from '../client/client.ts';
 import { SharedCounter } from '../client/shared-counter.ts';
 import type { Codec } from '../codecs/codec.ts';
 import { counterCodec } from '../codecs/counter.ts';
 import type { AnyMergeable, Mergeable } from '../codecs/mergeable.ts';
 import type { Values, ValuesOptions } from '../values/values.ts';
+import type { Dependents } from './dependents.ts';
 import type { Journal } from './journal.ts';
 import type { KvState } from './lifecycle.ts';
 import { KvMember } from './member.ts';
@@ -38,6 +50,7 @@ export class MemberlistKv implements AsyncDisposable {
   /** Names the part of this process in counters. A process that starts again with the same name needs another. */
   readonly #share: string;
   readonly #member: KvMember;
+  #shutdown: Promise<void> | undefined;
 
   constructor(given: MemberlistKvOptions) {
     this.#options = withDefaults(given);
@@ -60,6 +73,11 @@ export class MemberlistKv implements AsyncDisposable {
   /** Name of the cluster: members with another label are ignored. Empty: it has none. */
   get label(): string {
     return this.#member.label;
+  }
+
+  /** Where its metrics go, and those of its rings. */
+  get metrics(): MemberlistKvOptions['metrics'] {
+    return this.#options.metrics;
   }
 
   get state(): KvState {
@@ -86,7 +104,7 @@ export class MemberlistKv implements AsyncDisposable {
 
   /**
    * Why this member may still lack the cluster's data, as a sentence for people. It is `undefined` for good once the member
-   * has joined, has found no seed but itself, or has waited for `joinWaitMs`.
+   * has joined, counts as the first of its cluster, or has waited for `joinWaitMs`.
    */
   get waitingFor(): string | undefined {
     return this.#member.waitingFor;
@@ -121,6 +139,19 @@ export class MemberlistKv implements AsyncDisposable {
    */
   observe(codec?: Pick<Codec<AnyMergeable>, 'id'>): void {
     this.#member.observe(codec);
+  }
+
+  /**
+   * Registers a codec, unless the store has one with its id. Resolves when the store has a peer's values of that codec, or
+   * after 2 seconds. `joinRing()` calls it.
+   */
+  async addCodec(codec: Codec<AnyMergeable>): Promise<void> {
+    await this.#member.addCodec(codec);
+  }
+
+  /** For the other `@ml` packages: what leaves and stops with this store. */
+  get dependents(): Pick<Dependents, 'add' | 'leave'> {
+    return this.#member.dependents;
   }
 
   /** Replaces the encryption keys, as {@link Memberlist.setKeys}. */
@@ -172,10 +203,40 @@ export class MemberlistKv implements AsyncDisposable {
    * Listens, contacts a few members and copies their data. Joining continues in the background. If nobody answers, the
    * store runs alone until somebody does. If this rejects, the store is closed.
    * @throws {FastJoinError} when nobody answers and `abortIfFastJoinFails` is set @throws {GossipConfigError}
-   * @throws {ValuesFileError}
+   * @throws {ValuesFileError} @throws {AbortedError} when `signal` aborts
    */
-  async start(): Promise<void> {
-    await this.#member.start();
+  async start(options?: { readonly signal?: AbortSignal | undefined }): Promise<void> {
+    // Leaving ends a start that is in progress.
+    using _abort = onAbort(options?.signal, () => void this.#member.leave());
+    try {
+      await this.#member.start();
+    } catch (error) {
+      throwIfAborted(options?.signal, 'starting the store');
+      throw error;
+    }
+  }
+
+  /**
+   * Resolves when this member has joined its cluster or is the first of it, and values answer without a wait.
+   * @throws {NotReadyInTimeError} after `timeoutMs`, by default a minute, with the reason @throws {KvClosedError}
+   */
+  async ready(options?: ReadyOptions): Promise<void> {
+    const { lifecycle } = this.#member;
+    const waitingFor = (): string | undefined => {
+      if (lifecycle.closed.aborted || this.state.type === 'stopping') throw lifecycle.closedError();
+      const { joinState } = this;
+      return joinState.type === 'unknown' ? joinState.reason : this.waitingFor;
+    };
+    await untilReady(this.runtime, waitingFor, options);
+  }
+
+  /**
+   * Leaves and closes, within the timeout. The tasks and `flush` of its rings have until 5 seconds before that, or two thirds
+   * of it if that is later. Never rejects; a second call waits for the first.
+   */
+  shutdown(options?: ShutdownOptions): Promise<void> {
+    this.#shutdown ??= this.#shutDown(new ShutdownBudget(this.runtime, options));
+    return this.#shutdown;
   }
 
   /**
@@ -198,8 +259,9 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   /**
-   * Leaves the cluster, and waits until remaining members hold all that was written until then. If they do not within
-   * the timeouts, it logs a warning. Clients keep working until {@link close}. A second call waits for the first.
+   * Takes its instances out of their rings, leaves the cluster, and waits until remaining members hold all that was written
+   * until then. If they do not within the timeouts, it logs a warning. Clients and lookups keep working until {@link close}.
+   * A second call waits for the first.
    * @param options.strict whether to reject in that case, and also as the last member. Default false: it never rejects.
    * @throws {HandoverError | KvClosedError}
    */
@@ -210,8 +272,8 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   /**
-   * Sends the last changes once, and stops. Without {@link leave} the others take this for a crash, and nobody confirms
-   * that the changes have arrived. A second call waits for the first.
+   * Sends the last changes once, and stops, with the tasks of its rings. Without {@link leave} the others take this for a
+   * crash, and nobody confirms that the changes have arrived. A second call waits for the first.
    */
   close(): Promise<void> {
     return this.#member.close();
@@ -219,5 +281,10 @@ export class MemberlistKv implements AsyncDisposable {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  async #shutDown(budget: ShutdownBudget): Promise<void> {
+    await budget.step('leaving', budget.timeFor('close'), () => this.#member.leave(budget));
+    await budget.step('closing', budget.timeFor('close'), () => this.close());
   }
 }

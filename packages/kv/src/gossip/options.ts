@@ -53,7 +53,8 @@ export interface MemberlistKvSettings {
   readonly abortIfJoinFails: boolean;
   /**
    * How long after the start plain values wait for the join, unless they were loaded from a file; 0: without limit. After
-   * that, a value that this member lacks reads as absent. Default 1 minute.
+   * that, a value that this member lacks reads as absent. Default 1 minute. If you set it, a member that counts as the first of
+   * its cluster also waits for each seed that has not answered.
    */
   readonly joinWaitMs?: number;
   /** Time between rejoins of all addresses in `join`; 0: never. Default 0. As -memberlist.rejoin-interval in dskit. */
@@ -84,8 +85,8 @@ export interface MemberlistKvSettings {
   /** How long leaving waits for this member's changes to be gossiped, and again for a peer to confirm them; 0: without limit. Default 10 s. */
   readonly flushTimeoutMs: number;
   /**
-   * How long leaving waits for the leave to be gossiped; 0: without limit. Default 20 s. As -memberlist.leave-timeout in
-   * dskit.
+   * How long leaving waits for the tasks and `flush` of its rings, and again for the leave to be gossiped; 0: without limit.
+   * Default 20 s. As -memberlist.leave-timeout in dskit.
    */
   readonly leaveTimeoutMs: number;
   /** Bytes of messages to keep for the status page, for each direction; 0: none. Default 0. */
@@ -202,6 +203,8 @@ export interface MemberlistKvOptions extends Partial<MemberlistKvSettings> {
    * it requests from the first contact on, and each unresponsive address takes 2 seconds. Default false, as in dskit.
    */
   readonly startAfterFirstAnswer?: boolean;
+  /** For `@ml/cluster`: a member whose seeds are all on its machine can be the first without being among them. Default false. */
+  readonly mayBeUnlisted?: boolean;
   /** Encrypts packets and streams, see `createKeyring` of `@ml/gossip/node`. Default: no encryption. */
   readonly keyring?: Keyring | undefined;
   /** Keeps plain values over a full stop, see `valuesFile` of `@ml/kv/node`. Default: they are in memory only. */
@@ -226,7 +229,10 @@ interface Tuning {
 /** The options with all settings. */
 export type AllKvOptions = MemberlistKvOptions &
   Tuning &
-  Required<MemberlistKvSettings> & { readonly gossip: GossipConfig };
+  Required<MemberlistKvSettings> & {
+    readonly gossip: GossipConfig;
+    readonly isJoinWaitGiven: boolean;
+  };
 
 export const CODEC_LIST: OptionRule = [(value) => Symbol.iterator in Object(value), 'an array'];
 const POSITIVE: OptionRule = [(value) => Number(value) > 0, 'a number above 0'];
@@ -237,7 +243,12 @@ const CODEC = optionRules.withMethod('decode', "codecs, such as jsonLww('flags')
 export function withDefaults(options: MemberlistKvOptions): AllKvOptions {
   const preset = gossipPresets[options.transport.network === 'hashicorp' ? 'lan' : 'dskit'];
   const gossip = { ...preset, ...withoutUndefined(options.gossip ?? {}) };
-  const all = { ...memberlistKvDefaults, ...withoutUndefined(options), gossip };
+  const all = {
+    ...memberlistKvDefaults,
+    ...withoutUndefined(options),
+    gossip,
+    isJoinWaitGiven: options.joinWaitMs !== undefined,
+  };
   const { receivedQueueSize, perKeyQueueSize, propagationTracker: tracker } = all;
   const positive = {
     receivedQueueSize,

@@ -62,6 +62,8 @@ export interface KvStoreOptions
   readonly onRemoval?: (key: string, codecId: string, resend: () => void) => void;
   /** Whether a peer's change is gossiped on. Default: each is. */
   readonly mayRelay?: (key: string, codecId: string) => boolean;
+  /** Called with each decoded value of a peer, before it is merged. */
+  readonly onReceived?: (key: string, value: AnyMergeable) => void;
   /** Called when a key was deleted: by a program on this member, or by another member. */
   readonly onDeleted: (key: string, isOwn: boolean) => void;
 }
@@ -248,6 +250,7 @@ export class KvStore {
     try {
       const known = stored?.codecId === pair.codec ? stored.value : undefined;
       value = this.codecs.decode(pair, known, skip);
+      this.#options.onReceived?.(pair.key, value);
       result = this.#entries.write(writeOf(pair, value), 0, this.#now(), {
         check: () => {},
         admit: () => this.#budgets.admit(pair.key, bytes.length, received),

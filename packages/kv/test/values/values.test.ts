@@ -122,24 +122,30 @@ test('the size limit counts writes of others and of the client, and deletions fr
   await b.values().set('k', large);
 });
 
-test('a member whose seed is cut off waits, and then reads the real value', async () => {
-  const a = await cluster.start();
-  await a.kv.values().set('k', 'real');
-  const partition = cluster.network.partition(['10.0.0.1'], ['10.0.0.2']);
-  const values = (await cluster.start(joining(1, 2))).kv.values();
-  const answers = [];
-  void values.get('k').then((value) => answers.push(value));
-  void values
-    .watch()
-    .next()
-    .then(({ value }) => answers.push(value.value));
-  await cluster.runtime.runFor(48_000);
-  expect([answers, values.waitingFor]).toEqual([[], expect.stringContaining('10.0.0.1')]);
-  partition[Symbol.dispose]();
-  await cluster.settle(cluster.nodes[1].kv.memberlist.join([`10.0.0.1:${PORT}`]));
-  await cluster.runtime.runFor(200);
-  expect(answers).toEqual(['real', 'real']);
-});
+test.each([
+  [undefined, 40_000],
+  [60_000, 48_000],
+])(
+  'with joinWaitMs %s, a member whose seed is cut off waits, and then reads the real value',
+  async (joinWaitMs, cutMs) => {
+    const a = await cluster.start();
+    await a.kv.values().set('k', 'real');
+    const partition = cluster.network.partition(['10.0.0.1'], ['10.0.0.2']);
+    const values = (await cluster.start({ ...joining(1, 2), more: { joinWaitMs } })).kv.values();
+    const answers = [];
+    void values.get('k').then((value) => answers.push(value));
+    void values
+      .watch()
+      .next()
+      .then(({ value }) => answers.push(value.value));
+    await cluster.runtime.runFor(cutMs);
+    expect([answers, values.waitingFor]).toEqual([[], expect.stringContaining('10.0.0.1')]);
+    partition[Symbol.dispose]();
+    await cluster.settle(cluster.nodes[1].kv.memberlist.join([`10.0.0.1:${PORT}`]));
+    await cluster.runtime.runFor(200);
+    expect(answers).toEqual(['real', 'real']);
+  },
+);
 
 test.each([
   ['no seeds', [], undefined, 0],

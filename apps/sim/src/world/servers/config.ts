@@ -5,12 +5,12 @@ import {
   mount,
   oneOf,
   option,
+  orAuto,
   type SectionOf,
   section,
   string,
   stringList,
 } from '@ml/config';
-import { memberlistKvDefaults } from '@ml/kv';
 import { type RingFlags, ringSection } from '@ml/ring/config';
 import { isRecord } from '@ml/runtime';
 import { healthCheckSection } from '@ml/server/internal';
@@ -29,7 +29,7 @@ export interface SimConfig extends ClusterConfig {
   };
   readonly metrics: { readonly namespace: string; readonly memberlistPrefix: string };
   readonly secret: { readonly file: string };
-  readonly values: { readonly filePath: string; readonly joinWaitMs: number };
+  readonly values: { readonly filePath: string; readonly joinWaitMs: number | 'auto' };
   readonly healthCheck: {
     readonly url: string;
     readonly intervalMs: number;
@@ -70,9 +70,9 @@ const metricsSection = section({
 
 const valuesSection = section({
   filePath: option(string(), { flag: 'values.file-path', default: '', help }),
-  joinWaitMs: option(durationMs({ min: 0 }), {
+  joinWaitMs: option(orAuto(durationMs({ min: 0 })), {
     flag: 'values.join-wait',
-    default: memberlistKvDefaults.joinWaitMs,
+    default: 'auto',
     help,
   }),
 });

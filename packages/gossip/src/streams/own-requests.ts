@@ -1,0 +1,36 @@
+import type { PushPull } from '../wire/index.ts';
+
+/**
+ * Lets a member recognise a push/pull with itself, whichever address led to it. The protocol does not name an answer's sender.
+ * So a member that gets a request like one that it has in flight lists itself twice in its answer. If the request was a
+ * peer's after all, no harm is done: merging a record is idempotent. G-90
+ */
+export class OwnRequests {
+  readonly #inFlight = new Set<{ readonly request: PushPull }>();
+
+  /** The request is in flight until the result is disposed. */
+  add(request: PushPull): Disposable {
+    const entry = { request };
+    this.#inFlight.add(entry);
+    return { [Symbol.dispose]: () => void this.#inFlight.delete(entry) };
+  }
+
+  resembles({ records, userState }: PushPull): boolean {
+    return [...this.#inFlight].some(
+      ({ request }) =>
+        request.userState.length === userState.length &&
+        request.records.length === records.length &&
+        request.records.every(({ name }, at) => name === records[at]?.name),
+    );
+  }
+}
+
+/** The answer, marked as that of the member `sender`. */
+export function markSender(answer: PushPull, sender: string): PushPull {
+  const own = answer.records.filter(({ name }) => name === sender);
+  return { ...answer, records: [...answer.records, ...own] };
+}
+
+export function isMarkedBy({ records }: PushPull, sender: string): boolean {
+  return records.filter(({ name }) => name === sender).length > 1;
+}

@@ -1,0 +1,63 @@
+import { onAbort, type Runtime, timeoutSignal } from '@ml/runtime';
+import type { AnyMergeable } from '../codecs/mergeable.ts';
+
+/** Something that keeps an entry in the store and must stop with it, such as an instance of a ring. */
+export interface StoreDependent {
+  /** Called before the store leaves. It must resolve promptly once `deadline` aborts. */
+  leave(deadline: AbortSignal): Promise<void>;
+  /** Called when the store closes. It must stop its timers and tasks. */
+  stop(): void;
+  /** Gets each value that a peer sends, even if the merge discards it. It must not write to the store synchronously. */
+  onReceived?(key: string, value: AnyMergeable): void;
+}
+
+/** The dependents of one store. */
+export class Dependents {
+  readonly #runtime: Runtime;
+  readonly #all = new Set<StoreDependent>();
+  readonly #deadline = new AbortController();
+  #leaving: Promise<unknown> | undefined;
+  #isStopped: boolean = false;
+
+  constructor(runtime: Runtime) {
+    this.#runtime = runtime;
+  }
+
+  get isEmpty(): boolean {
+ return this.#all.size === 0;
+}
+
+  /** One that comes after {@link leave} or {@link stop} gets that call at once. */
+  add(dependent: StoreDependent): Disposable {
+    this.#all.add(dependent);
+    if (this.#isStopped) dependent.stop();
+    else if (this.#leaving !== undefined) void this.#leave(dependent);
+    return { [Symbol.dispose]: () => void this.#all.delete(dependent) };
+  }
+
+  onReceived(key: string, value: AnyMergeable): void {
+    for (const dependent of this.#all) dependent.onReceived?.(key, value);
+  }
+
+  /** Of several calls, the one whose limit ends first counts. 0: no limit. Never rejects. */
+  async leave(limitMs: number): Promise<void> {
+    using limit = timeoutSignal(this.#runtime, { limitMs, what: 'leaving the rings' });
+    using _expiry = onAbort(limit.signal, ({ reason }) => this.#deadline.abort(reason));
+    this.#leaving ??= Promise.all([...this.#all].map((dependent) => this.#leave(dependent)));
+    await this.#leaving;
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    for (const dependent of this.#all) dependent.stop();
+    this.#deadline.abort();
+  }
+
+  async #leave(dependent: StoreDependent): Promise<void> {
+    try {
+      await dependent.leave(this.#deadline.signal);
+    } catch (err) {
+      this.#runtime.log.error({ err }, 'leaving a ring failed');
+    }
+  }
+}

@@ -1,0 +1,78 @@
+import type { Memberlist } from '@ml/gossip';
+import type { Runtime } from '@ml/runtime';
+import type { Codec } from '../codecs/codec.ts';
+import type { AnyMergeable } from '../codecs/mergeable.ts';
+import type { CodecRegistry } from '../codecs/registry.ts';
+import { StatePuller } from './state-puller.ts';
+
+/** `joinRing()` registers this codec after the store has joined, so its values are no sign of a wrong configuration. */
+export const RING_CODEC_ID = 'ringDesc';
+const PULL_LIMIT_MS = 2000;
+/** The size of one full state. */
+const MAX_HELD_BYTES = 20 * 1024 * 1024;
+
+/** Registers codecs on a running store, and gets the values that it has had to drop until then. K-70 */
+export class LateCodecs implements Disposable {
+  readonly #runtime: Runtime;
+  readonly #codecs: CodecRegistry;
+  readonly #pulls = new Map<string, Promise<unknown>>();
+  /** Each merges a ring that came during the start. Undefined once their heartbeats are too old to start on. */
+  #held: (() => void)[] | undefined = [];
+  #heldBytes = 0;
+  #hasWholeRing: boolean = false;
+  #expiry: Disposable | undefined;
+
+  constructor(runtime: Runtime, codecs: CodecRegistry) {
+    this.#runtime = runtime;
+    this.#codecs = codecs;
+  }
+
+  /** Keeps an encoded ring pair for a moment, in case its codec follows. Returns whether it does. */
+  hold(bytes: Uint8Array, isWhole: boolean, merge: (bytes: Uint8Array) => void): boolean {
+    this.#heldBytes += bytes.length;
+    if (this.#heldBytes > MAX_HELD_BYTES) this[Symbol.dispose]();
+    if (this.#held === undefined) return false;
+    const copy = new Uint8Array(bytes);
+    this.#held.push(() => merge(copy));
+    this.#hasWholeRing ||= isWhole;
+    return true;
+  }
+
+  onStarted(): void {
+    if (this.#codecs.has(RING_CODEC_ID)) return;
+    this.#expiry = this.#runtime.timers.after(PULL_LIMIT_MS, () => this[Symbol.dispose]());
+  }
+
+  /** As `MemberlistKv.addCodec`. */
+  async add(codec: Codec<AnyMergeable>, memberlist: Memberlist | undefined): Promise<void> {
+    const { id } = codec;
+    if (!this.#codecs.has(id)) {
+      this.#codecs.add(codec);
+      if (!(id === RING_CODEC_ID && this.#mergeHeld()) && memberlist !== undefined) {
+        const pull = new StatePuller(this.#runtime).pull(memberlist, {
+          limitMs: PULL_LIMIT_MS,
+          isWanted: (pair) => pair.codec === id,
+          isEnough: () => true,
+        });
+        this.#pulls.set(
+          id,
+          pull.then(() => this.#pulls.delete(id)),
+        );
+      }
+    }
+    await this.#pulls.get(id);
+  }
+
+  [Symbol.dispose](): void {
+    this.#expiry?.[Symbol.dispose]();
+    this.#held = undefined;
+  }
+
+  /** Returns whether the store now has a peer's copy of the rings. */
+  #mergeHeld(): boolean {
+    const held = this.#held;
+    this[Symbol.dispose]();
+    for (const merge of held ?? []) merge();
+    return held !== undefined && this.#hasWholeRing;
+  }
+}
