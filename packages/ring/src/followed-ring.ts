@@ -2,7 +2,10 @@ import {
   checkOptions,
   errorMessage,
   interruptible,
+  ShutdownBudget,
+  type ShutdownOptions,
   throwIfAborted,
+  timeoutSignal,
   untilAborted,
   untilReady,
 } from '@ml/runtime';
@@ -11,9 +14,11 @@ import { IdDetector } from './id-detector.ts';
 import type { JoinedRing, RingReadyOptions, RingStore } from './join-types.ts';
 import { type KeyTask, KeyTaskRunner, type KeyTasks, type KeyTasksOptions } from './key-tasks.ts';
 import { LifecyclerClosedError } from './lifecycle/errors.ts';
+import type { OwnEntry } from './lifecycle/own-entry.ts';
 import type { Lifecycler } from './lifecycle/types.ts';
 import { RingOptionsError } from './lookup/errors.ts';
 import { Write } from './lookup/operation.ts';
+import { RingDesc } from './model/desc.ts';
 import type { InstanceDesc } from './model/instance.ts';
 import { hashKey } from './model/key.ts';
 import { POSITIVE_INTEGER, REFUSAL } from './option-rules.ts';
@@ -27,6 +32,7 @@ import { joinObstacle } from './withholding.ts';
 interface Member {
   readonly lifecycler: Lifecycler;
   readonly warmUp: WarmUp;
+  readonly own: OwnEntry;
 }
 
 /** The result of `joinRing()`. */
@@ -34,12 +40,15 @@ export class FollowedRing implements JoinedRing {
   readonly ring: WatchedRing;
   readonly lifecycler: Lifecycler | undefined;
   readonly #warmUp: WarmUp | undefined;
+  readonly #own: OwnEntry | undefined;
+  readonly #attachment: Disposable | undefined;
   readonly #kv: RingStore;
   readonly #ids: IdDetector;
-  readonly #tasks = new Set<KeyTasks>();
+  readonly #tasks = new Set<KeyTaskRunner>();
   readonly #left = new AbortController();
   readonly #closed = new AbortController();
   #preparing: Promise<void> | undefined;
+  #shutdown: Promise<void> | undefined;
   #refusal: ForeignRingError | undefined;
 
   /** @param member absent for an observer */
@@ -48,8 +57,23 @@ export class FollowedRing implements JoinedRing {
     this.lifecycler = member?.lifecycler;
     this.#warmUp = member?.warmUp;
     this.#kv = kv;
+    this.#own = member?.own;
     this.#ids = new IdDetector(kv.runtime.log);
     if (member?.warmUp.waitingFor !== undefined) void this.#prepared(member.lifecycler);
+    if (member !== undefined) {
+      member.own.onRivalChange = () => {
+        for (const tasks of this.#tasks) tasks.reconcile();
+      };
+    }
+    this.#attachment = kv.dependents?.add({
+      leave: (deadline) => this.#leaveBefore(deadline),
+      stop: () => void this.#stop(),
+      onReceived: (key, value) => {
+        if (member === undefined || key !== ring.key || !(value instanceof RingDesc)) return;
+        const entry = value.get(member.own.entry.id);
+        if (entry !== undefined) member.own.onReceived(entry);
+      },
+    });
   }
 
   owner(key: RingKey): InstanceDesc {
@@ -86,7 +110,7 @@ export class FollowedRing implements JoinedRing {
       );
     }
     if (this.#left.signal.aborted) throw new LifecyclerClosedError(name);
-    const tasks: KeyTasks = new KeyTaskRunner({
+    const tasks: KeyTaskRunner = new KeyTaskRunner({
       name,
       runtime: this.#kv.runtime,
       keys,
@@ -154,12 +178,50 @@ export class FollowedRing implements JoinedRing {
     try {
       await this.leave();
     } finally {
+      this.#attachment?.[Symbol.dispose]();
       await this.ring.close();
     }
   }
 
+  shutdown(options?: ShutdownOptions): Promise<void> {
+    this.#shutdown ??= this.#shutDown(new ShutdownBudget(this.#kv.runtime, options));
+    return this.#shutdown;
+  }
+
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  async #shutDown(budget: ShutdownBudget): Promise<void> {
+    const what = 'leaving the ring';
+    using limit = timeoutSignal(this.#kv.runtime, { limitMs: budget.timeFor('leave'), what });
+    await budget.step(what, budget.timeFor('close'), () => this.#leaveBefore(limit.signal));
+    await this.#stop();
+  }
+
+  async #leaveBefore(deadline: AbortSignal): Promise<void> {
+    try {
+      await untilAborted(this.leave(), deadline, 'leaving the ring');
+    } catch (error) {
+      if (!deadline.aborted) throw error;
+      if (this.#own === undefined || this.#own.halted.aborted) return;
+      this.#kv.runtime.log.warn(
+        { ring: this.ring.name },
+        'leaving without waiting for the tasks or flush(): make them honour their signal, or raise the timeout',
+      );
+      await this.#own.withdraw();
+      this.#kv.memberlist?.wakeGossip?.({ toAll: true });
+    }
+  }
+
+  /** Writes nothing, and waits for no code of the program. */
+  async #stop(): Promise<void> {
+    this.#closed.abort();
+    this.#left.abort();
+    this.#own?.halt();
+    for (const tasks of this.#tasks) tasks.abandon();
+    this.#attachment?.[Symbol.dispose]();
+    await this.ring.close();
   }
 
   #lackOf(minInstances: number | undefined): string | undefined {
@@ -178,11 +240,18 @@ export class FollowedRing implements JoinedRing {
     // Until then the ring may be one of our own, or hold the entry of an earlier process with our id.
     await untilAborted(this.#prepared(lifecycler), signal, 'waiting for keys');
     const { id, addr } = lifecycler.entry;
+    // Only a check or a heartbeat notices that the previous process has gone, and heartbeats are rare.
+    const rival = async () => (this.#own?.givesWay ? await this.waitingFor() : undefined);
+    await untilReady(this.#kv.runtime, rival, { timeoutMs: 0, signal });
     for await (const table of this.ring.ownerTables(signal)) {
       yield (key) => {
         const owner = table.ownerOf(hashKey(key));
-        // Another process with our id has another address. R-51
-        return owner?.id === id && owner.addr === addr;
+        // A younger process with our id puts its address in the entry until our next heartbeat. R-51
+        return (
+          owner?.id === id &&
+          !this.#own?.givesWay &&
+          (owner.addr === addr || this.#own?.isInRing === true)
+        );
       };
     }
   }

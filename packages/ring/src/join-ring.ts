@@ -1,6 +1,6 @@
 import { meteredKv } from '@ml/kv/clients';
-import { noMetrics, registererOf, withMetricPrefix } from '@ml/metrics';
-import { withoutUndefined } from '@ml/runtime';
+import { asRegisterer, noMetrics, registererOf, withMetricPrefix } from '@ml/metrics';
+import { Deferred, untilAborted, withoutUndefined } from '@ml/runtime';
 import { RING_DEFAULTS, withJoinDefaults } from './defaults.ts';
 import { FollowedRing } from './followed-ring.ts';
 import { ForeignRingGuard, isProductInstance } from './foreign.ts';
@@ -15,7 +15,7 @@ import {
 import { createAutoForget } from './lifecycle/auto-forget.ts';
 import { startBasicLifecycler } from './lifecycle/basic.ts';
 import { type ClassicLifecyclerOptions, startClassicLifecycler } from './lifecycle/classic.ts';
-import type { Withholding } from './lifecycle/own-entry.ts';
+import type { OwnEntry, Withholding } from './lifecycle/own-entry.ts';
 import { derivedTokenGenerator } from './lifecycle/token-generator.ts';
 import type { Lifecycler } from './lifecycle/types.ts';
 import { HeartbeatPace } from './lookup/heartbeat-pace.ts';
@@ -49,7 +49,10 @@ export async function joinRing(
   if (hasIdentity(options)) return await joinWithIdentity(options);
   checkJoinOptions(options);
   const { kv, name, key = defaultKeyOf(name), signal } = options;
-  const metrics = registererOf(options.metrics || noMetrics, kv.label);
+  const metrics =
+    options.metrics === undefined
+      ? asRegisterer(kv.metrics ?? noMetrics)
+      : registererOf(options.metrics || noMetrics, kv.label);
   const { runtime } = kv;
   const config = withJoinDefaults(withoutUndefined(options.config ?? {}));
   const { strategy = adaptiveQuorumStrategy } = options;
@@ -67,6 +70,7 @@ export async function joinRing(
     ...(signal && { signal }),
   });
   if (options.mode === 'observer') kv.observe?.(ringCodec);
+  if (kv.addCodec) await untilAborted(kv.addCodec(ringCodec), signal, 'reading the ring');
   const ring = await openRing(
     { ...partOf('ring'), config, strategy, journal: kv.journal },
     paceOf(options, key, config),
@@ -87,7 +91,9 @@ export async function joinRing(
       hook: options.warmUp,
       timeoutMs: options.warmUpTimeoutMs,
     });
+    const own = new Deferred<OwnEntry>();
     const member = {
+      onEntry: (entry: OwnEntry) => own.resolve(entry),
       ...partOf('lifecycler'),
       identity,
       tokenGenerator: options.tokenGenerator ?? derivedTokenGenerator(identity.id),
@@ -104,7 +110,7 @@ export async function joinRing(
       }),
     };
     const lifecycler = await register({ ...member, config }, kind, strategy);
-    const joined = new FollowedRing(ring, kv, { lifecycler, warmUp });
+    const joined = new FollowedRing(ring, kv, { lifecycler, warmUp, own: await own.promise });
     void guard?.watch((reason) => joined.leaveBecause(reason));
     return joined;
   } catch (error) {

@@ -1,7 +1,7 @@
 import type { Memberlist } from '@ml/gossip';
-import type { Codec, JoinState, Journal, KvClient } from '@ml/kv';
+import type { Codec, JoinState, Journal, KvClient, MemberlistKv } from '@ml/kv';
 import type { PromRegistry, Registerer } from '@ml/metrics';
-import type { Optional, ReadyOptions, Runtime } from '@ml/runtime';
+import type { Optional, ReadyOptions, Runtime, ShutdownOptions } from '@ml/runtime';
 import type { KeyTask, KeyTasks, KeyTasksOptions } from './key-tasks.ts';
 import type { TokenGenerator } from './lifecycle/token-generator.ts';
 import type { TokensStore } from './lifecycle/tokens-store.ts';
@@ -43,7 +43,12 @@ export interface RingStore {
   readonly joinState?: JoinState;
   /** @deprecated Use `joinState`. Without that, the ring is not ready while this lists a seed. */
   readonly pendingSeeds?: readonly string[];
-  /** A client of the store, whose codecs must include `ringCodec`. */
+  /** Where the ring's metrics go by default. */
+  readonly metrics?: Registerer | PromRegistry | undefined;
+  /** Lets the ring leave and stop with the store. Default: the program closes the ring. */
+  readonly dependents?: Pick<MemberlistKv['dependents'], 'add'>;
+  /** See `MemberlistKv.addCodec`. Without it, the store's codecs must include `ringCodec`. */
+  addCodec?(codec: Codec<RingDesc>): Promise<void>;
   client(codec: Codec<RingDesc>): KvClient<RingDesc>;
   /** Called in mode `observer`, see `MemberlistKv.observe`. */
   observe?(codec: Codec<RingDesc>): void;
@@ -100,9 +105,9 @@ export interface JoinRingOptions {
    * signal aborts after 20 s, but a `flush` that ignores it is awaited, with a warning every 5 s.
    */
   readonly flushTimeoutMs?: number | undefined;
-  /** Default: no metrics. */
+  /** Default: those of the store. */
   readonly metrics?: Registerer | PromRegistry | undefined;
-  /** Aborts joining. */
+  /** Aborts the start. It has no effect after that. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -154,6 +159,11 @@ export interface JoinedRing extends AsyncDisposable {
    * {@link runPerKey} are aborted and awaited. A second call waits for the first.
    */
   leave(): Promise<void>;
+  /**
+   * As {@link close}, but waits for the tasks and `flush` only within the timeout. The store stays open; its own `shutdown()`
+   * includes this one. Never rejects; a second call waits for the first.
+   */
+  shutdown(options?: ShutdownOptions): Promise<void>;
   /** Leaves, then stops following the ring. */
   close(): Promise<void>;
 }

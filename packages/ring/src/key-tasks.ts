@@ -95,14 +95,14 @@ export class KeyTaskRunner implements KeyTasks {
 
   setKeys(keys: Iterable<string>): void {
     this.#keys = keySetOf(keys);
-    this.#reconcile();
+    this.reconcile();
   }
 
   close(): Promise<void> {
     this.#closing ??= new Promise<void>((resolve) => {
       this.#onIdle = resolve;
       this.#closed.abort();
-      this.#reconcile();
+      this.reconcile();
     }).then(this.#setup.onClosed);
     return this.#closing;
   }
@@ -111,13 +111,20 @@ export class KeyTaskRunner implements KeyTasks {
     return this.close();
   }
 
+  /** Aborts all tasks in this turn, and stops the warnings about those that go on, which would keep the process alive. */
+  abandon(): void {
+    void this.close();
+    for (const [key, running] of this.#running) this.#stop(key, running);
+    this.#warnings?.[Symbol.dispose]();
+  }
+
   async #follow(): Promise<void> {
     const { ownership, runtime, name } = this.#setup;
     const { signal } = this.#closed;
     try {
       for await (const owns of ownership(signal)) {
         this.#owns = owns;
-        this.#reconcile();
+        this.reconcile();
       }
     } catch (err) {
       if (!signal.aborted) runtime.log.error({ ring: name, err }, 'following the owners failed');
@@ -126,7 +133,7 @@ export class KeyTaskRunner implements KeyTasks {
   }
 
   /** Schedules a pass over the keys. One that is under way is completed first, or constant changes would starve the last keys. */
-  #reconcile(): void {
+  reconcile(): void {
     this.#isOutdated = true;
     if (this.#pass !== undefined) return;
     this.#pass = this.#passes();
@@ -176,7 +183,7 @@ export class KeyTaskRunner implements KeyTasks {
       running.hasEnded = true;
       if (!this.#stopping.delete(key)) return;
       // The key may have come back meanwhile.
-      if (this.#isWanted(key)) this.#reconcile();
+      if (this.#isWanted(key)) this.reconcile();
       this.#checkIdle();
     });
     return TASK_COST;

@@ -1,4 +1,4 @@
-import { checkOptions, sleep, synchronous } from '@ml/runtime';
+import { checkOptions, onAbort, sleep, synchronous } from '@ml/runtime';
 import type { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
 import type { KnownInstanceState } from '../model/instance-state.ts';
@@ -43,7 +43,14 @@ export async function startBasicLifecycler(
   checkOptions(
     'createBasicLifecycler',
     options,
-    { ...KEY_OPTIONS, ...INSTANCE_OPTIONS, state: true, autoForget: true, withholds: true },
+    {
+      ...KEY_OPTIONS,
+      ...INSTANCE_OPTIONS,
+      state: true,
+      autoForget: true,
+      withholds: true,
+      onEntry: true,
+    },
     options.runtime.log,
   );
   warnOfSettings(`ring ${JSON.stringify(options.name)}`, options.config, options.runtime.log);
@@ -77,6 +84,7 @@ export class BasicInstance implements Lifecycler {
     this.#steps = steps;
     this.#options = options;
     this.#own = new OwnEntry({ ...options, undoesOthers: false });
+    onAbort(this.#own.halted, () => this.#gone.abort());
     this.#metrics = basicMetrics(options, {
       readOnly: () => this.entry.readOnly,
       signal: this.#gone.signal,

@@ -1,4 +1,4 @@
-import { checkOptions, sleep } from '@ml/runtime';
+import { checkOptions, onAbort, sleep } from '@ml/runtime';
 import { UnknownInstanceError } from '../lookup/errors.ts';
 import type { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
@@ -65,7 +65,7 @@ export async function startClassicLifecycler(
   checkOptions(
     'createClassicLifecycler',
     options,
-    { ...KEY_OPTIONS, ...INSTANCE_OPTIONS, withholds: true },
+    { ...KEY_OPTIONS, ...INSTANCE_OPTIONS, withholds: true, onEntry: true },
     options.runtime.log,
   );
   warnOfSettings(`ring ${JSON.stringify(options.name)}`, options.config, options.runtime.log);
@@ -85,7 +85,7 @@ class ClassicInstance implements ClassicLifecycler {
   readonly #gone = new AbortController();
   #joining: Promise<void> = Promise.resolve();
   #joinFailure: unknown;
-  /** Once an instance has been ready, it always is. R-43 */
+  /** Once an instance has been ready, it always is, unless it gives way to another process. R-43 R-51 */
   #isReady: boolean = false;
   #closing: Promise<void> | undefined;
 
@@ -93,6 +93,10 @@ class ClassicInstance implements ClassicLifecycler {
     this.#options = options;
     this.#own = new OwnEntry({ ...options, undoesOthers: true });
     this.#readiness = new Readiness(options);
+    onAbort(this.#own.halted, () => {
+      this.#stop.abort(new LifecyclerClosedError(options.name));
+      this.#gone.abort();
+    });
   }
 
   get entry(): InstanceDesc {
@@ -148,7 +152,7 @@ class ClassicInstance implements ClassicLifecycler {
   }
 
   async checkReady(): Promise<void> {
-    if (this.#isReady) return;
+    if (this.#isReady && !this.#own.givesWay) return;
     await this.#readiness.check(this.entry, this.#joinFailure);
     await this.#own.check();
     this.#isReady = true;

@@ -1,4 +1,4 @@
-import { timeoutSignal, untilAborted } from '@ml/runtime';
+import { onAbort, timeoutSignal, untilAborted } from '@ml/runtime';
 import type { CommonLifecyclerOptions } from './types.ts';
 
 /** Leaves time to unregister within Kubernetes' grace period of 30 s. */
@@ -6,26 +6,31 @@ const DEFAULT_TIMEOUT_MS = 20_000;
 const WARNING_INTERVAL_MS = 5000;
 
 /** Runs the program's `flush`. @throws {TimeoutError} or what it throws */
-export async function runFlush({
-  flush,
-  flushTimeoutMs,
-  runtime,
-  name,
-}: CommonLifecyclerOptions): Promise<void> {
+export async function runFlush(
+  { flush, flushTimeoutMs, runtime, name }: CommonLifecyclerOptions,
+  halted: AbortSignal,
+): Promise<void> {
   if (!flush) return;
   const what = `the flush of ring ${JSON.stringify(name)}`;
-  using limit = timeoutSignal(runtime, { limitMs: flushTimeoutMs ?? DEFAULT_TIMEOUT_MS, what });
+  // A program that closes its ring after its store still gets its flush.
+  const stop = halted.aborted ? undefined : halted;
+  using limit = timeoutSignal(runtime, {
+    limitMs: flushTimeoutMs ?? DEFAULT_TIMEOUT_MS,
+    what,
+    signal: stop,
+  });
   const { signal } = limit;
   if (flushTimeoutMs !== undefined) {
     await untilAborted(Promise.resolve(flush({ signal })), signal, what);
     return;
   }
   // Unasked, we must not abandon a long flush: the program would exit in the middle of it, and lose data.
-  using _warnings = runtime.timers.every(WARNING_INTERVAL_MS, () =>
+  using warnings = runtime.timers.every(WARNING_INTERVAL_MS, () =>
     runtime.log.warn(
       { ring: name },
       'close() is still waiting for flush(): make it honour its signal, or set flushTimeoutMs',
     ),
   );
+  using _stop = onAbort(stop, () => warnings[Symbol.dispose]());
   await flush({ signal });
 }

@@ -1,10 +1,9 @@
 import { KeyDeletedError } from '@ml/kv/clients';
-import { checkOptions, type OptionRules, optionRules, sleep, type Timer } from '@ml/runtime';
-import { RingOptionsError } from '../lookup/errors.ts';
+import { sleep, type Timer } from '@ml/runtime';
 import { RingDesc } from '../model/desc.ts';
 import { hasSameContent, InstanceDesc } from '../model/instance.ts';
 import { Tokens } from '../model/tokens.ts';
-import { REFUSAL } from '../option-rules.ts';
+import { checkInstance } from './check-instance.ts';
 import { NotReadyError } from './errors.ts';
 import { runFlush } from './flush.ts';
 import { countLost, fillTokens, unclaimed } from './own-tokens.ts';
@@ -38,6 +37,8 @@ export type MakeChange = (
 export interface Withholding {
   /** While this is true, the entry is kept out of the ring. It returns with the same tokens. R-91 */
   readonly withholds?: (isInRing: boolean) => boolean;
+  /** Gets the entry before its first write. */
+  readonly onEntry?: (entry: OwnEntry) => void;
 }
 
 export interface OwnEntryOptions extends CommonLifecyclerOptions, Withholding {
@@ -55,7 +56,12 @@ export interface OwnEntryOptions extends CommonLifecyclerOptions, Withholding {
 export class OwnEntry {
   readonly generator: TokenGenerator;
   readonly shutdown: ShutdownChoices;
+  /** Called when {@link givesWay} has changed. */
+  onRivalChange: (() => void) | undefined;
   readonly #options: OwnEntryOptions;
+  readonly #halted = new AbortController();
+  #gaveWay: boolean = false;
+  #isWithdrawn: boolean = false;
   readonly #rival: RivalWatch;
   #entry: InstanceDesc;
   /** Changes that were asked for and that no write has carried yet. */
@@ -73,29 +79,55 @@ export class OwnEntry {
 
   /** @throws {RingOptionsError} when an instance cannot register like this */
   constructor(options: OwnEntryOptions) {
-    checkOptions(
-      'ring instance',
-      options.identity,
-      {
-        id: optionRules.string,
-        addr: optionRules.string,
-        zone: optionRules.string,
-        versions: true,
-      },
-      options.runtime.log,
-    );
     const { identity, config, runtime } = options;
-    checkValues(options);
+    checkInstance(options);
     this.#options = options;
     this.#rival = new RivalWatch(options, config.heartbeatPeriodMs);
     this.#entry = InstanceDesc.of({ ...identity, state: 'PENDING' });
     this.generator = options.tokenGenerator ?? randomTokenGenerator(runtime.random);
     this.shutdown = { flush: true, unregister: config.unregisterOnShutdown, clearTokens: false };
+    options.onEntry?.(this);
   }
 
   /** The entry as last written. */
   get entry(): InstanceDesc {
     return this.#entry;
+  }
+
+  /** Whether another process with our id has the instance's keys. R-51 */
+  get givesWay(): boolean {
+    return this.#rival.givesWay;
+  }
+
+  get isInRing(): boolean {
+    return this.#isInRing === true;
+  }
+
+  /** Aborts at {@link halt}. */
+  get halted(): AbortSignal {
+    return this.#halted.signal;
+  }
+
+  /** Takes an entry with our id that a peer has sent, whether or not the merge accepts it. */
+  onReceived(entry: InstanceDesc): void {
+    if (this.#rival.receive(entry) && this.isInRing && !this.#isStopped)
+      this.#heartbeatNow('writing the heartbeat failed');
+    this.#reportRival();
+  }
+
+  /** Leaves the ring now, although `flush` has not ended. */
+  async withdraw(): Promise<void> {
+    if (this.#isWithdrawn) return;
+    this.#isWithdrawn = true;
+    void this.stopHeartbeats();
+    if (this.shutdown.unregister) await this.#remove();
+  }
+
+  /** Stops all writes and timers, and aborts a running `flush`. */
+  halt(): void {
+    this.#isWithdrawn = true;
+    void this.stopHeartbeats();
+    this.#halted.abort();
   }
 
   /** Runs tasks one after the other, whether or not they fail. Every write must be part of one. */
@@ -118,6 +150,7 @@ export class OwnEntry {
     const { id, addr } = this.#entry;
     let found: InstanceDesc | undefined;
     let written: InstanceDesc | undefined;
+    if (this.#isWithdrawn) return;
     const isWithheld = this.#isWithheld;
     await client.cas(
       key,
@@ -125,7 +158,7 @@ export class OwnEntry {
         found = ring.get(id);
         written = undefined;
         this.#rival.see(found);
-        if (kind === 'heartbeat' && this.#rival.givesWay) return undefined;
+        if (kind === 'heartbeat' && !this.#rival.mayHeartbeat) return undefined;
         const changed = this.#changed(ring, kind, make);
         written = (changed ?? ring).get(id);
         if (!isWithheld) return changed;
@@ -134,8 +167,9 @@ export class OwnEntry {
       },
       options.signal === undefined ? {} : { signal: options.signal },
     );
+    if (written !== undefined) this.#rival.wrote(written, found);
+    this.#reportRival();
     if (written === undefined) return;
-    this.#rival.start(found);
     if (found === undefined) this.#reportAhead(written);
     this.#entry = written;
     this.#unwritten = [];
@@ -215,6 +249,7 @@ export class OwnEntry {
     const { id } = this.#entry;
     const known = (await client.get(key))?.get(id);
     this.#rival.see(known);
+    this.#reportRival();
     this.#rival.check();
     if (known !== undefined) return;
     throw new NotReadyError(
@@ -258,8 +293,9 @@ export class OwnEntry {
         this.inTurn(() => this.change((entry) => entry.with({ state: 'LEAVING' }))),
       );
     }
-    if (this.shutdown.flush) await this.#attempt('flushing failed', () => runFlush(this.#options));
-    await sleep(runtime, options.finalSleepMs);
+    if (this.shutdown.flush)
+      await this.#attempt('flushing failed', () => runFlush(this.#options, this.halted));
+    await sleep(runtime, options.finalSleepMs, { signal: this.halted }).catch((_halted) => {});
     await this.stopHeartbeats();
     if (this.shutdown.unregister) await this.unregister();
     if (this.shutdown.clearTokens) {
@@ -272,13 +308,25 @@ export class OwnEntry {
 
   /** Takes the entry out of the ring, unless another process with our id has written it. A failure is logged. */
   async unregister(): Promise<void> {
+    if (!this.#isWithdrawn) await this.inTurn(() => this.#remove());
+  }
+
+  async #remove(): Promise<void> {
     const { client, key } = this.#options;
     const { id, addr } = this.#entry;
     await this.#attempt('the instance could not be taken out of the ring', () =>
-      this.inTurn(() =>
-        client.cas(key, (ring) => (ring?.get(id)?.addr === addr ? ring.delete(id) : undefined)),
-      ),
+      client.cas(key, (ring) => (ring?.get(id)?.addr === addr ? ring.delete(id) : undefined)),
     );
+  }
+
+  #heartbeatNow(failure: string): void {
+    void this.#attempt(failure, () => this.inTurn(() => this.write('heartbeat')));
+  }
+
+  #reportRival(): void {
+    if (this.#gaveWay === this.givesWay) return;
+    this.#gaveWay = this.givesWay;
+    this.onRivalChange?.();
   }
 
   get #isWithheld(): boolean {
@@ -296,9 +344,7 @@ export class OwnEntry {
     const timer = runtime.timers.every(WITHHELD_POLL_MS, () => {
       if (this.#isWithheld) return;
       timer[Symbol.dispose]();
-      void this.#attempt('returning to the ring failed', () =>
-        this.inTurn(() => this.write('heartbeat')),
-      );
+      this.#heartbeatNow('returning to the ring failed');
     });
     this.#returnTimer = timer;
   }
@@ -376,20 +422,4 @@ export class OwnEntry {
 
 function isSame(known: InstanceDesc, entry: InstanceDesc): boolean {
   return known === entry || (hasSameContent(known, entry) && known.encodedId === entry.encodedId);
-}
-
-function checkValues({ name, identity, config, flushTimeoutMs = 0 }: OwnEntryOptions): void {
-  const where = `ring ${JSON.stringify(name)}`;
-  if (identity.id === '') throw new RingOptionsError(`${where}: the instance id is empty`);
-  if (identity.addr === '')
-    throw new RingOptionsError(`${where}: the address of the instance is empty`);
-  const { numTokens, heartbeatPeriodMs } = config;
-  const values = { flushTimeoutMs, numTokens, heartbeatPeriodMs };
-  const rules: OptionRules<typeof values> = {
-    // Otherwise an invalid period would throw after registration, and leave the instance in the ring.
-    heartbeatPeriodMs: [(value) => Number.isFinite(Number(value)), 'a number of milliseconds'],
-    flushTimeoutMs: optionRules.atLeast(0),
-    numTokens: [(value) => Number.isInteger(value) && Number(value) >= 0, 'a non-negative integer'],
-  };
-  checkOptions(where, values, rules, REFUSAL);
 }

@@ -1,4 +1,4 @@
-import type { Runtime } from '@ml/runtime';
+import { BoundedMap, type Runtime } from '@ml/runtime';
 import type { InstanceDesc } from '../model/instance.ts';
 import { NotReadyError } from './errors.ts';
 import type { CommonLifecyclerOptions } from './types.ts';
@@ -7,6 +7,9 @@ import type { CommonLifecyclerOptions } from './types.ts';
 const QUIET_PERIODS = 1.5;
 /** This many heartbeats prove that another process runs. Fewer may be late messages from before our own restart. */
 const PROOF_HEARTBEATS = 3;
+const MAX_RIVALS = 64;
+const NAMING_HINT =
+  'set the option name or instance.id, under PM2 with NODE_APP_INSTANCE in it; for ml-server, -ring.instance-id';
 
 /** Another process with our id. */
 interface Rival {
@@ -16,69 +19,106 @@ interface Rival {
   readonly seenAt: number;
   /** How many of its heartbeats have arrived since we registered. */
   readonly heartbeats: number;
-  /** Whether this process must not write the entry while the other one does. */
-  givesWay: boolean;
 }
 
 /**
- * Notices when another process writes the entry of our instance because both have the same id. It is known by its
- * address. The younger process stops writing, and is not ready until the other one is silent. An entry that a crash has
- * left behind gets no heartbeats, so it is soon taken over. R-51
+ * Notices when other processes write the entry of our instance because they have the same id. They are known by their
+ * addresses. All but the oldest give way: they stop writing, and are not ready until the entry gets no more heartbeats. So an
+ * entry that a crash has left behind is soon taken over. R-51
  */
 export class RivalWatch {
-  readonly #options: Pick<CommonLifecyclerOptions, 'name' | 'identity'>;
-  readonly #runtime: Pick<Runtime, 'clock' | 'log'>;
+  /** How long an entry that was found at the start must stay without heartbeats. */
   readonly #quietMs: number;
-  #isStarted: boolean = false;
-  #rival: Rival | undefined;
+  readonly #name: string;
+  readonly #runtime: Pick<Runtime, 'clock' | 'log'>;
+  /** By address. */
+  readonly #rivals = new BoundedMap<string, Rival>(MAX_RIVALS);
+  /** The newest timestamp of each address. It outlasts the rival, whose last entry stays in the ring. */
+  readonly #newest = new BoundedMap<string, number>(MAX_RIVALS);
+  /** The entry as this process last wrote it. */
+  #own: InstanceDesc | undefined;
+  /** When this process registered, or took the entry over. */
+  #claimedAt = 0;
+  #givesWay: boolean = false;
 
   constructor(options: CommonLifecyclerOptions, heartbeatPeriodMs: number) {
-    this.#options = options;
+    this.#name = options.name;
     this.#runtime = options.runtime;
     this.#quietMs = QUIET_PERIODS * heartbeatPeriodMs;
   }
 
-  /** Whether this process must not write its entry now. */
+  /** Whether the instance's keys are not this process's. */
   get givesWay(): boolean {
-    return this.#rival?.givesWay === true;
+    return this.#givesWay;
   }
 
-  /** Whether the entry in the ring is now the other process's. */
+  /** When the rival has gone, several processes may be waiting. The first to write a heartbeat takes over. */
+  get mayHeartbeat(): boolean {
+    return !this.#givesWay || this.#rivals.size === 0;
+  }
+
+  /** Whether the entry in the ring is now another process's. */
   get hasEntry(): boolean {
-    return this.#rival?.givesWay === true && this.#rival.heartbeats > 0;
+    return this.#givesWay && [...this.#rivals.values()].some(({ heartbeats }) => heartbeats > 0);
   }
 
-  /** Begins to watch, once. @param found what the ring held before this process registered */
-  start(found: InstanceDesc | undefined): void {
-    if (this.#isStarted) return;
-    this.#isStarted = true;
-    if (found === undefined || !this.#isOther(found) || found.state === 'LEAVING') return;
+  /** Call it after each write. @param found what the ring held before */
+  wrote(own: InstanceDesc, found: InstanceDesc | undefined): void {
     const { clock } = this.#runtime;
+    const isFirst = this.#own === undefined;
+    this.#own = own;
+    this.see(own);
+    if (!isFirst) return;
+    this.#claimedAt = clock.now();
+    if (found !== undefined) this.#newest.set(found.addr, found.heartbeatUnixS);
+    if (found === undefined || found.addr === own.addr || found.state === 'LEAVING') return;
     if (clock.unixMs() - found.heartbeatUnixS * 1000 > 2 * this.#quietMs) return;
-    this.#rival = { entry: found, seenAt: clock.now(), heartbeats: 0, givesWay: true };
+    this.#rivals.set(found.addr, { entry: found, seenAt: clock.now(), heartbeats: 0 });
+    this.#givesWay = true;
   }
 
   /** Looks at the entry as the ring holds it now. Looking twice at the same entry changes nothing. */
   see(entry: InstanceDesc | undefined): void {
-    if (!this.#isStarted) return;
+    const own = this.#own;
+    if (own === undefined) return;
     const now = this.#runtime.clock.now();
-    const rival = this.#rival;
-    const isNew = entry?.heartbeatUnixS !== rival?.entry.heartbeatUnixS;
-    if (entry !== undefined && this.#isOther(entry) && isNew) {
-      const { heartbeats, givesWay } = rival ?? { heartbeats: 0, givesWay: false };
-      this.#rival = { entry, seenAt: now, heartbeats: heartbeats + 1, givesWay };
-      if (this.#rival.heartbeats === PROOF_HEARTBEATS) this.#settle(this.#rival);
-    } else if (rival !== undefined && now - rival.seenAt >= this.#quietMs) {
-      this.#rival = undefined;
+    if (entry !== undefined && entry.addr !== own.addr) this.#count(entry, own);
+    for (const [addr, { seenAt, heartbeats }] of this.#rivals) {
+      // One that has shown a heartbeat may only be late with the next.
+      const limitMs = heartbeats > 0 && entry !== undefined ? 2 * this.#quietMs : this.#quietMs;
+      const hasLeft = entry === undefined && heartbeats >= PROOF_HEARTBEATS;
+      if (hasLeft || now - seenAt >= limitMs) this.#rivals.delete(addr);
     }
+    if (!this.#givesWay || this.#rivals.size > 0 || entry?.addr !== own.addr) return;
+    this.#givesWay = false;
+    this.#claimedAt = now;
+  }
+
+  /**
+   * Looks at an entry that a peer has sent. Timestamps are whole seconds, and the merge keeps its own entry in a tie, so
+   * processes that write in step never find each other in the ring.
+   * @returns whether this process has won a tie, and must write a newer heartbeat for the others to take its entry
+   */
+  receive(entry: InstanceDesc): boolean {
+    const own = this.#own;
+    if (own === undefined || entry.addr === own.addr || entry.heartbeatUnixS < own.heartbeatUnixS)
+      return false;
+    const isTie = entry.heartbeatUnixS === own.heartbeatUnixS;
+    if ((isTie && this.#givesWay) || !this.#count(entry, own) || !isTie) return false;
+    if (isOlder(own, entry)) return true;
+    // Both have just claimed the entry, so neither has work that a false alarm would interrupt.
+    if (this.#runtime.clock.now() - this.#claimedAt < this.#quietMs) this.#givesWay = true;
+    return false;
   }
 
   /** @throws {NotReadyError} while this process gives way to another one */
   check(): void {
-    if (this.#rival?.givesWay !== true) return;
-    const { entry, heartbeats } = this.#rival;
-    const who = `instance ${JSON.stringify(entry.id)} at ${entry.addr}`;
-    if (heartbeats >= PROOF_HEARTBEATS) {
+    if (!this.#givesWay) return;
+    const [rival] = [...this.#rivals.values()].sort((a, b) => b.heartbeats - a.heartbeats);
+    if (rival === undefined)
+      throw new NotReadyError('waiting', 'its next heartbeat takes the instance over');
+    const who = `instance ${JSON.stringify(rival.entry.id)} at ${rival.entry.addr}`;
+    if (rival.heartbeats >= PROOF_HEARTBEATS) {
       throw new NotReadyError(
         'duplicate-id',
         `another process writes heartbeats as ${who}: stop one of the two, or give each a name of its own`,
@@ -90,18 +130,26 @@ export class RivalWatch {
     );
   }
 
-  #isOther({ addr }: InstanceDesc): boolean {
-    return addr !== this.#options.identity.addr;
-  }
-
-  /** Says that there are two processes. If neither has given way so far, the one with the greater address does. */
-  #settle(rival: Rival): void {
-    const { name: ring, identity } = this.#options;
-    const { id, addr } = rival.entry;
-    rival.givesWay ||= identity.addr > addr;
-    this.#runtime.log.error(
-      { ring, instance: id, addr, gives_way: rival.givesWay },
+  /** Counts a rival's heartbeat, and returns whether it is new. */
+  #count(entry: InstanceDesc, own: InstanceDesc): boolean {
+    const { clock, log } = this.#runtime;
+    const { id, addr, heartbeatUnixS } = entry;
+    if (heartbeatUnixS <= (this.#newest.get(addr) ?? -1)) return false;
+    this.#newest.set(addr, heartbeatUnixS);
+    const heartbeats = (this.#rivals.get(addr)?.heartbeats ?? 0) + 1;
+    this.#rivals.set(addr, { entry, seenAt: clock.now(), heartbeats });
+    if (heartbeats !== PROOF_HEARTBEATS) return true;
+    this.#givesWay ||= isOlder(entry, own);
+    log.error(
+      { ring: this.#name, instance: id, addr, gives_way: this.#givesWay, hint: NAMING_HINT },
       'another process writes heartbeats as this instance: give each process a name of its own',
     );
+    return true;
   }
+}
+
+function isOlder(one: InstanceDesc, other: InstanceDesc): boolean {
+  return one.registeredUnixS === other.registeredUnixS
+    ? one.addr < other.addr
+    : one.registeredUnixS < other.registeredUnixS;
 }
