@@ -23,7 +23,7 @@ test('a node that has not joined answers 503 for values and owners, and then the
   const partition = cluster.network.partition(['10.0.0.1'], ['10.0.0.2']);
   const late = cluster.add('b', { config: { values: { joinWaitMs: 0 } } });
   await cluster.during(late.start());
-  await cluster.runtime.runFor(90_000);
+  await cluster.runtime.runFor(35_000);
   const api = apiOf(late, cluster);
   for (const request of [
     ['/kv'],
@@ -39,6 +39,11 @@ test('a node that has not joined answers 503 for values and owners, and then the
     expect([statusCode, headers['retry-after']], request[0]).toEqual([503, '1']);
     expect(body).toContain('10.0.0.1');
   }
+  // It now counts as the first. The flag holds values back, but owners answer as /ready does.
+  await cluster.runtime.runFor(55_000);
+  expect(await late.readiness()).toBe('ready');
+  expect((await api('/owners?key=k')).statusCode).toBe(200);
+  expect((await api('/kv/flag')).statusCode).toBe(503);
   partition[Symbol.dispose]();
   await cluster.runtime.runFor(90_000);
   expect((await api('/kv/flag')).json().value).toEqual({ on: true });
