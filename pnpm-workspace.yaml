@@ -17,6 +17,7 @@ catalog:
 onlyBuiltDependencies: []
 ignoredBuiltDependencies:
   - esbuild
+  - protobufjs
 managePackageManagerVersions: false
 overrides:
   # Keyv's tests for stores bring these, but do not use them. sqlite3 would be compiled.

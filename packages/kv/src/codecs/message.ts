@@ -1,10 +1,10 @@
-import { checkOptions, errorMessage, optionRules, synchronous } from '@ml/runtime';
+import { checkOptions, errorMessage, optionRules, synchronous, warnOfArgument } from '@ml/runtime';
 import { sameBytes } from '@ml/wire';
 import protobuf, { type Type } from 'protobufjs';
 import { CodecError, KvOptionsError } from '../errors.ts';
 import type { Codec } from './codec.ts';
-import { integerOutOfRange } from './integer-ranges.ts';
 import type { Mergeable, MergeOutcome } from './mergeable.ts';
+import { encodable, makeLongsComparable } from './message-fields.ts';
 import { protobufCodec } from './protobuf.ts';
 
 export interface MessageCodecOptions<T> {
@@ -13,24 +13,31 @@ export interface MessageCodecOptions<T> {
   readonly type: Type;
   /**
    * Returns one of two messages, or a new one made of their parts. It must be commutative, associative and idempotent, and
-   * must not modify them.
+   * must not modify them. So that all members break a tie alike, `ours` is the message with the longer encoding, or else
+   * with the greater bytes. A `cas()` rejects if that order and `merge(stored, written)` pick different ones of the two.
    */
   merge(ours: T, theirs: T): T;
   /** Larger messages are refused, both when writing and when reading. Default 64 MiB. */
   readonly maxValueBytes?: number;
 }
 
+/** Fields of `T`, where a number or a bigint can stand for each `Long`. */
+type Written<T> = { [Name in keyof T]?: WrittenField<T[Name]> };
+type WrittenField<T> = T extends { low: number; high: number; unsigned: boolean }
+  ? T | number | bigint
+  : T | Written<T>;
+
 /** A protobuf message as a value of the store. Immutable. */
 export interface MessageValue<T> extends Mergeable<MessageValue<T>> {
-  /** As protobufjs decodes it. Do not modify it. */
+  /** As protobufjs decodes it, except that its `Long`s compare by value with `<` and `>`. Do not modify it. */
   readonly message: T;
   /** A copy with these fields replaced. It keeps the fields that this member's type lacks. @throws {CodecError} */
-  with(fields: Partial<T>): MessageValue<T>;
+  with(fields: Partial<T> | Written<T>): MessageValue<T>;
 }
 
 export interface MessageCodec<T> extends Codec<MessageValue<T>> {
   /** A value to return from a `cas()`. @throws {CodecError} if the fields do not fit the type */
-  of(fields: Partial<T>): MessageValue<T>;
+  of(fields: Partial<T> | Written<T>): MessageValue<T>;
 }
 
 const OPTIONS = {
@@ -40,8 +47,9 @@ const OPTIONS = {
 };
 
 /**
- * A codec for the messages of a protobufjs `Type`, compressed with snappy as in dskit. Fields that the type lacks are
- * kept, so members can be upgraded one by one. A `cas()` that the merge ignores resolves at once.
+ * A codec for the messages of a protobufjs `Type`, compressed with snappy as in dskit. With protobufjs 8.8.1 or newer,
+ * fields that the type lacks are kept, so members can be upgraded one by one. A `cas()` that the merge
+ * ignores resolves at once.
  * @throws {KvOptionsError}
  */
 export function messageCodec<T extends object = Record<string, unknown>>(
@@ -51,40 +59,54 @@ export function messageCodec<T extends object = Record<string, unknown>>(
   const refuse = (message: string): KvOptionsError => new KvOptionsError(message);
   checkOptions('messageCodec', { id, type, merge }, OPTIONS, { refuse, requiresAll: true });
   checkOptions('messageCodec', options, { ...OPTIONS, maxValueBytes: true }, { refuse });
+  const keepsUnknowns = canKeepUnknowns(type);
+  if (!keepsUnknowns) {
+    warnOfArgument(
+      `messageCodec: with this protobufjs, with() and a merge that builds a new message drop the unknown fields of ${type.name}; before you add a field, install one copy of protobufjs 8.8.1 or newer`,
+    );
+  }
+  const settings = { id, type, merge: merge.bind(options), keepsUnknowns };
   return {
     ...protobufCodec<MessageValue<T>>({
       id,
       encode: (value) => ownValue(value).bytes,
-      decode: (bytes) => new EncodedMessage(options, bytes),
+      decode: (bytes) => new EncodedMessage(settings, bytes),
       skipUnchanged: true,
       ...(maxValueBytes !== undefined && { maxValueBytes }),
     }),
-    of: (fields) => new EncodedMessage(options, encode(options, fields, [])),
+    of: (fields) => new EncodedMessage(settings, encode(options, fields, [])),
   };
+}
+
+interface Settings<T> extends MessageCodecOptions<T> {
+  readonly keepsUnknowns: boolean;
 }
 
 class EncodedMessage<T extends object> implements MessageValue<T> {
   readonly message: T;
   readonly bytes: Uint8Array;
-  readonly #options: MessageCodecOptions<T>;
+  readonly #options: Settings<T>;
 
-  constructor(options: MessageCodecOptions<T>, bytes: Uint8Array) {
-    const reader = protobuf.Reader.create(bytes);
-    reader.discardUnknown = false;
+  constructor(options: Settings<T>, bytes: Uint8Array) {
     // T is the caller's description of the type.
-    this.message = options.type.decode(reader) as T;
+    this.message = options.type.decode(options.keepsUnknowns ? readerOf(bytes) : bytes) as T;
+    makeLongsComparable(options.type, this.message);
     this.bytes = bytes;
     this.#options = options;
   }
 
-  with(fields: Partial<T>): MessageValue<T> {
+  with(fields: object): MessageValue<T> {
     const bytes = encode(this.#options, { ...this.message, ...fields }, unknownsOf(this.message));
     return new EncodedMessage(this.#options, bytes);
   }
 
-  merge(incoming: MessageValue<T>): MergeOutcome<MessageValue<T>> {
+  merge(
+    incoming: MessageValue<T>,
+    options?: { readonly localCas: boolean },
+  ): MergeOutcome<MessageValue<T>> {
     const theirs = ownValue(incoming);
     const value = sameBytes(this.bytes, theirs.bytes) ? this : this.#merged(theirs);
+    if (options?.localCas) this.#refuseTie(theirs, value);
     if (sameBytes(value.bytes, this.bytes)) return { value: this, change: undefined };
     return { value, change: value };
   }
@@ -95,6 +117,23 @@ class EncodedMessage<T extends object> implements MessageValue<T> {
 
   removeTombstones(): ReturnType<MessageValue<T>['removeTombstones']> {
     return { value: this, total: 0, removed: 0 };
+  }
+
+  /** @throws {TypeError} if the tie rule overrules what the program's merge makes of a write */
+  #refuseTie(written: EncodedMessage<T>, winner: EncodedMessage<T>): void {
+    const isSwapped = compare(this.bytes, written.bytes) < 0;
+    if (!isSwapped || (winner !== this && winner !== written)) return;
+    const options = this.#options;
+    const picked = encode(options, options.merge(this.message, written.message), []);
+    const loser = winner === this ? written : this;
+    const [wanted, won, lost] = [picked, winner.bytes, loser.bytes].map((bytes) =>
+      knownFields(options.type, bytes),
+    );
+    if (wanted === won || wanted !== lost) return;
+    const [mine, theirs] = winner === this ? ['written', 'stored'] : ['stored', 'written'];
+    throw new TypeError(
+      `the two messages tie: merge(stored, written) picks the ${mine} one, but members would keep the ${theirs} one; break the tie in merge(), with a counter for example`,
+    );
   }
 
   #merged(theirs: EncodedMessage<T>): EncodedMessage<T> {
@@ -126,12 +165,11 @@ function encode(
 ): Uint8Array {
   try {
     const stray = Object.keys(fields).find((name) => !Object.hasOwn(type.fields, name));
-    const problem =
-      stray === undefined
-        ? (type.verify(fields) ?? integerOutOfRange(type, fields))
-        : `it has no field ${stray}`;
+    if (stray !== undefined) throw new TypeError(`it has no field ${stray}`);
+    const message = encodable(type, fields);
+    const problem = type.verify(message);
     if (problem !== null) throw new TypeError(problem);
-    return type.encode({ ...fields, $unknowns: unknowns }).finish();
+    return type.encode(Object.assign(message, { $unknowns: unknowns })).finish();
   } catch (cause) {
     throw new CodecError(id, `not a message ${type.name}: ${errorMessage(cause)}`, { cause });
   }
@@ -144,6 +182,19 @@ function knownFields(type: Type, bytes: Uint8Array): string {
     typeof value === 'object' && value !== null && !Array.isArray(value)
       ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
       : value,
+  );
+}
+
+function readerOf(bytes: Uint8Array): protobuf.Reader {
+  return Object.assign(protobuf.Reader.create(bytes), { discardUnknown: false });
+}
+
+/** protobufjs 7 skips unknown fields, and a type from a second copy of the library refuses this copy's readers. */
+function canKeepUnknowns(type: Type): boolean {
+  const oneField = readerOf(Uint8Array.of(8, 1));
+  return (
+    type instanceof protobuf.Type &&
+    unknownsOf(new protobuf.Type('Empty').decode(oneField)).length > 0
   );
 }
 

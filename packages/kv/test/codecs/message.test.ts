@@ -1,5 +1,5 @@
 import protobuf from 'protobufjs';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { protobufCodec } from '../../src/index.ts';
 import { messageCodec } from '../../src/protobufjs.ts';
 import { mapCodec, TestCluster } from '../support/cluster.ts';
@@ -82,4 +82,79 @@ test.each([
 ])('a number outside the range of `%s` is refused', (fields, bad, good) => {
   expect(() => codecOf(fields).of(bad)).toThrow(/n: -?\d+ is no/);
   expect(() => codecOf(fields).of(good)).not.toThrow();
+});
+
+const MAGNITUDES = [
+  0n,
+  900n,
+  1000n,
+  2n ** 53n - 1n,
+  2n ** 53n,
+  2n ** 53n + 1n,
+  10n ** 18n,
+  2n ** 63n - 2n,
+  2n ** 63n - 1n,
+];
+
+test.each(['uint64', 'fixed64', 'int64', 'sint64', 'sfixed64'])(
+  '%s takes a bigint, and compares exactly',
+  (type) => {
+    const codec = codecOf(
+      `message In { ${type} n = 1; } ${type} n = 1; repeated ${type} list = 2; map<string, In> map = 3;`,
+    );
+    const more = /^[uf]/.test(type) ? [10n ** 19n, 2n ** 64n - 1n] : MAGNITUDES.map((n) => -n - 1n);
+    const pairs = [...MAGNITUDES, ...more].flatMap((n) => {
+      const { message } = codec.of({ n, list: [n], map: { k: { n } } });
+      return [message.n, message.list[0], message.map.k.n].map((long) => [n, long]);
+    });
+    for (const [n, long] of pairs) {
+      expect([`${long}`, BigInt(long), long / 2]).toEqual([`${n}`, n, Number(n) / 2]);
+      expect(pairs.map(([m, other]) => [long < other, long > m])).toEqual(
+        pairs.map(([m]) => [n < m, n > m]),
+      );
+    }
+    expect(() => codec.of({ n: 2n ** 64n })).toThrow(`is no ${type}`);
+  },
+);
+
+test('a 64-bit field stays a Long, with the same JSON and prototype', () => {
+  const { message } = codecOf('uint64 n = 1;').of({ n: 900 });
+  const { Long } = protobuf.util;
+  expect(message.n).toStrictEqual(Long.fromNumber(900, true));
+  expect(JSON.stringify([message, message.n])).toBe(
+    '[{"n":"900"},{"low":900,"high":0,"unsigned":true}]',
+  );
+  expect(Symbol.toPrimitive in Long.prototype).toBe(false);
+});
+
+test('a CAS stores what merge(stored, written) picks, or rejects if the tie rule would not', async () => {
+  const cluster = new TestCluster();
+  for (const merge of [highest, (a, b) => (b.points >= a.points ? b : a)]) {
+    const codec = codecOf(OLD, merge);
+    const client = (await cluster.start({ codecs: [mapCodec, codec] })).kv.client(codec);
+    const write = (points, level) => client.cas('k', () => codec.of({ points, level }));
+    await write(1, 5);
+    await write(1, 5);
+    await expect(write(1, 6)).rejects.toMatchObject({ code: 'ML_KV_CAS_MERGE' });
+    await write(1, 4);
+    expect((await client.get('k')).message.level).toBe(merge === highest ? 5 : 4);
+    await write(2, 9);
+  }
+  await cluster.close();
+});
+
+test.each([
+  [{ at: new Date(0) }, 'the Date in Score.at'],
+  [{ byName: new Map([['a', {}]]) }, 'the Map in Score.byName'],
+  [{ byName: { a: { secnods: 1 } } }, 'secnods'],
+])('what protobufjs stores as empty is warned of once (%#)', (fields, warning) => {
+  using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  const codec = codecOf(
+    'message Time { int64 seconds = 1; } Time at = 1; map<string, Time> by_name = 2;',
+  );
+  codec
+    .of({ at: { seconds: 1 } })
+    .with(fields)
+    .with(fields);
+  expect(warn.mock.calls.map(String)).toEqual([expect.stringContaining(warning)]);
 });

@@ -1,0 +1,101 @@
+import { warnOfArgument } from '@ml/runtime';
+import type { Field, Type } from 'protobufjs';
+
+const INTEGER = /^(?<kind>int|uint|sint|fixed|sfixed)(?<bits>32|64)$/;
+
+/**
+ * The fields of a message as protobufjs can encode them: a bigint becomes the two halves of a Long. Warns of what
+ * protobufjs would drop without an error.
+ * @param path of the message, for errors and warnings
+ * @throws {RangeError} if a number does not fit its integer field. protobufjs would encode -1 as the largest uint32.
+ */
+export function encodable(type: Type, message: object, path: string = type.name): object {
+  if (isPlain(message, path)) warnOfStrayField(type, message, path);
+  // Unknown fields are not enumerable.
+  const copy: Record<string, unknown> = { $unknowns: Reflect.get(message, '$unknowns') };
+  for (const field of type.fieldsArray) {
+    const given: unknown = Reflect.get(message, field.name);
+    // What a decoded message inherits are defaults, and no part of it.
+    if (!Object.hasOwn(message, field.name) && !field.required && !field.repeated) continue;
+    const at = `${path}.${field.name}`;
+    const convert = (value: unknown): unknown => encodableValue(field, value, at);
+    if (field.repeated && Array.isArray(given)) copy[field.name] = given.map(convert);
+    else if (!field.map && !field.repeated) copy[field.name] = convert(given);
+    else if (field.map && isObject(given) && isPlain(given, at))
+      copy[field.name] = Object.fromEntries(
+        Object.entries(given).map(([key, value]) => [key, convert(value)]),
+      );
+    else copy[field.name] = given;
+  }
+  return copy;
+}
+
+/** Makes `<` and `>` compare the Longs of a decoded message by value. Without this they compare as text. */
+export function makeLongsComparable(type: Type, message: object): void {
+  for (const field of type.fieldsArray) {
+    const held: unknown = Reflect.get(message, field.name);
+    if (!Object.hasOwn(message, field.name) || !isObject(held)) continue;
+    const nested = messageTypeOf(field);
+    if (nested === undefined && !INTEGER.test(field.type)) continue;
+    for (const value of field.repeated || field.map ? Object.values(held) : [held]) {
+      if (!isObject(value)) continue;
+      if (nested !== undefined) makeLongsComparable(nested, value);
+      else Reflect.defineProperty(value, Symbol.toPrimitive, { value: longToPrimitive });
+    }
+  }
+}
+
+/**
+ * Beyond 2^53 a number would be rounded, and a bigint would make `long / 1000` throw. So such a Long stays decimal text,
+ * with a prefix that sorts it by value. Conversions to numbers ignore the prefix, which is zeros or white space.
+ */
+function longToPrimitive(this: object, hint: string): number | string {
+  const text = this.toString();
+  if (hint !== 'number') return text;
+  if (Number.isSafeInteger(Number(text))) return Number(text);
+  // A no-break space sorts after the digits. Tabs and spaces sort before them.
+  if (!text.startsWith('-')) return text.length > 19 ? `\u00a0${text}` : text.padStart(19, '0');
+  const bits = BigInt.asUintN(64, BigInt(text)).toString(2);
+  return bits.replaceAll('0', '\t').replaceAll('1', ' ') + text;
+}
+
+function encodableValue(field: Field, value: unknown, path: string): unknown {
+  const nested = messageTypeOf(field);
+  if (nested !== undefined) return isObject(value) ? encodable(nested, value, path) : value;
+  const { kind, bits } = INTEGER.exec(field.type)?.groups ?? {};
+  if (kind === undefined || (typeof value !== 'number' && typeof value !== 'bigint')) return value;
+  const [size, unsigned] = [2 ** Number(bits), kind === 'uint' || kind === 'fixed'];
+  const min = unsigned ? 0 : -size / 2;
+  if (value < min || value >= min + size)
+    throw new RangeError(`${path}: ${value} is no ${field.type}`);
+  if (typeof value === 'number' || bits === '32') return Number(value);
+  const [low, high] = [value, value >> 32n].map((half) => Number(BigInt.asIntN(32, half)));
+  return { low, high, unsigned };
+}
+
+/** Warns if not. protobufjs reads only properties, so it finds nothing in a Date, a Map or a Set. */
+function isPlain(value: object, path: string): boolean {
+  const kind = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  if (kind === 'Object') return true;
+  warnOfArgument(`messageCodec: the ${kind} in ${path} is stored as empty; use a plain object`);
+  return false;
+}
+
+function warnOfStrayField(type: Type, message: object, path: string): void {
+  const stray = Object.keys(message).find(
+    (name) => name !== '$unknowns' && !Object.hasOwn(type.fields, name) && !type.oneofs?.[name],
+  );
+  if (stray !== undefined)
+    warnOfArgument(
+      `messageCodec: ${path} has no field ${JSON.stringify(stray)}, so that is not stored`,
+    );
+}
+
+function messageTypeOf(field: Field): Type | undefined {
+  const { resolvedType } = field.resolve();
+  return resolvedType !== null && 'fields' in resolvedType ? resolvedType : undefined;
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null;
+}

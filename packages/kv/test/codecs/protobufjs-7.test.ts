@@ -1,0 +1,28 @@
+import protobuf from 'protobufjs-7';
+import { expect, test, vi } from 'vitest';
+
+test.each(['beside version 8', 'alone'])(
+  'protobufjs 7 works %s, with a warning about unknown fields',
+  async (setup) => {
+    vi.resetModules();
+    if (setup === 'alone') vi.doMock('protobufjs', () => ({ default: protobuf }));
+    const { messageCodec } = await import('../../src/protobufjs.ts');
+    using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+    const [older, newer] = ['', 'string holder = 2;'].map((more) => {
+      const { root } = protobuf.parse(
+        `syntax = "proto3"; message Score { uint64 points = 1; ${more} }`,
+      );
+      const merge = (a, b) => (b.points > a.points ? b : a);
+      return messageCodec({ id: 'score', type: root.lookupType('Score'), merge });
+    });
+    const received = older.decode(newer.encode(newer.of({ points: 1000n, holder: 'ann' })));
+    const { value } = older.of({ points: 900 }).merge(received, { localCas: false, nowUnixMs: 0 });
+    expect(newer.decode(older.encode(value)).message.toJSON()).toEqual({
+      points: '1000',
+      holder: 'ann',
+    });
+    expect(warn.mock.calls.map(String)).toEqual([
+      expect.stringContaining('unknown fields of Score'),
+    ]);
+  },
+);
