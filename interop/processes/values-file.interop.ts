@@ -1,11 +1,11 @@
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, readdirSync } from 'node:fs';
+import { copyFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { joinKv } from '@ml/kv/node';
 import { build } from 'esbuild';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 
 import { scratchFolder } from '../harness/scratch.ts';
 
@@ -48,3 +48,28 @@ test(`a values file opens after each of ${KILLS} kills during a save`, {
     expect(readdirSync(folder)).toEqual(['values']);
   }
 });
+
+test.skipIf(process.getuid() !== 0)(
+  'a mounted file is written in place, and survives a full disk',
+  async () => {
+    const mount = (...args: string[]) => {
+      execFileSync('mount', args);
+      onTestFinished(() => void execFileSync('umount', args.slice(-1)));
+    };
+    const [volume, path] = [scratchFolder(), join(scratchFolder(), 'my values')];
+    mount('-t', 'tmpfs', '-o', 'size=16k', 'tmpfs', volume);
+    for (const file of [join(volume, 'values'), path]) writeFileSync(file, '');
+    mount('--bind', join(volume, 'values'), path);
+    {
+      await using kv = await open(path);
+      const set = (length: number) => kv.values().set('k', 'x'.repeat(length), { durable: true });
+      await set(9000);
+      await set(3);
+      await expect(set(60_000)).rejects.toThrow('ENOSPC');
+    }
+    await using next = await open(path);
+    expect(await next.values().get('k')).toBe('xxx');
+    execFileSync('mount', ['-o', 'remount,ro,bind', path]);
+    await expect(open(path)).rejects.toThrow('EROFS');
+  },
+);

@@ -125,3 +125,53 @@ test.each(['if-match', 'if-none-match', 'if-unmodified-since'])(
     expect((await at(0)('GET', '/lock')).value).toBe(1);
   },
 );
+
+test('a DELETE that answers 404 still wins over a PUT that is on its way', async () => {
+  await at(0)('PUT', '/k', '1');
+  expect(await at(1)('DELETE', '/k')).toBe(404);
+  await cluster.runtime.runFor(2000);
+  expect(await at(0)('GET', '')).toEqual([]);
+});
+
+test('a default applies only where nothing was written, and not at an observer', async () => {
+  await at(0)('PUT', '/set', '1');
+  for (const key of ['set', 'new'])
+    expect(await at(1)('PUT', `-defaults/${key}`, '2')).toEqual({ key });
+  expect(await at(2)('PUT', '-defaults/k', '2')).toBe(403);
+  await cluster.runtime.runFor(2000);
+  expect(await at(1)('GET', '')).toEqual([
+    { key: 'new', value: 2 },
+    { key: 'set', value: 1 },
+  ]);
+});
+
+test('a node without a file refuses a durable write', async () => {
+  for (const [method, path] of [
+    ['PUT', '/k'],
+    ['PUT', '-defaults/k'],
+    ['DELETE', '/k'],
+  ])
+    expect(await at(0)(method, `${path}?durable=true`, '1')).toBe(400);
+  expect(await at(0)('GET', '')).toEqual([]);
+});
+
+test('deleting the key that holds the values needs a confirmation, however old they are', async () => {
+  await at(0)('PUT', '/k', '1');
+  await cluster.runtime.runFor(660_000);
+  const app = pagesOf(cluster.members[0], cluster);
+  const remove = (query: string) =>
+    app.inject({ method: 'DELETE', url: `/api/v1/store/ml/values${query}`, headers: { host } });
+  expect((await remove('')).json().detail).toContain('holds all JSON values');
+  expect((await remove('?confirm=ml/values')).statusCode).toBe(200);
+});
+
+test('a durable write answers when it is saved, or with 507', async () => {
+  const saves = [];
+  const valuesFile = { path: 'f', read: async () => undefined, write: async (t) => saves.push(t) };
+  await cluster.during(cluster.add('saver', { valuesFile }).start());
+  await cluster.runtime.runFor(1000);
+  await at(3)('PUT', '/k?durable=true', '1');
+  expect(saves).toEqual([expect.stringContaining('"k"')]);
+  valuesFile.write = () => Promise.reject(new Error('ENOSPC'));
+  expect(await at(3)('DELETE', '/k?durable=true')).toBe(507);
+});

@@ -52,8 +52,24 @@ describe('the verbs', () => {
       await expect(load('\n')).rejects.toThrow('it is empty');
       await expect(load('[1]')).rejects.toThrow('not an object');
       await expect(load('{"a":1,"id":9007199254740993}')).rejects.toThrow('does not fit');
-      await expect(load('{"a\\nb":1}')).rejects.toThrow('after 0 of 1 values');
+      const many = (count, value) =>
+        Object.fromEntries(Array.from({ length: count }, (_, at) => [`k${at}`, value]));
+      for (const bad of [
+        { 'a\nb': 1 },
+        { 'collectors/ml-ring': 1 },
+        many(1, 'x'.repeat(70_000)),
+        many(70, 'x'.repeat(60_000)),
+        many(9998, 1),
+      ])
+        await expect(load(JSON.stringify({ good: 1, ...bad }))).rejects.toThrow(
+          'Nothing was written',
+        );
       expect(JSON.stringify(JSON.parse((await run(app, 'kv export')).text))).toBe(text);
+
+      const header = '{"format":"ml-values","version":1,"label":"other","crc32":1531693932}\n';
+      await expect(load(header)).rejects.toThrow('checksum');
+      await load(`${header}{"kept":{"v":{"on":true},"t":5},"gone":{"t":7,"d":true}}\n`);
+      expect(JSON.parse((await run(app, 'kv get kept')).text)).toEqual({ on: true });
     });
   });
 

@@ -78,6 +78,7 @@ export class SimCluster implements AsyncDisposable {
       clockSkewMs?: number;
       /** The IP that it tells others; its own unless given. */
       advertised?: string;
+      valuesFile?: ClusterMemberOptions['valuesFile'];
       gossip?: ClusterMemberOptions['gossip'];
     } = {},
   ): SimMember {
@@ -105,6 +106,7 @@ export class SimCluster implements AsyncDisposable {
       metrics,
       version: '1.2.3',
       gossip: options.gossip,
+      valuesFile: options.valuesFile,
     });
     const made = new SimMember(
       member,

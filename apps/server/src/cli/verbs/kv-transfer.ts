@@ -1,12 +1,18 @@
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
-import { errorMessage, isRecord } from '@ml/runtime';
+import { decodeValuesFile, planValuesImport } from '@ml/kv/wire';
+import { errorCode, errorMessage, isRecord } from '@ml/runtime';
 import { printable } from '../../contract/printable.ts';
+import type { StoreEntry } from '../../contract/schema/store.ts';
 import type { JsonValue } from '../../contract/schema/values.ts';
+import { VALUES_KEY } from '../../contract/values-key.ts';
 import { parseExactJson } from '../../http/api/value-input.ts';
-import { ApiError } from './api-client.ts';
+import { type ApiClient, ApiError } from './api-client.ts';
 import { json, lines } from './text.ts';
 import { exitCodes, type Verb } from './verb.ts';
+
+/** The header of a values file. */
+const VALUES_FILE = /^\s*\{"format":"ml-values",.*"crc32":\d+\}/;
 
 export const kvExport: Verb = {
   name: 'kv export',
@@ -25,11 +31,12 @@ export const kvImport: Verb = {
   args: '<file>',
   summary: 'Set the values in a JSON object',
   details: [
-    'The file is an object of keys and values, as kv export prints it.',
+    'The file is an object of keys and values, as kv export prints it,',
+    'or a values file. All values are checked before the first is written.',
     'With - it is standard input. Keys that it lacks stay as they are.',
   ],
   run: async ({ api, terminal, args: [path = ''], options }) => {
-    const entries = await entriesIn(path);
+    const entries = await checked(api, path, await valuesIn(path));
     for (const [done, [key, value]] of entries.entries()) {
       try {
         await api.put(`/kv/${encodeURIComponent(key)}`, JSON.stringify(value));
@@ -46,8 +53,27 @@ export const kvImport: Verb = {
   },
 };
 
+/** The writes, in an order in which the node accepts them all. @throws {ApiError} if there is none */
+async function checked(
+  api: ApiClient,
+  path: string,
+  values: ReadonlyMap<string, unknown>,
+): Promise<readonly [string, unknown][]> {
+  const stored = await api.get<readonly JsonValue[]>('/kv');
+  const keys = await api.get<readonly StoreEntry[]>('/store');
+  try {
+    const taken = [VALUES_KEY, ...keys.map(({ key }) => key)].find((key) => values.has(key));
+    if (taken !== undefined)
+      throw new TypeError(`${JSON.stringify(taken)} is a key of the store itself`);
+    return [...planValuesImport(values, new Map(stored.map(({ key, value }) => [key, value])))];
+  } catch (cause) {
+    const fault = printable(`${path} cannot be imported: ${errorMessage(cause)}`);
+    throw new ApiError(`${fault}\nNothing was written.`, { cause });
+  }
+}
+
 /** @throws {ApiError} */
-async function entriesIn(path: string): Promise<readonly [string, unknown][]> {
+async function valuesIn(path: string): Promise<ReadonlyMap<string, unknown>> {
   let text = '';
   try {
     const bytes = await (path === '-' ? buffer(process.stdin) : readFile(path));
@@ -55,10 +81,13 @@ async function entriesIn(path: string): Promise<readonly [string, unknown][]> {
     const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8';
     text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
     if (text.trim() === '') throw new TypeError('it is empty');
+    if (VALUES_FILE.test(text)) return decodeValuesFile(text, path);
     const values = parseExactJson(text);
-    if (isRecord(values) && !Array.isArray(values)) return Object.entries(values);
+    if (isRecord(values) && !Array.isArray(values)) return new Map(Object.entries(values));
     throw new TypeError('it is not an object');
   } catch (cause) {
+    if (errorCode(cause) === 'ML_KV_VALUES_FILE')
+      throw new ApiError(printable(errorMessage(cause)), { cause });
     const reason = errorMessage(cause).replace(
       /at position (\d+).*$/,
       (_, position) => `in line ${text.slice(0, Number(position)).split('\n').length}`,

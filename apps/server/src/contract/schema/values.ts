@@ -18,6 +18,11 @@ export const jsonValuesSchema = z
   .describe('By key.')
   .meta({ id: 'JsonValues' });
 
+export const defaultKeySchema = z
+  .object({ key: z.string() })
+  .describe('The answer is the same whether or not the default applies.')
+  .meta({ id: 'DefaultKey' });
+
 export const valueEventSchemas = {
   put: jsonValueSchema,
   delete: z.object({ key: z.string() }).meta({ id: 'DeletedKey' }),

@@ -1,16 +1,23 @@
-import type { KvEntryView } from '@ml/kv';
+import { type KvEntryView, LwwMap } from '@ml/kv';
 import { ringCodec } from '@ml/ring';
 import { ProblemError } from '../../contract/problem.ts';
 import type { StoreEntry } from '../../contract/schema/store.ts';
+import { VALUES_KEY } from '../../contract/values-key.ts';
 import { storeEntries } from '../../verdicts/store-view.ts';
 import type { ClusterWatch } from '../../watch/cluster-watch.ts';
 
 /** A key that was written in this time is in use. */
 const IN_USE_MS = 600_000;
 
-/** Whether the key was written recently. Deleting it then needs a second confirmation. S-45 */
-export function isInUse({ changedUnixMs }: KvEntryView, nowUnixMs: number): boolean {
-  return nowUnixMs - changedUnixMs < IN_USE_MS;
+/** Why deleting the key needs a second confirmation, in words that follow its name; `undefined` if it does not. S-45 */
+export function whyInUse(
+  key: string,
+  { value, changedUnixMs }: KvEntryView,
+  nowUnixMs: number,
+): string | undefined {
+  const values = key === VALUES_KEY && value instanceof LwwMap ? value.entries().length : 0;
+  if (values > 0) return `holds all JSON values (${values})`;
+  return nowUnixMs - changedUnixMs < IN_USE_MS ? 'was written in the last ten minutes' : undefined;
 }
 
 /** Deletes a key on all members. One that is in use must be named twice, as `confirm`. @throws {ProblemError} */
@@ -21,11 +28,12 @@ export async function deleteKey(
 ): Promise<StoreEntry> {
   const entry = kv.entry(key);
   if (entry?.deleted !== false) throw noSuchKey(key);
-  if (isInUse(entry, kv.runtime.clock.unixMs()) && confirm !== key) {
+  const use = whyInUse(key, entry, kv.runtime.clock.unixMs());
+  if (use !== undefined && confirm !== key) {
     throw new ProblemError({
       status: 409,
       title: 'The key is in use',
-      detail: `${key} was written in the last ten minutes. All nodes would lose its value, and it could not be written again for a while.`,
+      detail: `${key} ${use}. All nodes would lose its value, and it could not be written again for a while.`,
       next: 'To delete it nevertheless, repeat its name as confirm=<key>, or add --force on the command line.',
     });
   }

@@ -26,7 +26,7 @@ export function keyOf({ url, method, headers }: FastifyRequest, rest: string): s
     status: 400,
     title: 'Conditional writes are not supported',
     detail: `The request has the header ${precondition}, but the last write always wins.`,
-    next: 'Omit the header to write unconditionally.',
+    next: 'Omit the header to write unconditionally. For a default, use /api/v1/kv-defaults/<key>.',
   });
 }
 

@@ -36,8 +36,8 @@ ${messages(status, isReadOnly)}`;
 }
 
 /** Asks for the name of a key that is about to be deleted. */
-export function deleteKeyView(key: string): Html {
-  return html`<p class="error" role="alert">The key <code>${key}</code> was written in the last ten minutes: it is in use. All nodes lose its value, and it cannot be written again for a while.</p>
+export function deleteKeyView(key: string, whyInUse: string): Html {
+  return html`<p class="error" role="alert">The key <code>${key}</code> ${whyInUse}: it is in use. All nodes lose its value, and it cannot be written again for a while.</p>
 <form method="post" action="/memberlist"><input type="hidden" name="deleteKey" value="${key}">
 <p><label>Type its name to delete it: <input name="confirm" autocomplete="off" required></label> <button>Delete</button></p></form>`;
 }

@@ -3,7 +3,7 @@ import { ringCodec } from '@ml/ring';
 import { MlError } from '@ml/runtime';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { valueJson } from '../../contract/value-json.ts';
-import { isInUse } from '../api/delete-key.ts';
+import { whyInUse } from '../api/delete-key.ts';
 import type { HttpContext } from '../context.ts';
 import { parameter } from '../form.ts';
 import { deleteKeyView, memberlistView } from '../html/memberlist-view.ts';
@@ -62,9 +62,10 @@ async function deleteKey(
   }
   const entry = kv.entry(key);
   if (entry === undefined || entry.deleted) return await sendText(reply, 404, 'key not found');
-  if (isInUse(entry, context.clock.unixMs()) && parameter(request, 'confirm') !== key) {
+  const use = whyInUse(key, entry, context.clock.unixMs());
+  if (use !== undefined && parameter(request, 'confirm') !== key) {
     reply.code(409);
-    return await sendPage(request, reply, { title: 'Delete a key', body: deleteKeyView(key) });
+    return await sendPage(request, reply, { title: 'Delete a key', body: deleteKeyView(key, use) });
   }
   // A deletion is the same for values of all codecs.
   await kv.client(ringCodec).delete(key);

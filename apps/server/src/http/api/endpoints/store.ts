@@ -34,7 +34,9 @@ const deletion = endpoint({
     confirm: z
       .string()
       .optional()
-      .describe('The key once more, if it was written in the last ten minutes.'),
+      .describe(
+        'The key once more, if it was written in the last ten minutes or holds the JSON values.',
+      ),
   }),
   answer: storeEntrySchema,
   run: async ({ watch, query, rest }) => await deleteKey(watch, rest, query.confirm),

@@ -5,11 +5,13 @@ import * as z from 'zod';
 import { ProblemError } from '../../../contract/problem.ts';
 import {
   anyJsonSchema,
+  defaultKeySchema,
   type JsonValue,
   jsonValueSchema,
   jsonValuesSchema,
   valueEventSchemas,
 } from '../../../contract/schema/values.ts';
+import { VALUES_KEY } from '../../../contract/values-key.ts';
 import type { HttpContext } from '../../context.ts';
 import { type Endpoint, endpoint } from '../endpoint.ts';
 import { keyOf, parseValue } from '../value-input.ts';
@@ -18,8 +20,6 @@ import { refuseWhile } from '../which-ring.ts';
 /** Proxies end a stream that is silent, often after a minute. Writing also finds out that a watcher's machine is gone. */
 const KEEP_ALIVE_MS = 15_000;
 const MAX_WATCHERS = 100;
-/** The key of the store that holds all values. */
-const VALUES_KEY = 'ml/values';
 
 /** By the code of the store's error. */
 const REFUSALS: Readonly<Record<string, readonly [status: number, title: string, next: string]>> = {
@@ -27,6 +27,8 @@ const REFUSALS: Readonly<Record<string, readonly [status: number, title: string,
   ML_KV_INVALID_VALUE: [400, 'The value cannot be used', 'Send a simpler or a smaller one.'],
   ML_KV_VALUES_FULL: [413, 'The store is full', 'Delete or shorten some values.'],
   ML_KV_STORE_FULL: [413, 'The store is full', 'Delete or shorten some values.'],
+  ML_KV_OPTIONS: [400, 'The write cannot be durable', 'Start the node with -values.file-path.'],
+  ML_KV_VALUES_FILE: [507, 'The write is not on disk', 'Repair the disk, and send it again.'],
   ML_KV_KEY_DELETED: [409, 'All values were just deleted', 'Try again then.'],
 };
 
@@ -35,6 +37,12 @@ const watchers = new WeakMap<MemberlistKv, Set<PassThrough>>();
 
 /** Strict, so that a caller who expects `?ttl=` or `?cas=` to work learns that it does not. */
 const ofKey = { path: '/kv/{key}', query: z.strictObject({}), answer: jsonValueSchema };
+const writeQuery = z.strictObject({
+  durable: z
+    .enum(['true', 'false'])
+    .optional()
+    .describe("With true, the answer waits until the write is in this node's values file."),
+});
 const prefixQuery = z.strictObject({
   prefix: z.string().optional().describe('Default: all keys.'),
 });
@@ -52,38 +60,63 @@ const get = endpoint({
   ...ofKey,
   method: 'GET',
   summary: 'A JSON value',
-  run: ({ context, request, rest }) => read(valuesOf(context), keyOf(request, rest)),
+  run: async ({ context, request, rest }) => {
+    const [values, key] = [valuesOf(context), keyOf(request, rest)];
+    return found(key, await values.get(key));
+  },
 });
 
 const put = endpoint({
   ...ofKey,
   method: 'PUT',
+  query: writeQuery,
   summary: 'Sets a JSON value for all members. The last write wins',
   body: anyJsonSchema,
   hasRawBody: true,
-  run: async ({ context, request, rest, body }) => {
+  run: async ({ context, request, rest, body, query }) => {
     const [key, value] = [keyOf(request, rest), parseValue(body)];
-    const values = writableValuesOf(context);
-    // The commands of `ml-server kv` take both kinds of key.
-    if (key === VALUES_KEY || context.member.cluster.kv.entry(key) !== undefined) {
-      const detail = `${JSON.stringify(key)} is a key of the store itself, such as a ring.`;
-      throw problem(409, 'The key is taken', detail, 'Choose another key.');
-    }
-    await values.set(key, value).catch(refuse);
+    refuseObserver(context);
+    const values = valuesOf(context);
+    refuseTaken(context, key);
+    await values.set(key, value, { durable: query.durable === 'true' }).catch(refuse);
     return { key, value };
+  },
+});
+
+const putDefault = endpoint({
+  method: 'PUT',
+  path: '/kv-defaults/{key}',
+  summary: 'Sets a JSON value that loses against every other write and deletion',
+  query: writeQuery,
+  body: anyJsonSchema,
+  hasRawBody: true,
+  answer: defaultKeySchema,
+  run: async ({ context, request, rest, body, query }) => {
+    const [key, value] = [keyOf(request, rest), parseValue(body)];
+    const { kv } = context.member.cluster;
+    const durable = query.durable === 'true';
+    refuseObserver(context);
+    // A default is safe before the join, but is saved only after it.
+    const values = kv.state.type === 'running' && !durable ? kv.values() : valuesOf(context);
+    refuseTaken(context, key);
+    await values.setDefault(key, value, { durable }).catch(refuse);
+    return { key };
   },
 });
 
 const deletion = endpoint({
   ...ofKey,
   method: 'DELETE',
+  query: writeQuery,
   summary: 'Deletes a JSON value for all members, and returns it',
   hasRawBody: true,
-  run: async ({ context, request, rest }) => {
-    const values = writableValuesOf(context);
-    const found = await read(values, keyOf(request, rest));
-    await values.delete(found.key).catch(refuse);
-    return found;
+  run: async ({ context, request, rest, query }) => {
+    refuseObserver(context);
+    const [values, key] = [valuesOf(context), keyOf(request, rest)];
+    const value = await values.get(key);
+    // Also without a value, because an earlier write may be on its way here.
+    await values.delete(key, { durable: query.durable === 'true' }).catch(refuse);
+    return found(key, value);
   },
 });
 
@@ -121,7 +154,7 @@ const events = endpoint({
 });
 
 /** JSON values, for services in any language. */
-export const valueEndpoints: readonly Endpoint[] = [list, get, put, deletion, events];
+export const valueEndpoints: readonly Endpoint[] = [list, get, put, putDefault, deletion, events];
 
 /** A node that has not joined lacks values, and a leaving one no longer gossips its writes. */
 function valuesOf({ member }: HttpContext): Values {
@@ -131,15 +164,21 @@ function valuesOf({ member }: HttpContext): Values {
   return values;
 }
 
-function writableValuesOf(context: HttpContext): Values {
-  if (context.member.ringFlags.mode !== 'observer') return valuesOf(context);
+function refuseObserver(context: HttpContext): void {
+  if (context.member.ringFlags.mode !== 'observer') return;
   const detail =
     'This node is an observer, which writes no values into the cluster that it watches.';
   throw problem(403, 'Not allowed', detail, 'Send it to a node with -ring.mode=member.');
 }
 
-async function read(values: Values, key: string): Promise<JsonValue> {
-  const value = await values.get(key);
+/** The commands of `ml-server kv` take both kinds of key. */
+function refuseTaken({ member }: HttpContext, key: string): void {
+  if (key !== VALUES_KEY && member.cluster.kv.entry(key) === undefined) return;
+  const detail = `${JSON.stringify(key)} is a key of the store itself, such as a ring.`;
+  throw problem(409, 'The key is taken', detail, 'Choose another key.');
+}
+
+function found(key: string, value: unknown): JsonValue {
   if (value !== undefined) return { key, value };
   throw problem(
     404,
