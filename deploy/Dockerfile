@@ -27,6 +27,8 @@ ENTRYPOINT ["tini", "--", "ml-sim"]
 FROM base AS server
 ENV PATH=/app/bin:$PATH
 COPY --from=build /out/server /app
+# For -values.file-path. A named volume that is mounted here takes this folder's owner.
+RUN install --directory --owner=1000 /var/lib/ml-server
 USER 1000
 EXPOSE 4040 7946
 ENTRYPOINT ["tini", "--", "ml-server"]

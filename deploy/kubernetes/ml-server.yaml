@@ -69,6 +69,7 @@ spec:
             - -ring.instance-addr=$(POD_IP)
             # With the default of 1, each restart fails writes.
             - -ring.replication-factor=3
+            - -values.file-path=/var/lib/ml-server/values
             # The names of the Services. Requests that change something are refused under other names: add that of your Ingress.
             - -server.allowed-hosts=ml-server
             - -server.allowed-hosts=ml-server.$(NAMESPACE)
@@ -111,6 +112,13 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: ["ALL"]
+          volumeMounts:
+            - name: data
+              mountPath: /var/lib/ml-server
+      volumes:
+        # This outlives the container, but not the pod. For that, see patches/values-volume.yaml.
+        - name: data
+          emptyDir: {}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -189,6 +189,16 @@ groups:
           summary: "The store of {{ $labels.instance }} is full and drops keys"
           runbook_url: docs/guides/runbooks.md#mlstorefull
 
+      - alert: MlValuesNotSaved
+        # A failed save is retried each second, so a lasting fault keeps the counter rising.
+        expr: increase(ml_kv_values_save_failures_total[3m]) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot save its values file"
+          runbook_url: docs/guides/runbooks.md#mlvaluesnotsaved
+
       # A node that sees nobody misses all answers. It has its own alert.
       - alert: MlNodeSlow
         # A node that is isolated only now and then would otherwise raise neither alert.

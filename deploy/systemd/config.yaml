@@ -10,3 +10,6 @@ ring:
   replication_factor: 3
   # The instance takes its old place in the ring after a restart.
   tokens_file_path: /var/lib/ml-server/tokens
+values:
+  # The JSON values survive when all members stop.
+  file_path: /var/lib/ml-server/values

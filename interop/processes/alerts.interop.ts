@@ -149,6 +149,18 @@ const troubles: readonly Trouble[] = [
     },
   },
   {
+    when: 'the disk of a new node is full',
+    alerts: ['MlValuesNotSaved'],
+    breakIt: async ({ cluster, targets }) => {
+      const write = () => Promise.reject(new Error('ENOSPC'));
+      const valuesFile = { path: 'values', read: async () => undefined, write };
+      const node = cluster.add('full', { config: CONFIG, valuesFile });
+      targets.set('full', node);
+      await cluster.during(node.start());
+      await cluster.during(node.kv.values().set('flag', true));
+    },
+  },
+  {
     when: 'most packets of a node are lost',
     alerts: ['MlNodeSlow'],
     breakIt: ({ cluster: { network }, members: [a, b, c, d] }) => {
