@@ -81,3 +81,46 @@ test('the console, a program and curl at a 0.4.0 server see each other, and a fu
   await using again = await TsNode.start({ name: 'again', flags });
   expect(await again.http.get('/api/v1/kv')).toEqual(all);
 });
+
+test('ten tabs stay live, and each can save a value that fits only without its indentation', {
+  timeout: 240_000,
+}, async () => {
+  await using node = await TsNode.start({ name: 'tabs' });
+  await using kv = await joinKv({
+    host: '127.0.0.1',
+    port: 0,
+    join: node.gossipAddress,
+    log: false,
+  });
+  const values = kv.values();
+  for (let at = 0; at < 60; at++) await values.set(`flag-${at}`, true);
+  await values.set('last', 0);
+  await using browser = await Browser.start();
+  const context = (await browser.open()).page.context();
+  const tabs = [];
+  while (tabs.length < 10) {
+    tabs.push(await context.newPage());
+    await tabs.at(-1).goto(`${node.http.url}/ui/values`);
+    await tabs.at(-1).getByRole('link', { name: 'last' }).waitFor();
+  }
+  // The first tab has started the worker that reads for all.
+  await tabs.shift().close();
+
+  for (const [at, width] of [1280, 400].entries()) {
+    const [tab, value] = [tabs[at], Array(100).fill(String(width).padEnd(651, ' x'))];
+    await tab.setViewportSize({ width, height: 720 });
+    await tab.getByRole('link', { name: 'last' }).click();
+    const editor = tab.getByLabel('Value, as JSON');
+    await expect
+      .poll(async () => (await editor.boundingBox()).y, SOON)
+      .toSatisfy((y) => y > 100 && y < 520);
+    await editor.fill(JSON.stringify(value, null, 2));
+    await tab.getByRole('button', { name: 'Save' }).click();
+    await expect.poll(() => values.get('last'), SOON).toEqual(value);
+    for (const other of tabs) await other.getByRole('cell', { name: `["${width}` }).waitFor();
+  }
+
+  await tabs[0].route('**/kv/last', () => {});
+  await tabs[0].getByRole('button', { name: 'Save' }).click();
+  await tabs[0].getByRole('alert').getByText('did not answer').waitFor(SOON);
+});

@@ -19,6 +19,9 @@ export async function read<T>(path: string, query: Query = {}, signal?: AbortSig
   return await answerOf(await request(urlOf(path, query), signal && { signal }));
 }
 
+/** A change that the browser has not sent by then never will be, so it cannot replace a newer one later. */
+const REQUEST_LIMIT_MS = 10_000;
+
 /** The last token that the node has taken. It is gone when the page is closed. */
 let takenToken = '';
 
@@ -40,8 +43,22 @@ export async function change<T>(
 ): Promise<T> {
   const headers = new Headers({ 'content-type': 'application/json' });
   if (token !== '') headers.set('authorization', `Bearer ${token}`);
-  const init = { method, headers, body: body ?? null };
-  const response = await request(urlOf(path), init);
+  const init = {
+    method,
+    headers,
+    body: body ?? null,
+    signal: AbortSignal.timeout(REQUEST_LIMIT_MS),
+  };
+  const response = await request(urlOf(path), init).catch((error: unknown) => {
+    if (error instanceof ApiError) throw error;
+    throw new ApiError({
+      type: 'about:blank',
+      title: 'No answer',
+      status: 0,
+      detail: 'The node did not answer, so the change may not have been made.',
+      next: 'Check it, and try again.',
+    });
+  });
   takenToken = token;
   return await answerOf(response);
 }

@@ -5,6 +5,7 @@ import type { JournalView } from '../../src/contract/schema/history.ts';
 import { chosenRing } from '../address.ts';
 import { ApiError, read, urlOf } from './api.ts';
 import { readSnapshot, type Snapshot } from './snapshot.ts';
+import { readStream } from './stream.ts';
 
 /** After this time without a word from the node the page says so. */
 const SILENCE_MS = 5000;
@@ -71,21 +72,17 @@ export function follow(): void {
 }
 
 function followRing(ring: string | undefined, signal: AbortSignal): void {
-  const events = new EventSource(urlOf('events', { ring }));
   const readAll = (): void => void readEverything(ring, signal);
+  // What was missed before a stream opens is read anew.
+  const handlers: Record<string, (text: string) => void> = { open: readAll };
   const on = <K extends keyof EventData>(name: K, apply: (data: EventData[K]) => void): void => {
-    events.addEventListener(name, (event) => {
-      const data: EventData[K] = JSON.parse(event.data);
+    handlers[name] = (text) =>
       batch(() => {
         heard();
-        apply(data);
+        apply(JSON.parse(text));
       });
-    });
   };
-  signal.addEventListener('abort', () => events.close());
   readAll();
-  // The browser connects again by itself. What was missed until then is read anew.
-  events.addEventListener('open', readAll);
   on('missed', readAll);
   on('topology', readAll);
   on('heartbeat', ({ t, ids }) => {
@@ -105,6 +102,7 @@ function followRing(ring: string | undefined, signal: AbortSignal): void {
     if (known === undefined) return;
     journal.value = { ...known, entries: [entry, ...known.entries.slice(0, MAX_ENTRIES - 1)] };
   });
+  readStream(urlOf('events', { ring }), handlers, signal);
 }
 
 async function readEverything(ring: string | undefined, signal: AbortSignal): Promise<void> {

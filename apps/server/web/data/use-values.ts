@@ -1,8 +1,8 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { JsonValue } from '../../src/contract/schema/values.ts';
 import { ApiError, read, urlOf } from './api.ts';
+import { readStream } from './stream.ts';
 
-const RETRY_MS = 1000;
 /** A burst of changes is drawn once. */
 const DRAW_MS = 100;
 
@@ -18,44 +18,44 @@ export function useValues(): LiveValues {
   const [texts, setTexts] = useState<LiveValues['texts']>();
   const [problem, complain] = useState('');
   useEffect(() => {
-    let source: EventSource;
-    let retry: number | undefined;
+    const stop = new AbortController();
+    let all = new Map<string, string>();
+    let isSynced = false;
     let draw: number | undefined;
-    const connect = (): void => {
+    const changed = (): void => {
+      draw ??= window.setTimeout(() => {
+        draw = undefined;
+        if (isSynced) setTexts(new Map(all));
+      }, DRAW_MS);
+    };
+    const handlers = {
       // A new stream names no key that was deleted since the last one, so it starts from nothing.
-      const all = new Map<string, string>();
-      let isSynced = false;
-      const changed = (): void => {
-        if (!isSynced) return;
-        draw ??= window.setTimeout(() => {
-          draw = undefined;
-          setTexts(new Map(all));
-        }, DRAW_MS);
-      };
-      source = new EventSource(urlOf('kv-events'));
-      for (const type of ['put', 'delete']) {
-        source.addEventListener(type, ({ data }) => {
-          const { key, value }: JsonValue = JSON.parse(data);
-          if (type === 'put') all.set(key, JSON.stringify(value));
-          else all.delete(key);
-          changed();
-        });
-      }
-      source.addEventListener('synced', () => {
+      open: () => {
+        all = new Map();
+        isSynced = false;
+      },
+      put: (data: string) => {
+        const { key, value }: JsonValue = JSON.parse(data);
+        all.set(key, JSON.stringify(value));
+        changed();
+      },
+      delete: (data: string) => {
+        all.delete(JSON.parse(data).key);
+        changed();
+      },
+      synced: () => {
         isSynced = true;
         complain('');
-        changed();
-      });
-      source.addEventListener('error', () => {
-        source.close();
-        void whyRefused().then((reason) => source.readyState === source.CLOSED && complain(reason));
-        retry = window.setTimeout(connect, RETRY_MS);
-      });
+        setTexts(new Map(all));
+      },
+      error: () => {
+        isSynced = false;
+        void whyRefused().then((reason) => isSynced || complain(reason));
+      },
     };
-    connect();
+    readStream(urlOf('kv-events'), handlers, stop.signal);
     return () => {
-      source.close();
-      clearTimeout(retry);
+      stop.abort();
       clearTimeout(draw);
     };
   }, []);

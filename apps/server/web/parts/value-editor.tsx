@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { goTo, linkTo } from '../address.ts';
 import { ApiError, change } from '../data/api.ts';
 import { announce } from './status-line.tsx';
@@ -23,14 +23,19 @@ export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
   const [refusal, refuse] = useState('');
   // Undefined until the node has asked for it.
   const [token, setToken] = useState<string | undefined>();
+  const [isSending, setSending] = useState(false);
+  const form = useRef<HTMLFormElement>(null);
+  useEffect(() => {
+    if (name !== undefined) form.current?.scrollIntoView({ block: 'nearest' });
+  }, [name]);
   const stored = texts.get(key);
   const base = name === undefined ? undefined : stored;
   const text = draft?.text ?? (base === undefined ? '' : JSON.stringify(JSON.parse(base), null, 2));
 
   const submit = async (method: 'PUT' | 'DELETE'): Promise<void> => {
+    setSending(true);
     try {
-      // The text goes as it was typed: parsing it here would round a large integer that the node refuses.
-      const body = method === 'PUT' ? text : undefined;
+      const body = method === 'PUT' ? compact(text) : undefined;
       await change(method, `kv/${encodeURIComponent(key)}`, body, token?.trim());
       announce(`${key} ${method === 'PUT' ? 'saved' : 'deleted'} here, spreading`);
       setDraft(undefined);
@@ -43,6 +48,8 @@ export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
       if (status !== 401) return refuse(`${detail} ${next}`);
       setToken('');
       refuse(token === undefined ? '' : 'This is not the token.');
+    } finally {
+      setSending(false);
     }
   };
 
@@ -55,6 +62,7 @@ export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
 
   return (
     <form
+      ref={form}
       class="card value-editor"
       onSubmit={(event) => {
         event.preventDefault();
@@ -78,6 +86,7 @@ export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
           <textarea
             class="field mono"
             spellcheck={false}
+            readOnly={isSending}
             placeholder={'true, 42, "text" or {"percent": 10}'}
             value={text}
             onInput={(event) => setDraft({ base, ...draft, text: event.currentTarget.value })}
@@ -96,6 +105,7 @@ export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
           <button
             type="button"
             class={isDeleting ? 'button danger' : 'button'}
+            disabled={isSending}
             onClick={() => (isDeleting ? void submit('DELETE') : setDeleting(true))}
           >
             {isDeleting ? 'Delete on all nodes' : 'Delete'}
@@ -104,11 +114,26 @@ export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
         <button
           type="submit"
           class="button strong"
-          disabled={key === '' || text === '' || token === ''}
+          disabled={isSending || key === '' || text === '' || token === ''}
         >
           Save
         </button>
       </div>
     </form>
+  );
+}
+
+/**
+ * JSON without the white space and escapes that would count against the size limit. Numbers stay as typed, because parsing
+ * would round a large integer that the node refuses.
+ */
+function compact(text: string): string {
+  try {
+    JSON.parse(text);
+  } catch (_explainedByTheNode) {
+    return text;
+  }
+  return text.replace(/"(?:[^"\\]|\\.)*"|\s+/gs, (token) =>
+    token.startsWith('"') ? JSON.stringify(JSON.parse(token)) : '',
   );
 }
