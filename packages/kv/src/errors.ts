@@ -53,7 +53,7 @@ export class InvalidValueError extends MlError<'ML_KV_INVALID_VALUE'> {
   }
 }
 
-/** The plain values are at their limit of 10,000 keys or 4 MiB. Nothing was changed. */
+/** The plain values are at their limit of keys or bytes. Nothing was changed. */
 export class ValuesFullError extends MlError<'ML_KV_VALUES_FULL'> {
   constructor(key: string, problem: string) {
     super(
