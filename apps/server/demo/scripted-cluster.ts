@@ -69,7 +69,10 @@ export class ScriptedCluster implements Faults {
           ? []
           : [self, ...[...processes.values()].map((one) => memberOf(one, self))];
       }
-    })(this.member, knowledge, { resolver, askReady: async (url) => this.#answerAt(url) });
+    })(this.member, knowledge, {
+      resolver,
+      askReady: async (url) => ({ answer: this.#answerAt(url) }),
+    });
     monitorVerdicts(this.watch, this.member.metrics);
   }
 

@@ -14,7 +14,7 @@ export async function simulatedServer(options: ScriptOptions): Promise<FastifyIn
     log: silentLogger,
     member,
     watch,
-    askReady: async () => 200,
+    askReady: async () => ({ answer: 200 }),
     metrics: async () => ({ contentType: 'text/plain', body: '' }),
     config: () => '',
     build: buildInfo({}),

@@ -48,7 +48,7 @@ async function startPages(): Promise<FastifyInstance> {
     log: silentLogger,
     member,
     watch,
-    askReady: async () => 200,
+    askReady: async () => ({ answer: 200 }),
     metrics: async () => ({ contentType: 'text/plain', body: '' }),
     config: () => '',
     build: { version: '', revision: '', branch: '', nodeVersion: '' },

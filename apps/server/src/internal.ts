@@ -26,6 +26,7 @@ export {
   recognise,
 } from './products/product.ts';
 export { chartOf, parseYaml, productIn, unwrap } from './products/product-file.ts';
+export { METASTORE_MIN_READY, STORAGE_BACKEND } from './products/pyroscope.ts';
 export { type Found, ProductSettings } from './products/settings.ts';
 export { judgeQueries, judgeWrites, quorumOf, shareOf } from './verdicts/judgement.ts';
 export { knownRules, memberRules, type RingRules } from './watch/ring-rules.ts';

@@ -22,7 +22,7 @@ import { type Skipped, skippedOf } from '../config/skipped.ts';
 import { redacted } from '../contract/credentials.ts';
 import { expandAs } from '../products/expand-env.ts';
 import { PRODUCT_NAMES, type ProductFacts } from '../products/facts.ts';
-import { PRODUCTS, type Product, productOf } from '../products/product.ts';
+import { httpOf, PRODUCTS, type Product, productOf } from '../products/product.ts';
 import { chartOf, parseYaml, productIn } from '../products/product-file.ts';
 import { ProductSettings } from '../products/settings.ts';
 import { productPlaces, readProductTexts } from './product-texts.ts';
@@ -185,7 +185,10 @@ export function readConfig(
     ...(isSecretEmpty ? [EMPTY_SECRET_FILE] : []),
     ...(chart ? [HELM_VALUES] : []),
     ...explicit
-      .filter((flag) => product === undefined && /^product\.(probe-ready|ring-labels)$/.test(flag))
+      .filter(
+        (flag) =>
+          product === undefined && /^product\.(probe-ready|behind-service|ring-labels)$/.test(flag),
+      )
       .map((flag) => `-${flag} needs -product.config or -product.name`),
   ];
   checkMemberFlags(config, observes, explicit);
@@ -199,6 +202,14 @@ export function readConfig(
       ? given.texts.flatMap(({ place }, at) => gossipAddressAt(place, sources[at]) ?? [])
       : config.memberlist.joinMembers;
   const joining = { ...config, memberlist: { ...config.memberlist, joinMembers } };
+  const isOnKubernetes = product?.joinsService === true || Boolean(env['KUBERNETES_SERVICE_HOST']);
+  const configHosts = given.texts.flatMap(
+    ({ place }, at) => httpAddressAt(place, product, sources[at]) ?? [],
+  );
+  const hosts = [...configHosts, ...(product?.services ?? []).flatMap((one) => one.sources)];
+  const namesService = [...joinMembers, ...hosts.map(({ host }) => host)].some((name) =>
+    /\.svc\b/.test(name),
+  );
   return {
     config: product ? beside(product, joining, observes, ringOptions) : config,
     knowledge: {
@@ -206,7 +217,13 @@ export function readConfig(
       product,
       observesByDefault: observes && !isAskedFor,
       followsData: (observes || config.ring.mode === 'observer') && !namesRing(config, ringOptions),
-      isOnKubernetes: product?.joinsService === true || Boolean(env['KUBERNETES_SERVICE_HOST']),
+      isOnKubernetes,
+      isBehindService:
+        program.productBehindService === 'auto'
+          ? isOnKubernetes || namesService
+          : program.productBehindService === 'true',
+      searchesProduct: isObserver && config.cluster.rejoinIntervalMs > 0 && !config.compat.strict,
+      configHosts,
       httpPort: program.productHttpPort || sidecarPort(config),
       skipsProbes: !program.productProbeReady,
       usesProductLabels: program.productRingLabels,
@@ -217,6 +234,19 @@ export function readConfig(
     },
     skipped: { ...skipped, warnings },
     isPrinted: program.printConfig,
+  };
+}
+
+/** Where the process behind a URL listens, which may not be the port of the URL. Undefined for a file. */
+function httpAddressAt(
+  place: string,
+  product: Product | undefined,
+  settings: ProductSettings | undefined,
+): { readonly host: string; readonly port: number | undefined } | undefined {
+  if (!product || !settings || !isUrl(place) || !URL.canParse(place)) return undefined;
+  return {
+    host: new URL(place).hostname.replace(/^\[|\]$/g, ''),
+    port: httpOf(product.facts, settings).port,
   };
 }
 

@@ -13,6 +13,7 @@ interface ProgramConfig {
   readonly productTenant: string;
   readonly productHttpPort: number;
   readonly productProbeReady: boolean;
+  readonly productBehindService: 'auto' | 'true' | 'false';
   readonly productRingLabels: boolean;
   readonly help: boolean;
   readonly helpAll: boolean;
@@ -70,7 +71,7 @@ const programSection: SectionOf<ProgramConfig> = section({
     yaml: false,
     default: 0,
     category: 'advanced',
-    help: 'Port at which this node asks /ready of the pods. 0: the port in the config of the product.',
+    help: 'Port at which this node asks /ready of the pods. 0: the port of each pod, by its ring entry or the config of the product.',
   }),
   productProbeReady: option(bool(), {
     flag: 'product.probe-ready',
@@ -78,6 +79,13 @@ const programSection: SectionOf<ProgramConfig> = section({
     default: true,
     category: 'advanced',
     help: 'Ask /ready of every pod of the product every 5 s. If false, verdicts rest on gossip alone, and components that do not gossip are unknown.',
+  }),
+  productBehindService: option(oneOf('auto', 'true', 'false'), {
+    flag: 'product.behind-service',
+    yaml: false,
+    default: 'auto',
+    category: 'advanced',
+    help: 'Whether a Kubernetes Service or a load balancer keeps requests from unready pods: true or false. auto: true if an address of the product has .svc in it, or this node runs on Kubernetes.',
   }),
   productRingLabels: option(bool(), {
     flag: 'product.ring-labels',

@@ -13,6 +13,12 @@ export interface RingKnowledge {
   readonly followsData?: boolean;
   /** The product runs on Kubernetes, where the pods of a StatefulSet are numbered from 0. */
   readonly isOnKubernetes?: boolean;
+  /** Only ready pods get requests. */
+  readonly isBehindService?: boolean;
+  /** This is the observer of a product, and rejoining is not turned off. */
+  readonly searchesProduct?: boolean;
+  /** The host of each URL in `-product.config`, with the HTTP port in the configuration that it served. */
+  readonly configHosts?: readonly { readonly host: string; readonly port: number | undefined }[];
   /** `-product.http-port`, if it is set. */
   readonly httpPort?: number | undefined;
   /** `-product.probe-ready` is off. */

@@ -1,4 +1,5 @@
-import { type Answer, type AskReady, HANGS } from '../watch/ready-probe.ts';
+import { BoundedMap } from '@ml/runtime';
+import { type AskReady, HANGS, type Reply } from '../watch/ready-probe.ts';
 import { ReadyConnection } from './node-ready-connection.ts';
 
 /** Requests in flight. At the time limit, 1,000 silent instances take 8 s. */
@@ -10,32 +11,38 @@ const MAX_OPEN = 256;
  */
 export function nodeAskReady(): AskReady {
   const connections = new Map<string, ReadyConnection>();
+  const lateBodies = new BoundedMap<string, Reply['body']>(MAX_OPEN);
   const request: AskReady = async (url) => {
     const kept = connections.get(url);
     if (kept?.isOpen) {
-      const answer = await kept.ask();
+      const reply = await kept.ask();
       // Otherwise the server has closed the connection just as it was used.
-      if (typeof answer === 'number' || answer === HANGS) return answer;
+      if (typeof reply.answer === 'number' || reply.answer === HANGS) return reply;
     }
-    if (!URL.canParse(url)) return 'not a valid URL';
-    const connection: ReadyConnection = new ReadyConnection(new URL(url), () => {
-      if (connections.get(url) === connection) connections.delete(url);
+    if (!URL.canParse(url)) return { answer: 'not a valid URL' };
+    const connection: ReadyConnection = new ReadyConnection(new URL(url), {
+      onClose: () => {
+        if (connections.get(url) === connection) connections.delete(url);
+      },
+      onLate: ({ body }) => lateBodies.set(url, body),
     });
     connections.set(url, connection);
     return await connection.ask();
   };
-  const pending = new Map<string, Promise<Answer>>();
+  const pending = new Map<string, Promise<Reply>>();
   const waiting: (() => void)[] = [];
   let open = 0;
   const ask: AskReady = async (url) => {
     if (open < MAX_OPEN) open++;
     else await new Promise<void>((resolve) => waiting.push(resolve));
-    const answer = await request(url);
+    const reply = await request(url);
     pending.delete(url);
     const next = waiting.shift();
     if (next === undefined) open--;
     else next();
-    return answer;
+    if (reply.answer === HANGS) return { answer: HANGS, body: lateBodies.get(url) };
+    lateBodies.delete(url);
+    return reply;
   };
   return (url) => {
     const answer = pending.get(url) ?? ask(url);

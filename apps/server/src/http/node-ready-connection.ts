@@ -3,33 +3,46 @@ import { connect as connectTls } from 'node:tls';
 import { errorCode } from '@ml/runtime';
 import {
   ANSWER_LIMIT_MS,
-  type Answer,
+  excerpt,
   HANGS,
   NO_CONNECTION,
   PROBE_MS,
+  type Reply,
 } from '../watch/ready-probe.ts';
 
-/** Of a longer response, only the status is read. */
+/** Of a longer response, only the start is read. */
 const MAX_BYTES = 16_384;
 const IDLE_MS = 3 * PROBE_MS;
+/** How much longer a request that hangs is read. Pyroscope takes 5 s to say that it has no Raft leader. */
+const LATE_MS = PROBE_MS;
 const STATUS = /^HTTP\/1\.[01] (\d{3})/;
 /** Responses such as 103 precede the real one. After a 101, none follows. */
 const INTERIM = /^(?:HTTP\/1\.1 1(?!01)\d\d.*?\r\n\r\n)+/s;
 const LENGTH = /\r\ncontent-length: *(\d+)\r\n/i;
+const CHUNKED = /\r\ntransfer-encoding: *chunked\r\n/i;
 const CLOSES = /^HTTP\/1\.0|\r\nconnection: *close\r\n/i;
 
+interface Listeners {
+  readonly onClose: () => void;
+  /** Called with the outcome of a request that was reported as hanging. */
+  readonly onLate: (reply: Reply) => void;
+}
+
 /**
- * A connection that sends one GET request again and again, and reads only the status. Node's HTTP client takes several
- * times the CPU time for that. It does not verify a certificate, which rarely names a pod's IP.
+ * A connection that sends one GET request again and again, and reads the status and the start of an error. Node's HTTP
+ * client takes several times the CPU time for that. It does not verify a certificate, which rarely names a pod's IP.
  */
 export class ReadyConnection {
   readonly #socket: Socket;
   readonly #request: string;
+  readonly #onLate: Listeners['onLate'];
+  #isLate: boolean = false;
   #received = '';
-  #resolve: ((answer: Answer) => void) | undefined;
+  #resolve: ((reply: Reply) => void) | undefined;
   #deadline: NodeJS.Timeout | undefined;
 
-  constructor(url: URL, onClose: () => void) {
+  constructor(url: URL, { onClose, onLate }: Listeners) {
+    this.#onLate = onLate;
     const host = url.hostname.replace(/^\[|\]$/g, '');
     const isTls = url.protocol === 'https:';
     const to = { host, port: Number(url.port) || (isTls ? 443 : 80) };
@@ -50,24 +63,32 @@ export class ReadyConnection {
   }
 
   get isOpen(): boolean {
-    return !this.#socket.destroyed;
+    return !this.#socket.destroyed && !this.#isLate;
   }
 
   /** Never rejects. Call it only while the connection is open, and no request is. */
-  ask(): Promise<Answer> {
+  ask(): Promise<Reply> {
     clearTimeout(this.#deadline);
     this.#deadline = setTimeout(() => {
       // After a pause of this process, the answer may be waiting to be read.
       const waiting = this.#resolve;
-      setImmediate(
-        () =>
-          waiting === this.#resolve && this.#end(this.#socket.connecting ? NO_CONNECTION : HANGS),
-      );
+      setImmediate(() => waiting === this.#resolve && this.#timeOut());
     }, ANSWER_LIMIT_MS);
     this.#socket.write(this.#request, 'latin1');
     return new Promise((resolve) => {
       this.#resolve = resolve;
     });
+  }
+
+  #timeOut(): void {
+    if (this.#socket.connecting || this.#received !== '') {
+      this.#end(this.#socket.connecting ? NO_CONNECTION : HANGS);
+      return;
+    }
+    this.#settle({ answer: HANGS });
+    this.#isLate = true;
+    this.#resolve = this.#onLate;
+    this.#deadline = setTimeout(() => this.#end(HANGS), LATE_MS).unref();
   }
 
   #read(bytes: Buffer): void {
@@ -84,11 +105,11 @@ export class ReadyConnection {
       this.#resolve === undefined ||
       !isHttp ||
       text.length > MAX_BYTES ||
-      (isWhole && CLOSES.test(head))
+      (isWhole && (this.#isLate || CLOSES.test(head)))
     ) {
       this.#end('the answer is not HTTP');
     } else if (isWhole && status !== undefined) {
-      this.#settle(status);
+      this.#settle(replyIn(text, status));
       this.#deadline = setTimeout(() => this.#socket.destroy(), IDLE_MS).unref();
     }
   }
@@ -102,13 +123,34 @@ export class ReadyConnection {
   #end(why: string): void {
     this.#socket.destroy();
     const hasHead = this.#received.includes('\r\n\r\n') || this.#received.length > MAX_BYTES;
-    this.#settle((hasHead ? this.#status : undefined) ?? why);
+    const status = hasHead ? this.#status : undefined;
+    this.#settle(status === undefined ? { answer: why } : replyIn(this.#received, status));
   }
 
-  #settle(answer: Answer): void {
+  #settle(reply: Reply): void {
     clearTimeout(this.#deadline);
-    this.#resolve?.(answer);
+    this.#resolve?.(reply);
     this.#resolve = undefined;
     this.#received = '';
   }
+}
+
+/** @param response its bytes as Latin-1. It may be incomplete. */
+function replyIn(response: string, status: number): Reply {
+  const bodyAt = response.indexOf('\r\n\r\n') + 4;
+  if (status < 500 || bodyAt < 4) return { answer: status };
+  const rest = response.slice(bodyAt, MAX_BYTES);
+  const body = CHUNKED.test(response.slice(0, bodyAt)) ? joinChunks(rest) : rest;
+  return { answer: status, body: excerpt(Buffer.from(body, 'latin1').toString()) };
+}
+
+function joinChunks(chunks: string): string {
+  const size = /([\da-f]{1,8})[^\r]*\r\n/iy;
+  let body = '';
+  for (let found = size.exec(chunks); found; found = size.exec(chunks)) {
+    const end = size.lastIndex + Number.parseInt(found[1] ?? '', 16);
+    body += chunks.slice(size.lastIndex, end);
+    size.lastIndex = end + 2;
+  }
+  return body;
 }

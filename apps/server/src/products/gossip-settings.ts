@@ -58,6 +58,7 @@ function architectureOf({ facts, sources: { settings } }: Product): {
   };
   facts.rings(recording);
   facts.unchecked(recording);
+  facts.singleBinary(recording);
   return { read, absent };
 }
 

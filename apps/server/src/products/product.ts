@@ -117,7 +117,10 @@ export function productOf(facts: ProductFacts, given: readonly ProductSettings[]
 }
 
 /** Read from YAML alone: the flags of these names are this node's own. */
-function httpOf({ httpPort, adminPort }: ProductFacts, settings: ProductSettings): HttpEndpoint {
+export function httpOf(
+  { httpPort, adminPort }: ProductFacts,
+  settings: ProductSettings,
+): HttpEndpoint {
   const port = adminPort?.(settings);
   if (port !== undefined) return { scheme: 'http', port, pathPrefix: '' };
   const block = settings.below({ yaml: 'server' });

@@ -5,6 +5,7 @@ import {
   GRPC_LOOKUP_MS,
   IN_EVERY_BINARY,
   lifecycler,
+  type Place,
   type ProductFacts,
   type RingFacts,
   ring,
@@ -18,6 +19,12 @@ import {
 import { podSources } from './service-address.ts';
 
 const { factor: _factor, ...segmentWriter } = lifecycler('segment_writer', 'segment-writer.');
+
+export const STORAGE_BACKEND: Place = { yaml: 'storage.backend', flag: 'storage.backend' };
+export const METASTORE_MIN_READY: Place = {
+  yaml: 'metastore.min_ready_duration',
+  flag: 'metastore.min-ready-duration',
+};
 
 /** As read in Pyroscope v1.18.0 and 2. */
 export const pyroscope: ProductFacts = {
@@ -77,6 +84,7 @@ export const pyroscope: ProductFacts = {
       ...(path === 'segment-writer' ? writers.reverse() : writers),
       ring('distributor', flat('distributor.ring', 'distributor.ring.'), {
         ...DISTRIBUTORS,
+        hasHttpAddress: true,
         // From v2.1 on.
         readyWith: path === 'segment-writer' ? path : undefined,
       }),
@@ -86,6 +94,7 @@ export const pyroscope: ProductFacts = {
         {
           strategy: 'any',
           hash: 'block-id',
+          hasHttpAddress: true,
           reads,
           needs: { queries },
           hasHelmFactor: true,
@@ -96,11 +105,13 @@ export const pyroscope: ProductFacts = {
       ring('compactor', flat('compactor.sharding_ring', 'compactor.ring.'), {
         strategy: 'quorum',
         hash: 'fnv1a-32',
+        hasHttpAddress: true,
         lifecycle: { forgetsAfter: 10 },
         shardSize: { ...shardSizeOf('compactor'), flag: 'compactor.compactor-tenant-shard-size' },
       }),
       ring('query-scheduler', flat('query_scheduler.ring', 'query-scheduler.ring.'), {
         needs: reads && ANY_ONE,
+        hasHttpAddress: true,
         lifecycle: { forgetsAfter: 4 },
       }),
       ring('overrides-exporter', flat('overrides_exporter.ring', 'overrides-exporter.ring.'), {
@@ -114,7 +125,7 @@ export const pyroscope: ProductFacts = {
   singleBinary: (settings) => [
     ...(storageOf(settings) === 'v2'
       ? ['distributor', 'query-frontend']
-      : [...IN_EVERY_BINARY, 'store-gateway', 'query-scheduler']),
+      : [...IN_EVERY_BINARY, ...(hasBucket(settings) ? ['store-gateway'] : []), 'query-scheduler']),
     ...(writeSharesOf(settings).segmentWriters > 0 ? ['segment-writer', 'metastore'] : []),
   ],
   unchecked: (settings) => {
@@ -154,6 +165,12 @@ export const pyroscope: ProductFacts = {
 function storageOf(settings: Settings): 'v1' | 'v2' | 'v1-v2-dual' | undefined {
   const storage = settings.text({ yaml: 'architecture_storage', flag: 'architecture.storage' });
   return storage === 'v1' || storage === 'v2' || storage === 'v1-v2-dual' ? storage : undefined;
+}
+
+/** The default differs between versions, so only an empty backend proves that there is none. */
+function hasBucket(settings: Settings): boolean {
+  // Reading it as text records its use, but throws for a variable, which says enough here.
+  return settings.below(STORAGE_BACKEND).get('') !== '' || settings.text(STORAGE_BACKEND) !== '';
 }
 
 function usesBackend(settings: Settings): boolean | undefined {

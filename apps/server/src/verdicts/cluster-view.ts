@@ -1,5 +1,5 @@
 import { PartitionRingDesc, partitionRingCodec, partitionRingStatus } from '@ml/ring/partition';
-import type { ClusterView, RingSummary } from '../contract/schema/cluster.ts';
+import type { ClusterView, ProductView, RingSummary } from '../contract/schema/cluster.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import { availabilityOf, certainlyFails, fails, isBlind } from './availability.ts';
 import { causesOf } from './causes.ts';
@@ -7,7 +7,7 @@ import { issuesOf } from './issues.ts';
 import { healthyOf, judgeKeys, judgePartitions, judgeSpare, shareOf } from './judgement.ts';
 import { productView } from './product-view.ts';
 import { Restarts } from './restart.ts';
-import { unreadable } from './ring-words.ts';
+import { conflictOf, productFails, unreadable } from './ring-words.ts';
 import { assumptionsOf, assumptionText, settingsOf } from './settings-view.ts';
 import { allRings, type ClusterSnapshot, countHealthy } from './snapshot.ts';
 
@@ -18,6 +18,7 @@ export function clusterView(snapshot: ClusterSnapshot): ClusterView {
   const [lost, atQuorum, full] = judgeKeys(snapshot.judged, snapshot.isDown).keys;
   const rings = allRings(snapshot);
   const { rules } = ring;
+  const product = productView(watch, rings);
   return {
     self: watch.cluster.kv.name,
     instance: watch.ownId,
@@ -41,7 +42,7 @@ export function clusterView(snapshot: ClusterSnapshot): ClusterView {
       settings: settingsOf(rules),
       version,
     },
-    product: productView(watch, rings),
+    product,
     rings: rings.map(ringSummary),
     partitionRings: partitionRings(watch, rings),
     gossip: watch.gossip,
@@ -50,7 +51,7 @@ export function clusterView(snapshot: ClusterSnapshot): ClusterView {
     keys: [shareOf(lost), shareOf(atQuorum), shareOf(full)],
     ...requestsOf(snapshot),
     assumed: assumptionText(assumptionsOf(snapshot)),
-    safeToRestart: safeToRestart(snapshot, rings),
+    safeToRestart: safeToRestart(snapshot, rings, product),
     issues: issuesOf(snapshot),
   };
 }
@@ -117,6 +118,7 @@ function partitionRings(
 function safeToRestart(
   snapshot: ClusterSnapshot,
   rings: readonly ClusterSnapshot[],
+  product: ProductView,
 ): ClusterView['safeToRestart'] {
   const restarts = new Restarts(snapshot, rings);
   const { lostWithout, lostWithoutZone } = judgeKeys(snapshot.judged, snapshot.mayBeDown);
@@ -127,6 +129,8 @@ function safeToRestart(
       : inspection.instances.map(({ id }) => lostWithout(id));
   const otherwiseLost = shareOf(Math.max(0, ...losses));
   const safe = healthyOf(snapshot.judged, snapshot.isDown).filter(({ id }) => restarts.allows(id));
-  const unknown = restarts.unknown?.reason;
+  const mayFail = conflictOf(product) !== undefined && !productFails(product);
+  const unknown =
+    restarts.unknown?.reason ?? (mayFail ? 'requests may be failing already' : undefined);
   return { zones: restarts.zones(), instances: safe.length, unknown, otherwiseLost };
 }

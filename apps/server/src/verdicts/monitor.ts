@@ -6,6 +6,7 @@ import { holdsData } from './needs.ts';
 import { servicePart } from './pods.ts';
 import { productView } from './product-view.ts';
 import { recordVerdicts } from './record-verdicts.ts';
+import { causesIn } from './ring-words.ts';
 import { assumptionsOf } from './settings-view.ts';
 import { type ClusterSnapshot, isHealthy, isPunctual, membersAt, snapshotOf } from './snapshot.ts';
 import { restartingOf } from './unavailable.ts';
@@ -129,11 +130,16 @@ function exportProduct(
   });
   metrics.gauge({
     name: 'ml_product_unchecked',
-    help: '1 if this node cannot probe a component that does not gossip, else 0.',
+    help: '1 if a ring or component leaves the verdict on a product unknown, or does not gossip and cannot be probed, else 0.',
     labels: ['name'],
     collect: (gauge) => {
-      for (const { name, state } of watch.services.map(servicePart)) {
-        gauge.labels({ name }).set(Number(state === 'unknown'));
+      gauge.reset();
+      if (watch.knowledge.product === undefined) return;
+      const { writes, queries } = productView(watch, snapshots());
+      for (const { name } of [...writes.parts, ...queries.parts]) gauge.labels({ name }).set(0);
+      const services = watch.services.map((service) => servicePart(service, 'service'));
+      for (const { name, state } of [...causesIn(writes), ...causesIn(queries), ...services]) {
+        if (state === 'unknown') gauge.labels({ name }).set(1);
       }
     },
   });

@@ -1,6 +1,7 @@
 import type { PartView, PodsView } from '../contract/schema/cluster.ts';
 import type { Pod, ServiceState } from '../watch/pod-watch.ts';
-import { HANGS, REFUSED } from '../watch/ready-probe.ts';
+import { HANGS, isUnready, REFUSED } from '../watch/ready-probe.ts';
+import { CHECKS, EFFECTS, evidenceIn, type Route, troubleOf } from './evidence.ts';
 import { quorumOf } from './judgement.ts';
 
 export function isReady({ answer }: Pod): boolean {
@@ -13,7 +14,10 @@ export function sizeOf({ facts, pods, ordinals }: ServiceState): number {
 }
 
 /** Whether requests to a component that does not gossip work. */
-export function servicePart({ facts, pods, problem, wasReady }: ServiceState): PartView {
+export function servicePart(
+  { facts, pods, problem, wasReady }: ServiceState,
+  route: Route,
+): PartView {
   const { component: name, voters } = facts;
   const unknown = (reason: string): PartView => ({ name, state: 'unknown', failing: 0, reason });
   const ready = pods.filter(isReady).length;
@@ -27,7 +31,7 @@ export function servicePart({ facts, pods, problem, wasReady }: ServiceState): P
   const isConclusive =
     wasReady ||
     (stopped > 0 && stopped < pods.length) ||
-    pods.some(({ answer }) => answer === HANGS || Number(answer) >= 500);
+    pods.some(({ answer }) => isUnready(answer));
   if (!isConclusive) {
     return unknown(
       first === undefined
@@ -35,18 +39,26 @@ export function servicePart({ facts, pods, problem, wasReady }: ServiceState): P
         : `no pod has ever answered this node: ${first.id} ${troubleOf(first)}`,
     );
   }
-  const reason =
+  const open = pods.filter(({ answer }) => EFFECTS[evidenceIn(answer)][route] === 'unknown');
+  const quoted = pods.find(({ body }) => body !== undefined);
+  // A voter's /ready hangs while it has no leader, whether or not this node reaches the others.
+  const lacksQuorum =
+    voters !== undefined &&
+    (pods.length - stopped < needed || pods.some(({ answer }) => answer === HANGS));
+  const [example] = open;
+  if (example !== undefined && !lacksQuorum) {
+    return {
+      check: CHECKS[evidenceIn(example.answer)],
+      said: example.body,
+      ...unknown(`no pod is known to be ready, and ${example.id} ${troubleOf(example)}`),
+    };
+  }
+  const lead =
     voters === undefined
       ? 'no pod is ready'
       : `Raft has no quorum, and ${ready} of ${pods.length} pods are ready`;
-  return { name, state: 'fail', failing: 1, reason };
-}
-
-/** Continues a sentence that begins with the pod's name. Undefined if it is ready. */
-export function troubleOf({ answer }: Pick<Pod, 'answer'>): string | undefined {
-  if (answer === 200) return undefined;
-  if (typeof answer === 'string') return `does not answer /ready (${answer})`;
-  return answer >= 500 ? `is not ready (status ${answer})` : `answers /ready with status ${answer}`;
+  const reason = quoted ? `${lead}; ${quoted.id} says “${quoted.body}”` : lead;
+  return { name, state: 'fail', failing: 1, reason, said: quoted?.body };
 }
 
 export function podsView(service: ServiceState): PodsView {

@@ -1,4 +1,4 @@
-import type { ComponentView, PartView, PathView, ProductView } from '../contract/schema/cluster.ts';
+import type { PartView, PathView, ProductView } from '../contract/schema/cluster.ts';
 import type { Needs, Voters } from '../products/facts.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import type { VerdictHistory } from '../watch/verdict-history.ts';
@@ -11,10 +11,18 @@ import {
   lostComponents,
   neededComponents,
 } from './components.ts';
+import { hearsNoPod, unheard, unreachablePart } from './conflicts.ts';
+import type { Route } from './evidence.ts';
 import { healthyOf, judgePartitions, quorumOf, shareOf } from './judgement.ts';
 import { holdsData, isNeeded, isRuledOut, needsOf } from './needs.ts';
 import { podsView, servicePart } from './pods.ts';
-import { componentViews, readyPart, unprobedWords } from './ready-pods.ts';
+import {
+  componentView,
+  type ProbedComponent,
+  probedComponents,
+  readyPart,
+  unprobedWords,
+} from './ready-pods.ts';
 import { queryFailure } from './ring-words.ts';
 import { assumptionsOf } from './settings-view.ts';
 import { type ClusterSnapshot, isPartitioned } from './snapshot.ts';
@@ -36,9 +44,16 @@ const FAILS_IF_ASSUMED = 'settings are assumed, by which they fail';
  * Can the product take writes, and answer queries? The console, `ring show`, the metrics and the restart gate all take
  * their answer from here.
  * @param rings all rings at one time, the main ring first.
+ * @param skipsReadiness leaves out what only the readiness of a pod shows.
  */
-export function productView(watch: ClusterWatch, rings: readonly ClusterSnapshot[]): ProductView {
-  const { product } = watch.knowledge;
+export function productView(
+  watch: ClusterWatch,
+  rings: readonly ClusterSnapshot[],
+  skipsReadiness = false,
+): ProductView {
+  const { product, isBehindService } = watch.knowledge;
+  const route = isBehindService && !skipsReadiness ? 'service' : 'direct';
+  const isCutOff = hearsNoPod(rings);
   const mainName = (watch.dataRing ?? watch.ring())?.name;
   const unwatched = (product?.rings ?? []).filter(
     ({ key, facts }) =>
@@ -52,12 +67,14 @@ export function productView(watch: ClusterWatch, rings: readonly ClusterSnapshot
     product?.isSplit === true &&
     components.size > 0 &&
     (ALWAYS_GOSSIP.includes(name) || product.rings.some(({ facts }) => facts.host === name));
-  const probed = componentViews(rings);
+  const probed = skipsReadiness ? [] : probedComponents(rings);
+  const views = probed.map(componentView);
   const isProbed =
-    probed.length > 0 && probed.every(({ pods }) => pods.every(({ state }) => state !== 'unknown'));
-  const leavesOpen = ({ name, state, reason }: PartView): boolean =>
+    views.length > 0 && views.every(({ pods }) => pods.every(({ state }) => state !== 'unknown'));
+  const leavesOpen = ({ name, state, reason, check }: PartView): boolean =>
     state === 'unknown' &&
     (name === mainName ||
+      check !== undefined ||
       reason === FAILS_IF_ASSUMED ||
       reason === SUSPECTED ||
       (reason === UNSEEN && isExpected(name)));
@@ -75,14 +92,17 @@ export function productView(watch: ClusterWatch, rings: readonly ClusterSnapshot
       )
       .map((name) => componentPart(name, components, rings));
     const ofServices = [
-      ...serviceParts(watch, rings[0], path),
+      ...serviceParts(watch, rings[0], path, route),
       ...unprobedParts(watch, rings, path),
     ];
     const byGossip = [
       ...ofRings.filter(({ name }) => ofMembers.every((part) => part.name !== name)),
       ...ofMembers,
     ];
-    const ofProbes = readyParts(watch, rings, probed, path);
+    const ofProbes = ringless(watch, rings, probed, path).flatMap(
+      (component) =>
+        readyPart(component, route, watch.verdicts[path].periods.at(-1)?.failing === 1) ?? [],
+    );
     const parts = [
       ...byGossip.filter((part) =>
         ofProbes.every(({ name }) => name !== (part.component ?? part.name)),
@@ -97,7 +117,9 @@ export function productView(watch: ClusterWatch, rings: readonly ClusterSnapshot
           : { ...part, name, component };
       }),
       ...ofServices,
-    ].map((part) => (product?.olderData.includes(part.name) ? forOlderData(part) : part));
+    ]
+      .map((part) => (isCutOff ? unheard(part) : part))
+      .map((part) => (product?.olderData.includes(part.name) ? forOlderData(part) : part));
     const isKnown =
       [...ofRings, ...ofServices].some(works) &&
       ofServices.every(works) &&
@@ -120,7 +142,7 @@ export function productView(watch: ClusterWatch, rings: readonly ClusterSnapshot
       watch.services.length > 0 && rings[0]?.observed.isNow
         ? watch.services.map(podsView)
         : undefined,
-    components: probed.length > 0 ? probed : undefined,
+    components: views.length > 0 ? views : undefined,
     unprobed: unprobedWords(probed),
     unavailable: rings
       .filter(holdsData)
@@ -138,28 +160,26 @@ function withHistory(
   if (main === undefined) return view;
   const { isNow, unixMs } = main.observed;
   const then = isNow ? history.periods.at(-1) : history.at(unixMs);
-  if (isNow) return then?.state === view.state ? { since: history.sinceUnixMs, ...view } : view;
-  if (then === undefined || view.state === 'fail') return view;
+  if (isNow) return then?.state === view.state ? { since: history.onset?.from, ...view } : view;
+  const wasInConflict = then?.causes.some(({ check }) => check !== undefined);
+  if (then === undefined || (view.state === 'fail' && !wasInConflict)) return view;
   const { state, failing, causes } = then;
   const others = view.parts.filter((part) => causes.every(({ name }) => name !== part.name));
   return { ...view, state, failing, parts: [...causes, ...others] };
 }
 
-/** Clients reach distributors through a Service, although they have a ring. Any other ring decides its own step. */
-function readyParts(
-  { knowledge, verdicts }: ClusterWatch,
+/** The components that a path finds without a ring. Distributors have one, but their clients do not read it. */
+function ringless(
+  { knowledge }: ClusterWatch,
   rings: readonly ClusterSnapshot[],
-  probed: readonly ComponentView[],
+  probed: readonly ProbedComponent[],
   path: Path,
-): readonly PartView[] {
+): readonly ProbedComponent[] {
   const hasRing = (name: string): boolean =>
     rings.some(({ ring }) => ring.rules.component === name && ring.hasHadInstances);
   return neededComponents(knowledge.product, path)
     .filter((name) => name === 'distributor' || !hasRing(name))
-    .flatMap((name) => probed.filter((component) => component.name === name))
-    .flatMap(
-      (component) => readyPart(component, verdicts[path].periods.at(-1)?.failing === 1) ?? [],
-    );
+    .flatMap((name) => probed.filter((component) => component.name === name));
 }
 
 function works({ state }: PartView): boolean {
@@ -178,10 +198,11 @@ function serviceParts(
   { services }: ClusterWatch,
   main: ClusterSnapshot | undefined,
   path: Path,
+  route: Route,
 ): readonly PartView[] {
   return services
     .filter(({ facts }) => facts.needs[path])
-    .map(servicePart)
+    .map((service) => servicePart(service, route))
     .map((part) => {
       if (main?.observed.isNow !== true) return unknown(part.name, 'past probes are not recorded');
       return part.state === 'fail' && isPartitioned(main)
@@ -252,7 +273,7 @@ function ringPart(snapshot: ClusterSnapshot, needs: Needs, path: Path): PartView
       failing > 0 ? FAILS_IF_ASSUMED : 'settings are assumed, by which they work',
     );
   }
-  if (failing === 0) return { name, state: 'work', failing };
+  if (failing === 0) return unreachablePart(snapshot, path) ?? { name, state: 'work', failing };
   const reason = isEmpty ? 'the ring is empty' : reasonOf(snapshot, path, outage);
   return { name, state: 'fail', failing, reason };
 }
@@ -291,7 +312,7 @@ function votersPart(snapshot: ClusterSnapshot, voters: Voters): PartView {
     // Only a ready voter proves that there is a leader.
     const probes = running.map(({ id }) => snapshot.members.get(id)?.probe);
     return probes.every((probe) => probe?.wasReached && probe.answer !== 200)
-      ? unknown(name, 'no voter is ready')
+      ? unknown(name, 'no voter is known to be ready')
       : { name, state: 'work', failing: 0 };
   }
   const reason = `Raft has no quorum with ${running.length} of ${count} voters`;

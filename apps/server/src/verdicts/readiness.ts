@@ -1,7 +1,9 @@
 import type { InstanceDesc } from '@ml/ring';
 import { groupBy } from '../contract/group-by.ts';
-import type { AskReady } from '../watch/ready-probe.ts';
+import { httpPorts, type PortOf, ringAddress } from '../watch/http-ports.ts';
+import { type AskReady, readyUrl } from '../watch/ready-probe.ts';
 import type { RingRules } from '../watch/ring-rules.ts';
+import { unreadyWords } from './evidence.ts';
 import type { ClusterSnapshot } from './snapshot.ts';
 
 /** What an instance's `/ready` says. `text` continues a sentence that begins with its name. */
@@ -10,18 +12,16 @@ export type Readiness =
   | { readonly type: 'notReady' | 'unknown'; readonly text: string };
 
 type Process = Pick<InstanceDesc, 'id' | 'addr'>;
-type Endpoints = Pick<RingRules, 'http' | 'hasHttpAddress'>;
-
-/** A host name or an IP, and a port. Addresses come from gossip, so one must not smuggle a path into the URL. */
-const ADDRESS = /^([\w.-]+|\[[\da-f:.]+\]):(\d{1,5})$/i;
+type Endpoints = Pick<RingRules, 'http' | 'hasHttpAddress'> & { readonly portOf: PortOf };
 
 /** Asks `/ready` of some instances of a ring, all at once. */
 export async function askReadiness(
-  { ring: { rules }, observed }: ClusterSnapshot,
+  { watch, ring, observed }: ClusterSnapshot,
   instances: readonly InstanceDesc[],
   askReady: AskReady,
 ): Promise<ReadonlyMap<string, Readiness>> {
-  return await askEach(rules, observed.inspection.instances, instances, askReady);
+  const endpoints = { portOf: httpPorts(watch.knowledge, watch.rings), ...ring.rules };
+  return await askEach(endpoints, observed.inspection.instances, instances, askReady);
 }
 
 /** Asks `/ready` of some of `all` processes. */
@@ -42,12 +42,12 @@ export async function askEach(
     if (url === undefined || (isShared && rules.hasHttpAddress !== true)) {
       return { type: 'unknown', text: `shares ${configured} with another instance` };
     }
-    const answer = await askReady(url);
+    const { answer, body } = await askReady(url);
     if (answer === 200) return { type: 'ready' };
     if (typeof answer === 'string')
       return { type: 'unknown', text: `does not answer at ${url} (${answer})` };
     return answer >= 500
-      ? { type: 'notReady', text: `is not ready (status ${answer})` }
+      ? { type: 'notReady', text: unreadyWords({ answer, body }) }
       : { type: 'unknown', text: `answers ${url} with status ${answer}` };
   };
   return new Map(
@@ -55,8 +55,13 @@ export async function askEach(
   );
 }
 
-function urlOf({ addr }: Process, { http }: Endpoints, atOwnPort: boolean): string | undefined {
-  const [, host, ownPort] = ADDRESS.exec(addr) ?? [];
-  if (http === undefined || host === undefined) return undefined;
-  return `${http.scheme}://${host}:${atOwnPort ? ownPort : (http.port ?? ownPort)}${http.pathPrefix}/ready`;
+function urlOf(
+  { id, addr }: Process,
+  { http, portOf }: Endpoints,
+  atRingPort: boolean,
+): string | undefined {
+  const address = ringAddress(addr);
+  if (http === undefined || address === undefined) return undefined;
+  const { host, port } = address;
+  return readyUrl(http, host, atRingPort ? port : (portOf(id, host) ?? http.port ?? port));
 }

@@ -4,17 +4,37 @@ import { identityOf } from '../member/shared-settings.ts';
 import { componentsOfPod } from '../products/components.ts';
 import { SHARES_HOST } from '../watch/member-probes.ts';
 import type { MemberSnapshot } from '../watch/member-snapshots.ts';
-import { type Probe, REFUSED } from '../watch/ready-probe.ts';
 import type { RingRules } from '../watch/ring-rules.ts';
 import { isRunning, podOf } from './components.ts';
-import { troubleOf } from './pods.ts';
-import { type ClusterSnapshot, isPartitioned } from './snapshot.ts';
+import { CHECKS, EFFECTS, type Evidence, evidenceOf, type Route, troubleOf } from './evidence.ts';
+import type { ClusterSnapshot } from './snapshot.ts';
 
-type PodView = ComponentView['pods'][number];
+/** A gossiping component, with the evidence about each of its pods. */
+export interface ProbedComponent {
+  readonly name: string;
+  readonly pods: readonly ProbedPod[];
+  /** Whether its pods run all the other components too. */
+  readonly isSingleBinary: boolean;
+}
+
+interface ProbedPod {
+  readonly id: string;
+  readonly evidence: Evidence;
+  /** False if only its ring knows it. */
+  readonly isMember: boolean;
+  readonly trouble?: string | undefined;
+  readonly body?: string | undefined;
+}
 
 /** What clients reach through the Service of a single binary. Its other components are in the same process. */
 const ENTRANCES = ['distributor', 'query-frontend'];
-const BEST_FIRST = ['ready', 'unready', 'unknown', 'down'];
+const BEST_FIRST: readonly Evidence[] = ['ready', 'unready', 'silent', 'refused', 'none', 'down'];
+const STATES: Readonly<Partial<Record<Evidence, ComponentView['pods'][number]['state']>>> = {
+  ready: 'ready',
+  unready: 'unready',
+  refused: 'unready',
+  down: 'down',
+};
 const NOT_ASKED = 'has not answered yet';
 
 /** A pod of a component. Without a member, only its ring knows it. */
@@ -26,57 +46,102 @@ interface Row {
 }
 
 /** The pods of each gossiping component, by their `/ready`. Empty without a product, and for the past. */
-export function componentViews(rings: readonly ClusterSnapshot[]): readonly ComponentView[] {
+export function probedComponents(rings: readonly ClusterSnapshot[]): readonly ProbedComponent[] {
   const [main] = rings;
   if (main?.watch.knowledge.product === undefined || !main.observed.isNow) return [];
-  const isCutOff = isPartitioned(main);
   const isProbing = main.watch.memberProbes !== undefined;
-  return [...groupBy(rowsOf(main, rings), ({ component }) => component)].map(([name, rows]) => {
+  const isAll = main.watch.knowledge.product.sources.own('all') !== undefined;
+  const running = runningRows(main, rings, isAll);
+  const all = [...running, ...absentRows(main, rings, running)];
+  return [...groupBy(all, ({ component }) => component)].map(([name, rows]) => {
     const isReachable = rows.some(({ member }) => member?.probe?.wasReached);
     // After a crash, gossip has the old and the new member of a pod for a while.
-    const best = new Map<string, PodView>();
-    for (const { id, member, isDown } of rows) {
-      const pod: PodView = isDown
-        ? { id, state: 'down', trouble: 'is down' }
-        : member && isProbing
-          ? podView(id, member.probe, { isReachable, isCutOff })
-          : { id, state: 'unknown' };
-      const other = best.get(id);
-      if (!other || BEST_FIRST.indexOf(pod.state) < BEST_FIRST.indexOf(other.state))
-        best.set(id, pod);
+    const best = new Map<string, ProbedPod>();
+    for (const row of rows) {
+      const pod = probedPod(row, { isReachable, isProbing });
+      const other = best.get(pod.id);
+      if (!other || BEST_FIRST.indexOf(pod.evidence) < BEST_FIRST.indexOf(other.evidence))
+        best.set(pod.id, pod);
     }
-    return { name, pods: [...best.values()].sort((a, b) => (a.id < b.id ? -1 : 1)) };
+    const pods = [...best.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
+    return { name, pods, isSingleBinary: isAll && pods.every(namesNoComponent) };
   });
 }
 
-function rowsOf(main: ClusterSnapshot, rings: readonly ClusterSnapshot[]): readonly Row[] {
-  const rows: Row[] = [];
+export function componentView({ name, pods }: ProbedComponent): ComponentView {
+  return {
+    name,
+    pods: pods.map(({ id, evidence, trouble }) => ({
+      id,
+      state: STATES[evidence] ?? 'unknown',
+      trouble,
+    })),
+  };
+}
+
+function runningRows(
+  main: ClusterSnapshot,
+  rings: readonly ClusterSnapshot[],
+  isAll: boolean,
+): readonly Row[] {
   const ringsOf = new Map<MemberSnapshot, RingRules[]>();
-  const crashed = new Map<MemberSnapshot, string>();
+  const crashed = new Set<MemberSnapshot>();
   for (const snapshot of rings) {
     const { rules } = snapshot.ring;
-    const { component } = rules;
-    if (component === undefined) continue;
-    // The entry of a stateless pod outlives it, and nobody awaits its return.
-    const isAwaited = rules.host === undefined && rules.needs?.isStateless !== true;
+    if (rules.component === undefined) continue;
     for (const { id } of snapshot.observed.inspection.instances) {
       const member = snapshot.members.get(id);
-      if (member === undefined || !isRunning(member)) {
-        if (isAwaited) rows.push({ component, id, isDown: snapshot.isDown(id) });
-        continue;
-      }
+      if (member === undefined) continue;
       ringsOf.set(member, [...(ringsOf.get(member) ?? []), rules]);
-      if (isAwaited && snapshot.crashed.has(id)) crashed.set(member, component);
+      if (isAwaited(rules) && snapshot.crashed.has(id)) crashed.add(member);
     }
   }
-  const isAll = main.watch.knowledge.product?.sources.own('all') !== undefined;
-  for (const member of main.everyone) {
-    if (!isRunning(member) || identityOf(member.member) !== undefined) continue;
-    const id = podOf(member);
-    for (const component of rolesOf(id, ringsOf.get(member) ?? [], isAll))
-      rows.push({ component, id, member, isDown: crashed.get(member) === component });
-  }
-  return rows;
+  return main.everyone
+    .filter((member) => isRunning(member) && identityOf(member.member) === undefined)
+    .flatMap((member) => {
+      const id = podOf(member);
+      const roles = rolesOf(id, ringsOf.get(member) ?? [], isAll);
+      return [...roles].map((component) => ({
+        component,
+        id,
+        member,
+        isDown: crashed.has(member),
+      }));
+    });
+}
+
+/** The ring entries without a running member. Single binaries count by the main ring, so that all steps have the same pods. */
+function absentRows(
+  main: ClusterSnapshot,
+  rings: readonly ClusterSnapshot[],
+  running: readonly Row[],
+): readonly Row[] {
+  const shared = new Set(
+    running
+      .filter((row) => main.ring.stored.has(row.id) && namesNoComponent(row))
+      .map(({ component }) => component),
+  );
+  return rings.flatMap(({ ring, observed: { inspection, unixMs }, members, isDown }) => {
+    const { component: own } = ring.rules;
+    if (own === undefined || !isAwaited(ring.rules)) return [];
+    return inspection.instances.flatMap(({ id }, at) => {
+      const member = members.get(id);
+      if (member !== undefined && isRunning(member)) return [];
+      const isShared = shared.has(own) && namesNoComponent({ id });
+      if (isShared && ring !== main.ring) return [];
+      const row = { id, isDown: isDown(id) || !inspection.isFresh(at, unixMs) };
+      return (isShared ? [...shared] : [own]).map((component) => ({ component, ...row }));
+    });
+  });
+}
+
+/** The entry of a stateless pod outlives it, and nobody awaits its return. */
+function isAwaited({ host, needs }: RingRules): boolean {
+  return host === undefined && needs?.isStateless !== true;
+}
+
+function namesNoComponent({ id }: Pick<Row, 'id'>): boolean {
+  return componentsOfPod(id).length === 0;
 }
 
 /** A pod's components, by its name and its rings. @param isAll the configuration is that of a single binary. */
@@ -95,60 +160,68 @@ function rolesOf(pod: string, rings: readonly RingRules[], isAll: boolean): Read
   ]);
 }
 
-/**
- * @param isReachable some pod of the component has answered, so the port is right.
- * @param isCutOff this node is partitioned, so silence proves nothing.
- */
-function podView(
-  id: string,
-  probe: Probe | undefined,
-  { isReachable, isCutOff }: Readonly<Record<'isReachable' | 'isCutOff', boolean>>,
-): PodView {
-  const { answer, wasReached } = probe ?? {};
-  if (answer === 200) return { id, state: 'ready' };
-  if (answer === undefined) return { id, state: 'unknown', trouble: NOT_ASKED };
-  if (answer === SHARES_HOST)
-    return { id, state: 'unknown', trouble: 'shares its IP with another member' };
-  const isUnready =
-    answer === REFUSED ? isReachable : wasReached && !(isCutOff && typeof answer === 'string');
-  return { id, state: isUnready ? 'unready' : 'unknown', trouble: troubleOf({ answer }) };
+function probedPod(
+  { id, member, isDown }: Row,
+  { isReachable, isProbing }: Readonly<Record<'isReachable' | 'isProbing', boolean>>,
+): ProbedPod {
+  const isMember = member !== undefined;
+  if (isDown) return { id, isMember, evidence: 'down', trouble: 'is down' };
+  if (!isMember || !isProbing) return { id, isMember, evidence: 'none' };
+  const evidence = evidenceOf(member, isReachable);
+  const { answer, body } = member.probe ?? {};
+  if (answer === undefined) return { id, isMember, evidence, trouble: NOT_ASKED };
+  const trouble =
+    answer === SHARES_HOST ? 'shares its IP with another member' : troubleOf({ answer, body });
+  return { id, isMember, evidence, trouble, body };
 }
 
 /**
- * A step that needs one ready pod, as one that is reached through a Service. Undefined if the probes do not tell.
+ * A step that needs any one pod, and finds it without a ring. Undefined if the probes do not tell.
  * @param wasFailing all requests failed so far. A new pod ends that outage only by its answer.
  */
 export function readyPart(
-  { name, pods }: ComponentView,
+  { name, pods, isSingleBinary }: ProbedComponent,
+  route: Route,
   wasFailing: boolean,
 ): PartView | undefined {
-  if (pods.some(({ state }) => state === 'ready')) return { name, state: 'work', failing: 0 };
-  const unready = pods.filter(({ state }) => state === 'unready');
-  const fresh = pods.filter(({ trouble }) => trouble === NOT_ASKED);
-  const [first] = [...unready, ...fresh];
-  if (first === undefined) return undefined;
-  const example = `${first.id} ${first.trouble}`;
-  if (unready.length + fresh.length < pods.length || (unready.length === 0 && !wasFailing))
-    return {
-      name,
-      state: 'unknown',
-      failing: 0,
-      reason: `no pod is known to be ready, and ${example}`,
-    };
-  const reason =
-    pods.length === 1
-      ? `the only pod, ${first.id}, ${first.trouble}`
-      : `none of the ${pods.length} pods is ready`;
-  return { name, state: 'fail', failing: 1, reason };
+  const members = pods.filter(({ isMember }) => isMember);
+  const having = (state: PartView['state']): readonly ProbedPod[] =>
+    members.filter(({ evidence }) => EFFECTS[evidence][route] === state);
+  if (having('work').length > 0) return { name, state: 'work', failing: 0 };
+  const failed = having('fail');
+  const fresh = members.filter(({ trouble }) => trouble === NOT_ASKED);
+  const conflicting = having('unknown').filter(({ evidence }) => evidence !== 'none');
+  const examples = conflicting.length > 0 ? conflicting : [...failed, ...fresh];
+  const example = examples.find(({ body }) => body !== undefined) ?? examples[0];
+  if (example === undefined) return undefined;
+  const { id, trouble, evidence, body: said } = example;
+  const about = {
+    name,
+    said,
+    singleBinary: (isSingleBinary && ENTRANCES.includes(name)) || undefined,
+  };
+  const only = pods.length === 1 ? `the only pod, ${id}, ${trouble}` : undefined;
+  if (failed.length + fresh.length < members.length || (failed.length === 0 && !wasFailing)) {
+    const reason = only ?? `no pod is known to be ready, and ${id} ${trouble}`;
+    const check = conflicting.length > 0 ? CHECKS[evidence] : undefined;
+    return { state: 'unknown', failing: 0, reason, check, ...about };
+  }
+  const quote = said === undefined ? '' : `, and ${id} says “${said}”`;
+  const reason = only ?? `none of the ${pods.length} pods is ready${quote}`;
+  return { state: 'fail', failing: 1, reason, ...about };
 }
 
 /** Says which pods this node cannot ask, and what to do. Undefined if it can ask all. */
-export function unprobedWords(components: readonly ComponentView[]): string | undefined {
+export function unprobedWords(components: readonly ProbedComponent[]): string | undefined {
   const pods = components
     .flatMap((component) => component.pods)
-    .filter(({ state, trouble = NOT_ASKED }) => state === 'unknown' && trouble !== NOT_ASKED);
+    .filter(({ evidence, trouble = NOT_ASKED }) => !(evidence in STATES) && trouble !== NOT_ASKED);
   const [first] = pods;
   if (first === undefined) return undefined;
   const { size } = new Set(pods.map(({ id }) => id));
-  return `This node cannot ask /ready of ${size === 1 ? 'one pod' : `${size} pods`}, and judges by gossip there: ${first.id} ${first.trouble}. Allow HTTP from this node, or set -product.http-port.`;
+  const lead = `This node cannot ask /ready of ${size === 1 ? 'one pod' : `${size} pods`}`;
+  const silent = pods.find(({ evidence }) => evidence === 'silent');
+  return silent === undefined
+    ? `${lead}, and judges by gossip there: ${first.id} ${first.trouble}. Allow HTTP from this node, or set -product.http-port.`
+    : `${lead}: ${silent.id} ${silent.trouble}.`;
 }

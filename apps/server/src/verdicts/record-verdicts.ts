@@ -1,7 +1,7 @@
 import type { PartView, ProductView } from '../contract/schema/cluster.ts';
 import type { VerdictPeriod } from '../contract/schema/history.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
-import { reasonsOf, sentence, spanWords } from './ring-words.ts';
+import { causesIn, isConflict, reasonsOf, sentence, spanWords } from './ring-words.ts';
 
 const KINDS = { work: 'verdictWork', fail: 'verdictFail', unknown: 'verdictUnknown' } as const;
 
@@ -9,26 +9,29 @@ const KINDS = { work: 'verdictWork', fail: 'verdictFail', unknown: 'verdictUnkno
 export function recordVerdicts(watch: ClusterWatch, product: ProductView, unixMs: number): void {
   for (const path of ['writes', 'queries'] as const) {
     const history = watch.verdicts[path];
-    const { state, failing, parts } = product[path];
+    const { state, failing } = product[path];
+    const causes = causesIn(product[path]);
+    const isTrouble = state === 'fail' || causes.some(isConflict);
     const last = history.periods.at(-1);
     // A node that is starting knows nothing yet, and a member's own ring cannot work before it has joined.
-    const isStarting = state === 'unknown' || (state === 'fail' && watch.ownId !== undefined);
+    const isStarting =
+      (state === 'unknown' && !isTrouble) || (state === 'fail' && watch.ownId !== undefined);
     if (last === undefined && isStarting) continue;
-    const causes = state === 'work' ? [] : parts.filter((part) => part.state === state);
-    const isSame = state !== 'fail' || namesOf(causes) === namesOf(last?.causes ?? []);
-    if (last?.state === state && isSame) continue;
-    const lastedMs = unixMs - (history.sinceUnixMs ?? unixMs);
+    if (last?.state === state && (!isTrouble || keyOf(causes) === keyOf(last.causes))) continue;
     const period = { from: unixMs, state, failing, causes };
-    const text = sentence(now(path, period) + before(last, period, lastedMs));
-    const isNews = last !== undefined || state === 'fail';
+    const text = sentence(now(path, period) + before(history.onset, period));
+    const isNews = last !== undefined || isTrouble;
     const entry = isNews ? { unixMs, kind: KINDS[state], subject: path, text } : undefined;
     history.add(period, entry);
     if (entry !== undefined) watch.cluster.journal.add(entry);
   }
 }
 
-function namesOf(parts: readonly PartView[]): string {
-  return parts.map(({ name }) => name).join();
+/** Equal for the same causes. A product's reason may count seconds down, so its numbers are left out. */
+function keyOf(parts: readonly PartView[]): string {
+  return parts
+    .map(({ name, check, said = '' }) => [name, check, said.replace(/[\d.]+/g, '')])
+    .join();
 }
 
 function now(path: string, { state, failing, causes }: VerdictPeriod): string {
@@ -38,12 +41,15 @@ function now(path: string, { state, failing, causes }: VerdictPeriod): string {
   return `${failing < 1 ? `${Number((100 * failing).toPrecision(2))} % of the ` : ''}${path} fail${because}`;
 }
 
-function before(last: VerdictPeriod | undefined, next: VerdictPeriod, lastedMs: number): string {
-  if (last === undefined) return '. They already did when this node started';
-  const span = spanWords(lastedMs);
-  if (last.state === 'work') return `. They had worked for ${span}`;
-  if (last.state === 'unknown') return `. The verdict was unknown for ${span}`;
+/** @param onset the first period of the state so far. */
+function before(onset: VerdictPeriod | undefined, next: VerdictPeriod): string {
+  if (onset === undefined)
+    return next.state === 'fail' ? '. They already did when this node started' : '';
+  const span = spanWords(next.from - onset.from);
+  if (onset.state === 'work') return `. They had worked for ${span}`;
+  if (onset.state === 'unknown')
+    return `. The verdict ${next.state === 'unknown' ? 'has been' : 'was'} unknown for ${span}`;
   return next.state === 'fail'
     ? `. They have failed for ${span}`
-    : `. They failed for ${span}, because ${reasonsOf(last.causes)}`;
+    : `. They failed for ${span}, because ${reasonsOf(onset.causes)}`;
 }

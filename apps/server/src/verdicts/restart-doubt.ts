@@ -1,6 +1,8 @@
+import type { ProductView } from '../contract/schema/cluster.ts';
 import { toldRing } from '../member/shared-settings.ts';
 import { isBlind } from './availability.ts';
 import { sharedAddresses } from './issues.ts';
+import { conflictOf } from './ring-words.ts';
 import { assumptionsOf, assumptionText } from './settings-view.ts';
 import { type ClusterSnapshot, isPartitioned } from './snapshot.ts';
 
@@ -18,6 +20,17 @@ export function doubtOf(snapshot: ClusterSnapshot): Doubt | undefined {
   const reason = reasonOf(snapshot);
   if (reason === undefined) return undefined;
   return { reason, next: assumptionText(assumptionsOf(snapshot)) ?? 'See ml-server ring show.' };
+}
+
+/** Conflicting evidence may hide an outage, which a restart would make worse. */
+export function possibleOutage(product: ProductView): Doubt | undefined {
+  const conflict = conflictOf(product);
+  return (
+    conflict && {
+      reason: `requests may be failing: ${conflict.reason}`,
+      next: `${conflict.next} If requests work, pass --skip-ready (skipReady=true).`,
+    }
+  );
 }
 
 function reasonOf(snapshot: ClusterSnapshot): string | undefined {

@@ -46,7 +46,7 @@ export async function checkRestart(
   const shown = now();
   const answer = await checkTarget(shown, now, request, askReady);
   const unchecked = shown.watch.services
-    .map(servicePart)
+    .map((service) => servicePart(service, 'service'))
     .flatMap(({ name, state }) => (state === 'unknown' ? name : []));
   if (unchecked.length === 0) return answer;
   return { ...answer, note: `${answer.note ?? ''} Not checked: ${named(unchecked)}.`.trim() };

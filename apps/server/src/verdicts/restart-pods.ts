@@ -4,9 +4,10 @@ import { componentsOfPod } from '../products/components.ts';
 import { ORDINAL } from '../watch/departures.ts';
 import type { Pod, ServiceState } from '../watch/pod-watch.ts';
 import { REFUSED } from '../watch/ready-probe.ts';
+import { troubleOf } from './evidence.ts';
 import { notInUse } from './in-use.ts';
 import { quorumOf } from './judgement.ts';
-import { isReady, servicePart, sizeOf, troubleOf } from './pods.ts';
+import { isReady, servicePart, sizeOf } from './pods.ts';
 import { doubtOf } from './restart-doubt.ts';
 import { cannotTell, notSafe } from './restart-problems.ts';
 import { type RinglessRequest, refuseWhileFailing } from './restart-ringless.ts';
@@ -54,10 +55,22 @@ export function checkPod(
   }
   const whyNew = (pod: Pod): string | undefined =>
     request.skipReady === true ? undefined : notInUse(snapshot.watch, ring, pod.readySinceUnixMs);
-  const ready = readyWithout(service, request, whyNew);
+  const ready = readyWithout(request.skipReady ? assumedReady(service) : service, request, whyNew);
   if (ready === undefined) return open;
   refuseWhileFailing(snapshot, request);
   return { ...open, ready };
+}
+
+/**
+ * For a gate that skips readiness: a pod counts if DNS lists it and its port is not closed. Voters are still asked, because
+ * nothing else shows whether a restart would cost their quorum.
+ */
+function assumedReady(service: ServiceState): ServiceState {
+  if (service.facts.voters !== undefined) return service;
+  return {
+    ...service,
+    pods: service.pods.map((pod) => (pod.answer === REFUSED ? pod : { ...pod, answer: 200 })),
+  };
 }
 
 function needOf(component: string): string {
@@ -77,7 +90,7 @@ function readyWithout(
   whyNew: (pod: Pod) => string | undefined,
 ): number | undefined {
   const { facts, pods } = service;
-  const { state, reason } = servicePart(service);
+  const { state, reason } = servicePart(service, 'service');
   // Pods that all time out may be healthy behind a new network policy.
   const isSilent =
     pods.length > 0 && pods.every(({ answer }) => typeof answer === 'string' && answer !== REFUSED);

@@ -2,13 +2,15 @@ import { formatAddress } from '@ml/transport';
 import { ProblemError } from '../contract/problem.ts';
 import type { SafeToRestart } from '../contract/schema/restart.ts';
 import { STATELESS } from '../products/components.ts';
+import { httpPorts } from '../watch/http-ports.ts';
 import type { AskReady } from '../watch/ready-probe.ts';
 import { componentsOf, isRunning, neededComponents, podOf } from './components.ts';
 import { onlyInUse } from './in-use.ts';
 import { productView } from './product-view.ts';
 import { askEach, type Readiness } from './readiness.ts';
+import { possibleOutage } from './restart-doubt.ts';
 import { cannotTell, failsAlready, IF_UNREACHABLE, notSafe } from './restart-problems.ts';
-import { failureReasons, named, productFails } from './ring-words.ts';
+import { failureReasons, named, productFails, sentence } from './ring-words.ts';
 import { allRings, type ClusterSnapshot } from './snapshot.ts';
 
 /** The part of a question to the restart gate that needs no ring. */
@@ -47,14 +49,19 @@ export async function checkRingless(
   const running = members.filter(isRunning);
   const pods = running.map((one) => ({ id: podOf(one), addr: formatAddress(one.member.address) }));
   const { watch, ring } = snapshot;
+  const { http } = (watch.dataRing ?? ring).rules;
   const answers = skipReady
     ? new Map(running.map((one) => [podOf(one), one.state === 'alive' ? READY : SUSPECTED]))
-    : await askEach({ http: (watch.dataRing ?? ring).rules.http }, pods, pods, askReady);
+    : await askEach(
+        { http, portOf: httpPorts(watch.knowledge, watch.rings) },
+        pods,
+        pods,
+        askReady,
+      );
   const own = answers.get(target);
   // It serves nothing, and the restart may be the cure.
   if (own === undefined || own.type === 'notReady') return open;
 
-  refuseWhileFailing(snapshot, { onlyRing });
   const inUse = skipReady ? answers : onlyInUse(snapshot, component, answers);
   const others = [...inUse].filter(([id]) => id !== target);
   const troubles = others.flatMap(([id, one]) => (one.type === 'ready' ? [] : `${id} ${one.text}`));
@@ -64,8 +71,10 @@ export async function checkRingless(
     neededComponents(watch.knowledge.product, path).includes(component),
   );
   const isLast = isNeeded && ready === 0;
-  if (!isLast && troubles.length + missing < maxUnavailable)
+  if (!isLast && troubles.length + missing < maxUnavailable) {
+    refuseWhileFailing(snapshot, { onlyRing, skipReady });
     return skipReady ? open : { ready, ...open };
+  }
 
   const reasons = named([
     ...troubles,
@@ -84,14 +93,16 @@ export async function checkRingless(
   );
 }
 
-/** @throws {ProblemError} while writes or queries fail, unless the caller accepts that */
+/** @throws {ProblemError} while writes or queries fail or may fail, unless the caller accepts that */
 export function refuseWhileFailing(
   snapshot: ClusterSnapshot,
-  { onlyRing }: Pick<RinglessRequest, 'onlyRing'>,
+  { onlyRing, skipReady }: Pick<RinglessRequest, 'onlyRing' | 'skipReady'>,
 ): void {
-  const product = productView(snapshot.watch, allRings(snapshot));
-  if (!onlyRing && productFails(product))
-    throw new ProblemError(failsAlready(failureReasons(product)));
+  if (onlyRing) return;
+  const product = productView(snapshot.watch, allRings(snapshot), skipReady);
+  if (productFails(product)) throw new ProblemError(failsAlready(failureReasons(product)));
+  const possible = skipReady ? undefined : possibleOutage(product);
+  if (possible) throw new ProblemError(cannotTell(sentence(possible.reason), possible.next));
 }
 
 const READY: Readiness = { type: 'ready' };

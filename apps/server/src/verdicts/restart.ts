@@ -4,7 +4,7 @@ import { irreplaceablePods } from './components.ts';
 import { judgeRestarts } from './judgement.ts';
 import { holdsData, needsOf, ownNeeds } from './needs.ts';
 import { productView } from './product-view.ts';
-import { type Doubt, doubtOf } from './restart-doubt.ts';
+import { type Doubt, doubtOf, possibleOutage } from './restart-doubt.ts';
 import { failureOf } from './restart-failure.ts';
 import { failureReasons, named, productFails } from './ring-words.ts';
 import type { ClusterSnapshot } from './snapshot.ts';
@@ -34,6 +34,8 @@ export interface RestartOptions {
   readonly notReady?: readonly Unavailable[] | undefined;
   /** The target's `/ready` says yes, so it is not down, whatever its state is. */
   readonly isServing?: boolean | undefined;
+  /** Unready and silent pods do not close the gate. */
+  readonly skipReady?: boolean | undefined;
 }
 
 /** Why a restart must wait. */
@@ -79,10 +81,11 @@ export class Restarts {
     this.#maxUnavailable = options.maxUnavailable ?? 1;
     this.#isServing = options.isServing === true;
     this.#parts = rings.flatMap((snapshot) => partOf(snapshot, snapshot === home, options) ?? []);
-    const product = productView(home.watch, rings);
+    const product = productView(home.watch, rings, options.skipReady);
+    const possible = options.skipReady ? undefined : possibleOutage(product);
     this.#failsNow = productFails(product)
       ? { type: 'failsNow', reasons: failureReasons(product) }
-      : undefined;
+      : possible && { type: 'unknown', ...possible };
     const isWaiting = options.returnsWithinMs === undefined;
     this.unknown = doubtOf(home) ?? (isWaiting ? this.#gapDoubt() : undefined);
   }
@@ -116,7 +119,9 @@ export class Restarts {
       const others = othersOf(part.unavailable, target);
       if (what !== undefined) return { type: 'wouldFail', what, ring: part.snapshot, others };
     }
-    return this.#failsNow ?? this.#tooMany(target);
+    return this.#failsNow?.type === 'failsNow'
+      ? this.#failsNow
+      : (this.#tooMany(target) ?? this.#failsNow);
   }
 
   /** Whether the gate is open for an instance, as far as gossip shows. It is fast enough to ask for all of a large ring. */

@@ -80,13 +80,41 @@ export function productFails(product: ProductView | undefined): boolean {
   return product?.writes.state === 'fail' || product?.queries.state === 'fail';
 }
 
-/** Each part with its reason: `the ring is empty (distributor)`. */
+/** Each reason with its parts: `the ring is empty (distributor)`. */
 export function reasonsOf(parts: readonly PartView[]): string {
-  return parts.map(({ name, reason }) => `${reason} (${name})`).join('; ');
+  return [...groupBy(parts, ({ reason = '' }) => reason)]
+    .map(([reason, all]) => `${reason} (${[...new Set(all.map(subjectOf))].join(', ')})`)
+    .join('; ');
 }
 
-function reasonsIn({ parts }: PathView, state: PartView['state']): string {
-  return reasonsOf(parts.filter((part) => part.state === state));
+/** What the reason of a part is about. */
+export function subjectOf({ name, singleBinary }: PartView): string {
+  return singleBinary === true ? 'single binary' : name;
+}
+
+/** The parts that explain a path's state. Conflicting evidence matters more than a ring that was never seen. */
+export function causesIn({ state, parts }: PathView): readonly PartView[] {
+  const causes = state === 'work' ? [] : parts.filter((part) => part.state === state);
+  return causes.some(isConflict) ? causes.filter(isConflict) : causes;
+}
+
+/** Whether a part is unknown because the evidence conflicts. */
+export function isConflict({ check }: PartView): boolean {
+  return check !== undefined;
+}
+
+/** What was seen and what to check, if the evidence on a part conflicts. */
+export function conflictOf(
+  product: ProductView | undefined,
+): { readonly reason: string; readonly next: string } | undefined {
+  const parts = product
+    ? [...product.writes.parts, ...product.queries.parts].filter(isConflict)
+    : [];
+  if (parts.length === 0) return undefined;
+  return {
+    reason: reasonsOf(parts),
+    next: [...new Set(parts.map(({ check }) => check))].join(' '),
+  };
 }
 
 /** `42 s`, `3 min 5 s` or `2 h 10 min`. */
@@ -101,8 +129,7 @@ export function spanWords(ms: number): string {
 
 /** Why writes or queries fail. */
 export function failureReasons({ writes, queries }: ProductView): string {
-  const reasons = [writes, queries].map((path) => reasonsIn(path, 'fail'));
-  return [...new Set(reasons.filter(Boolean))].join('; ');
+  return reasonsOf([...writes.parts, ...queries.parts].filter(({ state }) => state === 'fail'));
 }
 
 /** Names the components that have lost all their members. Undefined if there are none. */
@@ -118,7 +145,14 @@ export function podWords(
   // A ring's issues name its pods that are down.
   const gossiping = (product?.components ?? [])
     .filter(({ pods }) => pods.some(({ state }) => state === 'unready'))
-    .map(({ name, pods }) => ({ name, pods, expected: pods.length }));
+    .map(({ name, pods }) => ({
+      name,
+      pods: pods.map(({ id, state, trouble }) => ({
+        id,
+        trouble: state === 'unknown' ? (trouble ?? 'was not asked') : trouble,
+      })),
+      expected: pods.length,
+    }));
   const all = [...(product?.services ?? []), ...gossiping].flatMap(({ name, expected, pods }) => {
     const troubles = pods.flatMap(({ id, trouble }) =>
       trouble === undefined ? [] : `${id} ${trouble}`,
@@ -149,14 +183,14 @@ export function productWords(
 ): readonly string[] {
   const words = (path: PathView, share: string): string => {
     if (path.state === 'work') return 'work';
-    if (path.state === 'fail') return `${share}fail, because ${reasonsIn(path, 'fail')}`;
+    if (path.state === 'fail') return `${share}fail, because ${reasonsOf(causesIn(path))}`;
     return path.parts.every(({ state }) => state !== 'unknown')
       ? 'not checked'
-      : `unknown, because ${reasonsIn(path, 'unknown')}`;
+      : `unknown, because ${reasonsOf(causesIn(path))}`;
   };
   const unknown = [writes, queries]
     .filter(({ state }) => state !== 'unknown')
-    .flatMap(({ parts }) => parts.filter(({ state }) => state === 'unknown'))
+    .flatMap(({ parts }) => parts.filter((part) => part.state === 'unknown' && !isConflict(part)))
     .map(({ name }) => name);
   const listed = (label: string, names: readonly string[]): readonly string[] =>
     names.length === 0 ? [] : [`${label}: ${[...new Set(names)].join(', ')}.`];

@@ -6,7 +6,7 @@ import {
   MembersByInstance,
   memberSnapshots,
 } from '../watch/member-snapshots.ts';
-import { HANGS, type Probe, REFUSED } from '../watch/ready-probe.ts';
+import { HANGS, PROBE_MS, type Probe, REFUSED } from '../watch/ready-probe.ts';
 import type { RingSnapshot, RingWatch } from '../watch/ring-watch.ts';
 import type { ReplicationSnapshot } from './judgement.ts';
 
@@ -138,6 +138,9 @@ function crashesOf(
     if (!(isGone || state === 'suspect') || lastHeartbeat >= probe.sinceUnixMs + IN_FLIGHT_MS)
       continue;
     const ping = state === 'alive' && isPunctual(ring, instance, unixMs) ? probe.ping : undefined;
+    // Gossip would suspect a lost machine by now, so a firewall may hide it from this node alone.
+    if (ping === 'missed' && probe.answer !== REFUSED && unixMs - probe.sinceUnixMs > PROBE_MS)
+      continue;
     if (ping === 'pending') pinged.add(instance.id);
     else if (ping !== 'answered') crashed.add(instance.id);
   }

@@ -10,9 +10,11 @@ import type { ClusterMember, MemberObserver } from '../member/member.ts';
 import { withoutSuffix } from '../member/member-name.ts';
 import type { RoundTrips } from '../member/round-trips.ts';
 import { identityOf, toldRing } from '../member/shared-settings.ts';
+import { componentPort, httpPorts } from './http-ports.ts';
 import { MemberProbes } from './member-probes.ts';
 import type { Member } from './member-snapshots.ts';
 import { PodWatch, type Probes, type ServiceState } from './pod-watch.ts';
+import { ProductSearch } from './product-search.ts';
 import { PROBE_MS } from './ready-probe.ts';
 import { type RingRules, rulesOf } from './ring-rules.ts';
 import { RingWatch } from './ring-watch.ts';
@@ -51,6 +53,7 @@ export class ClusterWatch implements MemberObserver {
   /** Members that were dead or had left when last seen. Gossip forgets them after a while. */
   readonly #gone = new Map<string, Member>();
   readonly #pods: readonly PodWatch[];
+  readonly #search: ProductSearch | undefined;
   #timer: Timer | undefined;
   #nextProbeMs = 0;
   #serviceProbes = 0;
@@ -69,10 +72,16 @@ export class ClusterWatch implements MemberObserver {
     const used = skipsProbes === true ? undefined : probes;
     const http = product && { ...product.http, port: httpPort ?? product.http.port };
     this.#pods = http
-      ? product.services.map((facts) => new PodWatch(facts, http, runtime, used))
+      ? product.services.map((facts) => {
+          const port = httpPort ?? componentPort(knowledge, facts.component) ?? http.port;
+          return new PodWatch(facts, { ...http, port }, runtime, used);
+        })
       : [];
     const ping = async (to: Member) => await member.cluster.kv.memberlist?.ping(to);
     this.memberProbes = http && used && new MemberProbes(http, runtime, used.askReady, ping);
+    this.#search = knowledge.searchesProduct
+      ? new ProductSearch(member.cluster.kv, this.memberProbes)
+      : undefined;
     this.knowledge = knowledge;
     this.#member = member;
     member.observe(this);
@@ -235,7 +244,8 @@ export class ClusterWatch implements MemberObserver {
       this.#findRings();
     }
     if (this.cluster.kv.runtime.clock.now() >= this.#nextProbeMs) void this.probe();
-    this.memberProbes?.poll(this.members);
+    this.memberProbes?.poll(this.members, () => httpPorts(this.knowledge, this.rings));
+    this.#search?.poll(this.members);
     const isSampled = this.cluster.kv.runtime.clock.now() >= this.#nextSampleMs;
     if (isSampled) {
       this.#nextSampleMs = this.cluster.kv.runtime.clock.now() + SERIES_STEP_MS;

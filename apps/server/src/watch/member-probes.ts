@@ -3,11 +3,13 @@ import { groupBy } from '../contract/group-by.ts';
 import { withoutSuffix } from '../member/member-name.ts';
 import { identityOf } from '../member/shared-settings.ts';
 import type { HttpEndpoint } from '../products/product.ts';
+import type { PortOf } from './http-ports.ts';
 import type { Member } from './member-snapshots.ts';
 import {
   type Answer,
   type AskReady,
-  HANGS,
+  isSilence,
+  isUnready,
   PROBE_MS,
   type Probe,
   REFUSED,
@@ -21,7 +23,7 @@ const DEAD_MS = 900_000;
 /** Gossip readmits a dead member within a few push/pulls. If it does not, another process is answering. */
 const READMISSION_MS = 90_000;
 
-/** The answer for a member whose host has other members too. One must not answer for another. */
+/** The answer for a member whose host has other members too, unless its own port is known. One must not answer for another. */
 export const SHARES_HOST = 'another member has its IP';
 
 /** Sends a gossip ping. Rejects if it gets no answer. */
@@ -29,6 +31,9 @@ type Ping = (member: Member) => Promise<unknown>;
 
 interface Entry {
   probe: Probe;
+  /** Its own HTTP port. It is kept when the pod leaves the ring that named it. */
+  port: number | undefined;
+  hasLeft: boolean;
   isAsking: boolean;
   /** When it was last a live member. */
   aliveUnixMs: number;
@@ -58,6 +63,16 @@ export class MemberProbes {
     return this.#changes;
   }
 
+  /** Whether the members that were alive last have all fallen silent, rather than left or closed their ports. */
+  get areAllSilent(): boolean {
+    const reached = [...this.#entries.values()].filter(({ probe }) => probe.wasReached);
+    const lastUnixMs = Math.max(...reached.map(({ aliveUnixMs }) => aliveUnixMs));
+    const last = reached.filter(({ aliveUnixMs }) => aliveUnixMs === lastUnixMs);
+    return (
+      last.length > 0 && last.every(({ probe, hasLeft }) => !hasLeft && isSilence(probe.answer))
+    );
+  }
+
   /** Undefined for a member that is not asked. */
   of(name: string): Probe | undefined {
     const entry = this.#entries.get(name);
@@ -67,8 +82,9 @@ export class MemberProbes {
   /**
    * Asks new members at once, and all of them every {@link PROBE_MS}.
    * @param members all that are known, the dead included.
+   * @param ports called only if a member is to be asked.
    */
-  poll(members: readonly Member[]): void {
+  poll(members: readonly Member[], ports?: () => PortOf): void {
     const { clock } = this.#runtime;
     const isRound = clock.now() >= this.#nextRoundMs;
     const isNew = (one: Member): boolean => !this.#entries.has(one.name) && isProducts(one);
@@ -81,6 +97,9 @@ export class MemberProbes {
     const before = this.#entries;
     const reached = live.some(isNew) ? reachedPods(before) : undefined;
     const unixMs = clock.unixMs();
+    const portOf = ports?.();
+    const ownPort = ({ name, address }: Member): number | undefined =>
+      portOf?.(withoutSuffix(name), address.host) ?? before.get(name)?.port;
     this.#entries = new Map();
     const dead = all.filter((one) => !isLive(one) && before.has(one.name));
     for (const member of [...live, ...dead].slice(0, MAX_MEMBERS)) {
@@ -88,6 +107,8 @@ export class MemberProbes {
       const pod = withoutSuffix(name);
       const entry = before.get(name) ?? {
         probe: { answer: undefined, sinceUnixMs: unixMs, wasReached: reached?.has(pod) === true },
+        port: undefined,
+        hasLeft: false,
         isAsking: false,
         aliveUnixMs: unixMs,
         isRetired: false,
@@ -95,10 +116,13 @@ export class MemberProbes {
       this.#entries.set(name, entry);
       const there = byHost.get(address.host) ?? [];
       if (isLive(member)) entry.aliveUnixMs = unixMs;
+      entry.hasLeft = member.state === 'left';
       entry.isRetired =
         !isLive(member) && (entry.isRetired || there.length > 0 || isGone(member, entry, unixMs));
       if (entry.isRetired || entry.isAsking || (!isRound && before.has(name))) continue;
-      if (there.some((other) => withoutSuffix(other.name) !== pod))
+      entry.port = ownPort(member);
+      const others = there.filter((other) => withoutSuffix(other.name) !== pod);
+      if (others.some((other) => entry.port === undefined || entry.port === ownPort(other)))
         entry.probe = { answer: SHARES_HOST, sinceUnixMs: unixMs, wasReached: false };
       else void this.#ask(entry, member);
     }
@@ -106,39 +130,59 @@ export class MemberProbes {
 
   /** Never rejects. One lost packet or one pause must not be an outage, so a pod that falls silent is asked twice. */
   async #ask(entry: Entry, member: Member): Promise<void> {
-    const url = readyUrl(this.#http, member.address.host);
+    const url = readyUrl(this.#http, member.address.host, entry.port);
     const before = entry.probe;
     entry.isAsking = true;
-    let answer = await this.#askReady(url);
-    // A restarted pod gossips before it serves, so only a process that has served can clear itself by a ping.
-    const hasServed = typeof before.answer === 'number' || before.ping === 'answered';
-    const fellSilent = typeof answer === 'string' && answer !== before.answer;
-    const pinging = hasServed && fellSilent ? Promise.allSettled([this.#ping(member)]) : undefined;
-    if (fellSilent && typeof before.answer !== 'string') answer = await this.#askReady(url);
+    let reply = await this.#askReady(url);
+    const isPinged = isLive(member) && needsPing(member, before, reply.answer);
+    const pinging = isPinged ? Promise.allSettled([this.#ping(member)]) : undefined;
+    if (typeof reply.answer === 'string' && typeof before.answer !== 'string')
+      reply = await this.#askReady(url);
     entry.isAsking = false;
-    if (answer === before.answer) return;
-    this.#changes++;
-    const probe: Probe = {
-      answer,
-      sinceUnixMs: this.#runtime.clock.unixMs(),
-      wasReached: before.wasReached || isFromProduct(answer),
-      ping: pinging && typeof answer === 'string' ? 'pending' : undefined,
-    };
-    entry.probe = probe;
-    if (pinging === undefined || probe.ping === undefined) return;
+    const { answer, body } = reply;
+    if (answer !== before.answer) {
+      this.#update(entry, {
+        answer,
+        body,
+        sinceUnixMs: this.#runtime.clock.unixMs(),
+        wasReached: before.wasReached || isFromProduct(answer),
+        ping: isPinged && typeof answer === 'string' ? pingWhileWaiting(before) : undefined,
+      });
+    } else if (body !== before.body) this.#update(entry, { body });
+    const { sinceUnixMs } = entry.probe;
+    if (pinging === undefined || typeof answer !== 'string') return;
     const [{ status }] = await pinging;
-    if (entry.probe !== probe) return;
-    this.#changes++;
-    entry.probe = { ...probe, ping: status === 'fulfilled' ? 'answered' : 'missed' };
+    if (entry.probe.sinceUnixMs === sinceUnixMs)
+      this.#update(entry, { ping: status === 'fulfilled' ? 'answered' : 'missed' });
   }
+
+  #update(entry: Entry, change: Partial<Probe>): void {
+    entry.probe = { ...entry.probe, ...change };
+    this.#changes++;
+  }
+}
+
+/** While a firewall hides a pod's port, the ping is repeated if it was missed, or if gossip has come to suspect the pod. */
+function needsPing({ state }: Member, before: Probe, answer: Answer): boolean {
+  if (typeof answer !== 'string' || !before.wasReached) return false;
+  if (answer !== REFUSED)
+    return answer !== before.answer || before.ping !== 'answered' || state === 'suspect';
+  // A restarted pod gossips before it listens, so only a process that has served can clear itself by a ping.
+  return (
+    answer !== before.answer && (typeof before.answer === 'number' || before.ping === 'answered')
+  );
+}
+
+function pingWhileWaiting({ ping }: Probe): Probe['ping'] {
+  return ping === 'missed' ? ping : 'pending';
 }
 
 /** A redirect or a 404 shows a wrong port or path. */
 function isFromProduct(answer: Answer): boolean {
-  return answer === 200 || answer === HANGS || Number(answer) >= 500;
+  return answer === 200 || isUnready(answer);
 }
 
-function isProducts(member: Member): boolean {
+export function isProducts(member: Member): boolean {
   return identityOf(member) === undefined;
 }
 

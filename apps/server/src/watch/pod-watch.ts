@@ -5,7 +5,7 @@ import type { ServiceFacts } from '../products/facts.ts';
 import type { HttpEndpoint } from '../products/product.ts';
 import type { PodSource } from '../products/service-address.ts';
 import { ORDINAL } from './departures.ts';
-import { type Answer, type AskReady, readyUrl } from './ready-probe.ts';
+import { type AskReady, HANGS, type Reply, readyUrl } from './ready-probe.ts';
 
 const LOOKUP_LIMIT_MS = 3000;
 const MAX_PODS = 200;
@@ -24,8 +24,7 @@ interface Listed {
   readonly ip: string;
 }
 
-export interface Pod extends Listed {
-  readonly answer: Answer;
+export interface Pod extends Listed, Reply {
   /** Since when this node has seen it ready. Undefined if it is not. */
   readonly readySinceUnixMs: number | undefined;
 }
@@ -77,11 +76,15 @@ export class PodWatch {
     const number = ++this.#started;
     const { listed, problem } = await this.#list(resolver);
     const asked = await Promise.all(
-      listed.map(async ({ id, ip }) => ({
-        id,
-        ip,
-        answer: await askReady(readyUrl(this.#http, ip)),
-      })),
+      listed.map(async ({ id, ip }) => {
+        const url = readyUrl(this.#http, ip);
+        const reply = await askReady(url);
+        // Behind a new firewall, the connection that was kept hangs. Only a new one tells that from a pod that hangs.
+        const isRepeated =
+          reply.answer === HANGS &&
+          this.#state.pods.some((pod) => pod.ip === ip && typeof pod.answer === 'number');
+        return { id, ip, ...(isRepeated ? await askReady(url) : reply) };
+      }),
     );
     if (number < this.#finished) return;
     this.#finished = number;

@@ -1,10 +1,13 @@
 import { formatAddress } from '@ml/transport';
+import { printable } from '../contract/printable.ts';
 import type { HttpEndpoint } from '../products/product.ts';
 
 /** How often each pod is asked. */
 export const PROBE_MS = 5000;
 /** How long a request may take. */
 export const ANSWER_LIMIT_MS = 2000;
+/** Characters of a pod's text that are shown. */
+const MAX_EXCERPT = 200;
 
 /** The pod accepted the connection, and sent no status in time. */
 export const HANGS: string = `no answer in ${ANSWER_LIMIT_MS / 1000} s`;
@@ -15,13 +18,20 @@ export const REFUSED = 'ECONNREFUSED';
 /** The status of a `/ready`, or why there is none. */
 export type Answer = number | string;
 
+export interface Reply {
+  readonly answer: Answer;
+  /** The product's own reason: an {@link excerpt} of the body of a 5xx. With {@link HANGS}, that of the last late response. */
+  readonly body?: string | undefined;
+}
+
 /** Sends a GET request. Never rejects. */
-export type AskReady = (url: string) => Promise<Answer>;
+export type AskReady = (url: string) => Promise<Reply>;
 
 /** What `/ready` of a member has said. */
 export interface Probe {
   /** Undefined until the first request ends. */
   readonly answer: Answer | undefined;
+  readonly body?: Reply['body'];
   /** When the answer last changed. */
   readonly sinceUnixMs: number;
   /** Whether this pod has ever accepted a request from this node. */
@@ -30,6 +40,27 @@ export interface Probe {
   readonly ping?: 'pending' | 'answered' | 'missed' | undefined;
 }
 
-export function readyUrl({ scheme, port = 0, pathPrefix }: HttpEndpoint, host: string): string {
+export function readyUrl(http: HttpEndpoint, host: string, ownPort?: number): string {
+  const { scheme, pathPrefix } = http;
+  const port = ownPort ?? http.port ?? 0;
   return `${scheme}://${formatAddress({ host, port })}${pathPrefix}/ready`;
+}
+
+/** Whether a pod took the request, and a readiness probe of Kubernetes would fail too. */
+export function isUnready(answer: Answer): boolean {
+  return answer === HANGS || Number(answer) >= 500;
+}
+
+/** Whether nothing came back from the pod's machine. */
+export function isSilence(answer: Answer | undefined): boolean {
+  return (
+    answer === NO_CONNECTION || /^E(HOSTUNREACH|NETUNREACH|TIMEDOUT|PERM|ACCES)$/.test(`${answer}`)
+  );
+}
+
+/** The start of a pod's text, as one printable line. Undefined if it is blank. */
+export function excerpt(text: string): string | undefined {
+  const chars = [...printable(text.replace(/\s+/g, ' ').trim())];
+  const start = chars.slice(0, MAX_EXCERPT).join('');
+  return chars.length > MAX_EXCERPT ? `${start}…` : start || undefined;
 }

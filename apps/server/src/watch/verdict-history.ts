@@ -18,10 +18,10 @@ export class VerdictHistory {
     return this.#periods;
   }
 
-  /** When the present state began, whatever its causes were since. Undefined before the first verdict. */
-  get sinceUnixMs(): number | undefined {
+  /** The period with which the present state began, whatever its causes were since. Undefined before the first verdict. */
+  get onset(): VerdictPeriod | undefined {
     const state = this.#periods.at(-1)?.state;
-    return this.#periods[this.#periods.findLastIndex((one) => one.state !== state) + 1]?.from;
+    return this.#periods[this.#periods.findLastIndex((one) => one.state !== state) + 1];
   }
 
   /** Ends the present period, and begins another. */
@@ -31,7 +31,8 @@ export class VerdictHistory {
     const last = this.#periods.pop();
     if (last !== undefined) this.#periods.push({ ...last, to: period.from });
     this.#periods.push(period);
-    if (this.#periods.length > MAX_PERIODS) this.#periods.shift();
+    if (this.#periods.length > MAX_PERIODS)
+      this.#periods.splice(this.#periods[0] === this.onset ? 1 : 0, 1);
   }
 
   at(unixMs: number): VerdictPeriod | undefined {

@@ -1,6 +1,6 @@
 import { seededRandom } from '@ml/runtime';
 import { expect, test } from 'vitest';
-import { HANGS } from '../../src/watch/ready-probe.ts';
+import { HANGS, NO_CONNECTION } from '../../src/watch/ready-probe.ts';
 import { v2Config } from '../support/chart-v2.ts';
 import {
   DISTRIBUTORS,
@@ -10,7 +10,7 @@ import {
   SEGMENT_WRITERS,
 } from '../support/product-cluster.ts';
 
-const SEEDS = Array.from({ length: Number(process.env['ML_SEEDS'] ?? 2) }, (_, i) => i + 1);
+const SEEDS = Array.from({ length: Number(process.env['ML_SEEDS'] ?? 4) }, (_, i) => i + 1);
 const FRONTENDS = 'collectors/overrides-exporter';
 const STEP_MS = 500;
 
@@ -49,54 +49,106 @@ const LAYOUTS = {
   },
 };
 
-/** Pods turn unready, hang and recover at random, and gossip all along. Returns the longest time that each verdict was wrong. */
-async function play(layout: keyof typeof LAYOUTS, seed: number, flags: string[] = []) {
-  const { config, steady, pods, services } = LAYOUTS[layout];
-  const random = seededRandom(seed).fork(layout);
-  await using cluster = await ProductCluster.open(config);
-  for (const [role, keys] of Object.entries(steady)) await cluster.start(many(role, 3), keys);
-  for (const [role, keys] of Object.entries(pods)) await cluster.start(many(role, 2), keys);
-  await cluster.observe({ flags });
+/** Whose packets a firewall drops: the observer's to the HTTP ports, all of the observer's, or everybody's to the HTTP and gRPC ports. */
+const FIREWALLS = [undefined, undefined, undefined, 'probes', 'observer', 'everybody'];
+/** After this time without a firewall, the observer has all its evidence again. */
+const SETTLED_MS = 20_000;
+
+/** Starts a layout. The seed decides whether it has Services, and whether the pods in Pyroscope's rings have their own ports. */
+async function deploy(layout: keyof typeof LAYOUTS, seed: number, flags: string[]) {
+  const { config, steady, pods } = LAYOUTS[layout];
+  const hasService = seed % 2 === 1;
+  const hasOwnPorts = seed % 4 >= 2 && /pyroscopedb|metastore/.test(config);
+  const cluster = await ProductCluster.open(config);
+  const roles = {};
+  for (const [role, keys] of Object.entries({ ...steady, ...pods })) {
+    const hasPort = hasOwnPorts && (keys.includes(DISTRIBUTORS) || role in steady);
+    const instances = many(role, role in steady ? 3 : 2);
+    await cluster.start(
+      instances.map(({ id }, at) => ({ id, port: hasPort ? 4040 + at : undefined })),
+      keys,
+    );
+    roles[role] = instances.map(({ id }) => id);
+  }
+  await cluster.observe({ flags: [`-product.behind-service=${hasService}`, ...flags] });
   await cluster.runFor(8000);
-  const ids = Object.keys(pods).flatMap((role) => many(role, 2).map(({ id }) => id));
-  const isServed = (role: string) =>
-    many(role, 2).some(({ id }) => cluster.process(id).answer === undefined);
-  const worst = { work: 0, fail: 0, outages: 0 };
-  const since = { writes: 0, queries: 0 };
-  const wasUp = { writes: true, queries: true };
-  for (let now = 0; now < 400_000; now += STEP_MS) {
-    if (random.int(16) === 0) {
-      const process = cluster.process(ids[random.int(ids.length)]);
-      process.answer = [undefined, undefined, 503, HANGS][random.int(4)];
+  return { cluster, roles, hasService };
+}
+
+/**
+ * Pods turn unready, hang and recover at random, while firewalls come and go. Returns the longest time that each verdict was
+ * wrong. "Unknown" is wrong only where the evidence is complete.
+ */
+async function play(layout: keyof typeof LAYOUTS, seed: number, flags: string[] = []) {
+  const { steady, pods, services } = LAYOUTS[layout];
+  const random = seededRandom(seed).fork(layout);
+  const pick = (all) => all[random.int(all.length)];
+  const { roles, hasService, ...deployed } = await deploy(layout, seed, flags);
+  await using cluster = deployed.cluster;
+  const all = Object.values(roles).flat();
+  // The seed is cut off together with the last pod.
+  const ipsOf = (ids) => [
+    ...ids.map((id) => cluster.process(id).node.ip),
+    ...(ids.length === all.length ? ['10.1.0.1'] : []),
+  ];
+  const answers = new Map();
+  let wall = { kind: undefined, ids: [], cut: undefined };
+  let walledAt = -SETTLED_MS;
+  const serves = (id: string) =>
+    !(wall.kind === 'everybody' && wall.ids.includes(id)) &&
+    (answers.get(id) === undefined || (answers.get(id) === 503 && !hasService));
+  const worst = { work: 0, fail: 0, unknown: 0, outages: 0 };
+  const runs = { writes: {}, queries: {} };
+  for (let now = 0; now < 600_000; now += STEP_MS) {
+    if (random.int(16) === 0)
+      answers.set(pick(roles[pick(Object.keys(pods))]), pick([undefined, undefined, 503, HANGS]));
+    if (random.int(90) === 0) {
+      wall.cut?.[Symbol.dispose]();
+      const kind = pick(FIREWALLS);
+      const ids = kind ? pick([all, pick(Object.values(roles))]) : [];
+      const cut =
+        kind === 'observer'
+          ? cluster.sim.network.partition([cluster.observer.ip], ipsOf(ids))
+          : undefined;
+      wall = { kind, cut, ids };
     }
+    if (wall.kind) walledAt = now;
+    for (const id of all)
+      cluster.process(id).answer = wall.ids.includes(id) ? NO_CONNECTION : answers.get(id);
     await cluster.runFor(STEP_MS);
-    for (const path of ['writes', 'queries']) {
-      const isUp = services[path].every(isServed);
-      if (isUp !== wasUp[path]) since[path] = now;
-      if (wasUp[path] && !isUp) worst.outages++;
-      wasUp[path] = isUp;
+    for (const [path, run] of Object.entries(runs)) {
+      const needed = [...services[path], ...Object.keys(steady)];
+      const isIngesterCutOff = wall.kind === 'everybody' && wall.ids.includes('loki-write-0');
+      const isUp = needed.every((role) => roles[role].some(serves)) && !isIngesterCutOff;
       // What the observer has recorded lags its API by up to a poll.
       const { state } = cluster.observer.watch.verdicts[path].periods.at(-1);
-      const wrong = isUp ? state !== 'work' && 'fail' : state !== 'fail' && 'work';
-      if (wrong) worst[wrong] = Math.max(worst[wrong], now + STEP_MS - since[path]);
+      const isEvident =
+        now - walledAt >= SETTLED_MS &&
+        (hasService || needed.every((role) => roles[role].some((id) => !answers.get(id))));
+      const isWrong = state === 'unknown' ? isEvident : isUp !== (state === 'work');
+      if (run.isUp && !isUp) worst.outages++;
+      const wrongMs = isWrong ? (run.state === state ? run.wrongMs : 0) + STEP_MS : 0;
+      runs[path] = { isUp, state, wrongMs };
+      worst[state] = Math.max(worst[state], wrongMs);
     }
   }
   return worst;
 }
 
 test.each(Object.keys(LAYOUTS).flatMap((layout) => SEEDS.map((seed) => [layout, seed])))(
-  '%s, history %i: "work" is wrong for at most 10 s, and "fail" for at most 15 s',
+  '%s, history %i: no verdict is wrong for more than 10 s',
   { timeout: 120_000 },
   async (layout, seed) => {
-    const { work, fail, outages } = await play(layout, seed);
+    const { outages, ...wrong } = await play(layout, seed);
     expect(outages).toBeGreaterThan(0);
-    expect(work).toBeLessThanOrEqual(10_000);
-    expect(fail).toBeLessThanOrEqual(15_000);
+    expect(Object.entries(wrong).filter(([, ms]) => ms > 10_000)).toEqual([]);
   },
 );
 
-test('without the probes, "work" lasts through outages', { timeout: 120_000 }, async () => {
-  expect((await play('single binaries', 1, ['-product.probe-ready=false'])).work).toBeGreaterThan(
-    10_000,
-  );
+test.each([
+  ['work', '-product.probe-ready=false', 1],
+  ['fail', '-product.behind-service=true', 2],
+  ['unknown', '-product.behind-service=false', 1],
+])('a wrong "%s" is caught, as with %s', { timeout: 120_000 }, async (state, flag, seed) => {
+  expect((await play('single binaries', seed, [flag]))[state]).toBeGreaterThan(10_000);
 });

@@ -23,7 +23,7 @@ async function singleBinary(answer?: number | string, flags: string[] = []) {
   const cluster = await ProductCluster.open(v2Config('all'), SEGMENT_WRITERS);
   await cluster.start([{ id: 'pyroscope-0' }], [SEGMENT_WRITERS, DISTRIBUTORS]);
   cluster.process('pyroscope-0').answer = answer;
-  await cluster.observe({ flags });
+  await cluster.observe({ flags: ['-product.behind-service=true', ...flags] });
   await cluster.runFor(8000);
   return cluster;
 }
@@ -38,8 +38,8 @@ async function classic() {
   return cluster;
 }
 
-describe('a single binary that gossips', () => {
-  test.each([HANGS, 503, 'ECONNREFUSED', NO_CONNECTION])(
+describe('a single binary behind a Service', () => {
+  test.each([HANGS, 503, 'ECONNREFUSED'])(
     'fails both paths within 10 s of %s, and recovers',
     async (answer) => {
       await using cluster = await singleBinary();
@@ -129,13 +129,6 @@ describe('a ring', () => {
     await expect(cluster.cli('ring forget ingester-0')).rejects.toThrow('Nothing was forgotten');
   });
 
-  test('keeps an instance whose port is blocked while its heartbeats go on', async () => {
-    await using cluster = await classic();
-    cluster.process('ingester-0').answer = 'ECONNREFUSED';
-    await cluster.runFor(20_000);
-    expect(await states(cluster)).toBe('work work');
-  });
-
   test.each(['ECONNREFUSED', NO_CONNECTION])(
     'never counts an instance as down whose port closes (%s) while it runs',
     async (answer) => {
@@ -143,9 +136,12 @@ describe('a ring', () => {
       cluster.process('ingester-0').answer = answer;
       for (let ms = 0; ms < 20_000; ms += 250) {
         await cluster.runFor(250);
-        expect(await states(cluster)).toBe('work work');
+        expect(await states(cluster)).not.toContain('fail');
       }
-      expect((await get(cluster, '/verdicts')).writes).toHaveLength(1);
+      expect((await get(cluster, '/verdicts')).writes).toMatchObject([
+        { state: 'work' },
+        { state: 'unknown' },
+      ]);
     },
   );
 

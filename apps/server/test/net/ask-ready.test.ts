@@ -7,13 +7,18 @@ import { expect, test } from 'vitest';
 import { nodeAskReady } from '../../src/http/node-ask-ready.ts';
 import { HANGS } from '../../src/watch/ready-probe.ts';
 
+function askStatus() {
+  const ask = nodeAskReady();
+  return async (url) => (await ask(url)).answer;
+}
+
 test('reports the status, follows no redirect, and shares a request between callers', async () => {
   const app = fastify({ forceCloseConnections: true });
   let requests = 0;
   app.get('/ready', async () => `ready ${++requests}`);
   app.get('/moved/ready', (_request, reply) => reply.redirect('/ready'));
   const url = await app.listen({ host: '127.0.0.1', port: 0 });
-  const ask = nodeAskReady();
+  const ask = askStatus();
   try {
     const answers = await Promise.all(['', '', '/moved'].map((path) => ask(`${url}${path}/ready`)));
     expect([answers, requests]).toEqual([[200, 200, 302], 1]);
@@ -36,7 +41,7 @@ test('keeps its connection, replaces one that the server drops, and tells a hang
   }).on('connection', () => connections++);
   onTestFinished(() => void server.close());
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const ask = nodeAskReady();
+  const ask = askStatus();
   const answers = [];
   while (plan.length > 0) {
     answers.push(await ask(`http://127.0.0.1:${server.address().port}/ready`));
@@ -67,7 +72,7 @@ test.each([
     });
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const ask = nodeAskReady();
+  const ask = askStatus();
   const url = `http://127.0.0.1:${server.address().port}/ready`;
   const answers = [await ask(url), await ask(url)];
   server.close();
@@ -84,6 +89,43 @@ test('asks over TLS, whatever the certificate names', async ({ onTestFinished })
   onTestFinished(() => app.close());
   app.get('/ready', async () => 'ready');
   const url = `${await app.listen({ host: '127.0.0.1', port: 0 })}/ready`;
-  const ask = nodeAskReady();
+  const ask = askStatus();
   expect([await ask(url), await ask(url)]).toEqual([200, 200]);
+});
+
+async function serve(handler, onTestFinished) {
+  const server = createServer((_, reply) => handler(reply.writeHead(503)));
+  onTestFinished(() => server.close().closeAllConnections());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return `http://127.0.0.1:${server.address().port}/ready`;
+}
+
+test.for([
+  [
+    ['Some services are not Running:\n', 'Starting: [größe]\n'],
+    'Some services are not Running: Starting: [größe]',
+  ],
+  [['\u001b[2J<b>'], '\\u001b[2J<b>'],
+  [['😀'.repeat(50_000)], `${'😀'.repeat(200)}…`],
+  [['\n'], undefined],
+])(
+  'reads the start of error %# as one printable line',
+  async ([chunks, body], { onTestFinished }) => {
+    const url = await serve((reply) => {
+      for (const chunk of chunks) reply.write(chunk);
+      reply.end();
+    }, onTestFinished);
+    expect(await nodeAskReady()(url)).toEqual({ answer: 503, body });
+  },
+);
+
+test('quotes an error that comes too late, as that of a metastore without a leader', {
+  timeout: 15_000,
+}, async ({ onTestFinished }) => {
+  const replies = [];
+  const url = await serve((reply) => replies.push(reply), onTestFinished);
+  const ask = nodeAskReady();
+  expect(await ask(url)).toEqual({ answer: HANGS });
+  replies[0].end('Metastore not ready');
+  expect(await ask(url)).toEqual({ answer: HANGS, body: 'Metastore not ready' });
 });

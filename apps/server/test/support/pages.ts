@@ -14,7 +14,7 @@ export function pagesOf(
   { member, watch, config }: SimMember,
   cluster: SimCluster,
   {
-    askReady = async () => 200,
+    askReady = async () => ({ answer: 200 }),
     onlyAt,
     log = silentLogger,
   }: { askReady?: HttpContext['askReady']; onlyAt?: string; log?: Logger } = {},

@@ -37,6 +37,12 @@ export interface Process {
   isReady: boolean;
   /** Replaces the answer of its `/ready`. */
   answer?: number | string | undefined;
+  /** The text of that answer. */
+  body?: string | undefined;
+  /** Its only open HTTP port. Default: it answers at any. */
+  port?: number | undefined;
+  /** Replaces its address in the rings. */
+  addr?: string | undefined;
 }
 
 /** A running configuration, or one for each of some components. Undefined: the observer knows no product. */
@@ -129,13 +135,15 @@ export class ProductCluster implements AsyncDisposable {
   }
 
   async #answer(url: string, otherwise: (ip: string) => number | string) {
-    const { hostname } = new URL(url);
+    const { hostname, port } = new URL(url);
     const found = [...this.processes.values()].find((one) => one.node.ip === hostname);
     if (found === undefined)
-      return hostname.startsWith('10.1.') ? 'ECONNREFUSED' : otherwise(hostname);
+      return { answer: hostname.startsWith('10.1.') ? 'ECONNREFUSED' : otherwise(hostname) };
+    if (found.port !== undefined && found.port !== Number(port)) return { answer: 'ECONNREFUSED' };
     if (found.answer === HANGS || found.answer === NO_CONNECTION)
       await sleep(this.sim.runtime, ANSWER_LIMIT_MS);
-    return found.answer ?? (found.isRunning ? (found.isReady ? 200 : 503) : 'ECONNREFUSED');
+    const answer = found.answer ?? (found.isRunning ? (found.isReady ? 200 : 503) : 'ECONNREFUSED');
+    return { answer, body: found.body };
   }
 
   killObserver(): void {
@@ -160,14 +168,15 @@ export class ProductCluster implements AsyncDisposable {
 
   /** Starts ready instances. They have the same tokens in each run. */
   async start(
-    instances: readonly { id: string; zone?: string; tokens?: number }[],
+    instances: readonly { id: string; zone?: string; tokens?: number; port?: number }[],
     keys: readonly string[] = [this.key],
   ): Promise<void> {
-    for (const { id, zone = '', tokens = 16 } of instances) {
+    for (const { id, zone = '', tokens = 16, port } of instances) {
       this.#keys.set(id, keys);
       const random = seededRandom(1).fork(id);
       const process = await this.launch(id);
       process.isReady = true;
+      process.port = port;
       const own = Tokens.of(Array.from({ length: tokens }, () => random.int(2 ** 32)));
       await this.sim.during(this.write(id, { zone, tokens: own, state: 'ACTIVE' }));
     }
@@ -179,20 +188,33 @@ export class ProductCluster implements AsyncDisposable {
     const heartbeatUnixS = Math.floor(this.sim.runtime.clock.unixMs() / 1000);
     const entry = (process.entry ?? InstanceDesc.of({ id })).with({
       ...change,
-      addr: `${process.node.ip}:9095`,
       heartbeatUnixS,
     });
     process.entry = entry;
-    await this.#change(id, (desc = RingDesc.empty) =>
-      desc.get(id)?.heartbeatUnixS === heartbeatUnixS ? undefined : desc.set(entry),
+    await this.#change(id, (desc = RingDesc.empty, key) =>
+      desc.get(id)?.heartbeatUnixS === heartbeatUnixS
+        ? undefined
+        : desc.set(entry.with({ addr: this.#addressIn(key, process) })),
     ).catch((error) => {
       if (process.isRunning) throw error;
     });
   }
 
-  async #change(id: string, change: (desc?: RingDesc) => RingDesc | undefined): Promise<void> {
+  /** Pyroscope registers its HTTP port, except for segment writers. The other products register their gRPC port. */
+  #addressIn(key: string, { node, addr, port = 4040 }: Process): string {
+    const isHttp =
+      key !== SEGMENT_WRITERS && this.#configs.some((text) => /pyroscopedb|metastore/.test(text));
+    return addr ?? `${node.ip}:${isHttp ? port : 9095}`;
+  }
+
+  async #change(
+    id: string,
+    change: (desc: RingDesc | undefined, key: string) => RingDesc | undefined,
+  ): Promise<void> {
     const client = this.process(id).node.cluster.kv.client(ringCodec);
-    await Promise.all((this.#keys.get(id) ?? [this.key]).map((key) => client.cas(key, change)));
+    await Promise.all(
+      (this.#keys.get(id) ?? [this.key]).map((key) => client.cas(key, (desc) => change(desc, key))),
+    );
   }
 
   /** Each instance of the first ring owns the partition whose number ends its name. */
@@ -203,6 +225,12 @@ export class ProductCluster implements AsyncDisposable {
     for (const [id, keys] of this.#keys)
       if (keys.includes(this.key)) desc = desc.setOwner(id, Number(/\d+$/.exec(id)?.[0]), now);
     await this.sim.during(this.#seed.cluster.kv.client(partitionRingCodec).cas(key, () => desc));
+  }
+
+  /** Stops the member through which all others have joined. */
+  async stopSeed(): Promise<void> {
+    await this.sim.during(this.#seed.cluster.leave());
+    this.#kill(this.#seed.ip, this.#seed.cluster);
   }
 
   crash(id: string): void {

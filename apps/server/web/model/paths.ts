@@ -5,7 +5,7 @@ import type {
   ProductView,
 } from '../../src/contract/schema/cluster.ts';
 import type { VerdictsView } from '../../src/contract/schema/history.ts';
-import { reasonsOf } from '../../src/verdicts/ring-words.ts';
+import { reasonsOf, subjectOf } from '../../src/verdicts/ring-words.ts';
 import type { Tone } from './condition.ts';
 import { count, duration } from './format.ts';
 
@@ -44,23 +44,32 @@ export function stepsOf(
   path: Path,
 ): readonly Step[] {
   const { parts, notChecked } = product[path];
-  const rank = ({ name }: Step): number => {
+  const rank = (part: PartView): number => {
+    const name = part.component ?? part.name;
     // A segment writer calls the metastore, not the other way round.
     if (path === 'writes' && name === 'metastore') return ORDER.length + 1;
     return ORDER.includes(name) ? ORDER.indexOf(name) : ORDER.length;
   };
-  const steps = parts.map((part): Step => {
-    const name = part.component ?? part.name;
-    const ring = rings.find((one) => one.name === part.name);
-    const pods = podsOf(product, name);
-    const isShort = pods.some(({ state }) => state === 'unready' || state === 'down');
-    const isWeak =
-      isShort || (ring !== undefined && pods.length === 0 && ring.healthy < ring.total);
-    const tone = { work: isWeak ? 'warn' : 'ok', fail: 'bad', unknown: 'move' } as const;
-    return { name, tone: tone[part.state], summary: summaryOf(part, pods), pods, ring: ring?.name };
-  });
+  const steps = parts
+    .toSorted((a, b) => rank(a) - rank(b))
+    .map((part): Step => {
+      const name = part.component ?? part.name;
+      const ring = rings.find((one) => one.name === part.name);
+      const pods = podsOf(product, name);
+      const isShort = pods.some(({ state }) => state === 'unready' || state === 'down');
+      const isWeak =
+        isShort || (ring !== undefined && pods.length === 0 && ring.healthy < ring.total);
+      const tone = { work: isWeak ? 'warn' : 'ok', fail: 'bad', unknown: 'move' } as const;
+      return {
+        name: subjectOf({ ...part, name }),
+        tone: tone[part.state],
+        summary: summaryOf(part, pods),
+        pods,
+        ring: ring?.name,
+      };
+    });
   return [
-    ...steps.sort((a, b) => rank(a) - rank(b)),
+    ...steps,
     ...STORAGE.filter((name) => notChecked.includes(name)).map(
       (name): Step => ({ name, tone: 'move', summary: 'not checked', pods: [], ring: undefined }),
     ),
@@ -85,7 +94,7 @@ function podsOf({ services = [], components = [] }: ProductView, name: string): 
 function summaryOf({ state }: PartView, pods: Step['pods']): string {
   if (pods.length === 0) return { work: 'works', fail: 'fails', unknown: 'unknown' }[state];
   if (pods.every((pod) => pod.state === 'unknown'))
-    return `${count(pods.length, 'pod')}, not asked`;
+    return `${count(pods.length, 'pod')}, ${pods.some(({ trouble }) => trouble) ? 'no answer' : 'not asked'}`;
   return `${pods.filter((pod) => pod.state === 'ready').length} of ${pods.length} ready`;
 }
 

@@ -1,6 +1,7 @@
 import type { ClusterView, Issue, ProductView } from '../../src/contract/schema/cluster.ts';
 import type { InstanceView } from '../../src/contract/schema/instances.ts';
 import {
+  conflictOf,
   failureReasons,
   IF_LOST,
   lostWords,
@@ -10,7 +11,7 @@ import {
 } from '../../src/verdicts/ring-words.ts';
 import type { Tone } from './condition.ts';
 import { count, keyShare, list } from './format.ts';
-import { STORAGE } from './paths.ts';
+import { PATHS, STORAGE } from './paths.ts';
 
 /** What the state of a ring means for its keys. */
 export interface Verdict {
@@ -48,6 +49,14 @@ export function verdictOf(cluster: Judged): Verdict {
   const { total, healthy, assumed, issues, product } = cluster;
   if (product !== undefined && failsElsewhere(cluster) && !isPartitioned(issues))
     return productVerdict(product);
+  const conflict = productFails(product) || isPartitioned(issues) ? undefined : conflictOf(product);
+  if (product !== undefined && conflict !== undefined)
+    return {
+      tone: 'warn',
+      word: 'Unsure',
+      headline: unknownHeadline(product),
+      detail: conflict.next,
+    };
   const verdict = judge(cluster);
   if (verdict.tone === 'ok' && assumed === undefined) return beyondRing(verdict, product);
   if (assumed === undefined || isPartitioned(issues) || cluster.outage === true) return verdict;
@@ -63,8 +72,7 @@ function beyondRing(verdict: Verdict, product: ProductView | undefined): Verdict
   const lost = lostWords(product);
   if (lost !== undefined)
     return { tone: 'warn', word: 'Degraded', headline: lost, detail: `${IF_LOST} ${detail}` };
-  const open = (['writes', 'queries'] as const).filter((path) => product[path].state === 'unknown');
-  if (open.length === 0) {
+  if (PATHS.every((path) => product[path].state !== 'unknown')) {
     const [pods] = podWords(product);
     if (pods) return { tone: 'warn', word: 'Degraded', headline: pods.count, detail };
     const notChecked = [...product.writes.notChecked, ...product.queries.notChecked];
@@ -72,12 +80,11 @@ function beyondRing(verdict: Verdict, product: ProductView | undefined): Verdict
     if (storage.length === 0) return verdict;
     return { ...verdict, word: 'Checked parts healthy', unchecked: list(storage) };
   }
-  return {
-    tone: 'move',
-    word: 'Unsure',
-    headline: `It is unknown whether ${list(open)} work`,
-    detail,
-  };
+  return { tone: 'move', word: 'Unsure', headline: unknownHeadline(product), detail };
+}
+
+function unknownHeadline(product: ProductView): string {
+  return `It is unknown whether ${list(PATHS.filter((path) => product[path].state === 'unknown'))} work`;
 }
 
 /** Whether the product fails in a way that the verdict on this ring does not tell. */

@@ -6,6 +6,7 @@ import type { ForgetRequest, Forgotten, InstanceView } from '../../contract/sche
 import { keyHashSchema, type OwnersView } from '../../contract/schema/owners.ts';
 import { relative, rfc3339 } from '../../contract/time.ts';
 import {
+  conflictOf,
   elsewhereWords,
   IF_LOST,
   ifDownWords,
@@ -36,7 +37,8 @@ export const ringShow: Verb = {
     const isCounted = ring !== undefined || cluster.product === undefined;
     const ringFails = outage === true || (fails && assumed === undefined);
     if (productFails(cluster.product) || (isCounted && ringFails)) return exitCodes.keysLost;
-    return cluster.blind === true ? exitCodes.unknown : exitCodes.done;
+    const isUnknown = cluster.blind === true || conflictOf(cluster.product) !== undefined;
+    return isUnknown ? exitCodes.unknown : exitCodes.done;
   },
 };
 
@@ -107,9 +109,11 @@ function serviceLines(cluster: ClusterView): readonly string[] {
     ...(product === undefined || (isPlain && product.writes.parts.length < 2)
       ? []
       : productWords(product, percent)),
+    conflictOf(product)?.next,
     keysLine(cluster, hedge),
-    since &&
-      `Failing since ${rfc3339(since.t - (since.t % 1000))} (${relative(since.t, now)})${since.orEarlier ? ' or earlier' : ''}${hedge}.`,
+    since && (productFails(product) || conflictOf(product) === undefined)
+      ? `Failing since ${rfc3339(since.t - (since.t % 1000))} (${relative(since.t, now)})${since.orEarlier ? ' or earlier' : ''}${hedge}.`
+      : undefined,
     ifDownWords(cluster, percent),
   ].filter((line) => line !== undefined);
 }

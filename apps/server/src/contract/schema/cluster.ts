@@ -147,6 +147,20 @@ export const partSchema = z
     state: stateSchema,
     failing: share.describe("The share of the path's requests that fail because of it."),
     reason: z.string().optional().describe('Why they fail, or why that is unknown.'),
+    check: z
+      .string()
+      .optional()
+      .describe('What to check, if it is unknown because the evidence conflicts.'),
+    said: z
+      .string()
+      .optional()
+      .describe("The start of an unready pod's answer, which the reason quotes."),
+    singleBinary: z
+      .boolean()
+      .optional()
+      .describe(
+        'The reason is about whole processes, and any of their components may be at fault.',
+      ),
   })
   .meta({ id: 'Part' });
 export type PartView = Described<typeof partSchema>;
@@ -189,7 +203,7 @@ const componentSchema = z
         id: z.string(),
         state: z
           .enum(['ready', 'unready', 'down', 'unknown'])
-          .describe('down: it is still in its ring. unknown: this node cannot ask its /ready.'),
+          .describe('down: it is still in its ring. unknown: this node cannot reach its /ready.'),
         trouble: z.string().optional(),
       }),
     ),
